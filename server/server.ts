@@ -29,6 +29,7 @@ import { DocumentWorker, type StartThread } from './features/language/documentWo
 import { withQueryHover, registerExplain } from './features/language/explainQuery';
 import { registerFileQueries } from './features/language/fileQueries';
 import { registerObjectAt } from './features/language/objectAt';
+import { registerPastedRequest } from './features/language/pastedRequest';
 import { queryCapabilities } from './features/language/queryCapabilities';
 import {
   languageCapabilities,
@@ -109,6 +110,7 @@ export function startServer({ connection, startDemo, startWorker, version }: Ser
   const explaining = { worker, documents, stored, facts };
   registerHover(router, documents, holder, withQueryHover(explaining, language.hover));
   registerFileQueries(router, documents, worker);
+  registerPastedRequest(router, worker);
   registerObjectAt(router, documents);
   registerExplain(router, explaining);
   registerExplainList(router, { holder, facts: explaining.facts });

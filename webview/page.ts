@@ -4,6 +4,7 @@ import { Controller } from './controller';
 import { h, setHidden } from './dom';
 import { FocusKeeper } from './focus';
 import { connectHost, type VsCodeApi } from './host';
+import { listenForPaste } from './paste';
 import { isRunning } from './run';
 import { readSaved, savedState } from './savedState';
 import { initialState, type PanelState } from './state';
@@ -127,5 +128,6 @@ export function startPage(api: VsCodeApi, root: HTMLElement): void {
     },
     { once: true },
   );
+  listenForPaste(controller, rpc);
   void controller.start();
 }

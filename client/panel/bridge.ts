@@ -178,6 +178,7 @@ export class Bridge {
       resources: ask('etcdList/resources'),
       namespaces: ask('etcdList/namespaces'),
       check: ask('etcdList/check'),
+      pastedRequest: ask('etcdList/pastedRequest'),
       measure: ask('etcdList/measure'),
       explain: ask('etcdList/explainList'),
       list: (params, token) => this.list(params, token),

@@ -37,7 +37,7 @@ import {
   type Taken,
   type TokenFacts,
 } from './model';
-import { QueryPlace, type FileQueries } from './queryFiles';
+import { LONGEST_PASTE, QueryPlace, type FileQueries, type PastedRequest } from './queryFiles';
 import { flag, nothing, record, text, whole, type TypeOf } from './schema';
 import type { Settings } from './settings';
 import type { WatchCacheInfo } from './watchCache';
@@ -67,6 +67,7 @@ export const requestParams = {
   'etcdList/stopWatchCache': record({ resource: text(1000) }),
   'etcdList/commands': CommandsParams,
   'etcdList/queries': record({ uri: text() }),
+  'etcdList/pastedRequest': record({ text: text(LONGEST_PASTE) }),
   'etcdList/explain': QueryPlace,
   'etcdList/explainList': ExplainParams,
   'etcdList/openObject': OpenObjectParams,
@@ -121,6 +122,8 @@ interface Results {
   'etcdList/commands': QueryCommands;
   /** Null for a document that the server does not hold, or could not look at. */
   'etcdList/queries': FileQueries | null;
+  /** The first list in a command, URL or log. Reads nothing. */
+  'etcdList/pastedRequest': PastedRequest;
   /**
    * Which way an API server would serve one query, in words; nothing is read. Null where the document
    * is another by now.

@@ -21,6 +21,7 @@ import type {
   Row,
   TokenFacts,
 } from './model';
+import type { PastedRequest } from './queryFiles';
 import type { WatchCacheInfo } from './watchCache';
 
 export type PanelTab = 'rows' | 'roundTrips' | 'token' | 'explain' | 'metrics';
@@ -58,6 +59,7 @@ export interface PanelRequests {
   disconnect: { params: null; result: ConnectionStatus };
   resources: { params: null; result: readonly ResourceEntry[] };
   namespaces: { params: null; result: readonly string[] };
+  pastedRequest: { params: { readonly text: string }; result: PastedRequest };
   check: { params: ListQuery; result: CheckResult };
   /** Before a read without a limit: count, then ask. */
   measure: { params: ListQuery; result: Measure };

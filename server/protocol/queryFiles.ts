@@ -41,3 +41,9 @@ export const QueryPlace = record({
   index: whole(0, LARGEST_UINTEGER),
 });
 export type QueryPlace = TypeOf<typeof QueryPlace>;
+
+/** Characters of a pasted text that are searched for its first request. */
+export const LONGEST_PASTE = 1024 * 1024;
+
+/** A problem is a result, not a failure: failures are logged, and it may quote the pasted text. */
+export type PastedRequest = { readonly query: ListQuery } | { readonly problem: string };

@@ -345,6 +345,7 @@ describe('an untrusted workspace', () => {
       textDocument: { uri: 'file:///a' },
       position: { line: 0, character: 0 },
     },
+    'etcdList/pastedRequest': { text: 'list pods' },
     'etcdList/objectAt': {
       textDocument: { uri: 'file:///a' },
       position: { line: 0, character: 0 },

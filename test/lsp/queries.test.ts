@@ -4,6 +4,7 @@ import { seedCluster, type SeedSummary } from '../../server/demo/seed';
 import { encodeEnvelope } from '../../server/kube/encode';
 import type { ListQuery } from '../../server/protocol/model';
 import { encodeContinue } from '../../server/store/continueToken';
+import { pastedRequests } from '../support/pastedRequests';
 import { connectTo, query, refusalOf, startClient, type Client } from './client';
 
 let etcd: DemoEtcd;
@@ -23,6 +24,29 @@ afterAll(async () => {
 });
 
 const check = (extra: Partial<ListQuery>) => client.request('etcdList/check', query(extra));
+
+describe('a pasted request', () => {
+  const paste = (text: string) => client.request('etcdList/pastedRequest', { text });
+
+  it.each(pastedRequests)('becomes a query without its credentials: %s', async (text) => {
+    const pasted = await paste(text);
+    const target = text.includes('range_end')
+      ? { resource: '/registry/pods/web/' }
+      : { resource: 'pods', namespace: 'web' };
+    expect(pasted).toMatchObject({ query: { ...target, limit: '500' } });
+    expect(JSON.stringify(pasted)).not.toContain('s3cret');
+  });
+
+  it.each([
+    ['curl -X DELETE -u me:s3cret https://cluster.test/api/v1/pods', 'DELETE'],
+    ['kubectl --token=s3cret get pods -l "app in (a"', 'unable to parse requirement'],
+    ['# only a comment', 'no list request'],
+  ])('is refused with the reason: %s', async (text, reason) => {
+    const answer = JSON.stringify(await paste(text));
+    expect(answer).toContain(reason);
+    expect(answer).not.toContain('s3cret');
+  });
+});
 
 describe('check without a connection', () => {
   it.each([

@@ -1,7 +1,7 @@
 /** What is asked of the host, and what stays on the page, while a person types and moves about. */
 import type { Browser } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import type { EncodeTokenParams } from '../../../server/protocol/model';
+import { defaultQuery, type EncodeTokenParams } from '../../../server/protocol/model';
 import { FailureError } from '../../../server/protocol/errors';
 import { maxSavedText } from '../../../webview/savedState';
 import { waitFor } from '../../support/waitFor';
@@ -43,6 +43,23 @@ describe.skipIf(noBrowser)('while a person types', () => {
     await panel.close();
   });
   afterAll(() => browser.close());
+
+  it('a pasted command fills the query bar, and enters no field itself', async () => {
+    await open();
+    const { page, host } = panel;
+    await box('namespace').fill('kubectl get cm -n web --token=s3cret');
+    await page.keyboard.press('Control+A');
+    await page.keyboard.press('Control+X');
+    await page.keyboard.press('Control+V');
+    await says('Cannot use the pasted text. It has no list request.');
+    expect(await box('namespace').inputValue()).toBe('');
+    const query = { ...defaultQuery, resource: 'configmaps', namespace: 'web' };
+    host.handlers.pastedRequest = () => Promise.resolve({ query });
+    await page.keyboard.press('Control+V');
+    await page.locator('.banner.trouble').waitFor({ state: 'detached' });
+    expect(await box('resource').inputValue()).toBe('configmaps');
+    expect(await box('namespace').inputValue()).toBe('web');
+  });
 
   it('a field of a token stays while what is in it makes none', async () => {
     await open();

@@ -57,6 +57,7 @@ export class ScriptedHost {
       list: (params, token) => this.runList(params, token),
       stopWatchCache: nothing,
       keepColumns: nothing,
+      pastedRequest: () => Promise.resolve({ problem: 'It has no list request.' }),
       commands: () => Promise.resolve(data.commands),
       openObject: nothing,
       compare: nothing,
