@@ -74,8 +74,8 @@ const bundles = [
   {
     ...split,
     entryPoints: {
-      'server/main': 'server/main.ts',
-      'server/worker': 'server/worker/main.ts',
+      'server/languageServer': 'server/main.ts',
+      'server/documentWorker': 'server/worker/main.ts',
       'demo/main': 'server/demo/main.ts',
     },
     outdir: 'dist',
@@ -88,7 +88,12 @@ const bundles = [
   },
   {
     ...node,
-    entryPoints: ['server/cli/launcher.ts'],
+    entryPoints: { main: 'server/launch/languageServer.ts', worker: 'server/launch/worker.ts' },
+    outdir: 'dist/server',
+  },
+  {
+    ...node,
+    entryPoints: ['server/launch/cli.ts'],
     outfile: 'dist/cli/main.js',
     target: 'node12',
     banner: { js: '#!/usr/bin/env node' },

@@ -30,6 +30,8 @@ const shipped = [
   'extension/dist/cli/main.js',
   'extension/dist/client/extension.js',
   'extension/dist/demo/main.js',
+  'extension/dist/server/documentWorker.js',
+  'extension/dist/server/languageServer.js',
   'extension/dist/server/main.js',
   'extension/dist/server/worker.js',
   'extension/dist/webview/main.js',

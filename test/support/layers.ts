@@ -10,6 +10,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   webview: ['webview', 'server/protocol'],
   server: ['server'],
   'server/common': [],
+  'server/launch': [],
   'server/protocol': [],
   'server/kube': ['server/common'],
   'server/metrics': ['server/common'],

@@ -1,0 +1,18 @@
+/**
+ * The program `etcd-list`: says which Node.js it needs before it loads code that an older one cannot read.
+ * VS Code 1.93 runs it with its own Node.js 20.15.
+ */
+import { join } from 'path';
+import { runProgram } from './runProgram';
+
+/** Each of these runs other functions of the same files, so each has its own cache. */
+const FREQUENT_COMMANDS = ['get', 'token', 'lint', 'explain', 'run', '--version'];
+
+const major = Number(process.versions.node.split('.')[0]);
+if (major >= 20) {
+  const command = FREQUENT_COMMANDS.find((name) => name === process.argv[2]) ?? 'other';
+  runProgram(join(__dirname, 'etcdList.js'), `cli-${command}`);
+} else {
+  console.error(`etcd-list needs Node.js 20.19 or newer; this is ${process.version}.`);
+  process.exitCode = 1;
+}

@@ -1,0 +1,4 @@
+import { join } from 'path';
+import { runProgram } from './runProgram';
+
+runProgram(join(__dirname, 'documentWorker.js'), 'worker');
