@@ -1,7 +1,7 @@
 /** Replaces names of people and addresses. */
 import type { RankedGroup } from './rankCallers';
 
-/** Components of Kubernetes, which are no people. */
+/** Kubernetes components: their names identify no person. */
 const COMPONENT = /^system:(?!serviceaccount:|node:)/;
 
 export function callerNames(groups: RankedGroup[], anonymizes: boolean): RankedGroup[] {

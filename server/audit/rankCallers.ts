@@ -88,7 +88,7 @@ function adviceOf({ shape, requests }: RequestGroup, explanation: Explanation, w
   const fromCache = explanation.alternatives.some(
     ({ name, trail }) => name === 'resourceVersion0' && likelyPath(trail).end.way === 'watchCache',
   );
-  if (fromCache) return 'Add resourceVersion=0: the watch cache answers then.';
+  if (fromCache) return 'Add resourceVersion=0 to use the watch cache.';
   if (shape.limit === '0') return 'Read it in pages, with limit=500.';
   const hasSelector = shape.labelSelector !== '' || shape.fieldSelector !== '';
   if (hasSelector && shape.scope === 'all') return 'Ask for one namespace, to read fewer keys.';

@@ -108,7 +108,7 @@ function endpointsOf({ endpoints, names }: ConnectionPlan) {
     return parseEndpoints(endpoints);
   } catch (error) {
     if (!(error instanceof ConnectionConfigError)) throw error;
-    throw usageError(`${names.endpoints} is refused: ${error.message}`, { cause: error });
+    throw usageError(`${names.endpoints} is invalid: ${error.message}`, { cause: error });
   }
 }
 
@@ -120,10 +120,10 @@ async function tlsFiles({ cacert, cert, key, names }: ConnectionPlan, context: C
     tls.clientKey = await readNamed(names.key, key, context);
     if (Buffer.from(tls.clientKey).includes('ENCRYPTED')) {
       tls.passphrase = await context.askSecret({
-        prompt: `Passphrase of ${cell(key)}: `,
+        prompt: `Passphrase for ${cell(key)}: `,
         elsewhere: {
           what: `the passphrase of ${cell(key)}`,
-          how: 'give --key a file that is not encrypted, with permissions that protect it',
+          how: 'use an unencrypted --key file that only you can read',
         },
       });
     }
@@ -162,7 +162,7 @@ async function passwordOf(plan: ConnectionPlan, user: string, context: Context):
   }
   if (plan.password !== undefined) return plan.password;
   return context.askSecret({
-    prompt: `Password of etcd user ${cell(user)}: `,
+    prompt: `Password for etcd user ${cell(user)}: `,
     elsewhere: {
       what: 'a password',
       how: 'set ETCDCTL_PASSWORD or give --password-file FILE',

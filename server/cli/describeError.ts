@@ -53,7 +53,7 @@ function requestText({ fault }: RequestError): string {
     case 'emptyPrefix':
       return EMPTY_PREFIX;
     case 'namespaceOfPrefix':
-      return '--namespace does not go with a prefix: append the namespace to the prefix';
+      return '--namespace cannot be used with a prefix: append the namespace to the prefix';
     case 'options':
       return `invalid options: ${fault.problems.map(({ message }) => cell(message)).join('; ')}`;
     case 'invalidName':
@@ -127,7 +127,7 @@ const byCode: Readonly<Record<StoreErrorCode, Explain>> = {
     failed(
       `${cell(error.message)}: etcd's answers contradict each other; check for a proxy between you and etcd`,
     ),
-  otherHistory: (error) => failed(`the watch cannot go on: ${cell(error.message)}`),
+  otherHistory: (error) => failed(`the watch cannot continue: ${cell(error.message)}`),
   invalidKey: (error) =>
     usage(
       `${cell(error.message)}: keys cannot have empty, "." or ".." parts; check the name or prefix`,
@@ -223,8 +223,8 @@ function overBudget(error: StoreError): string {
 }
 
 const FLAGS: Partial<Record<EtcdErrorCode, (message: string, endpoint: string) => string>> = {
-  deadline: () => ' The flag is --command-timeout.',
-  userEmpty: () => ' The flags are --user and --password-file.',
+  deadline: () => ' Set the timeout with --command-timeout.',
+  userEmpty: () => ' Use --user and --password-file.',
   tls: tlsRemedy,
   unavailable: (message, endpoint) => {
     if (message.includes('expects TLS')) return WANTS_TLS;
@@ -235,7 +235,7 @@ const FLAGS: Partial<Record<EtcdErrorCode, (message: string, endpoint: string) =
 
 const NO_ETCD_HERE =
   ' Name your etcd with --endpoints, or start a demo here with "etcd-list demo --port 2379".';
-const OTHER_ADDRESS = ' The flag is --endpoints. "etcd-list doctor" finds the cause.';
+const OTHER_ADDRESS = ' Check --endpoints, or run "etcd-list doctor" to find the cause.';
 
 const WANTS_TLS = ' For TLS, write https:// before the endpoint.';
 

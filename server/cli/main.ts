@@ -79,7 +79,7 @@ process.on('uncaughtException', lastResort);
 process.on('unhandledRejection', lastResort);
 process.on('beforeExit', endedEarly);
 
-/** Ends the process once what was said on standard error is out: pipes may be slow. */
+/** Ends the process once standard error is flushed: pipes may be slow. */
 function end(code: ExitCode): void {
   process.stderr.write('', () => process.exit(code));
 }

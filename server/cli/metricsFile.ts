@@ -9,13 +9,13 @@ import { shownName } from './readText';
 const REASONS: ReadonlyMap<string, string> = new Map([
   ['ENOENT', 'there is no such folder'],
   ['EISDIR', 'it is a folder'],
-  ['ENOTDIR', 'a part of its path is no folder'],
-  ['EACCES', 'this user may not write it'],
-  ['EPERM', 'this user may not write it'],
+  ['ENOTDIR', 'part of its path is not a folder'],
+  ['EACCES', 'permission denied'],
+  ['EPERM', 'permission denied'],
   ['EROFS', 'the disk is read-only'],
   ['ENOSPC', 'no space is left'],
   ['EDQUOT', 'the disk quota is used up'],
-  ['ENXIO', 'nobody reads this pipe'],
+  ['ENXIO', 'the pipe has no reader'],
 ]);
 
 function sentence(path: string, error: unknown): string {
@@ -27,7 +27,7 @@ function sentence(path: string, error: unknown): string {
 const FLAGS = constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC | constants.O_NONBLOCK;
 
 /**
- * The file is opened before `work`, so that one that cannot be written is told before anything is read,
+ * The file is opened before `work`, so that an unwritable file is reported before anything is read,
  * and written after it, also when it fails. The failure of `work` comes before that of the file.
  */
 export async function withMetricsFile<T>(

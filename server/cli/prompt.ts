@@ -15,7 +15,7 @@ export interface SecretInput {
 
 export interface SecretQuestion {
   readonly prompt: string;
-  /** What is missing, and how it is given where nobody can be asked. */
+  /** The missing secret, and how to supply it without a terminal. */
   readonly elsewhere: { readonly what: string; readonly how: string };
 }
 

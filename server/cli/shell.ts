@@ -5,7 +5,7 @@ export { shellWord };
 
 /** How this run was started. */
 export interface Invocation {
-  /** What stands before the arguments: `etcd-list`, or `npm start --` in a checkout. */
+  /** The command before the arguments: `etcd-list`, or `npm start --` in a checkout. */
   readonly program: string;
   readonly argv: readonly string[];
   /** The connection has no TLS: commands say so, whatever the variables where they are pasted. */

@@ -4,13 +4,13 @@ import { cell } from './output/text';
 const REASONS: ReadonlyMap<string, string> = new Map([
   ['ENOENT', 'there is no such file'],
   ['EISDIR', 'it is a folder'],
-  ['ENOTDIR', 'a part of its path is no folder'],
-  ['EACCES', 'this user may not read it'],
-  ['EPERM', 'this user may not read it'],
-  ['ELOOP', 'its links lead round in a circle'],
+  ['ENOTDIR', 'part of its path is not a folder'],
+  ['EACCES', 'permission denied'],
+  ['EPERM', 'permission denied'],
+  ['ELOOP', 'its symbolic links form a loop'],
   ['ENAMETOOLONG', 'its name is too long'],
   ['EMFILE', 'too many files are open'],
-  ['EIO', 'the disk does not give it'],
+  ['EIO', 'input/output error'],
   ['NOT_A_FILE', 'it is neither a file nor a pipe'],
 ]);
 

@@ -12,7 +12,7 @@ export function isUnreadable(error: unknown): error is StoreError {
   return isStoreError(error) && CODES.has(error.code);
 }
 
-/** Objects that are named; how many more there are is said. */
+/** Objects to name; the rest is counted. */
 const NAMED_OBJECTS = 10;
 
 /** One sentence of one object; of several a line each. `hint` is what to do about it, empty for nothing. */

@@ -78,12 +78,12 @@ async function fill<T>(cache: WatchCache<T>, { context, name }: ServingAsk): Pro
 
 function estimateText(name: string, { objects, bytes, limitBytes }: CacheEstimate): string {
   const size = `about ${printSize(Math.round(bytes))}`;
-  return `a watch cache of ${name} is filled: ${plural(Number(objects), 'object')}, ${size} of at most ${printSize(limitBytes)}`;
+  return `filling a watch cache of ${name}: ${plural(Number(objects), 'object')}, ${size} of at most ${printSize(limitBytes)}`;
 }
 
 function filledText(status: CacheStatus, ms: number): string {
   const { objects, bytes, revision, supportsProgress } = status;
   const what = `it holds ${plural(objects, 'object')} (${printSize(bytes)}) as of revision ${revision}, after ${printMs(ms)}`;
   if (supportsProgress) return what;
-  return `${what}; lists without a resource version go to etcd, whose version does not tell soundly how far a watch is`;
+  return `${what}; lists without a resource version go to etcd, because this etcd version does not report watch progress reliably`;
 }

@@ -33,7 +33,7 @@ export class AnswerHash {
 const MARKS = 4096;
 
 /**
- * The answer that the others are held against: its hash, and marks of it on the way, at most 4,096 at
+ * The answer that the others are compared with: its hash, and marks of it on the way, at most 4,096 at
  * equal distances that double when they are used up.
  */
 export class FirstAnswer {
@@ -67,7 +67,7 @@ export class FirstAnswer {
   }
 }
 
-/** Where the first difference lies: behind `agreed` objects that are the same, and up to `until`. */
+/** Where the first difference is: after `agreed` equal objects, and up to `until`. */
 export interface Stretch {
   readonly agreed: number;
   readonly until: number;

@@ -41,18 +41,18 @@ export class AnswersDifferError extends Error {
 }
 
 function sentenceOf([first, second]: readonly [WayName, WayName], found: Difference): string {
-  const differ = `the answers by ${first} and by ${second} differ at one revision`;
+  const differ = `${first} and ${second} returned different results at the same revision`;
   switch (found.kind) {
     case 'token':
-      return `${differ}: the objects are the same, and the continue tokens are ${told(found.first)} and ${told(found.second)}`;
+      return `${differ}: the objects are the same, but the continue tokens are ${tokenText(found.first)} and ${tokenText(found.second)}`;
     case 'passing':
-      return `${differ}, somewhere in objects ${found.from} to ${found.until}, and were the same when both were read again: what stands between does not always give the same`;
+      return `${differ}, somewhere in objects ${found.from} to ${found.until}, but agreed on a second read: etcd, or a proxy in front of it, answers inconsistently`;
     case 'object':
       return `${differ}, first in object ${found.place}: ${first} gave ${shown(found.first, found)}, ${second} gave ${shown(found.second, found)}`;
   }
 }
 
-const told = (token: string): string => (token === '' ? 'none' : `"${token}"`);
+const tokenText = (token: string): string => (token === '' ? 'none' : `"${token}"`);
 
 function shown(
   print: ObjectPrint | undefined,
@@ -61,7 +61,7 @@ function shown(
     second,
   }: { readonly first?: ObjectPrint | undefined; readonly second?: ObjectPrint | undefined },
 ): string {
-  if (print === undefined) return 'no more';
+  if (print === undefined) return 'no more objects';
   const name = `${keyText(print.key)} at revision ${print.modRevision}`;
   const isSame = first !== undefined && second !== undefined && isSameKey(first, second);
   return isSame ? `${name} with a value of SHA-256 ${print.hash}` : name;

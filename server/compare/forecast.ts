@@ -1,4 +1,4 @@
-/** What each way would read, before anything is read: from a bounded sample, for matches that stand evenly. */
+/** Estimates from a sample what each way would read, assuming evenly spread matches. */
 import {
   doubling,
   naive,
@@ -43,7 +43,7 @@ function adaptive(limit: number): Pager {
   };
 }
 
-/** Of a sample without a match, half a one: there may be some that were not looked at. */
+/** A sample without a match counts as half a match: objects outside it may match. */
 function placementOf({ looked, matched, filtered, at: known }: Sample): Placement {
   if (!filtered) return ALL;
   if (known !== undefined) return at(known);

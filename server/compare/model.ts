@@ -12,7 +12,7 @@ export interface RunFigures {
   readonly examined: number;
   readonly evaluated: number;
   readonly returned: number;
-  /** Reply messages as received. What was on its way when a stream was left is in none of them. */
+  /** Reply messages as received. Excludes data in flight when a stream was closed. */
   readonly bytes: number;
   readonly largestReplyBytes: number;
   readonly durationMs: number;
@@ -49,12 +49,12 @@ export interface RunPlace {
   readonly of: number;
 }
 
-/** A comparison that came to no end. */
+/** A comparison that did not finish. */
 export class ComparisonFailedError extends Error {
   override readonly name = 'ComparisonFailedError';
   constructor(
     override readonly cause: unknown,
-    /** As far as it came. */
+    /** The results so far. */
     readonly comparison: Comparison,
   ) {
     super(cause instanceof Error ? cause.message : String(cause), { cause });

@@ -93,7 +93,7 @@ export class TokenLeadError extends Error {
   override readonly name = 'TokenLeadError';
   constructor(key: Uint8Array) {
     super(
-      `the continue token cannot carry the key ${keyText(key)} exactly, since tokens carry only keys that are UTF-8 and clean paths: compare one list instead of all to the end`,
+      `the continue token cannot carry the key ${keyText(key)} exactly, because it is not UTF-8 or not a clean path: compare one page instead of all pages`,
     );
   }
 }

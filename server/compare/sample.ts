@@ -1,4 +1,4 @@
-/** What is known of a list before it is compared: its keys, their size, and how many match, from a bounded sample. */
+/** Samples a list before a comparison: number of keys, their size, and how many match. */
 import { spreadSample, type PlaceRead, type SampledRange } from '../store/spreadSample';
 import { isUnfiltered } from '../store/predicate';
 
@@ -7,11 +7,11 @@ export interface Sample {
   readonly keys: number;
   /** Mean bytes of a key in a reply. */
   readonly bytesPerKey: number;
-  /** Objects looked at. */
+  /** Objects sampled. */
   readonly looked: number;
   readonly matched: number;
   readonly filtered: boolean;
-  /** Keys, counted from 1, at which matches stand; only where all were looked at. */
+  /** Positions of the matches, from 1; only if every object was read. */
   readonly at?: readonly number[];
 }
 

@@ -54,7 +54,7 @@ function lineOf(compared: ComparedWay, columns: readonly Column<RunFigures>[]): 
   if (unsupported) return { name: way, why: 'not supported: this etcd has no RangeStream' };
   const shown = figures ?? broken;
   if (shown === undefined) return { name: way, why: 'not run' };
-  const time = figures === undefined ? 'broken off' : msText(medianOf(durationsMs));
+  const time = figures === undefined ? 'incomplete' : msText(medianOf(durationsMs));
   return [way, ...columns.map(({ cell }) => cell(shown)), time];
 }
 

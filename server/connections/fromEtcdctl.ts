@@ -90,7 +90,7 @@ function commandsOf(text: string): Word[][] {
     for (const { text: word, isCertain } of words) {
       // The command of a shell: sh -c "etcdctl …".
       if (/\betcdctl\s/.test(word.text)) commands.push(...commandsOf(word.text));
-      // An input box of one line joins lines: a backslash at their end then stands before a blank.
+      // An input box of one line joins lines: a backslash at their end is then followed by a space.
       else command.push({ text: word.text.trim(), isCertain });
     }
     // PowerShell goes on in the next line without a backslash.
@@ -126,7 +126,7 @@ function flagsOf(words: readonly Word[]): Values {
 function expanded(name: string, value: string, isCertain: boolean): string {
   if (isCertain) return value;
   throw new ImportError(
-    `The value of ${name} has a shell variable or command. Write the value itself into the text.`,
+    `The value of ${name} has a shell variable or command. Replace it with its value.`,
   );
 }
 

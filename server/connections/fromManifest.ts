@@ -25,7 +25,7 @@ export async function connectionFromManifest(
   if (etcd !== undefined) return fromEtcd(etcd, exists);
   if (containers.some((container) => container.flag('config-file') !== undefined)) {
     throw new ImportError(
-      `This etcd has its settings in the file of --config-file. Choose the kube-apiserver.yaml beside it.`,
+      `This etcd reads its settings from --config-file. Choose the kube-apiserver.yaml beside it.`,
     );
   }
   throw new ImportError(

@@ -46,7 +46,7 @@ function certificateProblem(
     case 'ERR_TLS_CERT_ALTNAME_INVALID':
       return {
         text: `not for ${host}: ${about}`,
-        fix: `Use a name or address of the certificate as endpoint${words.serverName === undefined ? '' : `, or write one in ${words.serverName}`}.`,
+        fix: `Connect with a name or address that is in the certificate${words.serverName === undefined ? '' : `, or set one in ${words.serverName}`}.`,
       };
     case 'CERT_HAS_EXPIRED':
       return {
@@ -65,7 +65,7 @@ function certificateProblem(
         fix:
           tls?.rootCertificate === undefined
             ? `Give the certificate of the CA ${signerOf(certificate)} with ${words.ca}.`
-            : `The file of ${words.ca} has another CA. Give the certificate of ${signerOf(certificate)}.`,
+            : `${words.ca} names a different CA. Give the certificate of ${signerOf(certificate)}.`,
       };
   }
 }
@@ -76,7 +76,7 @@ export function clientCertificate(reason: string, { tls, words }: Subject, now: 
     return {
       field: 'clientCertificate',
       text: `the server requires a client certificate (${cellText(reason)})`,
-      fix: `Give one that the server trusts with ${words.clientCertificate}. With kubeadm: healthcheck-client.crt and .key in /etc/kubernetes/pki/etcd.`,
+      fix: `Set ${words.clientCertificate} to a certificate that the server trusts. With kubeadm: healthcheck-client.crt and .key in /etc/kubernetes/pki/etcd.`,
     };
   }
   const expired = expiredOn(tls.clientCertificate, now);
@@ -90,6 +90,6 @@ export function clientCertificate(reason: string, { tls, words }: Subject, now: 
   return {
     field: 'clientCertificate',
     text: `the server refuses the client certificate (${cellText(reason)})`,
-    fix: `Give one that the CA of this etcd signed for clients with ${words.clientCertificate}.`,
+    fix: `Set ${words.clientCertificate} to a client certificate signed by this etcd's CA.`,
   };
 }

@@ -29,10 +29,10 @@ import {
 const NOT_CHECKED: Finding = { text: 'not checked', skipped: true };
 
 const OTHER_SERVICE =
-  "Check the port: this is another service, or a proxy that does not pass gRPC on. etcd's own is 2379.";
+  'Check the port: this is another service, or a proxy that does not forward gRPC. etcd uses 2379 for clients.';
 
 const withoutHttp2 = (reason: string): Finding => ({
-  text: `the server does not speak it (${cellText(reason)})`,
+  text: `not supported by the server (${cellText(reason)})`,
   fix: OTHER_SERVICE,
 });
 
@@ -152,7 +152,7 @@ class ConnectionChecks {
   private async findHttp2(): Promise<Finding> {
     try {
       await openHttp2(this.opened, this.limited());
-      return { text: 'the server speaks it' };
+      return { text: 'supported' };
     } catch (error) {
       this.signal.throwIfAborted();
       if (this.subject.tls === undefined && (await this.speaksTls())) {

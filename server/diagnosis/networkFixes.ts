@@ -32,7 +32,10 @@ const CODES: ReadonlyMap<string, Failure> = new Map([
   ['ENOENT', { text: 'there is no such socket', fix: 'Check the path, and that the server runs.' }],
   [
     'EACCES',
-    { text: 'this user may not open the socket', fix: 'Run as a user who may, such as root.' },
+    {
+      text: 'this user may not open the socket',
+      fix: 'Run as a user with access to it, such as root.',
+    },
   ],
 ]);
 
@@ -65,6 +68,6 @@ export const isPlainPort = (reason: string): boolean =>
   /wrong version number|packet length too long|record layer|http request/i.test(reason);
 
 export const plainPort = (words: ConnectionWords): Finding => ({
-  text: 'the port speaks plain text',
+  text: 'the port does not use TLS',
   fix: `Write http:// before the endpoint and leave out ${words.tls}.`,
 });

@@ -76,7 +76,7 @@ async function opened<S extends Socket>(
   event: 'connect' | 'secureConnect',
   signal: AbortSignal,
 ): Promise<S> {
-  // A socket may fail again after somebody was told.
+  // A socket may fail again after its first error was reported.
   socket.on('error', () => undefined);
   try {
     await once(socket, event, { signal });

@@ -56,7 +56,8 @@ export class MisplacedNotes {
       const text = utf8Lossy(key);
       if (text.endsWith(`/${path}`)) continue;
       this.count++;
-      if (this.count > MOST_NOTES) return [...notes, 'More objects have names unlike their keys.'];
+      if (this.count > MOST_NOTES)
+        return [...notes, 'More objects have a name that differs from their key.'];
       notes.push(`The object at ${text} is named ${JSON.stringify(path)}.`);
     }
     return notes;

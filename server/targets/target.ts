@@ -106,7 +106,7 @@ function decodeIfObject(value: Uint8Array, fields: SelectableFields): StoredValu
 }
 
 function attributesOf({ object }: StoredValue) {
-  if (object === undefined) throw new DecodeError('the value is no Kubernetes object');
+  if (object === undefined) throw new DecodeError('the value is not a Kubernetes object');
   return objectAttributes(object);
 }
 

@@ -137,7 +137,7 @@ describe('wrong usage exits with 2', () => {
     [
       'a namespace for a prefix',
       ['/registry/pods/', '-n', 'web'],
-      '--namespace does not go with a prefix',
+      '--namespace cannot be used with a prefix',
     ],
     ['an empty prefix', ['/'], 'an empty prefix would read every key'],
     ['a negative limit', ['pods', '--limit=-1'], '--limit -1 must not be negative'],

@@ -102,20 +102,25 @@ describe('bad input', () => {
       [[], '', 2, 'FILE is missing'],
       [['absent.txt'], '', 2, 'absent.txt cannot be read: there is no such file'],
       [['.'], '', 2, 'cannot be read: it is a folder'],
-      [['-'], '', 1, 'standard input is empty: give what "kubectl get --raw /metrics" prints'],
-      [['-'], 'up 1\n', 1, 'standard input holds metrics, and none of lists'],
-      [['-'], '{"a":1}', 1, 'standard input is no text of metrics'],
+      [['-'], '', 1, 'standard input is empty: use the output of "kubectl get --raw /metrics"'],
+      [['-'], 'up 1\n', 1, 'standard input has no list metrics'],
+      [['-'], '{"a":1}', 1, 'standard input is not in Prometheus text format'],
       [['-'], '{"status":"error","error":"no query"}', 1, 'answered with an error: no query'],
-      [['-'], 'a\0', 1, 'standard input is not read: it is no text'],
+      [['-'], 'a\0', 1, 'standard input cannot be read: it is not text'],
       [['-', '-'], '', 2, 'standard input is given twice'],
       [['-', '--since', '-'], '', 2, 'standard input is given twice'],
-      [['-', '--sort=size'], '', 2, '--sort "size" is none of fetched, evaluated, requests, time'],
+      [
+        ['-', '--sort=size'],
+        '',
+        2,
+        '--sort "size" must be one of fetched, evaluated, requests, time',
+      ],
       [['-', '--top=0'], '', 2, '--top must be above 0'],
       [['-', '--top=x'], '', 2, '--top "x" is not a whole number'],
       [['-', '--interval=5s'], '', 2, '--interval needs --since'],
       [['-', '--since=1.37.txt', '--interval=soon'], '', 2, 'is not a duration'],
       [['1.37-older.txt', '--since=1.37.txt'], '', 1, 'swap the two scrapes'],
-      [['-o', 'xml', '-'], '', 2, '--output "xml" is none of table, json'],
+      [['-o', 'xml', '-'], '', 2, '--output "xml" must be one of table, json'],
     ];
     for (const [args, input, code, sentence] of cases) {
       const result = await metrics(args, input);
@@ -129,9 +134,10 @@ describe('bad input', () => {
     const at = whole.indexOf('resource="secrets",storage="etcd"} 54000');
     const result = await metrics(['-'], whole.slice(0, at));
     expect(result.code).toBe(0);
-    expect(result.stdout).toMatch(/^pods .* not known$/m);
+    expect(result.stdout).toMatch(/^pods .* unknown$/m);
+    expect(result.stdout).toContain('the scrape has no count of fetched or returned objects');
     expect(result.stderr).toMatch(
-      /^warning: stdin:\d+: skipped: it ends within its labels: the text ends in the middle of it$/m,
+      /^warning: stdin:\d+: skipped: its labels are not closed: the text ends in the middle of it$/m,
     );
   });
 

@@ -253,7 +253,7 @@ describe.skipIf(scriptMissing)('on a terminal', () => {
   ];
 
   it('asks for the password without showing it', async () => {
-    const prompt = 'Password of etcd user root: ';
+    const prompt = 'Password for etcd user root: ';
     const { text } = await onTerminal(get('--user=root'), [[prompt, 'hunter2\r']]);
     expect(text).toContain(prompt);
     expect(text).not.toContain('hunter2');

@@ -45,7 +45,7 @@ describe('a list from a watch cache', () => {
 
   it('tells what the cache took, and asks etcd for its revision only', async () => {
     const { stderr } = await cached('pods', '--limit=3', '--receipt=json', '-o', 'name');
-    expect(stderr).toMatch(/^note: a watch cache of pods is filled: 1,000 objects, about /);
+    expect(stderr).toMatch(/^note: filling a watch cache of pods: 1,000 objects, about /);
     expect(stderr).toMatch(/^note: it holds 1,000 objects \(.* MB\) as of revision /m);
     const { requests, total } = receiptOf(stderr);
     expect(requests.map(({ operation }) => operation)).toEqual(['getCurrentResourceVersion']);
@@ -191,7 +191,7 @@ describe.skipIf(has34)('on etcd 3.4', () => {
         ...['--serve-from=watch-cache', '--endpoints', old.endpoint],
       ]);
       expect([code, lines(stdout).length]).toEqual([0, 5]);
-      expect(stderr).toContain('lists without a resource version go to etcd, whose version');
+      expect(stderr).toContain('lists without a resource version go to etcd, because');
       const { requests, total } = receiptOf(stderr);
       expect(requests.map(({ operation }) => operation)).toEqual(['list']);
       expect(total?.['servedBy']).toBe('mixed');

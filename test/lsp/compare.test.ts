@@ -96,6 +96,6 @@ it('a comparison that is stopped ends the etcd call, and tells what was read til
   const { text, failure } = await running;
   expect(failure).toMatchObject({ code: 'cancelled' });
   expect(text).toMatch(/^pages +4 +75 /m);
-  expect(text).toMatch(/^naive .*broken off$/m);
+  expect(text).toMatch(/^naive .*incomplete$/m);
   expect(text).toMatch(/^adaptive {2}not run$/m);
 });

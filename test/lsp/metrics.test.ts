@@ -187,9 +187,9 @@ describe('scrapes', () => {
       [() => read(client, [{ kind: 'parts', scrape: 'never' }]), 'This text is gone'],
       [
         () => read(client, [{ kind: 'file', path: join(dir, 'x\u202e.txt') }]),
-        'x\\u202e.txt holds metrics',
+        'x\\u202e.txt has no list metrics',
       ],
-      [() => sent(client, 'a\0b'), 'it is no text'],
+      [() => sent(client, 'a\0b'), 'it is not text'],
       [() => read(client, []), '"newer" of the parameters is empty'],
       [() => client.request('etcdList/readMetrics', null as never), 'must be an object'],
       [

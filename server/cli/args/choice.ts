@@ -9,7 +9,7 @@ export function oneOf<T extends string>(flag: string, text: string, allowed: rea
   if (found !== undefined) return found;
   const close = nearest(text, allowed, 1)[0];
   const hint = close === undefined ? '' : `; did you mean ${close}?`;
-  throw usageError(`${flag} "${cell(text)}" is none of ${allowed.join(', ')}${hint}`);
+  throw usageError(`${flag} "${cell(text)}" must be one of ${allowed.join(', ')}${hint}`);
 }
 
 /** Formats of kubectl that print parts of an object. */
@@ -18,12 +18,12 @@ const PARTS = /^(?:jsonpath|go-template|template|custom-columns)/;
 export function outputFormatOf(text: string | undefined): OutputFormat {
   const [parts] = PARTS.exec(text ?? '') ?? [];
   if (parts === undefined) return oneOf('--output', text ?? 'table', outputFormats);
-  throw usageError(`there is no -o ${parts}: use -o json and jq`);
+  throw usageError(`-o ${parts} is not supported: use -o json and jq`);
 }
 
 export function namespaceOf(text: string): string {
   if (text === '' || text === '.' || text === '..' || text.includes('/')) {
-    throw usageError(`--namespace "${cell(text)}" is not the name of a namespace`);
+    throw usageError(`--namespace "${cell(text)}" is not a valid namespace name`);
   }
   return text;
 }

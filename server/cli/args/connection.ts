@@ -35,7 +35,7 @@ const flags: readonly (readonly [string, string])[] = [
   ['--endpoints <list>', `etcd endpoints, separated by commas (default: "${DEFAULT_ENDPOINT}")`],
   [
     '--from-manifest <file>',
-    'Connect as an etcd.yaml or kube-apiserver.yaml does, or with a folder of certificates',
+    'Take the connection from etcd.yaml, kube-apiserver.yaml or a certificate folder',
   ],
   [
     '--snapshot <file>',
@@ -214,7 +214,9 @@ function refuseBesideSnapshot(given: ConnectionFlags): void {
     /^--(?:endpoints|from-manifest|cacert|cert|key|user|password-file)=/.test(word),
   );
   if (other === undefined) return;
-  throw usageError(`--snapshot reads a file, so ${other.replace(/=.*/s, '')} does not go with it`);
+  throw usageError(
+    `--snapshot reads a file, so ${other.replace(/=.*/s, '')} cannot be used with it`,
+  );
 }
 
 function refuseSecrets(given: ConnectionFlags, hasPassword: boolean): void {

@@ -98,7 +98,7 @@ export const tokenEncodeHelp: HelpText = {
   # Start after the last key that was read, as the API server does
   etcd-list token encode --rv 84213 --key /registry/pods/web/nginx-1 --prefix /registry/pods/`,
   notes: `
---rv -1 stands for the latest revision.`,
+--rv -1 means the latest revision.`,
 };
 
 export const probeHelp: HelpText = {
@@ -242,9 +242,9 @@ export const metricsHelp: HelpText = {
   # Compare several API servers
   etcd-list metrics a.txt b.txt --by-server`,
   notes: `
-Reads Prometheus text or OpenMetrics from any Kubernetes version, and contacts no server. Lists that
-read etcd are ranked by the objects read for each one returned. Lists from the watch cache have a
-table of their own. Rates need timestamps in the scrapes, or --interval.
+Reads Prometheus text or OpenMetrics from any Kubernetes version. Only --context contacts a server.
+Lists that read etcd are ranked by the objects read for each one returned. Lists from the watch
+cache have a table of their own. Rates need timestamps in the scrapes, or --interval.
 The exit code is 1 if a file has no metrics of lists.`,
 };
 

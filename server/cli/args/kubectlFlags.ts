@@ -1,7 +1,7 @@
 /** kubectl's flags that `etcd-list` does not have, and what to do instead. */
 
 const CONNECTS =
-  'etcd-list connects to etcd, not to an API server. Use --endpoints or --from-manifest';
+  'connect to etcd with --endpoints or --from-manifest. Only get, usage and metrics can ask an API server, with --context';
 const ONCE = 'a list is read once. To see changes, run it again';
 const AS_JSON = 'use -o json and jq';
 const LABELS = 'use -o wide to see the labels';

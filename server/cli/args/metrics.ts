@@ -33,14 +33,14 @@ export function addMetricsFlags(command: Command): void {
     .option('--context <name>', 'Read the metrics of this kubectl context instead of files')
     .option(
       '--interval <duration>',
-      'With --context, read twice and show only what happened between; else the time between two files',
+      'Time between two scrapes; with --context, scrape twice and show the difference',
     )
     .option(
       '-o, --output <format>',
       `Output format: ${metricsFormats.join('|')} (default: "table")`,
     )
     .option('--sort <by>', `Order of the rows: ${SORTS.join('|')} (default: "fetched")`)
-    .option('--by-server', 'Show each API server in rows of its own')
+    .option('--by-server', 'Show each API server separately')
     .option('--top <n>', 'Show at most n rows of each table');
 }
 
@@ -86,7 +86,7 @@ function refuseFiles(files: readonly string[], since: readonly string[]): void {
 
 function topOf(text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
-  const top = Number(parseCount('--top', text, 'give how many rows are shown'));
+  const top = Number(parseCount('--top', text, 'give the number of rows'));
   if (top === 0) throw usageError('--top must be above 0');
   return top;
 }

@@ -217,7 +217,7 @@ function addReads(program: Command, add: Add, options: ParseOptions, accept: Acc
       accept({ command: name, connection: connectionPlan(given, options.env) });
     });
   }
-  const usage = add(program, 'usage', help.usageHelp, 'Find out what takes the space in etcd');
+  const usage = add(program, 'usage', help.usageHelp, 'Show what takes up space in etcd');
   addUsageFlags(usage);
   usage.action((given: UsageFlags) => {
     accept(usagePlan(given, options.env));
@@ -314,7 +314,7 @@ function addDemo(command: Command, accept: Accept): void {
 }
 
 function demoPlan(run: readonly string[], given: DemoFlags): DemoPlan {
-  const pods = parseCount('--pods', given.pods, 'give how many pods the demo has, or 0 for none');
+  const pods = parseCount('--pods', given.pods, 'give the number of pods, or 0 for none');
   const port = parseCount('--port', given.port, 'give a port up to 65535, or 0 for any');
   const seed = parseCount('--seed', given.seed, 'give a number from 0 to 4294967295');
   if (pods > 1_000_000n)

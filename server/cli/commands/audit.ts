@@ -76,10 +76,7 @@ async function readLog(file: string, tally: CallerTally, context: Context): Prom
   }
   lines.end();
   if (unread > 0) {
-    warn(
-      context,
-      `${shownName(file)}: ${plural(unread, 'line')} could not be read and are missing`,
-    );
+    warn(context, `${shownName(file)}: skipped ${plural(unread, 'unreadable line')}`);
   }
 }
 
@@ -103,7 +100,7 @@ async function scrapeOf(
     return reader.end();
   } catch (error) {
     if (!(error instanceof ScrapeError)) throw error;
-    throw failure(`${shownName(file)} is not read: ${error.message}`, { cause: error });
+    throw failure(`${shownName(file)} cannot be read: ${error.message}`, { cause: error });
   }
 }
 

@@ -62,7 +62,7 @@ async function comparedOf(
 async function agrees(compared: Compared): Promise<boolean> {
   const { plan, context, prepared, session } = compared;
   const { target } = prepared;
-  context.notes.status('counting the keys and looking at some …');
+  context.notes.status('counting and sampling the keys …');
   const sample = await sampleOf(compared);
   const { limit, toTheEnd, ways, rounds } = plan;
   const forecasts = forecastOf(sample, { ways, limit: Number(limit), toTheEnd });
@@ -82,7 +82,7 @@ function mayBeKey({ list: { request } }: ComparePlan): boolean {
   return isPrefix(request) && !request.resource.endsWith('/');
 }
 
-const MAYBE_KEY = 'nothing lies below this prefix; if it is a key itself, use "etcd-list get"';
+const MAYBE_KEY = 'no keys have this prefix; to read a single key, use "etcd-list get"';
 
 function sampleOf({ context, session, prepared }: Compared): Promise<Sample> {
   const { target, options, keyPrefix } = prepared;
@@ -152,7 +152,7 @@ async function tell({ plan, context, prepared }: Compared, comparison: Compariso
   context.notes.line(samenessText(comparison, plan.toTheEnd));
 }
 
-/** Of a comparison that came to no end; not where rows go, which may be closed by now. */
+/** Results of an unfinished comparison. Standard output may be closed by now, so they avoid it. */
 function tellSoFar({ plan, context }: Compared, comparison: Comparison): void {
   if (closedByReader(context.signal)) return;
   context.notes.clearStatus();

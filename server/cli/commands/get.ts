@@ -236,7 +236,7 @@ function resumeLine(
   written: number,
   { invocation, style }: Pick<Context, 'invocation' | 'style'>,
 ): string {
-  const again = written === 0 ? '' : `, which brings ${plural(written, 'row')} again`;
+  const again = written === 0 ? '' : `, which prints ${plural(written, 'row')} again`;
   const command = continueCommand(invocation, token);
-  return `${style.bold(`to go on where it stopped${again}:`)} ${command}`;
+  return `${style.bold(`to resume${again}:`)} ${command}`;
 }

@@ -45,7 +45,7 @@ function reportOf(
   }
 }
 
-/** One after another. What could not be read in them is said. */
+/** Reads the files in order, and warns about skipped lines. */
 async function scrapesOf(files: readonly string[], context: Context): Promise<Scrape[]> {
   const scrapes: Scrape[] = [];
   for (const file of files) scrapes.push(await scrapeOf(file, context));
@@ -115,7 +115,7 @@ async function parsed(
     signal.throwIfAborted();
     if (error instanceof CliError) throw error;
     if (error instanceof ScrapeError) {
-      throw failure(`${shownName(file)} is not read: ${error.message}`, { cause: error });
+      throw failure(`${shownName(file)} cannot be read: ${error.message}`, { cause: error });
     }
     const unreadable = new UnreadableFileError(file, whyUnreadable(error, Infinity));
     throw usageError(unreadable.message, { cause: error });
@@ -124,7 +124,7 @@ async function parsed(
 
 const nameOf = (file: string): string => (file === STDIN ? 'stdin' : file);
 
-/** Lines that are told; how many more there are is said. */
+/** Skipped lines to report one by one; the rest is counted. */
 const TOLD_FAULTS = 5;
 
 function sayFaults({ source, faults, faultCount, openEnd }: Scrape, context: Context): void {

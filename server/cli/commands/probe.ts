@@ -82,7 +82,7 @@ function rangeStreamLines(probe: RangeStreamProbe): string[] {
   }
 }
 
-/** REVISION and DB SIZE stand at the right. */
+/** REVISION and DB SIZE are right-aligned. */
 function layOut(rows: readonly (readonly string[])[]): string {
   const widths = (rows[0] ?? []).map((_, i) =>
     rows.reduce((most, cells) => Math.max(most, textWidth(cells[i] ?? '')), 0),

@@ -36,7 +36,7 @@ async function textOf(file: string, context: Context): Promise<string> {
   }
 }
 
-/** Says what is wrong with the file; one error, or a query that was not looked at, and none is run. */
+/** Reports the file's diagnostics. An error or an unchecked query prevents the whole run. */
 function checkedQueries(
   document: QueryDocument,
   text: string,
@@ -63,8 +63,8 @@ function checkedQueries(
   );
   if (said !== '') context.notes.line(said.trimEnd());
   const file = shownName(plan.file);
-  if (errors > 0) throw usageError(`${file} has ${plural(errors, 'error')}: nothing is run`);
-  if (!isChecked) throw usageError(`not all of ${file} was looked at: nothing is run`);
+  if (errors > 0) throw usageError(`${file} has ${plural(errors, 'error')}: no query was run`);
+  if (!isChecked) throw usageError(`${file} could not be checked completely: no query was run`);
   if (queries.length === 0) throw usageError(`${file} has no queries`);
   return runnable;
 }

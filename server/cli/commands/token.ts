@@ -68,7 +68,7 @@ async function readAtRevision(
   } catch (error) {
     if (!isEtcdError(error) || error.code !== 'compacted') throw error;
     throw new CliError(
-      `410 Expired: ${error.endpoint} has compacted revision ${revision}, of this token: start the list again`,
+      `410 Expired: ${error.endpoint} has compacted revision ${revision}, which this token needs: start the list again`,
       ExitCode.expired,
       { cause: error },
     );
@@ -121,10 +121,10 @@ function encode(plan: Extract<TokenPlan, { command: 'token encode' }>): string {
   }
   const back = decoded(token, plan.prefix);
   if (!equalBytes(back.key, key))
-    throw usageError(`the start key ${keyText(key)} does not fit into a token`);
+    throw usageError(`the start key ${keyText(key)} cannot be encoded in a token`);
   return token;
 }
 
 function outside(plan: { readonly key: string; readonly prefix: string }): string {
-  return `the key ${cell(plan.key.replace(/\0$/, ''))} does not lie below the prefix ${cell(plan.prefix)}`;
+  return `the key ${cell(plan.key.replace(/\0$/, ''))} does not start with the prefix ${cell(plan.prefix)}`;
 }

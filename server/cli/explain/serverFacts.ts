@@ -1,4 +1,4 @@
-/** What is known of the server: its gates as they are given, and its etcd where one may be asked. */
+/** Facts about the server: the given gates and, with a connection, what its etcd supports. */
 import { UNKNOWN_SERVER, type Fact, type ServerFacts } from '../../explain/explainRequest';
 import { createFeatureChecker } from '../../etcd/features';
 import { isEtcdError } from '../../etcd/errors';
@@ -76,7 +76,7 @@ async function rangeStreamOf(
     case 'unknown':
       return {
         answer: undefined,
-        because: `asked, and not known: ${cell(found.reason.replace(/\.$/, ''))}`,
+        because: `the check failed: ${cell(found.reason.replace(/\.$/, ''))}`,
       };
   }
 }

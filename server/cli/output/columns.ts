@@ -16,7 +16,7 @@ export interface ColumnChoice {
   readonly namespaces: boolean;
   /** Thousands separators, for people. */
   readonly grouped: boolean;
-  /** Labels of what stands under a Secret's key and is none are shown too. */
+  /** Also show the labels of other kinds stored under a Secret's key. */
   readonly showSecrets: boolean;
   /** Of the resource, for the wide table. */
   readonly columns?: TableColumns | undefined;
@@ -62,7 +62,7 @@ function resourceColumns({ headers, cells }: TableColumns, clock: Clock): Column
 
 const kind: Column = { header: 'KIND', cell: ({ object }) => kindText(object) };
 
-/** The kind of an object; what else a value is, in brackets, where that can be told. */
+/** The kind of an object; for other values, their format in brackets, if known. */
 function kindText({ object, value }: Item['object']): string {
   if (object !== undefined) return cell(object.kind);
   const foreign = foreignEncoding(value);

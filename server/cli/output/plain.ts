@@ -29,7 +29,7 @@ export interface PlainChoice {
 export interface Plain {
   readonly value: JsonObject;
   readonly order: MemberOrder;
-  /** What is thrown once the value is written: it is only a part. */
+  /** Thrown after a partial value is written. */
   readonly fault?: CliError;
 }
 
@@ -78,7 +78,7 @@ function plainObject(
   return { ...plain, fault: failure(text) };
 }
 
-/** A value that is no object. What lies below `/secrets/` may be one that is only damaged. */
+/** A value that is not an object. Below `/secrets/`, it may be a damaged Secret. */
 function plainValue(item: Item, showSecrets: boolean): JsonObject {
   const { value } = item.object;
   const key = jsonKey(item.key);

@@ -5,13 +5,13 @@ import type { Item, RowWriter, Write } from './rows';
 
 export interface Column {
   readonly header: string;
-  /** Numbers stand at the right edge. */
+  /** Numbers are right-aligned. */
   readonly right?: boolean;
   /** Text without control characters. */
   readonly cell: (item: Item) => string;
 }
 
-/** Rows held back at most while the widths are open. */
+/** Most rows to buffer before column widths are fixed. */
 const FIRST_PAGE = 500;
 const GAP = '   ';
 
@@ -31,7 +31,7 @@ export function tableWriter(
     const headers = columns.map((column) => column.header);
     const head = style.bold(layOut(columns, widths, headers));
     const body = lines.map((cells) => layOut(columns, widths, cells));
-    // On a terminal the receipt's lines stand just above.
+    // On a terminal the receipt's lines are just above.
     await write([...(terminal ? [''] : []), head, ...body, ''].join('\n'));
   };
 
@@ -60,7 +60,7 @@ function columnWidths(columns: readonly Column[], lines: readonly (readonly stri
   );
 }
 
-/** The last column is not padded when its text stands at the left. */
+/** The last column is not padded when it is left-aligned. */
 function layOut(
   columns: readonly Column[],
   widths: readonly number[],

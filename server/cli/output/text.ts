@@ -21,7 +21,7 @@ export function shortened(text: string): string {
 const LONG_SENTENCE = 1000;
 const KEPT_END = 400;
 
-/** A sentence that repeats a long text, with the middle of that left out: what is wrong stands at its end. */
+/** Shortens a message that quotes a long text. Cuts the middle, because the reason is at the end. */
 export function clipped(text: string): string {
   const short = shortened(text);
   if (short.length <= LONG_SENTENCE) return short;

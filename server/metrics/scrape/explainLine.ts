@@ -17,21 +17,21 @@ export interface LineExplanation {
   readonly words: VerdictText | undefined;
 }
 
-interface Told {
+interface MetricLine {
   readonly value: number;
   /** `pods`, or the prefix of a cache. */
   readonly resource: string;
   readonly label: (name: string) => string;
 }
 
-type About = (told: Told) => string;
+type About = (line: MetricLine) => string;
 
-const isCached = ({ label }: Told): boolean => label('storage') === 'watchcache';
+const isCached = ({ label }: MetricLine): boolean => label('storage') === 'watchcache';
 
-const lists: About = (told) => {
-  const { value, resource, label } = told;
+const lists: About = (line) => {
+  const { value, resource, label } = line;
   const what = `${grouped(value)} LISTs of ${resource}`;
-  if (isCached(told)) return `${what} were served by the watch cache${indexText(told)}.`;
+  if (isCached(line)) return `${what} were served by the watch cache${indexText(line)}.`;
   const isOld = label('storage') === '';
   return `${what} were read from etcd.${isOld ? REVISION_READS : ''}`;
 };
@@ -39,30 +39,30 @@ const lists: About = (told) => {
 const REVISION_READS =
   ' Before 1.37 each consistent read from the watch cache counts too: it asks etcd for the current revision.';
 
-const fetched: About = (told) =>
-  isCached(told)
-    ? `${grouped(told.value)} objects of the watch cache were looked at for LISTs of ${told.resource}${indexText(told)}. etcd read nothing for them.`
-    : `${grouped(told.value)} objects were read from etcd and sent to the API server for LISTs of ${told.resource}.`;
+const fetched: About = (line) =>
+  isCached(line)
+    ? `${grouped(line.value)} objects in the watch cache were scanned for LISTs of ${line.resource}${indexText(line)}. etcd read nothing for them.`
+    : `${grouped(line.value)} objects were read from etcd and sent to the API server for LISTs of ${line.resource}.`;
 
-const evaluated: About = (told) =>
-  isCached(told)
+const evaluated: About = (line) =>
+  isCached(line)
     ? 'The watch cache does not count what it tests: this is always 0.'
-    : `${grouped(told.value)} of the objects of ${told.resource} that were fetched were decoded and held against the selector.`;
+    : `${grouped(line.value)} fetched objects of ${line.resource} were decoded and tested against the selector.`;
 
 const returned: About = ({ value, resource }) =>
   `${grouped(value)} objects of ${resource} were returned to the clients of these LISTs.`;
 
-function indexText({ label }: Told): string {
-  return label('index') === '' ? '' : ` by its index ${label('index')}`;
+function indexText({ label }: MetricLine): string {
+  return label('index') === '' ? '' : ` using the index ${label('index')}`;
 }
 
 /** A metric of the cache, by its name before 1.37. */
 const ofCache =
   (about: About): About =>
-  (told) =>
+  (line) =>
     about({
-      ...told,
-      label: (name) => (name === 'storage' ? 'watchcache' : told.label(name)),
+      ...line,
+      label: (name) => (name === 'storage' ? 'watchcache' : line.label(name)),
     });
 
 const listSeconds: About = ({ resource, label }) => {
@@ -71,30 +71,33 @@ const listSeconds: About = ({ resource, label }) => {
 };
 
 const OPERATIONS: ReadonlyMap<string, string> = new Map([
-  ['list', 'Pages of LISTs, and what a watch without a watch cache begins with.'],
+  ['list', 'Pages of LISTs, and the initial list of watches that bypass the watch cache.'],
   ['listStream', 'RangeStream calls: LISTs without a limit or without a selector, on etcd 3.7.'],
   ['get', 'Reads of one key.'],
-  ['getCurrentResourceVersion', 'How a consistent read of the watch cache learns what is current.'],
+  [
+    'getCurrentResourceVersion',
+    'Reads of the current revision, for consistent reads from the cache.',
+  ],
 ]);
 
-const operationText = ({ label, resource }: Told): string =>
+const operationText = ({ label, resource }: MetricLine): string =>
   `operation ${label('operation')}, ${resource}. ${OPERATIONS.get(label('operation')) ?? ''}`.trimEnd();
 
-const requests: About = (told) => `${grouped(told.value)} requests to etcd: ${operationText(told)}`;
-const failedRequests: About = (told) =>
-  `${grouped(told.value)} requests to etcd failed: ${operationText(told)}`;
-const requestSeconds: About = (told) => `How long requests to etcd took: ${operationText(told)}`;
+const requests: About = (line) => `${grouped(line.value)} requests to etcd: ${operationText(line)}`;
+const failedRequests: About = (line) =>
+  `${grouped(line.value)} requests to etcd failed: ${operationText(line)}`;
+const requestSeconds: About = (line) => `How long requests to etcd took: ${operationText(line)}`;
 
 const consistent: About = ({ value, resource, label }) => {
-  const end = label('success') === 'false' ? 'failed' : 'were answered';
+  const end = label('success') === 'false' ? 'failed in' : 'were answered by';
   const reads = `${grouped(value)} consistent reads of ${resource}`;
   switch (label('fallback')) {
     case 'true':
-      return `${reads} ${end} by etcd: the watch cache did not see etcd's current revision within 3 s.`;
+      return `${reads} ${end} etcd: the watch cache did not catch up within 3 s.`;
     case 'skipped':
-      return `${reads} were refused with 429: the watch cache did not see etcd's current revision in time.`;
+      return `${reads} were refused with 429: the watch cache did not catch up in time.`;
     default:
-      return `${reads} ${end} by the watch cache.`;
+      return `${reads} ${end} the watch cache.`;
   }
 };
 
@@ -120,8 +123,8 @@ const ABOUT: ReadonlyMap<string, About> = new Map([
 ]);
 
 /**
- * Undefined for a line that tells nothing of lists. `lines` are those of one text that tell of lists of
- * the same resource, in their order; others among them do no harm.
+ * Undefined for a line that is not about lists. `lines` must include the scrape's list metrics of
+ * the same resource, in order. Other lines are ignored.
  */
 export function explainLine(lines: readonly string[], index: number): LineExplanation | undefined {
   const sample = sampleOf(lines[index] ?? '');
@@ -129,7 +132,7 @@ export function explainLine(lines: readonly string[], index: number): LineExplan
   if (sample === undefined || about === undefined) return undefined;
   const fault = countFault(sample.value);
   if (fault !== undefined) {
-    return { about: `This line is left out: ${fault}.`, beside: '', words: undefined };
+    return { about: `This line is skipped: ${fault}.`, beside: '', words: undefined };
   }
   const resource = qualifiedName(resourceOf(sample.labels));
   const label = (name: string): string => sample.labels.get(name) ?? '';
@@ -150,12 +153,12 @@ function sampleOf(line: string): Sample | undefined {
 
 /** The part of a histogram that the line holds. */
 function partText({ name, labels, value }: Sample): string {
-  if (name.endsWith('_sum')) return ` In all ${secondsText(value)}.`;
-  if (name.endsWith('_count')) return ` There were ${grouped(value)}.`;
+  if (name.endsWith('_sum')) return ` Total: ${secondsText(value)}.`;
+  if (name.endsWith('_count')) return ` Count: ${grouped(value)}.`;
   const most = labels.get('le') ?? '';
   if (!name.endsWith('_bucket') || most === '') return '';
   return most === '+Inf'
-    ? ` There were ${grouped(value)}.`
+    ? ` Count: ${grouped(value)}.`
     : ` ${grouped(value)} took ${most} s at most.`;
 }
 
@@ -201,9 +204,9 @@ function etcdText(row: EtcdLists): string {
 function cacheText(row: CacheLists): string {
   const { fetched: read, returned: sent, consistent: asked } = row;
   return [
-    `${grouped(row.lists)} lists, ${grouped(read)} looked at : ${grouped(sent)} returned`,
+    `${grouped(row.lists)} lists, ${grouped(read)} scanned : ${grouped(sent)} returned`,
     ...(asked === undefined
       ? []
-      : [`${grouped(asked)} consistent reads, ${grouped(row.fellBack)} passed on to etcd`]),
+      : [`${grouped(asked)} consistent reads, ${grouped(row.fellBack)} fell back to etcd`]),
   ].join('; ');
 }

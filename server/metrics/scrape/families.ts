@@ -1,5 +1,5 @@
 /**
- * The metrics of an API server that tell of its lists, in the three forms that they have had. Upstream:
+ * An API server's list metrics, in the three forms that they have had. Upstream:
  * `pkg/storage/etcd3/metrics`, `pkg/storage/cacher/metrics` and, from 0.37, `pkg/storage/metrics`; read
  * at 0.30, 0.31, 0.32, 0.33, 0.34, 0.35, 0.36 and 0.37.
  */
@@ -35,7 +35,7 @@ const REQUEST_SECONDS = [
   'apiserver_etcd_request_duration_seconds',
 ];
 
-/** By the name that stands in the line. Buckets of histograms are not kept. */
+/** By sample name. Buckets of histograms are not kept. */
 export const ROLES: ReadonlyMap<string, Role> = new Map<string, Role>([
   [`${STORAGE}total`, 'lists'],
   [`${STORAGE}fetched_objects_total`, 'fetched'],
@@ -110,7 +110,7 @@ export function counterOf(role: Role, labels: Labels, value: number): Counter {
 }
 
 /**
- * `deployments.apps` is told as its two parts, which later forms have. A path stays whole, and so does the
+ * `deployments.apps` is split into resource and group, as in later forms. A path stays whole, and so does the
  * Go type of custom resources.
  */
 export function resourceOf(labels: Labels): Pick<Counter, 'group' | 'resource'> {

@@ -10,10 +10,10 @@ export function grouped(value: number | undefined): string {
     .replace(/\B(?=(\d{3})+(?!\d))/g, ',');
 }
 
-/** `127`, `9.9`, `1.0`; of what came to nothing, `all lost`. */
+/** `127`, `9.9`, `1.0`; `∞` after a division by zero. */
 export function ratioText(value: number | undefined): string {
   if (value === undefined) return NONE;
-  if (value === Infinity) return 'all lost';
+  if (value === Infinity) return '∞';
   return value >= 99.95 ? grouped(value) : value.toFixed(1);
 }
 
@@ -30,7 +30,7 @@ export function secondsText(seconds: number | undefined): string {
   return `${seconds.toFixed(seconds >= 9.995 ? 1 : 2)} s`;
 }
 
-/** `100 %`, `3 %`, `0.2 %`; a part that is small is not told as none. */
+/** `100 %`, `3 %`, `0.2 %`; a small share is never rounded to zero. */
 export function shareText(part: number | undefined, whole: number | undefined): string {
   if (part === undefined || whole === undefined || whole === 0) return NONE;
   const percent = (part / whole) * 100;

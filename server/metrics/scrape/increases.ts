@@ -33,7 +33,7 @@ export function increases(
   const measured = secondsOf(pairs, notes);
   if (givenSeconds !== undefined && measured !== undefined && isFar(givenSeconds, measured)) {
     notes.push(
-      `The times in the scrapes are ${shown(measured)} s apart, and not ${shown(givenSeconds)} s: rates are of the interval that was given.`,
+      `The timestamps of the scrapes are ${shown(measured)} s apart, not ${shown(givenSeconds)} s. Rates use the interval that you gave.`,
     );
   }
   return { servers, seconds: givenSeconds ?? measured, notes };
@@ -61,7 +61,7 @@ function pairsOf(
     return match === undefined ? [] : [{ older: match, newer: server }];
   });
   if (rest.length === alone.length) {
-    if (rest.length > 1) notes.push('The servers of the two scrapes are paired in their order.');
+    if (rest.length > 1) notes.push('The servers of the two scrapes are paired by position.');
     return [...pairs, ...alone.map((server, i) => ({ older: rest[i] ?? server, newer: server }))];
   }
   if (pairs.length === 0) {
@@ -154,7 +154,7 @@ function increaseOf({ older, newer }: Pair, notes: Note[]): ServerScrape {
   if (oneStart === false) {
     const why = startedBefore({ older, newer })
       ? 'has an earlier start time than the older scrape: its clock was changed, or the scrapes are swapped'
-      : 'has another start time than the older scrape, but no counter fell: its clock was changed, or it restarted';
+      : 'has a different start time from the older scrape, but no counter fell: its clock was changed, or it restarted';
     notes.push(`${newer.name} ${why}. The numbers assume that it did not restart.`);
   }
   const counters = new Map<string, Counter>();

@@ -31,7 +31,7 @@ export interface EtcdLists {
 
 /** Lists of one resource that a watch cache served. */
 export interface CacheLists {
-  /** A prefix such as `/pods`, where a server up to 1.33 tells no more. */
+  /** A prefix such as `/pods`, if a server up to 1.33 reports only that. */
   readonly resource: string;
   readonly lists: Sum;
   readonly fetched: Sum;

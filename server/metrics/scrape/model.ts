@@ -1,10 +1,10 @@
-/** What is kept of scrapes, and what is told of them. */
+/** Parsed scrapes and their errors. */
 import type { Counter, Dialect } from './families';
 import type { StoredObjects } from './storedCounts';
 
 /** One API server at one time. */
 export interface ServerScrape {
-  /** Its `instance` where the scrape has one, else where it stands: `FILE`, or `FILE#2`. */
+  /** Its `instance` if the scrape has one, else its source: `FILE`, or `FILE#2`. */
   readonly name: string;
   /** Whether `name` is an `instance`. */
   readonly isInstance: boolean;

@@ -5,9 +5,9 @@ import type { Scrape } from './model';
 export function noListsText({ servers, others, faultCount, lines }: Scrape): string | undefined {
   if (servers.length > 0) return undefined;
   if (others > 0) {
-    return 'holds metrics, and none of lists of an API server: give what "kubectl get --raw /metrics" prints';
+    return 'has no list metrics of an API server: use the output of "kubectl get --raw /metrics"';
   }
-  if (lines === 0) return 'is empty: give what "kubectl get --raw /metrics" prints';
-  const what = faultCount > 0 ? 'is no text of metrics' : 'holds no metrics';
-  return `${what}: give what "kubectl get --raw /metrics" prints`;
+  if (lines === 0) return 'is empty: use the output of "kubectl get --raw /metrics"';
+  const what = faultCount > 0 ? 'is not in Prometheus text format' : 'has no metrics';
+  return `${what}: use the output of "kubectl get --raw /metrics"`;
 }

@@ -35,9 +35,9 @@ export function headLines(
   const count = servers.length === 1 ? '1 API server' : `${grouped(servers.length)} API servers`;
   const between =
     seconds === undefined
-      ? 'Counted between the two scrapes; how long that was is not known'
+      ? 'Counted between the two scrapes (interval unknown)'
       : `Counted in ${secondsText(seconds)} between the two scrapes`;
-  const when = span === 'total' ? 'Counted since each of them started' : between;
+  const when = span === 'total' ? 'Counted since server start' : between;
   return [`${count}: ${named.join(', ')}`, when, ...slowestLine(slowest, clean)];
 }
 
@@ -47,7 +47,7 @@ function slowestLine(slowest: MetricsReport['slowest'], clean: TextStyle['clean'
     const of = server === '' ? '' : ` of ${clean(server)}`;
     return `${clean(resource)}${of} ${shareText(costs.time.share, 1)}`;
   });
-  return [`Most of the time that lists took in etcd: ${parts.join(', ')}`];
+  return [`Most list time in etcd: ${parts.join(', ')}`];
 }
 
 function tableLines(table: ReportTable, { bold }: TextStyle): string[] {

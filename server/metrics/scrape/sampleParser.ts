@@ -18,7 +18,7 @@ export class SampleError extends Error {
 
 /** Why a counter or duration cannot have this value; undefined when it can. */
 export function countFault(value: number): string | undefined {
-  return value >= 0 && value < Infinity ? undefined : `its value, ${value}, is no count`;
+  return value >= 0 && value < Infinity ? undefined : `its value, ${value}, is not a valid count`;
 }
 
 /** Below this a time is in seconds: in milliseconds it is a day of 1973. */
@@ -51,14 +51,15 @@ export class SampleParser {
     if (name === '') throw new SampleError('it does not begin with the name of a metric');
     this.take('blank');
     const value = numberOf(this.take('word')?.[0]);
-    if (value === undefined) throw new SampleError('its value is no number');
+    if (value === undefined) throw new SampleError('its value is not a number');
     this.take('blank');
     const time = this.take('word')?.[0];
     const at = timeOf(time);
-    if (at === undefined && time !== undefined) throw new SampleError('its time is no number');
+    if (at === undefined && time !== undefined)
+      throw new SampleError('its timestamp is not a number');
     this.take('blank');
     const isEnd = this.at === line.length || line[this.at] === '#';
-    if (!isEnd) throw new SampleError('something stands behind its value');
+    if (!isEnd) throw new SampleError('unexpected text follows its value');
     return { name, labels, value, at };
   }
 
@@ -84,12 +85,12 @@ export class SampleParser {
     this.take('blank');
     const value = this.takeQuoted();
     if (value === undefined) throw new SampleError(this.labelFault());
-    if (labels.has(label)) throw new SampleError('a label stands there twice');
+    if (labels.has(label)) throw new SampleError('a label appears twice');
     labels.set(label, unescaped(value));
   }
 
   private labelFault(why = 'its labels cannot be read'): string {
-    return this.line.includes('}', this.at) ? why : 'it ends within its labels';
+    return this.line.includes('}', this.at) ? why : 'its labels are not closed';
   }
 
   private take(which: keyof SampleParser['patterns']): RegExpExecArray | undefined {

@@ -1,6 +1,6 @@
 /**
- * Reads a text of metrics in pieces and keeps the few that tell of lists: the memory that it takes does
- * not grow with the text. Lines that are none are told with their number, and the reading goes on.
+ * Reads a text of metrics in pieces and keeps only those about lists, so memory does
+ * not grow with the text. Invalid lines are reported by number and skipped.
  */
 import { counterKey, counterOf, dialectOf, ROLES, type Counter, type Role } from './families';
 import { LineSplitter, type Line } from './lineSplitter';
@@ -14,7 +14,7 @@ const MOST_FAULTS = 20;
 const MOST_KEPT = 200_000;
 /** Names of metrics of one server. */
 const MOST_NAMES = 100_000;
-/** One behind the other. */
+/** Concatenated scrapes in one text. */
 const MOST_SECTIONS = 1000;
 /** Whatever they are servers of. */
 const MOST_INSTANCES = 50_000;
@@ -25,10 +25,10 @@ export class ScrapeError extends Error {
 }
 
 const unnamedText = (count: number): string =>
-  `${count} series ${count === 1 ? 'has' : 'have'} no name, as behind rate() and sum(): query the counters themselves`;
+  `${count} series ${count === 1 ? 'has' : 'have'} no metric name: query the raw counters, without rate() or sum()`;
 
 const tooMany = (): ScrapeError =>
-  new ScrapeError(`it holds more than ${MOST_KEPT} numbers that tell of lists`);
+  new ScrapeError(`it holds more than ${MOST_KEPT} series about lists`);
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
@@ -103,7 +103,7 @@ export class ScrapeReader {
     if (text.startsWith(GZIP) && this.lineCount === 0) {
       throw new ScrapeError('it is compressed: unpack it first');
     }
-    if (text.includes('\0')) throw new ScrapeError('it is no text: it holds NUL bytes');
+    if (text.includes('\0')) throw new ScrapeError('it is not text: it contains NUL bytes');
     if (this.format !== 'lines') this.json += text;
     if (this.format === undefined) this.detectFormat();
     else if (this.format === 'lines') this.input.push(text);
@@ -147,7 +147,8 @@ export class ScrapeReader {
         const text = error.replace(/[^\x20-\x7e]+/g, ' ').slice(0, 200);
         throw new ScrapeError(`Prometheus answered with an error: ${text}`);
       }
-      if (result === undefined) this.fault(1, 'it is JSON, and no result of a Prometheus query');
+      if (result === undefined)
+        this.fault(1, 'it is JSON, but not the result of a Prometheus query');
       else if (result.unnamed > 0) this.fault(1, unnamedText(result.unnamed));
       for (const { first, latest } of result?.series ?? []) this.takeRange(first, latest, 1);
     } catch (error) {
@@ -220,7 +221,7 @@ export class ScrapeReader {
     this.section = newSection();
     this.sections++;
     if (this.sections >= MOST_SECTIONS) {
-      throw new ScrapeError(`it holds more than ${MOST_SECTIONS} scrapes one behind the other`);
+      throw new ScrapeError(`it holds more than ${MOST_SECTIONS} scrapes`);
     }
   }
 

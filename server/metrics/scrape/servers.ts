@@ -6,7 +6,7 @@ export interface Servers {
   readonly notes: readonly Note[];
 }
 
-/** Two texts of the same server, told by the time at which it started, are one: the later is used. */
+/** Scrapes with the same start time come from one server: only the later one is used. */
 export function serversOf(scrapes: readonly Scrape[]): Servers {
   const kept: ServerScrape[] = [];
   const notes: Note[] = [];

@@ -5,13 +5,13 @@ import type { CacheLists, EtcdLists } from './listCounts';
 export const MANY_FETCHED = 10;
 /** Requests per list from which page doubling is assumed. */
 export const MANY_PAGES = 2;
-/** Objects fetched for each that was looked at at which pages are read further than needed. */
+/** Fetched per tested object from which pages count as too large. */
 export const MANY_UNREAD = 2;
 /** With fewer fetched objects, ratios say little. */
 export const FEW_FETCHED = 1000;
-/** Part of the requests that failed at which it is said. */
+/** Share of failed requests above which the report mentions them. */
 export const MANY_FAILED = 0.01;
-/** Part of the consistent reads that the cache passed on at which it is said. */
+/** Share of consistent reads that may fall back to etcd before the report says so. */
 export const MANY_FELL_BACK = 0.01;
 
 export type EtcdVerdict =

@@ -17,15 +17,15 @@ export const ETCD_VERDICTS: Readonly<Record<EtcdVerdict, string>> = {
   scan: 'filtered reads',
   overread: 'pages too large',
   fine: 'fine',
-  little: 'little read',
-  unknown: 'not known',
+  little: 'too little data',
+  unknown: 'unknown',
 };
 
 export const CACHE_VERDICTS: Readonly<Record<CacheVerdict, string>> = {
   fallbacks: 'passes lists on to etcd',
   filtered: 'filtered in memory',
   fine: 'fine',
-  unknown: 'not known',
+  unknown: 'unknown',
 };
 
 export interface VerdictText {
@@ -62,47 +62,44 @@ function expensiveText(of: EtcdLists, { time, bytes }: Costs): string {
     ...(time.share === undefined
       ? []
       : [
-          `${shareText(time.share, 1)} of the time that lists took in etcd (${times.join(', ')}${each === undefined ? '' : ' a list'})`,
+          `${shareText(time.share, 1)} of all list time in etcd (${times.join(', ')}${each === undefined ? '' : ' per list'})`,
         ]),
     ...(bytes.share === undefined
       ? []
-      : [
-          `${shareText(bytes.share, 1)} of the bytes that they read (about ${bytesText(fetchedBytes)})`,
-        ]),
+      : [`${shareText(bytes.share, 1)} of all bytes listed (about ${bytesText(fetchedBytes)})`]),
   ];
   return `Expensive: ${parts.join(' and ')}.`;
 }
 
-/** What is wasted of lists that are expensive in any case. */
+/** How much an expensive resource also wastes. */
 function wasteText(verdict: EtcdVerdict, of: EtcdLists): string {
   if (verdict === 'little') return `Only ${grouped(of.fetched)} objects were fetched.`;
   if (verdict !== 'fine') return ETCD_MEANINGS[verdict](of);
-  return `Little of it is wasted: ${ratioText(ratio(of.fetched, of.returned))} objects fetched for each one returned.`;
+  return `Little is wasted: ${ratioText(ratio(of.fetched, of.returned))} objects fetched for each one returned.`;
 }
 
 const ETCD_MEANINGS: Readonly<Record<EtcdVerdict, (of: EtcdLists) => string>> = {
   spiral: (of) =>
-    `A selector death spiral: ${lostText(of)}, in ${ratioText(perList(of))} requests a list. The pages that a list asks for double in size, up to 10,000 keys, until enough objects match${timeText(of)}.`,
+    `A selector death spiral: ${lostText(of)}, in ${ratioText(perList(of))} requests per list. Pages double in size, up to 10,000 keys, until enough objects match${timeText(of)}.`,
   scan: (of) =>
     perList(of) === undefined
-      ? `Filtered reads: ${lostText(of)}. How many requests a list took is not in the scrape, so that a spiral cannot be told from single large reads.`
-      : `Filtered reads, no spiral: ${lostText(of)}, but in ${ratioText(perList(of))} requests a list${timeText(of)}. These are lists without a limit and with a selector, or a few lists in a spiral among many that are none.`,
+      ? `Filtered reads: ${lostText(of)}. The scrape has no request counts, so this may be a spiral or single large reads.`
+      : `Filtered reads, no spiral: ${lostText(of)}, but in ${ratioText(perList(of))} requests per list${timeText(of)}. Either these lists have a selector and no limit, or many cheap lists hide a few spirals.`,
   overread: (of) =>
-    `Much is fetched that no list looks at: ${ratioText(ratio(of.fetched, of.evaluated))} objects for each one decoded. Lists were full in the middle of a large page, or broke off there.`,
+    `Pages are larger than needed: ${ratioText(ratio(of.fetched, of.evaluated))} objects fetched for each one tested. Lists reached their limit, or failed, in the middle of a large page.`,
   fine: (of) =>
     `Fine: ${ratioText(ratio(of.fetched, of.returned))} objects fetched for each one returned.`,
   little: (of) => `Only ${grouped(of.fetched)} objects were fetched: too few to judge.`,
   unknown: (of) =>
-    of.lists === undefined && of.fetched === undefined
-      ? `Its requests to etcd are counted and its lists are not: no verdict.`
-      : `What was fetched or returned is missing from the scrape, which may be cut or filtered: no verdict.`,
+    of.requests !== undefined && of.lists === undefined && of.fetched === undefined
+      ? `No verdict: the scrape counts etcd requests for this resource, but no lists.`
+      : `No verdict: the scrape has no count of fetched or returned objects. It may be truncated or filtered.`,
 };
 
 function lostText({ fetched, evaluated, returned }: EtcdLists): string {
-  const looked =
-    evaluated === undefined ? '' : `, ${grouped(evaluated)} of them decoded and tested`;
+  const looked = evaluated === undefined ? '' : `, ${grouped(evaluated)} tested`;
   if (returned === 0) return `${grouped(fetched)} objects were fetched${looked}, and none returned`;
-  return `${ratioText(ratio(fetched, returned))} objects fetched for each one returned (${grouped(fetched)} : ${grouped(returned)}${looked})`;
+  return `${ratioText(ratio(fetched, returned))} objects fetched for each one returned (${grouped(fetched)} fetched${looked}, ${grouped(returned)} returned)`;
 }
 
 const perList = ({ requests, lists }: EtcdLists): number | undefined => ratio(requests, lists);
@@ -110,13 +107,13 @@ const perList = ({ requests, lists }: EtcdLists): number | undefined => ratio(re
 function timeText({ requestSeconds }: EtcdLists): string {
   return requestSeconds === undefined
     ? ''
-    : `; etcd worked on it for ${secondsText(requestSeconds)}`;
+    : `. The etcd requests took ${secondsText(requestSeconds)}`;
 }
 
 function failedText({ failedRequests, requests }: EtcdLists): string {
   if (failedRequests === undefined || requests === undefined) return '';
   if (failedRequests <= requests * MANY_FAILED) return '';
-  return `${shareText(failedRequests, requests)} of the requests failed: a list that fails has fetched and returned less, which moves the ratios.`;
+  return `${shareText(failedRequests, requests)} of the requests failed, which distorts these ratios.`;
 }
 
 function decodeText({ decodeErrors = 0 }: EtcdLists): string {
@@ -135,17 +132,17 @@ function adviceOf(verdict: EtcdVerdict, of: EtcdLists): string[] {
 /** Only events have no watch cache by default (rule C1). */
 function cacheAdvice({ resource }: EtcdLists): string {
   if (resource === 'events' || resource.startsWith('events.')) {
-    return 'Events have no watch cache by default: every list of them reads etcd. List one namespace, or watch instead of listing again.';
+    return 'Events have no watch cache by default, so every list reads etcd. List one namespace, or watch instead of listing again.';
   }
-  return 'Find out why these lists bypass the watch cache: a resourceVersion that is exact, continue tokens of old pages, a cache that is not ready or turned off, an API server before 1.31, an old etcd (3.4 before 3.4.31, 3.5 before 3.5.13). A client that may read what is a little old asks with resourceVersion=0 and is served from memory; an informer lists once and watches.';
+  return 'Find out why these lists bypass the watch cache. Common causes: an exact resourceVersion, old continue tokens, a cache that is off or not ready, Kubernetes before 1.31, or an old etcd (3.4 before 3.4.31, 3.5 before 3.5.13). If slightly stale data will do, list with resourceVersion=0, or use an informer.';
 }
 
 const LOAD_ADVICE =
   'Read large objects less often, and keep them small. A request for metadata only does not help: etcd still reads whole objects.';
 const LIMIT_ADVICE =
-  'Find the client that lists with a selector and a small limit (the audit log has both): a larger limit means fewer, larger pages; without a limit the list is one request, and a stream on etcd 3.7 with Kubernetes 1.37.';
+  'Find the client that lists with a selector and a small limit ("etcd-list audit" shows it). A larger limit needs fewer pages. Without a limit, the list is one request, or a stream on etcd 3.7 with Kubernetes 1.37.';
 const NARROW_ADVICE =
-  'Narrow what is read: etcd knows no selector, but a namespace is a shorter range of keys, and metadata.name with a namespace is one key.';
+  'Read fewer keys: list one namespace, or one object by namespace and metadata.name. Other selectors do not reduce what etcd reads.';
 
 export function cacheVerdictText(of: CacheLists): VerdictText {
   const verdict = cacheVerdict(of);
@@ -155,16 +152,15 @@ export function cacheVerdictText(of: CacheLists): VerdictText {
 
 const CACHE_MEANINGS: Readonly<Record<CacheVerdict, (of: CacheLists) => string>> = {
   fallbacks: ({ fellBack, consistent }) =>
-    `${shareText(fellBack, consistent)} of the consistent reads (${grouped(fellBack)} of ${grouped(consistent)}) did not see etcd's current revision in the cache within 3 s and were read from etcd: they stand among the lists from etcd too.`,
+    `${shareText(fellBack, consistent)} of the consistent reads (${grouped(fellBack)} of ${grouped(consistent)}) fell back to etcd, because the cache did not catch up within 3 s. They also count as lists from etcd.`,
   filtered: (of) =>
-    `${ratioText(ratio(of.fetched, of.returned))} objects of the cache were looked at for each one returned, ${shareText(of.indexed, of.lists)} of the lists by an index. This costs the API server's processor, and etcd nothing.`,
-  fine: () => 'Fine: served from memory; etcd read no object for it.',
-  unknown: () => 'What was fetched or returned is missing from the scrape: no verdict.',
+    `The cache scanned ${grouped(of.fetched)} objects to return ${grouped(of.returned)}; ${shareText(of.indexed, of.lists)} of the lists used an index. This costs CPU time in the API server, but nothing in etcd.`,
+  fine: () => 'Fine: served from memory, without reading objects from etcd.',
+  unknown: () => 'No verdict: the scrape has no count of fetched or returned objects.',
 };
 
 const CACHE_ADVICE: Readonly<Record<CacheVerdict, string>> = {
-  fallbacks:
-    'Look at how far the cache is behind: a busy API server, a slow etcd, or a watch that hangs.',
+  fallbacks: 'Find out why the cache lags: a busy API server, a slow etcd, or a stuck watch.',
   filtered:
     'List one namespace, or select by a field with an index, such as spec.nodeName of pods.',
   fine: '',

@@ -78,7 +78,7 @@ describe('get', () => {
   });
 
   it.each([
-    ['pods --serve-from=cache', '--serve-from "cache" is none of etcd, watch-cache'],
+    ['pods --serve-from=cache', '--serve-from "cache" must be one of etcd, watch-cache'],
     ['pods --watch-cache-limit=1MiB', 'needs --serve-from=watch-cache'],
     [
       'pods --serve-from=watch-cache --watch-cache-limit=much',
@@ -113,17 +113,17 @@ describe('get', () => {
     ['get pods --limit 9223372036854775808', 'is too large'],
     ['get pods --chunk-size -1', '--chunk-size -1 must not be negative'],
     ['get pods -o jsn', 'did you mean json?'],
-    ['get pods --stream sometimes', 'is none of auto, on, off, force'],
-    ['get pods --receipt xml', 'is none of text, json'],
+    ['get pods --stream sometimes', 'must be one of auto, on, off, force'],
+    ['get pods --receipt xml', 'must be one of text, json'],
     ['get pods --lmit 3', 'unknown flag --lmit; did you mean --limit? See "etcd-list get --help"'],
     ['get pods --slector=a=b', 'did you mean --selector?'],
     ['get pods --frobnicate', 'unknown flag --frobnicate; see'],
     ['get pods -z', 'unknown flag -z; see'],
     ['get pods -w', 'get has no -w: a list is read once'],
     ['get pods --sort-by=.metadata.name', 'use -o json and jq'],
-    ['run x --context prod', 'run has no --context: etcd-list connects to etcd'],
+    ['run x --context prod', 'run has no --context: connect to etcd'],
     ['get pods -Lapp', 'use -o wide'],
-    ['get pods -o jsonpath={.items}', 'there is no -o jsonpath: use -o json and jq'],
+    ['get pods -o jsonpath={.items}', '-o jsonpath is not supported: use -o json and jq'],
     ['get pods --match-rate=5%', 'unknown flag --match-rate: it belongs to explain; see'],
     ['run x --limit=5', 'unknown flag --limit: it belongs to get and compare'],
     ['run x --top=5', 'unknown flag --top: it belongs to usage, audit and metrics; see'],
@@ -140,7 +140,7 @@ describe('get', () => {
     ['get /registry/pods/ web-1', 'is a prefix'],
     ['get pods web-1 -l a=b', '--selector cannot be used with a name'],
     ['get pods web-1 -A', '--all-namespaces cannot be used with a name'],
-    ['get pods -n a/b', 'is not the name of a namespace'],
+    ['get pods -n a/b', 'is not a valid namespace name'],
     ['get pods --dial-timeout fast', 'is not a duration'],
     ['get pods --byte-budget much', 'is not a size'],
     ['get pods --cert c.pem', '--cert needs --key too'],
@@ -158,7 +158,7 @@ describe('get', () => {
     ['token encode --rv 1 --start x --key y', 'use either'],
     ['token check x --prefix registry', 'must be a full etcd prefix'],
     ['token check x --user=root', '--user needs --endpoints'],
-    ['demo --pods -1', '--pods -1 must not be negative: give how many pods'],
+    ['demo --pods -1', '--pods -1 must not be negative: give the number of pods'],
     ['demo --port -1', '--port -1 must not be negative: give a port up to 65535, or 0 for any'],
     ['demo --seed -1', '--seed -1 must not be negative: give a number from 0'],
     [
@@ -403,8 +403,8 @@ describe('run', () => {
 
   it('refuses what is no value of its flags', () => {
     expect(refusal('run x -o jsn')).toContain('did you mean json?');
-    expect(refusal('run x --receipt=yaml')).toContain('--receipt "yaml" is none of text, json');
-    expect(refusal('run x -n a/b')).toBe('--namespace "a/b" is not the name of a namespace');
+    expect(refusal('run x --receipt=yaml')).toContain('--receipt "yaml" must be one of text, json');
+    expect(refusal('run x -n a/b')).toBe('--namespace "a/b" is not a valid namespace name');
     expect(refusal('run x --keepgoing')).toContain('did you mean --keep-going?');
   });
 
@@ -429,7 +429,7 @@ describe('run', () => {
 describe('lint', () => {
   it('needs files, and refuses what is no value of its flags', () => {
     expect(refusal('lint')).toContain('FILE is missing');
-    expect(refusal('lint x -o yaml')).toContain('--output "yaml" is none of text, json, sarif');
+    expect(refusal('lint x -o yaml')).toContain('--output "yaml" must be one of text, json, sarif');
     expect(refusal('lint x --severity=errors')).toContain('did you mean error?');
     expect(parse('lint a - b --severity warning')).toEqual({
       command: 'lint',

@@ -129,7 +129,7 @@ describe('the totals of a command that failed', () => {
   it('are followed by the command to go on with', async () => {
     failAfter(1, refusal(status.UNAVAILABLE, 'gone'));
     const { said } = await run(pages);
-    const command = /to go on where it stopped: etcd-list (.*)/.exec(said)?.[1] ?? '';
+    const command = /to resume: etcd-list (.*)/.exec(said)?.[1] ?? '';
     onCall = () => undefined;
     const rest = await run(command.split(' '));
     expect([rest.code, rest.printed]).toEqual([0, 'pod/c\npod/d\npod/e\n']);
@@ -288,8 +288,8 @@ describe('words', () => {
   it.each([
     [{ ETCDCTL_CACERT: '/tmp' }, [], 'ETCDCTL_CACERT /tmp cannot be read: it is a folder'],
     [{}, ['--cacert=/tmp'], '--cacert /tmp cannot be read: it is a folder'],
-    [{ ETCDCTL_ENDPOINTS: '::1:2379' }, [], 'ETCDCTL_ENDPOINTS is refused: The IPv6 address'],
-    [{}, ['--endpoints=::1:2379'], '--endpoints is refused: The IPv6 address'],
+    [{ ETCDCTL_ENDPOINTS: '::1:2379' }, [], 'ETCDCTL_ENDPOINTS is invalid: The IPv6 address'],
+    [{}, ['--endpoints=::1:2379'], '--endpoints is invalid: The IPv6 address'],
     [
       { ETCDCTL_ENDPOINTS: 'http://a', ETCDCTL_CERT: 'cert' },
       ['--cacert=ca', '--insecure-transport=false'],
@@ -313,7 +313,7 @@ describe('words', () => {
     }
     for (const release of open) release();
     expect(sentences[0]).toBe(
-      `error: etcd at ${etcd.endpoint} timed out (no answer within N ms): try again, or raise the timeout. The flag is --command-timeout.`,
+      `error: etcd at ${etcd.endpoint} timed out (no answer within N ms): try again, or raise the timeout. Set the timeout with --command-timeout.`,
     );
     expect(sentences[1]).toBe(sentences[0]);
   });

@@ -56,8 +56,8 @@ describe('the arguments of compare', () => {
     ['compare pods --limit 5 --ways pages,adaptiv', 'did you mean adaptive?'],
     ['compare pods --limit 5 --repeat 0', '--repeat 0: give how often'],
     ['compare pods --limit 5 --repeat 101', '1 to 100'],
-    ['compare pods --limit 5 -o yaml', '--output "yaml" is none of table, json'],
-    ['compare pods --limit 5 --receipt xml', '--receipt "xml" is none of text, json'],
+    ['compare pods --limit 5 -o yaml', '--output "yaml" must be one of table, json'],
+    ['compare pods --limit 5 --receipt xml', '--receipt "xml" must be one of text, json'],
     ['compare pods --limit 5 --continue x', 'unknown flag --continue'],
   ])('%s is refused', (line, sentence) => {
     try {
@@ -150,7 +150,7 @@ describe('compare', () => {
   });
 
   it('says where nothing lies below a prefix that may be a key', async () => {
-    const note = 'note: nothing lies below this prefix; if it is a key itself';
+    const note = 'note: no keys have this prefix; to read a single key';
     const said = async (prefix: string) =>
       (await run(`compare ${prefix} --limit 5 --yes`)).notes.join('\n');
     expect(await said('/registry/pods/web/pod-0001')).toContain(note);
@@ -242,7 +242,7 @@ describe('compare', () => {
     expect([code, rows]).toEqual([130, []]);
     const text = notes.join('\n');
     expect(text).toMatch(/^pages +4 +75 .* ms$/m);
-    expect(text).toMatch(/^naive .*broken off$/m);
+    expect(text).toMatch(/^naive .*incomplete$/m);
     expect(text).toMatch(/^adaptive {2}not run$/m);
   });
 
@@ -256,7 +256,7 @@ describe('compare', () => {
     const { code, notes } = await run(words, counting);
     expect(code).toBe(3);
     expect(notes.join('\n')).toMatch(
-      /410 Expired: revision [\d,]+, at which all ways read, was compacted in the meantime: compare again/,
+      /410 Expired: revision [\d,]+ was compacted during the comparison: try again/,
     );
   });
 

@@ -194,7 +194,7 @@ describe('explain', () => {
     ],
     [['pods', '--watch-cache=perhaps'], '--watch-cache "perhaps": write true or false'],
     [['pods', '--limt=3'], 'did you mean --limit?'],
-    [['pods', '-o', 'yaml'], 'is none of text, json'],
+    [['pods', '-o', 'yaml'], 'must be one of text, json'],
     [['none.etcdlist'], 'cannot be read'],
   ])('refuses %j as wrong usage', async (words, said) => {
     const ran = await explainIt(words);

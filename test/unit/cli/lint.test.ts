@@ -124,7 +124,7 @@ describe('files', () => {
     });
     expect(await lint([at('round.yaml')])).toMatchObject({
       code: 2,
-      said: `error: ${at('round.yaml')} cannot be read: its links lead round in a circle`,
+      said: `error: ${at('round.yaml')} cannot be read: its symbolic links form a loop`,
     });
     const long = 'x'.repeat(300);
     expect((await lint([long])).said).toBe(`error: ${long} cannot be read: its name is too long`);

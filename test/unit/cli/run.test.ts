@@ -214,7 +214,7 @@ describe('a file', () => {
         "stdin:4:20: error: Add closing parenthesis. unable to parse requirement: found '', expected: ',', ')' or identifier [label-selector]",
         "  list pods -l 'a in ('",
         `${' '.repeat(21)}^`,
-        'error: standard input has 1 error: nothing is run',
+        'error: standard input has 1 error: no query was run',
       ].join('\n'),
     );
   });
@@ -243,7 +243,9 @@ describe('a file', () => {
     expect(many.said).toContain('Only the first 10,000 blocks are looked at.');
     const long = await calls(`list pods -l ${'x'.repeat(300_000)}\n###\nlist pods`);
     expect([long.code, long.calls]).toEqual([2, 0]);
-    expect(long.said).toMatch(/error: not all of standard input was looked at: nothing is run$/);
+    expect(long.said).toMatch(
+      /error: standard input could not be checked completely: no query was run$/,
+    );
   });
 
   it('with more findings than are shown runs when none is an error', async () => {

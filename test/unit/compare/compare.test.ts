@@ -194,13 +194,13 @@ describe('a comparison', () => {
     expect(naive?.figures).toBeUndefined();
     expect(adaptive).toEqual({ way: 'adaptive', durationsMs: [] });
     const table = comparisonTable(comparison, false);
-    expect(table[2]).toMatch(/^naive .*broken off$/);
+    expect(table[2]).toMatch(/^naive .*incomplete$/);
     expect(table[3]).toBe('adaptive  not run');
   });
 });
 
 describe('answers that differ', () => {
-  const sentence = 'the answers by pages and by adaptive differ at one revision';
+  const sentence = 'pages and adaptive returned different results at the same revision';
   const pod = (i: number): string =>
     `/registry/pods/ns/pod-${String(i).padStart(4, '0')} at revision`;
 
@@ -245,14 +245,14 @@ describe('answers that differ', () => {
     const short = changing(adapting, (items) => items.filter((item) => !last(item)));
     const { cause } = await failed(compared({ between: short }));
     expect((cause as Error).message).toBe(
-      `${sentence}, first in object 10: pages gave ${pod(90)} 1, adaptive gave no more`,
+      `${sentence}, first in object 10: pages gave ${pod(90)} 1, adaptive gave no more objects`,
     );
     const long = changing(adapting, (items) =>
       items.flatMap((item) => (last(item) ? [item, item] : [item])),
     );
     const more = await failed(compared({ between: long }));
     expect((more.cause as Error).message).toBe(
-      `${sentence}, first in object 11: pages gave no more, adaptive gave ${pod(90)} 1`,
+      `${sentence}, first in object 11: pages gave no more objects, adaptive gave ${pod(90)} 1`,
     );
   });
 
@@ -265,7 +265,7 @@ describe('answers that differ', () => {
     });
     const { cause } = await failed(compared({ between }));
     expect((cause as Error).message).toContain(
-      'the objects are the same, and the continue tokens are "',
+      'the objects are the same, but the continue tokens are "',
     );
   });
 
@@ -274,7 +274,7 @@ describe('answers that differ', () => {
     const between = changing(adapting, (items) => (times++ === 0 ? items.slice(1) : items));
     const { cause } = await failed(compared({ between }));
     expect((cause as Error).message).toBe(
-      `${sentence}, somewhere in objects 1 to 1, and were the same when both were read again: what stands between does not always give the same`,
+      `${sentence}, somewhere in objects 1 to 1, but agreed on a second read: etcd, or a proxy in front of it, answers inconsistently`,
     );
   });
 });

@@ -207,7 +207,7 @@ describe.skipIf(certificatesMissing())('a diagnosis with TLS', () => {
     expect(without).toMatch(/^TLS: not trusted.*Give the certificate.*test CA" with --cacert/);
     const tls = { rootCertificate: read(files.wrongCa) };
     const other = failure(await diagnosed(endpoint, { tls }));
-    expect(other).toMatch(/^TLS: not trusted.*The file of --cacert has another CA/);
+    expect(other).toMatch(/^TLS: not trusted.*--cacert names a different CA/);
   });
 
   it('finds a name that the certificate does not have', async () => {
@@ -237,7 +237,7 @@ describe.skipIf(certificatesMissing())('a diagnosis with TLS', () => {
     const tls = { rootCertificate: read(files.ca) };
     const pair = { key: read(files.serverKey), cert: read(files.serverCert) };
     const web = failure(await diagnosed(await listening(createHttpsServer(pair)), { tls }));
-    expect(web).toMatch(/^HTTP\/2: the server does not speak it \(.*no application protocol\)/);
+    expect(web).toMatch(/^HTTP\/2: not supported by the server \(.*no application protocol\)/);
     const closing = createTlsServer({ ...pair, ALPNProtocols: ['h2'] }, (socket) => {
       socket.on('error', () => undefined);
       socket.end();
@@ -258,6 +258,6 @@ describe.skipIf(certificatesMissing())('a diagnosis with TLS', () => {
   it('finds the wrong scheme, either way', async () => {
     expect(failure(await diagnosed(await secure(false)))).toMatch(/expects TLS.*https:\/\//);
     const plain = `https://${await serving(healthy)}`;
-    expect(failure(await diagnosed(plain))).toMatch(/^TLS: the port speaks plain text.*http:\/\//);
+    expect(failure(await diagnosed(plain))).toMatch(/^TLS: the port does not use TLS.*http:\/\//);
   });
 });

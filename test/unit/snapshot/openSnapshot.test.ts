@@ -134,6 +134,9 @@ describe('--snapshot', () => {
 
   it('does not go with an address', async () => {
     const { code, said } = await run('get', 'pods', '--snapshot', file, '--endpoints', 'a:1');
-    expect([code, said]).toEqual([2, expect.stringContaining('--endpoints does not go with it')]);
+    expect([code, said]).toEqual([
+      2,
+      expect.stringContaining('--endpoints cannot be used with it'),
+    ]);
   });
 });

@@ -157,7 +157,7 @@ describe('a plain prefix', () => {
     expect(object.object?.kind).toBe('CustomResourceDefinition');
     const value = decoder.decode(utf8('k8s:enc:aescbc:v1:k:x'), item);
     expect(value.object).toBeUndefined();
-    expect(() => decoder.attributes(value)).toThrow('no Kubernetes object');
+    expect(() => decoder.attributes(value)).toThrow('not a Kubernetes object');
     expect(nonObjects).toEqual([value]);
   });
 });

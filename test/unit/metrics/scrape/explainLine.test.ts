@@ -17,7 +17,7 @@ describe('a line', () => {
   it.each([
     ['1.33.txt', 'list_total{resource="pods"', '5,240 LISTs of pods were read from etcd.'],
     ['1.33.txt', 'list_total{resource="pods"', 'each consistent read from the watch cache counts'],
-    ['1.33.txt', 'evaluated_objects_total{resource="pods"', '2,376,240 of the objects of pods'],
+    ['1.33.txt', 'evaluated_objects_total{resource="pods"', '2,376,240 fetched objects of pods'],
     [
       '1.33.txt',
       'returned_objects_total{resource="deployments.apps"',
@@ -34,8 +34,8 @@ describe('a line', () => {
       'etcd_requests_total{operation="get"',
       '88,123 requests to etcd: operation get, pods. Reads of one key.',
     ],
-    ['1.33.txt', 'duration_seconds_sum{operation="list",type="pods"', 'In all 93.4 s.'],
-    ['1.33.txt', 'le="+Inf"', 'There were 1,680.'],
+    ['1.33.txt', 'duration_seconds_sum{operation="list",type="pods"', 'Total: 93.4 s.'],
+    ['1.33.txt', 'le="+Inf"', 'Count: 1,680.'],
     [
       '1.37.txt',
       'evaluated_objects_total{group="",resource="pods",storage="watchcache"',
@@ -65,7 +65,7 @@ describe('a line', () => {
       words('1.37.txt', 'list_total{group="",index="",resource="pods",storage="watchcache"')
         ?.beside,
     ).toBe(
-      '1,200 lists, 24,000,000 looked at : 12,000 returned; 1,200 consistent reads, 0 passed on to etcd',
+      '1,200 lists, 24,000,000 scanned : 12,000 returned; 1,200 consistent reads, 0 fell back to etcd',
     );
     expect(words('1.33.txt', 'etcd_requests_total{operation="get"')?.beside).toBe('');
   });
@@ -93,7 +93,7 @@ describe('a line', () => {
     ]) {
       for (const series of ['apiserver_storage_list_total{resource="pods"}', bucket]) {
         expect(explainLine([`${series} ${value}`], 0)).toEqual({
-          about: `This line is left out: its value, ${shown}, is no count.`,
+          about: `This line is skipped: its value, ${shown}, is not a valid count.`,
           beside: '',
           words: undefined,
         });

@@ -69,7 +69,7 @@ describe('two scrapes', () => {
       600,
     );
     expect(seconds).toBe(600);
-    expect(notes).toEqual([expect.stringContaining('60 s apart, and not 600 s')]);
+    expect(notes).toEqual([expect.stringContaining('60 s apart, not 600 s')]);
   });
 
   it('of a server before and after an upgrade are compared', () => {

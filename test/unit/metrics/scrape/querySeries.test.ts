@@ -112,8 +112,8 @@ describe('what is no result', () => {
     const error = '{"status":"error","errorType":"bad_data","error":"parse error \\u001b[2J"}';
     expect(() => read(error)).toThrow('Prometheus answered with an error: parse error  [2J');
     expect(() => read(api(instant, false).slice(0, -20))).toThrow(ScrapeError);
-    expect(noListsText(read('{"a":1}'))).toContain('is no text of metrics');
-    expect(noListsText(read(api([], false)))).toContain('holds no metrics');
+    expect(noListsText(read('{"a":1}'))).toContain('is not in Prometheus text format');
+    expect(noListsText(read(api([], false)))).toContain('has no metrics');
   });
 
   it('with names in quotes is a line of metrics', () => {

@@ -81,7 +81,7 @@ describe('the watch cache', () => {
     expect(cache).toMatchObject([
       { resource: 'pods', lists: 8, fetched: 80_000, returned: 8, indexed: 0, verdict: 'filtered' },
     ]);
-    expect(cache[0]?.words.meaning).toContain('and etcd nothing');
+    expect(cache[0]?.words.meaning).toContain('but nothing in etcd');
   });
 
   it('of older servers is told by its own names', () => {
@@ -157,15 +157,15 @@ describe('verdicts', () => {
   };
 
   it.each([
-    [{}, 'spiral', '127 objects fetched for each one returned (254,000 : 2,000, 198,020 of them'],
-    [{ requests: 20 }, 'scan', 'but in 1.0 requests a list'],
     [
-      { returned: 0 },
+      {},
       'spiral',
-      '254,000 objects were fetched, 198,020 of them decoded and tested, and none returned',
+      '127 objects fetched for each one returned (254,000 fetched, 198,020 tested, 2,000',
     ],
+    [{ requests: 20 }, 'scan', 'but in 1.0 requests per list'],
+    [{ returned: 0 }, 'spiral', '254,000 objects were fetched, 198,020 tested, and none returned'],
     [{ fetched: 999 }, 'little', 'Only 999 objects were fetched'],
-    [{ fetched: 8000, evaluated: 2000 }, 'overread', '4.0 objects for each one decoded'],
+    [{ fetched: 8000, evaluated: 2000 }, 'overread', '4.0 objects fetched for each one tested'],
     [{ fetched: 2100, evaluated: 2000 }, 'fine', '1.1 objects fetched for each one returned'],
   ])('%j', (of, verdict, words) => {
     const [is, meaning] = verdictOf(of);
@@ -174,14 +174,14 @@ describe('verdicts', () => {
   });
 
   it('are none where something is missing', () => {
-    expect(verdictOf({}, /returned/)).toEqual(['unknown', expect.stringContaining('is missing')]);
+    expect(verdictOf({}, /returned/)).toEqual(['unknown', expect.stringContaining('has no count')]);
     expect(verdictOf({}, /storage_list/)).toEqual([
       'unknown',
-      expect.stringContaining('its lists are not'),
+      expect.stringContaining('but no lists'),
     ]);
     expect(verdictOf({}, /etcd_request/)).toEqual([
       'scan',
-      expect.stringContaining('cannot be told'),
+      expect.stringContaining('may be a spiral'),
     ]);
   });
 
@@ -219,12 +219,10 @@ describe('cost', () => {
       { resource: 'deployments.apps', verdict: 'fine', fetchedBytes: 8e6 },
     ]);
     const text = reportText(found, style);
-    expect(text).toContain(
-      'Most of the time that lists took in etcd: configmaps 66 %, deployments.apps 34 %',
-    );
+    expect(text).toContain('Most list time in etcd: configmaps 66 %, deployments.apps 34 %');
     expect(text).toMatch(/^configmaps .* 5.70 s +66 % +2.0 GB +expensive$/m);
     expect(text.replace(/\s+/g, ' ')).toContain(
-      'configmaps: Expensive: 66 % of the time that lists took in etcd (5.70 s, 0.71 s a list) and 100 % of the bytes that they read (about 2.0 GB).',
+      'configmaps: Expensive: 66 % of all list time in etcd (5.70 s, 0.71 s per list) and 100 % of all bytes listed (about 2.0 GB).',
     );
     const [row] = (JSON.parse(reportJson(found)) as { etcd: object[] }).etcd;
     expect(row).toMatchObject({

@@ -49,23 +49,23 @@ describe('a sample', () => {
     ['', 'it does not begin with the name of a metric'],
     ['1abc 2', 'it does not begin with the name of a metric'],
     ['{} 2', 'it does not begin with the name of a metric'],
-    ['m', 'its value is no number'],
-    ['m{a="b"}', 'its value is no number'],
-    ['m x', 'its value is no number'],
-    ['m 0x10', 'its value is no number'],
-    ['m 1_000', 'its value is no number'],
-    ['m 1 soon', 'its time is no number'],
-    ['m 1 2 3', 'something stands behind its value'],
-    ['m{a="b', 'it ends within its labels'],
-    ['m{a="b\\', 'it ends within its labels'],
-    ['m{a=', 'it ends within its labels'],
-    ['m{', 'it ends within its labels'],
+    ['m', 'its value is not a number'],
+    ['m{a="b"}', 'its value is not a number'],
+    ['m x', 'its value is not a number'],
+    ['m 0x10', 'its value is not a number'],
+    ['m 1_000', 'its value is not a number'],
+    ['m 1 soon', 'its timestamp is not a number'],
+    ['m 1 2 3', 'unexpected text follows its value'],
+    ['m{a="b', 'its labels are not closed'],
+    ['m{a="b\\', 'its labels are not closed'],
+    ['m{a=', 'its labels are not closed'],
+    ['m{', 'its labels are not closed'],
     ['m{a="b" c="d"} 1', 'its labels cannot be read'],
     ['m{a=b} 1', 'its labels cannot be read'],
     ['m{9="b"} 1', 'its labels cannot be read'],
     ['m{a} 1', 'a label has no value'],
     ['m{"x"} 1', 'a label has no value'],
-    ['m{a="b",a="c"} 1', 'a label stands there twice'],
+    ['m{a="b",a="c"} 1', 'a label appears twice'],
   ])('%j is none: %s', (line, why) => {
     expect(fault(line)).toBe(why);
   });
@@ -73,7 +73,7 @@ describe('a sample', () => {
   it('is read in time that grows with its length, whatever it holds', () => {
     const long = 'x'.repeat(1_000_000);
     expect(parser.parse(`m{a="${long}"} 1`).labels.get('a')).toHaveLength(1_000_000);
-    expect(fault(`m{a="${long}`)).toBe('it ends within its labels');
-    expect(fault(`m{a="${'\\'.repeat(1_000_001)}`)).toBe('it ends within its labels');
+    expect(fault(`m{a="${long}`)).toBe('its labels are not closed');
+    expect(fault(`m{a="${'\\'.repeat(1_000_001)}`)).toBe('its labels are not closed');
   });
 });

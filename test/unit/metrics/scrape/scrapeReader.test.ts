@@ -42,16 +42,16 @@ describe('a text', () => {
     lines.splice(4, 0, '<html>', 'apiserver_storage_list_total{resource="x"} NaN');
     const scrape = read(lines.join('\n'));
     expect(scrape.faults).toEqual([
-      { line: 3, why: 'it ends within its labels' },
+      { line: 3, why: 'its labels are not closed' },
       { line: 5, why: 'it does not begin with the name of a metric' },
-      { line: 6, why: 'its value, NaN, is no count' },
+      { line: 6, why: 'its value, NaN, is not a valid count' },
     ]);
     expect(scrape.kept).toBe(11);
   });
 
   it.each([
-    ['+Inf', 'its value, Infinity, is no count'],
-    ['-1', 'its value, -1, is no count'],
+    ['+Inf', 'its value, Infinity, is not a valid count'],
+    ['-1', 'its value, -1, is not a valid count'],
   ])('leaves out a counter of %s', (value, why) => {
     expect(read(`apiserver_storage_list_total{resource="pods"} ${value}\n`).faults).toEqual([
       { line: 1, why },
@@ -61,7 +61,7 @@ describe('a text', () => {
   it('keeps to the first faults and counts all', () => {
     const scrape = read('%\n'.repeat(1000));
     expect([scrape.faults.length, scrape.faultCount]).toEqual([20, 1000]);
-    expect(noListsText(scrape)).toContain('is no text of metrics');
+    expect(noListsText(scrape)).toContain('is not in Prometheus text format');
   });
 
   it('of a line without end keeps nothing of it', () => {
@@ -77,7 +77,7 @@ describe('a text that is cut off', () => {
     const scrape = read(whole.slice(0, at));
     const line = whole.slice(0, at).split('\n').length;
     expect(scrape.faults).toEqual([
-      { line, why: 'it ends within its labels: the text ends in the middle of it' },
+      { line, why: 'its labels are not closed: the text ends in the middle of it' },
     ]);
     expect(scrape.openEnd).toBe(line);
   });
@@ -155,7 +155,7 @@ describe('a text that means harm', () => {
 
   type Case = [string, number, (i: number) => string, string];
   const few: Case[] = [
-    ['scrapes', 2000, () => list('resource="a"'), 'more than 1000 scrapes one behind the other'],
+    ['scrapes', 2000, () => list('resource="a"'), 'more than 1000 scrapes'],
     ['starts', 2000, () => 'process_start_time_seconds 1\n', 'more than 1000 scrapes'],
   ];
   const many: Case[] = [
@@ -184,7 +184,7 @@ describe('a text that means harm', () => {
   });
 });
 
-describe('what is no text of metrics', () => {
+describe('what is not in Prometheus text format', () => {
   it('is refused or told', () => {
     const reader = new ScrapeReader('x');
     expect(() => {
@@ -194,9 +194,11 @@ describe('what is no text of metrics', () => {
       new ScrapeReader('x').push('\x1f\ufffd\b');
     }).toThrow('it is compressed: unpack it first');
     expect(noListsText(read(''))).toContain('is empty');
-    expect(noListsText(read('up 1\n'))).toContain('none of lists of an API server');
-    expect(noListsText(read('{"status":"success"}\n'))).toContain('is no text of metrics');
-    expect(noListsText(read('# only a comment\n'))).toContain('holds no metrics');
+    expect(noListsText(read('up 1\n'))).toContain('no list metrics of an API server');
+    expect(noListsText(read('{"status":"success"}\n'))).toContain(
+      'is not in Prometheus text format',
+    );
+    expect(noListsText(read('# only a comment\n'))).toContain('has no metrics');
     expect(noListsText(read(whole))).toBeUndefined();
   });
 });
