@@ -1,4 +1,4 @@
-/** What docs/cli-reference.md says of the commands and their flags, from their definitions. */
+/** The commands and flags of docs/cli-reference.md, from their definitions. */
 import type { Command, Option } from 'commander';
 import { variableOf } from '../../../server/cli/args/connection';
 import { buildProgram } from '../../../server/cli/args/parse';
@@ -14,6 +14,8 @@ const isConnection = (option: Option): boolean =>
 
 const flagsOf = (command: Command): Option[] => command.options.filter((option) => !option.hidden);
 
+const nameOf = (command: Command): string => commandPath(command).replace('etcd-list ', '');
+
 function itemOf(option: Option): string {
   const { flags, long, description, negate } = option;
   const otherwise: unknown = option.defaultValue;
@@ -23,31 +25,41 @@ function itemOf(option: Option): string {
   return `- \`${flags}\`${also}: ${description}${value}`;
 }
 
-const listOf = (options: readonly Option[]): string => options.map(itemOf).join('\n');
+/** The first command that has this flag with the same description. */
+const firstWith = (option: Option): Command | undefined =>
+  leaves(program).find((command) => flagsOf(command).map(itemOf).includes(itemOf(option)));
 
-function usageOf(command: Command): string {
-  const flags = flagsOf(command);
-  const own = flags.filter((option) => !isConnection(option));
-  const parts = [`    ${commandPath(command)} ${command.usage()}`];
-  const words = command.registeredArguments.filter(({ description }) => description !== '');
-  const items = words.map((word) => `- \`${word.name()}\`: ${word.description}`);
-  if (own.length > 0) items.push(listOf(own));
-  if (items.length > 0) parts.push(items.join('\n'));
-  if (own.length < flags.length) parts.push('Also the [connection flags](#connection).');
-  return parts.join('\n\n');
+/** Describes a shared flag once; later commands refer to the first. */
+function flagItems(command: Command): string[] {
+  const flags = flagsOf(command).filter((option) => !isConnection(option));
+  const describedBy = (owner: Command): Option[] =>
+    flags.filter((flag) => firstWith(flag) === owner);
+  const references = leaves(program).flatMap((owner) => {
+    const names = describedBy(owner).map(({ short, long = '' }) => `\`${short ?? long}\``);
+    if (owner === command || names.length === 0) return [];
+    return [`- ${names.join(', ')}: as for \`${nameOf(owner)}\``];
+  });
+  return [...describedBy(command).map(itemOf), ...references];
 }
 
-/** `token decode` is the part `token_decode`. */
-const partOf = (command: Command): string =>
-  commandPath(command).replace('etcd-list ', '').replaceAll(' ', '_');
+function usageOf(command: Command): string {
+  const connection = flagsOf(command).some(isConnection) ? ' [connection]' : '';
+  const usage = command.usage().replace('[options]', `[options]${connection}`);
+  const words = command.registeredArguments.filter(({ description }) => description !== '');
+  return [
+    `\`${nameOf(command)} ${usage}\`: ${command.description()}.\n`,
+    ...words.map((word) => `- \`${word.name()}\`: ${word.description}`),
+    ...flagItems(command),
+  ].join('\n');
+}
 
-/** Every command, and the flags that several share. */
+/** One part for each command with its subcommands, and one for the connection flags. */
 export const commands: Readonly<Record<string, () => string>> = {
-  ...Object.fromEntries(leaves(program).map((each) => [partOf(each), () => usageOf(each)])),
+  ...Object.fromEntries(
+    program.commands.map((each) => [each.name(), () => leaves(each).map(usageOf).join('\n\n')]),
+  ),
   connection: () => {
     const flags = leaves(program).flatMap((command) => flagsOf(command).filter(isConnection));
-    return listOf(
-      flags.filter(({ long }, i) => flags.findIndex((each) => each.long === long) === i),
-    );
+    return [...new Set(flags.map(itemOf))].join('\n');
   },
 };

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { commands } from './commands';
 import { importRules } from './importRules';
 import { fileLimits, listLimits } from './limits';
-import { connectionFields, diagnostics, featureGates, settings } from './settings';
+import { connectionFields, diagnostics, settings } from './settings';
 import { querySchema } from './querySchema';
 import { decisions, gates, releases } from './versions';
 
@@ -16,7 +16,7 @@ const docs = resolve(import.meta.dirname, '../../../docs');
 const PAGES: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {
   'cli-reference.md': commands,
   'settings.md': { settings, connectionFields, diagnostics, fileLimits, listLimits },
-  'explain.md': { decisions, gates, featureGates, releases },
+  'explain.md': { decisions, gates, releases },
   '../ARCHITECTURE.md': { importRules },
 };
 

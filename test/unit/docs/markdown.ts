@@ -1,4 +1,4 @@
-/** Markdown of the generated parts. Prettier aligns the columns afterwards. */
+/** Markdown of the generated parts. Prettier formats it afterwards. */
 
 export type Row = readonly string[];
 

@@ -1,4 +1,5 @@
 /** What docs/settings.md says of the settings, from package.json and its texts. */
+import type { GateName } from '../../../server/cache/versions/gates';
 import { shownManifest } from '../../support/manifest';
 import { count, plainLinks, sentence, table } from './markdown';
 
@@ -51,12 +52,12 @@ export function connectionFields(): string {
   );
 }
 
-export function featureGates(): string {
-  const gates = Object.entries<Setting>(properties['etcdList.featureGates'].properties);
-  return table(
-    ['gate', 'meaning'],
-    gates.map(([name, gate]) => [code(name), aboutOf(gate)]),
-  );
+/** A gate's description, without its sentences about versions. */
+export function gateMeaning(name: GateName): string {
+  return aboutOf(properties['etcdList.featureGates'].properties[name])
+    .split(/(?<=\.) /)
+    .filter((text) => !/\b1\.\d\d/.test(text))
+    .join(' ');
 }
 
 export function diagnostics(): string {

@@ -10,6 +10,7 @@ import type { Outcome } from '../../../server/explain/model';
 import { encodeContinue } from '../../../server/store/continueToken';
 import { ending, explained } from '../explain/support';
 import { table, type Row } from './markdown';
+import { gateMeaning } from './settings';
 
 type Cell = (version: KubernetesVersion) => string;
 
@@ -66,25 +67,29 @@ export function decisions(): string {
   ]);
 }
 
-export function releases(): string {
-  return versionTable('Kubernetes', [
-    row('`k8s.io/apiserver`', (version) => CHECKED_RELEASES[version]),
-  ]);
+export const releases = (): string =>
+  KUBERNETES_VERSIONS.map((version) => CHECKED_RELEASES[version]).join(', ');
+
+function stageOf(name: GateName, version: KubernetesVersion): string {
+  const gate = gatesOf(version).get(name);
+  if (gate === undefined) return 'removed';
+  return `${gate.stage}, ${gate.locked ? 'locked ' : ''}${gate.on ? 'on' : 'off'}`;
 }
 
-const stageOf =
-  (name: GateName): Cell =>
-  (version) => {
-    const stage = gatesOf(version).get(name);
-    if (stage === undefined) return '';
-    const text = `${stage.stage}${stage.locked ? ', locked' : ''}`;
-    return stage.on ? `**${text}**` : text;
-  };
+/** The versions in which a gate changes, such as "1.33 alpha, off; 1.34 beta, on". */
+function stageChanges(name: GateName): string {
+  const first = KUBERNETES_VERSIONS.findIndex((version) => gatesOf(version).has(name));
+  return KUBERNETES_VERSIONS.slice(first)
+    .map((version) => ({ version, stage: stageOf(name, version) }))
+    .filter(({ stage }, i, all) => stage !== all[i - 1]?.stage)
+    .map(({ version, stage }) => `${version} ${stage}`)
+    .join('; ');
+}
 
 export function gates(): string {
   const names = new Set(KUBERNETES_VERSIONS.flatMap((version) => [...gatesOf(version).keys()]));
-  return versionTable(
-    'gate',
-    [...names].map((name) => row(`\`${name}\``, stageOf(name))),
+  return table(
+    ['gate', 'meaning', 'default from version'],
+    [...names].map((name) => [`\`${name}\``, gateMeaning(name), stageChanges(name)]),
   );
 }
