@@ -1,5 +1,5 @@
-/** The query bar's query: as it begins, and what it says in the part that may be folded. */
-import { defaultQuery, type ListQuery } from '../server/protocol/model';
+/** The query bar's initial query, and the options behind its ⋯ button. */
+import { defaultQuery, queryFilters, type ListQuery } from '../server/protocol/model';
 
 export const emptyQuery: ListQuery = {
   ...defaultQuery,
@@ -7,7 +7,10 @@ export const emptyQuery: ListQuery = {
   named: undefined,
 };
 
-/** Something that the query says behind ⋯, and the query without it. */
+/** The label selector is always visible; the other filters are behind ⋯. */
+export const moreFilters = queryFilters.filter(({ name }) => name !== 'labelSelector');
+
+/** An option behind ⋯ that is set, and the edit that resets it. */
 export interface SetOption {
   readonly text: string;
   readonly clear: Partial<ListQuery>;
@@ -15,23 +18,20 @@ export interface SetOption {
 
 const isUnlimited = (limit: string): boolean => /^0*$/.test(limit.trim());
 
-/** What differs from an empty query in the part behind ⋯, in the words of its fields. */
+/** The options behind ⋯ that differ from their defaults. */
 export function setOptions(query: ListQuery): readonly SetOption[] {
-  const { fieldSelector, limit, readMode, resourceVersion, resourceVersionMatch } = query;
-  const options: readonly (readonly [text: string, names: readonly (keyof ListQuery)[]])[] = [
-    [`fields ${fieldSelector}`, ['fieldSelector']],
-    [isUnlimited(limit) ? 'no limit' : `limit ${limit}`, ['limit']],
-    [readMode === 'stream' ? 'read as a stream' : 'read by pages', ['readMode']],
-    ['from the watch cache', ['serveFrom']],
-    [`resourceVersion ${resourceVersion}`, ['resourceVersion']],
-    [resourceVersionMatch, ['resourceVersionMatch']],
-    ['continue token', ['continueToken']],
-    ['skip unreadable objects', ['skipUnreadable']],
+  const { limit, readMode, resourceVersion, resourceVersionMatch } = query;
+  const options: readonly (readonly [name: keyof ListQuery, text: string])[] = [
+    ...moreFilters.map(({ name, label }) => [name, `${label} ${query[name]}`] as const),
+    ['limit', isUnlimited(limit) ? 'no limit' : `limit ${limit}`],
+    ['readMode', readMode === 'stream' ? 'read as a stream' : 'read by pages'],
+    ['serveFrom', 'from the watch cache'],
+    ['resourceVersion', `resourceVersion ${resourceVersion}`],
+    ['resourceVersionMatch', resourceVersionMatch],
+    ['continueToken', 'continue token'],
+    ['skipUnreadable', 'skip unreadable objects'],
   ];
   return options
-    .filter(([, names]) => names.some((name) => query[name] !== emptyQuery[name]))
-    .map(([text, names]) => ({
-      text,
-      clear: Object.fromEntries(names.map((name) => [name, emptyQuery[name]])),
-    }));
+    .filter(([name]) => query[name] !== emptyQuery[name])
+    .map(([name, text]) => ({ text, clear: { [name]: emptyQuery[name] } }));
 }

@@ -28,9 +28,9 @@ export interface StoredItem {
 }
 
 /** Reads labels or fields of an object. An encrypted object fails the list, as in a list from etcd. */
-export function readAttributes<T, R>(item: CachedItem<T>, read: (object: T) => R): R {
+export function readAttributes<T, R>(item: CachedItem<T>, read: (item: ListItem<T>) => R): R {
   try {
-    return read(item.object);
+    return read(item);
   } catch (error) {
     if (error instanceof TransformError) throw untransformable(item.key, error);
     throw error;

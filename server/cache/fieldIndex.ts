@@ -4,7 +4,7 @@
  * `GetByIndexSnapshot` in `pkg/storage/cacher/store`.
  */
 import { TransformError } from '../kube/decode/errors';
-import type { GroupResource, ItemDecoder, Predicate } from '../store/interfaces';
+import type { GroupResource, ItemDecoder, ListItem, Predicate } from '../store/interfaces';
 import { matcherIndex } from '../store/predicate';
 import { readAttributes, type CachedItem } from './cachedItem';
 import { YieldingLoop, type LoopParts } from './yieldingLoop';
@@ -41,7 +41,7 @@ export async function byIndex<T>(
   const name = match.index.slice('f:'.length);
   const found: CachedItem<T>[] = [];
   const loop = new YieldingLoop(ask);
-  const valueIn = (object: T): string | undefined => valueOf(decoder, object, name);
+  const valueIn = ({ object }: ListItem<T>): string | undefined => valueOf(decoder, object, name);
   for (const item of items) {
     if (readAttributes(item, valueIn) === match.value) found.push(item);
     if (loop.shouldYield()) await loop.yield();

@@ -65,7 +65,7 @@ export async function select<T>(
 
 function selectorOf<T>({ decoder, predicate }: SelectionAsk<T>): (item: CachedItem<T>) => boolean {
   if (isUnfiltered(predicate)) return () => true;
-  const isSelected = (object: T): boolean => selects(predicate, decoder, object);
+  const isSelected = (item: ListItem<T>): boolean => selects(predicate, decoder, item);
   return (item) => readAttributes(item, isSelected);
 }
 

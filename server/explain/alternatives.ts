@@ -1,5 +1,6 @@
 /** Similar requests, how each would be served, and what the client gets. */
 import { gatesOf } from '../cache/versions/gates';
+import { activeFilters } from '../lists/request';
 import type { ExplainRequest, ServerFacts } from './explainRequest';
 import { decide } from './decide';
 import { explore } from './decisionTree';
@@ -65,8 +66,7 @@ function resourceVersion0(asked: ExplainRequest, facts: ServerFacts): Alternativ
 
 /** Assumes that the gate is on and etcd has RangeStream. */
 function streamed(asked: ExplainRequest, facts: ServerFacts): Alternative {
-  const isFiltered = asked.labelSelector !== '' || asked.fieldSelector !== '';
-  const dropsLimit = isFiltered && asked.limit > 0n;
+  const dropsLimit = activeFilters(asked).length > 0 && asked.limit > 0n;
   const limit = dropsLimit ? 0n : asked.limit;
   const trail = trailOf({ ...asked, limit, stream: 'auto' }, streaming(facts));
   const changed = dropsLimit

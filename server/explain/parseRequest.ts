@@ -3,17 +3,13 @@ import { qualifiedName } from '../common/groupResource';
 import { utf8 } from '../common/bytes';
 import { fieldTransformFor } from '../kube/fields/fieldLabels';
 import { findResource } from '../kube/resources/resources';
-import {
-  parseFieldSelector,
-  parseLabelSelector,
-  SelectorError,
-  type FieldSelector,
-  type LabelSelector,
-} from '../kube/selectors';
+import type { FieldTransform } from '../kube/selectors';
+import { RequestError } from '../lists/errors';
+import { optionProblems, parseFilters } from '../lists/request';
 import { encodeContinue } from '../store/continueToken';
 import type { Predicate } from '../store/interfaces';
 import { narrowList, type NarrowedList } from '../store/narrow';
-import { requestProblems } from '../store/requestOptions';
+import type { RequestProblem } from '../store/requestOptions';
 import type { ExplainRequest, ListStart } from './explainRequest';
 import type { Refusal } from './model';
 
@@ -97,55 +93,33 @@ function asGet(asked: ExplainRequest): ExplainRequest {
 
 /** In the order of upstream's handler: selectors, options, field labels. */
 export function parseList(asked: ExplainRequest, resource: ListedResource): ParseResult {
-  let label: LabelSelector;
-  let field: FieldSelector;
-  try {
-    label = parseLabelSelector(asked.labelSelector);
-    field = parseFieldSelector(asked.fieldSelector);
-  } catch (error) {
-    return refusedBy(error, 'decode');
-  }
-  const problems = optionProblems(asked);
-  if (problems !== undefined) {
-    return { kind: 'refused', at: 'options', refusal: { status: 422, message: problems } };
-  }
-  try {
-    field = converted(asked.fieldSelector, resource) ?? field;
-  } catch (error) {
-    return refusedBy(error, 'fields');
-  }
   const continueToken = tokenOf(asked.from);
-  const predicate: Predicate = { label, field, limit: asked.limit, continueToken };
-  const request = { asked, resource, predicate, narrowed: narrowed(asked, resource, predicate) };
-  return { kind: 'request', request };
-}
-
-function refusedBy(error: unknown, at: 'decode' | 'fields'): ParseResult {
-  if (!(error instanceof SelectorError)) throw error;
-  return { kind: 'refused', at, refusal: { status: 400, message: error.message } };
+  let at: RefusedRequest['at'] = 'decode';
+  try {
+    parseFilters(asked);
+    const problems = optionProblems({ ...asked, continueToken });
+    if (problems.length > 0) return { kind: 'refused', at: 'options', refusal: invalid(problems) };
+    at = 'fields';
+    const selectors = parseFilters(asked, fieldTransformOf(resource));
+    const predicate = { ...selectors, limit: asked.limit, continueToken };
+    const request = { asked, resource, predicate, narrowed: narrowed(asked, resource, predicate) };
+    return { kind: 'request', request };
+  } catch (error) {
+    if (!(error instanceof RequestError)) throw error;
+    return { kind: 'refused', at, refusal: { status: 400, message: error.message } };
+  }
 }
 
 /** Upstream: `NewInvalid` around the list of errors. */
-function optionProblems(asked: ExplainRequest): string | undefined {
-  const texts = requestProblems({
-    watch: false,
-    resourceVersion: asked.resourceVersion,
-    resourceVersionMatch: asked.resourceVersionMatch,
-    continueToken: tokenOf(asked.from),
-    sendInitialEvents: undefined,
-    watchListEnabled: true,
-  }).map(({ message }) => message);
-  const different = [...new Set(texts)];
-  if (different.length === 0) return undefined;
-  const all = different.length === 1 ? (different[0] ?? '') : `[${different.join(', ')}]`;
-  return `ListOptions.meta.k8s.io "" is invalid: ${all}`;
+function invalid(problems: readonly RequestProblem[]): Refusal {
+  const texts = [...new Set(problems.map(({ message }) => message))];
+  const all = texts.length === 1 ? texts.join('') : `[${texts.join(', ')}]`;
+  return { status: 422, message: `ListOptions.meta.k8s.io "" is invalid: ${all}` };
 }
 
-/** The selectable fields of a custom resource are in its definition. */
-function converted(text: string, { isCustom, ...name }: ListedResource): FieldSelector | undefined {
-  if (isCustom || text === '') return undefined;
-  return parseFieldSelector(text, fieldTransformFor(name, name.version));
-}
+/** Undefined for a custom resource: only its definition has the selectable fields. */
+const fieldTransformOf = (resource: ListedResource): FieldTransform | undefined =>
+  resource.isCustom ? undefined : fieldTransformFor(resource, resource.version);
 
 /** Uses a placeholder for the token of a list that did not run yet. */
 function tokenOf(from: ListStart): string {

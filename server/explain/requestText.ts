@@ -1,5 +1,6 @@
 /** Values of a request as parts of sentences, escaped and shortened. */
 import { cellText } from '../kube/print/cellText';
+import { activeFilters } from '../lists/request';
 import { isUnfiltered } from '../store/predicate';
 import type { ExplainRequest } from './explainRequest';
 import { resourceOf, type ParsedRequest } from './parseRequest';
@@ -15,12 +16,11 @@ export function shown(text: string): string {
 
 /** `LIST pods in web, labels app=nginx, limit 100`. */
 export function requestLine(asked: ExplainRequest): string {
-  const { labelSelector, fieldSelector, limit, from, named } = asked;
+  const { limit, from, named } = asked;
   const limitWords = limit > 0n ? `limit ${limit}` : 'no limit';
   const parts = [
     `${named ? 'GET one of' : 'LIST'} ${shown(asked.resource)}${scopeWords(asked)}`,
-    stated('labels', labelSelector),
-    stated('fields', fieldSelector),
+    ...activeFilters(asked).map(({ label, text }) => stated(label, text)),
     named ? '' : limitWords,
     stated('resourceVersion', asked.resourceVersion),
     stated('match', asked.resourceVersionMatch),
@@ -41,9 +41,8 @@ function scopeWords(asked: ExplainRequest): string {
 
 /** Such as `the selector app=nginx`. */
 export function selectorWords({ asked }: ParsedRequest): string {
-  const { labelSelector, fieldSelector } = asked;
-  const both = [labelSelector, fieldSelector].filter((text) => text !== '').map(shown);
-  return `the selector${both.length > 1 ? 's' : ''} ${both.join(' and ')}`;
+  const texts = activeFilters(asked).map(({ text }) => shown(text));
+  return `the selector${texts.length > 1 ? 's' : ''} ${texts.join(' and ')}`;
 }
 
 export const isFiltered = ({ predicate }: ParsedRequest): boolean => !isUnfiltered(predicate);

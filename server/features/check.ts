@@ -12,7 +12,8 @@ import {
   type FieldTransform,
 } from '../kube/selectors';
 import { RequestError } from '../lists/errors';
-import { optionProblems, listForTarget } from '../lists/prepare';
+import { listForTarget } from '../lists/prepare';
+import { optionProblems } from '../lists/request';
 import { FailureError } from '../protocol/errors';
 import type { CheckResult, ListQuery, QueryField, QueryProblem } from '../protocol/model';
 import { decodeContinue, TokenError } from '../store/continueToken';

@@ -3,7 +3,7 @@ import { prefixEnd, utf8Lossy, utf8Strict } from '../common/bytes';
 import { untrustedShellWord as word } from '../common/shellWord';
 import { DEFAULT_ROOT } from '../kube/resources/resources';
 import { keyPrefixOf } from '../lists/prepare';
-import { readingFlags } from '../lists/request';
+import { filterArgs, readingFlags } from '../lists/request';
 import type { ListQuery, QueryCommands } from '../protocol/model';
 import { StoreError } from '../store/errors';
 import type { ListOptions } from '../store/interfaces';
@@ -104,10 +104,7 @@ function namespaceFlag({ namespace }: ListQuery, { namespaced }: ListTarget): st
 
 /** The flags that kubectl and etcd-list share. */
 function selection(query: ListQuery, target: ListTarget): string[] {
-  const flags = namespaceFlag(query, target);
-  if (query.labelSelector !== '') flags.push(`-l ${word(query.labelSelector)}`);
-  if (query.fieldSelector !== '') flags.push(`--field-selector ${word(query.fieldSelector)}`);
-  return flags;
+  return [...namespaceFlag(query, target), ...filterArgs(query, word)];
 }
 
 function etcdListOf({ query, target, connection, follow }: CommandParts): string {

@@ -1,22 +1,20 @@
 /** The query bar's texts as a list request. */
 import { unescapeFieldValue } from '../kube/selectors';
-import { READ_MODES, type ListRequest } from '../lists/request';
+import { activeFilters, READ_MODES, withName, type ListRequest } from '../lists/request';
 import type { ListParams, ListQuery } from '../protocol/model';
 import type { ConnectionHolder } from './connectionHolder';
 import { plainText, badRequest } from './failures';
 
 /** Throws `FailureError` if the limit is not a number. */
 export function requestOf(query: ListQuery, toEnd = false): ListRequest {
-  const limit = limitOf(query.limit);
-  const name = nameOf(query);
-  return {
+  const request = {
     ...query,
     resource: query.resource.trim(),
-    ...(name === undefined
-      ? { limit, toEnd }
-      : { fieldSelector: '', limit: 0n, toEnd: false, name }),
+    limit: limitOf(query.limit),
+    toEnd,
     stream: READ_MODES[query.readMode],
   };
+  return withName(request, nameOf(query));
 }
 
 /** The query at the position of the next page. A token has its own revision. */
@@ -27,9 +25,10 @@ export function pageQuery({ query, position }: Pick<ListParams, 'query' | 'posit
 }
 
 /** Undefined when a person has changed the selectors of a query for one object. */
-export function nameOf({ named, labelSelector, fieldSelector }: ListQuery): string | undefined {
-  const [, text] = /^metadata\.name=([^=,]*)$/.exec(fieldSelector) ?? [];
-  if (named !== true || labelSelector !== '' || text === undefined) return undefined;
+export function nameOf(query: ListQuery): string | undefined {
+  const [, text] = /^metadata\.name=([^=,]*)$/.exec(query.fieldSelector) ?? [];
+  if (query.named !== true || activeFilters(query).length > 1 || text === undefined)
+    return undefined;
   const name = unescapeFieldValue(text);
   return typeof name === 'string' ? name : undefined;
 }

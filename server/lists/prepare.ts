@@ -5,25 +5,19 @@ import type { Log } from '../common/log';
 import type { EtcdReader } from '../etcd/interfaces';
 import { detectEncoding } from '../kube/decode/encoding';
 import type { Encryption } from '../kube/encryption/encryption';
-import {
-  parseFieldSelector,
-  parseLabelSelector,
-  pathSegmentNameErrors,
-  SelectorError,
-} from '../kube/selectors';
+import { pathSegmentNameErrors } from '../kube/selectors';
 import type { StoreMetrics } from '../metrics/storeMetrics';
 import type { FeatureGates, ListOptions, StreamSupport } from '../store/interfaces';
 import { etcdKey, prepareKey, storePathPrefix } from '../store/keys';
 import type { StoreConfig } from '../store/list';
 import { narrowedOptions } from '../store/narrow';
-import { requestProblems } from '../store/requestOptions';
 import type { CustomDefinition } from '../targets/customDefinition';
 import { decryptedTarget } from '../targets/decryptedTarget';
 import { resolveResource } from '../targets/resolveResource';
 import { prefixTarget, allowingDamage, type ListTarget, type StoredValue } from '../targets/target';
 import { RequestError } from './errors';
 import type { ListNotice } from './notices';
-import { isPrefix, type ListRequest } from './request';
+import { isPrefix, optionProblems, parseFilters, type ListRequest } from './request';
 
 /** An open connection, and what earlier lists found out. */
 export interface ListConnection {
@@ -71,24 +65,10 @@ export async function prepareList(
  * Checks what does not depend on the resource, in the API server's order. Throws `RequestError`.
  */
 export function checkRequest(request: ListRequest): void {
-  parsed(request, 'labelSelector', parseLabelSelector);
-  parsed(request, 'fieldSelector', parseFieldSelector);
+  parseFilters(request);
   const problems = optionProblems(request);
   if (problems.length > 0) throw new RequestError({ kind: 'options', problems });
 }
-
-/** Checks that version, match and token fit together. */
-export const optionProblems = (
-  request: Pick<ListRequest, 'resourceVersion' | 'resourceVersionMatch' | 'continueToken'>,
-) =>
-  requestProblems({
-    resourceVersion: request.resourceVersion,
-    resourceVersionMatch: request.resourceVersionMatch,
-    continueToken: request.continueToken,
-    watch: false,
-    sendInitialEvents: undefined,
-    watchListEnabled: true,
-  });
 
 /** Finds the resource or prefix of a request. */
 export async function findTarget(
@@ -132,14 +112,7 @@ function listOptions(request: ListRequest, target: ListTarget): ListOptions {
   const { name, namespace, limit, continueToken } = request;
   const { resourceVersion, resourceVersionMatch } = request;
   const version = { resourceVersion, resourceVersionMatch };
-  const predicate = {
-    label: parsed(request, 'labelSelector', parseLabelSelector),
-    field: parsed(request, 'fieldSelector', (text) =>
-      parseFieldSelector(text, target.fieldTransform),
-    ),
-    limit,
-    continueToken,
-  };
+  const predicate = { ...parseFilters(request, target.fieldTransform), limit, continueToken };
   const { path: resourcePath, namespaced } = target;
   if (target.kind === 'values')
     return { key: resourcePath, recursive: true, predicate, ...version };
@@ -161,21 +134,6 @@ function objectPath(target: ListTarget, namespace: string, name: string): string
 /** Throws `StoreError` `invalidKey`. */
 export const keyPrefixOf = (target: ListTarget, key = target.path): Uint8Array =>
   etcdKey(storePathPrefix(target.root), prepareKey(target.path, key, true));
-
-function parsed<T>(
-  request: ListRequest,
-  kind: 'labelSelector' | 'fieldSelector',
-  parse: (text: string) => T,
-): T | undefined {
-  const text = request[kind];
-  if (text === '') return undefined;
-  try {
-    return parse(text);
-  } catch (error) {
-    if (error instanceof SelectorError) throw new RequestError({ kind, text, error });
-    throw error;
-  }
-}
 
 /** Shared by all lists of a process. */
 export interface ListEngine {

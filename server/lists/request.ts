@@ -1,18 +1,25 @@
 /** A list request, from flags, the query bar or a query file. */
+import { FILTERS, type Filter, type Filters } from '../common/listFilters';
 import type { QueryRequest } from '../language/query/model';
 import { pageSize } from '../language/query/paging';
-import { unescapeFieldValue } from '../kube/selectors';
-import type { StreamMode } from '../store/interfaces';
+import {
+  parseFieldSelector,
+  parseLabelSelector,
+  SelectorError,
+  unescapeFieldValue,
+  type FieldTransform,
+} from '../kube/selectors';
+import type { Selectors, StreamMode } from '../store/interfaces';
+import { requestProblems } from '../store/requestOptions';
+import { RequestError } from './errors';
 
-export interface ListRequest {
+export interface ListRequest extends Filters {
   /** As kubectl names it, such as `pods`; a prefix of etcd keys begins with a slash. */
   readonly resource: string;
   /** Gets this one object instead of a list. */
   readonly name?: string | undefined;
   /** Empty for all namespaces. */
   readonly namespace: string;
-  readonly labelSelector: string;
-  readonly fieldSelector: string;
   /** Objects of one page; zero or less for no limit. */
   readonly limit: bigint;
   /** Follow the continue tokens to the last page. */
@@ -43,19 +50,20 @@ export const isPrefix = ({ resource }: Pick<ListRequest, 'resource'>): boolean =
 
 /** Converts a query of a file. `continueToken` is empty for the first page. */
 export function requestOfQuery(query: QueryRequest, continueToken: string): ListRequest {
-  const { resource, namespace, labelSelector, fieldSelector } = query;
-  const { resourceVersion, resourceVersionMatch, skipUnreadable } = query;
-  const name = nameOf(query);
-  return {
-    ...{ resource, namespace, labelSelector, resourceVersion, resourceVersionMatch },
-    ...(name === undefined ? { fieldSelector } : { fieldSelector: '', name }),
-    limit: name === undefined ? pageSize(query.limit) : 0n,
-    toEnd: name === undefined && query.paging === 'toEnd',
+  const { continue: source, limit, paging, readMode, named, mayBeMissing, watch, ...same } = query;
+  const request = {
+    ...same,
+    limit: pageSize(limit),
+    toEnd: paging === 'toEnd',
     continueToken,
-    stream: READ_MODES[query.readMode],
-    skipUnreadable,
+    stream: READ_MODES[readMode],
   };
+  return withName(request, nameOf(query));
 }
+
+/** With a name, turns the list into a get of that object. */
+export const withName = (request: ListRequest, name: string | undefined): ListRequest =>
+  name === undefined ? request : { ...request, name, fieldSelector: '', limit: 0n, toEnd: false };
 
 /** A query file holds the name of an object as a field selector. */
 function nameOf({ named, mayBeMissing, fieldSelector }: QueryRequest): string | undefined {
@@ -63,3 +71,47 @@ function nameOf({ named, mayBeMissing, fieldSelector }: QueryRequest): string | 
   const name = unescapeFieldValue(fieldSelector.slice(fieldSelector.indexOf('=') + 1));
   return typeof name === 'string' ? name : undefined;
 }
+
+/** The filters that are set, each with its text. */
+export const activeFilters = (filters: Partial<Filters>): (Filter & { readonly text: string })[] =>
+  FILTERS.map((filter) => ({ ...filter, text: filters[filter.name] ?? '' })).filter(
+    ({ text }) => text !== '',
+  );
+
+/** The filters as command-line arguments. */
+export const filterArgs = (filters: Filters, quote = (text: string) => text): string[] =>
+  activeFilters(filters).flatMap(({ flag, shortFlag, text }) => [shortFlag ?? flag, quote(text)]);
+
+/** Without the resource's `transform`, any field is accepted. Throws `RequestError`. */
+export function parseFilters(filters: Filters, transform?: FieldTransform): Selectors {
+  return {
+    label: parseSelector(filters, 'labelSelector', parseLabelSelector),
+    field: parseSelector(filters, 'fieldSelector', (text) => parseFieldSelector(text, transform)),
+  };
+}
+
+function parseSelector<T>(
+  filters: Filters,
+  kind: 'labelSelector' | 'fieldSelector',
+  parse: (text: string) => T,
+): T | undefined {
+  const text = filters[kind];
+  if (text === '') return undefined;
+  try {
+    return parse(text);
+  } catch (error) {
+    if (error instanceof SelectorError) throw new RequestError({ kind, text, error });
+    throw error;
+  }
+}
+
+/** Checks that version, match and token fit together. */
+export const optionProblems = (
+  request: Pick<ListRequest, 'resourceVersion' | 'resourceVersionMatch' | 'continueToken'>,
+) =>
+  requestProblems({
+    ...request,
+    watch: false,
+    sendInitialEvents: undefined,
+    watchListEnabled: true,
+  });

@@ -123,6 +123,24 @@ export const defaultQuery: ListQuery = {
   skipUnreadable: false,
 };
 
+/** How the panel shows the filters of `common/listFilters.ts`, which this folder cannot import. */
+export const queryFilters = [
+  {
+    name: 'labelSelector',
+    flag: '-l',
+    shortFlag: '-l',
+    label: 'labels',
+    placeholder: 'app=nginx,tier in (web,api)',
+  },
+  {
+    name: 'fieldSelector',
+    flag: '--field-selector',
+    shortFlag: '-f',
+    label: 'fields',
+    placeholder: 'spec.nodeName=node-1',
+  },
+] as const;
+
 export type ReadMode = ListQuery['readMode'];
 
 /** Where a list goes on that an earlier one has begun, apart from their query. */
@@ -287,8 +305,7 @@ export type CommandsParams = TypeOf<typeof CommandsParams>;
 export type QueryField =
   | 'resource'
   | 'namespace'
-  | 'labelSelector'
-  | 'fieldSelector'
+  | (typeof queryFilters)[number]['name']
   | 'limit'
   | 'resourceVersion'
   | 'resourceVersionMatch'

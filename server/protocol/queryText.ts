@@ -1,4 +1,4 @@
-import type { ListQuery } from './model';
+import { queryFilters, type ListQuery } from './model';
 import { plainText } from './plainText';
 
 /** A query on one line: `pods in web -l app=nginx limit 500`. */
@@ -6,8 +6,7 @@ export function queryText(query: ListQuery): string {
   const parts = [
     query.resource,
     query.namespace === '' ? '' : `in ${query.namespace}`,
-    query.labelSelector === '' ? '' : `-l ${query.labelSelector}`,
-    query.fieldSelector === '' ? '' : `-f ${query.fieldSelector}`,
+    ...filterTexts(query, 'shortFlag'),
     query.limit === '' || query.limit === '0' ? '' : `limit ${query.limit}`,
     query.resourceVersion === '' ? '' : `at ${query.resourceVersion}`,
     query.continueToken === '' ? '' : 'from a token',
@@ -18,12 +17,10 @@ export function queryText(query: ListQuery): string {
 
 /** What a query selects, with kubectl's flags: `pods -n web -l app=nginx`. */
 export function selectionText(query: ListQuery): string {
-  const { resource, namespace, labelSelector, fieldSelector } = query;
-  const parts = [
-    resource,
-    namespace && `-n ${namespace}`,
-    labelSelector && `-l ${labelSelector}`,
-    fieldSelector && `--field-selector ${fieldSelector}`,
-  ];
+  const { resource, namespace } = query;
+  const parts = [resource, namespace && `-n ${namespace}`, ...filterTexts(query, 'flag')];
   return plainText(parts.filter((part) => part !== '').join(' '));
 }
+
+const filterTexts = (query: ListQuery, form: 'flag' | 'shortFlag'): string[] =>
+  queryFilters.map(({ name, [form]: flag }) => query[name] && `${flag} ${query[name]}`);

@@ -13,10 +13,14 @@ export interface ObjectAttributes {
   readonly fields: StringSet;
 }
 
-/** Selection of one list (`storage.SelectionPredicate`). */
-export interface Predicate {
+/** The parsed filters of a list. Only `predicate.ts` decides whether an object matches them. */
+export interface Selectors {
   readonly label: LabelSelector | undefined;
   readonly field: FieldSelector | undefined;
+}
+
+/** Selection of one list (`storage.SelectionPredicate`). */
+export interface Predicate extends Selectors {
   /** Matching objects wanted at most; zero or less is no limit (rule O6). */
   readonly limit: bigint;
   /** Continue token as the client sent it; empty for none. */
@@ -55,7 +59,7 @@ export interface ItemDecoder<T> {
    * succeed and that the predicate does not select the object. False when it cannot tell. Absent: it
    * never can.
    */
-  rejecter?: (predicate: Pick<Predicate, 'label' | 'field'>) => Rejects | undefined;
+  rejecter?: (predicate: Selectors) => Rejects | undefined;
   /** The same object sharing no memory with the reply it was read from. Absent: it never does. */
   detach?(object: T): T;
 }

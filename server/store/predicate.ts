@@ -1,9 +1,7 @@
 /** Matching one object against a list's selectors. Upstream: `storage.SelectionPredicate`. */
 import { TransformError } from '../kube/decode/errors';
 import type { FieldSelector, LabelSelector, StringSet } from '../kube/selectors/types';
-import type { ItemDecoder, ObjectAttributes, Predicate } from './interfaces';
-
-type Selectors = Pick<Predicate, 'label' | 'field'>;
+import type { ItemDecoder, ListItem, ObjectAttributes, Predicate, Selectors } from './interfaces';
 
 /** True when the predicate filters nothing. */
 export function isUnfiltered({ label, field }: Selectors): boolean {
@@ -30,10 +28,10 @@ export function matches(selectors: Selectors, read: () => ObjectAttributes): boo
 export function selects<T>(
   predicate: Selectors,
   decoder: Pick<ItemDecoder<T>, 'attributes'>,
-  object: T,
+  item: ListItem<T>,
 ): boolean {
   try {
-    return matchesAttributes(predicate, decoder.attributes(object));
+    return matchesAttributes(predicate, decoder.attributes(item.object));
   } catch (error) {
     if (error instanceof TransformError) throw error;
     return false;
@@ -42,17 +40,17 @@ export function selects<T>(
 
 type Narrowing = Pick<Predicate, 'field' | 'continueToken'>;
 
-function demanded({ field, continueToken }: Narrowing, name: string): string | undefined {
+function pinnedValue({ field, continueToken }: Narrowing, name: string): string | undefined {
   return continueToken === '' ? field?.requiresExactMatch(name) : undefined;
 }
 
 /** The namespace the field selector pins; never with a continue token (rule N1). */
 export const singleNamespace = (predicate: Narrowing): string | undefined =>
-  demanded(predicate, 'metadata.namespace');
+  pinnedValue(predicate, 'metadata.namespace');
 
 /** The object name the field selector pins; never with a continue token (rule N1). */
 export const singleName = (predicate: Narrowing): string | undefined =>
-  demanded(predicate, 'metadata.name');
+  pinnedValue(predicate, 'metadata.name');
 
 export interface IndexMatch {
   /** `l:` and a label's name, or `f:` and a field's. */

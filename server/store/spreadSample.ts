@@ -7,7 +7,7 @@ import { nextKey } from '../common/bytes';
 import type { EtcdReader, RangeReply, RangeRequest } from '../etcd/interfaces';
 import { isEtcdError } from '../etcd/errors';
 import { DecodeError, TransformError } from '../kube/decode/errors';
-import type { ItemDecoder, Predicate } from './interfaces';
+import type { ItemDecoder, Selectors } from './interfaces';
 import { isUnfiltered, selects } from './predicate';
 import { FIRST_PAGE, LARGEST_PAGE, MOST_BYTES, MOST_PLACES, PAGE_BYTES } from './sampleLimits';
 import { evenPlaces, type RankedKey } from './samplePlaces';
@@ -15,7 +15,7 @@ import { evenPlaces, type RankedKey } from './samplePlaces';
 export interface SampledRange<T> {
   readonly etcd: Pick<EtcdReader, 'range' | 'byteBudget'>;
   readonly decoder: ItemDecoder<T>;
-  readonly predicate: Pick<Predicate, 'label' | 'field'>;
+  readonly predicate: Selectors;
   /** The first key that the list would read, and where its range ends. */
   readonly start: Uint8Array;
   readonly end: Uint8Array;
@@ -104,7 +104,7 @@ class Sampler<T> {
     const { keys, bytes, requests, unreadable, total } = this;
     return {
       keys: total,
-      places: stretches.filter(({ objects }) => objects > 0).map((each) => each.told()),
+      places: stretches.filter(({ objects }) => objects > 0).map((each) => each.summary()),
       ...(first.objects >= total && !this.moved ? { at: first.at } : {}),
       unreadable,
       cost: { requests, keys, bytes },
@@ -186,7 +186,8 @@ class Sampler<T> {
     const { decoder, predicate } = this.range;
     try {
       const object = decoder.decode(decoder.transform(kv.value, kv), kv);
-      return this.selectsAll || selects(predicate, decoder, object);
+      const item = { object, key: kv.key, modRevision: kv.modRevision, size: kv.value.length };
+      return this.selectsAll || selects(predicate, decoder, item);
     } catch (error) {
       if (!(error instanceof DecodeError || error instanceof TransformError)) throw error;
       this.unreadable++;
@@ -213,7 +214,7 @@ class Stretch {
     this.next = nextKey(key);
   }
 
-  told(): PlaceRead {
+  summary(): PlaceRead {
     return { objects: this.objects, matched: this.at.length, bytes: this.bytes };
   }
 }

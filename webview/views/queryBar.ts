@@ -1,9 +1,16 @@
 /** What is asked: connection, resource, namespace, selectors, limit, and how to read. */
-import type { CheckResult, ListQuery, QueryField, ReadMode } from '../../server/protocol/model';
+import {
+  queryFilters,
+  type CheckResult,
+  type ListQuery,
+  type QueryField,
+  type ReadMode,
+} from '../../server/protocol/model';
 import { h, setAttribute, setHidden } from '../dom';
 import type { Controller } from '../controller';
 import type { FocusStops } from '../focus';
 import { counted } from '../../server/protocol/format';
+import { moreFilters } from '../query';
 import { isRunning } from '../run';
 import type { PanelState } from '../state';
 import { whyNoRun } from '../texts';
@@ -29,21 +36,26 @@ const matchRules: Choices<ListQuery['resourceVersionMatch']> = [
   ['NotOlderThan', 'NotOlderThan'],
 ];
 
-type TextFieldName =
-  'labelSelector' | 'fieldSelector' | 'limit' | 'resourceVersion' | 'continueToken';
+const textFields = [
+  ...queryFilters,
+  { name: 'limit', label: 'limit', placeholder: 'none' },
+  { name: 'resourceVersion', label: 'resourceVersion', placeholder: 'latest' },
+  { name: 'continueToken', label: 'continue token', placeholder: 'from an earlier list' },
+] as const;
+
+type TextFieldName = (typeof textFields)[number]['name'];
 
 const sources: Choices<'etcd' | 'watchCache'> = [
   ['etcd', 'etcd'],
   ['watchCache', 'watch cache'],
 ];
 
-/** Fields that stand outside of ⋯. */
-const inSight: ReadonlySet<QueryField> = new Set(['resource', 'namespace', 'labelSelector']);
+const alwaysVisible: ReadonlySet<QueryField> = new Set(['resource', 'namespace', 'labelSelector']);
 
 const problemsByRow = () => ({
   top: new Problems(['resource', 'namespace']),
   labels: new Problems(['labelSelector']),
-  fields: new Problems(['fieldSelector']),
+  fields: new Problems(moreFilters.map(({ name }) => name)),
   rest: new Problems(['limit', 'resourceVersion', 'resourceVersionMatch', 'continueToken']),
 });
 
@@ -88,13 +100,9 @@ export class QueryBar implements View {
       onEnter: run,
       onUse: (entered) => void controller.names.offer('namespaces', entered),
     });
-    this.texts = {
-      labelSelector: this.text('labelSelector', 'labels', 'app=nginx,tier in (web,api)'),
-      fieldSelector: this.text('fieldSelector', 'fields', 'spec.nodeName=node-1'),
-      limit: this.text('limit', 'limit', 'none'),
-      resourceVersion: this.text('resourceVersion', 'resourceVersion', 'latest'),
-      continueToken: this.text('continueToken', 'continue token', 'from an earlier list'),
-    };
+    this.texts = Object.fromEntries(
+      textFields.map(({ name, label, placeholder }) => [name, this.text(name, label, placeholder)]),
+    ) as Record<TextFieldName, TextControl>;
     this.readMode = dropdown('read from etcd by', readModes, (readMode) => {
       controller.edit({ readMode });
     });
@@ -135,7 +143,7 @@ export class QueryBar implements View {
   /** Puts the focus on the first field with an error. */
   focusProblem(check: CheckResult): void {
     const field = check.problems.find(({ severity }) => severity === 'error')?.field;
-    if (field && !inSight.has(field)) {
+    if (field && !alwaysVisible.has(field)) {
       this.controller.store.dispatch({ type: 'more', open: true });
       this.controller.store.show();
     }
@@ -201,7 +209,7 @@ export class QueryBar implements View {
     });
     this.source.element.classList.add('source');
     this.more.append(
-      this.texts.fieldSelector.element,
+      ...moreFilters.map(({ name }) => this.texts[name].element),
       this.texts.limit.element,
       labelled('read by', this.readMode.element),
       labelled('serve from', this.source.element),
@@ -234,9 +242,7 @@ export class QueryBar implements View {
   private updateValues(query: ListQuery): void {
     this.resource.set(query.resource);
     this.namespace.set(query.namespace);
-    for (const [field, control] of Object.entries(this.texts)) {
-      control.set(query[field as TextFieldName]);
-    }
+    for (const { name } of textFields) this.texts[name].set(query[name]);
     this.readMode.set(query.readMode);
     this.match.set(query.resourceVersionMatch);
     this.skip.set(query.skipUnreadable);
@@ -256,14 +262,9 @@ export class QueryBar implements View {
 
   private updateCheck(state: PanelState): void {
     for (const problems of this.problems) problems.update(state);
-    const fields: readonly QueryField[] = ['resource', 'namespace'];
-    for (const field of fields) {
-      const control = field === 'resource' ? this.resource : this.namespace;
-      control.setProblem(problemOf(state, field));
-    }
-    for (const [field, control] of Object.entries(this.texts)) {
-      control.setProblem(problemOf(state, field as TextFieldName));
-    }
+    this.resource.setProblem(problemOf(state, 'resource'));
+    this.namespace.setProblem(problemOf(state, 'namespace'));
+    for (const { name } of textFields) this.texts[name].setProblem(problemOf(state, name));
     const { check } = state;
     this.texts.labelSelector.setRemark(
       requirements(state, 'labelSelector', check?.labelRequirements),

@@ -1,4 +1,5 @@
 /** The arguments of `get`. */
+import { FILTERS, readFilters, type FilterName, type Filters } from '../../common/listFilters';
 import { cell } from '../output/text';
 import { Option, type Command } from 'commander';
 import type { Environment } from '../context';
@@ -22,12 +23,11 @@ import type { ListRequest } from '../../lists/request';
 const DEFAULT_CHUNK = 500n;
 const DEFAULT_CACHE_LIMIT = '512MiB';
 
-export interface GetFlags extends ConnectionFlags {
+export interface GetFlags extends ConnectionFlags, Partial<Omit<Filters, 'labelSelector'>> {
   readonly context?: string;
   readonly namespace?: string;
   readonly allNamespaces?: boolean;
   readonly selector?: string;
-  readonly fieldSelector?: string;
   readonly chunkSize?: string;
   readonly output?: string;
   readonly limit?: string;
@@ -51,8 +51,10 @@ export interface GetFlags extends ConnectionFlags {
 export const SELECTION_FLAGS: readonly (readonly [string, string])[] = [
   ['-n, --namespace <name>', 'Namespace (default: all namespaces)'],
   ['-A, --all-namespaces', 'All namespaces, also if -n is given'],
-  ['-l, --selector <selector>', "Label selector, such as 'app=nginx,tier in (web,api)'"],
-  ['--field-selector <selector>', 'Field selector, such as spec.nodeName=node-1'],
+  ...FILTERS.map(({ flag, shortFlag, argument, description }): [string, string] => [
+    `${shortFlag ? `${shortFlag}, ` : ''}${flag} <${argument}>`,
+    description,
+  ]),
 ];
 
 const flags: readonly (readonly [string, string])[] = [
@@ -126,8 +128,7 @@ export function getPlan(operands: readonly string[], given: GetFlags, env: Envir
     request: {
       ...target,
       namespace: oneNamespace(given),
-      labelSelector: given.selector ?? '',
-      fieldSelector: given.fieldSelector ?? '',
+      ...readFilters((name) => filterText(given, name)),
       ...pagingOf(target, given),
       continueToken: given.continue ?? '',
       resourceVersion: given.resourceVersion ?? '',
@@ -144,6 +145,10 @@ export function getPlan(operands: readonly string[], given: GetFlags, env: Envir
     connection: connectionPlan(given, env),
   };
 }
+
+/** Commander names a value after its flag, and kubectl's flag for labels is `--selector`. */
+const filterText = (given: GetFlags, name: FilterName): string | undefined =>
+  given[name === 'labelSelector' ? 'selector' : name];
 
 function printingOf(
   given: GetFlags,
@@ -205,8 +210,7 @@ function resourceTarget(first: string, second: string | undefined): Target {
 function refuseWithName(target: Target, given: GetFlags): void {
   if (target.name === undefined) return;
   const refused: readonly (readonly [string, unknown])[] = [
-    ['--selector', given.selector],
-    ['--field-selector', given.fieldSelector],
+    ...FILTERS.map(({ flag, name }) => [flag, filterText(given, name)] as const),
     ['--all-namespaces', given.allNamespaces],
     ['--limit', given.limit],
     ['--chunk-size', given.chunkSize],

@@ -1,6 +1,6 @@
 /** Turns a query of a file into a `get` plan and into a `get` command. */
 import type { QueryRequest } from '../../language/query/model';
-import { readingFlags, requestOfQuery, type ListRequest } from '../../lists/request';
+import { filterArgs, readingFlags, requestOfQuery, type ListRequest } from '../../lists/request';
 import type { GetPlan, RunPlan } from '../args/plan';
 
 /** `token` continues an earlier list; empty for none. */
@@ -20,18 +20,14 @@ export function planForQuery(query: QueryRequest, token: string, plan: RunPlan):
 
 /** The arguments that choose the list, without token and output. */
 export function requestArgs(request: ListRequest): string[] {
-  const { resource, name, namespace, labelSelector, fieldSelector, limit, toEnd } = request;
+  const { resource, name, namespace, limit, toEnd } = request;
   const { resourceVersion, resourceVersionMatch } = request;
-  const flags: readonly (readonly [string, string])[] = [
-    ['-l', labelSelector],
-    ['--field-selector', fieldSelector],
-  ];
   return [
     'get',
     resource,
     ...(name === undefined ? [] : [name]),
     ...(namespace === '' ? [] : ['-n', namespace]),
-    ...flags.flatMap(([flag, text]) => (text === '' ? [] : [flag, text])),
+    ...filterArgs(request),
     ...(name === undefined ? [`${toEnd ? '--chunk-size' : '--limit'}=${limit}`] : []),
     ...(resourceVersion === '' ? [] : [`--resource-version=${resourceVersion}`]),
     ...(resourceVersionMatch === '' ? [] : [`--resource-version-match=${resourceVersionMatch}`]),

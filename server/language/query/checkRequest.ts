@@ -1,4 +1,5 @@
 /** Checks a parsed request and makes the request that the engine runs. */
+import { readFilters } from '../../common/listFilters';
 import { repairToken } from './repairToken';
 import { utf8 } from '../../common/bytes';
 import { goQuote } from '../../common/goText';
@@ -243,8 +244,8 @@ function toQueryRequest(
   const isLatest = watch && resourceVersion === '';
   const hasMatch = !isLatest && (match === 'Exact' || match === 'NotOlderThan');
   return {
+    ...readFilters((name) => optionText(options, name)),
     ...texts,
-    labelSelector: optionText(options, 'labelSelector'),
     resourceVersion,
     resourceVersionMatch: hasMatch ? match : '',
     continue: source,

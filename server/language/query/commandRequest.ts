@@ -1,4 +1,5 @@
 /** What `kubectl get` and `list` share: flags, shell diagnostics and the word at the cursor. */
+import { FILTERS } from '../../common/listFilters';
 import { typographic } from '../../common/typography';
 import type { Span } from '../../kube/selectors';
 import { diagnostic, type Diagnostic, type CodeAction } from '../diagnostics';
@@ -155,7 +156,7 @@ export function withoutUncertain(
   { problems }: ShellCommand,
 ): RequestOptions {
   const known = new Map(options);
-  for (const name of ['labelSelector', 'fieldSelector'] as const) {
+  for (const { name } of FILTERS) {
     const end = documentSpan(options.get(name)?.text ?? NO_TEXT).end;
     const isUnsure = problems.some(
       ({ kind, span }) => kind === 'expansion' || (kind === 'operator' && span.start < end),

@@ -1,4 +1,5 @@
 /** Parses `list`: exactly one request, with the flags of `etcd-list get`. */
+import { FILTERS } from '../../common/listFilters';
 import { nearest } from '../../common/nearest';
 import { cellText } from '../../kube/print/cellText';
 import { diagnostic, type Diagnostic } from '../diagnostics';
@@ -39,8 +40,7 @@ import { joinReferences } from './references';
 
 const OPTION_FLAGS: readonly (readonly [string, RequestOption])[] = [
   ['namespace', 'namespace'],
-  ['selector', 'labelSelector'],
-  ['field-selector', 'fieldSelector'],
+  ...FILTERS.map(({ flag, name }) => [flag.slice(2), name] as const),
   ['limit', 'limit'],
   ['continue', 'continue'],
   ['resource-version', 'resourceVersion'],
@@ -159,8 +159,9 @@ function resourceTokens({ operands }: Command) {
 export const LIST_FLAGS: readonly Flag[] = [
   requestFlag('-n --namespace', 'namespace', 'Namespace (default: all namespaces)'),
   requestFlag('-A --all-namespaces', 'switch', 'All namespaces, also if -n is given'),
-  requestFlag('-l --selector', 'labels', 'Label selector'),
-  requestFlag('--field-selector', 'fields', 'Field selector'),
+  ...FILTERS.map(({ flag, shortFlag, syntax, description }) =>
+    requestFlag(shortFlag ? `${shortFlag} ${flag}` : flag, syntax, description),
+  ),
   requestFlag('--limit', 'whole', 'Read one page of up to n objects (default: all in one read)'),
   requestFlag('--follow', 'switch', 'With --limit, read all pages'),
   requestFlag('--continue', 'token', 'Start at this continue token'),

@@ -1,4 +1,5 @@
 /** Queries as plain data with UTF-16 offsets. */
+import type { Filters } from '../../common/listFilters';
 import type { Span } from '../../kube/selectors';
 import type { DocumentAnalysis, CompletionContext, SelectorInfo } from '../model';
 import type { Edit, CodeAction } from '../diagnostics';
@@ -13,13 +14,11 @@ export type ContinueSource =
   | { readonly kind: 'query'; readonly name: string; readonly index: number };
 
 /** One request, without errors, as the engine takes it. Texts are decoded. */
-export interface QueryRequest {
+export interface QueryRequest extends Filters {
   /** As kubectl names it, such as `pods` or `deployments.apps`; a prefix of keys begins with a slash. */
   readonly resource: string;
   /** Empty for all namespaces, and for a resource that is known to have none. */
   readonly namespace: string;
-  readonly labelSelector: string;
-  readonly fieldSelector: string;
   /** A decimal int64; empty or 0 for no limit, negative ones mean none as well. */
   readonly limit: string;
   readonly resourceVersion: string;

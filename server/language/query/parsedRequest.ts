@@ -1,4 +1,5 @@
 /** A request as it is written, before it is checked. */
+import type { FilterName } from '../../common/listFilters';
 import type { Span } from '../../kube/selectors';
 import type { Diagnostic } from '../diagnostics';
 import { isTrueParameter } from '../goNumbers';
@@ -17,8 +18,7 @@ export interface OptionValue {
 /** What may be stated, under the names of `ListOptions`. */
 export type RequestOption =
   | 'namespace'
-  | 'labelSelector'
-  | 'fieldSelector'
+  | FilterName
   | 'limit'
   | 'resourceVersion'
   | 'resourceVersionMatch'
@@ -99,10 +99,7 @@ export function valueSpan({ text, anchor }: OptionValue): Span {
   return span.end > span.start ? span : anchor;
 }
 
-export function optionText(
-  options: RequestOptions,
-  name: Parameters<RequestOptions['get']>[0],
-): string {
+export function optionText(options: RequestOptions, name: RequestOption): string {
   return options.get(name)?.text.text ?? '';
 }
 

@@ -1,5 +1,6 @@
 /** Parses a query written in YAML, with the fields of `ListOptions`. */
 import { isAlias, isMap, isScalar, isSeq, type Document, type Pair, type ParsedNode } from 'yaml';
+import { FILTERS } from '../../common/listFilters';
 import { nearest } from '../../common/nearest';
 import { cellText } from '../../kube/print/cellText';
 import type { Span } from '../../kube/selectors';
@@ -51,8 +52,7 @@ export const QUERY_FIELDS: readonly QueryField[] = [
   field('resource', 'text', undefined, 'A resource as kubectl names it, such as pods.'),
   field('prefix', 'text', undefined, 'A prefix of keys in place of a resource.'),
   field('namespace', 'text', 'namespace', 'One namespace; without it all are listed.'),
-  field('labelSelector', 'text', 'labelSelector', 'Which labels the objects have.'),
-  field('fieldSelector', 'text', 'fieldSelector', 'Which fields the objects have.'),
+  ...FILTERS.map(({ name, description }) => field(name, 'text', name, `${description}.`)),
   field('limit', 'whole', 'limit', 'At most so many objects; without it all in one read.'),
   field('continue', 'text', 'continue', 'Start where this continue token says.'),
   field('resourceVersion', 'text', 'resourceVersion', 'Read at, or not before, this version.'),

@@ -1,0 +1,52 @@
+/** Each filter gets from every entry point into the request. */
+import { Command } from 'commander';
+import { describe, expect, it } from 'vitest';
+import { addGetFlags, getPlan } from '../../../server/cli/args/get';
+import { requestArgs } from '../../../server/cli/run/planForQuery';
+import { FILTERS, type FilterName } from '../../../server/common/listFilters';
+import { explainRequestOf } from '../../../server/explain/explainRequest';
+import { requestLine } from '../../../server/explain/requestText';
+import { requestOf } from '../../../server/features/query';
+import { parseFilters, requestOfQuery, type ListRequest } from '../../../server/lists/request';
+import { defaultQuery, queryFilters } from '../../../server/protocol/model';
+import { isUnfiltered } from '../../../server/store/predicate';
+import { request } from '../language/query/support';
+
+const EXAMPLES: Record<FilterName, string> = {
+  labelSelector: 'app=nginx',
+  fieldSelector: 'spec.nodeName=node-1',
+};
+
+function fromArgs(args: readonly string[]): ListRequest {
+  const command = new Command().argument('[resource]').exitOverride();
+  addGetFlags(command);
+  command.parse(args, { from: 'user' });
+  return getPlan(command.args, command.opts(), {}).request;
+}
+
+describe.each(FILTERS)('$flag', ({ name, flag, shortFlag, label }) => {
+  const text = EXAMPLES[name];
+  const expected = fromArgs(['pods', '--limit=100', flag, text]);
+
+  it('reaches the engine and explain', () => {
+    expect(isUnfiltered(parseFilters(expected))).toBe(false);
+    expect(requestLine(explainRequestOf(expected))).toContain(`${label} ${text}`);
+  });
+
+  it('makes the same request in both kinds of query file', () => {
+    const line = request(`list pods --limit=100 ${flag} ${text}`);
+    const yaml = request(`resource: pods\nlimit: 100\n${name}: ${text}`, {}, true);
+    expect(requestOfQuery(line!, '')).toEqual(expected);
+    expect(requestOfQuery(yaml!, '')).toEqual(expected);
+  });
+
+  it('has the same names and makes the same request in the panel', () => {
+    const shown = queryFilters.find((filter) => filter.name === name);
+    expect(shown).toMatchObject({ label, flag: shortFlag ?? flag });
+    expect(requestOf({ ...defaultQuery, [name]: text })).toEqual({ ...expected, readMode: 'auto' });
+  });
+
+  it('is part of the command that repeats the list', () => {
+    expect(fromArgs(requestArgs(expected).slice(1))).toEqual(expected);
+  });
+});
