@@ -31,7 +31,7 @@ export interface CachedListParts<T> {
   readonly cacheMetrics: CacheMetrics;
 }
 
-/** What a list has come to, also when it fails. */
+/** Progress of a list, kept when it fails. */
 export interface CachedProgress<T> {
   range: CachedRange<T> | undefined;
   readonly selection: Selection<T>;
@@ -76,7 +76,10 @@ export async function listFromCache<T>(
   return prepared;
 }
 
-/** The start key is told from the list's key as it was asked for: without a slash at its end, it gets one (rule C6). */
+/**
+ * The start key is relative to the requested key, so it begins with a slash unless that key ends in
+ * one (rule C6).
+ */
 function tokenOf<T>(
   { root }: CachedListParts<T>,
   { key, predicate }: ListOptions,

@@ -88,7 +88,7 @@ class CacheSource<T> implements RangeSource<T> {
     const { receipt, signal } = this;
     try {
       const context = { etcd, groupResource, metrics, clock, receipt, signal, resourceKey };
-      // Whatever the connection chose: a consistent read stands on it.
+      // Ignores the connection's serializable setting: a consistent read depends on this revision.
       return await readCurrentRevision(context, false);
     } catch (error) {
       throw plainReadError(error);

@@ -1,7 +1,6 @@
 /**
- * The store of lists over the cache and the store below it: options are accepted, then it is decided
- * who serves the list, and what becomes of it when the cache cannot (rules C3 to C5). Upstream:
- * `CacheDelegator.GetList` in `pkg/storage/cacher/delegator.go`, in its order.
+ * Validates a list, sends it to the cache or to etcd, and handles the fallback (rules C3 to C5).
+ * Upstream: `CacheDelegator.GetList` in `pkg/storage/cacher/delegator.go`, in the same order.
  */
 import { StoreError } from '../store/errors';
 import { plainError } from '../store/errorTexts';
@@ -109,7 +108,7 @@ class CachedListRun<T> {
     return cachedResult(progress, prepared, options.predicate.limit, receipt);
   }
 
-  /** Also after the cache has failed, whose requests come first in the receipt then. */
+  /** After a fallback, the receipt begins with the requests made for the cache. */
   private async fromEtcd(): Promise<ListResult<T>> {
     const { config, options, hooks, receipt, startedAt } = this;
     const before = receipt.finish(cachedTotals(noProgress<T>(), 0n)).requests;
@@ -124,7 +123,7 @@ class CachedListRun<T> {
     }
   }
 
-  /** What the list rejects with. What is no `StoreError` is a fault of ours and stays as it is. */
+  /** Any error but `StoreError` is a bug, and is passed on unchanged. */
   private failed(error: unknown): unknown {
     if (!(error instanceof StoreError)) return error;
     const { limit } = this.options.predicate;

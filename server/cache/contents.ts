@@ -1,6 +1,6 @@
 /**
- * What the cache holds: the objects as they are, as they were not long ago, and the revision up to
- * which it has seen everything (rule C1). Upstream: `watchCache` and `WatchCacheStorage`.
+ * The cache's objects, their recent snapshots, and the revision it has reached (rule C1). Upstream:
+ * `watchCache` and `WatchCacheStorage`.
  */
 import type { Clock } from '../common/clock';
 import { StoreError } from '../store/errors';
@@ -17,7 +17,7 @@ export interface ContentsOptions {
   readonly snapshotting: boolean;
   readonly limitBytes: number;
   readonly clock: Clock;
-  /** Told of each revision reached, once the objects of it can be read. */
+  /** Called for each new revision, once its objects can be read. */
   readonly onRevision: (revision: bigint) => void;
 }
 
@@ -70,7 +70,7 @@ export class Contents<T> {
     return this.snapshots.at(revision);
   }
 
-  /** Also of contents that were dropped, until they are filled again: upstream decides by these. */
+  /** Dropped contents keep this answer until the next fill, as upstream. */
   hasSnapshotFor(revision: bigint): boolean {
     const oldest = this.snapshots.oldest ?? this.droppedSince;
     return oldest !== undefined && oldest <= revision;
@@ -144,7 +144,7 @@ export class Contents<T> {
     const { count } = this.snapshots;
     this.snapshots.removeBelow(revision);
     const left = count - this.snapshots.count;
-    // Without a state that stays, nothing but the tree holds objects.
+    // Without snapshots, only the tree holds objects.
     if (left > 0) this.footprint.statesLeft(left, this.snapshots.oldest ?? this.seen);
   }
 

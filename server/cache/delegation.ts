@@ -14,16 +14,16 @@ export interface Delegation {
   readonly consistentRead: boolean;
 }
 
-/** What the decision asks of a cache. The first two throw upstream's bare error for what cannot be read. */
+/** The first two throw upstream's plain error for a value that cannot be parsed. */
 export interface DelegationHelper {
   exactVersion(version: string, recursive: boolean): Delegation;
   continued(token: string, recursive: boolean): Delegation;
   consistentRead(): Delegation;
 }
 
-/** Of each fact only what the decision needs is asked, and in upstream's order. */
+/** Each fact is looked up only when needed, in upstream's order. */
 export interface CacheFacts {
-  /** Below it continue tokens are read. */
+  /** Continue tokens are relative to this prefix. */
   readonly keyPrefix: Uint8Array;
   /** The gate `ListFromCacheSnapshot`, while the cache was not found inconsistent. */
   readonly snapshotting: boolean;
@@ -68,7 +68,10 @@ const consistent = ({ supportsProgress }: Progress): Delegation => ({
   consistentRead: true,
 });
 
-/** Without its keys' prefix no token can be read, so that one of revision -1 is no consistent read here. */
+/**
+ * Tokens cannot be decoded without the key prefix, so one with revision -1 is not a consistent read
+ * here.
+ */
 export function withoutSnapshots(facts: Progress): DelegationHelper {
   return {
     exactVersion: () => passedOn,

@@ -28,7 +28,7 @@ export class EventWindow {
     return this.events.length;
   }
 
-  /** Revision of the oldest event, once older ones had to leave or the next one will make them. */
+  /** Revision of the oldest event, once the window is full or has dropped one. */
   get oldestOfFull(): bigint | undefined {
     return this.isFull ? this.events.first?.revision : undefined;
   }

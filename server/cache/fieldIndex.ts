@@ -1,7 +1,7 @@
 /**
- * Lists that an API server reads through an index of its cache: what the index leaves out is not fetched,
- * and nothing of it makes a page end with more to come. Upstream: `Indexers` of `pkg/registry/core/pod`,
- * `GetByIndexSnapshot` in `pkg/storage/cacher/store`.
+ * Lists that use a cache index. Objects outside the index count neither as fetched nor as
+ * remaining. Upstream: `Indexers` of `pkg/registry/core/pod`, `GetByIndexSnapshot` in
+ * `pkg/storage/cacher/store`.
  */
 import { TransformError } from '../kube/decode/errors';
 import type { GroupResource, ItemDecoder, ListItem, Predicate } from '../store/interfaces';
@@ -15,7 +15,7 @@ export interface IndexedItems<T> {
   readonly index: string;
 }
 
-/** Pods have one, of their nodes. No other resource has any. */
+/** Only Pods have an index, by node name. */
 export const indexFieldsOf = ({ group, resource }: GroupResource): readonly string[] =>
   group === '' && resource === 'pods' ? ['spec.nodeName'] : [];
 
@@ -26,10 +26,7 @@ export interface IndexAsk<T> extends LoopParts {
   readonly indexFields: readonly string[];
 }
 
-/**
- * Objects of a range as the first index gives them that the field selector demands one value of. Gives
- * way to other work.
- */
+/** Narrows a range by the first indexed field that the selector pins. Yields to the event loop. */
 export async function byIndex<T>(
   ask: IndexAsk<T>,
   items: readonly CachedItem<T>[],

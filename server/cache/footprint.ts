@@ -1,7 +1,6 @@
 /**
- * What the cache takes in memory, counted: values, keys, and for each object and each kept state a
- * share for what stands around them. The shares are what Pods were measured to take: an object whose
- * labels and fields lists have read, and the copied part of the tree. They are no promise.
+ * Estimates the cache's memory: keys, values, and a fixed overhead per object and per snapshot. The
+ * overheads were measured with Pods whose labels and fields had been read.
  */
 import { Queue } from '../common/queue';
 

@@ -21,7 +21,7 @@ export class Freshness {
   private waking: NodeJS.Immediate | undefined;
   private readonly waiters = new Set<Waiter>();
 
-  /** `onWait` is told in seconds how long each wait took. */
+  /** `onWait` gets the length of each wait in seconds. */
   constructor(
     private readonly requester: ProgressRequester,
     private readonly now: () => number,
@@ -29,8 +29,8 @@ export class Freshness {
   ) {}
 
   /**
-   * The cache has seen everything up to this revision, or the first of several changes at it: who waits
-   * is told once what is at hand has been taken, so that nobody reads half of a transaction.
+   * Records a new revision. Waiting lists wake only after all pending events are applied, so none
+   * reads half of a transaction.
    */
   reach(revision: bigint): void {
     this.known = revision;

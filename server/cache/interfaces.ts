@@ -1,4 +1,4 @@
-/** A watch cache of one resource, as those see it who start it, list from it and show what it is. */
+/** The public interface of one resource's watch cache. */
 import type { CacheMetrics } from '../metrics/cacheMetrics';
 import type { ListStore } from '../store/interfaces';
 import type { StoreConfig } from '../store/list';
@@ -20,7 +20,7 @@ export interface WatchCacheConfig<T> {
   readonly progress: ProgressSupport;
   readonly metrics: CacheMetrics;
   readonly gates: CacheGates;
-  /** Bytes the cache may take, as it counts them; looked at again whenever it grows. */
+  /** Memory limit in bytes, checked whenever the cache grows. */
   readonly limitBytes: number;
 }
 
@@ -30,14 +30,14 @@ export type CacheState =
   /** Reads its first list. */
   | 'filling'
   | 'ready'
-  /** Was ready; its watch could not go on, and it is filled anew. */
+  /** Was ready; its watch could not go on, and it is refilled. */
   | 'refilling'
   /** Ended, with a failure or on request; its memory is free. */
   | 'stopped';
 
 export interface CacheStatus {
   readonly state: CacheState;
-  /** Of the fill that runs, while one does. */
+  /** During a fill, the objects read so far. */
   readonly objects: number;
   /** Bytes taken, counted and not measured, with those of earlier states. */
   readonly bytes: number;
@@ -56,15 +56,15 @@ export interface CacheStatus {
   readonly supportsProgress: boolean;
   /** Why its watch is broken just now; it is resumed, and the cache grows old meanwhile. */
   readonly interrupted: Error | undefined;
-  /** What ended the cache, or what it is filled anew for. */
+  /** Why the cache stopped or is being refilled. */
   readonly failure: Error | undefined;
 }
 
 export interface StartOptions {
   readonly signal?: AbortSignal;
-  /** Told what the cache will take, before it is filled. */
+  /** Called with the memory estimate before the cache is filled. */
   readonly onEstimate?: (estimate: CacheEstimate) => void;
-  /** Told now and then while the cache is filled. */
+  /** Called periodically while the cache is filled. */
   readonly onProgress?: (status: CacheStatus) => void;
   /** Called when the filling starts again, because etcd compacted its revision. */
   readonly onRestart?: () => void;
@@ -77,7 +77,7 @@ export interface CacheEstimate {
   readonly limitBytes: number;
 }
 
-/** Lists come out of `getList` whatever the state: etcd serves what the cache may pass on. */
+/** `getList` can be called in any state: etcd serves the lists that the cache may pass on. */
 export interface WatchCache<T> extends ListStore<T> {
   /**
    * Fills the cache and keeps it up to date until it is stopped; once. Resolves when it can be read.

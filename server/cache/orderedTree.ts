@@ -1,6 +1,6 @@
 /**
- * Values in the order of their keys, in a tree that is copied where it changes: a view of it as it is
- * costs nothing to take and never changes. Upstream: `btreeStore` in `pkg/storage/cacher/store`.
+ * A sorted copy-on-write tree, whose snapshots are cheap and immutable. Upstream: `btreeStore` in
+ * `pkg/storage/cacher/store`.
  */
 import BTree from 'sorted-btree';
 
@@ -39,14 +39,14 @@ export class OrderedTree<V> implements OrderedView<V> {
     return found;
   }
 
-  /** The value that stood there before. */
+  /** Returns the replaced value. */
   set(order: string, value: V): V | undefined {
     const before = this.tree.get(order);
     this.tree.set(order, value);
     return before;
   }
 
-  /** The value that stood there. */
+  /** Returns the removed value. */
   delete(order: string): V | undefined {
     const before = this.tree.get(order);
     this.tree.delete(order);

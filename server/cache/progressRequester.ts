@@ -16,13 +16,13 @@ export class ProgressRequester {
     private readonly request: () => void,
   ) {}
 
-  /** Somebody waits. */
+  /** A list starts waiting. */
   add(): void {
     this.waiting++;
     this.schedule();
   }
 
-  /** Somebody who waited does not any more. */
+  /** A list stops waiting. */
   remove(): void {
     this.waiting--;
     if (this.waiting > 0) return;

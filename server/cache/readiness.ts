@@ -1,5 +1,5 @@
 /**
- * Whether the cache can be read: not before its first fill, not while it is filled anew, not once it
+ * Whether the cache can be read: not before its first fill, not while it is refilled, not once it
  * has stopped (rule C5). Upstream: `pkg/storage/cacher/ready.go`.
  */
 import type { Clock } from '../common/clock';
@@ -23,7 +23,7 @@ export class Readiness {
     return this.current;
   }
 
-  /** What it is not ready for, where that is an error. */
+  /** The error that made the cache unready, if any. */
   get why(): Error | undefined {
     return this.reason;
   }
@@ -45,7 +45,7 @@ export class Readiness {
     this.become('ready');
   }
 
-  /** `why` is what the cache is filled anew for, absent when that is not an error. */
+  /** `why` is the error that caused the refill, if any. */
   pending(why: Error | undefined): void {
     this.reason = why;
     this.become('pending');

@@ -26,7 +26,7 @@ export interface ReflectorParts<T> {
   readonly interruptions: Pick<FeedOptions, 'onInterrupted' | 'onResumed'>;
   /** Called when a fill is complete. */
   readonly onFilled: () => void;
-  /** Told at each turn that a fill gives to other work. */
+  /** Called whenever a fill yields to the event loop. */
   readonly onFilling: () => void;
   /** Called when the first fill has to start again. */
   readonly onRestart: () => void;
@@ -73,7 +73,7 @@ export class Reflector<T> {
     this.isFilled = false;
     readiness.pending(isExpired(error) ? undefined : (error as Error));
     contents.drop();
-    log.info(`the watch cache is filled anew: ${(error as Error).message}`);
+    log.info(`the watch cache is refilled: ${(error as Error).message}`);
   }
 
   /** One feed to its end. */
@@ -89,7 +89,7 @@ export class Reflector<T> {
     }
   }
 
-  /** Resolves with why the cache cannot take what the feed tells. Gives way to other work. */
+  /** Resolves with the error if an event cannot be applied. Yields to the event loop. */
   private async takeAll(feed: Feed, signal: AbortSignal): Promise<FeedEnd | undefined> {
     const turns = new Turns(this.parts.clock);
     for await (const event of feed) {

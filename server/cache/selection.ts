@@ -1,7 +1,6 @@
 /**
- * From the objects of a range to those a list selects (rules C2, C6): the limit counts selected
- * objects, and more is true when anything is left in the range, selected or not. Upstream: `GetList`
- * in `pkg/storage/cacher/cacher.go`.
+ * Selects the objects of a range (rules C2, C6). The limit counts matches. `hasMore` is true if any
+ * object is left, matching or not. Upstream: `GetList` in `pkg/storage/cacher/cacher.go`.
  */
 import type { ItemDecoder, ListItem, Predicate } from '../store/interfaces';
 import { isUnfiltered, selects } from '../store/predicate';
@@ -9,7 +8,7 @@ import { readAttributes, type CachedItem } from './cachedItem';
 import { YieldingLoop, type LoopParts } from './yieldingLoop';
 import { cancelledError } from './errors';
 
-export interface SelectionAsk<T> extends LoopParts {
+export interface SelectionOptions<T> extends LoopParts {
   readonly decoder: ItemDecoder<T>;
   readonly predicate: Predicate;
   /** 0 is none. */
@@ -39,9 +38,9 @@ export const emptySelection = <T>(): Selection<T> => ({
 /** Objects handed out at once, as many as a page of etcd's may have. */
 const mostAtOnce = 10_000;
 
-/** Fills `selection`, which tells how far it came also when it is stopped. Gives way to other work. */
+/** Fills `selection`, which keeps its counts if the list is cancelled. Yields to the event loop. */
 export async function select<T>(
-  ask: SelectionAsk<T>,
+  ask: SelectionOptions<T>,
   items: readonly CachedItem<T>[],
   selection: Selection<T>,
 ): Promise<void> {
@@ -63,14 +62,17 @@ export async function select<T>(
   await handOut(ask, batch, selection);
 }
 
-function selectorOf<T>({ decoder, predicate }: SelectionAsk<T>): (item: CachedItem<T>) => boolean {
+function selectorOf<T>({
+  decoder,
+  predicate,
+}: SelectionOptions<T>): (item: CachedItem<T>) => boolean {
   if (isUnfiltered(predicate)) return () => true;
   const isSelected = (item: ListItem<T>): boolean => selects(predicate, decoder, item);
   return (item) => readAttributes(item, isSelected);
 }
 
 async function handOut<T>(
-  { signal, onItems }: SelectionAsk<T>,
+  { signal, onItems }: SelectionOptions<T>,
   batch: CachedItem<T>[],
   selection: Selection<T>,
 ): Promise<void> {

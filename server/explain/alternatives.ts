@@ -42,7 +42,7 @@ function withoutLimit(asked: ExplainRequest, facts: ServerFacts): Alternative {
     name: 'withoutLimit',
     title: 'Without a limit',
     meaning:
-      'All objects that match come in one answer, of one revision and without a continue token; whoever serves it holds them in memory at once.',
+      'One answer has all matching objects, without a continue token. The server holds them all in memory at once.',
     trail: trailOf({ ...asked, limit: 0n }, facts),
   };
 }
@@ -59,8 +59,8 @@ function resourceVersion0(asked: ExplainRequest, facts: ServerFacts): Alternativ
     !asked.named && asked.limit > 0n ? ` The limit of ${asked.limit} is ignored.` : '';
   const meaning =
     wayOf(trail) === 'watchCache'
-      ? `Any state that the cache has, which may be older than one that the client has seen before.${ignored}`
-      : 'Without a watch cache it is read from etcd, as it is without a resourceVersion.';
+      ? `The client gets whatever the cache has, which may be older than its last answer.${ignored}`
+      : 'Without a watch cache, etcd serves it like a request with no resourceVersion.';
   return { name: 'resourceVersion0', title: 'With resourceVersion=0', meaning, trail };
 }
 
@@ -70,12 +70,12 @@ function streamed(asked: ExplainRequest, facts: ServerFacts): Alternative {
   const limit = dropsLimit ? 0n : asked.limit;
   const trail = trailOf({ ...asked, limit, stream: 'auto' }, streaming(facts));
   const changed = dropsLimit
-    ? 'It takes leaving out the limit, so that all objects that match come in one answer.'
+    ? 'Remove the limit to stream it. One answer then has all matching objects.'
     : 'The client sees no difference: the same objects and the same continue token.';
   const meaning =
     wayOf(trail) === 'etcdStream'
       ? changed
-      : 'Only lists that reach etcd are streamed. This one does not as a rule, so that nothing changes.';
+      : 'Only lists that reach etcd are streamed. This one usually does not, so nothing changes.';
   return { name: 'streamed', title: 'Streamed', meaning, trail };
 }
 
@@ -83,7 +83,7 @@ function streaming(facts: ServerFacts): ServerFacts {
   return {
     ...facts,
     gates: { ...facts.gates, EtcdRangeStream: true },
-    rangeStream: { answer: true, because: 'supposed for this alternative' },
+    rangeStream: { answer: true, because: 'assumed for this alternative' },
   };
 }
 
@@ -99,11 +99,11 @@ function oneKey(asked: ExplainRequest, facts: ServerFacts): Alternative {
     from: { kind: 'beginning' },
   };
   const where = needsNamespace ? ' in one namespace' : '';
-  const known = needsNamespace ? ', and its namespace' : '';
+  const known = needsNamespace ? ' and namespace' : '';
   return {
     name: 'oneKey',
     title: `One key: fields metadata.name=NAME${where}`,
-    meaning: `One object at most; its name has to be known${known}, and limit and token mean nothing.`,
+    meaning: `At most one object. You need its name${known}; limit and continue token have no effect.`,
     trail: trailOf(one, facts),
   };
 }

@@ -97,7 +97,7 @@ function shareWords({ share, clustered, counted }: Share, source: StoredKeys['so
     return share.likely >= 1 || share.likely <= 0
       ? []
       : [
-          `Matching objects are assumed to be evenly spread: the last key of each ${grouped(Math.round(1 / share.likely))}. If they are adjacent, the list may cost far less or far more.`,
+          `Matching objects are assumed to be evenly spread: one in every ${grouped(Math.round(1 / share.likely))}. If they are adjacent, the list may cost far less or far more.`,
         ];
   }
   if (share.likely === 0) {
@@ -107,10 +107,10 @@ function shareWords({ share, clustered, counted }: Share, source: StoredKeys['so
   }
   const how =
     clustered === 'perhaps'
-      ? 'The places of the sample differ a lot, so matches may be adjacent: at best at the beginning of the keys, at worst at the end.'
+      ? 'The sampled ranges differ a lot, so matches may be adjacent: at best at the beginning of the keys, at worst at the end.'
       : 'The estimate spreads them at random.';
   return [
-    `${rateText(share.likely)} match, or ${rateText(share.low)} to ${rateText(share.high)} with 95 % confidence. ${how} The sample cannot see adjacent matches between its places.`,
+    `${rateText(share.likely)} match, or ${rateText(share.low)} to ${rateText(share.high)} with 95 % confidence. ${how} The sample cannot see adjacent matches between the ranges it read.`,
   ];
 }
 

@@ -14,7 +14,7 @@ import { decidePrefix } from './prefix';
 import { parseRequest, type ParsedRequest, type RefusedRequest } from './parseRequest';
 import { sourcesOf } from './upstreamSources';
 import { hasWatchCache } from './watchCache';
-import { shown } from './requestText';
+import { excerpt } from './excerpt';
 
 export function decide(
   asked: ExplainRequest,
@@ -23,7 +23,7 @@ export function decide(
 ): Outcome {
   if (asked.resource.startsWith('/')) return decidePrefix(asked, facts, context);
   const read = parseRequest(asked);
-  if (read.kind === 'refused') return refusedAtDoor(read, facts, context);
+  if (read.kind === 'refused') return refusedByHandler(read, facts, context);
   const { request } = read;
   if (asked.named && !request.narrowed.recursive) return decideGet(request, facts, context);
   narrowStep(request, facts, context);
@@ -40,14 +40,14 @@ export function decide(
   return decideDelegation(request, facts, position, context);
 }
 
-function refusedAtDoor(
+function refusedByHandler(
   { at, refusal }: RefusedRequest,
   { version }: ServerFacts,
   context: DecisionContext,
 ): Outcome {
   const { options, decode } = sourcesOf(version);
   const source = at === 'options' ? options : decode;
-  const text = "The request is refused at the API server's door; storage is not asked.";
+  const text = 'The API server refuses the request before it reaches storage.';
   context.step({ rule: at === 'fields' ? 'F1' : 'O5', source, text });
   return { way: 'refused', text: 'nothing is read.', refusal };
 }
@@ -57,15 +57,13 @@ function narrowStep(request: ParsedRequest, facts: ServerFacts, context: Decisio
   const step = (text: string) => {
     context.step({ rule: 'N1', source: sourcesOf(facts.version).narrow, text });
   };
-  const fields = shown(asked.fieldSelector);
+  const fields = excerpt(asked.fieldSelector);
   if (!narrowed.recursive) {
     step(
-      `${fields} demands one name: the list becomes a read of one key, ${keyText(request, facts)}.`,
+      `${fields} selects one name: the list becomes a read of one key, ${keyText(request, facts)}.`,
     );
   } else if (narrowed.namespace !== asked.namespace && narrowed.namespace !== '') {
-    step(
-      `${fields} demands one namespace: the list over all of them becomes one of ${shown(narrowed.namespace)}.`,
-    );
+    step(`${fields} selects one namespace: the list reads only ${excerpt(narrowed.namespace)}.`);
   }
 }
 
@@ -86,7 +84,7 @@ function refusedByStorage(
   const ofEtcd = toEtcd || !hasCache;
   const text = ofEtcd
     ? 'The list goes to etcd, whose store refuses the options.'
-    : 'The cache cannot read the version, and fails with an error that is none of the API.';
+    : 'The cache cannot parse the resourceVersion, and fails with an internal error.';
   context.step({ rule: 'O1', source: ofEtcd ? validate : parse, text });
   const { status = 500, message, cause } = error;
   const refusal =

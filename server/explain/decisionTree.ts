@@ -35,10 +35,14 @@ class Unanswered extends Error {
 }
 
 /** All paths of a decision. It runs again for each answer, so it must be pure. */
-export function explore(decide: Decision, answers: readonly boolean[] = [], told = 0): Trail {
+export function explore(
+  decide: Decision,
+  answers: readonly boolean[] = [],
+  stepsBefore = 0,
+): Trail {
   const end = attempt(decide, answers);
   if (!(end instanceof Unanswered)) {
-    return { steps: end.steps.slice(told), end: end.outcome };
+    return { steps: end.steps.slice(stepsBefore), end: end.outcome };
   }
   const { question, steps } = end;
   const { rule, source, about, likely, yes, no } = question;
@@ -47,7 +51,7 @@ export function explore(decide: Decision, answers: readonly boolean[] = [], told
     trail: explore(decide, [...answers, answer], steps.length),
   });
   return {
-    steps: steps.slice(told),
+    steps: steps.slice(stepsBefore),
     end: { rule, source, about, likely: branch(likely), otherwise: branch(!likely) },
   };
 }

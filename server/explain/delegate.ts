@@ -12,7 +12,8 @@ import type { Outcome } from './model';
 import { optionsOf, prefixOf } from './position';
 import type { ListedResource, ParsedRequest } from './parseRequest';
 import { sourcesOf } from './upstreamSources';
-import { revisionWords, shown } from './requestText';
+import { revisionWords } from './requestText';
+import { excerpt } from './excerpt';
 
 export function decideDelegation(
   request: ParsedRequest,
@@ -47,12 +48,12 @@ function askStep(
   };
   const isServed = predicate.limit <= 0n || isAtLeast(kubernetes, '1.31');
   const by = isServed ? ', and the cache serves it' : '';
-  const version = shown(resourceVersion);
+  const version = excerpt(resourceVersion);
   const words = revisionWords(asked, revision);
   if (resourceVersionMatch === 'NotOlderThan') {
-    step('C3', `NotOlderThan ${version}: any state that is not older will do${by}.`);
+    step('C3', `NotOlderThan ${version}: the list accepts that revision or a newer one${by}.`);
   } else if (resourceVersionMatch === 'Exact') {
-    step('C3', `Exact ${version}: the list is one of exactly that revision.`);
+    step('C3', `Exact ${version}: the list needs exactly that revision.`);
   } else if (from.kind !== 'beginning' && revision > 0n) {
     step('C3', `The continue token pins the list to ${words}.`);
   } else if (from.kind !== 'beginning') {
@@ -65,7 +66,7 @@ function askStep(
   } else if (resourceVersion === '0') {
     step(
       'C3',
-      'resourceVersion 0: any state that the cache has will do, however old; the cache serves it.',
+      'resourceVersion 0: the list accepts any revision, however old, and the cache serves it.',
     );
   } else if (predicate.limit > 0n) {
     step(
@@ -75,7 +76,7 @@ function askStep(
   } else {
     step(
       'C3',
-      `resourceVersion ${version} without a limit and a match: any state not older, and the cache serves it.`,
+      `resourceVersion ${version} with no limit and no match: the list accepts that revision or a newer one, and the cache serves it.`,
     );
   }
 }
@@ -129,11 +130,11 @@ function factsOf(
         source: sources.exact,
         known: undefined,
         likely: !dropsStates || isWrittenOften(request.resource),
-        yes: `the cache still has its state at ${words(revision)}`,
-        no: `the cache has no state at ${words(revision)} any more`,
+        yes: `the cache still has a snapshot of ${words(revision)}`,
+        no: `the cache no longer has a snapshot of ${words(revision)}`,
         about: dropsStates
-          ? 'each compaction of etcd, every 5 minutes by default, drops the states before it, and the next one comes with the next write to the resource'
-          : 'its states go back as far as its window of events',
+          ? 'each compaction of etcd, every 5 minutes by default, drops older snapshots, and only a write to the resource makes a new one'
+          : 'its snapshots go back as far as its event history',
       }),
   };
 }
@@ -159,15 +160,15 @@ function toEtcdStep(
     context.step({ rule: 'C4', source: consistent, text });
   } else if (because === 'limited') {
     step(
-      `The cache of Kubernetes ${version} gives no pages: with a limit of ${predicate.limit}, etcd serves it.`,
+      `The cache of Kubernetes ${version} cannot paginate: with a limit of ${predicate.limit}, etcd serves it.`,
     );
   } else if (!gatesOf(version).has('ListFromCacheSnapshot')) {
     step(`The cache of Kubernetes ${version} has its latest state only: etcd serves it.`);
   } else if (!narrowed.recursive) {
-    step('The cache serves no single key at an exact revision: etcd does.');
+    step('The cache cannot read a single key at an exact revision: etcd serves it.');
   } else if (!gates.ListFromCacheSnapshot) {
     step(
-      'The gate ListFromCacheSnapshot is off, so that the cache has its latest state only: etcd serves it.',
+      'The gate ListFromCacheSnapshot is off, so the cache has its latest state only: etcd serves it.',
     );
   }
 }
@@ -188,6 +189,6 @@ function awaitedBy(
     return { revision: words, wanted: words.replace(/^revision (?=\d+$)/, ''), isLate };
   }
   if (/^0*$/.test(resourceVersion)) return undefined;
-  const version = shown(resourceVersion);
+  const version = excerpt(resourceVersion);
   return { revision: `revision ${version}`, wanted: version, isLate: false };
 }

@@ -14,7 +14,7 @@ import { readStream, type StreamRead } from './estimateStream';
 
 export type Reading = Pick<EstimateRow, 'cost' | 'pages' | 'isPartial'>;
 
-/** Where the selected objects likely stand, and where they would make the list cheapest and dearest. */
+/** The likely, cheapest and most expensive placement of the matches. */
 interface Placements {
   readonly likely: Placement;
   readonly best: Placement;
@@ -37,7 +37,10 @@ export function toEndReading(stored: StoredKeys, limit: number, pager: Pager): R
 /** Shares that are tried between the least and the most. */
 const BETWEEN = 24;
 
-/** What is read again after each list hangs on where the list was full: neither end has the most of it. */
+/**
+ * How many keys are read twice depends on where each page ends, so the maximum may lie between the
+ * extremes.
+ */
 function placementsBetween({ matches, keys }: StoredKeys, limit: number): Placement[] {
   if (matches.kind !== 'share' || matches.clustered === true) return [];
   const { low, high } = rangeOf(matches, keys, limit);
@@ -74,7 +77,10 @@ function keysReading(bytesPerKey: Figure | undefined, one: Figure): Reading {
   return { cost: { ...read, ...sizesOf(bytesPerKey, one, one, one) }, pages: [], isPartial: false };
 }
 
-/** From memory: etcd is asked for its revision at most. Of a limit of 0 all that match are answered. */
+/**
+ * From the watch cache: at most one etcd request, for its revision. A limit of 0 returns all
+ * matches.
+ */
 export function cacheReading(stored: StoredKeys, limit: number, asksRevision: boolean): Reading {
   const { returned } = readingOf(stored, 0, (range) => readPages(range, ONCE)).cost;
   const capped = limit > 0 ? mapped(returned, (count) => Math.min(limit, count)) : returned;
@@ -168,7 +174,7 @@ function shared(matches: Share, keys: number, limit: number): Placements {
   if (clustered === true) return sideBySide(share, keys);
   const { likely, low, high } = rangeOf(matches, keys, limit);
   if (low === high) {
-    // A share that is given leaves no doubt, nor does one of which all keys are read.
+    // The share is exact if the user gave it or all keys were read.
     const one = even(likely);
     return { likely: one, best: one, worst: one };
   }

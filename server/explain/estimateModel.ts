@@ -1,4 +1,4 @@
-/** What a list would cost, as plain data, and what that is reckoned from. */
+/** The cost estimate of a list and its inputs, as plain data. */
 import type { PageRead } from './estimatePages';
 import type { Way } from './model';
 
@@ -9,7 +9,7 @@ export interface Figure {
   readonly high: number;
 }
 
-/** How the objects that a list selects stand among the keys. */
+/** How the matches are distributed over the keys. */
 export type Matches =
   /** No selector. */
   | { readonly kind: 'all' }
@@ -19,14 +19,14 @@ export type Matches =
   | {
       readonly kind: 'share';
       readonly share: Figure;
-      /** Side by side, anywhere, in place of evenly spread; `perhaps` where a sample lets suppose it. */
+      /** Matches are adjacent instead of evenly spread; `perhaps` if a sample suggests it. */
       readonly clustered: boolean | 'perhaps';
-      /** Neighbours in the sample that tell no more than one object, since they are alike; 1 where absent. */
+      /** How many adjacent sampled objects count as one independent observation. Default: 1. */
       readonly alike?: number;
-      /** All keys were looked at: how many are selected is certain, and only where they stand is not. */
+      /** The number of matches is exact, but their positions are unknown. */
       readonly counted?: boolean;
     }
-  /** Every object was read: the keys, counted from 1, at which those stand. */
+  /** Every object was read: the positions of the matches, from 1. */
   | { readonly kind: 'known'; readonly at: readonly number[] };
 
 /** What is known of the keys that a list ranges over. */
@@ -44,7 +44,7 @@ export interface StoredKeys {
         readonly objects: number;
         /** Places in the order of keys at which reading began. */
         readonly places: number;
-        /** Of these objects, such as cannot be read and count as not selected. */
+        /** Sampled objects that cannot be read. They count as not matching. */
         readonly unreadable: number;
         /** What the measuring itself took. */
         readonly cost: SampleCost;
@@ -96,13 +96,13 @@ export interface EstimateRow {
   readonly cost: Cost;
   /** The likely ones in their order, at most the first 2,000; none where etcd sends no keys. */
   readonly pages: readonly PageRead[];
-  /** The figures are at least so high: more is not followed. */
+  /** The simulation stopped early, so the figures are minimums. */
   readonly isPartial: boolean;
 }
 
 export interface Estimate {
   readonly stored: StoredKeys;
-  /** What is taken for granted, a sentence each. */
+  /** One sentence each. */
   readonly assumptions: readonly string[];
   readonly rows: readonly EstimateRow[];
 }

@@ -1,7 +1,4 @@
-/**
- * Which pages a list reads from etcd (rules P1 to P7): for a range of keys with a known placement of
- * those that are selected, the same as the engine reads, page by page.
- */
+/** Simulates the pages that the engine reads (rules P1 to P7), given the positions of the matches. */
 import { nextPageSize } from '../store/doublingPages';
 import type { Placement } from './estimatePlacement';
 
@@ -25,7 +22,7 @@ export interface PageRead {
 export interface Pager {
   /** Asked only while the list is neither full nor at the end. */
   next(page: PageRead, soFar: { readonly keys: number; readonly matched: number }): number;
-  /** From a page of this size on all have the same, whatever matches. */
+  /** Pages stop growing at this size. */
   isSettled(size: number): boolean;
 }
 
@@ -52,7 +49,7 @@ export interface PagesRead {
   readonly largest: number;
   /** Keys follow behind the last one examined, so that there is a continue token. */
   readonly more: boolean;
-  /** It takes more pages than are followed here: all figures are at least so high. */
+  /** The simulation stopped early, so the figures are minimums. */
   readonly isPartial: boolean;
 }
 

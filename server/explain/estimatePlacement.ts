@@ -1,6 +1,6 @@
-/** Where in the order of keys the objects stand that a list selects. Keys are counted from 1. */
+/** The positions of the matches among the keys, from 1. */
 export interface Placement {
-  /** The key at which the n-th of them stands; Infinity where there are fewer. */
+  /** The position of the n-th match; Infinity if there are fewer. */
   nth(n: number): number;
   /** How many are among the first `keys`. */
   among(keys: number): number;
@@ -11,7 +11,7 @@ export const ALL: Placement = { nth: (n) => n, among: (keys) => keys };
 
 export const NONE: Placement = { nth: () => Infinity, among: () => 0 };
 
-/** A double may miss a whole number by so much of it. */
+/** Relative tolerance for floating-point error. */
 const TOLERANCE = 1e-12;
 
 const up = (value: number): number => Math.ceil(value * (1 - TOLERANCE));

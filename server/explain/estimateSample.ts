@@ -1,4 +1,4 @@
-/** From a sample that was read to what an estimate is reckoned from. */
+/** Turns a sample into the input of an estimate. */
 import { exactly } from './estimateCost';
 import type { SampleCost, StoredKeys } from './estimateModel';
 import { meanOf, shareOf, wilson } from './estimateShare';
@@ -36,7 +36,9 @@ export interface Indexed {
   readonly matched: number;
 }
 
-/** Neighbours that tell no more than one object: an index does not say how far its places differ. */
+/**
+ * Assumed number of adjacent objects per independent observation: an index has no counts per place.
+ */
 const ALIKE_IN_INDEX = 3;
 
 /** From labels that were read before: how many match, and neither where they stand nor how large they are. */

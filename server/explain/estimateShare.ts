@@ -1,10 +1,10 @@
-/** The share of keys that a selector selects, from a sample of them: how sure it is. */
+/** Estimates a selector's match rate from a sample, with a confidence interval. */
 import type { Figure } from './estimateModel';
 
-/** Of 100 ranges that are told, about 95 hold the true figure. */
+/** The z-score for 95 % confidence. */
 const Z95 = 1.959964;
 
-/** Student's t for the same, by how many places beyond the first tell how far they differ. */
+/** Student's t for 95 % confidence, by degrees of freedom (places minus one). */
 const T95 = [12.706, 4.303, 3.182, 2.776, 2.571, 2.447, 2.365, 2.306, 2.262];
 const t95 = (degrees: number): number => T95[degrees - 1] ?? Z95 + 2.4 / degrees;
 
@@ -26,8 +26,8 @@ export function wilson(matched: number, objects: number): Figure {
 }
 
 /**
- * Objects that the sample is worth. Neighbours are much alike, so that a sample of a few places tells
- * less than one of as many objects taken one by one: how much less is told by how far the places differ.
+ * The effective sample size. Adjacent objects are alike, so it shrinks as the variance between
+ * places grows.
  */
 export function worthOf(places: readonly SampledPlace[]): number {
   const objects = sum(places, (place) => place.objects);
@@ -41,7 +41,7 @@ export function worthOf(places: readonly SampledPlace[]): number {
   return Math.min(objects, Math.max(1, worth));
 }
 
-/** Beyond it the places differ more than chance would have it: what is selected stands in clumps. */
+/** Above this, places differ more than by chance, so the matches are clustered. */
 const CLUMPED = 3;
 
 export interface SampledShare {
@@ -50,7 +50,7 @@ export interface SampledShare {
   readonly alike: number;
 }
 
-/** A sample in which nothing is selected is worth its places: of what stands in clumps it tells no more. */
+/** Without any match, each place counts as one observation, because matches may be clustered. */
 export function shareOf(places: readonly SampledPlace[]): SampledShare {
   const objects = sum(places, (place) => place.objects);
   const matched = sum(places, (place) => place.matched);
@@ -64,7 +64,7 @@ export function shareOf(places: readonly SampledPlace[]): SampledShare {
   };
 }
 
-/** A range in which the share of `scanned` keys lies, by that of all: chance places them as well. */
+/** The interval for the match rate of `scanned` keys, given the rate of all keys. */
 export function shareAmong({ likely, low, high }: Figure, scanned: number): Figure {
   const spread = (of: number) => wilson(of * scanned, scanned);
   if (low === high) return { likely, low, high };
@@ -76,10 +76,7 @@ export function shareAmong({ likely, low, high }: Figure, scanned: number): Figu
   };
 }
 
-/**
- * The same where the share of all `keys` is certain: of all it is that, of a part it is as chance places
- * them, the less so the larger the part is.
- */
+/** The same for an exact rate of all `keys`. The interval narrows as more of them are scanned. */
 export function countedAmong(share: number, scanned: number, keys: number): Figure {
   const { low, high } = wilson(share * scanned, scanned);
   const isOpen = share > 0 && share < 1 && scanned < keys;

@@ -14,7 +14,7 @@ export interface StreamRead extends PagesRead {
   readonly chunks?: number;
 }
 
-/** One request, whose `pages` is one read of all keys; its chunks are told apart by `chunksOf`. */
+/** One request that reads all keys. `chunksOf` splits it into chunks. */
 export function readStream(range: KeyRange, bytesPerKey: number | undefined): StreamRead {
   const { keys: total, placement, limit } = range;
   const keys = limit > 0 ? Math.min(limit, total) : total;

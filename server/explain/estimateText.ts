@@ -21,7 +21,7 @@ export function estimateText(estimate: Estimate, width?: number): string {
     `Estimate: ${storedText(stored)}`,
     '',
     ...tableLines(rows),
-    ...pictureLines(pageSizeChart(estimate)),
+    ...chartLines(pageSizeChart(estimate)),
     '',
     ...assumptions.flatMap((text) => wrapText(text, '  ', '  ', width)),
     '',
@@ -132,7 +132,7 @@ const BAR = 40;
 /** Most lines of one series; a longer one loses its middle. */
 const MOST_LINES = 8;
 
-function pictureLines(series: readonly ChartSeries[]): string[] {
+function chartLines(series: readonly ChartSeries[]): string[] {
   if (series.length === 0) return [];
   const most = Math.max(1, ...series.flatMap(({ pages }) => pages.map(({ keys }) => keys)));
   return [

@@ -8,7 +8,8 @@ import { getFromEtcd } from './get';
 import { explore } from './decisionTree';
 import { likelyPath, waysOf, type Explanation, type Trail } from './model';
 import { parseRequest, resourceOf } from './parseRequest';
-import { requestLine, shown } from './requestText';
+import { requestLine } from './requestText';
+import { excerpt } from './excerpt';
 import { nearestResources } from '../targets/resolveResource';
 
 export function explain(asked: ExplainRequest, facts: ServerFacts): Explanation {
@@ -69,12 +70,13 @@ function notesOf(asked: ExplainRequest): string[] {
       `This explains the built-in ${name}. Nothing was read, so the cluster may have a custom resource of that name instead.`,
     );
   }
-  if (asked.watch) notes.push('It is written as a watch: a list of the same options is explained.');
+  if (asked.watch)
+    notes.push('This query is a watch. The steps are for a list with the same options.');
   if (isCustom && namespaced === undefined && !asked.named) {
     const similar = name.includes('.') ? [] : nearestResources(name, []);
     const meant = similar.length === 0 ? '' : ` Did you mean ${similar.join(' or ')}?`;
     notes.push(
-      `"${shown(name)}" is not a built-in resource, so this explains a namespaced custom resource.${meant}`,
+      `"${excerpt(name)}" is not a built-in resource, so this explains a namespaced custom resource.${meant}`,
     );
   }
   return notes;

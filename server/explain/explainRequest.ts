@@ -61,12 +61,12 @@ export const UNKNOWN_SERVER: ServerFacts = {
   watchCache: undefined,
   progress: {
     answer: undefined,
-    because: 'etcd is not known here; 3.4.31 and newer of 3.4, and 3.5.13 and newer do',
+    because: 'etcd was not checked; this needs 3.4.31+ or 3.5.13+',
   },
   rangeStream: {
     answer: undefined,
     because:
-      'etcd is not known here; the API server tries it, and remembers a refusal for ten minutes',
+      'etcd was not checked; the API server tries it, and remembers a refusal for ten minutes',
   },
   root: '/registry',
 };

@@ -16,24 +16,21 @@ const WAYS: Readonly<Record<Way, string>> = {
 };
 
 /** A line, or a paragraph with the indentation of its first and other lines. */
-type Said = string | readonly [text: string, first: string, others: string];
+type Paragraph = string | readonly [text: string, first: string, others: string];
 
-/**
- * The answer and what it costs, then the likely way step by step and what else could be asked. With an
- * infinite width each paragraph is one line, for who wraps lines by itself.
- */
+/** The answer, its cost, the steps and the alternatives. An infinite width turns off wrapping. */
 export function explanationText(
   explanation: Explanation,
   width = LINE_WIDTH,
   estimate?: Estimate,
 ): string {
   const { request, notes, trail, atEtcd, following, alternatives } = explanation;
-  const said: readonly Said[] = [
+  const output: readonly Paragraph[] = [
     request,
     '',
     [mostLikelyText(explanation), '', ''],
     ...(estimate === undefined ? [] : [costSummary(estimate)]),
-    ...notes.map((text): Said => [`Note: ${text}`, '', '']),
+    ...notes.map((text): Paragraph => [`Note: ${text}`, '', '']),
     ...(estimate === undefined ? [] : ['', estimateText(estimate, width).trimEnd()]),
     ...section(stepsTitle(explanation), trail),
     ...section('Where it goes to etcd', atEtcd),
@@ -42,7 +39,7 @@ export function explanationText(
     ...alternatives.flatMap(alternativeLines),
     '',
   ];
-  const lines = said.flatMap((one) => (typeof one === 'string' ? one : wrapText(...one, width)));
+  const lines = output.flatMap((one) => (typeof one === 'string' ? one : wrapText(...one, width)));
   return lines.join('\n');
 }
 
@@ -78,24 +75,24 @@ function rulesOf({ steps, end }: Trail): string[] {
   return [...new Set([...here, ...rest])];
 }
 
-function section(title: string, trail: Trail | undefined): Said[] {
+function section(title: string, trail: Trail | undefined): Paragraph[] {
   return trail === undefined ? [] : ['', title, ...trailLines(trail)];
 }
 
-function trailLines({ steps, end }: Trail): Said[] {
-  const said = steps.flatMap(stepLines);
-  if (isFork(end)) return [...said, ...forkLines(end), ...trailLines(end.likely.trail)];
-  return [...said, [endText(end), '  =>  ', INNER]];
+function trailLines({ steps, end }: Trail): Paragraph[] {
+  const output = steps.flatMap(stepLines);
+  if (isFork(end)) return [...output, ...forkLines(end), ...trailLines(end.likely.trail)];
+  return [...output, [endText(end), '  =>  ', INNER]];
 }
 
 const INNER = ' '.repeat(6);
 
-function stepLines({ rule, source, text }: Step): Said[] {
+function stepLines({ rule, source, text }: Step): Paragraph[] {
   return [[text, `  ${rule.padEnd(4)}`, INNER], `${INNER}[${source}]`];
 }
 
 /** The likely branch goes on in the next steps. Of the other, only the end is printed. */
-function forkLines({ rule, source, about, likely, otherwise }: Fork): Said[] {
+function forkLines({ rule, source, about, likely, otherwise }: Fork): Paragraph[] {
   return [
     ...stepLines({ rule, source, text: `Likely, ${likely.when} (${about}).` }),
     [`Otherwise ${otherwise.when}: ${branchText(otherwise.trail)}`, INNER, INNER],
@@ -105,8 +102,8 @@ function forkLines({ rule, source, about, likely, otherwise }: Fork): Said[] {
 export function branchText(trail: Trail): string {
   const rules = rulesOf(trail);
   const by = rules.length === 0 ? '' : ` (${rules.join(', ')})`;
-  const said = endText(likelyPath(trail).end).replace(/\.$/, '');
-  return `${isFork(trail.end) ? 'most likely ' : ''}${said.charAt(0).toLowerCase()}${said.slice(1)}${by}.`;
+  const output = endText(likelyPath(trail).end).replace(/\.$/, '');
+  return `${isFork(trail.end) ? 'most likely ' : ''}${output.charAt(0).toLowerCase()}${output.slice(1)}${by}.`;
 }
 
 export function endText({ text, refusal }: Outcome): string {
@@ -115,7 +112,7 @@ export function endText({ text, refusal }: Outcome): string {
   return `Refused with ${status}"${cellText(refusal.message)}": ${text}`;
 }
 
-function alternativeLines({ title, meaning, trail }: Alternative): Said[] {
+function alternativeLines({ title, meaning, trail }: Alternative): Paragraph[] {
   const rules = rulesOf(trail).join(', ');
   return [
     [`${title}: served ${servedWords(trail)} (${rules}).`, '  ', INNER],

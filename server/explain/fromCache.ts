@@ -11,9 +11,10 @@ import type { Outcome } from './model';
 import type { ParsedRequest } from './parseRequest';
 import { optionsOf } from './position';
 import { sourcesOf } from './upstreamSources';
-import { counted, isFiltered, selectorWords, shown } from './requestText';
+import { counted, isFiltered, selectorWords } from './requestText';
+import { excerpt } from './excerpt';
 
-export interface LeftToCache {
+export interface CacheRequest {
   readonly request: ParsedRequest;
   readonly facts: ServerFacts;
   readonly delegation: Delegation;
@@ -30,7 +31,7 @@ export interface Awaited {
   readonly isLate: boolean;
 }
 
-export function decideFromCache(left: LeftToCache, context: DecisionContext): Outcome {
+export function decideFromCache(left: CacheRequest, context: DecisionContext): Outcome {
   const { request, facts } = left;
   if (!asksReady(request, facts, context)) {
     const notReady = whileNotReady(left, context);
@@ -53,7 +54,7 @@ export function decideFromCache(left: LeftToCache, context: DecisionContext): Ou
  * Up to 1.33.2, a consistent read takes etcd's revision as the one to match exactly if it has a limit.
  * Upstream: `GetList` in `pkg/storage/cacher/delegator.go`, `list` in `watch_cache.go`.
  */
-function losesPage({ request, facts, delegation }: LeftToCache): boolean {
+function losesPage({ request, facts, delegation }: CacheRequest): boolean {
   const { asked, predicate, narrowed } = request;
   return (
     isEarlyPatch(facts.version, facts.patch) &&
@@ -75,7 +76,7 @@ export function asksReady(
     source: sourcesOf(version).notReady,
     known: undefined,
     likely: true,
-    yes: `the watch cache of ${shown(resource.name)} is ready`,
+    yes: `the watch cache of ${excerpt(resource.name)} is ready`,
     no: 'the watch cache is not ready: the API server has just started, or is loading the list again',
     about: 'only the API server knows',
   });
@@ -83,7 +84,7 @@ export function asksReady(
 
 /** Undefined when the list waits until the cache is ready. */
 function whileNotReady(
-  { request, facts, delegation }: LeftToCache,
+  { request, facts, delegation }: CacheRequest,
   context: DecisionContext,
 ): Outcome | undefined {
   const { version, gates } = facts;
@@ -91,7 +92,8 @@ function whileNotReady(
   const notReady = whenNotReady(optionsOf(request), gates);
   if (notReady === 'refused') {
     if (delegation.consistentRead && asksBeforeReady) {
-      const text = "Before that is looked at, the API server reads etcd's current revision.";
+      const text =
+        "Before it checks whether the cache is ready, the API server reads etcd's current revision.";
       context.step({ rule: 'C4', source: sourcesOf(version).delegatorList, text });
     }
     return refusedWhileNotReady(request, facts, context);
@@ -99,7 +101,7 @@ function whileNotReady(
   if (notReady === 'waits') return becomesReady(facts, context);
   const text = gates.ResilientWatchCacheInitialization
     ? `No selector and a limit of ${request.predicate.limit}: etcd may serve such a list in place of a cache that is not ready.`
-    : `${unguarded(facts)} a list that any state would do for goes to etcd.`;
+    : `${unguarded(facts)} a list that accepts any revision goes to etcd.`;
   context.step({ rule: 'C5', source: sourcesOf(version).notReady, text });
   return decideFromEtcd(request, facts, context);
 }
@@ -123,7 +125,7 @@ export function becomesReady(facts: ServerFacts, context: DecisionContext): Outc
     known: undefined,
     likely: true,
     yes: 'the cache becomes ready while the request waits',
-    no: "the request's time is over before the cache is ready",
+    no: 'the request times out before the cache is ready',
     about: 'it depends on how long the cache takes to read its list',
   });
   if (isReady) return undefined;
@@ -140,7 +142,7 @@ function refusedWhileNotReady(
   context: DecisionContext,
 ): Outcome {
   const why = isFiltered(request) ? selectorWords(request) : 'no limit';
-  const text = `With ${why}, the list is not passed on to etcd: that is for lists without a selector that have a limit.`;
+  const text = `With ${why}, the list is not passed on to etcd: only lists with a limit and no selector are.`;
   context.step({ rule: 'C5', source: sourcesOf(version).notReady, text });
   const grows = isAtLeast(version, '1.33');
   return {
@@ -153,7 +155,7 @@ function refusedWhileNotReady(
 }
 
 function catchesUp(
-  { delegation, facts }: LeftToCache,
+  { delegation, facts }: CacheRequest,
   awaited: Awaited,
   context: DecisionContext,
 ): boolean {
@@ -182,7 +184,7 @@ export function tooLarge({ wanted }: Pick<Awaited, 'wanted'>): string {
   return `Timeout: Too large resource version: ${wanted === '' ? "(etcd's revision)" : wanted}, current: (the cache's revision)`;
 }
 
-function afterTimeout(left: LeftToCache, awaited: Awaited, context: DecisionContext): Outcome {
+function afterTimeout(left: CacheRequest, awaited: Awaited, context: DecisionContext): Outcome {
   const { request, facts, delegation } = left;
   const { version, gates } = facts;
   const { consistentRead } = delegation;
@@ -225,7 +227,7 @@ function served(
   if (!narrowed.recursive) {
     step(
       'N2',
-      'Not recursive: the one object is looked up in memory; limit and token mean nothing.',
+      'Not recursive: the one object is looked up in memory; limit and continue token have no effect.',
     );
     return { way: 'watchCache', text: 'From the watch cache: one object.' };
   }

@@ -8,12 +8,13 @@ import { pinStep } from './position';
 import type { ParsedRequest } from './parseRequest';
 import { sourcesOf } from './upstreamSources';
 import { gatesOf } from '../cache/versions/gates';
-import { counted, isFiltered, selectorWords, shown } from './requestText';
+import { counted, isFiltered, selectorWords } from './requestText';
+import { excerpt } from './excerpt';
 
 /** The key of a single object, or the prefix of a list. */
 export function keyText({ narrowed }: ParsedRequest, { root }: ServerFacts): string {
   const { key, recursive } = narrowed;
-  return shown(etcdKeyText(storePathPrefix(root), recursive ? `${key}/` : key));
+  return excerpt(etcdKeyText(storePathPrefix(root), recursive ? `${key}/` : key));
 }
 
 export function decideFromEtcd(
@@ -24,7 +25,7 @@ export function decideFromEtcd(
   const key = keyText(request, facts);
   pinStep(request, facts, context);
   if (!request.narrowed.recursive) {
-    const text = `Not recursive: limit and token mean nothing, and ${key} is the one key that is read.`;
+    const text = `Not recursive: limit and continue token have no effect, and ${key} is the one key that is read.`;
     context.step({ rule: 'N2', source: sourcesOf(facts.version).etcdList, text });
     return { way: 'etcdKey', text: `From etcd: one key, ${key}.` };
   }
@@ -49,20 +50,20 @@ function streams(request: ParsedRequest, facts: ServerFacts, context: DecisionCo
   }
   if (!mayStream({ recursive: true, limit, filtered })) {
     step(
-      `Both a limit of ${limit} and ${selectorWords(request)}: never streamed, since etcd knows no selector and could not end the stream where the page is full.`,
+      `Both a limit of ${limit} and ${selectorWords(request)}: never streamed, because etcd cannot apply a selector and would not know when the page is full.`,
     );
     return false;
   }
   const what = limit > 0n ? `a limit of ${limit} and no selector` : 'no limit';
   if (asked.stream === 'off') {
-    step('--stream=off is asked for, as with the gate EtcdRangeStream off: pages are read.');
+    step('--stream=off reads pages, as if the gate EtcdRangeStream were off.');
     return false;
   }
   if (!facts.gates.EtcdRangeStream && asked.stream === 'auto') {
     step(`A list with ${what} may stream, but the gate EtcdRangeStream is off.`);
     return false;
   }
-  step(`A list with ${what} streams where etcd has RangeStream.`);
+  step(`A list with ${what} streams if etcd has RangeStream.`);
   return context.ask({
     rule: 'S3',
     source,

@@ -9,7 +9,7 @@ import type { Outcome } from './model';
 import type { ParsedRequest } from './parseRequest';
 import { sourcesOf } from './upstreamSources';
 import { hasWatchCache } from './watchCache';
-import { shown } from './requestText';
+import { excerpt } from './excerpt';
 
 export function decideGet(
   request: ParsedRequest,
@@ -21,7 +21,7 @@ export function decideGet(
   const step = (rule: string, text: string) => {
     context.step({ rule, source: sourcesOf(facts.version).delegatorGet, text });
   };
-  step('N2', `One object is named, so that it is a get and no list; its key is ${key}.`);
+  step('N2', `The request names one object, so it is a get. Its key is ${key}.`);
   if (!hasWatchCache(request.resource, facts, context)) return getFromEtcd(request, facts, context);
   if (resourceVersion === '') {
     step('C5', 'A get without a resourceVersion always goes to etcd.');
@@ -57,17 +57,17 @@ export function getFromEtcd(
   };
   const version = versionOf(resourceVersion);
   if (typeof version === 'string') {
-    const text = 'The one key is read, and the resourceVersion is looked at only then.';
+    const text = 'The API server reads the key before it checks the resourceVersion.';
     context.step({ rule: 'O4', source, text });
     const message = `invalid resource version: ${version}`;
     return {
       way: 'refused',
-      text: 'what etcd answered is dropped.',
+      text: 'the reply from etcd is dropped.',
       refusal: { status: 400, message },
     };
   }
   if (version > 0n) {
-    const text = `etcd is read at its latest revision; were that older than ${version}, the answer would be 504 "Too large resource version".`;
+    const text = `etcd is read at its latest revision. If that is older than ${version}, the answer is 504 "Too large resource version".`;
     context.step({ rule: 'O4', source, text });
   }
   return outcome;
@@ -83,16 +83,16 @@ function getFromCache(
   const fromCache: Outcome = { way: 'watchCache', text: 'From the watch cache: one object.' };
   const version = versionOf(resourceVersion);
   if (typeof version === 'string') {
-    context.step({ rule: 'C5', source, text: 'The cache cannot read the resourceVersion.' });
+    context.step({ rule: 'C5', source, text: 'The cache cannot parse the resourceVersion.' });
     const refusal = { status: 500, message: version };
     return { way: 'refused', text: 'nothing is read.', refusal };
   }
   if (version === 0n) {
-    const text = `A get with resourceVersion ${shown(resourceVersion)} is served by the cache, at any state that it has.`;
+    const text = `A get with resourceVersion ${excerpt(resourceVersion)} is served by the cache, at whatever revision it has.`;
     context.step({ rule: 'C5', source, text });
     return fromCache;
   }
-  const text = `A get with resourceVersion ${version} is served by the cache, at any state not older.`;
+  const text = `A get with resourceVersion ${version} is served by the cache, at that revision or a newer one.`;
   context.step({ rule: 'C5', source, text });
   const seen = context.ask({
     rule: 'C4',

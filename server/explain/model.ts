@@ -20,7 +20,7 @@ export interface Step {
 
 export interface Outcome {
   readonly way: Way;
-  /** One sentence; of a refusal, what is to be said beside it. */
+  /** One sentence. For a refusal, it follows the server's message. */
   readonly text: string;
   /** What the API server answers, in its own words. */
   readonly refusal?: Refusal;
@@ -59,7 +59,7 @@ export interface Trail {
 export interface Alternative {
   readonly name: 'withoutLimit' | 'resourceVersion0' | 'streamed' | 'oneKey';
   readonly title: string;
-  /** What is otherwise for the client. */
+  /** What changes for the client. */
   readonly meaning: string;
   readonly trail: Trail;
 }
@@ -67,20 +67,20 @@ export interface Alternative {
 export interface CheckedServer {
   /** Such as `1.37`. */
   readonly version: string;
-  /** The release of `k8s.io/apiserver` that the steps' sources stand in. */
+  /** The release of `k8s.io/apiserver` that the steps cite. */
   readonly release: string;
 }
 
 export interface Explanation {
   /** The request in one line. */
   readonly request: string;
-  /** Whose decisions these are; absent where no API server is asked. */
+  /** The API server that is explained; absent for a key prefix. */
   readonly server?: CheckedServer;
   readonly notes: readonly string[];
   readonly trail: Trail;
-  /** How it is read at etcd, where it most likely is not but may be. */
+  /** The steps at etcd, for a list that the cache usually serves. */
   readonly atEtcd?: Trail;
-  /** How the requests go that follow with continue tokens; absent where none does. */
+  /** The steps for later pages, if there are any. */
   readonly following?: Trail;
   readonly alternatives: readonly Alternative[];
 }
@@ -89,7 +89,7 @@ export function isFork(end: Outcome | Fork): end is Fork {
   return 'likely' in end;
 }
 
-/** The way taken where everything is as it mostly is, and the steps on it. */
+/** The most likely outcome, and the steps to it. */
 export function likelyPath(trail: Trail): {
   readonly steps: readonly Step[];
   readonly end: Outcome;

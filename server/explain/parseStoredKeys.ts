@@ -2,7 +2,7 @@
 import { parseByteSize } from '../common/byteSize';
 import { exactly } from './estimateCost';
 import type { Matches, StoredKeys } from './estimateModel';
-import { shown } from './requestText';
+import { excerpt } from './excerpt';
 
 export interface StoredKeysTexts {
   readonly keys: string;
@@ -29,14 +29,14 @@ export function parseStoredKeys(given: StoredKeysTexts): StoredKeys | string | u
     return rate + size === '' ? undefined : 'Enter the number of keys.';
   }
   const keys = /^\d{1,15}$/.test(count) ? Number(count) : Infinity;
-  if (keys > MOST_KEYS) return `"${shown(given.keys)}" is no number of keys: write digits.`;
+  if (keys > MOST_KEYS) return `"${excerpt(given.keys)}" is not a number of keys: use digits only.`;
   const matches = matchesOf(rate, given.clustered);
   if (matches === undefined) {
-    return `"${shown(given.matchRate)}" is no share: write it like 1% or 0.01.`;
+    return `"${excerpt(given.matchRate)}" is not a match rate, such as 1% or 0.01.`;
   }
   const bytes = size === '' ? undefined : parseByteSize(size);
   if (size !== '' && bytes === undefined) {
-    return `"${shown(given.objectSize)}" is no size: write it like 2KiB.`;
+    return `"${excerpt(given.objectSize)}" is not a size, such as 2KiB.`;
   }
   const sizes = bytes === undefined ? {} : { bytesPerKey: exactly(bytes) };
   return { keys, ...sizes, matches, source: { kind: 'given' } };

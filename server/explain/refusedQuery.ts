@@ -54,7 +54,7 @@ function stepOf({ code, message }: QueryError): Step {
     const text = 'Storage refuses the options before it decides between cache and etcd.';
     return { rule: 'O1', source: SOURCES.validate, text };
   }
-  const text = "The request is refused at the API server's door; storage is not asked.";
+  const text = 'The API server refuses the request before it reaches storage.';
   return { rule: code === 'unsupported-field' ? 'F1' : 'O5', source: SOURCES.decode, text };
 }
 

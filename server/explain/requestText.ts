@@ -1,25 +1,16 @@
 /** Values of a request as parts of sentences, escaped and shortened. */
-import { cellText } from '../kube/print/cellText';
 import { activeFilters } from '../lists/request';
 import { isUnfiltered } from '../store/predicate';
+import { excerpt } from './excerpt';
 import type { ExplainRequest } from './explainRequest';
 import { resourceOf, type ParsedRequest } from './parseRequest';
-
-/** Longer values lose their middle. */
-const LONGEST_VALUE = 120;
-
-/** Untrusted text, shortened. */
-export function shown(text: string): string {
-  const plain = cellText(text.length > 4 * LONGEST_VALUE ? text.slice(0, 4 * LONGEST_VALUE) : text);
-  return plain.length <= LONGEST_VALUE ? plain : `${plain.slice(0, LONGEST_VALUE)}…`;
-}
 
 /** `LIST pods in web, labels app=nginx, limit 100`. */
 export function requestLine(asked: ExplainRequest): string {
   const { limit, from, named } = asked;
   const limitWords = limit > 0n ? `limit ${limit}` : 'no limit';
   const parts = [
-    `${named ? 'GET one of' : 'LIST'} ${shown(asked.resource)}${scopeWords(asked)}`,
+    `${named ? 'GET one of' : 'LIST'} ${excerpt(asked.resource)}${scopeWords(asked)}`,
     ...activeFilters(asked).map(({ label, text }) => stated(label, text)),
     named ? '' : limitWords,
     stated('resourceVersion', asked.resourceVersion),
@@ -30,18 +21,18 @@ export function requestLine(asked: ExplainRequest): string {
 }
 
 const stated = (name: string, text: string): string =>
-  text === '' ? '' : `${name} ${shown(text)}`;
+  text === '' ? '' : `${name} ${excerpt(text)}`;
 
 function scopeWords(asked: ExplainRequest): string {
   const { resource, namespace, named } = asked;
-  if (namespace !== '') return ` in ${shown(namespace)}`;
+  if (namespace !== '') return ` in ${excerpt(namespace)}`;
   const { namespaced } = resourceOf(asked);
   return named || resource.startsWith('/') || namespaced === false ? '' : ' in all namespaces';
 }
 
 /** Such as `the selector app=nginx`. */
 export function selectorWords({ asked }: ParsedRequest): string {
-  const texts = activeFilters(asked).map(({ text }) => shown(text));
+  const texts = activeFilters(asked).map(({ text }) => excerpt(text));
   return `the selector${texts.length > 1 ? 's' : ''} ${texts.join(' and ')}`;
 }
 
@@ -49,7 +40,7 @@ export const isFiltered = ({ predicate }: ParsedRequest): boolean => !isUnfilter
 
 /** `revision 84213`, or a description when it is unknown. */
 export function revisionWords({ from }: ExplainRequest, revision: bigint): string {
-  return from.kind === 'tokenOf' ? `the revision of ${shown(from.list)}` : `revision ${revision}`;
+  return from.kind === 'tokenOf' ? `the revision of ${excerpt(from.list)}` : `revision ${revision}`;
 }
 
 /** `1 object`, `2 objects`. */

@@ -3,7 +3,7 @@ import type { ServerFacts } from './explainRequest';
 import type { DecisionContext } from './decisionTree';
 import type { ListedResource } from './parseRequest';
 import { sourcesOf } from './upstreamSources';
-import { shown } from './requestText';
+import { excerpt } from './excerpt';
 
 /** Upstream: `DefaultWatchCacheSizes`. */
 function hasByDefault({ group, resource }: ListedResource): boolean {
@@ -16,8 +16,8 @@ export function hasWatchCache(
   context: DecisionContext,
 ): boolean {
   const has = watchCache ?? hasByDefault(resource);
-  const name = shown(resource.name);
-  const by = watchCache === undefined ? ' by default' : ', as is said';
+  const name = excerpt(resource.name);
+  const by = watchCache === undefined ? ' by default' : ', as you specified';
   const text = has
     ? `${name} have a watch cache${by}.`
     : `${name} have no watch cache${by}: every list and get reads etcd.`;

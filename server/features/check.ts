@@ -114,12 +114,12 @@ function checkResource(query: ListQuery, known: KnownTarget): QueryProblem[] {
   }
   if (known.kind === 'target') return [];
   const names = known.nearest().map(cellText);
-  const nearest = names.length === 0 ? 'none is called nearly so' : nearestText(names);
+  const nearest = names.length === 0 ? 'no resource has a similar name' : nearestText(names);
   return known.certain
     ? problem('error', `There is no resource "${cellText(word)}": ${nearest}.`)
     : problem(
         'warning',
-        `"${cellText(word)}" is no built-in resource: ${nearest}. Custom resources are looked up when the list runs.`,
+        `"${cellText(word)}" is not a built-in resource: ${nearest}. Custom resources are looked up when the list runs.`,
       );
 }
 
@@ -223,18 +223,18 @@ function checkToken(query: ListQuery): QueryProblem[] {
     return [];
   } catch (error) {
     if (!(error instanceof TokenError)) throw error;
-    const message = `invalid continue token: ${error.message}${insteadOf(continueToken)}`;
+    const message = `invalid continue token: ${error.message}${pastedTokenAdvice(continueToken)}`;
     return [whole(query, 'continueToken', 'error', message)];
   }
 }
 
 /** What to do where a token was pasted with something around it. */
-function insteadOf(text: string): string {
+function pastedTokenAdvice(text: string): string {
   const { token } = pastedToken(text);
   if (token === text) return '';
   try {
     decodeContinue(token, utf8('/'));
-    return '; write the token alone, without what stands around it';
+    return '; remove the text around the token';
   } catch (error) {
     if (error instanceof TokenError) return '';
     throw error;

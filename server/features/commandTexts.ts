@@ -90,7 +90,10 @@ function kubectlOf({ query, target, follow }: CommandParts, apiPath: string): st
   return [...start, ...selection(query, target), ...chunkSize(query, follow)].join(' ');
 }
 
-/** kubectl's own size, as of one page, need not be typed: it reads all pages whatever their size. */
+/**
+ * kubectl always reads all pages, so the flag is left out for a single page and for its default of
+ * 500.
+ */
 function chunkSize({ limit: text }: ListQuery, follow: boolean): string[] {
   const limit = parseLimit(text) ?? 0n;
   if (limit <= 0n) return ['--chunk-size=0'];

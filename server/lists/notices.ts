@@ -83,7 +83,7 @@ export function noticeText(notice: ListNotice, advice: NoticeAdvice): string {
     case 'encrypted':
       return notice.needsConfig ? `${notice.text} ${advice.addConfig}` : notice.text;
     case 'nonObjects':
-      return unjudgedText(notice.values, notice.encoded);
+      return nonObjectsText(notice.values, notice.encoded);
     default:
       return notice.text;
   }
@@ -91,7 +91,7 @@ export function noticeText(notice: ListNotice, advice: NoticeAdvice): string {
 
 const EFFECTS = { skipsKeys: 'may skip keys', repeatsKeys: 'repeats keys' } as const;
 
-function unjudgedText(values: number, encoded: number): string {
+function nonObjectsText(values: number, encoded: number): string {
   const count = (number: number): string => number.toLocaleString('en-US');
   const some = encoded > 0 ? `, ${count(encoded)} of them encrypted or CBOR` : '';
   return `no selector selects ${count(values)} of the values read, because they are not objects that can be decoded${some}`;

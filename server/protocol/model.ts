@@ -45,10 +45,7 @@ export type ConnectionStatus =
   | {
       readonly state: 'connected';
       readonly name: string;
-      /**
-       * The same as long as this connection is open, and another for every connection after it, also of
-       * the same name and after the server was started anew.
-       */
+      /** Unique to this connection, even across reconnects and restarts of the server. */
       readonly connectionNumber: number;
       readonly endpoints: readonly string[];
       readonly root: string;
@@ -62,7 +59,7 @@ export type ConnectionStatus =
       readonly probedAt: number;
     };
 
-/** Variables of a terminal in which a connection is meant; null unsets one. Never a password. */
+/** Environment variables that point a terminal at a connection; null unsets one. Never a password. */
 export type AccessVariables = Readonly<Record<string, string | null>>;
 
 export const ConnectParams = record({
@@ -143,13 +140,13 @@ export const queryFilters = [
 
 export type ReadMode = ListQuery['readMode'];
 
-/** Where a list goes on that an earlier one has begun, apart from their query. */
+/** Where a list continues an earlier one with the same query. */
 export const ListPosition = record({
   /** Of the page to read next; it takes the place of the query's own position. */
   continueToken: text(),
   /** The earlier list. */
   listId: text(200),
-  /** How many rows stay of the lists before this one. */
+  /** Number of rows kept from the earlier lists. */
   rows: whole(0, Number.MAX_SAFE_INTEGER),
 });
 export type ListPosition = TypeOf<typeof ListPosition>;
@@ -168,7 +165,7 @@ export const ListParams = record({
   measured: optional(flag),
   /** Batches of events are answered by `etcdList/taken`; the list waits for a client that lags. */
   acknowledged: optional(flag),
-  /** The client shows by itself how far it is. */
+  /** The client shows its own progress. */
   silent: optional(flag),
   /** Rows come with the cells of kubectl's wide table. */
   cells: optional(flag),
@@ -330,13 +327,13 @@ export interface CheckResult {
   readonly fillsCache?: true;
 }
 
-/** What a read of everything would hold, in one reply or as a stream, or a watch cache that is to be filled. */
+/** The size of a read without a limit, or of a watch cache before it is filled. */
 export interface Measure {
   /** Stored keys below the list's prefix. */
   readonly keys: string;
   /** Estimated from the first keys. */
   readonly bytes: number;
-  /** Bytes that are accepted, of a reply or for the cache; -1 for any number, as of a stream. */
+  /** Maximum bytes of a reply or of the cache; -1 for no limit, as for a stream. */
   readonly budget: number;
   readonly streams: boolean;
 }
@@ -348,7 +345,7 @@ export const OpenObjectParams = record({
   revision: text(20),
   resource: text(LONGEST_NAME),
   reveal: flag,
-  /** Of the connection whose list the row was in; another connection then refuses. */
+  /** The connection that listed the row. Any other refuses the request. */
   connectionNumber: optional(whole(0, Number.MAX_SAFE_INTEGER)),
 });
 export type OpenObjectParams = TypeOf<typeof OpenObjectParams>;
@@ -444,10 +441,10 @@ export const HistoryEntry = record({
   follow: optional(flag),
   /** The totals are those of several lists, each going on with the one before. */
   isContinued: optional(flag),
-  /** Of a long run only its begin and its end. */
+  /** A long run keeps only its first and last requests. */
   requests: listOf(RequestEntry, 10_000),
   total: TotalEntry,
-  /** Of all replies, also those to requests that are not kept; absent in what was kept earlier. */
+  /** Bytes of all replies, including requests that are not kept. Older entries lack it. */
   bytes: optional(number),
   failure: optional(Failure),
 });

@@ -71,7 +71,7 @@ function unreadable<T>(
   throw context.errors.result() ?? error;
 }
 
-/** What stands in the place of an object that cannot be read. */
+/** Marks an object that cannot be read. */
 const nothing = Symbol('unreadable');
 
 /** The decoded object, or `nothing` when it cannot be read and the list goes on. */
@@ -109,7 +109,7 @@ function detached<T>({ decoder }: AppendContext<T>, item: ListItem<T>): ListItem
   return { object: decoder.detach?.(object) ?? object, key: copyBytes(key), modRevision, size };
 }
 
-/** Whether the object is surely readable and not selected, told without making it. */
+/** Whether the prefilter can drop the object without decoding it. */
 function isRejected<T>({ rejects, signal }: AppendContext<T>, kv: KeyValue): boolean {
   if (rejects === undefined || signal?.aborted === true) return false;
   const { within, valueStart, valueEnd } = kv;
@@ -182,7 +182,7 @@ async function appendItems<T>(
 /**
  * Appends the selected objects of a chunk to `progress` and empties the chunk. The limit is checked
  * before each key, and the last key moves over every key examined, selected or not (rule P6).
- * Resolves to whether the limit was reached inside the chunk. Gives way to other work every few
+ * Resolves to whether the limit was reached inside the chunk. Yields to the event loop every few
  * milliseconds.
  */
 export async function appendChunk<T>(

@@ -21,7 +21,7 @@ export interface Selectors {
 
 /** Selection of one list (`storage.SelectionPredicate`). */
 export interface Predicate extends Selectors {
-  /** Matching objects wanted at most; zero or less is no limit (rule O6). */
+  /** Maximum number of matching objects; zero or less is no limit (rule O6). */
   readonly limit: bigint;
   /** Continue token as the client sent it; empty for none. */
   readonly continueToken: string;
@@ -50,25 +50,24 @@ export interface ItemDecoder<T> {
   /** Undoes encryption at rest; throwing is upstream's "unable to transform key". */
   transform(value: Uint8Array, item: ItemContext): Uint8Array;
   decode(value: Uint8Array, item: ItemContext): T;
-  /** The same for a value where it stands. Absent: there is none. */
+  /** Decodes a value without copying it out of the reply. */
   readonly inPlace?: InPlaceDecoder<T>;
   /** Attributes to match; throwing means "does not match" (upstream's `getAttrs`). */
   attributes(object: T): ObjectAttributes;
   /**
-   * Tells of a value where it stands (bytes, its first offset and its end) that both steps above would
-   * succeed and that the predicate does not select the object. False when it cannot tell. Absent: it
-   * never can.
+   * Makes a prefilter for a byte range. It returns true only if the value is valid and does not
+   * match, and false when in doubt.
    */
   rejecter?: (predicate: Selectors) => Rejects | undefined;
-  /** The same object sharing no memory with the reply it was read from. Absent: it never does. */
+  /** Copies the object out of its reply. Absent if objects never share memory with one. */
   detach?(object: T): T;
 }
 
-/** Reads a value where it stands: bytes, its first offset in them and its end. */
+/** Reads a value from a byte range of a reply. */
 export interface InPlaceDecoder<T> {
   /** Whether transforming and decoding would surely succeed. False when it cannot tell. */
   isSurelyValid(bytes: Uint8Array, start: number, end: number): boolean;
-  /** The object of a value that is sound, sharing its memory. */
+  /** Makes the object of a valid value. They share memory. */
   make(bytes: Uint8Array, start: number, end: number): T;
 }
 
@@ -153,7 +152,7 @@ export interface ListResult<T> {
   readonly remainingItemCount: bigint | null;
   /** Filled only under the policy `skip`. */
   readonly unreadable: readonly UnreadableItem[];
-  /** The last key examined, absent when nothing was: following compares tokens with it. */
+  /** The last key examined, if any. Continue tokens are checked against it. */
   readonly lastKey: Uint8Array | undefined;
   readonly receipt: Receipt;
 }
@@ -185,7 +184,7 @@ export type StreamMode =
 /** Sizes of the pages after the first. Upstream's is `doubling`; the others are ours, to compare with it. */
 export type PageSizing =
   | 'doubling'
-  /** All of the client's limit. */
+  /** Every page has the size of the client's limit. */
   | 'fixed'
   /** By the share of keys that matched so far (`adaptivePages.ts`). */
   | 'adaptive';
@@ -193,7 +192,7 @@ export type PageSizing =
 /** What is known of a range without reading it. */
 export interface RangeMeasure {
   readonly count: bigint;
-  /** Of a reply with all of them, estimated. */
+  /** Estimated size of one reply with all keys. */
   readonly bytes: number;
 }
 
@@ -211,16 +210,13 @@ export interface ListHooks<T> {
   /** Absent: upstream's. */
   readonly pageSizing?: PageSizing;
   /**
-   * A list with both a limit and a selector streams too where it would without its limit: etcd is asked
-   * for everything, and the stream is left when the list is full. Never upstream's way.
+   * Streams a list that has both a limit and a selector, and cancels the stream when the list is
+   * full. Upstream never does this.
    */
   readonly openStream?: boolean;
   /** Called once when a stream was refused and pages take over. */
   readonly onFallback?: (reason: string) => void;
-  /**
-   * Found just now of all keys below the list's at the latest revision. A list of just these without a
-   * limit is not counted again before it is read.
-   */
+  /** A fresh count of the list's whole range. With it, a list without a limit skips its own count. */
   readonly measured?: RangeMeasure | undefined;
 }
 

@@ -1,7 +1,6 @@
 /**
- * What a list would find, from a bounded sample: how many keys there are, how large they are, and how
- * many a selector selects. All are read where they are few; else some at each of several places that
- * divide the keys evenly.
+ * Estimates the number, size and match rate of a range's keys. Reads a small range whole, and a
+ * large one at several evenly spaced places.
  */
 import { nextKey } from '../common/bytes';
 import type { EtcdReader, RangeReply, RangeRequest } from '../etcd/interfaces';
@@ -25,14 +24,14 @@ export interface SampledRange<T> {
 }
 
 export interface SampleShape {
-  /** Objects read of many; all where there are no more. */
+  /** Maximum number of objects to read. */
   readonly objects: number;
   readonly places: number;
   /** Reads of one key each that look for places. */
   readonly probes: number;
 }
 
-/** Objects read of many, unless another number is asked for. */
+/** The default sample size. */
 export const SAMPLED_OBJECTS = 500;
 const USUAL_SAMPLE: SampleShape = {
   objects: SAMPLED_OBJECTS,
@@ -43,7 +42,7 @@ const USUAL_SAMPLE: SampleShape = {
 export interface PlaceRead {
   readonly objects: number;
   readonly matched: number;
-  /** Of the replies, so much as these objects took. */
+  /** Reply bytes of these objects. */
   readonly bytes: number;
 }
 
@@ -51,7 +50,7 @@ export interface SpreadSample {
   /** Keys in the range. */
   readonly keys: number;
   readonly places: readonly PlaceRead[];
-  /** Keys, counted from 1, at which selected objects stand; only where all were read. */
+  /** Positions of the matching objects, from 1; only if all keys were read. */
   readonly at?: readonly number[];
   /** Objects that could not be read, and count as not selected. */
   readonly unreadable: number;
@@ -67,7 +66,7 @@ class Sampler<T> {
   private requests = 0;
   private keys = 0;
   private bytes = 0;
-  /** Without those of which only the keys were read. */
+  /** Excludes keys-only reads. */
   private readonly values = { keys: 0, bytes: 0 };
   private unreadable = 0;
   private total = 0;
@@ -115,7 +114,7 @@ class Sampler<T> {
     return this.values.bytes / Math.max(1, this.values.keys);
   }
 
-  /** The first one has been begun. */
+  /** `first` already has its first page. */
   private async stretches(first: Stretch, firstKey: Uint8Array): Promise<Stretch[]> {
     const { end } = this.range;
     const { places: most, probes: reads } = this.shape;
@@ -159,7 +158,7 @@ class Sampler<T> {
     return reply;
   }
 
-  /** At the first reply's revision; once that is compacted, at the latest, which an estimate may be of. */
+  /** Reads at the first reply's revision, or at the latest once that is compacted. */
   private async reply(request: Omit<RangeRequest, 'rangeEnd' | 'revision'>): Promise<RangeReply> {
     const { etcd, end, signal } = this.range;
     const asked = { ...request, rangeEnd: end };

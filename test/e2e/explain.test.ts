@@ -57,7 +57,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await panel.button('Measure').click();
     const found = await says(panel, /500 of 20,000 keys, at 9 places, were read for this: /);
     // Its etcd is known now.
-    expect(found).not.toContain('(etcd is not known here; ');
+    expect(found).not.toContain('(etcd was not checked; ');
     const cost = await lines(panel, 'What it costs');
     expect(cost[2]).toMatch(
       /^The same from etcd \| etcd, pages \| [\d ]+\d+ to \d+ \| [\d,]+ [\d,]+ to/,

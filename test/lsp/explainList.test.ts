@@ -61,7 +61,7 @@ it('says what is wrong in one sentence', async () => {
     return failure.sentence;
   };
   const given = { keys: 'many', matchRate: '', objectSize: '', clustered: false };
-  expect(await wrong({ given })).toBe('"many" is no number of keys: write digits.');
+  expect(await wrong({ given })).toBe('"many" is not a number of keys: use digits only.');
   expect(await wrong({ query: query({ resource: ' ' }) })).toMatch(/^Choose a resource/);
   expect(await wrong({ measure: true })).toMatch(/connect/i);
   const refused = await client.request(

@@ -370,7 +370,7 @@ list pods -l 'app in (web'
     const explain = (index: number) =>
       client.request('etcdList/explain', { uri: queries, version: 1, index });
     expect((await explain(0))?.text).toMatch(/^LIST pods in all namespaces, labels app=nginx, /);
-    expect((await explain(0))?.text).toContain('etcd is not known here');
+    expect((await explain(0))?.text).toContain('etcd was not checked');
     const hover = await ask<{ contents: { value: string } }>('textDocument/hover', {
       textDocument: { uri: queries },
       position: { line: 1, character: 1 },

@@ -131,7 +131,7 @@ export class QueryBar implements View {
     );
   }
 
-  /** Where the focus goes from what is taken away under it. */
+  /** Where the focus moves when the focused element disappears. */
   get focusStops(): FocusStops {
     const first = this.connection.element.querySelector('button');
     return {
@@ -292,7 +292,7 @@ function requirements(
   return counted(count, 'requirement');
 }
 
-/** Its control carries the same name for those who hear it. */
+/** Screen readers get the name from the control itself. */
 function labelled(text: string, control: HTMLElement): HTMLElement {
   return h(
     'div',

@@ -1,5 +1,5 @@
 /**
- * The feature gates that lists hang on, by Kubernetes version. Upstream: `pkg/features/kube_features.go`
+ * The feature gates that affect lists, by Kubernetes version. Upstream: `pkg/features/kube_features.go`
  * of `k8s.io/apiserver` at each release, and `featuregate` of `k8s.io/component-base`.
  */
 import { nearest } from '../../common/nearest';
@@ -63,7 +63,9 @@ const HISTORIES = {
 
 export type GateName = keyof typeof HISTORIES;
 
-/** One of each. What a version does not have yet is off, and what it has no longer is as it was left. */
+/**
+ * A value for every gate. Gates that do not exist yet are off; removed ones keep their last value.
+ */
 export type Gates = Readonly<Record<GateName, boolean>>;
 
 const NAMES = Object.keys(HISTORIES) as GateName[];
@@ -110,7 +112,7 @@ export class GateError extends Error {
   }
 }
 
-/** Gates of a whole stage, which hold where no other word is given. */
+/** These set all gates of a stage, except for those set by name. */
 const STAGES: ReadonlyMap<string, Stage['stage']> = new Map([
   ['AllAlpha', 'alpha'],
   ['AllBeta', 'beta'],

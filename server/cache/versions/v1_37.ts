@@ -1,4 +1,4 @@
-/** Kubernetes 1.37, whose decisions are those of this folder's parent. */
+/** Kubernetes 1.37: the rules that `cache/` itself follows. */
 import { cacheHelper, shouldDelegateList } from '../delegation';
 import { afterFailure, cacheLimit, passesNotReady } from '../serving';
 import type { VersionRules } from './rules';

@@ -54,7 +54,7 @@ export function patchRelease(text: string): number | undefined {
   return patch === undefined ? undefined : Number(patch);
 }
 
-/** What is wrong with a text that names none of them, going on from the text. */
+/** Follows an unknown version in an error message. */
 export const NOT_OFFERED = `is not supported: use ${KUBERNETES_VERSIONS[0]} to ${NEWEST_VERSION}`;
 
 export function isAtLeast(version: KubernetesVersion, other: KubernetesVersion): boolean {

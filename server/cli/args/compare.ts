@@ -35,7 +35,7 @@ export function addCompareFlags(command: Command): void {
   addConnectionFlags(command);
 }
 
-/** Times of more rounds would say nothing new. */
+/** More rounds would not improve the medians. */
 const MOST_ROUNDS = 100n;
 
 export function comparePlan(

@@ -111,7 +111,7 @@ function subjectOf(
   return { kind: 'list', request };
 }
 
-/** A query has its own flags: those of `explain` behind it are named, with the command that works. */
+/** Refuses flags of `explain` after a query, and shows the corrected command. */
 function refuseOwnFlags(words: readonly string[]): void {
   const own = withOwnFlags(new Command());
   const found: string[] = [];

@@ -29,10 +29,10 @@ export function headingOf(query: SelectedQuery, text: string, plan: RunPlan): He
 
 function asCommand({ request }: SelectedQuery, plan: RunPlan): string {
   const words = requestArgs(planForQuery(request, '', plan).request).map(shellWord);
-  return [...words, ...goingOn(request)].join(' ');
+  return [...words, ...continueFlag(request)].join(' ');
 }
 
-function goingOn({ continue: source }: QueryRequest): string[] {
+function continueFlag({ continue: source }: QueryRequest): string[] {
   if (source.kind === 'none') return [];
   return [`--continue=${source.kind === 'token' ? source.token : referenceTo(source.name)}`];
 }

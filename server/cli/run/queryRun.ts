@@ -83,7 +83,7 @@ export class QueryRun {
       return { why: `${source.name} ended without a token, so nothing is left to read` };
     }
     const what = before?.kind === 'failed' ? 'failed' : 'was skipped';
-    return { why: `${source.name} ${what}, so there is no token to go on with` };
+    return { why: `${source.name} ${what}, so there is no token to continue from` };
   }
 
   private async skip(heading: Heading, why: string): Promise<Outcome> {
@@ -142,5 +142,5 @@ export class QueryRun {
   }
 }
 
-/** Said, since a request that is a watch is not run as one. */
+/** A watch is run as a list, so tell the user. */
 const WATCH_NOTE = 'this is a watch: only its initial list is read';

@@ -26,7 +26,7 @@ export function selectQueries(
   return queries.filter(({ index }) => wanted.has(index));
 }
 
-/** Where the named ones stand among all. */
+/** The indexes of the named queries. */
 export function chosenNames(
   queries: readonly Query[],
   names: readonly string[],
@@ -47,7 +47,7 @@ function indexOf(queries: readonly Query[], name: string, file: string): number 
 const MOST_NAMED = 10;
 
 function namesText(names: readonly string[]): string {
-  if (names.length === 0) return 'none has a name, which is written as # @name NAME';
+  if (names.length === 0) return 'none has a name: add one with # @name NAME';
   const more = names.length > MOST_NAMED ? ', …' : '';
   return `there are ${names.slice(0, MOST_NAMED).join(', ')}${more}`;
 }

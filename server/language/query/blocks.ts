@@ -10,7 +10,7 @@ export interface Block {
   readonly separator: Span | undefined;
   /** What stands behind the `#`s; empty for none. */
   readonly title: string;
-  /** The first two that are alreadyUsed: one is too many. */
+  /** The first two names; a second one is an error. */
   readonly names: readonly WrittenName[];
   /** Where its request begins; undefined without one. */
   readonly request: number | undefined;
@@ -20,13 +20,13 @@ export interface Block {
 
 export interface Blocks {
   readonly blocks: readonly Block[];
-  /** Where what was not looked at begins. */
+  /** Where the unchecked text begins. */
   readonly skippedFrom: number | undefined;
 }
 
 const SEPARATOR = /^#{3,}[ \t]*/;
 const NAME = /^#+[ \t]*@name(?:[ \t]+(.*))?$/;
-/** What is looked at of a title or a name; none that is taken is longer. */
+/** Titles and names are cut to this length. No valid one is longer. */
 const MAX_COMMENT_LENGTH = 500;
 
 export function readBlocks(text: string, most: number): Blocks {

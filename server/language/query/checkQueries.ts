@@ -84,7 +84,7 @@ export class CheckedQueries {
     options: QueryFileOptions,
   ): void {
     const { request: parsed } = unit;
-    // Of more than are told nothing is looked for.
+    // Suggestions are skipped for diagnostics beyond the limit.
     const suggests = this.diagnostics.length < MAX_DIAGNOSTICS;
     const context = { options: { ...options, suggests }, names: this.names, index };
     const checked = parsed && checkRequest(parsed, context);
@@ -110,13 +110,13 @@ const placeOf = ({ request, span, anchor, line, title }: ParsedQuery) => ({
 const sentBy = (checked: CheckedRequest | undefined): Pick<Query, 'sent'> =>
   checked?.sent === undefined ? {} : { sent: checked.sent };
 
-/** What is told of them; what says that something was not looked at is always among it. */
+/** Limits the diagnostics, but always keeps those about unchecked text. */
 export function toAnalysis(
   { diagnostics, selectors }: CheckedQueries,
   limits: readonly Diagnostic[],
 ): DocumentAnalysis {
-  const told = limitDiagnostics([...limits, ...diagnostics], MAX_DIAGNOSTICS);
-  return { ...told, selectors, selectorCount: selectors.length };
+  const reported = limitDiagnostics([...limits, ...diagnostics], MAX_DIAGNOSTICS);
+  return { ...reported, selectors, selectorCount: selectors.length };
 }
 
 function selectorTexts(request: ParsedRequest | undefined): SelectorText[] {

@@ -104,7 +104,7 @@ export function checkRequest(parsed: ParsedRequest, context: CheckContext): Chec
     fieldNames: target?.fields?.names ?? [],
     semanticTokens: [
       ...parsed.semanticTokens,
-      ...selectors.marks,
+      ...selectors.tokens,
       ...continueSemanticTokens(parsed),
     ],
   };
@@ -148,7 +148,7 @@ function selectorTarget(target: ResolvedResource | undefined, namespace: string)
 interface CheckedSelectors {
   readonly requirements: readonly SelectorRequirement[];
   readonly spans: readonly Span[];
-  readonly marks: readonly SemanticToken[];
+  readonly tokens: readonly SemanticToken[];
 }
 
 function checkSelectors(
@@ -175,7 +175,7 @@ function checkSelectors(
     append(requirements, fieldRequirements(fields, checked.parsed));
     append(tokens, fieldSelectorTokens(fields, checked.parsed));
   }
-  return { requirements, spans, marks: tokens };
+  return { requirements, spans, tokens };
 }
 
 /** `token` is what the API server's rules look at; `source` is undefined where there is none to take. */
@@ -223,10 +223,14 @@ function watchDiagnostics(
 ): Diagnostic[] {
   const stated: OptionValue | undefined = options.get('watch');
   const message = 'Watches are not supported: only the initial list is run.';
-  const told = diagnostic('no-effect', message, stated === undefined ? anchor : valueSpan(stated));
+  const reported = diagnostic(
+    'no-effect',
+    message,
+    stated === undefined ? anchor : valueSpan(stated),
+  );
   const token = options.get('continue');
-  if (token === undefined || token.text.text === '' || found.some(isError)) return [told];
-  return [told, diagnostic('no-effect', WATCH_IGNORES_TOKEN, valueSpan(token))];
+  if (token === undefined || token.text.text === '' || found.some(isError)) return [reported];
+  return [reported, diagnostic('no-effect', WATCH_IGNORES_TOKEN, valueSpan(token))];
 }
 
 function toQueryRequest(
@@ -298,7 +302,7 @@ function statedNamespace(
   return namespace;
 }
 
-/** In a path it leads nowhere, elsewhere it is passed over. */
+/** In a URL path this is a 404. Other forms ignore the namespace. */
 function notNamespaced(
   request: ParsedRequest,
   target: ResolvedResource,
@@ -342,7 +346,7 @@ function assumedNamespace({ anchor, span }: ParsedRequest, current: string): Dia
   return diagnostic('assumed-namespace', message, anchor, fixes);
 }
 
-/** The field selector that makes a read of one object of a list; undefined without a name. */
+/** The field selector for the named object; undefined without a name. */
 export function checkName(
   request: ParsedRequest,
   target: ResolvedResource | undefined,
@@ -360,7 +364,7 @@ export function checkName(
     diagnostics.push(diagnostic(isPath ? 'request' : 'query', message, name.anchor));
   }
   if (isPath && target?.namespaced === true && namespace === '') {
-    const message = `The API server answers 404: the path of one of ${cellText(target.name)} names its namespace too.`;
+    const message = `The API server answers 404: ${cellText(target.name)} are namespaced, so the path needs a namespace.`;
     diagnostics.push(diagnostic('request', message, name.anchor));
   }
   return `metadata.name=${escapeFieldValue(text)}`;
@@ -368,10 +372,7 @@ export function checkName(
 
 // Limit, resource version and continue token, checked as the API server does.
 
-/**
- * The limit as a decimal. Upstream answers 400 with the text of `strconv.ParseInt`, to which what to
- * write is added.
- */
+/** The limit as a decimal. Errors quote upstream's `strconv.ParseInt` text and add advice. */
 export function checkLimit(request: ParsedRequest, diagnostics: Diagnostic[]): string {
   const timeout = request.options.get('timeoutSeconds');
   if (timeout !== undefined) parseWholeNumber(timeout, diagnostics);

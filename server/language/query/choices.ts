@@ -25,15 +25,15 @@ export const BOOLEAN_CHOICES: readonly CompletionChoice[] = [
 
 /** Parameters of a LIST, under their names in a URL and in `ListOptions`. */
 export const PARAMETER_CHOICES: readonly CompletionChoice[] = [
-  { text: 'labelSelector', detail: 'which labels the objects have' },
-  { text: 'fieldSelector', detail: 'which fields the objects have' },
-  { text: 'limit', detail: 'at most so many objects' },
-  { text: 'continue', detail: 'start where this continue token says' },
-  { text: 'resourceVersion', detail: 'read at, or not before, this version' },
+  { text: 'labelSelector', detail: 'select objects by label' },
+  { text: 'fieldSelector', detail: 'select objects by field' },
+  { text: 'limit', detail: 'maximum number of objects' },
+  { text: 'continue', detail: 'start at this continue token' },
+  { text: 'resourceVersion', detail: 'read at this resource version, or a later one' },
   { text: 'resourceVersionMatch', detail: 'Exact or NotOlderThan' },
   { text: 'watch', detail: 'a watch: its initial list is run' },
   { text: 'allowWatchBookmarks', detail: 'for a watch' },
   { text: 'sendInitialEvents', detail: 'for a watch' },
-  { text: 'timeoutSeconds', detail: 'longest time of the request' },
-  { text: 'pretty', detail: 'form of the output' },
+  { text: 'timeoutSeconds', detail: 'timeout of the request' },
+  { text: 'pretty', detail: 'indent the output' },
 ];

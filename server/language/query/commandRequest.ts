@@ -77,7 +77,7 @@ export function shellDiagnostics(text: string, { problems, words }: ShellCommand
   const end = problems.find(
     ({ kind, span }) => kind === 'operator' && endsCommand(text, span.start),
   );
-  const told = problems.flatMap(({ kind, span }) => {
+  const reported = problems.flatMap(({ kind, span }) => {
     if (end !== undefined && span.start > end.span.start) return [];
     const shown = text.slice(span.start, span.start + 1);
     const isOperator = kind === 'operator';
@@ -86,7 +86,7 @@ export function shellDiagnostics(text: string, { problems, words }: ShellCommand
     return diagnostic('query', PROBLEMS[kind](shown), span, fixes);
   });
   const own = words.filter(({ span }) => end === undefined || span.start < end.span.start);
-  return [...told, ...pastedTextDiagnostics(text, own)];
+  return [...reported, ...pastedTextDiagnostics(text, own)];
 }
 
 /** Whether an operator is meant as one: a selector has no pipe, and others stand within a word. */
@@ -121,8 +121,8 @@ function textAfterCommand(text: string, span: Span, words: readonly ShellWord[])
   return diagnostic(code, message, span, [{ title: 'Remove', edits, isPreferred: true }]);
 }
 
-/** Whether the words are those that were meant: not where a shell would end the command early. */
-export function isAsMeant(text: string, { problems, words }: ShellCommand): boolean {
+/** False if an operator or a typographic character makes a shell split the command wrongly. */
+export function splitsCleanly(text: string, { problems, words }: ShellCommand): boolean {
   const isEnded = problems.some(
     ({ kind, span }) =>
       kind === 'operator' && !(endsCommand(text, span.start) && takesOutput(text, span.start)),
@@ -147,10 +147,7 @@ function quotingFix(text: string, { start }: Span, words: readonly ShellWord[]):
   return [{ title: 'Add quotes', edits: [{ span, text: put }], isPreferred: true }];
 }
 
-/**
- * What a shell would put into the text is not known, so neither is what is wrong with it. The same
- * goes for a text that an operator of the shell breaks off.
- */
+/** Drops filters that a shell would expand or cut off, because their real text is unknown. */
 export function withoutUncertain(
   options: RequestOptions,
   { problems }: ShellCommand,
@@ -203,11 +200,11 @@ export class FlagUses {
     return 'value' in parsed && parsed.value;
   }
 
-  /** What flags without effect and refused ones have to say, unless they are switched off. */
+  /** Diagnostics for refused flags and those without effect, unless they are set to false. */
   effectDiagnostics(): Diagnostic[] {
     return [...this.last.values()].flatMap((use) => {
       if (use.flag.value === 'switch' && !this.isOn(use.flag.name)) return [];
-      if (use.flag.effect === 'idle') return [diagnostic('idle-flag', use.flag.why, use.name)];
+      if (use.flag.effect === 'noEffect') return [diagnostic('idle-flag', use.flag.why, use.name)];
       return use.flag.effect === 'refused' ? [diagnostic('query', use.flag.why, use.name)] : [];
     });
   }

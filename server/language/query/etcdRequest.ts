@@ -67,7 +67,7 @@ function startsLater(key: string, prefix: string, at: number): Diagnostic[] {
 }
 
 function notAList(key: string, at: number): Diagnostic {
-  const message = 'This request reads one key and no list.';
+  const message = 'This request reads one key, so it is not a list.';
   return diagnostic('query', message, { start: at, end: at + key.length });
 }
 

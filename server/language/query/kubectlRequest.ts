@@ -16,7 +16,7 @@ import {
   parseCommand,
   FlagUses,
   wordInCommand,
-  isAsMeant,
+  splitsCleanly,
   shellDiagnostics,
   withoutUncertain,
   type Command,
@@ -56,8 +56,8 @@ export function parseKubectlGet(text: string, start: number, limit: number): Par
   ];
   const span = { start, end: shell.words.at(-1)?.span.end ?? start };
   const command = { ...read, operands, keywords, verbs: KUBECTL_VERBS };
-  const isMeant = isAsMeant(text, shell);
-  const parts = { command, uses, findings: diagnostics, span, anchor, isMeant };
+  const hasCleanWords = splitsCleanly(text, shell);
+  const parts = { command, uses, diagnostics, span, anchor, hasCleanWords };
   const raw = uses.get('raw')?.value;
   const request = raw === undefined ? listRequest(parts) : rawRequest(parts, raw);
   return { request, end: shell.comment?.end ?? shell.end };
@@ -67,11 +67,11 @@ interface CommandParts {
   readonly command: Command;
   readonly uses: FlagUses;
   /** Added to. */
-  readonly findings: Diagnostic[];
+  readonly diagnostics: Diagnostic[];
   readonly span: Span;
   readonly anchor: Span;
   /** The words are those that were meant. */
-  readonly isMeant: boolean;
+  readonly hasCleanWords: boolean;
 }
 
 function checkVerb(verb: ShellWord | undefined, anchor: Span): Diagnostic[] {
@@ -87,17 +87,17 @@ function checkVerb(verb: ShellWord | undefined, anchor: Span): Diagnostic[] {
 function listRequest({
   command,
   uses,
-  findings: diagnostics,
+  diagnostics,
   span,
   anchor,
-  isMeant,
+  hasCleanWords,
 }: CommandParts): ParsedRequest {
   const options = withoutUncertain(optionsOf(uses), command.shell);
   const allNamespaces = uses.isOn('all-namespaces');
   const named: Diagnostic[] = [];
   const resource = kubectlTarget(command.operands, anchor, named);
   named.push(...checkName(resource, options, allNamespaces));
-  if (isMeant && command.keywords.length > 1) diagnostics.push(...named);
+  if (hasCleanWords && command.keywords.length > 1) diagnostics.push(...named);
   const chunk = chunkSize(uses, diagnostics);
   const isNamed = resource?.kind === 'word' && resource.name !== undefined;
   return {
@@ -176,7 +176,7 @@ function chunkSize(uses: FlagUses, diagnostics: Diagnostic[]): bigint {
 
 /** `--raw` is a request of its own, beside which no other flag may say what is requested. */
 function rawRequest(
-  { command, uses, findings: diagnostics, span, anchor }: CommandParts,
+  { command, uses, diagnostics, span, anchor }: CommandParts,
   raw: MappedText,
 ): ParsedRequest {
   const [operand] = command.operands;
@@ -212,7 +212,7 @@ function checkRawFlag(uses: FlagUses, name: string): Diagnostic[] {
 // kubectl refuses too.
 //
 
-/** Undefined with a finding where it is not one type, or one object of one type. */
+/** Undefined with a diagnostic where it is not one type, or one object of one type. */
 export function kubectlTarget(
   operands: readonly ShellWord[],
   anchor: Span,

@@ -21,7 +21,7 @@ import {
   commandTokens,
   parseCommand,
   FlagUses,
-  isAsMeant,
+  splitsCleanly,
   wordInCommand,
   shellDiagnostics,
   withoutUncertain,
@@ -59,7 +59,7 @@ export function parseListCommand(text: string, start: number, limit: number): Pa
   append(diagnostics, uses.effectDiagnostics());
   const named: Diagnostic[] = [];
   const target = parseResource(command, anchor, named);
-  if (isAsMeant(text, shell)) append(diagnostics, named);
+  if (splitsCleanly(text, shell)) append(diagnostics, named);
   const options = withoutUncertain(optionsOf(uses), shell);
   const follow = uses.isOn('follow') ? uses.get('follow')?.name : undefined;
   const paging = pagingOf(follow, options.get('limit')?.text.text, diagnostics);
@@ -75,7 +75,7 @@ export function parseListCommand(text: string, start: number, limit: number): Pa
     paging,
     readMode: readModeOf(uses, diagnostics),
     skipUnreadable: uses.isOn('skip-unreadable'),
-    diagnostics: diagnostics,
+    diagnostics,
     semanticTokens: [...commandTokens(command), ...resourceTokens(command)],
     wordAt: (offset: number) => wordInCommand(command, offset),
   };
@@ -144,7 +144,7 @@ function resourceProblem(text: string): string | undefined {
   }
   if (!text.includes('/')) return undefined;
   const [, name = ''] = text.split('/');
-  return `list reads no single object: write --field-selector metadata.name=${cellText(name)}, or kubectl get.`;
+  return `list cannot get an object by name: use --field-selector metadata.name=${cellText(name)}, or kubectl get.`;
 }
 
 function resourceTokens({ operands }: Command) {
@@ -173,7 +173,7 @@ export const LIST_FLAGS: readonly Flag[] = [
     '--chunk-size',
     'whole',
     'Read all objects in pages of n',
-    'list makes the one request that it states: write --limit, and --follow to go on to the end.',
+    'list makes one request: use --limit, and add --follow to read all pages.',
   ),
   flagWithoutEffect('-o --output', 'text', 'Output format', OUTPUT_HAS_NO_EFFECT),
   flagWithoutEffect('--receipt', 'text', 'Receipt format', OUTPUT_HAS_NO_EFFECT),
@@ -183,14 +183,14 @@ export const LIST_FLAGS: readonly Flag[] = [
     '--serve-from',
     'text',
     'Read from etcd or a watch cache',
-    'Queries of a file are served from etcd: leave it out, and use etcd-list get or the panel for a watch cache.',
+    'Query files always read etcd: remove this flag, or use etcd-list get or the panel for a watch cache.',
   ),
   ignoredFlag('--watch-cache-limit', 'text', 'Maximum memory of the watch cache'),
   refusedFlag(
     '--feature-gates',
     'text',
     'API server feature gates',
-    'A query of a file obeys the gates of the settings: leave it out, or use etcd-list get.',
+    'Query files use the feature gates in the settings: remove this flag, or use etcd-list get.',
   ),
   ignoredFlag('--explain', 'switch', 'Estimate the cost first, and compare'),
   connectionFlag('endpoints', 'etcd endpoints'),

@@ -30,7 +30,7 @@ export interface QueryRequest extends Filters {
   readonly skipUnreadable: boolean;
   /** It names one object, which a client would get and not list; the field selector holds the name. */
   readonly named: boolean;
-  /** That the named object is not there is no failure. */
+  /** A missing object is not an error (`--ignore-not-found`). */
   readonly mayBeMissing?: boolean;
   /** It is written as a watch: what is run is its initial list. */
   readonly watch: boolean;
@@ -45,13 +45,13 @@ export interface SentRequest extends Omit<QueryRequest, 'resourceVersionMatch'> 
 export interface Query {
   /** From `# @name x` or the member `name`. */
   readonly name: string | undefined;
-  /** What stands behind its `###`; absent for nothing. */
+  /** The text after its `###`, if any. */
   readonly title?: string;
   /** Undefined where the block begins with none of the forms. */
   readonly form: QueryForm | undefined;
   /** All of its block. */
   readonly span: Span;
-  /** The word that its request begins with: where a lens stands. */
+  /** The first word of the request, where its CodeLens appears. */
   readonly anchor: Span;
   /** The line of the anchor, from 0. */
   readonly line: number;
@@ -92,7 +92,7 @@ export interface QueryDocument {
   analyze(): DocumentAnalysis;
   /** One for each block that holds a request, in order. */
   queries(): readonly Query[];
-  /** All of the text was looked at: there are no queries beyond those of `queries`. */
+  /** False if the file exceeds a limit, so that `queries` may lack some. */
   isComplete(): boolean;
   completionContextAt(offset: number): CompletionContext | undefined;
   /** The selectors of the query whose selector text stands there. */
@@ -103,6 +103,6 @@ export interface QueryDocument {
   /** From the first character of a block to the last of it that is no blank. */
   folds(): readonly Span[];
   semanticTokens(): readonly SemanticToken[];
-  /** Changes blanks alone, in order; none where nothing is to be done. */
+  /** Edits of white space only, in document order. */
   format(): readonly Edit[];
 }

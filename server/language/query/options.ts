@@ -18,17 +18,20 @@ export interface QueryFileOptions {
   readonly namespace?: string;
   /** Storage root, for prefixes; `/registry` when absent. */
   readonly root?: string;
-  /** Those of the open connection; a file may be run over another one, so that none is wrong for not being among them. */
+  /**
+   * From the open connection. Other names are not errors, because the file may run on another
+   * cluster.
+   */
   readonly customResources?: readonly KnownCustomResource[];
-  /** Whether names that are near an unknown one are looked for, which takes long for very many; they are when absent. */
+  /** Suggest similar names for unknown ones, which is slow for very many. Default: true. */
   readonly suggests?: boolean;
   readonly throwIfCancelled?: ThrowIfCancelled;
 }
 
-/** UTF-16 units of a file; a longer one is not looked at. */
+/** In UTF-16 units. Longer files are not checked. */
 export const MAX_FILE_LENGTH = 2 * 1024 * 1024;
 
-/** UTF-16 units of one request; a longer one, which no shell would take either, is not looked at. */
+/** In UTF-16 units. Longer requests are not checked. */
 export const MAX_REQUEST_LENGTH = 256 * 1024;
 
 /** Blocks of a file that are looked at. */
@@ -37,7 +40,7 @@ export const MAX_BLOCKS = 10_000;
 /** UTF-16 units of a YAML file: its parser takes much more time and memory for each. */
 export const MAX_YAML_LENGTH = 256 * 1024;
 
-/** Findings of a file that are told. */
+/** Maximum number of diagnostics reported for a file. */
 export const MAX_DIAGNOSTICS = 1000;
 
 /** Comment lines that are marked; the grammar colours the others. */

@@ -8,12 +8,12 @@ export function pageSize(limit: string): bigint {
   return size > 0n ? size : 0n;
 }
 
-/** False for none, and for one that means none; what is no number at all is found elsewhere. */
+/** False for an empty, zero or negative limit. Invalid numbers are reported elsewhere. */
 export function hasLimit(limit: string): boolean {
   return limit !== '' && !(/^[+-]?\d+$/.test(limit) && pageSize(limit) === 0n);
 }
 
-/** Where pages are to be followed, told by `asked`; without a limit everything is in the first. */
+/** `asked` is the span of the follow option, which needs a limit. */
 export function pagingOf(
   asked: Span | undefined,
   limit: string | undefined,

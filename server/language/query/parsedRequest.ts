@@ -15,7 +15,7 @@ export interface OptionValue {
   readonly anchor: Span;
 }
 
-/** What may be stated, under the names of `ListOptions`. */
+/** Options of a request, named as in `ListOptions`. */
 export type RequestOption =
   | 'namespace'
   | FilterName
@@ -50,16 +50,16 @@ export type RequestedResource =
 /** A place where something may be completed. */
 export interface WordAtCursor {
   readonly kind: 'labels' | 'fields' | 'namespace' | 'resource' | 'token' | 'choice' | 'flag';
-  /** What stands there; replaced as a whole where it is no selector. */
+  /** The current text. A completion replaces all of it, except in selectors. */
   readonly text: MappedText;
-  /** How the text at these characters of the document is written anew; undefined where it cannot be. */
+  /** How to escape a replacement for this span; undefined if it cannot be replaced. */
   encodingOf(span: Span): TextEncoding | undefined;
   readonly choices: readonly CompletionChoice[];
-  /** What stands in the same request already. */
+  /** Options that the request already has. */
   readonly alreadyUsed: readonly string[];
   /** The schema of query documents says the same. */
   readonly isInSchema?: boolean;
-  /** Put behind what is chosen. */
+  /** Appended to the completion. */
   readonly suffix?: string;
 }
 
@@ -68,7 +68,7 @@ export interface ParsedRequest {
   readonly anchor: Span;
   /** From its first character to its last. */
   readonly span: Span;
-  /** Undefined where none can be made out, which a finding says. */
+  /** Undefined if it cannot be parsed; a diagnostic says why. */
   readonly resource: RequestedResource | undefined;
   readonly options: RequestOptions;
   readonly allNamespaces: boolean;
@@ -79,7 +79,7 @@ export interface ParsedRequest {
   readonly paging: QueryRequest['paging'];
   readonly readMode: QueryRequest['readMode'];
   readonly skipUnreadable: boolean;
-  /** That a named object is not there is no failure. */
+  /** A missing object is not an error (`--ignore-not-found`). */
   readonly mayBeMissing?: boolean;
   readonly diagnostics: readonly Diagnostic[];
   readonly semanticTokens: readonly SemanticToken[];
@@ -89,11 +89,11 @@ export interface ParsedRequest {
 /** Where a request ends, and what it is. */
 export interface ParsedRequestAndEnd {
   readonly request: ParsedRequest;
-  /** Nothing of the request stands at or behind it. */
+  /** The offset after the request. */
   readonly end: number;
 }
 
-/** An empty value is shown on what states it. */
+/** For an empty value, the span of its flag or key. */
 export function valueSpan({ text, anchor }: OptionValue): Span {
   const span = documentSpan(text);
   return span.end > span.start ? span : anchor;

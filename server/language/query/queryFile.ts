@@ -104,12 +104,12 @@ export class QueryFile implements QueryDocument {
 
   private limitFindings(): Diagnostic[] {
     if (this.text.length > MAX_FILE_LENGTH) {
-      const message = `This file is too large to be looked at: more than ${MAX_FILE_LENGTH / 1024 / 1024} MiB.`;
+      const message = `This file is too large to check: more than ${MAX_FILE_LENGTH / 1024 / 1024} MiB.`;
       return [diagnostic('not-checked', message, { start: 0, end: 1 })];
     }
     const { skippedFrom } = this.blocks;
     if (skippedFrom === undefined) return [];
-    const message = `Only the first ${formatNumber(MAX_BLOCKS)} blocks are looked at.`;
+    const message = `Only the first ${formatNumber(MAX_BLOCKS)} blocks are checked.`;
     return [diagnostic('not-checked', message, { start: skippedFrom, end: skippedFrom + 3 })];
   }
 
@@ -166,7 +166,7 @@ function parseBlock(text: string, block: Block, start: number): ParsedQuery {
 }
 
 function tooLong(start: number): Pick<ParsedQuery, 'anchor' | 'request' | 'diagnostics'> {
-  const message = `This request is too long to be looked at: more than ${MAX_REQUEST_LENGTH / 1024} KiB.`;
+  const message = `This request is too long to check: more than ${MAX_REQUEST_LENGTH / 1024} KiB.`;
   const anchor = { start, end: start + 1 };
   return { anchor, request: undefined, diagnostics: [diagnostic('not-checked', message, anchor)] };
 }

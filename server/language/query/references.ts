@@ -45,7 +45,7 @@ export class QueryNames {
     const diagnostics: Diagnostic[] = [];
     if (!IDENTIFIER.test(part.text)) {
       const message =
-        'A name begins with a letter or _, and goes on with letters, digits, _ and -, up to 100.';
+        'A name begins with a letter or _, and has up to 100 letters, digits, _ and -.';
       diagnostics.push(diagnostic('query', message, part.span));
     } else if (this.indexes.has(part.text)) {
       const message = `Duplicate name: an earlier query is already named ${part.text}.`;
@@ -80,7 +80,7 @@ export class QueryNames {
     return this.checked[index];
   }
 
-  /** Of those the nearest to a name; of a file with very many wrong names only for the first ones. */
+  /** Earlier names that are similar. Returns none after `MAX_SEARCHES` calls. */
   similarNames(name: string, index: number): string[] {
     this.searches++;
     return this.searches > MAX_SEARCHES ? [] : nearest(name, this.namesBefore(index));
@@ -108,12 +108,12 @@ export function referenceTo(name: string): string {
   return `{{${name}.continue}}`;
 }
 
-/** Nothing of a reference means anything to a shell. */
+/** A reference needs no shell quoting. */
 export function referenceEncoding(writing: TextEncoding | undefined): TextEncoding | undefined {
   return writing === 'shell' ? 'plain' : writing;
 }
 
-/** The query that a reference names; undefined with a finding where there is none to take from. */
+/** The query that a reference names; undefined with a diagnostic where there is none to take from. */
 export function checkReference(
   inner: string,
   stated: OptionValue,
@@ -124,7 +124,7 @@ export function checkReference(
   const span = valueSpan(stated);
   const name = /^(.*?)[ \t]*\.[ \t]*continue$/.exec(inner)?.[1];
   if (name === undefined) {
-    const message = `Only a token is taken from another query: write {{name.continue}}.`;
+    const message = `You can only use the continue token of another query: write {{name.continue}}.`;
     diagnostics.push(diagnostic('query', message, span));
     return undefined;
   }
@@ -165,7 +165,7 @@ function similarNameFixes(
   });
 }
 
-/** What is odd about a token of that query here, though it can be taken. */
+/** Warns if the source query leaves no token, or lists something else. */
 export function checkSourceQuery(
   source: CheckedQuery | undefined,
   name: string,
@@ -202,17 +202,17 @@ function isSameList(a: CheckedQuery, b: CheckedQuery): boolean {
 // `{{ name.continue }}` with spaces, which end a shell word or a URL.
 
 const SPACED_REFERENCE = /\{\{[ \t]*[\w.-]{1,200}[ \t]*\}\}$/;
-/** Words of one: the braces and what stands between them. */
+/** A reference splits into at most `{{`, its content and `}}`. */
 const MAX_WORDS = 3;
 
-/** What is to be written in its place. */
+/** Comes with a quick fix. */
 export function removeSpacesDiagnostic(text: string, span: Span): Diagnostic {
   const put = text.slice(span.start, span.end).replace(/[ \t]/g, '');
   const fix = { title: 'Remove spaces', edits: [{ span, text: put }], isPreferred: true };
   return diagnostic('query', `Remove the spaces: write ${put}.`, span, [fix]);
 }
 
-/** The end of one that begins at this offset; undefined for what is none, or has no blanks. */
+/** The end of a reference with spaces that begins at this offset, if there is one. */
 export function spacedReferenceEnd(
   text: string,
   start: number,
@@ -224,7 +224,7 @@ export function spacedReferenceEnd(
   return /[ \t]/.test(whole) && SPACED_REFERENCE.test(whole) ? start + whole.length : undefined;
 }
 
-/** The command with each of them as the part of one word that is meant. */
+/** Joins the words of each reference that spaces have split. */
 export function joinReferences(
   text: string,
   shell: ShellCommand,

@@ -27,7 +27,7 @@ import { editsInDocument, documentSpan } from '../text/mappedText';
 import type { QueryFileOptions, KnownCustomResource } from './options';
 import type { RequestedResource, OptionValue } from './parsedRequest';
 
-/** Undefined with a finding where there is no such thing. */
+/** Undefined with a diagnostic where there is no such thing. */
 export function resolveResource(
   target: RequestedResource,
   options: QueryFileOptions,
@@ -53,12 +53,12 @@ export interface ResolvedResource {
   readonly isPrefix: boolean;
   /** Undefined if unknown. */
   readonly namespaced: boolean | undefined;
-  /** Undefined where any field may be one. */
+  /** Undefined if any field is accepted. */
   readonly fields: SelectableFields | undefined;
   readonly target: SelectorTarget;
 }
 
-/** Undefined with a finding where none is named. */
+/** Undefined with a diagnostic where none is named. */
 export function resolveKubectlResource(
   { text, anchor }: OptionValue,
   options: QueryFileOptions,
@@ -194,7 +194,7 @@ function unknownResourceDiagnostic(
 
 type PathResource = Extract<RequestedResource, { kind: 'path' }>;
 
-/** What API servers serve and store nowhere. */
+/** Resources that are served but not stored. */
 const NOT_STORED: ReadonlySet<string> = new Set([
   'bindings',
   'componentstatuses',
@@ -208,7 +208,7 @@ const NOT_STORED: ReadonlySet<string> = new Set([
   'pods.metrics.k8s.io',
 ]);
 
-/** Undefined with a finding where an API server would know no such resource, or stores none. */
+/** Undefined with a diagnostic where an API server would know no such resource, or stores none. */
 export function resolvePathResource(
   target: PathResource,
   options: QueryFileOptions,
@@ -225,7 +225,7 @@ export function resolvePathResource(
   }
   const name = qualifiedName({ group, resource: word });
   if (NOT_STORED.has(name)) {
-    const message = `No etcd holds ${name}: the API server, or one behind it, answers by itself.`;
+    const message = `etcd does not store ${name}: the API server or an aggregated server computes them.`;
     diagnostics.push(diagnostic('query', message, documentSpan(resource.text)));
     return undefined;
   }
@@ -255,7 +255,7 @@ function unservedVersion(
   versions: readonly string[],
 ): Diagnostic {
   const name = qualifiedName({ group, resource: resource.text.text });
-  const message = `The API server of Kubernetes 1.37 has ${name} in ${versions.join(', ')}, not in ${cellText(version)}; what is stored is the same.`;
+  const message = `The API server of Kubernetes 1.37 has ${name} in ${versions.join(', ')}, not in ${cellText(version)}. The stored objects are the same.`;
   return diagnostic('unknown-resource', message, documentSpan(resource.text));
 }
 
@@ -286,7 +286,7 @@ function unknownPathResource({ group, resource }: PathResource): Diagnostic {
 
 // Prefixes of etcd keys.
 
-/** Of what stands below a prefix only the metadata can be selected by. */
+/** Objects under a prefix can be selected only by their metadata. */
 const NO_RESOURCE = { group: '', resource: '' };
 
 export function resolvePrefix(

@@ -50,7 +50,7 @@ export function segmentsOf(path: MappedText): MappedText[] {
   return segments;
 }
 
-/** What of a namespace may stand behind its name without being a resource in it. */
+/** Subresources of a namespace. */
 const NAMESPACE_SUBRESOURCES: readonly string[] = ['status', 'finalize'];
 
 function versioned(group: string, rest: readonly MappedText[]): ApiPath | undefined {

@@ -104,7 +104,7 @@ const OWN_PATHS =
 
 function noResource(url: MappedText, path: Span, anchor: Span): Diagnostic {
   const text = url.text.slice(path.start, Math.min(path.end, path.start + 200));
-  const what = `"${cellText(text)}" is no path of a resource, such as /api/v1/pods or /apis/apps/v1/namespaces/web/deployments.`;
+  const what = `"${cellText(text)}" is not the path of a resource, such as /api/v1/pods or /apis/apps/v1/namespaces/web/deployments.`;
   const place = url.text === '' ? anchor : visibleSpan(url, path);
   if (OWN_PATHS.test(text)) return diagnostic('query', what, place);
   return diagnostic('request', `The API server answers 404: ${what}`, place);
@@ -123,7 +123,7 @@ function limitParameters(
 ): readonly Parameter[] {
   const first = parameters[MAX_PARAMETERS];
   if (first === undefined) return parameters;
-  const message = `The API server takes none of these parameters: there are more than ${MAX_PARAMETERS}.`;
+  const message = `The API server ignores all of these parameters: there are more than ${MAX_PARAMETERS}.`;
   diagnostics.push(diagnostic('no-effect', message, url.toDocument(first.span)));
   return [];
 }
@@ -162,7 +162,7 @@ function addParameter(
   const { name, problem, nameSpan } = parameter;
   const anchor = visibleSpan(url.url, nameSpan);
   if (problem !== undefined) {
-    const message = `The API server passes over this parameter: ${problem.text}`;
+    const message = `The API server ignores this parameter: ${problem.text}`;
     diagnostics.push(diagnostic('no-effect', message, url.url.toDocument(problem.span)));
   } else if (isOption(name)) {
     addOption(name, { text: parameter.value, anchor }, isObject, options, diagnostics);

@@ -51,17 +51,22 @@ export const QUERY_FIELDS: readonly QueryField[] = [
   field('name', 'text', undefined, 'Name of the query, for {{name.continue}} in later ones.'),
   field('resource', 'text', undefined, 'A resource as kubectl names it, such as pods.'),
   field('prefix', 'text', undefined, 'A prefix of keys in place of a resource.'),
-  field('namespace', 'text', 'namespace', 'One namespace; without it all are listed.'),
+  field('namespace', 'text', 'namespace', 'Namespace (default: all namespaces).'),
   ...FILTERS.map(({ name, description }) => field(name, 'text', name, `${description}.`)),
-  field('limit', 'whole', 'limit', 'At most so many objects; without it all in one read.'),
-  field('continue', 'text', 'continue', 'Start where this continue token says.'),
-  field('resourceVersion', 'text', 'resourceVersion', 'Read at, or not before, this version.'),
+  field('limit', 'whole', 'limit', 'Maximum number of objects (default: all in one read).'),
+  field('continue', 'text', 'continue', 'Start at this continue token.'),
+  field(
+    'resourceVersion',
+    'text',
+    'resourceVersion',
+    'Read at this resource version, or a later one.',
+  ),
   field('resourceVersionMatch', 'text', 'resourceVersionMatch', 'Exact or NotOlderThan.'),
   field('watch', 'truth', 'watch', 'A watch: its initial list is run.'),
   field('allowWatchBookmarks', 'truth', undefined, 'For a watch; has no effect here.'),
   field('sendInitialEvents', 'truth', 'sendInitialEvents', 'For a watch.'),
   field('timeoutSeconds', 'whole', 'timeoutSeconds', 'Has no effect here.'),
-  field('follow', 'truth', undefined, 'With a limit: go on through all continue tokens.'),
+  field('follow', 'truth', undefined, 'With a limit, read all pages.'),
 ];
 
 export type ParsedYamlDocument = Document.Parsed;
@@ -74,9 +79,9 @@ export interface ParsedYamlQuery {
 interface WrittenField {
   readonly field: QueryField;
   readonly key: Span;
-  /** Undefined where nothing, or nothing of use, stands behind the key. */
+  /** Undefined if the value is missing or invalid. */
   readonly text: MappedText | undefined;
-  /** What stands behind the key is told as a fault. */
+  /** The value has a diagnostic. */
   readonly isFaulty: boolean;
 }
 
@@ -155,8 +160,8 @@ function parseResource(
   }
   if (prefix !== undefined) return { kind: 'prefix', prefix };
   if (resource !== undefined) return { kind: 'word', resource, name: undefined };
-  const isTold = members.some(({ field, isFaulty }) => isFaulty && TARGETS.has(field.name));
-  if (isTold) return undefined;
+  const isReported = members.some(({ field, isFaulty }) => isFaulty && TARGETS.has(field.name));
+  if (isReported) return undefined;
   const message =
     'Missing resource: set resource, such as pods, or prefix, such as /registry/pods/.';
   diagnostics.push(diagnostic('query', message, anchor));
@@ -208,7 +213,7 @@ class FieldParser {
     } else this.add(field, value, span);
   }
 
-  /** What is near is looked for as long as it may be told: of very many names that takes long. */
+  /** Suggests similar names only while diagnostics are still reported: the search is slow. */
   private unknown(name: string, span: Span): void {
     const names = this.diagnostics.length < MAX_DIAGNOSTICS ? nearest(name, NAMES) : [];
     this.diagnostics.push(unknownMember(name, names, span));
@@ -277,7 +282,7 @@ class FieldParser {
     );
   }
 
-  /** As text; undefined with a finding where it is of another type. */
+  /** As text; undefined with a diagnostic where it is of another type. */
   private typedText(
     { name, type }: QueryField,
     value: unknown,

@@ -105,18 +105,13 @@ export class YamlQueryFile implements QueryDocument {
 
   private documents(): ParsedYamlDocument[] {
     if (this.text.length > MAX_YAML_LENGTH) {
-      this.addLimit(
-        `This file is too large to be looked at: more than ${MAX_YAML_LENGTH / 1024} KiB.`,
-      );
+      this.addLimit(`This file is too large to check: more than ${MAX_YAML_LENGTH / 1024} KiB.`);
       return [];
     }
     const documents = this.parseYaml();
     const next = documents[MAX_BLOCKS];
     if (next === undefined) return documents;
-    this.addLimit(
-      `Only the first ${formatNumber(MAX_BLOCKS)} queries are looked at.`,
-      next.range[0],
-    );
+    this.addLimit(`Only the first ${formatNumber(MAX_BLOCKS)} queries are checked.`, next.range[0]);
     return documents.slice(0, MAX_BLOCKS);
   }
 
@@ -138,7 +133,7 @@ export class YamlQueryFile implements QueryDocument {
   }
 
   private tooDeep(): [] {
-    this.addLimit('This file is nested too deeply to be looked at.');
+    this.addLimit('This file is nested too deeply to check.');
     return [];
   }
 

@@ -33,11 +33,11 @@ export interface Flag {
   /** One short line. */
   readonly about: string;
   /**
-   * `stated`: it is part of the request. `silent`: it changes nothing that is stored or read, and
-   * everybody knows. `idle`: it changes nothing here, which is said. `refused`: `why` says what to do.
+   * `request` flags are part of the request. `ignored` ones are accepted silently. `noEffect` and
+   * `refused` ones get a diagnostic with `why`.
    */
-  readonly effect: 'stated' | 'silent' | 'idle' | 'refused';
-  /** For `idle` and `refused`: a sentence. */
+  readonly effect: 'request' | 'ignored' | 'noEffect' | 'refused';
+  /** The message for `noEffect` and `refused`. */
   readonly why: string;
 }
 
@@ -49,11 +49,11 @@ export function flagNames({ name, short }: Flag): string {
 type Names = `--${string}` | `-${string} --${string}`;
 
 export function requestFlag(names: Names, value: FlagValue, about: string): Flag {
-  return flag(names, value, about, 'stated', '');
+  return flag(names, value, about, 'request', '');
 }
 
 export function ignoredFlag(names: Names, value: FlagValue, about: string): Flag {
-  return flag(names, value, about, 'silent', '');
+  return flag(names, value, about, 'ignored', '');
 }
 
 export function flagWithoutEffect(
@@ -62,15 +62,15 @@ export function flagWithoutEffect(
   about: string,
   why: string,
 ): Flag {
-  return flag(names, value, about, 'idle', why);
+  return flag(names, value, about, 'noEffect', why);
 }
 
-/** Why a flag is idle that says how the command shows what it read. */
+/** The message for output flags. */
 export const OUTPUT_HAS_NO_EFFECT = 'Has no effect: choose the output where the query runs.';
-/** Why a flag is idle that says where the command reads, or as whom. */
+/** The message for connection and login flags. */
 export const CONNECTION_HAS_NO_EFFECT = 'Has no effect: the query reads the connected etcd.';
 
-/** Such a flag, with a text. */
+/** A connection flag that takes a value. */
 export function connectionFlag(name: string, about: string): Flag {
   return flagWithoutEffect(`--${name}`, 'text', about, CONNECTION_HAS_NO_EFFECT);
 }
@@ -95,7 +95,7 @@ function flag(
 /** Flags to offer: those that are part of a request. */
 export function flagChoices(flags: readonly Flag[]): CompletionChoice[] {
   return flags
-    .filter(({ effect }) => effect === 'stated')
+    .filter(({ effect }) => effect === 'request')
     .flatMap(({ name, short, about }) => [
       { text: `--${name}`, detail: about },
       ...(short === '' ? [] : [{ text: `-${short}`, detail: about }]),
@@ -131,7 +131,7 @@ export function parseFlags(words: readonly ShellWord[], flags: readonly Flag[]):
 class FlagReader implements ParsedFlags {
   readonly uses: FlagUse[] = [];
   readonly operands: ShellWord[] = [];
-  /** Made when they are asked for: near names are looked for. */
+  /** Lazy, because finding similar names is slow. */
   private readonly diagnosticsLater: (() => Diagnostic)[] = [];
   private at = 0;
 
@@ -179,7 +179,7 @@ class FlagReader implements ParsedFlags {
     const flag = this.flags.find((each) => `--${each.name}` === label);
     if (flag === undefined) this.diagnosticsLater.push(() => this.unknown(word, label, name));
     else if (equals >= 0) this.use(flag, label, name, word, wordPart(word, equals + 1));
-    else this.useApart(flag, label, name, `flag needs an argument: ${label}`);
+    else this.useNextWord(flag, label, name, `flag needs an argument: ${label}`);
   }
 
   private readShorts(word: ShellWord, text: string): void {
@@ -199,7 +199,7 @@ class FlagReader implements ParsedFlags {
       }
       if (flag.value !== 'switch') {
         if (rest !== '') this.use(flag, label, name, word, wordPart(word, i + 1));
-        else this.useApart(flag, label, name, needsArgument(letter, text.slice(i)));
+        else this.useNextWord(flag, label, name, needsArgument(letter, text.slice(i)));
         return;
       }
       this.use(flag, label, name, undefined, undefined);
@@ -207,7 +207,7 @@ class FlagReader implements ParsedFlags {
   }
 
   /** The next word is the value, whatever it looks like. */
-  private useApart(flag: Flag, label: string, name: Span, missing: string): void {
+  private useNextWord(flag: Flag, label: string, name: Span, missing: string): void {
     if (flag.value === 'switch') {
       this.use(flag, label, name, undefined, undefined);
       return;
@@ -273,7 +273,7 @@ function invalidArgument(
   );
 }
 
-/** How other tools call what a flag of kubectl takes. */
+/** Names that other tools use for kubectl's flags. */
 const OTHER_NAMES: ReadonlyMap<string, string> = new Map([
   ['label-selector', 'selector'],
   ['labels', 'selector'],
@@ -283,18 +283,18 @@ const OTHER_NAMES: ReadonlyMap<string, string> = new Map([
   ['field', 'field-selector'],
 ]);
 
-/** The one that is meant, else those that are spelled nearly so, else those that end with the word. */
+/** An alias, else similar spellings, else flags that end with the word. */
 function similarFlags(label: string, flags: readonly Flag[]): string[] {
   const known = flags.map(({ name }) => `--${name}`);
-  const meant = meantBy(label);
+  const meant = canonicalFlag(label);
   if (known.includes(meant)) return [meant];
   const spelled = nearest(label, known);
   if (spelled.length > 0 || label.length < 5) return spelled;
   return known.filter((name) => name.endsWith(label.slice(1)));
 }
 
-/** With the words apart as kubectl writes them: `--fieldSelector`, `--field_selector`. */
-function meantBy(label: string): string {
+/** Converts `--fieldSelector` and `--field_selector` to kubectl's spelling. */
+function canonicalFlag(label: string): string {
   const words = label
     .slice(2)
     .replace(/_/g, '-')

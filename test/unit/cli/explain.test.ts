@@ -160,7 +160,7 @@ describe('explain', () => {
     expect(nowhere.printed).toContain('\nThe API server answers 404: there is no resource "podz"');
     const nothing = await explainIt(['GET /foo']);
     expect(nothing.printed).toContain(
-      '\nThe API server answers 404: "/foo" is no path of a resource',
+      '\nThe API server answers 404: "/foo" is not the path of a resource',
     );
     const flags = await explainIt(['pods', '--resource-version-match=Exact']);
     expect(flags.printed.replaceAll(/\s+/g, ' ')).toContain(
@@ -175,7 +175,7 @@ describe('explain', () => {
       ['kubectl', 'get', 'pods', '..'],
       'error: invalid resource name "..": [may not be \'..\'] [query]',
     ],
-    [['GET /healthz'], '"/healthz" is no path of a resource'],
+    [['GET /healthz'], '"/healthz" is not the path of a resource'],
     [['pods', 'a'], 'add -n with the namespace of "a"'],
     [['pods', '--feature-gates=EtcdRangeStreams=true'], 'did you mean EtcdRangeStream?'],
     [['pods', '--feature-gates=EtcdRangeStream'], 'write EtcdRangeStream=true or =false'],

@@ -87,7 +87,7 @@ describe('queries', () => {
       'note: four is skipped: three ended without a token, so nothing is left to read',
     );
     expect(said).toContain(
-      'note: five is skipped: four was skipped, so there is no token to go on with',
+      'note: five is skipped: four was skipped, so there is no token to continue from',
     );
     expect(said).toMatch(/5 queries: 3 done, 2 skipped$/);
   });
@@ -240,7 +240,7 @@ describe('a file', () => {
     const blocks = 'list pods\n###\n'.repeat(10_001);
     const many = await calls(blocks);
     expect([many.code, many.calls]).toEqual([2, 0]);
-    expect(many.said).toContain('Only the first 10,000 blocks are looked at.');
+    expect(many.said).toContain('Only the first 10,000 blocks are checked.');
     const long = await calls(`list pods -l ${'x'.repeat(300_000)}\n###\nlist pods`);
     expect([long.code, long.calls]).toEqual([2, 0]);
     expect(long.said).toMatch(
@@ -315,7 +315,7 @@ describe('a query that fails', () => {
     expect(code).toBe(1);
     expect(names(printed)).toEqual(['pod/a', 'pod/b', 'configmap/one']);
     expect(said).toContain(
-      'note: needs is skipped: bad failed, so there is no token to go on with',
+      'note: needs is skipped: bad failed, so there is no token to continue from',
     );
     expect(said).toMatch(/5 queries: 2 done, 2 failed, 1 skipped$/);
   });

@@ -54,8 +54,8 @@ it('is a table of the ways, a picture of the pages, and what is taken for grante
       … 77 more
        84       90  ▋
 
-  Matching objects are assumed to be evenly spread: the last key of each 100. If they are adjacent,
-  the list may cost far less or far more.
+  Matching objects are assumed to be evenly spread: one in every 100. If they are adjacent, the list
+  may cost far less or far more.
   The chunks of a stream are sized as in etcd 3.7 with --max-request-bytes of 1.5 MiB, for objects
   of average size.
   Memory is the largest reply and the selected objects, in their stored size. Decoded objects need

@@ -44,7 +44,7 @@ describe('a list goes', () => {
     ['list pods --resource-version=7 --limit=5', [], 'C1 C3 C3? C3? C5? C6 => watchCache'],
     [
       'list pods -l a=b --resource-version=7 --limit=5',
-      ['has no state at revision 7'],
+      ['no longer has a snapshot of revision 7'],
       'C1 C3 C3? C3! O3 S1 P1 => etcdPages',
     ],
     [
@@ -133,7 +133,7 @@ describe('a list goes', () => {
 
   it('to one namespace where the fields demand it', () => {
     const found = explained('list pods --field-selector metadata.namespace=web --limit=5');
-    expect(words(found)).toContain('the list over all of them becomes one of web.');
+    expect(words(found)).toContain('the list reads only web.');
   });
 
   it('to the cache of a resource that is said to have one, and to etcd where it has none', () => {
@@ -314,8 +314,8 @@ describe('alternatives', () => {
     const meaning = (query: string, name: string) =>
       explained(query).alternatives.find((each) => each.name === name)?.meaning;
     expect(meaning('list pods --limit=5', 'resourceVersion0')).toContain('limit of 5 is ignored');
-    expect(meaning('list events -l a=b --limit=5', 'streamed')).toContain('leaving out the limit');
-    expect(meaning('list events --limit=5', 'oneKey')).toContain('and its namespace');
+    expect(meaning('list events -l a=b --limit=5', 'streamed')).toContain('Remove the limit');
+    expect(meaning('list events --limit=5', 'oneKey')).toContain('its name and namespace');
     expect(meaning('list nodes --limit=5', 'oneKey')).not.toContain('namespace');
   });
 });

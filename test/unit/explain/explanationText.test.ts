@@ -15,8 +15,8 @@ From etcd, in pages that begin with 100 keys.
 Steps of Kubernetes 1.37 (k8s.io/apiserver v0.37.2)
   C1  events have no watch cache by default: every list and get reads etcd.
       [pkg/server/options/etcd.go GetRESTOptions]
-  S1  Both a limit of 100 and the selector a=b: never streamed, since etcd knows no selector and
-      could not end the stream where the page is full.
+  S1  Both a limit of 100 and the selector a=b: never streamed, because etcd cannot apply a selector
+      and would not know when the page is full.
       [pkg/storage/etcd3/store.go shouldStream]
   P1  The first page is 100 keys; while fewer than 100 objects match, the next page is twice as
       large, up to 10,000 keys.
@@ -25,14 +25,14 @@ Steps of Kubernetes 1.37 (k8s.io/apiserver v0.37.2)
 
 Alternatives
   Without a limit: served by etcd, as a stream, most likely (C1, S1, S3).
-      All objects that match come in one answer, of one revision and without a continue token;
-      whoever serves it holds them in memory at once.
+      One answer has all matching objects, without a continue token. The server holds them all in
+      memory at once.
   With resourceVersion=0: served by etcd, in pages (C1, S1, P1).
-      Without a watch cache it is read from etcd, as it is without a resourceVersion.
+      Without a watch cache, etcd serves it like a request with no resourceVersion.
   Streamed: served by etcd, as a stream (C1, S1, S3).
-      It takes leaving out the limit, so that all objects that match come in one answer.
+      Remove the limit to stream it. One answer then has all matching objects.
   One key: fields metadata.name=NAME: served by etcd, one key (N1, C1, N2).
-      One object at most; its name has to be known, and limit and token mean nothing.
+      At most one object. You need its name; limit and continue token have no effect.
 `);
 });
 
@@ -40,7 +40,7 @@ it('has each paragraph in one line for an editor, and the same words', () => {
   const explanation = explained('list events -n web -l a=b --limit=100');
   const lines = explanationText(explanation, Infinity).split('\n');
   expect(lines).toContain(
-    '  S1  Both a limit of 100 and the selector a=b: never streamed, since etcd knows no selector and could not end the stream where the page is full.',
+    '  S1  Both a limit of 100 and the selector a=b: never streamed, because etcd cannot apply a selector and would not know when the page is full.',
   );
   const words = (text: string): string => text.replaceAll(/\s+/g, ' ');
   expect(words(lines.join('\n'))).toBe(words(explanationText(explanation)));

@@ -28,12 +28,12 @@ describe('what is given by hand', () => {
 
   it.each([
     [{ matchRate: '1%' }, 'Enter the number of keys.'],
-    [{ keys: 'many' }, '"many" is no number of keys: write digits.'],
-    [{ keys: '9999999999999999' }, '"9999999999999999" is no number of keys: write digits.'],
-    [{ keys: '5', matchRate: '1' }, '"1" is no share: write it like 1% or 0.01.'],
-    [{ keys: '5', matchRate: '101%' }, '"101%" is no share: write it like 1% or 0.01.'],
-    [{ keys: '5', objectSize: '2 apples' }, '"2 apples" is no size: write it like 2KiB.'],
-    [{ keys: '\u202e5' }, '"\\u202e5" is no number of keys: write digits.'],
+    [{ keys: 'many' }, '"many" is not a number of keys: use digits only.'],
+    [{ keys: '9999999999999999' }, '"9999999999999999" is not a number of keys: use digits only.'],
+    [{ keys: '5', matchRate: '1' }, '"1" is not a match rate, such as 1% or 0.01.'],
+    [{ keys: '5', matchRate: '101%' }, '"101%" is not a match rate, such as 1% or 0.01.'],
+    [{ keys: '5', objectSize: '2 apples' }, '"2 apples" is not a size, such as 2KiB.'],
+    [{ keys: '\u202e5' }, '"\\u202e5" is not a number of keys: use digits only.'],
   ])('is refused in one sentence: %j', (given, sentence) => {
     expect(parseStoredKeys({ ...texts, ...given })).toBe(sentence);
   });

@@ -33,7 +33,7 @@ function answer({ yes }: Question, { progress, state }: Situation): boolean {
   if (yes.startsWith('the cache becomes ready')) return false;
   if (yes.includes('supports RequestWatchProgress') || yes.includes('support RequestWatchProgress'))
     return progress;
-  if (yes.includes('still has its state')) return revision === CACHED;
+  if (yes.includes('still has a snapshot')) return revision === CACHED;
   if (yes.includes("etcd's current revision")) return state === 'fresh';
   if (yes.includes('the cache has seen') || yes.includes('the cache sees'))
     return revision <= newest;

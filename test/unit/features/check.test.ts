@@ -13,8 +13,8 @@ it('says what to do about a token that was pasted with something around it', () 
   expect(problems(token)).toEqual([]);
   for (const text of [`"${token}"`, `--continue=${token}`, ` ${token}`]) {
     expect(problems(text)).toEqual([
-      expect.stringMatching(/^invalid continue token: .*; write the token alone, without what/),
+      expect.stringMatching(/^invalid continue token: .*; remove the text around/),
     ]);
   }
-  expect(problems('"abc"')).toEqual([expect.not.stringContaining('write the token alone')]);
+  expect(problems('"abc"')).toEqual([expect.not.stringContaining('remove the text around')]);
 });

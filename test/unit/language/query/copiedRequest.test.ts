@@ -132,7 +132,7 @@ describe('a line of etcd on a slow request', () => {
     expect(piped(line(later))).toMatchObject([{ resource: '/registry/pods/' }]);
     expect(found(line(later)).map(([code]) => code)).toEqual(['no-effect']);
     expect(found(line(String.raw`key:\"/registry/pods/web/a\"`))).toEqual([
-      ['query', '/registry/pods/web/a', 'This request reads one key and no list.'],
+      ['query', '/registry/pods/web/a', 'This request reads one key, so it is not a list.'],
     ]);
   });
 });

@@ -158,7 +158,7 @@ describe('GET', () => {
       'GET /api/v1/pods/x',
       'request',
       'x',
-      'The API server answers 404: the path of one of pods names its namespace too.',
+      'The API server answers 404: pods are namespaced, so the path needs a namespace.',
     ],
     [
       'GET /api/v1/namespaces/web/pods/x/log',
@@ -256,13 +256,13 @@ describe('GET', () => {
       'GET /api/v1/componentstatuses',
       'query',
       'componentstatuses',
-      'No etcd holds componentstatuses: the API server, or one behind it, answers by itself.',
+      'etcd does not store componentstatuses: the API server or an aggregated server computes them.',
     ],
     [
       'GET /apis/metrics.k8s.io/v1beta1/namespaces/web/pods',
       'query',
       'pods',
-      'No etcd holds pods.metrics.k8s.io: ',
+      'etcd does not store pods.metrics.k8s.io: ',
     ],
   ])('refuses: %s', (text, code, at, message) => {
     const all = found(text);
@@ -299,12 +299,12 @@ describe('GET', () => {
     const text =
       'GET /api/v1/pods?labelSelector=%zz&limit=5&limit=6&a;b=1&lablSelector=x&limit=-1&=y';
     expect(found(text)).toEqual([
-      ['no-effect', '%zz', 'The API server passes over this parameter: invalid URL escape "%zz"'],
+      ['no-effect', '%zz', 'The API server ignores this parameter: invalid URL escape "%zz"'],
       ['no-effect', 'limit', 'Duplicate limit: the API server uses the first one.'],
       [
         'no-effect',
         ';',
-        'The API server passes over this parameter: invalid semicolon separator in query',
+        'The API server ignores this parameter: invalid semicolon separator in query',
       ],
       [
         'no-effect',

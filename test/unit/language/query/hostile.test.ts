@@ -165,7 +165,7 @@ describe('a file of many blocks', () => {
       const { code, message, span } = diagnostics.at(-1)!;
       expect([code, message, text.slice(span.start, span.end)]).toEqual([
         'not-checked',
-        'Only the first 10,000 blocks are looked at.',
+        'Only the first 10,000 blocks are checked.',
         '###',
       ]);
     },
@@ -203,8 +203,8 @@ it('a name of 600 characters is refused and not overlooked', () => {
 });
 
 describe('YAML', () => {
-  const TOO_DEEP = 'This file is nested too deeply to be looked at.';
-  const TOO_LARGE = 'This file is too large to be looked at: more than 256 KiB.';
+  const TOO_DEEP = 'This file is nested too deeply to check.';
+  const TOO_LARGE = 'This file is too large to check: more than 256 KiB.';
 
   it.each([
     ['that is nested deeply', '[', TOO_DEEP],
@@ -248,7 +248,7 @@ describe('YAML', () => {
     const { diagnostics } = all('---\nresource: pods\n'.repeat(MAX_BLOCKS + 1), true);
     const others = diagnostics.filter(({ message }) => !/^Missing resource/.test(message));
     expect(others.map(({ message }) => message)).toEqual([
-      'Only the first 10,000 queries are looked at.',
+      'Only the first 10,000 queries are checked.',
     ]);
   });
 
@@ -257,7 +257,7 @@ describe('YAML', () => {
     const { diagnostics, omitted } = open(text, {}, true).analyze();
     expect(diagnostics).toHaveLength(MAX_DIAGNOSTICS);
     expect(omitted).not.toEqual({});
-    expect(diagnostics.at(-1)?.message).toBe('Only the first 10,000 queries are looked at.');
+    expect(diagnostics.at(-1)?.message).toBe('Only the first 10,000 queries are checked.');
   });
 
   it('whose aliases make very much of little is not expanded', () => {

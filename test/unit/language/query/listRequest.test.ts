@@ -50,7 +50,7 @@ describe('list', () => {
     [
       'list pods/web-1',
       'pods/web-1',
-      'list reads no single object: write --field-selector metadata.name=web-1, or kubectl get.',
+      'list cannot get an object by name: use --field-selector metadata.name=web-1, or kubectl get.',
     ],
     [
       'list pods,svc',
@@ -63,7 +63,7 @@ describe('list', () => {
     [
       'list pods --chunk-size=5',
       '--chunk-size',
-      'list makes the one request that it states: write --limit, and --follow to go on to the end.',
+      'list makes one request: use --limit, and add --follow to read all pages.',
     ],
     [
       'list pods --match Exact',

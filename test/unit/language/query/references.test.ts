@@ -26,7 +26,7 @@ describe('the token of another query', () => {
     ],
     [
       `${page} --continue {{x.resourceVersion}}`,
-      'Only a token is taken from another query: write {{name.continue}}.',
+      'You can only use the continue token of another query: write {{name.continue}}.',
     ],
   ])('is refused in %j', (text, message) => {
     expect(found(text)[0]).toMatchObject(['query', expect.stringMatching(/^\{\{x\./), message]);

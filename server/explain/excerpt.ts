@@ -1,0 +1,9 @@
+import { cellText } from '../kube/print/cellText';
+
+const LONGEST_VALUE = 120;
+
+/** Untrusted text, escaped and cut to fit in a sentence. */
+export function excerpt(text: string): string {
+  const plain = cellText(text.length > 4 * LONGEST_VALUE ? text.slice(0, 4 * LONGEST_VALUE) : text);
+  return plain.length <= LONGEST_VALUE ? plain : `${plain.slice(0, LONGEST_VALUE)}…`;
+}
