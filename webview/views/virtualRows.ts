@@ -68,9 +68,11 @@ export class VirtualRows<I> {
     this.virtualizer._willUpdate();
     // VS Code states the size of the font in the document's own style.
     const style = { attributes: true, attributeFilter: ['style'] };
-    new MutationObserver(() => {
-      this.measure();
-    }).observe(document.documentElement, style);
+    const observer = new MutationObserver(() => {
+      if (scroller.isConnected) this.measure();
+      else observer.disconnect();
+    });
+    observer.observe(document.documentElement, style);
   }
 
   private measure(): void {

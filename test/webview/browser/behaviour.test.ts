@@ -627,7 +627,7 @@ describe.skipIf(noBrowser)('the panel', () => {
   });
 
   it('gives the focus to what had it when the window gets it back', async () => {
-    await open();
+    await open({ ownDocument: true });
     const focused = () => panel.page.evaluate(() => document.activeElement?.id);
     const leave = (come: boolean) =>
       panel.page.evaluate((come) => {
@@ -667,6 +667,7 @@ describe.skipIf(noBrowser)('the panel', () => {
 
   it('does all of it by keys alone', async () => {
     await open({
+      ownDocument: true,
       prepare: (host) => {
         host.start = data.start({ state: 'disconnected' });
       },

@@ -255,7 +255,7 @@ describe.skipIf(noBrowser)('the layout', () => {
   });
 
   it('gives code the background of the text that it stands in', async () => {
-    panel = await openPanel(browser);
+    panel = await openPanel(browser, { ownDocument: true });
     // As VS Code styles what a page holds; in high contrast the page's own text would be white on it.
     await panel.page.evaluate(() => {
       const sheet = new CSSStyleSheet();

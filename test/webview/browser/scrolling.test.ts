@@ -58,6 +58,7 @@ describe.skipIf(noBrowser)('scrolling', () => {
 
   async function workWith(rows: number): Promise<readonly ScrollWork[]> {
     const panel = await openPanel(browser, {
+      ownDocument: true,
       prepare: (host) => {
         host.list = data.manyRows(rows);
       },

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { launch, noBrowser, openPanel, root, type Panel } from '../support/browser';
 import { states } from '../support/states';
 import { themes } from '../support/themes';
@@ -31,8 +31,8 @@ const context = { exclude: ['.grid-body .row:nth-child(n + 5)'] };
 /** Violations that axe-core reports, one line each; of all its rules when none is named. */
 async function violationsIn({ page }: Panel, rules?: readonly string[]): Promise<string[]> {
   const options = { preload: false, resultTypes: ['violations'], ...(rules && { runOnly: rules }) };
-  const { violations } = await page.evaluate<AxeResult>(
-    `axe.run(${JSON.stringify(context)}, ${JSON.stringify(options)})`,
+  const violations = await page.evaluate<AxeResult['violations']>(
+    `axe.run(${JSON.stringify(context)}, ${JSON.stringify(options)}).then((all) => all.violations)`,
   );
   return violations.flatMap(({ id, help, nodes }) =>
     nodes.map(({ html, failureSummary }) => `${id}: ${help}: ${html} ${failureSummary ?? ''}`),
@@ -56,10 +56,11 @@ describe.skipIf(noBrowser)('each state of the panel', () => {
 
   it.each(states)('$name', async (state) => {
     const panel = await openPanel(browser, state);
+    onTestFinished(panel.close);
     await state.reach(panel);
     await panel.settled();
     await compareTree(panel, state.name);
-    await panel.page.evaluate(axe);
+    if (!(await panel.page.evaluate(() => 'axe' in window))) await panel.page.evaluate(axe);
     const found: string[] = [];
     const withPictures = process.env['PICTURES'] === '1';
     const shown = withPictures || inAllThemes.has(state.name) ? themes : themes.slice(0, 1);
@@ -72,6 +73,5 @@ describe.skipIf(noBrowser)('each state of the panel', () => {
     }
     expect(found).toEqual([]);
     expect(panel.faults).toEqual([]);
-    await panel.close();
   });
 });

@@ -1,6 +1,7 @@
-/** The built page in Chromium, in the document that the extension gives VS Code, policy and all. */
+/** The page in Chromium, in the document that the extension gives VS Code, policy and all. */
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { buildSync } from 'esbuild';
 import { chromium, type Browser, type Page } from 'playwright-core';
 import { findChromium } from '../../e2e/codeServers.mjs';
 import { requireOrSkip } from '../../support/requireOrSkip';
@@ -42,6 +43,7 @@ declare global {
   interface Window {
     toHost: (message: unknown) => void;
     toTest: (text: string) => void;
+    startPanel: () => void;
     savedState?: unknown;
   }
 }
@@ -51,8 +53,9 @@ export interface OpenOptions {
   readonly theme?: Theme;
   readonly width?: number;
   readonly height?: number;
+  /** Loads the built bundle into a new document, which no later test uses. */
+  readonly ownDocument?: boolean;
   readonly saved?: unknown;
-  readonly realClock?: boolean;
 }
 
 export class Panel {
@@ -116,52 +119,42 @@ export class Panel {
   }
 
   async setTheme(theme: Theme): Promise<void> {
-    await this.page.evaluate(
-      ({ pairs, name }) => {
-        const { style } = document.documentElement;
-        for (const old of Array.from(style).filter((each) => each.startsWith('--vscode-'))) {
-          style.removeProperty(old);
-        }
-        for (const [variable, value] of pairs) style.setProperty(variable, value);
-        style.setProperty('background', 'var(--vscode-editor-background)');
-        document.body.className = name;
-      },
-      { pairs: variables(theme), name: bodyClass[theme] },
-    );
+    await applyTheme(this.page, theme);
     await this.settled();
   }
 }
 
-interface Installed {
-  readonly saved: unknown;
-  /** The time of day at which the page's clock stands; absent to let it go. */
-  readonly now?: number;
+async function applyTheme(page: Page, theme: Theme): Promise<void> {
+  const declarations = variables(theme).map(([name, value]) => `${name}: ${value};`);
+  await page.evaluate(
+    ({ css, name }) => {
+      document.documentElement.style.cssText = `${css} background: var(--vscode-editor-background)`;
+      document.body.className = name;
+    },
+    { css: declarations.join(' '), name: bodyClass[theme] },
+  );
 }
 
-/**
- * Runs before the page's own scripts. Only the clock's reading stands still: timers and frames are
- * the browser's own, so that what follows a layout follows it here too.
- */
-function installApi(): void {
-  if (location.hash === '') return;
-  const { saved, now } = JSON.parse(decodeURIComponent(location.hash.slice(1))) as Installed;
-  let state = saved;
-  if (now !== undefined) {
-    Date.now = () => now;
-    performance.now = () => 0;
-  }
-  Object.assign(globalThis, {
-    acquireVsCodeApi: () => ({
+/** Runs before the page's scripts. The clock is frozen, but timers and frames are real. */
+function installApi(now: number): void {
+  Date.now = () => now;
+  performance.now = () => 0;
+  const acquireVsCodeApi = () => {
+    const saved = decodeURIComponent(location.hash.slice(1));
+    window.savedState = saved === '' ? undefined : JSON.parse(saved);
+    // A closed panel must not reach the next test.
+    const root = document.querySelector('main');
+    return {
       postMessage: (message: unknown) => {
-        window.toHost(message);
+        if (root?.isConnected) window.toHost(message);
       },
-      getState: () => state,
+      getState: () => window.savedState,
       setState: (next: unknown) => {
-        state = next;
-        window.savedState = next;
+        if (root?.isConnected) window.savedState = next;
       },
-    }),
-  });
+    };
+  };
+  Object.assign(globalThis, { acquireVsCodeApi });
   document.addEventListener(
     'securitypolicyviolation',
     ({ violatedDirective, blockedURI, sample }) => {
@@ -176,15 +169,26 @@ interface Listener {
   readonly onFault: (text: string) => void;
 }
 
-/** A page for one panel after another: the browser compiles its scripts once. */
+function restartableScript(): string {
+  const entryPoints = [join(import.meta.dirname, 'restartable.ts')];
+  const built = buildSync({ entryPoints, bundle: true, target: 'chrome124', write: false });
+  return built.outputFiles.map(({ text }) => text).join('');
+}
+
+/** A browser tab that shows one panel after another. */
 class Tab {
   listener: Listener | undefined;
   isFree = true;
+  private isRestartable = false;
 
   private constructor(readonly page: Page) {}
 
   static async open(browser: Browser): Promise<Tab> {
-    const context = await browser.newContext({ timezoneId: 'UTC', locale: 'en-US' });
+    const context = await browser.newContext({
+      timezoneId: 'UTC',
+      locale: 'en-US',
+      reducedMotion: 'reduce',
+    });
     const page = await context.newPage();
     page.setDefaultTimeout(patienceMs);
     const tab = new Tab(page);
@@ -195,20 +199,43 @@ class Tab {
     });
     await page.exposeFunction('toHost', (message: Message) => tab.listener?.onMessage(message));
     await page.exposeFunction('toTest', fault);
-    await page.addInitScript(installApi);
+    await page.addInitScript(installApi, data.now);
     await page.route(`${origin}/**`, (route) => {
       const name = new URL(route.request().url()).pathname.slice(1);
       if (name === '') return route.fulfill({ contentType: 'text/html', body: html });
       if (name !== 'main.js' && name !== 'style.css') return route.fulfill({ status: 204 });
       const contentType = name === 'main.js' ? 'text/javascript' : 'text/css';
-      return route.fulfill({ contentType, body: readFileSync(join(bundle, name)) });
+      const isReplaced = name === 'main.js' && tab.isRestartable;
+      const body = isReplaced ? restartableScript() : readFileSync(join(bundle, name));
+      return route.fulfill({ contentType, body });
     });
     return tab;
   }
 
+  async start({
+    saved,
+    ownDocument = saved !== undefined,
+    theme = 'dark',
+  }: OpenOptions): Promise<void> {
+    const { page } = this;
+    if (ownDocument || !this.isRestartable) {
+      this.isRestartable = !ownDocument;
+      await page.goto('about:blank');
+      await page.goto(
+        `${origin}/#${saved === undefined ? '' : encodeURIComponent(JSON.stringify(saved))}`,
+      );
+    }
+    await applyTheme(page, theme);
+    if (this.isRestartable) await page.evaluate('startPanel()');
+  }
+
   async free(): Promise<void> {
     this.listener = undefined;
-    await this.page.goto('about:blank');
+    await this.page.evaluate(() => {
+      document.querySelector('main')?.replaceWith(document.createElement('main'));
+      window.dispatchEvent(new Event('pagehide'));
+    });
+    await this.page.mouse.move(0, 0);
     this.isFree = true;
   }
 }
@@ -229,7 +256,10 @@ export async function openPanel(browser: Browser, options: OpenOptions = {}): Pr
   const tab = await freeTab(browser);
   tab.isFree = false;
   const { page } = tab;
-  await page.setViewportSize({ width: options.width ?? 1100, height: options.height ?? 720 });
+  const { width = 1100, height = 720 } = options;
+  const size = page.viewportSize();
+  if (size?.width !== width || size.height !== height)
+    await page.setViewportSize({ width, height });
   const faults: string[] = [];
   const waiting: Message[] = [];
   let delivery: Promise<void> = Promise.resolve();
@@ -253,14 +283,13 @@ export async function openPanel(browser: Browser, options: OpenOptions = {}): Pr
   };
   tab.listener = listener;
   options.prepare?.(host);
-  const installed = { saved: options.saved, ...(!options.realClock && { now: data.now }) };
-  await page.goto(`${origin}/#${encodeURIComponent(JSON.stringify(installed))}`);
+  await tab.start(options);
   const delivered = async (): Promise<void> => {
     while (waiting.length > 0) await new Promise((resolve) => setImmediate(resolve));
     await delivery;
   };
   const panel = new Panel(page, host, faults, delivered, () => tab.free());
-  await panel.setTheme(options.theme ?? 'dark');
+  await panel.settled();
   await page.locator('main:not([hidden])').waitFor();
   return panel;
 }

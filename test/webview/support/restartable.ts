@@ -1,0 +1,14 @@
+/**
+ * Replaces `webview/main.ts` in tests that share a document. Loading a new one costs more than most
+ * tests do: the panel, Playwright and axe all compile their scripts again.
+ */
+import 'vscode-jsonrpc/browser';
+import { startPage } from '../../../webview/page';
+import { registerToolkit } from '../../../webview/toolkit';
+
+registerToolkit();
+window.startPanel = () => {
+  const root = document.createElement('main');
+  document.querySelector('main')?.replaceWith(root);
+  startPage(acquireVsCodeApi(), root);
+};
