@@ -1,6 +1,6 @@
 /** The grid's columns: what each shows of a row, and which of them there is room for. */
 import type { ColumnChoice, ListColumns, Row } from '../server/protocol/model';
-import { age, labelsText, thousands, visible } from '../server/protocol/format';
+import { age, bytes, labelsText, visible } from '../server/protocol/format';
 
 export interface GridColumn {
   /** Its choice and width are kept by this name. */
@@ -40,7 +40,7 @@ const after: readonly GridColumn[] = [
     id: 'size',
     title: 'SIZE',
     copy: ({ size }) => String(size),
-    text: ({ size }) => thousands(size),
+    text: ({ size }) => bytes(size),
   },
   { id: 'labels', title: 'LABELS', copy: ({ labels }) => labelsText(labels) },
   { id: 'version', title: 'REVISION', copy: ({ version }) => version },

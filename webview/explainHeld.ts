@@ -40,18 +40,18 @@ function figuresOf(row: CostRow, run: Run, total: TotalEntry): HeldFigure[] {
   const own = requests.filter((request) => isOfServer(request, query));
   // The history keeps the first and last requests alone.
   const isWhole = requests.length === total.requests;
-  const returned = figure('objects', row.returned, total.returned);
+  const returned = figure('Objects', row.returned, total.returned);
   // What it goes over in memory is neither read from etcd nor estimated.
-  if (row.way === 'watchCache') return [figure('requests', row.requests, total.requests), returned];
+  if (row.way === 'watchCache') return [figure('Requests', row.requests, total.requests), returned];
   const bytes = own.reduce((sum, request) => sum + request.bytes, 0);
   return [
-    figure('requests', row.requests, isWhole ? own.length : total.requests),
-    figure('keys', row.keys, total.fetched),
-    figure('examined', row.examined, total.examined),
+    figure('Requests', row.requests, isWhole ? own.length : total.requests),
+    figure('Keys', row.keys, total.fetched),
+    figure('Examined', row.examined, total.examined),
     returned,
-    ...(row.bytes && isWhole ? [figure('bytes', row.bytes, bytes, true)] : []),
+    ...(row.bytes && isWhole ? [figure('Bytes', row.bytes, bytes, true)] : []),
     ...(row.largestReply
-      ? [figure('largest reply', row.largestReply, total.largestReplyBytes, true)]
+      ? [figure('Largest reply', row.largestReply, total.largestReplyBytes, true)]
       : []),
   ];
 }

@@ -30,7 +30,7 @@ export function failureOf(error: unknown): Failure {
   return (
     failureIn(error) ?? {
       code: 'internal',
-      sentence: `Something failed inside the panel: ${text}.`,
+      sentence: `Unexpected error in the panel: ${text}.`,
     }
   );
 }

@@ -75,6 +75,13 @@ function rowsPart(empty: View, grid: Grid): View {
   };
 }
 
+/** The default menu has only Cut, Copy and Paste, so it is kept for text fields and selected text. */
+function limitContextMenu(event: MouseEvent): void {
+  const [target] = event.composedPath();
+  const isField = target instanceof HTMLInputElement || target instanceof HTMLTextAreaElement;
+  if (!isField && getSelection()?.isCollapsed !== false) event.preventDefault();
+}
+
 export function startPage(api: VsCodeApi, root: HTMLElement): void {
   const store = new Store(initialState(readSaved(api)));
   const rpc = connectHost(
@@ -108,6 +115,7 @@ export function startPage(api: VsCodeApi, root: HTMLElement): void {
     h('h1', { class: 'heard' }, 'etcd LIST Explorer'),
     ...views.map(({ element }) => element),
   );
+  root.addEventListener('contextmenu', limitContextMenu);
   const focus = new FocusKeeper(queryBar.focusStops);
   store.subscribe((state, previous) => {
     const held = document.activeElement;

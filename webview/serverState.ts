@@ -12,8 +12,7 @@ export function saysServerGone({ run, serverFailure }: PanelState): boolean {
 
 const runsAgain: Failure = {
   code: 'internal',
-  sentence:
-    'The language server ended while this list ran, and runs again. Rows already shown stand.',
+  sentence: 'The language server restarted during this list. The rows shown are still valid.',
 };
 
 /** That its server ended may be told of a list before it is told of all. */
@@ -25,7 +24,7 @@ export function afterServer(state: PanelState, recovered: boolean, failure?: Fai
   if (recovered) return state.server === 'gone' ? afterRecovery(state) : state;
   const ended: Failure = failure ?? {
     code: 'internal',
-    sentence: 'The language server ended while this list ran. It is being started again.',
+    sentence: 'The language server stopped during this list. Restarting…',
   };
   const { run } = state;
   const brokeOff = isRunning(run) || saysServerGone(state) || wasUnanswered(run);

@@ -243,7 +243,7 @@ function withChoice(
 
 const interrupted: Failure = {
   code: 'cancelled',
-  sentence: 'The panel was loaded anew, so its list was stopped; the history has its receipt.',
+  sentence: 'The panel was reloaded, which stopped the list. Its requests are in History.',
 };
 
 function begunPage(state: PanelState, { interrupted: isCut, ...start }: PanelStart): PanelState {

@@ -35,7 +35,7 @@ export function lessThan({ limit, serveFrom }: ListQuery): {
   readonly text: string;
   readonly over: Partial<ListQuery>;
 } {
-  if (serveFrom !== undefined) return { text: 'Serve from etcd', over: { serveFrom: undefined } };
+  if (serveFrom !== undefined) return { text: 'Read from etcd', over: { serveFrom: undefined } };
   const smaller = smallerLimit(limit);
   return { text: `Run again with limit ${smaller}`, over: { limit: smaller } };
 }
@@ -49,11 +49,11 @@ export function noCommand(what: string): Failure {
 /** Why what was read over one connection is not gone on with on another. */
 export function ofAnother({ past, connection }: Run, connected: string): string {
   if (past) {
-    return `This run is from "${connection}", and "${connected}" is connected: connect to "${connection}", or run it again.`;
+    return `This run is from "${connection}". Connect to it, or run again to list from "${connected}".`;
   }
   return connection === connected
-    ? `These rows are from an earlier connection to "${connection}": run the list again.`
-    : `These rows are from "${connection}", and "${connected}" is connected: run the list again.`;
+    ? `These rows are from an earlier connection to "${connection}". Run the list again.`
+    : `These rows are from "${connection}". Run again to list from "${connected}".`;
 }
 
 /** Why nothing can be listed now, and what to do; empty when it can. */

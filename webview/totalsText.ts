@@ -5,6 +5,7 @@ import {
   counted,
   duration,
   roundTrips,
+  rowCountText,
   thousands,
 } from '../server/protocol/format';
 import { isRunning, progressOf, type Progress, type Run } from './run';
@@ -32,7 +33,7 @@ const served = {
   mixed: 'served partly from the watch cache',
 } as const;
 
-export const countingText = 'counting…';
+export const countingText = 'Counting keys…';
 
 const phaseText = ({ phase }: Run, counting: boolean): string =>
   counting ? countingText : phases[phase];
@@ -79,7 +80,7 @@ export function totalsText(run: Run, counting = false): TotalsText {
     returned: thousands(counts.returned),
     amplification: isCached ? '–' : (amplification(counts.fetched, counts.returned) ?? '–'),
     cost: costText(run, counting),
-    naive: naive === null ? '' : `naive paging: ${counted(naive, 'round trip')}`,
+    naive: naive === null ? '' : `With a fixed page size: ${counted(naive, 'request')}`,
   };
 }
 
@@ -111,17 +112,10 @@ export function sentenceOf(run: Run): string {
 export function rowsText(run: Run): string {
   const count = run.past ? (run.total?.returned ?? 0) : run.rowCount;
   const rows = counted(count, 'row');
-  if (isRunning(run)) return run.follow ? `${rows} · following to the end` : `${rows} so far`;
-  if (run.past) return `${rows} · from the history of ${run.connection}`;
-  if (run.failure || run.phase === 'stopped') return `${rows} · not complete`;
-  return `${rows} · ${restText(run)}`;
-}
-
-/** Whether an ended list has more; one that began at a token never had all. */
-function restText({ query, total }: Run): string {
-  if (!total || total.continue === '') {
-    return query.continueToken === '' ? 'all' : 'from the token to the end';
-  }
-  const remaining = total.remainingItemCount;
-  return remaining === null ? 'more follow' : `${thousands(remaining)} more follow`;
+  if (isRunning(run)) return run.follow ? `${rows} · loading` : `${rows} so far`;
+  if (run.past) return `${rows} · from history (${run.connection})`;
+  if (run.failure || run.phase === 'stopped') return `${rows} · partial`;
+  const { query, total } = run;
+  const remaining = total?.continue ? total.remainingItemCount : 0;
+  return rowCountText(count, remaining, query.continueToken !== '');
 }

@@ -43,7 +43,7 @@ class TokenHover implements HoverProvider {
       return new Hover(trusted(found.markdown), rangeOf(found, position.line, offset));
     } catch (error) {
       const { code, sentence } = failureOf(error);
-      if (code !== 'cancelled') this.log(`A hover had no answer. ${sentence}`);
+      if (code !== 'cancelled') this.log(`Couldn't show the token hover. ${sentence}`);
       return undefined;
     }
   }

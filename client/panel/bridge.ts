@@ -117,7 +117,7 @@ export class Bridge {
   receive(message: unknown): void {
     if (this.disposed) return;
     if (!isMessage(message)) {
-      this.setup.log('The panel posted a message that is no request; it was ignored.');
+      this.setup.log('Ignored an invalid message from the panel.');
       return;
     }
     if ('method' in message && message.method === 'ready') this.begin();
@@ -159,7 +159,7 @@ export class Bridge {
     this.page?.dispose();
     this.ready = false;
     this.page = new PanelServer(this.post, this.handlers(interrupted), failureOf, (text) => {
-      this.setup.log(`The panel could not be answered. ${text}`);
+      this.setup.log(`Couldn't reply to the panel. ${text}`);
     });
   }
 
@@ -271,7 +271,7 @@ export class Bridge {
       this.page?.notify('history', entries);
     } catch (error) {
       const { sentence }: Failure = failureOf(error);
-      this.setup.log(`The run could not be put into the history. ${sentence}`);
+      this.setup.log(`Couldn't save the run to history. ${sentence}`);
     }
   }
 }

@@ -38,7 +38,7 @@ export class Runs {
 
   async list(params: ListParams, token: CancellationToken): Promise<ListDone> {
     const { listId } = params;
-    if (this.running.has(listId)) throw refused('This list runs already.');
+    if (this.running.has(listId)) throw refused('This list is already running.');
     const run = this.begin(params);
     const { before } = run;
     this.running.set(listId, run);

@@ -15,8 +15,8 @@ const messageMs = 3000;
 const filters: Record<ExportFormat, Record<string, string[]>> = {
   csv: { CSV: ['csv'] },
   json: { JSON: ['json'] },
-  ndjson: { 'JSON lines': ['ndjson', 'jsonl'] },
-  receipt: { 'Receipt (JSON lines)': ['jsonl'] },
+  ndjson: { NDJSON: ['ndjson', 'jsonl'] },
+  receipt: { 'Request log (NDJSON)': ['jsonl'] },
 };
 
 export function createWorkbench(
@@ -62,8 +62,6 @@ async function write(uri: Uri, text: string): Promise<void> {
     await workspace.fs.writeFile(uri, new TextEncoder().encode(text));
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
-    throw refused(
-      `The file ${uri.path} could not be written (${why.replace(/\.$/, '')}): choose another place.`,
-    );
+    throw refused(`Couldn't save ${uri.path}: ${why.replace(/\.$/, '')}. Choose another location.`);
   }
 }

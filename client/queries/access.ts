@@ -1,32 +1,39 @@
 /** Whether lists can be run now; a person who is not connected may connect first. */
-import { FailureError } from '../../server/protocol/errors';
 import { untrusted } from '../connections/connections';
 import { refused } from '../lsp/failure';
 import type { StatusFacts } from '../status/statusText';
 
-const connect = 'Connect…';
+export type ConnectWay = 'choose' | 'demo' | 'trust';
+
+const buttons: Readonly<Record<ConnectWay, string>> = {
+  choose: 'Connect…',
+  demo: 'Connect to demo cluster',
+  trust: 'Manage workspace trust',
+};
 
 export interface Access {
   /** Asked anew each time. */
   facts(): StatusFacts;
   /** Resolves with the action that was chosen. */
-  ask(text: string, action: string): Promise<string | undefined>;
-  /** The command: asks which connection, and says by itself what went wrong. */
-  connect(): PromiseLike<unknown>;
+  ask(text: string, ...actions: string[]): Promise<string | undefined>;
+  /** Runs the command, which reports its own errors. */
+  connect(way: ConnectWay): PromiseLike<unknown>;
 }
 
 /** False when the person did not connect. Throws a sentence when nothing could be connected now. */
 export async function canRun(access: Access): Promise<boolean> {
   const { status, trusted } = access.facts();
   if (status.state === 'connected') return true;
-  if (!trusted) throw new FailureError(untrusted);
   if (status.state === 'connecting') {
     throw refused(
       `Still connecting to "${status.name}". Run the query again when it is connected.`,
     );
   }
-  const choice = await access.ask('Not connected to etcd.', connect);
-  if (choice !== connect) return false;
-  await access.connect();
+  const ways: readonly ConnectWay[] = trusted ? ['choose'] : ['demo', 'trust'];
+  const text = trusted ? 'Not connected to etcd.' : untrusted.sentence;
+  const choice = await access.ask(text, ...ways.map((way) => buttons[way]));
+  const chosen = ways.find((way) => buttons[way] === choice);
+  if (chosen === undefined) return false;
+  await access.connect(chosen);
   return access.facts().status.state === 'connected';
 }

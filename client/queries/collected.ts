@@ -8,6 +8,7 @@ import type { Result } from './resultText';
 const MOST_NOTICES = 20;
 
 export class Collected {
+  afterToken = false;
   private readonly rows: Row[] = [];
   private rowCount = 0;
   private readonly bytesOf = new Map<number, number>();
@@ -58,7 +59,7 @@ export class Collected {
 
   /** How far it is, for a person who waits. */
   get progress(): string {
-    return joined([counted(this.rowCount, 'row'), counted(this.bytesOf.size, 'round trip')]);
+    return joined([counted(this.rowCount, 'row'), counted(this.bytesOf.size, 'request')]);
   }
 
   get shownRows(): number {
@@ -67,6 +68,18 @@ export class Collected {
 
   get result(): Result {
     const { title, rows, rowCount, bytes, notices, unreadable, total, ending, isRunning } = this;
-    return { title, rows, rowCount, bytes, notices, unreadable, total, ending, isRunning };
+    const { afterToken } = this;
+    return {
+      afterToken,
+      title,
+      rows,
+      rowCount,
+      bytes,
+      notices,
+      unreadable,
+      total,
+      ending,
+      isRunning,
+    };
   }
 }

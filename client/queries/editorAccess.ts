@@ -5,8 +5,14 @@ import { showInformation } from '../common/notices';
 import type { StatusStore } from '../status/statusStore';
 import type { Access } from './access';
 
+const commandIds = {
+  choose: names.connect,
+  demo: names.connectDemo,
+  trust: 'workbench.trust.manage',
+} as const;
+
 export const editorAccess = (status: Pick<StatusStore, 'current'>): Access => ({
   facts: () => status.current,
   ask: showInformation,
-  connect: () => commands.executeCommand(names.connect),
+  connect: (way) => commands.executeCommand(commandIds[way]),
 });

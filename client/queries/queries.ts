@@ -102,7 +102,7 @@ export class Queries {
     const chosen = form ?? (await chooseForm());
     if (chosen === undefined) return;
     await env.clipboard.writeText(await copyText(this.lsp, query, one.request, chosen));
-    window.setStatusBarMessage(`Copied ${copyForms[chosen]}`, messageMs);
+    window.setStatusBarMessage(`Copied query as ${copyForms[chosen]}`, messageMs);
   }
 
   dispose(): void {

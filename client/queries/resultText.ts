@@ -1,5 +1,13 @@
 /** Rows and receipt of lists as one plain text. */
-import { age, bytes, counted, labelsText, thousands, visible } from '../../server/protocol/format';
+import {
+  age,
+  bytes,
+  counted,
+  labelsText,
+  rowCountText,
+  thousands,
+  visible,
+} from '../../server/protocol/format';
 import type { Row, TotalEntry, UnreadableEntry } from '../../server/protocol/model';
 import { costText, countsText, joined } from './receiptText';
 
@@ -24,6 +32,8 @@ export interface Result {
   /** A sentence about what ended it early, or kept it from being run; empty for none. */
   readonly ending: string;
   readonly isRunning: boolean;
+  /** The list started at a continue token. */
+  readonly afterToken: boolean;
 }
 
 /** `now` is what ages are counted from, in milliseconds since 1970. */
@@ -46,20 +56,19 @@ function resultText(result: Result, now: number): string {
   ].join('\n');
 }
 
-function rowsLine({ rows, rowCount, total, isRunning }: Result): string {
+function rowsLine(result: Result): string {
+  const { rows, rowCount } = result;
   const shown = rows.length === 0 ? 'none' : `only the first ${thousands(rows.length)}`;
-  const more = rowCount > rows.length ? `${shown} shown: the panel shows and exports all` : '';
-  const state = isRunning ? 'running' : followsText(total);
-  return joined([counted(rowCount, 'row'), more, state]);
+  const more =
+    rowCount > rows.length ? `${shown} shown; run it in the panel to see or export all rows` : '';
+  return joined([countText(result), more]);
 }
 
-function followsText(total: TotalEntry | undefined): string {
-  if (total === undefined || total.error !== undefined) return '';
-  if (total.continue === '') return 'all';
-  const { remainingItemCount } = total;
-  return remainingItemCount === null
-    ? 'more follow'
-    : `${thousands(remainingItemCount)} more follow`;
+function countText({ rowCount, total, isRunning, afterToken }: Result): string {
+  const rows = counted(rowCount, 'row');
+  if (isRunning) return `${rows} · running`;
+  if (total === undefined || total.error !== undefined) return rows;
+  return rowCountText(rowCount, total.continue === '' ? 0 : total.remainingItemCount, afterToken);
 }
 
 function unreadableLines(unreadable: readonly UnreadableEntry[]): string[] {
@@ -67,7 +76,7 @@ function unreadableLines(unreadable: readonly UnreadableEntry[]): string[] {
   const named = unreadable.slice(0, MOST_UNREADABLE);
   const rest = unreadable.length - named.length;
   return [
-    `${counted(unreadable.length, 'object')} left out, which cannot be read:`,
+    `Skipped ${counted(unreadable.length, 'unreadable object')}:`,
     ...named.map(({ key, reason }) => `  ${visible(key)}: ${visible(reason)}`),
     ...(rest > 0 ? [`  and ${thousands(rest)} more`] : []),
   ];
@@ -81,7 +90,7 @@ function totalLines({ total, bytes: received }: Result): string[] {
     bytes(received),
     resourceVersion === null ? '' : `revision ${resourceVersion}`,
     streamed ? 'streamed' : '',
-    naiveRequests === null ? '' : `naive paging: ${counted(naiveRequests, 'round trip')}`,
+    naiveRequests === null ? '' : `With a fixed page size: ${counted(naiveRequests, 'request')}`,
   ]);
   const token = total.continue === '' ? [] : [`continue: ${total.continue}`];
   return [countsText(total), cost, ...token];
@@ -95,12 +104,12 @@ interface Column {
 
 function columns(rows: readonly Row[], now: number): readonly Column[] {
   const all: readonly Column[] = [
-    { title: 'namespace', cell: ({ namespace }) => namespace },
-    { title: 'name', cell: ({ name }) => name },
-    { title: 'labels', cell: ({ labels }) => labelsText(labels) },
-    { title: 'age', cell: ({ created }) => age(created, now), isNumber: true },
-    { title: 'version', cell: ({ version }) => version, isNumber: true },
-    { title: 'size', cell: ({ size }) => bytes(size), isNumber: true },
+    { title: 'NAMESPACE', cell: ({ namespace }) => namespace },
+    { title: 'NAME', cell: ({ name }) => name },
+    { title: 'LABELS', cell: ({ labels }) => labelsText(labels) },
+    { title: 'AGE', cell: ({ created }) => age(created, now), isNumber: true },
+    { title: 'REVISION', cell: ({ version }) => version, isNumber: true },
+    { title: 'SIZE', cell: ({ size }) => bytes(size), isNumber: true },
   ];
   return rows.some(({ namespace }) => namespace !== '') ? all : all.slice(1);
 }

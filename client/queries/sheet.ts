@@ -78,6 +78,7 @@ export class Sheet {
     collected: Collected,
   ): Promise<ListDone> {
     const { lists, token, report, connection } = this.parts;
+    collected.afterToken = wish.query.continueToken !== '';
     this.write();
     const done = await lists.run(
       { ...wish, isHere: () => connection().number === number },
@@ -112,7 +113,9 @@ export class Sheet {
 
   private headline(index: number): string {
     const { request } = this.parts.file.queries[index] ?? {};
-    const text = request ? `${queryText(request.query)}${request.follow ? ' to the end' : ''}` : '';
+    const text = request
+      ? `${queryText(request.query)}${request.follow ? ' (all pages)' : ''}`
+      : '';
     return joined([headOf(this.parts.file, index), text, this.parts.connection().name]);
   }
 

@@ -25,7 +25,7 @@ export function menuItems({ status }: StatusFacts, gateOn: boolean): readonly Me
       : []),
     {
       label: `$(${gateOn ? 'circle-slash' : 'check'}) Turn RangeStream ${gateOn ? 'off' : 'on'}`,
-      detail: `The gate EtcdRangeStream is ${gateOn ? 'on' : 'off'}`,
+      detail: `The EtcdRangeStream feature gate is ${gateOn ? 'on' : 'off'}`,
       command: commands.toggleRangeStream,
     },
     {

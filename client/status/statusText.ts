@@ -24,7 +24,7 @@ const serverEnded = 'The language server stopped. Your next action restarts it.'
 export function statusView({ status, trusted, serverGone }: StatusFacts): StatusView {
   if (serverGone) {
     const failure = status.state === 'disconnected' ? status.failure : undefined;
-    return plain('etcd: server ended', failure?.sentence ?? serverEnded, '$(warning) ');
+    return plain('etcd LIST: stopped', failure?.sentence ?? serverEnded, '$(warning) ');
   }
   switch (status.state) {
     case 'disconnected':
@@ -52,21 +52,21 @@ function disconnected(failure: string | undefined, trusted: boolean): StatusView
   if (!trusted) {
     return plain(
       'etcd: not connected',
-      'Restricted Mode: trust this workspace to connect to etcd.',
+      'Restricted Mode: use the demo cluster, or trust this workspace to connect to etcd.',
     );
   }
-  return plain('etcd: not connected', failure ?? 'etcd LIST is not connected to an etcd.');
+  return plain('etcd: not connected', failure ?? 'Not connected to etcd.');
 }
 
 type Connected = Extract<ConnectionStatus, { state: 'connected' }>;
 
 function connected(status: Connected): StatusView {
   const name = `etcd ${shown(status.name)}`;
-  const answer = status.probing ? 'probing' : shortAnswer(status.rangeStream);
+  const answer = status.probing ? 'checking' : shortAnswer(status.rangeStream);
   return {
     text: `${status.probing ? '$(loading~spin) ' : ''}${name} · ${answer}`,
     tooltip: tooltip(status),
-    label: `${name}: ${status.probing ? 'probing' : longAnswer(status.rangeStream)}`,
+    label: `${name}: ${status.probing ? 'checking' : longAnswer(status.rangeStream)}`,
   };
 }
 
@@ -96,9 +96,9 @@ function longAnswer(answer: RangeStreamAnswer): string {
       return `${who}: lists are read in pages${next}`;
     }
     case 'unknown':
-      return `whether RangeStream is supported is unknown: ${answer.reason.replace(/\.$/, '')}`;
+      return `RangeStream support is unknown: ${answer.reason.replace(/\.$/, '')}`;
     case 'gateOff':
-      return 'the gate EtcdRangeStream is off: lists are read in pages';
+      return 'the EtcdRangeStream feature gate is off: lists are read in pages';
   }
 }
 
@@ -112,7 +112,7 @@ function tooltip(status: Connected): string {
     `**${escapeMarkdown(status.name)}**${status.isDemo ? ' (demo cluster)' : ''}, root ${escapeMarkdown(status.root)}`,
     (members.length > 0 ? members : endpoints).join('\n'),
     escapeMarkdown(`${capital(tooltipAnswer(status))}.`),
-    status.probedAt > 0 ? `Last probe: ${timeOfDay(status.probedAt)}.` : '',
+    status.probedAt > 0 ? `Last checked: ${timeOfDay(status.probedAt)}.` : '',
     prompt,
   ]
     .filter((part) => part !== '')
@@ -123,7 +123,7 @@ function tooltip(status: Connected): string {
 function tooltipAnswer({ rangeStream, members }: Connected): string {
   const { reason = '' } = rangeStream.answer === 'unknown' ? rangeStream : {};
   const isSaid = reason !== '' && members.some(({ problem }) => problem === reason);
-  return isSaid ? 'whether RangeStream is supported is unknown' : longAnswer(rangeStream);
+  return isSaid ? 'RangeStream support is unknown' : longAnswer(rangeStream);
 }
 
 const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

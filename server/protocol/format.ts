@@ -12,9 +12,26 @@ export function counted(count: number, one: string, many = `${one}s`): string {
 
 /** `7 round trips`, apart from those that only found out that etcd has no RangeStream. */
 export function roundTrips(requests: number, refusedStreams = 0): string {
-  const trips = counted(requests - refusedStreams, 'round trip');
+  const trips = counted(requests - refusedStreams, 'request');
   if (refusedStreams === 0) return trips;
-  return `${trips}, and ${thousands(refusedStreams)} to find out that there is no RangeStream`;
+  return `${trips} (plus ${thousands(refusedStreams)} to check for RangeStream)`;
+}
+
+/**
+ * The rows of a finished list: `100 of 20,000 rows`. A list that started at a token is never complete.
+ * @param remaining Null if there are more rows, but their number is unknown.
+ */
+export function rowCountText(
+  count: number,
+  remaining: number | string | null,
+  afterToken: boolean,
+): string {
+  const start = afterToken ? ' after the continue token' : '';
+  const rows = `${count === 0 ? 'No rows' : counted(count, 'row')}${start}`;
+  if (remaining === null) return `${rows} · more available`;
+  const all = count + Number(remaining);
+  if (all > count) return `${thousands(count)} of ${counted(all, 'row')}${start}`;
+  return afterToken || count === 0 ? rows : `${rows} · complete`;
 }
 
 /** Decimal units as etcd's own limits are discussed in: B, kB, MB, GB; one decimal from kB on. */
@@ -92,7 +109,7 @@ function withRest(value: number, unit: string, rest: number, restUnit: string): 
 export function amplification(fetched: number, returned: number): string | undefined {
   if (returned === 0) return undefined;
   const ratio = fetched / returned;
-  return `×${ratio < 10 ? ratio.toFixed(1).replace(/\.0$/, '') : thousands(Math.round(ratio))}`;
+  return `${ratio < 10 ? ratio.toFixed(1).replace(/\.0$/, '') : thousands(Math.round(ratio))}`;
 }
 
 /** Controls, format characters (turned direction, no width), separators of lines, lone surrogates. */

@@ -77,16 +77,16 @@ describeVSCode([newestVSCode], options, (workbench) => {
       await first.run({ limit: '20' });
       await first.untilEnded(async () => {
         await first.button('Fetch all pages').click();
-        await first.footerSays(/^\d+ rows · following to the end/);
+        await first.footerSays(/^\d+ rows · loading/);
         await panel.run({ limit: '1' });
         await panel.untilEnded(async () => {
           await panel.button('Fetch all pages').click();
-          await panel.footerSays(/^\d{2,} rows · following to the end/);
+          await panel.footerSays(/^\d{2,} rows · loading/);
           await panel.button('Stop').click();
         });
-        await panel.footerSays(/^[\d,]+ rows · not complete/);
+        await panel.footerSays(/^[\d,]+ rows · partial/);
       });
-      expect(await first.footer.innerText()).toMatch(/^2,000 rows · all/);
+      expect(await first.footer.innerText()).toMatch(/^2,000 rows · complete/);
     } finally {
       await second.page.close();
     }
@@ -110,7 +110,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await clearNotifications(code);
     const panel = await ListPanel.find(code);
     await panel.run({ limit: '10' });
-    expect(await panel.footer.innerText()).toMatch(/^10 rows · [\d,]+ more follow/);
+    expect(await panel.footer.innerText()).toMatch(/^10 of [\d,]+ rows/);
     expect(code.panelErrors).toEqual([]);
     const before = Object.keys(nonsense).map((name) => [name, undefined]);
     code.server.changeSettings(Object.fromEntries(before) as Record<string, undefined>);

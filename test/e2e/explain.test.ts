@@ -58,7 +58,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     const found = await says(panel, /500 of 20,000 keys, at 9 places, were read for this: /);
     // Its etcd is known now.
     expect(found).not.toContain('(etcd was not checked; ');
-    const cost = await lines(panel, 'What it costs');
+    const cost = await lines(panel, 'Cost by strategy');
     expect(cost[2]).toMatch(
       /^The same from etcd \| etcd, pages \| [\d ]+\d+ to \d+ \| [\d,]+ [\d,]+ to/,
     );
@@ -66,11 +66,11 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await panel.run({ labels: 'app=nginx', limit: '100' });
     const held = await lines(panel, 'Estimate and actual cost');
     expect(held.map((line) => line.split(' | ').at(-1))).toEqual([
-      'difference',
+      'Result',
       ...['as estimated', 'as estimated', 'as estimated', 'exact', 'as estimated', 'as estimated'],
     ]);
-    expect(held[1]).toMatch(/^requests \| \d+ to \d+ \| 7 /);
-    expect(held[2]).toMatch(/^keys \| [\d,]+ to [\d,]+ \| 12,700 /);
+    expect(held[1]).toMatch(/^Requests \| \d+ to \d+ \| 7 /);
+    expect(held[2]).toMatch(/^Keys \| [\d,]+ to [\d,]+ \| 12,700 /);
     await panel.region('Estimate and actual cost').scrollIntoViewIfNeeded();
     await code.screenshot('held');
   });

@@ -27,10 +27,10 @@ describeVSCode([newestVSCode], options, (workbench) => {
     const panel = await ListPanel.find(workbench());
     await panel.run({ labels: 'app=nginx', limit: '100' });
     expect(await panel.totalsText()).toMatch(
-      /^12,700 fetched → 9,901 evaluated → 100 returned ×127 read amplification 7 round trips · [\d.]+ MB · [\d.]+ m?s · revision [\d,]+ naive paging: 100 round trips$/,
+      /^12,700 fetched → 9,901 evaluated → 100 returned 127 keys read per object returned 7 requests · [\d.]+ MB · [\d.]+ m?s · revision [\d,]+ With a fixed page size: 100 requests$/,
     );
     expect(await panel.askedText()).toBe('pods -l app=nginx limit 100 · demo');
-    expect(await panel.footer.innerText()).toContain('100 rows · more follow');
+    expect(await panel.footer.innerText()).toContain('100 rows · more available');
     const trips = await panel.roundTrips();
     expect(trips.map(([, , asked]) => asked)).toEqual(
       ['100', '200', '400', '800', '1,600', '3,200', '6,400'], // prettier-ignore
@@ -39,7 +39,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     const matched = trips.map(([, , , , text = '']) => Number(text));
     // The last page holds more matches than the list takes.
     expect(matched.slice(0, -1)).toEqual([1, 2, 4, 8, 16, 32]);
-    const chart = panel.frame.getByRole('img', { name: /^Chart of 7 round trips: 12,700 keys/ });
+    const chart = panel.frame.getByRole('img', { name: /^Chart of 7 requests: 12,700 keys/ });
     await chart.waitFor();
     for (const title of ['STATUS', 'READY', 'NODE'])
       await panel.grid.getByRole('columnheader', { name: title, exact: true }).waitFor();

@@ -74,10 +74,10 @@ describeVSCode([newestVSCode], { name: 'by keys alone', newWindow: false }, (wor
     await panel.untilEnded(() => keyboard.press('Enter'));
     await tabTo(code, panel.button('Fetch all pages'));
     await keyboard.press('Enter');
-    await panel.footerSays(/^\d{2,} rows · following to the end/);
+    await panel.footerSays(/^\d{2,} rows · loading/);
     await tabTo(code, panel.button('Stop'), 'Shift+Tab');
     await panel.untilEnded(() => keyboard.press('Enter'));
-    await panel.footerSays(/ rows · not complete/);
+    await panel.footerSays(/ rows · partial/);
 
     await tabTo(code, panel.grid);
     for (const key of ['ArrowDown', 'ArrowDown', 'ArrowDown']) await keyboard.press(key);
@@ -94,7 +94,9 @@ describeVSCode([newestVSCode], { name: 'by keys alone', newWindow: false }, (wor
     await tabTo(code, panel.field('Continue token'));
     const json = JSON.stringify({ v: 'meta.k8s.io/v1', rv: 1, start: '../x' });
     await keyboard.type(Buffer.from(json).toString('base64url'));
-    await panel.frame.getByText('Refused: the start key would leave its prefix').waitFor();
+    await panel.frame
+      .getByText('Invalid: the start key could point outside the listed resource')
+      .waitFor();
     await code.screenshot('token by keys');
     expect(code.panelErrors).toEqual([]);
   });

@@ -76,10 +76,10 @@ describeVSCode(
       await code.statusBarItem(/^etcd demo · RangeStream ✓$/).waitFor();
       await cursorAt(code, 1);
       await code.palette('etcd LIST: Run all queries in file');
-      const found = await resultsSay(code, /^### Nodes · nodes limit 500 to the end/m);
+      const found = await resultsSay(code, /^### Nodes · nodes limit 500 \(all pages\)/m);
       expect(found).toMatch(/^### first · pods -l app=nginx limit 3 · demo$/m);
       expect(found).toMatch(/^### The next three · pods -l app=nginx limit 3 · demo$/m);
-      expect(found).toMatch(/^3 rows · more follow$/m);
+      expect(found).toMatch(/^3 rows · more available$/m);
       await until('the receipt above the first query', async () =>
         (await lensLines(code)).some((line) => receipt.test(line)),
       );

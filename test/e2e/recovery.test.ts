@@ -19,10 +19,10 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await panel.connectedTo('demo');
     await panel.run({ limit: '1' });
     await panel.button('Fetch all pages').click();
-    await panel.footerSays(/^\d{2,} rows · following to the end/);
+    await panel.footerSays(/^\d{2,} rows · loading/);
     const killed = await code.killServer(languageServer);
-    await panel.footerSays(/^[\d,]+ rows · not complete/);
-    await panel.frame.getByText('Rows already shown stand').waitFor();
+    await panel.footerSays(/^[\d,]+ rows · partial/);
+    await panel.frame.getByText('The rows shown are still valid').first().waitFor();
     await panel.connectedTo('demo');
     await code.screenshot('server recovered');
     const now = code.server.processes(languageServer).map(({ pid }) => pid);

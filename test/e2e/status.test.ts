@@ -52,7 +52,7 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
       await ListPanel.open(code);
       await code.statusBarItem(/^etcd: not connected$/).waitFor();
       expect(await statusTooltip(code, /^etcd: not connected$/, /not connected to/)).toEqual([
-        'etcd LIST is not connected to an etcd.',
+        'Not connected to etcd.',
         'Click for actions.',
       ]);
       await code.statusBarItem(/^etcd: not connected$/).click();
@@ -63,7 +63,7 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
         expect(entries.map((entry) => entry.trim())).toEqual([
           'List resources',
           'Turn RangeStream off',
-          'The gate EtcdRangeStream is on',
+          'The EtcdRangeStream feature gate is on',
           'Connect…',
           'Show log',
         ]);
@@ -94,7 +94,7 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
         'new, root /registry',
         expect.stringMatching(new RegExp(String.raw`^${proxy.endpoint}: etcd 3\.7\.\d+$`)),
         'RangeStream is supported.',
-        expect.stringMatching(/^Last probe: \d\d:\d\d\.$/),
+        expect.stringMatching(/^Last checked: \d\d:\d\d\.$/),
         'Click for actions.',
       ]);
     });
@@ -104,7 +104,7 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
       const { proxy } = running();
       proxy.stall();
       await statusMenu(code, /^etcd new ·/, /Refresh connection status/);
-      await code.statusBarItem(/etcd new · probing$/).waitFor();
+      await code.statusBarItem(/etcd new · checking$/).waitFor();
       await code.screenshot('probing');
       await proxy.refuse();
       proxy.cut();
@@ -120,9 +120,9 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
         ),
         // The reason is left out where it is the member's own, said above.
         expect.stringMatching(
-          /^Whether RangeStream is supported is unknown(: etcd at .* cannot be reached .*)?\.$/,
+          /^RangeStream support is unknown(: etcd at .* cannot be reached .*)?\.$/,
         ),
-        expect.stringMatching(/^Last probe: /),
+        expect.stringMatching(/^Last checked: /),
         'Click for actions.',
       ]);
       await proxy.heal();
@@ -146,7 +146,7 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
       const trips = await panel.roundTrips();
       expect(trips.map(([, operation, asked, keys]) => [operation, asked, keys])).toEqual([
         ['list', '100', '100'],
-        ['listStream (refused, pages instead)', 'all', '0'],
+        ['listStream (not supported; reading pages instead)', 'all', '0'],
         ['list', 'all', '600'],
       ]);
       await code.screenshot('fallback');

@@ -60,7 +60,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await panel.frame.getByText(wellFormed).waitFor();
     expect(await panel.field('Continue token').inputValue()).toBe(goodToken);
     expect(await panel.field('start').inputValue()).toBe(String.raw`web/nginx-009900\x00`);
-    const facts = panel.frame.getByRole('table', { name: 'What the token says' });
+    const facts = panel.frame.getByRole('table', { name: 'Token details' });
     expect(await facts.innerText()).toContain(String.raw`/registry/pods/web/nginx-009900\x00`);
     await code.screenshot('inspector');
   });
@@ -71,7 +71,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await panel.field('start').fill('web/x');
     await panel.frame.getByText(wellFormed).waitFor();
     await panel.field('rv').fill('0');
-    await panel.frame.getByText('Refused: resourceVersion is zero').waitFor();
+    await panel.frame.getByText('Invalid: resourceVersion is zero').waitFor();
     await panel.field('rv').fill('-1');
     await panel.frame.getByText('Valid').waitFor();
     await panel.frame.getByText(/read at the latest revision/).waitFor();

@@ -56,7 +56,7 @@ describe.skipIf(etcdMissing('3.7'))('with a real etcd that nothing may reach', (
       await code.screenshot('panel');
       expect(await panel.button('Run').isDisabled()).toBe(true);
       expect(await statusTooltip(code, /^etcd: not connected$/, /Restricted Mode/)).toEqual([
-        'Restricted Mode: trust this workspace to connect to etcd.',
+        'Restricted Mode: use the demo cluster, or trust this workspace to connect to etcd.',
         'Click for actions.',
       ]);
     });
@@ -127,7 +127,7 @@ describe.skipIf(etcdMissing('3.7'))('with a real etcd that nothing may reach', (
       expect(door?.accepted).toBeGreaterThan(0);
       await panel.run({ limit: '100' });
       expect(await panel.totalsText()).toMatch(/^100 fetched → 100 evaluated → 100 returned/);
-      expect(await panel.footer.innerText()).toMatch(/^100 rows · 150 more follow/);
+      expect(await panel.footer.innerText()).toMatch(/^100 of 250 rows/);
       await code.screenshot('listed');
       expect(trap?.accepted).toBe(0);
       expect(code.panelErrors).toEqual([]);

@@ -11,13 +11,13 @@ function serverBanner(state: PanelState, controller: Controller): HTMLElement | 
   if (state.server === 'up' || saysServerGone(state)) return null;
   const gone = state.server === 'gone';
   const text = gone
-    ? (state.serverFailure?.sentence ?? 'The language server ended. It is being started again…')
+    ? (state.serverFailure?.sentence ?? 'The language server stopped. Restarting…')
     : 'The language server restarted. The rows shown are unchanged.';
   const log = button('Show log', () => {
     controller.showLog();
   }).element;
   const again = button(
-    'Rerun',
+    'Run again',
     () => {
       controller.startAgain();
     },

@@ -42,19 +42,15 @@ export function drawBar(bar: Bar): SVGElement {
 }
 
 /** What the picture shows, in words; the table of round trips holds the same requests. */
-export function chartSummary(run: Run, { top, tripsPerBar }: ChartLayout): string {
+export function chartSummary(run: Run, { tripsPerBar }: ChartLayout): string {
   const keys = run.requests.reduce((sum, request) => sum + request.keys, 0);
   const matched = run.requests.reduce((sum, request) => sum + request.matched, 0);
   const made = tripsMade(run);
   const kept = made === null ? '' : `${thousands(run.requests.length)} of `;
-  const trips = `${kept}${counted(made ?? run.requests.length, 'round trip')}`;
-  const bar =
-    tripsPerBar > 1 ? `to a bar, which sums ${thousands(tripsPerBar)} round trips` : 'to a bar';
-  const numbers = tripsPerBar > 1 ? 'the numbers of each' : 'the same numbers';
-  return (
-    `Chart of ${trips}: ${counted(keys, 'key')} read, ${thousands(matched)} matched, ` +
-    `at most ${thousands(top)} ${bar}. The table of round trips has ${numbers}.`
-  );
+  const trips = `${kept}${counted(made ?? run.requests.length, 'request')}`;
+  const bars = tripsPerBar > 1 ? ` Each bar combines ${thousands(tripsPerBar)} requests.` : '';
+  const totals = `${counted(keys, 'key')} read, ${thousands(matched)} matched`;
+  return `Chart of ${trips}: ${totals}.${bars} The Requests tab lists each request.`;
 }
 
 export function drawScale(top: number, extent: number): SVGElement[] {
@@ -93,15 +89,15 @@ export class Chart implements View {
       h('span', { class: `swatch ${name}`, 'aria-hidden': 'true' });
     this.element = h(
       'section',
-      { class: 'chart-box', 'aria-label': 'Round trips over time' },
+      { class: 'chart-box', 'aria-label': 'Keys read by each request' },
       this.picture,
       h(
         'p',
         { class: 'legend quiet' },
         swatch('fetched'),
-        'keys fetched',
+        'Read',
         swatch('matched'),
-        'matched',
+        'Matched',
         this.sizes,
       ),
     );
@@ -129,7 +125,7 @@ export class Chart implements View {
     const layout = layoutChart(run.requests, width - scaleWidth, barsHeight);
     const { tripsPerBar } = layout;
     const sizes =
-      tripsPerBar > 1 ? `· a bar sums ${tripsPerBar} round trips` : '· labels are page sizes';
+      tripsPerBar > 1 ? `(${tripsPerBar} requests per bar)` : '(page size above each bar)';
     setText(this.sizes, sizes);
     setAttribute(this.picture, 'aria-label', chartSummary(run, layout));
     replaceChildren(

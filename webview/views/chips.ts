@@ -5,7 +5,7 @@ import { setOptions, type SetOption } from '../query';
 import type { View } from './view';
 
 export function chipsView(controller: Controller): View {
-  const element = h('div', { class: 'chips', role: 'group', 'aria-label': 'Options set' });
+  const element = h('div', { class: 'chips', role: 'group', 'aria-label': 'Active options' });
   const chipOf = ({ text, clear }: SetOption): HTMLElement => {
     const chip = h(
       'button',

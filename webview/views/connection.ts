@@ -47,7 +47,7 @@ function entries(state: PanelState, controller: Controller): readonly MenuEntry[
     ...named,
     {
       text: 'Demo cluster',
-      detail: 'nothing to configure',
+      detail: 'no setup needed',
       checked: isDemo,
       act: () => void controller.connect('demo'),
     },
@@ -78,7 +78,7 @@ export function connectionView(controller: Controller): View {
       const unreachable = isUnreachable(state);
       dot.className = `dot ${unreachable ? 'warning' : state.status.state}`;
       menu.setText(connectionText(state));
-      menu.setRemark(unreachable ? 'etcd does not answer' : '');
+      menu.setRemark(unreachable ? 'etcd is not responding' : '');
     },
   };
 }

@@ -11,19 +11,19 @@ interface Column {
 }
 
 const COLUMNS: readonly Column[] = [
-  { title: 'requests', of: ({ requests }) => requests, text: thousands },
-  { title: 'keys', of: ({ keys }) => keys, text: thousands },
-  { title: 'objects', of: ({ returned }) => returned, text: thousands },
-  { title: 'bytes', of: (row) => row.bytes, text: bytes },
-  { title: 'largest reply', of: ({ largestReply }) => largestReply, text: bytes },
-  { title: 'memory', of: ({ held }) => held, text: bytes },
+  { title: 'Requests', of: ({ requests }) => requests, text: thousands },
+  { title: 'Keys', of: ({ keys }) => keys, text: thousands },
+  { title: 'Objects', of: ({ returned }) => returned, text: thousands },
+  { title: 'Bytes', of: (row) => row.bytes, text: bytes },
+  { title: 'Largest reply', of: ({ largestReply }) => largestReply, text: bytes },
+  { title: 'Memory', of: ({ held }) => held, text: bytes },
 ];
 
 export function costTable({ rows, stored }: ListEstimate): HTMLElement {
   const columns = COLUMNS.filter(({ of }) => rows.some((row) => of(row) !== undefined));
-  const head = ['way', 'served by', ...columns.map(({ title }) => title)];
+  const head = ['Strategy', 'Served by', ...columns.map(({ title }) => title)];
   return scrolled(
-    'What it costs',
+    'Cost by strategy',
     h(
       'table',
       { class: 'cost' },
@@ -64,7 +64,7 @@ export function rangeText({ low, high }: CostFigure, text: (value: number) => st
 }
 
 export function heldTable({ row, figures }: HeldRun): HTMLElement {
-  const head = ['figure', 'estimate', 'receipt', 'difference'];
+  const head = ['Metric', 'Estimate', 'Actual', 'Result'];
   return scrolled(
     'Estimate and actual cost',
     h(

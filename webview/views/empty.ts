@@ -13,11 +13,7 @@ function untrusted(controller: Controller): HTMLElement {
     'div',
     {},
     h('p', { class: 'empty-title' }, 'Restricted Mode'),
-    h(
-      'p',
-      {},
-      'The demo cluster needs nothing from this workspace. Trust the workspace to connect to your own etcd.',
-    ),
+    h('p', {}, 'Try the demo cluster, or trust this workspace to connect to your own etcd.'),
     h(
       'div',
       { class: 'actions' },
@@ -65,7 +61,7 @@ function connected(controller: Controller): HTMLElement {
     h(
       'p',
       {},
-      'Choose a resource and run the list. Until then, only resource and namespace names are read, for suggestions.',
+      'Choose a resource and select Run. Until then, only resource and namespace names are read, for suggestions.',
     ),
     h('div', { class: 'actions' }, start.element),
   );

@@ -44,11 +44,11 @@ export class ExplainTab implements View {
       return control;
     };
     this.fields = {
-      keys: field('keys', 'keys', '50000'),
-      matchRate: field('matchRate', 'match rate', '1%'),
-      objectSize: field('objectSize', 'object size', '2KiB'),
+      keys: field('keys', 'Keys', '50000'),
+      matchRate: field('matchRate', 'Match rate', '1%'),
+      objectSize: field('objectSize', 'Object size', '2KiB'),
     };
-    this.clustered = checkbox('matches are adjacent', (clustered) => {
+    this.clustered = checkbox('Matches are adjacent', (clustered) => {
       controller.explainer.give({ clustered });
     });
     this.measure = button('Measure', () => {
@@ -71,11 +71,11 @@ export class ExplainTab implements View {
   private costPart(): HTMLElement {
     return h(
       'section',
-      { class: 'explain-cost', 'aria-label': 'What it would cost' },
-      h('h2', {}, 'What it would cost'),
+      { class: 'explain-cost', 'aria-label': 'Estimated cost' },
+      h('h2', {}, 'Estimated cost'),
       h(
         'div',
-        { class: 'explain-fields', role: 'group', 'aria-label': 'What it is reckoned from' },
+        { class: 'explain-fields', role: 'group', 'aria-label': 'Inputs for the estimate' },
         ...Object.values(this.fields).map(({ element }) => element),
         this.clustered.element,
         this.measure.element,
@@ -117,7 +117,7 @@ export class ExplainTab implements View {
       });
     const hint = connected
       ? 'Enter the number of keys, or select Measure to sample up to 500 objects (at most 16 MiB).'
-      : 'Enter the number of keys. Connect to etcd to measure it.';
+      : 'Enter the number of keys, or connect to etcd to measure it.';
     const idle = answer?.estimate === undefined && answer?.way !== 'refused' ? hint : '';
     setText(this.status, measuring ? 'Measuring…' : idle);
   }

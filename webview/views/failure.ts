@@ -9,6 +9,7 @@ import { button } from '../toolkit';
 
 interface Action {
   readonly text: string;
+  readonly tooltip?: string;
   readonly act: () => void;
 }
 
@@ -28,7 +29,8 @@ export function actionsFor(controller: Controller, run: Run, failure: Failure): 
     },
   };
   const onward: Action = {
-    text: 'Continue at latest revision (inconsistent)',
+    text: 'Continue at latest revision',
+    tooltip: 'The remaining rows may be inconsistent with the rows already read',
     act: () => {
       controller.continueAtLatest();
     },
@@ -44,7 +46,7 @@ export function actionsFor(controller: Controller, run: Run, failure: Failure): 
     tooLargeResourceVersion: () => [again('Read the latest revision', firstPage)],
     unreadable: () => [again('Skip unreadable objects', { skipUnreadable: true })],
     overBudget: () => [again(less.text, less.over)],
-    streamUnsupported: () => [again('Read by pages', { readMode: 'pages' })],
+    streamUnsupported: () => [again('Read in pages', { readMode: 'pages' })],
     notConnected: () => [...connectActions(controller), ...here],
     badRequest: () => (failure.otherRoots ?? []).map((root) => rootAction(controller, root)),
     untrusted: () => [trustAction(controller)],
@@ -118,13 +120,15 @@ export function failureView(
     showsUpstream &&
       h('p', { class: 'quiet' }, 'kube-apiserver says: ', h('q', {}, failure.upstream ?? '')),
     showsKey && h('p', {}, 'Key ', h('code', {}, failure.key ?? '')),
-    cost !== '' && h('p', { class: 'quiet' }, `Until then: ${cost}`),
+    cost !== '' && h('p', { class: 'quiet' }, `Cost before the error: ${cost}`),
     actions.length > 0 &&
       h(
         'div',
         { class: 'actions' },
-        ...actions.map(({ text, act }, index) => {
-          return button(text, act, index === 0 ? 'primary' : 'secondary').element;
+        ...actions.map(({ text, tooltip, act }, index) => {
+          const { element } = button(text, act, index === 0 ? 'primary' : 'secondary');
+          if (tooltip !== undefined) element.title = tooltip;
+          return element;
         }),
       ),
   );

@@ -21,15 +21,15 @@ const copies: readonly (readonly [keyof QueryCommands, string, string])[] = [
 ];
 
 const exports: readonly (readonly [ExportFormat, string, string])[] = [
-  ['csv', 'Rows as CSV…', 'shown rows, in this order'],
-  ['json', 'Rows as JSON…', 'shown rows, in this order'],
-  ['ndjson', 'Rows as NDJSON…', 'shown rows, in this order'],
-  ['receipt', 'Receipt as JSON lines…', 'round trips and totals'],
+  ['csv', 'Rows as CSV…', 'as filtered and sorted'],
+  ['json', 'Rows as JSON…', 'as filtered and sorted'],
+  ['ndjson', 'Rows as NDJSON…', 'as filtered and sorted'],
+  ['receipt', 'Request log as NDJSON…', 'etcd requests and totals'],
 ];
 
 function originOf({ past, connection }: Run, connected: string): string {
   if (past) return '';
-  return connection === connected ? ' · of an earlier connection' : ` · of ${connection}`;
+  return connection === connected ? ' · from an earlier connection' : ` · from ${connection}`;
 }
 
 function copyMenu(controller: Controller): MenuButton {
@@ -82,7 +82,7 @@ export function footerView(controller: Controller, shownRows: () => Iterable<Row
   const save = exportMenu(controller, shownRows);
   const element = h(
     'section',
-    { class: 'footer', 'aria-label': 'Rows and what to do with them' },
+    { class: 'footer', 'aria-label': 'Row count and actions' },
     text,
     h(
       'div',

@@ -73,7 +73,7 @@ export class Grid implements View {
     this.columns = new GridColumns(controller, this.grid, () => {
       this.takeColumns();
     });
-    this.filterField = textField('filter', 'name, status, label…', (text) => {
+    this.filterField = textField('Filter', 'name, status, label…', (text) => {
       clearTimeout(this.filterTimer);
       this.filterTimer = setTimeout(() => {
         this.setFilter(text);
@@ -271,7 +271,7 @@ export class Grid implements View {
     const isShown = this.sort !== null && snapshots.length > 0;
     setHidden(this.caption, !isShown);
     const revisions = snapshots.map(({ revision }) => revision);
-    const text = `Rows with this bar are ${laterText(revisions)}, inconsistent with the others`;
+    const text = `Marked rows were ${laterText(revisions)}`;
     setText(this.caption, isShown ? text : '');
   }
 
@@ -295,11 +295,11 @@ const matchedIn = (run: Run): number => run.requests.reduce((sum, { matched }) =
 
 function emptyText(run: Run | null, total: number, filtered: boolean): string {
   if (run?.past) return "History doesn't store rows. Select Run to list again.";
-  if (filtered && total > 0) return 'No row matches the filter.';
+  if (filtered && total > 0) return 'No rows match the filter.';
   if (!run || (!run.failure && run.phase !== 'stopped')) return 'No resources found';
-  const end = run.failure ? 'the failure' : 'the list stopped';
   const matched = matchedIn(run);
-  return matched === 0
-    ? `No rows came before ${end}.`
-    : `${counted(matched, 'object')} matched before ${end}; rows come once their page is whole.`;
+  if (matched > 0)
+    return `${counted(matched, 'object')} matched, but rows appear only after a page is complete.`;
+  // The error is shown above.
+  return run.failure ? '' : 'Stopped before the first row arrived.';
 }

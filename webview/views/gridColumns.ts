@@ -114,7 +114,6 @@ export class GridColumns {
         this.choose(noChoice);
       },
     };
-    if (isNarrow()) return [{ text: 'Widen the panel to choose columns', act: () => undefined }];
     const items = this.all.map(({ id, title }): MenuEntry => {
       const isShown = shown.includes(id);
       const others = shown.filter((each) => each !== id);

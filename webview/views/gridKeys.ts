@@ -21,6 +21,10 @@ type Modifiers = Pick<MouseEvent, 'shiftKey' | 'ctrlKey' | 'metaKey'>;
 
 const isToggling = ({ ctrlKey, metaKey }: Modifiers): boolean => ctrlKey || metaKey;
 
+/** The letter of a shortcut, also with Caps Lock on or a non-Latin keyboard layout. */
+const letterOf = ({ key, code }: KeyboardEvent): string =>
+  (/^\p{ASCII}/u.test(key) ? key : code.replace('Key', '')).toLowerCase();
+
 export class GridKeys {
   readonly selection = new Selection();
   private position = -1;
@@ -125,16 +129,17 @@ export class GridKeys {
       return this.select((selection) => {
         selection.only(this.position);
       });
-    return isToggling(event) && !event.shiftKey && !event.altKey && this.onShortcut(event.key);
+    return (
+      isToggling(event) && !event.shiftKey && !event.altKey && this.onShortcut(letterOf(event))
+    );
   }
 
-  /** With Caps Lock on, the key is a capital. */
   private onShortcut(key: string): boolean {
-    if (key.toLowerCase() === 'a')
+    if (key === 'a')
       return this.select((selection) => {
         selection.all(this.model.length);
       });
-    return key.toLowerCase() === 'c' && this.copy();
+    return key === 'c' && this.copy();
   }
 
   private select(change: (selection: Selection) => void): boolean {

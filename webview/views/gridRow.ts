@@ -12,13 +12,13 @@ export interface GridLook {
 
 type RowItem = Extract<Item, { readonly kind: 'row' }>;
 
-/** `of a later snapshot (revision 90117)`. */
+/** `read at a later revision (90117)`. */
 export function laterText(revisions: readonly (string | null)[]): string {
   const known = revisions.flatMap((each) => each ?? []);
   const several = revisions.length > 1;
-  const what = several ? 'of later snapshots' : 'of a later snapshot';
+  const what = several ? 'read at later revisions' : 'read at a later revision';
   if (known.length === 0) return what;
-  return `${what} (${known.length > 1 ? 'revisions' : 'revision'} ${known.join(' and ')})`;
+  return `${what} (${known.join(' and ')})`;
 }
 
 function isSame(a: Item, b: Item): boolean {
@@ -100,7 +100,7 @@ export class GridRow implements VirtualRow<Item> {
   }
 
   private fillDivider(revision: string | null): void {
-    setText(this.divider, `Rows below are ${laterText([revision])}, inconsistent with those above`);
+    setText(this.divider, `Rows below were ${laterText([revision])}`);
     this.element.classList.remove('later');
     this.setMark(undefined);
   }

@@ -1,7 +1,7 @@
 /** The last runs as a menu; choosing one shows its receipt and fills the query bar. */
 import type { HistoryEntry } from '../../server/protocol/model';
 import type { Controller } from '../controller';
-import { roundTrips, thousands, timeOfDay } from '../../server/protocol/format';
+import { counted, roundTrips, timeOfDay } from '../../server/protocol/format';
 import { queryText } from '../../server/protocol/queryText';
 import { menuButton, type MenuButton } from './menu';
 
@@ -21,7 +21,7 @@ export function outcome(entry: HistoryEntry, now: number): string {
   const what =
     failure && ended === ''
       ? 'failed'
-      : `${ended}${thousands(total.returned)} of ${thousands(total.fetched)} keys, ${roundTrips(total.requests, total.refusedStreams)}`;
+      : `${ended}${counted(total.returned, 'row')} from ${counted(total.fetched, 'key')}, ${roundTrips(total.requests, total.refusedStreams)}`;
   return `${connection} · ${when} · ${what}`;
 }
 

@@ -17,8 +17,8 @@ export function announcement(run: Run): string {
     return `${state}${roundTrips(requests, refusedStreams)}, ${counted(fetched, 'key')} fetched, ${counted(run.rowCount, 'row')} so far.`;
   }
   const what = run.phase === 'stopped' ? 'Stopped. ' : '';
-  const later = run.snapshots.length > 0 ? ' Rows of a later snapshot follow a divider.' : '';
-  const more = total.continue === '' ? '' : ' More follow.';
+  const later = run.snapshots.length > 0 ? ' Some rows were read at a later revision.' : '';
+  const more = total.continue === '' ? '' : ' More rows are available.';
   return `${what}${counted(total.returned, 'row')} from ${thousands(total.fetched)} keys in ${roundTrips(total.requests, total.refusedStreams)}.${later}${more}`;
 }
 
@@ -54,7 +54,7 @@ export function liveRegion(now: () => number = () => performance.now()): View {
 /** The end of a sample that was measured; a failure is an alert of its own. */
 function measuredNews({ explain }: PanelState): string | undefined {
   const isThere = explain.failure === null && explain.answer?.estimate !== undefined;
-  return isThere ? 'Measured: the estimate is in the table.' : undefined;
+  return isThere ? 'The estimate is ready.' : undefined;
 }
 
 /** Of watch caches that are ready, or have ended. */
@@ -64,7 +64,7 @@ function cacheNews(state: PanelState, previous: PanelState): string | undefined 
   const news = changed.flatMap(({ resource, state: now, objects, failure = '' }) => {
     if (now === 'ready')
       return [`The watch cache of ${resource} is ready: ${counted(objects, 'object')}.`];
-    return now === 'stopped' ? [`The watch cache of ${resource} has ended. ${failure}`] : [];
+    return now === 'stopped' ? [`The watch cache of ${resource} stopped. ${failure}`] : [];
   });
   return news.length === 0 ? undefined : news.join(' ');
 }
@@ -72,9 +72,9 @@ function cacheNews(state: PanelState, previous: PanelState): string | undefined 
 /** What changed outside of the list; the last of it, when that was more at once. */
 function newsOf(state: PanelState, previous: PanelState | null): string | undefined {
   const { status, trouble, counting } = state;
-  if (counting && !previous?.counting) return 'Counting what a read without a limit brings.';
+  if (counting && !previous?.counting) return 'Counting keys before listing.';
   if (previous?.server === 'gone' && state.server !== 'gone')
-    return 'The language server runs again.';
+    return 'The language server restarted.';
   if (trouble && trouble !== previous?.trouble) return trouble.sentence;
   if (!previous) return undefined;
   if (status.state !== previous.status.state) return connectionNews(status);
@@ -83,7 +83,7 @@ function newsOf(state: PanelState, previous: PanelState | null): string | undefi
 
 /** What was read for another tab than the rows, or for lists to come. */
 function besideNews(state: PanelState, previous: PanelState): string | undefined {
-  if (state.metrics !== previous.metrics) return 'The metrics were read: their tables are shown.';
+  if (state.metrics !== previous.metrics) return 'Metrics loaded.';
   if (previous.explain.measuring && !state.explain.measuring) return measuredNews(state);
   if (state.watchCaches !== previous.watchCaches) return cacheNews(state, previous);
   return undefined;

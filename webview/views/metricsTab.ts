@@ -60,8 +60,8 @@ export class MetricsTab implements View {
       'section',
       { class: 'metrics-section', 'aria-labelledby': id },
       h('div', { class: 'metrics-title' }, h('h2', { id }, title), rows.length > 0 && copy.element),
-      rows.length === 0 ? h('p', { class: 'quiet' }, 'none') : tableOf(table, id),
-      left > 0 && h('p', { class: 'quiet' }, `${thousands(left)} more are left out`),
+      rows.length === 0 ? h('p', { class: 'quiet' }, 'None') : tableOf(table, id),
+      left > 0 && h('p', { class: 'quiet' }, `${thousands(left)} more not shown`),
       told.length > 0 && listOf(told.map(meaningOf), 'metrics-meanings'),
       advice.length > 0 && h('h3', {}, 'What to try'),
       advice.length > 0 && listOf(advice, 'metrics-advice'),
@@ -70,7 +70,7 @@ export class MetricsTab implements View {
 }
 
 function meaningOf({ server, resource, meaning }: MetricsRow): string {
-  return `${server === '' ? resource : `${resource} of ${server}`}: ${meaning}`;
+  return `${server === '' ? resource : `${resource} on ${server}`}: ${meaning}`;
 }
 
 const listOf = (texts: readonly string[], name: string): HTMLElement =>

@@ -19,9 +19,9 @@ export class PagesPicture {
     this.element = h(
       'figure',
       { class: 'pages-figure' },
-      h('figcaption', {}, 'Page sizes over round trips, in keys'),
+      h('figcaption', {}, 'Keys read by each request'),
       this.pictures,
-      h('details', {}, h('summary', {}, 'The same as numbers'), this.numbers),
+      h('details', {}, h('summary', {}, 'Show as a table'), this.numbers),
     );
     new ResizeObserver(([entry]) => {
       const width = Math.floor(entry?.contentRect.width ?? 0);
@@ -48,14 +48,14 @@ export class PagesPicture {
 }
 
 function unitOf({ name }: PageSeries): string {
-  return name === 'stream' ? 'chunk' : 'round trip';
+  return name === 'stream' ? 'chunk' : 'request';
 }
 
 /** `doubling: 7 round trips, 12,700 keys`. */
 function titleOf(series: PageSeries): string {
   const { name, title, count, keys } = series;
   const trips = counted(count, unitOf(series));
-  const inOne = name === 'stream' ? ' in one round trip' : '';
+  const inOne = name === 'stream' ? ' in one request' : '';
   return `${title}: ${trips}${inOne}, ${counted(keys, 'key')}`;
 }
 
@@ -68,16 +68,16 @@ function pictureOf(series: PageSeries, width: number, most: number): HTMLElement
   }));
   const layout = layoutChart(trips, width - scaleWidth, barsHeight, most);
   const { tripsPerBar, top, extent, bars } = layout;
-  const summed = tripsPerBar > 1 ? `, ${thousands(tripsPerBar)} to a bar` : '';
+  const summed = tripsPerBar > 1 ? `, ${thousands(tripsPerBar)} per bar` : '';
   const left = series.count - trips.length;
-  const kept = left > 0 ? `, ${thousands(left)} more are not drawn` : '';
+  const kept = left > 0 ? `, ${thousands(left)} more not shown` : '';
   const title = `${titleOf(series)}${summed}${kept}`;
   const picture = svg('svg', {
     class: 'chart',
     role: 'img',
     height: barsHeight + labelsHeight + 1,
     width,
-    'aria-label': `Picture of ${title}. The numbers stand below.`,
+    'aria-label': `Chart of ${title}. The table below has the numbers.`,
   });
   replaceChildren(picture, ...drawScale(top, extent), ...bars.map(drawBar));
   return h('div', { class: 'pages-picture' }, h('p', { class: 'quiet' }, title), picture);
@@ -107,12 +107,13 @@ function numbersOf(series: PageSeries): HTMLElement {
       h(
         'tr',
         {},
-        h('th', { scope: 'col' }, unit),
-        h('th', { scope: 'col' }, 'keys'),
-        series.name !== 'stream' && h('th', { scope: 'col' }, 'matched'),
+        h('th', { scope: 'col' }, series.name === 'stream' ? 'Chunk' : 'Request'),
+        h('th', { scope: 'col' }, 'Keys'),
+        series.name !== 'stream' && h('th', { scope: 'col' }, 'Matched'),
       ),
     ),
     h('tbody', {}, ...rows),
-    rest > 0 && h('tfoot', {}, h('tr', {}, h('td', { colspan: 3 }, `${counted(rest, unit)} more`))),
+    rest > 0 &&
+      h('tfoot', {}, h('tr', {}, h('td', { colspan: 3 }, `${counted(rest, `more ${unit}`)}`))),
   );
 }

@@ -6,8 +6,8 @@ import { emptyQuery } from '../query';
 import { isRunning } from '../run';
 import { MenuList, type MenuEntry } from './menuList';
 
-/** Labels offered at most. */
-const mostLabels = 6;
+/** The menu scrolls; Nodes often have dozens of labels. */
+const mostLabels = 200;
 
 export class RowMenu {
   private readonly list: MenuList;

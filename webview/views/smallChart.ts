@@ -11,7 +11,7 @@ const height = 34;
 
 function titleOf({ n, keys, matched, durationMs }: RunRequest, tripsPerBar: number): string {
   if (tripsPerBar > 1)
-    return `Requests from ${thousands(n)} on, ${thousands(tripsPerBar)} to a bar`;
+    return `Up to ${thousands(tripsPerBar)} requests, starting with request ${thousands(n)}`;
   return `Request ${thousands(n)}: ${counted(keys, 'key')}, ${thousands(matched)} matched, ${duration(durationMs)}`;
 }
 

@@ -7,11 +7,11 @@ import { button, textArea, textField } from '../toolkit';
 import type { View } from './view';
 
 const refusals: Readonly<Record<Exclude<TokenVerdictKind, 'ok'>, string>> = {
-  notAToken: 'Refused: not a continue token',
-  unrecognizedVersion: 'Refused: unknown version',
-  zeroRevision: 'Refused: resourceVersion is zero',
-  emptyStart: 'Refused: the start key is empty',
-  uncleanStart: 'Refused: the start key would leave its prefix',
+  notAToken: 'Invalid: not a continue token',
+  unrecognizedVersion: 'Invalid: unknown version',
+  zeroRevision: 'Invalid: resourceVersion is zero',
+  emptyStart: 'Invalid: the start key is empty',
+  uncleanStart: 'Invalid: the start key could point outside the listed resource',
 };
 
 interface Verdict {
@@ -26,10 +26,13 @@ function verdictOf({ verdict, compacted, notReached, resourceVersion }: TokenFac
   if (verdict !== 'ok') return { kind: 'refused', title: refusals[verdict] };
   const here = 'Not valid for this etcd:';
   if (compacted === true) {
-    return { kind: 'warning', title: `${here} its revision is compacted (410 Expired)` };
+    return {
+      kind: 'warning',
+      title: `${here} revision ${resourceVersion} has been compacted (410 Expired)`,
+    };
   }
   if (notReached) {
-    const title = `${here} its revision is not reached yet (504 Too large resource version)`;
+    const title = `${here} revision ${resourceVersion} doesn't exist yet (504 Too large resource version)`;
     return { kind: 'warning', title };
   }
   const isPinned = !resourceVersion.startsWith('-');
@@ -39,11 +42,11 @@ function verdictOf({ verdict, compacted, notReached, resourceVersion }: TokenFac
 }
 
 function compactedText({ compacted, compactedUnknown, notReached }: TokenFacts): string {
-  if (notReached) return 'not reached yet on the connected etcd: a list with this token gets 504';
-  if (compacted === undefined) return `not known: ${compactedUnknown ?? 'etcd was not asked'}`;
+  if (notReached) return "The revision doesn't exist yet. Lists with this token fail with 504.";
+  if (compacted === undefined) return `Unknown: ${compactedUnknown ?? 'not checked'}`;
   return compacted
-    ? 'compacted on the connected etcd: a list with this token gets 410'
-    : 'still there on the connected etcd';
+    ? 'The revision has been compacted. Lists with this token fail with 410.'
+    : 'The revision is still available.';
 }
 
 /** What the start key was put behind: a token does not say of which list it is. */
@@ -54,9 +57,8 @@ function listedText({ resource, namespace }: ListQuery): string {
 
 function factRows(facts: TokenFacts, query: ListQuery): HTMLElement[] {
   const rows: readonly (readonly [string, string, boolean, string?])[] = [
-    ['Found as', facts.foundIn, false],
     ['Token', facts.token, true],
-    ['JSON inside', facts.json, true],
+    ['Decoded JSON', facts.json, true],
     ['Version', facts.version, true],
     ['resourceVersion', facts.resourceVersion, true],
     ['Meaning', facts.revisionMeaning, false],
@@ -140,7 +142,7 @@ export class TokenTab implements View {
       resourceVersion: field('resourceVersion', 'rv'),
       start: field('start', 'start'),
     };
-    this.useButton = button('Use in the query', () => {
+    this.useButton = button('Use in query', () => {
       this.use();
     });
     this.fillResult();
@@ -164,7 +166,7 @@ export class TokenTab implements View {
     this.typed.append(
       h(
         'div',
-        { class: 'token-fields', role: 'group', 'aria-label': 'Fields of the token' },
+        { class: 'token-fields', role: 'group', 'aria-label': 'Token fields' },
         ...Object.values(this.fields).map(({ element }) => element),
       ),
     );
@@ -177,12 +179,7 @@ export class TokenTab implements View {
         copy('Copy as JSON', ({ json }) => json, 'token as JSON'),
         this.useButton.element,
       ),
-      h(
-        'table',
-        { class: 'facts' },
-        h('caption', { class: 'heard' }, 'What the token says'),
-        this.facts,
-      ),
+      h('table', { class: 'facts' }, h('caption', { class: 'heard' }, 'Token details'), this.facts),
     );
   }
 

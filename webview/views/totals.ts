@@ -36,7 +36,7 @@ function figures(): Figures {
     'div',
     { class: 'totals-lines' },
     h('div', { class: 'funnel' }, ...funnel),
-    h('div', { class: 'ratio' }, ratio, ' read amplification'),
+    h('div', { class: 'ratio' }, ratio, ' keys read per object returned'),
     h('div', { class: 'cost-line quiet' }, cost, ring),
     naive,
   );
@@ -77,7 +77,7 @@ function failurePart(controller: Controller): View {
 function summaryPart(controller: Controller): View {
   const sentence = h('p', { class: 'sentence' });
   const ring = progressRing();
-  const why = h('button', { type: 'button', class: 'menu-button' }, 'Why?');
+  const why = h('button', { type: 'button', class: 'menu-button why' }, 'Why?');
   why.addEventListener('click', () => {
     controller.store.dispatch({ type: 'tab', tab: 'explain' });
   });
@@ -157,14 +157,14 @@ function notesDiffer(run: Run, previous: Run | null | undefined): boolean {
 function notesOf(run: Run): HTMLElement[] {
   const notes = run.notices.map((text) => h('p', {}, text));
   if (run.lost > 0) {
-    const text = `${counted(run.lost, 'update')} did not arrive. Some rows may be missing: run the list again.`;
+    const text = 'Some rows may be missing. Run the list again.';
     notes.push(h('p', { class: 'warning' }, text));
   }
   if (run.unreadable.length === 0) return notes;
   const items = run.unreadable.map(({ key, reason }) =>
     h('li', {}, h('code', {}, key), ` ${reason}`),
   );
-  const summary = `${counted(run.unreadable.length, 'object')} could not be read and ${run.unreadable.length === 1 ? 'was' : 'were'} left out`;
+  const summary = `Skipped ${counted(run.unreadable.length, 'unreadable object')}`;
   return [
     ...notes,
     h('details', { class: 'warning' }, h('summary', {}, summary), h('ul', {}, ...items)),

@@ -20,12 +20,10 @@ function tableHead(): HTMLElement {
 function hintOf(run: Run | null): string {
   const all = run && tripsMade(run);
   if (!run || all === null) {
-    return run?.requests.length
-      ? ''
-      : 'Each etcd round trip of a list is written here as it happens.';
+    return run?.requests.length ? '' : 'Run a list to see each request it sends to etcd.';
   }
-  if (run.requests.length === 0) return 'The history did not keep the round trips of this run.';
-  return `The history kept the first and last of this run: ${thousands(run.requests.length)} of ${counted(all, 'round trip')}.`;
+  if (run.requests.length === 0) return 'History no longer has the requests of this run.';
+  return `History keeps only the start and end of a long run: ${thousands(run.requests.length)} of ${counted(all, 'request')}.`;
 }
 
 export class TripsTable implements View {
@@ -39,11 +37,11 @@ export class TripsTable implements View {
   private chosen: PanelState['request'] = null;
 
   constructor() {
-    const attributes = { role: 'table', class: 'trips', 'aria-label': 'Round trips to etcd' };
+    const attributes = { role: 'table', class: 'trips', 'aria-label': 'Requests to etcd' };
     this.table = h('div', attributes, tableHead(), this.body);
     this.scroller = h(
       'div',
-      { class: 'trips-scroller', tabindex: 0, role: 'region', 'aria-label': 'Round trips' },
+      { class: 'trips-scroller', tabindex: 0, role: 'region', 'aria-label': 'Request table' },
       this.table,
     );
     tellWhole(this.body);
@@ -93,7 +91,7 @@ export const tripsTableView = (): View => new TripsTable();
 const tripColumns: readonly (readonly [title: string, className: string])[] = [
   ['#', 'number'],
   ['Operation', 'text'],
-  ['Page asked', 'number'],
+  ['Page size', 'number'],
   ['Keys', 'number'],
   ['Matched', 'number'],
   ['Bytes', 'number'],
@@ -102,11 +100,11 @@ const tripColumns: readonly (readonly [title: string, className: string])[] = [
 ];
 
 function outcome(request: RunRequest): string {
-  if (request.refused) return `${request.operation} (refused, pages instead)`;
+  if (request.refused) return `${request.operation} (not supported; reading pages instead)`;
   const tooLarge = /larger than max \((\d+) /.exec(request.error?.message ?? '')?.[1];
   if (tooLarge !== undefined && request.limit > 1 && request.chunks === undefined) {
     const size = bytes(Number(tooLarge));
-    return `${request.operation} (an API server would read ${size} at once; smaller pages follow)`;
+    return `${request.operation} (an API server would read ${size} at once; retrying with smaller pages)`;
   }
   if (request.error) return `${request.operation} (${request.error.message})`;
   return request.chunks === undefined

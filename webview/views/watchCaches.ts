@@ -7,10 +7,10 @@ import { button } from '../toolkit';
 import type { View } from './view';
 
 const states: Readonly<Record<WatchCacheInfo['state'], string>> = {
-  filling: 'being filled',
+  filling: 'loading',
   ready: 'ready',
   refilling: 'refreshing',
-  stopped: 'ended',
+  stopped: 'stopped',
 };
 
 export function watchCacheText(info: WatchCacheInfo): string {

@@ -29,7 +29,7 @@ export class ListPanel {
   button = (name: string | RegExp): Locator =>
     this.frame.getByRole('button', { name, exact: typeof name === 'string' });
 
-  field = (name: QueryText | 'Continue token' | 'filter' | 'v' | 'rv' | 'start'): Locator =>
+  field = (name: QueryText | 'Continue token' | 'Filter' | 'v' | 'rv' | 'start'): Locator =>
     this.frame
       .getByRole('textbox', { name, exact: true })
       .or(this.frame.getByRole('combobox', { name, exact: true }));
@@ -87,7 +87,7 @@ export class ListPanel {
   }
 
   get footer(): Locator {
-    return this.frame.getByRole('region', { name: 'Rows and what to do with them' });
+    return this.frame.getByRole('region', { name: 'Row count and actions' });
   }
 
   /** All numbers of the run on one line, without the signs between them. */
@@ -139,7 +139,7 @@ export class ListPanel {
   /** The table of round trips: a line of cells for each. */
   async roundTrips(): Promise<string[][]> {
     await this.tab('Requests').click();
-    const table = this.frame.getByRole('table', { name: 'Round trips to etcd' });
+    const table = this.frame.getByRole('table', { name: 'Requests to etcd' });
     await table.waitFor();
     const drawn = await table.evaluate((element) =>
       Array.from(element.querySelectorAll('[role="row"]:has([role="cell"])'), (row) => ({

@@ -43,15 +43,15 @@ describe.skipIf(noBrowser)('the panel', () => {
     await panel.textbox('labels').fill('app=nginx');
     await says('1 requirement');
     await panel.run();
-    await says('100 rows · more follow');
+    await says('100 rows · more available');
     await says('100 pods took 7 requests · 12,700 keys read · 24.8 MB · 312 ms');
     await panel.unfold('Details');
     const totals = await panel.page.locator('.totals').innerText();
     expect(totals.replace(/\s+/g, ' ')).toContain(
       '12,700 fetched → 9,901 evaluated → 100 returned',
     );
-    expect(totals).toContain('×127');
-    expect(totals).toContain('naive paging: 100 round trips');
+    expect(totals).toContain('127');
+    expect(totals).toContain('With a fixed page size: 100 requests');
     expect(await panel.page.locator('.bar-label').allTextContents()).toEqual([
       '100',
       '200',
@@ -126,7 +126,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       },
     });
     await panel.run();
-    await says('1 update did not arrive');
+    await says('Some rows may be missing');
     expect(await cells('name')).toEqual([data.row(0).name, data.row(2).name]);
   });
 
@@ -139,7 +139,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     await panel.run();
     await says('15 rows so far');
     await panel.button('Stop').click();
-    await says('15 rows · not complete');
+    await says('15 rows · partial');
     await says(/^15 pods took 5 requests · .* · stopped$/);
     expect(panel.host.cancelled).toEqual(['list']);
   });
@@ -147,15 +147,15 @@ describe.skipIf(noBrowser)('the panel', () => {
   it('goes to the next page and to the end from the token', async () => {
     await open();
     await panel.run();
-    await says('100 rows · more follow');
+    await says('100 rows · more available');
     await panel.button('Next page').click();
-    await says('200 rows · more follow');
+    await says('200 rows · more available');
     panel.host.list = (_, emit) => {
       emit({ kind: 'rows', rows: data.rows(900, 7) });
       return Promise.resolve(data.done({ total: data.total({ continue: '', returned: 7 }) }));
     };
     await panel.button('Fetch all pages').click();
-    await says('207 rows · all');
+    await says('207 rows · complete');
     expect(lists().map(({ follow, position }) => [follow, position?.continueToken])).toEqual([
       [false, undefined],
       [false, data.total().continue],
@@ -206,22 +206,22 @@ describe.skipIf(noBrowser)('the panel', () => {
   it('never goes on with rows of one etcd on another', async () => {
     await open();
     await panel.run();
-    await says('100 rows · more follow');
+    await says('100 rows · more available');
     panel.host.notify('status', data.connected('staging'));
-    await says('100 rows · more follow · of prod');
+    await says('100 rows · more available · from prod');
     for (const name of ['Next page', 'Fetch all pages']) {
       expect(await panel.button(name).isDisabled()).toBe(true);
     }
     await panel.page.locator('.grid-body .row .cell.name').first().click();
-    await says('These rows are from "prod", and "staging" is connected: run the list again.');
+    await says('These rows are from "prod". Run again to list from "staging".');
     expect(panel.host.called('openObject')).toEqual([]);
     panel.host.notify('status', data.connected('prod', false, 1));
-    await says('100 rows · more follow · of an earlier connection');
+    await says('100 rows · more available · from an earlier connection');
     expect(await panel.button('Next page').isDisabled()).toBe(true);
     await panel.run();
-    await says('100 rows · more follow');
+    await says('100 rows · more available');
     await panel.button('Next page').click();
-    await says('200 rows · more follow');
+    await says('200 rows · more available');
     expect(lists()).toHaveLength(3);
     await panel.page.locator('.grid-body .row .cell.name').first().click();
     await until(() => panel.host.called('openObject').length === 1);
@@ -237,7 +237,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     });
     await panel.run();
     await says(sentence);
-    await says('No rows came before the list stopped.');
+    await says('Stopped before the first row arrived.');
   });
 
   it('continues after a 410 with a divider, or starts again', async () => {
@@ -252,13 +252,13 @@ describe.skipIf(noBrowser)('the panel', () => {
       emit({ kind: 'rows', rows: data.rows(5000, 3) });
       return Promise.resolve(data.done({ total: data.total({ resourceVersion: '90117' }) }));
     };
-    await panel.button('Continue at latest revision (inconsistent)').click();
-    await says(/Rows below are of a later snapshot \(revision 90117\)/);
+    await panel.button('Continue at latest revision').click();
+    await says(/Rows below were read at a later revision \(90117\)/);
     expect(lists()[1]?.position?.continueToken).toBe(data.expired.continueToken);
     expect(await panel.page.locator('.row.later').count()).toBe(3);
     await expect
       .poll(() => panel.page.getByRole('status').first().textContent())
-      .toContain('later snapshot');
+      .toContain('later revision');
   });
 
   it('has heard that a watch cache is ready, and why it ended', async () => {
@@ -286,7 +286,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     panel.host.notify('watchCaches', [data.watchCache({ state: 'stopped', failure })]);
     await expect
       .poll(() => heard.textContent())
-      .toBe(`The watch cache of pods has ended. ${failure}`);
+      .toBe(`The watch cache of pods stopped. ${failure}`);
   });
 
   it('keeps the focus on what measures and what stops it, and has the end heard', async () => {
@@ -306,7 +306,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     await expect.poll(focused).toBe('Measure');
     await expect
       .poll(() => panel.page.locator('.heard[role=status]').textContent())
-      .toBe('Measured: the estimate is in the table.');
+      .toBe('The estimate is ready.');
   });
 
   it('marks the offending characters and does not run', async () => {
@@ -379,17 +379,17 @@ describe.skipIf(noBrowser)('the panel', () => {
     await panel.run();
     await says('15 rows so far');
     panel.host.notify('serverGone', { recovered: false });
-    await says('The language server ended while this list ran.');
+    await says('The language server stopped during this list.');
     const logs = panel.button('Show log');
     expect(await logs.count()).toBe(1);
     expect(await panel.button('Run again').count()).toBe(0);
     panel.host.notify('serverGone', { recovered: true });
-    await says('The language server ended while this list ran, and runs again.');
-    expect(await panel.page.getByText('being started again').count()).toBe(0);
+    await says('The language server restarted during this list.');
+    expect(await panel.page.getByText('Restarting…').count()).toBe(0);
     expect(await logs.count()).toBe(1);
     panel.host.list = data.onePercent;
     await panel.button('Run again').click();
-    await says('100 rows · more follow');
+    await says('100 rows · more available');
     expect(await panel.page.locator('.banner').count()).toBe(0);
   });
 
@@ -398,14 +398,15 @@ describe.skipIf(noBrowser)('the panel', () => {
     await panel.run();
     await says('100 rows');
     await panel.button('SIZE').click();
-    await panel.textbox('filter').fill('KUBE');
+    await panel.textbox('Filter').fill('KUBE');
     await says(/of 100 rows/);
     await panel.settled();
-    const sizes = (await cells('size')).map((text) => Number(text.replace(',', '')));
+    const sizes = (await cells('size')).map((text) => Number(text.replace(' kB', '')));
+    expect(sizes.at(-1)).toBeGreaterThan(sizes[0]!);
     expect(sizes).toEqual(sizes.toSorted((a, b) => a - b));
     expect(new Set(await cells('namespace'))).toEqual(new Set(['kube-system']));
     await panel.button('Export').click();
-    await panel.page.getByRole('menuitem', { name: /NDJSON/ }).click();
+    await panel.page.getByRole('menuitem', { name: /^Rows as NDJSON/ }).click();
     const [{ text, suggestedName } = { text: '', suggestedName: '' }] = (await until(
       () => panel.host.called('export')[0] && panel.host.called('export'),
     )) as { text: string; suggestedName: string }[];
@@ -475,7 +476,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     await says('Valid');
     expect(panel.host.called('decodeToken').at(-1)).toMatchObject({ text: 'eyJ2', askEtcd: true });
     await panel.textbox('start').fill('../secrets/');
-    await says('Refused: the start key would leave its prefix');
+    await says('Invalid: the start key could point outside the listed resource');
     expect(await panel.textbox('Continue token').inputValue()).toBe(data.tokenFacts('..').token);
     expect(panel.host.called('encodeToken').at(-1)).toMatchObject({
       start: '../secrets/',
@@ -483,7 +484,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     });
     await panel.textbox('start').fill('web/a\\x00');
     await says('Valid');
-    await panel.button('Use in the query').click();
+    await panel.button('Use in query').click();
     await panel.unfold('More');
     await expect
       .poll(() => panel.textbox('continue token').inputValue())
@@ -500,14 +501,14 @@ describe.skipIf(noBrowser)('the panel', () => {
     const caption = panel.page.locator('.later-caption');
     expect(await caption.isVisible()).toBe(false);
     await version.click();
-    await says('Rows with this bar are of a later snapshot (revision 90117), inconsistent');
+    await says('Marked rows were read at a later revision (90117)');
     await version.click();
     const openRow = async (at: number, rows: number) => {
       await panel.page.locator('.grid-body .cell.name').nth(at).click();
       await until(() => panel.host.called('openObject').length === rows);
     };
     const marked = panel.page.locator('.grid-body .row.later').first();
-    expect(await marked.getAttribute('title')).toBe('of a later snapshot (revision 90117)');
+    expect(await marked.getAttribute('title')).toBe('read at a later revision (90117)');
     await openRow(0, 1);
     await version.click();
     await caption.waitFor({ state: 'hidden' });
@@ -546,11 +547,11 @@ describe.skipIf(noBrowser)('the panel', () => {
       },
     });
     await panel.run();
-    await says('3 objects matched before the failure; rows come once their page is whole.');
+    await says('3 objects matched, but rows appear only after a page is complete.');
   });
 
   it.each([
-    [{ compacted: true }, 'its revision is compacted (410 Expired)'],
+    [{ compacted: true }, 'revision 84213 has been compacted (410 Expired)'],
     [{ compactedUnknown: 'future', notReached: true }, '(504 Too large resource version)'],
     [{ compactedUnknown: 'etcd was not asked' }, 'Valid until its revision'],
     [{ compacted: false }, 'Valid'],
@@ -594,7 +595,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     await panel.page.keyboard.press('Escape');
     await panel.button('Connect to demo cluster').click();
     await panel.button('List pods').click();
-    await panel.page.getByText('100 rows · more follow').waitFor();
+    await panel.page.getByText('100 rows · more available').waitFor();
   });
 
   it('asks etcd nothing about a token while not connected', async () => {
@@ -702,7 +703,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     await tabTo('labels');
     await keyboard.type('app=nginx');
     await keyboard.press('Enter');
-    await says('100 rows · more follow');
+    await says('100 rows · more available');
     await tabTo('Results');
     await keyboard.press('ArrowRight');
     await expect.poll(() => panel.tab('Requests').getAttribute('aria-selected')).toBe('true');
@@ -724,6 +725,6 @@ describe.skipIf(noBrowser)('the panel', () => {
     expect(await panel.page.locator(`#${active ?? ''}`).getAttribute('aria-rowindex')).toBe('100');
     await tabTo('Next page');
     await keyboard.press('Enter');
-    await says('200 rows · more follow');
+    await says('200 rows · more available');
   });
 });

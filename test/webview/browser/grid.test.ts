@@ -17,7 +17,7 @@ describe.skipIf(noBrowser)('the grid', () => {
       },
     });
     await panel.run();
-    await panel.page.getByText(/rows? · all/).waitFor();
+    await panel.page.getByText(/rows? · complete/).waitFor();
   };
   const cell = (column: string) => panel.page.locator(`.grid-body .cell.${column}`).first();
   const copied = (): string[] =>
@@ -49,6 +49,31 @@ describe.skipIf(noBrowser)('the grid', () => {
     await panel.page.keyboard.press('Control+C');
     await panel.settled();
     expect(copied()[0]).toContain('nginx-000000');
+  });
+
+  it('copies a row with a Cyrillic keyboard layout', async () => {
+    await show(data.rows(0, 1));
+    const grid = panel.page.getByRole('grid');
+    await grid.focus();
+    await grid.dispatchEvent('keydown', { key: '\u0441', code: 'KeyC', ctrlKey: true });
+    await expect.poll(() => copied()[0]).toContain('nginx-000000');
+  });
+
+  it('offers a filter for every label, and the default menu only in text fields', async () => {
+    const labels = Array.from({ length: 20 }, (_, n) => [`label-${n}`, 'x'] as const);
+    await show([data.row(0, { labels })]);
+    const opensDefaultMenu = (element: Element) =>
+      element.dispatchEvent(
+        new MouseEvent('contextmenu', { bubbles: true, cancelable: true, composed: true }),
+      );
+    expect(await panel.tab('Requests').evaluate(opensDefaultMenu)).toBe(false);
+    expect(await panel.textbox('Filter').evaluate(opensDefaultMenu)).toBe(true);
+    expect(await cell('name').evaluate(opensDefaultMenu)).toBe(false);
+    expect(
+      await menu()
+        .getByText(/^Filter by/)
+        .count(),
+    ).toBe(20);
   });
 
   it('shows what would hide or turn a name', async () => {
@@ -87,7 +112,7 @@ describe.skipIf(noBrowser)('the grid', () => {
       return Promise.resolve(data.done({ total: data.total({ continue: '', returned: 2 }) }));
     };
     await panel.run();
-    await panel.page.getByText('2 rows · all').waitFor();
+    await panel.page.getByText('2 rows · complete').waitFor();
     const names = panel.page.locator('.grid-body .cell.name');
     expect(await names.allTextContents()).toEqual(['nginx-000900', 'nginx-000901']);
   });

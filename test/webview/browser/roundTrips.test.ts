@@ -11,7 +11,7 @@ describe.skipIf(noBrowser)('round trips', () => {
   const open = async (options: OpenOptions): Promise<void> => {
     panel = await openPanel(browser, options);
   };
-  const table = () => panel.page.getByRole('table', { name: 'Round trips to etcd' });
+  const table = () => panel.page.getByRole('table', { name: 'Requests to etcd' });
   /** The rows in the document, by their place in the table. */
   const drawn = async (): Promise<ReadonlyMap<number, readonly string[]>> =>
     new Map(
@@ -71,7 +71,7 @@ describe.skipIf(noBrowser)('round trips', () => {
     await expect
       .poll(chartLabel)
       .toMatch(
-        /^Chart of 5,001 round trips: 500,100 keys read, .* sums \d+ round trips\. .* the numbers of each\.$/,
+        /^Chart of 5,001 requests: 500,100 keys read, .* Each bar combines \d+ requests\. The Requests tab lists each request\.$/,
       );
   });
 
@@ -96,12 +96,12 @@ describe.skipIf(noBrowser)('round trips', () => {
     };
     await choose(0);
     await panel.page
-      .getByText('The history kept the first and last of this run: 2 of 1,000 round trips.')
+      .getByText('History keeps only the start and end of a long run: 2 of 1,000 requests.')
       .waitFor();
     await panel.unfold('Details');
-    await expect.poll(chartLabel).toMatch(/^Chart of 2 of 1,000 round trips:/);
+    await expect.poll(chartLabel).toMatch(/^Chart of 2 of 1,000 requests:/);
     expect((await drawn()).size).toBe(2);
     await choose(1);
-    await panel.page.getByText('The history did not keep the round trips of this run.').waitFor();
+    await panel.page.getByText('History no longer has the requests of this run.').waitFor();
   });
 });

@@ -155,11 +155,11 @@ describe.skipIf(noBrowser)('lists of the panel', () => {
       await panel.textbox('limit').fill('');
       await panel.run();
       await until(() => panel.host.called('measure').length === 1);
-      await says('counting…');
+      await says('Counting keys…');
       const status = panel.page.locator('.heard[role=status]');
-      expect(await status.textContent()).toBe('Counting what a read without a limit brings.');
+      expect(await status.textContent()).toBe('Counting keys before listing.');
       await panel.button('Stop').click();
-      await panel.page.getByText('counting…').first().waitFor({ state: 'hidden' });
+      await panel.page.getByText('Counting keys…').first().waitFor({ state: 'hidden' });
       await panel.button('Stop').waitFor({ state: 'hidden' });
       await until(() => panel.host.cancelled.length === 1);
       answer();
@@ -177,7 +177,7 @@ describe.skipIf(noBrowser)('lists of the panel', () => {
       expect(await names()).toHaveLength(25);
       panel.host.list = rest;
       await panel.button('Resume').click();
-      await says('30 rows · all');
+      await says('30 rows · complete');
       expect(await names()).toEqual(data.rows(0, 30).map(({ name }) => name));
       expect(lists()[1]?.position?.continueToken).toBe('token-2');
     });
@@ -187,10 +187,10 @@ describe.skipIf(noBrowser)('lists of the panel', () => {
       await panel.run();
       await says('25 rows so far');
       await panel.button('Stop').click();
-      await says('25 rows · not complete');
+      await says('25 rows · partial');
       panel.host.list = rest;
       await panel.button('Resume').click();
-      await says('30 rows · all');
+      await says('30 rows · complete');
       expect(await panel.button('Resume').count()).toBe(0);
     });
 
@@ -203,7 +203,7 @@ describe.skipIf(noBrowser)('lists of the panel', () => {
       });
       await panel.run();
       await says(gone.sentence);
-      expect(await panel.page.getByText('Until then').count()).toBe(0);
+      expect(await panel.page.getByText('Cost before the error').count()).toBe(0);
       expect(await panel.page.locator('.chart').isVisible()).toBe(false);
     });
   });
@@ -216,7 +216,7 @@ describe.skipIf(noBrowser)('lists of the panel', () => {
     await says('The object at /x cannot be read.');
     panel.host.list = data.onePercent;
     await panel.button('Skip unreadable objects').click();
-    await says('100 rows · more follow');
+    await says('100 rows · more available');
     await panel.run();
     await until(() => lists().length === 3);
     expect(lists().map(({ query }) => query.skipUnreadable)).toEqual([false, true, false]);
@@ -228,7 +228,7 @@ describe.skipIf(noBrowser)('lists of the panel', () => {
     panel.host.notify('status', { state: 'disconnected' });
     panel.host.notify('serverGone', { recovered: false, failure });
     await says(failure.sentence);
-    expect(await panel.page.getByText('being started again').count()).toBe(0);
+    expect(await panel.page.getByText('Restarting…').count()).toBe(0);
     expect(await panel.button('Run').isDisabled()).toBe(true);
     panel.host.notify('status', data.connected());
     await expect.poll(() => panel.button('Run').isDisabled()).toBe(false);
@@ -262,7 +262,9 @@ describe.skipIf(noBrowser)('lists of the panel', () => {
       unreachable: true,
     });
     await panel.page.locator('.dot.warning').waitFor();
-    expect(await button.getAttribute('aria-label')).toBe('Connection: prod, etcd does not answer');
+    expect(await button.getAttribute('aria-label')).toBe(
+      'Connection: prod, etcd is not responding',
+    );
     panel.host.notify('status', data.connected());
     await panel.page.locator('.dot.connected').waitFor();
     expect(await button.getAttribute('aria-label')).toBe('Connection: prod');
@@ -272,7 +274,7 @@ describe.skipIf(noBrowser)('lists of the panel', () => {
     it.each(['Next page', 'Fetch all pages'])('keep the focus: %s', async (name) => {
       await open();
       await panel.run();
-      await says('100 rows · more follow');
+      await says('100 rows · more available');
       panel.host.list = data.untilStopped;
       await panel.button(name).focus();
       await panel.page.keyboard.press('Enter');
@@ -290,7 +292,7 @@ describe.skipIf(noBrowser)('lists of the panel', () => {
       await panel.page.keyboard.press('Enter');
       await until(() => ends.length === 1);
       ends[0]?.();
-      await says('7 rows · more follow');
+      await says('7 rows · more available');
       await panel.button(name).focus();
       await panel.page.keyboard.press('Enter');
       await focusOn('Stop');
@@ -320,7 +322,7 @@ describe.skipIf(noBrowser)('lists of the panel', () => {
       await focusOn('Run');
       panel.host.notify('serverGone', { recovered: false });
       panel.host.notify('serverGone', { recovered: true });
-      await panel.button('Rerun').focus();
+      await panel.button('Run again').focus();
       await panel.page.keyboard.press('Enter');
       await focusOn('Stop');
     });

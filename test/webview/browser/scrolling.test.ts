@@ -64,7 +64,7 @@ describe.skipIf(noBrowser)('scrolling', () => {
       },
     });
     await panel.run();
-    await panel.page.getByText(/rows · all/).waitFor();
+    await panel.page.getByText(/rows · complete/).waitFor();
     // By screens, then in jumps as of a dragged scroll bar.
     const work = [await scrollWork(panel, 'screen'), await scrollWork(panel, 0.37)];
     expect(panel.faults).toEqual([]);

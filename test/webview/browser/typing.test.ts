@@ -101,7 +101,7 @@ describe.skipIf(noBrowser)('while a person types', () => {
     panel.host.handlers.decodeToken = () =>
       Promise.resolve({ ...data.tokenFacts('..'), compactedUnknown });
     panel.host.notify('inspectToken', { text: 'eyJ2' });
-    await says('not known: etcd has not reached the revision yet');
+    await says('Unknown: etcd has not reached the revision yet');
   });
 
   it('names are asked for when their box is entered, once of each connection', async () => {

@@ -199,7 +199,7 @@ describe('what was read over another connection', () => {
     });
     controller.showPast(data.history[0]!);
     await controller.outputs.copyCommand('etcdctl', 'etcdctl command');
-    expect(sentence(store)).toMatch(/^This run is from "prod", and "staging" is connected/);
+    expect(sentence(store)).toMatch(/^This run is from "prod"\. .* to list from "staging"/);
     expect([...host.called('commands'), ...host.called('copy')]).toEqual([]);
     await host.tell('status', data.connected('prod'));
     await controller.outputs.copyCommand('etcdctl', 'etcdctl command');

@@ -268,11 +268,11 @@ describe('a run', () => {
   it('is held against the way in which it was read', () => {
     const held = heldRun(estimate, emptyQuery, run);
     expect(held?.row.name).toBe('atEtcd');
-    expect(held?.figures.find(({ title }) => title === 'keys')).toMatchObject({
+    expect(held?.figures.find(({ title }) => title === 'Keys')).toMatchObject({
       receipt: 12_700,
       verdict: 'as estimated',
     });
-    expect(held?.figures.find(({ title }) => title === 'objects')?.verdict).toBe('exact');
+    expect(held?.figures.find(({ title }) => title === 'Objects')?.verdict).toBe('exact');
   });
 
   it('is not, while it runs, when it failed, of another query, or with pages appended', () => {
@@ -296,8 +296,8 @@ describe('a run', () => {
     const held = heldRun(estimate, emptyQuery, { ...run, total });
     expect(held?.row.name).toBe('asked');
     expect(held?.figures.map(({ title, verdict }) => [title, verdict])).toEqual([
-      ['requests', 'exact'],
-      ['objects', 'exact'],
+      ['Requests', 'exact'],
+      ['Objects', 'exact'],
     ]);
     const mixed = data.total({ servedBy: 'mixed' });
     expect(heldRun(estimate, emptyQuery, { ...run, total: mixed })).toBeUndefined();
@@ -309,8 +309,8 @@ describe('a run', () => {
       title,
       verdict,
     ]);
-    expect(verdicts).toContainEqual(['keys', 'more than estimated']);
-    expect(verdicts).toContainEqual(['objects', 'less than estimated']);
+    expect(verdicts).toContainEqual(['Keys', 'more than estimated']);
+    expect(verdicts).toContainEqual(['Objects', 'less than estimated']);
   });
 });
 

@@ -7,6 +7,7 @@ import {
   duration,
   keyText,
   pageSize,
+  rowCountText,
   thousands,
   visible,
 } from '../../../server/protocol/format';
@@ -57,8 +58,8 @@ describe('numbers', () => {
   });
 
   it('the ratio of keys to rows', () => {
-    expect(amplification(12_700, 100)).toBe('×127');
-    expect(amplification(3, 2)).toBe('×1.5');
+    expect(amplification(12_700, 100)).toBe('127');
+    expect(amplification(3, 2)).toBe('1.5');
     expect(amplification(100, 0)).toBeUndefined();
   });
 });
@@ -128,8 +129,22 @@ describe('texts', () => {
     const query = { ...emptyQuery, limit: '10' };
     expect(lessThan(query)).toEqual({ text: 'Run again with limit 5', over: { limit: '5' } });
     expect(lessThan({ ...query, serveFrom: 'watchCache' })).toEqual({
-      text: 'Serve from etcd',
+      text: 'Read from etcd',
       over: { serveFrom: undefined },
     });
   });
 });
+
+it.each([
+  [0, 0, false, 'No rows'],
+  [1, 0, false, '1 row · complete'],
+  [100, null, false, '100 rows · more available'],
+  [100, 19_900, false, '100 of 20,000 rows'],
+  [5, 0, true, '5 rows after the continue token'],
+  [5, 2, true, '5 of 7 rows after the continue token'],
+])(
+  'describes %s rows with %s remaining (after a token: %s)',
+  (count, remaining, afterToken, text) => {
+    expect(rowCountText(count, remaining, afterToken)).toBe(text);
+  },
+);

@@ -158,8 +158,8 @@ it('only a list that began at its start says that its rows are all', () => {
   const total = data.total({ continue: '' });
   const ended = (continueToken: string): Run =>
     afterDone(freshRun('a', { ...emptyQuery, continueToken }, true), 'a', data.done({ total }));
-  expect(rowsText(ended(''))).toBe('0 rows · all');
-  expect(rowsText(ended('T'))).toBe('0 rows · from the token to the end');
+  expect(rowsText(ended(''))).toBe('No rows');
+  expect(rowsText(ended('T'))).toBe('No rows after the continue token');
 });
 
 it('a second run of the history is another list than the first', () => {
@@ -266,7 +266,7 @@ describe('the end of a list', () => {
       event(0, { kind: 'request', request: stream, done: true }),
       event(1, { kind: 'request', request: data.request(2), done: true }),
     ]);
-    const cost = '1 round trip, and 1 to find out that there is no RangeStream · ';
+    const cost = '1 request (plus 1 to check for RangeStream) · ';
     expect(totalsText(asked).cost).toContain(cost);
     const { total } = data.done();
     const first = { ...total, requests: 2, refusedStreams: 1 };
@@ -308,7 +308,7 @@ describe('the state', () => {
   it('says that the list of the page before it was stopped', () => {
     const start = { ...data.start(), interrupted: true };
     const state = reduce(initialState(), { type: 'started', start });
-    expect(state.trouble?.sentence).toMatch(/its list was stopped/);
+    expect(state.trouble?.sentence).toMatch(/stopped the list/);
     expect(started.trouble).toBeNull();
   });
 
@@ -344,7 +344,7 @@ describe('the state', () => {
     ] as const) {
       const recovered = reduce(givenUp, message);
       expect(recovered).toMatchObject({ server: 'up', serverFailure: null });
-      expect(recovered.run?.failure?.sentence).toMatch(/runs again/);
+      expect(recovered.run?.failure?.sentence).toMatch(/restarted/);
     }
   });
 

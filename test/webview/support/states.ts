@@ -10,12 +10,12 @@ export interface PageState extends OpenOptions {
 }
 
 const finished = (panel: Panel) =>
-  panel.page.locator('.rows-text', { hasText: 'more follow' }).waitFor();
+  panel.page.locator('.rows-text', { hasText: 'more available' }).waitFor();
 
 async function runToEnd(panel: Panel): Promise<void> {
   await panel.textbox('labels').fill('app=nginx');
   // Said once the person has been still for a moment; a run does not wait for it.
-  await panel.page.getByText('1 requirement').first().waitFor();
+  await panel.page.getByText('1 requirement').first().waitFor({ state: 'attached' });
   await panel.run();
   await finished(panel);
 }
@@ -86,7 +86,7 @@ export const states: readonly PageState[] = [
     prepare: (host) => {
       host.start = { ...data.start(), interrupted: true, history: data.history };
     },
-    reach: (panel) => panel.page.getByText('The panel was loaded anew').first().waitFor(),
+    reach: (panel) => panel.page.getByText('The panel was reloaded').first().waitFor(),
   },
   {
     name: 'metrics',
@@ -171,7 +171,7 @@ export const states: readonly PageState[] = [
       await panel.run();
       await panel.page.locator('.rows-text', { hasText: '15 rows so far' }).waitFor();
       await panel.button('Stop').click();
-      await panel.page.getByText('not complete').waitFor();
+      await panel.page.getByText('· partial').waitFor();
     },
   },
   {
@@ -199,15 +199,15 @@ export const states: readonly PageState[] = [
     },
     reach: async (panel) => {
       await finishedRun(panel);
-      await panel.page.getByText('did not arrive').waitFor();
+      await panel.page.getByText('Some rows may be missing').waitFor();
     },
   },
   {
     name: 'filter-without-match',
     reach: async (panel) => {
       await runToEnd(panel);
-      await panel.textbox('filter').fill('no such row');
-      await panel.page.getByText('No row matches the filter.').waitFor();
+      await panel.textbox('Filter').fill('no such row');
+      await panel.page.getByText('No rows match the filter.').waitFor();
     },
   },
   { name: 'counting', prepare: countForever, reach: count },
@@ -313,7 +313,7 @@ export const states: readonly PageState[] = [
         const rest = { ...part, naiveRequests: 1, durationMs: 4.2, resourceVersion: '90117' };
         return Promise.resolve(data.done({ total: data.total(rest) }));
       };
-      await panel.button('Continue at latest revision (inconsistent)').click();
+      await panel.button('Continue at latest revision').click();
       await finished(panel);
     },
   },
@@ -398,7 +398,7 @@ export const states: readonly PageState[] = [
       await runToEnd(panel);
       panel.host.notify('serverGone', { recovered: false });
       panel.host.notify('serverGone', { recovered: true });
-      await panel.button('Rerun').waitFor();
+      await panel.button('Run again').waitFor();
     },
   },
   {
@@ -423,7 +423,7 @@ export const states: readonly PageState[] = [
       await panel.unfold('More');
       await panel.button('History').click();
       await panel.page.getByRole('menuitem').first().click();
-      await panel.page.getByText('from the history').waitFor();
+      await panel.page.getByText('from history').waitFor();
     },
   },
   { name: 'token-empty', reach: (panel) => panel.tab('Token').click() },

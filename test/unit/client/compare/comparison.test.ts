@@ -76,9 +76,7 @@ describe('a comparison in the editor', () => {
 
   it('asks nothing in an untrusted workspace', async () => {
     const one = setup({ text: '' }, true, false);
-    await expect(one.comparison.run('x', query, false)).rejects.toMatchObject({
-      failure: { code: 'untrusted' },
-    });
+    await one.comparison.run('x', query, false);
     expect(methods(one)).toEqual([]);
   });
 

@@ -172,10 +172,16 @@ describe('a run without a connection', () => {
     await expect(canRun(waiting.access)).rejects.toThrow(/Still connecting to "prod"/);
   });
 
-  it('is refused in a workspace that is not trusted', async () => {
-    const { access: given, ask } = access({ ...off, trusted: false }, 'Connect…');
-    await expect(canRun(given)).rejects.toMatchObject({ failure: { code: 'untrusted' } });
-    expect(ask).not.toHaveBeenCalled();
+  it('offers the demo cluster in Restricted Mode', async () => {
+    const demo = 'Connect to demo cluster';
+    const { access: given, ask, connect } = access({ ...off, trusted: false }, demo);
+    expect(await canRun(given)).toBe(true);
+    expect(ask).toHaveBeenCalledWith(
+      expect.stringContaining('Trust'),
+      demo,
+      'Manage workspace trust',
+    );
+    expect(connect.mock.calls).toEqual([['demo']]);
   });
 });
 

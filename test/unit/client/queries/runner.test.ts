@@ -119,7 +119,7 @@ describe('a query with results beside', () => {
     expect(page?.[1]).toContain('0 rows · running');
     expect(page?.[2]).toContain('2 rows · running');
     expect(page?.at(-1)).toMatch(
-      /^### first · pods -l app=nginx limit 100 to the end · prod\n\nnamespace.*\n\n2 rows · all\n2 fetched/s,
+      /^### first · pods -l app=nginx limit 100 \(all pages\) · prod\n\nNAMESPACE.*\n\n2 rows · complete\n2 fetched/s,
     );
     expect(runs.of(uri, request({ follow: true }))).toEqual({ at: 1042, connection: 7, total });
     expect(progress.mock.calls[0]?.[0]).toBe('pods -l app=nginx limit 100');
@@ -242,8 +242,8 @@ describe('all queries of a file', () => {
         ?.split('\n')
         .filter((line) => line.startsWith('web ')),
     ).toHaveLength(MOST_ROWS);
-    expect(page?.at(-1)).toContain('10,001 rows · only the first 10,000 shown: ');
-    expect(page?.at(-1)).toContain('10,001 rows · none shown: ');
+    expect(page?.at(-1)).toContain('10,001 rows · complete · only the first 10,000 shown; ');
+    expect(page?.at(-1)).toContain('10,001 rows · complete · none shown; ');
   });
 
   it('leave out those of which nothing is left, and go on', async () => {

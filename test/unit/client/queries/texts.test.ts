@@ -107,18 +107,18 @@ describe('the document with results', () => {
     // What a request says later takes the place of what it said before.
     for (const bytes of [10, 1000, 2000]) all.take(entry(1, bytes));
     all.take(entry(2, 500));
-    expect(all.progress).toBe('2 rows · 2 round trips');
+    expect(all.progress).toBe('2 rows · 2 requests');
     expect(text()).toContain('2 rows · running');
     all.done(done({ total: big }));
     expect(text()).toBe(`### first · pods · demo
 
-namespace  name  labels      age  version    size
-web        a     app=nginx  120m    84213  2.0 kB
-longer     bcd   app=nginx  120m    84213  2.0 kB
+NAMESPACE  NAME  LABELS      AGE  REVISION    SIZE
+web        a     app=nginx  120m     84213  2.0 kB
+longer     bcd   app=nginx  120m     84213  2.0 kB
 
-2 rows · more follow
+2 rows · more available
 12,700 fetched → 9,901 evaluated → 100 returned
-7 round trips · 312 ms · 2.5 kB · revision 84213 · naive paging: 100 round trips
+7 requests · 312 ms · 2.5 kB · revision 84213 · With a fixed page size: 100 requests
 continue: eyJ2
 `);
     const two = resultsText([all.result, new Collected('Query 2', 0).result], now);
@@ -132,14 +132,12 @@ continue: eyJ2
     all.done(done({ unreadable: [{ key: '/registry/a\u0000', reason: 'unknown' }], total }));
     const lines = text().split('\n');
     expect(lines[0]).toBe('### Query 1 · a\\u202eb');
-    expect(lines[2]).toMatch(/^name +labels/);
+    expect(lines[2]).toMatch(/^NAME +LABELS/);
     expect(lines[3]).toMatch(/^n\\u202e\\x0am /);
     expect(lines[4]).toMatch(/^x{100}… +app/);
-    expect(text()).toContain(
-      'Note: read by pages\\x0a\n1 object left out, which cannot be read:\n',
-    );
+    expect(text()).toContain('Note: read by pages\\x0a\nSkipped 1 unreadable object:\n');
     expect(text()).toContain('\n  /registry/a\\x00: unknown\n');
-    expect(text()).toContain('\n2 rows · all\n');
+    expect(text()).toContain('\n2 rows · complete\n');
   });
 
   it('says what ended a list early', () => {
@@ -164,7 +162,7 @@ continue: eyJ2
         .filter((line) => line.startsWith('web ')),
     ).toHaveLength(MOST_ROWS);
     expect(text()).toContain(
-      '10,002 rows · only the first 10,000 shown: the panel shows and exports all · all',
+      '10,002 rows · complete · only the first 10,000 shown; run it in the panel to see or export all rows',
     );
     expect(text()).not.toContain('last');
   });

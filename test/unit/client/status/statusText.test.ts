@@ -29,13 +29,13 @@ describe('statusView', () => {
       '$(loading~spin) etcd prod · connecting',
     );
     expect(view({ ...connected, probing: true })).toMatchObject({
-      text: '$(loading~spin) etcd prod · probing',
-      label: 'etcd prod: probing',
+      text: '$(loading~spin) etcd prod · checking',
+      label: 'etcd prod: checking',
     });
     expect(view({ state: 'disconnected' }, { trusted: false }).tooltip).toContain(
       'trust this workspace',
     );
-    expect(view(connected, { serverGone: true }).text).toContain('server ended');
+    expect(view(connected, { serverGone: true }).text).toContain('etcd LIST: stopped');
     const failure = { code: 'internal', sentence: 'It was given up.' } as const;
     const ended = view({ state: 'disconnected', failure }, { serverGone: true });
     expect(ended.tooltip).toContain('It was given up');
@@ -52,7 +52,7 @@ describe('statusView', () => {
     expect(tooltip).toContain('etcd 3\\.7\\.3');
     expect(tooltip).toContain('refused &lt;b\\>');
     expect(tooltip).toContain('HTTP 404');
-    expect(tooltip).toContain('Last probe');
+    expect(tooltip).toContain('Last checked');
     expect(label).toContain('HTTP 404');
   });
 
@@ -64,7 +64,7 @@ describe('statusView', () => {
       rangeStream: { answer: 'unknown', reason: problem },
     });
     expect(tooltip.match(/cannot be reached/g)).toHaveLength(1);
-    expect(tooltip).toContain(String.raw`Whether RangeStream is supported is unknown\.`);
+    expect(tooltip).toContain(String.raw`RangeStream support is unknown\.`);
     expect(label).toContain('cannot be reached');
   });
 
