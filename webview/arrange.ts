@@ -7,7 +7,7 @@ import type { Row } from '../server/protocol/model';
 export interface Sort {
   /** Name of the column. */
   readonly column: string;
-  /** Place among the cells of a row, for one of those. */
+  /** Index into the row's cells, for a column of the resource. */
   readonly cell?: number;
   readonly descending: boolean;
 }
@@ -26,7 +26,7 @@ function firstLabels(row: Row): string {
 /** Longest first, in seconds. */
 const units: Readonly<Record<string, number>> = { y: 31_536_000, d: 86_400, h: 3600, m: 60, s: 1 };
 
-/** Of a cell that is a duration, or begins with a number as `3 (2d4h ago)` and `1/2` do; else none. */
+/** The numeric value of a duration, or of a cell that starts with a number, such as `1/2`. */
 function cellValue(text: string): number | undefined {
   if (/^(?:\d+[ydhms])+$/.test(text)) {
     const parts = [...text.matchAll(/(\d+)([ydhms])/g)];

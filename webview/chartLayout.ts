@@ -108,7 +108,7 @@ function labelsOf(groups: readonly Sum[], slot: number, tripsPerBar: number): st
   });
 }
 
-/** Round trips of a run of the history that did not keep all of them; null where all are there. */
+/** The total number of requests if history dropped some of them; otherwise null. */
 export function tripsMade({
   past,
   total,

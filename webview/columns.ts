@@ -3,15 +3,15 @@ import type { ColumnChoice, ListColumns, Row } from '../server/protocol/model';
 import { age, bytes, labelsText, visible } from '../server/protocol/format';
 
 export interface GridColumn {
-  /** Its choice and width are kept by this name. */
+  /** The key under which its visibility and width are saved. */
   readonly id: string;
   /** As kubectl prints it. */
   readonly title: string;
-  /** Place among the cells of a row; absent for what every object has. */
+  /** Index into the row's cells; absent for the columns that all resources have. */
   readonly cell?: number;
   /** The value, exact to the character. */
   readonly copy: (row: Row) => string;
-  /** One line with nothing hidden in it; the value where absent. */
+  /** The text to display; defaults to the copied value. */
   readonly text?: (row: Row, now: number) => string;
 }
 
@@ -19,7 +19,7 @@ export interface GridColumn {
 export const columnClass = ({ id, cell }: GridColumn): string =>
   `cell ${cell === undefined ? id : 'own'}`;
 
-/** Line breaks must not make a row taller, and a name that turns its direction not lie: both are shown. */
+/** Escapes line breaks and direction marks, which could stretch a row or disguise a name. */
 export function cellText({ text, copy }: GridColumn, row: Row, now: number): string {
   return text ? text(row, now) : visible(copy(row));
 }
@@ -58,27 +58,27 @@ export function allColumns(list: ListColumns | null): readonly GridColumn[] {
   return [...before, ...own, ...after];
 }
 
-/** Says how the object is, where its columns have one that does. */
+/** Columns that show an object's status, best first. */
 const states = ['=STATUS', '=PHASE', '=READY'];
 
-/** What is shown however little room there is: name, status and age. */
-export function leastColumns(columns: readonly GridColumn[]): readonly string[] {
+/** The columns shown at any width: name, status and age. */
+export function essentialColumns(columns: readonly GridColumn[]): readonly string[] {
   const has = (id: string): boolean => columns.some((column) => column.id === id);
   const state = states.find(has) ?? columns.find(({ cell }) => cell !== undefined)?.id;
   return ['name', ...(state === undefined ? [] : [state]), 'age'];
 }
 
-const isSaying = (text: string): boolean => !/^(?:<none>|<unset>)?$/.test(text);
+const hasValue = (text: string): boolean => !/^(?:<none>|<unset>)?$/.test(text);
 
-/** What is shown unless a person chose: the most wanted first, without columns that say nothing. */
+/** The default columns, most important first, without the empty ones. */
 export function wantedColumns(
   columns: readonly GridColumn[],
   sample: readonly Row[],
   inOneNamespace: boolean,
 ): readonly string[] {
-  const least = leastColumns(columns);
+  const least = essentialColumns(columns);
   const saying = ({ copy }: GridColumn): boolean =>
-    sample.length === 0 || sample.some((row) => isSaying(copy(row)));
+    sample.length === 0 || sample.some((row) => hasValue(copy(row)));
   const rest = columns.filter(({ id }) => !least.includes(id)).filter(saying);
   const first = ['namespace', '=NODE', 'size'].filter((id) => rest.some((each) => each.id === id));
   const ids = [...new Set([...least, ...first, ...rest.map(({ id }) => id)])];
@@ -109,7 +109,7 @@ export interface ColumnsLayout {
 
 interface Sized {
   readonly column: GridColumn;
-  /** Set by a person. */
+  /** Set by a user. */
   readonly isFixed: boolean;
   readonly width: number;
 }
@@ -139,7 +139,7 @@ function shownIds(
   choice: ColumnChoice | undefined,
   room: Room,
 ): ReadonlySet<string> {
-  const always = leastColumns(sized.map(({ column }) => column));
+  const always = essentialColumns(sized.map(({ column }) => column));
   if (room.isNarrow) return new Set(always);
   if (choice?.shown) return new Set(choice.shown);
   let left = room.width;
@@ -153,7 +153,7 @@ function shownIds(
   return shown;
 }
 
-/** Names give way where there is too little room, and take what they need where there is more. */
+/** The name column shrinks when room is short, and grows first when there is more. */
 function spread(shown: readonly Sized[], { width, isNarrow, needs }: Room): ColumnsLayout {
   const taken = shown.reduce((sum, each) => sum + each.width, 0);
   const left = width - taken;
@@ -171,7 +171,7 @@ function spread(shown: readonly Sized[], { width, isNarrow, needs }: Room): Colu
   );
   return {
     columns: shown.map(({ column }) => column),
-    // What is left over stands behind the last column.
+    // An empty last track takes the remaining width.
     tracks: [...tracks, ...(grows < 0 ? ['minmax(0, 1fr)'] : [])].join(' '),
     width: widths.reduce((sum, each) => sum + each, 0),
   };

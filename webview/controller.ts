@@ -1,4 +1,4 @@
-/** What the person's actions do: requests to the host, and messages to the state. */
+/** Turns user actions into requests to the host and changes of the state. */
 import { CancellationTokenSource } from 'vscode-jsonrpc';
 import type {
   CheckResult,
@@ -11,7 +11,7 @@ import type {
 import type { PanelRequests } from '../server/protocol/panel';
 import { sameQuery } from '../server/protocol/sameQuery';
 import { fillsCacheText, readsAll, weightOf } from '../server/protocol/unlimited';
-import { attempt, failureOf, saysElsewhere } from './failures';
+import { attempt, failureOf, reportOtherConnection } from './failures';
 import { Explainer } from './explainer';
 import type { PanelClient } from '../server/protocol/panelRpc';
 import { Inspector } from './inspector';
@@ -24,8 +24,7 @@ import { emptyQuery } from './query';
 import type { Store } from './store';
 import { whyNoRun } from './texts';
 
-/** So long nothing is typed before it is asked about. */
-const stillMs = 150;
+const debounceMs = 150;
 
 type Start = Omit<Continuation, 'listId'> & { readonly query: ListQuery };
 
@@ -48,25 +47,25 @@ export class Controller {
     private readonly showProblem: (check: CheckResult) => void,
   ) {
     this.checks = new Latest(
-      stillMs,
+      debounceMs,
       (query, token) => rpc.call('check', query, token),
       (query, result) => {
         store.dispatch({ type: 'checked', query, result });
       },
-      // Checking is a courtesy; the run itself says what is wrong.
+      // A failed check is ignored: running the query reports the same problem.
       () => undefined,
     );
     this.names = new Names(store, rpc);
     this.outputs = new Outputs(store, rpc);
-    this.inspector = new Inspector(store, rpc, stillMs);
-    this.explainer = new Explainer(store, rpc, stillMs);
+    this.inspector = new Inspector(store, rpc, debounceMs);
+    this.explainer = new Explainer(store, rpc, debounceMs);
     store.subscribe((state, previous) => {
-      if (previous?.ready) this.askAnew(state, previous);
+      if (previous?.ready) this.refreshAfterChange(state, previous);
     });
   }
 
-  /** What etcd or the query said of something is asked again once they are others. */
-  private askAnew(state: PanelState, previous: PanelState): void {
+  /** Refreshes the check, the token and Explain after the connection or the query changes. */
+  private refreshAfterChange(state: PanelState, previous: PanelState): void {
     const isOther = state.connectionNumber !== previous.connectionNumber;
     const { resource, namespace } = previous.query;
     if (isOther) this.checks.request(state.query, true);
@@ -75,7 +74,7 @@ export class Controller {
     this.explainer.changed(state, previous);
   }
 
-  /** What waits for the person to be still is not asked any more. */
+  /** Cancels debounced requests. */
   dispose(): void {
     this.checks.cancel();
     this.inspector.dispose();
@@ -96,7 +95,7 @@ export class Controller {
     this.checks.request(this.store.state.query);
   }
 
-  /** A query that the host hands over, from a file: as if it had been typed, and Run pressed. */
+  /** Puts a query from the host into the query bar and runs it. */
   runGiven(query: ListQuery, follow: boolean): void {
     this.edit({ ...emptyQuery, ...query });
     void this.run(follow);
@@ -104,19 +103,19 @@ export class Controller {
 
   /** Runs the query of the query bar. */
   async run(follow = false, over: Partial<ListQuery> = {}): Promise<void> {
-    if (!this.canAsk()) return;
+    if (!this.requireConnection()) return;
     const query = { ...this.store.state.query, ...over };
     await this.check({ query, follow, cause: 'fresh', continueToken: '' });
   }
 
-  /** Goes on with the list that is shown. */
-  async goOn(cause: Cause, follow: boolean, continueToken: string): Promise<void> {
+  async continueList(cause: Cause, follow: boolean, continueToken: string): Promise<void> {
     const { run } = this.store.state;
-    if (run && this.canAsk()) await this.check({ query: run.query, follow, cause, continueToken });
+    if (run && this.requireConnection())
+      await this.check({ query: run.query, follow, cause, continueToken });
   }
 
-  /** Says so, when there is nobody to ask: the rows that are shown stay. */
-  private canAsk(): boolean {
+  /** Shows an error if there is no connection. The current rows stay. */
+  private requireConnection(): boolean {
     const sentence = whyNoRun(this.store.state);
     if (sentence === '') return true;
     this.store.dispatch({ type: 'trouble', failure: { code: 'notConnected', sentence } });
@@ -125,19 +124,23 @@ export class Controller {
 
   private async check(start: Start): Promise<void> {
     this.endCounting();
-    const wish = this.runs;
+    const runNumber = this.runs;
     const check = await this.attempt(() => this.rpc.call('check', start.query));
-    if (!check || wish !== this.runs || (start.cause !== 'fresh' && saysElsewhere(this.store)))
+    if (
+      !check ||
+      runNumber !== this.runs ||
+      (start.cause !== 'fresh' && reportOtherConnection(this.store))
+    )
       return;
     this.show(start.query, check);
     if (start.cause === 'fresh' && check.problems.some(({ severity }) => severity === 'error')) {
       this.refuse(start, check);
-    } else if (check.fillsCache) await this.runUnlimited(start, wish, true);
-    else if (check.unlimited) await this.runUnlimited(start, wish);
+    } else if (check.fillsCache) await this.runUnlimited(start, runNumber, true);
+    else if (check.unlimited) await this.runUnlimited(start, runNumber);
     else await this.list(start, false);
   }
 
-  /** Where the query bar states the same, it shows what this check has found. */
+  /** Shows the result of the check, unless the query has changed since. */
   private show(checked: ListQuery, result: CheckResult): void {
     const { query } = this.store.state;
     if (sameQuery(checked, query)) this.store.dispatch({ type: 'checked', query, result });
@@ -149,23 +152,23 @@ export class Controller {
     this.showProblem(check);
   }
 
-  /** Counts, then asks; what fails before the list began is shown as a failure of it. */
-  private async runUnlimited(start: Start, wish: number, fillsCache = false): Promise<void> {
+  /** Counts the keys and asks for confirmation. A failed count is shown as a failed list. */
+  private async runUnlimited(start: Start, runNumber: number, fillsCache = false): Promise<void> {
     this.store.dispatch({ type: 'counting', on: true });
     try {
-      const confirmed = await this.agreed(start.query, fillsCache, () => wish === this.runs);
-      if (wish !== this.runs) return;
+      const confirmed = await this.agreed(start.query, fillsCache, () => runNumber === this.runs);
+      if (runNumber !== this.runs) return;
       this.store.dispatch({ type: 'counting', on: false });
       if (confirmed !== undefined) await this.list(start, confirmed, true);
     } catch (error) {
-      if (wish !== this.runs) return;
+      if (runNumber !== this.runs) return;
       this.store.dispatch({ type: 'counting', on: false });
       const listId = this.begin(start);
       this.store.dispatch({ type: 'refused', listId, failure: failureOf(error) });
     }
   }
 
-  /** Undefined when the list is not to be run, else whether it need not be measured again. */
+  /** Undefined if the user declines; otherwise whether the server may skip its size check. */
   private async agreed(
     query: ListQuery,
     fillsCache: boolean,
@@ -175,7 +178,7 @@ export class Controller {
     const measure = await this.rpc.call('measure', query, this.counting.token);
     if (!wanted()) return undefined;
     const weight = weightOf(measure);
-    // What is too large for the cache is refused with its numbers, and read by nobody.
+    // No need to ask: the server refuses a resource that is too large for the cache.
     if (fillsCache && weight === 'tooHeavy') return true;
     if (!fillsCache && weight !== 'heavy') return weight === 'light';
     const text = fillsCache ? fillsCacheText(query, measure) : readsAll(query, measure);
@@ -207,7 +210,7 @@ export class Controller {
     }
   }
 
-  /** A page that lags makes its list wait; a list that is gone needs no answer. */
+  /** Acknowledges a batch. The server pauses a list when the page falls behind. */
   taken(events: readonly ListEvent[]): void {
     const last = events.at(-1);
     if (!last) return;
@@ -215,7 +218,7 @@ export class Controller {
     this.rpc.call('taken', { listId, seq }).catch(() => undefined);
   }
 
-  /** Makes what was wished for before void: it ends, and its answers are not waited for. */
+  /** Abandons a run that is still being checked or counted. */
   private endCounting(): void {
     this.runs += 1;
     if (!this.store.state.counting) return;
@@ -234,26 +237,26 @@ export class Controller {
 
   nextPage(follow: boolean): void {
     const token = this.store.state.run?.total?.continue ?? '';
-    if (token !== '') void this.goOn('nextPage', follow, token);
+    if (token !== '') void this.continueList('nextPage', follow, token);
   }
 
   /** After a 410 that offered a token: its rows are of a later snapshot. */
   continueAtLatest(): void {
     const { run } = this.store.state;
     const token = run?.failure?.continueToken;
-    if (run && token) void this.goOn('laterSnapshot', run.follow, token);
+    if (run && token) void this.continueList('laterSnapshot', run.follow, token);
   }
 
-  /** After a list broke off: behind its last whole page, whose rows stay. */
+  /** Continues an interrupted list after its last complete page. */
   resume(): void {
     const { run } = this.store.state;
     if (!run?.resume || !canResume(run)) return;
-    void this.goOn('resume', run.follow, run.resume.token);
+    void this.continueList('resume', run.follow, run.resume.token);
   }
 
   /** The same query from its first page, at the latest revision. */
   startAgain(over: Partial<ListQuery> = {}): void {
-    if (!this.canAsk()) return;
+    if (!this.requireConnection()) return;
     const { state } = this.store;
     const { skipUnreadable, ...query } = {
       ...emptyQuery,
@@ -261,7 +264,7 @@ export class Controller {
       ...over,
     };
     this.edit(query);
-    // Leaving objects out was agreed to for this run; the query bar asks for it by itself.
+    // Skipping applies to this run only, so it does not go into the query bar.
     void this.run(state.run?.follow ?? false, { skipUnreadable });
   }
 
@@ -271,7 +274,7 @@ export class Controller {
     this.checks.request(this.store.state.query, true);
   }
 
-  /** The host tells of each change of the status; the answer, which may come after a newer one, says no more. */
+  /** Ignores the response: a status notification may already be newer. */
   async connect(
     how: 'demo' | 'add' | 'disconnect' | PanelRequests['connect']['params'],
   ): Promise<void> {
@@ -294,7 +297,7 @@ export class Controller {
 
   open(row: Row): void {
     const { run } = this.store.state;
-    if (!run || saysElsewhere(this.store)) return;
+    if (!run || reportOtherConnection(this.store)) return;
     const params = {
       row,
       revision: revisionAt(run, indexOfRow(run, row)),
@@ -304,14 +307,14 @@ export class Controller {
     void this.attempt(() => this.rpc.call('openObject', params));
   }
 
-  /** The host asks, and opens what each way took as a document. */
+  /** The host asks for confirmation and opens the comparison as a document. */
   compare(): void {
-    if (!this.canAsk()) return;
+    if (!this.requireConnection()) return;
     const { query } = this.store.state;
     void this.attempt(() => this.rpc.call('compare', query));
   }
 
-  /** Lists what has this label as well. */
+  /** Adds the label to the selector and lists again. */
   filterByLabel(label: string): void {
     const { run, query } = this.store.state;
     const { labelSelector } = run?.query ?? query;
@@ -319,7 +322,7 @@ export class Controller {
     this.startAgain({ labelSelector: [...all, label].join(','), continueToken: '' });
   }
 
-  /** Null for those that there is room for. */
+  /** Null restores the default columns. */
   chooseColumns(resource: string, choice: ColumnChoice | null): void {
     this.store.dispatch({ type: 'columnChoice', resource, choice });
     void this.attempt(() => this.rpc.call('keepColumns', { resource, choice }));
@@ -333,7 +336,7 @@ export class Controller {
     void this.attempt(() => this.rpc.call('showLog', null));
   }
 
-  /** The page hears of the decision as of any other change of trust. */
+  /** The result arrives as a `trusted` notification. */
   manageTrust(): void {
     void this.attempt(() => this.rpc.call('manageTrust', null));
   }

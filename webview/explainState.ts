@@ -6,7 +6,7 @@ import type { ListQuery } from '../server/protocol/model';
 export interface ExplainState {
   readonly given: GivenCost;
   readonly answer: ExplainedList | null;
-  /** What the answer is of. */
+  /** The query that the answer explains. */
   readonly query: ListQuery | null;
   /** A sample is being read. */
   readonly measuring: boolean;
@@ -16,8 +16,8 @@ export interface ExplainState {
 export type ExplainMessage =
   | { readonly type: 'givenCost'; readonly patch: Partial<GivenCost> }
   | { readonly type: 'explaining'; readonly measuring: boolean }
-  /** What was answered is of something else by now. */
-  | { readonly type: 'explainVoid' }
+  /** The answer is out of date. */
+  | { readonly type: 'explainStale' }
   | {
       readonly type: 'explained';
       readonly query: ListQuery;
@@ -39,7 +39,7 @@ export function reduceExplain(explain: ExplainState, message: ExplainMessage): E
       return { ...explain, given: { ...explain.given, ...message.patch } };
     case 'explaining':
       return { ...explain, measuring: message.measuring, failure: null };
-    case 'explainVoid':
+    case 'explainStale':
       return { ...explain, query: null };
     case 'explained': {
       const { query, answer } = message;
@@ -47,7 +47,7 @@ export function reduceExplain(explain: ExplainState, message: ExplainMessage): E
     }
     case 'explainFailed': {
       const { failure } = message;
-      // Who stopped the measuring knows it.
+      // Cancelling is not an error.
       const shown = failure.code === 'cancelled' ? null : failure;
       return { ...explain, measuring: false, failure: shown };
     }
@@ -57,10 +57,10 @@ export function reduceExplain(explain: ExplainState, message: ExplainMessage): E
 const types: ReadonlySet<string> = new Set<ExplainMessage['type']>([
   'givenCost',
   'explaining',
-  'explainVoid',
+  'explainStale',
   'explained',
   'explainFailed',
 ]);
 
-export const isOfExplain = (message: { readonly type: string }): message is ExplainMessage =>
+export const isExplainMessage = (message: { readonly type: string }): message is ExplainMessage =>
   types.has(message.type);

@@ -1,4 +1,4 @@
-/** What the Explain tab asks: the decision as soon as it is looked at, the cost only where it is given or wished. */
+/** Sends the Explain tab's requests. Only Measure reads from etcd. */
 import type { ExplainedList, ExplainParams, GivenCost } from '../server/protocol/explain';
 import type { ConnectionStatus, ListQuery } from '../server/protocol/model';
 import { sameQuery } from '../server/protocol/sameQuery';
@@ -8,7 +8,7 @@ import { Latest } from './latest';
 import type { PanelState } from './state';
 import type { Store } from './store';
 
-/** What an answer hangs on. */
+/** The inputs of an answer. */
 interface Subject {
   readonly query: ListQuery;
   readonly given: GivenCost;
@@ -20,7 +20,7 @@ export class Explainer {
   /** What was asked about last. */
   private asked: Subject | undefined;
   private isUnanswered = false;
-  /** What was known of the etcd when it was last asked. */
+  /** etcd's versions and RangeStream support at the last request. */
   private known = '';
 
   constructor(
@@ -35,7 +35,7 @@ export class Explainer {
         store.dispatch({ type: 'explained', query, answer });
       },
       (error) => {
-        // Where a sample failed, the decision stands.
+        // If only the sample failed, the explanation is still valid.
         this.isUnanswered = !store.state.explain.measuring;
         store.dispatch({ type: 'explainFailed', failure: failureOf(error) });
       },
@@ -47,7 +47,7 @@ export class Explainer {
   }
 
   /**
-   * Asks once the tab is looked at, and anew when what it is about is another by then. Nothing is read
+   * Asks once the tab is looked at, and again when what it is about is another by then. Nothing is read
    * for it.
    */
   changed(state: PanelState, previous?: PanelState): void {
@@ -55,29 +55,29 @@ export class Explainer {
     const isOpened = previous?.tab !== 'explain';
     const isKnown = this.asked !== undefined && isSame(this.asked, subjectOf(state));
     if (!isKnown || (isOpened && this.isUnanswered)) this.ask(state, false, isOpened);
-    else if (this.isLearnt(state)) this.ask(state, false, true);
+    else if (this.hasNewFacts(state)) this.ask(state, false, true);
   }
 
-  /** The API server that is asked about is another. */
+  /** Call this after the Kubernetes version or the feature gates change. */
   again(): void {
     this.asked = undefined;
-    this.store.dispatch({ type: 'explainVoid' });
+    this.store.dispatch({ type: 'explainStale' });
     this.changed(this.store.state);
   }
 
-  /** A probe has ended, or a list has found out more. What was measured stays, also beside a step that is older. */
-  private isLearnt({ status, explain }: PanelState): boolean {
+  /** Whether more is known about etcd now. False if a refresh would discard a measurement. */
+  private hasNewFacts({ status, explain }: PanelState): boolean {
     const isProbing = status.state === 'connected' && status.probing;
     const isMeasured = explain.answer?.estimate !== undefined && explain.given.keys === '';
     if (isProbing || isMeasured || explain.measuring) return false;
-    return this.known !== knownOf(status);
+    return this.known !== etcdFacts(status);
   }
 
   give(patch: Partial<GivenCost>): void {
     this.store.dispatch({ type: 'givenCost', patch });
   }
 
-  /** Reads a bounded sample, which is what the button says. */
+  /** Reads a bounded sample from etcd. */
   measure(): void {
     this.store.dispatch({ type: 'explaining', measuring: true });
     this.ask(this.store.state, true, true);
@@ -87,9 +87,9 @@ export class Explainer {
     if (this.store.state.explain.measuring) this.questions.stop();
   }
 
-  /** The panel can run it to the end as well: so that is told too. */
+  /** Sets `follow`, so that the estimate also covers Fetch all pages. */
   private ask(state: PanelState, measure: boolean, now: boolean): void {
-    this.known = knownOf(state.status);
+    this.known = etcdFacts(state.status);
     if (!measure && state.explain.measuring)
       this.store.dispatch({ type: 'explaining', measuring: false });
     this.asked = subjectOf(state);
@@ -99,8 +99,8 @@ export class Explainer {
   }
 }
 
-/** What the decision may hang on of an etcd that is connected. */
-function knownOf(status: ConnectionStatus): string {
+/** The properties of the connected etcd that affect the explanation. */
+function etcdFacts(status: ConnectionStatus): string {
   if (status.state !== 'connected') return '';
   const { members, rangeStream } = status;
   return [rangeStream.answer, ...members.map(({ version }) => version)].join(' ');

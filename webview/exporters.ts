@@ -23,7 +23,7 @@ export function toCsv(rows: Iterable<Row>): string {
   return `${lines.join('\r\n')}\r\n`;
 }
 
-/** The same of a table of metrics; what is not known is empty. */
+/** Unknown values become empty cells. */
 export function tableToCsv({ columns, rows }: MetricsTable): string {
   const cell = (value: string | number | null): string =>
     typeof value === 'number' ? String(value) : csvCell(value ?? '');

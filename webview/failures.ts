@@ -1,11 +1,11 @@
-/** What the page asks of the host beside its lists: how a failure of it is shown. */
+/** Reports failures of requests other than lists. */
 import { isElsewhere } from './run';
 import { nameOf } from './state';
 import type { Store } from './store';
-import { ofAnother } from './texts';
+import { otherConnectionText } from './texts';
 import { failureIn, type Failure } from '../server/protocol/errors';
 
-/** What fails is shown; undefined then. A person who closed a prompt knows it: nothing is shown. */
+/** Shows a failure and returns undefined. A cancellation is not shown. */
 export async function attempt<T>(store: Store, action: () => Promise<T>): Promise<T | undefined> {
   try {
     return await action();
@@ -16,11 +16,11 @@ export async function attempt<T>(store: Store, action: () => Promise<T>): Promis
   }
 }
 
-/** Says so, when the rows shown are not of the etcd that would be asked. */
-export function saysElsewhere(store: Store): boolean {
+/** Shows an error and returns true if the rows came from another connection. */
+export function reportOtherConnection(store: Store): boolean {
   const { run, status } = store.state;
   if (!run || !isElsewhere(run, status)) return false;
-  const sentence = ofAnother(run, nameOf(status));
+  const sentence = otherConnectionText(run, nameOf(status));
   store.dispatch({ type: 'trouble', failure: { code: 'notConnected', sentence } });
   return true;
 }

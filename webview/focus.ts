@@ -1,9 +1,9 @@
-/** Keeps the focus in the page when what holds it is switched off or taken away. */
+/** Moves the focus when the focused control is disabled or removed. */
 
 export interface FocusStops {
   /** Takes the focus while something runs. */
   readonly stop: HTMLElement;
-  /** Where it goes else, the first that takes it. */
+  /** Fallbacks, in order. */
   readonly rest: readonly HTMLElement[];
 }
 
@@ -11,7 +11,7 @@ const canTake = (element: HTMLElement): boolean =>
   element.isConnected && !element.hasAttribute('disabled') && element.closest('[hidden]') === null;
 
 export class FocusKeeper {
-  /** From where the focus went to Stop. */
+  /** The control that had the focus before Stop. */
   private origin: HTMLElement | null = null;
   /** What had the focus last. */
   private last: HTMLElement | null = null;
@@ -20,7 +20,7 @@ export class FocusKeeper {
     document.addEventListener('focusin', ({ target }) => {
       if (target instanceof HTMLElement) this.last = target;
     });
-    // A question of VS Code gives the focus back to the page and to nothing in it.
+    // After a VS Code dialog, the focus returns to the page but not to a control.
     window.addEventListener('focus', () => {
       const { last } = this;
       const isLost = document.activeElement === document.body;
@@ -33,7 +33,7 @@ export class FocusKeeper {
     if (!(held instanceof HTMLElement) || held === document.body) return;
     if (canTake(held)) {
       if (held !== this.stops.stop) this.origin = null;
-      // What was taken out and put back elsewhere has lost it.
+      // An element loses the focus when it moves in the DOM.
       if (document.activeElement === document.body) held.focus({ preventScroll: true });
       return;
     }

@@ -1,4 +1,4 @@
-/** What the token inspector asks: of a pasted text, or of fields as edited. */
+/** Decodes pasted tokens and encodes edited fields. */
 import type { TokenFacts } from '../server/protocol/model';
 import { failureOf } from './failures';
 import type { PanelClient } from '../server/protocol/panelRpc';
@@ -47,7 +47,7 @@ export class Inspector {
     this.questions.request(fields);
   }
 
-  /** The answer may be another by now: it is of a resource, a namespace and a connection. */
+  /** Call this after the resource, namespace or connection changes. */
   askAgain(): void {
     const { text, edited } = this.store.state.token;
     if (edited) this.questions.request(edited);

@@ -1,7 +1,7 @@
 import { CancellationTokenSource, type CancellationToken } from 'vscode-jsonrpc';
 
 /**
- * Asks after things have been still for a while, and hands on only the newest question's answer.
+ * Debounces requests and delivers only the newest response.
  */
 export class Latest<Q, A> {
   private timer: ReturnType<typeof setTimeout> | undefined;
@@ -14,7 +14,7 @@ export class Latest<Q, A> {
     private readonly fail: (error: unknown) => void,
   ) {}
 
-  /** A newer question ends older ones, and makes their answers void at once. */
+  /** Cancels the previous request and ignores its response. */
   request(question: Q, now = false): void {
     this.cancel();
     const { newest } = this;
@@ -32,7 +32,7 @@ export class Latest<Q, A> {
     else this.timer = setTimeout(go, this.delayMs);
   }
 
-  /** Ends the question, whose answer is then a failure. */
+  /** Cancels the request and reports it as failed. */
   stop(): void {
     this.newest.cancel();
   }

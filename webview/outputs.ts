@@ -1,7 +1,7 @@
 /** What leaves the page: copies, files, and texts that open as documents. */
 import type { ListQuery, QueryCommands, Row } from '../server/protocol/model';
 import type { ExportFormat } from '../server/protocol/panel';
-import { attempt, saysElsewhere } from './failures';
+import { attempt, reportOtherConnection } from './failures';
 import { fileName, toCsv, toJson, toNdjson, toReceipt } from './exporters';
 import type { PanelClient } from '../server/protocol/panelRpc';
 import type { Store } from './store';
@@ -25,13 +25,12 @@ export class Outputs {
     void attempt(this.store, () => this.rpc.call('copy', { text, what }));
   }
 
-  /** With its formats where the page may write them; the extension can write text alone. */
+  /** Copies text and HTML if the browser allows it; otherwise the host copies the text. */
   copyTable({ text, html }: CopiedTable, what: string): void {
     const written = writeClipboard({ 'text/plain': text, 'text/html': html });
     void attempt(this.store, () => this.rpc.call('copy', { text, what, written }));
   }
 
-  /** Of another query than that of the run. */
   async copyCommandOf(query: ListQuery, which: keyof QueryCommands, what: string): Promise<void> {
     const commands = await attempt(this.store, () => this.rpc.call('commands', query));
     if (commands) this.copy(commands[which], what);
@@ -39,8 +38,8 @@ export class Outputs {
 
   async copyCommand(which: keyof QueryCommands, what: string): Promise<void> {
     const { run, query } = this.store.state;
-    // They name the endpoints that are connected.
-    if (run && !run.commands && saysElsewhere(this.store)) return;
+    // Commands contain the endpoints of the current connection.
+    if (run && !run.commands && reportOtherConnection(this.store)) return;
     const asked = run ? { ...run.query, follow: run.follow } : query;
     const commands =
       run?.commands ?? (await attempt(this.store, () => this.rpc.call('commands', asked)));

@@ -64,7 +64,7 @@ function listeners(store: Store, controller: () => Controller): PanelListeners {
   };
 }
 
-/** The rows with the empty state that stands for them before the first run. */
+/** The grid, or the empty state before the first run. */
 function rowsPart(empty: View, grid: Grid): View {
   return {
     element: h('div', { class: 'rows-part' }, empty.element, grid.element),

@@ -1,4 +1,4 @@
-/** What stands at each position of the grid: a row, or the divider before a later snapshot. */
+/** Maps grid positions to rows, and to dividers between revisions. */
 import type { Row } from '../server/protocol/model';
 import { matches } from './arrange';
 import type { Snapshot } from './run';

@@ -31,7 +31,7 @@ export interface Snapshot {
   readonly before: string | null;
 }
 
-/** Where a list that broke off goes on: behind its last whole page. */
+/** The end of the last complete page, where an interrupted list resumes. */
 export interface Resume {
   readonly token: string;
   /** Rows of the run up to there. */
@@ -45,7 +45,7 @@ export interface Run {
   readonly connection: string;
   /** Its number: rows of two connections are never one list. Null for a run of the history. */
   readonly connectionNumber: number | null;
-  /** As a person wrote it. Where the list goes on is said by `total.continue`. */
+  /** As the user wrote it. The next page's token is in `total.continue`. */
   readonly query: ListQuery;
   readonly follow: boolean;
   readonly phase: Phase;
@@ -63,7 +63,7 @@ export interface Run {
   readonly rowsBefore: number;
   /** Sum of the lists before this one. */
   readonly before: TotalEntry | null;
-  /** Of all lists of the run; null until one has said its totals. */
+  /** Totals of all lists of the run; null until the first totals arrive. */
   readonly total: TotalEntry | null;
   /** Of the list that is running or ran last; null before its first whole page. */
   readonly resume: Resume | null;
@@ -71,7 +71,7 @@ export interface Run {
   readonly unreadable: readonly UnreadableEntry[];
   readonly failure: Failure | null;
   readonly commands: QueryCommands | null;
-  /** What the cells of its rows are; null before the list has said it. */
+  /** Null until the server sends the columns. */
   readonly columns: ListColumns | null;
   /** Storage roots that hold keys, where the one that was listed holds none. */
   readonly otherRoots: readonly string[];
@@ -117,7 +117,7 @@ export function freshRun(
   };
 }
 
-/** A list that goes on with a run, whose query it keeps. */
+/** A list that continues a run with the same query. */
 export interface Continuation {
   readonly listId: string;
   readonly continueToken: string;
@@ -125,7 +125,6 @@ export interface Continuation {
   readonly cause: Cause;
 }
 
-/** The run goes on with another list. */
 export function continuedRun(
   before: Run,
   { listId, continueToken, follow, cause }: Continuation,
@@ -151,7 +150,7 @@ export function continuedRun(
   };
 }
 
-/** Rows of the page that broke off come again. Its cost stands: it was paid. */
+/** Drops the rows of the incomplete page, which is read again. Its cost still counts. */
 function upToResume(run: Run): Run {
   const { resume, total } = run;
   if (!resume) return run;
@@ -198,7 +197,7 @@ function firstRows(chunks: Run['rowChunks'], count: number): Run['rowChunks'] {
   return kept;
 }
 
-/** Failures that say nothing against the next page. */
+/** Transient failures, after which a list can resume. */
 const passing: ReadonlySet<string> = new Set<Failure['code']>([
   'etcd',
   'timeout',
@@ -206,7 +205,6 @@ const passing: ReadonlySet<string> = new Set<Failure['code']>([
   'notConnected',
 ]);
 
-/** Whether a list that broke off can go on where it was. */
 export function canResume(run: Run): boolean {
   const { resume, failure, phase, past, rowCount } = run;
   if (past || !resume || rowCount < resume.rows) return false;
@@ -243,11 +241,11 @@ export function isElsewhere(run: Run, status: ConnectionStatus): boolean {
 export const isRunning = (run: Run | null): run is RunningRun =>
   run !== null && (run.phase === 'running' || run.phase === 'stopping');
 
-/** Whether this is another list than that. Runs of the history have no id, and never change. */
+/** Runs from history have no id, so they are compared by identity. */
 export const isOtherList = (run: Run, previous: Run | null): boolean =>
   run.past ? run !== previous : run.listId !== previous?.listId;
 
-/** Whether a list ended between two looks, which may be a whole list apart. */
+/** Whether a list ended since the last frame. It may also have started since then. */
 export const hasEnded = (run: Run, previous: Run | null): boolean =>
   !isRunning(run) && (isRunning(previous) || isOtherList(run, previous));
 

@@ -73,7 +73,7 @@ export function afterDone(run: Run, listId: string, done: ListDone): Run {
   };
 }
 
-/** The snapshot that had no revision yet is of this one. */
+/** Fills in the revision of a snapshot that has none yet. */
 function named(snapshots: readonly Snapshot[], revision: string | null): readonly Snapshot[] {
   if (revision === null || snapshots.every((each) => each.revision !== null)) return snapshots;
   return snapshots.map((each) => (each.revision === null ? { ...each, revision } : each));
@@ -88,7 +88,7 @@ export function afterRefusal(run: Run, listId: string, failure: Failure): Run {
 /** No reply comes any more, whatever ended it. */
 function ended(run: Run, failure: Failure | undefined): Run {
   const cancelled = failure?.code === 'cancelled';
-  // Whoever pressed Stop knows why it ended.
+  // Show the reason only if the user did not press Stop.
   const reason = cancelled && run.phase !== 'stopping' ? [failure.sentence] : [];
   return {
     ...run,

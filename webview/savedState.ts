@@ -22,7 +22,7 @@ const SavedState = record({
 });
 export type SavedState = TypeOf<typeof SavedState>;
 
-/** Undefined where there is none of ours; another version of the panel may have kept it. */
+/** Undefined if nothing valid was saved, for example by another version. */
 export function readSaved(api: VsCodeApi): SavedState | undefined {
   const checked = check(SavedState, api.getState());
   return 'value' in checked ? checked.value : undefined;

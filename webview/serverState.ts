@@ -1,10 +1,10 @@
-/** What the end of the language server, and that it runs again, change in the state. */
+/** State changes when the language server stops or restarts. */
 import { serverEnded, type Failure } from '../server/protocol/errors';
 import { isRunning, type Run } from './run';
 import { afterRefusal } from './runEvents';
 import type { PanelState } from './state';
 
-/** Whether the failed list that is shown says that the server is gone: it need not be said again. */
+/** Whether the list's error already reports the stop, so that no banner is needed. */
 export function saysServerGone({ run, serverFailure }: PanelState): boolean {
   if (!run || run.past || !run.failure) return false;
   return run.failure.sentence === serverFailure?.sentence;
@@ -15,12 +15,12 @@ const runsAgain: Failure = {
   sentence: 'The language server restarted during this list. The rows shown are still valid.',
 };
 
-/** That its server ended may be told of a list before it is told of all. */
+/** A list may fail before the `serverGone` notification arrives. */
 const wasUnanswered = (run: Run | null): boolean =>
   run !== null && !run.past && run.failure?.sentence === serverEnded.sentence;
 
 export function afterServer(state: PanelState, recovered: boolean, failure?: Failure): PanelState {
-  // It answers before this is said: a list may run on it by then.
+  // A new list may already be running when this notification arrives.
   if (recovered) return state.server === 'gone' ? afterRecovery(state) : state;
   const ended: Failure = failure ?? {
     code: 'internal',

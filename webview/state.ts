@@ -20,7 +20,7 @@ import { afterDone, afterEvents, afterRefusal } from './runEvents';
 import type { SavedState } from './savedState';
 import { afterRecovery, afterServer } from './serverState';
 import {
-  isOfExplain,
+  isExplainMessage,
   nothingExplained,
   reduceExplain,
   type ExplainMessage,
@@ -28,7 +28,7 @@ import {
 } from './explainState';
 import {
   emptyToken,
-  isOfToken,
+  isTokenMessage,
   reduceToken,
   type TokenMessage,
   type TokenState,
@@ -48,7 +48,7 @@ export interface PanelState {
   readonly moreOpen: boolean;
   /** Whether the numbers of a run are all shown, with its chart in full size. */
   readonly detailsOpen: boolean;
-  /** The request that a person chose in the chart, by its number; another object for each choice. */
+  /** The request that a user chose in the chart, by its number; another object for each choice. */
   readonly request: { readonly n: number } | null;
   readonly tab: PanelTab;
   readonly run: Run | null;
@@ -61,12 +61,12 @@ export interface PanelState {
   readonly serverFailure: Failure | null;
   /** What failed outside of a list: connecting, opening, saving. */
   readonly trouble: Failure | null;
-  /** What a read without a limit would bring is being counted, or the person is asked about it. */
+  /** An unlimited list is being counted, or waits for confirmation. */
   readonly counting: boolean;
   readonly watchCaches: readonly WatchCacheInfo[];
-  /** What the person chose of the columns of each resource. */
+  /** What the user chose of the columns of each resource. */
   readonly columnChoices: PanelStart['columnChoices'];
-  /** Grows with each connection and loss of it: what was asked of an earlier one is void. */
+  /** Increases whenever the connection changes, so that stale responses can be dropped. */
   readonly connectionNumber: number;
 }
 
@@ -186,9 +186,10 @@ export function reduce(state: PanelState, message: Message): PanelState {
 }
 
 function reducePart(state: PanelState, message: PartMessage): PanelState {
-  if (isOfToken(message)) return { ...state, token: reduceToken(state.token, message) };
-  if (isOfExplain(message)) return { ...state, explain: reduceExplain(state.explain, message) };
-  return isOfRun(message) ? reduceRun(state, message) : reduceHost(state, message);
+  if (isTokenMessage(message)) return { ...state, token: reduceToken(state.token, message) };
+  if (isExplainMessage(message))
+    return { ...state, explain: reduceExplain(state.explain, message) };
+  return isRunMessage(message) ? reduceRun(state, message) : reduceHost(state, message);
 }
 
 type PartMessage = RunMessage | HostMessage | TokenMessage | ExplainMessage;
@@ -203,13 +204,13 @@ const runTypes: ReadonlySet<string> = new Set<RunMessage['type']>([
   'server',
 ]);
 
-const isOfRun = (message: RunMessage | HostMessage): message is RunMessage =>
+const isRunMessage = (message: RunMessage | HostMessage): message is RunMessage =>
   runTypes.has(message.type);
 
 function reduceHost(state: PanelState, message: HostMessage): PanelState {
   switch (message.type) {
     case 'started':
-      return begunPage(state, message.start);
+      return afterStart(state, message.start);
     case 'status':
       return afterStatus(state, message.status);
     case 'connections':
@@ -246,7 +247,7 @@ const interrupted: Failure = {
   sentence: 'The panel was reloaded, which stopped the list. Its requests are in History.',
 };
 
-function begunPage(state: PanelState, { interrupted: isCut, ...start }: PanelStart): PanelState {
+function afterStart(state: PanelState, { interrupted: isCut, ...start }: PanelStart): PanelState {
   const trouble = isCut ? interrupted : null;
   return { ...state, ...start, ...withConnection(state, start), trouble, ready: true };
 }
@@ -282,7 +283,7 @@ type Begin = Extract<Message, { type: 'run' }>;
 function begun(state: PanelState, message: Begin): PanelState {
   return {
     ...state,
-    // What could not even be counted is shown as a run that failed.
+    // A failed count also starts a run, so the server may still be down.
     server: state.server === 'gone' ? 'gone' : 'up',
     trouble: null,
     counting: false,
@@ -299,19 +300,19 @@ function started({ run, status }: PanelState, message: Begin): Run {
   return continuedRun(run, message);
 }
 
-/** What is not of a list gives way to one. */
+/** Starting a list leaves the Token and Metrics tabs. */
 const ofLists = (tab: PanelTab): PanelTab => (tab === 'token' || tab === 'metrics' ? 'rows' : tab);
 
-/** What the check said stands until it says it anew, so that nothing flickers while typing. */
+/** Keeps the last check until the next arrives, so that nothing flickers while typing. */
 function edited(state: PanelState, patch: Partial<ListQuery>): PanelState {
-  const start = startsAnew(state, patch) ? { continueToken: '' } : {};
-  // A query that a person edits is a list again.
+  const start = dropsToken(state, patch) ? { continueToken: '' } : {};
+  // A query that a user edits is a list again.
   const query = { ...state.query, ...start, named: undefined, ...patch };
   return { ...state, query };
 }
 
 /** A token that was run belongs to that list: once its query is changed, the next list begins at its start. */
-function startsAnew({ query, run }: PanelState, patch: Partial<ListQuery>): boolean {
+function dropsToken({ query, run }: PanelState, patch: Partial<ListQuery>): boolean {
   const names = Object.keys(patch) as (keyof ListQuery)[];
   return (
     run?.query.continueToken === query.continueToken &&

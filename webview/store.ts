@@ -1,4 +1,4 @@
-/** Holds the state and tells the views of it, at most once a frame. */
+/** Holds the state and updates the views, at most once a frame. */
 import { reduce, type Message, type PanelState } from './state';
 
 export type Subscriber = (state: PanelState, previous: PanelState | null) => void;

@@ -1,4 +1,4 @@
-/** Rows as a table that a person pastes elsewhere. */
+/** Rows as a table that a user pastes elsewhere. */
 import type { Row } from '../server/protocol/model';
 import { visible } from '../server/protocol/format';
 import type { GridColumn } from './columns';

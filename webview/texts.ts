@@ -1,4 +1,4 @@
-/** Small decisions about texts, apart from the document. */
+/** Messages that depend on the state. */
 import type { Failure } from '../server/protocol/errors';
 import type { ListQuery } from '../server/protocol/model';
 import type { Run } from './run';
@@ -7,7 +7,7 @@ import type { PanelState } from './state';
 /** Characters shown on either side of the offending ones. */
 const around = 24;
 
-/** The typed text cut to the surroundings of the offence: before, offending, after. */
+/** The text before, in and after an error, shortened on both sides. */
 export function excerpt(
   text: string,
   start: number,
@@ -24,14 +24,14 @@ export function excerpt(
   ];
 }
 
-/** Half of the limit, and never none. */
+/** Half of the limit, at least 1; 500 if there is no limit. */
 export function smallerLimit(limit: string): string {
   const value = /^\d+$/.test(limit) ? Number(limit) : 0;
   return String(value === 0 ? 500 : Math.max(1, Math.floor(value / 2)));
 }
 
-/** What to run in place of a list that was too large: no page makes a watch cache smaller. */
-export function lessThan({ limit, serveFrom }: ListQuery): {
+/** A retry for a list that was too large. A smaller limit does not help a watch cache. */
+export function smallerQuery({ limit, serveFrom }: ListQuery): {
   readonly text: string;
   readonly over: Partial<ListQuery>;
 } {
@@ -46,8 +46,8 @@ export function noCommand(what: string): Failure {
   return { code: 'badRequest', sentence };
 }
 
-/** Why what was read over one connection is not gone on with on another. */
-export function ofAnother({ past, connection }: Run, connected: string): string {
+/** The error for continuing a run on another connection. */
+export function otherConnectionText({ past, connection }: Run, connected: string): string {
   if (past) {
     return `This run is from "${connection}". Connect to it, or run again to list from "${connected}".`;
   }

@@ -9,7 +9,7 @@ export interface TokenFields {
 }
 
 export interface TokenState {
-  /** As pasted; of edited fields the token that they make, empty while they make none. */
+  /** The pasted text, or the token encoded from the edited fields; empty if they are invalid. */
   readonly text: string;
   readonly facts: TokenFacts | null;
   /** The fields as edited; null while they are those of the pasted token. */
@@ -66,5 +66,5 @@ const types: ReadonlySet<string> = new Set<TokenMessage['type']>([
   'tokenFailed',
 ]);
 
-export const isOfToken = (message: { readonly type: string }): message is TokenMessage =>
+export const isTokenMessage = (message: { readonly type: string }): message is TokenMessage =>
   types.has(message.type);

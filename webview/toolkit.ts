@@ -1,4 +1,4 @@
-/** The one place that knows the component library; its successor costs this file. */
+/** Wraps the component library, so that replacing it changes only this file. */
 import {
   provideVSCodeDesignSystem,
   vsCodeButton,
@@ -169,7 +169,7 @@ export function dropdown<V extends string>(
   };
 }
 
-/** A ring that turns while something runs; decoration only, the words stand beside it. */
+/** A decorative spinner. */
 export function progressRing(): HTMLElement {
   return create('vscode-progress-ring', { 'aria-hidden': 'true' });
 }

@@ -71,7 +71,7 @@ function costText(run: Run, counting: boolean): string {
 export function totalsText(run: Run, counting = false): TotalsText {
   const { total } = run;
   const counts = countsOf(run);
-  // What a watch cache goes over was not read from etcd.
+  // A watch cache scans objects in memory, not in etcd.
   const isCached = total?.servedBy === 'watchcache';
   const naive = isRunning(run) || isCached ? null : (total?.naiveRequests ?? null);
   return {

@@ -103,7 +103,7 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
   async open(params: OpenObjectParams, token: CancellationToken): Promise<void> {
     const object = await this.read(params, token);
     if (isOver(token)) return;
-    // Unlike that of a document which VS Code brings back from an earlier session.
+    // Keeps the URI distinct from documents restored from an earlier session.
     const query = randomUUID();
     const uri = Uri.from({ scheme: objectScheme, path: objectPath(object.title), query });
     const shown = { uri, object, params };
@@ -147,7 +147,7 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     const name = uri.toString();
     const isMasked = (): boolean => this.shown.get(name)?.object.masked === true;
     if (!isMasked()) return;
-    // It may be wanted long after another connection was opened.
+    // The user may have switched connections since the object was opened.
     const again = { ...params, connectionNumber: object.connectionNumber, reveal: true };
     const open = await this.read(again);
     if (!isMasked()) return;
@@ -158,7 +158,7 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
   }
 }
 
-/** Asked anew each time: it may become true while something is waited for. */
+/** A function, so that TypeScript does not narrow the value across an `await`. */
 function isOver({ isCancellationRequested }: CancellationToken): boolean {
   return isCancellationRequested;
 }

@@ -26,7 +26,7 @@ export function objectPath(title: string): string {
   return `/${short.replace(/^\/+/, '') || 'object'}.yaml`;
 }
 
-/** What a sentence calls the object. */
+/** The object's name in messages. */
 export function objectName(title: string): string {
   return title.replace(/\.yaml$/, '');
 }

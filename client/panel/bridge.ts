@@ -27,7 +27,7 @@ type Params<M extends keyof PanelRequests> = PanelRequests[M]['params'];
 
 /** What only VS Code can do. */
 export interface Workbench {
-  /** `text` is null where only the person is to be told. */
+  /** `text` is null if the page has copied it already. */
   copy(text: string | null, what: string): Promise<void>;
   /** Answers whether a file was chosen and written. */
   save(params: Params<'export'>): Promise<boolean>;
@@ -35,7 +35,7 @@ export interface Workbench {
   openMetricsText(params: Params<'openMetricsText'>): Promise<void>;
   /** Opens VS Code's own view of workspace trust; what is decided there comes by the status. */
   manageTrust(): Promise<void>;
-  /** `fillsCache`: what is agreed to is a watch cache. */
+  /** `fillsCache` is true when the prompt is about filling a watch cache. */
   confirm(text: string, fillsCache: boolean): Promise<boolean>;
   /** Cancelling the token ends the etcd call; no editor opens after that. */
   openObject(params: Params<'openObject'>, token: CancellationToken): Promise<void>;
@@ -43,11 +43,11 @@ export interface Workbench {
   compare(query: ListQuery, token: CancellationToken): Promise<void>;
 }
 
-/** What the page is to run, as if the person had typed it. */
+/** What the page is to run, as if the user had typed it. */
 export interface GivenQuery {
   readonly query: ListQuery;
   readonly follow: boolean;
-  /** Told of each end of this very list, also when it is run again in the panel. */
+  /** Called each time this query finishes, also when it is run again in the panel. */
   readonly onEnd: (ended: Partial<Pick<ListDone, 'total' | 'failure'>>) => void;
 }
 
@@ -61,18 +61,18 @@ export interface BridgeSetup {
   readonly everywhere: Memory;
   readonly workbench: Workbench;
   readonly log: (text: string) => void;
-  /** Gives the panel the focus back that a question of VS Code took; not to a panel in the background. */
+  /** Refocuses the active panel after a VS Code dialog. */
   readonly focus: () => void;
 }
 
 export class Bridge {
-  /** Of the page that is there; another one for each time it is loaded. */
+  /** Replaced each time the page loads. */
   private page: PanelServer | undefined;
   private readonly runs: Runs;
   private readonly history: History;
   private readonly columnChoices: ColumnChoices;
   private readonly subscriptions: readonly Subscription[];
-  /** For a page that is not ready yet; of each kind the newest. */
+  /** The newest notification of each kind, queued until the page is ready. */
   private readonly waiting = new Map<keyof PanelNotifications, () => void>();
   /** Whether the page knows what it starts with. */
   private ready = false;
@@ -143,7 +143,7 @@ export class Bridge {
     this.whenReady('runQuery', { query, follow });
   }
 
-  /** Nothing that the page asked for goes on without it, and nothing more is begun. */
+  /** Cancels all pending requests of the page. */
   dispose(): void {
     this.disposed = true;
     this.page?.dispose();
@@ -206,7 +206,7 @@ export class Bridge {
     };
   }
 
-  /** The person may be asked meanwhile, outside of the page. */
+  /** Restores the focus after a request that may open a dialog. */
   private asking<T>(answer: Promise<T>): Promise<T> {
     return answer.finally(() => {
       if (!this.disposed) this.setup.focus();
@@ -278,7 +278,7 @@ export class Bridge {
 
 const nothing = (): null => null;
 
-/** A list that goes on with another is not what was given. */
+/** A later page does not count as the given query. */
 function isOf(given: GivenQuery, { query, follow, position }: ListParams): boolean {
   return !position && given.follow === follow && sameQuery(given.query, query);
 }

@@ -1,4 +1,4 @@
-/** Which columns a person chose for each resource, and how wide. Kept for all workspaces. */
+/** Which columns a user chose for each resource, and how wide. Kept for all workspaces. */
 import { ColumnChoice } from '../../server/protocol/model';
 import { fits } from '../../server/protocol/schema';
 import type { Memory } from '../common/memory';

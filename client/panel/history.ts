@@ -4,7 +4,7 @@ import { fits } from '../../server/protocol/schema';
 import type { Memory } from '../common/memory';
 
 export const maxRuns = 50;
-/** Of one run: half from its begin, half from its end. */
+/** Requests kept for each run: half from the start, half from the end. */
 export const maxRequests = 200;
 /** Of all runs together, in UTF-16 units of JSON. */
 export const maxSize = 512 * 1024;
@@ -14,13 +14,13 @@ export const historyKey = 'etcdList.history';
 export class History {
   constructor(private readonly memory: Memory) {}
 
-  /** Newest first. An earlier version may have kept another form, and a person may have edited the file. */
+  /** Newest first. An earlier version may have kept another form, and a user may have edited the file. */
   entries(): readonly HistoryEntry[] {
     const kept = this.memory.get(historyKey);
     return Array.isArray(kept) ? kept.filter((entry) => fits(HistoryEntry, entry)) : [];
   }
 
-  /** A list that went on takes the place of what was put down of it before: it began at the same time. */
+  /** A continued list replaces its earlier entry, which has the same start time. */
   async add(entry: HistoryEntry): Promise<readonly HistoryEntry[]> {
     const others = this.entries().filter(({ at }) => !(entry.isContinued && at === entry.at));
     const entries = bounded([entry, ...others]);

@@ -44,7 +44,7 @@ export class ListPanel implements WebviewPanelSerializer {
     });
   }
 
-  /** To be called once the language server knows of another API server that is asked about. */
+  /** Call this after the language server receives a new Kubernetes version or feature gates. */
   explainAnew(): void {
     this.withBridge((bridge) => {
       bridge.explainAnew();

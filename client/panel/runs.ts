@@ -1,4 +1,4 @@
-/** The lists that one panel runs, as they are put down in the history. */
+/** Runs the panel's lists and records them in the history. */
 import type { CancellationToken } from 'vscode';
 import type {
   HistoryEntry,
@@ -13,7 +13,7 @@ import type { LspCaller } from '../lsp/lspClient';
 import { maxRequests } from './history';
 
 interface Run {
-  /** What the lists before this one put down, when this one goes on with them. */
+  /** The history entry that this list continues. */
   readonly before: HistoryEntry | undefined;
   /** Only as many as a history entry keeps. */
   readonly requests: RequestEntry[];
@@ -28,7 +28,7 @@ export class Runs {
 
   constructor(
     private readonly lsp: LspCaller,
-    /** `connection` is asked at the begin, `record` told at the end. */
+    /** `connection` is called at the start of a list, `record` at the end. */
     private readonly history: {
       readonly connection: () => string;
       readonly record: (entry: HistoryEntry) => void;
@@ -51,7 +51,7 @@ export class Runs {
       this.history.record(entry);
       return done;
     } catch (error) {
-      // What was refused has read nothing: another try goes on with the same rows.
+      // A refused list read nothing, so a retry continues the same entry.
       if (before) this.last = { listId, entry: before };
       throw error;
     } finally {
@@ -67,7 +67,7 @@ export class Runs {
     return { before: last.entry, requests: [...requests], bytes };
   }
 
-  /** Puts down what the history keeps. Answers whether the event belongs to one of these lists. */
+  /** Records finished requests. Returns whether the event belongs to one of these lists. */
   take({ listId, body }: ListEvent): boolean {
     const run = this.running.get(listId);
     if (run && body.kind === 'request' && body.done) {

@@ -1,4 +1,4 @@
-/** The panel's reach into VS Code: clipboard, files, questions. */
+/** VS Code services for the panel: clipboard, files and dialogs. */
 import { homedir } from 'node:os';
 import { commands, env, Uri, window, workspace } from 'vscode';
 import type { LogOutputChannel } from 'vscode';

@@ -1,4 +1,4 @@
-/** Whether lists can be run now; a person who is not connected may connect first. */
+/** Whether lists can be run now; a user who is not connected may connect first. */
 import { untrusted } from '../connections/connections';
 import { refused } from '../lsp/failure';
 import type { StatusFacts } from '../status/statusText';
@@ -12,7 +12,7 @@ const buttons: Readonly<Record<ConnectWay, string>> = {
 };
 
 export interface Access {
-  /** Asked anew each time. */
+  /** Asked again each time. */
   facts(): StatusFacts;
   /** Resolves with the action that was chosen. */
   ask(text: string, ...actions: string[]): Promise<string | undefined>;
@@ -20,7 +20,7 @@ export interface Access {
   connect(way: ConnectWay): PromiseLike<unknown>;
 }
 
-/** False when the person did not connect. Throws a sentence when nothing could be connected now. */
+/** False when the user did not connect. Throws a sentence when nothing could be connected now. */
 export async function canRun(access: Access): Promise<boolean> {
   const { status, trusted } = access.facts();
   if (status.state === 'connected') return true;

@@ -1,10 +1,10 @@
-/** Gathers what a list brings, for its text. */
+/** Collects the events of a list for the results document. */
 import type { ListDone, ListEvent, Row, TotalEntry } from '../../server/protocol/model';
 import { counted } from '../../server/protocol/format';
 import { joined } from './receiptText';
 import type { Result } from './resultText';
 
-/** Notices kept; a list may tell of each page. */
+/** A list may send a notice for every page. */
 const MOST_NOTICES = 20;
 
 export class Collected {
@@ -51,13 +51,12 @@ export class Collected {
     this.end(failure?.sentence ?? '');
   }
 
-  /** It ended without totals; empty for no sentence. */
+  /** Ends the list with a message, which may be empty. */
   end(sentence: string): void {
     this.ending = sentence;
     this.isRunning = false;
   }
 
-  /** How far it is, for a person who waits. */
   get progress(): string {
     return joined([counted(this.rowCount, 'row'), counted(this.bytesOf.size, 'request')]);
   }

@@ -28,7 +28,7 @@ export function continued(
   return { kind: 'nothingLeft', sentence };
 }
 
-/** The same for one query alone, where nothing left is a reason not to run it. */
+/** Like `continued`, but throws if nothing is left to fetch. */
 export function continuedAlone(
   one: Runnable,
   outcomeOf: (index: number) => Outcome | undefined,

@@ -6,7 +6,7 @@ import type { LspCaller } from '../lsp/lspClient';
 
 export type CopyForm = keyof QueryCommands;
 
-/** As the person chooses among them. */
+/** As the user chooses among them. */
 export const copyForms: Readonly<Record<CopyForm, string>> = {
   kubectl: 'kubectl',
   kubectlRaw: 'kubectl --raw',

@@ -17,7 +17,7 @@ export interface LastRun {
 /** Runs kept of all files together; the oldest go first. */
 export const MOST_RUNS = 2000;
 
-/** A query that is written in another way is another one; queries that ask the same share their run. */
+/** Runs are keyed by request, so identical queries share one and an edited query has none. */
 export class LastRuns {
   /** Fires the file's URI. */
   readonly changed = new Emitter<string>();

@@ -6,7 +6,7 @@ import { readsAll, weightOf } from '../../server/protocol/unlimited';
 import { cancelled, refused } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
 
-export interface ListWish {
+export interface ListOptions {
   readonly query: ListQuery;
   /** Follow all tokens to the end. */
   readonly follow: boolean;
@@ -16,7 +16,7 @@ export interface ListWish {
 
 const ELSEWHERE = 'The connection changed before the list ran. Run it again.';
 
-export type Hear = (body: ListEvent['body']) => void;
+export type ListListener = (body: ListEvent['body']) => void;
 
 /** What is used of the language server. */
 export type ListServer = Pick<LspClient, 'request' | 'notify' | 'listEvents'>;
@@ -36,15 +36,15 @@ export class Lists {
    * is in the result. Rejects with `FailureError` when nothing could be begun.
    */
   async run(
-    { query, follow, isHere }: ListWish,
-    hear: Hear,
+    { query, follow, isHere }: ListOptions,
+    hear: ListListener,
     token: CancellationToken,
   ): Promise<ListDone> {
     const { problems, unlimited } = await this.server.request('etcdList/check', query, token);
     const error = problems.find(({ severity }) => severity === 'error');
     if (error !== undefined) throw refused(error.message);
     const confirmed = unlimited && (await this.agreed(query, token));
-    // A person may have been asked meanwhile, and have connected to another.
+    // The user may have switched connections during the prompt.
     if (!isHere()) throw refused(ELSEWHERE);
     const listId = `${this.session}-query-${++this.count}`;
     const listening = this.server.listEvents.on((events) => {
@@ -68,7 +68,7 @@ export class Lists {
     }
   }
 
-  private take(events: readonly ListEvent[], hear: Hear): void {
+  private take(events: readonly ListEvent[], hear: ListListener): void {
     for (const { body } of events) hear(body);
     const last = events.at(-1);
     if (last === undefined) return;

@@ -8,7 +8,7 @@ import type {
 import { refused } from '../lsp/failure';
 import type { LspCaller } from '../lsp/lspClient';
 
-/** Where the person is in the active editor. */
+/** Where the user is in the active editor. */
 export interface Cursor {
   readonly uri: string;
   /** From 0. */
@@ -96,20 +96,20 @@ export function runnable({ file, index }: ChosenQuery): Runnable {
   throw refused('Fix the errors in this query before running it.');
 }
 
-/** What sentences call it. */
+/** The query's name in messages. */
 export function nameOf({ file, index }: ChosenQuery): string {
   const name = file.queries[index]?.name ?? '';
   return name === '' ? `query ${index + 1}` : `"${name}"`;
 }
 
-/** What stands above its results: its name, its title, else its number. */
+/** The heading of its results: name, title or number. */
 export function headOf({ queries }: QueryFile, index: number): string {
   const { name = '', title = '' } = queries[index] ?? {};
   return name || title || `Query ${index + 1}`;
 }
 
-/** That the queries from `index` on were not run; empty when there are none. */
-export function leftText(file: QueryFile, index: number): string {
+/** Reports the skipped queries from `index` on; empty if there are none. */
+export function skippedText(file: QueryFile, index: number): string {
   const count = file.queries.length - index;
   if (count <= 0) return '';
   const first = headOf(file, index);

@@ -1,4 +1,4 @@
-/** Query files, put together; nothing is asked or run before a person does. */
+/** Commands for query files. */
 import { CancellationTokenSource, env, window } from 'vscode';
 import { chooseForm } from '../commands/choices';
 import { confirmed, showError, showProgress } from '../common/notices';
@@ -66,7 +66,7 @@ export class Queries {
     ];
   }
 
-  /** Each argument is a lens's, or anything; the query at the cursor is meant then. */
+  /** `argument` comes from a lens. Any other value means the query at the cursor. */
   async run(argument: unknown, follow = false): Promise<void> {
     await this.runner.inPanel(await this.files.chosen(argument), follow);
   }
@@ -88,14 +88,13 @@ export class Queries {
     await this.explanations.open(uri, explained.text);
   }
 
-  /** To the end where the query reads so. */
   async compare(argument: unknown): Promise<void> {
     const one = runnable(await this.files.chosen(argument));
     const query = continuedAlone(one, this.runner.lastOf(one.file));
     await this.comparison.run(one.file.uri, query, one.request.follow);
   }
 
-  /** Without a form the person is asked for it. */
+  /** Without a form the user is asked for it. */
   async copy(argument: unknown, form?: CopyForm): Promise<void> {
     const one = runnable(await this.files.chosen(argument));
     const query = continuedAlone(one, this.runner.lastOf(one.file));

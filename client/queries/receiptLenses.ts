@@ -1,4 +1,4 @@
-/** What the last run of a query cost, behind its actions. */
+/** A lens with the cost of each query's last run. */
 import { CodeLens, EventEmitter, languages, Range } from 'vscode';
 import type { CodeLensProvider, Disposable, TextDocument } from 'vscode';
 import { queryDocuments } from '../../server/protocol/names';
@@ -31,7 +31,6 @@ export class ReceiptLenses implements CodeLensProvider {
     return languages.registerCodeLensProvider(queryDocuments, this);
   }
 
-  /** Nothing is asked about a file of which nothing was run. */
   async provideCodeLenses(document: Versioned): Promise<CodeLens[]> {
     const uri = document.uri.toString();
     if (!this.runs.has(uri)) return [];

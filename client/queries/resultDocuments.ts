@@ -1,4 +1,4 @@
-/** Read-only documents beside a file of queries: what its queries brought, how one would be served or was read. */
+/** Read-only documents for results, explanations and comparisons. */
 import { EventEmitter, Range, Uri, ViewColumn, window, workspace } from 'vscode';
 import type { TextDocument, TextDocumentContentProvider } from 'vscode';
 import { pages } from '../../server/protocol/names';
@@ -6,9 +6,9 @@ import { pages } from '../../server/protocol/names';
 /** What the documents of one kind have in common. */
 export interface PageKind {
   readonly scheme: string;
-  /** Behind the name of the file. */
+  /** Appended to the file name. */
   readonly title: string;
-  /** What stands in one whose text is gone. */
+  /** Shown when VS Code restores the document in a new session. */
   readonly gone: string;
   /** Opened to be read at once, and not while something runs. */
   readonly takesFocus: boolean;

@@ -11,7 +11,7 @@ import {
 import type { Row, TotalEntry, UnreadableEntry } from '../../server/protocol/model';
 import { costText, countsText, joined } from './receiptText';
 
-/** Rows that the text shows of all its lists together; a table of more is no text to read. */
+/** Maximum number of rows in one results document. */
 export const MOST_ROWS = 10_000;
 /** UTF-16 units of one cell. */
 const LONGEST_CELL = 100;

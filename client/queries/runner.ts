@@ -41,7 +41,7 @@ export class QueryRunner {
     const { file, request } = one;
     const query = continuedAlone(one, this.lastOf(file));
     if (!(await canRun(access))) return;
-    // Where it ends, another may be open already.
+    // The connection may change before the list ends.
     const { number } = this.parts.connection();
     panel.runQuery({
       query,
@@ -69,7 +69,9 @@ export class QueryRunner {
     await this.onSheet(file, `${file.queries.length} queries`, async (sheet) => {
       const outcomes = new Map<number, Outcome>();
       for (const index of file.queries.keys()) {
-        const outcome = await sheet.step(index, (earlier) => this.ofHere(outcomes.get(earlier)));
+        const outcome = await sheet.step(index, (earlier) =>
+          this.onThisConnection(outcomes.get(earlier)),
+        );
         if (outcome === 'failed') {
           sheet.notRun(index + 1);
           return;
@@ -79,22 +81,22 @@ export class QueryRunner {
     });
   }
 
-  /** What the lens above a query says is what the next one goes on from. */
+  /** Looks up the last run of each query, for its continue token. */
   lastOf({ uri, queries }: QueryFile): (index: number) => Outcome | undefined {
     return (index) => {
       const request = queries[index]?.request;
-      return this.ofHere(request ? this.parts.runs.of(uri, request) : undefined);
+      return this.onThisConnection(request ? this.parts.runs.of(uri, request) : undefined);
     };
   }
 
   /** A token of one etcd means nothing to another. */
-  private ofHere(outcome: Outcome | undefined): Outcome | undefined {
+  private onThisConnection(outcome: Outcome | undefined): Outcome | undefined {
     if (typeof outcome !== 'object') return outcome;
     return outcome.connection === this.parts.connection().number ? outcome : 'elsewhere';
   }
 
-  /** Where the results are not looked at, nothing else would say that a query failed. */
-  private tellOf({ failed }: Sheet): void {
+  /** Also reports the failure as a notification, since the results may be hidden. */
+  private reportFailure({ failed }: Sheet): void {
     if (failed !== undefined) this.parts.tell(failed);
   }
 
@@ -126,7 +128,7 @@ export class QueryRunner {
         const sheet = new Sheet({ ...parts, file, show, report, token: source.token });
         await work(sheet);
         sheet.finish();
-        if (isNewest()) this.tellOf(sheet);
+        if (isNewest()) this.reportFailure(sheet);
         asked.dispose();
       });
     } finally {

@@ -1,4 +1,4 @@
-/** The results of queries of one file, while they come. */
+/** Runs the queries of one file and writes their results as they arrive. */
 import type { ListDone } from '../../server/protocol/model';
 import { queryText } from '../../server/protocol/queryText';
 import type { Shown } from '../common/notices';
@@ -6,8 +6,8 @@ import { failureOf } from '../lsp/failure';
 import { Collected } from './collected';
 import { continued, type Outcome } from './continued';
 import type { LastRun, LastRuns } from './lastRuns';
-import type { Lists, ListWish } from './lists';
-import { headOf, leftText, runnable, type QueryFile } from './place';
+import type { Lists, ListOptions } from './lists';
+import { headOf, skippedText, runnable, type QueryFile } from './place';
 import { joined } from './receiptText';
 import { MOST_ROWS, resultsText } from './resultText';
 import type { RunMarks } from './runMarks';
@@ -40,7 +40,7 @@ export class Sheet {
 
   constructor(private readonly parts: SheetParts) {}
 
-  /** Never rejects: what fails stands in the results, and is marked at its query. */
+  /** Never rejects: a failure goes into the results and is marked on its query. */
   async step(
     index: number,
     outcomeOf: (index: number) => Outcome | undefined,
@@ -71,17 +71,17 @@ export class Sheet {
     }
   }
 
-  /** Over the connection of that number alone: a token is one's, and so is what a person agreed to. */
+  /** Runs only on that connection: tokens and confirmations do not carry over. */
   private async run(
-    wish: Pick<ListWish, 'query' | 'follow'>,
+    options: Pick<ListOptions, 'query' | 'follow'>,
     number: OpenConnection['number'],
     collected: Collected,
   ): Promise<ListDone> {
     const { lists, token, report, connection } = this.parts;
-    collected.afterToken = wish.query.continueToken !== '';
+    collected.afterToken = options.query.continueToken !== '';
     this.write();
     const done = await lists.run(
-      { ...wish, isHere: () => connection().number === number },
+      { ...options, isHere: () => connection().number === number },
       (body) => {
         collected.take(body);
         if (this.write()) report(collected.progress);
@@ -96,7 +96,7 @@ export class Sheet {
     return { at: this.parts.now(), connection };
   }
 
-  /** Of what a person did not let begin nothing is said. */
+  /** Records the run, unless the user cancelled it before it started. */
   private noted(index: number, run: LastRun): LastRun | 'failed' {
     const { file, runs, marks } = this.parts;
     const { failure, total } = run;
@@ -119,7 +119,7 @@ export class Sheet {
     return joined([headOf(this.parts.file, index), text, this.parts.connection().name]);
   }
 
-  /** The sentence of a query that failed, with which were not run for it; undefined for none. */
+  /** The error of the failed query and the queries skipped after it, if any. */
   get failed(): string | undefined {
     if (this.failure === undefined) return undefined;
     const { index, sentence } = this.failure;
@@ -129,7 +129,7 @@ export class Sheet {
 
   /** The queries from `index` on were not run: this stands below the last that was. */
   notRun(index: number): void {
-    this.rest = leftText(this.parts.file, index);
+    this.rest = skippedText(this.parts.file, index);
   }
 
   /** Writes what was not written yet. */
@@ -138,7 +138,7 @@ export class Sheet {
     this.write();
   }
 
-  /** Whole, so only now and then: a tenth of the time at most. Answers whether it was time. */
+  /** Rewrites the document, throttled to a tenth of the time. Returns whether it wrote. */
   private write(): boolean {
     const { show, now } = this.parts;
     const begun = now();

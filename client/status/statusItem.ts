@@ -33,7 +33,7 @@ export class StatusItem {
   private show(): void {
     const view = statusView(this.store.current);
     this.item.text = view.text;
-    // Setting it anew would close a tooltip that is being read.
+    // Setting it again would close a tooltip that is being read.
     if (view.tooltip !== this.tooltip) this.item.tooltip = new MarkdownString(view.tooltip);
     this.tooltip = view.tooltip;
     this.item.accessibilityInformation = { label: view.label, role: 'button' };

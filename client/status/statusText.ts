@@ -119,7 +119,7 @@ function tooltip(status: Connected): string {
     .join('\n\n');
 }
 
-/** A member's problem stands above already. */
+/** Omits a reason that the list of members already shows. */
 function tooltipAnswer({ rangeStream, members }: Connected): string {
   const { reason = '' } = rangeStream.answer === 'unknown' ? rangeStream : {};
   const isSaid = reason !== '' && members.some(({ problem }) => problem === reason);

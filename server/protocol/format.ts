@@ -10,7 +10,7 @@ export function counted(count: number, one: string, many = `${one}s`): string {
   return `${thousands(count)} ${count === 1 ? one : many}`;
 }
 
-/** `7 round trips`, apart from those that only found out that etcd has no RangeStream. */
+/** `7 requests`. Requests that only found RangeStream unsupported are counted separately. */
 export function roundTrips(requests: number, refusedStreams = 0): string {
   const trips = counted(requests - refusedStreams, 'request');
   if (refusedStreams === 0) return trips;
@@ -116,7 +116,7 @@ export function amplification(fetched: number, returned: number): string | undef
 const hidden = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu;
 
 /**
- * Text of the cluster on one line, with nothing in it that a person cannot see or that turns or hides
+ * Text of the cluster on one line, with nothing in it that a user cannot see or that turns or hides
  * what stands beside it: such characters are written as `\x00`, `\u202e` or `\u{e0001}`.
  */
 export function visible(text: string): string {

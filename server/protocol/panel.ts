@@ -63,7 +63,7 @@ export interface PanelRequests {
   check: { params: ListQuery; result: CheckResult };
   /** Before a read without a limit: count, then ask. */
   measure: { params: ListQuery; result: Measure };
-  /** Nothing is read but where the person asks to measure. */
+  /** Reads from etcd only when the user selects Measure. */
   explain: { params: ExplainParams; result: ExplainedList };
   /** Cancelled, it is answered with its totals so far. */
   list: { params: ListParams; result: ListDone };
@@ -71,7 +71,7 @@ export interface PanelRequests {
   taken: { params: Taken; result: null };
   /** Ends the watch of a watch cache, or its filling. */
   stopWatchCache: { params: { readonly resource: string }; result: null };
-  /** Keeps which columns the person chose for a resource; null forgets it. */
+  /** Keeps which columns the user chose for a resource; null forgets it. */
   keepColumns: {
     params: { readonly resource: string; readonly choice: ColumnChoice | null };
     result: null;
@@ -112,9 +112,9 @@ export interface PanelRequests {
   showLog: { params: null; result: null };
   /** Opens VS Code's own view of what an untrusted workspace may do. */
   manageTrust: { params: null; result: null };
-  /** Asks the person, reads the list in every way, and opens what each took as a document. */
+  /** Asks the user, reads the list in every way, and opens what each took as a document. */
   compare: { params: ListQuery; result: null };
-  /** Asks the person before a read of everything, or before a watch cache is filled. */
+  /** Asks the user before a read of everything, or before a watch cache is filled. */
   confirmUnlimited: {
     params: { readonly text: string; readonly fillsCache?: boolean };
     result: { readonly yes: boolean };
@@ -128,13 +128,13 @@ export interface PanelNotifications {
   /** All watch caches of the open connection. */
   watchCaches: readonly WatchCacheInfo[];
   history: readonly HistoryEntry[];
-  /** The settings describe another API server: what Explain told of it is void. */
+  /** The Kubernetes version or the feature gates changed, so Explain is out of date. */
   explainAnew: null;
   /** Shows scrapes that were read. */
   metrics: MetricsRead;
   /** Opens the token inspector on this text. */
   inspectToken: { readonly text: string };
-  /** Puts this into the query bar and runs it, as the person's own Run would. */
+  /** Puts this into the query bar and runs it, as the user's own Run would. */
   runQuery: { readonly query: ListQuery; readonly follow: boolean };
   /** Names of the connections in the settings, after they changed. */
   connections: readonly string[];

@@ -137,7 +137,7 @@ export class PanelServer {
     this.reader.receive(message);
   }
 
-  /** Nothing that the page asked for goes on without it. */
+  /** Cancels all pending requests of the page. */
   dispose(): void {
     for (const source of this.running) source.cancel();
     this.connection.dispose();

@@ -31,7 +31,7 @@ function serverBanner(state: PanelState, controller: Controller): HTMLElement | 
   );
 }
 
-/** What could not be connected is said once: by the empty state, where that is seen. */
+/** Omits a connection error that the empty state already shows. */
 function troubleOf({ trouble, status, run, tab, trusted }: PanelState): Failure | null {
   const isSaidBelow =
     run === null &&
@@ -49,7 +49,7 @@ function troubleBanner(failure: Failure | null, controller: Controller): HTMLEle
   });
   return h(
     'div',
-    // What was stopped is no fault.
+    // Cancelling is not an error.
     { class: failure.code === 'cancelled' ? 'banner' : 'banner trouble' },
     h('p', {}, failure.sentence),
     h('div', { class: 'actions' }, dismiss.element),

@@ -64,9 +64,9 @@ export function drawScale(top: number, extent: number): SVGElement[] {
   return [...middle, line('base', base), text(thousands(top), labelsHeight + 4), text('0', base)];
 }
 
-/** A list that has just begun has its place already: what is below does not move. */
+/** A running list reserves room for the chart, so that the rows do not jump. */
 function hasNothing(run: Run): boolean {
-  // What a watch cache asks etcd for has no keys.
+  // A watch cache asks etcd only for the revision.
   if (run.query.serveFrom === 'watchCache') return run.requests.every(({ keys }) => keys === 0);
   if (isRunning(run)) return false;
   return run.failure ? run.requests.every(({ keys }) => keys === 0) : run.requests.length === 0;

@@ -1,4 +1,4 @@
-/** What is set behind ⋯ acts also while that is folded away: each has a chip, which clears it. */
+/** A removable chip for each option that is set while the options are collapsed. */
 import type { Controller } from '../controller';
 import { h, replaceChildren, setHidden } from '../dom';
 import { setOptions, type SetOption } from '../query';
@@ -22,7 +22,7 @@ export function chipsView(controller: Controller): View {
     element,
     update({ query, moreOpen }, previous) {
       if (query === previous?.query && moreOpen === previous.moreOpen) return;
-      // While it is open, the fields say it.
+      // The expanded fields show the same values.
       const options = moreOpen ? [] : setOptions(query);
       setHidden(element, options.length === 0);
       replaceChildren(element, ...options.map(chipOf));

@@ -15,13 +15,13 @@ const mostShown = 60;
 interface ComboboxOptions {
   readonly id: string;
   readonly label: string;
-  /** A word for those who see it, where the values say what they are; else none is shown. */
+  /** The visible label, if any. `label` is for screen readers. */
   readonly shownLabel?: string;
   readonly placeholder: string;
   readonly onInput: (text: string) => void;
   /** Enter with no suggestion chosen. */
   readonly onEnter: () => void;
-  /** The box is entered, or used once more: suggestions are wanted. */
+  /** Called when suggestions are needed; `entered` is true on focus. */
   readonly onUse: (entered: boolean) => void;
 }
 
@@ -33,7 +33,7 @@ export class Combobox {
   private shown: readonly Suggestion[] = [];
   private active = -1;
   private filter = '';
-  /** Whether the person has asked for the list, which may have had nothing to show yet. */
+  /** Whether the user has asked for the list, which may have had nothing to show yet. */
   private wanted = false;
   /** Steps taken by arrow keys while there was nothing to step through yet; negative for upwards. */
   private ahead = 0;

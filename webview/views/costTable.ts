@@ -1,8 +1,8 @@
-/** The estimate as tables: a row for each way, and its figures against a receipt. */
+/** Tables of the estimated cost of each strategy, and of estimated against actual cost. */
 import type { CostFigure, CostRow, ListEstimate } from '../../server/protocol/explain';
 import { bytes, thousands } from '../../server/protocol/format';
 import { h } from '../dom';
-import type { HeldRun } from '../explainHeld';
+import type { ComparedRun } from '../compareWithEstimate';
 
 interface Column {
   readonly title: string;
@@ -63,7 +63,7 @@ export function rangeText({ low, high }: CostFigure, text: (value: number) => st
   return `${to.split(' ')[1] === unit ? number : from} to ${to}`;
 }
 
-export function heldTable({ row, figures }: HeldRun): HTMLElement {
+export function comparisonTable({ row, figures }: ComparedRun): HTMLElement {
   const head = ['Metric', 'Estimate', 'Actual', 'Result'];
   return scrolled(
     'Estimate and actual cost',

@@ -1,4 +1,4 @@
-/** Explain: which way an API server would serve the query, what that costs, and how the estimate held. */
+/** The Explain tab: how an API server would serve the query, and at what cost. */
 import type {
   GivenCost,
   ListEstimate,
@@ -8,11 +8,11 @@ import type {
 } from '../../server/protocol/explain';
 import type { Controller } from '../controller';
 import { h, replaceChildren, setHidden, setText } from '../dom';
-import { heldRun } from '../explainHeld';
+import { compareWithEstimate } from '../compareWithEstimate';
 import type { ExplainState } from '../explainState';
 import type { PanelState } from '../state';
 import { button, checkbox, textField } from '../toolkit';
-import { costTable, heldTable } from './costTable';
+import { costTable, comparisonTable } from './costTable';
 import { PagesPicture } from './pagesPicture';
 import type { View } from './view';
 
@@ -97,8 +97,8 @@ export class ExplainTab implements View {
     setHidden(this.failure, explain.failure === null);
     setText(this.failure, explain.failure?.sentence ?? '');
     if (explain.answer !== previous?.explain.answer) this.showAnswer(explain);
-    const held = heldRun(explain.answer?.estimate, explain.query, run);
-    replaceChildren(this.held, held ? heldTable(held) : null);
+    const held = compareWithEstimate(explain.answer?.estimate, explain.query, run);
+    replaceChildren(this.held, held ? comparisonTable(held) : null);
   }
 
   private showGiven({ given, measuring, answer }: ExplainState, connected: boolean): void {

@@ -4,7 +4,7 @@ import type { ListQuery } from '../../server/protocol/model';
 import { h } from '../dom';
 import type { Controller } from '../controller';
 import { canResume, isElsewhere, type Run } from '../run';
-import { lessThan } from '../texts';
+import { smallerQuery } from '../texts';
 import { button } from '../toolkit';
 
 interface Action {
@@ -38,7 +38,7 @@ export function actionsFor(controller: Controller, run: Run, failure: Failure): 
   const isHere = !isElsewhere(run, controller.store.state.status);
   const here: readonly Action[] = isHere && canResume(run) ? [resumeAction(controller)] : [];
   const isGone = controller.store.state.server === 'gone';
-  const less = lessThan(run.query);
+  const less = smallerQuery(run.query);
   const actions: Readonly<Record<FailureCode, () => readonly Action[]>> = {
     notFound: () => [],
     expired: () => [again('Start again', firstPage)],
@@ -52,7 +52,7 @@ export function actionsFor(controller: Controller, run: Run, failure: Failure): 
     untrusted: () => [trustAction(controller)],
     timeout: () => [...here, again('Run again'), log],
     etcd: () => [...here, again('Run again'), log],
-    // Nothing can be run before the server is back, and then the failure is told anew.
+    // Run again appears once the server has restarted.
     internal: () => (isGone ? [log] : [...here, again('Run again'), log]),
     cancelled: () => [...here, again('Run again')],
   };

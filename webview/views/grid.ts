@@ -1,4 +1,4 @@
-/** What came back, as kubectl shows it, sorted and filtered at will. */
+/** The rows of a list in kubectl's columns, with sorting and filtering. */
 import type { Row } from '../../server/protocol/model';
 import { arrange, type Sort } from '../arrange';
 import type { GridColumn } from '../columns';
@@ -32,7 +32,7 @@ export class Grid implements View {
   private readonly filterField;
   private readonly filterCount = h('span', { class: 'quiet count' });
   private readonly tools: HTMLElement;
-  /** Sorted rows have no line between the snapshots: what their bars say stands above them. */
+  /** Sorted rows have no divider between revisions, so a caption explains their marks. */
   private readonly caption = h('p', { class: 'later-caption', hidden: true });
   private readonly none = h('p', { class: 'quiet hint none', hidden: true });
   private readonly roots = h('div', { class: 'actions', hidden: true });
@@ -151,7 +151,7 @@ export class Grid implements View {
     this.rows?.refresh();
   }
 
-  /** The rows as they stand in the grid. */
+  /** The rows as filtered and sorted. */
   shownRows(): Iterable<Row> {
     return this.model.shown();
   }
@@ -243,7 +243,7 @@ export class Grid implements View {
     this.model.setOrder(null, 0, '', true);
   }
 
-  /** Arranges in slices between frames; a newer wish ends an older one. */
+  /** Sorts and filters in slices between frames. A newer call cancels an older one. */
   private arrange(): void {
     const number = ++this.arranging;
     const covered = this.model.rows.length;

@@ -15,7 +15,7 @@ import { menuButton } from './menu';
 import type { MenuEntry } from './menuList';
 import { TextWidth } from './textWidth';
 
-/** Rows whose texts say how wide a column is, at most. */
+/** Number of rows measured for the column widths. */
 const sampleSize = 200;
 /** Below this width of the page only name, status and age are shown. */
 const narrowPx = 500;
@@ -65,7 +65,7 @@ export class GridColumns {
     this.layOut();
   }
 
-  /** Until a list says its columns, those of the list before it stay if that was of the same resource. */
+  /** Keeps the previous columns of the same resource until the new ones arrive. */
   private takeList(run: Run | null): boolean {
     const isSameResource = run?.query.resource === this.run?.query.resource;
     const list = run?.columns ?? (isSameResource ? this.list : null);
@@ -120,7 +120,7 @@ export class GridColumns {
       return {
         text: title,
         checked: isShown,
-        isOneOfMany: true,
+        isCheckbox: true,
         act: () => {
           // The last one stays: there would be nothing to bring it back by.
           const next = isShown ? others : [...shown, id];

@@ -4,7 +4,7 @@ import type { GridColumn } from '../columns';
 import { setAttribute } from '../dom';
 import type { RowModel } from '../rowModel';
 import { Selection } from '../selection';
-import { tellWhole } from './wholeText';
+import { addOverflowTooltips } from './overflowTooltips';
 
 interface GridActions {
   columns(): readonly GridColumn[];
@@ -47,7 +47,7 @@ export class GridKeys {
       this.onMenu(event);
     });
     this.listenToPointer();
-    tellWhole(grid);
+    addOverflowTooltips(grid);
   }
 
   reset(): void {
@@ -183,7 +183,7 @@ export class GridKeys {
     else if (isName(event.target) && !event.shiftKey) this.openActive();
   }
 
-  /** The menu is of the rows that are selected, and of the row under the pointer if that is none of them. */
+  /** A right click outside the selection selects the clicked row first. */
   private onMenu(event: MouseEvent): void {
     event.preventDefault();
     const position = positionOf(event.target);

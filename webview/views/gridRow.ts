@@ -93,7 +93,7 @@ export class GridRow implements VirtualRow<Item> {
     this.setMark(later ? laterText([revision]) : undefined);
   }
 
-  /** What the bar at the row's side says, to those who point at it and those who hear it. */
+  /** Explains the row's mark in a tooltip and to screen readers. */
   private setMark(text: string | undefined): void {
     setAttribute(this.element, 'title', text);
     setAttribute(this.element, 'aria-description', text);

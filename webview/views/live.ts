@@ -1,4 +1,4 @@
-/** Says progress and results to those who do not see them: seldom while a list runs, once at its end. */
+/** Announces progress and results to screen readers. */
 import type { ConnectionStatus } from '../../server/protocol/model';
 import { h } from '../dom';
 import { counted, roundTrips, thousands } from '../../server/protocol/format';
@@ -69,7 +69,7 @@ function cacheNews(state: PanelState, previous: PanelState): string | undefined 
   return news.length === 0 ? undefined : news.join(' ');
 }
 
-/** What changed outside of the list; the last of it, when that was more at once. */
+/** The announcement for a change outside the list, if any. */
 function newsOf(state: PanelState, previous: PanelState | null): string | undefined {
   const { status, trouble, counting } = state;
   if (counting && !previous?.counting) return 'Counting keys before listing.';
@@ -78,11 +78,11 @@ function newsOf(state: PanelState, previous: PanelState | null): string | undefi
   if (trouble && trouble !== previous?.trouble) return trouble.sentence;
   if (!previous) return undefined;
   if (status.state !== previous.status.state) return connectionNews(status);
-  return besideNews(state, previous);
+  return otherTabNews(state, previous);
 }
 
-/** What was read for another tab than the rows, or for lists to come. */
-function besideNews(state: PanelState, previous: PanelState): string | undefined {
+/** Announcements for metrics, Explain and watch caches. */
+function otherTabNews(state: PanelState, previous: PanelState): string | undefined {
   if (state.metrics !== previous.metrics) return 'Metrics loaded.';
   if (previous.explain.measuring && !state.explain.measuring) return measuredNews(state);
   if (state.watchCaches !== previous.watchCaches) return cacheNews(state, previous);

@@ -6,7 +6,7 @@ export interface MenuButton {
   readonly element: HTMLElement;
   readonly button: HTMLButtonElement;
   setText(text: string): void;
-  /** Said after the text to those who hear it, and shown to those who point at it. */
+  /** Sets the tooltip, and adds it to the accessible name. */
   setRemark(remark: string): void;
   setDisabled(disabled: boolean): void;
 }

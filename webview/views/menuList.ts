@@ -1,4 +1,4 @@
-/** The list of a menu, after the ARIA menu pattern. Whoever opens it says where it stands. */
+/** An ARIA menu. The caller positions it. */
 import { h, replaceChildren } from '../dom';
 
 export interface MenuItem {
@@ -7,8 +7,8 @@ export interface MenuItem {
   readonly detail?: string;
   /** Given for one choice out of several. */
   readonly checked?: boolean;
-  /** Any number of such choices may hold: the menu stays open for the next. */
-  readonly isOneOfMany?: true;
+  /** A checkbox item: the menu stays open after a click. */
+  readonly isCheckbox?: true;
   readonly act: () => void;
 }
 
@@ -31,7 +31,7 @@ export class MenuList {
     this.element.addEventListener('keydown', (event) => {
       this.onKey(event);
     });
-    // Of the key that opened it, where the browser asks once the key is up.
+    // The menu key fires this event on release, after our menu has taken the focus.
     this.element.addEventListener('contextmenu', (event) => {
       event.preventDefault();
     });
@@ -64,8 +64,8 @@ export class MenuList {
   }
 
   private item(entry: MenuItem): HTMLElement {
-    const { text, detail, checked, isOneOfMany } = entry;
-    const choice = isOneOfMany ? 'menuitemcheckbox' : 'menuitemradio';
+    const { text, detail, checked, isCheckbox } = entry;
+    const choice = isCheckbox ? 'menuitemcheckbox' : 'menuitemradio';
     const item = h(
       'div',
       {
@@ -79,9 +79,9 @@ export class MenuList {
       detail !== undefined && h('span', { class: 'quiet' }, detail),
     );
     item.addEventListener('click', () => {
-      if (!isOneOfMany) this.close(true);
+      if (!isCheckbox) this.close(true);
       entry.act();
-      if (isOneOfMany) this.open(this.items.indexOf(item));
+      if (isCheckbox) this.open(this.items.indexOf(item));
     });
     item.addEventListener('pointermove', () => {
       if (document.activeElement !== item) item.focus({ preventScroll: true });

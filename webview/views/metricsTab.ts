@@ -1,4 +1,4 @@
-/** Scrapes of API servers that were read: which lists hurt, what the numbers mean, what to try. */
+/** The Metrics tab: expensive lists found in API server metrics, with advice. */
 import { thousands } from '../../server/protocol/format';
 import type { MetricsRead, MetricsRow, MetricsTable } from '../../server/protocol/metrics';
 import type { Controller } from '../controller';
@@ -79,7 +79,7 @@ const listOf = (texts: readonly string[], name: string): HTMLElement =>
 /** `FETCHED:RETURNED` as the page's other tables write it. */
 const titleOf = (header: string): string => header.charAt(0) + header.slice(1).toLowerCase();
 
-/** The resource names the row; before it stands at most its server. */
+/** The resource is the row header. */
 function tableOf({ columns, rows }: MetricsTable, labelledBy: string): HTMLElement {
   const named = columns.findIndex(({ header }) => header === 'RESOURCE');
   const classOf = (index: number): string => (columns[index]?.right === true ? 'number' : 'text');

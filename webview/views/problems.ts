@@ -15,7 +15,7 @@ const names: Readonly<Partial<Record<QueryField, string>>> = {
 function line(problem: QueryProblem, text: string, named: boolean): HTMLElement {
   const [before, offending, after] = excerpt(text, problem.start, problem.end);
   const mark = h('mark', {}, offending);
-  // An offence between two characters, or at the end, is a place and not a text.
+  // An error between two characters, or at the end, is shown as a caret.
   if (offending === '') mark.classList.add('place');
   return h(
     'li',
@@ -53,7 +53,7 @@ export class Problems {
   }
 }
 
-/** What is wrong with one field for those who hear it: all of it in one text, and whether it is refused. */
+/** All problems of one field, for screen readers. */
 export interface FieldProblem {
   readonly text: string;
   /** False where there are warnings at most. */

@@ -1,4 +1,4 @@
-/** What can be done with the selected rows, where the pointer or the keyboard asks for it. */
+/** The context menu of the selected rows. */
 import type { ListQuery, Row } from '../../server/protocol/model';
 import { counted, visible } from '../../server/protocol/format';
 import type { Controller } from '../controller';
@@ -85,7 +85,7 @@ export class RowMenu {
     ];
   }
 
-  /** What lists only by its keys has no name in Kubernetes. */
+  /** Rows of a raw prefix, and undecoded rows, have no kubectl command. */
   private commandsFor(row: Row): readonly MenuEntry[] {
     const { run } = this.controller.store.state;
     if (!run || run.query.resource.includes('/') || row.created === '') return [];

@@ -9,7 +9,7 @@ export interface TabPart {
   readonly tab: PanelTab;
   readonly title: string;
   readonly view: View;
-  /** Whether there is such a tab now; always where nothing is said. */
+  /** Whether the tab is visible; always by default. */
   readonly isThere?: (state: PanelState) => boolean;
 }
 
@@ -42,7 +42,7 @@ export function tabsView(controller: Controller, parts: readonly TabPart[]): Vie
     controller.store.dispatch({ type: 'tab', tab: part.tab });
     tabs[index]?.focus();
   };
-  /** Counts from a tab over those that are there, round and round. */
+  /** Moves through the visible tabs, wrapping around. */
   const showFrom = (index: number, step: number): void => {
     const there = parts.flatMap((_, at) => (tabs[at]?.hidden === false ? [at] : []));
     const place = there.indexOf(index) + step + there.length;

@@ -49,7 +49,7 @@ function compactedText({ compacted, compactedUnknown, notReached }: TokenFacts):
     : 'The revision is still available.';
 }
 
-/** What the start key was put behind: a token does not say of which list it is. */
+/** A token does not name its resource, so the query supplies the prefix. */
 function listedText({ resource, namespace }: ListQuery): string {
   const what = resource.trim() === '' ? 'pods' : resource.trim();
   return `for ${what} in ${namespace === '' ? 'all namespaces' : `namespace ${namespace}`}, as in the query`;
@@ -203,7 +203,7 @@ export class TokenTab implements View {
     setHidden(this.failure, failure === null);
     setText(this.failure, failure?.sentence ?? '');
     setHidden(this.typed, facts === null);
-    // What an earlier token said is not said of fields that make none.
+    // Hide the previous token's details while the fields are invalid.
     const shown = failure ? null : facts;
     setHidden(this.result, shown === null);
     const values = fieldsOf(token);

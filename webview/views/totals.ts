@@ -109,7 +109,7 @@ function summaryPart(controller: Controller): View {
 }
 
 export function totalsView(controller: Controller): View {
-  // The query above may be another by now.
+  // Names the query of this run, since the query bar may have changed.
   const title = h('p', { class: 'run-of quiet' });
   const summary = summaryPart(controller);
   const lines = figures();

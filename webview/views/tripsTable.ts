@@ -6,7 +6,7 @@ import type { Run, RunRequest } from '../run';
 import type { PanelState } from '../state';
 import type { View } from './view';
 import { VirtualRows, type VirtualRow } from './virtualRows';
-import { tellWhole } from './wholeText';
+import { addOverflowTooltips } from './overflowTooltips';
 
 function tableHead(): HTMLElement {
   const titles = tripColumns.map(([title, className]) =>
@@ -16,7 +16,7 @@ function tableHead(): HTMLElement {
   return h('div', { role: 'rowgroup', class: 'grid-head' }, row);
 }
 
-/** The history keeps only begin and end of a long run's receipt. */
+/** History keeps only the first and last requests of a long run. */
 function hintOf(run: Run | null): string {
   const all = run && tripsMade(run);
   if (!run || all === null) {
@@ -44,7 +44,7 @@ export class TripsTable implements View {
       { class: 'trips-scroller', tabindex: 0, role: 'region', 'aria-label': 'Request table' },
       this.table,
     );
-    tellWhole(this.body);
+    addOverflowTooltips(this.body);
     this.element = h('div', { class: 'trips-box' }, this.hint, this.scroller);
   }
 
@@ -87,7 +87,7 @@ export class TripsTable implements View {
 
 export const tripsTableView = (): View => new TripsTable();
 
-/** Titles, and the class that says how the column's text stands. */
+/** Titles and alignment classes. */
 const tripColumns: readonly (readonly [title: string, className: string])[] = [
   ['#', 'number'],
   ['Operation', 'text'],

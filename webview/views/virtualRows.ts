@@ -124,7 +124,7 @@ export class VirtualRows<I> {
     return positions;
   }
 
-  /** Rows were added, taken away, or stand elsewhere. */
+  /** Call this after rows are added, removed or reordered. */
   refresh(): void {
     const { options } = this.virtualizer;
     if (options.count !== this.source.length) {

@@ -184,7 +184,7 @@ describe('what was read over another connection', () => {
     const { controller, store, host } = await started();
     await controller.run();
     await host.tell('status', data.connected('prod', false, 1));
-    await controller.goOn('nextPage', false, 'x');
+    await controller.continueList('nextPage', false, 'x');
     expect(sentence(store)).toMatch(/earlier connection to "prod"/);
     store.dispatch({ type: 'trouble', failure: null });
     controller.open(data.row(0));

@@ -5,7 +5,7 @@ import { PanelClient, type PanelListeners } from '../../../server/protocol/panel
 import type { ExplainParams } from '../../../server/protocol/explain';
 import type { ConnectionStatus } from '../../../server/protocol/model';
 import { Controller } from '../../../webview/controller';
-import { heldRun } from '../../../webview/explainHeld';
+import { compareWithEstimate } from '../../../webview/compareWithEstimate';
 import { freshRun, type Run } from '../../../webview/run';
 import type { SavedState } from '../../../webview/savedState';
 import { initialState } from '../../../webview/state';
@@ -266,7 +266,7 @@ describe('a run', () => {
   };
 
   it('is held against the way in which it was read', () => {
-    const held = heldRun(estimate, emptyQuery, run);
+    const held = compareWithEstimate(estimate, emptyQuery, run);
     expect(held?.row.name).toBe('atEtcd');
     expect(held?.figures.find(({ title }) => title === 'Keys')).toMatchObject({
       receipt: 12_700,
@@ -287,28 +287,28 @@ describe('a run', () => {
       { ...run, total: data.total({ streamed: true }) },
       { ...run, follow: true },
     ];
-    for (const other of others) expect(heldRun(estimate, emptyQuery, other)).toBeUndefined();
-    expect(heldRun(undefined, emptyQuery, run)).toBeUndefined();
+    for (const other of others)
+      expect(compareWithEstimate(estimate, emptyQuery, other)).toBeUndefined();
+    expect(compareWithEstimate(undefined, emptyQuery, run)).toBeUndefined();
   });
 
   it('from a watch cache is held against the way through it, by what both tell', () => {
     const total = data.total({ servedBy: 'watchcache', fetched: 20_000, requests: 1 });
-    const held = heldRun(estimate, emptyQuery, { ...run, total });
+    const held = compareWithEstimate(estimate, emptyQuery, { ...run, total });
     expect(held?.row.name).toBe('asked');
     expect(held?.figures.map(({ title, verdict }) => [title, verdict])).toEqual([
       ['Requests', 'exact'],
       ['Objects', 'exact'],
     ]);
     const mixed = data.total({ servedBy: 'mixed' });
-    expect(heldRun(estimate, emptyQuery, { ...run, total: mixed })).toBeUndefined();
+    expect(compareWithEstimate(estimate, emptyQuery, { ...run, total: mixed })).toBeUndefined();
   });
 
   it('shows where it was more or less than estimated', () => {
     const more = { ...run, total: data.total({ fetched: 30_000, returned: 99 }) };
-    const verdicts = heldRun(estimate, emptyQuery, more)?.figures.map(({ title, verdict }) => [
-      title,
-      verdict,
-    ]);
+    const verdicts = compareWithEstimate(estimate, emptyQuery, more)?.figures.map(
+      ({ title, verdict }) => [title, verdict],
+    );
     expect(verdicts).toContainEqual(['Keys', 'more than estimated']);
     expect(verdicts).toContainEqual(['Objects', 'less than estimated']);
   });

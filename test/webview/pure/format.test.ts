@@ -12,7 +12,7 @@ import {
   visible,
 } from '../../../server/protocol/format';
 import { emptyQuery } from '../../../webview/query';
-import { excerpt, lessThan, smallerLimit } from '../../../webview/texts';
+import { excerpt, smallerQuery, smallerLimit } from '../../../webview/texts';
 
 describe('numbers', () => {
   it.each([
@@ -127,8 +127,8 @@ describe('texts', () => {
 
   it('is offered where a list was too large, and etcd in place of a watch cache that was', () => {
     const query = { ...emptyQuery, limit: '10' };
-    expect(lessThan(query)).toEqual({ text: 'Run again with limit 5', over: { limit: '5' } });
-    expect(lessThan({ ...query, serveFrom: 'watchCache' })).toEqual({
+    expect(smallerQuery(query)).toEqual({ text: 'Run again with limit 5', over: { limit: '5' } });
+    expect(smallerQuery({ ...query, serveFrom: 'watchCache' })).toEqual({
       text: 'Read from etcd',
       over: { serveFrom: undefined },
     });

@@ -1,7 +1,7 @@
 import { setAttribute } from '../dom';
 
-/** A cell that does not show its whole text says it in a tip, from when the pointer is on it. */
-export function tellWhole(cells: HTMLElement): void {
+/** Shows the full text of a truncated cell as a tooltip. */
+export function addOverflowTooltips(cells: HTMLElement): void {
   cells.addEventListener('mouseover', ({ target }) => {
     if (!(target instanceof HTMLElement) || !target.classList.contains('cell')) return;
     const isCut = target.scrollWidth > target.clientWidth;

@@ -1,10 +1,10 @@
-/** The estimate of a list held against the receipt of its run. */
+/** Compares the estimated cost of a list with its actual cost. */
 import type { CostFigure, CostRow, ListEstimate } from '../server/protocol/explain';
 import type { ListQuery, TotalEntry } from '../server/protocol/model';
 import { sameQuery } from '../server/protocol/sameQuery';
 import type { Run, RunRequest } from './run';
 
-export interface HeldFigure {
+export interface ComparedFigure {
   readonly title: string;
   readonly estimate: CostFigure;
   readonly receipt: number;
@@ -12,17 +12,17 @@ export interface HeldFigure {
   readonly verdict: string;
 }
 
-export interface HeldRun {
+export interface ComparedRun {
   readonly row: CostRow;
-  readonly figures: readonly HeldFigure[];
+  readonly figures: readonly ComparedFigure[];
 }
 
-/** Undefined while there is no such run, or no such way. */
-export function heldRun(
+/** Undefined unless this query has run with a strategy that the estimate covers. */
+export function compareWithEstimate(
   estimate: ListEstimate | undefined,
   query: ListQuery | null,
   run: Run | null,
-): HeldRun | undefined {
+): ComparedRun | undefined {
   if (!estimate || !query || !run?.total || !isOneList(run) || !sameQuery(query, run.query)) {
     return undefined;
   }
@@ -30,18 +30,18 @@ export function heldRun(
   return row && { row, figures: figuresOf(row, run, run.total) };
 }
 
-/** Of a list that was gone on with by Next page the totals are those of several. */
+/** After Next page, the totals cover several lists. */
 function isOneList({ phase, before, failure }: Run): boolean {
   return phase === 'done' && before === null && failure === null;
 }
 
-function figuresOf(row: CostRow, run: Run, total: TotalEntry): HeldFigure[] {
+function figuresOf(row: CostRow, run: Run, total: TotalEntry): ComparedFigure[] {
   const { requests, query } = run;
-  const own = requests.filter((request) => isOfServer(request, query));
+  const own = requests.filter((request) => isApiServerRequest(request, query));
   // The history keeps the first and last requests alone.
   const isWhole = requests.length === total.requests;
   const returned = figure('Objects', row.returned, total.returned);
-  // What it goes over in memory is neither read from etcd nor estimated.
+  // The estimate does not cover the objects that the cache scans in memory.
   if (row.way === 'watchCache') return [figure('Requests', row.requests, total.requests), returned];
   const bytes = own.reduce((sum, request) => sum + request.bytes, 0);
   return [
@@ -56,15 +56,15 @@ function figuresOf(row: CostRow, run: Run, total: TotalEntry): HeldFigure[] {
   ];
 }
 
-/** Without the count before a read without a limit, and streams that were refused. */
-function isOfServer({ operation, limit, refused }: RunRequest, query: ListQuery): boolean {
+/** Excludes our own count before an unlimited read, and refused streams. */
+function isApiServerRequest({ operation, limit, refused }: RunRequest, query: ListQuery): boolean {
   const isGuard = operation === 'listWithCount' || (operation === 'list' && limit > 0);
   return refused !== true && !(isGuard && Number(query.limit) <= 0);
 }
 
 function rowOf({ rows }: ListEstimate, { follow, total }: Run): CostRow | undefined {
   const named = (name: string) => rows.find((row) => row.name === name);
-  // A part of it was passed on to etcd, which no row tells of.
+  // No estimate covers a list served partly from the cache and partly from etcd.
   if (total?.servedBy === 'mixed') return undefined;
   if (total?.servedBy === 'watchcache') return follow ? undefined : ofCache(named('asked'));
   if (follow) return named('toEnd');
@@ -75,10 +75,15 @@ function rowOf({ rows }: ListEstimate, { follow, total }: Run): CostRow | undefi
 const ofCache = (row: CostRow | undefined): CostRow | undefined =>
   row?.way === 'watchCache' ? row : undefined;
 
-/** Sizes are a mean: so much to either side is no surprise. */
+/** Sizes are estimated from an average, so they may be off by this fraction. */
 const SIZE_TOLERANCE = 0.1;
 
-function figure(title: string, estimate: CostFigure, receipt: number, isSize = false): HeldFigure {
+function figure(
+  title: string,
+  estimate: CostFigure,
+  receipt: number,
+  isSize = false,
+): ComparedFigure {
   const { low, high } = estimate;
   const slack = isSize ? SIZE_TOLERANCE : 0;
   let verdict = low === high && receipt === low ? 'exact' : 'as estimated';
