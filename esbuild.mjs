@@ -100,7 +100,12 @@ const bundles = [
   },
   {
     bundle: true,
-    entryPoints: ['webview/main.ts', 'webview/style.css'],
+    entryPoints: [
+      'webview/main.ts',
+      'webview/style.css',
+      'webview/usage/main.ts',
+      'webview/usage/style.css',
+    ],
     outdir: 'dist/webview',
     platform: 'browser',
     // VS Code 1.93's own browser.

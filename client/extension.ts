@@ -8,13 +8,15 @@ import type { Settings } from '../server/protocol/settings';
 import { WaysComparison } from './compare/comparison';
 import { isConnectedContext, ownConnectedContext } from './commands/contextKeys';
 import type { Subscription } from './common/emitter';
-import { confirmed, whileStoppable } from './common/notices';
+import { confirmed, showWarning, whileStoppable } from './common/notices';
 import { commandHandlers, type Services } from './commands/handlers';
 import { registerCommands } from './commands/register';
 import { Connections } from './connections/connections';
+import { ensureOpen } from './connections/ensureOpen';
 import { isEncryptedKey } from './connections/keyFile';
 import { prompts } from './connections/prompts';
 import { Secrets } from './connections/secrets';
+import { contextPages, Contexts } from './contexts/contexts';
 import { Explorer } from './explorer/explorer';
 import { RecentTree } from './explorer/recentTree';
 import { TokenHovers } from './hover/hoverProvider';
@@ -36,6 +38,9 @@ import { expandConnection } from './settings/expand';
 import { SettingsReader } from './settings/settings';
 import { StatusItem } from './status/statusItem';
 import { StatusStore } from './status/statusStore';
+import { UsagePanels } from './usage/usagePanels';
+
+const isTrusted = (): boolean => workspace.isTrusted;
 
 export function activate(context: ExtensionContext): void {
   const log = window.createOutputChannel('etcd LIST', { log: true });
@@ -61,12 +66,18 @@ export function activate(context: ExtensionContext): void {
   const queries = new Queries(lsp, status, panel, comparison);
   const metrics = new Metrics(lsp, panel, inform);
   const own = { context, log, lsp, settings, secrets };
-  const explorer = new Explorer({ lsp, status, connections, panel, recent });
+  const documents = new ResultDocuments(contextPages);
+  const contexts = new Contexts({ lsp, settings, panel, documents, isTrusted });
+  const usage = new UsagePanels(context.extensionUri, {
+    lsp,
+    ensureOpen: (name) => ensureOpen(name, status.status, connections),
+  });
+  const explorer = new Explorer({ lsp, status, connections, contexts, panel, recent });
   const services: Services = {
-    ...{ ...own, connections, status, panel, queries, metrics, objects, explorer },
+    ...{ ...own, connections, status, panel, queries, metrics, objects, explorer, contexts, usage },
   };
   context.subscriptions.push(
-    ...[panel, queries, metrics, hovers, objects, comparison, texts, explorer],
+    ...[panel, queries, metrics, hovers, objects, comparison, texts, explorer, contexts, usage],
     new StatusItem(status),
     ...[status, trace],
     // What the language server says while it ends still goes into the log.
@@ -126,7 +137,8 @@ function makeLsp(
     async (hooks) => {
       // A window that only hovers over plain text never loads the language client.
       const { startLanguageServer } = await import('./lsp/languageServer');
-      return startLanguageServer({ module, log, trace, options, hoversAt }, hooks);
+      const warn = (text: string): void => void showWarning(text);
+      return startLanguageServer({ module, log, trace, options, hoversAt, warn }, hooks);
     },
     new RestartPolicy(Date.now),
     {
@@ -165,7 +177,7 @@ function makeConnections(
     secrets,
     prompts,
     memory: context.workspaceState,
-    isTrusted: () => workspace.isTrusted,
+    isTrusted,
     expand: (connection) => {
       const folder = workspace.workspaceFolders?.find(({ uri }) => uri.scheme === 'file');
       return expandConnection(connection, {
@@ -177,7 +189,7 @@ function makeConnections(
   });
 }
 
-/** The settings that describe the API server whose decisions Explain tells. */
+/** The settings that describe the API server that Explain models. */
 const explainedBy: readonly (keyof Settings)[] = [
   'kubernetesVersion',
   'featureGates',
@@ -189,12 +201,12 @@ function followVSCode(
   hovers: readonly Pick<TokenHovers, 'setLanguages'>[],
   trace: TraceChannel,
 ): readonly Subscription[] {
-  const logged = (told: Promise<void>): void => {
-    told.catch((error: unknown) => {
-      log.warn(`The language server was not told of a change. ${String(error)}`);
+  const logged = (sent: Promise<void>): void => {
+    sent.catch((error: unknown) => {
+      log.warn(`Could not send a change to the language server. ${String(error)}`);
     });
   };
-  const told = (): void => {
+  const sendSettings = (): void => {
     const options = { ...settings.read(), schemaCompletion: completesBySchema() };
     logged(lsp.notify('etcdList/settings', options));
   };
@@ -210,18 +222,18 @@ function followVSCode(
       }
     }),
     workspace.onDidChangeConfiguration((event) => {
-      if (event.affectsConfiguration(schemaSetting)) told();
+      if (event.affectsConfiguration(schemaSetting)) sendSettings();
       if (!event.affectsConfiguration(settingsSection)) return;
       const { hoverLanguages } = settings.read();
       for (const each of hovers) each.setLanguages(hoverLanguages);
       trace.refresh();
       connections.noteSettings();
-      told();
+      sendSettings();
       if (explainedBy.some((name) => event.affectsConfiguration(`${settingsSection}.${name}`)))
         panel.explainAnew();
     }),
     // One that completes YAML may come or go.
-    extensions.onDidChange(told),
+    extensions.onDidChange(sendSettings),
     workspace.onDidGrantWorkspaceTrust(() => {
       status.set({ trusted: true });
       logged(lsp.notify('etcdList/trustGranted', null));

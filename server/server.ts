@@ -20,6 +20,7 @@ import { registerQueryCommands } from './features/queryCommands';
 import { registerConnection } from './features/connection';
 import { registerConnectionHelp } from './features/connectionHelp';
 import { ConnectionHolder } from './features/connectionHolder';
+import { registerContexts, type ContextParts } from './features/contexts/registerContexts';
 import type { StartDemo } from './features/demoProcess';
 import { engineGates } from './features/engineGates';
 import { registerHover } from './features/hover';
@@ -46,6 +47,7 @@ import { createRouter, type Router } from './features/router';
 import { isTrusted, ServerSettings } from './features/settings';
 import { statusLogger } from './features/statusLog';
 import { registerToken } from './features/token';
+import { registerUsage } from './features/usage';
 import { WatchCacheManager, registerWatchCaches } from './features/watchCaches/watchCacheManager';
 import { createStoreMetrics, type StoreMetrics } from './metrics/storeMetrics';
 import type { LspNotification, LspNotifications } from './protocol/lsp';
@@ -96,7 +98,7 @@ export function startServer({ connection, startDemo, startWorker, version }: Ser
     sendEvents: (events) => send('etcdList/listEvents', events),
     onTaken: taking(connection),
   });
-  registerOthers(router, shared);
+  registerOthers(router, shared, send);
   registerCompare(router, shared);
   const documents = new TextDocuments(TextDocument);
   documents.listen(connection);
@@ -152,10 +154,12 @@ function watchCaches(
 }
 
 /** Requests that need little. */
-function registerOthers(router: Router, shared: MeasureParts): void {
+function registerOthers(router: Router, shared: MeasureParts & ContextParts, send: Send): void {
   const { holder, clock, metrics, caches } = shared;
   registerResources(router, holder);
   registerExplorer(router, holder);
+  registerUsage(router, holder, (progress) => send('etcdList/usageProgress', progress));
+  registerContexts(router, shared);
   registerCheck(router, holder, caches);
   registerMeasure(router, shared);
   registerQueryCommands(router, holder);

@@ -41,9 +41,35 @@ export async function chooseConnection(
 }
 
 /** VS Code would draw an icon for `$(x)`. */
-function withoutIcons(text: string): string {
+export function withoutIcons(text: string): string {
   return text.replaceAll('$(', '$ (');
 }
+
+export interface ValueItem<T> extends QuickPickItem {
+  readonly value: T;
+}
+
+/** Undefined if the user closes the quick pick. */
+export async function chooseValue<T>(
+  title: string,
+  items: readonly ValueItem<T>[],
+): Promise<T | undefined> {
+  return (await window.showQuickPick(items, { title, ignoreFocusOut: true }))?.value;
+}
+
+export const chooseConnectionKind = (): Promise<'etcd' | 'context' | undefined> =>
+  chooseValue('etcd LIST: Add connection', [
+    {
+      label: '$(vm) etcd endpoints',
+      detail: 'Read etcd directly, and see every request of a list',
+      value: 'etcd',
+    },
+    {
+      label: '$(cloud) Kubeconfig context',
+      detail: 'No access to etcd needed: get sizes, metrics and lists through your kubectl',
+      value: 'context',
+    },
+  ]);
 
 export async function runFromMenu(facts: StatusFacts, gateOn: boolean): Promise<void> {
   const items = menuItems(facts, gateOn);

@@ -1,5 +1,5 @@
 /** What each command does. Thin: one service a command. */
-import { env, window } from 'vscode';
+import { commands as vscodeCommands, env, window } from 'vscode';
 import type { ExtensionContext, LogOutputChannel } from 'vscode';
 import type { ConnectionStatus } from '../../server/protocol/model';
 import * as names from '../../server/protocol/names';
@@ -7,6 +7,7 @@ import { FailureError } from '../../server/protocol/errors';
 import { showInformation } from '../common/notices';
 import type { Connections } from '../connections/connections';
 import type { Secrets } from '../connections/secrets';
+import type { Contexts } from '../contexts/contexts';
 import type { Explorer } from '../explorer/explorer';
 import type { LspClient } from '../lsp/lspClient';
 import type { Metrics } from '../metrics/metrics';
@@ -16,7 +17,9 @@ import type { Queries } from '../queries/queries';
 import type { SettingsReader } from '../settings/settings';
 import type { StatusStore } from '../status/statusStore';
 import { openTerminal } from '../terminal/openTerminal';
-import { chooseConnection, runFromMenu } from './choices';
+import { chooseSource, sourceOf } from '../usage/chooseSource';
+import type { UsagePanels } from '../usage/usagePanels';
+import { chooseConnection, chooseConnectionKind, runFromMenu } from './choices';
 import type { CommandHandlers } from './register';
 import { tokenText } from './tokenArgument';
 
@@ -33,11 +36,13 @@ export interface Services {
   readonly metrics: Metrics;
   readonly objects: Pick<ObjectDocuments, 'reveal' | 'toggleManagedFields'>;
   readonly explorer: Pick<Explorer, 'handlers'>;
+  readonly contexts: Contexts;
+  readonly usage: UsagePanels;
 }
 
 export function commandHandlers(services: Services): CommandHandlers {
   const { context, log, lsp, settings, secrets, connections, status, panel, queries } = services;
-  const { metrics, objects, explorer } = services;
+  const { metrics, objects, explorer, contexts } = services;
   const { commands } = names;
   return {
     [commands.listResources]: () => {
@@ -56,13 +61,15 @@ export function commandHandlers(services: Services): CommandHandlers {
     [commands.connectDemo]: async () => {
       settle(await connections.connectDemo());
     },
-    [commands.addConnection]: async () => {
-      settle(await connections.add());
-    },
+    [commands.addConnection]: () => addConnection(services),
     [commands.importConnection]: async () => {
       settle(await connections.import());
     },
     ...explorer.handlers(),
+    [commands.showUsage]: (node) => showUsage(node, services),
+    [commands.listContext]: (node) => contexts.list(node),
+    [commands.analyzeContext]: (node) => contexts.analyze(node),
+    [commands.removeContext]: (node) => contexts.remove(node),
     [commands.disconnect]: () => connections.disconnect(),
     [commands.probe]: () => connections.probe(),
     [commands.statusMenu]: () => runFromMenu(status.current, settings.read().rangeStream),
@@ -87,6 +94,23 @@ export function commandHandlers(services: Services): CommandHandlers {
   };
 }
 
+async function addConnection({ connections, contexts }: Services): Promise<void> {
+  const kind = await chooseConnectionKind();
+  if (kind === 'etcd') settle(await connections.add());
+  if (kind === 'context' && (await contexts.add())) {
+    await vscodeCommands.executeCommand(`${names.views.connections}.focus`);
+  }
+}
+
+async function showUsage(
+  node: unknown,
+  { status, connections, contexts, usage }: Services,
+): Promise<void> {
+  const source =
+    sourceOf(node) ?? (await chooseSource(status.current, connections.names(), contexts.names()));
+  if (source !== undefined) await usage.show(source);
+}
+
 /** A code action hands the text over. */
 async function copySelector(argument: unknown): Promise<void> {
   if (typeof argument !== 'string') return;
@@ -109,7 +133,7 @@ function queryHandlers(queries: Queries) {
   };
 }
 
-/** A connection that failed says so where a person looks who started it from the palette. */
+/** Throws if the connection failed, so that the command shows a notification. */
 function settle(status: ConnectionStatus): void {
   if (status.state === 'disconnected' && status.failure) throw new FailureError(status.failure);
 }

@@ -8,7 +8,6 @@ import { failureOf } from '../lsp/failure';
 export type CommandHandlers = Readonly<Record<Command, (argument: unknown) => unknown>>;
 
 const manageTrust = 'Manage workspace trust';
-const openSetting = 'Open setting';
 const showLog = 'Show log';
 
 export function registerCommands(handlers: CommandHandlers, log: { show(): void }) {
@@ -23,7 +22,7 @@ export function registerCommands(handlers: CommandHandlers, log: { show(): void 
   );
 }
 
-/** One sentence, with what helps; a person who closed a question knows it already. */
+/** Shows one sentence with buttons that help. Shows nothing if the user cancelled. */
 export async function showFailure(error: unknown, log: { show(): void }): Promise<void> {
   const { code, sentence } = failureOf(error);
   if (code === 'cancelled') return;
@@ -32,14 +31,5 @@ export async function showFailure(error: unknown, log: { show(): void }): Promis
     if (choice === manageTrust) await commands.executeCommand('workbench.trust.manage');
     return;
   }
-  const [setting] = /\betcdList\.[\w.]*\w/.exec(sentence) ?? [];
-  const choice = await showError(
-    sentence,
-    ...(setting === undefined ? [] : [openSetting]),
-    showLog,
-  );
-  if (choice === showLog) log.show();
-  if (choice === openSetting) {
-    await commands.executeCommand('workbench.action.openSettings', `@id:${setting}`);
-  }
+  if ((await showError(sentence, showLog)) === showLog) log.show();
 }

@@ -1,28 +1,51 @@
 /** Notifications and questions. Every one goes through here, so that none of its text is a link. */
-import { CancellationTokenSource, ProgressLocation, ThemeIcon, window } from 'vscode';
+import { CancellationTokenSource, commands, ProgressLocation, ThemeIcon, window } from 'vscode';
 import type { CancellationToken } from 'vscode';
+import { settingIn, settingsSection } from '../../server/protocol/names';
 import { noticeText } from './noticeText';
+
+const OPEN_SETTING = 'Open setting';
+
+/** Without an id, opens all settings of the extension. */
+export async function openSetting(id: string | undefined): Promise<void> {
+  const query = id === undefined ? settingsSection : `@id:${id}`;
+  await commands.executeCommand('workbench.action.openSettings', query);
+}
+
+/** A text that names a setting gets a button that opens it. */
+async function notify(
+  method: `show${'Information' | 'Warning' | 'Error'}Message`,
+  text: string,
+  actions: readonly string[],
+): Promise<string | undefined> {
+  const setting = settingIn(text);
+  const buttons = setting === undefined ? actions : [OPEN_SETTING, ...actions];
+  const choice = await window[method](noticeText(text), ...buttons);
+  if (choice !== OPEN_SETTING) return choice;
+  await openSetting(setting);
+  return undefined;
+}
 
 /** Each resolves with the action that was chosen; undefined when the notification was closed. */
 export async function showInformation(
   text: string,
   ...actions: readonly string[]
 ): Promise<string | undefined> {
-  return window.showInformationMessage(noticeText(text), ...actions);
+  return notify('showInformationMessage', text, actions);
 }
 
 export async function showWarning(
   text: string,
   ...actions: readonly string[]
 ): Promise<string | undefined> {
-  return window.showWarningMessage(noticeText(text), ...actions);
+  return notify('showWarningMessage', text, actions);
 }
 
 export async function showError(
   text: string,
   ...actions: readonly string[]
 ): Promise<string | undefined> {
-  return window.showErrorMessage(noticeText(text), ...actions);
+  return notify('showErrorMessage', text, actions);
 }
 
 /** Keeps everything else waiting until it is answered. */

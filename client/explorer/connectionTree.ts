@@ -1,20 +1,24 @@
 /** The tree of connections. Nothing is sent before a person expands one. */
 import { EventEmitter, ThemeIcon, TreeItem, TreeItemCollapsibleState } from 'vscode';
 import type { TreeDataProvider } from 'vscode';
-import { FailureError } from '../../server/protocol/errors';
-import { commands } from '../../server/protocol/names';
+import { commands, settingIn } from '../../server/protocol/names';
 import { disposeAll, type Subscription } from '../common/emitter';
 import { plainText } from '../../server/protocol/plainText';
 import type { Connections } from '../connections/connections';
+import { ensureOpen } from '../connections/ensureOpen';
+import type { Contexts } from '../contexts/contexts';
 import { failureOf } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
 import type { StatusStore } from '../status/statusStore';
 import {
   connectionNodes,
   resourceNodes,
+  servedNodes,
   storedText,
   type ConnectionNode,
+  type ContextNode,
   type ExplorerNode,
+  type ServedNode,
   type StoredNode,
 } from './nodes';
 
@@ -22,6 +26,7 @@ export interface ConnectionTreeSetup {
   readonly lsp: Pick<LspClient, 'request'>;
   readonly status: StatusStore;
   readonly connections: Pick<Connections, 'listed' | 'connect' | 'connectDemo' | 'changed'>;
+  readonly contexts: Pick<Contexts, 'names'>;
 }
 
 const { Collapsed, Expanded, None } = TreeItemCollapsibleState;
@@ -35,6 +40,8 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
   /** What the open connection stores, as it was read last. */
   private stored: Promise<ExplorerNode[]> | undefined;
   private storedOf: number | undefined;
+  /** The resources of each context that was expanded. */
+  private readonly served = new Map<string, Promise<ExplorerNode[]>>();
   private roots = '';
 
   constructor(private readonly setup: ConnectionTreeSetup) {
@@ -52,6 +59,7 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
   /** Reads everything again that is expanded. */
   refresh(): void {
     this.stored = undefined;
+    this.served.clear();
     this.changed.fire(undefined);
   }
 
@@ -59,6 +67,10 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
     switch (node.kind) {
       case 'connection':
         return this.connectionItem(node);
+      case 'context':
+        return contextItem(node);
+      case 'served':
+        return servedItem(node);
       case 'more':
         return new TreeItem(`More (${node.nodes.length})`, Collapsed);
       case 'message':
@@ -73,8 +85,10 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
     switch (node.kind) {
       case 'connection':
         return this.resourcesOf(node);
+      case 'context':
+        return this.servedOf(node);
       case 'more':
-        this.measure(node.nodes);
+        this.measure(node.nodes.filter((each) => each.kind !== 'served'));
         return [...node.nodes];
       case 'resource':
         return this.namespacesOf(node);
@@ -87,9 +101,9 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
     disposeAll(this.subscriptions);
   }
 
-  private connectionNodes(): ConnectionNode[] {
-    const { connections, status } = this.setup;
-    return connectionNodes(connections.listed(), status.status);
+  private connectionNodes(): ExplorerNode[] {
+    const { connections, contexts, status } = this.setup;
+    return connectionNodes(connections.listed(), status.status, contexts.names());
   }
 
   /** A probe changes the status often: the tree is drawn again only when its text differs. */
@@ -97,6 +111,10 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
     const roots = JSON.stringify(this.connectionNodes());
     if (roots === this.roots) return;
     this.roots = roots;
+    const saved = this.setup.contexts.names();
+    for (const context of this.served.keys()) {
+      if (!saved.includes(context)) this.served.delete(context);
+    }
     this.changed.fire(undefined);
   }
 
@@ -126,7 +144,7 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
   private async resourcesOf(node: ConnectionNode): Promise<ExplorerNode[]> {
     this.expanded = idOf(node);
     try {
-      if (!this.isOpen(node)) await this.connect(node);
+      await ensureOpen(node.name, this.setup.status.status, this.setup.connections);
       return await this.readStored();
     } catch (error) {
       const { code, sentence } = failureOf(error);
@@ -135,18 +153,22 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
     }
   }
 
-  private isOpen({ name }: ConnectionNode): boolean {
-    const { status } = this.setup.status;
-    if (status.state !== 'connected') return false;
-    return name === undefined ? status.isDemo : !status.isDemo && status.name === name;
+  /** Keeps failures too: the tree is redrawn often, and kubectl may open a login each time. */
+  private servedOf({ context }: ContextNode): Promise<ExplorerNode[]> {
+    const nodes = this.served.get(context) ?? this.requestServed(context);
+    this.served.set(context, nodes);
+    return nodes;
   }
 
-  private async connect({ name }: ConnectionNode): Promise<void> {
-    const { connections } = this.setup;
-    const status = await (name === undefined
-      ? connections.connectDemo()
-      : connections.connect(name));
-    if (status.state === 'disconnected' && status.failure) throw new FailureError(status.failure);
+  private async requestServed(context: string): Promise<ExplorerNode[]> {
+    try {
+      const { resources } = await this.setup.lsp.request('etcdList/contextUsage', { context });
+      if (resources.length > 0) return servedNodes(context, resources);
+      return [{ kind: 'message', text: 'The API server has not counted its objects yet.' }];
+    } catch (error) {
+      const text = plainMessage(failureOf(error).sentence);
+      return [{ kind: 'message', text, failed: { kind: 'context', context } }];
+    }
   }
 
   /** Once for each connection, until it is refreshed. */
@@ -210,6 +232,23 @@ const idOf = ({ name }: ConnectionNode): string => (name === undefined ? 'demo' 
 
 const plainMessage = (text: string): string => text.replace(/\s+/g, ' ');
 
+function contextItem({ context }: ContextNode): TreeItem {
+  const item = new TreeItem(plainText(context), Collapsed);
+  item.id = `context:${context}`;
+  item.description = 'kubeconfig context';
+  item.iconPath = new ThemeIcon('cloud');
+  item.contextValue = 'context';
+  return item;
+}
+
+function servedItem(node: ServedNode): TreeItem {
+  const item = new TreeItem(plainText(node.resource), None);
+  item.description = storedText(node);
+  item.tooltip = `${plainText(node.resource)} ${item.description}\nEstimated by the API server`;
+  item.contextValue = 'served';
+  return item;
+}
+
 function storedItem(node: StoredNode): TreeItem {
   const { kind, resource, namespace, namespaced, prefix } = node;
   const label = kind === 'namespace' ? namespace : resource;
@@ -225,9 +264,15 @@ function messageItem({ text, failed }: Extract<ExplorerNode, { kind: 'message' }
   const item = new TreeItem(text, None);
   item.tooltip = text;
   item.iconPath = new ThemeIcon(failed === undefined ? 'info' : 'warning');
-  if (failed?.name !== undefined) {
+  const setting = settingIn(text);
+  if (failed?.kind === 'connection' && failed.name !== undefined) {
     const title = 'Diagnose connection';
     item.command = { command: commands.diagnoseConnection, title, arguments: [failed] };
+  } else if (setting !== undefined) {
+    const command = 'workbench.action.openSettings';
+    item.command = { command, title: 'Open setting', arguments: [`@id:${setting}`] };
+  } else if (failed !== undefined) {
+    item.command = { command: commands.refreshExplorer, title: 'Try again' };
   }
   return item;
 }

@@ -9,6 +9,8 @@ import { thousands } from '../../server/protocol/format';
 import { confirmed, showInformation, whileBusy } from '../common/notices';
 import { plainText } from '../../server/protocol/plainText';
 import type { Connections } from '../connections/connections';
+import { ensureOpen } from '../connections/ensureOpen';
+import type { Contexts } from '../contexts/contexts';
 import { refused } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
 import type { ListPanel } from '../panel/listPanel';
@@ -28,6 +30,7 @@ export interface ExplorerSetup {
   readonly lsp: LspClient;
   readonly status: StatusStore;
   readonly connections: Connections;
+  readonly contexts: Pick<Contexts, 'names'>;
   readonly panel: Pick<ListPanel, 'runQuery'>;
   readonly recent: RecentTree;
 }
@@ -50,9 +53,9 @@ export class Explorer {
   private readonly access: Access;
 
   constructor(private readonly setup: ExplorerSetup) {
-    const { lsp, status, connections, recent } = setup;
+    const { lsp, status, connections, contexts, recent } = setup;
     this.access = editorAccess(status);
-    this.tree = new ConnectionTree({ lsp, status, connections });
+    this.tree = new ConnectionTree({ lsp, status, connections, contexts });
     const queries = new QueryTree(lsp);
     this.subscriptions = [
       ...[this.tree, queries, recent, this.explanations],
@@ -137,11 +140,7 @@ export class Explorer {
 
   /** Connects to the demo cluster when another etcd is open, or none. */
   private async runDemoList(): Promise<void> {
-    const { status } = this.setup.status;
-    if (status.state !== 'connected' || !status.isDemo) {
-      const opened = await this.setup.connections.connectDemo();
-      if (opened.state === 'disconnected' && opened.failure) throw new FailureError(opened.failure);
-    }
+    await ensureOpen(undefined, this.setup.status.status, this.setup.connections);
     let isSaid = false;
     this.setup.panel.runQuery({
       query: DEMO_LIST,

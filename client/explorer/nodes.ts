@@ -8,6 +8,7 @@ import {
   type ListQuery,
 } from '../../server/protocol/model';
 import { plainText } from '../../server/protocol/plainText';
+import type { UsageRow } from '../../server/protocol/usage';
 import type { NamedEndpoints } from '../connections/connections';
 
 export interface ConnectionNode {
@@ -31,9 +32,21 @@ export interface StoredNode {
   readonly namespaced: boolean;
 }
 
+export interface ContextNode {
+  readonly kind: 'context';
+  /** Its name in the kubeconfig. */
+  readonly context: string;
+}
+
+/** A resource as the API server of a context counts it. */
+export interface ServedNode extends Pick<StoredNode, 'resource' | 'keys' | 'bytes'> {
+  readonly kind: 'served';
+  readonly context: string;
+}
+
 export interface MoreNode {
   readonly kind: 'more';
-  readonly nodes: readonly StoredNode[];
+  readonly nodes: readonly (StoredNode | ServedNode)[];
 }
 
 /** Something that a person should know, with a command that helps. */
@@ -41,10 +54,17 @@ export interface MessageNode {
   readonly kind: 'message';
   readonly text: string;
   /** Of the connection that failed. */
-  readonly failed?: ConnectionNode;
+  readonly failed?: ConnectionNode | ContextNode;
 }
 
-export type ExplorerNode = ConnectionNode | StoredNode | MoreNode | MessageNode;
+export type ExplorerNode =
+  ConnectionNode | ContextNode | StoredNode | ServedNode | MoreNode | MessageNode;
+
+/** The context that a command's argument names, if any. */
+export function contextOf(node: unknown): string | undefined {
+  const { context } = (node ?? {}) as Partial<ContextNode>;
+  return typeof context === 'string' ? context : undefined;
+}
 
 /** Resources shown before the rest is folded. */
 const MOST_SHOWN = 12;
@@ -55,10 +75,11 @@ export const DEMO_NAME = 'demo';
 export function connectionNodes(
   listed: readonly NamedEndpoints[],
   status: ConnectionStatus,
-): ConnectionNode[] {
+  contexts: readonly string[] = [],
+): (ConnectionNode | ContextNode)[] {
   const isDemoOpen = status.state === 'connected' && status.isDemo;
   const isOpen = status.state !== 'disconnected';
-  if (listed.length === 0 && !isOpen) return [];
+  if (listed.length + contexts.length === 0 && !isOpen) return [];
   const nodes = listed.map(({ name, endpoints }): ConnectionNode => {
     const state = isDemoOpen ? 'closed' : stateOf(name, status);
     const description = state === 'open' ? openText(status) : endpoints.join(', ');
@@ -72,7 +93,11 @@ export function connectionNodes(
     state: isDemoOpen ? 'open' : isOpeningDemo && !isNamedDemo ? 'opening' : 'closed',
     description: isDemoOpen ? openText(status) : 'an etcd inside this extension',
   };
-  return [...nodes, demo];
+  return [
+    ...nodes,
+    ...contexts.map((context): ContextNode => ({ kind: 'context', context })),
+    demo,
+  ];
 }
 
 function stateOf(name: string, status: ConnectionStatus): ConnectionNode['state'] {
@@ -90,7 +115,16 @@ function openText(status: ConnectionStatus): string {
 }
 
 export function resourceNodes(stored: readonly StoredResource[]): (StoredNode | MoreNode)[] {
-  const nodes = stored.map((each): StoredNode => ({ kind: 'resource', namespace: '', ...each }));
+  return folded(stored.map((each): StoredNode => ({ kind: 'resource', namespace: '', ...each })));
+}
+
+export function servedNodes(context: string, rows: readonly UsageRow[]): (ServedNode | MoreNode)[] {
+  return folded(
+    rows.map((row): ServedNode => ({ ...row, kind: 'served', context, resource: row.name })),
+  );
+}
+
+function folded<N extends StoredNode | ServedNode>(nodes: N[]): (N | MoreNode)[] {
   if (nodes.length <= MOST_SHOWN + 1) return nodes;
   return [...nodes.slice(0, MOST_SHOWN), { kind: 'more', nodes: nodes.slice(MOST_SHOWN) }];
 }
@@ -98,10 +132,10 @@ export function resourceNodes(stored: readonly StoredResource[]): (StoredNode | 
 /** Resources that API servers keep out of their watch caches by default. */
 const WITHOUT_CACHE: ReadonlySet<string> = new Set(['events', 'events.events.k8s.io']);
 
-export function storedText({ kind, resource, keys, bytes: size }: StoredNode): string {
+export function storedText({ kind, resource, keys, bytes: size }: StoredNode | ServedNode): string {
   const parts = [thousands(keys)];
   if (size !== undefined) parts.push(bytes(size));
-  if (kind === 'resource' && WITHOUT_CACHE.has(resource)) parts.push('no watch cache');
+  if (kind !== 'namespace' && WITHOUT_CACHE.has(resource)) parts.push('no watch cache');
   return parts.join(' · ');
 }
 

@@ -22,12 +22,15 @@ export interface ServerSetup {
   readonly options: () => InitializationOptions;
   /** Whether the server is to be asked; a pointer that rests anywhere else costs no message. */
   readonly hoversAt: (document: TextDocument, position: Position) => boolean;
+  /** Shows a message of the server, which only sends warnings. */
+  readonly warn: (text: string) => void;
 }
 
 const notifications: Record<LspNotification, true> = {
   'etcdList/statusChanged': true,
   'etcdList/listEvents': true,
   'etcdList/watchCaches': true,
+  'etcdList/usageProgress': true,
 };
 
 const stopTimeoutMs = 2000;
@@ -45,6 +48,10 @@ export async function startLanguageServer(
       hooks.notified(method, params);
     });
   }
+  // Replaces the language client's notification, which has no button for a setting.
+  client.onNotification('window/showMessage', ({ message }: { readonly message: string }) => {
+    setup.warn(message);
+  });
   await client.start();
   return {
     request: (method, params, token) => client.sendRequest(method, params, token),

@@ -55,6 +55,7 @@ export class LspClient implements LspCaller {
   readonly serverGone = new Emitter<ServerGone>();
   readonly statusChanged = new Emitter<LspNotifications['etcdList/statusChanged']>();
   readonly listEvents = new Emitter<LspNotifications['etcdList/listEvents']>();
+  readonly usageProgress = new Emitter<LspNotifications['etcdList/usageProgress']>();
 
   readonly watchCachesChanged = new Emitter<LspNotifications['etcdList/watchCaches']>();
   /** As the server that runs told last. */
@@ -213,6 +214,9 @@ export class LspClient implements LspCaller {
         return;
       case 'etcdList/listEvents':
         this.listEvents.fire(params as LspNotifications['etcdList/listEvents']);
+        return;
+      case 'etcdList/usageProgress':
+        this.usageProgress.fire(params as LspNotifications['etcdList/usageProgress']);
         return;
       case 'etcdList/watchCaches':
         this.noteCaches(params as LspNotifications['etcdList/watchCaches']);

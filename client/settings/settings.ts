@@ -1,5 +1,5 @@
 /** The typed way to VS Code's configuration. */
-import { commands, ConfigurationTarget, workspace } from 'vscode';
+import { ConfigurationTarget, workspace } from 'vscode';
 import { settingsSection } from '../../server/protocol/names';
 import { showWarning } from '../common/notices';
 import { plainText } from '../../server/protocol/plainText';
@@ -11,7 +11,6 @@ import {
 } from '../../server/protocol/settings';
 import { refused } from '../lsp/failure';
 
-const openSettings = 'Open settings';
 const showLog = 'Show log';
 /** Problems written into the log at a time. */
 const mostLogged = 100;
@@ -28,27 +27,26 @@ export class SettingsReader {
 
   constructor(private readonly log: SettingsLog) {}
 
-  /** Never throws; nonsense is told once, with the default in its place; all of it stands in the log. */
+  /** Never throws. Reports an invalid value once, logs it, and uses the default. */
   read(): Settings {
     const configuration = workspace.getConfiguration(settingsSection);
     const { settings, problems } = checkSettings((name) => configuration.get(name));
     const all = problems.join('\n');
-    if (all !== '' && all !== this.said) void this.tell(problems);
+    if (all !== '' && all !== this.said) void this.report(problems);
     this.said = all;
     return settings;
   }
 
-  /** Appends to the list that is in force, leaving what stands there as it is. */
-  async addConnection(connection: ConnectionSetting): Promise<void> {
-    const configuration = workspace.getConfiguration(settingsSection);
-    const name = 'connections' satisfies keyof Settings;
-    const inspected = configuration.inspect<unknown>(name);
-    const inWorkspace = workspace.isTrusted && inspected?.workspaceValue !== undefined;
-    const before = (inWorkspace ? inspected.workspaceValue : inspected?.globalValue) ?? [];
-    if (!Array.isArray(before)) {
-      throw refused('The setting etcdList.connections must be an array.');
-    }
-    await this.write(name, [...(before as unknown[]), connection], inWorkspace);
+  addConnection(connection: ConnectionSetting): Promise<void> {
+    return this.changeList('connections', (entries) => [...entries, connection]);
+  }
+
+  addContext(context: string): Promise<void> {
+    return this.changeList('contexts', (entries) => [...entries, context]);
+  }
+
+  removeContext(context: string): Promise<void> {
+    return this.changeList('contexts', (entries) => entries.filter((entry) => entry !== context));
   }
 
   /**
@@ -90,8 +88,16 @@ export class SettingsReader {
     await this.write(name, on, inspected?.workspaceValue !== undefined);
   }
 
-  open(): void {
-    void commands.executeCommand('workbench.action.openSettings', settingsSection);
+  /** Changes the workspace's list if it has one, else the user's. Keeps invalid entries. */
+  private async changeList(
+    name: 'connections' | 'contexts',
+    change: (entries: readonly unknown[]) => unknown[],
+  ): Promise<void> {
+    const inspected = workspace.getConfiguration(settingsSection).inspect<unknown>(name);
+    const inWorkspace = workspace.isTrusted && inspected?.workspaceValue !== undefined;
+    const before = (inWorkspace ? inspected.workspaceValue : inspected?.globalValue) ?? [];
+    if (!Array.isArray(before)) throw refused(`The setting etcdList.${name} must be an array.`);
+    await this.write(name, change(before), inWorkspace);
   }
 
   private async write(name: keyof Settings, value: unknown, inWorkspace: boolean): Promise<void> {
@@ -106,13 +112,12 @@ export class SettingsReader {
     }
   }
 
-  private async tell(problems: readonly string[]): Promise<void> {
+  private async report(problems: readonly string[]): Promise<void> {
     for (const problem of problems.slice(0, mostLogged)) this.log.warn(problem);
     const more = problems.length - mostLogged;
-    if (more > 0) this.log.warn(`${more} more of etcdList's settings are wrong in the same way.`);
-    const actions = [openSettings, ...(problems.length > 1 ? [showLog] : [])];
+    if (more > 0) this.log.warn(`${more} more settings are invalid.`);
+    const actions = problems.length > 1 ? [showLog] : [];
     const choice = await showWarning(summary(problems), ...actions);
-    if (choice === openSettings) this.open();
     if (choice === showLog) this.log.show();
   }
 }
@@ -130,5 +135,5 @@ function namesStream(gates: unknown): boolean {
 function summary(problems: readonly string[]): string {
   const [first = '', ...others] = problems;
   if (others.length === 0) return first;
-  return `${first} (${others.length} more in etcdList's settings: the log has all.)`;
+  return `${first} (${others.length} more in the log.)`;
 }

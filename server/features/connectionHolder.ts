@@ -32,7 +32,9 @@ export class ConnectionHolder {
   private rest: ConnectionStatus = { state: 'disconnected' };
   private gate = true;
   private trusted = false;
-  private ended = false;
+  private readonly ending = new AbortController();
+  /** Aborts when the language server ends. */
+  readonly shutdown: AbortSignal = this.ending.signal;
 
   /** Connections are numbered from `number` on; a server started anew must not begin with the same. */
   constructor(
@@ -65,8 +67,8 @@ export class ConnectionHolder {
   }
 
   /** Throws if the workspace is not trusted. */
-  requireTrust(): void {
-    if (!this.trusted) throw new FailureError(UNTRUSTED);
+  requireTrust(sentence = UNTRUSTED.sentence): void {
+    if (!this.trusted) throw new FailureError({ ...UNTRUSTED, sentence });
   }
 
   /** The open connection, or why there is none that may be used. */
@@ -108,7 +110,7 @@ export class ConnectionHolder {
     opening: Opening,
     signal: AbortSignal,
   ): Promise<ConnectionStatus> {
-    if (this.ended) throw cancelled(STOPPED);
+    if (this.shutdown.aborted) throw cancelled(STOPPED);
     this.attempt?.abort();
     this.number += 1;
     const { number } = this;
@@ -192,7 +194,7 @@ export class ConnectionHolder {
 
   /** Closes everything and says nothing any more. */
   end(): void {
-    this.ended = true;
+    this.ending.abort();
     this.letGo();
   }
 
@@ -205,6 +207,6 @@ export class ConnectionHolder {
   }
 
   private announce(): void {
-    if (!this.ended) this.publish(this.status);
+    if (!this.shutdown.aborted) this.publish(this.status);
   }
 }

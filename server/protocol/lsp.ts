@@ -5,6 +5,7 @@
  */
 import { CompareParams, type WaysCompared, type WaysForecast } from './compare';
 import { ImportParams, type DiagnosedEndpoint, type ImportResult } from './connections';
+import { ContextMetricsParams, ContextParams, ContextQuery, type ContextPage } from './contexts';
 import { ExplainParams, type ExplainedList } from './explain';
 import {
   StoredPrefix,
@@ -40,6 +41,7 @@ import {
 import { LONGEST_PASTE, QueryPlace, type FileQueries, type PastedRequest } from './queryFiles';
 import { flag, nothing, record, text, whole, type TypeOf } from './schema';
 import type { Settings } from './settings';
+import { UsageParams, type StorageUsage, type UsageProgress } from './usage';
 import type { WatchCacheInfo } from './watchCache';
 
 /** What each request of the client takes. */
@@ -58,6 +60,11 @@ export const requestParams = {
   'etcdList/storedResources': nothing,
   'etcdList/storedNamespaces': StoredPrefix,
   'etcdList/storedSize': StoredPrefix,
+  'etcdList/usage': UsageParams,
+  'etcdList/contexts': nothing,
+  'etcdList/contextUsage': ContextParams,
+  'etcdList/contextMetrics': ContextMetricsParams,
+  'etcdList/contextList': ContextQuery,
   'etcdList/objectAt': HoverPlace,
   'etcdList/check': ListQuery,
   'etcdList/measure': ListQuery,
@@ -107,6 +114,14 @@ interface Results {
   /** Keys-only reads of one key for each namespace. */
   'etcdList/storedNamespaces': StoredNamespaces;
   'etcdList/storedSize': StoredSize;
+  'etcdList/usage': StorageUsage;
+  /** Names in the kubeconfig; contacts no server. */
+  'etcdList/contexts': readonly string[];
+  /** Resources that have objects, from one read of `/metrics`. */
+  'etcdList/contextUsage': StorageUsage;
+  'etcdList/contextMetrics': MetricsRead;
+  /** Reads `/metrics` before and after the page. */
+  'etcdList/contextList': ContextPage;
   /** The list that returns the object at a position; null where there is none. */
   'etcdList/objectAt': SelectedObjects | null;
   'etcdList/check': CheckResult;
@@ -159,6 +174,7 @@ export interface LspNotifications {
   'etcdList/listEvents': readonly ListEvent[];
   /** All watch caches of the open connection, after each change. */
   'etcdList/watchCaches': readonly WatchCacheInfo[];
+  'etcdList/usageProgress': UsageProgress;
 }
 
 /** What the client hands over when the server starts. */

@@ -40,6 +40,10 @@ export const commands = {
   copyKeyPrefix: 'etcdList.copyKeyPrefix',
   runAgain: 'etcdList.runAgain',
   runDemoList: 'etcdList.runDemoList',
+  showUsage: 'etcdList.showUsage',
+  listContext: 'etcdList.listContext',
+  analyzeContext: 'etcdList.analyzeContext',
+  removeContext: 'etcdList.removeContext',
 } as const;
 
 export type Command = (typeof commands)[keyof typeof commands];
@@ -48,6 +52,10 @@ export type Command = (typeof commands)[keyof typeof commands];
 export const hoverCommands: readonly Command[] = [commands.inspectToken];
 
 export const settingsSection = 'etcdList';
+
+/** The id of the first setting that a message names. */
+export const settingIn = (message: string): string | undefined =>
+  /\betcdList\.[\w.]*\w/.exec(message)?.[0];
 
 /** The language of query files. */
 export const queryLanguage = 'etcdlist';

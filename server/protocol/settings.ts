@@ -1,5 +1,6 @@
 /** The settings below `etcdList`, as `package.json` contributes them: each with its schema and default. */
 import * as v from 'valibot';
+import { ContextName } from './contexts';
 import { hasControls, plainText } from './plainText';
 import {
   anObject,
@@ -235,6 +236,12 @@ export const settings = {
     setting(v.array(v.unknown(), 'must be a list'), [], IGNORED),
     [],
     newConnection,
+  ),
+  /** Names of kubeconfig contexts. */
+  contexts: listOfEach(
+    setting(v.array(v.unknown(), 'must be a list'), [], IGNORED),
+    [],
+    () => ContextName,
   ),
   /** The gate `EtcdRangeStream`; `featureGates` wins where it names the gate. */
   rangeStream: setting(flag, true),

@@ -58,6 +58,8 @@ describe.skipIf(certificatesMissing() || etcdMissing('3.7'))('a TLS etcd', () =>
       expect(await stepsDone(code)).not.toContain('Connect to your own etcd');
       await code.palette('View: Show etcd LIST');
       await code.palette('etcd LIST: Add connection…');
+      await code.choose(/etcd endpoints/);
+      await code.quickInput.getByText(/^Enter etcd endpoints/).waitFor();
       await code.answer(etcd.url);
       await code.quickInput.getByText(/name for this connection/).waitFor();
       await code.answer('secure');

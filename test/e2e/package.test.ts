@@ -36,6 +36,8 @@ const shipped = [
   'extension/dist/server/worker.js',
   'extension/dist/webview/main.js',
   'extension/dist/webview/style.css',
+  'extension/dist/webview/usage/main.js',
+  'extension/dist/webview/usage/style.css',
   'extension/docs/bench.md',
   'extension/docs/cli-reference.md',
   'extension/docs/cli.md',

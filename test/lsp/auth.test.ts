@@ -85,10 +85,7 @@ for (const version of etcdVersions) {
     it('says that it wants a user', async () => {
       const client = await server.start();
       // Before 3.6 etcd tells anybody its version, and only reads need a user.
-      const failure = await connectAs(client, etcd).then(
-        async () => (await list(client)).failure,
-        async (error: unknown) => (await refusalOf(Promise.reject(error as Error))).failure,
-      );
+      const { failure } = await refusalOf(connectAs(client, etcd));
       expect(failure).toEqual({
         code: 'etcd',
         sentence: `etcd at ${etcd.endpoint} requires a user: set a user name and password ("user" of the connection in etcdList.connections; the password is asked for).`,

@@ -306,7 +306,7 @@ describe('an untrusted workspace', () => {
     'etcdList/connect': undefined,
     'etcdList/connectDemo': { pods: 10 },
     'etcdList/importConnection': { kind: 'etcdctl', command: 'etcdctl get /' },
-    'etcdList/diagnose': { connection: { name: 'x', endpoints: ['127.0.0.1:1'] } },
+    'etcdList/diagnose': undefined,
     'etcdList/disconnect': null,
     'etcdList/status': null,
     'etcdList/probe': null,
@@ -316,6 +316,11 @@ describe('an untrusted workspace', () => {
     'etcdList/storedResources': null,
     'etcdList/storedNamespaces': { prefix: '/registry/pods/' },
     'etcdList/storedSize': { prefix: '/registry/pods/' },
+    'etcdList/usage': { runId: 'u', isExact: false },
+    'etcdList/contexts': null,
+    'etcdList/contextUsage': { context: 'no-such-context' },
+    'etcdList/contextMetrics': { context: 'no-such-context', seconds: 0 },
+    'etcdList/contextList': { ...query(), context: 'no-such-context', limit: 1 },
     'etcdList/check': query(),
     'etcdList/measure': query(),
     'etcdList/list': { listId: 'l', query: query(), follow: false, confirmed: true },
@@ -375,6 +380,11 @@ describe('an untrusted workspace', () => {
     'etcdList/storedResources',
     'etcdList/storedNamespaces',
     'etcdList/storedSize',
+    'etcdList/usage',
+    'etcdList/contexts',
+    'etcdList/contextUsage',
+    'etcdList/contextMetrics',
+    'etcdList/contextList',
     'etcdList/measure',
     'etcdList/explainList',
     'etcdList/list',
@@ -401,7 +411,11 @@ describe('an untrusted workspace', () => {
       endpoints: [counted, `https://${counted}`],
       tls: { ca: '/nowhere' },
     };
-    const all = { ...requests, 'etcdList/connect': { connection } };
+    const all = {
+      ...requests,
+      'etcdList/connect': { connection },
+      'etcdList/diagnose': { connection },
+    };
     for (const method of Object.keys(all) as LspRequest[]) {
       // The demo cluster needs no trust.
       if (method === 'etcdList/connectDemo') continue;

@@ -1,11 +1,14 @@
 /** What the explorer view asks for, on an etcd whose calls are recorded. */
 import { expect, it } from 'vitest';
+import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { prefixEnd } from '../../server/common/bytes';
 import { startDemoEtcd } from '../../server/demo/demoEtcd';
 import { seedCluster } from '../../server/demo/seed';
+import type { UsageProgress } from '../../server/protocol/usage';
+import { runCommand } from '../cli/inProcess';
 import { decodeRange } from '../support/rangeRequest';
 import { startRecordingProxy } from '../support/recordingProxy';
-import { connectTo, useServer } from './client';
+import { connectTo, refusalOf, useServer } from './client';
 
 const server = useServer();
 
@@ -70,4 +73,30 @@ it('an etcdctl command is imported, and its etcd diagnosed', async () => {
     connection: { ...connection, tls },
   });
   expect(broken).toMatchObject({ field: 'ca', checks: [{ name: 'Files', outcome: 'failed' }] });
+});
+
+it('measures what etcd-list usage measures, and can be cancelled at its first progress', async () => {
+  const etcd = await startDemoEtcd();
+  server.after(() => etcd.stop());
+  await seedCluster(etcd.store, { pods: 300 });
+  const client = await server.start();
+  await connectTo(client, etcd.endpoint);
+  const usage = await client.request('etcdList/usage', { runId: 'a', isExact: true });
+  const args = ['usage', '--exact', '--yes', '-o', 'json', '--endpoints', etcd.endpoint];
+  expect(usage.resources[0]).toMatchObject({ name: 'pods', keys: 300 });
+  expect(JSON.parse((await runCommand(args)).stdout)).toMatchObject({
+    resources: usage.resources.map(({ name, keys, bytes, namespaces }) => ({
+      resource: name,
+      objects: keys,
+      bytes,
+      namespaces: namespaces.map((row) => ({ namespace: row.name, bytes: row.bytes })),
+    })),
+  });
+
+  const source = new CancellationTokenSource();
+  client.rpc.onNotification('etcdList/usageProgress', ({ runId }: UsageProgress) => {
+    if (runId === 'b') source.cancel();
+  });
+  const request = client.request('etcdList/usage', { runId: 'b', isExact: false }, source.token);
+  expect((await refusalOf(request)).failure.code).toBe('cancelled');
 });

@@ -108,6 +108,14 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'server/etcd/interfaces',
     'server/etcd/errors',
   ],
+  'server/cluster': [
+    'server/common',
+    'server/kube',
+    'server/metrics',
+    'server/lists',
+    'server/store/interfaces',
+    'server/targets/target',
+  ],
   'server/audit': [
     'server/common',
     'server/metrics/storedObjects',
@@ -145,6 +153,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'server/connections',
     'server/diagnosis',
     'server/usage',
+    'server/cluster',
     'server/etcd/interfaces',
     'server/etcd/features',
     'server/etcd/errors',
@@ -170,6 +179,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'server/demo',
     'server/snapshot',
     'server/usage',
+    'server/cluster',
     'server/audit',
   ],
 };

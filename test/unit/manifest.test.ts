@@ -100,9 +100,15 @@ describe('package.json', () => {
   it('keeps palette entries where they make sense, by keys that the code sets', () => {
     const known = new Set<string>(Object.values(commands));
     const trusted = 'isWorkspaceTrusted';
-    const isSaved = "config.etcdList.connections != '[]'";
+    const saved = ['connections', 'contexts'].map((name) => `config.etcdList.${name} != '[]'`);
     const contexts = [isConnectedContext, isManifestContext, inQueries, inObjects];
-    const whens = [...contexts, 'false', trusted, isSaved, `${trusted} && ${isSaved}`];
+    const whens = [
+      ...contexts,
+      'false',
+      trusted,
+      ...saved,
+      ...saved.map((has) => `${trusted} && ${has}`),
+    ];
     for (const { command, when } of manifest.contributes.menus.commandPalette) {
       expect(known.has(command)).toBe(true);
       expect(whens).toContain(when);

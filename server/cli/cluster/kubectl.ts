@@ -1,37 +1,34 @@
-/**
- * Asks an API server through the user's own kubectl, so that logins, plugins and proxies work as usual.
- * `kubectl get --raw` only sends GET requests.
- */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { decodedText } from '../../common/decodedText';
+/** Runs kubectl for a command: it shares the terminal, and its failures become `CliError`. */
+import { ClusterError, ResourceNameError } from '../../cluster/errors';
+import { getRaw, type KubectlOptions } from '../../cluster/kubectl';
 import type { Context } from '../context';
-import { failure } from '../exit';
-import { cell } from '../output/text';
+import { failure, usageError } from '../exit';
 
-/** The answer in pieces. Throws `CliError` if kubectl fails, after what it has printed on standard error. */
+type Terminal = Pick<Context, 'env' | 'signal' | 'notes'>;
+
+export const kubectlOptions = ({ env, signal, notes }: Terminal): KubectlOptions => ({
+  env,
+  signal,
+  stdin: 'inherit',
+  onStderr: (line) => {
+    notes.line(line);
+  },
+});
+
+export function throwAsCliError(error: unknown): never {
+  if (!(error instanceof ClusterError)) throw error;
+  const cliError = error instanceof ResourceNameError ? usageError : failure;
+  throw cliError(error.message, { cause: error });
+}
+
 export async function* kubectlGet(
   cluster: string,
   path: string,
-  { env, signal, notes }: Pick<Context, 'env' | 'signal' | 'notes'>,
+  terminal: Terminal,
 ): AsyncGenerator<string> {
-  const args = [`--context=${cluster}`, 'get', '--raw', path];
-  // A plugin may have to ask the user something.
-  const stdio = ['inherit', 'pipe', 'pipe'] as const;
-  const child = spawn('kubectl', args, { env: { ...env }, signal, stdio: [...stdio] });
-  // A login may leave a program behind that keeps standard error open: it is not waited for.
-  const ended = once(child, 'exit') as Promise<[number | null]>;
-  // Awaited below, once the output was read.
-  ended.catch(() => undefined);
-  child.stderr.on('data', (bytes: Buffer) => {
-    for (const line of bytes.toString('utf8').trimEnd().split('\n')) notes.line(cell(line));
-  });
-  yield* decodedText(child.stdout);
-  const [code] = await ended.catch((error: unknown) => {
-    signal.throwIfAborted();
-    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    const why = isMissing ? 'kubectl was not found: --context needs it' : 'kubectl did not start';
-    throw failure(why, { cause: error });
-  });
-  if (code !== 0) throw failure(`kubectl could not read ${cell(path)} in context ${cell(cluster)}`);
+  try {
+    yield* getRaw(cluster, path, kubectlOptions(terminal));
+  } catch (error) {
+    throwAsCliError(error);
+  }
 }

@@ -1,25 +1,16 @@
 /** What an API server says about the space that its resources take, as a table, CSV or JSON. */
-import type { StoredObjects } from '../../metrics/storedObjects';
+import type { ClusterRow } from '../../cluster/clusterRows';
 import { csvText } from '../output/csv';
 import { cell } from '../output/text';
 import { printSize, thousands } from '../quantities';
 import { plural } from '../receiptText';
 import { layOut, partText } from './report';
 
-interface Row extends StoredObjects {
-  readonly resource: string;
-}
+export { clusterRows } from '../../cluster/clusterRows';
 
 const UNKNOWN = '–';
 
-/** Largest first. Resources of unknown size come last, the one with most objects first. */
-export function clusterRows(stored: ReadonlyMap<string, StoredObjects>): Row[] {
-  return [...stored]
-    .map(([resource, objects]) => ({ resource, ...objects }))
-    .toSorted((a, b) => (b.bytes ?? -1) - (a.bytes ?? -1) || b.keys - a.keys);
-}
-
-export function clusterText(rows: readonly Row[], top: number): string {
+export function clusterText(rows: readonly ClusterRow[], top: number): string {
   const total = rows.reduce((sum, { bytes = 0 }) => sum + bytes, 0);
   const lines = rows
     .slice(0, top)
@@ -48,13 +39,13 @@ export function clusterText(rows: readonly Row[], top: number): string {
 const averageOf = (keys: number, bytes: number): number =>
   keys === 0 ? 0 : Math.round(bytes / keys);
 
-export const clusterCsv = (rows: readonly Row[]): string =>
+export const clusterCsv = (rows: readonly ClusterRow[]): string =>
   csvText(
     ['resource', 'objects', 'bytes'],
     rows.map(({ resource, keys, bytes }) => [resource, keys, bytes]),
   );
 
-export function clusterJson(rows: readonly Row[]): string {
+export function clusterJson(rows: readonly ClusterRow[]): string {
   const resources = rows.map(({ resource, keys, bytes }) => ({
     ...{ resource, objects: keys, bytes: bytes ?? null },
     averageBytes: bytes === undefined ? null : averageOf(keys, bytes),

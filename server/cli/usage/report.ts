@@ -1,6 +1,7 @@
 /** What takes the space in an etcd, as a table, CSV or JSON. */
 import { indentedJson } from '../../kube/print/encode';
 import type { DatabaseUsage, ResourceUsage, Usage, UsageReport } from '../../usage/model';
+import { fragmentedBytes, hasOtherRoots, isMostlyHistory } from '../../usage/reclaimable';
 import { csvText } from '../output/csv';
 import { cell } from '../output/text';
 import { padEnd, padStart, textWidth } from '../output/width';
@@ -10,8 +11,6 @@ import { plural } from '../receiptText';
 const HEADERS = ['RESOURCE', 'OBJECTS', 'SIZE', 'SHARE', 'AVERAGE', 'LARGEST'];
 /** Namespaces that the table shows of a resource. */
 const SHOWN_NAMESPACES = 3;
-/** API servers keep a few keys of their own outside of the root. */
-const FEW_KEYS = 10;
 /** Of all bytes. Smaller namespaces are left out. */
 const SMALL_PART = 0.05;
 
@@ -29,10 +28,10 @@ export function usageText(report: UsageReport, top: number): string {
     ...(rest.length === 0 ? [] : [restText(rest)]),
     '',
     `${plural(total.keys, 'object')}, ${sizeText(total)} altogether.`,
-    ...(otherKeys > FEW_KEYS
+    ...(hasOtherRoots(report)
       ? [`${plural(otherKeys, 'more key')} below other roots. To see them, use --root.`]
       : []),
-    ...databases.flatMap((database) => databaseLines(database, total, otherKeys)),
+    ...databases.flatMap((database) => databaseLines(database, report)),
     ...silent.map((endpoint) => `Database of ${cell(endpoint)}: no answer.`),
   ];
   return lines.map((line) => `${line}\n`).join('');
@@ -76,7 +75,8 @@ function restText(rest: readonly ResourceUsage[]): string {
   return `${plural(rest.length, 'smaller resource')}: ${printSize(bytes)} (--top=0 shows them)`;
 }
 
-function databaseLines(database: DatabaseUsage, total: Usage, otherKeys: number): string[] {
+function databaseLines(database: DatabaseUsage, report: UsageReport): string[] {
+  const { total } = report;
   const { endpoint, sizeBytes, inUseBytes, quotaBytes, oldBytes } = database;
   const quota =
     quotaBytes === undefined
@@ -86,23 +86,19 @@ function databaseLines(database: DatabaseUsage, total: Usage, otherKeys: number)
   // kine does not say how much is in use.
   if (inUseBytes === 0) return [`${size}.`];
   const lines = [`${size}, ${printSize(inUseBytes)} in use.`];
-  const free = sizeBytes - inUseBytes;
-  if (free > 0.1 * sizeBytes) lines.push(`  Defragmentation frees about ${printSize(free)}.`);
+  const free = fragmentedBytes(database);
+  if (free !== undefined) lines.push(`  Defragmentation frees about ${printSize(free)}.`);
   if (oldBytes !== undefined && oldBytes > 0.01 * inUseBytes) {
     lines.push(
       `  Replaced and deleted revisions take ${printSize(oldBytes)}. Compaction frees them.`,
     );
-  } else if (oldBytes === undefined && isUnexplained(inUseBytes, total) && otherKeys <= FEW_KEYS) {
+  } else if (oldBytes === undefined && isMostlyHistory(database, report)) {
     lines.push(
       `  The objects explain ${printSize(total.bytes)} of it. The rest is older revisions, which compaction frees${total.marginBytes === 0 ? '' : ', or large objects that the sample missed (see --exact)'}.`,
     );
   }
   return lines;
 }
-
-/** The objects take less than half of it. */
-const isUnexplained = (inUseBytes: number, { bytes, marginBytes }: Usage): boolean =>
-  inUseBytes > 2 * (bytes + marginBytes);
 
 /** Aligned lines. The first column is text, the others are numbers. */
 export function layOut(rows: readonly (readonly string[])[]): string[] {

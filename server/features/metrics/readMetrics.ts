@@ -54,12 +54,17 @@ async function readAll(
   return read;
 }
 
-function metricsRead(
+interface ReportOptions extends Pick<ReadMetricsParams, 'sort' | 'byServer'> {
+  /** Time between the older and the newer scrapes, if it is known. */
+  readonly seconds?: number;
+}
+
+export function metricsRead(
   newer: readonly Scrape[],
   older: readonly Scrape[],
-  { sort, byServer }: ReadMetricsParams,
+  options: ReportOptions,
 ): MetricsRead {
-  const report = reportOf(newer, older, { sort, byServer });
+  const report = reportOf(newer, older, options);
   const notes = [...[...older, ...newer].flatMap(faultNotes), ...report.notes].map(cellText);
   const text = reportText(report, { clean: cellText, bold: (line) => line });
   const said = notes.map((note) => `Note: ${note}\n`).join('');
@@ -75,10 +80,10 @@ function metricsRead(
 function reportOf(
   newer: readonly Scrape[],
   older: readonly Scrape[],
-  options: Pick<ReadMetricsParams, 'sort' | 'byServer'>,
+  { sort, byServer, seconds }: ReportOptions,
 ): MetricsReport {
   try {
-    return metricsReport(newer, older, { ...options, top: MOST_ROWS, seconds: undefined });
+    return metricsReport(newer, older, { sort, byServer, seconds, top: MOST_ROWS });
   } catch (error) {
     if (!(error instanceof ScrapeError)) throw error;
     const sentence = cellText(error.message);

@@ -133,6 +133,8 @@ export class CodeServer {
     const program = findCodeServer(version);
     if (!program) throw new Error(`VS Code ${version} is missing: see node test/e2e/get.mjs`);
     const home = mkdtempSync(join(tmpdir(), 'etcd-list-e2e-'));
+    // VS Code takes PATH from a login shell, which may reset it.
+    writeFiles(home, { '.bash_profile': 'PATH="$HOME/bin:$PATH"\n' });
     let extensions = extensionsFolder(version);
     if (neighbours.length > 0) {
       extensions = join(home, 'extensions');

@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 
 /** Set by whatever runs the tests, and read by VS Code or by what it starts. */
 const outer =
@@ -10,6 +10,8 @@ export function codeServerEnvironment(home: string): NodeJS.ProcessEnv {
   return {
     ...Object.fromEntries(kept),
     HOME: home,
+    // For programs that tests write.
+    PATH: [join(home, 'bin'), process.env['PATH']].join(delimiter),
     // No marketplace, which VS Code would contact at once.
     EXTENSIONS_GALLERY: '{"serviceUrl":""}',
     XDG_DATA_HOME: join(home, 'share'),

@@ -21,7 +21,8 @@ const window = vi.hoisted(() => ({
   showInputBox: vi.fn<(box: Box) => Promise<string | undefined>>(),
   withProgress: vi.fn<(how: unknown, work: Work) => Promise<void>>(),
 }));
-vi.mock('vscode', () => ({ window, ProgressLocation: { Notification: 15 } }));
+const commands = vi.hoisted(() => ({ executeCommand: vi.fn() }));
+vi.mock('vscode', () => ({ window, commands, ProgressLocation: { Notification: 15 } }));
 
 const evil = 'There is no object /registry/[x](command:evil) now.';
 const harmless = 'There is no object /registry/[x] (command:evil) now.';
@@ -54,6 +55,20 @@ describe('notices', () => {
     expect(await notices.confirmed(evil, 'Yes')).toBe(true);
     expect(window.showWarningMessage).toHaveBeenLastCalledWith(harmless, { modal: true }, 'Yes');
   });
+
+  it.each(['showInformation', 'showWarning', 'showError'] as const)(
+    'of %s open the setting that they name',
+    async (show) => {
+      const text = 'Change etcdList.metrics.port.';
+      window[`${show}Message`].mockResolvedValueOnce('Open setting');
+      expect(await notices[show](text, 'a')).toBeUndefined();
+      expect(window[`${show}Message`]).toHaveBeenCalledWith(text, 'Open setting', 'a');
+      expect(commands.executeCommand).toHaveBeenCalledWith(
+        'workbench.action.openSettings',
+        '@id:etcdList.metrics.port',
+      );
+    },
+  );
 
   it('tell so how far something is, which can be stopped', async () => {
     const [report, token] = [vi.fn(), {}];

@@ -31,7 +31,7 @@ vi.mock('vscode', () => ({
 
 const pods = { resource: 'pods', prefix: '/registry/pods/', keys: 7, namespaced: true };
 
-function setup(connect: () => ConnectionStatus) {
+function setup(connect: () => ConnectionStatus, saved: readonly string[] = []) {
   const lsp = new FakeServer({
     'etcdList/storedResources': () => [pods],
     'etcdList/storedSize': () => ({ bytes: 2_000_000 }),
@@ -51,7 +51,8 @@ function setup(connect: () => ConnectionStatus) {
     }),
     connectDemo: vi.fn(() => Promise.resolve(connected)),
   };
-  const tree = new ConnectionTree({ lsp, status: status as never, connections });
+  const contexts = { names: () => saved };
+  const tree = new ConnectionTree({ lsp, status: status as never, connections, contexts });
   const shown: unknown[] = [];
   tree.onDidChangeTreeData((node) => shown.push(node));
   return { tree, lsp, connections, shown };
@@ -93,4 +94,24 @@ it('shows why a connection failed, with its diagnosis one click away', async () 
     label: 'The certificate expired.',
     command: { command: 'etcdList.diagnoseConnection', arguments: [{ name: 'prod' }] },
   });
+});
+
+it('runs kubectl once when a context is expanded, and again only after a refresh', async () => {
+  const { tree, lsp, connections } = setup(() => connected, ['eks']);
+  const [, eks] = await tree.getChildren();
+  expect([eks, lsp.asked]).toEqual([{ kind: 'context', context: 'eks' }, []]);
+  lsp.answers['etcdList/contextUsage'] = () => Promise.reject(new Error('Forbidden'));
+  const message = await first(tree, eks);
+  expect(tree.getTreeItem(message).command?.title).toBe('Try again');
+  lsp.answers['etcdList/contextUsage'] = () => ({
+    resources: [{ name: 'pods', keys: 7, bytes: 9 }],
+  });
+  expect(await first(tree, eks)).toBe(message);
+  tree.refresh();
+  expect(tree.getTreeItem(await first(tree, eks))).toMatchObject({
+    label: 'pods',
+    description: '7 · 9 B',
+    contextValue: 'served',
+  });
+  expect(connections.connect).not.toHaveBeenCalled();
 });

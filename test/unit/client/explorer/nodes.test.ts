@@ -36,14 +36,14 @@ describe('connections', () => {
     ]);
     const demo = { ...connected, name: 'demo', isDemo: true };
     const own = [{ name: 'demo', endpoints: ['a:1'] }];
-    expect(connectionNodes(own, demo).map(({ state }) => state)).toEqual(['closed', 'open']);
+    expect(connectionNodes(own, demo)).toMatchObject([{ state: 'closed' }, { state: 'open' }]);
   });
 
   it('show text of others without control characters', () => {
     const [node] = connectionNodes([{ name: 'x', endpoints: ['a\u202eb\n'] }], {
       state: 'disconnected',
     });
-    expect(node?.description).toBe('a\u{fffd}b\u{fffd}');
+    expect(node).toMatchObject({ description: 'a\u{fffd}b\u{fffd}' });
   });
 });
 

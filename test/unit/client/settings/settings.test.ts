@@ -34,7 +34,7 @@ it('tells the first mistake and has all of them in the log, once', async () => {
     expect.stringContaining('etcdList.deadlineSeconds must be'),
   ]);
   expect(vscode.showWarningMessage.mock.calls).toEqual([
-    [expect.stringContaining("(2 more in etcdList's settings"), 'Open settings', 'Show log'],
+    [expect.stringContaining('(2 more in the log'), 'Open setting', 'Show log'],
   ]);
   await vi.waitFor(() => {
     expect(log.show).toHaveBeenCalledTimes(1);

@@ -1,12 +1,11 @@
 /** The paths under which an API server serves a resource. */
-import { isObject, member, parseJsonValue, type JsonValue } from '../../kube/decode/jsonText';
-import { customResource, findResource, type Resource } from '../../kube/resources/resources';
-import type { ListRequest } from '../../lists/request';
-import { failure, usageError } from '../exit';
-import { cell } from '../output/text';
-
-/** Reads a path of the API server. */
-export type ReadPath = (path: string) => Promise<string>;
+import { text } from 'node:stream/consumers';
+import { isObject, member, parseJsonValue, type JsonValue } from '../kube/decode/jsonText';
+import { cellText } from '../kube/print/cellText';
+import { customResource, findResource, type Resource } from '../kube/resources/resources';
+import type { ListRequest } from '../lists/request';
+import { ClusterError, ResourceNameError } from './errors';
+import type { GetPath } from './kubectl';
 
 export interface ServedResource {
   readonly resource: Resource;
@@ -15,31 +14,40 @@ export interface ServedResource {
   readonly namespaced: boolean;
 }
 
-/** Asks in which version the server has the resource, the preferred one first. Throws `CliError`. */
-export async function servedResource(word: string, read: ReadPath): Promise<ServedResource> {
+/** Finds a version that serves the resource, the preferred one first. Throws `ClusterError`. */
+export async function servedResource(word: string, get: GetPath): Promise<ServedResource> {
   const [plural = '', ...group] = word.split('.');
   const resource = findResource(word)?.resource ?? customResource(group.join('.'), plural);
   if (resource === undefined) {
-    throw usageError(
-      `"${cell(word)}" is not a built-in resource: write a custom resource as PLURAL.GROUP, such as widgets.example.com`,
+    throw new ResourceNameError(
+      `"${cellText(word)}" is not a built-in resource: write a custom resource as PLURAL.GROUP, such as widgets.example.com`,
     );
   }
   const { group: name, namespaced = true } = resource;
   if (name === '') return { resource, base: '/api/v1', namespaced };
-  const found = parseJsonValue(await read(`/apis/${name}`));
+  const found = await getJson(get, `/apis/${name}`);
   const preferred = textAt(found, 'preferredVersion', 'groupVersion');
   const others = listAt(found, 'versions').map((version) => textAt(version, 'groupVersion'));
   for (const version of new Set([preferred, ...others])) {
-    const resources = listAt(parseJsonValue(await read(`/apis/${version}`)), 'resources');
+    const resources = listAt(await getJson(get, `/apis/${version}`), 'resources');
     const own = resources.find((each) => textAt(each, 'name') === resource.resource);
     if (own === undefined) continue;
     const scope = isObject(own) && member(own, 'namespaced') === true;
     return { resource, base: `/apis/${version}`, namespaced: scope };
   }
-  throw failure(`the API server does not have ${cell(word)}`);
+  throw new ClusterError(`the API server does not have ${cellText(word)}`);
 }
 
-function listAt(value: JsonValue, name: string): readonly JsonValue[] {
+export async function getJson(get: GetPath, path: string): Promise<JsonValue> {
+  const reply = await text(get(path));
+  try {
+    return parseJsonValue(reply);
+  } catch (error) {
+    throw new ClusterError(`the reply to ${cellText(path)} is not JSON`, { cause: error });
+  }
+}
+
+export function listAt(value: JsonValue, name: string): readonly JsonValue[] {
   const found = isObject(value) ? member(value, name) : undefined;
   return Array.isArray(found) ? (found as readonly JsonValue[]) : [];
 }
@@ -72,7 +80,7 @@ export function requestPath(
       resourceVersion: isFirst ? request.resourceVersion : '',
       resourceVersionMatch: isFirst ? request.resourceVersionMatch : '',
       continue: token,
-    }).filter(([, text]) => text !== ''),
+    }).filter(([, value]) => value !== ''),
   );
   return query.size === 0 ? path : `${path}?${query.toString()}`;
 }

@@ -1,0 +1,86 @@
+/** Reads one page of a list through an API server, and prints it with its cost. */
+import { requestPath, type ServedResource } from '../../cluster/apiPath';
+import { prepareClusterList, runClusterList } from '../../cluster/clusterList';
+import type { GetPath } from '../../cluster/kubectl';
+import type { ServerCost, UnknownCost } from '../../cluster/serverCost';
+import { untrustedShellWord as word } from '../../common/shellWord';
+import { builtInColumns } from '../../kube/printing/builtInColumns';
+import type { ReadScrape } from '../../metrics/scrape/readScrape';
+import type { ContextPage, ContextQuery } from '../../protocol/contexts';
+import { age, counted, thousands, visible } from '../../protocol/format';
+import { defaultQuery, type Row } from '../../protocol/model';
+import { requestOf } from '../query';
+import { cellsOf, rowOf } from '../rows';
+
+export async function contextPage(
+  { context, limit, ...query }: ContextQuery,
+  get: GetPath,
+  options: ReadScrape,
+): Promise<ContextPage> {
+  const request = requestOf({ ...defaultQuery, ...query, limit: String(limit) });
+  const list = await prepareClusterList(request, get);
+  const now = options.clock.now();
+  const columns = builtInColumns(list.served.resource);
+  let rows: Row[] = [];
+  const { cost, continueToken } = await runClusterList(list, {
+    ...options,
+    onPage: (items) => {
+      rows = items.map((item) => rowOf(item, columns && cellsOf(columns, now)));
+    },
+  });
+  const path = requestPath(list.served, request, request.continueToken);
+  const more = continueToken === '' ? '' : ' For more, list again and choose Next page.';
+  const lines = [
+    `kubectl ${word(`--context=${context}`)} get --raw ${word(path)}`,
+    '',
+    `${counted(rows.length, 'object')}.${more}`,
+    ...costLines(cost),
+    '',
+    ...(rows.length === 0 ? [] : [...table(rows, columns?.headers ?? [], list.served, now), '']),
+  ];
+  return { text: lines.join('\n'), continueToken };
+}
+
+function costLines(cost: ServerCost | UnknownCost): string[] {
+  if ('unknown' in cost) return [`Cost unknown: ${visible(cost.unknown)}.`];
+  const { etcd, cache, otherLists } = cost;
+  const count = (value: number | undefined): string => thousands(value ?? '?');
+  const lines = ["Cost, from the API server's counters:"];
+  if (etcd !== undefined) {
+    lines.push(
+      `  etcd: ${count(etcd.fetched)} fetched, ${count(etcd.evaluated)} evaluated, ${count(etcd.returned)} returned, in ${counted(etcd.requests ?? 0, 'request')}`,
+    );
+  }
+  if (cache !== undefined) {
+    lines.push(
+      `  watch cache: ${count(cache.fetched)} evaluated, ${count(cache.returned)} returned`,
+    );
+  }
+  if (otherLists > 0) {
+    lines.push(`  Includes ${counted(otherLists, 'other list')} that ran at the same time.`);
+  }
+  return lines;
+}
+
+function table(
+  rows: readonly Row[],
+  headers: readonly string[],
+  { namespaced }: ServedResource,
+  now: number,
+): string[] {
+  const lines = [
+    ['NAMESPACE', 'NAME', 'AGE', ...headers],
+    ...rows.map(({ namespace, name, created, cells = [] }) =>
+      [namespace, name, age(created, now), ...cells].map(visible),
+    ),
+  ].map((cells) => (namespaced ? cells : cells.slice(1)));
+  const widths = (lines[0] ?? []).map((_, i) =>
+    lines.reduce((widest, cells) => Math.max(widest, cells[i]?.length ?? 0), 0),
+  );
+  return lines.map((cells) =>
+    cells
+      .map((cell, i) => cell.padEnd(widths[i] ?? 0))
+      .join('   ')
+      .trimEnd(),
+  );
+}

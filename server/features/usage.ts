@@ -1,0 +1,100 @@
+/** What fills the connected etcd, measured as `etcd-list usage` does. */
+import { isPrefix } from '../lists/request';
+import { bytes, counted } from '../protocol/format';
+import type { DatabaseSize, StorageUsage, UsageProgress, UsageRow } from '../protocol/usage';
+import { measureUsage } from '../usage/measureUsage';
+import { totalOf, type DatabaseUsage, type ResourceUsage, type UsageReport } from '../usage/model';
+import { fragmentedBytes, hasOtherRoots, isMostlyHistory } from '../usage/reclaimable';
+import type { ConnectionHolder } from './connectionHolder';
+import { plainText } from './failures';
+import { readOnConnection } from './onConnection';
+import type { Router } from './router';
+
+export function registerUsage(
+  router: Router,
+  holder: ConnectionHolder,
+  sendProgress: (progress: UsageProgress) => Promise<void>,
+): void {
+  router.handle('etcdList/usage', async ({ runId, isExact }, call) => {
+    const connection = holder.required();
+    const { reader: etcd, root } = connection;
+    const onProgress = (resource: string, keys: number): void => {
+      // Fails only if the client is gone.
+      sendProgress({ runId, resource, keys }).catch(() => undefined);
+    };
+    const report = await readOnConnection(connection, call.signal, (signal) =>
+      measureUsage({ etcd, root, signal, isExact, onProgress }),
+    );
+    return storageUsage(report, root);
+  });
+}
+
+export function storageUsage(report: UsageReport, root: string): StorageUsage {
+  return {
+    total: report.total,
+    resources: report.resources.map(resourceRow),
+    databases: report.databases.map((database) => databaseSize(database, report)),
+    notes: notesOf(report, root),
+  };
+}
+
+/** Smaller namespaces share one row. */
+const MAX_NAMESPACES = 100;
+
+function resourceRow(usage: ResourceUsage): UsageRow {
+  const { resource, prefix, namespaces, keys, marginBytes, largestBytes } = usage;
+  const list = { resource, namespace: '' };
+  const rows = namespaces.slice(0, MAX_NAMESPACES).map(({ namespace, ...figures }): UsageRow => ({
+    ...figures,
+    name: namespace,
+    list: isPrefix(usage)
+      ? { ...list, resource: `${prefix}${namespace}/` }
+      : { resource, namespace },
+    namespaces: [],
+  }));
+  const rest = namespaces.slice(MAX_NAMESPACES);
+  if (rest.length > 0) {
+    const name = counted(rest.length, 'smaller namespace');
+    rows.push({ ...totalOf(rest), name, list, namespaces: [] });
+  }
+  return {
+    name: resource,
+    list,
+    keys,
+    bytes: usage.bytes,
+    marginBytes,
+    largestBytes,
+    namespaces: rows,
+  };
+}
+
+function databaseSize(database: DatabaseUsage, report: UsageReport): DatabaseSize {
+  const { endpoint, sizeBytes, inUseBytes, quotaBytes } = database;
+  const advice: string[] = [];
+  const free = fragmentedBytes(database);
+  if (free !== undefined) advice.push(`Defragmentation frees about ${bytes(free)}.`);
+  if (isMostlyHistory(database, report)) {
+    const missed = report.isExact ? '' : ', or large objects that the sample missed';
+    advice.push(
+      `Current objects take ${bytes(report.total.bytes)}. The rest is older revisions, which compaction frees${missed}.`,
+    );
+  }
+  return {
+    endpoint,
+    sizeBytes,
+    inUseBytes,
+    advice,
+    ...(quotaBytes !== undefined && { quotaBytes }),
+  };
+}
+
+function notesOf(report: UsageReport, root: string): string[] {
+  const { isExact, cost, otherKeys, silent } = report;
+  const method = isExact ? 'Sizes are exact.' : 'Sizes with ± are estimated from samples.';
+  const outside = `${counted(otherKeys, 'key')} are outside of ${plainText(root)}. To see them, edit the connection and change its storage root.`;
+  return [
+    `${method} Read ${counted(cost.keys, 'key')}, ${bytes(cost.bytes)}, in ${counted(cost.requests, 'request')}.`,
+    ...(hasOtherRoots(report) ? [outside] : []),
+    ...silent.map((endpoint) => `${plainText(endpoint)} did not report the size of its database.`),
+  ];
+}
