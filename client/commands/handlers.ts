@@ -77,7 +77,7 @@ export function commandHandlers(services: Services): CommandHandlers {
     [commands.forgetPasswords]: async () => {
       const count = await secrets.forgetAll();
       const what = count === 1 ? '1 password or passphrase' : `${count} passwords and passphrases`;
-      void showInformation(`etcd LIST forgot ${what} kept by VS Code.`);
+      void showInformation(`Cleared ${what} from the secret storage of VS Code.`);
     },
     [commands.showLog]: () => {
       log.show();

@@ -16,7 +16,7 @@ export function endpointsProblem(text: string): string | undefined {
     if (/^unixs?:\/\/.*[^/]$/i.test(part)) continue;
     if (part.includes('@')) return "Don't include credentials. You'll be asked for them.";
     const match = endpoint.exec(part);
-    if (!match) return `"${part}" is no endpoint: write it as host:port or https://host:port.`;
+    if (!match) return `"${part}" is not an endpoint: write it as host:port or https://host:port.`;
     const port = Number(match[1] ?? 2379);
     if (port < 1 || port > 65_535) return `"${part}" has no valid port: use 1 to 65535.`;
   }

@@ -17,7 +17,7 @@ const fileLabels: Readonly<Record<FileField, string>> = {
 };
 
 const textLabels: Readonly<Record<TextField, readonly [string, string]>> = {
-  user: ['User', 'Name of an etcd user. Its password is asked for next.'],
+  user: ['User', 'Name of an etcd user. You enter the password next.'],
   root: [
     'Storage root',
     `Storage prefix of the API server (--etcd-prefix), such as ${DEFAULT_ROOT}.`,

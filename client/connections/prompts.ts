@@ -75,7 +75,7 @@ export const prompts: Prompts = {
   notRemembered: (error) => {
     const why = plainText(error instanceof Error ? error.message : String(error));
     void showWarning(
-      `The secret could not be kept (${why.replace(/\.$/, '')}): it is used until VS Code is closed, and asked for again then.`,
+      `Could not save the secret (${why.replace(/\.$/, '')}). You will need to enter it again after you restart VS Code.`,
     );
   },
 };

@@ -12,7 +12,7 @@ import { handOver, type ChosenText } from './sources';
 const ownPages: PageKind = {
   scheme: 'etcd-list-metrics',
   title: 'metrics.txt',
-  gone: '# These metrics are of an earlier session. Show them again.\n',
+  gone: '# These metrics are from an earlier session. Show them again.\n',
   takesFocus: true,
 };
 

@@ -64,6 +64,6 @@ function absolute(path: string, folder: string | undefined): string {
   if (isAbsolute(path)) return path;
   if (folder !== undefined) return resolve(folder, path);
   throw refused(
-    `The path "${plainText(path)}" in etcdList.connections is relative and no folder is open: write it from the root.`,
+    `The path "${plainText(path)}" in etcdList.connections is relative and no folder is open: use an absolute path.`,
   );
 }

@@ -147,7 +147,7 @@ function failureOfComparison(failed: ComparisonFailedError): Failure {
   return { code: kind === 'expired' ? 'expired' : 'etcd', sentence: begun };
 }
 
-const OVER_FETCHED = 'keys that came and were not looked at, since the list was full before';
+const OVER_FETCHED = 'keys that were fetched after the list was already full';
 
 function textOf({ query, toTheEnd }: CompareParams, comparison: Comparison, end: string): string {
   const what = toTheEnd ? 'all lists to the end' : 'one list';

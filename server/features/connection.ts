@@ -99,7 +99,7 @@ function openDemo(pods: number, deps: ConnectionDeps): Opening {
       },
     });
     demo.onEnded(() => {
-      const sentence = 'The demo cluster ended by itself: start it again.';
+      const sentence = 'The demo cluster stopped unexpectedly. Start it again.';
       deps.holder.lost(opened, { code: 'etcd', sentence });
     });
     return opened;

@@ -98,7 +98,7 @@ const UNREADABLE: ReadonlyMap<string, string> = new Map([
   ['EISDIR', 'it is a folder'],
   ['EACCES', 'this user may not read it'],
   ['ENAMETOOLONG', 'its name is too long'],
-  ['NOT_A_FILE', 'it is no regular file'],
+  ['NOT_A_FILE', 'it is not a regular file'],
   ['TOO_LARGE', 'it is larger than 1 MiB'],
 ]);
 
@@ -123,7 +123,7 @@ async function readNamed(name: string, written: string, read: Read): Promise<Uin
   if (!isAbsolute(path)) {
     throw new ConnectionFileError(
       name,
-      `The file "${shown}" of ${name} must be a whole path, or start with ~/.`,
+      `The file "${shown}" of ${name} must be an absolute path, or start with ~/.`,
     );
   }
   const kind = name.startsWith('tls.') ? 'PEM file' : 'file';
@@ -135,7 +135,7 @@ async function readNamed(name: string, written: string, read: Read): Promise<Uin
     const why = whyUnreadable(code);
     throw new ConnectionFileError(
       name,
-      `The file "${shown}" of ${name} cannot be read: ${why}; name a ${kind} that is there and readable.`,
+      `The file "${shown}" of ${name} cannot be read: ${why}; choose a readable ${kind}.`,
     );
   }
 }

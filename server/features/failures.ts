@@ -239,7 +239,7 @@ export const SELECTOR_HINT = 'use the syntax of kubectl, such as app=web,tier in
 export function refusedSentence(text: string): string {
   const hint = text.startsWith('invalid continue token')
     ? 'start again without the token, or look at it in the token inspector'
-    : 'make resourceVersion, its match and the token go together';
+    : 'check resourceVersion, resourceVersionMatch and the continue token';
   return `The request is refused: ${text}; ${hint}.`;
 }
 

@@ -270,7 +270,7 @@ export function servedNotes(
   const isConsistent = resourceVersion === '' && continueToken === '';
   const why =
     isConsistent && !supportsProgress
-      ? ": this etcd's version does not tell soundly how far a watch is"
+      ? ': this etcd version does not report watch progress reliably'
       : '';
   return [
     `${servedBy === 'mixed' ? 'A part of this list' : 'This list'} was passed on to etcd, as an API server would do${why}.`,

@@ -71,7 +71,7 @@ function missing(key: Uint8Array, revision: bigint, compacted: boolean): string 
     return `Revision ${String(revision)} is compacted, and there is no object ${keyText(key)} any more: it was deleted since; list again.`;
   }
   const when = revision === 0n ? 'now' : `at revision ${String(revision)}`;
-  return `There is no object ${keyText(key)} ${when}: it was deleted, or never there; list again.`;
+  return `There is no object ${keyText(key)} ${when}: it was deleted or never existed; list again.`;
 }
 
 function latestWarning(revision: bigint, warning: string): string {

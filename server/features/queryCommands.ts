@@ -27,5 +27,5 @@ async function targetOf(
   }
   const known = knownTarget(query.resource.trim(), undefined);
   if (known.kind === 'target') return known.target;
-  throw badRequest('Only the commands of built-in resources are known without a connection.');
+  throw badRequest('Connect to etcd to copy commands for a custom resource.');
 }

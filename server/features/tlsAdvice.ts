@@ -52,7 +52,7 @@ const ADVICE: readonly Advice[] = [
     ({ cert }) =>
       cert === undefined
         ? 'the server requires a client certificate. Set tls.cert and tls.key'
-        : `the server does not take the client certificate ${quoted(cert)}, so name one that it trusts in tls.cert`,
+        : `the server rejected the client certificate ${quoted(cert)}. Set tls.cert to one that it trusts`,
   ],
   [
     /wrong version number|packet length too long|record layer|EPROTO|before secure TLS/i,

@@ -101,9 +101,7 @@ export const strictRecord = <const E extends v.ObjectEntries>(entries: E) =>
   v.pipe(
     anObject(),
     v.strictObject(entries, ({ expected, path }) =>
-      expected === 'never'
-        ? 'is not known; take it out'
-        : messageOf(entries[String(path?.[0].key)]),
+      expected === 'never' ? 'is unknown; remove it' : messageOf(entries[String(path?.[0].key)]),
     ),
   );
 

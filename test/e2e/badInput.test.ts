@@ -23,7 +23,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await code.answer('not an endpoint!!');
     const message = code.quickInput.locator('.quick-input-message');
     const refusal =
-      '"not an endpoint!!" is no endpoint: write it as host:port or https://host:port.';
+      '"not an endpoint!!" is not an endpoint: write it as host:port or https://host:port.';
     await message.filter({ hasText: refusal }).waitFor();
     await code.screenshot('no endpoint');
 

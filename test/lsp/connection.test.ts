@@ -261,7 +261,7 @@ describe('a connection', () => {
       { endpoints: ['a:1'], tls: { ca: '/no/such.pem' } },
       'there is no such file',
     ],
-    ['a relative file', { endpoints: ['a:1'], tls: { ca: 'ca.pem' } }, 'must be a whole path'],
+    ['a relative file', { endpoints: ['a:1'], tls: { ca: 'ca.pem' } }, 'must be an absolute path'],
     [
       'half a certificate',
       { endpoints: ['a:1'], tls: { cert: import.meta.filename } },

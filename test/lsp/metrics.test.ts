@@ -147,7 +147,7 @@ describe('the port', () => {
     await client.notify('etcdList/settings', { 'metrics.port': port });
     await waitFor(() => messages.length > 0, { what: 'the warning' });
     expect(messages).toEqual([
-      `Metrics are not served on port ${port} (etcdList.metrics.port): something else serves there, perhaps another window. Choose another port.`,
+      `Metrics are not served on port ${port} (etcdList.metrics.port): the port is in use, perhaps by another window. Choose another port.`,
     ]);
     const other = await freePort();
     await client.notify('etcdList/settings', { 'metrics.port': other });
@@ -183,7 +183,7 @@ describe('scrapes', () => {
     const cases: readonly (readonly [() => Promise<unknown>, string])[] = [
       [() => read(client, [{ kind: 'file', path: join(dir, 'none') }]), 'there is no such file'],
       [() => read(client, [{ kind: 'file', path: dir }]), 'it is a folder'],
-      [() => read(client, [{ kind: 'file', path: '/dev/zero' }]), 'it is no file'],
+      [() => read(client, [{ kind: 'file', path: '/dev/zero' }]), 'it is not a regular file'],
       [() => read(client, [{ kind: 'parts', scrape: 'never' }]), 'This text is gone'],
       [
         () => read(client, [{ kind: 'file', path: join(dir, 'x\u202e.txt') }]),

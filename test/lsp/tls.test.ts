@@ -80,11 +80,11 @@ describe.skipIf(certificatesMissing() || etcdMissing('3.7'))('TLS', () => {
     const cases: readonly (readonly [Tls, string])[] = [
       [
         { ...plain, key: '/nowhere/a.key' },
-        'The file "/nowhere/a.key" of tls.key cannot be read: there is no such file; name a PEM file that is there and readable.',
+        'The file "/nowhere/a.key" of tls.key cannot be read: there is no such file; choose a readable PEM file.',
       ],
       [
         { ...plain, key: made.dir },
-        `The file "${made.dir}" of tls.key cannot be read: it is a folder; name a PEM file that is there and readable.`,
+        `The file "${made.dir}" of tls.key cannot be read: it is a folder; choose a readable PEM file.`,
       ],
       [
         { ...plain, key: made.serverKey },
@@ -100,7 +100,7 @@ describe.skipIf(certificatesMissing() || etcdMissing('3.7'))('TLS', () => {
       ],
       [
         { ...plain, ca: `/no\n\u202e${'x'.repeat(2000)}` },
-        `The file "/no\\n\\u202e${'x'.repeat(495)}…" of tls.ca cannot be read: its name is too long; name a PEM file that is there and readable.`,
+        `The file "/no\\n\\u202e${'x'.repeat(495)}…" of tls.ca cannot be read: its name is too long; choose a readable PEM file.`,
       ],
     ];
     for (const [setting, sentence] of cases) {
@@ -184,7 +184,7 @@ it('a file that never ends is refused, and the process still ends', async () => 
     const { failure } = await refusalOf(client.request('etcdList/connect', { connection }));
     expect(failure).toEqual({
       code: 'badRequest',
-      sentence: `The file "${ca}" of tls.ca cannot be read: it is no regular file; name a PEM file that is there and readable.`,
+      sentence: `The file "${ca}" of tls.ca cannot be read: it is not a regular file; choose a readable PEM file.`,
     });
   }
   await client.rpc.sendRequest('shutdown');

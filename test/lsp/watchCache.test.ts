@@ -84,7 +84,7 @@ it('is counted and asked about before it is filled, and not while it runs', asyn
   expect(measure).toMatchObject({ keys: '50', budget: 256 * 1024 ** 2 });
   expect(measure.bytes).toBeGreaterThan(50 * 2_700);
   const { failure } = await refusalOf(list(client, asked));
-  expect(failure.sentence).toMatch(/^No watch cache of pods runs, and one is filled only when/);
+  expect(failure.sentence).toMatch(/^No watch cache of pods is running: run the list again/);
   const done = await list(client, asked, confirmed);
   expect(done.total).toMatchObject({ returned: 5, servedBy: 'watchcache' });
   const check = await client.request('etcdList/check', { ...asked, limit: '' });
@@ -117,7 +117,7 @@ it.each(['stopWatchCache', 'disconnect'] as const)('%s ends its watch', async (h
   await waitFor(() => latest()?.length === 0, { what: 'that no cache runs, told' });
   if (how === 'disconnect') return;
   const { failure } = await refusalOf(list(client, cached));
-  expect(failure.sentence).toMatch(/^No watch cache of pods runs/);
+  expect(failure.sentence).toMatch(/^No watch cache of pods is running/);
 });
 
 it('one that is too large for its limit is refused with the numbers', async () => {
@@ -162,7 +162,7 @@ it('is refused where the workspace is not trusted, for a prefix, and where objec
   );
   expect(prefix.failure.sentence).toMatch(/^A watch cache holds a resource/);
   const skip = await refusalOf(list(client, { ...cached, skipUnreadable: true }, confirmed));
-  expect(skip.failure.sentence).toMatch(/^Leaving out unreadable objects does not go/);
+  expect(skip.failure.sentence).toMatch(/^A watch cache cannot skip unreadable/);
 });
 
 it('of a custom resource is one for each version, which has its own selectable fields', async () => {

@@ -95,8 +95,8 @@ function refusal({ method, url = '', headers }: IncomingMessage): number | undef
 
 function sentence(port: number, { code = 'unknown' }: NodeJS.ErrnoException): string {
   const reasons: Readonly<Record<string, string>> = {
-    EADDRINUSE: 'something else serves there, perhaps another window',
-    EACCES: 'you may not serve there; ports from 1024 on are free to all',
+    EADDRINUSE: 'the port is in use, perhaps by another window',
+    EACCES: 'permission denied; ports below 1024 need root',
   };
   return `Metrics are not served on port ${port} (etcdList.metrics.port): ${reasons[code] ?? code}. Choose another port.`;
 }

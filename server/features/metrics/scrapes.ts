@@ -79,7 +79,7 @@ const REASONS: ReadonlyMap<string, string> = new Map([
   ['EISDIR', 'it is a folder'],
   ['EACCES', 'you may not read it'],
   ['EPERM', 'you may not read it'],
-  ['NOT_A_FILE', 'it is no file'],
+  ['NOT_A_FILE', 'it is not a regular file'],
 ]);
 
 function unread(name: string, error: unknown): FailureError {

@@ -66,9 +66,7 @@ export class WatchCacheManager {
       );
     }
     if (query.skipUnreadable) {
-      throw badRequest(
-        'Leaving out unreadable objects does not go with a watch cache, which holds all objects of a resource or none: serve the list from etcd.',
-      );
+      throw badRequest('A watch cache cannot skip unreadable objects: serve the list from etcd.');
     }
     const make = (limitBytes: () => number): WatchCache<StoredValue> =>
       this.make(connection, target, limitBytes);

@@ -95,13 +95,13 @@ export class WatchCaches<T> {
     const { name } = order;
     if (!confirmed) {
       throw badRequest(
-        `No watch cache of ${name} runs, and one is filled only when it was agreed to: run the list again and agree, or serve it from etcd.`,
+        `No watch cache of ${name} is running: run the list again and confirm to start one, or serve it from etcd.`,
       );
     }
     const others = [...this.kept.keys()].filter((other) => this.running(other) !== undefined);
     if (others.length >= MOST_CACHES) {
       throw badRequest(
-        `${MOST_CACHES} watch caches run already (${others.join(', ')}), which is as many as may: stop one of them first.`,
+        `${MOST_CACHES} watch caches are already running (${others.join(', ')}), which is the maximum: stop one of them first.`,
       );
     }
     return this.start(order);

@@ -59,7 +59,7 @@ const sentence = (promise: Promise<unknown>): Promise<string> =>
 
 it('starts nothing that was not agreed to', async () => {
   const { caches, ask, made } = holder();
-  expect(await sentence(ask('pods', never, false))).toMatch(/^No watch cache of pods runs/);
+  expect(await sentence(ask('pods', never, false))).toMatch(/^No watch cache of pods is running/);
   expect([...made.keys(), ...caches.infos]).toEqual([]);
 });
 
@@ -119,7 +119,7 @@ it('a list that comes while a filling is being stopped has to be agreed to anew'
   await feedOf('pods');
   stop.abort();
   await nobodyWaits();
-  expect(await sentence(ask('pods', never, false))).toMatch(/^No watch cache of pods runs/);
+  expect(await sentence(ask('pods', never, false))).toMatch(/^No watch cache of pods is running/);
   await first;
 });
 
@@ -146,7 +146,7 @@ it('refuses more caches than may run', async () => {
     await asked;
   }
   expect(await sentence(ask('more'))).toBe(
-    '4 watch caches run already (r0, r1, r2, r3), which is as many as may: stop one of them first.',
+    '4 watch caches are already running (r0, r1, r2, r3), which is the maximum: stop one of them first.',
   );
 });
 
@@ -179,6 +179,6 @@ it('says that resourceVersion=0 leaves out the limit, and what was passed on', (
     "With resourceVersion=0 the watch cache ignores the limit of 5, as an API server's does: 20,000 returned in one answer.",
   ]);
   expect([notes('0', 0n), notes('', 5n), notes('00', 5n)]).toEqual([[], [], []]);
-  expect(notes('', 5n, { servedBy: undefined }, false)[0]).toMatch(/passed on to etcd.*soundly/);
+  expect(notes('', 5n, { servedBy: undefined }, false)[0]).toMatch(/passed on to etcd.*reliably/);
   expect(notes('', 5n, { servedBy: undefined })[0]).toMatch(/passed on to etcd.*would do\.$/);
 });

@@ -82,7 +82,7 @@ describe('checkSettings', () => {
       '"tls.ca" must be a string',
     ],
     [{ connections: [{ name: 'a', endpoints: ['a'], user: 1 }] }, '"user" must be a string'],
-    [{ connections: [{ name: 'a', endpoints: ['a'], usr: 'x' }] }, '"usr" is not known'],
+    [{ connections: [{ name: 'a', endpoints: ['a'], usr: 'x' }] }, '"usr" is unknown'],
     [
       { connections: [{ name: 'a', endpoints: ['a'], password: 'hunter2' }] },
       'passwords do not belong in settings',
@@ -140,7 +140,7 @@ describe('checkSettings', () => {
       'a list of 1 to 100 strings',
     ],
     [{ connections: [{ name: 'a', endpoints: ['http://me:hunter2@a'] }] }, 'before the @); set'],
-    [{ connections: [{ name: 'a', endpoints: ['a'], ['x\n'.repeat(99)]: 1 }] }, 'is not known'],
+    [{ connections: [{ name: 'a', endpoints: ['a'], ['x\n'.repeat(99)]: 1 }] }, 'is unknown'],
     [
       { connections: [JSON.parse('{"name":"a","endpoints":["a"],"__proto__":1}')] },
       '"__proto__" is',

@@ -21,12 +21,12 @@ describe('endpointsProblem', () => {
     ['', 'at least one'],
     [' , ', 'at least one'],
     ['user:pw@host:1', "Don't include credentials"],
-    ['ftp://host', '"ftp://host" is no endpoint'],
-    ['host:1/path', 'is no endpoint'],
-    ['ho st', 'is no endpoint'],
+    ['ftp://host', '"ftp://host" is not an endpoint'],
+    ['host:1/path', 'is not an endpoint'],
+    ['ho st', 'is not an endpoint'],
     ['host:0', 'no valid port'],
     ['host:65536', 'no valid port'],
-    ['good:1,bad:x', '"bad:x" is no endpoint'],
+    ['good:1,bad:x', '"bad:x" is not an endpoint'],
   ])('refuses %s', (text, sentence) => {
     expect(endpointsProblem(text)).toContain(sentence);
   });
