@@ -1,13 +1,14 @@
 /**
  * Drops valid objects that do not match, without decoding them. Leaves all others to the decoder.
  */
+import { skipValid, Step } from '../kinds/wireScan';
 import { wireTableOf, type WireTable } from '../kinds/wireTable';
 import type { ItemType } from './envelope';
 import type { ByteTest } from './byteTests';
 import { PlainEnvelope } from './plainEnvelope';
-import { skipVarint, contentStart, lengthAt, tagAt } from './wirePositions';
+import { contentStart, lengthAt, tagAt } from './wirePositions';
 
-/** What to do with a field. Up to `flag` it is a varint, from `bytes` on it has a length. */
+/** What to do with a field. */
 export const FieldAction = {
   stop: 0,
   pass: 1,
@@ -26,6 +27,8 @@ export interface FieldActions {
   /** Where a text or flag is noted. */
   readonly slots: Uint8Array;
   readonly inside: (FieldActions | undefined)[];
+  /** See `stepsUpTo`; made on first use. */
+  steps: Uint8Array | undefined;
 }
 
 /** End of a slot whose start is a number. */
@@ -66,34 +69,45 @@ export class Prefilter {
     if (from < 0) return false;
     found.fill(ABSENT);
     this.wasInFirst = false;
-    const to = envelope.endOf(end);
-    if (!this.scan(bytes, from, to, plan.object)) return false;
-    for (const test of plan.tests) {
-      if (!test(bytes, found)) return this.table.isSurelyValid(bytes, from, to);
+    try {
+      if (!this.scan(bytes, from, envelope.endOf(end), plan.object, this.table)) return false;
+    } catch (error) {
+      // The object is nested deeper than the stack allows.
+      if (error instanceof RangeError) return false;
+      throw error;
     }
+    for (const test of plan.tests) if (!test(bytes, found)) return true;
     return false;
   }
 
-  private scan(data: Uint8Array, start: number, end: number, fields: FieldActions): boolean {
-    let at = start;
-    let wasInFirst = false;
-    while (at < end) {
+  /** Notes what the selectors need and checks for damage, in one pass. */
+  private scan(
+    data: Uint8Array,
+    start: number,
+    end: number,
+    fields: FieldActions,
+    table: WireTable,
+  ): boolean {
+    let firsts = 0;
+    for (let at = start; ;) {
+      at = skipValid(data, at, end, table, (fields.steps ??= stepsUpTo(fields, table)));
+      if (at >= end) return at === end;
       const tag = tagAt(data, at);
       at += tag < 0x80 ? 1 : 2;
-      const act = fields.actions[tag] ?? FieldAction.stop;
-      if (act < FieldAction.bytes) {
-        if (!this.isInteger(data, at, fields, tag)) return false;
-        at = skipVarint(data, at);
+      const action = fields.actions[tag];
+      if (action === FieldAction.flag) {
+        if (table.steps[tag] !== Step.varint || !this.isFlag(data, at++, fields, tag)) return false;
         continue;
       }
       const content = contentStart(data, at);
       at = content + lengthAt(data, at);
       if (at > end) return false;
-      if (act === FieldAction.bytes || (act === FieldAction.first && wasInFirst)) continue;
-      if (act === FieldAction.first) wasInFirst = true;
-      if (!this.enter(data, content, at, fields, tag)) return false;
+      const isValid =
+        action === FieldAction.first && firsts++ > 0
+          ? table.inside(tag).isSurelyValid(data, content, at)
+          : this.enter(data, content, at, fields, table, tag);
+      if (!isValid) return false;
     }
-    return at === end;
   }
 
   private enter(
@@ -101,14 +115,16 @@ export class Prefilter {
     start: number,
     end: number,
     { actions, slots, inside }: FieldActions,
+    table: WireTable,
     tag: number,
   ): boolean {
+    const step = table.steps[tag];
     switch (actions[tag]) {
       case FieldAction.text:
         this.put(slots[tag] ?? 0, start, end);
-        return true;
+        return step === Step.bytes;
       case FieldAction.label:
-        return this.isLabel(data, start, end);
+        return step === Step.pair && this.isLabel(data, start, end);
       case FieldAction.first:
         // The message around the list comes in parts: leave it to the decoder.
         if (this.wasInFirst) return false;
@@ -117,7 +133,8 @@ export class Prefilter {
       default:
     }
     const message = inside[tag];
-    return message !== undefined && this.scan(data, start, end, message);
+    if (message === undefined || (step !== Step.message && step !== Step.pair)) return false;
+    return this.scan(data, start, end, message, table.inside(tag));
   }
 
   /** A map entry as Kubernetes writes one: a key, then a value. */
@@ -135,23 +152,24 @@ export class Prefilter {
     return true;
   }
 
-  /** Skips an integer, or stores it if it has one byte. */
-  private isInteger(
-    data: Uint8Array,
-    at: number,
-    { actions, slots }: FieldActions,
-    tag: number,
-  ): boolean {
-    if (actions[tag] === FieldAction.pass) return true;
+  /** Notes an integer, if it has one byte. */
+  private isFlag(data: Uint8Array, at: number, { slots }: FieldActions, tag: number): boolean {
     const byte = data[at] ?? 0x80;
     this.put(slots[tag] ?? 0, byte, NUMBER);
-    return actions[tag] === FieldAction.flag && byte < 0x80;
+    return byte < 0x80;
   }
 
   private put(slot: number, start: number, end: number): void {
     this.found[2 * slot] = start;
     this.found[2 * slot + 1] = end;
   }
+}
+
+/** The steps of the damage check, made to stop at each field that has an action. */
+function stepsUpTo({ actions }: FieldActions, { steps }: WireTable): Uint8Array {
+  const isSkipped = (tag: number): boolean =>
+    actions[tag] === FieldAction.pass || actions[tag] === FieldAction.bytes;
+  return steps.map((step, tag) => (isSkipped(tag) ? step : Step.other));
 }
 
 export function isSame(data: Uint8Array, start: number, end: number, text: Uint8Array): boolean {

@@ -166,6 +166,7 @@ class Draft {
 const noActions = (): FieldActions => ({
   actions: new Uint8Array(TAGS),
   slots: new Uint8Array(TAGS),
+  steps: undefined,
   inside: Array.from({ length: TAGS }, () => undefined),
 });
 

@@ -25,18 +25,20 @@ export interface MessageSteps {
 const byteAt = (data: Uint8Array, at: number): number => data[at] ?? 0;
 
 /**
- * True if upstream's decoder accepts the message. False if it may refuse it, and also for tags of more
- * than two bytes and lengths of more than three. Throws `RangeError` when it is nested too deeply.
+ * Skips the fields that upstream's decoder surely accepts. Returns `end` if that is all of them, the
+ * start of a field whose step is `other`, or a position past `end` if a field may be damaged. Throws
+ * `RangeError` when the message is nested too deeply.
  */
-export function isSurelyValid(
+export function skipValid(
   data: Uint8Array,
   start: number,
   end: number,
   table: MessageSteps,
-): boolean {
-  const { steps } = table;
+  steps: Uint8Array,
+): number {
   let at = start;
   while (at < end) {
+    const field = at;
     // Most tags and lengths have one byte.
     let tag = byteAt(data, at++);
     if (tag >= 0x80) tag = tagAt(data, at++ - 1);
@@ -52,13 +54,16 @@ export function isSurelyValid(
     }
     const next = at + length;
     if (step !== Step.bytes) {
-      if (next > end || step === Step.other) return false;
-      const isKnown = isUsual(data, at, next, step);
-      if (!isKnown && !isSurelyValid(data, at, next, table.inside(tag))) return false;
+      if (step === Step.other) return field;
+      if (next > end) return next;
+      if (!isUsual(data, at, next, step)) {
+        const inside = table.inside(tag);
+        if (skipValid(data, at, next, inside, inside.steps) !== next) return end + 1;
+      }
     }
     at = next;
   }
-  return at === end;
+  return at;
 }
 
 /** Half of all messages have one of these forms, which are seen faster than gone through. */

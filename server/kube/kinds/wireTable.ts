@@ -3,7 +3,7 @@ import { TAGS } from '../decode/wirePositions';
 import { wireTypeOf } from './scalars';
 import { SCALAR_MESSAGES } from './scalarMessages';
 import { type Field, kindShape, type Shape, shapeOf } from './shapes';
-import { isSurelyValid, type MessageSteps, Step } from './wireScan';
+import { type MessageSteps, skipValid, Step } from './wireScan';
 
 const MOST_FIELDS = TAGS / 8;
 
@@ -34,7 +34,7 @@ export class WireTable implements MessageSteps {
    */
   isSurelyValid(data: Uint8Array, start: number, end: number): boolean {
     try {
-      return isSurelyValid(data, start, end, this);
+      return skipValid(data, start, end, this, this.steps) === end;
     } catch (error) {
       // The stack ends before the nesting does.
       if (error instanceof RangeError) return false;
