@@ -2,6 +2,7 @@
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { context, transform } from 'esbuild';
+import { ownStreamDecoder } from './server/etcd/streamDecoderPlugin.mjs';
 
 const watch = process.argv.includes('--watch');
 const production = process.argv.includes('--production');
@@ -29,7 +30,7 @@ const split = {
   splitting: true,
   sourcemap: !production && 'inline',
   write: false,
-  plugins: [{ name: 'commonJs', setup: ({ onEnd }) => onEnd(writeCommonJs) }],
+  plugins: [ownStreamDecoder, { name: 'commonJs', setup: ({ onEnd }) => onEnd(writeCommonJs) }],
 };
 
 async function writeCommonJs({ outputFiles = [] }) {

@@ -2,6 +2,7 @@
 import { cpSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
+import { ownStreamDecoder } from '../../server/etcd/streamDecoderPlugin.mjs';
 import { root } from '../../setup.mjs';
 
 /** A bundle is one file: what asks where its module lies is told where it lay. */
@@ -18,8 +19,8 @@ const dirnames = {
   },
 };
 
-/** The path of the bundle, in a folder laid out as the package is. */
-export async function bundle(entry, folder) {
+/** The path of the bundle, in a folder laid out as the package is. `plainGrpc` leaves grpc-js as it is. */
+export async function bundle(entry, folder, { plainGrpc = false } = {}) {
   const out = join(root, 'build', folder);
   mkdirSync(out, { recursive: true });
   cpSync(join(root, 'node_modules/etcd3/proto'), join(out, 'proto'), { recursive: true });
@@ -34,7 +35,7 @@ export async function bundle(entry, folder) {
     format: 'cjs',
     sourcemap: true,
     logLevel: 'warning',
-    plugins: [dirnames],
+    plugins: plainGrpc ? [dirnames] : [dirnames, ownStreamDecoder],
   });
   return outfile;
 }

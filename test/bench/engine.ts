@@ -105,11 +105,14 @@ export async function listToTheEnd(etcd: EtcdReader, list: ListWork): Promise<Ou
   const store = storeOf(recording(etcd, asked), list);
   let options = optionsOf(list);
   let [items, keys, requestCount, replyBytes, largestReply] = [0, 0, 0, 0, 0];
+  // The command line and the panel also take the rows batch by batch.
+  const onItems = (batch: readonly unknown[]): void => {
+    items += batch.length;
+  };
   const started = performance.now();
   for (;;) {
-    const result = await store.getList(options);
+    const result = await store.getList(options, { onItems });
     const { total, requests } = result.receipt;
-    items += result.items.length;
     keys += total.fetched;
     for (const { bytes } of requests) replyBytes += bytes;
     requestCount += total.requests;

@@ -48,7 +48,7 @@ async function walker(way: Way, list: ListWork, around: Surroundings): Promise<W
     side.ask({ op: way === 'naive' ? 'naive' : 'list', list: own });
   const { requests = [] } = await telling(way, run());
   if (way === 'naive') return { way, run, floor: undefined, stop: () => side.stop() };
-  const floor = await NodeSide.start(`${way}, floor`, around);
+  const floor = await NodeSide.startPlain(`${way}, floor`, around);
   return {
     way,
     run,

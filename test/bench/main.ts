@@ -22,6 +22,7 @@ export { parseOptions } from './options';
 export interface Parts {
   /** The bundle of a measured process. */
   readonly side: string;
+  readonly plainSide: string;
   readonly root: string;
   readonly oracle: string | undefined;
   readonly etcdctl: string | undefined;
@@ -151,6 +152,7 @@ async function measureAll(
     children,
     patienceMs: options.patience * 1000,
     side: parts.side,
+    plainSide: parts.plainSide,
     profile: outputs.profile,
   };
   const versions = await versionsOf(parts, etcd, around);

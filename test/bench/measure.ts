@@ -101,7 +101,7 @@ export async function measureCase(
   const recorded = await telling('engine', engine.ask({ op: 'list', list }));
   agreement.note('engine', recorded);
   const requests = recorded.requests ?? [];
-  const floor = await NodeSide.start('floor', around);
+  const floor = await NodeSide.startPlain('floor', around);
   const sides: Side[] = [
     { name: 'floor', run: () => floor.ask({ op: 'floor', requests }), stop: () => floor.stop() },
     { name: 'engine', run: () => engine.ask({ op: 'list', list }), stop: () => engine.stop() },
@@ -204,7 +204,7 @@ async function wholeSides(
     sides.push({ name, run, stop: () => Promise.resolve() });
   }
   if (!stream && label === '' && field === '') {
-    const all = await NodeSide.start('getAll', around);
+    const all = await NodeSide.startPlain('getAll', around);
     const run = (): Promise<Sample> => all.ask({ op: 'getAll', prefix });
     sides.push({ name: 'etcd3 getAll()', run, stop: () => all.stop() });
   }

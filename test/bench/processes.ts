@@ -61,6 +61,8 @@ export interface Surroundings {
   readonly patienceMs: number;
   /** The bundle that measured processes of Node.js run. */
   readonly side: string;
+  /** The same with grpc-js unchanged, for the floor and `etcd3`. */
+  readonly plainSide: string;
   readonly profile: string | undefined;
 }
 
@@ -82,6 +84,10 @@ export class NodeSide {
     const started = await LineProcess.start(program, children);
     await started.line();
     return new NodeSide({ process: started, meter: new Meter(started.pid, name) }, around);
+  }
+
+  static startPlain(name: string, around: Surroundings): Promise<NodeSide> {
+    return NodeSide.start(name, { ...around, side: around.plainSide });
   }
 
   ask(ask: Ask): Promise<Sample> {

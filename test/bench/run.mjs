@@ -10,9 +10,10 @@ import { getEtcdctl } from './etcdctl.mjs';
 
 async function main() {
   ensureInstalled();
-  const [bench, side] = await Promise.all([
+  const [bench, side, plainSide] = await Promise.all([
     bundle('test/bench/main.ts', 'bench'),
     bundle('test/bench/side.ts', 'bench'),
+    bundle('test/bench/side.ts', 'bench-plain', { plainGrpc: true }),
   ]);
   const { runBench, parseOptions } = (await import(pathToFileURL(bench).href)).default;
   const options = parseOptions(process.argv.slice(2));
@@ -20,6 +21,7 @@ async function main() {
   if (findEtcd('3.7') === undefined) getEtcds();
   process.exitCode = await runBench(options, {
     side,
+    plainSide,
     root,
     oracle: process.env.BENCH_ORACLE || getOracle(),
     etcdctl: getEtcdctl(),
