@@ -262,7 +262,14 @@ describe('the bench names its oracle', () => {
 
   it('when it is of another version', async () => {
     const etcdCpu = new CpuClock(process.pid, 'etcd');
-    const around = { endpoint: '', etcdCpu, patienceMs: 60_000, side: '', profile: undefined };
+    const around = {
+      endpoint: '',
+      etcdCpu,
+      patienceMs: 60_000,
+      side: '',
+      plainSide: '',
+      profile: undefined,
+    };
     const started = OracleSide.start(older(), { ...around, children: new Children() });
     await expect(started).rejects.toThrow('the oracle is not on k8s.io/apiserver');
   });
