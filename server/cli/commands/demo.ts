@@ -19,11 +19,16 @@ export async function runDemo(
   if (plan.run.some((word) => /^--endpoints(=|$)/.test(word))) {
     throw usageError('--endpoints cannot be used with demo');
   }
-  const etcd = await start(plan);
+  // The port opens first, to fail early if it is taken. Calls wait, or they would see an empty etcd.
+  let seeding: Promise<SeedSummary> | undefined;
+  const etcd = await start(plan, async () => {
+    await Promise.allSettled([seeding]);
+  });
   try {
     context.notes.status(`seeding ${thousands(plan.pods)} pods …`);
     const { pods, seed } = plan;
-    const summary = await seedCluster(etcd.store, { pods, seed, signal: context.signal });
+    seeding = seedCluster(etcd.store, { pods, seed, signal: context.signal });
+    const summary = await seeding;
     context.notes.clearStatus();
     if (plan.run.length > 0) {
       context.notes.line(context.style.dim(introduction(etcd, summary, plan)));
@@ -38,9 +43,14 @@ export async function runDemo(
   }
 }
 
-async function start(plan: DemoPlan): Promise<DemoEtcd> {
+async function start(plan: DemoPlan, onCall: () => Promise<void>): Promise<DemoEtcd> {
   try {
-    return await startDemoEtcd({ port: plan.port, rangeStream: plan.rangeStream, logCalls: false });
+    return await startDemoEtcd({
+      port: plan.port,
+      rangeStream: plan.rangeStream,
+      logCalls: false,
+      onCall,
+    });
   } catch (error) {
     const text = error instanceof Error ? error.message : String(error);
     const taken = text.includes('EADDRINUSE');

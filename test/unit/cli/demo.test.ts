@@ -1,0 +1,30 @@
+import { expect, it } from 'vitest';
+import { runApp } from '../../../server/cli/app';
+import { freePorts } from '../../support/etcdServer';
+import { keptContext } from './support';
+
+it('demo answers a list that arrives during seeding from the seeded cluster', async () => {
+  const port = String((await freePorts(1))[0]);
+  const get = [
+    'get',
+    'pods',
+    '--limit=1',
+    '-oname',
+    `--endpoints=127.0.0.1:${port}`,
+    '--dial-timeout=60s',
+  ];
+  // Loads the code of get, which can take longer than seeding.
+  await runApp(['demo', '--pods=1', '--', 'get', 'pods'], keptContext().context, '0');
+
+  const demo = keptContext();
+  const serving = runApp(['demo', '--port', port], demo.context, '0');
+  try {
+    await expect.poll(() => demo.statuses, { interval: 1, timeout: 30_000 }).not.toEqual([]);
+    const client = keptContext();
+    expect(await runApp(get, client.context, '0')).toBe(0);
+    expect(client.rows.join('')).toMatch(/^pod\/\S+\n$/);
+  } finally {
+    demo.stop.abort();
+    await serving;
+  }
+});
