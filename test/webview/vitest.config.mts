@@ -1,4 +1,13 @@
 import { defineConfig } from 'vitest/config';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
+
+/** The states take about as long as all other files together, so they must not start last. */
+class StatesFirst extends BaseSequencer {
+  override sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rank = ({ moduleId }: TestSpecification) => Number(!moduleId.endsWith('states.test.ts'));
+    return Promise.resolve(files.toSorted((a, b) => rank(a) - rank(b)));
+  }
+}
 
 /** The panel's page in a real browser: `npm run test:panel`. */
 export default defineConfig({
@@ -8,6 +17,7 @@ export default defineConfig({
     // The files keep nothing at module level, and importing everything anew for each takes seconds.
     isolate: false,
     maxWorkers: 2,
+    sequence: { sequencer: StatesFirst },
     retry: 1,
     reporters: ['default', './test/support/secondTries.mjs'],
     testTimeout: 300_000,

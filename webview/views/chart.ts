@@ -95,7 +95,7 @@ export class Chart implements View {
         'p',
         { class: 'legend quiet' },
         swatch('fetched'),
-        'Read',
+        'Read ',
         swatch('matched'),
         'Matched',
         this.sizes,

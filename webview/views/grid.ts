@@ -286,8 +286,9 @@ export class Grid implements View {
       filtered ? `${thousands(model.rowCount)} of ${counted(total, 'row')}` : '',
     );
     this.showCaption();
-    setHidden(this.none, model.rowCount > 0 || run === null || (isRunning(run) && !filtered));
-    setText(this.none, emptyText(run, total, filtered));
+    const text = model.rowCount > 0 ? '' : emptyText(run, total, filtered);
+    setHidden(this.none, text === '' || run === null || (isRunning(run) && !filtered));
+    setText(this.none, text);
   }
 }
 

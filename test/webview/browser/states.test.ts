@@ -25,14 +25,21 @@ const inAllThemes = new Set([
   ...['many-round-trips', 'expired', 'token-refused', 'explain-held', 'metrics', 'history'],
 ]);
 
-/** The rows of a grid are alike. */
-const context = { exclude: ['.grid-body .row:nth-child(n + 5)'] };
+/** The rows of a grid are alike, and axe measures even the elements that it is told to exclude. */
+function keepFirstRows(): void {
+  for (const row of document.querySelectorAll('.grid-body .row:nth-child(n + 5)')) row.remove();
+}
 
 /** Violations that axe-core reports, one line each; of all its rules when none is named. */
 async function violationsIn({ page }: Panel, rules?: readonly string[]): Promise<string[]> {
-  const options = { preload: false, resultTypes: ['violations'], ...(rules && { runOnly: rules }) };
+  const options = {
+    preload: false,
+    selectors: false,
+    resultTypes: ['violations'],
+    ...(rules && { runOnly: rules }),
+  };
   const violations = await page.evaluate<AxeResult['violations']>(
-    `axe.run(${JSON.stringify(context)}, ${JSON.stringify(options)}).then((all) => all.violations)`,
+    `axe.run(${JSON.stringify(options)}).then((all) => all.violations)`,
   );
   return violations.flatMap(({ id, help, nodes }) =>
     nodes.map(({ html, failureSummary }) => `${id}: ${help}: ${html} ${failureSummary ?? ''}`),
@@ -63,6 +70,7 @@ describe.skipIf(noBrowser)('each state of the panel', () => {
     if (!(await panel.page.evaluate(() => 'axe' in window))) await panel.page.evaluate(axe);
     const found: string[] = [];
     const withPictures = process.env['PICTURES'] === '1';
+    if (!withPictures) await panel.page.evaluate(keepFirstRows);
     const shown = withPictures || inAllThemes.has(state.name) ? themes : themes.slice(0, 1);
     for (const [index, theme] of shown.entries()) {
       if (index > 0) await panel.setTheme(theme);

@@ -397,6 +397,7 @@ export const states: readonly PageState[] = [
     reach: async (panel) => {
       await runToEnd(panel);
       panel.host.notify('serverGone', { recovered: false });
+      await panel.settled();
       panel.host.notify('serverGone', { recovered: true });
       await panel.button('Run again').waitFor();
     },
