@@ -1,6 +1,8 @@
-/** What the documents show of manifests and query files, as the demo cluster answers. */
+/** The screenshots in docs/images, taken on the demo cluster. */
 import { it } from 'vitest';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
+import { ListPanel } from './support/panel';
+import { token } from './support/tokens';
 import type { Workbench } from './support/workbench';
 
 const manifest = `apiVersion: v1
@@ -71,5 +73,17 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     const receipt = code.page.locator('.codelens-decoration', { hasText: /keys → 100/ });
     await receipt.first().waitFor();
     await code.screenshot('query file');
+  });
+
+  it('of the panel: a list, and an invalid token', async () => {
+    const code = workbench();
+    const panel = await ListPanel.open(code);
+    await code.palette('View: Close Editors in Other Groups');
+    await panel.grid.getByRole('columnheader', { name: 'RESTARTS' }).waitFor();
+    await code.screenshot('panel');
+    await panel.tab('Token').click();
+    await panel.field('Continue token').fill(token({ rv: 84_213, start: '../secrets/' }));
+    await panel.frame.getByText('Invalid: the start key').waitFor();
+    await code.screenshot('token');
   });
 });

@@ -80,6 +80,8 @@ function summaryPart(controller: Controller): View {
   const why = h('button', { type: 'button', class: 'menu-button why' }, 'Why?');
   why.addEventListener('click', () => {
     controller.store.dispatch({ type: 'tab', tab: 'explain' });
+    // This button is hidden while Explain is open.
+    document.getElementById('tab-explain')?.focus();
   });
   const details = h(
     'button',

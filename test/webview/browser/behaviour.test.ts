@@ -651,6 +651,20 @@ describe.skipIf(noBrowser)('the panel', () => {
     expect(await panel.page.evaluate(() => document.activeElement?.textContent)).not.toBe('Run');
   });
 
+  it('outlines the focused field, and moves the focus from Why? to Explain', async () => {
+    await open();
+    const outline = () =>
+      panel.page
+        .locator('.labelSelector .root')
+        .evaluate((root) => getComputedStyle(root).outlineStyle);
+    expect(await outline()).toBe('none');
+    await panel.textbox('labels').press('Enter');
+    expect(await outline()).toBe('solid');
+    await panel.button('Why?').press('Enter');
+    await panel.settled();
+    expect(await panel.page.evaluate(() => document.activeElement?.id)).toBe('tab-explain');
+  });
+
   it('comes back as it was saved', async () => {
     await open();
     await panel.textbox('labels').fill('app=nginx');
