@@ -29,12 +29,10 @@ export class Tally {
   /** `prefixLength` is that of the resource's prefix; undefined where objects have no namespace. */
   constructor(private readonly prefixLength: number | undefined) {}
 
-  /** Returns the size of the object. */
-  add(kv: Pick<KeyValue, 'key' | 'value'>): number {
+  add(kv: Pick<KeyValue, 'key' | 'value'>): void {
     const bytes = kv.key.length + kv.value.length;
     this.all.add(bytes);
     if (this.prefixLength !== undefined) this.sumOf(kv.key, this.prefixLength).add(bytes);
-    return bytes;
   }
 
   get usage(): Usage {

@@ -5,6 +5,7 @@ import { startDemoEtcd, type DemoEtcd } from '../../../server/demo/demoEtcd';
 import { connect } from '../../../server/etcd/connect';
 import type { EtcdReader } from '../../../server/etcd/interfaces';
 import { measureUsage } from '../../../server/usage/measureUsage';
+import { sampleSize } from '../../../server/usage/sampleSize';
 
 let etcd: DemoEtcd;
 let reader: EtcdReader;
@@ -65,4 +66,15 @@ describe('what takes the space', () => {
     expect(Math.abs(bytes - (truth.get('pods') ?? 0))).toBeLessThanOrEqual(marginBytes);
     expect(cost.keys).toBeLessThan(1400);
   });
+});
+
+it('counts each key once in a range that is barely larger than its sample', async () => {
+  const start = utf8('/small/');
+  const range = { etcd: reader, start, end: utf8('/small0'), namespaced: false };
+  const sample = { objects: 12, places: 6, probes: 8 };
+  for (let keys = 1; keys <= 24; keys++) {
+    etcd.store.put(utf8(`/small/${String.fromCharCode(96 + keys)}`), new Uint8Array(92));
+    const size = await sampleSize({ ...range, sample, signal: new AbortController().signal });
+    expect(size).toMatchObject({ keys, bytes: 100 * keys });
+  }
 });
