@@ -5,6 +5,7 @@
 import type { Operator, Span } from '../kube/selectors';
 import type { Diagnostic, CodeAction, OmittedCounts } from './diagnostics';
 import type { QueryDocument } from './query/model';
+import type { KnownCustomResource } from './query/options';
 import type { TextEncoding } from './text/encodeText';
 
 /** Which objects a selector selects from. */
@@ -128,7 +129,9 @@ export interface LanguageDocument {
   selectorAt(offset: number): SelectorInfo | undefined;
   /** Other ways to write the selector at an offset, each of which means the same. */
   codeActionsAt(offset: number): readonly CodeAction[];
-  /** What is known beside the text is other now; absent where nothing hangs on that. */
+  /** The custom resources that a manifest defines. */
+  definitions?(): readonly KnownCustomResource[];
+  /** Call it when the known custom resources change. */
   invalidate?(): void;
   /** Of a document of queries. */
   readonly queryDocument?: QueryDocument;

@@ -1,5 +1,6 @@
 /** Chooses the language of a document: manifest, query file or YAML query file. */
 import type { CodeAction } from './diagnostics';
+import { withWorkspaceResources } from './knownResources';
 import type {
   DocumentAnalysis,
   ThrowIfCancelled,
@@ -26,23 +27,33 @@ export interface DocumentInput {
 
 type DocumentKind = 'queries' | 'yamlQueries' | 'manifest';
 
-/** Undefined for what is neither a manifest nor queries. `customResources` is asked whenever queries are read. */
+type CustomResources = readonly KnownCustomResource[];
+
+/** Undefined if the document is neither a manifest nor a query file. */
 export function openDocument(
   document: DocumentInput,
   throwIfCancelled: ThrowIfCancelled = () => undefined,
-  customResources: () => readonly KnownCustomResource[] = () => [],
+  customResources: () => CustomResources = () => [],
+  workspaceResources: () => CustomResources = () => [],
 ): LanguageDocument | undefined {
   const kind = documentKind(document);
   if (kind === undefined) return undefined;
   const { text, uri, isNamed = false } = document;
-  if (kind === 'manifest')
+  const allResources = () => withWorkspaceResources(customResources(), workspaceResources());
+  if (kind === 'manifest') {
+    const fileName = baseName(uri);
     return new ManifestFile(text, {
-      ...{ fileName: baseName(uri), isNamed, throwIfCancelled, customResources },
+      fileName,
+      isNamed,
+      throwIfCancelled,
+      customResources: allResources,
     });
-  const Read = kind === 'queries' ? QueryFile : YamlQueryFile;
+  }
+  const File = kind === 'queries' ? QueryFile : YamlQueryFile;
   return new LazyQueryDocument(
-    (changed) => new Read(changed, { throwIfCancelled, customResources: customResources() }),
+    (changed, resources) => new File(changed, { throwIfCancelled, customResources: resources }),
     text,
+    { toRun: customResources, toCheck: allResources },
   );
 }
 
@@ -101,17 +112,27 @@ function baseName(uri: string): string {
   return uri.slice(uri.lastIndexOf('/') + 1);
 }
 
-/** Queries are few and short: all of a changed file is read again, once something is asked of it. */
+/** Query files are short, so the first request after a change parses the whole file again. */
 class LazyQueryDocument implements LanguageDocument {
-  private document: QueryDocument | undefined;
+  private toRun: QueryDocument | undefined;
+  private toCheck: QueryDocument | undefined;
 
   constructor(
-    private readonly read: (text: string) => QueryDocument,
+    private readonly parse: (text: string, resources: CustomResources) => QueryDocument,
     private text: string,
+    private readonly resources: Readonly<Record<'toRun' | 'toCheck', () => CustomResources>>,
   ) {}
 
+  /** Ignores the workspace's definitions: they must not block a query or change what it lists. */
   get queryDocument(): QueryDocument {
-    return (this.document ??= this.read(this.text));
+    return (this.toRun ??= this.parse(this.text, this.resources.toRun()));
+  }
+
+  private get checked(): QueryDocument {
+    if (this.toCheck !== undefined) return this.toCheck;
+    const resources = this.resources.toCheck();
+    const isSame = resources === this.resources.toRun();
+    return (this.toCheck = isSame ? this.queryDocument : this.parse(this.text, resources));
   }
 
   update(text: string): void {
@@ -120,22 +141,23 @@ class LazyQueryDocument implements LanguageDocument {
   }
 
   invalidate(): void {
-    this.document = undefined;
+    this.toRun = undefined;
+    this.toCheck = undefined;
   }
 
   analyze(): DocumentAnalysis {
-    return this.queryDocument.analyze();
+    return this.checked.analyze();
   }
 
   completionContextAt(offset: number): CompletionContext | undefined {
-    return this.queryDocument.completionContextAt(offset);
+    return this.checked.completionContextAt(offset);
   }
 
   selectorAt(offset: number): SelectorInfo | undefined {
-    return this.queryDocument.selectorAt(offset);
+    return this.checked.selectorAt(offset);
   }
 
   codeActionsAt(offset: number): readonly CodeAction[] {
-    return this.queryDocument.codeActionsAt(offset);
+    return this.checked.codeActionsAt(offset);
   }
 }

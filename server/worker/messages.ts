@@ -21,6 +21,7 @@ export interface WorkerRequests {
   completionContextAt: { params: number; result: CompletionContext | undefined };
   selectorAt: { params: number; result: SelectorInfo | undefined };
   codeActionsAt: { params: number; result: readonly CodeAction[] };
+  definitions: { params: null; result: readonly KnownCustomResource[] };
   /** Empty for all documents but query files. */
   queries: { params: null; result: readonly Query[] };
   symbols: { params: null; result: readonly QuerySymbol[] };
@@ -35,8 +36,11 @@ export type WorkerMethod = keyof WorkerRequests;
 export type ToWorker =
   | { readonly kind: 'text'; readonly document: DocumentText }
   | { readonly kind: 'forget'; readonly uri: string }
-  /** Replaces those sent before. */
-  | { readonly kind: 'resources'; readonly customResources: readonly KnownCustomResource[] }
+  /** Replaces the custom resources of the connection, or of the workspace. */
+  | {
+      readonly kind: 'resources' | 'workspaceResources';
+      readonly customResources: readonly KnownCustomResource[];
+    }
   | {
       readonly kind: 'request';
       readonly id: number;

@@ -8,6 +8,7 @@ export type OpenDocument = (
   document: DocumentText,
   throwIfCancelled: ThrowIfCancelled,
   customResources: () => readonly KnownCustomResource[],
+  workspaceResources: () => readonly KnownCustomResource[],
 ) => LanguageDocument | undefined;
 
 class CancelledError extends Error {
@@ -19,7 +20,8 @@ export class RequestHandler {
   /** Errors of documents that could not be opened or updated: the reply to requests about them. */
   private readonly faults = new Map<string, string>();
 
-  private customResources: readonly KnownCustomResource[] = [];
+  private resources: readonly KnownCustomResource[] = [];
+  private workspaceResources: readonly KnownCustomResource[] = [];
 
   /** Id of the request that is being answered. */
   private current: number | undefined;
@@ -39,7 +41,8 @@ export class RequestHandler {
         this.close(message.uri);
         return undefined;
       case 'resources':
-        this.customResources = message.customResources;
+      case 'workspaceResources':
+        this[message.kind] = message.customResources;
         for (const file of this.documents.values()) file.invalidate?.();
         return undefined;
       case 'request':
@@ -53,7 +56,13 @@ export class RequestHandler {
     try {
       known?.update(document.text);
       const file =
-        known ?? this.openDocument(document, this.throwIfCancelled, () => this.customResources);
+        known ??
+        this.openDocument(
+          document,
+          this.throwIfCancelled,
+          () => this.resources,
+          () => this.workspaceResources,
+        );
       if (file !== undefined) this.documents.set(document.uri, file);
     } catch (error) {
       this.faults.set(document.uri, textOf(error));
@@ -97,6 +106,7 @@ const handlers: Handlers = {
   completionContextAt: (document, params) => document.completionContextAt(offsetOf(params)),
   selectorAt: (document, params) => document.selectorAt(offsetOf(params)),
   codeActionsAt: (document, params) => document.codeActionsAt(offsetOf(params)),
+  definitions: (document) => document.definitions?.() ?? [],
   queries: ({ queryDocument }) => queryDocument?.queries() ?? [],
   symbols: ({ queryDocument }) => queryDocument?.symbols() ?? [],
   foldingRanges: ({ queryDocument }) => queryDocument?.folds() ?? [],

@@ -1,5 +1,6 @@
 /** Reads the definitions of custom resources among the files, so that selectors in the others can be checked. */
 import { stat } from 'node:fs/promises';
+import { mergeDefinitions } from '../../language/knownResources';
 import { customDefinitions } from '../../language/manifest/customDefinitions';
 import type { KnownCustomResource } from '../../language/query/options';
 import type { Context } from '../context';
@@ -16,7 +17,7 @@ export async function readDefinitions(
     if (file instanceof UnreadableFileError || file.path === STDIN) continue;
     found.push(...(await definitionsIn(file.path, context)));
   }
-  return found;
+  return mergeDefinitions(found);
 }
 
 /** A pipe can be read only once, and a file that cannot be read is reported where it is checked. */

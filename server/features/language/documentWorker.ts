@@ -87,8 +87,10 @@ export class DocumentWorker {
     { readonly version: number; readonly why: NoResultReason }
   >();
   private customResources: readonly KnownCustomResource[] = [];
+  private workspaceResources: readonly KnownCustomResource[] = [];
   private nextId = 1;
-  private isDisposed = false;
+  private readonly disposal = new AbortController();
+  readonly disposed = this.disposal.signal;
   /** The last reported fault: a thread that cannot start fails at each request, which is reported once. */
   private lastFault = '';
 
@@ -126,6 +128,11 @@ export class DocumentWorker {
     return true;
   }
 
+  setWorkspaceResources(customResources: readonly KnownCustomResource[]): void {
+    this.workspaceResources = customResources;
+    this.thread?.send({ kind: 'workspaceResources', customResources });
+  }
+
   /** Cancels requests about older versions. */
   changed({ uri, version }: HeldDocument): void {
     this.cancel('outdated', ({ document }) => document.uri === uri && document.version !== version);
@@ -140,7 +147,7 @@ export class DocumentWorker {
 
   /** Ends the thread. Later requests get no result. */
   dispose(): void {
-    this.isDisposed = true;
+    this.disposal.abort();
     this.cancel('closed', () => true);
     this.end();
   }
@@ -157,7 +164,7 @@ export class DocumentWorker {
   }
 
   private whyNot({ document, held, signal }: Pending): NoResultReason | undefined {
-    if (this.isDisposed) return 'closed';
+    if (this.disposed.aborted) return 'closed';
     if (signal?.aborted === true) return 'cancelled';
     if (held.version !== document.version) return 'outdated';
     const refused = this.refused.get(document.uri);
@@ -195,8 +202,10 @@ export class DocumentWorker {
         this.giveUp(fault === undefined ? 'ended' : 'fault');
       },
     });
-    const { customResources } = this;
+    const { customResources, workspaceResources } = this;
     if (customResources.length > 0) thread.send({ kind: 'resources', customResources });
+    if (workspaceResources.length > 0)
+      thread.send({ kind: 'workspaceResources', customResources: workspaceResources });
     return thread;
   }
 

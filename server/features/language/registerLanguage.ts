@@ -9,6 +9,7 @@ import type {
 } from 'vscode-languageserver/node';
 import type { ServerCapabilities } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
+import { HAS_FIELD_SELECTOR } from '../../language/knownResources';
 import type { HoverOther } from '../hover';
 import { AnalysisCache } from './analysisCache';
 import type { DocumentWorker } from './documentWorker';
@@ -25,6 +26,7 @@ import {
   selectorLenses,
   type SelectorParts,
 } from './selectorFeatures';
+import { watchDefinitions, type WorkspacePort } from './watchDefinitions';
 
 export const languageCapabilities = {
   completionProvider: { triggerCharacters: TRIGGERS },
@@ -43,7 +45,8 @@ export type LanguagePort = Pick<
   | 'onDocumentFormatting'
   | 'languages'
   | 'sendDiagnostics'
->;
+> &
+  WorkspacePort;
 
 export interface OpenDocuments {
   get(uri: string): TextDocument | undefined;
@@ -65,21 +68,11 @@ export interface Language {
 }
 
 export function registerLanguage(port: LanguagePort, parts: LanguageParts): Language {
-  const { worker, documents, stored, severities, after } = parts;
+  const { worker, documents, stored, severities } = parts;
   const analyses = new AnalysisCache(worker);
   const counts = new MatchCounts();
   const selectors: SelectorParts = { worker, analyses, stored, counts };
-  const diagnostics = new DiagnosticsPublisher({
-    analyses,
-    stored,
-    counts,
-    severities,
-    after,
-    now: () => performance.now(),
-    publish: (params) => {
-      void port.sendDiagnostics(params);
-    },
-  });
+  const diagnostics = createPublisher(port, parts, selectors);
   listen(parts, analyses, diagnostics);
   const answer = answering(documents);
   port.onCompletion(
@@ -117,6 +110,37 @@ export function registerLanguage(port: LanguagePort, parts: LanguageParts): Lang
     },
     hover: (document, position, signal) => hoverSelector(selectors, document, position, signal),
   };
+}
+
+/** Searches the workspace only after a document with a field selector has its first diagnostics. */
+function createPublisher(
+  port: LanguagePort,
+  { worker, documents, stored, severities, after }: LanguageParts,
+  { analyses, counts }: SelectorParts,
+): DiagnosticsPublisher {
+  let isWatching = false;
+  const definitionsChanged = (): void => {
+    analyses.clear();
+    diagnostics.refresh();
+  };
+  const diagnostics = new DiagnosticsPublisher({
+    analyses,
+    stored,
+    counts,
+    severities,
+    after,
+    now: () => performance.now(),
+    publish: (params) => {
+      void port.sendDiagnostics(params);
+      if (isWatching || !HAS_FIELD_SELECTOR.test(documents.get(params.uri)?.getText() ?? ''))
+        return;
+      isWatching = true;
+      watchDefinitions(port, worker, definitionsChanged).catch((error: unknown) => {
+        port.console.debug(`Cannot watch the workspace for definitions: ${String(error)}`);
+      });
+    },
+  });
+  return diagnostics;
 }
 
 function listen(

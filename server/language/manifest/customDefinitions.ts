@@ -1,38 +1,42 @@
 /** Finds what custom resources can be selected by, in the definitions that YAML or JSON files hold. */
 import { parse } from 'yaml';
 import { isPlainPath } from '../../kube/fields/selectableFields';
+import { HAS_DEFINITION } from '../knownResources';
 import type { KnownCustomResource } from '../query/options';
 import { splitYamlDocuments } from '../yaml/splitDocuments';
 
-const DEFINITION = /\bkind["']?[ \t]*:[ \t]*["']?CustomResourceDefinition\b/;
-
-/** Without those that templates complete. */
+/** Skips definitions that have templates outside their schemas. */
 export function customDefinitions(text: string): KnownCustomResource[] {
-  if (!DEFINITION.test(text)) return [];
-  return [...splitYamlDocuments(text)].flatMap(({ text: document }) =>
-    DEFINITION.test(document) && !document.includes('{{') ? definitionIn(document) : [],
-  );
+  if (!HAS_DEFINITION.test(text)) return [];
+  return [...splitYamlDocuments(text)]
+    .filter((document) => HAS_DEFINITION.test(document.text))
+    .map((document) => parseDocument(document.text))
+    .flatMap((object) => [object, ...itemsOf(member(object, 'items'))])
+    .filter((object) => member(object, 'kind') === 'CustomResourceDefinition')
+    .flatMap(resourceOf);
 }
 
-function definitionIn(document: string): KnownCustomResource[] {
+function parseDocument(document: string): unknown {
   try {
-    return resourceOf(parse(withoutSchemas(document), { logLevel: 'silent' }));
+    if (/^\s*\{\s*"/.test(document)) return JSON.parse(document);
+    const yaml = withoutSchemas(document);
+    return yaml.includes('{{') ? undefined : parse(yaml, { logLevel: 'silent' });
   } catch {
-    // The file's own diagnostics say why.
-    return [];
+    // The file's own diagnostics report the error.
+    return undefined;
   }
 }
 
-/** They are nearly all of a definition, and nothing in them is needed. */
+/** Schemas make up nearly all of a definition, and are slow to parse. */
 function withoutSchemas(document: string): string {
-  let schema = Infinity;
+  let schemaIndent = Infinity;
   const kept = document.split('\n').filter((line) => {
-    const indent = line.search(/[^ ]/);
-    if (indent < 0 || indent > schema) return false;
-    schema = /^ +schema:\s*$/.test(line) ? indent : Infinity;
-    return schema === Infinity;
+    const indent = line.search(/\S/);
+    if (indent < 0 || indent > schemaIndent || line[indent] === '#') return false;
+    schemaIndent = /^[ -]+(?=schema:\s*$)/.exec(line)?.[0].length ?? Infinity;
+    return true;
   });
-  return kept.join('\n');
+  return `${kept.join('\n')}\n`;
 }
 
 function resourceOf(definition: unknown): KnownCustomResource[] {

@@ -11,6 +11,7 @@ import {
   sumCounts,
   limitDiagnostics,
 } from '../diagnostics';
+import { HAS_FIELD_SELECTOR } from '../knownResources';
 import type {
   DocumentAnalysis,
   CompletionContext,
@@ -43,13 +44,10 @@ interface AnalyzedDocument {
   readonly analysis: YamlDocumentAnalysis;
 }
 
-/** Only these need the definitions of custom resources. */
-const HAS_FIELD_SELECTOR = /field[-_]?selector/i;
-
 export class ManifestFile {
   private text: string;
   private readonly options: ManifestOptions;
-  private definitions: readonly KnownCustomResource[] | undefined;
+  private ownDefinitions: readonly KnownCustomResource[] | undefined;
   /** What is known of documents by their text. */
   private cache = new Map<string, YamlDocumentAnalysis>();
   private lastAnalysis: DocumentAnalysis | undefined;
@@ -61,10 +59,13 @@ export class ManifestFile {
     this.options = { fields, ...options };
   }
 
-  /** Those of this file count before those of others. */
+  definitions(): readonly KnownCustomResource[] {
+    return (this.ownDefinitions ??= customDefinitions(this.text));
+  }
+
+  /** Definitions in this file override all others. */
   private customResources(): readonly KnownCustomResource[] {
-    this.definitions ??= customDefinitions(this.text);
-    return [...this.definitions, ...(this.options.customResources?.() ?? [])];
+    return [...this.definitions(), ...(this.options.customResources?.() ?? [])];
   }
 
   invalidate(): void {
@@ -79,10 +80,10 @@ export class ManifestFile {
       typeof change === 'string' ? change : applyEdits(this.text, change),
     );
     if (text === this.text) return;
-    const hadDefinitions = this.definitions !== undefined && this.definitions.length > 0;
+    const hadDefinitions = this.ownDefinitions !== undefined && this.ownDefinitions.length > 0;
     this.text = text;
-    this.definitions = undefined;
-    if (hadDefinitions || (HAS_FIELD_SELECTOR.test(text) && this.customResources().length > 0))
+    this.ownDefinitions = undefined;
+    if (hadDefinitions || (HAS_FIELD_SELECTOR.test(text) && this.definitions().length > 0))
       this.cache.clear();
     this.lastAnalysis = undefined;
     this.hiddenTemplates = undefined;

@@ -1,0 +1,139 @@
+/** Field selectors are checked against the definitions in other files of the workspace. */
+import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { expect, it } from 'vitest';
+import type { PublishDiagnosticsParams } from 'vscode-languageserver/node';
+import {
+  WorkspaceDefinitions,
+  type WorkspaceDefinitionsParts,
+} from '../../server/features/language/workspaceDefinitions';
+import { customDefinitions } from '../../server/language/manifest/customDefinitions';
+import { waitFor } from '../support/waitFor';
+import { useServer } from './client';
+
+const server = useServer();
+
+const definition = (field: string): string => `apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+spec:
+  group: example.com
+  names: { plural: widgets, shortNames: [wd] }
+  versions: [{ name: v1, selectableFields: [{ jsonPath: .spec.${field} }] }]
+`;
+
+/** A folder of definitions, each with one selectable field. */
+function workspace(fields: Record<string, string>): string {
+  const folder = mkdtempSync(join(tmpdir(), 'work space-'));
+  server.after(() => {
+    rmSync(folder, { recursive: true });
+  });
+  for (const [name, field] of Object.entries(fields)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), definition(field));
+  }
+  return folder;
+}
+
+async function editor(folder: string) {
+  const client = await server.start({ initialize: false });
+  const uriOf = (name: string): string => pathToFileURL(join(folder, name)).href;
+  const events: string[] = [];
+  const messages = new Map<string, string>();
+  client.rpc.onRequest('client/registerCapability', () => null);
+  client.rpc.onRequest('workspace/workspaceFolders', () => {
+    events.push('search');
+    return [{ uri: 'vscode-vfs://github/a' }, { uri: uriOf('') }];
+  });
+  client.rpc.onNotification(
+    'textDocument/publishDiagnostics',
+    (params: PublishDiagnosticsParams) => {
+      events.push('diagnostics');
+      messages.set(params.uri, JSON.stringify(params.diagnostics));
+    },
+  );
+  const capabilities = { workspace: { workspaceFolders: true } };
+  await client.rpc.sendRequest('initialize', { processId: null, rootUri: null, capabilities });
+  return {
+    events,
+    open: (name: string, text: string) =>
+      client.notify('textDocument/didOpen', {
+        textDocument: { uri: uriOf(name), languageId: '', version: 1, text },
+      }),
+    changed: (name: string) =>
+      client.notify('workspace/didChangeWatchedFiles', {
+        changes: [{ uri: uriOf(name), type: 2 }],
+      }),
+    shows: (name: string, pattern: RegExp) =>
+      waitFor(() => pattern.test(messages.get(uriOf(name)) ?? ''), { what: String(pattern) }),
+    queries: (name: string) => client.request('etcdList/queries', { uri: uriOf(name) }),
+  };
+}
+
+const COMMAND = 'kubectl get wd --field-selector spec.online=true\n';
+const NONE = /^\[\]$/;
+
+it('searches after the first field selector is checked, and follows changes', async () => {
+  const folder = workspace({ 'crds/widget.yaml': 'color' });
+  const { events, open, changed, shows } = await editor(folder);
+  await open('pod.yaml', 'apiVersion: v1\nkind: Pod\n');
+  await shows('pod.yaml', NONE);
+  await open('ci.yaml', `script: ${COMMAND}`);
+  await shows('ci.yaml', /selectableFields.*spec\.color/);
+  expect(events.slice(0, 3)).toEqual(['diagnostics', 'diagnostics', 'search']);
+
+  writeFileSync(join(folder, 'crds/widget.yaml'), definition('size'));
+  await changed('crds/widget.yaml');
+  await shows('ci.yaml', /spec\.size/);
+
+  renameSync(join(folder, 'crds'), join(folder, 'moved'));
+  await changed('crds');
+  await shows('ci.yaml', NONE);
+  await changed('moved');
+  await shows('ci.yaml', /spec\.size/);
+});
+
+it('checks a query, but runs it as written', async () => {
+  const { open, shows, queries } = await editor(workspace({ 'widget.yaml': 'color' }));
+  await open('a.etcdlist', COMMAND);
+  await shows('a.etcdlist', /spec\.color/);
+  expect((await queries('a.etcdlist'))?.queries[0]?.request?.query.resource).toBe('wd');
+});
+
+function search(limits: WorkspaceDefinitionsParts['limits'] = {}) {
+  const reports: string[] = [];
+  const warnings: string[] = [];
+  const definitions = new WorkspaceDefinitions({
+    limits,
+    signal: new AbortController().signal,
+    parse: (text) => Promise.resolve(customDefinitions(text)),
+    changed: (all) => reports.push(all.flatMap((each) => each.selectablePaths).join(' ')),
+    warn: (text) => warnings.push(text),
+  });
+  return { definitions, reports, warnings };
+}
+
+it.each([
+  [{}, ['.spec.a .spec.b'], 0],
+  [{ files: 1 }, ['.spec.a'], 1],
+  [{ bytes: 1 }, ['.spec.a'], 1],
+  [{ folders: 1 }, ['.spec.a'], 0],
+  [{ fileBytes: 10 }, [], 0],
+])('keeps to the limits %j', async (limits, expected, warningCount) => {
+  const { definitions, reports, warnings } = search(limits);
+  await definitions.setFolders([workspace({ 'a.yaml': 'a', 'more/b.yaml': 'b' })]);
+  expect(reports).toEqual(expected);
+  expect(warnings).toHaveLength(warningCount);
+});
+
+it('skips dependencies, links and files outside, and forgets a removed folder', async () => {
+  const folder = workspace({ 'a.yaml': 'a', 'vendor/b.yaml': 'b' });
+  const outside = join(workspace({ 'c.yaml': 'c' }), 'c.yaml');
+  symlinkSync(outside, join(folder, 'link.yaml'));
+  const { definitions, reports } = search();
+  await definitions.setFolders([folder]);
+  await definitions.pathsChanged([outside, join(folder, 'link.yaml'), join(folder, 'vendor')]);
+  await definitions.setFolders([]);
+  expect(reports).toEqual(['.spec.a', '']);
+});
