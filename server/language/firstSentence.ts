@@ -41,9 +41,37 @@ const RULES: readonly Rule[] = [
     /Required value: must be specified when `operator` is 'In'/,
     () => 'Add a value: In and NotIn need at least one.',
   ],
+  [
+    /`selector` does not match template `labels`$/,
+    () => 'Make the selector match the labels of the template.',
+  ],
+  [/`selector` not auto-generated$/, () => 'Remove the selector, or set manualSelector: true.'],
+  [/`selector` will be auto-generated$/, () => 'Remove the selector.'],
+  [/: empty selector is invalid for \w+$/, () => 'Add matchLabels or matchExpressions.'],
+  [/must not be specified when labelSelector is not set$/, () => 'Add a labelSelector.'],
+  [/: exists in both (\w+ and \w+)$/, (both) => `Use this key in only one of ${both}.`],
+  [
+    /: not a valid field selector key$/,
+    () => 'Use metadata.name: matchFields supports no other key.',
+  ],
+  [/topologyKey: Required value/, () => 'Name a node label, such as kubernetes.io/hostname.'],
+  [/Required value: must be only one value/, () => 'Give exactly one value.'],
+  [/must have at least one node selector term$/, () => 'Add a term to nodeSelectorTerms.'],
+  [
+    new RegExp(`operator: Unsupported value: ${VALUE}`),
+    (name) => `${quoted(name)} is not an operator here.`,
+  ],
+  [/\]: (.*) is invalid, a valid label must/, labelValueSentence],
+  [/deprecated since v[\d.]+; use "([^"]+)" instead$/, (key) => `Use ${key}.`],
   [/Required value: must be specified single value/, () => 'Give exactly one value for Gt and Lt.'],
   [new RegExp(`^(?:.*: )?strconv\\.Parse\\w+: parsing ${VALUE}`), notANumber],
   [/, the value must be an integer$/, () => 'Compare with a whole number.'],
+  [
+    /^found '(?:or|\|\|?)', expected: /i,
+    () => 'Selectors have no OR: write key in (a,b), or run two lists.',
+  ],
+  [/^field label not supported: metadata\.labels\b/, () => 'Use a label selector (-l) for labels.'],
+  [/^field label not supported: (?:\s.*|.*\s)$/, () => 'Remove the spaces around the field.'],
   [/(?:^|: )found '',? expected: /, () => 'The selector is not complete.'],
   [/(?:^|: )found '([^']+)',? expected: /, (found) => `Unexpected ${quoted(found)}.`],
   [
@@ -160,7 +188,7 @@ function operatorSentence(operator: string, _: string, message: string): string 
 }
 
 function escapeSentence(character: string): string {
-  return `Write \\${character} for the character ${quoted(character)}.`;
+  return `${character.charCodeAt(0)} is the character ${quoted(character)}. Write \\${character}.`;
 }
 
 function notANumber(text: string, _: string, message: string): string {
@@ -175,7 +203,7 @@ const NOTHING = new Set(['', 'undefined', 'null', 'none', 'nil', '<nil>', '<none
 function tokenSentence(covered: string): string {
   if (NOTHING.has(covered.trim().toLowerCase())) return 'The variable was not set.';
   if (VARIABLE.test(covered))
-    return 'Replace the variable with the token, or use {{name.continue}}.';
+    return 'The variable was not set: paste the token, or use {{name.continue}}.';
   return repairToken(covered) === undefined
     ? 'This is not a token of the API server.'
     : 'The token was changed on its way: remove the padding, encoding or spaces.';

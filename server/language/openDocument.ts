@@ -14,6 +14,7 @@ import type { KnownCustomResource, QueryFileOptions } from './query/options';
 import { QueryFile } from './query/queryFile';
 import { YamlQueryFile } from './query/yamlQueryFile';
 import { ManifestFile } from './manifest/manifestFile';
+import { normalizeLineBreaks } from './yaml/templates';
 
 export interface DocumentInput {
   /** A path or URI; its end is what counts. */
@@ -51,7 +52,11 @@ export function openDocument(
   }
   const File = kind === 'queries' ? QueryFile : YamlQueryFile;
   return new LazyQueryDocument(
-    (changed, resources) => new File(changed, { throwIfCancelled, customResources: resources }),
+    (changed, resources) =>
+      new File(kind === 'queries' ? changed : normalizeLineBreaks(changed), {
+        throwIfCancelled,
+        customResources: resources,
+      }),
     text,
     { toRun: customResources, toCheck: allResources },
   );
@@ -65,7 +70,9 @@ export function openQueries(
   const name = baseName(uri);
   const isYaml =
     !QUERIES.test(name) && (YAML.test(name) || (startsAsYaml(text) && !isCopiedRequest(text)));
-  return isYaml ? new YamlQueryFile(text, options) : new QueryFile(text, options);
+  return isYaml
+    ? new YamlQueryFile(normalizeLineBreaks(text), options)
+    : new QueryFile(text, options);
 }
 
 const YAML = /\.(?:ya?ml|json)$/i;

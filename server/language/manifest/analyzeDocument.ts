@@ -16,7 +16,7 @@ import {
   type ServicesAndPods,
   type ServiceSelector,
 } from './checkServices';
-import { checkKind } from './checkKind';
+import { checkKind, reportUnrecognizedObject } from './checkKind';
 import { checkSyntax } from './checkSyntax';
 import { checkType } from './checkType';
 import { reportRepeatedKey } from './repeatedKeys';
@@ -31,7 +31,7 @@ import {
   MANIFEST_LIMITS,
   type ManifestLimits,
 } from './limits';
-import { firstLine, isKubeObject, type ManifestOptions } from './prefilter';
+import { firstLine, mustBeValid, type ManifestOptions } from './prefilter';
 import { visitSelectorFields } from './selectorFields';
 import {
   checkTextSelector,
@@ -40,6 +40,7 @@ import {
   mayContainTextSelectors,
   type TextSelector,
 } from './textSelectors';
+import { reportMisspelledField } from './unknownFields';
 
 export interface YamlDocumentAnalysis {
   readonly diagnostics: readonly Diagnostic[];
@@ -59,7 +60,7 @@ export function analyzeYamlDocument(
   const limits = { ...MANIFEST_LIMITS, ...options.limits };
   const control = findControlCharacter(text);
   if (control >= 0) {
-    const isError = options.isNamed === true || isKubeObject(text);
+    const isError = mustBeValid(text, options);
     const span = { start: control, end: control + 1 };
     return notChecked(CONTROL_CHARACTER, span, isError ? 'syntax' : 'not-checked');
   }
@@ -124,7 +125,9 @@ class DocumentAnalyzer {
     holdsTexts: boolean,
   ): Pick<YamlDocumentAnalysis, 'diagnostics' | 'omitted' | 'selectors'> & ServicesAndPods {
     const { tree, collector, services, pods } = this;
-    for (const object of findKubeObjects(tree, this.options.fileName)) this.object(object);
+    const objects = findKubeObjects(tree, this.options.fileName);
+    for (const object of objects) this.checkObject(object);
+    if (objects.length === 0) reportUnrecognizedObject(collector);
     if (holdsTexts) {
       findTextSelectors(
         tree,
@@ -146,7 +149,7 @@ class DocumentAnalyzer {
     return { diagnostics, omitted, selectors, services, pods };
   }
 
-  private object(object: KubeObject): void {
+  private checkObject(object: KubeObject): void {
     const { collector, tree } = this;
     const before = collector.selectors.length;
     checkKind(collector, object);
@@ -160,6 +163,9 @@ class DocumentAnalyzer {
       visitRepeated: (entry, later) => {
         reportRepeatedKey(collector, entry, later);
       },
+      visitMisspelled: (entry, path, meant) => {
+        if (object.isBuiltIn) reportMisspelledField(collector, entry, path, meant);
+      },
       visitContainer: (value, anchor, type) => {
         if (object.isBuiltIn) checkType(collector, value, anchor, { type });
       },
@@ -170,10 +176,11 @@ class DocumentAnalyzer {
 
   private addPodSelector(object: KubeObject, selector: SelectorInfo): void {
     const { form, requirements, alternatives, anchor } = selector;
-    const isPlain = requirements.every(({ operator }) => operator === '=');
-    if (form === 'text' || alternatives === undefined || !isPlain) return;
-    const labels = new Map(requirements.map(({ key, values }) => [key, values[0] ?? '']));
-    this.services.push({ ...namespaceOf(object), selector: labels, span: anchor });
+    if (form === 'text' || alternatives === undefined) return;
+    const equalities = requirements.filter(({ operator }) => operator === '=');
+    const expressions = requirements.filter(({ operator }) => operator !== '=');
+    const labels = new Map(equalities.map(({ key, values }) => [key, values[0] ?? '']));
+    this.services.push({ ...namespaceOf(object), selector: labels, expressions, span: anchor });
   }
 }
 

@@ -29,7 +29,12 @@ import { deprecatedKey, deprecatedExpressions, deprecatedLabels } from './deprec
 import type { DiagnosticCollector } from './diagnosticCollector';
 import { goFieldPath, type KubeObject } from './kubeObject';
 import { reportRepeatedKey } from './repeatedKeys';
-import { LABEL_SELECTOR_MEMBERS, reportUnknownFields, unknownFields } from './unknownFields';
+import {
+  checkMembers,
+  LABEL_SELECTOR_MEMBERS,
+  reportUnknownFields,
+  unknownFields,
+} from './unknownFields';
 import { keyFixes, quoteFix, wrongTypeText } from './scalarFixes';
 import type { FieldForm, SelectorField } from './selectorFields';
 import {
@@ -320,7 +325,9 @@ export class SelectorChecker {
       goField: goList,
       goType: `[]v1.${holder}`,
     });
-    for (const item of this.tree.items(list)) {
+    const members = ['key', 'operator', 'values', ...(kind === 'karpenter' ? ['minValues'] : [])];
+    for (const [i, item] of this.tree.items(list).entries()) {
+      this.checkMembers(field, item, `${path}[${i}]`, members);
       const goType = `v1.${holder}`;
       checkType(this.collector, item, item.span, { type: 'map', goField: goList, goType });
     }
@@ -329,6 +336,16 @@ export class SelectorChecker {
     const rules = { kind, path, goField, hasWildcards, isUnchecked, isLenient };
     deprecatedExpressions(this.collector, field, list, path);
     return parseExpressions(this.collector, list, rules);
+  }
+
+  private checkMembers(
+    { rule }: SelectorField,
+    value: YamlValue,
+    path: string,
+    members: readonly string[],
+  ): void {
+    const isAccepted = this.object.isOpen || rule.options.isUnchecked === true;
+    checkMembers(this.collector, value, { members, path, isAccepted });
   }
 
   /** What a selector's requirements say together. */
@@ -451,6 +468,8 @@ export class SelectorChecker {
     path: string,
   ): Pick<ParsedSelector, 'requirements' | 'isComplete'> {
     const { tree } = this;
+    checkType(this.collector, term, term.span, { type: 'map' });
+    this.checkMembers(field, term, path, ['matchExpressions', 'matchFields']);
     const labels = tree.field(term, 'matchExpressions');
     const fields = tree.field(term, 'matchFields');
     const byLabel = this.parseExpressions(field, labels, 'node', `${path}.matchExpressions`);

@@ -1,11 +1,11 @@
-/** Reports kinds and API versions that differ from Kubernetes' own only in case or punctuation. */
+/** Reports a missing or mistyped `kind` or `apiVersion`, which would hide the object from all checks. */
 import { BUILT_IN } from '../../kube/resources/resources';
 import { hasPlaceholder } from '../yaml/templates';
 import { stringValue, type YamlEntry } from '../yaml/yamlTree';
 import type { DiagnosticCollector } from './diagnosticCollector';
 import type { KubeObject } from './kubeObject';
 import { replaceScalarFix } from './scalarFixes';
-import { apiGroup } from './selectorFields';
+import { apiGroup, fieldsOfKind } from './selectorFields';
 
 export function checkKind(collector: DiagnosticCollector, { value }: KubeObject): void {
   const { tree } = collector;
@@ -23,9 +23,49 @@ export function checkKind(collector: DiagnosticCollector, { value }: KubeObject)
   const group = apiGroup(plainVersion).replace(/^core$/, '');
   const inGroup = BUILT_IN.filter((each) => each.group === group);
   const known = inGroup.find((each) => plain(each.kind) === plain(kindText));
-  if (known === undefined) return;
-  if (known.kind !== kindText) report(kind, known.kind);
+  if (known === undefined) checkGroup(collector, version, versionText, kindText);
+  else if (known.kind !== kindText) report(kind, known.kind);
   else if (versionText !== plainVersion) report(version, plainVersion);
+}
+
+/** A group without a dot cannot belong to a custom resource. */
+function checkGroup(
+  collector: DiagnosticCollector,
+  entry: YamlEntry,
+  apiVersion: string,
+  kind: string,
+): void {
+  if (apiVersion.includes('.') || fieldsOfKind(apiVersion, kind).isInTable) return;
+  const meant = apiVersionOf(kind);
+  if (meant === undefined) return;
+  const message = `Write ${meant}. no matches for kind "${kind}" in version "${apiVersion}"`;
+  const fixes = replaceScalarFix(collector.tree, entry.node, `Change to ${meant}`, meant);
+  collector.addIfCertain([entry], entry.span, 'unknown-resource', message, fixes);
+}
+
+/** Undefined unless the kind is built in and has selectors. */
+function apiVersionOf(kind: string): string | undefined {
+  return BUILT_IN.filter((each) => each.kind === kind)
+    .flatMap(({ group, versions }) =>
+      versions.map((each) => (group === '' ? each : `${group}/${each}`)),
+    )
+    .find((apiVersion) => fieldsOfKind(apiVersion, kind).isInTable);
+}
+
+/** Call it for a document without objects. Reports one that was probably meant as a manifest. */
+export function reportUnrecognizedObject(collector: DiagnosticCollector): void {
+  const { tree } = collector;
+  const root = tree.root();
+  const [item] = tree.items(root);
+  const object = item ?? root;
+  const [kind] = tree.entries(object, (key) => plain(String(key)) === 'kind');
+  if (kind === undefined || tree.field(object, 'metadata') === undefined) return;
+  if (!BUILT_IN.some((each) => each.kind === stringValue(kind))) return;
+  const message =
+    item === undefined
+      ? 'Not checked: an object needs "apiVersion" and "kind", spelled exactly like this.'
+      : 'Not checked: kubectl does not read an array of objects. Put them in the items of a List.';
+  collector.addIfCertain([root], kind.keySpan, 'not-checked', message);
 }
 
 /** In lower case, with ordinary letters and without a period at the end. */

@@ -100,6 +100,7 @@ export function parseLabels(
   for (const entry of tree.entries(value)) {
     const { parseKey, label } = new LabelParser(tree, entry, rules, collector).parse();
     reportRepeatedKey(collector, labels.get(parseKey ?? '')?.entry, entry);
+    reportBareKey(collector, value, entry);
     if (parseKey === undefined) areKeysKnown = false;
     else if (label === undefined) {
       labels.delete(parseKey);
@@ -115,6 +116,19 @@ export function parseLabels(
     isComplete,
     invalidKeys: areKeysKnown ? unread : undefined,
   };
+}
+
+/** Between braces, `{app}`, `{app=web}` and `{app:web}` are valid YAML: a key without a value. */
+function reportBareKey(
+  collector: DiagnosticCollector | undefined,
+  { node }: YamlValue,
+  { key, keySpan, isMissingColon, isBesideTemplate }: YamlEntry,
+): void {
+  if (!isMissingColon || isBesideTemplate || !isMap(node) || node.flow !== true) return;
+  if (hasPlaceholder(String(key.value))) return;
+  const message =
+    'Write "key: value", with a space: this is a key without a value, which kubectl apply drops.';
+  collector?.add(keySpan, 'read-as-other', message);
 }
 
 class LabelParser {

@@ -1,6 +1,7 @@
 /** Finds Services and PodDisruptionBudgets whose selector matches no Pod of the same file. */
-import type { Span } from '../../kube/selectors';
+import { requirementMatcher, type Span } from '../../kube/selectors';
 import { diagnostic, type Diagnostic } from '../diagnostics';
+import type { SelectorRequirement } from '../model';
 import { TOO_MANY_SERVICES } from './limits';
 
 /** What one document tells about Services and Pods. */
@@ -14,6 +15,8 @@ export interface ServiceSelector {
   /** A template decides which namespace it is. */
   readonly isNamespaceTemplated: boolean;
   readonly selector: ReadonlyMap<string, string>;
+  /** The `matchExpressions` of a PodDisruptionBudget. */
+  readonly expressions?: readonly SelectorRequirement[];
   readonly span: Span;
 }
 
@@ -61,12 +64,13 @@ export const CONTROLLER_LABEL =
 
 interface Namespace {
   hasUnknown: boolean;
+  readonly all: ReadonlyMap<string, string>[];
   /** By one of their labels. */
   readonly byLabel: Map<string, ReadonlyMap<string, string>[]>;
 }
 
 function newNamespace(): Namespace {
-  return { hasUnknown: false, byLabel: new Map<string, ReadonlyMap<string, string>[]>() };
+  return { hasUnknown: false, all: [], byLabel: new Map<string, ReadonlyMap<string, string>[]>() };
 }
 
 class PodIndex {
@@ -87,16 +91,30 @@ class PodIndex {
   }
 
   /** Pods are made in the Service's namespace, and none of them has the labels; never once exhausted. */
-  hasNoMatch({ namespace, isNamespaceTemplated, selector }: ServiceSelector): boolean {
+  hasNoMatch({
+    namespace,
+    isNamespaceTemplated,
+    selector,
+    expressions = [],
+  }: ServiceSelector): boolean {
     if (this.hasUnknownNamespace || isNamespaceTemplated) return false;
     const there = this.namespaces.get(namespace);
     const asked = [...selector].filter(([key]) => !CONTROLLER_LABEL.test(key));
-    if (there === undefined || there.hasUnknown || asked.length === 0) return false;
+    const matchers = expressions
+      .filter(({ key }) => !CONTROLLER_LABEL.test(key))
+      .map((each) => requirementMatcher(each));
+    const count = asked.length + matchers.length;
+    if (there === undefined || there.hasUnknown || count === 0) return false;
     const lists = asked.map((label) => there.byLabel.get(label.join('=')) ?? []);
-    const fewest = lists.reduce((least, list) => (list.length < least.length ? list : least));
+    const fewest = lists.reduce(
+      (least, list) => (list.length < least.length ? list : least),
+      there.all,
+    );
     return fewest.every((labels) => {
-      this.comparisonsLeft -= asked.length;
-      const isMet = asked.every(([key, value]) => labels.get(key) === value);
+      this.comparisonsLeft -= count;
+      const isMet =
+        asked.every(([key, value]) => labels.get(key) === value) &&
+        matchers.every((matches) => matches(labels));
       return !isMet && !this.isExhausted;
     });
   }
@@ -112,6 +130,7 @@ class PodIndex {
       there.hasUnknown = true;
       return;
     }
+    there.all.push(labels);
     for (const label of labels) {
       const same = there.byLabel.get(label.join('='));
       if (same === undefined) there.byLabel.set(label.join('='), [labels]);

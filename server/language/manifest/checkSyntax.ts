@@ -5,7 +5,13 @@ import { parseYaml } from '../yaml/parseYaml';
 import type { SyntaxFault } from '../yaml/syntaxErrors';
 import { hasPlaceholder } from '../yaml/templates';
 import type { YamlTree } from '../yaml/yamlTree';
-import { isKubeObject, mayHoldSelectors, type ManifestOptions } from './prefilter';
+import {
+  isKubeObject,
+  MAX_HANDWRITTEN_LENGTH,
+  mayHoldSelectors,
+  mustBeValid,
+  type ManifestOptions,
+} from './prefilter';
 
 /**
  * `text` is the document and `trees` what was parsed of it: all, or the part before a long body. A syntax
@@ -16,7 +22,7 @@ export function checkSyntax(
   trees: readonly YamlTree[],
   options: ManifestOptions,
 ): Diagnostic[] {
-  const isRequired = options.isNamed === true || isKubeObject(text);
+  const isRequired = mustBeValid(text, options);
   const known = isRequired ? (wrongSeparator(text) ?? checkJsonComment(text)) : undefined;
   if (known !== undefined) return [known];
   const whole = wholeTrees(text, trees, options);
@@ -36,7 +42,9 @@ function reportFault(
   if (!isTemplated && isRequired) return [diagnostic('syntax', message, span, fixes)];
   // An unknown alias hides nothing.
   const isRestSkipped = tree.validUntil < tree.text.length;
-  if (!isRestSkipped || !mayHoldSelectors(text.slice(tree.validUntil))) return [];
+  // The parser notices an unclosed quote only after the text that it swallows.
+  const rest = text.slice(Math.min(span.start, tree.validUntil));
+  if (!isRestSkipped || !mayHoldSelectors(rest)) return [];
   const reason = isTemplated ? TEMPLATED : message;
   return [diagnostic('not-checked', `Not checked from here on. ${reason}`, span)];
 }
@@ -79,10 +87,7 @@ function isPlaceholderLine(text: string, { start }: Span): boolean {
   return hasPlaceholder(line) && /(?:^|\n)[ \t]*$/.test(text.slice(0, start));
 }
 
-const TEMPLATED = 'Its templates hide how this YAML continues.';
-
-/** Longer bodies are generated. */
-const MAX_BODY_LENGTH = 100_000;
+const TEMPLATED = 'Render the template and check the result.';
 
 function wholeTrees(
   text: string,
@@ -90,7 +95,7 @@ function wholeTrees(
   options: ManifestOptions,
 ): readonly YamlTree[] {
   const parsed = trees[0]?.text.length ?? 0;
-  if (parsed === text.length || text.length > MAX_BODY_LENGTH) return trees;
+  if (parsed === text.length || text.length > MAX_HANDWRITTEN_LENGTH) return trees;
   const whole = parseYaml(text, options.throwIfCancelled);
   return typeof whole === 'string' ? trees : whole;
 }

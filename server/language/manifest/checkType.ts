@@ -2,7 +2,13 @@
 import { isMap, isSeq } from 'yaml';
 import type { Span } from '../../kube/selectors';
 import { hasPlaceholder } from '../yaml/templates';
-import { scalarValue, type YamlNode, type YamlTree, type YamlValue } from '../yaml/yamlTree';
+import {
+  scalarValue,
+  stringValue,
+  type YamlNode,
+  type YamlTree,
+  type YamlValue,
+} from '../yaml/yamlTree';
 import type { DiagnosticCollector } from './diagnosticCollector';
 
 export type ValueType = 'map' | 'list' | 'string';
@@ -32,8 +38,17 @@ export function checkType(
   if (isReplaced(tree, value)) return true;
   const at = tree.text.slice(span.start, span.end).includes('\n') ? anchor : span;
   const code = expected.type === 'string' ? 'not-a-string' : 'request';
-  collector.add(at, code, typeMessage(actual, expected));
+  collector.add(at, code, typeMessage(actual, expected), [], colonAdvice(value, expected));
   return false;
+}
+
+/** Without a plain space after its colon, `key: value` is one string. */
+function colonAdvice(value: YamlValue, { type }: ExpectedType): string | undefined {
+  const next = /^[\w./-]+:([^ /])/.exec(stringValue(value) ?? '')?.[1];
+  if (type !== 'map' || next === undefined) return undefined;
+  return next === '\u00a0'
+    ? 'Replace the no-break space with a plain space.'
+    : 'Add a space after the colon.';
 }
 
 function isReplaced(tree: YamlTree, { node, span }: YamlValue): boolean {

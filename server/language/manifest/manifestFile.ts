@@ -33,7 +33,8 @@ import { COST_OF_ALIASED_VALUE, COST_OF_DOCUMENT, FILE_TOO_LARGE, MANIFEST_LIMIT
 import {
   firstLine,
   withoutLongBody,
-  hasCustomObjects,
+  isKubeObject,
+  mayCreatePods,
   textToParse,
   type ManifestOptions,
 } from './prefilter';
@@ -46,7 +47,7 @@ interface AnalyzedDocument {
 
 export class ManifestFile {
   private text: string;
-  private readonly options: ManifestOptions;
+  private options: ManifestOptions;
   private ownDefinitions: readonly KnownCustomResource[] | undefined;
   /** What is known of documents by their text. */
   private cache = new Map<string, YamlDocumentAnalysis>();
@@ -56,7 +57,7 @@ export class ManifestFile {
   constructor(text: string, options: ManifestOptions = {}) {
     this.text = normalizeLineBreaks(text);
     const fields = (resource: string) => customFieldsOf(resource, this.customResources());
-    this.options = { fields, ...options };
+    this.options = { fields, isManifest: isKubeObject(this.text), ...options };
   }
 
   definitions(): readonly KnownCustomResource[] {
@@ -85,6 +86,9 @@ export class ManifestFile {
     this.ownDefinitions = undefined;
     if (hadDefinitions || (HAS_FIELD_SELECTOR.test(text) && this.definitions().length > 0))
       this.cache.clear();
+    const isManifest = isKubeObject(text);
+    if (isManifest !== this.options.isManifest) this.cache.clear();
+    this.options = { ...this.options, isManifest };
     this.lastAnalysis = undefined;
     this.hiddenTemplates = undefined;
   }
@@ -163,7 +167,7 @@ export class ManifestFile {
   /** Objects that are not Kubernetes' own may make Pods with labels that nobody knows. */
   private checkServices(parts: readonly AnalyzedDocument[]): Diagnostic[] {
     const hasServices = parts.some(({ analysis }) => analysis.servicesAndPods.services.length > 0);
-    if (!hasServices || hasCustomObjects(this.text)) return [];
+    if (!hasServices || parts.some(({ document }) => mayCreatePods(document.text))) return [];
     return checkServices(
       parts.map(({ document, analysis }) => ({
         facts: analysis.servicesAndPods,

@@ -12,6 +12,8 @@ export interface ManifestOptions {
   readonly fileName?: string;
   /** The user named this file, so it has to be valid YAML whatever it holds. */
   readonly isNamed?: boolean;
+  /** The file holds a Kubernetes object, so kubectl parses all of its documents. */
+  readonly isManifest?: boolean;
   /** What a custom resource can be selected by, where its definition is known. */
   readonly fields?: (resource: string) => SelectableFields | undefined;
   /** Custom resources that are defined elsewhere. */
@@ -23,18 +25,30 @@ export interface ManifestOptions {
 const MENTIONS_LABELS =
   /[lL]abel|[sS]elector|matchExpressions|topologyKey|nodeTopology|nodeAffinity|requirements/;
 
-/** Returns the part of a document that has to be parsed: nothing if there is nothing to report in it. */
-export function textToParse(text: string, { fileName = '', isNamed }: ManifestOptions): string {
-  // A template may write the version with its key.
+const SELECTOR_KEY = /(?:[sS]elector|matchLabels|matchExpressions)["']?[ \t]*:/;
+
+/** A longer text is generated, and is not parsed just for syntax errors. */
+export const MAX_HANDWRITTEN_LENGTH = 100_000;
+
+/** Returns the part of a document to parse: nothing if there is nothing to report in it. */
+export function textToParse(text: string, options: ManifestOptions): string {
+  // A template may generate the whole `apiVersion` line.
   const isTemplated = text.includes('kind') && text.includes('{{');
-  const mayBeObject = isTemplated || isKustomization(fileName);
+  const mayBeObject = isTemplated || isKustomization(options.fileName ?? '');
   const isWanted =
-    isNamed === true ||
-    isKubeObject(text) ||
+    mustBeValid(text, options) ||
     (mayBeObject && MENTIONS_LABELS.test(text)) ||
+    (text.length <= MAX_HANDWRITTEN_LENGTH && SELECTOR_KEY.test(text)) ||
     mayContainTextSelectors(text);
   return isWanted ? withoutLongBody(text) : '';
 }
+
+/** Whether a syntax error in this document is an error, and not just a remark. */
+export function mustBeValid(text: string, { isNamed, isManifest }: ManifestOptions): boolean {
+  return isNamed === true || isKubeObject(text) || (isManifest === true && HAS_CONTENT.test(text));
+}
+
+const HAS_CONTENT = /^(?:---|(?!---))[ \t]*[^\s#]/m;
 
 /** Whether a text has the two fields of every Kubernetes object. It need not be valid YAML. */
 export function isKubeObject(text: string): boolean {
@@ -73,8 +87,13 @@ export function withoutLongBody(text: string): string {
   return HAS_LONG_BODY.test(head) ? head : text;
 }
 
-/** Objects of groups that are not Kubernetes' own, told by the text alone. */
-export function hasCustomObjects(text: string): boolean {
+/** Custom kinds that charts often put next to a Service. None of them creates the Service's Pods. */
+const CREATES_NO_PODS =
+  /^kind:[ \t]*["']?(?:ServiceMonitor|PodMonitor|PrometheusRule|Certificate|(?:Cluster)?Issuer|VirtualService|DestinationRule|AuthorizationPolicy|PeerAuthentication|IngressRoute|ExternalSecret|SealedSecret|ScaledObject)\b/m;
+
+/** Whether a document holds a custom resource whose controller may create Pods. */
+export function mayCreatePods(text: string): boolean {
+  if (CREATES_NO_PODS.test(text)) return false;
   const versions = text.matchAll(
     /(?:^|\n)[ \t]*(?:- )?["']?apiVersion["']?:[ \t]*["']?([^\s"'#/,]+)\//g,
   );

@@ -253,6 +253,8 @@ function optionNamed(options: FieldOptions, name: string): unknown {
 export interface FieldTree {
   readonly rule: FieldRule | undefined;
   readonly fields: ReadonlyMap<string, FieldTree>;
+  /** The names of `fields`, by their `looseName`. */
+  readonly names: ReadonlyMap<string, string>;
   /** Of a list's items. */
   readonly items: FieldTree | undefined;
 }
@@ -330,11 +332,12 @@ const PLAIN_OBJECT = buildTree(METADATA_LABELS);
 interface MutableFieldTree {
   rule: FieldRule | undefined;
   fields: Map<string, MutableFieldTree>;
+  names: Map<string, string>;
   items: MutableFieldTree | undefined;
 }
 
 function emptyTree(): MutableFieldTree {
-  return { rule: undefined, fields: new Map(), items: undefined };
+  return { rule: undefined, fields: new Map(), names: new Map(), items: undefined };
 }
 
 function buildTree(rows: readonly FieldRule[]): FieldTree {
@@ -351,6 +354,7 @@ function childTree(at: MutableFieldTree, step: string): MutableFieldTree {
   if (step === '[]') return (at.items ??= emptyTree());
   const known = at.fields.get(step) ?? emptyTree();
   at.fields.set(step, known);
+  at.names.set(looseName(step), step);
   return known;
 }
 
@@ -438,6 +442,8 @@ export interface FieldVisitor {
   readonly visitField: (field: SelectorField) => void;
   /** Receives a field that a later one of the same name replaces. */
   readonly visitRepeated?: (entry: YamlEntry, later: YamlEntry) => void;
+  /** Receives a key that is almost the name of a field, such as `nodeselector`. */
+  readonly visitMisspelled?: (entry: YamlEntry, path: string, meant: string) => void;
   /** Receives each map and list around them, whatever is written in its place. */
   readonly visitContainer?: (value: YamlValue, anchor: Span, type: 'map' | 'list') => void;
 }
@@ -453,8 +459,11 @@ export function visitSelectorFields(
   if (node.fields.size > 0 && isMap(object.node)) {
     for (const [name, entry] of entriesWithRules(tree, node, object, visitor)) {
       const below = node.fields.get(name);
-      if (below === undefined) continue;
       const at = path === '' ? name : `${path}.${name}`;
+      if (below === undefined) {
+        visitor.visitMisspelled?.(entry, at, intendedField(node, name) ?? name);
+        continue;
+      }
       const place = { value: entry, anchor: entry.keySpan, path: at, parent: object };
       visitValue(tree, below, place, visitor);
     }
@@ -488,7 +497,8 @@ function entriesWithRules(
   { visitRepeated }: FieldVisitor,
 ): Map<string, YamlEntry> {
   const found = new Map<string, YamlEntry>();
-  const isKnown = (key: unknown): boolean => typeof key === 'string' && node.fields.has(key);
+  const isKnown = (key: unknown): boolean =>
+    typeof key === 'string' && intendedField(node, key) !== undefined;
   for (const entry of tree.entries(object, isKnown)) {
     if (entry.isMissingColon) continue;
     const name = String(entry.key.value);
@@ -497,4 +507,15 @@ function entriesWithRules(
     found.set(name, entry);
   }
   return found;
+}
+
+/** YAML takes an indentation of no-break spaces as part of the key. */
+function intendedField({ fields, names }: FieldTree, key: string): string | undefined {
+  if (fields.has(key)) return key;
+  return key.startsWith('\u00a0') ? key.trim() : names.get(looseName(key));
+}
+
+/** Ignores case, separators and a plural. */
+function looseName(name: string): string {
+  return name.toLowerCase().replace(/[\s_-]|s$/g, '');
 }

@@ -3,9 +3,11 @@ import { isMap, isScalar } from 'yaml';
 import { nearest } from '../../common/nearest';
 import type { CodeAction } from '../diagnostics';
 import { columnOf } from '../yaml/editYaml';
+import { hasPlaceholder } from '../yaml/templates';
 import type { YamlEntry, YamlTree, YamlValue } from '../yaml/yamlTree';
 import type { DiagnosticCollector } from './diagnosticCollector';
 import type { KubeObject } from './kubeObject';
+import { reportRepeatedKey } from './repeatedKeys';
 import { replaceScalarFix } from './scalarFixes';
 import type { SelectorField } from './selectorFields';
 
@@ -22,29 +24,84 @@ export function unknownFields(
     .filter(({ isMissingColon }) => !isMissingColon);
 }
 
-/** Upstream: `NewStrictDecodingError` (`apimachinery/pkg/runtime/error.go`). */
 export function reportUnknownFields(
   collector: DiagnosticCollector,
   { isOpen }: KubeObject,
   field: SelectorField,
   unknown: readonly YamlEntry[],
 ): void {
-  const { tree } = collector;
   const { members = LABEL_SELECTOR_MEMBERS, isUnchecked = false } = field.rule.options;
-  const below = members.includes('matchLabels')
-    ? moveToMatchLabelsFix(tree, field.value, unknown)
+  const rules = { members, path: field.path, isAccepted: isOpen || isUnchecked };
+  const moveFixes = members.includes('matchLabels')
+    ? moveToMatchLabelsFix(collector.tree, field.value, unknown)
     : [];
   for (const entry of unknown) {
-    const name = String(entry.key.value);
-    const fixes = isScalar(entry.node) ? below : renameFix(tree, entry, name, members);
-    if (isOpen || isUnchecked) {
-      const message = `Use ${members.join(' or ')}: "${name}" has no effect in a selector.`;
-      collector.add(entry.keySpan, 'no-effect', message, fixes);
-    } else {
-      const message = `strict decoding error: unknown field "${field.path}.${name}"`;
-      collector.add(entry.keySpan, 'request', message, fixes);
-    }
+    reportUnknownField(collector, entry, rules, isScalar(entry.node) ? moveFixes : undefined);
   }
+}
+
+export interface MemberRules {
+  readonly members: readonly string[];
+  readonly path: string;
+  /** The API server accepts other members. */
+  readonly isAccepted: boolean;
+}
+
+/** Reports the unknown and repeated members of a requirement or a node selector term. */
+export function checkMembers(
+  collector: DiagnosticCollector,
+  value: YamlValue,
+  rules: MemberRules,
+): void {
+  const seen = new Map<string, YamlEntry>();
+  for (const entry of collector.tree.entries(value)) {
+    const name = String(entry.key.value);
+    if (entry.isMissingColon || entry.isBesideTemplate || hasPlaceholder(name)) continue;
+    if (rules.members.includes(name)) reportRepeatedKey(collector, seen.get(name), entry);
+    else reportUnknownField(collector, entry, rules);
+    seen.set(name, entry);
+  }
+}
+
+function reportUnknownField(
+  collector: DiagnosticCollector,
+  entry: YamlEntry,
+  { members, path, isAccepted }: MemberRules,
+  ownFixes?: readonly CodeAction[],
+): void {
+  const name = String(entry.key.value);
+  const fixes = ownFixes ?? renameFix(collector.tree, entry, name, members);
+  const use = `Use ${members.join(', ').replace(/, (?=\w+$)/, ' or ')}`;
+  if (isAccepted) {
+    collector.add(
+      entry.keySpan,
+      'no-effect',
+      `${use}: "${name}" has no effect in a selector.`,
+      fixes,
+    );
+  } else {
+    const advice = `${fixes[0]?.title ?? use}.`;
+    collector.add(entry.keySpan, 'request', unknownFieldText(`${path}.${name}`), fixes, advice);
+  }
+}
+
+export function reportMisspelledField(
+  collector: DiagnosticCollector,
+  { key, keySpan }: YamlEntry,
+  path: string,
+  meant: string,
+): void {
+  const hasNoBreakSpace = String(key.value).includes('\u00a0');
+  const title = hasNoBreakSpace
+    ? 'Replace the no-break spaces with plain spaces'
+    : `Change to ${meant}`;
+  const fixes = hasNoBreakSpace ? [] : replaceScalarFix(collector.tree, key, title, meant);
+  collector.add(keySpan, 'request', unknownFieldText(path), fixes, `${title}.`);
+}
+
+/** Upstream: `NewStrictDecodingError` (`apimachinery/pkg/runtime/error.go`). */
+function unknownFieldText(path: string): string {
+  return `strict decoding error: unknown field "${path}"`;
 }
 
 function renameFix(
@@ -53,7 +110,11 @@ function renameFix(
   name: string,
   members: readonly string[],
 ): CodeAction[] {
-  return nearest(name, members, 1).flatMap((near) =>
+  // Renaming `value: a` would leave a string in place of a list.
+  const fitting = members.filter(
+    (each) => !isScalar(entry.node) || !/^(?:values|match)/.test(each),
+  );
+  return nearest(name, fitting, 1).flatMap((near) =>
     entry.isEditable ? replaceScalarFix(tree, entry.key, `Change to ${near}`, near) : [],
   );
 }

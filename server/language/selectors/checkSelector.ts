@@ -57,10 +57,8 @@ function visibleSpan(span: Span, text: string): Span {
 }
 
 function fixOf({ title, edits }: Repair, text: MappedText, isPreferred: boolean): CodeAction[] {
-  const placedLabelRequirements = editsInDocument(text, edits);
-  return placedLabelRequirements === undefined
-    ? []
-    : [{ title, edits: placedLabelRequirements, isPreferred }];
+  const documentEdits = editsInDocument(text, edits);
+  return documentEdits === undefined ? [] : [{ title, edits: documentEdits, isPreferred }];
 }
 
 function placed({ requirements }: DetailedLabelSelector): PlacedRequirement[] {
@@ -97,8 +95,16 @@ export function checkFieldText(text: MappedText, fields?: SelectableFields): Che
     fixOf(repair, text, i === 0),
   );
   const found = diagnostic(code, error.message, text.toDocument(error.span), fixes);
-  const { advice } = error;
+  const advice = error.advice ?? eventFieldAdvice(error.message, fields);
   return { parsed, diagnostics: [advice === undefined ? found : { ...found, advice }] };
+}
+
+/** `involvedObject` and `regarding` are each other's replacement only in events. */
+function eventFieldAdvice(message: string, fields?: SelectableFields): string | undefined {
+  const isEventField = /^field label not supported: (?:involvedObject|regarding)\./.test(message);
+  return isEventField && fields?.names.includes('reason') === false
+    ? 'Only events have this field.'
+    : undefined;
 }
 
 function placedFieldRequirements({ requirements }: DetailedFieldSelector): PlacedRequirement[] {

@@ -1,5 +1,5 @@
 /** Quick fixes for common mistakes in field selectors. */
-import { nearest } from '../../common/nearest';
+import { editDistance, nearest } from '../../common/nearest';
 import { parseFieldSelectorDetailed, SelectorError } from '../../kube/selectors';
 import { findRepairs, replaceAll, type Repair } from './findRepairs';
 import type { SelectableFields } from './selectableFields';
@@ -47,9 +47,20 @@ function punctuation(text: string): Repair[] {
 
 function renames(text: string, { span }: SelectorError, names: readonly string[]): Repair[] {
   const written = text.slice(span.start, span.end);
-  return nearest(written, names).map((name) => ({
-    title: `Change to ${name}`,
-    edits: [{ span, text: name }],
-    isRenaming: true,
-  }));
+  // A shared `metadata.` does not make `metadata.uid` a typo of `metadata.name`.
+  const isTypo = (name: string): boolean =>
+    nearest(lastPart(written), [lastPart(name)]).length > 0 ||
+    lastPart(name).startsWith(lastPart(written)) ||
+    editDistance(written, name) <= 2;
+  return nearest(written, names)
+    .filter(isTypo)
+    .map((name) => ({
+      title: `Change to ${name}`,
+      edits: [{ span, text: name }],
+      isRenaming: true,
+    }));
+}
+
+function lastPart(field: string): string {
+  return field.slice(field.lastIndexOf('.') + 1).toLowerCase();
 }

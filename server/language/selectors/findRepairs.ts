@@ -17,6 +17,8 @@ export const MAX_REPAIRED_LENGTH = 10_000;
 const MAX_LENGTH_OF_SEARCH = 500;
 const MAX_STEPS = 3;
 
+export const INVISIBLE = /[\u200b\u2060\ufeff]/g;
+
 /**
  * `propose` returns the repairs to try for a text, or `valid` if it needs none. Where several are needed
  * together, the result replaces the whole text.
@@ -65,7 +67,12 @@ function replaceWhole(text: string, by: string): Repair {
 
 /** The keys and values, without words that stand for an operator. Numbers may change: `>=5` means `>4`. */
 function wordsOf(text: string): string {
-  return (text.toLowerCase().match(/[\p{L}\d_./-]+/gu) ?? [])
+  return (
+    text
+      .toLowerCase()
+      .replace(INVISIBLE, '')
+      .match(/[\p{L}\d_./-]+/gu) ?? []
+  )
     .filter((word) => !/^(?:and|not|in|notin)$/.test(word))
     .map((word) => (/^-?\d+$/.test(word) ? '0' : word))
     .join(' ');

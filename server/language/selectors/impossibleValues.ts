@@ -1,5 +1,7 @@
-/** Reports values that a field never has, so that the selector matches nothing. */
+/** Reports values that a field never has, so that `=` matches nothing and `!=` everything. */
 import { nearest } from '../../common/nearest';
+import { typographic } from '../../common/typography';
+import { BUILT_IN } from '../../kube/resources/resources';
 import { escapeFieldValue, type Span, type WrittenFieldRequirement } from '../../kube/selectors';
 import { diagnostic, type Diagnostic } from '../diagnostics';
 import { editsInDocument, type MappedText } from '../text/mappedText';
@@ -13,9 +15,11 @@ export function impossibleValues(
 ): Diagnostic[] {
   return requirements.flatMap(({ field, operator, value }) => {
     const written = value?.text ?? '';
-    if (operator === null || operator.text === '!=' || value === null || written === '') return [];
+    if (operator === null || value === null || written === '') return [];
     const { message, likely } = whyImpossible(field.text, written, fields) ?? {};
-    return message === undefined ? [] : [impossible(text, value.span, message, likely)];
+    if (message === undefined) return [];
+    const found = impossible(text, value.span, message, likely);
+    return [operator.text === '!=' ? { ...found, code: 'no-effect' as const } : found];
   });
 }
 
@@ -35,26 +39,43 @@ function whyImpossible(
     const message = 'Use status.podIP: the API server never matches status.podIPs.';
     return { message, likely: undefined };
   }
-  const event =
-    field === 'type' && fields?.names.includes('reason') ? EVENT_TYPES.get(value) : undefined;
-  if (event !== undefined) {
-    return { message: `Use ${event}: values are compared exactly.`, likely: event };
-  }
   const known = fields?.values?.(field) ?? [];
-  return known.length === 0 || known.includes(value) ? undefined : notInList(field, value, known);
+  if (known.length > 0) return known.includes(value) ? undefined : notInList(field, value, known);
+  return wrongCase(field, value, fields) ?? notAName(field, value);
 }
 
 function decorated(value: string): Reason {
   const likely = value.trim().replace(/^["'\u2018\u201c](.*)["'\u2019\u201d]$/, '$1');
-  const what = value.trim() === value ? 'quotes' : 'spaces';
-  return { message: `Remove the ${what}: they are part of the value, so nothing matches.`, likely };
+  const quotes = /^["']/.test(value) ? 'quotes' : 'curly quotes';
+  const spaces = value.includes('\u00a0') ? 'no-break spaces' : 'spaces';
+  const what = value.trim() === value ? quotes : spaces;
+  return { message: `Remove the ${what}: they are compared as part of the value.`, likely };
 }
 
-/** Events may have other types too. */
-const EVENT_TYPES: ReadonlyMap<string, string> = new Map([
-  ['normal', 'Normal'],
-  ['warning', 'Warning'],
-]);
+function wrongCase(field: string, value: string, fields?: SelectableFields): Reason | undefined {
+  const common = /^(?:involvedObject|regarding)\.kind$/.test(field)
+    ? BUILT_IN.map(({ kind }) => kind)
+    : (fields?.commonValues?.(field) ?? []);
+  const likely = common.find((each) => each.toLowerCase() === value.toLowerCase());
+  if (likely === undefined || likely === value) return undefined;
+  return { message: `Use ${likely}: values are compared exactly.`, likely };
+}
+
+const NAME_FIELD = /^(?:(?:metadata|involvedObject|regarding)\.name(?:space)?|spec\.nodeName)$/;
+
+function notAName(field: string, value: string): Reason | undefined {
+  if (!NAME_FIELD.test(field)) return undefined;
+  if (value.includes('*')) {
+    return {
+      message: 'Write the whole name: field selectors have no wildcards.',
+      likely: undefined,
+    };
+  }
+  const pasted = typographic(value);
+  return (
+    pasted && { message: `Type this name again: it contains ${pasted.name}.`, likely: undefined }
+  );
+}
 
 function notInList(field: string, value: string, known: readonly string[]): Reason {
   const isDeletion = value.toLowerCase() === 'terminating' && !known.includes('Terminating');

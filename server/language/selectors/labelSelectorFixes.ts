@@ -4,7 +4,7 @@ import {
   type SelectorError,
   parseLabelSelectorDetailed,
 } from '../../kube/selectors';
-import { findRepairs, replaceAll, type Repair } from './findRepairs';
+import { findRepairs, INVISIBLE, replaceAll, type Repair } from './findRepairs';
 
 type Propose = (text: string, error: SelectorError, parsed: DetailedLabelSelector) => Repair[];
 
@@ -15,7 +15,9 @@ export function proposeRepairs(text: string): Repair[] {
     const { error } = parsed;
     return error === null
       ? 'valid'
-      : PROPOSALS.flatMap((propose) => propose(current, error, parsed));
+      : PROPOSALS.flatMap((propose) => propose(current, error, parsed)).filter(
+          (repair) => !splitsValue(current, repair),
+        );
   });
 }
 
@@ -45,8 +47,11 @@ const quotes: Propose = (text) =>
     '',
   );
 
-const blanks: Propose = (text) =>
-  replaceAll('Replace with plain spaces', text, /[\u00a0\u2000-\u200b\u3000\ufeff]/gu, ' ');
+const pastedCharacters: Propose = (text) => [
+  ...replaceAll('Replace no-break spaces with plain spaces', text, /[\u00a0\u202f]/g, ' '),
+  ...replaceAll('Replace with plain spaces', text, /[\u2000-\u200a\u3000]/g, ' '),
+  ...replaceAll('Remove invisible characters', text, INVISIBLE, ''),
+];
 
 const wordOperators: Propose = (text) => [
   ...replaceAll('Change to notin', text, /\bnot\s+in\b(?=\s*\()/gi, 'notin'),
@@ -55,13 +60,18 @@ const wordOperators: Propose = (text) => [
 ];
 
 const separators: Propose = (text) => [
-  ...replaceAll('Separate with commas', text, /(?:(?<!\s)\s+)?(?:&&?|;|\band\b)\s*/gi, ','),
+  ...replaceAll(
+    'Separate with commas',
+    text,
+    /(?:(?<!\s)\s+)?(?:&&?|;|(?<![\w./-])and(?![\w./-]))\s*/gi,
+    ',',
+  ),
   ...replaceAll('Remove extra commas', text, /^\s*,+|,+\s*$|,+(?=,)/g, ''),
 ];
 
 const symbols: Propose = (text) => [
-  ...replaceAll('Write =', text, /(?:(?<!\s)\s+)?(?::(?!\/)|===|=>)\s*/g, '='),
-  ...replaceAll('Write !=', text, /(?:(?<!\s)\s+)?(?:<>|!==|=!|~=)\s*/g, '!='),
+  ...replaceAll('Write =', text, /(?:(?<!\s)\s+)?(?::(?!\/)|===|=>(?!\s*\d))\s*/g, '='),
+  ...replaceAll('Write !=', text, /(?:(?<!\s)\s+)?(?:<>|!==|=!)\s*/g, '!='),
   ...replaceAll('Write !=', text, /!\s*([\w./-]+)\s*={1,2}/g, '$1!='),
   ...replaceAll('Write notin', text, /(?:!\s*|\bnot\s+)([\w./-]+)\s+in\b(?=\s*\()/gi, '$1 notin'),
   ...replaceAll('Change to !key', text, /\bnot\s+(?!in\b)/gi, '!'),
@@ -85,7 +95,7 @@ const lists: Propose = (text, error) => [
 
 /** Whole numbers: at least five is more than four. */
 const bounds: Propose = (text, error) => [
-  ...replaceAt('Change to >', text, error, />\s*=\s*(-?\d{1,17})\b/g, ([, bound = '']) => {
+  ...replaceAt('Change to >', text, error, /(?:>\s*=|=>)\s*(-?\d{1,17})\b/g, ([, bound = '']) => {
     return `>${BigInt(bound) - 1n}`;
   }),
   ...replaceAt('Change to <', text, error, /<\s*=\s*(-?\d{1,17})\b/g, ([, bound = '']) => {
@@ -106,6 +116,17 @@ const keys: Propose = (text, error) => [
   ),
 ];
 
+/** Whether a repair cuts a value in two: `app=my app` does not mean `app=my,app`. */
+function splitsValue(text: string, { edits }: Repair): boolean {
+  return edits.some(({ span: { start, end }, text: inserted }) => {
+    if (inserted !== ',' || /&&|\sand\s/i.test(text.slice(start, end))) return false;
+    const isAfterValue = text.slice(text.lastIndexOf(',', start) + 1, start).includes('=');
+    return (
+      isAfterValue && !/^(?:!|[\w./-]+(?:\s*[=!<>:]|\s+(?:not\s*)?in\b))/i.test(text.slice(end))
+    );
+  });
+}
+
 const missingComma: Propose = (_text, { span, message }) =>
   message.includes("expected: ','")
     ? [
@@ -118,7 +139,7 @@ const missingComma: Propose = (_text, { span, message }) =>
 
 const PROPOSALS: readonly Propose[] = [
   quotes,
-  blanks,
+  pastedCharacters,
   wordOperators,
   symbols,
   separators,

@@ -16,6 +16,8 @@ export interface SelectableFields {
   readonly transform: FieldTransform;
   /** All values that a field can have; empty if there is no such list. */
   readonly values?: (field: string) => readonly string[];
+  /** The values that Kubernetes defines, even if others are allowed. */
+  readonly commonValues?: (field: string) => readonly string[];
 }
 
 /** Their `type` may have any value, beside those that Kubernetes defines. */
@@ -26,6 +28,7 @@ export function selectableFields(resource: GroupResource, version: string): Sele
   return {
     names: fieldLabelsOf(resource),
     transform: fieldTransformFor(resource, version),
+    commonValues: (field) => fieldValues(qualifiedName(resource), field),
     values: (field) =>
       HAS_OWN_TYPES.has(resource.resource) ? [] : fieldValues(qualifiedName(resource), field),
   };

@@ -1,7 +1,12 @@
 /** Parses YAML documents with all scalars as text. */
 import { Composer, Lexer, Parser, Schema, type CST, type Document, type YAMLError } from 'yaml';
 import type { ThrowIfCancelled } from '../model';
-import { explainSyntaxError, joinUnindentedLines, type SyntaxFault } from './syntaxErrors';
+import {
+  explainSyntaxError,
+  findGoOnlyFault,
+  joinUnindentedLines,
+  type SyntaxFault,
+} from './syntaxErrors';
 import { maskTemplates } from './templates';
 import { YamlTree } from './yamlTree';
 
@@ -84,7 +89,7 @@ function firstFault(
   );
   // It opens before the brackets around it are missed.
   const cause = unclosed !== undefined && unclosed.pos[0] === first?.pos[0] ? unclosed : first;
-  return cause && explainSyntaxError(text, document, cause);
+  return cause ? explainSyntaxError(text, document, cause) : findGoOnlyFault(text, document);
 }
 
 /** Lexemes between two checkpoints. */

@@ -1,5 +1,5 @@
 /** Explains why a YAML document cannot be parsed: what to do first, then what the parser found. */
-import { isCollection, isScalar, visit, type Document, type YAMLError } from 'yaml';
+import { isCollection, isMap, isScalar, visit, type Document, type YAMLError } from 'yaml';
 import { typographic, TYPOGRAPHIC } from '../../common/typography';
 import type { Span } from '../../kube/selectors';
 import type { CodeAction } from '../diagnostics';
@@ -25,6 +25,41 @@ export function explainSyntaxError(
       span: wordAt(text, error.pos[0]),
     }
   );
+}
+
+/** Finds errors that kubectl's parser reports and the `yaml` package accepts. */
+export function findGoOnlyFault(text: string, document: Document.Parsed): SyntaxFault | undefined {
+  return findTabLine(text, document) ?? findScalarMerge(text, document);
+}
+
+/** An empty line or a comment may start with a tab only between quotes, brackets or braces. */
+function findTabLine(text: string, document: Document.Parsed): SyntaxFault | undefined {
+  const start = text.search(/^\t[ \t]*(?:#|$)/m);
+  if (start < 0 || !isMap(document.contents) || document.contents.flow === true) return undefined;
+  const message = 'Remove this tab: kubectl refuses it even on an empty line or before a comment.';
+  let fault: SyntaxFault | undefined = { message, span: { start, end: start + 1 } };
+  visit(document, {
+    Value: (_key, node) => {
+      const [from = 0, to = 0] = node.range ?? [];
+      const isFlow = isScalar(node) ? node.type?.startsWith('QUOTE') : node.flow;
+      if (isFlow === true && from < start && start < to) fault = undefined;
+    },
+  });
+  return fault;
+}
+
+function findScalarMerge(text: string, document: Document.Parsed): SyntaxFault | undefined {
+  if (!/<<: +[A-Za-z]/.test(text)) return undefined;
+  const message =
+    'Write * before the name of the anchor. map merge requires map or sequence of maps as the value';
+  let fault: SyntaxFault | undefined;
+  visit(document, {
+    Pair: (_key, { key, value }) => {
+      if (!isScalar(key) || key.value !== '<<' || key.type !== 'PLAIN' || !isScalar(value)) return;
+      fault ??= { message, span: wordAt(text, value.range?.[0] ?? 0) };
+    },
+  });
+  return fault;
 }
 
 const INSTRUCTIONS: ReadonlyMap<YAMLError['code'], string> = new Map<YAMLError['code'], string>([

@@ -14,8 +14,8 @@ export interface MaskedText {
 
 /** The parameters of CircleCI have a dot in their name, as hardly the end of a here document has. */
 const PARAMETER = String.raw`<<[ \t]{0,9}[#^/]?[ \t]{0,9}(?:include\(|[A-Za-z_][\w-]{0,99}\.)[^<>\n]{0,200}>>`;
-/** `(@.` and `(@==` are JSONPath. */
-const YTT = String.raw`\(@(?![.[]|==)`;
+/** `(@.` and `(@==` are JSONPath; `(@)` and `(@,` are JMESPath. */
+const YTT = String.raw`\(@(?![.[),]| ?[=!]=)`;
 const OPENING = new RegExp(String.raw`\$?\{\{|\$\{|\{%|<%|${YTT}|${PARAMETER}`, 'g');
 const CLOSINGS: ReadonlyMap<string, string> = new Map([
   ['{{', '}}'],

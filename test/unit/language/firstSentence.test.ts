@@ -33,7 +33,7 @@ describe('the first sentence', () => {
   });
 
   it.each([
-    ['metadata.name=a=b', String.raw`Write \= for the character "=".`],
+    ['metadata.name=a=b', String.raw`61 is the character "=". Write \=.`],
     ['metadata.name=a\\b', String.raw`Only \\, \, and \= are escapes.`],
     ['metadata.name=a && status.phase=Running', 'Separate with commas.'],
     ['foo', 'Write "foo" as field=value or field!=value.'],
@@ -76,7 +76,10 @@ list events --field-selector regarding.name=a
     ['--limit 99999999999999999999', '"99999999999999999999" is too large.'],
     ['--resource-version abc', '"abc" is not a whole number.'],
     ['--continue undefined', 'The variable was not set.'],
-    ["--continue '${TOKEN}'", 'Replace the variable with the token, or use {{name.continue}}.'],
+    [
+      "--continue '${TOKEN}'",
+      'The variable was not set: paste the token, or use {{name.continue}}.',
+    ],
     ['--continue abcde', 'This is not a token of the API server.'],
   ])('on the flag %s', (flag, sentence) => {
     const text = `list pods ${flag}\n`;

@@ -69,6 +69,14 @@ describe('the definition of a custom resource', () => {
     expect(told(`${definition}---\n${job(name, 'spec.color=red')}`)).toEqual([]);
   });
 
+  it.each([
+    ['CRLF', definition.replaceAll('\n', '\r\n')],
+    ['braces in its schema', definition.replace('type: object', 'description: a {{ b }}')],
+    ['a List around it', `kind: List\nitems:\n- ${definition.replaceAll('\n', '\n  ')}`],
+  ])('is read with %s', (_, text) => {
+    expect(customDefinitions(text)).toMatchObject([{ selectablePaths: ['.spec.color'] }]);
+  });
+
   it('counts as soon as it changes', () => {
     const file = new ManifestFile(`${definition}---\n${job('widgets', 'spec.online=true')}`);
     const count = (): number => file.analyze().diagnostics.length;

@@ -87,7 +87,7 @@ describe('a key without a colon', () => {
     const { diagnostics, selectors } = new ManifestFile(inPolicy(lines)).analyze();
     // Half a key is a text where a map belongs.
     const others = diagnostics.filter(({ code }) => code !== 'syntax' && code !== 'request');
-    expect(others).toEqual([]);
+    expect(others.map(({ code }) => code)).toEqual(lines.endsWith('ti}') ? ['read-as-other'] : []);
     const keys = selectors.flatMap(({ requirements }) => requirements.map(({ key }) => key));
     expect(keys.filter((key) => key !== 'app' && key !== 'a')).toEqual([]);
   });

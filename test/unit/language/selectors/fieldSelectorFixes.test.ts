@@ -68,7 +68,7 @@ describe('a value that a field never has', () => {
   });
 
   it.each([
-    ['pods', 'status.phase!=Evicted'],
+    ['pods', 'status.phase!=Failed'],
     ['namespaces', 'status.phase=Terminating'],
     ['events', 'type=Error'],
     ['pods', 'status.phase=Failed,spec.nodeName='],
