@@ -1,7 +1,7 @@
-/** Whether selectors may stand in a document, told without parsing it. */
+/** Decides without parsing whether a document may contain selectors. */
 import { manifestLanguages, queryLanguage } from '../../server/protocol/names';
 
-export interface Glimpse {
+export interface DocumentPreview {
   readonly languageId: string;
   /** A path or URI; its end is what counts. */
   readonly uri: string;
@@ -17,7 +17,7 @@ const SIGN =
 const BY_NAME = /\.etcdlist\.ya?ml$|(?:^|[\\/])(?:kustomization\.ya?ml|Kustomization)$/;
 
 /** True wherever the language server would find something: what it looks at, it is started for. */
-export function mayHoldSelectors({ languageId, uri, text }: Glimpse): boolean {
+export function mayHoldSelectors({ languageId, uri, text }: DocumentPreview): boolean {
   if (languageId === queryLanguage) return true;
   if (!manifestLanguages.includes(languageId)) return false;
   if (BY_NAME.test(uri)) return true;

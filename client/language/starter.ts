@@ -33,7 +33,7 @@ export function startForSelectors(lsp: Starts): Subscription {
   };
 }
 
-/** Characters that are looked at; a longer document says by then what it is. */
+/** Maximum number of characters to search. */
 const MOST = 2_000_000;
 
 /** Whole lines, so that what is typed letter by letter is seen too. */

@@ -1,11 +1,11 @@
 /** Finds continue tokens in a document or in pasted text. */
 
-/** Where a token stands. */
+/** The syntax around a token. */
 export type TokenPlace = 'raw' | 'quoted' | 'parameter' | 'metadata' | 'text';
 
 export interface FoundToken {
   readonly token: string;
-  /** UTF-16 offsets of what stands in the text. */
+  /** UTF-16 offsets in the text. */
   readonly start: number;
   readonly end: number;
   readonly place: TokenPlace;
@@ -13,7 +13,7 @@ export interface FoundToken {
   readonly percentEncoded: boolean;
 }
 
-/** Longer runs are not looked at in a text: a start key is at most a few hundred bytes. */
+/** Longer candidates are skipped: a start key has at most a few hundred bytes. */
 const MAX_LENGTH = 64 * 1024;
 /** A text that is a token alone may be any that a request could carry. */
 const MAX_PASTED_LENGTH = 4 * 1024 * 1024;
@@ -22,10 +22,9 @@ const MAX_PASTED_LENGTH = 4 * 1024 * 1024;
 const MAX_CANDIDATES = 20_000;
 
 /**
- * Base64 of any JSON object starts with `e` and a letter from `w` to `z`. Before it stands nothing of
- * the alphabet, or an escape that ends with a letter or digit of it: of an address, also encoded up
- * to four times over, or of a JSON or a C string. Padding, which upstream refuses, and the standard
- * alphabet are taken along, so that they can be explained.
+ * A JSON object in base64 starts with `e` and a letter from `w` to `z`. It must follow a non-base64
+ * character or an escape (JSON, C, or a URL's, encoded up to four times). Also matches padding and
+ * the standard alphabet, so that these mistakes can be explained.
  */
 const CANDIDATE =
   /(?:(?<![A-Za-z0-9_-])|(?<=%(?:25){0,3}[0-9A-Fa-f]{2}|\\(?:[bfnrt]|u[0-9A-Fa-f]{4}|x[0-9A-Fa-f]{2})))e[w-z][A-Za-z0-9_+/-]{14,}(?:={1,2}|(?:%(?:25){0,3}3[dD]){1,2}|(?:\\u003[dD]){1,2}|(?:\\x3[dD]){1,2})?/g;
@@ -113,7 +112,7 @@ function tokenIn(text: string): FoundToken {
   return { token, start, end: start + token.length, place, percentEncoded: false };
 }
 
-/** Of the alphabet of tokens; over several lines only when these are one token that was wrapped. */
+/** Whether the text is just one token, possibly wrapped over several lines. */
 function isAlone(text: string): boolean {
   if (!/^(?:[A-Za-z0-9_+/=\r\n-]|%(?:25){0,3}3[dD]|\\u003[dD]|\\x3[dD])+$/.test(text)) return false;
   if (!/[\r\n]/.test(text)) return true;
@@ -150,7 +149,7 @@ export interface ListedResource {
 const API_PATH =
   /\/(?:api\/v1|apis\/([a-z0-9.-]{1,253})\/v[0-9a-z]{1,20})\/(?:namespaces\/([a-z0-9.-]{1,253})\/)?([a-z0-9-]{1,63})\?[^\s"'`]{0,4096}$/;
 
-/** The resource whose API path stands right before a token; undefined when there is none. */
+/** The resource of the API path right before a token, if any. */
 export function resourceBeforeToken(text: string, tokenStart: number): ListedResource | undefined {
   const match = API_PATH.exec(text.slice(Math.max(0, tokenStart - 8192), tokenStart));
   if (!match) return undefined;
@@ -164,7 +163,7 @@ export function listKindIn(text: string): string {
   return kinds.at(-1)?.[1] ?? '';
 }
 
-/** What of a candidate can be the token: all of it, or what stands before its first `+` or `/`. */
+/** The token is either the whole candidate or the part before its first `+` or `/`. */
 function candidateParts(candidate: string): readonly string[] {
   if (candidate.length > MAX_LENGTH) return [];
   const [first = ''] = candidate.split(/[+/]/, 1);

@@ -18,8 +18,8 @@ export interface CodeAction {
 }
 
 /**
- * Every kind of finding with the severity it has where no setting says otherwise, and what it is
- * about. Errors are what an API server refuses.
+ * All diagnostic codes with their default severities. An error means that the API server refuses
+ * the input.
  */
 export const DIAGNOSTICS = {
   syntax: { severity: 'error', about: 'YAML or JSON that cannot be parsed' },
@@ -84,7 +84,7 @@ export const DIAGNOSTICS = {
 
 export type DiagnosticCode = keyof typeof DIAGNOSTICS;
 
-/** Findings that are counted and not told, by their kind. */
+/** Numbers of diagnostics over the limit, by code. */
 export type OmittedCounts = Readonly<Partial<Record<DiagnosticCode, number>>>;
 
 export interface Diagnostic {
@@ -93,7 +93,7 @@ export interface Diagnostic {
   readonly message: string;
   readonly span: Span;
   readonly fixes: readonly CodeAction[];
-  /** A first sentence that the message alone does not tell. */
+  /** A sentence to show before the message. */
   readonly advice?: string | undefined;
 }
 
@@ -188,7 +188,6 @@ export function withoutCodes(
   return Object.fromEntries(countEntries(omitted).filter(([code]) => !isLeftOut(code)));
 }
 
-/** Of the kinds that count. */
 export function totalCount(
   omitted: OmittedCounts,
   isCounted: (code: DiagnosticCode) => boolean = () => true,
@@ -199,7 +198,7 @@ export function totalCount(
   );
 }
 
-/** What is said once where findings are not told. */
+/** The message that replaces diagnostics over the limit. */
 export function omittedText(shown: number, omitted: number): string {
   const all = formatNumber(shown + omitted);
   return `Only ${formatNumber(shown)} of ${all} findings are shown, the most severe ones.`;

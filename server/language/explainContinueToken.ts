@@ -24,20 +24,20 @@ export interface TokenExplanation {
   readonly upstreamError: string;
   readonly why: string;
   readonly revisionMeaning: string;
-  /** Of an accepted token. */
+  /** Set if the token is valid. */
   readonly accepted?: { readonly key: Uint8Array; readonly resourceVersion: bigint };
 }
 
 const WHY: Readonly<Record<TokenVerdict, string>> = {
-  ok: 'Behind the prefix of the list, cleaning the path would change nothing, so the token cannot lead outside of it.',
+  ok: 'The start key is a clean path, so the token cannot lead outside the prefix of the list.',
   notAToken:
-    'A token is a small JSON object in base64url without padding. It is decoded strictly: what does not decode was not written by an API server, or was changed on its way.',
+    'A token is a small JSON object in base64url without padding. If it does not decode, it was altered or does not come from an API server.',
   unrecognizedVersion:
-    'The version says how to read the other fields. A server that does not know it cannot tell where to go on, so it refuses.',
+    'The version says how to read the other fields. A server refuses a version that it does not know.',
   zeroRevision:
     'Zero would mean "any revision": pages of one list could then show different moments without anybody noticing.',
   emptyStart:
-    'Without a start key the page would begin the list anew, so a client that follows tokens would never end.',
+    'Without a start key the page would restart the list, so a client that follows tokens would never finish.',
   uncleanStart:
     'A start key with "..", "." or empty parts could lead out of the prefix of the list, into objects that the client may not read. It is refused and never repaired.',
 };
@@ -98,7 +98,7 @@ function meaningOf(revision: bigint): string {
     return 'The page is read at this revision, so that all pages of the list show one moment. Once etcd has compacted it the answer is 410 Expired.';
   }
   if (revision < 0n) {
-    return 'The page is read at the latest revision: what changed since the pages before it may be missing or doubled. An API server hands such a token out with a 410 Expired.';
+    return 'The page is read at the latest revision: objects that changed since the earlier pages may be missing or repeated. An API server returns such a token with a 410 Expired.';
   }
   return '';
 }

@@ -10,7 +10,7 @@ export function shownMessage(shown: Diagnostic, document: string): string {
 }
 
 const MAX_COVERED = 4096;
-/** Kubernetes' explanation of a long value stands behind it. */
+/** Kubernetes quotes the whole value before it gives the reason. */
 const MAX_MESSAGE = 10_000;
 const MAX_SHOWN_VALUE = 60;
 
@@ -206,5 +206,5 @@ function tokenSentence(covered: string): string {
     return 'The variable was not set: paste the token, or use {{name.continue}}.';
   return repairToken(covered) === undefined
     ? 'This is not a token of the API server.'
-    : 'The token was changed on its way: remove the padding, encoding or spaces.';
+    : 'The token was altered: remove the padding, encoding or spaces.';
 }

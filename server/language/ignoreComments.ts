@@ -9,13 +9,12 @@ const COMMENT = /^[ \t]*#[ \t]*etcd-list-ignore\b[ \t]*(.*)$/;
 
 interface IgnoredCode {
   readonly code: string;
-  /** Of the code within its comment. */
   readonly span: Span;
   /** The line below the comments. */
   readonly line: Span;
 }
 
-/** Whether a code may stand in a comment or behind `--ignore`. */
+/** Whether an ignore comment or `--ignore` accepts this code. */
 export function isDiagnosticCode(code: string): code is Diagnostic['code'] {
   return Object.hasOwn(DIAGNOSTICS, code);
 }
@@ -35,7 +34,7 @@ export function withoutIgnored(
   const isSilenced = (found: Diagnostic): boolean => ignored.some((each) => silences(each, found));
   const unused = ignored.filter((each) => !diagnostics.some((found) => silences(each, found)));
   const isPartial = !isComplete || diagnostics.some(({ code }) => code === 'not-checked');
-  // Only a connection to etcd tells whether a selector matches nothing stored.
+  // `selects-nothing` appears only with a connection to etcd.
   const mayMatch = ({ code }: IgnoredCode): boolean =>
     code === 'selects-nothing' || (isPartial && isDiagnosticCode(code));
   return [
@@ -64,7 +63,7 @@ function* ignoredCodes(text: string): Generator<IgnoredCode> {
   for (const each of waiting) yield { ...each, line };
 }
 
-/** Behind another `#` stands the reason. */
+/** Text after a second `#` is the user's reason. */
 function codesIn(written: string, at: number): Omit<IgnoredCode, 'line'>[] {
   const [codes = ''] = written.split('#', 1);
   const found = [...codes.matchAll(/[^\s,]+/g)].map(({ 0: code, index }) => ({
@@ -74,7 +73,7 @@ function codesIn(written: string, at: number): Omit<IgnoredCode, 'line'>[] {
   return found.length > 0 ? found : [{ code: '', span: { start: at - 1, end: at } }];
 }
 
-/** A command goes on behind a backslash. */
+/** A trailing backslash continues the command. */
 function commandEnd(text: string, end: number): number {
   let last = end;
   while (text.charAt(last - 1) === '\\' && last < text.length) {

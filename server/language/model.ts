@@ -16,7 +16,7 @@ export interface SelectorTarget {
   readonly namespace: string | undefined;
 }
 
-/** One requirement as it stands in the document. */
+/** One requirement with its position in the document. */
 export interface SelectorRequirement {
   readonly kind: 'label' | 'field';
   /** All of it. */
@@ -24,9 +24,9 @@ export interface SelectorRequirement {
   readonly key: string;
   readonly operator: Operator;
   readonly values: readonly string[];
-  /** Where the key stands; absent where it cannot be replaced alone. */
+  /** Absent if the key cannot be replaced on its own. */
   readonly keyLocation?: TextLocation;
-  /** Where the values stand, one for each in their order; absent where they cannot be replaced alone. */
+  /** One for each value. Absent if they cannot be replaced on their own. */
   readonly valueLocations?: readonly TextLocation[];
 }
 
@@ -37,7 +37,7 @@ export interface TextLocation {
   readonly encoding: TextEncoding;
 }
 
-/** What an empty or an absent selector means where it stands; `own` is the namespace that it is in. */
+/** What an empty or missing selector selects. `own` is the object's own namespace. */
 export type EmptyMeaning = 'all' | 'none' | 'own' | 'refused' | 'filled' | 'unknown';
 
 /** One selector of a document. */
@@ -45,7 +45,7 @@ export interface SelectorInfo {
   /** How it is written: as one text, as `matchLabels` and `matchExpressions`, as a plain map, or as terms for nodes. */
   readonly form: 'text' | 'object' | 'map' | 'terms';
   readonly span: Span;
-  /** Where a lens stands: at the key or text that begins it. */
+  /** The position of the code lens: the selector's first key or text. */
   readonly anchor: Span;
   readonly target: SelectorTarget;
   readonly requirements: readonly SelectorRequirement[];
@@ -60,13 +60,13 @@ export interface SelectorInfo {
   readonly emptyMeaning: EmptyMeaning;
 }
 
-/** What is known of a document after it was gone over. */
+/** The diagnostics and selectors of a document. */
 export interface DocumentAnalysis {
   readonly diagnostics: readonly Diagnostic[];
-  /** Beside them, where there are very many. */
+  /** Counts of the diagnostics over the limit. */
   readonly omitted: OmittedCounts;
   readonly selectors: readonly SelectorInfo[];
-  /** Selectors that were looked at: more than `sites` where there are very many. */
+  /** Number of selectors checked, including those over the limit of `selectors`. */
   readonly selectorCount: number;
 }
 
@@ -77,7 +77,7 @@ export const EMPTY_ANALYSIS: DocumentAnalysis = {
   selectorCount: 0,
 };
 
-/** Called now and then in long work; throws when nobody waits for its result any more. */
+/** Long work calls this regularly. It throws if the request was cancelled. */
 export type ThrowIfCancelled = () => void;
 
 export type CompletionKind =
@@ -95,20 +95,20 @@ export type CompletionKind =
 /** A place where something may be completed. */
 export interface CompletionContext {
   readonly kind: CompletionKind;
-  /** What is replaced, from the first character of the word to its last, behind the cursor too. */
+  /** The whole word to replace, including the part after the cursor. */
   readonly span: Span;
-  /** What of it stands before the cursor, decoded. */
+  /** The decoded text before the cursor. */
   readonly typed: string;
   readonly target: SelectorTarget;
   /** The key whose value or operator is asked for; empty for others. */
   readonly key: string;
-  /** What stands in the same list already, and needs no second offer. */
+  /** Items that the list already has, and that are not offered again. */
   readonly alreadyUsed: readonly string[];
-  /** What may stand there: of flags and choices, and of fields and operators where the place knows. */
+  /** The fixed choices at this position, such as flags, fields or operators. */
   readonly choices: readonly CompletionChoice[];
   /** How an offer is written there. */
   readonly encoding: TextEncoding;
-  /** Put behind an offer as it is, such as the colon that a key of a map lacks; absent for nothing. */
+  /** Appended to a completion unchanged, such as the missing colon of a key. */
   readonly suffix?: string;
   /** The schema of query documents, by which other extensions complete, says the same. */
   readonly isInSchema?: boolean;
@@ -120,7 +120,7 @@ export interface CompletionChoice {
   readonly detail: string;
 }
 
-/** A document that is looked at again and again while it changes. */
+/** An open document that is analyzed again after each change. */
 export interface LanguageDocument {
   /** Parts that did not change are not parsed again. */
   update(text: string): void;
@@ -133,6 +133,5 @@ export interface LanguageDocument {
   definitions?(): readonly KnownCustomResource[];
   /** Call it when the known custom resources change. */
   invalidate?(): void;
-  /** Of a document of queries. */
   readonly queryDocument?: QueryDocument;
 }

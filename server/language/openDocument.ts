@@ -62,7 +62,7 @@ export function openDocument(
   );
 }
 
-/** The queries of a document that is to be run: whatever its name says, it is no manifest. */
+/** Opens a document as queries, even if it is named like a manifest. */
 export function openQueries(
   { uri, text }: Omit<DocumentInput, 'languageId'>,
   options: QueryFileOptions,
@@ -77,12 +77,12 @@ export function openQueries(
 
 const YAML = /\.(?:ya?ml|json)$/i;
 
-/** Its first line that is no comment is a mark, a member or the start of an object. */
+/** Whether the text starts with a document marker, a key or a brace. */
 function startsAsYaml(text: string): boolean {
   return /^(?:---|%YAML|\{(?!\{)|["']?[A-Za-z]+["']?[ \t]*:(?:\s|$))/.test(firstContent(text));
 }
 
-/** What stands at the first character that is neither a blank nor in a comment. */
+/** The start of the text after whitespace and comments. */
 function firstContent(text: string): string {
   let at = 0;
   for (;;) {
@@ -97,7 +97,7 @@ function firstContent(text: string): string {
   }
 }
 
-/** Characters that tell what a text begins with. */
+/** Enough characters to recognize the format. */
 const START_LENGTH = 200;
 
 const QUERIES = /\.etcdlist$/i;

@@ -16,9 +16,9 @@ export function escapeMarkdown(text: string): string {
 
 /** What a hover says beside the token's own facts, each empty where it is not known. */
 export interface TokenContext {
-  /** Of the listed objects, such as `Pod`. */
+  /** The kind of the listed objects, such as `Pod`. */
   readonly kind: string;
-  /** Of a list of one namespace, whose tokens do not name it. */
+  /** The namespace of the list, which its tokens leave out. */
   readonly namespace: string;
   /** Whether etcd still has the revision, as a sentence. */
   readonly validity: string;

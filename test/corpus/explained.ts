@@ -1,5 +1,5 @@
 /** Reports that are known to be true, each with the reason; any other is a fault, here or there. */
-import type { PlacedFinding } from '../../server/cli/lint/report';
+import type { PlacedDiagnostic } from '../../server/cli/lint/report';
 
 /** As `explained.json` holds them. */
 export interface Explained {
@@ -13,7 +13,7 @@ export interface Explained {
 
 export interface ModuleReport {
   readonly module: string;
-  readonly report: PlacedFinding;
+  readonly report: PlacedDiagnostic;
 }
 
 export interface Judged {

@@ -3,7 +3,7 @@ import { cell } from '../../server/cli/output/text';
 import { number, textTable } from '../bench/table';
 import explainedReports from './explained.json';
 import { judge, type Explained, type Judged, type ModuleReport } from './explained';
-import { goOver, type ModuleFigures } from './goOver';
+import { lintModule, type ModuleFigures } from './lintModule';
 import leftOut from './leftOut.json';
 import type { Module } from './modules.mjs';
 import { isLeftOut, missingPlaces } from './schemas';
@@ -16,7 +16,7 @@ export function runCorpus(
   explained: readonly Explained[] = explainedReports,
 ): boolean {
   const present = modules.filter((each): each is Present => each.folder !== undefined);
-  const figures = present.map((module) => ({ module, ...goOver(module.folder) }));
+  const figures = present.map((module) => ({ module, ...lintModule(module.folder) }));
   print(textTable(tableOf(figures)));
   const reports = figures.flatMap(({ module, reports }) =>
     reports.map((report): ModuleReport => ({ module: module.path, report })),

@@ -18,9 +18,9 @@ import { lintJson } from '../lint/json';
 import {
   countBySeverity,
   moreText,
-  placedFindings,
+  placedDiagnostics,
   totalCounts,
-  untoldOf,
+  omittedCounts,
   type LintedFile,
   type LintReport,
   type UnreadFile,
@@ -69,7 +69,7 @@ async function lintFiles(plan: LintPlan, context: Context): Promise<LintReport> 
 }
 
 interface LintState {
-  /** Those that the files define. */
+  /** The custom resources that the files define. */
   readonly customResources: readonly KnownCustomResource[];
   /** Codes of `--ignore` that left something out. */
   readonly matched: Set<DiagnosticCode>;
@@ -97,8 +97,8 @@ async function lintFile(
     name: checked.name,
     selectors: selectorCount,
     counts: countBySeverity(checked),
-    findings: isPrinted ? [] : placedFindings(checked, plan.severity),
-    untold: untoldOf(checked, plan.severity),
+    findings: isPrinted ? [] : placedDiagnostics(checked, plan.severity),
+    untold: omittedCounts(checked, plan.severity),
     more: moreText(checked, plan.severity),
   };
 }

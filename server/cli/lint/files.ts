@@ -13,9 +13,8 @@ export interface FoundFile {
 }
 
 /**
- * Files in the order given, those of a folder by name, each once. Links inside a folder are not
- * followed. A folder that cannot be read comes as the error that says so. Rejects with a usage error
- * when a path that was given is not there, before anything is looked at.
+ * Yields each file once, in the order given. Yields an error for an unreadable folder. Rejects with
+ * a usage error before the first file if a path does not exist.
  */
 export async function* findFiles(
   paths: readonly string[],

@@ -1,4 +1,4 @@
-/** Findings as one JSON document. */
+/** Prints diagnostics as one JSON document. */
 import { selectorsOf, totalCounts, type LintReport } from './report';
 
 export function lintJson({ files, unread }: LintReport): string {

@@ -1,4 +1,4 @@
-/** What was found in the files of one run, whatever form it is printed in. */
+/** The result of one `lint` run, for all output formats. */
 import {
   DIAGNOSTICS,
   type Diagnostic,
@@ -11,32 +11,32 @@ import {
 import { shownMessage } from '../../language/firstSentence';
 import { LineIndex, type LinePosition } from '../../language/text/lines';
 
-/** A file that was gone over. */
+/** A file with its text and diagnostics. */
 export interface CheckedFile {
   /** As it was given; `stdin` for standard input. */
   readonly name: string;
   readonly text: string;
   readonly findings: readonly Diagnostic[];
-  /** Beside them, where there are very many. */
+  /** Counts of the diagnostics over the limit. */
   readonly untold: OmittedCounts;
 }
 
-/** What is kept of a file once its text is let go. */
+/** The result for one file, without its text. */
 export interface LintedFile {
   readonly name: string;
-  /** Selectors that were looked at. */
+  /** Number of selectors checked. */
   readonly selectors: number;
-  /** Of everything found, whether it is shown or not. */
+  /** Counts all diagnostics, including hidden ones. */
   readonly counts: Counts;
-  /** What is shown. */
-  readonly findings: readonly PlacedFinding[];
-  /** Of those that would be shown how many are not, since there are very many; all 0 else. */
+  /** The diagnostics to print. */
+  readonly findings: readonly PlacedDiagnostic[];
+  /** Counts the diagnostics that are severe enough to show, but over the limit. */
   readonly untold: Counts;
   /** The sentence on that; empty where there is none. */
   readonly more: string;
 }
 
-/** A file that was not gone over. */
+/** A file that could not be read. */
 export interface UnreadFile {
   readonly file: string;
   readonly reason: string;
@@ -48,7 +48,7 @@ export interface LintReport {
   readonly unread: readonly UnreadFile[];
 }
 
-export interface PlacedFinding {
+export interface PlacedDiagnostic {
   readonly file: string;
   readonly code: Diagnostic['code'];
   readonly severity: Severity;
@@ -66,11 +66,11 @@ export function severityOf({ code }: Pick<Diagnostic, 'code'>): Severity {
   return DIAGNOSTICS[code].severity;
 }
 
-/** Findings at least that severe, in the order of the text. */
-export function placedFindings(
+/** Diagnostics of at least this severity, sorted by position. */
+export function placedDiagnostics(
   { name, text, findings }: Pick<CheckedFile, 'name' | 'text' | 'findings'>,
   least: Severity,
-): PlacedFinding[] {
+): PlacedDiagnostic[] {
   const lines = new LineIndex(text);
   return shown(findings, least).map((found) => ({
     file: name,
@@ -93,19 +93,19 @@ function isShown(severity: Severity, least: Severity): boolean {
   return SEVERITIES.indexOf(severity) <= SEVERITIES.indexOf(least);
 }
 
-/** Of what would be shown, how much is not, since there is very much of it. */
-export function untoldOf({ untold }: CheckedFile, least: Severity): Counts {
-  const counts = untoldCounts(untold);
+/** Counts the diagnostics that are severe enough to show, but over the limit. */
+export function omittedCounts({ untold }: CheckedFile, least: Severity): Counts {
+  const counts = omittedBySeverity(untold);
   return totals(SEVERITIES.map((name) => [name, isShown(name, least) ? counts[name] : 0]));
 }
 
 /** The sentence on that; empty where nothing is left out. */
 export function moreText(file: CheckedFile, least: Severity): string {
-  const untold = SEVERITIES.reduce((sum, name) => sum + untoldOf(file, least)[name], 0);
+  const untold = SEVERITIES.reduce((sum, name) => sum + omittedCounts(file, least)[name], 0);
   return untold === 0 ? '' : omittedText(shown(file.findings, least).length, untold);
 }
 
-function untoldCounts(untold: OmittedCounts): Counts {
+function omittedBySeverity(untold: OmittedCounts): Counts {
   const count = (severity: Severity): number =>
     totalCount(untold, (code: DiagnosticCode) => severityOf({ code }) === severity);
   return totals(SEVERITIES.map((severity) => [severity, count(severity)]));
@@ -115,10 +115,10 @@ export type Counts = Readonly<Record<Severity, number>>;
 
 export type Counted = Pick<CheckedFile, 'findings' | 'untold'>;
 
-/** Told or not. */
+/** Includes the diagnostics over the limit. */
 export function countOf({ findings, untold }: Counted, severity: Severity): number {
-  const told = findings.filter((found) => severityOf(found) === severity).length;
-  return told + untoldCounts(untold)[severity];
+  const listed = findings.filter((found) => severityOf(found) === severity).length;
+  return listed + omittedBySeverity(untold)[severity];
 }
 
 export function countBySeverity(counted: Counted): Counts {

@@ -1,7 +1,7 @@
-/** Findings as SARIF 2.1.0, which code hosts show beside the lines of a change. */
+/** Prints diagnostics as SARIF 2.1.0, for code reviews. */
 import { isAbsolute, posix, sep } from 'node:path';
 import { DIAGNOSTICS, type Severity } from '../../language/diagnostics';
-import type { LintedFile, LintReport, PlacedFinding, UnreadFile } from './report';
+import type { LintedFile, LintReport, PlacedDiagnostic, UnreadFile } from './report';
 
 const levels: Readonly<Record<Severity, 'error' | 'warning' | 'note'>> = {
   error: 'error',
@@ -59,7 +59,7 @@ function escaped(message: string): string {
   return message.replace(/[{}]/g, '$&$&');
 }
 
-function resultOf(found: PlacedFinding) {
+function resultOf(found: PlacedDiagnostic) {
   return {
     ruleId: found.code,
     ruleIndex: rules.findIndex(({ id }) => id === found.code),

@@ -1,4 +1,4 @@
-/** Findings for a person at a terminal, in the form that editors and CI systems find their way by. */
+/** Prints diagnostics as `file:line:column: message`, which editors and CI systems recognize. */
 import type { Diagnostic, Severity } from '../../language/diagnostics';
 import { shownMessage } from '../../language/firstSentence';
 import { LineIndex } from '../../language/text/lines';
@@ -16,7 +16,7 @@ import {
   type LintReport,
 } from './report';
 
-/** For each finding its place and sentence, then the line with carets below the characters. */
+/** Prints each diagnostic, then its source line with carets below. */
 export function lintText(file: CheckedFile, least: Severity, style: Style): string {
   const lines = new LineIndex(file.text);
   const found = shown(file.findings, least)
@@ -32,7 +32,7 @@ export function lintText(file: CheckedFile, least: Severity, style: Style): stri
   return found + moreLine(file, least, style);
 }
 
-/** Behind them, where it is seen. */
+/** The last line, which says how many diagnostics are not shown. */
 function moreLine(file: CheckedFile, least: Severity, style: Style): string {
   const more = moreText(file, least);
   if (more === '') return '';
@@ -43,7 +43,7 @@ function moreLine(file: CheckedFile, least: Severity, style: Style): string {
 /** What a broken line means is unknown: it may hold a password, which must not get into a CI log. */
 const WITHOUT_EXCERPT: ReadonlySet<Diagnostic['code']> = new Set(['syntax', 'not-checked']);
 
-/** A whole Secret may stand on one line. */
+/** One line may hold a whole Secret. */
 const HAS_DATA = /\b(?:data|stringData)["']?\s*:/;
 
 function excerpt(lines: LineIndex, { code, span }: Diagnostic): string {

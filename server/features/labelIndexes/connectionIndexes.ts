@@ -29,7 +29,7 @@ export interface ConnectionIndexesParts {
   readonly clock: Clock;
   readonly log: Log;
   readonly metrics: StoreMetrics;
-  /** Told after something became known or failed. */
+  /** Called after a read succeeds or fails. */
   readonly onChanged: () => void;
 }
 
@@ -165,8 +165,8 @@ export class ConnectionIndexes {
   }
 
   /**
-   * What is stopped is no failure; whatever else goes wrong is remembered. What failed while it waited,
-   * as everything does when etcd cannot be reached, is not tried.
+   * Records failures, but not cancellations. Skips a job that was marked as failed while it waited,
+   * which happens when etcd is unreachable.
    */
   private async run(
     id: string,

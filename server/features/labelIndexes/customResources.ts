@@ -10,7 +10,7 @@ export type DefinitionsKnown = Pick<OpenConnection, 'definitions' | 'definitionN
 
 const none: readonly KnownCustomResource[] = [];
 
-/** The same array as long as nothing else is known. */
+/** Returns the same array until the resources change. */
 export class CustomResources {
   private all = none;
   private text = '';

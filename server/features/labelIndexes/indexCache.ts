@@ -64,7 +64,7 @@ export class IndexCache {
     this.held.delete(id);
   }
 
-  /** Times of what is no longer held matter only while they are young. */
+  /** Drops the old timestamps of evicted indexes. */
   private forgetTimes(maxAgeMs: number): void {
     for (const id of [...this.readAt.keys()]) {
       if (!this.held.has(id) && !this.wasReadWithin(id, maxAgeMs)) this.readAt.delete(id);

@@ -37,7 +37,7 @@ export function indexTargetOf(
 ): FoundIndexTarget {
   const word = resource.trim();
   if (word === '' || word.length > LONGEST || word.startsWith('/')) {
-    return { sentence: () => 'No resource is named: labels are known by resource.' };
+    return { sentence: () => 'Name a resource to see its labels.' };
   }
   const known = knownTarget(word, connection);
   if (known.kind === 'unknown') {
@@ -46,7 +46,7 @@ export function indexTargetOf(
   const isNamespaced = known.kind === 'custom' || known.target.namespaced;
   const within = isNamespaced ? (namespace ?? '') : '';
   if (within !== '' && namespaceNameErrors(within).length > 0) {
-    return { sentence: () => `"${plainText(within)}" is no name of a namespace.` };
+    return { sentence: () => `"${plainText(within)}" is not a valid namespace name.` };
   }
   const name = known.kind === 'custom' ? known.name : known.target.name;
   return { target: { id: JSON.stringify([name, within]), name, word, namespace: within } };
@@ -54,5 +54,5 @@ export function indexTargetOf(
 
 function unknownText(word: string, nearest: readonly string[]): string {
   const near = nearest.length === 0 ? '' : `; ${nearestText(nearest.map(plainText))}`;
-  return `There is no resource "${plainText(word)}" that is known by this name${near}.`;
+  return `There is no resource "${plainText(word)}"${near}.`;
 }

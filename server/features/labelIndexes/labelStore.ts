@@ -67,7 +67,7 @@ export class LabelStore implements StoredLabels {
     return target === undefined ? undefined : held.index(target.id);
   }
 
-  /** The document is no longer open. */
+  /** Call it when a document is closed. */
   forget(uri: string): void {
     this.held?.forget(uri);
   }
@@ -177,13 +177,13 @@ export class LabelStore implements StoredLabels {
     return { sentence, unsure: isUnsure ? held : undefined };
   }
 
-  /** What is known over the connection that may be used now; what belongs to another is dropped. */
+  /** Returns the indexes of the current connection, and drops those of an earlier one. */
   private live():
     { readonly held: ConnectionIndexes } | { readonly held?: never; readonly sentence: string } {
     const { connection, sentence = '' } = this.allowed();
     if (this.held?.connection !== connection) this.drop();
     if (connection === undefined) return { sentence };
-    // Who was told of the drop may have asked already.
+    // A listener may already have created new indexes.
     return { held: this.held ?? this.begin(connection) };
   }
 

@@ -62,7 +62,10 @@ export class ReadQueue {
     return waited;
   }
 
-  /** Ends everything; whoever waits is told. The next job is read once the one being read has ended. */
+  /**
+   * Cancels all jobs and notifies their callers. The next job starts after the running one has
+   * ended.
+   */
   clear(): void {
     const all = [...this.entries.values(), ...(this.running === undefined ? [] : [this.running])];
     for (const entry of all) this.end(entry);

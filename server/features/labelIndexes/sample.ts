@@ -20,7 +20,7 @@ import type { Page, Problem, SamplePages } from './samplePages';
 export interface SampleSize {
   /** Objects read of many. */
   readonly sampleObjects: number;
-  /** All are read when there are no more than this. */
+  /** Up to this many objects, all of them are read. */
   readonly exactUpTo: number;
   /** Bytes that may be read; below zero for any number. */
   readonly byteBudget: number;
@@ -30,7 +30,7 @@ export interface SampleParts {
   readonly pages: Pick<SamplePages, 'keyPrefix' | 'page' | 'tokenAt'>;
   readonly size: SampleSize;
   readonly resource: IndexedResource;
-  /** Beginnings of keys behind the prefix, in byte order, at which objects may stand; asked for large resources alone. */
+  /** Possible starts of keys after the prefix, in byte order. Called only for large resources. */
   readonly beginnings: () => Promise<readonly string[]>;
 }
 
@@ -84,7 +84,7 @@ class Sampler {
     return this.builder.objects + this.unreadable;
   }
 
-  /** Takes what stands before the end, and answers whether anything stood behind it. */
+  /** Adds the items before `end`. Returns whether the page had more. */
   private take({ items, bytes }: Page, end: Uint8Array | undefined): boolean {
     this.bytes += bytes;
     for (const { key, object } of items) {
@@ -125,7 +125,7 @@ class Sampler {
     for (const range of ranges) await this.readOn(range, goal);
   }
 
-  /** A few of the beginnings that lie behind what was read, evenly spread. */
+  /** Picks a few evenly spread start keys after the last key read. */
   private startsAmong(
     beginnings: readonly string[],
     lastKey: Uint8Array | undefined,

@@ -27,7 +27,7 @@ export interface PageParts {
   readonly log: Log;
   readonly metrics: StoreMetrics;
   readonly signal: AbortSignal;
-  /** Told of keys that were read, also when the read failed afterwards. */
+  /** Called with the number of keys read, even if the read fails later. */
   readonly onExamined: (keys: number) => void;
 }
 
@@ -62,7 +62,7 @@ const EVERYTHING: Omit<ListRequest, 'namespace' | 'limit' | 'continueToken'> = {
 };
 
 export class SamplePages {
-  /** Of all keys in the range. */
+  /** The prefix of all keys in the range. */
   readonly keyPrefix: Uint8Array;
   private readonly store: ListStore<SampledItem['object']>;
 

@@ -47,5 +47,5 @@ export function workerStarter(path: string, memoryMib = MEMORY_MIB): StartThread
 function endOf(failed: unknown, code: number): ThreadEnd {
   if (failed instanceof Error && 'code' in failed && failed.code === OUT_OF_MEMORY) return {};
   const why = failed instanceof Error ? (failed.stack ?? failed.message) : `exit code ${code}`;
-  return { fault: `The thread that looks at documents ended: ${why}` };
+  return { fault: `The analysis thread ended: ${why}` };
 }

@@ -33,20 +33,20 @@ import type { OperatorSet } from './selectorFields';
 
 export interface ExpressionRules {
   readonly kind: RequirementKind;
-  /** Of the list. */
+  /** The field path of the list. */
   readonly path: string;
   /** How the decoder calls the list's items, such as `LabelSelectorRequirement.spec.selector.matchExpressions`. */
   readonly goField: string | undefined;
   readonly hasWildcards: boolean;
-  /** Nobody refuses what is wrong with them. */
+  /** The API server does not validate these. */
   readonly isUnchecked: boolean;
-  /** The same for their values alone. */
+  /** The API server does not validate the values. */
   readonly isLenient: boolean;
 }
 
 export interface ParsedExpression {
   readonly value: YamlValue;
-  /** As it is written; undefined where a part cannot be told. */
+  /** Undefined if a part is unknown. */
   readonly expression: LabelSelectorExpression | undefined;
   /** Undefined where it is not valid either. */
   readonly requirement: SelectorRequirement | undefined;
@@ -64,12 +64,12 @@ export function parseExpressions(
     );
 }
 
-/** A text of which it is certain where it stands and that nothing else replaces it. */
+/** A string without templates or placeholders. */
 interface ScalarPart {
   readonly text: string;
   readonly node: YamlNode;
   readonly span: Span;
-  /** It stands in this place itself. */
+  /** False if the value comes from an alias or a merge. */
   readonly isEditable: boolean;
 }
 
@@ -169,7 +169,7 @@ class ExpressionParser {
     return this.knownParts();
   }
 
-  /** What is open is empty in it. */
+  /** Replaces unknown parts with empty strings. */
   private knownParts(): LabelSelectorExpression {
     const { key, operator, values } = this;
     return {
@@ -234,7 +234,7 @@ class ExpressionParser {
   /** The first line of what is written. */
   private firstLine(): Span {
     const { start, end } = this.value.span;
-    // No further than the value, since all of a document may stand on one line.
+    // Search only the value: the whole document may be on one line.
     const line = this.tree.text.slice(start, end).indexOf('\n');
     return { start, end: line < 0 ? end : start + line };
   }
@@ -265,7 +265,7 @@ class ExpressionParser {
     if (!/^[GL]te?$/.test(operator) || parseInt64(values?.[0] ?? '') !== undefined) return false;
     const field = typeof this.values === 'string' ? undefined : this.values[0];
     if (field === undefined || typeof field === 'string') return true;
-    const text = contradictionText({ key, why: 'the value is no whole number' }, 'label');
+    const text = contradictionText({ key, why: 'the value is not a whole number' }, 'label');
     this.collector.add(field.span, 'contradiction', text);
     return true;
   }
@@ -324,7 +324,7 @@ export function operatorChoices(kind: RequirementKind): readonly CompletionChoic
   return OPERATORS_WITH_DETAILS.slice(0, OPERATOR_COUNTS[kind]);
 }
 
-/** What is wrong with a requirement, in upstream's words where Kubernetes itself checks it. */
+/** Uses upstream's error texts for requirements that Kubernetes validates. */
 export function validateRequirement(
   kind: RequirementKind,
   expression: LabelSelectorExpression,
@@ -345,7 +345,7 @@ export function validateRequirement(
   }
 }
 
-/** Of custom kinds: the operator is an enumeration of their schema, the rest is as for nodes. */
+/** Custom kinds list their operators in their schema. The other rules are those of node selectors. */
 function validateCustomRequirement(
   kind: RequirementKind,
   expression: LabelSelectorExpression,
@@ -359,7 +359,7 @@ function validateCustomRequirement(
   return validateNodeRequirement({ ...expression, operator: operator.replace(/te$/, 't') }, path);
 }
 
-/** Written by people who think of another language. Small letters, without anything between. */
+/** Operators of other languages, in lowercase and without separators. */
 const OTHER_NAMES: ReadonlyMap<string, string> = new Map([
   ['=', 'In'],
   ['==', 'In'],

@@ -166,7 +166,7 @@ export class FieldChecker {
     });
   }
 
-  /** The text there; undefined, with a finding where that is certain, where there is none. */
+  /** Returns the string, or undefined if it is unknown. Reports numbers and booleans. */
   private textIn({ node, span }: YamlValue, path: string, holder?: string): string | undefined {
     const read = scalarValue(node);
     if (read === undefined || read.as === 'unknown' || this.isTemplated(span)) return undefined;
@@ -454,7 +454,7 @@ export class SelectorChecker {
     paths: readonly string[],
   ): void {
     const read = terms.map((term, i) => this.parseNodeTerm(field, term, paths[i] ?? field.path));
-    // A term of several that asks for nothing matches no node; one that stands alone all of them.
+    // An empty term in a list matches no node. An empty preference matches all nodes.
     const selects = alternatives(
       read,
       field.rule.form === 'term' ? field.rule.emptyMeaning : 'none',

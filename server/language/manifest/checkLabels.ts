@@ -49,21 +49,18 @@ export function labelRequirement(
 }
 
 export interface ParsedLabels {
-  /** Those that are certain, valid or not; of equal keys the last one. */
+  /** The known labels, valid or not. The last of duplicate keys wins. */
   readonly labels: readonly LabelEntry[];
-  /** There are no others. */
+  /** `labels` has every label of the map. */
   readonly isComplete: boolean;
-  /**
-   * Keys of the others, where these are known: their values are no texts. Undefined where nobody knows
-   * what else stands there.
-   */
+  /** Keys whose values are not known strings. Undefined if the map may have more keys. */
   readonly invalidKeys: ReadonlySet<string> | undefined;
 }
 
 export interface LabelRules {
   readonly isTyped: boolean;
   readonly hasWildcards: boolean;
-  /** Nobody refuses what is wrong with them. */
+  /** The API server does not validate these. */
   readonly isUnchecked: boolean;
   /** The map selects objects; otherwise they get its labels. */
   readonly isSelector: boolean;
@@ -98,16 +95,16 @@ export function parseLabels(
   const unread = new Set<string>();
   let areKeysKnown = isCertain;
   for (const entry of tree.entries(value)) {
-    const { parseKey, label } = new LabelParser(tree, entry, rules, collector).parse();
-    reportRepeatedKey(collector, labels.get(parseKey ?? '')?.entry, entry);
+    const { key, label } = new LabelParser(tree, entry, rules, collector).parse();
+    reportRepeatedKey(collector, labels.get(key ?? '')?.entry, entry);
     reportBareKey(collector, value, entry);
-    if (parseKey === undefined) areKeysKnown = false;
+    if (key === undefined) areKeysKnown = false;
     else if (label === undefined) {
-      labels.delete(parseKey);
-      unread.add(parseKey);
+      labels.delete(key);
+      unread.add(key);
     } else {
-      labels.set(parseKey, label);
-      unread.delete(parseKey);
+      labels.set(key, label);
+      unread.delete(key);
     }
   }
   const isComplete = areKeysKnown && unread.size === 0;
@@ -141,17 +138,17 @@ class LabelParser {
     private readonly collector: DiagnosticCollector | undefined,
   ) {}
 
-  /** Each is undefined where it cannot be told; the label also where its value is no text. */
-  parse(): { readonly parseKey: string | undefined; readonly label: LabelEntry | undefined } {
+  /** Each result is undefined if unknown. `label` is also undefined if the value is not a string. */
+  parse(): { readonly key: string | undefined; readonly label: LabelEntry | undefined } {
     const { entry } = this;
-    if (entry.isMissingColon) return { parseKey: undefined, label: undefined };
-    const parseKey = this.key();
+    if (entry.isMissingColon) return { key: undefined, label: undefined };
+    const key = this.key();
     const value = this.parseValue();
-    if (parseKey === undefined || value === undefined) return { parseKey, label: undefined };
+    if (key === undefined || value === undefined) return { key, label: undefined };
     const { keySpan, span } = entry;
     const end = Math.max(span.end, keySpan.end);
     const whole = { start: keySpan.start, end };
-    return { parseKey, label: { key: parseKey, value, isValid: this.isValid, entry, span: whole } };
+    return { key, label: { key, value, isValid: this.isValid, entry, span: whole } };
   }
 
   private key(): string | undefined {
@@ -214,7 +211,7 @@ class LabelParser {
     if (collector !== undefined) checkType(collector, entry, entry.keySpan, expected);
   }
 
-  /** The value as a text, or undefined with a finding where it is none. */
+  /** Returns the value as a string, or reports its type and returns undefined. */
   private labelText(read: ScalarValue): string | undefined {
     const { rules } = this;
     if (read.as === 'string') return read.text;
@@ -262,7 +259,7 @@ class LabelParser {
     return this.rules.hasWildcards && /[*?]/.test(text);
   }
 
-  /** A selector that nobody refuses matches nothing instead. */
+  /** An invalid selector that the API server accepts matches nothing. */
   private codeFor(code: DiagnosticCode): DiagnosticCode {
     return this.rules.isUnchecked ? 'contradiction' : code;
   }

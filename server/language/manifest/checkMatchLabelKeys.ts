@@ -1,9 +1,7 @@
 /**
- * Keys whose values a Pod's own labels give: `matchLabelKeys` and `mismatchLabelKeys`, held against the
- * selector beside them.
- *
- * Upstream: `ValidateMatchLabelKeysAndMismatchLabelKeys` (`k8s.io/kubernetes/pkg/apis/core/validation`)
- * and `applyLabelKeysToLabelSelector` (`pkg/registry/core/pod/strategy.go`).
+ * Checks `matchLabelKeys` and `mismatchLabelKeys` against their selector. Upstream:
+ * `ValidateMatchLabelKeysAndMismatchLabelKeys` (`k8s.io/kubernetes/pkg/apis/core/validation`) and
+ * `applyLabelKeysToLabelSelector` (`pkg/registry/core/pod/strategy.go`).
  */
 import { isSeq } from 'yaml';
 import { forbidden, invalid } from '../../kube/selectors';
@@ -62,7 +60,7 @@ function keyOf({ key }: LabelKeyItem): string {
   return key;
 }
 
-/** In their order, with an empty one in the place of what is no text or not certain. */
+/** Items that are not known strings become empty keys. */
 function keyItems(tree: YamlTree, list: YamlValue | undefined): LabelKeyItem[] {
   if (list === undefined) return [];
   return tree.items(list).map((item) => ({ key: certainText(tree, item) ?? '', item }));

@@ -4,7 +4,7 @@ import { diagnostic, type Diagnostic } from '../diagnostics';
 import type { SelectorRequirement } from '../model';
 import { TOO_MANY_SERVICES } from './limits';
 
-/** What one document tells about Services and Pods. */
+/** The Services and Pods of one document. */
 export interface ServicesAndPods {
   readonly services: readonly ServiceSelector[];
   readonly pods: readonly PodLabels[];
@@ -23,11 +23,11 @@ export interface ServiceSelector {
 export interface PodLabels {
   readonly namespace: string | undefined;
   readonly isNamespaceTemplated: boolean;
-  /** Undefined where they cannot be told. */
+  /** Undefined if unknown. */
   readonly labels: ReadonlyMap<string, string> | undefined;
 }
 
-/** What a document may make that was not looked at, or not all of it. */
+/** Represents the Pods that an unchecked document may create. */
 export const UNKNOWN_POD: PodLabels = {
   namespace: undefined,
   isNamespaceTemplated: true,
@@ -76,7 +76,7 @@ function newNamespace(): Namespace {
 class PodIndex {
   private readonly namespaces = new Map<string | undefined, Namespace>();
 
-  /** Of a Pod nobody knows the namespace. */
+  /** Some Pod's namespace is unknown. */
   private hasUnknownNamespace = false;
 
   /** Labels that may still be compared. */

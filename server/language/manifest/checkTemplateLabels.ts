@@ -78,7 +78,7 @@ function templatePath(collector: DiagnosticCollector, field: SelectorField): str
   return template;
 }
 
-/** A patch of an object may hold a part of the labels; one with containers is no such part. */
+/** A patch may list only some labels. A template with containers counts as complete. */
 function isComplete(tree: YamlTree, template: YamlValue): boolean {
   const spec = tree.field(template, 'spec');
   const containers = spec && tree.field(spec, 'containers');

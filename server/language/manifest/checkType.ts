@@ -62,7 +62,7 @@ interface ActualType {
   readonly json: string;
 }
 
-/** Undefined for null, which every field accepts, and for what cannot be told. */
+/** Undefined for null, which every field accepts, and for unknown types. */
 function typeOf(node: YamlNode | undefined): ActualType | undefined {
   if (isMap(node)) return { type: 'map', json: 'object' };
   if (isSeq(node)) return { type: 'list', json: 'array' };

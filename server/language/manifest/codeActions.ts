@@ -67,7 +67,7 @@ function contains({ start, end }: Span, at: number): boolean {
 
 class ActionFinder {
   private readonly found: CodeAction[] = [];
-  /** Where texts stand of which the table of kinds knows. */
+  /** Offsets of the text selectors that the table of kinds covers. */
   private readonly visited = new Set<number>();
 
   constructor(
@@ -145,7 +145,7 @@ interface CommandText extends SelectorText {
   readonly isInFlow: boolean;
 }
 
-/** Of a selector among the words of a shell's command; `text` has its places in the shell's text. */
+/** Actions for a selector in a shell command. `text` maps to offsets in that command. */
 export function commandActions(
   tree: YamlTree,
   { shell, text, kind, isInFlow }: CommandText,
@@ -167,7 +167,7 @@ export function shellEdits(
   return plainEdits(tree, shell, edits, isInFlow) ?? editsInDocument(shell, edits);
 }
 
-/** Of a plain scalar that stays one with these edits; undefined for any other. */
+/** Undefined unless the scalar is plain before and after the edits. */
 function plainEdits(
   tree: YamlTree,
   shell: MappedText,
@@ -182,7 +182,7 @@ function plainEdits(
   return edits.map(({ span, text }) => ({ span: shell.toDocument(span), text }));
 }
 
-/** Only where nobody knows that the field takes nothing but a text. */
+/** Not offered for fields that are known to take only a string. */
 export function textToObject(tree: YamlTree, found: TextSelector): CodeAction[] {
   const lines = selectorLines(found.text.text) ?? [];
   const { start, end } = found.anchor;
@@ -215,7 +215,7 @@ function valueSpan(mapped: MappedText): Span {
   return isQuoted ? { start: start - 1, end: end + 1 } : { start, end };
 }
 
-/** The entry has its lines for itself, but for a comment behind it. */
+/** Whether the entry is alone on its lines, apart from a trailing comment. */
 function isAloneOnLines(tree: YamlTree, start: number, end: number): boolean {
   const { text } = tree;
   const before = text.slice(text.lastIndexOf('\n', start - 1) + 1, start);
@@ -306,7 +306,7 @@ function requirementLines(text: string): string[] {
 
 // Selectors written as `matchLabels` and `matchExpressions`.
 
-/** Undefined among the edits stands for one that cannot be made. */
+/** An undefined edit is one that cannot be made. */
 function action(title: string, edits: readonly (Edit | undefined)[]): CodeAction[] {
   const whole = edits.flatMap((edit) => edit ?? []);
   if (whole.length < edits.length || whole.length === 0) return [];
@@ -314,7 +314,7 @@ function action(title: string, edits: readonly (Edit | undefined)[]): CodeAction
   return [{ title, edits: inOrder, isPreferred: false }];
 }
 
-/** What may be done with the part of a structured selector that stands at an offset. */
+/** Actions for the part of a structured selector at an offset. */
 export function objectActions(tree: YamlTree, selector: YamlValue, at: number): CodeAction[] {
   if (!selector.isEditable || !isMap(selector.node) || !tree.isCertain(selector)) return [];
   const parts = new SelectorRewriter(tree, selector);
@@ -344,7 +344,7 @@ class SelectorRewriter {
     this.list = tree.field(selector, 'matchExpressions');
   }
 
-  /** The place of a field among those that stand in the selector itself. */
+  /** The index of a field among the selector's own fields. */
   private indexOf({ keySpan }: YamlEntry): number | undefined {
     const { node } = this.selector;
     if (!isMap(node)) return undefined;
@@ -389,7 +389,7 @@ function labelSnippet({ key, value }: LabelText): YamlSnippet {
   return { lines: [text], inFlow: text };
 }
 
-/** It stands in this place itself, and nothing refers to it. */
+/** Whether the field is written here and no alias refers to it. */
 function isMovable(field: YamlEntry | undefined): field is YamlEntry {
   return field?.isEditable === true && hasNoAnchorOrTag(field.node) && hasNoAnchorOrTag(field.key);
 }
@@ -420,7 +420,7 @@ interface RequirementMove {
   readonly part: YamlSnippet;
   /** The part with the key of the field, which is not there yet. */
   readonly below: (part: YamlSnippet) => YamlSnippet;
-  /** The field made the other one, where it holds nothing else and there is no other one. */
+  /** Converts the whole field, if this is its only entry and the other field is missing. */
   readonly turned: () => readonly (Edit | undefined)[];
 }
 
@@ -441,7 +441,7 @@ function isFlow({ node }: YamlValue): boolean {
   return (isMap(node) || isSeq(node)) && node.flow === true;
 }
 
-/** Undefined where it is no label that is valid, stands there itself and stands there once. */
+/** Undefined unless the label is valid, unique and written here. */
 function labelTextAt(tree: YamlTree, labels: YamlEntry, index: number): LabelText | undefined {
   const entries = tree.entries(labels);
   const start = isMap(labels.node) ? itemSpan(labels.node.items[index])?.start : undefined;
@@ -462,13 +462,13 @@ function writtenValue(tree: YamlTree, value: YamlValue): string | undefined {
   return hasNoAnchorOrTag(value.node) && value.isEditable ? asWritten(tree, value.span) : undefined;
 }
 
-/** Undefined for what stands on several lines, and for nothing. */
+/** Undefined for an empty or multiline value. */
 function asWritten(tree: YamlTree, { start, end }: Span): string | undefined {
   const text = tree.text.slice(start, end);
   return text === '' || /[\r\n#]/.test(text) ? undefined : text;
 }
 
-/** The only label, turned where it stands. */
+/** Converts the only label in place. */
 function labelsToList(
   parts: SelectorRewriter,
   labels: YamlEntry,
@@ -529,7 +529,7 @@ function labelKey(tree: YamlTree, field: YamlEntry | undefined) {
   return isValid && written !== undefined ? { text, written } : undefined;
 }
 
-/** The only expression, turned where it stands. */
+/** Converts the only expression in place. */
 function listToLabels(
   parts: SelectorRewriter,
   list: YamlEntry,

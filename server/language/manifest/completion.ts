@@ -41,12 +41,12 @@ export function completionContextInDocument(
   return undefined;
 }
 
-/** Longer ones are no keys. */
+/** A longer line cannot be a key. */
 const MAX_LINE_LENGTH = 1000;
 
 /**
- * Where a colon is missed behind a word that has its line for itself and a key of the same map below
- * it: without one the parser takes both lines for one text.
+ * Finds where a half-typed key lacks its colon. Without one, the parser joins it with the key on
+ * the next line.
  */
 function missingColon(text: string, at: number): number | undefined {
   const before = /(?:^|\n)( *)["']?[^\s"'#:,[\]{}-]?[^\s"'#:,[\]{}]*$/.exec(
@@ -91,7 +91,7 @@ class CompletionFinder {
   constructor(
     private readonly tree: YamlTree,
     private readonly at: number,
-    /** One was put behind the word at the cursor. */
+    /** A colon was inserted after the word at the cursor. */
     private readonly isColonAdded: boolean,
   ) {}
 
@@ -201,7 +201,7 @@ class CompletionFinder {
     const choices = operatorChoices(kind);
     this.complete(this.fieldOf(item, 'operator')?.node, { kind: 'choice', target, choices });
     const values = this.itemsOf(item, 'values');
-    // Of a field there may be one alone.
+    // A field requirement takes only one value.
     if (isField && values.length > 1) return;
     const wanted: Completion = {
       kind: isField ? 'fieldValue' : 'labelValue',
@@ -236,7 +236,7 @@ class CompletionFinder {
     const context = spotIn(plain.text, plain.cursor);
     if (context === undefined) return;
     const span = plain.place(context.span);
-    // Behind a closing quote there is nothing of the text to be replaced.
+    // There is nothing to replace after a closing quote.
     if (!this.isIn(span)) return;
     this.found ??= {
       ...context,
@@ -253,7 +253,7 @@ class CompletionFinder {
     const plain = mapped && this.textAtCursor(mapped);
     if (mapped === undefined || plain === undefined) return;
     const span = plain.place({ start: 0, end: plain.text.length });
-    // What stands on two lines is one text by mistake.
+    // The parser joined two lines by mistake.
     if (this.tree.text.slice(span.start, span.end + CURSOR_MARK.length).includes('\n')) return;
     this.found ??= {
       kind: wanted.kind,
@@ -267,7 +267,7 @@ class CompletionFinder {
     };
   }
 
-  /** A closing quote is written anew, since the colon stands behind it. */
+  /** Replaces the closing quote too, because the colon goes after it. */
   private withColon({ start, end }: Span, { encoding }: MappedText) {
     const quote = encoding === 'yamlDouble' ? '"' : encoding === 'yamlSingle' ? "'" : '';
     const isClosed = this.tree.text.startsWith(quote, end + CURSOR_MARK.length);
@@ -275,13 +275,13 @@ class CompletionFinder {
     return { span: { start, end: end + quote.length }, suffix: `${quote}: ` };
   }
 
-  /** Without a question mark before it, behind which the colon stands on another line. */
+  /** False for a `? key`, whose colon is on another line. */
   private isImplicit({ keySpan }: YamlEntry): boolean {
     const before = this.tree.text.slice(Math.max(0, keySpan.start - 100), keySpan.start);
     return !/(?:^|[\s{,])\?\s+$/.test(before);
   }
 
-  /** Undefined where the cursor is not in it, or where a template has a hand in it. */
+  /** Undefined if the cursor is outside the text, or the text has a template. */
   private textAtCursor(mapped: MappedText) {
     const whole = documentSpan(mapped);
     return this.tree.overlapsTemplate(whole) ? undefined : removeCursorMark(mapped, this.at);
@@ -304,7 +304,7 @@ class CompletionFinder {
 // A mark is inserted at the cursor before parsing. So even an empty value has a scalar to find.
 //
 
-/** Of the private use area, so that no one writes it, and that YAML takes for a letter. */
+/** A private-use character: users do not type it, and YAML treats it as a letter. */
 export const CURSOR_MARK = '\ue000';
 
 export function insertCursorMark(text: string, at: number): string {
@@ -331,7 +331,7 @@ export function removeCursorMark(mapped: MappedText, at: number): MarkedText | u
   if (cursor < 0) return undefined;
   const text = mapped.text.slice(0, cursor) + mapped.text.slice(cursor + 1);
   const field = ({ start, end }: Span): Span => {
-    // The mark stands for an empty part at its place.
+    // The mark represents an empty part at the cursor.
     if (start === end && start === cursor) return { start: at, end: at };
     const target = start < cursor ? start : start + 1;
     const to = end <= cursor ? end : end + 1;

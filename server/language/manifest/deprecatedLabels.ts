@@ -77,7 +77,7 @@ export function deprecatedExpressions(
   });
 }
 
-/** The key of a node label that stands for itself. */
+/** Checks a field that holds just the key of a node label. */
 export function deprecatedKey(
   collector: DiagnosticCollector,
   { rule }: SelectorField,

@@ -17,20 +17,20 @@ import type { YamlNode, YamlTree, YamlValue } from '../yaml/yamlTree';
 export class DiagnosticCollector {
   readonly diagnostics: Diagnostic[] = [];
   readonly selectors: SelectorInfo[] = [];
-  /** How many of each kind are not among the findings. */
+  /** Numbers of diagnostics over the limit, by code. */
   readonly omitted: Partial<Record<DiagnosticCode, number>> = {};
   private readonly reported = new Set<string>();
   private readonly readNodes = new Set<YamlNode>();
-  /** By severity; what was not looked at is counted by itself. */
+  /** By severity, with a separate count for `not-checked`. */
   private readonly counts = new Map<Severity | 'not-checked', number>();
 
-  /** More than `most` findings of one severity in one document help nobody: they are counted. */
+  /** Keeps `limit` diagnostics of each severity, and counts the rest. */
   constructor(
     readonly tree: YamlTree,
     private readonly limit: number,
   ) {}
 
-  /** About these characters alone. Left out where a template or broken YAML has a hand in them. */
+  /** Skips the diagnostic if its span overlaps a template or follows a syntax error. */
   add(
     span: Span,
     code: DiagnosticCode,
@@ -49,7 +49,7 @@ export class DiagnosticCollector {
     this.diagnostics.push(advice === undefined ? found : { ...found, advice });
   }
 
-  /** True only as long as nothing else stands in these values than what is seen. */
+  /** Adds the diagnostic only if no template or syntax error can change these values. */
   addIfCertain(
     values: readonly YamlValue[],
     span: Span,
@@ -60,7 +60,7 @@ export class DiagnosticCollector {
     if (values.every((value) => this.tree.isCertain(value))) this.add(span, code, message, fixes);
   }
 
-  /** What was not looked at, whoever has a hand in it. */
+  /** Reports an unchecked part, even inside a template. */
   addNotChecked(span: Span, message: string): void {
     const mark = `unseen ${span.start} ${span.end}`;
     if (this.reported.has(mark)) return;
@@ -71,10 +71,10 @@ export class DiagnosticCollector {
 
   private isWithinLimit(code: DiagnosticCode): boolean {
     const kind = code === 'not-checked' ? code : DIAGNOSTICS[code].severity;
-    const told = this.counts.get(kind) ?? 0;
-    if (told >= this.limit) this.omitted[code] = (this.omitted[code] ?? 0) + 1;
-    else this.counts.set(kind, told + 1);
-    return told < this.limit;
+    const count = this.counts.get(kind) ?? 0;
+    if (count >= this.limit) this.omitted[code] = (this.omitted[code] ?? 0) + 1;
+    else this.counts.set(kind, count + 1);
+    return count < this.limit;
   }
 
   /** Remembers a text that is a selector: however often aliases lead to it, it is read once. */

@@ -15,9 +15,9 @@ import {
 
 export interface KubeObject {
   readonly value: YamlValue;
-  /** Where selectors and labels may stand in it. */
+  /** The fields that may hold selectors and labels. */
   readonly selectorFields: FieldTree;
-  /** Undefined where none is written, and where a template has a hand in it. */
+  /** Undefined if missing or templated. */
   readonly namespace: string | undefined;
   /** A template decides which namespace it is. */
   readonly isNamespaceTemplated: boolean;
@@ -67,7 +67,7 @@ export function isKustomization(fileName: string): boolean {
 /** Most that a template is taken to choose from. */
 const MAX_ALTERNATIVES = 10;
 
-/** The entry of a key; where a template stands beside it all of them, since it may choose one. */
+/** Returns the last entry of a key, or all of them if a template may choose one. */
 function alternativeEntries(tree: YamlTree, value: YamlValue, name: string): YamlEntry[] {
   const entries = tree
     .entries(value, (key) => key === name)
@@ -116,7 +116,7 @@ function parseObject(
   };
 }
 
-/** Of Argo Workflows, whose `manifests/base/crds/minimal` omit the schema. */
+/** Argo Workflows' `manifests/base/crds/minimal` omit the schemas of these kinds. */
 const KINDS_WITHOUT_SCHEMA: ReadonlySet<string> = new Set([
   'Workflow',
   'WorkflowTemplate',
@@ -129,7 +129,7 @@ function namespaceOf(
 ): Pick<KubeObject, 'namespace' | 'isNamespaceTemplated'> {
   const metadata = tree.field(value, 'metadata');
   const entry = metadata && tree.field(metadata, 'namespace');
-  // One that a template writes may stand in either map.
+  // A template in the metadata may add a namespace.
   const isBeside =
     metadata?.isBesideTemplate === true && (entry === undefined || entry.isBesideTemplate);
   const namespace = entry && untemplatedText(tree, entry);
@@ -179,7 +179,7 @@ function untemplatedText(tree: YamlTree, entry: YamlEntry): string | undefined {
   return isOpen ? undefined : text;
 }
 
-/** Of each that may be meant, with undefined for one that is not built in. */
+/** One result for each possible kind: undefined if it is not built in. */
 function builtInResources({ versions, kinds }: WrittenKind): (Resource | undefined)[] {
   if (kinds.length === 0) return [undefined];
   return versions.flatMap(({ group }) =>

@@ -6,7 +6,7 @@ export interface ManifestLimits {
   readonly document: number;
   /** What the documents of a file may cost together, in UTF-16 units. */
   readonly file: number;
-  /** Of each severity. */
+  /** Applies to each severity. */
   readonly diagnosticsPerDocument: number;
   readonly diagnosticsPerFile: number;
   readonly selectorsPerFile: number;
@@ -23,7 +23,7 @@ export const MANIFEST_LIMITS: ManifestLimits = {
 /** What a document costs beside its length: as much as the parsing of so many UTF-16 units. */
 export const COST_OF_DOCUMENT = 250;
 
-/** The same of each value that is reached through aliases. */
+/** The cost of each value reached through an alias. */
 export const COST_OF_ALIASED_VALUE = 10;
 
 export const FILE_TOO_LARGE =

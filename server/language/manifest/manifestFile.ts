@@ -49,7 +49,7 @@ export class ManifestFile {
   private text: string;
   private options: ManifestOptions;
   private ownDefinitions: readonly KnownCustomResource[] | undefined;
-  /** What is known of documents by their text. */
+  /** Analyses by the text of their document. */
   private cache = new Map<string, YamlDocumentAnalysis>();
   private lastAnalysis: DocumentAnalysis | undefined;
   private hiddenTemplates: readonly Span[] | undefined;
@@ -112,7 +112,7 @@ export class ManifestFile {
       );
   }
 
-  /** Where something may be completed; parses no more than the document that the offset lies in. */
+  /** Parses only the document at the offset. */
   completionContextAt(offset: number): CompletionContext | undefined {
     const { document } = this.limits();
     const chunk = this.documentAt(offset);
@@ -153,18 +153,18 @@ export class ManifestFile {
     const diagnostics = parts.flatMap(({ document, analysis }) =>
       analysis.diagnostics.map((each) => shiftDiagnostic(each, document.start)),
     );
-    // What was not looked at may make Pods too.
+    // Skipped documents may create Pods too.
     const hints = skipped.length > 0 ? [] : this.checkServices(parts);
-    const told = limitDiagnostics([...diagnostics, ...skipped, ...hints], diagnosticsPerFile);
+    const limited = limitDiagnostics([...diagnostics, ...skipped, ...hints], diagnosticsPerFile);
     return {
-      diagnostics: told.diagnostics,
-      omitted: sumCounts([told.omitted, ...parts.map(({ analysis }) => analysis.omitted)]),
+      diagnostics: limited.diagnostics,
+      omitted: sumCounts([limited.omitted, ...parts.map(({ analysis }) => analysis.omitted)]),
       selectors: collectSelectors(parts, selectorsPerFile),
       selectorCount: parts.reduce((sum, { analysis }) => sum + analysis.selectors.length, 0),
     };
   }
 
-  /** Objects that are not Kubernetes' own may make Pods with labels that nobody knows. */
+  /** Custom resources may create Pods with unknown labels. */
   private checkServices(parts: readonly AnalyzedDocument[]): Diagnostic[] {
     const hasServices = parts.some(({ analysis }) => analysis.servicesAndPods.services.length > 0);
     if (!hasServices || parts.some(({ document }) => mayCreatePods(document.text))) return [];
@@ -188,7 +188,7 @@ export class ManifestFile {
       this.cache = now;
       return { parts, skipped };
     } catch (error) {
-      // Where it was stopped, what was looked at need not be looked at again.
+      // Keep the finished analyses after a cancellation.
       for (const [text, found] of now) this.cache.set(text, found);
       throw error;
     }
@@ -212,7 +212,7 @@ export class ManifestFile {
       const known = now.get(document.text) ?? this.cache.get(document.text);
       const analysis = known ?? analyzeYamlDocument(document.text, copyText(head), this.options);
       left -= analysis.aliasedValues * COST_OF_ALIASED_VALUE;
-      // The keys are the new texts, so that the old file is held no longer.
+      // Use the new text as the key, so that the old file can be freed.
       now.set(document.text, analysis);
       parts.push({ document, analysis });
     }

@@ -8,7 +8,7 @@ import type { ManifestLimits } from './limits';
 import { mayContainTextSelectors } from './textSelectors';
 
 export interface ManifestOptions {
-  /** With or without folders; tells a kustomization that does not say what it is. */
+  /** A name or path. Identifies a kustomization that has no `kind`. */
   readonly fileName?: string;
   /** The user named this file, so it has to be valid YAML whatever it holds. */
   readonly isNamed?: boolean;
@@ -72,10 +72,7 @@ export function firstLine(text: string): Span {
 const HAS_LONG_BODY =
   /(?:^|\n)kind:[ \t]*["']?(?:CustomResourceDefinition|ConfigMap|Secret)["']?[ \t\r]*(?:\n|$)/;
 
-/**
- * What of a text has to be parsed: of kinds with a long body that holds no selectors, what comes
- * before the first field behind the metadata.
- */
+/** Cuts a ConfigMap, Secret or definition after its metadata: the rest holds no selectors. */
 export function withoutLongBody(text: string): string {
   if (!HAS_LONG_BODY.test(text)) return text;
   const metadata = /(?:^|\n)metadata:/.exec(text);

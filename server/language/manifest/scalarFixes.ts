@@ -38,7 +38,7 @@ export function valueFixes(
   ]);
 }
 
-/** Those of the proposals that are valid, the first one preferred. */
+/** Keeps the valid proposals, and prefers the first. */
 function firstValidFix(
   tree: YamlTree,
   node: YamlNode | undefined,
@@ -105,7 +105,7 @@ export function wrongTypeText(
   return `${message} json: cannot unmarshal ${type} into Go struct field ${goField} of type ${goType}`;
 }
 
-/** Undefined for what stands elsewhere, holds places that cannot be told, or is not there at all. */
+/** Undefined if the scalar is missing, aliased or cannot be mapped to the document. */
 export function scalarLocation(
   tree: YamlTree,
   node: YamlNode | undefined,

@@ -68,7 +68,7 @@ oldScale
   status.targetSelector labelText pods@own unknown/unknown
 `;
 
-/** Kinds of `k8s.io/api`, those that are no longer served among them. */
+/** Kinds of `k8s.io/api`, including those that are no longer served. */
 export const BUILT_IN_KINDS = `
 core Pod
   spec +podSpec

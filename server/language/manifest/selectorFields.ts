@@ -60,14 +60,14 @@ export interface FieldOptions {
   readonly operators?: OperatorSet;
   /** An empty selector means what people may not expect. */
   readonly isSurprising?: boolean;
-  /** `*` and `?` stand for other characters. */
+  /** `*` and `?` are wildcards. */
   readonly hasWildcards?: boolean;
   /** Its reader knows that labels are texts, and makes them of numbers. */
   readonly isTyped?: boolean;
   readonly isDeprecated?: boolean;
   /** The API server takes it as it is; what is wrong with it shows later. */
   readonly isUnchecked?: boolean;
-  /** The same for its values alone. */
+  /** The API server does not validate the values. */
   readonly isLenient?: boolean;
   /** The API server warns of old keys, with the key after the field or without it. */
   readonly warns?: 'key' | 'whole';
@@ -75,7 +75,7 @@ export interface FieldOptions {
   readonly alternativeField?: string;
   /** All that the object may have. */
   readonly members?: readonly string[];
-  /** Of which kind the objects are stands beside it. */
+  /** A sibling field names the kind of the selected objects. */
   readonly isKindBeside?: boolean;
   /** Whose selector Kubernetes makes. */
   readonly generated?: 'job' | 'cronJob';
@@ -255,7 +255,6 @@ export interface FieldTree {
   readonly fields: ReadonlyMap<string, FieldTree>;
   /** The names of `fields`, by their `looseName`. */
   readonly names: ReadonlyMap<string, string>;
-  /** Of a list's items. */
   readonly items: FieldTree | undefined;
 }
 
@@ -326,7 +325,7 @@ const byGroupAndKind: ReadonlyMap<string, KindTree> = new Map(
   tables.map((each) => [`${each.group} ${each.kind}`, each]),
 );
 
-/** Of an object that is in no table. */
+/** The fields of a kind that is not in the table. */
 const PLAIN_OBJECT = buildTree(METADATA_LABELS);
 
 interface MutableFieldTree {
@@ -378,7 +377,7 @@ function findKind(apiVersion: string, kind: string): KindTree | undefined {
   );
 }
 
-/** What is written of an object's kind; several where a template chooses among them. */
+/** An object's versions and kinds. A template may choose among several. */
 export interface WrittenKind {
   readonly versions: readonly WrittenVersion[];
   /** None where a template fills it in. */
@@ -489,7 +488,7 @@ function visitValue(
   visitSelectorFields(tree, node, value, visitor, path);
 }
 
-/** Of equal keys the last one counts; one without a colon is still being typed. */
+/** The last of duplicate keys wins. Skips keys that have no colon yet. */
 function entriesWithRules(
   tree: YamlTree,
   node: FieldTree,

@@ -12,15 +12,15 @@ import type { LabelEntry } from './checkLabels';
 import { resourceOfKind, type KubeObject } from './kubeObject';
 import type { SelectorField } from './selectorFields';
 
-/** What a selector asks for, as far as it can be told. */
+/** The known parts of a selector. */
 export interface ParsedSelector {
-  /** Those that are valid. */
+  /** The valid requirements. */
   readonly requirements: readonly SelectorRequirement[];
   readonly labels: readonly LabelEntry[];
   readonly expressions: readonly LabelSelectorExpression[];
   /** Nothing else is asked for, and nothing in it is wrong. */
   readonly isComplete: boolean;
-  /** The same but for values that are no texts, which are wrong by themselves. */
+  /** Like `isComplete`, but ignores non-string values, which are reported separately. */
   readonly isValid: boolean;
 }
 
@@ -53,7 +53,7 @@ function targetFromSiblings(tree: YamlTree, parent: YamlValue): SelectorTarget {
   return targetOfKind(text('kind') ?? '', text('group'), text('namespace'));
 }
 
-/** What is said of objects beside their selector; undefined for a pattern, which may mean several. */
+/** Reads the target from the selector's sibling fields. Undefined for a pattern. */
 export function targetOfKind(
   kind: string,
   group: string | undefined,
@@ -63,7 +63,7 @@ export function targetOfKind(
   return { resource: resourceOfKind(kind, group), namespace: isPattern ? undefined : namespace };
 }
 
-/** From the key to the value's end, in the place where it stands itself. */
+/** From the key to the end of the value, without following aliases. */
 export function selectorSpan({ anchor, value }: SelectorField): Span {
   return { start: anchor.start, end: Math.max(anchor.end, value.span.end) };
 }

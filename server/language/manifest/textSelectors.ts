@@ -38,22 +38,22 @@ export interface TextSelector {
   readonly target: SelectorTarget;
   readonly emptyMeaning: EmptyMeaning;
   readonly mayBeProse: boolean;
-  /** Of a selector in a command: the shell's text, and the selector in places of that. */
+  /** For a selector in a command: the command, and the selector mapped into it. */
   readonly command?: { readonly shell: MappedText; readonly text: MappedText };
   /** The shell takes it apart, so that this is not what is meant. */
   readonly unquoted?: UnquotedSelector;
-  /** Of a selector in a command: the same flag comes again, and kubectl uses the last one. */
+  /** The flag is repeated later, and kubectl uses the last one. */
   readonly isOverridden?: boolean;
   /** The resource as the command names it. */
   readonly word?: string | undefined;
-  /** Braces or brackets stand around it. */
+  /** The selector is inside braces or brackets. */
   readonly isInFlow: boolean;
 }
 
 const SELECTOR_KEY = /^(?:extra[-_]?)?(label|field)[-_]?selectors?$/i;
 const SHELL_KEY =
   /^(?:run|scripts?|commands?|cmds?|args|before_script|after_script|shell|inline|exec|entrypoint|bash|sh|source|content)$/;
-/** Below these stand names and descriptions of fields, and examples. */
+/** These keys hold schemas and examples, not selectors. */
 const SCHEMA_KEY =
   /^(?:properties|patternProperties|definitions|components|schemas?|openAPIV3Schema|description)$/;
 /** A selector with its key, but for one that is an object. */
@@ -65,7 +65,7 @@ export function mayContainTextSelectors(text: string): boolean {
   return HAS_TEXT_SELECTOR.test(text);
 }
 
-/** Told of what was not looked at, or not all of it. */
+/** Called for each part that is not fully checked. */
 export type OnNotChecked = (span: Span, message: string) => void;
 
 interface Visitors {
@@ -96,7 +96,7 @@ export function findTextSelectors(
   }
 }
 
-/** What is to be looked at next. */
+/** Returns the nodes to visit next. */
 function visitMap(tree: YamlTree, map: YAMLMap, visitors: (value: unknown) => Visitors): unknown[] {
   const beside = new Siblings(tree, map);
   return map.items.flatMap(({ key, value }) => {
@@ -124,7 +124,7 @@ function visitSelector(
   }
 }
 
-/** What stands in the same map, looked for once. */
+/** Caches lookups of other keys in the same map. */
 class Siblings {
   private known: { readonly target: SelectorTarget; readonly command: unknown } | undefined;
   private readonly taken = new Set<string>();
@@ -224,7 +224,7 @@ function markTemplated(
   return { ...word, isCertain };
 }
 
-/** The words of the command itself were met where it stands. */
+/** The command's own words were already visited. */
 function visitCommandSelector(
   tree: YamlTree,
   found: CommandSelector,
@@ -237,7 +237,7 @@ function visitCommandSelector(
   }
 }
 
-/** Longer ones are no commands that a person wrote. */
+/** Longer scripts are generated. */
 export const MAX_SCRIPT_LENGTH = 200_000;
 
 function visitScript(tree: YamlTree, node: Scalar, { visit, notChecked }: Visitors): void {
@@ -401,7 +401,7 @@ const FIELD = /^\s*(?:metadata|spec|status)\.\w+\s*$/;
 const CSS =
   /(?:^|[\s,>+~])[.#][A-Za-z_]|\w\[[\w-]{1,100}[~|^$*]?=|\w:(?:active|checked|disabled|empty|enabled|focus|hover|not\(|(?:first|last|nth|only)-)|\w::\w/;
 const FUNCTION = /^\s*(?:\w+|\([\w, ]{0,100}\))\s*=>/;
-/** What goes on behind a requirement as a sentence does. */
+/** Matches prose that follows a requirement. */
 const SENTENCE_END = /(?:\s[A-Za-z]+){3}[.!]?$/;
 
 /** A caption, or a text of another language, such as a selector of CSS. */

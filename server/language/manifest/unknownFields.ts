@@ -13,7 +13,7 @@ import type { SelectorField } from './selectorFields';
 
 export const LABEL_SELECTOR_MEMBERS: readonly string[] = ['matchLabels', 'matchExpressions'];
 
-/** Those that are not being typed. */
+/** Skips keys that are still being typed. */
 export function unknownFields(
   tree: YamlTree,
   selector: YamlValue,

@@ -118,7 +118,7 @@ function placedFieldRequirements({ requirements }: DetailedFieldSelector): Place
 
 // Contradictions and duplicates.
 
-/** Findings on requirements that are valid one by one; their spans are those of the text. */
+/** Reports conflicts and duplicates among valid requirements. Their spans refer to `text`. */
 export function checkRequirements(
   text: MappedText,
   requirements: readonly PlacedRequirement[],
@@ -135,7 +135,7 @@ export function checkRequirements(
   ];
 }
 
-/** What is said where requirements are no longer held against one another. */
+/** Marks the first requirement that is not checked for conflicts. */
 export function tooManyRequirements(
   text: MappedText,
   requirements: readonly { readonly span: Span }[],
@@ -146,7 +146,7 @@ export function tooManyRequirements(
   return [diagnostic('not-checked', message, text.toDocument(next.span))];
 }
 
-/** A fix may write the whole text again, so that a fix for each of very many would be too much. */
+/** Each fix may copy the whole selector, so only the first duplicates get one. */
 const MAX_FIXED = 20;
 
 export function contradictionText(
@@ -169,10 +169,10 @@ function removeRequirementFix(text: MappedText, span: Span): CodeAction[] {
 
 // Requirements with their positions in the document.
 
-/** Of one selector; more are generated. */
+/** Limit for one selector. */
 export const MAX_REQUIREMENTS = 10_000;
 
-/** Those that are whole and valid, as they mean it: values sorted, each once. */
+/** The valid requirements, with sorted and unique values. */
 export function labelRequirements(
   mapped: MappedText,
   { requirements }: DetailedLabelSelector,
@@ -182,7 +182,7 @@ export function labelRequirements(
     if (requirement === null || key === null) return [];
     const placed = { kind: 'label', span: mapped.toDocument(span), ...requirement } as const;
     const keyPart = locationOf(mapped, key.span);
-    // Of equal values the first one.
+    // The first of duplicate values wins.
     const parts = new Map([...values].reverse().map(({ text, span: at }) => [text, at]));
     const valueParts = requirement.values.flatMap((text) => {
       const at = parts.get(text);
@@ -192,7 +192,7 @@ export function labelRequirements(
   });
 }
 
-/** Those that are whole. */
+/** The complete requirements. */
 export function fieldRequirements(
   mapped: MappedText,
   { requirements }: DetailedFieldSelector,
@@ -232,7 +232,7 @@ export function withLocations(
   };
 }
 
-/** What is all of the text is written in its form, else as a word within it. */
+/** A span that covers the whole text uses its encoding. A smaller one is encoded as a word. */
 function locationOf(mapped: MappedText, span: Span): TextLocation | undefined {
   const isAll = span.end - span.start === mapped.text.length;
   const encoding = isAll ? mapped.encoding : wordEncoding(mapped);

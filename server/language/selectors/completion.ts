@@ -13,7 +13,7 @@ export interface SelectorCursor {
     'labelKey' | 'labelOperator' | 'labelValue' | 'fieldName' | 'fieldOperator' | 'fieldValue';
   /** The word that is replaced, in the selector's text. */
   readonly span: Span;
-  /** What of it stands before the place. */
+  /** The text before the cursor. */
   readonly typed: string;
   /** The key or field that the operator or value belongs to; empty for others. */
   readonly key: string;

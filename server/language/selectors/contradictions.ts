@@ -1,7 +1,7 @@
 /** Finds requirements of one selector that contradict or repeat each other. */
 import { parseInt64, type Operator, type Span } from '../../kube/selectors';
 
-/** One requirement of any form of selector, with where it stands. */
+/** A requirement of any form of selector, with its position. */
 export interface PlacedRequirement {
   readonly key: string;
   readonly operator: Operator;
@@ -18,11 +18,11 @@ export interface Contradiction {
   readonly at: PlacedRequirement;
 }
 
-/** What is known of one key's value so far. */
+/** The constraints on one key so far. */
 interface KnownValue {
   /** Values that every list so far has; undefined while any will do. */
   allowed: ReadonlySet<string> | undefined;
-  /** Those of the first list: what does not fit once never will, so each is tried once. */
+  /** The values of the first list. A rejected value stays rejected, so each is tried once. */
   candidates: readonly string[];
   tried: number;
   readonly excluded: Set<string>;
@@ -160,7 +160,7 @@ export function findDuplicates(requirements: readonly PlacedRequirement[]): Plac
   });
 }
 
-/** The same for all that means the same: `=`, `==` and `in` with one value, `!=` and `notin`. */
+/** Equal for equivalent requirements: `=`, `==` and `in` with one value; `!=` and `notin`. */
 export function canonicalRequirement({
   key,
   operator,

@@ -65,7 +65,7 @@ function replaceWhole(text: string, by: string): Repair {
   return { title: `Change to ${by}`, edits: [{ span: { start: 0, end: text.length }, text: by }] };
 }
 
-/** The keys and values, without words that stand for an operator. Numbers may change: `>=5` means `>4`. */
+/** The keys and values, without operator words. Numbers may change: `>=5` means `>4`. */
 function wordsOf(text: string): string {
   return (
     text

@@ -34,7 +34,7 @@ function fixOf(title: string, edits: readonly Edit[] | undefined): CodeAction[] 
   return edits === undefined ? [] : [{ title, edits, isPreferred: false }];
 }
 
-/** Undefined for what stands in quotes. */
+/** Undefined if the text is already quoted. */
 function quoted(text: MappedText): Edit[] | undefined {
   if (text.encoding !== 'shell' || /['\r\n]/.test(text.text)) return undefined;
   return [{ span: documentSpan(text), text: `'${text.text}'` }];
@@ -60,7 +60,7 @@ export interface Rewrite {
 /** Longer ones are generated. */
 const LONGEST = 10_000;
 
-/** Of the requirement at a place in the text, and of the whole. None where it is not valid. */
+/** Rewrites of the requirement at an offset and of the whole selector. Empty if it is invalid. */
 export function rewritesAt(text: string, at: number): Rewrite[] {
   if (text.length > LONGEST) return [];
   const parsed = parseLabelSelectorDetailed(text);
@@ -99,7 +99,7 @@ function operatorRewrites(text: string, written: WrittenLabelRequirement): Rewri
 
 interface OperatorForm {
   readonly sign: string;
-  /** Its values stand in parentheses. */
+  /** The values are in parentheses. */
   readonly isList: boolean;
 }
 

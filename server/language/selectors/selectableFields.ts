@@ -23,7 +23,7 @@ export interface SelectableFields {
 /** Their `type` may have any value, beside those that Kubernetes defines. */
 const HAS_OWN_TYPES: ReadonlySet<string> = new Set(['events', 'secrets']);
 
-/** Of a resource that is not built in, the fields that all have. */
+/** A custom resource gets only the fields that all resources have. */
 export function selectableFields(resource: GroupResource, version: string): SelectableFields {
   return {
     names: fieldLabelsOf(resource),
@@ -85,7 +85,6 @@ const FIELD_VALUES: ReadonlyMap<string, readonly string[]> = new Map([
   ],
 ]);
 
-/** Empty where there is no such list. */
 export function fieldValues(resource: string, field: string): readonly string[] {
   const found = findResource(resource)?.resource;
   if (found === undefined || found.custom) return [];

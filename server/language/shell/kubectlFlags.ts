@@ -94,7 +94,7 @@ type Names = Parameters<typeof requestFlag>[0];
 const valued = (names: Names): Flag => requestFlag(names, 'text', '');
 const switched = (names: Names): Flag => requestFlag(names, 'switch', '');
 
-/** Those that other commands have under the same name with another meaning. */
+/** Flags whose meaning depends on the kubectl command. */
 const FLAGS_BY_VERB: ReadonlyMap<string, readonly Flag[]> = new Map([
   ['logs', [switched('-f --follow'), switched('-p --previous')]],
   ['expose', [valued('-l --labels')]],
@@ -108,7 +108,7 @@ const SHARED_FLAGS: readonly Flag[] = [
   switched('-i --stdin'),
   switched('-q --quiet'),
   switched('-t --tty'),
-  // Without a value behind `=` they have one of their own.
+  // These have a default when no `=value` follows.
   switched('--cascade'),
   switched('--dry-run'),
   switched('--validate'),

@@ -18,7 +18,7 @@ export interface CommandSelector {
   readonly target: SelectorTarget;
   /** Nothing replaces a part of it. */
   readonly isCertain: boolean;
-  /** The same flag comes again, and kubectl uses the last one. */
+  /** The flag is repeated later, and kubectl uses the last one. */
   readonly isOverridden: boolean;
   /** The resource as it is written; undefined if unknown. */
   readonly word: string | undefined;
@@ -32,7 +32,7 @@ const PRINTS = /(?:^|\/)(?:echo|printf|:|alias)$/;
 /** How a sentence begins, and hardly any command. */
 const SENTENCE = /^[A-Z][a-z]*[,:]?$/;
 
-/** What stands before kubectl tells that it is only spoken of. */
+/** Whether the words before kubectl show that it is mentioned, not run. */
 function isMentionOnly(before: readonly ShellWord[]): boolean {
   const [first] = before;
   return (
@@ -54,14 +54,14 @@ function mayChangeLater(before: readonly ShellWord[]): (text: string) => boolean
     (before.length > 0 && PUNCTUATION.test(text)) || (hasShell && /['"\\]/.test(text));
 }
 
-/** The first word that is no flag, of which it is certain what it is. */
+/** The first word that is known not to be a flag. */
 function verbOf(words: readonly ShellWord[]): string {
   return parseFlags(words, flagsOfVerb('')).operands.find(isKnown)?.text.text ?? '';
 }
 
 const isKnown = ({ isCertain }: ShellWord): boolean => isCertain;
 
-/** Of all that is kubectl among the words, the first; none where it is only spoken of. */
+/** The selectors of the first kubectl command. Empty if kubectl is only mentioned. */
 export function commandSelectors(words: readonly ShellWord[]): CommandSelector[] {
   const at = words.findIndex(({ text, isCertain }) => isCertain && PROGRAM.test(text.text));
   const before = words.slice(0, Math.max(0, at));
@@ -157,7 +157,7 @@ const SELECTING: ReadonlyMap<string, Subcommands> = new Map<string, Subcommands>
   ['adm', new Set(['cordon', 'drain', 'node-logs', 'pod-network', 'taint', 'top', 'uncordon'])],
 ]);
 
-/** `operand` is what stands behind the verb, empty for nothing. */
+/** `operand` is the word after the verb, or empty. */
 export function hasSelectorFlag(verb: string, operand: string): boolean {
   const subcommands = SELECTING.get(verb);
   if (subcommands === undefined) return false;
@@ -172,7 +172,7 @@ const USUAL = /\{[\w.:/#%+-]*\}|%(?:\d+\$)?[-#0 +]*\d*[sdvqi]|%\(\w+\)s/;
 
 const TAKES_A_NAME = /(?:^|\/)(?:xargs|parallel)$/;
 
-/** Whether such a text stands among those that the words before the command name. */
+/** Returns a test for the placeholders that the words before the command define. */
 export function placeholderTest(before: readonly ShellWord[]): (text: string) => boolean {
   const taker = before.findIndex(({ text }) => TAKES_A_NAME.test(text.text));
   const options = taker < 0 ? [] : before.slice(taker + 1);

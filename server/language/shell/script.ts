@@ -32,7 +32,7 @@ export function parseScript(text: string): Script {
 /** A list of commands: the whole text, or one within parentheses or backticks. */
 interface Frame {
   readonly closing: ')' | '`' | '';
-  /** Behind the double quote that is open in it. */
+  /** The offset after the open double quote. */
   doubleStart: number | undefined;
   words: ShellWord[];
   word: WordBuilder | undefined;
@@ -59,7 +59,7 @@ class ShellReader {
       else this.plain();
     }
     const isWhole = this.at >= this.text.length;
-    // What was left open at the end is read as far as it goes.
+    // Close everything that is still open at the end.
     while (this.frames.length > 0) this.close();
     this.endDouble(false);
     this.endCommand();
@@ -71,7 +71,7 @@ class ShellReader {
     if (!this.endsWord(character)) this.inWord(character);
   }
 
-  /** What ends a word, or stands between words. */
+  /** Whether the character separates words. */
   private endsWord(character: string): boolean {
     if (' \t\r'.includes(character)) this.end(1);
     else if (character === '\n') this.newLine();
@@ -101,7 +101,7 @@ class ShellReader {
     this.at += found.length;
   }
 
-  /** Braces separate commands only where they stand alone. */
+  /** A brace separates commands only as a word of its own. */
   private isInWord(character: string): boolean {
     if (character !== '{' && character !== '}') return false;
     const next = this.text.charAt(this.at + 1);
@@ -195,7 +195,7 @@ class ShellReader {
     const here = /<<-?\s*(?:'([^'\n]*)'|"([^"\n]*)"|([\w.-]+))/y;
     here.lastIndex = this.at;
     const match = this.text.startsWith('<<<', this.at) ? null : here.exec(this.text);
-    // A number before it names a file descriptor; it is no word of the command.
+    // A number before it is a file descriptor, not an argument.
     this.end(0);
     if (match !== null && character === '<') {
       this.hereEnds.push(match[1] ?? match[2] ?? match[3] ?? '');

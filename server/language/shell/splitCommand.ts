@@ -37,8 +37,8 @@ export interface ShellCommand {
 }
 
 /**
- * Splits the command that starts at this offset; a line goes on behind a backslash at its end. A
- * character that the shell would not leave alone is taken as it is, and told.
+ * Splits the command at this offset, following backslash continuations. Keeps and reports
+ * characters that a shell would interpret.
  */
 export function splitShell(text: string, start: number, limit: number): ShellCommand {
   return new Splitter({ text, limit, isOneLine: true }, start).split();

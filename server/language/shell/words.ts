@@ -12,7 +12,7 @@ import {
   type EncodedByte,
 } from '../text/mappedText';
 
-/** What stands between quotes, which are not part of the span. */
+/** Quoted text. The span excludes the quotes. */
 export interface Quoted {
   readonly span: Span;
   /** Undefined between `$'` and `'`. */
@@ -42,8 +42,8 @@ export function wordPart(word: ShellWord, start: number, end = word.text.text.le
 }
 
 /**
- * How text is written in the place of these characters of the document; undefined where some of them
- * stand in other quotes than the others, and where no offers are written.
+ * The encoding for a replacement of this span. Undefined if it crosses quotes, or if completion is
+ * not supported there.
  */
 export function encodingOf(
   { quoted }: Pick<ShellWord, 'quoted'>,
@@ -87,7 +87,7 @@ export class WordBuilder {
     this.end = end;
   }
 
-  /** What was read last stood in quotes, of which the closing one may be missing. */
+  /** Marks the text just read as quoted. The closing quote may be missing. */
   addQuotes(span: Span, encoding: TextEncoding | undefined, isClosed: boolean): void {
     this.quoted.push({ span, encoding });
     this.end = isClosed ? span.end + 1 : span.end;
@@ -135,7 +135,7 @@ export function readEscape(word: WordBuilder, shell: ShellText, at: number): num
   return at + 2;
 }
 
-/** Only `$`, a backquote, `"` and another one lose their meaning behind a backslash in double quotes. */
+/** In double quotes, a backslash escapes only `$`, a backquote, `"` and a backslash. */
 export function readDoubleEscape(word: WordBuilder, shell: ShellText, at: number): number {
   const next = at + 1 < shell.limit ? shell.text.charAt(at + 1) : '';
   if (next !== '' && '$`"\\'.includes(next)) {
@@ -147,7 +147,7 @@ export function readDoubleEscape(word: WordBuilder, shell: ShellText, at: number
   return joined ?? at + 1;
 }
 
-/** Characters in double quotes that mean themselves; the first one is not looked at. */
+/** Reads literal characters in double quotes. Always takes the first one. */
 export function readDoubleQuotedText(word: WordBuilder, shell: ShellText, at: number): number {
   let end = at + 1;
   while (!isEnd(shell, end) && !'"\\`$'.includes(shell.text.charAt(end))) end++;
@@ -183,8 +183,8 @@ interface Escape {
 }
 
 /**
- * Puts it into the text; returns the offset of the closing quote, or where nothing of it can stand. As
- * in bash, a NUL that is written as an escape ends the text, though not the quotes.
+ * Appends the quoted text and returns the offset where it ends. As in bash, an escaped NUL ends the
+ * text but not the quotes.
  */
 export function readAnsiQuoted(
   builder: MappedTextBuilder,
@@ -247,18 +247,18 @@ function codePointEscape(code: number, end: number): Escape {
 /** The text of a shell, or a part of it. */
 export interface ShellText {
   readonly text: string;
-  /** Nothing at or behind it is read. */
+  /** Reading stops before this offset. */
   readonly limit: number;
   /** Quotes that their line does not close end with it. */
   readonly isOneLine: boolean;
 }
 
-/** Whether nothing of the same quotes can stand there. */
+/** Whether quoted text must end at this offset. */
 export function isEnd({ text, limit, isOneLine }: ShellText, at: number): boolean {
   return at >= limit || (isOneLine && isLineBreak(text.charAt(at)));
 }
 
-/** Behind the line break that a backslash here takes away; undefined where there is none. */
+/** The offset after a backslash and line break; undefined if there is none. */
 export function afterLineContinuation({ text, limit }: ShellText, at: number): number | undefined {
   const next = at + 1;
   if (at >= limit || text.charAt(at) !== '\\') return undefined;
@@ -267,14 +267,14 @@ export function afterLineContinuation({ text, limit }: ShellText, at: number): n
   return Math.min(limit, next + (text.startsWith('\r\n', next) ? 2 : 1));
 }
 
-/** Whether `$'` stands there, which begins quotes with escapes in bash and zsh. */
+/** Whether `$'` starts here: quotes with escapes in bash and zsh. */
 export function isAnsiQuote({ text, limit }: ShellText, at: number): boolean {
   return at + 1 < limit && text.startsWith("$'", at);
 }
 
 /**
- * Whether a shell puts something in the place of the dollar here and what follows. Also where the line
- * goes on right behind it, so that anything may follow.
+ * Whether a shell expands the `$` here. Also true before a line continuation, since anything may
+ * follow.
  */
 export function isExpansion({ text, limit }: ShellText, at: number): boolean {
   const next = at + 1 < limit ? text.charAt(at + 1) : '';

@@ -26,7 +26,7 @@ export interface CompletionItem {
   /** How many objects have it, or what it means; perhaps empty. */
   readonly detail: string;
   readonly edit: Edit;
-  /** What stands in the document when somebody types it: editors compare that with the word there. */
+  /** The text as a user would type it. Editors filter by it. */
   readonly filterText: string;
   /** Offers are in the order of these texts. */
   readonly sortText: string;
@@ -38,9 +38,9 @@ export interface CompletionItems {
   readonly complete: boolean;
 }
 
-/** What is known where a spot is. */
+/** The stored names that completion can offer. */
 export interface StoredNames {
-  /** Of the spot's resource and namespace. */
+  /** The index for the resource and namespace at the cursor. */
   readonly index: LabelIndex | undefined;
   readonly namespaces: readonly string[];
   /** As `PLURAL.GROUP`. */
@@ -51,7 +51,7 @@ export interface StoredNames {
 const MAX_ITEMS = 200;
 /** Values that a person gave before: where there are more, a few offers may be left out. */
 const MAX_EXCLUDED = 1000;
-/** In UTF-16 units. Names and labels are shorter; other texts are no offers. */
+/** In UTF-16 units. Longer texts are not names or labels, and are not offered. */
 const MAX_LENGTH = 1000;
 
 export function completionItems(context: CompletionContext, known: StoredNames): CompletionItems {
@@ -103,7 +103,7 @@ function fixedCandidates(
   }
 }
 
-/** Those that are stored, then those of a fixed list that are not. */
+/** Stored values first, then the other values that Kubernetes defines. */
 function fieldValueCandidates(
   context: CompletionContext,
   index: LabelIndex | undefined,
@@ -186,7 +186,7 @@ export const FIELD_OPERATORS: readonly Candidate[] = [
 /** Goes before all that are alike. */
 const ALIAS_RANK = -1;
 
-/** Those of a short list that fit what was typed, the more alike first, else in their order. */
+/** The candidates that match the typed text, best first. Ties keep their order. */
 export function filterCandidates(
   all: readonly Candidate[],
   typed: string,

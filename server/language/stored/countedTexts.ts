@@ -7,7 +7,7 @@ export interface CountedText {
 }
 
 export interface FoundTexts {
-  /** Those that begin as asked first, then the less alike; among equals the frequent first, then by name. */
+  /** Prefix matches first, then weaker matches. Ties sort by count, then by name. */
   readonly texts: readonly CountedText[];
   /** Whether others fit too, or may: those that begin otherwise are not looked for when there are enough. */
   readonly more: boolean;
@@ -22,7 +22,7 @@ interface Search {
   readonly ranks: Uint32Array;
 }
 
-/** So few are made ready for a search when they are searched: of most labels nobody asks the values. */
+/** Lists up to this size are indexed on their first search, since most are never searched. */
 const SMALL = 1_000;
 
 export class CountedTexts {
@@ -93,7 +93,7 @@ export class CountedTexts {
     return { texts, more };
   }
 
-  /** From the first text with this beginning to behind the last. */
+  /** The range of texts with this prefix. The end is exclusive. */
   private rangeOf(beginning: string): readonly [number, number] {
     if (beginning === '') return [0, this.texts.length];
     const start = this.firstFrom(beginning);
@@ -105,7 +105,7 @@ export class CountedTexts {
     return this.first((each) => each >= text, 0);
   }
 
-  /** The first index from `low` on for which it holds; it holds for all behind that. */
+  /** Binary search for the first index from `low` that passes the test. */
   private first(holds: (text: string) => boolean, low: number): number {
     let high = this.texts.length;
     while (low < high) {

@@ -13,7 +13,7 @@ const SEPARATOR = '\n';
 
 export class FuzzySearch {
   private readonly joined: string;
-  /** Where each text begins, and one behind the last separator. */
+  /** The start of each text, then the offset after the last separator. */
   private readonly starts: Uint32Array;
   private readonly groups: CharacterFilter;
 
@@ -35,7 +35,7 @@ export class FuzzySearch {
     });
   }
 
-  /** Asked of very many texts. */
+  /** Runs for every text, so it must be fast. */
   private matchKind(text: number, codes: Uint16Array): MatchKind | undefined {
     const { joined } = this;
     const start = this.starts[text] ?? 0;
@@ -47,11 +47,11 @@ export class FuzzySearch {
       if (at >= end) return undefined;
       at++;
     }
-    // A place where it stands as it is ends no earlier than its scattered characters do.
+    // A substring match cannot end before the fuzzy match does.
     return this.substringMatchKind(start, at - codes.length, end - codes.length, codes);
   }
 
-  /** The best of the places from `from` to `last` at which it may stand in the text that begins at `start`. */
+  /** The best substring match between `from` and `last`, in the text that begins at `start`. */
   private substringMatchKind(
     start: number,
     from: number,
@@ -72,7 +72,7 @@ export class FuzzySearch {
   }
 }
 
-/** What is neither a digit nor a letter of ASCII, nor beyond it. */
+/** Any ASCII character except letters and digits. */
 function isSeparator(code: number): boolean {
   const isDigit = code >= 0x30 && code <= 0x39;
   const isSmall = code >= 0x61 && code <= 0x7a;

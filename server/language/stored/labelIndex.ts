@@ -15,7 +15,7 @@ import type { Predicate, ObjectAttributes } from '../../store/interfaces';
 import { CountedTexts } from './countedTexts';
 import type { ResourceNoun } from './resourceNoun';
 
-/** What was read. */
+/** How much of the resource was read. */
 export interface Coverage {
   /** Objects that are counted here. */
   readonly objects: number;

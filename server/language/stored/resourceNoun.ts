@@ -8,8 +8,8 @@ export interface ResourceNoun {
 export const OBJECTS: ResourceNoun = { singular: 'object', plural: 'objects' };
 
 /**
- * `Pod` and `Pods`, `NetworkPolicy` and `NetworkPolicies`: the kind in the form of the plural. Where
- * the plural is another word, or the kind is not known, the plural stands for both.
+ * `Pod` and `Pods`, `NetworkPolicy` and `NetworkPolicies`. Uses the plural for both if the kind is
+ * unknown or unrelated to it.
  */
 export function resourceNoun(kind: string, plural: string): ResourceNoun {
   const lower = kind.toLowerCase();

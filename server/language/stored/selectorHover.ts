@@ -45,7 +45,7 @@ function emptyLens(meaning: EmptyMeaning, index: LabelIndex): string | undefined
 
 const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
-/** Objects of the index that the selector selects; undefined where that cannot be told. */
+/** The number of indexed objects that match; undefined if unknown. */
 export function countMatches(selector: SelectorInfo, index: LabelIndex): number | undefined {
   const selections = selectionsOf(selector, index);
   return selections === undefined ? undefined : index.countMatches(selections);
@@ -123,22 +123,22 @@ function similarLabelLines(
   return lines;
 }
 
-/** What an empty selector means where it stands, as one sentence. */
+/** One sentence on what an empty selector means in this field. */
 function emptyWords(meaning: EmptyMeaning, noun: ResourceNoun): string {
   const many = escapeMarkdown(noun.plural);
   switch (meaning) {
     case 'all':
-      return `It is empty, which here selects all ${many}.`;
+      return `Here an empty selector selects all ${many}.`;
     case 'none':
-      return 'It is empty, which here selects nothing.';
+      return 'Here an empty selector selects nothing.';
     case 'own':
-      return 'It is absent, which here selects the namespace that it is in.';
+      return 'Here a missing selector selects the namespace of this object.';
     case 'refused':
-      return 'It is empty, which the API server refuses here.';
+      return 'The API server refuses an empty selector here.';
     case 'filled':
       return 'It is empty, and the API server fills it in here.';
     case 'unknown':
-      return 'It is empty; whether that selects all or nothing is for the resource to say.';
+      return 'An empty selector selects all or nothing, depending on the resource.';
   }
 }
 
@@ -162,7 +162,7 @@ export function requirementInlayHint(
   return shortShare(index.countFieldMatches({ ...asked, field }), index);
 }
 
-/** In bold: Markdown's code marks would show the escapes of what stands between them. */
+/** Bold, because a code span would show Markdown's escapes. */
 const quote = (text: string): string => `**${escapeMarkdown(text)}**`;
 
 function requirementText(
@@ -175,7 +175,7 @@ function requirementText(
       ? describeFieldRequirement(fieldRequirementOf(requirement), quote)
       : describeLabelRequirement(requirement, quote);
   if (index === undefined) return words;
-  // The first line of the hover has the count of a requirement that stands alone.
+  // For a single requirement, the first line of the hover already has the count.
   const isAlone = selector.requirements.length === 1 && countMatches(selector, index) !== undefined;
   const count = isAlone ? undefined : requirementInlayHint(requirement, selector, index);
   const counts = [count, missingLabelText(requirement, index)].filter((each) => each !== undefined);
@@ -206,7 +206,7 @@ function nearText({ part, text, similar }: Misspelling, index: LabelIndex): stri
   return `${what} ${quote(text)}; near it: ${names.join(', ')}`;
 }
 
-/** Undefined where nobody knows how many it selects. */
+/** Undefined if the number of matches is unknown. */
 function selectedText(selector: SelectorInfo, index: LabelIndex | undefined): string | undefined {
   const count = index && countMatches(selector, index);
   return index && count !== undefined ? matchText(count, index) : undefined;
@@ -258,7 +258,7 @@ export function describeFieldRequirement(
 ): string {
   const name = `field ${quote(field)}`;
   if (asked === '') {
-    return operator === '=' ? `${name} is empty or not there` : `${name} is there and not empty`;
+    return operator === '=' ? `${name} is empty or missing` : `${name} is set and not empty`;
   }
   if (operator === '=') return `${name} is ${quote(asked)}`;
   return `${name} is anything but ${quote(asked)}; objects where it is empty match too`;

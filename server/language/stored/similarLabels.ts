@@ -13,7 +13,7 @@ import type { LabelIndex } from './labelIndex';
 export interface Misspelling {
   readonly requirement: SelectorRequirement;
   readonly part: 'key' | 'value';
-  /** As it stands in the document. */
+  /** As written in the document. */
   readonly text: string;
   /** Stored ones that are near, best first; at least one. */
   readonly similar: readonly CountedText[];
@@ -58,12 +58,12 @@ interface Unstored {
   readonly requirement: SelectorRequirement;
   readonly part: 'key' | 'value';
   readonly text: string;
-  /** What could stand there. */
+  /** The stored alternatives. */
   readonly all: CountedTexts;
   readonly place: TextLocation | undefined;
 }
 
-/** Lazily, since most are never looked at. */
+/** Lazy, since callers need only the first few. */
 function* unstored(selector: SelectorInfo, index: LabelIndex): Generator<Unstored> {
   for (const requirement of selector.requirements) {
     const { kind, key, keyLocation } = requirement;
@@ -96,7 +96,7 @@ function* unstoredValues(
 const MOST_SIMILAR = 3;
 /** No valid key is longer: 253 for its prefix, a slash, 63 for its name. */
 const LONGEST = 317;
-/** Those that are compared letter by letter, which is costly. */
+/** Maximum number of edit distances to compute. */
 const MOST_COMPARED = 100;
 
 /** Best first: misspelt names, then the same name under another prefix; without those whatever is alike. */
@@ -148,7 +148,7 @@ function preselect(word: string, texts: readonly string[]): readonly string[] {
   return byDistance.flat().slice(0, MOST_COMPARED);
 }
 
-/** The letters of a word, to tell in little time which texts cannot be near. */
+/** Counts the letters of a word, to rule out distant texts quickly. */
 class LetterCounts {
   /** How often each occurs; some share a place. */
   private readonly counts = new Int16Array(128);
@@ -161,7 +161,7 @@ class LetterCounts {
   least(text: string): number {
     const longest = Math.max(text.length, this.word.length);
     const shortest = Math.min(text.length, this.word.length);
-    // Longer ones are told by their length alone.
+    // Compare longer texts only by length.
     if (longest > LONGEST) return longest - shortest;
     const { counts } = this;
     let shared = 0;

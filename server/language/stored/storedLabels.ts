@@ -2,12 +2,12 @@
 import type { KnownCustomResource } from '../query/options';
 import type { LabelIndex } from './labelIndex';
 
-/** How it stands with one index. */
+/** The state of one index. */
 export type StoredState =
   | { readonly state: 'ready' }
   /** It was asked for and is not there yet. */
   | { readonly state: 'reading' }
-  /** Nobody has asked. */
+  /** Not requested yet. */
   | { readonly state: 'idle' }
   /** It could not be read, and is not tried again for a while. */
   | { readonly state: 'failed'; readonly sentence: string }
@@ -22,8 +22,8 @@ export interface DocumentVersion {
 
 export interface StoredLabels {
   /**
-   * What is there now, perhaps older than it should be; nothing is read for it. `resource` as kubectl
-   * names it; no namespace means all of them.
+   * Returns the cached state, even if stale, and reads nothing. `resource` is kubectl's name; no
+   * namespace means all.
    */
   index(resource: string, namespace: string | undefined): LabelIndex | undefined;
   /**
@@ -37,9 +37,8 @@ export interface StoredLabels {
     document: DocumentVersion,
   ): LabelIndex | undefined;
   /**
-   * The index that there is, a newer one being read behind it when it is too old; else the one that is
-   * there within `withinMs`. When the signal aborts, and nobody else wants it, reading ends. Never
-   * rejects.
+   * Returns the cached index, and refreshes it in the background if it is stale. Without one, waits
+   * up to `withinMs`. Reading stops when all callers have aborted. Never rejects.
    */
   whenReady(
     resource: string,
@@ -47,7 +46,7 @@ export interface StoredLabels {
     signal: AbortSignal,
     withinMs: number,
   ): Promise<LabelIndex | undefined>;
-  /** The document is no longer open. */
+  /** Call it when a document is closed. */
   forget(uri: string): void;
   state(resource: string, namespace: string | undefined): StoredState;
   /** Names of the namespaces, at most 2,000; undefined where they are not known. As `whenReady`. */

@@ -2,10 +2,9 @@
 import { shellWord } from '../../common/shellWord';
 
 /**
- * As it is; as a YAML scalar of its own, quoted where it would else be no string; between single or
- * double quotes of YAML that stand there already; percent-encoded; between a shell's single or double
- * quotes, or as a word of it; as a name, value or operator within a text that cannot hold any other
- * character for sure, as a plain scalar of YAML.
+ * How to escape inserted text: not at all; as a whole YAML scalar; inside YAML quotes; for a URL;
+ * inside shell quotes or as a shell word; or as a word in a plain scalar, which allows no special
+ * characters.
  */
 export type TextEncoding =
   | 'plain'
@@ -18,7 +17,7 @@ export type TextEncoding =
   | 'shell'
   | 'word';
 
-/** Undefined where the text cannot stand there in one line. */
+/** Undefined if the encoding cannot represent the text on one line. */
 export function encodeText(text: string, encoding: TextEncoding): string | undefined {
   return /[\r\n]/.test(text) ? undefined : ENCODERS[encoding](text);
 }
@@ -38,7 +37,7 @@ const ENCODERS: Readonly<Record<TextEncoding, (text: string) => string | undefin
 /** A name or value, an operator, or nothing. */
 const SAFE_WORD = /^(?:[\w./-]+(?::+[\w./-]+)*|[=!]+|[<>])?$/;
 
-/** Letters first, nothing that YAML gives a meaning, and none of the words that are no strings. */
+/** Whether YAML reads the text as the same string without quotes. */
 function isPlainYaml(text: string): boolean {
   return (
     /^[A-Za-z_/][\w./-]*$/.test(text) && !/^(?:y|n|yes|no|on|off|true|false|null)$/i.test(text)

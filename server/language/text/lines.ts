@@ -5,11 +5,11 @@ export interface Line {
   readonly start: number;
   /** Before what ends it. */
   readonly end: number;
-  /** Where the next one starts; the length of the text behind the last. */
+  /** The start of the next line, or the length of the text. */
   readonly next: number;
 }
 
-/** The line that starts at this offset; nothing at or behind `limit` is looked at. */
+/** The line that starts at this offset, cut at `limit`. */
 export function lineAt(text: string, start: number, limit: number): Line {
   const ending = /\r\n?|\n/g;
   ending.lastIndex = start;
@@ -37,7 +37,7 @@ export function skipBlanks(text: string, at: number, limit: number): number {
   return end;
 }
 
-/** The end of what stands between two offsets, without blanks behind it. */
+/** The end of a range without its trailing spaces. */
 export function trimEnd(text: string, start: number, end: number): number {
   let last = end;
   while (last > start && isBlank(text.charAt(last - 1))) last--;

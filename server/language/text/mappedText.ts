@@ -12,7 +12,7 @@ export interface MappedText {
   readonly encoding: TextEncoding | undefined;
 }
 
-/** Text that stands in the document as it is, from `offset` on. */
+/** Text that appears unchanged in the document at `offset`. */
 export function verbatimText(
   text: string,
   offset: number,
@@ -22,12 +22,12 @@ export function verbatimText(
   return { text, encoding, toDocument };
 }
 
-/** Text of which no part can be placed: all of it stands for each. */
+/** Text whose every part maps to the whole span. */
 export function unmappedText(text: string, whole: Span): MappedText {
   return { text, encoding: undefined, toDocument: () => whole };
 }
 
-/** Gathers a text and where its characters stand, in order. */
+/** Builds a text along with the document offsets of its characters. */
 export class MappedTextBuilder {
   private readonly parts: string[] = [];
   private readonly starts: number[] = [];
@@ -62,7 +62,7 @@ export class MappedTextBuilder {
   }
 }
 
-/** The text from `start` to `end`. An empty place at its end stands behind its last character. */
+/** An empty span at the end of the slice maps to just after its last character. */
 export function sliceText(
   mapped: MappedText,
   start: number,
@@ -89,7 +89,7 @@ export function wordEncoding({ encoding }: MappedText): TextEncoding | undefined
   return encoding === 'yaml' ? 'word' : encoding;
 }
 
-/** The offset in the text that stands at this one of the document, or the next that does. */
+/** Maps a document offset to the text, rounding up. */
 export function offsetInText(mapped: MappedText, offset: number): number {
   let low = 0;
   let high = mapped.text.length;
@@ -165,8 +165,8 @@ export function applyEdits(text: string, edits: readonly Edit[]): string {
 }
 
 /**
- * The same edits of the document; undefined where they cannot be written there. A plain scalar of YAML
- * is written anew as a whole, since what it may hold depends on all of it.
+ * Maps edits to the document; undefined if that is impossible. Rewrites a plain YAML scalar as a
+ * whole, because it may now need quotes.
  */
 export function editsInDocument(mapped: MappedText, edits: readonly Edit[]): Edit[] | undefined {
   const { text, encoding, toDocument } = mapped;

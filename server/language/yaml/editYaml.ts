@@ -26,7 +26,7 @@ function nextLineStart(text: string, offset: number): number {
   return end < 0 ? text.length : end + 1;
 }
 
-/** What stands on the line of an offset before and behind it. */
+/** The text of a line before and after an offset. */
 export function splitLineAt(
   text: string,
   offset: number,
@@ -44,7 +44,7 @@ export function removeListItem(text: string, { start, end }: Span): Edit | undef
   return dash === undefined ? undefined : removeLines(text, dash, end);
 }
 
-/** What stands between a dash and its item; more was written by no person. */
+/** Maximum distance between a dash and its item. */
 const MAX_DASH_DISTANCE = 200;
 
 /** The dash of the item that begins there, on the same line. */
@@ -53,7 +53,7 @@ export function findDash(text: string, start: number): number | undefined {
   return before === null ? undefined : start - before[0].length;
 }
 
-/** Takes lines away; undefined where something else than a comment stands on them too. */
+/** Removes whole lines. Undefined if they hold anything else, apart from comments. */
 export function removeLines(text: string, start: number, end: number): Edit | undefined {
   const from = lineStart(text, start);
   const to = nextLineStart(text, end);
@@ -76,12 +76,11 @@ export interface Removal {
   readonly comment: string;
 }
 
-/** Nothing refers to it, and nothing tells its type. */
 export function hasNoAnchorOrTag(node: YamlNode | undefined): boolean {
   return node !== undefined && node.anchor === undefined && node.tag === undefined;
 }
 
-/** Whether a comment, an anchor, an alias or a tag may stand there. No label holds such characters. */
+/** Whether the span may hold a comment, anchor, alias or tag. Labels have none of their characters. */
 export function hasSpecialSyntax(tree: YamlTree, { start, end }: Span): boolean {
   return /[#&*!]/.test(tree.text.slice(start, end));
 }
@@ -93,7 +92,10 @@ export function itemSpan(part: unknown): Span | undefined {
   return key && { start: key.start, end: Math.max(key.end, value?.end ?? 0) };
 }
 
-/** Undefined for the only part, where something else stands on its lines, and where more would be lost. */
+/**
+ * Undefined if it is the only item, shares its lines, or cannot be removed without losing other
+ * text.
+ */
 export function removeItem(
   tree: YamlTree,
   { node }: YamlValue,
@@ -118,7 +120,7 @@ function removeBlockItem(tree: YamlTree, node: YamlNode, span: Span): Removal | 
   return { edit, comment: splitLineAt(tree.text, span.end).behind.trim() };
 }
 
-/** Before what is there already; undefined where that is no plain beginning of a line. */
+/** Inserts before the first item. Undefined if that does not start its line. */
 export function insertFirst(
   tree: YamlTree,
   { node, span }: YamlValue,
@@ -164,7 +166,7 @@ export interface NewLabel {
   readonly value: string;
 }
 
-/** The same for what a key of a map holds; below a key that has nothing behind its colon too. */
+/** Inserts into the value of a key, which may be empty. */
 export function insertBelow(
   tree: YamlTree,
   entry: YamlEntry,
@@ -191,8 +193,8 @@ function labelLines(below: readonly string[], labels: readonly NewLabel[]): stri
 }
 
 /**
- * Labels below these keys, put before what the map holds already, in its style. Undefined where the map
- * does not stand in this place itself, is empty in block style, or where a text has no form on one line.
+ * Inserts labels under these keys at the start of a map, in its style. Undefined if the map is
+ * aliased or an empty block, or if a text needs several lines.
  */
 export function insertEntry(
   tree: YamlTree,

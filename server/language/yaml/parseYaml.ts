@@ -37,7 +37,7 @@ export function parseYaml(text: string, checkpoint?: ThrowIfCancelled): YamlTree
   }
 }
 
-/** The same for who need not know why. */
+/** Like `parseYaml`, but returns undefined on failure. */
 export function tryParseYaml(text: string, checkpoint?: ThrowIfCancelled): YamlTree[] | undefined {
   const trees = parseYaml(text, checkpoint);
   return typeof trees === 'string' ? undefined : trees;
@@ -95,7 +95,7 @@ function firstFault(
 /** Lexemes between two checkpoints. */
 const LEXEMES_PER_CHECK = 1_000;
 
-/** Of a document; the parser takes about half a kilobyte for each. */
+/** Limit for one document. The parser needs about 500 bytes for each lexeme. */
 export const MAX_LEXEMES = 1_000_000;
 
 class TooManyLexemesError extends Error {
@@ -118,7 +118,7 @@ function isTooDeep({ errors }: Document.Parsed): boolean {
   return errors.some(({ code }) => code === 'RESOURCE_EXHAUSTION');
 }
 
-/** Faults after which the rest still stands where it seems to stand. */
+/** Errors that do not change the structure of the rest. */
 const HARMLESS_ERRORS: ReadonlySet<YAMLError['code']> = new Set([
   'BAD_ALIAS',
   'BAD_DIRECTIVE',
@@ -127,12 +127,12 @@ const HARMLESS_ERRORS: ReadonlySet<YAMLError['code']> = new Set([
   'TAG_RESOLVE_FAILED',
 ]);
 
-/** Those behind which the rest may mean something else. */
+/** Errors that may change the structure of the rest. */
 function syntaxErrors({ errors }: Document.Parsed): YAMLError[] {
   return errors.filter((error) => !HARMLESS_ERRORS.has(error.code) && !isMissingColon(error));
 }
 
-/** A quote that is never closed is missed behind the text that it spoils, which is not sound either. */
+/** The parser reports an unclosed quote after its text, which is invalid too. */
 function errorStart(error: YAMLError): number {
   return isMissingQuote(error) ? error.pos[0] - 1 : error.pos[0];
 }
@@ -149,7 +149,7 @@ function isMissingColon({ code, message }: YAMLError): boolean {
 /** Go's library refuses a text with one of these, so Kubernetes never reads it. */
 const CONTROL_CHARACTERS = new RegExp(String.raw`[\0-\x08\x0b\x0c\x0e-\x1f]`);
 
-/** Where the first one stands; negative in a text without, as any is that was not opened by mistake. */
+/** The offset of the first control character, or -1. */
 export function findControlCharacter(text: string): number {
   return text.search(CONTROL_CHARACTERS);
 }

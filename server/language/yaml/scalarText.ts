@@ -5,9 +5,8 @@ import type { TextEncoding } from '../text/encodeText';
 import { unmappedText, verbatimText, type MappedText, MappedTextBuilder } from '../text/mappedText';
 
 /**
- * `document` is the text that was parsed, templates masked; `value` is what the scalar was read as, of
- * a number or truth value its text. Where the places cannot be told, which no sound YAML brings about,
- * the whole scalar stands for each.
+ * `document` is the parsed text with templates masked, and `value` is the scalar as a string. If
+ * broken YAML prevents an exact mapping, every part maps to the whole scalar.
  */
 export function mapScalarText(
   { range, type }: Scalar,
@@ -57,7 +56,7 @@ const ORDINARY: Readonly<Record<FlowType, RegExp>> = {
   QUOTE_DOUBLE: /[^ \t\r\n\\]+/y,
 };
 
-/** `written` with its quotes, which stands at `base` of the document. */
+/** `written` includes the quotes and starts at document offset `base`. */
 export function mapFlowScalar(written: string, base: number, type: FlowType): MappedText {
   return new FlowReader(written, base, type).read();
 }
@@ -173,7 +172,7 @@ function character(hex: string): string | undefined {
 // Literal and folded block scalars.
 
 interface Line {
-  /** Offset in what is written, behind the indentation that is taken off. */
+  /** The offset in the source, after the indentation. */
   readonly start: number;
   readonly text: string;
   /** Characters of the line's end. */
@@ -181,8 +180,8 @@ interface Line {
 }
 
 /**
- * `written` begins with the scalar's header and stands at `base` of the document; `value` is what the
- * parser made of it. Line ends that the header takes away are left out as there.
+ * `written` includes the header and starts at document offset `base`. `value` is the parsed string.
+ * Chomped line breaks are left out.
  */
 export function mapBlockScalar(
   written: string,

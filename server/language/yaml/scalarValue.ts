@@ -14,7 +14,7 @@ export type ScalarValue =
   /** The library refuses the whole document, or what it makes of it is not text. */
   | { readonly as: 'unknown' };
 
-/** A scalar as it stands in a document. */
+/** A scalar as written in a document. */
 export interface WrittenScalar {
   /** Without quotes and escapes. */
   readonly text: string;
@@ -89,7 +89,7 @@ export function parsePlainScalar(text: string): ScalarValue {
   return parseInteger(digits) ?? parseFloatNumber(digits) ?? { as: 'string', text };
 }
 
-/** Go's own grammar of floats applies here, which lets underscores stand between digits. */
+/** Follows Go's float syntax, which allows underscores between digits. */
 function parseFraction(text: string): ScalarValue | undefined {
   if (!/^\.\d+(?:_\d+)*(?:[eE][-+]?\d+(?:_\d+)*)?$/.test(text)) return undefined;
   return finiteNumber(text.replaceAll('_', ''));
@@ -155,7 +155,7 @@ export function toJson(read: ScalarValue): string | undefined {
 
 /** The text that a key of a map becomes; undefined where the library refuses it. */
 export function mapKeyText(read: ScalarValue): string | undefined {
-  // An unsigned number is no key there.
+  // Upstream does not accept an unsigned integer as a key.
   if (read.as === 'int' && read.value > MAX_INT64) return undefined;
   const text = toText(read);
   return read.as === 'float' ? (SPECIAL_KEYS.get(text ?? '') ?? text) : text;

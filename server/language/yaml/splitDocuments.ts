@@ -12,8 +12,8 @@ export interface YamlDocument {
 type HiddenSpans = readonly Span[];
 
 /**
- * Cuts before each line that begins a document and behind each that ends one. Both stand at the
- * first column, where no content of a document may stand that looks like them.
+ * Splits before each `---` line and after each `...` line. YAML forbids content that looks like
+ * them in the first column.
  */
 export function* splitYamlDocuments(
   text: string,
@@ -24,15 +24,15 @@ export function* splitYamlDocuments(
   for (let from = 0; from < text.length;) {
     const begin = begins.next(from + 1);
     const end = ends.next(from);
-    const cut = end < begin ? behindLine(text, end) : begin;
+    const cut = end < begin ? nextLineStart(text, end) : begin;
     yield* splitJsonValues({ start: from, text: text.slice(from, cut) });
     from = cut;
   }
 }
 
 /**
- * The chunk that an offset lies in, at a border the one that begins there; no other is looked at.
- * Undefined where it begins further away than `reach`.
+ * The document at an offset; at a boundary, the later one. Undefined if it starts more than `reach`
+ * away.
  */
 export function yamlDocumentAt(
   text: string,
@@ -45,7 +45,7 @@ export function yamlDocumentAt(
   const start = documentStart(text, at, at - reach, hidden);
   if (start === undefined) return undefined;
   const begin = new MarkerFinder(text, '---', hidden).next(at + 1);
-  const end = behindLine(text, new MarkerFinder(text, '...', hidden).next(lineStart(text, at)));
+  const end = nextLineStart(text, new MarkerFinder(text, '...', hidden).next(lineStart(text, at)));
   const document = { start, text: text.slice(start, Math.min(begin, end)) };
   return splitJsonValues(document).findLast((each) => each.start <= at);
 }
@@ -73,7 +73,7 @@ function jsonObjectStarts(text: string): number[] {
   return starts;
 }
 
-/** Blanks between two objects; nobody writes more. */
+/** Maximum whitespace between two JSON objects. */
 const MAX_JSON_GAP = 1_000;
 
 /** The last cut at or before an offset; undefined where that is before `least`. */
@@ -107,7 +107,7 @@ class MarkerFinder {
     private readonly hidden: HiddenSpans,
   ) {}
 
-  /** Where the first one at or behind an offset begins; the length of the text where none does. */
+  /** The first marker at or after an offset, or the length of the text. */
   next(offset: number): number {
     if (this.at < offset) this.at = this.search(offset);
     return this.at;
@@ -140,8 +140,7 @@ function lineStart(text: string, offset: number): number {
   return offset === 0 ? 0 : text.lastIndexOf('\n', offset - 1) + 1;
 }
 
-/** Behind the line's end. */
-function behindLine(text: string, offset: number): number {
+function nextLineStart(text: string, offset: number): number {
   const end = text.indexOf('\n', offset);
   return end < 0 ? text.length : end + 1;
 }

@@ -215,7 +215,7 @@ export function joinUnindentedLines(
   return changed === text ? undefined : changed;
 }
 
-/** What stands before a quoted text, list or map on its line. */
+/** Matches a line up to its quoted string, list or map. */
 const FLOW_VALUE = /^([ \t]*)(?:-[ \t]+)*(?:[^\s#-][^\n]*?:[ \t]+)?(?=["'[{])/gm;
 
 /** Whether a line after the first is indented no more than its key. */

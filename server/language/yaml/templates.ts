@@ -8,7 +8,7 @@ import type { Span } from '../../kube/selectors';
 export interface MaskedText {
   /** As long as the text, with templates as blanks or letters. */
   readonly text: string;
-  /** Where they stand, in order. */
+  /** The spans of the templates, in order. */
   readonly templates: readonly Span[];
 }
 
@@ -36,10 +36,7 @@ export function normalizeLineBreaks(text: string): string {
   return /\r(?!\n)/.test(text) ? text.replace(/\r(?!\n)/g, '\n') : text;
 }
 
-/**
- * Those over several lines that hold no other one, as comments of Go's templates may: in them a line
- * that looks like the marker of a document is none.
- */
+/** Finds templates that span several lines. A `---` inside one does not start a document. */
 export function multilineTemplates(text: string): Span[] {
   if (!/\{[{%]|<%/.test(text) || !/^(?:---|\.\.\.)/m.test(text)) return [];
   return findTemplates(text).filter(({ start, end }) => {
@@ -70,7 +67,7 @@ export function maskTemplates(text: string): MaskedText {
   return { text: parts.join('') + written.slice(at), templates };
 }
 
-/** Whether it writes nothing itself behind a key: `ports:{{ range .Values.ports }}`. */
+/** Whether the template is a control action right after a key: `ports:{{ range .Values.ports }}`. */
 function isControl(text: string, start: number, template: string): boolean {
   return text.charAt(start - 1) === ':' && /^\{\{-?\s*(?:range|if|with)\b/.test(template);
 }
@@ -120,7 +117,7 @@ class ClosingFinder {
     const closing = CLOSINGS.get(opening) ?? '}}';
     const first = this.first(closing, inside);
     if (first < 0 || first - inside > MAX_TEMPLATE_LENGTH) return this.lineEnd(inside);
-    const end = opening === '{{' ? this.behindStrings(inside, first) : first;
+    const end = opening === '{{' ? this.closingOutsideStrings(inside, first) : first;
     const isTriple = opening === '{{' && this.text.charAt(inside) === '{';
     return end + closing.length + (isTriple && this.text.startsWith('}}}', end) ? 1 : 0);
   }
@@ -134,7 +131,7 @@ class ClosingFinder {
   }
 
   /** A closing in a string or comment of the template is none; `first` where that leads nowhere. */
-  private behindStrings(inside: number, first: number): number {
+  private closingOutsideStrings(inside: number, first: number): number {
     const { text } = this;
     const limit = Math.min(text.length, first + 2_000);
     let at = inside;
@@ -147,18 +144,18 @@ class ClosingFinder {
     return first;
   }
 
-  /** Behind the string, comment or character at this place; negative where it has no end before the limit. */
+  /** Skips a string, comment or character. Returns -1 if it does not end before `limit`. */
   private skip(at: number, limit: number): number {
     const { text } = this;
     const character = text.charAt(at);
     if (character === '"' || character === "'") return this.quoteEnd(at, character, limit);
-    if (character === '`') return this.endBehind('`', at + 1, limit);
+    if (character === '`') return this.offsetAfter('`', at + 1, limit);
     if (character === '/' && text.charAt(at + 1) === '*')
-      return this.endBehind('*/', at + 2, limit);
+      return this.offsetAfter('*/', at + 2, limit);
     return at + 1;
   }
 
-  private endBehind(closing: string, from: number, limit: number): number {
+  private offsetAfter(closing: string, from: number, limit: number): number {
     const end = this.text.slice(from, limit).indexOf(closing);
     return end < 0 ? -1 : from + end + closing.length;
   }
@@ -194,7 +191,7 @@ function groupByLine(text: string, templates: readonly Template[]): Template[][]
   return groups;
 }
 
-/** Nothing but blanks and a comment stands on their lines beside them. */
+/** Whether the templates share their lines only with spaces and a comment. */
 function isAloneOnLine(text: string, group: readonly Span[]): boolean {
   let at = text.lastIndexOf('\n', (group[0]?.start ?? 0) - 1) + 1;
   for (const { start, end } of group) {
@@ -234,14 +231,14 @@ export function hasPlaceholder(text: string): boolean {
 // Comments that ytt takes for code: `labels: #@ labels()`, `#@overlay/match missing_ok=True`.
 
 export interface YttCode extends Span {
-  /** Nothing stands in its place. */
+  /** It produces no output. */
   readonly isComment?: boolean | undefined;
 }
 
-/** What may stand before a comment in its line; longer ones are looked at no further. */
+/** How far to search back from a comment for the start of its line. */
 const LONGEST_LINE_START = 1_000;
 
-/** In order. One that writes a value begins where another value stands already, which it replaces. */
+/** Sorted by position. Code that replaces a value starts at that value. */
 export function findYttCode(text: string): YttCode[] {
   const found: YttCode[] = [];
   for (let at = text.indexOf('#@'); at >= 0;) {
@@ -254,7 +251,7 @@ export function findYttCode(text: string): YttCode[] {
   return found;
 }
 
-/** Undefined for what is no comment. */
+/** Undefined if the offset is not at a comment. */
 function yttCodeAt(text: string, at: number, end: number): YttCode | undefined {
   if (at > 0 && !' \t\n\ufeff'.includes(text.charAt(at - 1))) return undefined;
   const before = text.slice(Math.max(0, at - LONGEST_LINE_START), at).replace(/^[^]*\n/, '');

@@ -20,27 +20,23 @@ import { overlapsAny, type MaskedText } from './templates';
 
 export type YamlNode = Scalar | YAMLMap | YAMLSeq;
 
-/** A value where it stands. */
 export interface YamlValue {
   /** Aliases are followed; undefined where there is nothing to be read. */
   readonly node: YamlNode | undefined;
   /** Its own characters, those of the alias that leads to it, or none where it is missing. */
   readonly span: Span;
-  /**
-   * All that may belong to it: from its key, or its beginning in a list, to what comes next. Of an
-   * aliased value, where that value stands.
-   */
+  /** From the key or list item up to the next one. For an alias, the span of the anchored value. */
   readonly region: Span;
-  /** It stands in this place itself and may be edited here. */
+  /** False if the value comes from an alias or a merge. */
   readonly isEditable: boolean;
-  /** A template stands beside it, so that others may be written in its place. */
+  /** The region has a template, which may add or replace values. */
   readonly isBesideTemplate: boolean;
 }
 
 export interface YamlEntry extends YamlValue {
   readonly key: Scalar;
   readonly keySpan: Span;
-  /** No colon stands behind the key, which may be half typed. */
+  /** The key has no colon, and may be half typed. */
   readonly isMissingColon: boolean;
 }
 
@@ -65,7 +61,7 @@ export interface SyntaxState {
 export class YamlTree {
   private aliased = 0;
   private readonly anchors: Anchors;
-  /** Of maps that were asked about, since some are asked about for each of very many findings. */
+  /** Caches `isUnfinished`, which may run once for each diagnostic. */
   private readonly unfinishedMaps = new WeakMap<YAMLMap, boolean>();
 
   constructor(
@@ -76,7 +72,7 @@ export class YamlTree {
     this.anchors = new Anchors(content);
   }
 
-  /** Where the first syntax error stands: what follows may belong elsewhere. */
+  /** The offset of the first syntax error. The structure after it is unreliable. */
   get validUntil(): number {
     return this.syntax.validUntil;
   }
@@ -108,7 +104,7 @@ export class YamlTree {
     return Math.min(this.aliased, MAX_ALIASED_VALUES);
   }
 
-  /** What was parsed: templates are masked in it. */
+  /** The parsed text, with templates masked. */
   get text(): string {
     return this.masked.text;
   }
@@ -119,7 +115,7 @@ export class YamlTree {
     return first > 0 && this.text.charAt(first - 1) === '\r' ? '\r\n' : '\n';
   }
 
-  /** All of it stands between braces or brackets, as JSON has it. */
+  /** Whether the document starts with a brace or bracket. */
   get isJson(): boolean {
     return /^[\s\ufeff]*[[{]/.test(this.text);
   }
@@ -137,12 +133,12 @@ export class YamlTree {
     return mapScalarText(node, this.text, node.value);
   }
 
-  /** The value is all that stands there, and stands where it seems to. */
+  /** Whether no template, syntax error or half-typed key can change the value. */
   isCertain({ node, region, isBesideTemplate }: YamlValue): boolean {
     return !isBesideTemplate && region.end <= this.validUntil && !this.isUnfinished(node);
   }
 
-  /** What is being typed in a map may become anything, and a merge of what is not there may be. */
+  /** Whether a map has a half-typed key or merges an unknown alias. */
   private isUnfinished(node: YamlNode | undefined): boolean {
     if (!isMap(node)) return false;
     const isOpen = (pair: Pair): boolean => isHalfTyped(pair) || this.mergesUnknownAlias(pair);
@@ -157,9 +153,8 @@ export class YamlTree {
   }
 
   /**
-   * What a map holds, merged maps included, in the order in which Kubernetes' library takes them: of
-   * equal keys the last one counts. Pairs whose key is no scalar are left out. With `isWanted`, only
-   * pairs whose key, as it is written, it accepts.
+   * The entries of a map and its merged maps, ordered so that the last of duplicate keys wins, as
+   * in Kubernetes. Skips keys that are not scalars or that `isWanted` rejects.
    */
   entries(value: YamlValue, isWanted?: (key: unknown) => boolean): YamlEntry[] {
     const out: YamlEntry[] = [];
@@ -271,7 +266,7 @@ function createEntry(
   return { node, span, region, isEditable, isBesideTemplate, key, keySpan, isMissingColon };
 }
 
-/** A key without a colon; the parser puts an empty scalar behind one that has it. */
+/** A key with a colon has at least an empty scalar as its value. */
 function isHalfTyped({ value }: Pair): boolean {
   return value === null || value === undefined;
 }
@@ -306,7 +301,7 @@ function nodeStart(node: unknown): number | undefined {
   return nodeRange(node)?.[0];
 }
 
-/** Of a key that is written `<<`. Upstream: `isMerge` of `go.yaml.in/yaml/v2`. */
+/** Whether a `<<` key merges. Upstream: `isMerge` of `go.yaml.in/yaml/v2`. */
 function isMerge(key: Scalar): boolean {
   return key.tag === undefined ? key.type === 'PLAIN' : key.tag === 'tag:yaml.org,2002:merge';
 }
@@ -338,8 +333,8 @@ export class Anchors {
   constructor(private readonly content: unknown) {}
 
   /**
-   * What an alias stands for: the last anchor of that name before it. One step; the caller has to
-   * bound how often it follows, since a value may hold an alias of itself.
+   * Returns the last anchor of this name before the alias. Follows one step only: callers must
+   * guard against cycles.
    */
   resolve(alias: Alias): unknown {
     this.byName ??= findAnchors(this.content);
@@ -367,7 +362,7 @@ function lastAnchorBefore(known: readonly Anchored[], offset: number): Anchored 
   return known[low - 1];
 }
 
-/** In the order in which they stand. */
+/** In document order. */
 function findAnchors(content: unknown): Map<string, Anchored[]> {
   const found = new Map<string, Anchored[]>();
   for (const node of allNodes(content)) addAnchor(node, found);

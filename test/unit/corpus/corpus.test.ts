@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import explainedReports from '../../corpus/explained.json';
 import { judge, type Explained } from '../../corpus/explained';
-import { goOver } from '../../corpus/goOver';
+import { lintModule } from '../../corpus/lintModule';
 import { yamlFilesOf } from '../../corpus/moduleFiles';
 import leftOut from '../../corpus/leftOut.json';
 import { pinnedModules } from '../../corpus/modules.mjs';
@@ -38,7 +38,7 @@ describe('the files of a module', () => {
   it('are counted and looked at', () => {
     put('a/one.yaml', `# nothing\n---\n${WRONG}---\n# nothing\n---\nlabelSelector: a=b\n`);
     put('two.yml', 'fieldSelector: a=b,c\n');
-    const { files, documents, selectors, reports } = goOver(folder);
+    const { files, documents, selectors, reports } = lintModule(folder);
     expect({ files, documents, selectors }).toEqual({ files: 2, documents: 3, selectors: 2 });
     expect(reports.map(({ file, code, start }) => [file, code, start.line])).toEqual([
       ['a/one.yaml', 'label-value', 6],
@@ -54,7 +54,7 @@ describe('a report', () => {
   };
   const judged = (explained: readonly Explained[], modules = ['m']) => {
     put('a.yaml', WRONG);
-    const reports = goOver(folder).reports.map((report) => ({ module: 'm', report }));
+    const reports = lintModule(folder).reports.map((report) => ({ module: 'm', report }));
     const { true: known, unexplained, missing } = judge(reports, explained, modules);
     return [known.length, unexplained.length, missing.length];
   };

@@ -40,7 +40,7 @@ it('a program that is missing, throws or leaves is a fault, which says so', asyn
   const thrown = await endOf(program('throws.js', 'throw new Error("out of order");'));
   expect(thrown.fault).toMatch(/Error: out of order/);
   const left = await endOf(program('leaves.js', 'process.exit(3);'));
-  expect(left.fault).toBe('The thread that looks at documents ended: exit code 3');
+  expect(left.fault).toBe('The analysis thread ended: exit code 3');
 });
 
 it('a thread that is ended from outside tells of no end, and what it answers is passed on', async () => {

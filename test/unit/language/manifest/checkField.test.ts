@@ -372,7 +372,7 @@ describe('a selector of nodes', () => {
       [
         'contradiction',
         'x1',
-        'This selector matches nothing: for "a" the value is no whole number.',
+        'This selector matches nothing: for "a" the value is not a whole number.',
       ],
     ]);
   });

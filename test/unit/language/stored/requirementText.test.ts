@@ -35,8 +35,8 @@ it.each([
 it.each([
   ['a=b', 'field "a" is "b"'],
   ['a!=b', 'field "a" is anything but "b"; objects where it is empty match too'],
-  ['a=', 'field "a" is empty or not there'],
-  ['a!=', 'field "a" is there and not empty'],
+  ['a=', 'field "a" is empty or missing'],
+  ['a!=', 'field "a" is set and not empty'],
 ])('says of the field requirement %j: %s', (text, words) => {
   const { requirements } = parseFieldSelector(text);
   expect(requirements.map((each) => describeFieldRequirement(each, quote))).toEqual([words]);

@@ -158,10 +158,10 @@ describe('a hover', () => {
   });
 
   it.each([
-    ['all', 'Selects Pods. It is empty, which here selects all Pods.'],
-    ['none', 'Selects Pods. It is empty, which here selects nothing.'],
-    ['own', 'Selects Pods. It is absent, which here selects the namespace that it is in.'],
-    ['refused', 'Selects Pods. It is empty, which the API server refuses here.'],
+    ['all', 'Selects Pods. Here an empty selector selects all Pods.'],
+    ['none', 'Selects Pods. Here an empty selector selects nothing.'],
+    ['own', 'Selects Pods. Here a missing selector selects the namespace of this object.'],
+    ['refused', 'Selects Pods. The API server refuses an empty selector here.'],
     ['filled', 'Selects Pods. It is empty, and the API server fills it in here.'],
   ] as const)('says what an empty selector means: %s', (meaning, text) => {
     expect(read(selectorHover(site('', [], { emptyMeaning: meaning }), index))).toBe(text);

@@ -1,7 +1,7 @@
 /** All YAML files of a module, looked at as `etcd-list lint` looks at them. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { placedFindings, type PlacedFinding } from '../../server/cli/lint/report';
+import { placedDiagnostics, type PlacedDiagnostic } from '../../server/cli/lint/report';
 import { EMPTY_ANALYSIS } from '../../server/language/model';
 import { openDocument } from '../../server/language/openDocument';
 import { splitYamlDocuments } from '../../server/language/yaml/splitDocuments';
@@ -15,13 +15,13 @@ export interface ModuleFigures {
   /** Of the analysis alone: reading the files is not counted. */
   readonly milliseconds: number;
   /** Their `file` is the path within the module. */
-  readonly reports: readonly PlacedFinding[];
+  readonly reports: readonly PlacedDiagnostic[];
 }
 
-export function goOver(folder: string): ModuleFigures {
+export function lintModule(folder: string): ModuleFigures {
   let [documents, selectors, milliseconds] = [0, 0, 0];
   const files = yamlFilesOf(folder);
-  const reports: PlacedFinding[] = [];
+  const reports: PlacedDiagnostic[] = [];
   for (const name of files) {
     const text = readFileSync(join(folder, name), 'utf8');
     const start = performance.now();
@@ -29,7 +29,7 @@ export function goOver(folder: string): ModuleFigures {
     milliseconds += performance.now() - start;
     selectors += looked;
     documents += documentsOf(text);
-    reports.push(...placedFindings({ name, text, findings: diagnostics }, 'hint'));
+    reports.push(...placedDiagnostics({ name, text, findings: diagnostics }, 'hint'));
   }
   return { files: files.length, documents, selectors, milliseconds, reports };
 }
