@@ -90,7 +90,7 @@ export class DocumentWorker {
   private workspaceResources: readonly KnownCustomResource[] = [];
   private nextId = 1;
   private readonly disposal = new AbortController();
-  readonly disposed = this.disposal.signal;
+  readonly disposed: AbortSignal = this.disposal.signal;
   /** The last reported fault: a thread that cannot start fails at each request, which is reported once. */
   private lastFault = '';
 

@@ -188,7 +188,9 @@ describe('a hover', () => {
     const textOf = (text: string) =>
       read(selectorHover(new ManifestFile(text).analyze().selectors[0]!, undefined));
     const monitor = 'apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nspec:\n  ';
-    expect(textOf(`${monitor}serviceMonitorNamespaceSelector: null\n`)).toContain('It is absent');
+    expect(textOf(`${monitor}serviceMonitorNamespaceSelector: null\n`)).toContain(
+      'a missing selector',
+    );
     const controller = 'apiVersion: v1\nkind: ReplicationController\nspec:\n  selector:\n';
     expect(textOf(controller)).toContain('the API server fills it in here');
   });
