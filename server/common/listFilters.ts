@@ -42,7 +42,7 @@ export const FILTERS: readonly Filter[] = [
   },
 ];
 
-export const readFilters = (textOf: (name: FilterName) => string | undefined): Filters =>
+export const readFilters = (textOf: (name: FilterName) => string | undefined): Required<Filters> =>
   Object.fromEntries(FILTERS.map(({ name }) => [name, textOf(name) ?? ''])) as Record<
     FilterName,
     string

@@ -14,7 +14,7 @@ export type ContinueSource =
   | { readonly kind: 'query'; readonly name: string; readonly index: number };
 
 /** One request, without errors, as the engine takes it. Texts are decoded. */
-export interface QueryRequest extends Filters {
+export interface QueryRequest extends Required<Filters> {
   /** As kubectl names it, such as `pods` or `deployments.apps`; a prefix of keys begins with a slash. */
   readonly resource: string;
   /** Empty for all namespaces, and for a resource that is known to have none. */
