@@ -94,18 +94,32 @@ function readItem<T>(context: AppendContext<T>, kv: KeyValue): T | typeof nothin
 }
 
 /** Whether the selectors match. `nothing` if the object is encrypted and the list skips it. */
-function isSelected<T>(context: AppendContext<T>, item: ListItem<T>): boolean | typeof nothing {
+function isSelected<T>(
+  context: AppendContext<T>,
+  kv: KeyValue,
+  object: T,
+): boolean | typeof nothing {
   try {
-    return selects(context.predicate, context.decoder, item);
+    return selects(context.predicate, context.decoder, { object, size: sizeOf(kv) });
   } catch (thrown) {
-    unreadable(context, item, 'transform', asError(thrown));
+    unreadable(context, kv, 'transform', asError(thrown));
     return nothing;
   }
 }
 
-/** A filtered list keeps few objects of a reply. Copying them lets the reply be freed. */
-function detached<T>({ decoder }: AppendContext<T>, item: ListItem<T>): ListItem<T> {
-  const { object, key, modRevision, size } = item;
+/**
+ * A selected object. Under a selector few of a reply's objects are kept, so each gets memory of its
+ * own and the reply can be freed.
+ */
+function selectedItem<T>(
+  { decoder }: AppendContext<T>,
+  kv: KeyValue,
+  object: T,
+  unfiltered: boolean,
+): ListItem<T> {
+  const { key, modRevision } = kv;
+  const size = sizeOf(kv);
+  if (unfiltered) return { object, key, modRevision, size };
   return { object: decoder.detach?.(object) ?? object, key: copyBytes(key), modRevision, size };
 }
 
@@ -135,12 +149,11 @@ function appendItem<T>(
   }
   const object = readItem(context, kv);
   if (object === nothing) return;
-  const item = { object, key: kv.key, modRevision: kv.modRevision, size: sizeOf(kv) };
-  const selected = unfiltered || isSelected(context, item);
+  const selected = unfiltered || isSelected(context, kv, object);
   if (selected === nothing) return;
   progress.evaluated++;
   if (!selected) return;
-  progress.pending.push(unfiltered ? item : detached(context, item));
+  progress.pending.push(selectedItem(context, kv, object, unfiltered));
   progress.returned++;
 }
 

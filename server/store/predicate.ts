@@ -28,7 +28,7 @@ export function matches(selectors: Selectors, read: () => ObjectAttributes): boo
 export function selects<T>(
   predicate: Selectors,
   decoder: Pick<ItemDecoder<T>, 'attributes'>,
-  item: ListItem<T>,
+  item: Pick<ListItem<T>, 'object' | 'size'>,
 ): boolean {
   try {
     return matchesAttributes(predicate, decoder.attributes(item.object));

@@ -185,8 +185,7 @@ class Sampler<T> {
     const { decoder, predicate } = this.range;
     try {
       const object = decoder.decode(decoder.transform(kv.value, kv), kv);
-      const item = { object, key: kv.key, modRevision: kv.modRevision, size: kv.value.length };
-      return this.selectsAll || selects(predicate, decoder, item);
+      return this.selectsAll || selects(predicate, decoder, { object, size: kv.value.length });
     } catch (error) {
       if (!(error instanceof DecodeError || error instanceof TransformError)) throw error;
       this.unreadable++;
