@@ -12,10 +12,10 @@ const sentences: Readonly<Record<EtcdErrorCode, Sentence>> = {
     `etcd at ${endpoint} has not reached this revision yet: use an older one, or wait.`,
   unimplemented: ({ endpoint, message, method }) => {
     if (message.endsWith('by kine')) {
-      return `kine at ${endpoint} does not support this read (${clean(message)}): a newer release may.`;
+      return `kine at ${endpoint} does not support this read (${clean(message)}): upgrade kine.`;
     }
     return method === 'rangeStream'
-      ? `${endpoint} does not support this request (${clean(message)}): a newer etcd may.`
+      ? `${endpoint} does not support this request (${clean(message)}): RangeStream needs etcd 3.7 or later.`
       : `The server at ${endpoint} is not etcd, or older than 3.0 (${clean(message)}): check the address.`;
   },
   notEtcd: ({ endpoint, message }) =>

@@ -25,7 +25,7 @@ export function decodeReply<T extends object>(
   } catch (error) {
     throw new EtcdError({
       code: 'malformedReply',
-      message: `the reply is no valid ${codec.name}: ${error instanceof Error ? error.message : String(error)}`,
+      message: `the reply is not a valid ${codec.name}: ${error instanceof Error ? error.message : String(error)}`,
       endpoint: where.lane.endpoint,
       method: where.method,
       cause: error,

@@ -88,7 +88,7 @@ export class BoltFile {
     const waiting = [tree];
     const most = this.pagesRead + this.size / this.pageSize;
     for (let id = waiting.pop(); id !== undefined; id = waiting.pop()) {
-      if (this.pagesRead > most) throw new BoltError('its pages lead round in a circle');
+      if (this.pagesRead > most) throw new BoltError('its pages refer to each other in a loop');
       const bytes = this.read(id);
       const flags = bytes.readUInt16LE(8);
       if (flags === Flag.leaf) yield leafOf(bytes, id * this.pageSize);

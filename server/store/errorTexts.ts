@@ -93,7 +93,7 @@ export function internalError(message: string, key: Uint8Array): StoreError {
 export const otherHistory = (message: string): StoreError =>
   new StoreError({
     code: 'otherHistory',
-    message: `${message}: what the watch has told holds no more, begin anew`,
+    message: `${message}: earlier events are no longer valid; start the watch again`,
   });
 
 const storageErrorTexts: ReadonlyMap<number, string> = new Map([

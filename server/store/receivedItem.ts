@@ -50,7 +50,7 @@ class ReceivedItem<T> implements ListItem<T> {
   private make(): T {
     const { within, valueStart, valueEnd } = this.kv;
     if (within === undefined || valueStart === undefined || valueEnd === undefined) {
-      throw new TypeError('a value that stood in a reply stands there no longer');
+      throw new TypeError('the value has no position in its reply');
     }
     return this.decoder.make(within, valueStart, valueEnd);
   }

@@ -151,7 +151,7 @@ describe('a feed over an etcd that was restored', () => {
       code: 'otherHistory',
       message:
         "etcd's revision went back from 50 to 40, as after a restore from a backup: " +
-        'what the watch has told holds no more, begin anew',
+        'earlier events are no longer valid; start the watch again',
     });
   });
 });

@@ -79,7 +79,7 @@ function jsonFault(cause: unknown): string {
   if (/^Unexpected end|^Unterminated/.test(message)) return 'it ends too early';
   if (/^Bad control character/.test(message)) return 'a text holds a control character';
   if (/^Bad (Unicode )?escape/.test(message)) return 'a text holds an escape that is none';
-  return 'a character stands where it may not';
+  return 'unexpected character';
 }
 
 /** A number that no double holds is an error to Kubernetes' decoder, and infinite to JavaScript's. */
