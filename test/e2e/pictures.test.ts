@@ -86,4 +86,13 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     await panel.frame.getByText('Invalid: the start key').waitFor();
     await code.screenshot('token');
   });
+
+  it('of a custom resource with the columns of its definition', async () => {
+    const code = workbench();
+    const panel = await ListPanel.find(code);
+    await panel.run({ resource: 'widgets', labels: '' });
+    await panel.grid.locator('.grid-body .cell.own').first().click({ button: 'right' });
+    await panel.frame.getByRole('menuitem', { name: 'Open as YAML' }).waitFor();
+    await code.screenshot('custom resource');
+  });
 });
