@@ -205,6 +205,9 @@ export class Controller {
       const params = { listId, query, position, follow, ...how };
       const done = await this.rpc.call('list', params, this.listing.token);
       this.store.dispatch({ type: 'done', listId, done });
+      // The list may have read the definition that a warning was about.
+      const { check, query: current } = this.store.state;
+      if (check?.problems.length) this.checks.request(current, true);
     } catch (error) {
       this.store.dispatch({ type: 'refused', listId, failure: failureOf(error) });
     }

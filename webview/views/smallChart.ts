@@ -8,6 +8,8 @@ import type { View } from './view';
 
 const width = 128;
 const height = 34;
+/** A single wide bar would look like a button. */
+const widestSlot = 12;
 
 function titleOf({ n, keys, matched, durationMs }: RunRequest, tripsPerBar: number): string {
   if (tripsPerBar > 1)
@@ -20,7 +22,8 @@ export function smallChart(controller: Controller): View {
   const element = h('div', { class: 'small-chart-box' }, picture);
   let drawn: Run['requests'] | null = null;
   const draw = (requests: Run['requests']): void => {
-    const { bars, tripsPerBar } = layoutChart(requests, width, height);
+    const room = Math.min(width, requests.length * widestSlot);
+    const { bars, tripsPerBar } = layoutChart(requests, room, height);
     const drawnBars = bars.map(({ x, width: wide, keysHeight, matchedHeight }, index) => {
       const request = requests[index * tripsPerBar];
       const rectangle = (name: string, top: number, tall: number): SVGElement =>

@@ -75,6 +75,23 @@ describe.skipIf(noBrowser)('round trips', () => {
       );
   });
 
+  it('have a narrow bar each, which names its request and opens it', async () => {
+    await open({
+      prepare: (host) => {
+        host.list = (_, emit) => {
+          emit({ kind: 'request', request: data.request(1), done: true });
+          return Promise.resolve(data.done());
+        };
+      },
+    });
+    await panel.run();
+    const bar = panel.page.locator('.small-chart g');
+    await bar.click();
+    expect(await bar.textContent()).toMatch(/^Request 1: 100 keys/);
+    expect((await bar.boundingBox())?.width).toBeLessThan(16);
+    await table().locator('.row.selected').waitFor();
+  });
+
   it('of the history are said to be a part where they are', async () => {
     const [entry] = data.history;
     const total = data.total({ requests: 1000 });

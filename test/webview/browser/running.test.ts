@@ -79,6 +79,23 @@ describe.skipIf(noBrowser)('lists of the panel', () => {
     await until(() => panel.host.called('connect').length === 1);
   });
 
+  it('clear a warning that no longer applies after they ran', async () => {
+    await open();
+    const warning = {
+      field: 'resource',
+      severity: 'warning',
+      message: 'Not read yet.',
+      start: 0,
+      end: 1,
+    } as const;
+    panel.host.handlers.check = (query) =>
+      Promise.resolve({ ...data.check(query), problems: lists().length === 0 ? [warning] : [] });
+    await panel.page.locator('#resource').fill('widgets');
+    await says(warning.message);
+    await panel.run();
+    await panel.page.getByText(warning.message).waitFor({ state: 'detached' });
+  });
+
   describe('without a limit', () => {
     const unlimited = async (measure: Omit<Measure, 'streams'>, streams = false) => {
       await open();
