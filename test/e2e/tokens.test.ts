@@ -73,7 +73,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await panel.field('rv').fill('0');
     await panel.frame.getByText('Invalid: resourceVersion is zero').waitFor();
     await panel.field('rv').fill('-1');
-    await panel.frame.getByText('Valid').waitFor();
+    await panel.frame.getByText(/✓ Valid/).waitFor();
     await panel.frame.getByText(/read at the latest revision/).waitFor();
     await panel.button('Copy token').click();
     await code.statusBarItem(/Copied/).waitFor();

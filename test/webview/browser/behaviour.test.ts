@@ -473,7 +473,7 @@ describe.skipIf(noBrowser)('the panel', () => {
   it('inspects a token, edits its fields, and uses it', async () => {
     await open();
     panel.host.notify('inspectToken', { text: 'eyJ2' });
-    await says('Valid');
+    await says(/✓ Valid/);
     expect(panel.host.called('decodeToken').at(-1)).toMatchObject({ text: 'eyJ2', askEtcd: true });
     await panel.textbox('start').fill('../secrets/');
     await says('Invalid: the start key could point outside the listed resource');
@@ -483,7 +483,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       resourceVersion: '84213',
     });
     await panel.textbox('start').fill('web/a\\x00');
-    await says('Valid');
+    await says(/✓ Valid/);
     await panel.button('Use in query').click();
     await panel.unfold('More');
     await expect
@@ -605,7 +605,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       },
     });
     panel.host.notify('inspectToken', { text: 'eyJ2' });
-    await says('Valid');
+    await says(/✓ Valid/);
     expect(
       (panel.host.called('decodeToken') as DecodeTokenParams[]).map(({ askEtcd }) => askEtcd),
     ).toEqual([false]);

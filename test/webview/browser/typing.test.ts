@@ -65,9 +65,9 @@ describe.skipIf(noBrowser)('while a person types', () => {
     await open();
     panel.host.handlers.encodeToken = encodeToken;
     panel.host.notify('inspectToken', { text: 'eyJ2' });
-    await says('Valid');
+    await says(/✓ Valid/);
     const { keyboard } = panel.page;
-    const taken = panel.page.getByText('Valid');
+    const taken = panel.page.getByText(/✓ Valid/);
     const revision = panel.textbox('rv');
     await revision.focus();
     await keyboard.press('Control+a');
