@@ -109,7 +109,7 @@ function withRest(value: number, unit: string, rest: number, restUnit: string): 
 export function amplification(fetched: number, returned: number): string | undefined {
   if (returned === 0) return undefined;
   const ratio = fetched / returned;
-  return `${ratio < 10 ? ratio.toFixed(1).replace(/\.0$/, '') : thousands(Math.round(ratio))}`;
+  return ratio < 10 ? ratio.toFixed(1).replace(/\.0$/, '') : thousands(Math.round(ratio));
 }
 
 /** Controls, format characters (turned direction, no width), separators of lines, lone surrogates. */

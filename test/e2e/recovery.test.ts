@@ -64,7 +64,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     const past = panel.frame.getByRole('menuitem', { name: /pods -l app=nginx limit 10/ });
     await past.first().click();
     await panel.totalsSay(/ → 10 returned /);
-    expect(await panel.footer.innerText()).toContain('from the history');
+    expect(await panel.footer.innerText()).toContain('from history');
   });
 
   it('leaves no process of its own when the window is closed', async () => {

@@ -51,7 +51,7 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
       const code = workbench();
       await ListPanel.open(code);
       await code.statusBarItem(/^etcd: not connected$/).waitFor();
-      expect(await statusTooltip(code, /^etcd: not connected$/, /not connected to/)).toEqual([
+      expect(await statusTooltip(code, /^etcd: not connected$/, /Not connected to/)).toEqual([
         'Not connected to etcd.',
         'Click for actions.',
       ]);

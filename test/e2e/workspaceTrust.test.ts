@@ -109,7 +109,7 @@ describe.skipIf(etcdMissing('3.7'))('with a real etcd that nothing may reach', (
       await panel.button('Connect to demo cluster').click();
       await panel.connectedTo('demo');
       await panel.run({ limit: '7' });
-      expect(await panel.footer.innerText()).toMatch(/^7 rows/);
+      expect(await panel.footer.innerText()).toMatch(/^7 of 20,000 rows/);
       expect(accepted()).toEqual({ door: 0, trap: 0 });
     });
 

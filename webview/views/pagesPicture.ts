@@ -113,7 +113,6 @@ function numbersOf(series: PageSeries): HTMLElement {
       ),
     ),
     h('tbody', {}, ...rows),
-    rest > 0 &&
-      h('tfoot', {}, h('tr', {}, h('td', { colspan: 3 }, `${counted(rest, `more ${unit}`)}`))),
+    rest > 0 && h('tfoot', {}, h('tr', {}, h('td', { colspan: 3 }, counted(rest, `more ${unit}`)))),
   );
 }

@@ -22,7 +22,7 @@ export function retry<T>(
 ): Promise<NonNullable<T>> {
   let timeout = 1500;
   return until(what, () => {
-    timeout *= 1.5;
+    timeout = Math.min(timeout * 1.5, patienceMs);
     return attempt({ timeout });
   });
 }
