@@ -11,6 +11,8 @@ import {
   type ListOptions,
   type ListResult,
   type ListStore,
+  type Receipt,
+  type RequestRecord,
 } from '../store/interfaces';
 import { etcdKey } from '../store/keys';
 import { validateListOptions } from '../store/listOptions';
@@ -25,7 +27,6 @@ import {
   type CachedProgress,
 } from './cachedList';
 import { cacheHelper, shouldDelegateList, type CacheFacts, type Delegation } from './delegation';
-import { joinedReceipt, numberedAfter } from './joinedReceipt';
 import type { RangeSource } from './rangeRead';
 import { passesNotReady, serveList, type CacheGates } from './serving';
 
@@ -139,4 +140,39 @@ function bare<R>(decide: () => R): R {
   } catch (error) {
     throw error instanceof StoreError ? error : plainError((error as Error).message, error);
   }
+}
+
+// The receipt of a list that asked etcd for the cache's sake and was then served by etcd.
+
+/** Requests of the list below, numbered after those of the cache. */
+function numberedAfter<T>(hooks: ListHooks<T>, before: number): ListHooks<T> {
+  const { onRequest } = hooks;
+  if (onRequest === undefined || before === 0) return hooks;
+  return {
+    ...hooks,
+    onRequest: (record, state) => {
+      onRequest({ ...record, n: record.n + before }, state);
+    },
+  };
+}
+
+/** `durationMs` is how long both took. */
+function joinedReceipt(
+  before: readonly RequestRecord[],
+  receipt: Receipt,
+  durationMs: number,
+): Receipt {
+  if (before.length === 0) return receipt;
+  const after = receipt.requests.map((record) => ({ ...record, n: record.n + before.length }));
+  const { total } = receipt;
+  const largest = Math.max(total.largestReplyBytes, ...before.map(({ bytes }) => bytes));
+  return {
+    requests: [...before, ...after],
+    total: {
+      ...total,
+      requests: total.requests + before.length,
+      largestReplyBytes: largest,
+      durationMs,
+    },
+  };
 }

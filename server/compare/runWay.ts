@@ -2,9 +2,14 @@
 import { keyText } from '../kube/print/keyText';
 import { readPages, type PagedList } from '../lists/pages';
 import type { Totals } from '../lists/totals';
-import { ListFailedError, type ListItem, type RequestRecord } from '../store/interfaces';
+import {
+  ListFailedError,
+  type ListItem,
+  type RequestRecord,
+  type ListHooks,
+  type ListOptions,
+} from '../store/interfaces';
 import type { RunFigures, WayName } from './model';
-import { firstList, readingOf } from './ways';
 
 /** Its options are recursive and have a limit, but no token and no version. */
 export type ComparedList<T> = PagedList<T>;
@@ -96,4 +101,34 @@ export class TokenLeadError extends Error {
       `the continue token cannot carry the key ${keyText(key)} exactly, because it is not UTF-8 or not a clean path: compare one page instead of all pages`,
     );
   }
+}
+
+// How each way reads a list.
+
+type Reading = Pick<ListHooks<unknown>, 'stream' | 'pageSizing' | 'openStream'>;
+
+const readings: Readonly<Record<WayName, Reading>> = {
+  pages: { stream: 'off', pageSizing: 'doubling' },
+  stream: { stream: 'force', openStream: true },
+  naive: { stream: 'off', pageSizing: 'fixed' },
+  adaptive: { stream: 'off', pageSizing: 'adaptive' },
+};
+
+const readingOf = (way: WayName): Reading => readings[way];
+
+/**
+ * The first LIST of a way. To the end a stream needs no pages, and so no limit; all others follow the
+ * tokens of lists of the client's limit. A revision above zero pins the list.
+ */
+function firstList(
+  way: WayName,
+  options: ListOptions,
+  toTheEnd: boolean,
+  revision: bigint | null,
+): ListOptions {
+  const whole = way === 'stream' && toTheEnd;
+  const predicate = whole ? { ...options.predicate, limit: 0n } : options.predicate;
+  if (revision === null) return { ...options, predicate };
+  const pinned = { resourceVersion: String(revision), resourceVersionMatch: 'Exact' };
+  return { ...options, predicate, ...pinned };
 }

@@ -6,16 +6,12 @@ import type { MvccStore, StoredObject } from './mvcc';
 import { namespace, node } from './seedBasics';
 import { widget, widgetDefinition } from './seedCustom';
 import { podEvent } from './seedEvents';
-import { lateCount, planCluster } from './seedPlan';
-import type { SeedPlan, SeedPod, Workload } from './seedPlan';
-import { encodePod, podTemplate } from './seedPods';
-import type { PodTemplate } from './seedPods';
-import { configMap, secret, service } from './seedReleases';
-import { Slab } from './slab';
+import { lateCount, planCluster, type SeedPlan, type SeedPod, type Workload } from './seedPlan';
+import { encodePod, podTemplate, type PodTemplate } from './seedPods';
 import { Random } from './seedRandom';
-import { Fields } from './seedWriter';
-import type { Seeding } from './seedWriter';
+import { configMap, secret, service } from './seedReleases';
 import { deployment, replicaSet } from './seedWorkloads';
+import { Fields, type Seeding } from './seedWriter';
 
 export interface SeedOptions {
   /** 20,000 when absent. All else follows from it: about 1 Deployment for 20 Pods, 1 Node for 100. */
@@ -125,3 +121,26 @@ function selectorsOf({ pods }: SeedPlan): SeedSelector[] {
     where,
   }));
 }
+
+/**
+ * Keeps many small byte strings in few large pieces of memory. Hundreds of thousands of pieces of
+ * their own make every garbage collection slow.
+ */
+class Slab {
+  private memory = new Uint8Array(0);
+  private used = 0;
+
+  /** A copy, whose memory stays as long as anything else that was kept next to it. */
+  keep(bytes: Uint8Array): Uint8Array {
+    if (bytes.length > this.memory.length - this.used) {
+      this.memory = new Uint8Array(Math.max(slabBytes, bytes.length));
+      this.used = 0;
+    }
+    const kept = this.memory.subarray(this.used, this.used + bytes.length);
+    kept.set(bytes);
+    this.used += bytes.length;
+    return kept;
+  }
+}
+
+const slabBytes = 1024 * 1024;

@@ -1,8 +1,7 @@
 /** Judges the certificates of both sides once a TLS connection is open, or was refused. */
-import type { X509Certificate } from 'node:crypto';
+import { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import { cellText } from '../kube/print/cellText';
-import { certificateNames, dayOf, expiredOn, lastDay, signerOf } from './certificate';
 import type { DiagnosedConnection, Finding } from './model';
 
 type Subject = Pick<DiagnosedConnection, 'tls' | 'words'>;
@@ -92,4 +91,46 @@ export function clientCertificate(reason: string, { tls, words }: Subject, now: 
     text: `the server refuses the client certificate (${cellText(reason)})`,
     fix: `Set ${words.clientCertificate} to a client certificate signed by this etcd's CA.`,
   };
+}
+
+// Describes certificates in the words of a person who has to replace one.
+
+/** Names that a text lists before it only counts the rest. */
+const SHOWN_NAMES = 6;
+
+/** `DNS:cp-1, IP Address:10.0.0.5` is `cp-1, 10.0.0.5`. */
+function certificateNames({ subjectAltName, subject }: X509Certificate): string {
+  const names = (subjectAltName ?? '')
+    .split(', ')
+    .map((name) => name.replace(/^(?:DNS|IP Address|URI|email):/, ''))
+    .filter((name) => name !== '');
+  if (names.length === 0) return `no names (subject ${commonName(subject)})`;
+  const more = names.length - SHOWN_NAMES;
+  const shown = cellText(names.slice(0, SHOWN_NAMES).join(', '));
+  return more > 0 ? `${shown} and ${more} more` : shown;
+}
+
+const signerOf = ({ issuer }: X509Certificate): string => commonName(issuer);
+
+/** Of a subject or issuer, which has one attribute on each line. */
+function commonName(attributes: string | undefined): string {
+  const lines = (attributes ?? '').split('\n');
+  const name = lines.find((line) => line.startsWith('CN='))?.slice(3) ?? lines.join(', ');
+  return JSON.stringify(cellText(name));
+}
+
+/** The day, in UTC. */
+const lastDay = ({ validTo }: X509Certificate): string => dayOf(new Date(validTo));
+
+const dayOf = (date: Date): string => date.toISOString().slice(0, 10);
+
+/** Undefined if the certificate is still valid, or the file has none. */
+function expiredOn(pem: Uint8Array | undefined, now: number): string | undefined {
+  if (pem === undefined) return undefined;
+  try {
+    const certificate = new X509Certificate(Buffer.from(pem));
+    return Date.parse(certificate.validTo) < now ? lastDay(certificate) : undefined;
+  } catch {
+    return undefined;
+  }
 }

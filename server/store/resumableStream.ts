@@ -4,11 +4,11 @@
  */
 import { nextKey } from '../common/bytes';
 import { isEtcdError } from '../etcd/errors';
-import type { RangeRequest, RangeStreamChunk } from '../etcd/interfaces';
+import type { RangeRequest, RangeStreamChunk, RangeReply } from '../etcd/interfaces';
 import type { ReadContext } from './chunks';
-import { callOptions } from './recordedRange';
+import { checkWay, smallerLimit } from './pagedChunks';
 import type { OpenRequest, RequestStart } from './receipt';
-import { type Rest, restInPages } from './restInPages';
+import { callOptions } from './recordedRange';
 import { isStreamRefusal } from './streamRefusal';
 import { findStreamRevision } from './streamRevision';
 
@@ -150,4 +150,58 @@ async function restOf(
     known > 0n ? known : await findStreamRevision(context, part, received).catch(() => undefined);
   if (revision === undefined) return undefined;
   return { ...range, limit: limit > 0n ? limit - BigInt(keys) : 0n, key, revision };
+}
+
+// Ours, not upstream's: what a stream could not bring, read in pages.
+
+const PAGE_SIZE = 1_000n;
+
+/** Of a range that was read in part. */
+type Rest = RangeRequest & Required<Pick<RangeRequest, 'limit' | 'revision'>>;
+
+/** Each page as a message of the stream. `before` is how many keys of the range came already. */
+async function* restInPages(
+  context: ReadContext,
+  start: Rest,
+  request: StreamRequest,
+  before: bigint,
+): AsyncGenerator<RangeStreamChunk, void, undefined> {
+  let [rest, size, keysBefore] = [start, PAGE_SIZE, before];
+  for (;;) {
+    const page = await readPage(context, rest, request, size);
+    const { reply, limit } = page;
+    checkWay(reply.kvs, rest.key);
+    size = limit;
+    const keys = BigInt(reply.kvs.length);
+    const more = keys < reply.count;
+    const revision = rest.revision === 0n ? reply.revision : rest.revision;
+    // The consumer empties the page, so the key to go on from is taken before.
+    const last = reply.kvs.at(-1);
+    const next = last === undefined ? rest : { ...rest, key: nextKey(last.key), revision };
+    yield { ...reply, revision, count: reply.count + keysBefore, more };
+    if (!more || keys === rest.limit) return;
+    rest = { ...next, limit: rest.limit === 0n ? 0n : rest.limit - keys };
+    keysBefore += keys;
+  }
+}
+
+/** One above the byte budget is read again with half its keys. Resolves with the size that fits, too. */
+async function readPage(
+  context: ReadContext,
+  rest: Rest,
+  request: StreamRequest,
+  size: bigint,
+): Promise<{ readonly reply: RangeReply; readonly limit: bigint }> {
+  const { currentEndpoint: endpoint } = context.etcd;
+  const limit = rest.limit > 0n && rest.limit < size ? rest.limit : size;
+  const { key: startKey, revision } = rest;
+  request.restart({ operation: 'list', endpoint, startKey, revision, limit });
+  try {
+    return { reply: await context.etcd.range({ ...rest, limit }, callOptions(context)), limit };
+  } catch (error) {
+    const smaller = smallerLimit(error, limit);
+    if (smaller === undefined) throw error;
+    request.failed(error);
+    return readPage(context, rest, request, smaller);
+  }
 }

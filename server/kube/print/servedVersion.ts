@@ -1,7 +1,6 @@
 /** Converts stored objects to a version that API servers accept. */
 import { isObject, type JsonObject, type JsonValue, member } from '../decode/jsonText';
 import { toServedDefinition } from './servedDefinition';
-import { toServedEvent } from './servedEvent';
 
 /**
  * Stored versions that differ from the served one in their name alone. Upstream:
@@ -41,4 +40,28 @@ function withClaimTypes(set: JsonObject): JsonObject {
     isObject(template) ? { ...type, ...template } : template,
   );
   return { ...set, spec: { ...spec, volumeClaimTemplates } };
+}
+
+/** Members of a core event by their names in `events.k8s.io/v1`. */
+const NAMES: ReadonlyMap<string, string> = new Map([
+  ['involvedObject', 'regarding'],
+  ['message', 'note'],
+  ['reportingComponent', 'reportingController'],
+  ['source', 'deprecatedSource'],
+  ['firstTimestamp', 'deprecatedFirstTimestamp'],
+  ['lastTimestamp', 'deprecatedLastTimestamp'],
+  ['count', 'deprecatedCount'],
+]);
+
+const OPTIONAL = ['reportingController', 'reportingInstance'];
+
+/**
+ * A core event as the group `events.k8s.io` serves it. Both groups store core events. Upstream:
+ * `pkg/apis/events/v1/conversion.go`.
+ */
+function toServedEvent(event: JsonObject): JsonObject {
+  const members = Object.entries(event)
+    .map(([name, value]): [string, JsonValue] => [NAMES.get(name) ?? name, value])
+    .filter(([name, value]) => value !== '' || !OPTIONAL.includes(name));
+  return { ...Object.fromEntries(members), apiVersion: 'events.k8s.io/v1' };
 }

@@ -3,11 +3,11 @@
  *
  * Upstream: `apiextensions-apiserver/pkg/registry/customresource/tableconvertor`.
  */
+import { compareUtf8, goJsonString } from '../../common/goText';
 import { DecodeError } from '../decode/errors';
 import type { JsonObject, JsonValue } from '../decode/jsonText';
 import { storedMembers, type StoredObject } from '../decode/object';
 import { printAge } from './age';
-import { goJson, goNumber } from './goValues';
 import { findValues, JsonPathError } from './jsonPath';
 import { parseJsonPath, type JsonPath } from './jsonPathParser';
 import type { TableColumns } from './tableColumns';
@@ -104,3 +104,23 @@ function ageOf(time: string, now: number): string {
 }
 
 const RFC3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[-+]\d\d:\d\d)$/;
+
+// JSON values as Go prints them.
+
+/** Upstream: `fmt.Sprint` of an int64 or a float64. */
+function goNumber(value: number): string {
+  const size = Math.abs(value);
+  if (size === 0 || (size >= 1e-4 && size < 1e21)) return String(value);
+  return value
+    .toExponential()
+    .replace(/e([-+])(\d)$/, (_, sign: string, digit: string) => `e${sign}0${digit}`);
+}
+
+/** Upstream: `json.Marshal` of an unstructured value. */
+function goJson(value: JsonValue): string {
+  if (typeof value === 'string') return goJsonString(value);
+  if (Array.isArray(value)) return `[${(value as readonly JsonValue[]).map(goJson).join(',')}]`;
+  if (typeof value !== 'object' || value === null) return String(value);
+  const members = Object.entries(value).sort(([a], [b]) => compareUtf8(a, b));
+  return `{${members.map(([name, item]) => `${goJsonString(name)}:${goJson(item)}`).join(',')}}`;
+}
