@@ -15,6 +15,7 @@ import {
 } from '../text/mappedText';
 import { columnOf, splitLineAt } from '../yaml/editYaml';
 import { mapScalarText } from '../yaml/scalarText';
+import { explainSyntaxError } from '../yaml/syntaxErrors';
 import { MATCH_CHOICES, BOOLEAN_CHOICES } from './choices';
 import type { SemanticToken } from './model';
 import { MAX_DIAGNOSTICS } from './options';
@@ -183,9 +184,11 @@ class FieldParser {
   ) {}
 
   read(contents: ParsedNode | null): void {
-    for (const { pos, message } of this.document.errors) {
-      const start = Math.min(pos[0], this.source.length);
-      const end = Math.min(Math.max(pos[1], start), this.source.length);
+    // Later errors mostly follow from the first.
+    for (const error of this.document.errors.slice(0, 1)) {
+      const { message, span } = explainSyntaxError(this.source, this.document, error);
+      const start = Math.min(span.start, this.source.length);
+      const end = Math.min(Math.max(span.end, start), this.source.length);
       this.diagnostics.push(diagnostic('query', message, { start, end }));
     }
     if (isMap(contents)) {

@@ -10,14 +10,14 @@ export interface SyntaxFault {
   readonly fixes?: readonly CodeAction[];
 }
 
-/** `text` is that of the document. */
+/** `text` is what was parsed, and may hold other documents too. */
 export function explainSyntaxError(
   text: string,
   document: Document.Parsed,
   error: YAMLError,
 ): SyntaxFault {
   return (
-    findConflictMarker(text) ??
+    findConflictMarker(text, document, error) ??
     findTypographic(text, error) ??
     explainLine(text, error) ??
     explainUnclosed(text, document, error) ?? {
@@ -72,11 +72,17 @@ const INSTRUCTIONS: ReadonlyMap<YAMLError['code'], string> = new Map<YAMLError['
 
 const CONFLICT_MARKER = /^(?:<{7}|={7}|>{7}|\|{7})(?=[ \r\n]|$)[^\r\n]*/m;
 
-function findConflictMarker(text: string): SyntaxFault | undefined {
-  const marker = CONFLICT_MARKER.exec(text);
+function findConflictMarker(
+  text: string,
+  { range }: Document.Parsed,
+  { pos }: YAMLError,
+): SyntaxFault | undefined {
+  const from = lineStart(text, range[0]);
+  const marker = CONFLICT_MARKER.exec(text.slice(from, lineEnd(text, Math.max(range[2], pos[1]))));
   if (marker === null) return undefined;
   const message = 'Resolve the merge conflict and remove its markers.';
-  return { message, span: { start: marker.index, end: marker.index + marker[0].length } };
+  const start = from + marker.index;
+  return { message, span: { start, end: start + marker[0].length } };
 }
 
 /** In the line of the error and those beside it, as the parser often notices it late. */

@@ -19,6 +19,17 @@ const pods = { ...nothing, resource: 'pods' };
 
 describe('a query in YAML', () => {
   it.each([
+    ['resource: pods\nlimit:\u00a05\n', 'no-break space'],
+    ['```yaml\nresource: pods\n```\n', 'Markdown fence'],
+    ['resource: pods\n---\n<<<<<<< HEAD\nresource: nodes\n', 'merge conflict'],
+    ['resource: "pods\n', 'Add the " that closes'],
+  ])('names the cause of the syntax error in %j', (text, cause) => {
+    expect(found(text).map(([, , message]) => message)).toContainEqual(
+      expect.stringContaining(cause),
+    );
+  });
+
+  it.each([
     ['resource: pods', {}],
     ['resource: "po"\nnamespace: web\n', { namespace: 'web' }],
     ['{resource: pods, limit: 5}', { limit: '5' }],
@@ -156,7 +167,7 @@ describe('a query in YAML', () => {
   it('says where YAML is broken', () => {
     const text = 'resource: pods\nlabelSelector: "app=x';
     expect(found(text)).toMatchObject([
-      ['query', expect.any(String), expect.stringContaining('quote')],
+      ['query', expect.any(String), expect.stringContaining('that closes')],
     ]);
     expect(request(text)).toBeUndefined();
   });
