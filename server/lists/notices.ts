@@ -79,7 +79,7 @@ export function noticeText(notice: ListNotice, advice: NoticeAdvice): string {
     case 'inexactToken':
       return `the continue token cannot carry the key ${keyText(notice.key)}, which is not UTF-8 or not a clean path: the next page ${EFFECTS[notice.effect]}`;
     case 'prefixIsKey':
-      return 'nothing lies below this prefix; it is a key itself';
+      return 'this prefix is itself a key, and has no keys below it';
     case 'encrypted':
       return notice.needsConfig ? `${notice.text} ${advice.addConfig}` : notice.text;
     case 'nonObjects':

@@ -125,14 +125,12 @@ export const queryFilters = [
   {
     name: 'labelSelector',
     flag: '-l',
-    shortFlag: '-l',
     label: 'labels',
     placeholder: 'app=nginx,tier in (web,api)',
   },
   {
     name: 'fieldSelector',
     flag: '--field-selector',
-    shortFlag: '-f',
     label: 'fields',
     placeholder: 'spec.nodeName=node-1',
   },

@@ -6,7 +6,7 @@ export function queryText(query: ListQuery): string {
   const parts = [
     query.resource,
     query.namespace === '' ? '' : `in ${query.namespace}`,
-    ...filterTexts(query, 'shortFlag'),
+    ...filterTexts(query),
     query.limit === '' || query.limit === '0' ? '' : `limit ${query.limit}`,
     query.resourceVersion === '' ? '' : `at ${query.resourceVersion}`,
     query.continueToken === '' ? '' : 'from a token',
@@ -18,9 +18,9 @@ export function queryText(query: ListQuery): string {
 /** What a query selects, with kubectl's flags: `pods -n web -l app=nginx`. */
 export function selectionText(query: ListQuery): string {
   const { resource, namespace } = query;
-  const parts = [resource, namespace && `-n ${namespace}`, ...filterTexts(query, 'flag')];
+  const parts = [resource, namespace && `-n ${namespace}`, ...filterTexts(query)];
   return plainText(parts.filter((part) => part !== '').join(' '));
 }
 
-const filterTexts = (query: ListQuery, form: 'flag' | 'shortFlag'): string[] =>
-  queryFilters.map(({ name, [form]: flag }) => query[name] && `${flag} ${query[name]}`);
+const filterTexts = (query: ListQuery): string[] =>
+  queryFilters.map(({ name, flag }) => query[name] && `${flag} ${query[name]}`);

@@ -29,7 +29,7 @@ export function lintModule(folder: string): ModuleFigures {
     milliseconds += performance.now() - start;
     selectors += looked;
     documents += documentsOf(text);
-    reports.push(...placedDiagnostics({ name, text, findings: diagnostics }, 'hint'));
+    reports.push(...placedDiagnostics({ name, text, diagnostics }, 'hint'));
   }
   return { files: files.length, documents, selectors, milliseconds, reports };
 }

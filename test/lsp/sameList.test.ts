@@ -112,7 +112,7 @@ describe('the same list from the command line and in the editor', () => {
     ['list configmaps --stream=on', -1, { notices: [streamless] }],
     ['list nodes', -1, {}],
     ['list /registry/namespaces/', -1, {}],
-    ['list /registry/namespaces/billing-prod', 1, { notices: [/it is a key itself/] }],
+    ['list /registry/namespaces/billing-prod', 1, { notices: [/is itself a key/] }],
     ['list /registry/namespaces/billing-prod/', 0, {}],
     ['list /registry/nothing/', 0, {}],
     ['list leases', 0, {}],

@@ -87,8 +87,8 @@ async function lintFile(
   const checked = {
     name: nameOf(path),
     text: isText(text) ? text : '',
-    findings: diagnostics.filter(({ code }) => !isIgnored(code)),
-    untold: withoutCodes(omitted, isIgnored),
+    diagnostics: diagnostics.filter(({ code }) => !isIgnored(code)),
+    omitted: withoutCodes(omitted, isIgnored),
   };
   for (const { code } of diagnostics) if (isIgnored(code)) matched.add(code);
   const isPrinted = plan.output === 'text';
@@ -97,8 +97,8 @@ async function lintFile(
     name: checked.name,
     selectors: selectorCount,
     counts: countBySeverity(checked),
-    findings: isPrinted ? [] : placedDiagnostics(checked, plan.severity),
-    untold: omittedCounts(checked, plan.severity),
+    diagnostics: isPrinted ? [] : placedDiagnostics(checked, plan.severity),
+    omitted: omittedCounts(checked, plan.severity),
     more: moreText(checked, plan.severity),
   };
 }

@@ -49,18 +49,14 @@ function checkedQueries(
   const silent = new Set(withoutIgnored(text, all));
   const diagnostics = all.filter((found) => isError(found) || silent.has(found));
   const queries = document.queries();
-  const errors = countOf({ findings: diagnostics, untold: omitted }, 'error');
+  const errors = countOf({ diagnostics, omitted }, 'error');
   const runnable = queries.flatMap(({ request, ...query }, index): SelectedQuery[] =>
     request === undefined ? [] : [{ ...query, request, index }],
   );
   const isChecked = document.isComplete() && runnable.length === queries.length;
   const least = isChecked || errors > 0 ? 'warning' : 'information';
   const name = plan.file === '-' ? 'stdin' : plan.file;
-  const said = lintText(
-    { name, text, findings: diagnostics, untold: omitted },
-    least,
-    context.style,
-  );
+  const said = lintText({ name, text, diagnostics, omitted }, least, context.style);
   if (said !== '') context.notes.line(said.trimEnd());
   const file = shownName(plan.file);
   if (errors > 0) throw usageError(`${file} has ${plural(errors, 'error')}: no query was run`);

@@ -99,7 +99,7 @@ function explainQuery(
   if (refused !== undefined) {
     return (facts) => ({ name: '', explanation: refusedQuery(written, facts) ?? refused });
   }
-  const said = lintText({ name, text, findings: errors, untold: {} }, 'error', context.style);
+  const said = lintText({ name, text, diagnostics: errors, omitted: {} }, 'error', context.style);
   if (said !== '') context.notes.line(said.trimEnd());
   throw usageError(`${name} cannot be explained: fix its errors first`);
 }

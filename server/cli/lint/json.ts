@@ -6,9 +6,9 @@ export function lintJson({ files, unread }: LintReport): string {
     files: files.length,
     selectors: selectorsOf(files),
     counts: totalCounts(files),
-    findings: files.flatMap(({ findings }) => findings),
-    untold: files.flatMap(({ name, untold, more }) =>
-      more === '' ? [] : [{ file: name, ...untold }],
+    findings: files.flatMap(({ diagnostics }) => diagnostics),
+    untold: files.flatMap(({ name, omitted, more }) =>
+      more === '' ? [] : [{ file: name, ...omitted }],
     ),
     unread,
   };

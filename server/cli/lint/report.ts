@@ -16,9 +16,9 @@ export interface CheckedFile {
   /** As it was given; `stdin` for standard input. */
   readonly name: string;
   readonly text: string;
-  readonly findings: readonly Diagnostic[];
+  readonly diagnostics: readonly Diagnostic[];
   /** Counts of the diagnostics over the limit. */
-  readonly untold: OmittedCounts;
+  readonly omitted: OmittedCounts;
 }
 
 /** The result for one file, without its text. */
@@ -29,9 +29,9 @@ export interface LintedFile {
   /** Counts all diagnostics, including hidden ones. */
   readonly counts: Counts;
   /** The diagnostics to print. */
-  readonly findings: readonly PlacedDiagnostic[];
+  readonly diagnostics: readonly PlacedDiagnostic[];
   /** Counts the diagnostics that are severe enough to show, but over the limit. */
-  readonly untold: Counts;
+  readonly omitted: Counts;
   /** The sentence on that; empty where there is none. */
   readonly more: string;
 }
@@ -68,11 +68,11 @@ export function severityOf({ code }: Pick<Diagnostic, 'code'>): Severity {
 
 /** Diagnostics of at least this severity, sorted by position. */
 export function placedDiagnostics(
-  { name, text, findings }: Pick<CheckedFile, 'name' | 'text' | 'findings'>,
+  { name, text, diagnostics }: Pick<CheckedFile, 'name' | 'text' | 'diagnostics'>,
   least: Severity,
 ): PlacedDiagnostic[] {
   const lines = new LineIndex(text);
-  return shown(findings, least).map((found) => ({
+  return shown(diagnostics, least).map((found) => ({
     file: name,
     code: found.code,
     severity: severityOf(found),
@@ -83,8 +83,8 @@ export function placedDiagnostics(
   }));
 }
 
-export function shown(findings: readonly Diagnostic[], least: Severity): Diagnostic[] {
-  return findings
+export function shown(diagnostics: readonly Diagnostic[], least: Severity): Diagnostic[] {
+  return diagnostics
     .filter((found) => isShown(severityOf(found), least))
     .sort((a, b) => a.span.start - b.span.start || a.span.end - b.span.end);
 }
@@ -94,31 +94,31 @@ function isShown(severity: Severity, least: Severity): boolean {
 }
 
 /** Counts the diagnostics that are severe enough to show, but over the limit. */
-export function omittedCounts({ untold }: CheckedFile, least: Severity): Counts {
-  const counts = omittedBySeverity(untold);
+export function omittedCounts({ omitted }: CheckedFile, least: Severity): Counts {
+  const counts = omittedBySeverity(omitted);
   return totals(SEVERITIES.map((name) => [name, isShown(name, least) ? counts[name] : 0]));
 }
 
 /** The sentence on that; empty where nothing is left out. */
 export function moreText(file: CheckedFile, least: Severity): string {
-  const untold = SEVERITIES.reduce((sum, name) => sum + omittedCounts(file, least)[name], 0);
-  return untold === 0 ? '' : omittedText(shown(file.findings, least).length, untold);
+  const omitted = SEVERITIES.reduce((sum, name) => sum + omittedCounts(file, least)[name], 0);
+  return omitted === 0 ? '' : omittedText(shown(file.diagnostics, least).length, omitted);
 }
 
-function omittedBySeverity(untold: OmittedCounts): Counts {
+function omittedBySeverity(omitted: OmittedCounts): Counts {
   const count = (severity: Severity): number =>
-    totalCount(untold, (code: DiagnosticCode) => severityOf({ code }) === severity);
+    totalCount(omitted, (code: DiagnosticCode) => severityOf({ code }) === severity);
   return totals(SEVERITIES.map((severity) => [severity, count(severity)]));
 }
 
 export type Counts = Readonly<Record<Severity, number>>;
 
-export type Counted = Pick<CheckedFile, 'findings' | 'untold'>;
+export type Counted = Pick<CheckedFile, 'diagnostics' | 'omitted'>;
 
 /** Includes the diagnostics over the limit. */
-export function countOf({ findings, untold }: Counted, severity: Severity): number {
-  const listed = findings.filter((found) => severityOf(found) === severity).length;
-  return listed + omittedBySeverity(untold)[severity];
+export function countOf({ diagnostics, omitted }: Counted, severity: Severity): number {
+  const listed = diagnostics.filter((found) => severityOf(found) === severity).length;
+  return listed + omittedBySeverity(omitted)[severity];
 }
 
 export function countBySeverity(counted: Counted): Counts {

@@ -34,7 +34,7 @@ export function sarif({ files, unread }: LintReport, version: string): string {
           },
         ],
         columnKind: 'utf16CodeUnits',
-        results: files.flatMap(({ findings }) => findings.map(resultOf)),
+        results: files.flatMap(({ diagnostics }) => diagnostics.map(resultOf)),
       },
     ],
   };

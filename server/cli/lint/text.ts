@@ -19,7 +19,7 @@ import {
 /** Prints each diagnostic, then its source line with carets below. */
 export function lintText(file: CheckedFile, least: Severity, style: Style): string {
   const lines = new LineIndex(file.text);
-  const found = shown(file.findings, least)
+  const found = shown(file.diagnostics, least)
     .map((found) => {
       const { line, column } = lines.positionAt(found.span.start);
       const place = style.bold(`${cell(file.name)}:${line}:${column}:`);

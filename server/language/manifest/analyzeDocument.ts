@@ -209,6 +209,6 @@ export function reportUnquotedSelector(
   const edits = unquoted.quotes && shellEdits(tree, shell, [unquoted.quotes], isInFlow);
   const fixes = edits === undefined ? [] : [{ title: 'Add quotes', edits, isPreferred: true }];
   const sign = shell.text.slice(unquoted.span.start, unquoted.span.end);
-  const message = `A shell takes ${sign} for itself: put the selector into single quotes.`;
+  const message = `${sign} is a shell operator: put the selector in single quotes.`;
   collector.add(span, unquoted.isRefused ? 'label-selector' : 'no-effect', message, fixes);
 }

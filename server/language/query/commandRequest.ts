@@ -66,10 +66,10 @@ function startOf({ text }: ShellWord, index: number): number {
 const PROBLEMS: Readonly<Record<ShellProblemKind, (text: string) => string>> = {
   operator: (text) =>
     /[&;]/.test(text)
-      ? `A shell takes ${text} for itself: put the word into single quotes.`
-      : `A shell takes ${text} for itself: put the selector into single quotes.`,
+      ? `${text} is a shell operator: put the word in single quotes.`
+      : `${text} is a shell operator: put the selector in single quotes.`,
   expansion: (text) =>
-    `A query file does not replace ${text} as a shell does: write the value, or put it into single quotes.`,
+    `A query file does not replace ${text} as a shell does: write the value, or put it in single quotes.`,
   unclosed: (text) => `The quote ${text} is not closed on its line.`,
 };
 

@@ -34,7 +34,7 @@ export class QueryFile implements QueryDocument {
   }
 
   analyze(): DocumentAnalysis {
-    return toAnalysis(this.checkQueries(), this.limitFindings());
+    return toAnalysis(this.checkQueries(), this.sizeDiagnostics());
   }
 
   queries(): readonly Query[] {
@@ -42,7 +42,7 @@ export class QueryFile implements QueryDocument {
   }
 
   isComplete(): boolean {
-    return this.limitFindings().length === 0;
+    return this.sizeDiagnostics().length === 0;
   }
 
   selectorAt(offset: number): SelectorInfo | undefined {
@@ -102,7 +102,7 @@ export class QueryFile implements QueryDocument {
     );
   }
 
-  private limitFindings(): Diagnostic[] {
+  private sizeDiagnostics(): Diagnostic[] {
     if (this.text.length > MAX_FILE_LENGTH) {
       const message = `This file is too large to check: more than ${MAX_FILE_LENGTH / 1024 / 1024} MiB.`;
       return [diagnostic('not-checked', message, { start: 0, end: 1 })];

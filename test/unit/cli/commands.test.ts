@@ -202,7 +202,7 @@ describe('a prefix that is a key', () => {
     const { code, said, printed } = await run(keyed);
     expect(code).toBe(0);
     expect(printed).toMatch(/^\/registry\/secrets\/ns0\/s1 /m);
-    expect(said).toContain('nothing lies below this prefix; it is a key itself');
+    expect(said).toContain('this prefix is itself a key, and has no keys below it');
   });
 
   it('is masked where Secrets are', async () => {

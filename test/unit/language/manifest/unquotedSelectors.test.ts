@@ -3,7 +3,7 @@ import { ManifestFile } from '../../../../server/language/manifest/manifestFile'
 import { fixed, found, selects, sites } from './support';
 
 const words = (sign: string): string =>
-  `A shell takes ${sign} for itself: put the selector into single quotes.`;
+  `${sign} is a shell operator: put the selector in single quotes.`;
 
 describe('a selector of a command that a shell takes apart', () => {
   it.each([

@@ -174,13 +174,13 @@ describe('kubectl get', () => {
     [
       'kubectl get pods -A -l tier in (web)',
       '(',
-      'A shell takes ( for itself: put the selector into single quotes.',
+      '( is a shell operator: put the selector in single quotes.',
     ],
     ["kubectl get pods -A -l 'a", "'a", "The quote ' is not closed on its line."],
     [
       'kubectl get pods -A -l app=$APP',
       '$',
-      'A query file does not replace $ as a shell does: write the value, or put it into single quotes.',
+      'A query file does not replace $ as a shell does: write the value, or put it in single quotes.',
     ],
     ['kubectl get pods -n a/b', 'a/b', `invalid namespace "a/b": [may not contain '/']`],
     ['kubectl get pods a%b -n web', 'a%b', `invalid resource name "a%b": [may not contain '%']`],
@@ -219,7 +219,7 @@ describe('kubectl get', () => {
   });
 
   it('advises quotes where a word holds what a shell takes for itself', () => {
-    const word = 'A shell takes & for itself: put the word into single quotes.';
+    const word = '& is a shell operator: put the word in single quotes.';
     expect(faults('kubectl get --raw /api/v1/pods?limit=5&pretty=1')).toEqual([
       ['query', '&', word],
     ]);
