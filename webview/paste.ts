@@ -8,11 +8,15 @@ import { emptyQuery } from './query';
 /** Followed by an operator, the same words are parts of a selector. */
 const COMMAND =
   /(?:^|[\s/\\])(?:kubectl|oc|curl|etcdctl|list|GET)(?:\.exe)?[ \t]+(?!(?:not)?in\b)[^\s=!<>,)]/;
+/** No value of a field has one, so it marks any other command. */
+const FLAG = /\s--?[a-zA-Z]/;
 const API_PATH = /\/api\\?\/v1\\?\/|\/apis\\?\/[\w.-]{1,253}\\?\/v\d\w*\\?\//;
+const KEY_PREFIX = /^\/(?!apis?\/|k8s\/clusters\/)[^\s?]*$/;
 
 /** False for the value of one field, such as a selector or a key prefix. */
 export function looksLikeRequest(text: string): boolean {
-  return COMMAND.test(text) || API_PATH.test(text) || text.includes('took too long');
+  if (KEY_PREFIX.test(text.trim())) return false;
+  return [COMMAND, FLAG, API_PATH, /took too long/].some((pattern) => pattern.test(text));
 }
 
 /** The text never enters a field: fields are saved, and a command may hold a token or a password. */

@@ -2,12 +2,16 @@ import { expect, it } from 'vitest';
 import { looksLikeRequest } from '../../../webview/paste';
 import { pastedRequests } from '../../support/pastedRequests';
 
-it.each(pastedRequests)('takes over the paste of %s', (text) => {
-  expect(looksLikeRequest(text)).toBe(true);
-});
+it.each([...pastedRequests, 'k get pods --token=s3cret', 'X=$(kubectl get pods --token s3cret)'])(
+  'takes over the paste of %s',
+  (text) => {
+    expect(looksLikeRequest(text)).toBe(true);
+  },
+);
 
 it.each([
   'pods',
+  '/myapp/api/v1/users/',
   '/registry/configmaps/api/',
   'kubectl.kubernetes.io/default-container=app',
   'tool in ( curl , kubectl )',
