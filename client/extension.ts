@@ -70,7 +70,7 @@ export function activate(context: ExtensionContext): void {
   const contexts = new Contexts({ lsp, settings, panel, documents, isTrusted });
   const usage = new UsagePanels(context.extensionUri, {
     lsp,
-    ensureOpen: (name) => ensureOpen(name, status.status, connections),
+    ensureOpen: (name, token) => ensureOpen(name, status.status, connections, token),
   });
   const explorer = new Explorer({ lsp, status, connections, contexts, panel, recent });
   const services: Services = {

@@ -1,4 +1,5 @@
 /** Connects, disconnects and remembers; the language server holds the connection itself. */
+import type { CancellationToken } from 'vscode';
 import { FailureError, type Failure } from '../../server/protocol/errors';
 import type { DiagnosedEndpoint } from '../../server/protocol/connections';
 import type { ConnectionStatus, ConnectParams } from '../../server/protocol/model';
@@ -90,17 +91,18 @@ export class Connections {
   }
 
   /** `root` replaces the storage root of the settings. */
-  async connect(name: string, root?: string): Promise<ConnectionStatus> {
+  async connect(name: string, root?: string, token?: CancellationToken): Promise<ConnectionStatus> {
     this.requireTrust();
     const found = this.written(name);
-    return this.open(root === undefined ? found : { ...found, root });
+    return this.open(root === undefined ? found : { ...found, root }, token);
   }
 
   /** Needs no trust: nothing of it comes from the workspace. */
-  async connectDemo(): Promise<ConnectionStatus> {
+  async connectDemo(token?: CancellationToken): Promise<ConnectionStatus> {
     const pods = this.setup.settings.read().demoPods;
-    const open = () => this.setup.lsp.request('etcdList/connectDemo', { pods });
-    const status = await open();
+    const open = (until?: CancellationToken) =>
+      this.setup.lsp.request('etcdList/connectDemo', { pods }, until);
+    const status = await open(token);
     if (status.state === 'connected') this.again = open;
     return status;
   }
@@ -188,11 +190,14 @@ export class Connections {
     if (!this.setup.isTrusted()) throw new FailureError(untrusted);
   }
 
-  private async open(written: ConnectionSetting): Promise<ConnectionStatus> {
+  private async open(
+    written: ConnectionSetting,
+    token?: CancellationToken,
+  ): Promise<ConnectionStatus> {
     const connection = this.setup.expand(written);
     const { secrets: given, asked } = await this.givenSecrets(connection);
     for (;;) {
-      const { status, failure } = await this.attempt({ connection, ...given });
+      const { status, failure } = await this.attempt({ connection, ...given }, token);
       const wanted = failure?.needs;
       if (wanted === undefined) {
         if (status.state === 'connected') await this.succeeded(connection, given, asked);
@@ -222,9 +227,10 @@ export class Connections {
   /** Throws what is no matter of a secret. */
   private async attempt(
     params: ConnectParams,
+    token: CancellationToken | undefined,
   ): Promise<{ status: ConnectionStatus; failure?: Failure }> {
     try {
-      const status = await this.setup.lsp.request('etcdList/connect', params);
+      const status = await this.setup.lsp.request('etcdList/connect', params, token);
       const failure = status.state === 'disconnected' ? status.failure : undefined;
       return { status, ...(failure && { failure }) };
     } catch (error) {

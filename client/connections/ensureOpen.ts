@@ -1,3 +1,4 @@
+import type { CancellationToken } from 'vscode';
 import { FailureError } from '../../server/protocol/errors';
 import type { ConnectionStatus } from '../../server/protocol/model';
 import type { Connections } from './connections';
@@ -7,8 +8,11 @@ export async function ensureOpen(
   name: string | undefined,
   status: ConnectionStatus,
   connections: Pick<Connections, 'connect' | 'connectDemo'>,
+  token?: CancellationToken,
 ): Promise<void> {
   if (status.state === 'connected' && (status.isDemo ? undefined : status.name) === name) return;
-  const opened = await (name === undefined ? connections.connectDemo() : connections.connect(name));
+  const opened = await (name === undefined
+    ? connections.connectDemo(token)
+    : connections.connect(name, undefined, token));
   if (opened.state === 'disconnected' && opened.failure) throw new FailureError(opened.failure);
 }

@@ -26,7 +26,7 @@ export const sourceName = (source: UsageSource): string =>
 export interface UsageSetup {
   readonly lsp: Pick<LspClient, 'request' | 'usageProgress'>;
   /** Connects to this etcd unless it is the open one. Undefined names the demo cluster. */
-  readonly ensureOpen: (name: string | undefined) => Promise<void>;
+  readonly ensureOpen: (name: string | undefined, token?: CancellationToken) => Promise<void>;
 }
 
 export class UsageSession {
@@ -98,7 +98,7 @@ export class UsageSession {
     if (source.kind === 'context') {
       return lsp.request('etcdList/contextUsage', { context: source.context }, token);
     }
-    await ensureOpen(source.name);
+    await ensureOpen(source.name, token);
     const runId = randomUUID();
     const progress = lsp.usageProgress.on(({ runId: id, resource, keys }) => {
       if (id !== runId || token.isCancellationRequested) return;

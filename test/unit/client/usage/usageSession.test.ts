@@ -51,9 +51,10 @@ it('shows its own progress and the report, also to a page that loads later', asy
 
 it.each(['cancel', 'close'])('stops reading on %s, and drops a late report', async (how) => {
   let isCancelled = false;
-  const { session, press, shown } = setup(async (_, token): Promise<void> => {
+  const { session, press, shown, ensureOpen } = setup(async (_, token): Promise<void> => {
     if (how === 'cancel') await press('cancel');
     else session.dispose();
+    expect(ensureOpen).toHaveBeenCalledWith('prod', token);
     isCancelled = token.isCancellationRequested;
   });
   await session.measure();
