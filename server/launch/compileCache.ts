@@ -18,11 +18,11 @@ export function cacheFile(name: string, env = process.env): string | undefined {
     env['LOCALAPPDATA'],
     join(env['HOME'] ?? '', '.cache'),
   ].find((path) => path !== undefined && isAbsolute(path));
-  return folder && join(folder, 'etcd-list', `${name}-${process.arch}-${process.versions.v8}`);
+  return folder && join(folder, 'etcd-list', name);
 }
 
 export class CompileCache {
-  /** By the checksum of the source. */
+  /** By the checksum of the source and of this Node.js. */
   private readonly saved: Map<number, Buffer>;
   private readonly scripts = new Map<number, Script>();
   private isStale = false;
@@ -32,7 +32,7 @@ export class CompileCache {
   }
 
   compile(source: string, filename: string): Script {
-    const key = zlib.crc32(source);
+    const key = zlib.crc32(source, zlib.crc32(process.arch + process.version));
     const cachedData = this.saved.get(key);
     // The first script names the others by their content: if it is new, this is another build.
     if (cachedData === undefined && this.scripts.size === 0) this.saved.clear();
