@@ -16,15 +16,18 @@ export function hasManifestExtension(path: string): boolean {
   return EXTENSIONS.has(extname(path).toLowerCase());
 }
 
-/** Yields the files of a folder by name, then those of its subfolders. Does not follow links. */
+/**
+ * Yields the files of a folder by name, then those of its subfolders, until `mayEnter` refuses one.
+ * Does not follow links.
+ */
 export async function* manifestFiles(
   root: string,
-  maxFolders = Infinity,
+  mayEnter: (folder: string) => boolean = () => true,
 ): AsyncGenerator<string | UnreadableFolder> {
   const waiting = [root];
-  for (let count = 0; count < maxFolders; count += 1) {
+  for (;;) {
     const folder = waiting.pop();
-    if (folder === undefined) return;
+    if (folder === undefined || !mayEnter(folder)) return;
     try {
       const entries = await readdir(folder, { withFileTypes: true });
       yield* sortedPaths(folder, entries.filter(isManifest));

@@ -1,4 +1,6 @@
 /** Selectors in manifests, as a person meets them in VS Code. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { ListPanel } from './support/panel';
@@ -23,7 +25,16 @@ const deployment = (selector: readonly string[]): string =>
     '',
   ].join('\n');
 
+const definition = (field: string): string => `kind: CustomResourceDefinition
+spec:
+  group: example.com
+  names: { plural: gadgets }
+  versions: [{ selectableFields: [{ jsonPath: ${field} }] }]
+`;
+
 const files = {
+  'crd.yaml': definition('.spec.color'),
+  'job.yaml': 'script: kubectl get gadgets --field-selector spec.online=true\n',
   'good.yaml': deployment(['matchLabels:', '  app: nginx']),
   'value.yaml': deployment(['matchLabels:', '  app: "nginx!"']),
   'half.yaml': deployment(['matchLabels:', '  app']),
@@ -42,6 +53,16 @@ describeVSCode(
       const hover = await code.hoverOver('nginx!', /a valid label must be an empty string/);
       expect(await hover.innerText()).toContain('etcd LIST');
       await code.screenshot('value');
+    });
+
+    it('follow a definition in a file that is not open', async () => {
+      const code = workbench();
+      await code.openFile('job.yaml');
+      await code.page.locator('.view-line', { hasText: 'gadgets' }).waitFor();
+      const error = code.page.locator('.squiggly-error').first();
+      await error.waitFor();
+      writeFileSync(join(code.folder.path, 'crd.yaml'), definition('.spec.online'));
+      await error.waitFor({ state: 'detached' });
     });
 
     it('offer what is stored, with counts, and say above a selector what it matches', async () => {

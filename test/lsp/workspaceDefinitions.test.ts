@@ -118,7 +118,7 @@ it.each([
   [{}, ['.spec.a .spec.b'], 0],
   [{ files: 1 }, ['.spec.a'], 1],
   [{ bytes: 1 }, ['.spec.a'], 1],
-  [{ folders: 1 }, ['.spec.a'], 0],
+  [{ folders: 1 }, ['.spec.a'], 1],
   [{ fileBytes: 10 }, [], 0],
 ])('keeps to the limits %j', async (limits, expected, warningCount) => {
   const { definitions, reports, warnings } = search(limits);

@@ -1,6 +1,6 @@
 /** The CustomResourceDefinitions in the saved files of the workspace. */
 import { lstat } from 'node:fs/promises';
-import { isAbsolute, relative, sep } from 'node:path';
+import { dirname, isAbsolute, relative, sep } from 'node:path';
 import { encodingOf } from '../../common/decodedText';
 import { hasManifestExtension, manifestFiles, SKIPPED_FOLDERS } from '../../common/manifestFiles';
 import { readSmallFile } from '../../common/smallFile';
@@ -51,22 +51,29 @@ export class WorkspaceDefinitions {
   }
 
   private async readOutdated(): Promise<void> {
-    const paths = [...this.outdated];
+    // A search of a folder includes what is in it.
+    const paths = [...this.outdated].filter(
+      (path) => this.folders.includes(path) || !this.outdated.has(dirname(path)),
+    );
     this.outdated.clear();
     for (const path of paths) this.forget(path);
     const left = { ...WORKSPACE_LIMITS, ...this.parts.limits };
     for await (const file of this.filesOf(paths, left.folders)) {
       if (this.parts.signal.aborted) return;
       if (left.files <= 0 || left.bytes <= 0) {
-        this.parts.warn(
-          `Stopped looking for CustomResourceDefinitions at ${file}: the workspace is too large.`,
-        );
+        this.warnTooLarge(file);
         break;
       }
       left.files -= 1;
       left.bytes -= await this.read(file, left.fileBytes);
     }
     this.report();
+  }
+
+  private warnTooLarge(path: string): void {
+    this.parts.warn(
+      `Stopped looking for CustomResourceDefinitions at ${path}: the workspace is too large.`,
+    );
   }
 
   private forget(path: string): void {
@@ -76,13 +83,18 @@ export class WorkspaceDefinitions {
   }
 
   private async *filesOf(paths: readonly string[], maxFolders: number): AsyncGenerator<string> {
+    let entered = 0;
+    const mayEnter = (folder: string): boolean => {
+      if (entered === maxFolders) this.warnTooLarge(folder);
+      return entered++ < maxFolders;
+    };
     for (const path of paths.filter((each) => this.isSearched(each))) {
       const stats = await lstat(path).catch(() => undefined);
       if (stats === undefined) continue;
       if (stats.isFile() && hasManifestExtension(path)) yield path;
       // A workspace folder may itself be a link.
       if (!stats.isDirectory() && !this.folders.includes(path)) continue;
-      for await (const found of manifestFiles(path, maxFolders)) {
+      for await (const found of manifestFiles(path, mayEnter)) {
         if (typeof found === 'string') yield found;
       }
     }

@@ -1,4 +1,5 @@
 /** Reports a missing or mistyped `kind` or `apiVersion`, which would hide the object from all checks. */
+import { nearest } from '../../common/nearest';
 import { BUILT_IN } from '../../kube/resources/resources';
 import { hasPlaceholder } from '../yaml/templates';
 import { stringValue, type YamlEntry } from '../yaml/yamlTree';
@@ -28,14 +29,20 @@ export function checkKind(collector: DiagnosticCollector, { value }: KubeObject)
   else if (versionText !== plainVersion) report(version, plainVersion);
 }
 
-/** A group without a dot cannot belong to a custom resource. */
+/** False for custom resources, whose groups have a dot, and for other tools, such as `openslo/v1`. */
+function resemblesBuiltIn(apiVersion: string): boolean {
+  const group = apiGroup(plain(apiVersion));
+  const names = ['core', 'extensions', ...BUILT_IN.map((each) => each.group.replace(/\..*/, ''))];
+  return !apiVersion.includes('.') && (group === '' || nearest(group, names).length > 0);
+}
+
 function checkGroup(
   collector: DiagnosticCollector,
   entry: YamlEntry,
   apiVersion: string,
   kind: string,
 ): void {
-  if (apiVersion.includes('.') || fieldsOfKind(apiVersion, kind).isInTable) return;
+  if (!resemblesBuiltIn(apiVersion) || fieldsOfKind(apiVersion, kind).isInTable) return;
   const meant = apiVersionOf(kind);
   if (meant === undefined) return;
   const message = `Write ${meant}. no matches for kind "${kind}" in version "${apiVersion}"`;
@@ -61,6 +68,8 @@ export function reportUnrecognizedObject(collector: DiagnosticCollector): void {
   const [kind] = tree.entries(object, (key) => plain(String(key)) === 'kind');
   if (kind === undefined || tree.field(object, 'metadata') === undefined) return;
   if (!BUILT_IN.some((each) => each.kind === stringValue(kind))) return;
+  const version = stringValue(tree.field(object, 'apiVersion')) ?? '';
+  if (!version.includes('.') && !resemblesBuiltIn(version)) return;
   const message =
     item === undefined
       ? 'Not checked: an object needs "apiVersion" and "kind", spelled exactly like this.'

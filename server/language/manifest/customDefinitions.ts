@@ -32,6 +32,8 @@ function withoutSchemas(document: string): string {
   let schemaIndent = Infinity;
   const kept = document.split('\n').filter((line) => {
     const indent = line.search(/\S/);
+    // What this template writes may have any indentation.
+    if (line.startsWith('{{-', indent)) return true;
     if (indent < 0 || indent > schemaIndent || line[indent] === '#') return false;
     schemaIndent = /^[ -]+(?=schema:\s*$)/.exec(line)?.[0].length ?? Infinity;
     return true;

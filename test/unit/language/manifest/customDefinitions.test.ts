@@ -59,6 +59,8 @@ describe('the definition of a custom resource', () => {
       { group: 'a.b', plural: 'c', otherNames: [], namespaced: false, selectablePaths: [] },
     ]);
     expect(customDefinitions(definition.replace('example.com', '{{ .group }}'))).toEqual([]);
+    const included = `type: object\n${' '.repeat(20)}{{- include "fields" . | nindent 4 }}`;
+    expect(customDefinitions(definition.replace('type: object', included))).toEqual([]);
     expect(customDefinitions('kind: CustomResourceDefinition\nspec: {')).toEqual([]);
   });
 

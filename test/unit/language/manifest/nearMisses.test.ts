@@ -134,3 +134,10 @@ describe('a selector', () => {
     expect(messages(text)).toEqual([expect.stringContaining(advice)]);
   });
 });
+
+it.each([
+  'apiVersion: openslo/v1\nkind: Service\nmetadata: {name: a}\n',
+  '- apiVersion: n9/v1alpha\n  kind: Service\n  metadata: {name: a}\n',
+])('leaves the files of other tools alone: %j', (text) => {
+  expect(marks(text)).toEqual([]);
+});
