@@ -104,7 +104,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     code.server.changeSettings(nonsense);
     await allSaid(
       code,
-      "The setting etcdList.connections must be a list; it is ignored. (4 more in etcdList's settings: the log has all.)",
+      'The setting etcdList.connections must be a list; it is ignored. (4 more in the log.)',
     );
     await code.screenshot('nonsense');
     await clearNotifications(code);

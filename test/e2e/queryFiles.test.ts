@@ -67,7 +67,7 @@ describeVSCode(
       await code.screenshot('explained');
       // The document has the focus: it scrolls by the keyboard alone.
       await code.page.keyboard.press('Control+End');
-      await explanationSays(code, /limit\s+and\s+token\s+mean\s+nothing/);
+      await explanationSays(code, /limit\s+and\s+continue\s+token\s+have\s+no\s+effect/);
     });
 
     it('run all in order, with results beside', async () => {

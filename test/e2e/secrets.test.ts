@@ -45,7 +45,7 @@ describe.skipIf(etcdMissing('3.7'))('on an etcd with authentication', () => {
       await code.answer(password);
       await panel.connectedTo('guarded');
       await panel.run({ limit: '5' });
-      expect(await panel.footer.innerText()).toMatch(/^5 rows/);
+      expect(await panel.footer.innerText()).toMatch(/^5 of 20 rows/);
     });
 
     it('is not asked for twice in a window, and is kept only when that is wanted', async () => {
