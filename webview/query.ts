@@ -24,7 +24,7 @@ export function setOptions(query: ListQuery): readonly SetOption[] {
   const options: readonly (readonly [name: keyof ListQuery, text: string])[] = [
     ...moreFilters.map(({ name, label }) => [name, `${label} ${query[name]}`] as const),
     ['limit', isUnlimited(limit) ? 'no limit' : `limit ${limit}`],
-    ['readMode', readMode === 'stream' ? 'read as a stream' : 'read by pages'],
+    ['readMode', readMode === 'stream' ? 'read as a stream' : 'read in pages'],
     ['serveFrom', 'from the watch cache'],
     ['resourceVersion', `resourceVersion ${resourceVersion}`],
     ['resourceVersionMatch', resourceVersionMatch],

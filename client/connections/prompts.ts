@@ -66,11 +66,11 @@ export const prompts: Prompts = {
     }),
   remember: async (kind, { name }) => {
     const choice = await showInformation(
-      `Remember the ${kind} of "${name}"? VS Code keeps it in its secret storage, not in settings.`,
-      'Remember',
+      `Save the ${kind} for "${name}" in VS Code's secret storage?`,
+      'Save',
       'Not now',
     );
-    return choice === 'Remember';
+    return choice === 'Save';
   },
   notRemembered: (error) => {
     const why = plainText(error instanceof Error ? error.message : String(error));

@@ -178,14 +178,14 @@ function amplification(total: CommandTotal): string {
     return total.fetched === 0 || total.error !== undefined ? '' : '   nothing matched';
   }
   const factor = total.fetched / total.returned;
-  return `   ×${factor < 10 ? factor.toFixed(1) : thousands(Math.round(factor))} read amplification`;
+  return `   ${factor < 10 ? factor.toFixed(1) : thousands(Math.round(factor))} keys read per object returned`;
 }
 
 function naiveLine(total: CommandTotal, limit: bigint): string[] {
   if (total.naiveRequests === null || limit <= 0n || total.error !== undefined) return [];
   if (total.servedBy === 'watchcache') return [];
   const trips = plural(total.naiveRequests, 'round trip');
-  return [`naive paging in pages of ${thousands(limit)} would have needed ${trips}`];
+  return [`fixed pages of ${thousands(limit)} would have needed ${trips}`];
 }
 
 function remainingLine(total: CommandTotal): string[] {

@@ -64,7 +64,7 @@ function certificateProblem(
         fix:
           tls?.rootCertificate === undefined
             ? `Give the certificate of the CA ${signerOf(certificate)} with ${words.ca}.`
-            : `${words.ca} names a different CA. Give the certificate of ${signerOf(certificate)}.`,
+            : `This CA did not sign it. Set ${words.ca} to the certificate of ${signerOf(certificate)}.`,
       };
   }
 }

@@ -33,7 +33,7 @@ const sentences: Readonly<Record<EtcdErrorCode, Sentence>> = {
     `etcd at ${endpoint} timed out (${clean(message)}): try again, or raise the timeout.`,
   cancelled: ({ endpoint }) => `The request to ${endpoint} was cancelled.`,
   tls: ({ endpoint, message }) =>
-    `The TLS connection to ${endpoint} failed (${clean(message)}): check the certificates, the server name, and that the port uses TLS.`,
+    `The TLS connection to ${endpoint} failed (${clean(message.replace(NODE_ADVICE, ''))}): check the certificates, the server name, and that the port uses TLS.`,
   authentication: ({ endpoint }) => `etcd at ${endpoint} refused this user name and password.`,
   permissionDenied: ({ endpoint, denied }) =>
     `${whoOf(denied)} may not read ${denied === undefined ? 'this range' : placeOf(denied)} at ${endpoint}: this needs a role with read access.`,
@@ -56,6 +56,9 @@ const sentences: Readonly<Record<EtcdErrorCode, Sentence>> = {
 function learnerSentence(endpoint: string): string {
   return `The member at ${endpoint} is a learner: connect to another member, or use serializable reads.`;
 }
+
+/** Node.js 24 suggests a flag that our users cannot pass. */
+const NODE_ADVICE = /; if the root CA is installed locally, .*--use-system-ca/;
 
 /** gRPC for Go about what it was sent. */
 const requestTooLarge = /^grpc: received message .*larger than max/;

@@ -65,7 +65,7 @@ export function registerList(router: Router, deps: ListDeps): void {
       throw badRequest('A list with this listId is already running: wait for its end, or stop it.');
     }
     const isShown = params.follow && params.silent !== true;
-    const progress = isShown ? deps.startProgress('Listing to the end') : undefined;
+    const progress = isShown ? deps.startProgress('Fetching all pages') : undefined;
     const asked = progress ? AbortSignal.any([signal, progress.signal]) : signal;
     // Also ends a list that waits for its client.
     const stop = AbortSignal.any([asked, connection.closed]);

@@ -95,7 +95,7 @@ function printableJson(token: string): string {
 
 function meaningOf(revision: bigint): string {
   if (revision > 0n) {
-    return 'The page is read at this revision, so that all pages of the list show one moment. Once etcd has compacted it the answer is 410 Expired.';
+    return 'All pages are read at this revision. The token expires (410) once etcd compacts it.';
   }
   if (revision < 0n) {
     return 'The page is read at the latest revision: objects that changed since the earlier pages may be missing or repeated. An API server returns such a token with a 410 Expired.';

@@ -51,8 +51,8 @@ describe.skipIf(etcdMissing('3.7'))('on an etcd with authentication', () => {
     it('is not asked for twice in a window, and is kept only when that is wanted', async () => {
       const code = workbench();
       const panel = await ListPanel.find(code);
-      const question = await code.notification(/Remember the password of "guarded"/);
-      await question.getByRole('button', { name: 'Remember' }).click();
+      const question = await code.notification(/Save the password for "guarded"/);
+      await question.getByRole('button', { name: 'Save' }).click();
       await panel.menu(/^Connection/, 'Disconnect');
       await code.statusBarItem(/^etcd: not connected$/).waitFor();
       await panel.connect('guarded');

@@ -13,7 +13,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     const panel = await ListPanel.open(code);
     await panel.connect('Demo cluster');
     await panel.more();
-    await panel.choose('serve from', 'watch cache');
+    await panel.choose('Source', 'watch cache');
     await panel.ask({ limit: '10' });
     await panel.button('Run').click();
     const question = dialog(code).getByText(/^A watch cache of pods reads all 2,000 objects, /);
@@ -34,7 +34,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await panel.totalsSay(/ → 10 returned .*served from the watch cache/);
     await code.screenshot('ready');
 
-    await panel.choose('serve from', 'etcd');
+    await panel.choose('Source', 'etcd');
     await panel.run();
     const totals = await panel.totalsText();
     expect(totals).toMatch(/^10 fetched → 10 evaluated → 10 returned/);

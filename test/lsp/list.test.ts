@@ -150,7 +150,7 @@ describe('a list', () => {
     await waitFor(() =>
       client.progress.some((value) => (value as { kind: string }).kind === 'end'),
     );
-    expect(client.progress[0]).toMatchObject({ kind: 'begin', title: 'Listing to the end' });
+    expect(client.progress[0]).toMatchObject({ kind: 'begin', title: 'Fetching all pages' });
     expect(done.commands.kubectl).toBe('kubectl get pods -A --chunk-size=700');
     expect(done.commands.etcdList).toContain(' --limit=700 --follow ');
   });

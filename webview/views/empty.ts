@@ -61,7 +61,7 @@ function connected(controller: Controller): HTMLElement {
     h(
       'p',
       {},
-      'Choose a resource and select Run. Until then, only resource and namespace names are read, for suggestions.',
+      'Choose a resource, or paste a kubectl command, a URL or a log line. Until you select Run, only resource and namespace names are read, for suggestions.',
     ),
     h('div', { class: 'actions' }, start.element),
   );

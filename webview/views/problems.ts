@@ -8,7 +8,7 @@ import type { PanelState } from '../state';
 const names: Readonly<Partial<Record<QueryField, string>>> = {
   labelSelector: 'labels',
   fieldSelector: 'fields',
-  resourceVersionMatch: 'match',
+  resourceVersionMatch: 'version match',
   continueToken: 'continue token',
 };
 

@@ -31,7 +31,7 @@ const readModes: Choices<ReadMode> = [
 ];
 
 const matchRules: Choices<ListQuery['resourceVersionMatch']> = [
-  ['', 'not given'],
+  ['', 'Unset'],
   ['Exact', 'Exact'],
   ['NotOlderThan', 'NotOlderThan'],
 ];
@@ -103,16 +103,16 @@ export class QueryBar implements View {
     this.texts = Object.fromEntries(
       textFields.map(({ name, label, placeholder }) => [name, this.text(name, label, placeholder)]),
     ) as Record<TextFieldName, TextControl>;
-    this.readMode = dropdown('read from etcd by', readModes, (readMode) => {
+    this.readMode = dropdown('Read mode', readModes, (readMode) => {
       controller.edit({ readMode });
     });
     this.match = dropdown('resourceVersionMatch', matchRules, (resourceVersionMatch) => {
       controller.edit({ resourceVersionMatch });
     });
-    this.source = dropdown('serve from', sources, (source) => {
+    this.source = dropdown('Source', sources, (source) => {
       controller.edit({ serveFrom: source === 'etcd' ? undefined : source });
     });
-    this.skip = checkbox('skip unreadable objects', (skipUnreadable) => {
+    this.skip = checkbox('Skip unreadable objects', (skipUnreadable) => {
       controller.edit({ skipUnreadable });
     });
     this.runButton = button('Run', run, 'primary');
@@ -211,10 +211,10 @@ export class QueryBar implements View {
     this.more.append(
       ...moreFilters.map(({ name }) => this.texts[name].element),
       this.texts.limit.element,
-      labelled('read by', this.readMode.element),
-      labelled('serve from', this.source.element),
+      labelled('Read mode', this.readMode.element),
+      labelled('Source', this.source.element),
       this.texts.resourceVersion.element,
-      labelled('match', this.match.element),
+      labelled('Version match', this.match.element),
       this.texts.continueToken.element,
       this.skip.element,
       compare.element,

@@ -123,14 +123,14 @@ export class ListPanel {
   async more(): Promise<void> {
     const button = this.frame.getByRole('button', { name: /^More/ });
     if ((await button.getAttribute('aria-expanded')) !== 'true') await button.click();
-    await this.choice('serve from').waitFor();
+    await this.choice('Source').waitFor();
   }
 
   /** One of several in a list that drops down. */
-  choice = (name: 'serve from' | 'read from etcd by' | 'resourceVersionMatch'): Locator =>
+  choice = (name: 'Source' | 'Read mode' | 'resourceVersionMatch'): Locator =>
     this.frame.getByRole('combobox', { name, exact: true });
 
-  async choose(name: 'serve from' | 'read from etcd by', option: string): Promise<void> {
+  async choose(name: 'Source' | 'Read mode', option: string): Promise<void> {
     await this.choice(name).click();
     await this.frame.getByRole('option', { name: option, exact: true }).click();
     await this.choice(name).and(this.frame.locator('[aria-expanded=false]')).waitFor();

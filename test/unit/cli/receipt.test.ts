@@ -171,9 +171,9 @@ describe('the text receipt', () => {
     ]);
     expect(second).toContain('200       200         2         3');
     expect(rest).toEqual([
-      '12,700 fetched : 9,901 evaluated : 100 returned   ×127 read amplification',
+      '12,700 fetched : 9,901 evaluated : 100 returned   127 keys read per object returned',
       '7 round trips · 409.6 kB · 312 ms · revision 84213',
-      'naive paging in pages of 100 would have needed 100 round trips',
+      'fixed pages of 100 would have needed 100 round trips',
     ]);
   });
 
@@ -216,7 +216,7 @@ describe('the text receipt', () => {
     });
     expect(notes.slice(1)).toEqual([
       '1 round trip, and 1 to find out that there is no RangeStream · 0 B · 312 ms · revision 84213',
-      'naive paging in pages of 100 would have needed 1 round trip',
+      'fixed pages of 100 would have needed 1 round trip',
     ]);
   });
 

@@ -207,7 +207,7 @@ describe.skipIf(certificatesMissing())('a diagnosis with TLS', () => {
     expect(without).toMatch(/^TLS: not trusted.*Give the certificate.*test CA" with --cacert/);
     const tls = { rootCertificate: read(files.wrongCa) };
     const other = failure(await diagnosed(endpoint, { tls }));
-    expect(other).toMatch(/^TLS: not trusted.*--cacert names a different CA/);
+    expect(other).toMatch(/^TLS: not trusted.*did not sign it. Set --cacert/);
   });
 
   it('finds a name that the certificate does not have', async () => {

@@ -166,3 +166,11 @@ describe('a sentence for a person', () => {
     expect(describeEtcdError('odd')).toBe('odd');
   });
 });
+
+it('leaves out the flag that Node.js suggests for an unknown CA', () => {
+  const message =
+    'unable to verify the first certificate; if the root CA is installed locally, try running Node.js with --use-system-ca';
+  expect(describeEtcdError(new EtcdError({ code: 'tls', message, endpoint: 'host:1' }))).toContain(
+    '(unable to verify the first certificate)',
+  );
+});
