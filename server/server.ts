@@ -63,7 +63,6 @@ export interface ServerParts {
 
 /** Registers everything and listens. */
 export function startServer({ connection, startDemo, startWorker, version }: ServerParts): void {
-  const { console } = connection;
   const send = sender(connection);
   const log = logOf(connection);
   const settings = new ServerSettings((text) => {
@@ -78,7 +77,7 @@ export function startServer({ connection, startDemo, startWorker, version }: Ser
     send('etcdList/statusChanged', status).catch(() => undefined);
   }, systemClock.now());
   const fault = (text: string): void => {
-    console.error(text);
+    connection.console.error(text);
   };
   const failure = (text: string): void => {
     log.warn(text);

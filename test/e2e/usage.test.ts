@@ -40,10 +40,10 @@ describeVSCode([newestVSCode], { name: 'usage', settings, newWindow: false }, (w
     await code.palette('etcd LIST: Add connection…');
     await code.choose(/Kubeconfig context/);
     await code.choose(/^prod/);
-    const prod = treeRow(code, /^prod/);
+    const prod = treeRow(code, /^prod kubeconfig/);
     await prod.waitFor();
     expect(calls()).toEqual(['config get-contexts --output=name']);
-    await expand(code, /^prod/);
+    await expand(code, /^prod kubeconfig/);
     await treeRow(code, /^secrets 700 · 27\.0 MB/).waitFor();
     await prod.hover();
     await prod.getByRole('button', { name: 'Show what fills etcd' }).click();
