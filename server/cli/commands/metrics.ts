@@ -1,5 +1,5 @@
 /** `metrics`: which lists cost most, from the metrics of API servers. */
-import { setTimeout } from 'node:timers/promises';
+import { scrapeTwice } from '../../cluster/scrapeTwice';
 import { grouped } from '../../metrics/scrape/formatNumber';
 import { reportJson } from '../../metrics/scrape/reportJson';
 import type { Scrape } from '../../metrics/scrape/model';
@@ -11,7 +11,7 @@ import { reportText } from '../../metrics/scrape/reportText';
 import type { MetricsPlan } from '../args/plan';
 import { note, warn, type Context } from '../context';
 import { CliError, ExitCode, failure, usageError } from '../exit';
-import { kubectlGet } from '../cluster/kubectl';
+import { kubectlGet, throwAsCliError } from '../cluster/kubectl';
 import { cell } from '../output/text';
 import { shownName, STDIN, UnreadableFileError } from '../readText';
 import { streamText } from '../streamText';
@@ -52,9 +52,6 @@ async function scrapesOf(files: readonly string[], context: Context): Promise<Sc
   return scrapes;
 }
 
-/** Tries to reach the same API server again behind a load balancer. */
-const MOST_TRIES = 20;
-
 interface ClusterScrapes {
   /** To subtract. */
   readonly older: readonly Scrape[];
@@ -71,25 +68,19 @@ async function scrapesOfCluster(
   const read = (): Promise<Scrape> =>
     scrapeOf(cluster, context, kubectlGet(cluster, '/metrics', context));
   context.notes.status(`reading the metrics of ${cell(cluster)} …`);
-  const first = await read();
-  const readAt = context.clock.monotonic();
-  if (seconds === undefined) return { older: [], newer: [first] };
-  context.notes.status(`reading them again in ${seconds} s …`);
-  await setTimeout(seconds * 1000, undefined, { signal: context.signal }).catch(() => undefined);
-  context.signal.throwIfAborted();
-  for (let tries = 1; tries <= MOST_TRIES; tries++) {
-    const second = await read();
-    const passed = (context.clock.monotonic() - readAt) / 1000;
-    context.notes.clearStatus();
-    if (second.servers[0]?.startedAt === first.servers[0]?.startedAt) {
-      return { older: [first], newer: [second], seconds: passed };
-    }
-    if (tries === 1)
+  if (seconds === undefined) return { older: [], newer: [await read()] };
+  const scrapes = await scrapeTwice(read, seconds, {
+    clock: context.clock,
+    signal: context.signal,
+    onWait: () => {
+      context.notes.status(`reading them again in ${seconds} s …`);
+    },
+    onOtherServer: () => {
       note(context, 'a load balancer answers from several API servers: trying again');
-  }
-  throw failure(
-    `the API server that answered first did not answer again in ${MOST_TRIES} tries: use a context that names one server`,
-  );
+    },
+  }).catch(throwAsCliError);
+  context.notes.clearStatus();
+  return scrapes;
 }
 
 async function scrapeOf(

@@ -1,4 +1,5 @@
 /** `usage`: what takes the space in an etcd. */
+import { clusterRows } from '../../cluster/clusterRows';
 import type { EtcdReader } from '../../etcd/interfaces';
 import { ScrapeError } from '../../metrics/scrape/scrapeReader';
 import { StoredObjectsReader } from '../../metrics/storedObjects';
@@ -13,7 +14,7 @@ import { noteEmptyRoot } from '../noteEmptyRoot';
 import { cell } from '../output/text';
 import { printSize, thousands } from '../quantities';
 import { plural } from '../receiptText';
-import { clusterCsv, clusterJson, clusterRows, clusterText } from '../usage/clusterReport';
+import { clusterCsv, clusterJson, clusterText } from '../usage/clusterReport';
 import { usageCsv, usageJson, usageText } from '../usage/report';
 
 export async function runUsage(plan: UsagePlan, context: Context): Promise<void> {

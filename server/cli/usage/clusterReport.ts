@@ -6,8 +6,6 @@ import { printSize, thousands } from '../quantities';
 import { plural } from '../receiptText';
 import { layOut, partText } from './report';
 
-export { clusterRows } from '../../cluster/clusterRows';
-
 const UNKNOWN = '–';
 
 export function clusterText(rows: readonly ClusterRow[], top: number): string {
