@@ -335,6 +335,10 @@ export class Controller {
     void this.attempt(() => this.rpc.call('stopWatchCache', { resource }));
   }
 
+  openSetting(id: string): void {
+    void this.attempt(() => this.rpc.call('openSetting', { id }));
+  }
+
   showLog(): void {
     void this.attempt(() => this.rpc.call('showLog', null));
   }

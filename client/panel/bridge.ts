@@ -35,6 +35,7 @@ export interface Workbench {
   openMetricsText(params: Params<'openMetricsText'>): Promise<void>;
   /** Opens VS Code's own view of workspace trust; what is decided there comes by the status. */
   manageTrust(): Promise<void>;
+  openSetting(id: string): Promise<void>;
   /** `fillsCache` is true when the prompt is about filling a watch cache. */
   confirm(text: string, fillsCache: boolean): Promise<boolean>;
   /** Cancelling the token ends the etcd call; no editor opens after that. */
@@ -200,6 +201,7 @@ export class Bridge {
         return Promise.resolve(null);
       },
       manageTrust: () => workbench.manageTrust().then(nothing),
+      openSetting: ({ id }) => workbench.openSetting(id).then(nothing),
       confirmUnlimited: async ({ text, fillsCache = false }) => ({
         yes: await this.asking(workbench.confirm(text, fillsCache)),
       }),

@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { commands, env, Uri, window, workspace } from 'vscode';
 import type { LogOutputChannel } from 'vscode';
 import type { ExportFormat } from '../../server/protocol/panel';
-import { confirmed } from '../common/notices';
+import { confirmed, openSetting } from '../common/notices';
 import type { WaysComparison } from '../compare/comparison';
 import type { ObjectDocuments } from '../objects/objectDocuments';
 import type { ResultDocuments } from '../queries/resultDocuments';
@@ -45,6 +45,7 @@ export function createWorkbench(
     showLog: () => {
       log.show();
     },
+    openSetting,
     manageTrust: async () => {
       await commands.executeCommand('workbench.trust.manage');
     },

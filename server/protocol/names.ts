@@ -55,7 +55,10 @@ export const settingsSection = 'etcdList';
 
 /** The id of the first setting that a message names. */
 export const settingIn = (message: string): string | undefined =>
-  /\betcdList\.[\w.]*\w/.exec(message)?.[0];
+  /\betcdList\.[\w.]*\w/.exec(message)?.[0] ??
+  (/\b(?:[Ss]et|in|of) tls\.(?:ca|cert|key|serverName)\b/.test(message)
+    ? 'etcdList.connections'
+    : undefined);
 
 /** The language of query files. */
 export const queryLanguage = 'etcdlist';

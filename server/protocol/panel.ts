@@ -112,6 +112,7 @@ export interface PanelRequests {
   showLog: { params: null; result: null };
   /** Opens VS Code's own view of what an untrusted workspace may do. */
   manageTrust: { params: null; result: null };
+  openSetting: { params: { readonly id: string }; result: null };
   /** Asks the user, reads the list in every way, and opens what each took as a document. */
   compare: { params: ListQuery; result: null };
   /** Asks the user before a read of everything, or before a watch cache is filled. */

@@ -93,9 +93,25 @@ describe.skipIf(certificatesMissing() || etcdMissing('3.7'))('a TLS etcd', () =>
       await treeRow(code, /^imported etcd 3\.7/).waitFor();
     });
 
+    it('is renamed, edited and diagnosed', async () => {
+      const code = workbench();
+      await code.palette('etcd LIST: Rename connection…');
+      await code.choose(/^imported/);
+      await until('the old name', async () => (await code.quickBox.inputValue()) === 'imported');
+      await code.answer('renamed');
+      await treeRow(code, /^renamed/).waitFor();
+      await code.palette('etcd LIST: Edit connection…');
+      await code.choose(/^renamed/);
+      await code.choose(/Connect and save/i);
+      await code.statusBarItem(/^etcd renamed · RangeStream ✓$/).waitFor();
+      await code.palette('etcd LIST: Diagnose connection');
+      await code.choose(/^renamed/);
+      await code.page.locator('.view-line', { hasText: /ok\s+RangeStream/ }).waitFor();
+    });
+
     it('is removed in the view', async () => {
       const code = workbench();
-      for (const name of ['imported', 'secure']) {
+      for (const name of ['renamed', 'secure']) {
         await code.palette('etcd LIST: Remove connection');
         await code.choose(new RegExp(`^${name}`));
         await dialog(code).getByRole('button', { name: 'Remove' }).click();

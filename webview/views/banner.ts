@@ -5,6 +5,7 @@ import type { Controller } from '../controller';
 import { saysServerGone } from '../serverState';
 import type { PanelState } from '../state';
 import { button } from '../toolkit';
+import { settingButtons } from './failure';
 import type { View } from './view';
 
 function serverBanner(state: PanelState, controller: Controller): HTMLElement | null {
@@ -52,7 +53,12 @@ function troubleBanner(failure: Failure | null, controller: Controller): HTMLEle
     // Cancelling is not an error.
     { class: failure.code === 'cancelled' ? 'banner' : 'banner trouble' },
     h('p', {}, failure.sentence),
-    h('div', { class: 'actions' }, dismiss.element),
+    h(
+      'div',
+      { class: 'actions' },
+      ...settingButtons(controller, failure.sentence),
+      dismiss.element,
+    ),
   );
 }
 

@@ -3,7 +3,7 @@ import { h, replaceChildren, setHidden } from '../dom';
 import type { Controller } from '../controller';
 import type { PanelState } from '../state';
 import { button } from '../toolkit';
-import { connectActions, demoAction, trustAction } from './failure';
+import { connectActions, demoAction, settingButtons, trustAction } from './failure';
 import type { View } from './view';
 
 function untrusted(controller: Controller): HTMLElement {
@@ -42,7 +42,12 @@ function disconnected(state: PanelState, controller: Controller): HTMLElement {
       failure?.sentence ??
         'Connect to etcd to see how many requests a Kubernetes LIST takes. Read-only.',
     ),
-    h('div', { class: 'actions' }, ...actions),
+    h(
+      'div',
+      { class: 'actions' },
+      ...actions,
+      ...settingButtons(controller, failure?.sentence ?? ''),
+    ),
   );
 }
 

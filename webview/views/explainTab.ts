@@ -14,6 +14,7 @@ import type { PanelState } from '../state';
 import { button, checkbox, textField } from '../toolkit';
 import { costTable, comparisonTable } from './costTable';
 import { PagesPicture } from './pagesPicture';
+import { settingButtons } from './failure';
 import type { View } from './view';
 
 type Text = Exclude<keyof GivenCost, 'clustered'>;
@@ -35,7 +36,7 @@ export class ExplainTab implements View {
   private readonly assumptions = h('ul', { class: 'quiet assumptions' });
   private readonly chains = h('div', { class: 'chains' });
 
-  constructor(controller: Controller) {
+  constructor(private readonly controller: Controller) {
     const field = (name: Text, label: string, placeholder: string) => {
       const control = textField(label, placeholder, (text) => {
         controller.explainer.give({ [name]: text });
@@ -126,7 +127,11 @@ export class ExplainTab implements View {
     setText(this.served, answer?.served ?? '');
     setText(this.request, answer?.request ?? '');
     const notes = answer?.notes ?? [];
-    replaceChildren(this.notes, ...notes.map((note) => h('p', {}, `Note: ${note}`)));
+    replaceChildren(
+      this.notes,
+      ...notes.map((note) => h('p', {}, `Note: ${note}`)),
+      ...settingButtons(this.controller, notes.join(' ')),
+    );
     this.showEstimate(answer?.estimate);
     replaceChildren(this.chains, ...(answer ? chainsView(answer) : []));
   }

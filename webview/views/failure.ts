@@ -1,6 +1,7 @@
 /** A failed list in one sentence, with what can be done about it as buttons. */
 import type { Failure, FailureCode } from '../../server/protocol/errors';
 import type { ListQuery } from '../../server/protocol/model';
+import { settingIn } from '../../server/protocol/names';
 import { h } from '../dom';
 import type { Controller } from '../controller';
 import { canResume, isElsewhere, type Run } from '../run';
@@ -56,8 +57,21 @@ export function actionsFor(controller: Controller, run: Run, failure: Failure): 
     internal: () => (isGone ? [log] : [...here, again('Run again'), log]),
     cancelled: () => [...here, again('Run again')],
   };
-  return actions[failure.code]();
+  return [...actions[failure.code](), ...settingActions(controller, failure.sentence)];
 }
+
+/** Opens the setting that a message names, if it names one. */
+function settingActions(controller: Controller, message: string): readonly Action[] {
+  const id = settingIn(message);
+  if (id === undefined) return [];
+  const act = (): void => {
+    controller.openSetting(id);
+  };
+  return [{ text: 'Open setting', act }];
+}
+
+export const settingButtons = (controller: Controller, message: string): HTMLElement[] =>
+  settingActions(controller, message).map(({ text, act }) => button(text, act).element);
 
 export const resumeAction = (controller: Controller): Action => ({
   text: 'Resume',

@@ -6,7 +6,7 @@ import { isElsewhere, isRunning, progressOf, type Run } from '../run';
 import { queryText } from '../../server/protocol/queryText';
 import { countingText, sentenceOf, totalsText, type TotalsText } from '../totalsText';
 import { progressRing } from '../toolkit';
-import { failureView } from './failure';
+import { failureView, settingButtons } from './failure';
 import { smallChart } from './smallChart';
 import { hidesRun } from '../state';
 import type { View } from './view';
@@ -136,7 +136,7 @@ export function totalsView(controller: Controller): View {
       setText(title, asked);
       setAttribute(title, 'title', asked);
       lines.show(totalsText(run, state.counting), isRunning(run) || state.counting);
-      if (notesDiffer(run, previous?.run)) replaceChildren(notes, ...notesOf(run));
+      if (notesDiffer(run, previous?.run)) replaceChildren(notes, ...notesOf(run, controller));
     },
   };
 }
@@ -156,8 +156,11 @@ function notesDiffer(run: Run, previous: Run | null | undefined): boolean {
   );
 }
 
-function notesOf(run: Run): HTMLElement[] {
-  const notes = run.notices.map((text) => h('p', {}, text));
+function notesOf(run: Run, controller: Controller): HTMLElement[] {
+  const notes = run.notices.flatMap((text) => [
+    h('p', {}, text),
+    ...settingButtons(controller, text),
+  ]);
   if (run.lost > 0) {
     const text = 'Some rows may be missing. Run the list again.';
     notes.push(h('p', { class: 'warning' }, text));

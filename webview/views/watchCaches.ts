@@ -4,6 +4,7 @@ import type { WatchCacheInfo } from '../../server/protocol/watchCache';
 import type { Controller } from '../controller';
 import { h, replaceChildren, setAttribute, setHidden, setText } from '../dom';
 import { button } from '../toolkit';
+import { settingButtons } from './failure';
 import type { View } from './view';
 
 const states: Readonly<Record<WatchCacheInfo['state'], string>> = {
@@ -43,10 +44,17 @@ function lineOf(resource: string, controller: Controller): Line {
   const stop = button('Stop cache', () => {
     controller.stopWatchCache(resource);
   }).element;
+  const setting = h('span', { hidden: true });
+  let failure = '';
   return {
-    element: h('div', { class: 'watch-cache' }, text, stop),
+    element: h('div', { class: 'watch-cache' }, text, setting, stop),
     show(info) {
       setText(text, watchCacheText(info));
+      if (failure !== (info.failure ?? '')) {
+        failure = info.failure ?? '';
+        replaceChildren(setting, ...settingButtons(controller, failure));
+        setHidden(setting, !setting.hasChildNodes());
+      }
       const isOver = info.state === 'stopped';
       setText(stop, isOver ? 'Dismiss' : 'Stop cache');
       setAttribute(stop, 'aria-label', `${isOver ? 'Dismiss' : 'Stop'} cache of ${resource}`);

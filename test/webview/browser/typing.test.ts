@@ -44,6 +44,23 @@ describe.skipIf(noBrowser)('while a person types', () => {
   });
   afterAll(() => browser.close());
 
+  it.each([
+    ['Raise etcdList.byteBudgetMiB.', 'etcdList.byteBudgetMiB'],
+    ['Set tls.ca to the CA.', 'etcdList.connections'],
+  ])('the failure "%s" has a button for its setting', async (sentence, id) => {
+    await open();
+    panel.host.handlers.list = () => refuse(sentence);
+    const opened = new Promise((resolve) => {
+      panel.host.handlers.openSetting = (params) => {
+        resolve(params);
+        return Promise.resolve(null);
+      };
+    });
+    await panel.page.getByRole('button', { name: 'Run', exact: true }).click();
+    await panel.page.getByRole('button', { name: 'Open setting' }).click();
+    expect(await opened).toEqual({ id });
+  });
+
   it('a pasted command fills the query bar, and enters no field itself', async () => {
     await open();
     const { page, host } = panel;

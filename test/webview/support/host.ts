@@ -68,6 +68,7 @@ export class ScriptedHost {
       export: () => Promise.resolve({ saved: true }),
       showLog: nothing,
       manageTrust: nothing,
+      openSetting: nothing,
       confirmUnlimited: () => Promise.resolve({ yes: true }),
     };
     const answer = (message: Message): void => {

@@ -43,6 +43,7 @@ export function surroundings(server: FakeServer) {
     save: vi.fn(() => Promise.resolve(true)),
     showLog: vi.fn(),
     openMetricsText: vi.fn(() => Promise.resolve()),
+    openSetting: vi.fn(() => Promise.resolve()),
     manageTrust: vi.fn(() => Promise.resolve()),
     confirm: vi.fn(() => Promise.resolve(true)),
     openObject: vi.fn(() => Promise.resolve()),
