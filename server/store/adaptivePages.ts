@@ -1,27 +1,26 @@
 /**
- * Ours, not upstream's: sizes each page by the share of keys that matched so far. For comparison; no
- * list is read so unless it is asked to be.
+ * Not in upstream: sizes each page by the match rate so far. Used only on request, for comparison.
  */
 import { maxPageSize } from './doublingPages';
 
-/** Keys looked at, and those among them that were selected. */
+/** Keys examined, and how many of them matched. */
 export interface Seen {
   readonly keys: number;
   readonly matched: number;
 }
 
-/** A page is at most so many times all keys seen before it: few keys say little about many. */
+/** Maximum page size as a multiple of the keys seen so far: small samples are unreliable. */
 const growth = 4;
-/** Standard deviations that a page is larger than what is expected to fill the list. */
+/** Safety margin added to the expected page size, in standard deviations. */
 const margin = 2;
-/** Standard deviations by which two shares differ that are not of one even spread. */
+/** Match rates that differ by more standard deviations than this indicate clusters. */
 const doubt = 3;
 const cap = Number(maxPageSize);
 
 /**
- * Keys that probably hold so many more matches. The share is taken as half a match and a key more than
- * were seen, so that it is never zero; the spread is that of the share itself, of which few matches
- * tell little, and that of the matches to come.
+ * Estimates how many keys hold `wanted` more matches. Adds half a match and one key to the counts,
+ * so the rate is never zero. The margin covers the variance of both the rate and the future
+ * matches.
  */
 function keysFor(wanted: number, { keys, matched }: Seen): number {
   const share = (matched + 0.5) / (keys + 1);
@@ -29,7 +28,7 @@ function keysFor(wanted: number, { keys, matched }: Seen): number {
   return (wanted / share) * (1 + margin * spread);
 }
 
-/** Whether the last page's share is so far from that of the pages before that matches come in clusters. */
+/** Whether the last page's match rate differs enough from earlier pages to suggest clusters. */
 function isClustered(before: Seen, last: Seen): boolean {
   if (before.keys === 0 || last.keys === 0) return false;
   const share = (before.matched + last.matched) / (before.keys + last.keys);
@@ -39,16 +38,15 @@ function isClustered(before: Seen, last: Seen): boolean {
 }
 
 /**
- * Pages of one list with a limit below 10,000; the first page is the limit, as upstream's.
+ * Page sizes for a list with a limit below 10,000. The first page is the limit, as upstream.
  *
- * - A page holds the keys that are expected to fill the list at the share of matches seen so far, and
- *   a margin, so that one page more is rarely needed.
- * - It is at most four times all keys seen before it, and at most 10,000. So a list never fetches more
- *   than five times the keys it examines.
- * - Where the last page's share and that of the pages before cannot be of one even spread, the share
- *   tells nothing of what follows, and the page is the one that doubling would ask for.
- * - After any number of pages at least as many keys are read as doubling reads in one page fewer. So
- *   wherever the matches stand, a list takes at most one request more than with doubling.
+ * - A page holds enough keys to fill the list at the match rate so far, plus a margin, so another
+ *   page is rarely needed.
+ * - A page is at most four times the keys seen so far, and at most 10,000. So a list never fetches
+ *   more than five times the keys it examines.
+ * - If matches are clustered, the rate predicts nothing, so the page gets doubling's size.
+ * - n pages read at least as many keys as n - 1 doubling pages. So a list takes at most one more
+ *   request than with doubling.
  */
 export class AdaptivePages {
   private before: Seen = { keys: 0, matched: 0 };
@@ -61,7 +59,7 @@ export class AdaptivePages {
     this.doubledKeys = limit;
   }
 
-  /** The size of the next page, once all keys of the pages so far were seen and the list is short. */
+  /** The next page's size. Call it when all pages so far are examined and the list is short. */
   next(seen: Seen): number {
     const { keys, matched } = seen;
     const last = { keys: keys - this.before.keys, matched: matched - this.before.matched };

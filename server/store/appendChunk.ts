@@ -26,7 +26,7 @@ export interface ListProgress<T> {
   fetched: number;
   examined: number;
   evaluated: number;
-  /** Of the chunks that ended well: upstream's metric counts no others. */
+  /** Counts only chunks without errors, as upstream's metric does. */
   evaluatedInWhole: number;
   lastKey: Uint8Array | undefined;
 }
@@ -34,7 +34,7 @@ export interface ListProgress<T> {
 export interface AppendContext<T> {
   readonly decoder: ItemDecoder<T>;
   readonly predicate: Predicate;
-  /** The decoder's own for this predicate. */
+  /** The decoder's prefilter for this predicate. */
   readonly rejects: Rejects | undefined;
   readonly errors: ItemErrors;
   readonly groupResource: GroupResource;
@@ -157,9 +157,9 @@ function appendItem<T>(
   progress.returned++;
 }
 
-/** The clock is asked after this many bytes of values: asking takes longer than reading a small one. */
+/** Bytes of values between clock checks. A check costs more than reading a small value. */
 const bytesBetweenLooks = 64 * 1024;
-/** What a value counts at least. */
+/** Smaller values count as this many bytes. */
 const leastBytes = 1024;
 
 async function appendItems<T>(
@@ -170,7 +170,7 @@ async function appendItems<T>(
 ): Promise<boolean> {
   const { predicate, clock } = context;
   const unfiltered = isUnfiltered(predicate);
-  // The limit of a list that etcd could never fill is none.
+  // A limit too large for etcd to reach acts as no limit.
   const most = predicate.limit > 0n ? Number(predicate.limit) : Number.POSITIVE_INFINITY;
   const turns = new Turns(clock);
   let unseen = 0;

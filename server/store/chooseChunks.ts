@@ -16,7 +16,7 @@ export interface ChunkChoice {
   readonly range: ReadRange;
   readonly options: ListOptions;
   readonly mode: StreamMode;
-  /** Also a list with a limit and a selector streams, without its limit. */
+  /** Streams even a list with a limit and a selector, without sending the limit. */
   readonly openStream: boolean;
   readonly nextSize: NextSize;
   /** The gate `EtcdRangeStream`. */
@@ -59,7 +59,7 @@ export interface StreamMemory {
   readonly log: Log;
 }
 
-/** Remembers a refusal and tells it, mostly in upstream's words; the log line comes once per mark. */
+/** Records and reports a refusal, mostly in upstream's words. Logs once per mark. */
 export function rememberNoStream(
   { groupResource, support, log }: StreamMemory,
   refusal?: unknown,

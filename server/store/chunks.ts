@@ -1,4 +1,4 @@
-/** What both producers hand to the one consumer, and what they share. */
+/** Types and helpers shared by paged and streamed reads. */
 import type { Clock } from '../common/clock';
 import type { EtcdReader, KeyValue } from '../etcd/interfaces';
 import type { StoreMetrics } from '../metrics/storeMetrics';
@@ -7,7 +7,7 @@ import type { OpenRequest, ReceiptBuilder } from './receipt';
 
 /** One batch of keys: a page of a paged list or a message of a stream. */
 export interface ListChunk {
-  /** Taken by the consumer, which empties each slot as it goes: the reply's memory is free then. */
+  /** The consumer clears each slot as it goes, to free the reply's memory. */
   readonly kvs: (KeyValue | undefined)[];
   /** Revision of the list, undefined while an unpinned stream has not named it. */
   readonly revision: bigint | undefined;
@@ -21,7 +21,7 @@ export interface ListChunk {
 export interface ReadContext {
   readonly etcd: EtcdReader;
   readonly keyPrefix: Uint8Array;
-  /** Key of the resource prefix without a slash added, for the question of the current revision. */
+  /** The resource prefix without a trailing slash. Used to read the current revision. */
   readonly resourceKey: Uint8Array;
   readonly groupResource: GroupResource;
   readonly metrics: StoreMetrics;

@@ -120,8 +120,8 @@ export interface PreparedContinue {
 }
 
 /**
- * Token and remaining count of a finished list. etcd counts keys that no selector would let through,
- * so the count is given only without a selector (rule P8). Upstream: `PrepareContinueToken`.
+ * Token and remaining count of a finished list. etcd counts non-matching keys too, so the count is
+ * given only without a selector (rule P8). Upstream: `PrepareContinueToken`.
  */
 export function prepareContinue(input: {
   readonly lastKey: Uint8Array;

@@ -1,11 +1,11 @@
-/** The revision that etcd is at. Upstream: `store.GetCurrentResourceVersion`. */
+/** Reads etcd's current revision. Upstream: `store.GetCurrentResourceVersion`. */
 import type { ReadContext } from './chunks';
 import { inconsistentReply } from './errorTexts';
 import { recordedRange, type RangeContext } from './recordedRange';
 
 /**
- * Asks by one point read of the resource's key. Rejects with what the transport rejects with.
- * `serializable` is the connection's choice when absent; a member that answers alone may be behind.
+ * Makes one point read of the resource's key, and passes transport errors on. `serializable`
+ * defaults to the connection's setting; a serializable read may be stale.
  */
 export async function readCurrentRevision(
   context: RangeContext & Pick<ReadContext, 'resourceKey'>,

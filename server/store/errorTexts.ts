@@ -36,7 +36,7 @@ export function tooLargeResourceVersion(
   });
 }
 
-/** 410 of a revision that the watch cache holds no longer. */
+/** 410 for a revision that is no longer in the watch cache. */
 export function tooOldResourceVersion(wanted: bigint): StoreError {
   return gone(`too old resource version: ${String(wanted)}`, undefined);
 }
@@ -89,7 +89,7 @@ export function internalError(message: string, key: Uint8Array): StoreError {
   });
 }
 
-/** A watch that cannot go on: the revisions that etcd gives are no longer those of before. */
+/** Ends a watch because etcd's revision history has changed. */
 export const otherHistory = (message: string): StoreError =>
   new StoreError({
     code: 'otherHistory',

@@ -1,4 +1,4 @@
-/** The end of a list: its token, its receipt, its error. Upstream: `finalizeList`. */
+/** Builds a finished list's token, receipt or error. Upstream: `finalizeList`. */
 import { prepareContinue, type PreparedContinue } from './continueToken';
 import { StoreError } from './errors';
 import { inconsistentReply } from './errorTexts';
@@ -73,7 +73,7 @@ export function finalizeList<T>(run: ListRun<T>): ListResult<T> {
   };
 }
 
-/** The error a failed list rejects with. What is no `StoreError` is a fault of ours and stays as it is. */
+/** The error for a failed list. Anything but a `StoreError` is a bug, returned unchanged. */
 export function failList<T>(run: ListRun<T>, error: unknown): unknown {
   if (!(error instanceof StoreError)) return error;
   const items = [...run.items, ...run.progress.pending];

@@ -42,7 +42,7 @@ export async function readSample(
   }
 }
 
-/** Of a range that is surely small the bytes are not asked for: they are 0. */
+/** Skips the size estimate for a small range, and reports 0 bytes. */
 async function measure(context: ReadContext, range: ReadRange): Promise<RangeMeasure> {
   const { keyPrefix } = context;
   const { revision, continueKey } = range;
@@ -62,9 +62,9 @@ const isWhole = ({ continueKey, revision }: ReadRange): boolean =>
   continueKey === undefined && revision === 0n;
 
 /**
- * Resolves when the read may be made. Rejects with `StoreError` `overBudget` when it would be larger
- * than the connection's byte budget, judged by its count and the mean size of the first keys.
- * `measured` is what is known of all keys below the list's at the latest revision.
+ * Resolves when the read may be made. Rejects with `StoreError` `overBudget` when it would be
+ * larger than the connection's byte budget, judged by its count and the mean size of the first
+ * keys. `measured` is the known size of the list's whole range at the latest revision.
  */
 export async function guardUnlimitedRead(
   context: ReadContext,

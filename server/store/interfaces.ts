@@ -116,7 +116,7 @@ export interface RequestRecord {
 
 export interface TotalRecord {
   readonly requests: number;
-  /** Requests among them that only found out that there is no RangeStream; absent for none. */
+  /** How many of the requests were refused RangeStream calls; absent if none. */
   readonly refusedStreams?: number;
   readonly fetched: number;
   /** Keys examined, unreadable ones included. */
@@ -181,7 +181,7 @@ export type StreamMode =
   /** Fail instead of falling back. */
   | 'force';
 
-/** Sizes of the pages after the first. Upstream's is `doubling`; the others are ours, to compare with it. */
+/** How to size pages after the first. Upstream uses `doubling`; the rest are for comparison. */
 export type PageSizing =
   | 'doubling'
   /** Every page has the size of the client's limit. */
@@ -207,7 +207,7 @@ export interface ListHooks<T> {
   readonly onItems?: (items: readonly ListItem<T>[]) => void | Promise<void>;
   readonly unreadable?: UnreadablePolicy;
   readonly stream?: StreamMode;
-  /** Absent: upstream's. */
+  /** Defaults to `doubling`, as upstream. */
   readonly pageSizing?: PageSizing;
   /**
    * Streams a list that has both a limit and a selector, and cancels the stream when the list is

@@ -48,7 +48,7 @@ function abortOnFirst(): ItemErrors {
   };
 }
 
-/** Collects unreadable objects and reads on; ours, never upstream's. */
+/** Collects unreadable objects and continues. Not in upstream. */
 function skip(): ItemErrors {
   const unreadable: UnreadableItem[] = [];
   return {

@@ -45,8 +45,8 @@ function pinnedRevision(options: ListOptions, parsed: bigint): bigint {
 }
 
 /**
- * Validates once, at the door. Throws `StoreError`: `badRequest` for a token or version, `plain` for
- * an unknown match. Upstream: `storage.ValidateListOptions`.
+ * Validates the options before any read. Throws `StoreError`: `badRequest` for a token or version,
+ * `plain` for an unknown match. Upstream: `storage.ValidateListOptions`.
  */
 export function validateListOptions(keyPrefix: Uint8Array, options: ListOptions): ReadPosition {
   if (options.recursive && options.predicate.continueToken !== '') {

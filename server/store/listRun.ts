@@ -1,4 +1,4 @@
-/** One accepted list on its way: everything its steps share. */
+/** The state shared by the steps of a running list. */
 import type { Clock } from '../common/clock';
 import type { Log } from '../common/log';
 import type { EtcdReader } from '../etcd/interfaces';
@@ -48,7 +48,7 @@ export interface Position {
   /** etcd's count from the last chunk's start. */
   count: bigint;
   hasMore: boolean;
-  /** Whether etcd has answered, so that the revision is the list's and not only the one asked for. */
+  /** Whether etcd has replied. Until then, `revision` is only the requested one. */
   answered: boolean;
 }
 

@@ -25,7 +25,7 @@ export function objectDecoder(
   item?: ItemType,
   checked?: CheckScope,
 ): ItemDecoder<StoredObject> {
-  // Damage in fields is found by who reads them.
+  // Reading the fields can reveal damage, so it needs a full decode.
   const inPlace = item && !readsFields ? inPlaceOf(item, selectable) : undefined;
   return {
     transform: (value) => refuseEncrypted(value),

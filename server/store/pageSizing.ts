@@ -1,4 +1,4 @@
-/** Which size the next page of a list has. Upstream's way doubles it (rule P1). */
+/** Chooses the size of a list's next page. Upstream doubles it (rule P1). */
 import { AdaptivePages } from './adaptivePages';
 import type { PageSizing } from './interfaces';
 import { maxPageSize, nextPageSize } from './doublingPages';
@@ -6,7 +6,7 @@ import { maxPageSize, nextPageSize } from './doublingPages';
 /** The size of the page after one of this size. Asked only when the consumer wants that page. */
 export type NextSize = (size: bigint) => bigint;
 
-/** A list so far; read whenever a page is to be sized. */
+/** The list's running counts, read before each page is sized. */
 interface Progress {
   readonly examined: number;
   readonly returned: number;

@@ -11,7 +11,7 @@ export interface PageOptions {
   readonly recursive: boolean;
   /** Whether the request carried a continue token; a single key's read ignores it (rule N2). */
   readonly hadToken: boolean;
-  /** Upstream's doubles. */
+  /** Upstream doubles the size. */
   readonly nextSize: NextSize;
 }
 
@@ -61,7 +61,7 @@ export async function* pagedChunks(
 ): AsyncGenerator<ListChunk, void, undefined> {
   let range = start;
   let mostKeys: bigint | undefined;
-  // Keys of smaller pages: the API server's one page would have counted them.
+  // Keys in earlier, shrunken pages. The API server's single page would count them.
   let keysBefore = 0n;
   for (;;) {
     let page: RecordedReply;
@@ -83,7 +83,7 @@ export async function* pagedChunks(
     const count = reply.count + keysBefore;
     if (mostKeys !== undefined) keysBefore += keys;
     const revision = range.revision === 0n ? reply.revision : range.revision;
-    // The consumer empties the page, so the key to go on from is taken before.
+    // Take the continue key first: the consumer empties the page.
     const continueKey = behind(reply.kvs) ?? range.continueKey;
     try {
       yield { kvs: reply.kvs, revision, count, hasMore, request };

@@ -64,7 +64,7 @@ export function matcherIndex(input: {
   readonly field: FieldSelector | undefined;
   readonly indexLabels: readonly string[];
   readonly indexFields: readonly string[];
-  /** Of the request; empty for all namespaces. */
+  /** The request's namespace; empty for all namespaces. */
   readonly namespace: string;
 }): IndexMatch[] {
   const found: IndexMatch[] = [];

@@ -36,7 +36,7 @@ export function passedThrough(error: EtcdError): StoreError {
   return new StoreError({ code, message: error.message, cause: error });
 }
 
-/** What a read failed with, where nothing of the list's own can be the cause. */
+/** Converts a read error that the list's options cannot have caused. */
 export const plainReadError = (error: unknown): unknown =>
   isEtcdError(error) ? passedThrough(error) : error;
 
@@ -46,8 +46,8 @@ export function interpretListError(error: EtcdError, place: ListPlace): StoreErr
 }
 
 /**
- * `hadToken` says whether the request carried a continue token, used or not. What is no `EtcdError`
- * is a fault of ours and comes back as it is. Upstream: `listReadError`.
+ * `hadToken` says whether the request carried a continue token, used or not. Anything but an
+ * `EtcdError` is a bug, returned unchanged. Upstream: `listReadError`.
  */
 export async function listReadError(
   context: ReadContext,

@@ -36,9 +36,9 @@ type Listener = (record: RequestRecord, state: 'started' | 'progress' | 'done') 
 export interface OpenRequest {
   /** A whole reply, or one more message of a stream. */
   reply(reply: Reply): void;
-  /** Objects selected out of what this request brought. */
+  /** Counts the matching objects in this request's replies. */
   matched(count: number): void;
-  /** By a member that has no RangeStream, or serves none since it is a learner. */
+  /** Records that the member lacks RangeStream or is a learner. */
   refused(error: unknown): void;
   failed(error: unknown): void;
   /** Closes the record; later calls change nothing. */

@@ -52,7 +52,7 @@ export function totalForm<N>(total: TotalRecord, int64: WriteInt64<N>) {
   };
 }
 
-/** Microseconds are as fine as the clock is worth. */
+/** Rounds to microseconds, the clock's useful precision. */
 function roundMs(ms: number): number {
   return Math.round(ms * 1000) / 1000;
 }

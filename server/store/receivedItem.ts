@@ -1,16 +1,16 @@
-/** Items of an unfiltered list, which keeps all that it receives: each is its place in a reply. */
+/** Items of an unfiltered list. It keeps every object, so items point into the reply. */
 import type { KeyValue } from '../etcd/interfaces';
 import type { AppendContext } from './appendChunk';
 import type { InPlaceDecoder, ListItem } from './interfaces';
 
-/** Length of the value in bytes, without the value's being made. */
+/** The value's length in bytes, without creating a view of it. */
 export function sizeOf(kv: KeyValue): number {
   const { valueStart, valueEnd } = kv;
   if (valueStart === undefined || valueEnd === undefined) return kv.value.length;
   return valueEnd - valueStart;
 }
 
-/** The item of a value that surely can be read; undefined where that cannot be told. */
+/** Returns an item if the value is certainly valid, otherwise undefined. */
 export function receivedItem<T>(
   { decoder, signal }: Pick<AppendContext<T>, 'decoder' | 'signal'>,
   kv: KeyValue,

@@ -1,4 +1,4 @@
-/** One unary read of etcd that the receipt and the metrics are told of. */
+/** One unary etcd read, recorded in the receipt and the metrics. */
 import type { RangeReply, RangeRequest } from '../etcd/interfaces';
 import type { ReadContext } from './chunks';
 import type { Operation } from './interfaces';
@@ -6,11 +6,11 @@ import type { OpenRequest } from './receipt';
 
 export interface RecordedReply {
   readonly reply: RangeReply;
-  /** Still open, so that matches can be added; whoever asked closes it. */
+  /** Still open, so that matches can be added; the caller closes it. */
   readonly request: OpenRequest;
 }
 
-/** The signal as call options; undefined members are not options. */
+/** Builds call options, omitting an undefined signal. */
 export const callOptions = ({
   signal,
 }: Pick<ReadContext, 'signal'>): { readonly signal?: AbortSignal } =>
@@ -23,8 +23,8 @@ export type RangeContext = Pick<
 >;
 
 /**
- * Rejects with what the transport rejects with; the record is closed then. `serializable` is the
- * connection's choice when absent.
+ * Closes the record and rethrows if the transport fails. `serializable` defaults to the
+ * connection's setting.
  */
 export async function recordedRange(
   context: RangeContext,

@@ -1,6 +1,6 @@
 /**
- * Ours, not upstream's: a stream whose member fails goes on at the next one, behind the last key and at the
- * same revision.
+ * Not in upstream: if a member fails, the stream resumes on the next one, after the last key and at
+ * the same revision.
  */
 import { nextKey } from '../common/bytes';
 import { isEtcdError } from '../etcd/errors';
@@ -28,10 +28,10 @@ class ReceivedPart {
   }
 }
 
-/** Stands for the request that runs: each start of the stream has a record of its own. */
+/** Delegates to the current request. Each restart of the stream gets its own record. */
 export class StreamRequest implements OpenRequest {
   private current: OpenRequest;
-  /** Brought the last message, whose objects may be selected only after a new start. */
+  /** The request that delivered the last message. Its matches may be counted after a restart. */
   private answered: OpenRequest;
 
   constructor(
@@ -71,7 +71,7 @@ export class StreamRequest implements OpenRequest {
   }
 }
 
-/** Messages of this range; those after a new start read as if the first stream had gone on. */
+/** Yields the range's messages. Restarts are invisible to the consumer. */
 export async function* resumableStream(
   context: ReadContext,
   range: RangeRequest,
@@ -130,8 +130,8 @@ function noteEnd(request: StreamRequest, error: unknown): void {
 }
 
 /**
- * What is left to read of the range; undefined where that cannot be known, or is nothing. Once a revision is
- * `fixed`, all that follows is read at it.
+ * The unread part of the range; undefined if it is empty or unknown. Once a revision is `fixed`,
+ * all later reads use it.
  */
 async function restOf(
   context: ReadContext,
@@ -152,11 +152,11 @@ async function restOf(
   return { ...range, limit: limit > 0n ? limit - BigInt(keys) : 0n, key, revision };
 }
 
-// Ours, not upstream's: what a stream could not bring, read in pages.
+// Not in upstream: reads the rest of a failed stream in pages.
 
 const PAGE_SIZE = 1_000n;
 
-/** Of a range that was read in part. */
+/** The unread part of a range. */
 type Rest = RangeRequest & Required<Pick<RangeRequest, 'limit' | 'revision'>>;
 
 /** Each page as a message of the stream. `before` is how many keys of the range came already. */
@@ -175,7 +175,7 @@ async function* restInPages(
     const keys = BigInt(reply.kvs.length);
     const more = keys < reply.count;
     const revision = rest.revision === 0n ? reply.revision : rest.revision;
-    // The consumer empties the page, so the key to go on from is taken before.
+    // Take the last key first: the consumer empties the page.
     const last = reply.kvs.at(-1);
     const next = last === undefined ? rest : { ...rest, key: nextKey(last.key), revision };
     yield { ...reply, revision, count: reply.count + keysBefore, more };
@@ -185,7 +185,7 @@ async function* restInPages(
   }
 }
 
-/** One above the byte budget is read again with half its keys. Resolves with the size that fits, too. */
+/** Retries with half the keys if the page exceeds the byte budget. Also returns the size used. */
 async function readPage(
   context: ReadContext,
   rest: Rest,

@@ -1,11 +1,11 @@
-/** How much a sample of stored objects may read, whoever wants it. */
+/** Read limits for all samples of stored objects. */
 
-/** Values may be large: the first few tell how large they are; of 1.5 MiB, etcd's limit, they take 12. */
+/** Keys read first to learn the value size. At etcd's limit of 1.5 MiB each, that is 12 MiB. */
 export const FIRST_PAGE = 8;
 export const LARGEST_PAGE = 1000;
-/** Bytes wanted of one reply. */
+/** Target size of one reply, in bytes. */
 export const PAGE_BYTES = 4 * 1024 * 1024;
-/** Bytes read for one sample at most: of larger objects fewer are read. */
+/** Maximum bytes per sample, so samples of large objects have fewer of them. */
 export const MOST_BYTES = 16 * 1024 * 1024;
-/** Places beside the first that a sample is read from. */
+/** Maximum number of positions to sample, besides the first. */
 export const MOST_PLACES = 8;

@@ -1,41 +1,40 @@
 /**
- * Keys that divide a range into parts with about as many keys each. etcd finds no key by its number,
- * but it counts: one key read from anywhere tells how many follow. So the range is divided where keys
- * could stand, and again where most of them do.
+ * Finds keys that split a range into roughly equal parts. etcd cannot seek by position, but each
+ * read returns how many keys follow. So this splits the key space, then splits the fullest part
+ * again.
  */
 import { compareBytes } from '../common/bytes';
 
 export interface RankedKey {
   readonly key: Uint8Array;
-  /** Keys of the range before it. */
+  /** Number of keys before it in the range. */
   readonly rank: number;
 }
 
-/** The first key at or behind this one; undefined where none follows. */
+/** Finds the first key at or after this one; undefined if there is none. */
 export type Ranker = (key: Uint8Array) => Promise<RankedKey | undefined>;
 
 export interface PlacesWanted {
   /** The first key of the range. */
   readonly first: Uint8Array;
-  /** Where the range ends. */
   readonly end: Uint8Array;
   readonly total: number;
   readonly places: number;
-  /** Reads that may be made for it. */
+  /** Maximum number of reads. */
   readonly reads: number;
 }
 
-/** Keys between two bounds: from `rank` on to before `nextRank`. */
+/** The keys from `rank` up to, but not including, `nextRank`. */
 export interface Part {
   readonly key: Uint8Array;
   readonly rank: number;
   readonly next: Uint8Array;
   readonly nextRank: number;
-  /** Bytes of its first key with which all of them may still begin. */
+  /** Upper bound on the length of the keys' common prefix, in bytes. */
   readonly shared: number;
 }
 
-/** In their order, beginning with the first key; fewer where the reads do not suffice. */
+/** Returns the split keys in order, from the first key. Returns fewer if the reads run out. */
 export async function evenPlaces(wanted: PlacesWanted, ranker: Ranker): Promise<RankedKey[]> {
   const { first, end, total, places } = wanted;
   const most = Math.max(1, total / places);
@@ -54,7 +53,7 @@ export async function evenPlaces(wanted: PlacesWanted, ranker: Ranker): Promise<
 const widthOf = ({ rank, nextRank }: Part): number => nextRank - rank;
 
 function cutAt(part: Part, at: Uint8Array, found: RankedKey | undefined): Part[] {
-  // Keys may be written meanwhile: what lies outside is taken for the end.
+  // Concurrent writes shift ranks, so treat a rank outside the part as its end.
   if (found === undefined || found.rank >= part.nextRank || found.rank <= part.rank) {
     return [{ ...part, next: at }];
   }
@@ -65,7 +64,7 @@ function cutAt(part: Part, at: Uint8Array, found: RankedKey | undefined): Part[]
   ];
 }
 
-/** Of the places found those next to even ones, each once. */
+/** Picks the keys closest to evenly spaced positions, without duplicates. */
 function nearest(parts: readonly Part[], total: number, places: number): RankedKey[] {
   const chosen = new Set<Part>();
   for (let i = 0; i < places; i++) {
@@ -78,20 +77,19 @@ function nearest(parts: readonly Part[], total: number, places: number): RankedK
   return parts.filter((part) => chosen.has(part)).map(({ key, rank }) => ({ key, rank }));
 }
 
-/** Names of objects have no character behind `z`. */
+/** Object names contain no character above `z`. */
 const BEHIND_NAMES = 0x7b;
 const BEHIND_DIGITS = 0x3a;
 
 /**
- * A key inside of the part to cut it at; undefined where none is found. Names begin alike for long: so
- * first it is found out with how many bytes they do, by halving those, and then the byte behind them
- * is halved.
+ * A key at which to split the part, or undefined. Names share long prefixes, so this bisects the
+ * length of the common prefix first, then the byte after it.
  */
 export function cutOf({ key, next, shared }: Part): Uint8Array | undefined {
   let depth = commonLength(key, next);
   let alike = shared;
   if (next.length === depth + 1 && next[depth] === (key[depth] ?? 0) + 1 && depth < key.length) {
-    // All that lie between these two begin with one byte more, and perhaps with many.
+    // The keys between these two share at least one more byte.
     if (alike <= depth) alike = key.length;
     depth++;
   }
@@ -104,7 +102,7 @@ export function cutOf({ key, next, shared }: Part): Uint8Array | undefined {
   return cuts.find((cut) => cut !== undefined && isInside(cut, key, next));
 }
 
-/** Half way; where digits begin, among the digits. */
+/** The midpoint, kept among the digits if the range starts with one. */
 function between(low: number, high: number): number {
   const digits = low >= 0x30 && low < 0x39 && high > BEHIND_DIGITS;
   return (low + (digits ? BEHIND_DIGITS : Math.min(high, BEHIND_NAMES))) >> 1;

@@ -27,7 +27,7 @@ export interface SampleShape {
   /** Maximum number of objects to read. */
   readonly objects: number;
   readonly places: number;
-  /** Reads of one key each that look for places. */
+  /** Maximum number of single-key reads to find sample positions. */
   readonly probes: number;
 }
 
@@ -57,7 +57,7 @@ export interface SpreadSample {
   readonly cost: { readonly requests: number; readonly keys: number; readonly bytes: number };
 }
 
-/** Rejects with what the transport rejects with. Reads at most 500 objects, 16 MiB and 24 keys more. */
+/** Passes transport errors on. Reads at most 500 objects and 16 MiB, plus 24 keys. */
 export async function spreadSample<T>(range: SampledRange<T>): Promise<SpreadSample> {
   return new Sampler(range).read();
 }
@@ -71,7 +71,7 @@ class Sampler<T> {
   private unreadable = 0;
   private total = 0;
   private revision = 0n;
-  /** The revision of the first reply was compacted, and the rest is of later ones. */
+  /** The first reply's revision was compacted, so later reads used newer ones. */
   private moved = false;
   private readonly mostBytes: number;
   private readonly selectsAll: boolean;
@@ -194,7 +194,7 @@ class Sampler<T> {
   }
 }
 
-/** Keys that are read one after the other from one place on. */
+/** A run of consecutive keys, read from one sample position. */
 class Stretch {
   objects = 0;
   bytes = 0;
@@ -202,7 +202,7 @@ class Stretch {
 
   constructor(
     public next: Uint8Array,
-    /** Up to the next place. */
+    /** Number of keys up to the next sample position. */
     public keys = Infinity,
   ) {}
 

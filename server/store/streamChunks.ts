@@ -87,7 +87,7 @@ async function* messages(
     const next = await pull(iterator);
     const hasMore = next.kind !== 'end' || chunk.more;
     keys += BigInt(chunk.kvs.length);
-    // kine may send a key more than the limit, and only there its revision and count.
+    // kine may send one key past the limit, with the revision and count only in that message.
     const isFull = range.limit > 0n && keys >= range.limit;
     const named = isFull && next.kind === 'chunk' && next.chunk.kvs.length > 0 ? next.chunk : chunk;
     revision ??= named.revision;
@@ -113,7 +113,7 @@ async function* recorded(
     failed = true;
     throw error;
   } finally {
-    // A consumer that left early is no failure; this is what ends the call then.
+    // Ends the call if the consumer stopped early, which is not a failure.
     await iterator.return?.();
     request.done();
     const seconds = (context.clock.monotonic() - startedAt) / 1000;

@@ -5,13 +5,13 @@ import { isEtcdError, isLearnerRefusal } from '../etcd/errors';
 const UNIMPLEMENTED = 12;
 
 /**
- * Whether this is gRPC's Unimplemented. Upstream's client gives that status to an HTTP 404 as well,
- * which is no word of a gRPC server, and falls back just the same.
+ * Whether this is gRPC's Unimplemented. Upstream's client also maps a plain HTTP 404 to that
+ * status, and falls back in the same way.
  */
 export function isUnimplemented(error: unknown): boolean {
   return isEtcdError(error) && (error.code === 'unimplemented' || error.grpcCode === UNIMPLEMENTED);
 }
 
-/** A learner has pages only. */
+/** Learners refuse streams but serve pages. */
 export const isStreamRefusal = (error: unknown): boolean =>
   isUnimplemented(error) || isLearnerRefusal(error);

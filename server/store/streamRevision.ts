@@ -1,10 +1,10 @@
-/** The revision of a stream that broke off, which it would have named at its end. */
+/** Recovers the revision of a broken stream. etcd sends it only in the last message. */
 import { isEtcdError } from '../etcd/errors';
 import type { RangeRequest } from '../etcd/interfaces';
 import type { ReadContext } from './chunks';
 import { recordedRange } from './recordedRange';
 
-/** Each goes back behind a key that was added. */
+/** Each step goes back to before one added key. */
 const MOST_STEPS = 20;
 
 export interface ReceivedKeys {
@@ -13,7 +13,7 @@ export interface ReceivedKeys {
   readonly newest: bigint;
 }
 
-/** What one revision says of the keys that came. */
+/** The state of the received keys at one revision. */
 interface Found {
   readonly revision: bigint;
   /** Keys in the part that were not written since. */
@@ -25,8 +25,8 @@ interface Found {
 type Look = (revision: bigint) => Promise<Found | undefined>;
 
 /**
- * Finds the latest revision at which the part of a range that came is stored as it came, so that the rest can be
- * read at it: it is no older than the stream's own. Undefined where none is left.
+ * Finds the latest revision at which the received part of the range is unchanged, so that the rest
+ * can be read at it. Never older than the stream's own. Undefined if there is none.
  */
 export async function findStreamRevision(
   context: ReadContext,
@@ -47,8 +47,8 @@ export async function findStreamRevision(
 }
 
 /**
- * The last revision up to `most` at which all keys that came are there and unchanged. Their number falls from one
- * revision to the next, so it is found by halves. A deleted key leaves no other trace.
+ * The last revision up to `most` at which all received keys exist unchanged. Their count only
+ * falls, so a binary search finds it. A deleted key leaves no other trace.
  */
 async function lastWhole(
   look: Look,
@@ -56,7 +56,7 @@ async function lastWhole(
   most: bigint,
 ): Promise<bigint> {
   let [low, high] = [newest, most];
-  // Mostly there was one change, and that is the one behind.
+  // Try `high` first: usually the only change is the one just after it.
   for (let middle = high; low < high; middle = (low + high + 1n) / 2n) {
     const found = await look(middle);
     if (found === undefined || found.unchanged >= keys) low = middle;
@@ -74,7 +74,7 @@ async function lookAt(
 ): Promise<Found | undefined> {
   const changed = { ...part, revision, keysOnly: true, minModRevision: newest + 1n };
   try {
-    // A member that answers alone could be behind the one that failed.
+    // A serializable read could lag behind the member that failed.
     const { reply, request } = await recordedRange(context, 'listWithCount', changed, false);
     request.done();
     const changes = reply.kvs.map(({ modRevision }) => modRevision);

@@ -17,7 +17,7 @@ import { WatchPosition } from './watchPosition';
 import { ResumingWatch } from './watchResume';
 import { syncParts } from './watchSync';
 
-/** Whether every member's progress notifications are sound; no while that is not known. */
+/** Whether every member's progress notifications are reliable; false until known. */
 export interface ProgressSupport {
   supports(feature: 'RequestWatchProgress'): boolean;
 }
@@ -35,7 +35,7 @@ type Shared =
 export interface FeedSourceConfig extends Pick<StoreConfig<unknown>, Shared> {
   readonly gates: Pick<FeatureGates, 'etcdRangeStream'>;
   readonly progressSupport: ProgressSupport;
-  /** Timers and chance of retries; those of the machine when absent. */
+  /** Timers and jitter for retries. Defaults to the real ones. */
   readonly timing?: RetryTiming;
 }
 
@@ -81,7 +81,7 @@ class ResourceFeed implements Feed {
     this.#watch.requestProgress();
   }
 
-  /** Leaving ends waits and calls at once, also for who leaves while the next event is awaited. */
+  /** Ending the iteration cancels waits and calls at once, even while `next()` is pending. */
   [Symbol.asyncIterator](): AsyncIterator<FeedEvent, void, undefined> {
     if (this.#iterated) throw new Error('a feed can be iterated once');
     this.#iterated = true;
@@ -140,8 +140,8 @@ class ResourceFeed implements Feed {
   }
 
   /**
-   * Undefined for a batch with events, for the answer to a request where those may be ahead of
-   * events, and for a notice older than what was told.
+   * Undefined for a batch with events, for a requested notification if those can overtake events,
+   * and for a notification older than the last delivered revision.
    */
   #progressOf({ events, partial, requested, revision }: WatchBatch): Progress | undefined {
     if (events.length > 0 || partial || revision === 0n) return undefined;
@@ -177,7 +177,7 @@ function readContext(
   };
 }
 
-/** Aborts `own` with `outer`; the result lets go of it. */
+/** Aborts `own` when `outer` aborts. Returns a function that removes the listener. */
 function followSignal(own: AbortController, outer: AbortSignal | undefined): () => void {
   const follow = (): void => {
     own.abort(outer?.reason);

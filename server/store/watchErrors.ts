@@ -4,7 +4,7 @@ import { StoreError } from './errors';
 import { watchExpired } from './errorTexts';
 import { passedThrough } from './readErrors';
 
-/** gRPC's statuses that say "not now" when etcd gives no reason of its own. */
+/** gRPC statuses that count as transient when etcd gives no reason of its own. */
 const passing: ReadonlySet<number> = new Set([
   1, // cancelled, by the server: "etcdserver: watch canceled"
   2, // unknown
@@ -17,8 +17,8 @@ const passing: ReadonlySet<number> = new Set([
 const failedPrecondition = 9;
 
 /**
- * Whether trying again may help. `established` says that the watch was acknowledged before it failed:
- * a server that cancels it then, such as one that its reader is too slow for, may take it up again.
+ * Whether a retry may help. `established` means the server had acknowledged the watch. A server
+ * that cancels such a watch, say for a slow reader, may accept it again.
  */
 export function mayPass(error: EtcdError, established: boolean): boolean {
   const { code, grpcCode } = error;

@@ -1,13 +1,13 @@
 /**
- * What a watch of one resource tells: first the objects stored when it began, then every change, each
- * once and in the order of revisions. Upstream: `event` in `pkg/storage/etcd3/event.go` and the order
- * of events of `watch.go`.
+ * The events of a watch on one resource: first the objects stored when it began, then every change,
+ * each once and in the order of revisions. Upstream: `event` in `pkg/storage/etcd3/event.go` and
+ * the order of events of `watch.go`.
  */
 import type { RequestRecord } from './interfaces';
 
 /**
  * An object as the initial sync found it. Here and in changes, key and values are views into the
- * message they came in: who keeps one for long keeps a copy, or holds the message in memory with it.
+ * message they came in: copy them to keep them, or the whole message stays in memory.
  */
 export interface SyncedObject {
   readonly type: 'synced';
@@ -18,14 +18,14 @@ export interface SyncedObject {
 }
 
 /**
- * The sync begins anew, and the objects told so far count no more: etcd refused its stream after parts of
- * it had come, and pages take over.
+ * The sync restarts, so discard the objects received so far: etcd refused its stream partway
+ * through, and pages take over.
  */
 export interface SyncRestart {
   readonly type: 'syncRestart';
 }
 
-/** The initial sync is complete: the objects told are those stored at this revision. */
+/** The initial sync is complete: the objects delivered are those stored at this revision. */
 export interface SyncEnd {
   readonly type: 'syncEnd';
   readonly revision: bigint;
@@ -34,7 +34,7 @@ export interface SyncEnd {
 export interface Change {
   readonly type: 'created' | 'modified' | 'deleted';
   readonly key: Uint8Array;
-  /** The value before it for a deletion. */
+  /** For a deletion, the last value. */
   readonly value: Uint8Array;
   /** Absent for a creation. */
   readonly previous: { readonly value: Uint8Array; readonly modRevision: bigint } | undefined;
@@ -42,7 +42,7 @@ export interface Change {
   readonly revision: bigint;
 }
 
-/** Everything up to this revision has been told (etcd's progress notification). */
+/** Everything up to this revision has been delivered (etcd's progress notification). */
 export interface Progress {
   readonly type: 'progress';
   readonly revision: bigint;
@@ -50,7 +50,7 @@ export interface Progress {
 
 export type FeedEvent = SyncedObject | SyncRestart | SyncEnd | Change | Progress;
 
-/** The watch broke; it goes on after the last revision told, so that nothing is missed. */
+/** The watch broke. It resumes after the last delivered revision, so nothing is missed. */
 export interface Interruption {
   readonly error: Error;
   readonly retryInMs: number;
@@ -58,17 +58,16 @@ export interface Interruption {
 
 export interface FeedOptions {
   /**
-   * Last revision already known: changes after it come and no sync. Absent or 0 begins with the sync.
-   * When it is compacted the iteration fails with `StoreError` 410 Expired.
+   * The last known revision: skips the sync and delivers later changes. Absent or 0 starts with the
+   * sync. If it is compacted, iteration fails with `StoreError` 410 Expired.
    */
   readonly afterRevision?: bigint;
   /** Aborting ends the call and fails the iteration with `StoreError` `cancelled`. */
   readonly signal?: AbortSignal;
-  /** Told of each etcd request but the watch itself, as those of a list are. */
+  /** Called for each etcd request except the watch itself, as for a list. */
   readonly onRequest?: (record: RequestRecord, state: 'started' | 'progress' | 'done') => void;
-  /** Called each time the watch breaks, and each time a try to go on fails. */
+  /** Called each time the watch breaks, and each time an attempt to resume fails. */
   readonly onInterrupted?: (interruption: Interruption) => void;
-  /** Called when the watch goes on. */
   readonly onResumed?: () => void;
 }
 
@@ -79,8 +78,8 @@ export interface FeedOptions {
  */
 export interface Feed extends AsyncIterable<FeedEvent> {
   /**
-   * Asks etcd for a `progress` event (WatchProgressRequest). None comes while the watch has to catch up,
-   * so who waits asks again; and none where etcd's answers are not sound.
+   * Asks etcd for a `progress` event (WatchProgressRequest). None comes while the watch is catching
+   * up, so callers must retry. None comes if this etcd's notifications are unreliable.
    */
   requestProgress(): void;
 }

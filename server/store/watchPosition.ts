@@ -1,13 +1,13 @@
 /**
- * How far a watch has told, to the single event: large messages may come in parts, cut also within a
- * revision, so a watch that breaks there goes on at that revision and leaves out what was told of it.
+ * Tracks the last delivered event. Large messages can be split within a revision, so a watch that
+ * breaks there resumes at that revision and skips the events already delivered.
  */
 export class WatchPosition {
-  /** Everything up to it has been told. */
+  /** All events up to this revision have been delivered. */
   #settled = 0n;
-  /** Revision of the last event told; beyond `#settled` when more of it may come. */
+  /** Revision of the last delivered event. Above `#settled` if it may have more events. */
   #latest = 0n;
-  /** Events told of `#latest`, and those of them that came again since the watch was resumed. */
+  /** Events delivered at `#latest`, and how many of them were repeated since resuming. */
   #told = 0;
   #met = 0;
 
@@ -15,13 +15,13 @@ export class WatchPosition {
     return this.#settled;
   }
 
-  /** Revision to watch from; events from there on that were told are met again. */
+  /** The revision to resume from. etcd may resend events that were already delivered. */
   resume(): bigint {
     this.#met = 0;
     return this.#settled + 1n;
   }
 
-  /** Whether an event is to be told, which counts as done. They come in the order of revisions. */
+  /** Whether the event is new; if so, counts it as delivered. Call in revision order. */
   take(revision: bigint): boolean {
     // A member that lags behind may send events from before the revision asked for (etcd before 3.5.13).
     if (revision <= this.#settled || revision < this.#latest) return false;
@@ -37,12 +37,12 @@ export class WatchPosition {
     return true;
   }
 
-  /** A whole message has been told, and with it its last revision. */
+  /** Marks the last revision as complete, after a whole message was delivered. */
   settle(): void {
     this.#settled = this.#latest;
   }
 
-  /** Whether etcd's word that everything up to `revision` was sent is news that can be told. */
+  /** Applies a progress notification. Returns whether to deliver it. */
   advance(revision: bigint): boolean {
     if (revision < this.#settled || this.#latest > this.#settled) return false;
     this.#settled = revision;

@@ -1,5 +1,5 @@
 /**
- * A watch that is taken up again when it breaks, after the last revision told (rule W2). Upstream:
+ * A watch that resumes when it breaks, after the last delivered revision (rule W2). Upstream:
  * `startWatching` in `pkg/storage/etcd3/watcher.go`, with what etcd's own client does below it.
  */
 import { prefixEnd } from '../common/bytes';
@@ -17,7 +17,7 @@ import type { WatchPosition } from './watchPosition';
 
 export interface WatchContext {
   readonly read: ReadContext;
-  /** Ends everything, waits too; the same as that of `read`. */
+  /** Cancels calls and waits. The same signal as in `read`. */
   readonly signal: AbortSignal;
   readonly position: WatchPosition;
   readonly timing: RetryTiming;
@@ -34,12 +34,12 @@ export class ResumingWatch {
   readonly #context: WatchContext;
   readonly #backoff: Backoff;
   #open: OpenStream | undefined;
-  /** Whether a watch was ever acknowledged, so that the revision asked for was once etcd's. */
+  /** Whether a watch was ever acknowledged, which shows that etcd once had the revision. */
   #known: boolean;
   #interrupted = false;
   #clusterId: bigint | undefined;
   #progressWanted = false;
-  /** Upstream never asks for parts; a message beyond the byte budget could not be read without. */
+  /** Asks for fragments, to read messages over the byte budget. Upstream never does. */
   #inParts = false;
 
   /** `known` says that the position came from this etcd and not from the caller. */
@@ -107,8 +107,8 @@ export class ResumingWatch {
   }
 
   /**
-   * A watch from a revision that etcd has not reached waits in silence, and what is written until then
-   * would be missed. A member may lag behind, so the revision that all agree on is asked for.
+   * A watch from a future revision waits silently and misses the writes before it. One member may
+   * lag, so this checks with a linearizable read.
    */
   async #checkHistory({ revision, clusterId, endpoint }: OpenedWatch): Promise<void> {
     const { read, position } = this.#context;

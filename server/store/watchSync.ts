@@ -28,7 +28,7 @@ export interface SyncContext {
 export type SyncPart =
   /** Keys in order. The consumer empties each slot as it goes. */
   | { readonly kind: 'objects'; readonly kvs: (KeyValue | undefined)[] }
-  /** All objects so far are void. */
+  /** Discard all objects received so far. */
   | { readonly kind: 'restart' }
   /** The objects are those stored at this revision. */
   | { readonly kind: 'end'; readonly revision: bigint };
@@ -49,7 +49,7 @@ export async function* syncParts(context: SyncContext): AsyncGenerator<SyncPart,
 
 /** How the stream went; a refused one may have brought objects before. */
 interface Streamed {
-  /** Ours, not upstream's: a stream that broke off begins anew at the next member. */
+  /** Not in upstream: a broken stream restarts on the next member. */
   readonly end: 'whole' | 'refused' | 'broken';
   readonly objects: boolean;
 }
@@ -63,7 +63,7 @@ async function* streamParts(
   try {
     return yield* messageParts(stream, outcome, mayRestart);
   } finally {
-    // A consumer that left early is no failure; this is what ends the call then.
+    // Ends the call if the consumer stopped early, which is not a failure.
     await stream.iterator.return?.();
     stream.request.done();
     if (!outcome.refused) recordStream(stream, outcome.failed);
