@@ -1,4 +1,4 @@
-/** What this project may say to an etcd: the guarantee that it only reads. */
+/** The allowed etcd methods. They guarantee that this project only reads. */
 import { methods, type MethodName } from './rpc/methods';
 
 const readMethods = [

@@ -1,4 +1,4 @@
-/** One try of one call on one endpoint: what it knows, and what ends it from outside. */
+/** One attempt of a call on one endpoint: its context and its cancellation. */
 import { status } from '@grpc/grpc-js';
 import type { CallOptions, Client, Metadata } from '@grpc/grpc-js';
 import type { ReadMethod } from './allowList';
@@ -47,7 +47,7 @@ export function deadlineError(attempt: Attempt, waitedMs: number): EtcdError {
   });
 }
 
-/** Failing at once when there is no connection to be had. */
+/** With this metadata, the call fails at once if it cannot connect. */
 export function callMetadata(attempt: Attempt, own: Metadata): Metadata {
   own.setOptions({ waitForReady: false });
   if (attempt.token !== undefined) own.set('token', attempt.token);

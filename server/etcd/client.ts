@@ -1,7 +1,6 @@
 /**
- * The one file that holds an `Etcd3`. Nothing of it leaves but a way to start gRPC calls, and every
- * call of every client it makes, `etcd3`'s own writing ones included, passes the allow-list, which
- * sits in the channel below them all.
+ * The only file that holds an `Etcd3`. It exposes just a way to start gRPC calls. The allow-list
+ * sits in the channel, so it checks every call, including `etcd3`'s own writes.
  */
 import { Channel, connectivityState, getClientChannel } from '@grpc/grpc-js';
 import type { ChannelCredentials, ChannelOptions, Client, Metadata } from '@grpc/grpc-js';
@@ -16,22 +15,22 @@ export interface LaneOptions {
   /** Largest message in bytes, or -1. */
   readonly byteBudget: number;
   readonly serverName?: string;
-  /** The API server's when absent. */
+  /** Defaults to `defaultKeepalive`. */
   readonly keepalive?: Keepalive | undefined;
 }
 
 /** How a connection that went silent is noticed while a call waits, in milliseconds. */
 export interface Keepalive {
-  /** From one ping to the next. etcd allows one every 5 s. */
+  /** Time between pings. etcd allows one every 5 s. */
   readonly intervalMs: number;
-  /** For the answer to a ping. */
+  /** How long to wait for the reply to a ping. */
   readonly timeoutMs: number;
 }
 
 /**
- * Noticed within 40 s, as by the API server's client (`storagebackend/factory/etcd3.go`: 30 s and 10 s). That
- * client asks only when nothing arrives. Here the answer waits behind data on its way, which a slow
- * connection needs time for.
+ * Detects a dead connection within 40 s, like the API server's client
+ * (`storagebackend/factory/etcd3.go`: 30 s and 10 s). That client pings only when idle. Here the
+ * reply can queue behind data, so slow connections need a longer timeout.
  */
 const defaultKeepalive: Keepalive = { intervalMs: 10_000, timeoutMs: 30_000 };
 
@@ -110,7 +109,7 @@ export function isConnecting(client: Client): boolean {
   return state === CONNECTING || state === TRANSIENT_FAILURE;
 }
 
-/** Whether the connection failed and the next try of it waits, up to two seconds. */
+/** Whether the channel is waiting, up to two seconds, to reconnect after a failure. */
 function isBackingOff(client: Client): boolean {
   return (
     getClientChannel(client).getConnectivityState(false) === connectivityState.TRANSIENT_FAILURE
@@ -128,8 +127,8 @@ export function openLane(options: LaneOptions): Lane {
   return {
     endpoint: options.endpoint.name,
     start: (begin) => {
-      // Who asks again is not told the old failure: a new channel tries at once. No call is lost, since
-      // calls that wait for no connection fail before a channel gets here.
+      // A new channel reconnects at once instead of repeating the old failure. No call is lost:
+      // calls do not wait for a connection, so they have already failed.
       if (used && isBackingOff(used)) close();
       etcd ??= new ReadOnlyEtcd(options);
       return etcd.start((client, metadata) => {

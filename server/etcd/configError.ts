@@ -1,6 +1,6 @@
 export type TlsPart = 'ca' | 'cert' | 'key' | 'passphrase';
 
-/** A connection's configuration that cannot be used. The message is one sentence for a person. */
+/** An invalid connection configuration. The message is one sentence for the user. */
 export class ConnectionConfigError extends Error {
   override readonly name = 'ConnectionConfigError';
 
@@ -8,7 +8,7 @@ export class ConnectionConfigError extends Error {
     readonly field: 'endpoints' | 'tls' | 'auth' | 'limits',
     message: string,
     cause?: unknown,
-    /** Which of the TLS settings is at fault, where that can be told. */
+    /** The TLS setting at fault, if known. */
     readonly part?: TlsPart,
   ) {
     super(message, { cause });

@@ -21,15 +21,15 @@ export interface ConnectionConfig {
   /** Reads from one member's own state unless a call asks otherwise; linearizable when absent. */
   readonly serializable?: boolean;
   /**
-   * Milliseconds a call may take in total; for streams see `Reader.rangeStream`. 60 000 when absent. A
-   * function is asked at each call that begins.
+   * Milliseconds a call may take in total; for streams see `Reader.rangeStream`. 60 000 when
+   * absent. A function is evaluated at the start of each call.
    */
   readonly deadlineMs?: number | (() => number);
   /** Milliseconds to wait for one endpoint's connection; 5000 when absent. */
   readonly connectTimeoutMs?: number;
   /** Largest reply message in bytes, -1 for any size; 1 GiB when absent. */
   readonly byteBudget?: number;
-  /** The API server's when absent. */
+  /** Defaults to `defaultKeepalive`. */
   readonly keepalive?: Keepalive;
   readonly log?: Log;
   readonly clock?: Clock;

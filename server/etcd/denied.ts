@@ -1,8 +1,8 @@
-/** Adds to a refused read who asked for what: etcd's own text names neither. */
+/** Adds the user and key range to a permission error. etcd's message names neither. */
 import { EtcdError, isEtcdError } from './errors';
 import type { RangeRequest } from './interfaces';
 
-/** The same error with its read, when it is `permissionDenied`; anything else as it is. */
+/** Adds the denied read to a `permissionDenied` error. Returns other errors unchanged. */
 export function withDeniedRead(
   error: unknown,
   { key, rangeEnd }: Pick<RangeRequest, 'key' | 'rangeEnd'>,

@@ -24,7 +24,7 @@ const sentences: Readonly<Record<EtcdErrorCode, Sentence>> = {
     const { endpoint, message } = error;
     if (isLearnerRefusal(error)) return learnerSentence(endpoint);
     const why = clean(message);
-    // A member without a leader, for instance, answers so.
+    // For example, the reply of a member without a leader.
     return why.startsWith('etcdserver:')
       ? `etcd at ${endpoint} cannot answer now (${why}): check the member's health.`
       : `etcd at ${endpoint} cannot be reached (${why}): check the address and the member's health.`;
@@ -60,7 +60,7 @@ function learnerSentence(endpoint: string): string {
 /** Node.js 24 suggests a flag that our users cannot pass. */
 const NODE_ADVICE = /; if the root CA is installed locally, .*--use-system-ca/;
 
-/** gRPC for Go about what it was sent. */
+/** grpc-go's error for a request that is too large. */
 const requestTooLarge = /^grpc: received message .*larger than max/;
 
 function whoOf(denied: DeniedRead | undefined): string {

@@ -103,12 +103,12 @@ function parseAuthority(authority: string, text: string): Endpoint {
   return { name, target: `${targetScheme}${name}`, loopback: isLoopback(host) };
 }
 
-/** An address whose last group looks like a port, such as `::1:2379`, was most likely meant so. */
+/** Treats a last group that looks like a port, as in `::1:2379`, as the port. */
 function bracketed(address: string): string {
   return withPort(address) ?? `[${address}]:${defaultPort}`;
 }
 
-/** Node.js compiles a large regular expression for its answer, which most endpoints do not need. */
+/** `isIP` compiles a large regular expression, so skip it for most endpoints. */
 const isIPv6 = (host: string): boolean => /:.*:/.test(host) && isIP(host) === 6;
 
 function withPort(address: string): string | undefined {

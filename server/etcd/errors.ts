@@ -37,7 +37,7 @@ export interface EtcdErrorDetail {
   readonly endpoint: string;
   /** Numeric gRPC status, when the failure came from gRPC. */
   readonly grpcCode?: number;
-  /** The RPC that failed: `authenticate` when a call could not be made for want of a token. */
+  /** The RPC that failed: `authenticate` when a call could not be made without a token. */
   readonly method?: MethodName;
   readonly denied?: DeniedRead;
   readonly cause?: unknown;
@@ -45,7 +45,7 @@ export interface EtcdErrorDetail {
 
 /** What a user was not permitted to read. */
 export interface DeniedRead {
-  /** Undefined without one: a client certificate's name may stand for it. */
+  /** Undefined without a login. etcd may then use the client certificate's name. */
   readonly user: string | undefined;
   readonly key: Uint8Array;
   /** Absent for a single key. */
@@ -58,7 +58,7 @@ export class EtcdError extends Error {
   readonly endpoint: string;
   readonly grpcCode: number | undefined;
   readonly method: MethodName | undefined;
-  /** Only of `permissionDenied`. */
+  /** Set only for `permissionDenied`. */
   readonly denied: DeniedRead | undefined;
 
   constructor(detail: EtcdErrorDetail) {
@@ -71,7 +71,7 @@ export class EtcdError extends Error {
   }
 }
 
-/** A learner copies data and serves no more than serializable reads. The status is another before etcd 3.6. */
+/** A learner serves only serializable reads. Before etcd 3.6, it refuses with another status. */
 export function isLearnerRefusal(error: unknown): boolean {
   return isEtcdError(error) && error.message === 'etcdserver: rpc not supported for learner';
 }

@@ -1,6 +1,6 @@
 /**
  * What the etcd behind one connection can do, as far as its answers have shown. Upstream:
- * `pkg/storage/feature/feature_support_checker.go`, there one for the process, here one for each
+ * `pkg/storage/feature/feature_support_checker.go`, which is per process rather than per
  * connection.
  */
 import { setTimeout as delay } from 'node:timers/promises';
@@ -75,7 +75,7 @@ export function createFeatureChecker(clock: Clock, log: Log = silentLog): Featur
       try {
         await untilAnswered(endpoint);
       } catch {
-        // Given up, not answered: a later check asks again.
+        // Aborted without a reply, so a later check tries again.
         checking.delete(endpoint);
       }
     };

@@ -13,7 +13,7 @@ export interface RangeRequest {
   readonly revision?: bigint;
   readonly keysOnly?: boolean;
   readonly countOnly?: boolean;
-  /** Only keys written at this revision or later; the count is that of all. */
+  /** Only keys written at this revision or later; the count still covers all keys. */
   readonly minModRevision?: bigint;
 }
 
@@ -25,8 +25,8 @@ export interface KeyValue {
   readonly version: bigint;
   readonly lease: bigint;
   /**
-   * Where the value stands, for who looks at it without having it made: bytes of the reply, and the
-   * value's first offset in them and its end. All three or none.
+   * The reply's bytes and the value's start and end offsets, for reading the value without creating
+   * a view. All three are set, or none.
    */
   readonly within?: Uint8Array;
   readonly valueStart?: number;
@@ -34,7 +34,7 @@ export interface KeyValue {
 }
 
 export interface RangeReply {
-  /** Views into the reply's memory. The list is the caller's, to empty as it goes. */
+  /** Views into the reply's memory. The caller owns the array and may empty it. */
   readonly kvs: KeyValue[];
   /** Keys in the range from its start, whatever the limit. */
   readonly count: bigint;
@@ -43,9 +43,9 @@ export interface RangeReply {
   readonly revision: bigint;
   /** Length of the reply message as received, without gRPC framing. */
   readonly bytes: number;
-  /** Who answered, as `host:port`. */
+  /** The endpoint that answered, as `host:port`. */
   readonly endpoint: string;
-  /** Only where a serializable read was asked for and kine, which has none, made a linearizable one. */
+  /** Set if a serializable read was requested but kine made a linearizable one. */
   readonly serializable?: false;
 }
 
@@ -82,7 +82,7 @@ export interface WatchRequest {
   readonly startRevision: bigint;
   readonly prevKv?: boolean;
   readonly progressNotify?: boolean;
-  /** Has etcd cut messages at its request limit, at a cost: it measures each part anew for every event. */
+  /** Makes etcd split messages at its request limit. Slow: it remeasures after every event. */
   readonly fragment?: boolean;
 }
 
@@ -107,7 +107,7 @@ export interface OpenedWatch {
   /** Latest revision of the member that serves the watch. */
   readonly revision: bigint;
   readonly clusterId: bigint;
-  /** Who serves it, as `host:port`. */
+  /** The endpoint that serves it, as `host:port`. */
   readonly endpoint: string;
 }
 
@@ -127,11 +127,11 @@ export interface MemberStatus {
   readonly version: string;
   readonly revision: bigint;
   readonly dbSizeBytes: bigint;
-  /** The part of the file that has data; 0 where it is not said. */
+  /** The part of the file that holds data; 0 if not reported. */
   readonly dbSizeInUseBytes: bigint;
-  /** Size at which etcd refuses writes; 0 where it is not said, as before etcd 3.6. */
+  /** Size at which etcd refuses writes; 0 if not reported, as before etcd 3.6. */
   readonly quotaBytes: bigint;
-  /** Bytes of replaced and deleted revisions that are not compacted yet; only a snapshot tells. */
+  /** Bytes of replaced and deleted revisions not yet compacted. Only for snapshots. */
   readonly oldBytes?: number;
   readonly leader: bigint;
   readonly memberId: bigint;

@@ -1,6 +1,6 @@
 /**
- * kine stands in for etcd in k3s, vcluster and RKE2 with SQLite, and knows only the reads that an API
- * server makes. It is noticed by its replies, and asked in its own way from then on.
+ * kine stands in for etcd in k3s, vcluster and RKE2 with SQLite, and knows only the reads that an
+ * API server makes. This detects kine from its replies and adapts later reads.
  */
 import { isEtcdError } from './errors';
 import type { CallOptions, RangeReply, RangeRequest } from './interfaces';
@@ -33,7 +33,7 @@ export interface KineCalls {
 /** The reads of one connection, whether etcd or kine answers them. */
 export class KineReads {
   #features: KineFeatures | undefined;
-  /** Another server answers as kine does, without naming a member. */
+  /** The server omits the member ID as kine does, but is not kine. */
   #isOther = false;
   #isNoted = false;
 
@@ -44,12 +44,12 @@ export class KineReads {
     return this.#features !== undefined || this.#isNoted;
   }
 
-  /** Whether reads are made in kine's way. */
+  /** Whether reads are adapted to kine. */
   get isIdentified(): boolean {
     return this.#features !== undefined;
   }
 
-  /** Its status has shown that it is kine. */
+  /** Records that a status reply identified kine. */
   note(): void {
     this.#isNoted = true;
   }
@@ -66,7 +66,7 @@ export class KineReads {
     return this.#features === undefined ? read(request) : kineRange(this.#features, request, read);
   }
 
-  /** Asks what this kine can do, by a read that every kine refuses for the first option it lacks. */
+  /** Detects features with a read that every kine refuses, naming the first option it lacks. */
   async identify(options?: CallOptions): Promise<void> {
     const refused = await this.calls
       .read({ key: anyKey, keysOnly: true }, { ...options, serializable: true })
@@ -74,7 +74,7 @@ export class KineReads {
     this.#isOther = refused === undefined;
     if (refused === undefined) return;
     const keysOnly = refused !== 'keysOnly';
-    // Sorted since 0.11.9. Only the version that it names since 0.12.0 shows it.
+    // kine sorts since 0.11.9, but the only sign is the version it reports since 0.12.0.
     const sorted = keysOnly || (await this.calls.version(options)) !== '';
     this.#features = { keysOnly, sorted };
     this.calls.onKine();
@@ -89,7 +89,7 @@ function refusedOption(error: unknown): string {
   return option;
 }
 
-/** kine has no users: a server that denies a read is another. */
+/** kine has no users: a server that denies a read is not kine. */
 const refusedOrDenied = (error: unknown): string | undefined =>
   isEtcdError(error, 'permissionDenied') ? undefined : refusedOption(error);
 

@@ -1,4 +1,4 @@
-/** Reads of ranges that kine cannot make, by reads that it can. Upstream: `pkg/server/list.go` of kine. */
+/** Emulates range reads that kine lacks. Upstream: `pkg/server/list.go` of kine. */
 import { compareBytes, equalBytes, prefixEnd } from '../common/bytes';
 import type { KeyValue, RangeReply, RangeRequest } from './interfaces';
 
@@ -6,14 +6,14 @@ import type { KeyValue, RangeReply, RangeRequest } from './interfaces';
 export interface KineFeatures {
   /** Since 0.14.0. */
   readonly keysOnly: boolean;
-  /** Answers in the order of keys, from the start key on: since 0.11.9, and known of 0.12.0 and later. */
+  /** Returns keys in order from the start key. True since 0.11.9, detectable since 0.12.0. */
   readonly sorted: boolean;
 }
 
 /**
- * Makes this read by reads that kine has. kine can start in the middle of a directory only when it sorts,
- * and stop in the middle of none. Then the whole directory is read, and all keys from the start key on are
- * returned, whatever the limit.
+ * Emulates a range read. kine can start in the middle of a directory only when it sorts, and can
+ * never stop in the middle. Then the whole directory is read, and all keys from the start key on
+ * are returned, whatever the limit.
  */
 export async function kineRange(
   { keysOnly: hasKeysOnly, sorted }: KineFeatures,

@@ -157,6 +157,6 @@ function listen(
     release();
     if (received.code === status.OK) slot.end();
   });
-  // The gate has taken the messages; flowing, the stream drops its copies and asks for more.
+  // The gate already has the messages. Flowing mode discards the copies and reads on.
   call.resume();
 }

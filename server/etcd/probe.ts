@@ -15,10 +15,7 @@ export type RangeStreamProbe =
     }
   | { readonly answer: 'unknown'; readonly endpoint: string; readonly reason: string };
 
-/**
- * Streams at most one key below `prefix`, without its value. Rejects only with what is no
- * `EtcdError`.
- */
+/** Streams at most one key below `prefix`, without its value. Never rejects with an `EtcdError`. */
 export async function probeRangeStream(
   reader: Pick<EtcdReader, 'rangeStream' | 'currentEndpoint' | 'isKine'>,
   prefix: Uint8Array,
@@ -44,13 +41,13 @@ function judged(error: EtcdError, isKine: boolean): RangeStreamProbe {
   const { endpoint } = error;
   if (error.method === 'rangeStream' && !isLearnerRefusal(error)) {
     if (error.code === 'unimplemented') return refused(error, isKine);
-    // The RPC itself answered, be it with a refusal.
+    // The RPC exists, even though it refused the call.
     if (error.message.startsWith('etcdserver:')) return { answer: 'supported', endpoint };
   }
   return { answer: 'unknown', endpoint, reason: describeEtcdError(error) };
 }
 
-/** The proxy's own words since it knows the RPC; older ones answer like an older etcd. */
+/** Newer proxies have their own error text. Older ones answer like an older etcd. */
 function refused({ endpoint, message }: EtcdError, isKine: boolean): RangeStreamProbe {
   const proxy = /\bgRPC proxy\b/i.test(message);
   const reason = proxy

@@ -38,7 +38,7 @@ export interface ReaderOptions {
   readonly endpoints: readonly EndpointLanes[];
   readonly serializable: boolean;
   readonly byteBudget: number;
-  /** Who asks, for words; undefined without a user. */
+  /** The user name for error messages, if any. */
   readonly user: string | undefined;
   readonly log: Log;
 }

@@ -1,4 +1,4 @@
-/** Small steps that unary and streaming calls share on the way back. */
+/** Reply handling shared by unary and streaming calls. */
 import type { Metadata } from '@grpc/grpc-js';
 import { attemptError, type Attempt } from './attempt';
 import { EtcdError } from './errors';

@@ -10,7 +10,7 @@ export interface TlsConfig {
   /** Client certificate and key; both or neither. */
   readonly clientCertificate?: Uint8Array;
   readonly clientKey?: Uint8Array;
-  /** Of an encrypted client key. */
+  /** Decrypts the client key. */
   readonly passphrase?: string;
   /** Name the server's certificate must carry, in place of the endpoint's host. */
   readonly serverName?: string;

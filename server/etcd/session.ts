@@ -1,4 +1,4 @@
-/** Who is asked, how often, and with which token: failover and authentication around each call. */
+/** Failover and authentication around each call. */
 import { setMaxListeners } from 'node:events';
 import { status } from '@grpc/grpc-js';
 import type { Clock } from '../common/clock';
@@ -25,7 +25,7 @@ export interface EndpointLanes {
 export interface SessionOptions {
   readonly endpoints: readonly EndpointLanes[];
   readonly auth: AuthConfig | undefined;
-  /** Asked at each call that begins. */
+  /** Evaluated at the start of each call. */
   readonly deadlineMs: () => number;
   readonly connectTimeoutMs: number;
   readonly clock: Clock;
@@ -58,7 +58,7 @@ export class Session {
   constructor(options: SessionOptions) {
     this.#options = options;
     const { auth } = options;
-    // Every running call listens; their number is no leak.
+    // Every running call adds a listener, so many listeners are not a leak.
     setMaxListeners(0, this.#closing.signal);
     this.#auth = auth && createAuthenticator(() => this.#authenticate(auth));
   }
@@ -76,7 +76,7 @@ export class Session {
     this.#current = (this.#current + 1) % this.#options.endpoints.length;
   }
 
-  /** Milliseconds that a call with these options may take in total, as long as a timer can be. */
+  /** The call's total timeout in milliseconds, capped at the longest timer. */
   totalMs(options: CallOptions | undefined): number {
     const ms = options?.deadlineMs ?? this.#options.deadlineMs();
     return ms > 0 ? Math.min(ms, longestTimerMs) : 0;
@@ -201,7 +201,7 @@ export class Session {
         return decodeReply(authenticateResponse, reply, attempt).token;
       });
     } catch (error) {
-      // As etcd's own client does: a user for a server without authentication is no mistake.
+      // Like etcd's client, accept a user even if the server has authentication off.
       if (isEtcdError(error) && error.message === 'etcdserver: authentication is not enabled') {
         return undefined;
       }
@@ -242,7 +242,7 @@ function asInvalidToken(error: EtcdError): EtcdError {
   });
 }
 
-/** The most telling of the endpoints' failures, with all of them as its cause. */
+/** The most informative of the endpoints' failures, with all of them as its cause. */
 function unitedFailure(failures: readonly EtcdError[]): EtcdError {
   const telling = failures.find((one) => one.code !== 'unavailable') ?? failures[0];
   if (telling === undefined) throw new Error('no endpoint was tried');

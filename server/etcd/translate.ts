@@ -1,6 +1,6 @@
 /**
- * Makes an `EtcdError` of a gRPC status: by its code first, by etcd's text second. grpc-js gives its
- * own failures (connection, TLS, HTTP replies, sizes) gRPC codes too; those are told by their text.
+ * Converts a gRPC status to an `EtcdError`, by code and then by etcd's text. grpc-js also gives its
+ * own failures (connection, TLS, HTTP, size) gRPC codes; their text identifies them.
  */
 import { status } from '@grpc/grpc-js';
 import type { ReadMethod } from './allowList';
@@ -98,7 +98,7 @@ function unavailable({ details }: Failure): EtcdErrorCode {
   return protocolTrouble.test(details) ? 'notEtcd' : 'unavailable';
 }
 
-/** grpc-js about a reply; a server that finds our request too large says so in other words. */
+/** Matches grpc-js's text for an oversized reply. An oversized request has a different text. */
 function exhausted({ details }: Failure): EtcdErrorCode {
   return /^Received message .*larger than/.test(details) ? 'replyTooLarge' : 'other';
 }

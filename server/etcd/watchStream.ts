@@ -21,7 +21,7 @@ import { translateFailure } from './translate';
 /** `EventType` of etcd's `mvccpb`. */
 const deleteEvent = 1;
 
-/** Names no watch, but all of a call. */
+/** The watch ID that addresses all watches on a call. */
 const everyWatch = -1n;
 
 interface Acknowledged {
@@ -53,7 +53,7 @@ export function openWatch(
       throw withDeniedRead(error, request, user);
     });
   const opened = acknowledgement.then(openedOf);
-  // A failure is kept for who waits for it or iterates, perhaps later.
+  // Not unhandled: callers see the failure when they await or iterate.
   opened.catch(() => undefined);
   return {
     opened,
@@ -80,7 +80,7 @@ interface WatchEnd {
   iterated: boolean;
 }
 
-/** Aborts with `outer`, and lets go of it once aborted itself. */
+/** Aborts when `outer` does, and removes its listener once aborted. */
 function followingSignal(outer: AbortSignal | undefined): AbortController {
   const own = new AbortController();
   const follow = (): void => {

@@ -45,7 +45,7 @@ const anyRangeResponse: Codec<m.RangeResponse> = messageCodec<m.RangeResponse>('
   field(4, 'count', 'int64'),
 ]);
 
-/** Nearly all that a list receives: keys and values as etcd writes them are read in one go. */
+/** The bulk of a list's data, so it has a fast path for etcd's usual encoding. */
 export const rangeResponse: Codec<m.RangeResponse> = {
   ...anyRangeResponse,
   decode: (bytes) => readRangeResponse(bytes) ?? anyRangeResponse.decode(bytes),

@@ -14,7 +14,7 @@ export interface KeyValue {
   readonly version: bigint;
   readonly value: Uint8Array;
   readonly lease: bigint;
-  /** Where the value stands: bytes of the reply, and the value's first offset in them and its end. */
+  /** The reply's bytes, and the value's start and end offsets in them. */
   readonly within?: Uint8Array;
   readonly valueStart?: number;
   readonly valueEnd?: number;
@@ -38,7 +38,7 @@ export interface RangeRequest {
 
 export interface RangeResponse {
   readonly header: ResponseHeader | undefined;
-  /** The receiver's own list, to empty as it goes. */
+  /** The receiver owns the array and may empty it. */
   readonly kvs: KeyValue[];
   readonly more: boolean;
   readonly count: bigint;

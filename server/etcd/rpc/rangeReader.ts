@@ -1,6 +1,6 @@
 /**
- * Reads a RangeResponse as etcd writes it, some times faster than the field tables do. Whatever is
- * out of the ordinary, damage included, it leaves to them.
+ * Fast path for a RangeResponse as etcd writes it, several times faster than the field tables.
+ * Leaves unusual or damaged messages to them.
  */
 import type { KeyValue, RangeResponse, ResponseHeader } from './messages';
 
@@ -26,8 +26,8 @@ export function readRangeResponse(received: Uint8Array): RangeResponse | undefin
 }
 
 /**
- * A key with its value where they stand in a reply. Most of a filtered list are looked at and dropped,
- * so what costs memory is made at the first use.
+ * A key and value as offsets into a reply. A filtered list drops most of them, so views are
+ * allocated on first use.
  */
 class ReceivedKeyValue implements KeyValue {
   keyStart = 0;
@@ -75,7 +75,7 @@ class ReceivedKeyValue implements KeyValue {
 }
 
 class RangeReader {
-  /** Set at the first thing that is not as expected; all that is returned is worth nothing then. */
+  /** Set on the first unexpected byte. All results are then invalid. */
   failed = false;
   private at = 0;
   private low = 0;
@@ -168,7 +168,7 @@ class RangeReader {
 
   private extent(end: number): number {
     this.varint(end);
-    // Small integers are read faster than other numbers, here and by all who go on from this place.
+    // Keep offsets small integers: they are faster, here and in later reads.
     const length = this.low | 0;
     if (this.high !== 0 || length < 0 || this.at + length > end) {
       this.failed = true;
@@ -181,7 +181,7 @@ class RangeReader {
     return BigInt(this.number(end));
   }
 
-  /** An int64, as a number where one holds it. */
+  /** Reads an int64, as a number if it fits. */
   private number(end: number): number | bigint {
     this.varint(end);
     const { low, high } = this;
