@@ -11,7 +11,7 @@ const always: ByteTest = () => true;
 const startOf = (found: Int32Array, slot: number): number => found[2 * slot] ?? -1;
 const endOf = (found: Int32Array, slot: number): number => found[2 * slot + 1] ?? -1;
 
-/** The label of the requirement stands in this slot. */
+/** `slot` holds the position of the requirement's label. */
 export function labelTest({ operator, values }: LabelRequirement, slot: number): ByteTest {
   const texts = values.map((value) => utf8(value));
   const isThere: ByteTest = (_, found) => startOf(found, slot) >= 0;

@@ -17,7 +17,7 @@ export type StoredEncoding =
       /** Key or plugin name; untrusted text, empty when the prefix is incomplete. */
       readonly keyName: string;
     }
-  /** `firstBytes`: the first eight at most, in hexadecimal; empty of text, which may be a secret. */
+  /** `firstBytes`: up to eight bytes in hex. Empty for text, which may be a secret. */
   | { readonly kind: 'unknown'; readonly firstBytes: string };
 
 const ENCODED_AS_PROTOBUF: StoredEncoding = { kind: 'protobuf' };
@@ -37,7 +37,7 @@ export function detectEncoding(value: Uint8Array): StoredEncoding {
   return { kind: 'unknown', firstBytes: first.every(isText) ? '' : toHex(first) };
 }
 
-/** Printable, or of a sequence beyond ASCII. */
+/** Printable ASCII, or any non-ASCII byte. */
 const isText = (byte: number): boolean => (byte >= 0x20 && byte !== 0x7f) || isBlank(byte);
 
 /** Runs for every object of a list, so it allocates nothing. */

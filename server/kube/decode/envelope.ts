@@ -34,7 +34,7 @@ export function openEnvelope(value: Uint8Array, item?: ItemType): Envelope {
   const plain = item && readUsualEnvelope(value, item);
   if (plain !== undefined) return plain;
   const envelope = readUnknown(new WireReader(value, MAGIC_LENGTH), item);
-  // Upstream takes a version that it cannot parse for a missing one.
+  // Upstream treats an unparsable version as missing.
   if (item !== undefined && TWO_SLASHES.test(envelope.apiVersion)) envelope.apiVersion = '';
   const { apiVersion, kind } = withDefaultType(envelope, item);
   envelope.apiVersion = apiVersion;

@@ -16,7 +16,7 @@ export class ExactJson {
   private readonly token = /[\s,:]*([{}[\]]|"[^"\\]*(?:\\.[^"\\]*)*"|[^\s,:{}[\]"]+)/y;
   /** Go keeps removed elements in a slice's memory and reuses them when it grows. */
   private readonly slices = new WeakMap<readonly JsonValue[], JsonValue[]>();
-  /** From the outermost to the innermost: nesting may be deeper than calls can be. */
+  /** An explicit stack, outermost first: nesting can exceed the call stack. */
   private readonly open: Frame[] = [];
 
   /**
@@ -183,7 +183,7 @@ function exactInteger(text: string): number | bigint {
 /** Members that are maps in Go: their entries are replaced, and null takes them all away. */
 const MAPS: ReadonlySet<string> = new Set(['labels', 'annotations']);
 
-// What is filled was made here, so it may be changed.
+// This parser created the list, so it may mutate it.
 const isList = (value: JsonValue | undefined): value is JsonValue[] => Array.isArray(value);
 
 const isStruct = (value: JsonValue | undefined): value is Record<string, JsonValue> =>

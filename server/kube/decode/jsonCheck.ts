@@ -1,8 +1,7 @@
 /**
- * Finds what upstream's decoder refuses in a built-in object stored as JSON: values of the wrong type, wherever
- * they stand. Names of members match by case, and members that nobody knows are skipped.
- *
- * Upstream: `sigs.k8s.io/json`, and the `UnmarshalJSON` methods of the types that have one.
+ * Finds what upstream's decoder refuses in a built-in object stored as JSON: values of the wrong
+ * type, at any depth. Member names are case-sensitive, and unknown members are skipped. Upstream:
+ * `sigs.k8s.io/json`, and the `UnmarshalJSON` methods of the types that have one.
  */
 import { printQuantity } from '../kinds/quantity';
 import { type Field, type Scalar, type Shape, shapeOf } from '../kinds/shapes';
@@ -10,7 +9,7 @@ import { DecodeError } from './errors';
 import { isObject, type JsonObject, type JsonValue, member } from './jsonText';
 import { parseMicroTime, parseTime } from './jsonTimes';
 
-/** Only definitions of custom resources nest without end. What lies deeper is not checked. */
+/** Only CustomResourceDefinitions can nest without limit. Deeper levels are not checked. */
 const MOST_LEVELS = 1_000;
 
 const FRACTION = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d+(?:\.\d+|\.?\d*[eE][-+]?\d+)/gs;
@@ -33,7 +32,7 @@ export function checkJson(object: JsonObject, shape: Shape, path = '', level = 0
     else {
       const value = member(object, field.name);
       const at = path === '' ? field.name : `${path}.${field.name}`;
-      // Of whatever type, null leaves it empty.
+      // null is valid for every type and leaves the field empty.
       if (value !== undefined && value !== null) checkField(value, field, at, level);
     }
   }
@@ -92,7 +91,7 @@ function checkChoice(value: JsonValue, { name, fields }: Shape, path: string, le
 
 interface Rule {
   readonly isValid: (value: JsonValue) => boolean;
-  /** For people. */
+  /** The expected type, for error messages. */
   readonly wanted: string;
 }
 

@@ -17,7 +17,7 @@ export type JsonValue =
 
 export type JsonObject = Readonly<Record<string, JsonValue>>;
 
-/** Where a value may stand; text that looks like it costs time only. */
+/** Matches a long integer value. A false match inside a string only costs time. */
 const LONG_INTEGER = /[:[,]\s*-?\d{16}/;
 /** Fewer digits and smaller exponents than these cannot leave the range of a double. */
 const PERHAPS_HUGE = /\d{200}|[eE]\+?\d{3}/;
@@ -82,7 +82,7 @@ function jsonFault(cause: unknown): string {
   return 'unexpected character';
 }
 
-/** A number that no double holds is an error to Kubernetes' decoder, and infinite to JavaScript's. */
+/** Kubernetes rejects numbers that overflow a double; JavaScript parses them as Infinity. */
 function refuseHugeNumbers(text: string): void {
   for (const [token] of text.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/gs)) {
     if (token.startsWith('"') || Number.isFinite(Number(token))) continue;
@@ -90,7 +90,7 @@ function refuseHugeNumbers(text: string): void {
   }
 }
 
-/** Whether the text seems to name more members than were parsed; text within texts may look so. */
+/** Whether the text seems to have more members than were parsed. Strings can fool this check. */
 function mayRepeat(text: string, parsed: JsonValue): boolean {
   if (/"\s+:/.test(text)) return true;
   let named = 0;

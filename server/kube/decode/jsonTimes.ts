@@ -1,4 +1,4 @@
-/** Times in JSON as Go's `time.Parse` reads them, which takes an hour of one digit and a comma for a point. */
+/** Parses times like Go's `time.Parse`, which accepts one-digit hours and decimal commas. */
 
 const TIME = /^(\d{4})-(\d\d)-(\d\d)T(\d\d?):(\d\d):(\d\d)([.,]\d+)?(?:Z|([+-])(\d\d):(\d\d))$/;
 

@@ -2,7 +2,7 @@ import type { StringSet } from '../selectors/types';
 
 /** Looks up keys in the bytes. Builds a map only if all entries are needed. */
 export abstract class LazySet implements StringSet {
-  /** All of it, made at the first use. */
+  /** All entries, built on first use. */
   abstract get all(): StringSet;
 
   abstract get(key: string): string | undefined;

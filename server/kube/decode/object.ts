@@ -29,8 +29,8 @@ export interface StoredObject {
   readonly encoding: 'protobuf' | 'json' | 'cbor' | 'encrypted';
   readonly metadata: ObjectMetadata;
   /**
-   * Selectable fields by their internal labels. Of protobuf they are read at first use, which
-   * throws `DecodeError` when the bytes they stand in are damaged.
+   * Selectable fields by their internal labels. For protobuf, they are read at first use, which
+   * throws `DecodeError` when their bytes are damaged.
    */
   readonly fields: StringSet;
   /** The stored value, after encryption at rest is undone. */
@@ -74,9 +74,9 @@ function emptyObject(
   });
 }
 
-/** Reads the selectable fields now. Throws `DecodeError` when the bytes they stand in are damaged. */
+/** Reads the selectable fields now. Throws `DecodeError` when their bytes are damaged. */
 export function readFields(object: StoredObject): void {
-  // Those of JSON were read with the object.
+  // JSON fields were already read with the object.
   if (object instanceof WireObject) object.checkFields();
 }
 
@@ -279,7 +279,7 @@ function checkStoredType({ apiVersion, kind }: ItemType, item: ItemType): void {
   const isKnown = kindShape(apiVersion, kind) !== undefined;
   if (kind === item.kind && (isKnown || isOtherVersion(apiVersion))) return;
   if (isKnown) throw new DecodeError(`a ${kind} is stored in place of a ${item.kind}`);
-  // Upstream's text goes on with the place in its source.
+  // Upstream's message also appends a source location.
   throw new DecodeError(
     `no kind ${goQuote(kind)} is registered for version ${goQuote(apiVersion)}`,
   );

@@ -10,7 +10,7 @@ export function hasFastPath(item: ItemType): boolean {
   return isAscii(text) && text.length < 0x60 && !hasDefaultLabels(item);
 }
 
-/** Of a usual type. */
+/** Only for types that pass `hasFastPath`. */
 export class PlainEnvelope {
   /** The bytes up to the length of the object's own message. */
   private readonly head: Uint8Array;
@@ -21,7 +21,7 @@ export class PlainEnvelope {
     this.head = Uint8Array.of(0x6b, 0x38, 0x73, 0x00, 0x0a, type.length, ...type, 0x12);
   }
 
-  /** Where the object's own message begins, which ends at `endOf(end)`; -1 in any other envelope. */
+  /** The start of the object's message, which ends at `endOf(end)`; -1 for other envelopes. */
   messageAt(bytes: Uint8Array, start: number, end: number): number {
     const { head } = this;
     for (let i = 0; i < head.length; i++) if (bytes[start + i] !== head[i]) return -1;
@@ -34,7 +34,7 @@ export class PlainEnvelope {
     return content;
   }
 
-  /** Where the message ends in a value that ends there. */
+  /** The end of the message, given the end of the value. */
   endOf(end: number): number {
     return end - ENVELOPE_END.length;
   }

@@ -36,7 +36,7 @@ export const NUMBER = -2;
 const ABSENT = -1;
 
 export interface PrefilterPlan {
-  /** What the object's own message is gone over by. */
+  /** Actions for the object's top-level message. */
   readonly object: FieldActions;
   /** Labels asked for, as bytes; label `i` is noted in slot `i`. */
   readonly labels: readonly Uint8Array[];

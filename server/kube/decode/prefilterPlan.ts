@@ -91,7 +91,7 @@ class Draft {
     return this.places.size <= MOST_SLOTS;
   }
 
-  /** The metadata and, when fields are read, all that they stand in. */
+  /** Actions for the metadata and, if `readsFields`, all messages with selectable fields. */
   objectActions(readsFields: boolean): FieldActions | undefined {
     const { root } = this.plan;
     if (root.leaves[METADATA] !== undefined || root.branches[METADATA] !== undefined) {

@@ -14,7 +14,7 @@ const TWO_32 = 0x1_0000_0000;
 const SHORT_TEXT = 10;
 
 export class WireReader {
-  /** Of the tag read last. */
+  /** Field number of the last tag. */
   field = 0;
   wireType = 0;
   /** The varint read last, as two unsigned halves. */
@@ -30,7 +30,7 @@ export class WireReader {
     public end = data.length,
   ) {}
 
-  /** The memory that was given. Made when asked for: most objects of a list are never read as text. */
+  /** The input as a Buffer, created lazily: most objects of a list are never read as text. */
   get bytes(): Buffer {
     const { data } = this;
     return (this.buffer ??= Buffer.isBuffer(data)
@@ -78,7 +78,7 @@ export class WireReader {
     return this.at + length;
   }
 
-  /** The message in the current field. This reader moves behind it. */
+  /** The message in the current field. This reader moves past it. */
   message(): WireReader {
     const end = this.extent();
     const inner = new WireReader(this.data, this.at, end);
@@ -94,7 +94,7 @@ export class WireReader {
     return outer;
   }
 
-  /** Goes behind the message entered last. */
+  /** Moves past the message entered last. */
   leave(outer: number): void {
     this.at = this.end;
     this.end = outer;
@@ -164,7 +164,7 @@ export class WireReader {
     return bits.getFloat64(0);
   }
 
-  /** Moves behind the current field, whatever its type; `limit` is the end of its message. */
+  /** Moves past the current field, whatever its type; `limit` is the end of its message. */
   skip(limit = this.end): void {
     if (this.wireType === WireType.bytes) {
       this.at = this.extent();

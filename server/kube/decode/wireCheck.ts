@@ -9,7 +9,7 @@ import { wireTypeOf } from '../kinds/scalars';
 import { type Field, type Scalar, type Shape, shapeOf } from '../kinds/shapes';
 import { type WireReader, WireType } from './wire';
 
-/** Only definitions of custom resources nest without end. What lies deeper is not checked. */
+/** Only CustomResourceDefinitions can nest without limit. Deeper levels are not checked. */
 const MOST_LEVELS = 1_000;
 
 /** Throws `DecodeError` for the first damage in a message. */

@@ -1,4 +1,4 @@
-/** Protobuf objects, read where their bytes are: nothing is decoded before somebody asks for it. */
+/** Protobuf objects, read in place and decoded on demand. */
 import { isAscii } from '../../common/bytes';
 import type { SelectableFields } from '../fields/selectableFields';
 import { WireFields } from '../fields/wireFields';
@@ -143,7 +143,7 @@ export function addMetadataFields(
 export class WireLabels extends LazySet {
   private known: StringSet | undefined;
 
-  /** `raw` is a plainly sound object, `object` what has a map of its labels. */
+  /** `raw` must be a valid message. `object` supplies the full label map. */
   constructor(
     private readonly raw: Uint8Array,
     private readonly object: { readonly metadata: { readonly labels: StringSet } },
@@ -165,7 +165,7 @@ export class WireLabels extends LazySet {
 export interface InPlace {
   /** True if the object is certainly valid. If false, use `decodeObject`. */
   isSurelyValid(bytes: Uint8Array, start: number, end: number): boolean;
-  /** The object of such bytes. */
+  /** Creates the object from bytes that passed `isSurelyValid`. */
   make(bytes: Uint8Array, start: number, end: number): StoredObject;
 }
 

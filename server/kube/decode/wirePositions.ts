@@ -23,7 +23,7 @@ export function skipVarint(data: Uint8Array, start: number): number {
   return at - start < 10 ? at + 1 : FAR;
 }
 
-/** Where the content begins behind a length of up to three bytes. */
+/** Where the content begins after a length of up to three bytes. */
 export function contentStart(data: Uint8Array, at: number): number {
   if ((data[at] ?? 0) < 0x80) return at + 1;
   if ((data[at + 1] ?? 0) < 0x80) return at + 2;
@@ -46,8 +46,8 @@ export interface TextRange {
 const Tag = { metadata: 0x0a, labels: 0x5a, key: 0x0a, value: 0x12 } as const;
 
 /**
- * Finds the value of a label with an ASCII key in an object that is plainly sound: of several, the
- * last, in whichever metadata it stands, as protobuf merges them.
+ * Finds the value of a label with an ASCII key in a valid object. The last occurrence wins, even
+ * across repeated metadata messages, as in a protobuf merge.
  */
 export function findLabel(raw: Uint8Array, key: string): TextRange | undefined {
   let found: TextRange | undefined;

@@ -94,7 +94,7 @@ const LABEL_RULES: readonly LabelRule[] = [
 /**
  * Conversion for a built-in resource in one API version, such as `{group: '', resource: 'pods'}`
  * and `v1`. The transform throws `SelectorError` with upstream's text; its span is empty, since a
- * transform does not know where the term stands.
+ * transform does not know the term's position.
  */
 export function fieldTransformFor(resource: ResourceName, version: string): FieldTransform {
   const found = LABEL_RULES.find(

@@ -1,8 +1,7 @@
 /**
- * Which fields each built-in resource offers, where they stand, and their defaults.
- *
- * Upstream (Kubernetes 1.37): `GetAttrs` of `pkg/registry/GROUP/RESOURCE/strategy.go`, the defaults
- * of `pkg/apis/GROUP/VERSION/defaults.go`, field numbers from `generated.proto` of `k8s.io/api`.
+ * Which fields each built-in resource offers, their paths, and their defaults. Upstream (Kubernetes
+ * 1.37): `GetAttrs` of `pkg/registry/GROUP/RESOURCE/strategy.go`, the defaults of
+ * `pkg/apis/GROUP/VERSION/defaults.go`, field numbers from `generated.proto` of `k8s.io/api`.
  */
 import type { FieldRule, FieldSource } from './rule';
 

@@ -19,7 +19,7 @@ export interface Branch {
   readonly goName: string;
   /** Name of the message type; empty for the object itself, whose kind the reader knows. */
   readonly message: string;
-  /** Of a list only the first element counts. */
+  /** Reads only the first element of a list. */
   readonly firstOnly: boolean;
 }
 
@@ -50,8 +50,8 @@ export function compileRules(rules: readonly FieldRule[]): FieldPlan {
 }
 
 /**
- * What the sources of a plan hold in one object: two numbers a slot, where a text starts and ends,
- * or a text and -1. Slots of what is not there are undefined.
+ * The plan's values in one object, two entries per slot: start and end offsets, or a string and -1.
+ * Slots of missing fields are undefined.
  */
 export type WireSlots = (string | number | undefined)[];
 
@@ -153,7 +153,7 @@ function goName(name: string): string {
 interface Walk {
   readonly kind: string;
   readonly slots: WireSlots;
-  /** Lists whose first element was read: what they stand in may come in several parts. */
+  /** Lists whose first element was read. Their parent message may come in several parts. */
   readonly firsts: Set<Branch>;
 }
 
@@ -196,7 +196,7 @@ function findLeaf(
   }
 }
 
-/** Throws `DecodeError` for a step into what has no such members, unless the object is `untyped`. */
+/** Throws `DecodeError` if the path meets a value of the wrong type, unless `untyped`. */
 function follow(
   object: JsonObject,
   path: readonly (string | number)[],

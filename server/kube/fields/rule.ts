@@ -1,6 +1,6 @@
 /** How one selectable field is found in stored bytes. */
 
-/** One place a field's value may stand. */
+/** One possible location of a field's value. */
 export interface FieldSource {
   /** Protobuf field numbers from the object's own message down. */
   readonly wire: readonly number[];
@@ -11,7 +11,7 @@ export interface FieldSource {
 export interface FieldRule {
   /** The internal label, such as `spec.nodeName`. */
   readonly name: string;
-  /** `any` prints whatever JSON scalar stands there, for custom resources. */
+  /** `any` accepts every JSON scalar, for custom resources. */
   readonly type: 'text' | 'bool' | 'int32' | 'any';
   /** The first one that is not empty counts. */
   readonly sources: readonly FieldSource[];

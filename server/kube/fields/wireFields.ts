@@ -1,4 +1,4 @@
-/** Selectable fields of a protobuf object, made into texts one by one as selectors ask for them. */
+/** Selectable fields of a protobuf object, each decoded when a selector needs it. */
 import { LazySet } from '../decode/lazySet';
 import { WireReader } from '../decode/wire';
 import type { StringSet } from '../selectors/types';
@@ -28,12 +28,11 @@ export class WireFields extends LazySet {
     this.length = raw.length;
   }
 
-  /** Throws `DecodeError` when bytes that fields stand in are damaged; so does every lookup then. */
+  /** Throws `DecodeError` if the fields' bytes are damaged, as every lookup then does. */
   check(): void {
     this.found();
   }
 
-  /** All of them, as a map. */
   override get all(): StringSet {
     return (this.known ??= this.readAll());
   }
@@ -54,7 +53,7 @@ export class WireFields extends LazySet {
     return (this.slots ??= this.find());
   }
 
-  /** From the beginning, since an attempt that failed left the reader in the middle. */
+  /** Starts from the beginning, since a failed attempt leaves the reader midway. */
   private find(): WireSlots {
     const { reader } = this;
     reader.at = 0;

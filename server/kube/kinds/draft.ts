@@ -41,7 +41,7 @@ export class Draft {
     return map;
   }
 
-  /** The object; fields without a name stand by number under `x-undecoded`. */
+  /** The object; fields without a name appear by number under `x-undecoded`. */
   object(): JsonObject {
     const members: [string, JsonValue][] = [];
     const undecoded = this.collect(members);
@@ -49,7 +49,7 @@ export class Draft {
     return Object.fromEntries(members);
   }
 
-  /** What JSON holds of the message: the object, or for some messages one of its members. */
+  /** The message's JSON form: the object or, for some messages, one of its members. */
   finish(): JsonValue {
     const choose = CHOICES.get(this.shape.name);
     const object = this.object();
@@ -73,7 +73,7 @@ export class Draft {
     return this.unknown.size > 0 ? joinFields(this.unknown) : undefined;
   }
 
-  /** The members of a message that has no name of its own; what it lacks stays under its number. */
+  /** Adds the members of an inlined message. Its unknown fields stay under its number. */
   private collectInline(
     field: Field,
     slot: Slot | undefined,
@@ -98,12 +98,12 @@ function plain(slot: Slot): JsonValue {
   return slot instanceof Map ? Object.fromEntries(slot) : slot;
 }
 
-/** Of a value that Go holds without a pointer; its times are null when zero. */
+/** Whether a non-pointer Go value is zero. Zero times are null. */
 function isZero(value: JsonValue): boolean {
   return value === '' || value === 0 || value === false || value === null;
 }
 
-/** What JSON holds of a field that was not in the bytes. */
+/** The JSON value of a field that is missing from the bytes. */
 function zeroOf({ container, type }: Field): JsonValue {
   return container === 'one' ? zeroValue(type) : null;
 }

@@ -14,14 +14,14 @@ interface Parts {
   readonly value: string;
   /** Digits before the point, without leading zeros. */
   readonly whole: string;
-  /** Digits behind the point. */
+  /** Digits after the point. */
   readonly fraction: string;
   readonly suffix: string;
 }
 
 interface Unit {
   readonly format: Format;
-  /** Of ten, or of two when binary. */
+  /** A power of ten, or of two for binary units. */
   readonly exponent: number;
 }
 
@@ -36,7 +36,7 @@ const WRONG_FORMAT =
 const WRONG_NUMBER = 'unable to parse numeric part of quantity';
 const WRONG_SUFFIX = "unable to parse quantity's suffix";
 
-/** Digits and powers beyond these would cost seconds; upstream would pay them. */
+/** More digits or larger exponents would take seconds. Upstream has no such limit. */
 const MOST_DIGITS = 400;
 const MOST_EXPONENT = 400;
 
@@ -88,7 +88,7 @@ function unitOf(suffix: string): Unit {
   return { format: 'exponent', exponent: Number(BigInt.asIntN(32, exponent)) };
 }
 
-/** Upstream's way with what fits an int64; text in canonical form stays as it was written. */
+/** Upstream's int64 fast path. Canonical text is returned unchanged. */
 function printSmall(text: string, parts: Parts, unit: Unit): string | undefined {
   const { whole, fraction, isNegative } = parts;
   const scale = (unit.format === 'binary' ? 0 : unit.exponent) - fraction.length;

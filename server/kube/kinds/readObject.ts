@@ -1,8 +1,7 @@
 /**
- * Protobuf bytes of a kind that the descriptor knows, read by name. Damage ends the message it
- * stands in and no other; what was read before it is kept.
- *
- * Upstream: the `Unmarshal` methods of `generated.pb.go`. Their first error is the first damage here.
+ * Protobuf bytes of a kind that the descriptor knows, read by name. Damage ends only the enclosing
+ * message; what was read before it is kept. Upstream: the `Unmarshal` methods of `generated.pb.go`.
+ * Their first error is the first damage here.
  */
 import { Budget } from '../decode/budget';
 import { DecodeError } from '../decode/errors';
@@ -24,14 +23,14 @@ export interface NamedObject {
   /** Without apiVersion and kind. Integers beyond 2^53 are bigint. */
   readonly value: JsonObject;
   readonly damage: readonly Damage[];
-  /** Whether something stands by number, because the descriptor lacks it. */
+  /** Whether any field appears by number because the descriptor lacks it. */
   readonly hasUnknown: boolean;
 }
 
-/** More damages say nothing new. */
+/** Further damage reports would add nothing. */
 const MOST_DAMAGE = 20;
 
-/** Names on the way to a field. Schemas of custom resources hold others, hostile ones without end. */
+/** Maximum path length. CRD schemas nest, and hostile ones do so without limit. */
 const MAX_DEPTH = 400;
 
 /** The shape of the metadata that every kind has. */
@@ -51,7 +50,7 @@ class ObjectReader {
   private readonly budget = new Budget();
   /** For fields that have no name. */
   private readonly print = printField(this.budget);
-  /** Names on the way to where reading is; elements of lists carry their index. */
+  /** The path to the current field. List elements include their index. */
   private readonly path: string[] = [];
 
   message(reader: WireReader, draft: Draft): void {

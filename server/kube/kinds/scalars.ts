@@ -12,7 +12,6 @@ import { printMicroTime, printTime, readTimestamp } from './times';
 /** Levels of JSON that are shown as such; real objects have far fewer. */
 const MAX_DEPTH = 200;
 
-/** How the value stands on the wire. */
 export function wireTypeOf(type: Scalar): number {
   if (type === 'double') return WireType.fixed64;
   return type === 'bool' || type === 'int32' || type === 'int64' ? WireType.varint : WireType.bytes;

@@ -20,7 +20,7 @@ export type Scalar =
   /** A list of texts that is a message of its own, as values of maps are. */
   | 'strings';
 
-/** In Go: a pointer, whose zero is told from its absence; a slice; a map with texts as keys. */
+/** In Go: a value, a pointer (zero differs from absent), a slice, or a map with string keys. */
 export type Container = 'one' | 'pointer' | 'list' | 'map';
 
 export interface Field {
@@ -33,7 +33,7 @@ export interface Field {
   readonly goName: string;
   readonly container: Container;
   readonly type: Scalar | ShapeName;
-  /** JSON holds the member also when it is zero. */
+  /** The member appears in JSON even when it is zero. */
   readonly keep: boolean;
 }
 
@@ -46,7 +46,7 @@ export interface Shape {
   readonly name: string;
   readonly fields: readonly Field[];
   readonly byNumber: ReadonlyMap<number, Field>;
-  /** Members that JSON holds of an empty one. */
+  /** Number of JSON members in an empty message. */
   readonly kept: number;
 }
 
@@ -78,8 +78,8 @@ const CONTAINERS: ReadonlyMap<string, Container> = new Map([
 /**
  * The table of `descriptor.ts`. A line is `APIVERSION/KIND: MESSAGE` or `MESSAGE: FIELD, FIELD…`,
  * and a field `NUMBER NAME[/GO] [CONTAINER]TYPE[!]`: GO where Go's name is not NAME with a capital
- * first letter, NAME `^` for members that stand among those around them, CONTAINER `*`, `[]` or
- * `{}`, `!` when the member is printed even if zero.
+ * first letter, NAME `^` for inlined members, CONTAINER `*`, `[]` or `{}`, `!` when the member is
+ * printed even if zero.
  */
 class MessageTable {
   private lines: ReadonlyMap<string, string> | undefined;

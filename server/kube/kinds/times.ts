@@ -57,7 +57,7 @@ export function printMicroTime(time: Timestamp | undefined): string | null {
   return `${dateText(seconds)}.${String(micros).padStart(6, '0')}Z`;
 }
 
-/** As Go writes it: at least four digits of the year, and a minus before those before Christ. */
+/** Go's format: the year has at least four digits, and a minus sign if negative. */
 function dateText(seconds: bigint): string {
   if (seconds > DATE_RANGE || seconds < -DATE_RANGE) {
     throw new DecodeError(`the time ${String(seconds)} is too far away to be shown`);

@@ -1,8 +1,8 @@
-/** Looks for damage in protobuf messages without making anything of them, in every object of a list. */
+/** Checks protobuf messages for damage without decoding them. Runs on every object of a list. */
 import { utf8 } from '../../common/bytes';
 import { skipVarint, contentStart, lengthAt, tagAt } from '../decode/wirePositions';
 
-/** What stands behind a tag. */
+/** The kind of value that follows a tag. */
 export const Step = {
   /** Left to `checkMessage`, which knows every case. */
   other: 0,
@@ -18,7 +18,7 @@ export const Step = {
 export interface MessageSteps {
   /** By tag: the field's number times eight, plus its wire type. */
   readonly steps: Uint8Array;
-  /** Of the message behind this tag. */
+  /** The steps for the nested message with this tag. */
   inside(tag: number): MessageSteps;
 }
 
@@ -66,7 +66,7 @@ export function skipValid(
   return at;
 }
 
-/** Half of all messages have one of these forms, which are seen faster than gone through. */
+/** Fast path: half of all messages have one of these forms. */
 function isUsual(data: Uint8Array, start: number, end: number, step: number): boolean {
   if (start === end) return true;
   if (step === Step.pair) return isPair(data, start, end);
@@ -74,7 +74,7 @@ function isUsual(data: Uint8Array, start: number, end: number, step: number): bo
   return step === Step.quantity && isQuantity(data, start, end);
 }
 
-/** Seconds of five bytes, from 1978 to 2106, and nanoseconds of one: none. */
+/** Five bytes of seconds (1978 to 2106) and one byte for zero nanoseconds. */
 function isTime(data: Uint8Array, start: number, end: number): boolean {
   if (end - start !== 8 || data[start] !== 0x08 || data[start + 6] !== 0x10) return false;
   const longer = byteAt(data, start + 1) & byteAt(data, start + 2) & byteAt(data, start + 3);
@@ -93,7 +93,7 @@ function isPair(data: Uint8Array, start: number, end: number): boolean {
 
 const LONGEST_QUANTITY = 20;
 
-/** By byte, whether it is one of these letters. */
+/** Builds a lookup table, indexed by byte, for these letters. */
 function isOneOf(letters: string): Uint8Array {
   const found = new Uint8Array(256);
   for (const byte of utf8(letters)) found[byte] = 1;

@@ -1,4 +1,4 @@
-/** What upstream's generated decoders accept in the messages of a kind, for `wireScan.ts` to go by. */
+/** Tables for `wireScan.ts` that describe what upstream's generated decoders accept. */
 import { TAGS } from '../decode/wirePositions';
 import { wireTypeOf } from './scalars';
 import { SCALAR_MESSAGES } from './scalarMessages';
@@ -10,7 +10,7 @@ const MOST_FIELDS = TAGS / 8;
 const VARINT = 0;
 const BYTES = 2;
 
-/** Tables of the messages inside are made when an object first has one: most have few of their kind's. */
+/** Nested tables are built on first use: most objects use few of their kind's messages. */
 export class WireTable implements MessageSteps {
   readonly steps = new Uint8Array(TAGS);
   /** By the number of the field that contains the message. */
@@ -20,7 +20,7 @@ export class WireTable implements MessageSteps {
     readonly shape: Shape,
     private readonly tables: WireTables,
   ) {
-    // Upstream skips fields that it does not know. Who looks for labels knows no others in their entries.
+    // Upstream skips unknown fields. Map entries are stricter: label lookup expects none.
     for (let number = 1; number < MOST_FIELDS && !isEntry(shape); number++) {
       this.steps[number * 8 + VARINT] = Step.varint;
       this.steps[number * 8 + BYTES] = Step.bytes;
@@ -36,7 +36,7 @@ export class WireTable implements MessageSteps {
     try {
       return skipValid(data, start, end, this, this.steps) === end;
     } catch (error) {
-      // The stack ends before the nesting does.
+      // The message is nested deeper than the stack allows.
       if (error instanceof RangeError) return false;
       throw error;
     }
@@ -98,7 +98,7 @@ class WireTables {
     return this.byVersion.get(apiVersion)?.get(kind) ?? this.make(apiVersion, kind);
   }
 
-  /** Of the message in a field, or of one of its entries if it is a map. */
+  /** The table for a field's message, or for its entries if it is a map. */
   inside(field: Field | undefined): WireTable {
     if (field === undefined) throw new RangeError('no message stands in a field that nobody knows');
     const { type, container } = field;
@@ -114,7 +114,7 @@ class WireTables {
 
   private make(apiVersion: string, kind: string): WireTable {
     const shape = kindShape(apiVersion, kind);
-    // Not kept by name: any text may be stored as a kind.
+    // Not cached by name: a stored kind can be any string.
     if (shape === undefined) return this.metadata;
     const table = new WireTable(shape, this);
     const kinds = this.byVersion.get(apiVersion) ?? new Map<string, WireTable>();
@@ -123,7 +123,7 @@ class WireTables {
   }
 }
 
-/** Nothing is known to be sound in it but what `isSurelyValid` sees as usual. */
+/** Only quantities that take the fast path of `isSurelyValid` count as valid. */
 const QUANTITY = shapeWith(ENTRY);
 
 const nameOf = (type: Field['type']): string => (typeof type === 'string' ? type : type.message);
@@ -139,6 +139,6 @@ const tables = new WireTables();
 
 export const metadataTable = (): WireTable => tables.metadata;
 
-/** Of a kind that the descriptor lacks it is `metadataTable`. */
+/** Falls back to `metadataTable` for kinds that the descriptor lacks. */
 export const wireTableOf = (apiVersion: string, kind: string): WireTable =>
   tables.of(apiVersion, kind);

@@ -4,10 +4,10 @@ import type { JsonValue } from '../decode/jsonText';
 import { printJson } from './json';
 import { compareYamlKeys, type MemberOrder } from './order';
 
-/** What the encoders leave as it is and a terminal would obey; all of it stands inside strings. */
+/** Terminal control characters that the encoders do not escape. They occur only in strings. */
 const UNSAFE = /[\x7f-\x9f\p{Cf}\p{Zl}\p{Zp}]/gu;
 
-/** `indent` stands before every line but the first. */
+/** `indent` prefixes every line but the first. */
 export function indentedJson(value: JsonValue, indent = '', order: MemberOrder = 'given'): string {
   return escaped(printJson(value, 2, order)).replaceAll('\n', `\n${indent}`);
 }
@@ -39,8 +39,8 @@ const BLANK_START = /^[ \t]*\n/;
 const NUMBER = /^[-+]?(?:0x[\da-f]+|0b[01]+|0o[0-7]+|(?:\.\d+|\d+(?:\.\d*)?)(?:e[-+]?\d+)?)$/i;
 
 /**
- * A number to kubectl's reader, which leaves out underscores wherever they stand and takes a sign before
- * every prefix, as in `-0o2`.
+ * Whether kubectl parses this as a number. It ignores all underscores and accepts a sign before any
+ * prefix, as in `-0o2`.
  */
 function isNumber(text: string): boolean {
   return NUMBER.test(text.replaceAll('_', ''));
@@ -59,8 +59,8 @@ const QUOTED_TEXT: ScalarTag = {
 };
 
 /**
- * Sequences stand as far left as their key, as in kubectl's YAML; long strings keep their line, and what a reader of YAML 1.1 or 1.2 takes for a number, a boolean
- * or a time is quoted.
+ * As in kubectl's YAML, sequences are not indented. Long strings are not folded. Strings that YAML
+ * 1.1 or 1.2 would parse as a number, boolean or time are quoted.
  */
 const STYLE = {
   lineWidth: 0,

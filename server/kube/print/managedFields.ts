@@ -1,6 +1,6 @@
 import { isObject, member, type JsonObject } from '../decode/jsonText';
 
-/** The object as kubectl prints it unless asked: without who owns which field. The same one if nobody does. */
+/** Drops `managedFields`, as kubectl does by default. Returns the same object if it has none. */
 export function withoutManagedFields(object: JsonObject): JsonObject {
   const metadata = member(object, 'metadata');
   if (!isObject(metadata) || !Object.hasOwn(metadata, 'managedFields')) return object;

@@ -41,7 +41,7 @@ export function compareYamlKeys(a: string, b: string): number {
   return compareNumbers(left, right, at) || compareUtf8(x, y);
 }
 
-/** Of two texts that differ at `at` for the first time, where neither has a letter. */
+/** Compares two strings that first differ at `at`, where neither has a letter. */
 function compareNumbers(left: readonly string[], right: readonly string[], at: number): number {
   const isZeroInside = (left[at] === '0' || right[at] === '0') && followsDigits(left, at);
   const [m, mEnd] = numberAt(left, at, isZeroInside);
@@ -49,7 +49,7 @@ function compareNumbers(left: readonly string[], right: readonly string[], at: n
   return m === n ? mEnd - nEnd : m < n ? -1 : 1;
 }
 
-/** Whether a number that is not only zeros goes on here. */
+/** Whether the digits just before `at` include a nonzero one. */
 function followsDigits(characters: readonly string[], at: number): boolean {
   for (let i = at - 1; i >= 0; i--) {
     const character = characters[i] ?? '';

@@ -30,11 +30,11 @@ export interface PrintOptions {
   /** etcd's revision of the object, printed as its resourceVersion. */
   readonly modRevision: bigint;
   /**
-   * Under a Secret's key an object of any other kind is masked, but for what it is called; so is a
-   * list of Secrets under any key.
+   * Under a Secret's key an object of any other kind is masked, except for its names; so is a list
+   * of Secrets under any key.
    */
   readonly key: Uint8Array;
-  /** True shows Secrets' values, and whatever else is kept where they are. */
+  /** True shows the values of Secrets, and of anything else stored under their keys. */
   readonly reveal?: boolean;
   /** True keeps the stored version, even if API servers return the object in another. */
   readonly asStored?: boolean;
@@ -48,7 +48,7 @@ export interface Printable {
    * `JSON.stringify` refuses.
    */
   readonly value: JsonObject;
-  /** Set when something has no name. One of two texts, each the same each time: show it once. */
+  /** Set if some fields are unknown. One of two fixed texts, so show it only once. */
   readonly warning?: string;
   /**
    * Set when the bytes are damaged: where, and how. The value then holds what was read, and says so
@@ -110,7 +110,7 @@ function maskFor(object: StoredObject, options: PrintOptions): Mask {
   return { whole: asItIs, metadata: asItIs, field: print, damage: damageText };
 }
 
-/** Whether an object that is no Secret stands under a Secret's key, or may hold Secrets. */
+/** Whether a non-Secret object is stored under a Secret's key, or may contain Secrets. */
 export function isMasked(object: StoredObject, key: Uint8Array): boolean {
   if (isSecret(object)) return false;
   return isListOfSecrets(object) || isSecretKey(key, object.metadata.namespace);
@@ -184,7 +184,7 @@ function damageText({ path, message }: Damage): string {
   return path === '' ? message : `${path}: ${message}`;
 }
 
-/** Errors can repeat bytes as numbers. */
+/** Omits the error text, which can reveal bytes as numbers. */
 function placeOnly({ path }: Damage): string {
   return path === '' ? 'damaged' : `${path}: damaged`;
 }

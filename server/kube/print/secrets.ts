@@ -8,7 +8,7 @@ export const MASK = '(masked)';
 const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 const OPEN_MEMBERS: readonly string[] = ['apiVersion', 'kind', 'metadata', 'type', 'immutable'];
 const SECRETS = 'secrets';
-/** Where the namespace can stand first in `/ROOT/RESOURCE/NAMESPACE/NAME`. */
+/** The lowest possible index of the namespace in `/ROOT/RESOURCE/NAMESPACE/NAME`. */
 const FIRST_NAMESPACE = 3;
 /** Field numbers of `type` and `immutable` (`k8s.io/api/core/v1/generated.proto`). */
 const OPEN_FIELDS: readonly number[] = [3, 5];
@@ -16,8 +16,8 @@ const OPEN_FIELDS: readonly number[] = [3, 5];
 const MAP_FIELDS: readonly number[] = [2, 4];
 
 /**
- * Whether a key is where Secrets are kept, so that what it holds may be one whatever it says it is.
- * Only a namespace of that name, which the object agrees to, is told apart.
+ * Whether the key is a Secret's, so its value may be secret whatever kind it claims. The only
+ * exception is a namespace called `secrets` that matches the object's own.
  */
 export function isSecretKey(key: Uint8Array, namespace = ''): boolean {
   const segments = Buffer.from(key).toString('latin1').split('/');
@@ -30,7 +30,7 @@ export function isSecretKey(key: Uint8Array, namespace = ''): boolean {
   );
 }
 
-/** A JSON object under a Secret's key that is of another kind: only what it is called stays. */
+/** Masks all but the names of a non-Secret JSON object stored under a Secret's key. */
 export function maskForeign(object: JsonObject): JsonObject {
   return mapMembers(object, (name, value) => {
     if (name === 'apiVersion' || name === 'kind') return value;
@@ -38,7 +38,7 @@ export function maskForeign(object: JsonObject): JsonObject {
   });
 }
 
-/** Of an object under a Secret's key that is of another kind. */
+/** Masks the metadata of a non-Secret object stored under a Secret's key. */
 export function maskAllButNames(metadata: JsonObject): JsonObject {
   return mapMembers(metadata, (name, value) =>
     name === 'name' || name === 'namespace' ? value : MASK,
@@ -55,7 +55,7 @@ export function isSecret(object: { readonly kind: string }): boolean {
   return object.kind === 'Secret';
 }
 
-/** Whether an object is a list, which nothing but a mistake stores, and so may hold Secrets. */
+/** Whether the object is a list that may contain Secrets. Lists are stored only by mistake. */
 export function isListOfSecrets(object: { readonly kind: string }): boolean {
   return object.kind === 'SecretList' || object.kind === 'List';
 }
@@ -90,7 +90,7 @@ function mapMembers(
   );
 }
 
-/** Prints a Secret's protobuf fields: of the two maps the keys stay. */
+/** Prints a Secret's protobuf fields. The keys of its two maps stay visible. */
 export function printSecretField(printOpen: FieldPrinter): FieldPrinter {
   return (reader) => {
     if (OPEN_FIELDS.includes(reader.field)) return printOpen(reader);

@@ -16,7 +16,7 @@ const RENAMED: ReadonlyMap<string, string> = new Map([
   ['storage.k8s.io/v1beta1 VolumeAttributesClass', 'v1'],
 ]);
 
-/** The object as an API server answers with it, given the one that is stored. */
+/** Converts a stored object to the form that an API server returns. */
 export function toServedVersion(stored: JsonObject, group = ''): JsonObject {
   const apiVersion = stored['apiVersion'] as string;
   const type = `${apiVersion} ${stored['kind'] as string}`;

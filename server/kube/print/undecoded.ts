@@ -10,7 +10,7 @@ const MAX_DEPTH = 40;
 /** Larger field numbers mean that bytes only look like a message; Kubernetes uses small ones. */
 const LARGEST_FIELD = 1000;
 
-/** Turns one field's value, the reader standing behind its tag, into something printable. */
+/** Makes one field's value printable. The reader must be just past the tag. */
 export type FieldPrinter = (reader: WireReader) => JsonValue;
 
 /**
@@ -84,7 +84,7 @@ function printBytes(bytes: Uint8Array, budget: Budget, depth: number): JsonValue
 const UNPRINTABLE = /[^\P{Cc}\n\r\t]/u;
 
 function printableText(bytes: Uint8Array): string | undefined {
-  // Bytes are mostly no text, and finding that out by an exception costs the most.
+  // Check first: most bytes are not text, and exceptions are slow.
   const text = isUtf8(bytes) ? utf8Strict(bytes) : undefined;
   return text === undefined || UNPRINTABLE.test(text) ? undefined : text;
 }

@@ -32,7 +32,7 @@ export function builtInColumns(resource: GroupResource): TableColumns | undefine
   return {
     headers: headers.map((header) => header.toUpperCase()),
     cells: (object, now) => {
-      // Among Secrets, anything else may hold one.
+      // An object of another kind stored among Secrets may still contain one.
       if (resource.resource === 'secrets' && object.kind !== 'Secret') return [];
       const read = readObject(object);
       return read === undefined ? [] : cells(read, now).map(cellText);

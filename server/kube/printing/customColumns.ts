@@ -82,7 +82,7 @@ function textOf(value: JsonValue): string {
   return typeof value === 'object' ? goJson(value) : String(value);
 }
 
-/** A value of another type than its column has no text. */
+/** Empty if the value's type differs from the column's. */
 function typedText(value: JsonValue, type: string, now: number): string {
   const isNumber = typeof value === 'number' || typeof value === 'bigint';
   if (type === 'integer' && isNumber) return String(int64(value));

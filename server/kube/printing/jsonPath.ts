@@ -68,7 +68,7 @@ function exists(item: JsonValue, path: JsonPath): boolean {
   try {
     return findValues(item, path).length > 0;
   } catch (error) {
-    // Upstream looks at what was found before the error, which is the value that it began with.
+    // Upstream uses the partial result on error, which is the input value.
     if (error instanceof JsonPathError) return true;
     throw error;
   }

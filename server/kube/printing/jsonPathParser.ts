@@ -138,7 +138,7 @@ class PathParser {
   }
 }
 
-/** Where the closing parenthesis stands, outside of quotes; negative without one. */
+/** Index of the closing parenthesis outside quotes; negative if there is none. */
 function endOfFilter(text: string, start: number): number {
   let quote = '';
   for (let at = start; at < text.length; at++) {

@@ -132,7 +132,7 @@ export const networkColumns: ColumnTable = {
   'ipaddresses.networking.k8s.io': columns('ParentRef', (object) => [addressParent(object)]),
 };
 
-/** An empty text counts as one. */
+/** An empty string counts as a value. */
 function textOr(value: JsonValue, path: string, otherwise: string): string {
   return valueAt(value, path) === undefined ? otherwise : textAt(value, path);
 }

@@ -69,7 +69,7 @@ function firstReason(pod: JsonObject): string {
 }
 
 interface InitState {
-  /** Undefined when every init container is done or runs along. */
+  /** Undefined when every init container is done or runs as a sidecar. */
   readonly reason: string | undefined;
   readonly ready: number;
   /** Statuses that were looked at, and those of sidecars among them. */

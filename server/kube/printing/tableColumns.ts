@@ -1,6 +1,6 @@
 import type { StoredObject } from '../decode/object';
 
-/** What kubectl's table shows of a resource beside name and age. */
+/** The columns that kubectl shows for a resource, besides name and age. */
 export interface TableColumns {
   /** In capitals, as kubectl prints them. */
   readonly headers: readonly string[];

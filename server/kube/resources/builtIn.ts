@@ -117,7 +117,7 @@ export const BUILT_IN_GROUPS: ReadonlySet<string> = new Set([
   ...RESOURCE_LINES.map((line) => line.slice(0, line.indexOf(' '))),
 ]);
 
-/** Groups of built-in kinds that look as a custom resource's may look. */
+/** Built-in groups whose names look like those of custom resources. */
 export const DOTTED_GROUPS: ReadonlySet<string> = new Set(
   [...BUILT_IN_GROUPS].filter((group) => group.includes('.')),
 );
@@ -142,7 +142,7 @@ export const SPECIAL_PREFIXES: ReadonlyMap<string, string> = new Map([
   ['apiregistration.k8s.io/apiservices', 'apiregistration.k8s.io/apiservices'],
 ]);
 
-/** What lies below the root without being objects of a resource. */
+/** Prefixes below the root that hold no resource's objects. */
 export const NON_OBJECT_PREFIXES: readonly string[] = [
   'ranges',
   'masterleases',

@@ -21,7 +21,7 @@ export interface Resource {
   readonly kind: string;
   /** Preferred first; empty for a custom resource, whose versions are in its definition. */
   readonly versions: readonly string[];
-  /** Undefined for a custom resource: keys do not tell, its definition does. */
+  /** Undefined for a custom resource: only its definition has the scope. */
   readonly namespaced: boolean | undefined;
   readonly shortNames: readonly string[];
   /** Below the root, without slashes at its ends, such as `services/specs`. */
@@ -131,7 +131,7 @@ export function customResource(group: string, plural: string): Resource | undefi
   };
 }
 
-/** What stands under a storage prefix. */
+/** What is stored under a storage prefix. */
 export type PrefixOwner =
   | { readonly type: 'resource'; readonly resource: Resource }
   /** Allocations, leases of API servers: objects of no resource. */
@@ -182,7 +182,7 @@ export const KNOWN_ROOTS: readonly string[] = ['/registry/', '/kubernetes.io/', 
 export interface Probe {
   /** The prefix the key lies in, below the root, such as `minions`. */
   readonly prefix: Uint8Array;
-  /** Where the next keys-only read of one key starts: behind all keys of this prefix. */
+  /** Where the next keys-only read of one key starts: after all keys of this prefix. */
   readonly next: Uint8Array;
 }
 
@@ -190,8 +190,8 @@ const SLASH = 0x2f;
 
 /**
  * Plans the discovery of what is stored, one keys-only read of one key at a time: given the key
- * that was found, tells its prefix and where to look next. Undefined when the key is not below the
- * root: then discovery is done.
+ * that was found, returns its prefix and where to look next. Undefined when the key is not below
+ * the root: then discovery is done.
  */
 export function discoverNextProbe(root: Uint8Array, key: Uint8Array): Probe | undefined {
   if (key.length <= root.length || !root.every((byte, i) => key[i] === byte)) return undefined;

@@ -68,9 +68,8 @@ export function forbidden(path: FieldPath, detail: string): FieldError {
 }
 
 /**
- * One text for several errors: one alone, more in brackets, equal ones once.
- *
- * Upstream: `ErrorList.ToAggregate` and `aggregate.Error`.
+ * Joins errors into one message without duplicates, in brackets if there are several. Upstream:
+ * `ErrorList.ToAggregate` and `aggregate.Error`.
  */
 export function aggregateText(errors: readonly FieldError[]): string {
   const messages = [...new Set(errors.map(({ message }) => message))];

@@ -1,4 +1,4 @@
-/** The text of a field selector, parsed as `fields.ParseSelector` does, with the place of every part. */
+/** Parses a field selector as `fields.ParseSelector` does, keeping each part's position. */
 
 import { compareUtf8 } from '../../common/goText';
 import { unescapeFieldValue } from './fieldEscape';
@@ -15,7 +15,7 @@ export interface FieldToken {
   readonly span: Span;
 }
 
-/** One comma-separated term as it is written, perhaps only half. Empty terms are left out. */
+/** One comma-separated term as written, possibly incomplete. Empty terms are skipped. */
 export interface WrittenFieldRequirement {
   readonly span: Span;
   readonly field: { readonly text: string; readonly span: Span };
@@ -46,8 +46,8 @@ export function parseFieldSelector(text: string, transform = identity): FieldSel
 }
 
 /**
- * Parses a field selector and keeps the places, also of half-typed text. Throws only what
- * `transform` throws beside `SelectorError`.
+ * Parses a field selector, even an incomplete one, and keeps positions. Throws only if `transform`
+ * throws something other than `SelectorError`.
  */
 export function parseFieldSelectorDetailed(
   text: string,

@@ -1,4 +1,4 @@
-/** The text of a label selector, parsed as `labels.Parse` does, with the place of every part. */
+/** Parses a label selector as `labels.Parse` does, keeping each part's position. */
 
 import { compareUtf8 } from '../../common/goText';
 import { aggregateText } from './fieldErrors';
@@ -19,22 +19,22 @@ export interface SelectorPart {
   readonly span: Span;
 }
 
-/** One requirement as it is written, perhaps only half. */
+/** One requirement as written, possibly incomplete. */
 export interface WrittenLabelRequirement {
   /** From its first token to its last one read. */
   readonly span: Span;
   readonly key: SelectorPart | null;
-  /** Null while none is written; the span of `exists` is empty and stands behind the key. */
+  /** Null if not typed yet. For `exists`, the span is empty and follows the key. */
   readonly operator: { readonly name: Operator; readonly span: Span } | null;
   /** In the order they are written, duplicates too; an empty value has an empty span. */
   readonly values: readonly SelectorPart[];
-  /** What it means; null when it was broken off or is not valid. */
+  /** Null if the requirement is incomplete or invalid. */
   readonly requirement: LabelRequirement | null;
 }
 
 export interface DetailedLabelSelector {
   readonly tokens: readonly LabelToken[];
-  /** In the order they are written; the last one may be what stood before the error. */
+  /** In source order. After an error, the last one may be incomplete. */
   readonly requirements: readonly WrittenLabelRequirement[];
   readonly selector: LabelSelector | null;
   readonly error: SelectorError | null;
@@ -47,7 +47,7 @@ export function parseLabelSelector(text: string): LabelSelector {
   return selector;
 }
 
-/** Parses a label selector and keeps the places, also of half-typed text. Never throws. */
+/** Parses a label selector, even an incomplete one, and keeps positions. Never throws. */
 export function parseLabelSelectorDetailed(text: string): DetailedLabelSelector {
   const tokens = lexLabelSelector(text);
   const parser = new LabelParser(tokens);
@@ -126,7 +126,7 @@ class LabelParser {
     draft.requirement = build(draft);
   }
 
-  /** `!` before the key, or nothing behind it, settles the operator. */
+  /** `!` before the key, or nothing after it, settles the operator. */
   private parseKey(draft: Draft): void {
     if (this.nextIs('DoesNotExist')) draft.operator = { name: '!', span: this.take().span };
     if (!this.nextIs('Identifier')) throw this.found("', expected: identifier", inRequirement);
@@ -196,7 +196,7 @@ class LabelParser {
     );
   }
 
-  /** `in` and `notin` are identifiers too, wherever one may stand. */
+  /** `in` and `notin` also count as identifiers wherever one is allowed. */
   private nextIs(...kinds: readonly LabelTokenKind[]): boolean {
     const { kind } = this.next();
     const word = kind === 'In' || kind === 'NotIn' ? 'Identifier' : kind;
@@ -227,7 +227,7 @@ function emptyPart(at: number): SelectorPart {
   return { text: '', span: { start: at, end: at } };
 }
 
-/** The requirement a whole draft means; blames the first value that is not valid. */
+/** Builds the requirement from a complete draft. Errors point at the first invalid value. */
 function build({ key, operator, values: parts, span }: Draft): LabelRequirement {
   const name = operator?.name ?? 'exists';
   const keyText = key?.text ?? '';

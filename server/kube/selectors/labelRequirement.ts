@@ -15,7 +15,7 @@ export function isOperator(operator: string): operator is Operator {
   return operators.includes(operator);
 }
 
-/** A requirement built without checks, whose operator may be none that exists. */
+/** An unvalidated requirement. Its operator may be unknown. */
 export interface RawLabelRequirement {
   readonly key: string;
   readonly operator: string;

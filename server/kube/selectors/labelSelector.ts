@@ -54,7 +54,7 @@ class NothingSelector implements LabelSelector {
 export const everythingLabels: LabelSelector = new RequirementsSelector([]);
 export const nothingLabels: LabelSelector = new NothingSelector();
 
-/** Whether this is the selector of nothing; contradictions are not looked for. */
+/** Whether this is `labels.Nothing`. Does not detect contradictory requirements. */
 export function matchesNothing(selector: LabelSelector): boolean {
   return selector instanceof NothingSelector;
 }
@@ -71,7 +71,7 @@ export function sortRequirements<T extends RawLabelRequirement>(requirements: re
   return sorted;
 }
 
-/** A selector with more requirements; the one of nothing stays as it is. Upstream: `Add`. */
+/** Adds requirements to a selector. `labels.Nothing` stays unchanged. Upstream: `Add`. */
 export function addRequirements(
   selector: LabelSelector,
   requirements: readonly LabelRequirement[],
@@ -80,7 +80,7 @@ export function addRequirements(
   return labelSelectorOf(sortRequirements([...selector.requirements, ...requirements]));
 }
 
-/** Upstream: `Requirements.String`, with a blank behind each comma. */
+/** Upstream: `Requirements.String`, with a space after each comma. */
 export function requirementsText(requirements: readonly RawLabelRequirement[]): string {
   return requirements.map((requirement) => requirementText(requirement)).join(', ');
 }

@@ -155,8 +155,8 @@ export interface LabelSelectorValidationOptions {
 }
 
 /**
- * What the API server holds against a structured selector, in order; fields are named below
- * `path`. Upstream: `ValidateLabelSelector` (`k8s.io/apimachinery/pkg/apis/meta/v1/validation`).
+ * The API server's errors for a structured selector, in order; fields are named below `path`.
+ * Upstream: `ValidateLabelSelector` (`k8s.io/apimachinery/pkg/apis/meta/v1/validation`).
  */
 export function validateLabelSelectorObject(
   object: LabelSelectorObject | null,
@@ -199,7 +199,7 @@ export function validateLabelExpression(
   ];
 }
 
-/** Whether the operator exists, and goes with so many values. */
+/** Checks that the operator exists and allows this number of values. */
 export function validateOperator(
   operator: string,
   count: number,

@@ -17,7 +17,7 @@ export function formatLabels(labels: StringSet): string {
   return text === '' ? '<none>' : text;
 }
 
-/** Whether a key that both have stands for different values. */
+/** Whether the sets have different values for the same key. */
 export function labelsConflict(a: StringSet, b: StringSet): boolean {
   return [...a].some(([key, value]) => b.has(key) && b.get(key) !== value);
 }

@@ -141,7 +141,7 @@ export function pathSegmentNameErrors(name: string): string[] {
   return name === '.' || name === '..' ? [`may not be '${name}'`] : pathSegmentPrefixErrors(name);
 }
 
-/** Like a path segment's name, but something may follow, so that `.` is no harm. */
+/** Validates the start of a path segment. More may follow, so `.` is allowed. */
 export function pathSegmentPrefixErrors(name: string): string[] {
   const illegal = ['/', '%'].filter((part) => name.includes(part));
   return illegal.map((part) => `may not contain '${part}'`);
@@ -156,7 +156,7 @@ export function namespaceNameErrors(name: string, prefix = false): string[] {
   return dns1123LabelErrors(prefix ? maskTrailingDash(name) : name);
 }
 
-/** Upstream puts one letter in the place of the last two characters, and so does this. */
+/** Replaces the last two characters with one letter, as upstream does. */
 function maskTrailingDash(name: string): string {
   return name.length > 1 && name.endsWith('-') ? `${name.slice(0, -2)}a` : name;
 }

@@ -1,7 +1,6 @@
 /**
- * What the API server holds against selectors of nodes.
- *
- * Upstream: `ValidateNodeSelector` and what it calls (`k8s.io/kubernetes/pkg/apis/core/validation`).
+ * Validates node selectors as the API server does. Upstream: `ValidateNodeSelector` and what it
+ * calls (`k8s.io/kubernetes/pkg/apis/core/validation`).
  */
 import type { FieldError } from './fieldErrors';
 import { child, invalid, required, subscript } from './fieldErrors';
