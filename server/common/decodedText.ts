@@ -1,4 +1,4 @@
-/** Bytes as text: of any Unicode encoding that has a mark at its beginning, else UTF-8. */
+/** Decodes bytes by their byte order mark, or as UTF-8 without one. */
 import { TextDecoder } from 'node:util';
 
 export function encodingOf([first, second]: Uint8Array): string {
@@ -6,12 +6,12 @@ export function encodingOf([first, second]: Uint8Array): string {
   return first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
 }
 
-/** Old programs end lines with CR alone. Between two pieces, CR LF may become an empty line more. */
+/** Old programs end lines with CR alone. A CR LF split across pieces may add an empty line. */
 function withLineFeeds(text: string): string {
   return text.replace(/\r(?!\n)/g, '\n');
 }
 
-/** What is no text of the encoding becomes U+FFFD. */
+/** Invalid byte sequences become U+FFFD. */
 export async function* decodedText(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   let head: Uint8Array = new Uint8Array();
   let decoder: TextDecoder | undefined;

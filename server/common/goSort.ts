@@ -118,7 +118,7 @@ class Sorter<T> {
     }
   }
 
-  /** The index of the pivot, and whether the range seems to be in order; a falling one is turned. */
+  /** Returns the pivot's index and whether the range looks sorted. Reverses a descending range. */
   private pivotOf(lo: number, hi: number): { pivot: number; rising: boolean } {
     const length = hi - lo;
     const quarter = Math.floor(length / 4);
@@ -171,7 +171,7 @@ class Sorter<T> {
     return false;
   }
 
-  /** Afterwards what is less than the pivot stands left of it. `untouched`: it already did. */
+  /** Moves smaller elements left of the pivot. `untouched` means they were already there. */
   private partition(lo: number, hi: number, pivot: number): { middle: number; untouched: boolean } {
     this.swap(lo, pivot);
     let [i, j] = [lo + 1, hi - 1];
@@ -187,7 +187,7 @@ class Sorter<T> {
     return { middle: j, untouched };
   }
 
-  /** For a range without anything less than the pivot: its equals first. The end of these. */
+  /** Moves elements equal to the pivot first and returns their end. None may be smaller. */
   private partitionEqual(lo: number, hi: number, pivot: number): number {
     this.swap(lo, pivot);
     let [i, j] = [lo + 1, hi - 1];

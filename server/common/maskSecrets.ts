@@ -1,4 +1,4 @@
-/** Hides tokens and passwords in text that people copied along, before any of it is shown. */
+/** Masks tokens and passwords in pasted text before it is shown. */
 
 const SECRETS: readonly RegExp[] = [
   // Headers, as curl takes them and as logs print them.

@@ -24,7 +24,7 @@ export function nearest(word: string, names: Iterable<string>, most = 3): string
   const reach = Math.max(2, Math.floor(word.length / 3));
   return (
     [...new Set(names)]
-      // What differs by more in length alone is no match, and a long word is costly to compare.
+      // Filter by length first: comparing long words is expensive.
       .filter((name) => Math.abs(name.length - word.length) <= reach)
       .map((name) => ({ name, distance: editDistance(word, name) }))
       .filter(({ name, distance }) => distance <= reach && distance < name.length)

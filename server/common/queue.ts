@@ -1,4 +1,4 @@
-/** Values that leave in the order in which they came, at a constant cost each, and are not held on to. */
+/** A FIFO queue with amortized constant-time operations. It releases removed values. */
 
 /** The emptied front is cut off once it is longer than this and than what is left. */
 const longestFront = 1024;
@@ -19,7 +19,7 @@ export class Queue<T> {
     return this.at(this.length - 1);
   }
 
-  /** Counted from the first one, which is 0. */
+  /** Index 0 is the front of the queue. */
   at(index: number): T | undefined {
     return index < 0 ? undefined : this.values[this.front + index];
   }
@@ -28,7 +28,6 @@ export class Queue<T> {
     this.values.push(value);
   }
 
-  /** Takes the first one out. */
   shift(): T | undefined {
     if (this.length === 0) return undefined;
     const { first } = this;
@@ -40,7 +39,6 @@ export class Queue<T> {
     return first;
   }
 
-  /** Takes the last one out. */
   pop(): T | undefined {
     return this.length === 0 ? undefined : this.values.pop();
   }

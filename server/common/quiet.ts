@@ -1,6 +1,6 @@
 /**
- * Imported before all else: gRPC reads its log level as it is loaded, and its log lines, like Node's
- * deprecations, say nothing that the person could act on. Errors are told in our own sentences.
+ * Import this first: gRPC reads its log level on load. Users cannot act on its log lines or on
+ * Node's deprecation warnings, and we report errors ourselves.
  */
 process.env['GRPC_VERBOSITY'] ??= 'NONE';
 process.noDeprecation = true;

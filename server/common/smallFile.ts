@@ -1,14 +1,14 @@
-/** Certificates, keys and passwords out of files that somebody named: nothing that never ends. */
+/** Reads certificates, keys and passwords from user-named files, refusing endless input. */
 import { constants, type Stats } from 'node:fs';
 import { open, realpath, stat, type FileHandle } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 
-/** Bytes. A bundle of every public authority has a quarter of it. */
+/** In bytes. A bundle of all public certificate authorities is a quarter of this. */
 export const LARGEST_FILE = 1024 * 1024;
 
 export class SmallFileError extends Error {
   override readonly name = 'SmallFileError';
-  /** `NOT_A_FILE` is said of devices and sockets, and of pipes where none are taken. */
+  /** `NOT_A_FILE` covers devices, sockets and, unless they are allowed, pipes. */
   constructor(readonly code: 'NOT_A_FILE' | 'TOO_LARGE' | 'EISDIR') {
     super(code);
   }
@@ -18,7 +18,7 @@ export interface ReadSmallFile {
   readonly signal: AbortSignal;
   /** Takes pipes too, such as the shell's `<(command)`. */
   readonly pipes?: boolean;
-  /** Bytes that are taken at most; `LARGEST_FILE` when absent. */
+  /** Maximum size in bytes. Defaults to `LARGEST_FILE`. */
   readonly largest?: number;
 }
 
@@ -58,14 +58,14 @@ async function readWhole(path: string, how: ReadSmallFile): Promise<Uint8Array> 
 
 interface OpenFile {
   readonly handle: FileHandle;
-  /** A pipe that nobody may have opened for writing yet: until somebody has, it looks as if at its end. */
+  /** The pipe may have no writer yet. Until it does, reads look like end of file. */
   awaitsWriter: boolean;
 }
 
 async function openFile(path: string, how: ReadSmallFile): Promise<OpenFile> {
   // Some devices act when they are opened.
   requireFile(await stat(path), how);
-  // Another may stand there by now, and opening a pipe waits for its writer otherwise.
+  // The file may have been replaced by a pipe, and a blocking open would wait for its writer.
   const handle = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
     const found = await handle.stat();
@@ -77,7 +77,7 @@ async function openFile(path: string, how: ReadSmallFile): Promise<OpenFile> {
   }
 }
 
-/** The shell's `<(command)` has none, and its writer is there from the beginning. */
+/** The shell's `<(command)` pipe has no name, and has a writer from the start. */
 async function hasName(path: string): Promise<boolean> {
   try {
     return !/^\/(?:dev\/fd|proc)\//.test(await realpath(path));
@@ -112,8 +112,7 @@ async function readToEnd(
 }
 
 /**
- * The same, piece by piece, of a file or pipe of any size. A piece holds its bytes until the next one is
- * asked for.
+ * Reads a file or pipe of any size in pieces. Each piece is valid only until the next is requested.
  */
 export async function* readPieces(
   path: string,
@@ -134,7 +133,7 @@ export async function* readPieces(
   }
 }
 
-/** Milliseconds between looks at a pipe whose writer has written nothing yet. */
+/** Polling interval in milliseconds for a pipe that has no data yet. */
 const PIPE_PAUSE = 10;
 
 async function readSome(opened: OpenFile, bytes: Buffer, signal: AbortSignal): Promise<number> {

@@ -1,4 +1,4 @@
-/** Unpacks gzip where the data is packed. */
+/** Decompresses the data if it is gzip. */
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 
