@@ -15,7 +15,7 @@ export class CachedItem<T> implements ListItem<T> {
     readonly size: number,
   ) {}
 
-  /** Made anew each time. */
+  /** Allocates a new array on each access. */
   get key(): Uint8Array {
     return keyOf(this.order);
   }

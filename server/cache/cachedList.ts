@@ -103,7 +103,7 @@ function tokenOf<T>(
 
 const nothingFollows: PreparedContinue = { token: '', remainingItemCount: null };
 
-/** The counts of the receipt: what was read from memory, and what of it was looked at. */
+/** The receipt's counts: objects read from memory, and objects examined. */
 export function cachedTotals<T>(
   { range, selection }: CachedProgress<T>,
   limit: bigint,

@@ -34,7 +34,7 @@ export interface CachedStoreConfig<T> {
   readonly parts: CachedListParts<T>;
   readonly below: ListStore<T>;
   readonly gates: CacheGates;
-  /** Asked anew for each list. */
+  /** Evaluated for each list. */
   readonly facts: () => Omit<CacheFacts, 'keyPrefix' | 'snapshotting'>;
   readonly isReady: () => boolean;
   /** What a list reads, with its own etcd requests in its own receipt. */
@@ -80,7 +80,7 @@ class CachedListRun<T> {
     }
   }
 
-  /** Throws `ListFailedError` for options that are refused; nothing was asked then. */
+  /** Throws `ListFailedError` for invalid options, before any request. */
   private accept(): Delegation {
     const { options, config } = this;
     const { root, resourcePrefix } = config.parts;
@@ -142,9 +142,9 @@ function bare<R>(decide: () => R): R {
   }
 }
 
-// The receipt of a list that asked etcd for the cache's sake and was then served by etcd.
+// Joins the receipts when a list falls back to etcd after the cache made requests.
 
-/** Requests of the list below, numbered after those of the cache. */
+/** Numbers the fallback's requests after the cache's. */
 function numberedAfter<T>(hooks: ListHooks<T>, before: number): ListHooks<T> {
   const { onRequest } = hooks;
   if (onRequest === undefined || before === 0) return hooks;

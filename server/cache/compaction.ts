@@ -1,5 +1,5 @@
 /**
- * What etcd forgets, the cache forgets too, so that both refuse the same revisions. API servers write
+ * The cache follows etcd's compactions, so that both refuse the same revisions. API servers write
  * the revision of their last compaction into a key, which is read every 15 seconds. Upstream:
  * `pkg/storage/cacher/compactor.go`, `pkg/storage/etcd3/compact.go`.
  */

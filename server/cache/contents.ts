@@ -32,7 +32,7 @@ export class Contents<T> {
 
   constructor(private readonly options: ContentsOptions) {}
 
-  /** The revision up to which everything is known; 0 before the first fill. */
+  /** The revision that the cache has reached; 0 before the first fill. */
   get revision(): bigint {
     return this.seen;
   }
@@ -41,7 +41,7 @@ export class Contents<T> {
     return this.tree.size;
   }
 
-  /** Counted, not measured. */
+  /** An estimate, not a heap measurement. */
   get bytes(): number {
     return this.footprint.bytes;
   }
@@ -60,7 +60,7 @@ export class Contents<T> {
     };
   }
 
-  /** What can be listed at the revision that is known. */
+  /** The objects at the current revision. */
   get latest(): CacheView<T> {
     return this.snapshots.latest ?? this.tree;
   }
@@ -84,7 +84,7 @@ export class Contents<T> {
     this.checkLimit();
   }
 
-  /** The fill is whole: the objects are those stored at this revision. */
+  /** Completes the fill: the cache now matches etcd at this revision. */
   filled(revision: bigint): void {
     this.droppedSince = undefined;
     this.window.clear();
@@ -108,12 +108,12 @@ export class Contents<T> {
     this.reach(revision);
   }
 
-  /** etcd has forgotten what was before this revision, and so does the cache. */
+  /** Drops snapshots before this revision, after etcd has compacted it. */
   compact(revision: bigint): void {
     this.removeStatesBelow(revision);
   }
 
-  /** Gives the memory back; which revisions it had seen and held stays known. */
+  /** Frees the memory, but remembers which revisions the cache had seen and held. */
   drop(): void {
     this.droppedSince = this.snapshots.oldest ?? this.droppedSince;
     this.tree = new OrderedTree();

@@ -38,7 +38,7 @@ export interface CacheFacts {
 const served: Delegation = { toEtcd: false, consistentRead: false };
 const passedOn: Delegation = { toEtcd: true, consistentRead: false };
 
-/** The question is only asked once the options are accepted; an unknown match goes to etcd, which refuses it. */
+/** Call with validated options. An unknown match goes to etcd, which refuses it. */
 export function shouldDelegateList(options: ListOptions, cache: DelegationHelper): Delegation {
   const { resourceVersion, resourceVersionMatch, recursive, predicate } = options;
   switch (resourceVersionMatch) {
@@ -56,7 +56,7 @@ export function shouldDelegateList(options: ListOptions, cache: DelegationHelper
   }
 }
 
-/** A version with a limit and no match is exact, from the days before there were matches. */
+/** Legacy rule: a version with a limit and no `resourceVersionMatch` is exact. */
 export function isLegacyExact({ resourceVersion, predicate }: ListOptions): boolean {
   return predicate.limit > 0n && resourceVersion !== '' && resourceVersion !== '0';
 }

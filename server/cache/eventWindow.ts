@@ -1,8 +1,8 @@
 /**
- * How far back the cache's events go. As many are kept as came in 75 seconds, within bounds: a window
- * that is full too soon doubles, one of which a quarter would do is halved.
- * Upstream: `watchCacheHistory` in `pkg/storage/cacher/watch_cache_history.go`, where watches are
- * served from it; here it decides how long snapshots live.
+ * How far back the cache's events go. Aims for 75 seconds, within bounds: the window doubles if it
+ * fills sooner, and halves if a quarter would do. Upstream: `watchCacheHistory` in
+ * `pkg/storage/cacher/watch_cache_history.go`, where watches are served from it; here it decides
+ * how long snapshots live.
  */
 import { Queue } from '../common/queue';
 
@@ -33,7 +33,7 @@ export class EventWindow {
     return this.isFull ? this.events.first?.revision : undefined;
   }
 
-  /** `at` is in milliseconds of a clock that does not jump. */
+  /** `at` is monotonic time in milliseconds. */
   add(revision: bigint, at: number): void {
     this.resize(at);
     if (this.isFull) this.events.shift();

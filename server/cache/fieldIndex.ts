@@ -11,7 +11,7 @@ import { YieldingLoop, type LoopParts } from './yieldingLoop';
 
 export interface IndexedItems<T> {
   readonly items: readonly CachedItem<T>[];
-  /** Of the index, as the metrics name it; empty for none. */
+  /** The index's name in metrics; empty for none. */
   readonly index: string;
 }
 
@@ -22,7 +22,7 @@ export const indexFieldsOf = ({ group, resource }: GroupResource): readonly stri
 export interface IndexAsk<T> extends LoopParts {
   readonly decoder: Pick<ItemDecoder<T>, 'attributes'>;
   readonly predicate: Pick<Predicate, 'label' | 'field'>;
-  /** Of the resource. */
+  /** The resource's indexed fields. */
   readonly indexFields: readonly string[];
 }
 

@@ -45,7 +45,7 @@ export class Footprint {
     this.earlier += stateOverhead;
   }
 
-  /** `count` states left, and `oldest` is the first of those that stay. */
+  /** Records that `count` snapshots were dropped. `oldest` is the first one that remains. */
   statesLeft(count: number, oldest: bigint): void {
     this.earlier -= count * stateOverhead;
     for (;;) {

@@ -41,14 +41,14 @@ export class Freshness {
     });
   }
 
-  /** Nobody can be served any more. */
+  /** Fails all waiting lists. */
   fail(error: StoreError): void {
     for (const waiter of this.waiters) waiter.failed(error);
   }
 
   /**
-   * `asks` says that progress of the watch may be asked for. Rejects with `StoreError`
-   * `tooLargeResourceVersion` when the time is over, `cancelled` or `timeout` when the signal aborts.
+   * `asks` allows watch progress requests. Rejects with `StoreError` `tooLargeResourceVersion` if
+   * the wait times out, `cancelled` or `timeout` when the signal aborts.
    */
   async wait(revision: bigint, asks: boolean, signal: AbortSignal | undefined): Promise<void> {
     if (revision <= this.known) return;

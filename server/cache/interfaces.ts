@@ -39,10 +39,10 @@ export interface CacheStatus {
   readonly state: CacheState;
   /** During a fill, the objects read so far. */
   readonly objects: number;
-  /** Bytes taken, counted and not measured, with those of earlier states. */
+  /** Estimated memory in bytes, including snapshots. */
   readonly bytes: number;
   readonly limitBytes: number;
-  /** The revision up to which everything is known; 0 before the first fill. */
+  /** The revision that the cache has reached; 0 before the first fill. */
   readonly revision: bigint;
   /** Wall-clock time of the last fill in milliseconds since 1970; undefined before it. */
   readonly filledAt: number | undefined;
@@ -54,7 +54,7 @@ export interface CacheStatus {
   readonly windowCapacity: number;
   /** Whether consistent reads can be served. */
   readonly supportsProgress: boolean;
-  /** Why its watch is broken just now; it is resumed, and the cache grows old meanwhile. */
+  /** Why the watch is currently broken. The cache goes stale until it resumes. */
   readonly interrupted: Error | undefined;
   /** Why the cache stopped or is being refilled. */
   readonly failure: Error | undefined;
@@ -80,13 +80,13 @@ export interface CacheEstimate {
 /** `getList` can be called in any state: etcd serves the lists that the cache may pass on. */
 export interface WatchCache<T> extends ListStore<T> {
   /**
-   * Fills the cache and keeps it up to date until it is stopped; once. Resolves when it can be read.
-   * Rejects with `StoreError`: `cacheFull` when it would be larger than its limit, which is found out
-   * by two small reads first; else with what etcd failed with. It is stopped then.
+   * Fills the cache and keeps it current until stopped. Call once. Resolves when it is readable. On
+   * failure it stops and rejects with `StoreError`: etcd's error, or `cacheFull` if it would exceed
+   * its limit, which two small reads check first.
    */
   start(options?: StartOptions): Promise<void>;
   status(): CacheStatus;
-  /** Bytes taken, as in `status()`, without asking for the limit, which may depend on it. */
+  /** As `status().bytes`, but does not evaluate the limit, which may depend on this. */
   readonly bytes: number;
   /** Resolves when the watch has ended. Idempotent. */
   stop(): Promise<void>;

@@ -7,11 +7,11 @@ import BTree from 'sorted-btree';
 export interface OrderedView<V> {
   readonly size: number;
   get(order: string): V | undefined;
-  /** Those from `start` on and before `end`. */
+  /** The values from `start` up to, but not including, `end`. */
   range(start: string, end: string): V[];
 }
 
-/** As many as upstream's tree of degree 16 has in a node at most. */
+/** The maximum node size of upstream's tree of degree 16. */
 const maxNodeSize = 32;
 
 const byOrder = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);

@@ -24,7 +24,7 @@ export interface RangeSource<T> {
   currentRevision(): Promise<bigint>;
   /** The error of a cache that cannot be read. */
   refusal(): StoreError | undefined;
-  /** Objects of the latest range as an index gives them for this predicate, where one can. */
+  /** Narrows the latest range by an index, if one fits the predicate. */
   indexed(items: readonly CachedItem<T>[], predicate: Predicate): Promise<IndexedItems<T>>;
 }
 
@@ -90,7 +90,7 @@ async function readLatest<T>(
   return { items: itemsOf(source.latest, key, start), index: '', revision: source.revision };
 }
 
-/** From the start of the range: only there indexes are used. */
+/** Reads from the start of the range, the only case that uses indexes. */
 async function readWhole<T>(
   source: RangeSource<T>,
   { predicate }: ListOptions,

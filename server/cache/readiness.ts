@@ -51,7 +51,7 @@ export class Readiness {
     this.become('pending');
   }
 
-  /** For good. */
+  /** Stopping is permanent. */
   stopped(why: Error | undefined): void {
     this.reason = why;
     this.become('stopped');

@@ -1,6 +1,6 @@
 /**
- * Keeps the contents of a cache as etcd has them: fills them, follows the changes, and fills them anew
- * when a feed cannot go on without missing something (rule C1). Upstream: `startCaching` in
+ * Keeps a cache in sync with etcd: fills it, applies changes, and refills it when a feed cannot go
+ * on without missing something (rule C1). Upstream: `startCaching` in
  * `pkg/storage/cacher/cacher.go` over the reflector of `client-go`.
  */
 import type { Clock } from '../common/clock';
@@ -32,7 +32,7 @@ export interface ReflectorParts<T> {
   readonly onRestart: () => void;
 }
 
-/** Before a fill that follows another one. Upstream waits a second each time. */
+/** Initial delay before a refill. Upstream always waits one second. */
 const firstRefillMs = 1_000;
 const longestRefillMs = 30_000;
 
@@ -76,7 +76,7 @@ export class Reflector<T> {
     log.info(`the watch cache is refilled: ${(error as Error).message}`);
   }
 
-  /** One feed to its end. */
+  /** Consumes one feed until it ends. */
   private async follow(signal: AbortSignal): Promise<FeedEnd> {
     const feed = this.parts.feeds.open({ signal, ...this.parts.interruptions });
     this.feed = feed;

@@ -35,7 +35,7 @@ export const emptySelection = <T>(): Selection<T> => ({
   lastKey: undefined,
 });
 
-/** Objects handed out at once, as many as a page of etcd's may have. */
+/** Maximum objects per batch, the same as the largest etcd page. */
 const mostAtOnce = 10_000;
 
 /** Fills `selection`, which keeps its counts if the list is cancelled. Yields to the event loop. */

@@ -24,7 +24,7 @@ export function passesNotReady({ predicate }: Pick<ListOptions, 'predicate'>): b
   return isUnfiltered(predicate) && predicate.limit > 0n;
 }
 
-/** The cache refuses by itself while it is not ready, where etcd may not serve in its place. */
+/** If etcd may not serve the list instead, a cache that is not ready refuses it itself. */
 export function firstSource(
   delegation: Delegation,
   mayPassUnready: boolean,
@@ -111,7 +111,7 @@ function failureOf(error: unknown): CacheFailure {
   return isStoreError(error) && error.reason === 'Expired' ? 'expired' : 'other';
 }
 
-/** The limit that a list from the cache obeys, 0 for none: a version of exactly `0` leaves it out. */
+/** The limit for a list from the cache, 0 for none. Version `0` ignores the limit. */
 export function cacheLimit(limit: bigint, resourceVersion: string): bigint {
   return limit <= 0n || resourceVersion === '0' ? 0n : limit;
 }
@@ -119,7 +119,7 @@ export function cacheLimit(limit: bigint, resourceVersion: string): bigint {
 /** After a cache that did not catch up. Upstream: `resourceVersionTooHighRetrySeconds`. */
 export const TOO_HIGH_RETRY_SECONDS = 1;
 
-/** Upstream's text of a cache that has not read its list yet, or reads it anew. */
+/** Upstream's message while the cache is filling or refilling. */
 export const NOT_READY = 'storage is (re)initializing';
 
 /** `downSeconds` is how long the cache has not been ready. */

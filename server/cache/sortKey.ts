@@ -1,6 +1,6 @@
 /**
- * Keys as texts of one character a byte: JavaScript compares such texts as etcd compares keys, and
- * they take less memory than arrays of bytes do.
+ * Keys as strings with one character per byte. They sort as etcd sorts keys, and take less memory
+ * than byte arrays.
  */
 import { prefixEnd } from '../common/bytes';
 

@@ -1,4 +1,4 @@
-/** One watch cache: admitted, filled, kept, listed from, stopped. */
+/** The lifecycle of one watch cache: size check, fill, updates, lists and stop. */
 import type { ListHooks, ListOptions, ListResult, ListStore } from '../store/interfaces';
 import { checkResourcePrefix, etcdKey, prepareKey, storePathPrefix } from '../store/keys';
 import { ReceiptBuilder } from '../store/receipt';
@@ -56,7 +56,7 @@ class OneWatchCache<T> implements WatchCache<T> {
       onRevision: (revision) => {
         freshness.reach(revision);
       },
-      // Asked anew: several caches may share one limit.
+      // Evaluated each time: several caches may share one limit.
       get limitBytes() {
         return config.limitBytes;
       },
@@ -154,7 +154,7 @@ class OneWatchCache<T> implements WatchCache<T> {
     return this.filledAt === undefined ? 'filling' : 'refilling';
   }
 
-  /** Resolves when the cache can be read, and what this etcd can do is known or takes too long. */
+  /** Resolves when the cache is readable and etcd's feature check has finished or timed out. */
   private async begin({ onEstimate }: StartOptions): Promise<void> {
     const { signal } = this.stopping;
     if (signal.aborted) throw cancelledError(signal);

@@ -8,7 +8,7 @@ export interface LoopParts {
   readonly signal: AbortSignal | undefined;
 }
 
-/** Objects between two looks at the clock. */
+/** Objects between clock checks. */
 const checkInterval = 64;
 
 export class YieldingLoop {

@@ -6,7 +6,7 @@ import { nearest } from '../../common/nearest';
 import { isAtLeast, type KubernetesVersion } from './version';
 
 interface Stage {
-  /** The version that it begins with; 1.30 stands for any before it too. */
+  /** The first version with this stage; 1.30 includes earlier ones. */
   readonly since: KubernetesVersion;
   readonly stage: 'alpha' | 'beta' | 'GA';
   readonly on: boolean;
@@ -160,7 +160,7 @@ function checked(name: string, on: boolean, version: KubernetesVersion): GateNam
   );
 }
 
-/** Of gates that other versions have it is known that upstream refuses them. */
+/** If another version has the gate, upstream is known to refuse it in this one. */
 function unknownText(name: string, version: KubernetesVersion): string {
   const found = NAMES.find((each) => each === name);
   if (found === undefined) {

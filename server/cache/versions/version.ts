@@ -12,10 +12,10 @@ export const KUBERNETES_VERSIONS = [
 
 export type KubernetesVersion = (typeof KUBERNETES_VERSIONS)[number];
 
-/** The version that this project reads etcd as. */
+/** The Kubernetes version that the engine follows. */
 export const NEWEST_VERSION: KubernetesVersion = '1.37';
 
-/** Of `k8s.io/apiserver`: the sources that were read, and whose functions were run. */
+/** The `k8s.io/apiserver` releases whose sources were read and run. */
 export const CHECKED_RELEASES: Readonly<Record<KubernetesVersion, string>> = {
   '1.30': 'v0.30.14',
   '1.31': 'v0.31.14',
@@ -30,7 +30,7 @@ export const CHECKED_RELEASES: Readonly<Record<KubernetesVersion, string>> = {
 /** The first patch release whose decisions are those of the checked release, where others differ. */
 const ALIKE_SINCE: Readonly<Partial<Record<KubernetesVersion, number>>> = { '1.33': 3 };
 
-/** Whether the patch release decides otherwise than the checked one. Without a patch, it does not. */
+/** Whether the patch release behaves differently from the checked one. False without a patch. */
 export function isEarlyPatch(version: KubernetesVersion, patch: number | undefined): boolean {
   return patch !== undefined && patch < (ALIKE_SINCE[version] ?? 0);
 }
