@@ -107,7 +107,7 @@ function hooksOf(
   };
 }
 
-/** Nothing lies below a prefix without a slash at its end: it may be a key itself. */
+/** A prefix with no trailing slash and no keys below it may itself be a key. */
 function mayBeKey({ request }: PreparedList, { last, totals }: PagesOutcome<StoredValue>): boolean {
   if (!isPrefix(request) || request.resource.endsWith('/')) return false;
   return last?.continueToken === '' && totals.total?.fetched === 0;
