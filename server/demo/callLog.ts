@@ -1,10 +1,10 @@
-/** What clients asked of the embedded etcd, for those who want to know exactly. */
+/** A log of the calls that the embedded etcd received. */
 import { systemClock } from '../common/clock';
 
 export interface CallRecord {
   /** The gRPC path, such as `/etcdserverpb.KV/Range`. */
   readonly method: string;
-  /** The decoded request; of a Watch call the list of requests so far. */
+  /** The decoded request; for a Watch call, the list of requests so far. */
   readonly request: object;
   /** Monotonic milliseconds. */
   readonly startedAt: number;
@@ -12,7 +12,7 @@ export interface CallRecord {
   endedAt: number | undefined;
   /** Whether the client cancelled it or went away before its end. */
   cancelled: boolean;
-  /** Messages handed to gRPC so far; of a unary call 1 once it is answered. */
+  /** Messages passed to gRPC so far; 1 for an answered unary call. */
   messages: number;
   /** The gRPC status it was refused with. */
   failure: { readonly code: number; readonly details: string } | undefined;

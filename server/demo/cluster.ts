@@ -1,4 +1,4 @@
-/** Who the embedded etcd says it is: a cluster of one member. */
+/** The embedded etcd's identity: a cluster of one member. */
 import type { MemberListResponse, ResponseHeader, StatusResponse } from '../etcd/rpc/messages';
 import type { MvccStore } from './mvcc';
 

@@ -39,7 +39,7 @@ export interface Span {
 /**
  * A sorted array: found by binary search, and inserting moves pointers only, which stays far below
  * a millisecond at hundreds of thousands of keys. The keys whose last change is a deletion are in a
- * second one, so that those that live can be counted without a look at each.
+ * second one, so that live keys can be counted without a scan.
  */
 export class KeyIndex {
   private histories: KeyHistory[] = [];
@@ -71,8 +71,8 @@ export class KeyIndex {
   }
 
   /**
-   * Adds many keys that exist, with one sort. False, and nothing is added, when a key is there or
-   * comes twice.
+   * Adds many live keys with one sort. Returns false and adds nothing if a key already exists or
+   * appears twice.
    */
   addNew(changes: readonly Change[]): boolean {
     const added = inKeyOrder(
@@ -121,7 +121,7 @@ export class KeyIndex {
   }
 }
 
-/** Texts of one character a byte sort as the bytes do, and are compared far faster. */
+/** Strings with one character per byte sort like the bytes, and compare much faster. */
 function inKeyOrder(histories: readonly KeyHistory[]): KeyHistory[] {
   return histories
     .map((history) => {

@@ -1,4 +1,4 @@
-/** The demo cluster as a process: pods as its argument, messages to whoever forked it. */
+/** Runs the demo cluster as a child process. Its argument is the number of pods. */
 import '../common/quiet';
 import { startDemoEtcd } from './demoEtcd';
 import { seedCluster } from './seed';
@@ -27,6 +27,6 @@ function failed(error: unknown): void {
   process.disconnect();
 }
 
-// Whoever started it is gone, in whatever way.
+// The parent process is gone.
 process.on('disconnect', () => process.exit());
 main().catch(failed);

@@ -1,7 +1,7 @@
 /** The encoded size of a range reply, without encoding it: values are large and would be copied. */
 import type { KeyValue, RangeResponse, ResponseHeader } from '../etcd/rpc/messages';
 
-/** Below this a number is exact as a double, with which counting is far faster. */
+/** Smaller numbers are exact as doubles, which are much faster. */
 const exact = 2n ** 53n;
 
 /** Bytes of a varint; negative numbers take ten. */

@@ -214,9 +214,8 @@ export class MvccStore {
   }
 
   /**
-   * From what exists by now, less what came since the revision, and what went since: as long as few
-   * keys have changed, the time does not depend on how many there are. All are looked at when there
-   * were more changes than keys.
+   * Counts the live keys, minus those created since the revision, plus those deleted since. The
+   * cost depends on the number of changes. Scans all keys if there are more changes than keys.
    */
   private countAt({ key, end }: RangeQuery, revision: bigint): number {
     const { from, to } = this.index.span(key, end);

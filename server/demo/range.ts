@@ -85,8 +85,8 @@ function filtered(kvs: KeyValue[], request: RangeRequest): KeyValue[] {
 }
 
 /**
- * Keys that are equal in the sorted-by respect keep their byte order. Upstream does not promise it:
- * its sort is stable for up to 12 keys only.
+ * Ties keep their byte order. Upstream does not promise it: its sort is stable for up to 12 keys
+ * only.
  */
 function sorted(kvs: KeyValue[], request: RangeRequest): KeyValue[] {
   const { sortTarget, sortOrder } = request;

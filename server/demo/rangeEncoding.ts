@@ -13,10 +13,10 @@ import {
   rangeResponseSize,
 } from './messageSize';
 
-/** All but the values, which are put between the heads: the bytes before each value, and the last. */
+/** The encoded reply without its values, which are inserted later. */
 interface Skeleton {
   readonly bytes: Uint8Array;
-  /** For each value, how many of the bytes come before it and after the value before it. */
+  /** For each value, the number of bytes between it and the previous one. */
   readonly heads: readonly number[];
 }
 
@@ -54,7 +54,7 @@ function skeletonOf(response: RangeResponse, writer: BinaryWriter, before: numbe
   return { bytes: writer.finish(), heads };
 }
 
-/** The fields of a key-value, of the value only its tag and length. */
+/** Writes a key-value's fields, with only the tag and length of the value. */
 function writeAround(kv: KeyValue, writer: BinaryWriter): void {
   if (kv.key.length > 0) writer.tag(1, WireType.LengthDelimited).bytes(kv.key);
   writeInteger(writer, 2, kv.createRevision);

@@ -123,14 +123,14 @@ function selectorsOf({ pods }: SeedPlan): SeedSelector[] {
 }
 
 /**
- * Keeps many small byte strings in few large pieces of memory. Hundreds of thousands of pieces of
- * their own make every garbage collection slow.
+ * Packs many small byte strings into a few large buffers. Hundreds of thousands of separate buffers
+ * would slow every garbage collection.
  */
 class Slab {
   private memory = new Uint8Array(0);
   private used = 0;
 
-  /** A copy, whose memory stays as long as anything else that was kept next to it. */
+  /** Returns a copy. Its buffer stays alive while any copy in it does. */
   keep(bytes: Uint8Array): Uint8Array {
     if (bytes.length > this.memory.length - this.used) {
       this.memory = new Uint8Array(Math.max(slabBytes, bytes.length));

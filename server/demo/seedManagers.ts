@@ -1,4 +1,4 @@
-/** Who owns which fields of an object: `metadata.managedFields`, without which no real object is stored. */
+/** Builds `metadata.managedFields`, which every real object has. */
 import { utf8 } from '../common/bytes';
 import type { Manager } from './seedWriter';
 

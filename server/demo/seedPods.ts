@@ -10,7 +10,7 @@ import type { Fields } from './seedWriter';
 export interface PodTemplate {
   readonly beforeNode: Uint8Array;
   readonly afterNode: Uint8Array;
-  /** What the controller owns of a Pod. */
+  /** The Pod fields that the controller owns. */
   readonly owned: Uint8Array;
 }
 

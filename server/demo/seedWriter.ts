@@ -70,7 +70,7 @@ export class Fields {
     });
   }
 
-  /** Takes out what was written as the stored value of an object, and starts anew. */
+  /** Returns an object's stored value and resets the writer. */
   object(apiVersion: string, kind: string, write: (fields: this) => void): Uint8Array {
     writeEnvelope(this.writer, apiVersion, kind, () => {
       write(this);
@@ -78,7 +78,7 @@ export class Fields {
     return this.finish();
   }
 
-  /** Takes out what was written, and starts anew in the same memory. */
+  /** Returns the written bytes and resets the writer, reusing its memory. */
   finish(): Uint8Array {
     return this.writer.finish();
   }
@@ -107,13 +107,12 @@ function writeManager(f: Fields, manager: Manager): void {
     .text(8, manager.subresource ?? '');
 }
 
-/** What every object is made with: one writer, so that its memory is used again. */
+/** Shared by all seeded objects, so that one writer's memory is reused. */
 export interface Seeding {
   readonly random: Random;
   readonly out: Fields;
 }
 
-/** One message. */
 export function encoded(write: (fields: Fields) => void): Uint8Array {
   const fields = new Fields();
   write(fields);

@@ -37,7 +37,7 @@ export interface ServiceOptions extends CallContext {
 /** Added to the request limit for gRPC messages and watch fragments (upstream: `config.go`). */
 export const grpcOverheadBytes = 512 * 1024;
 
-/** Methods that etcd has and this server has not. */
+/** etcd methods that this server does not implement. */
 const absent: Readonly<Record<string, readonly string[]>> = {
   Lease: ['LeaseGrant', 'LeaseRevoke', 'LeaseKeepAlive', 'LeaseTimeToLive', 'LeaseLeases'],
   Cluster: ['MemberAdd', 'MemberRemove', 'MemberUpdate', 'MemberPromote'],

@@ -15,7 +15,7 @@ export function checkDeleteRequest(request: m.DeleteRangeRequest): void {
   if (request.key.length === 0) throw failures.emptyKey();
 }
 
-/** What can only be refused with a look at the store. There are no leases here. */
+/** The checks that need the store. This server has no leases. */
 export function checkPutOnStore(store: Readable, request: m.PutRequest): void {
   if (request.lease !== 0n) throw failures.leaseNotFound();
   const ignores = request.ignoreValue || request.ignoreLease;
