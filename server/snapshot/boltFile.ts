@@ -103,7 +103,7 @@ export class BoltFile {
     while (pages.next().done !== true);
   }
 
-  /** A page with those that continue it. */
+  /** Reads a page and its overflow pages. */
   private read(id: number): Buffer {
     const start = id * this.pageSize;
     if (start + this.pageSize > this.size) throw new BoltError('it ends too early');
@@ -150,7 +150,7 @@ const childrenOf = (bytes: Buffer): number[] =>
     Number(bytes.readBigUInt64LE(HEADER + i * HEADER + 8)),
   );
 
-/** A bucket's value is the number of its first page. 0 stands for a page that follows at once. */
+/** A bucket's value is the number of its first page. 0 means the page follows inline. */
 function treeOf(value: Buffer, offset: number): BoltTree {
   if (value.length < HEADER) throw new BoltError('a bucket is damaged');
   const root = Number(value.readBigUInt64LE(0));
@@ -165,7 +165,7 @@ interface Meta {
   readonly transaction: bigint;
 }
 
-/** The first two pages describe the database; the younger one that is whole counts. */
+/** The first two pages describe the database. Uses the newer valid one. */
 function latestMeta(fd: number): Meta | undefined {
   const first = metaAt(fd, 0);
   let second: Meta | undefined;

@@ -6,14 +6,14 @@ import { SnapshotReader } from './snapshotReader';
 import { readState, type ReadState } from './storedState';
 
 /**
- * Reads the file once from end to end, to know its keys. Throws `BoltError` when it is no data of etcd,
- * and Node's errors when it cannot be read.
+ * Reads the whole file once to index its keys. Throws `BoltError` if it is not etcd data, and
+ * Node's errors if it is unreadable.
  */
 export async function openSnapshot(
   path: string,
   how: ReadState & { readonly byteBudget: number },
 ): Promise<SnapshotReader> {
-  // Opening a pipe waits for somebody who writes to it.
+  // Opening a pipe would block until it has a writer.
   const found = statSync(path);
   if (!found.isFile() && !found.isDirectory()) {
     throw new BoltError('it is not a file: save it to a disk first');
@@ -26,7 +26,7 @@ export async function openSnapshot(
     return new SnapshotReader({ fd, name: basename(path), size, state, byteBudget, clock });
   } catch (error) {
     closeSync(fd);
-    // A damaged page leads out of its bytes.
+    // A damaged page points outside its bytes.
     if (error instanceof RangeError) throw new BoltError('it is damaged', { cause: error });
     throw error;
   }

@@ -1,4 +1,4 @@
-/** Reads from a snapshot or a copied data file as from an etcd that holds the same. */
+/** Serves etcd reads from a snapshot or a copied data file. */
 import { closeSync, readSync } from 'node:fs';
 import type { Clock } from '../common/clock';
 import { Turns } from '../common/turns';
@@ -46,7 +46,7 @@ export class SnapshotReader implements EtcdReader {
   }
 
   async range(request: RangeRequest, options?: CallOptions): Promise<RangeReply> {
-    // The file is read at once, so this is where an abort is noticed.
+    // Reads are synchronous, so yield here to notice an abort.
     if (this.turns.due()) await this.turns.give();
     options?.signal?.throwIfAborted();
     return this.read(request);
@@ -161,7 +161,7 @@ export class SnapshotReader implements EtcdReader {
     }
   }
 
-  /** Numbers of the first key in the range and of the first one behind it. */
+  /** Indexes of the first key in the range and the first key after it. */
   private bounds({ key, rangeEnd }: RangeRequest): [number, number] {
     const { keys } = this.source.state;
     const start = textOf(key);
@@ -191,7 +191,7 @@ export class SnapshotReader implements EtcdReader {
 const textOf = (key: Uint8Array): string =>
   Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1');
 
-/** The number of the first key at or behind this one. */
+/** The index of the first key at or after this one. */
 function lowerBound(keys: readonly string[], wanted: string): number {
   let [low, high] = [0, keys.length];
   while (low < high) {

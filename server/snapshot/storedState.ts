@@ -25,14 +25,14 @@ export interface StoredState {
 export interface ReadState {
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  /** Is given the bytes that were read. */
+  /** Called with the number of bytes read. */
   readonly onProgress?: (bytes: number) => void;
 }
 
 /** A key of the bucket is a revision: two numbers of 8 bytes with `_` between, and a `t` for a deletion. */
 const REVISION_BYTES = 17;
 
-/** Throws `BoltError` when this is no data of etcd. */
+/** Throws `BoltError` if the file is not etcd data. */
 export async function readState(file: BoltFile, how: ReadState): Promise<StoredState> {
   const buckets = file.buckets();
   const tree = buckets.get('key');
@@ -112,7 +112,7 @@ function keyOf(message: Buffer): string {
       return Buffer.from(buffer, byteOffset, length).toString('latin1');
     }
   } catch {
-    // Said below.
+    // Reported below.
   }
   throw new BoltError('a key is damaged');
 }
