@@ -1,6 +1,6 @@
 import type { TotalEntry } from './model';
 
-/** Requests of pages of the client's own limit, for that many objects; null without a limit. */
+/** Requests needed for that many objects with fixed-size pages; null without a limit. */
 function naiveRequests(limit: string, examined: number): number | null {
   const size = Number(limit);
   return size > 0 ? Math.max(1, Math.ceil(examined / size)) : null;
@@ -14,7 +14,7 @@ export function addTotals(before: TotalEntry | null, last: TotalEntry, limit: st
   const refusedStreams = (before.refusedStreams ?? 0) + (last.refusedStreams ?? 0);
   return {
     ...last,
-    // A page that failed before its read has none; the rows that are there keep theirs.
+    // A page that failed before reading has no version, so keep the earlier one.
     resourceVersion: last.resourceVersion ?? before.resourceVersion,
     ...(servedBy && { servedBy }),
     requests: before.requests + last.requests,

@@ -1,4 +1,4 @@
-/** One list read in several ways: what is asked for, what is told before, what came of it. */
+/** Comparing ways to read a list: the request, the forecast and the result. */
 import type { Failure } from './errors';
 import { ListQuery } from './model';
 import { flag, record, type TypeOf } from './schema';
@@ -6,7 +6,7 @@ import { flag, record, type TypeOf } from './schema';
 /** A list to be read in several ways. */
 export const CompareParams = record({
   query: ListQuery,
-  /** All LISTs through the continue tokens, and not one. */
+  /** Follows continue tokens to the end instead of reading one page. */
   toTheEnd: flag,
 });
 export type CompareParams = TypeOf<typeof CompareParams>;
@@ -25,7 +25,7 @@ export interface WayForecast {
   readonly bytes: number;
 }
 
-/** A comparison as a text, as far as it came. */
+/** The comparison as text, possibly partial. */
 export interface WaysCompared {
   /** Empty where nothing was read. */
   readonly text: string;

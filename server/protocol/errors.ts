@@ -22,7 +22,7 @@ export function failureIn(error: unknown): Failure | undefined {
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
-/** Of a request whose answer cannot come any more. */
+/** The failure for a request that the server can no longer answer. */
 export const serverEnded: Failure = {
   code: 'internal',
   sentence: 'The language server ended before it answered: try again, and see the log for why.',

@@ -2,7 +2,7 @@
 import { ListQuery } from './model';
 import { flag, record, text, type TypeOf } from './schema';
 
-/** What an estimate is reckoned from, as it is typed; all empty for none. */
+/** Inputs for the estimate, as typed; all empty for none. */
 export const GivenCost = record({
   keys: text(1000),
   matchRate: text(1000),
@@ -39,7 +39,7 @@ export interface Chain {
   readonly end: string;
 }
 
-/** The likely value and the range about it; all equal where nothing is in doubt. */
+/** The likely value and its range; all equal if the value is exact. */
 export interface CostFigure {
   readonly likely: number;
   readonly low: number;
@@ -59,7 +59,7 @@ export interface CostRow {
   readonly bytes?: CostFigure;
   readonly largestReply?: CostFigure;
   readonly held?: CostFigure;
-  /** The figures are at least so high. */
+  /** The figures are lower bounds. */
   readonly isPartial: boolean;
 }
 
@@ -67,19 +67,19 @@ export interface CostRow {
 export interface PageSeries {
   readonly name: 'doubling' | 'naive' | 'stream';
   readonly title: string;
-  /** The first of them. */
+  /** Only the first pages. */
   readonly pages: readonly {
     readonly asked: number;
     readonly keys: number;
     readonly matched: number;
   }[];
-  /** Of all. */
+  /** The total number of pages. */
   readonly count: number;
   readonly keys: number;
 }
 
 export interface ListEstimate {
-  /** What it is reckoned from, in words. */
+  /** Describes what the estimate is based on. */
   readonly stored: string;
   readonly assumptions: readonly string[];
   readonly rows: readonly CostRow[];

@@ -1,4 +1,4 @@
-/** A failure as it crosses a border. */
+/** A failure as sent between server, extension and panel. */
 import { number, oneOf, optional, record, text, texts, type TypeOf } from './schema';
 
 const codes = [
@@ -22,7 +22,7 @@ const codes = [
   'notConnected',
   /** The workspace is not trusted: the network stays off. */
   'untrusted',
-  /** A fault of ours. */
+  /** A bug in this project. */
   'internal',
 ] as const;
 export type FailureCode = (typeof codes)[number];

@@ -47,7 +47,7 @@ export function bytes(count: number): string {
   return `${value.toFixed(1)} ${units[unit] ?? 'GB'}`;
 }
 
-/** Two digits of it, for what is estimated: `52 MB`, `1.2 GB`. */
+/** Rounds an estimate to two digits: `52 MB`, `1.2 GB`. */
 export function roughBytes(count: number): string {
   return bytes(Number(count.toPrecision(2))).replace('.0 ', ' ');
 }
@@ -67,7 +67,7 @@ export function duration(milliseconds: number): string {
   return `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
 }
 
-/** A page size in little room: `100`, `1.6k`, `10k`; 0 is a read of everything. */
+/** A page size in short form: `100`, `1.6k`, `10k`; 0 is a read of everything. */
 export function pageSize(limit: number): string {
   if (limit === 0) return 'all';
   if (limit < 1000) return String(limit);
@@ -75,7 +75,7 @@ export function pageSize(limit: number): string {
   return `${thousand < 10 ? thousand.toFixed(1).replace(/\.0$/, '') : Math.round(thousand)}k`;
 }
 
-/** The time of day where the reader is, as all clocks here write it: `18:31`. */
+/** Local time, in the format used throughout the UI: `18:31`. */
 export function timeOfDay(at: number): string {
   const two = (part: number): string => String(part).padStart(2, '0');
   const date = new Date(at);
@@ -105,19 +105,19 @@ function withRest(value: number, unit: string, rest: number, restUnit: string): 
   return rest === 0 ? `${value}${unit}` : `${value}${unit}${rest}${restUnit}`;
 }
 
-/** How many keys were read for one that was returned; undefined when none was. */
+/** Keys read per key returned; undefined if none was returned. */
 export function amplification(fetched: number, returned: number): string | undefined {
   if (returned === 0) return undefined;
   const ratio = fetched / returned;
   return ratio < 10 ? ratio.toFixed(1).replace(/\.0$/, '') : thousands(Math.round(ratio));
 }
 
-/** Controls, format characters (turned direction, no width), separators of lines, lone surrogates. */
+/** Controls, format characters (bidi, zero width), line separators, lone surrogates. */
 const hidden = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu;
 
 /**
- * Text of the cluster on one line, with nothing in it that a user cannot see or that turns or hides
- * what stands beside it: such characters are written as `\x00`, `\u202e` or `\u{e0001}`.
+ * Puts untrusted text on one line. Escapes characters that are invisible, or that reorder or hide
+ * text, as `\x00`, `\u202e` or `\u{e0001}`.
  */
 export function visible(text: string): string {
   return text.replace(hidden, (character) => {

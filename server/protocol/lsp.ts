@@ -44,7 +44,7 @@ import type { Settings } from './settings';
 import { UsageParams, type StorageUsage, type UsageProgress } from './usage';
 import type { WatchCacheInfo } from './watchCache';
 
-/** What each request of the client takes. */
+/** The parameters of each request. */
 export const requestParams = {
   'etcdList/connect': ConnectParams,
   'etcdList/connectDemo': record({ pods: whole(1, 1_000_000) }),
@@ -88,7 +88,7 @@ export const requestParams = {
   'textDocument/hover': HoverPlace,
 };
 
-/** What each is answered with. */
+/** The result of each request. */
 interface Results {
   'etcdList/connect': ConnectionStatus;
   'etcdList/connectDemo': ConnectionStatus;
@@ -130,7 +130,7 @@ interface Results {
   'etcdList/list': ListDone;
   /** What comparing the ways to read a list would read, from a bounded sample of at most 500 objects. */
   'etcdList/forecastWays': WaysForecast;
-  /** Reads the list in every way; what fails or is stopped comes with what was read till then. */
+  /** Reads the list in every way. Returns partial results on failure or cancellation. */
   'etcdList/compareWays': WaysCompared;
   /** Answered when its watch has ended; also when there is none. */
   'etcdList/stopWatchCache': null;
@@ -140,23 +140,23 @@ interface Results {
   /** The first list in a command, URL or log. Reads nothing. */
   'etcdList/pastedRequest': PastedRequest;
   /**
-   * Which way an API server would serve one query, in words; nothing is read. Null where the document
-   * is another by now.
+   * Describes how an API server would serve a query, without reading. Null if the document has
+   * changed.
    */
   'etcdList/explain': { text: string } | null;
-  /** The same of a query of the panel, with what it would cost; read is only what `measure` says. */
+  /** The same for a panel query, with its cost. Reads etcd only if `measure` is set. */
   'etcdList/explainList': ExplainedList;
   'etcdList/openObject': OpenedObject;
   'etcdList/decodeToken': TokenFacts;
   'etcdList/encodeToken': TokenFacts;
-  /** Null where no token stands under the pointer. */
+  /** Null if there is no token under the pointer. */
   'etcdList/hoverToken': HoverToken | null;
   /** What this server counted so far, as Prometheus text. */
   'etcdList/metrics': { text: string };
-  /** Part of a text of metrics that is to be read. */
+  /** Sends one part of a metrics text to parse. */
   'etcdList/scrapePart': null;
   'etcdList/readMetrics': MetricsRead;
-  /** Null for a line that tells nothing of lists. */
+  /** Null for a line that is not a list metric. */
   'etcdList/hoverMetric': { markdown: string } | null;
   /** LSP's own, for documents that the server holds; null as above. */
   'textDocument/hover': HoverText | null;
@@ -179,7 +179,7 @@ export interface LspNotifications {
 
 /** What the client hands over when the server starts. */
 export interface InitializationOptions extends Settings {
-  /** Of the workspace; the network stays off while it is false. */
+  /** Whether the workspace is trusted. The network stays off until it is. */
   readonly trusted: boolean;
   /**
    * Another extension completes YAML by the schemas that extensions contribute, so that members and words

@@ -1,4 +1,4 @@
-/** What crosses the border about metrics: the server's own, and scrapes of API servers. */
+/** Messages about metrics: the server's own, and scrapes of API servers. */
 
 import { LONGEST_HOVER_LINE, LONGEST_PART, MOST_HOVER_LINES } from './names';
 import {
@@ -16,11 +16,11 @@ import {
 
 const LONGEST_PATH = 8192;
 
-/** A text that the client holds is handed over in parts, each read as it comes. */
+/** The client sends a text in parts, and the server parses each as it arrives. */
 export const ScrapePart = record({
   /** Chosen by the client; the same for all parts of a text. */
   scrape: text(200),
-  /** What the text is called. */
+  /** The text's display name. */
   name: text(LONGEST_PATH),
   text: text(LONGEST_PART),
   first: flag,
@@ -46,9 +46,9 @@ export type ReadMetricsParams = TypeOf<typeof ReadMetricsParams>;
 export interface MetricsRow {
   readonly server: string;
   readonly resource: string;
-  /** As a person reads them. */
+  /** Formatted for display. */
   readonly cells: readonly string[];
-  /** For a sheet; null for what is not known or no number. */
+  /** For spreadsheets; null if unknown or not a number. */
   readonly values: readonly (string | number | null)[];
   readonly meaning: string;
   readonly advice: readonly string[];
@@ -59,25 +59,25 @@ export interface MetricsTable {
   readonly title: string;
   readonly columns: readonly { readonly header: string; readonly right: boolean }[];
   readonly rows: readonly MetricsRow[];
-  /** Rows that are left out, since there are very many. */
+  /** Number of rows omitted because the table is too long. */
   readonly left: number;
 }
 
 export interface MetricsRead {
-  /** What was read first. */
+  /** The name of the first scrape. */
   readonly name: string;
-  /** Which servers it is of, and of what time. */
+  /** The servers and time span covered. */
   readonly heads: readonly string[];
-  /** Of etcd, and of the watch cache. */
+  /** Tables for etcd and for the watch cache. */
   readonly tables: readonly MetricsTable[];
-  /** What of the texts could not be read, and what else to know; a sentence each. */
+  /** Parse problems and other notes, one sentence each. */
   readonly notes: readonly string[];
   /** All of it as plain text. */
   readonly text: string;
 }
 
 export const HoverMetricParams = record({
-  /** Lines of one text that tell of lists of the same resource, in their order. */
+  /** The list metric lines of one resource, in document order. */
   lines: texts(MOST_HOVER_LINES, LONGEST_HOVER_LINE),
   /** Which of them is under the pointer. */
   index: whole(0, MOST_HOVER_LINES),

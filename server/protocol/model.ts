@@ -72,7 +72,7 @@ export type ConnectParams = TypeOf<typeof ConnectParams>;
 export interface ResourceEntry {
   /** As it is asked for: `pods`, `deployments.apps`, `widgets.example.com`. */
   readonly name: string;
-  /** Empty when not known: of a custom resource until it was listed. */
+  /** Empty if unknown, as for a custom resource that has not been listed yet. */
   readonly kind: string;
   /** True also when not known. */
   readonly namespaced: boolean;
@@ -157,7 +157,7 @@ export const ListParams = record({
   position: orUndefined(ListPosition),
   /** Follow all tokens to the end. */
   follow: flag,
-  /** Allows an unlimited read that was counted just now, and asked about when it is large. */
+  /** Allows an unlimited read that was just counted and, if large, confirmed by the user. */
   confirmed: flag,
   /** It was measured just now: that read is its first round trip. */
   measured: optional(flag),
@@ -186,18 +186,18 @@ export interface Row {
   readonly cells?: readonly string[];
 }
 
-/** What kubectl's wide table has of a resource beside name and age. */
+/** The columns of kubectl's wide table, besides name and age. */
 export interface ListColumns {
   /** Name with its group: `pods`, `deployments.apps`. */
   readonly resource: string;
   readonly headers: readonly string[];
 }
 
-/** What a person chose of the columns of one resource. */
+/** The user's column choices for one resource. */
 export const ColumnChoice = record({
-  /** Names of columns; absent: those that there is room for. */
+  /** Column names. If absent, shows the columns that fit. */
   shown: optional(texts(200, 1000)),
-  /** In pixels, of those that were made wider or narrower. */
+  /** Widths of resized columns, in pixels. */
   widths: listOf(record({ id: text(1000), width: whole(20, 5000) }), 200),
 });
 export type ColumnChoice = TypeOf<typeof ColumnChoice>;
@@ -227,7 +227,7 @@ export type RequestEntry = TypeOf<typeof RequestEntry>;
 
 export const TotalEntry = record({
   requests: number,
-  /** Among the requests; absent: none. */
+  /** How many of the requests were refused streams; absent if none. */
   refusedStreams: optional(number),
   fetched: number,
   examined: number,
@@ -260,7 +260,7 @@ export interface ListEvent {
     | { readonly kind: 'notice'; readonly text: string };
 }
 
-/** Every event of that list up to this number was taken. */
+/** Acknowledges all events of a list up to this number. */
 export const Taken = record({ listId: text(200), seq: whole(0, Number.MAX_SAFE_INTEGER) });
 export type Taken = TypeOf<typeof Taken>;
 
@@ -272,7 +272,7 @@ export interface UnreadableEntry {
 export interface ListDone {
   readonly total: TotalEntry;
   readonly unreadable: readonly UnreadableEntry[];
-  /** Present when the list failed; rows already sent stand. */
+  /** Present when the list failed; rows already sent stay valid. */
   readonly failure?: Failure;
   /** Storage roots that hold keys, where the connection's holds none. */
   readonly otherRoots?: readonly string[];
@@ -283,7 +283,7 @@ export interface ListDone {
 export interface QueryCommands {
   /** As a person would type it. */
   readonly kubectl: string;
-  /** The very request, with its limit. */
+  /** The exact request, with its limit. */
   readonly kubectlRaw: string;
   readonly apiPath: string;
   readonly etcdctl: string;
@@ -292,7 +292,7 @@ export interface QueryCommands {
 
 export const CommandsParams = record({
   ...queryMembers,
-  /** Of a query that follows all its tokens to the end. */
+  /** Whether the query follows its tokens to the end. */
   follow: optional(flag),
 });
 export type CommandsParams = TypeOf<typeof CommandsParams>;
@@ -321,7 +321,7 @@ export interface CheckResult {
   readonly fieldRequirements: number;
   /** Whether this would read everything, in one reply or as a stream. */
   readonly unlimited: boolean;
-  /** Whether a watch cache would be filled first, which is asked about. */
+  /** Whether a watch cache would be filled first, which needs confirmation. */
   readonly fillsCache?: true;
 }
 
@@ -354,10 +354,10 @@ export interface OpenedObject {
   readonly text: string;
   /** The same with them; absent where there are none. */
   readonly wholeText?: string;
-  /** Lines said once above the text; empty for none. */
+  /** Lines shown once above the text; empty for none. */
   readonly warning: string;
   readonly masked: boolean;
-  /** Of the connection that it was read over. */
+  /** Identifies the connection that read the object. */
   readonly connectionNumber: number;
 }
 
@@ -437,7 +437,7 @@ export const HistoryEntry = record({
   query: ListQuery,
   /** All tokens were followed to the end. */
   follow: optional(flag),
-  /** The totals are those of several lists, each going on with the one before. */
+  /** The totals are those of several lists, each continuing the one before. */
   isContinued: optional(flag),
   /** A long run keeps only its first and last requests. */
   requests: listOf(RequestEntry, 10_000),

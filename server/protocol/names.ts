@@ -1,4 +1,4 @@
-/** Names that `package.json` contributes, one member each; a test holds both sides equal. */
+/** The names that `package.json` contributes. A test keeps the two in sync. */
 export const commands = {
   listResources: 'etcdList.listResources',
   inspectToken: 'etcdList.inspectToken',
@@ -48,7 +48,7 @@ export const commands = {
 
 export type Command = (typeof commands)[keyof typeof commands];
 
-/** What a link in a hover may do. Whatever else stands in one does nothing. */
+/** The only commands that links in hovers may run. */
 export const hoverCommands: readonly Command[] = [commands.inspectToken];
 
 export const settingsSection = 'etcdList';
@@ -72,7 +72,7 @@ export const manifestLanguages: readonly string[] = ['yaml', 'helm', 'json', 'js
  */
 export const serverLanguages: readonly string[] = [...manifestLanguages, queryLanguage];
 
-/** Query files in both ways of writing them, as an editor selects documents. */
+/** Document selectors for both query file formats. */
 export const queryDocuments: readonly (
   { readonly language: string } | { readonly pattern: string }
 )[] = [
@@ -81,7 +81,7 @@ export const queryDocuments: readonly (
   { pattern: '**/*.etcdlist.{yaml,yml}' },
 ];
 
-/** Pages beside query files, whose lines the editor wraps by their names: the manifest knows them by these. */
+/** Names of the pages shown beside query files. `package.json` uses them to turn on word wrap. */
 export const pages = { folder: '/etcd LIST', explanation: 'explained.txt' } as const;
 
 /** Views of the explorer in the activity bar. */
@@ -94,9 +94,9 @@ export const views = {
 /** The type of the panel, for its serializer. */
 export const panelViewType = 'etcdList.panel';
 
-/** UTF-16 units of a part of a text of metrics. */
+/** Maximum length of one part of a metrics text, in UTF-16 units. */
 export const LONGEST_PART = 1024 * 1024;
 
-/** Lines of such a text, and UTF-16 units of each, that a hover takes along. */
+/** Maximum lines, and UTF-16 units per line, that a metrics hover sends. */
 export const MOST_HOVER_LINES = 2000;
 export const LONGEST_HOVER_LINE = 4000;

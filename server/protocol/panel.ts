@@ -31,7 +31,7 @@ export interface PanelStart {
   readonly connections: readonly string[];
   readonly history: readonly HistoryEntry[];
   readonly trusted: boolean;
-  /** A list of the page before this one ran, and was stopped. */
+  /** A list was still running when the previous page closed, and was stopped. */
   readonly interrupted: boolean;
   readonly watchCaches: readonly WatchCacheInfo[];
   /** By resource. */
@@ -65,7 +65,7 @@ export interface PanelRequests {
   measure: { params: ListQuery; result: Measure };
   /** Reads from etcd only when the user selects Measure. */
   explain: { params: ExplainParams; result: ExplainedList };
-  /** Cancelled, it is answered with its totals so far. */
+  /** If cancelled, returns the totals so far. */
   list: { params: ListParams; result: ListDone };
   /** Answers a batch of `listEvents`, so that a list never runs ahead of what the page can show. */
   taken: { params: Taken; result: null };
@@ -82,7 +82,7 @@ export interface PanelRequests {
       readonly row: Row;
       readonly revision: string;
       readonly resource: string;
-      /** Of the connection that the row came over; over another it is refused. */
+      /** The connection that listed the row. Any other refuses the request. */
       readonly connectionNumber?: number;
     };
     result: null;

@@ -54,7 +54,7 @@ class PostedMessageWriter extends AbstractMessageWriter {
     super();
   }
 
-  /** Rejects where `post` throws. What is written later than `dispose` goes nowhere. */
+  /** Rejects if `post` throws. Drops messages written after `dispose`. */
   write(message: Message): Promise<void> {
     return new Promise((resolve) => {
       this.post?.(message);
@@ -88,7 +88,7 @@ export class PanelClient {
     this.connection.listen();
   }
 
-  /** Rejects with an error whose `data` is a `Failure`, or once the page goes. */
+  /** Rejects with an error whose `data` is a `Failure`, or once the page closes. */
   async call<M extends PanelRequest>(
     method: M,
     params: Params<M>,
@@ -106,7 +106,7 @@ export class PanelClient {
   }
 }
 
-/** The extension's end, for one life of the page. */
+/** The extension's end, for one page load. */
 export class PanelServer {
   private readonly reader = new PostedMessageReader();
   private readonly connection: MessageConnection;
@@ -116,7 +116,7 @@ export class PanelServer {
     post: Post,
     private readonly handlers: PanelHandlers,
     private readonly failureOf: (error: unknown) => Failure,
-    /** Told of what could not be posted. */
+    /** Called when a message cannot be posted. */
     log: (text: string) => void = () => undefined,
   ) {
     const logger = { error: log, warn: log, info: log, log };
@@ -153,7 +153,7 @@ export class PanelServer {
     const listening = token.onCancellationRequested(() => {
       source.cancel();
     });
-    // A token that was cancelled before does not say so again.
+    // An already cancelled token does not fire again.
     if (token.isCancellationRequested) source.cancel();
     this.running.add(source);
     try {

@@ -1,4 +1,4 @@
-/** Files of queries: what stands in them, as the extension host runs it. */
+/** The contents of query files, in the form that the extension host runs. */
 import type { ListQuery, TextRange } from './model';
 import { LARGEST_UINTEGER, record, text, whole, type TypeOf } from './schema';
 
@@ -6,7 +6,7 @@ import { LARGEST_UINTEGER, record, text, whole, type TypeOf } from './schema';
 export interface FileRequest {
   /** Its token is empty where `continueOf` names another query. */
   readonly query: ListQuery;
-  /** It goes on from the token that this earlier query ended with, counted from 0; null for none. */
+  /** Zero-based index of the earlier query whose token this one continues; null for none. */
   readonly continueOf: number | null;
   /** It reads to the end, page by page. */
   readonly follow: boolean;
@@ -15,9 +15,9 @@ export interface FileRequest {
 export interface FileQuery {
   /** Empty where it has none. */
   readonly name: string;
-  /** What stands behind its `###`; absent for nothing. */
+  /** The text after its `###`, if any. */
   readonly title?: string;
-  /** All of its block. */
+  /** The query's whole block. */
   readonly range: TextRange;
   /** The word that its request begins with. */
   readonly anchor: TextRange;
@@ -27,7 +27,7 @@ export interface FileQuery {
 
 /** Queries of an open document, in order. */
 export interface FileQueries {
-  /** Of the document. */
+  /** The document's version. */
   readonly version: number;
   readonly queries: readonly FileQuery[];
 }
@@ -35,7 +35,7 @@ export interface FileQueries {
 /** What a lens above a query hands to its command. */
 export const QueryPlace = record({
   uri: text(),
-  /** Of the document: in another version another query may have this number. */
+  /** The document's version. In another version, the index may mean another query. */
   version: whole(-LARGEST_UINTEGER, LARGEST_UINTEGER),
   /** Counted from 0. */
   index: whole(0, LARGEST_UINTEGER),

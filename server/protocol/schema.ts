@@ -1,11 +1,11 @@
-/** How messages are described: each shape once, and from it its type, its check and what a refusal says. */
+/** Schema helpers. One schema gives a message its type, validation and error text. */
 import * as v from 'valibot';
 import { thousands } from './format';
 
-/** Longest text taken where nothing else is said, in UTF-16 units. */
+/** Default maximum string length, in UTF-16 units. */
 const LONGEST = 1024 * 1024;
 
-/** Of what may be written as a prefix of keys, too. */
+/** Maximum length of a name, which may also be a key prefix. */
 export const LONGEST_NAME = 8192;
 
 /** LSP's largest `uinteger`. */
@@ -29,7 +29,7 @@ type Immutable<T> = T extends object ? { readonly [K in keyof T]: Immutable<T[K]
 /** The type that a schema describes. */
 export type TypeOf<S extends v.GenericSchema> = Immutable<v.InferOutput<S>>;
 
-/** For requests that take nothing: whatever comes is not looked at. */
+/** For requests without parameters. Ignores any input. */
 export const nothing = v.pipe(
   v.unknown(),
   v.transform(() => null),
@@ -76,7 +76,7 @@ export const texts = (most: number, longest?: number) =>
 export const someOf = <S extends v.GenericSchema>(each: S, most: number) =>
   v.pipe(listOf(each, most), v.minLength(1, 'is empty'));
 
-/** An absent member is refused in the words of its own schema. */
+/** A missing member gets the error message of its own schema. */
 function messageOf(schema: object | undefined): string {
   const message = schema && 'message' in schema ? schema.message : undefined;
   return typeof message === 'string' ? message : NO_OBJECT;
@@ -105,7 +105,7 @@ export const strictRecord = <const E extends v.ObjectEntries>(entries: E) =>
     ),
   );
 
-/** The same, but a member that is not what it should be has its default. */
+/** The same, but an invalid member gets its default. */
 export function recordOr<const E extends v.ObjectEntries>(
   entries: E,
   defaults: { readonly [K in keyof E]?: unknown },
@@ -154,7 +154,7 @@ function sentenceOf({ path, message }: v.BaseIssue<unknown>): string {
   return `"${name}" of the ${owner}${entry} ${message}.`;
 }
 
-/** What stands in a list has the name of the list. */
+/** Errors in list elements use the list's name. */
 const isName = (key: unknown): key is string => typeof key === 'string';
 
 export type Checked<T> = { readonly value: T } | { readonly problem: string };

@@ -75,7 +75,7 @@ export type ConnectionSetting = TypeOf<typeof ConnectionSetting>;
 const NO_NAME = 'must be a string that is not empty';
 const NO_ENDPOINTS = `must be a list of 1 to ${MOST_ENDPOINTS} strings, such as "127.0.0.1:2379"`;
 
-/** The same as people write it in `settings.json`, where a mistake must not pass unseen. */
+/** A connection as written in `settings.json`, where every mistake must be reported. */
 const writtenConnection = v.pipe(
   anObject('it must be an object with "name" and "endpoints"'),
   v.check(
@@ -208,7 +208,7 @@ function newConnection(): SchemaOf<ConnectionSetting> {
   );
 }
 
-/** As languages are named in VS Code, or all of them. */
+/** A VS Code language ID, or the wildcard for all languages. */
 const languageId = v.pipe(
   v.string(),
   v.regex(
@@ -249,7 +249,7 @@ export const settings = {
     v.picklist(kubernetesVersions, `must be one of ${kubernetesVersions.join(', ')}, in quotes`),
     '1.37',
   ),
-  /** Gates that are not named are as the version has them. */
+  /** Unlisted gates keep the version's default. */
   featureGates: objectOfEach<FeatureGate, boolean>((name) =>
     featureGates.some((gate) => gate === name) ? isOn : unknownGate,
   ),
@@ -292,7 +292,7 @@ export type Settings = {
   readonly [N in keyof typeof settings]: (typeof settings)[N]['default'];
 };
 
-/** Each setting, with what `valueOf` answers for it. */
+/** Maps each setting to the result of `valueOf`. */
 const eachSetting = (
   valueOf: (name: keyof Settings, setting: Setting<unknown>) => unknown,
 ): Settings =>
@@ -308,7 +308,7 @@ export interface CheckedSettings {
   readonly problems: readonly string[];
 }
 
-/** `valueOf` answers the value that a setting has, undefined when absent. Never throws. */
+/** `valueOf` returns a setting's value, undefined when absent. Never throws. */
 export function checkSettings(valueOf: (name: keyof Settings) => unknown): CheckedSettings {
   const problems: string[] = [];
   const checked = eachSetting((name, { default: fallback, read }) => {

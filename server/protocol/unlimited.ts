@@ -1,9 +1,9 @@
-/** A read of everything: when a person is asked about it first, and in which words. */
+/** When to confirm a read without a limit, and the text of the prompt. */
 import type { WayForecast, WaysForecast } from './compare';
 import { counted, mebibytes, roughBytes, thousands } from './format';
 import type { ListQuery, Measure } from './model';
 
-/** Up to here such a read is of no weight, and nobody is asked about it. */
+/** Reads up to this size need no confirmation. */
 const fewKeys = 500;
 
 /** `tooHeavy` is over the budget: the engine refuses it, with its receipt and what can be done instead. */
@@ -14,14 +14,14 @@ export function weightOf({ keys, bytes, budget }: Measure): Weight {
   return Number(keys) <= fewKeys ? 'light' : 'heavy';
 }
 
-/** What such a read brings, to be agreed to. */
+/** The confirmation text for a read without a limit. */
 export function readsAll(query: ListQuery, { keys, bytes, streams }: Measure): string {
   const where = query.namespace === '' ? '' : ` of namespace ${query.namespace}`;
   const how = streams ? 'as a stream' : 'in one reply';
   return `This reads all ${thousands(keys)} ${query.resource}${where} ${how} of about ${roughBytes(bytes)}, without a limit.`;
 }
 
-/** What filling a watch cache brings, to be agreed to. */
+/** The confirmation text for filling a watch cache. */
 export function fillsCacheText(query: ListQuery, { keys, bytes, budget }: Measure): string {
   const objects = counted(Number(keys), 'object');
   const all = keys === '1' ? objects : `all ${objects}`;
@@ -38,7 +38,7 @@ const named: Readonly<Record<string, string>> = {
 const shown = ({ way, requests, keys }: WayForecast): string =>
   `${named[way] ?? way} about ${thousands(keys)} keys by ${counted(requests, 'request')}`;
 
-/** What a comparison brings, to be agreed to; estimated, as if matches stood evenly. */
+/** The confirmation text for a comparison. The estimate assumes evenly spread matches. */
 export function comparesAll(query: ListQuery, { keys, ways }: WaysForecast): string {
   const where = query.namespace === '' ? '' : ` of namespace ${query.namespace}`;
   const bytes = ways.reduce((sum, way) => sum + way.bytes, 0);

@@ -1,14 +1,14 @@
 /** A watch cache that runs for the open connection, or ran and failed. */
 export interface WatchCacheInfo {
-  /** As lists name it, and as it is stopped: `pods`, `deployments.apps`. */
+  /** The name used to list from the cache or stop it: `pods`, `deployments.apps`. */
   readonly resource: string;
   readonly state: 'filling' | 'ready' | 'refilling' | 'stopped';
   readonly objects: number;
-  /** Bytes taken, counted and not measured. */
+  /** Estimated memory in bytes. */
   readonly bytes: number;
   /** Bytes that all watch caches may take together. */
   readonly limitBytes: number;
-  /** Everything is known up to it; `0` before the first fill. */
+  /** The revision that the cache has reached; `0` before the first fill. */
   readonly revision: string;
   /** Milliseconds since 1970 of the last fill; absent before it. */
   readonly filledAt?: number;
@@ -19,8 +19,8 @@ export interface WatchCacheInfo {
   readonly window: { readonly events: number; readonly capacity: number };
   /** Whether consistent reads can be served. */
   readonly supportsProgress: boolean;
-  /** Why its watch is broken just now, in a sentence; it grows old meanwhile. */
+  /** Why the watch is currently broken, in a sentence. The cache goes stale meanwhile. */
   readonly interrupted?: string;
-  /** What ended it, or what it is filled anew for. */
+  /** Why the cache stopped or is being refilled. */
   readonly failure?: string;
 }
