@@ -4,16 +4,16 @@ import type { EtcdReader } from '../etcd/interfaces';
 import type { AccessVariables } from '../protocol/model';
 import type { ConnectionSetting } from '../protocol/settings';
 
-/** What the settings say of a connection beside its endpoints' addresses. Holds no password. */
+/** The connection settings needed to reach etcd. Holds no password. */
 export type Access = Pick<ConnectionSetting, 'endpoints' | 'tls' | 'user' | 'encryptionConfig'>;
 
-/** The connection as far as commands name it. */
+/** The parts of a connection that appear in commands. */
 export interface NamedConnection {
   readonly reader: Pick<EtcdReader, 'endpoints' | 'serializable'>;
   readonly access: Access;
 }
 
-/** A password is never among them: `--user` alone has both commands ask for it. */
+/** Never includes a password: with `--user` alone, both commands prompt for it. */
 export function accessFlags(connection: NamedConnection): string[] {
   const { tls, user = '' } = connection.access;
   const files = [

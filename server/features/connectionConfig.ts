@@ -102,7 +102,7 @@ const UNREADABLE: ReadonlyMap<string, string> = new Map([
   ['TOO_LARGE', 'it is larger than 1 MiB'],
 ]);
 
-/** By the code of Node.js or of a file that is refused. */
+/** Takes a Node.js or `SmallFileError` code. */
 export const whyUnreadable = (code: string): string =>
   UNREADABLE.get(code) ?? `it is not readable (${code})`;
 

@@ -95,7 +95,7 @@ function resultOf(imported: ImportedConnection): ImportResult {
   return { connection, ...(password !== undefined && { password }), notes };
 }
 
-/** As the form for connections names its fields. */
+/** The field names that the connection form uses. */
 const WORDS: ConnectionWords = {
   ca: 'CA certificate',
   clientCertificate: 'Client certificate and key',

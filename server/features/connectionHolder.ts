@@ -36,7 +36,7 @@ export class ConnectionHolder {
   /** Aborts when the language server ends. */
   readonly shutdown: AbortSignal = this.ending.signal;
 
-  /** Connections are numbered from `number` on; a server started anew must not begin with the same. */
+  /** Numbers connections from `number`. A restarted server must start from another one. */
   constructor(
     private readonly publish: (status: ConnectionStatus) => void,
     private number = 0,
@@ -48,7 +48,7 @@ export class ConnectionHolder {
     return { ...open.status(this.gate), connectionNumber: openNumber };
   }
 
-  /** Of the open connection; without one, of the latest. */
+  /** The number of the open connection, or else of the latest one. */
   get connectionNumber(): number {
     return this.open === undefined ? this.number : this.openNumber;
   }
@@ -139,7 +139,7 @@ export class ConnectionHolder {
     this.openNumber = number;
     former?.close();
     await this.firstProbe(opened, signal);
-    // Also while yet another is being opened, before which this one is not closed.
+    // Even if a newer connection is opening: this one stays open until then.
     return { ...opened.status(this.gate), connectionNumber: number };
   }
 
@@ -156,7 +156,7 @@ export class ConnectionHolder {
     if (this.open !== opened) throw cancelled(STOPPED);
   }
 
-  /** What is said of an attempt that failed; the connection before it is used again. */
+  /** Returns the failure to report for an attempt, and goes back to the previous connection. */
   private gaveUp(attempt: AbortController, failure: Failure): Failure {
     if (this.attempt !== attempt) return failure;
     this.attempt = undefined;
@@ -181,7 +181,7 @@ export class ConnectionHolder {
     return this.status;
   }
 
-  /** It ended by itself; another that is being opened does not end with it. */
+  /** Handles a connection that ended by itself. One that is still opening is unaffected. */
   lost(connection: OpenConnection, failure: Failure): void {
     if (this.open !== connection) return;
     if (this.attempt === undefined) {
@@ -192,7 +192,7 @@ export class ConnectionHolder {
     connection.close();
   }
 
-  /** Closes everything and says nothing any more. */
+  /** Closes everything and stops sending status updates. */
   end(): void {
     this.ending.abort();
     this.letGo();

@@ -8,7 +8,7 @@ import type { ServerSettings } from './settings';
 
 export type EngineGates = FeatureGates & CacheGates;
 
-/** As the newest version has them where the settings do not name them. */
+/** Gates missing from the settings get the newest version's defaults. */
 export function engineGates(
   { rangeStreamGate }: Pick<ConnectionHolder, 'rangeStreamGate'>,
   { current }: Pick<ServerSettings, 'current'>,

@@ -23,7 +23,7 @@ export class InvalidParamsError extends FailureError {
   }
 }
 
-/** Most of a text from elsewhere that a sentence repeats, in UTF-16 units. */
+/** Maximum length of untrusted text quoted in a message, in UTF-16 units. */
 const LONGEST_REPEATED = 500;
 
 /** Makes untrusted text safe for a message. */
@@ -51,7 +51,7 @@ const unreachable: ReadonlySet<EtcdErrorCode> = new Set([
   'tls',
 ]);
 
-/** Whether etcd itself did not answer, at whatever depth that is the cause. */
+/** Whether any error in the cause chain shows that etcd did not answer. */
 export function isUnreachable(error: unknown): boolean {
   if (error instanceof EtcdError) return unreachable.has(error.code);
   return error instanceof Error && error.cause !== undefined && isUnreachable(error.cause);
@@ -213,7 +213,7 @@ function inSizes(text: string): string {
     );
 }
 
-/** As the question before it has them: objects with separators, memory in the unit of its setting. */
+/** Matches the confirmation prompt: counts with separators, memory in the setting's unit. */
 function inMemory(text: string): string {
   return text
     .replace(/\b(\d+) objects\b/, (_, objects: string) => `${thousands(objects)} objects`)
@@ -256,10 +256,10 @@ const unreadable: Wording = {
   },
 };
 
-/** Objects that a sentence names; how many more there are is said. */
+/** Maximum objects named in a message. The rest are only counted. */
 const NAMED_OBJECTS = 3;
 
-/** Of several that were collected before the list failed. */
+/** Describes the unreadable objects collected before the list failed. */
 function unreadableObjects(text: string, { objects }: StoreError): string {
   if (objects.length === 0) {
     return `Objects cannot be read: ${text}. Skip unreadable objects to list the others.`;

@@ -13,14 +13,14 @@ export interface OpenDocuments {
 /** Beyond this, in UTF-16 units, a line is cut around the pointer. */
 const LONGEST_LINE = 10_000;
 
-/** What else is told of a place; null where there is nothing. */
+/** The hover for anything but a token; null if there is none. */
 export type HoverOther = (
   document: TextDocument,
   position: TextPosition,
   signal: AbortSignal,
 ) => Promise<HoverText | null>;
 
-/** A token goes before the selector that it stands in. */
+/** A token's hover takes priority over that of the selector around it. */
 export function registerHover(
   router: Router,
   documents: OpenDocuments,

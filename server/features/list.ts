@@ -47,7 +47,7 @@ export interface ListDeps {
   readonly holder: ConnectionHolder;
   readonly settings: Pick<ServerSettings, 'current'>;
   readonly sendEvents: SendEvents;
-  /** Has every `etcdList/taken` handed to it. */
+  /** Registers the handler for `etcdList/taken`. */
   readonly onTaken: (take: (taken: Taken) => void) => void;
   readonly startProgress: StartProgress;
   readonly clock: Clock;
@@ -138,7 +138,7 @@ async function list(
   };
 }
 
-/** Undefined where nobody asked, and for what kubectl shows no more than a name and an age of. */
+/** Undefined if cells were not requested, or kubectl shows only name and age. */
 function tellColumns(
   { cells = false }: ListParams,
   { name, columns }: ListTarget,

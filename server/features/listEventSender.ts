@@ -9,7 +9,7 @@ import { plainText } from './failures';
 
 /** Rows in one batch at most. */
 export const ROWS_AT_ONCE = 500;
-/** Of the texts of a batch's rows, in UTF-16 units; a row beyond it is a batch of its own. */
+/** Maximum row text per batch, in UTF-16 units. A longer row gets its own batch. */
 export const TEXT_AT_ONCE = 1024 * 1024;
 /** Unacknowledged batches before the list waits. */
 const BATCHES_AHEAD = 4;
@@ -30,11 +30,11 @@ export class ListEventSender {
   private timer: NodeJS.Timeout | undefined;
   private last: Promise<void> = Promise.resolve();
   private failed: FailureError | undefined;
-  /** Last numbers of the batches that were not answered yet. */
+  /** The last `seq` of each unacknowledged batch. */
   private unanswered: number[] = [];
   private answered: (() => void) | undefined;
 
-  /** Given `signal`, batches are answered by `acknowledge`, and waiting for that ends when it aborts. */
+  /** With `signal`, batches wait for `acknowledge` until the signal aborts. */
   constructor(
     private readonly listId: string,
     private readonly send: SendEvents,
@@ -94,7 +94,7 @@ export class ListEventSender {
     while (this.isAhead) await new Promise<void>((resolve) => (this.answered = resolve));
   }
 
-  /** Sends what waits, once the client can take it; resolves when it is in the pipe, or failed. */
+  /** Sends queued events once the client is ready. Resolves when they are written, or fail. */
   async sent(): Promise<void> {
     await this.taken().catch(() => undefined);
     this.flush();
@@ -106,7 +106,7 @@ export class ListEventSender {
     return signal?.aborted === false && unanswered.length >= BATCHES_AHEAD;
   }
 
-  /** Drops what waits: no event follows. */
+  /** Drops queued events and sends no more. */
   dispose(): void {
     clearTimeout(this.timer);
     this.waiting = [];
@@ -128,7 +128,7 @@ export class ListEventSender {
     return this.waitingRows >= ROWS_AT_ONCE || this.waitingText >= TEXT_AT_ONCE;
   }
 
-  /** One body of rows to a batch. */
+  /** Each batch has a single rows event. */
   private addRows(rows: readonly Row[]): void {
     this.waitingRows += rows.length;
     this.waitingText += rows.reduce((sum, row) => sum + textOf(row), 0);
@@ -153,7 +153,7 @@ export class ListEventSender {
     this.schedule();
   }
 
-  /** Sends what waits now or soon; when the client is behind, its next answer comes here again. */
+  /** Sends queued events now or soon. If the client lags, its next acknowledgement retries. */
   private schedule(): void {
     if (this.isAhead) return;
     const left = this.sentAt + BATCH_MS - this.clock.monotonic();

@@ -1,4 +1,4 @@
-/** Counts what a list without a limit would read, in one reply or as a stream, before a person is asked whether to read it. */
+/** Measures a list without a limit, paged or streamed, before the user confirms it. */
 import { meanWeightOf } from '../cache/sizeCheck';
 import { prefixEnd } from '../common/bytes';
 import type { Clock } from '../common/clock';

@@ -23,7 +23,7 @@ export async function onConnection<T>(
   }
 }
 
-/** The same for what asks etcd whenever it succeeds: that etcd is there again shows in the status. */
+/** For reads that always contact etcd: success also marks etcd as reachable again. */
 export async function readOnConnection<T>(
   connection: OpenConnection,
   signal: AbortSignal,

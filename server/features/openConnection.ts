@@ -22,14 +22,13 @@ export interface ConnectionParts {
   readonly root: string;
   /** Undefined without an EncryptionConfiguration. */
   readonly encryption?: Encryption | undefined;
-  /** What the settings say of it. */
   readonly access: Access;
   readonly isDemo: boolean;
   readonly features: FeatureChecker;
   readonly clock: Clock;
-  /** Told after every change of `status`. */
+  /** Called after every change of `status`. */
   readonly onChange: () => void;
-  /** Says more of a failure to reach etcd than the transport can. */
+  /** Adds detail to the transport's error when etcd cannot be reached. */
   readonly explain?: (error: unknown) => unknown;
   /** Ends what was started for this connection alone. */
   readonly stop?: () => void;
@@ -103,7 +102,7 @@ export class OpenConnection {
     return definitionsRead === undefined ? Infinity : parts.clock.monotonic() - definitionsRead.at;
   }
 
-  /** Their names were read now; undefined when they are too many. */
+  /** Records freshly read definition names; undefined if there are too many. */
   noteDefinitionNames(names: ReadonlySet<string> | undefined): void {
     this.definitionsRead = { names, at: this.parts.clock.monotonic() };
   }
@@ -187,7 +186,7 @@ export class OpenConnection {
     try {
       await this.reader.range(range, { signal });
     } catch (error) {
-      // Whatever else fails is said by the first list.
+      // The first list reports any other failure.
       if (isEtcdError(error, 'userEmpty')) throw error;
     }
   }

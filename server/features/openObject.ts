@@ -142,8 +142,8 @@ function titleOf(key: Uint8Array): string {
 }
 
 /**
- * A damaged Secret is still a Secret: what lies under its prefix is masked whole, and so is what
- * names its kind anywhere.
+ * A damaged Secret is still a Secret. Masks the whole value if it is under the Secrets prefix or
+ * mentions that kind anywhere.
  */
 function openedBytes(
   { key, value }: KeyValue,

@@ -35,7 +35,7 @@ export function nameOf(query: ListQuery): string | undefined {
 
 const maxInt64 = 2n ** 63n - 1n;
 
-/** Undefined when it is no int64. */
+/** Undefined when it is not an int64. */
 export function parseLimit(text: string): bigint | undefined {
   const trimmed = text.trim();
   if (trimmed === '') return 0n;

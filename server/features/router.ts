@@ -1,4 +1,4 @@
-/** Typed registration of requests: parameters are read at the border, failures answered. */
+/** Registers typed request handlers, validates parameters and turns failures into responses. */
 import type { CancellationToken } from 'vscode-languageserver/node';
 import { requestParams, type LspRequest, type LspRequests } from '../protocol/lsp';
 import { check } from '../protocol/schema';
@@ -58,7 +58,7 @@ export function createRouter(port: RequestPort, reports: Reports): Router {
   };
 }
 
-/** Throws `InvalidParamsError` for what is not as the protocol describes it. */
+/** Throws `InvalidParamsError` if the parameters do not match the schema. */
 function read<M extends LspRequest>(method: M, value: unknown): Params<M> {
   const checked = check(requestParams[method], value);
   if ('problem' in checked) throw new InvalidParamsError(checked.problem);

@@ -19,7 +19,7 @@ export function cellsOf({ cells }: TableColumns, now: number): CellsOf {
   return (object) => cells(object, now).map(short);
 }
 
-/** A value that is no object has its key for a name. */
+/** A value that is not an object uses its key as its name. */
 export function rowOf(
   { key, modRevision, size, object }: ListItem<StoredValue>,
   cells?: CellsOf,

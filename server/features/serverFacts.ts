@@ -10,7 +10,7 @@ import type { ConnectionHolder } from './connectionHolder';
 
 type Connected = Extract<ConnectionStatus, { state: 'connected' }>;
 
-/** Of the API server that settings describe. */
+/** The settings that describe the assumed API server. */
 type Supposed = Pick<Settings, 'kubernetesVersion' | 'featureGates'>;
 
 export async function serverFacts(
@@ -29,7 +29,7 @@ export async function serverFacts(
   };
 }
 
-/** Gates that the version refuses are left out, which is said; those of the engine are the newest one's. */
+/** Drops and reports gates that the version refuses. The engine's gates follow the newest one. */
 function supposedServer(
   { kubernetesVersion: version, featureGates }: Supposed,
   { rangeStreamGate }: Pick<ConnectionHolder, 'rangeStreamGate'>,

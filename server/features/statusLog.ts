@@ -3,7 +3,7 @@ import type { Log } from '../common/log';
 import type { ConnectionStatus, MemberInfo, RangeStreamAnswer } from '../protocol/model';
 import { plainText } from './failures';
 
-/** Takes every status; a line that would say the same again is not written. */
+/** Call with every status. Skips repeated lines. */
 export function statusLogger(log: Pick<Log, 'info'>): (status: ConnectionStatus) => void {
   let said = statusLine({ state: 'disconnected' });
   let lost = false;
@@ -12,13 +12,13 @@ export function statusLogger(log: Pick<Log, 'info'>): (status: ConnectionStatus)
     if (line === undefined) return;
     lost = isLost(status);
     if (line === said) return;
-    // What recovered is connected, and says so the next time.
+    // After a recovery, the next line would be the plain "connected" one.
     said = statusLine(status);
     log.info(line);
   };
 }
 
-/** Undefined for a state that soon becomes another. `afterLoss`: the status before was a lost one. */
+/** Undefined for transient states. `afterLoss`: the previous status was a lost connection. */
 export function statusLine(status: ConnectionStatus, afterLoss = false): string | undefined {
   if (status.state === 'disconnected') {
     const { failure } = status;
@@ -39,7 +39,7 @@ export function statusLine(status: ConnectionStatus, afterLoss = false): string 
   return `${what} ${name} (${members}). ${answerText(rangeStream)}`;
 }
 
-/** Open, while its etcd was not reached the last time. */
+/** Whether the connection is open but last failed to reach etcd. */
 function isLost(status: ConnectionStatus): boolean {
   return status.state === 'connected' && status.unreachable === true;
 }

@@ -37,7 +37,7 @@ function namingFile(error: ConnectionConfigError, part: TlsPart, tls: Tls): Fail
 
 type Advice = readonly [RegExp, (tls: Tls) => string];
 
-/** By the words of OpenSSL and Node. */
+/** Matched against the error texts of OpenSSL and Node. */
 const ADVICE: readonly Advice[] = [
   [
     /self[- ]signed|unable to (?:get|verify)|issuer certificate/i,

@@ -80,7 +80,7 @@ const unpinned = ({ verdict }: Pick<TokenFacts, 'verdict'>): string =>
   verdict === 'ok' ? 'the token names no revision' : 'the token is refused';
 
 export interface HoveredText extends HoverTokenParams {
-  /** What stands above the line, as far as it is known. */
+  /** The text above the line, if known. */
   readonly before: string;
 }
 
@@ -157,7 +157,7 @@ function listPrefix(
   }
 }
 
-/** One count-only read of one key at that revision; a text says why that does not answer it. */
+/** Makes one count-only read at that revision. Returns the reason if it is inconclusive. */
 async function isCompacted(
   connection: OpenConnection | undefined,
   key: Uint8Array,

@@ -11,9 +11,9 @@ const REQUEST_TIMEOUT = 10_000;
 
 export interface MetricsPortParts {
   readonly metrics: StoreMetrics;
-  /** Told why a port is not served, as a sentence. */
+  /** Called with the reason why the port cannot be served. */
   readonly warn: (text: string) => void;
-  /** Told what is served. */
+  /** Called to report where metrics are served. */
   readonly info: (text: string) => void;
 }
 
@@ -32,7 +32,7 @@ export class MetricsPort {
     this.apply(this.wanted);
   }
 
-  /** Serves on that port alone from now on, 0 for none. What fails is told, and not tried again by itself. */
+  /** Switches to this port, 0 for none. Reports a failure and does not retry. */
   apply(port: number): void {
     this.wanted = port;
     const now = this.trusted ? port : 0;
@@ -68,7 +68,7 @@ export class MetricsPort {
     server.listen(port, HOST, () => {
       this.parts.info(`Metrics are served at http://${HOST}:${port}/metrics.`);
     });
-    // The language server ends with its client, whoever is connected here.
+    // This server must not keep the process alive after the LSP client is gone.
     server.unref();
   }
 

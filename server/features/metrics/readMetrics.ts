@@ -91,7 +91,7 @@ function reportOf(
   }
 }
 
-/** Rows of a table that are told. No API server has so many resources. */
+/** Maximum rows sent per table. No API server has this many resources. */
 const MOST_ROWS = 1000;
 
 function tableOf({ title, columns, rows, left }: ReturnType<typeof reportTables>[0]): MetricsTable {

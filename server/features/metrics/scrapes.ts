@@ -11,7 +11,7 @@ import type { FailureError } from '../../protocol/errors';
 import type { ScrapePart, ScrapeSource } from '../../protocol/metrics';
 import { plainText, badRequest } from '../failures';
 
-/** Texts that are handed over at a time; the oldest makes way. */
+/** Maximum texts being received at once. The oldest is dropped. */
 const MOST_TEXTS = 16;
 
 interface Text {
@@ -24,7 +24,7 @@ export class Scrapes {
 
   constructor(private readonly clock: Clock) {}
 
-  /** Reads a part as it comes. Throws `FailureError` for what is no text of metrics. */
+  /** Parses one part. Throws `FailureError` if it is not metrics text. */
   take({ scrape, name, text, first }: ScrapePart): void {
     if (first) this.begin(scrape, name);
     const known = this.texts.get(scrape);

@@ -1,4 +1,4 @@
-/** The watch caches of the open connection: lists ask for them, and the client is told of them. */
+/** Provides the open connection's watch caches to lists, and reports their status. */
 import { createWatchCache } from '../../cache/watchCache';
 import type { WatchCache } from '../../cache/interfaces';
 import type { Clock } from '../../common/clock';
@@ -24,7 +24,7 @@ export interface WatchCacheManagerParts {
   readonly metrics: StoreMetrics;
 }
 
-/** Milliseconds between what the client is told. */
+/** Milliseconds between status notifications. */
 const SOON_MS = 150;
 const LATER_MS = 1000;
 

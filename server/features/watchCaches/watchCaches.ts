@@ -1,4 +1,4 @@
-/** The watch caches of one connection, by what they hold, within one limit of memory for all. */
+/** The watch caches of one connection, by resource. They share one memory limit. */
 import type { CacheStatus, WatchCache } from '../../cache/interfaces';
 import type { WatchCacheInfo } from '../../protocol/watchCache';
 import { cancelled, failureOf, badRequest } from '../failures';
@@ -7,14 +7,14 @@ import { cancelled, failureOf, badRequest } from '../failures';
 export const MOST_CACHES = 4;
 
 export interface WatchCachesParts {
-  /** Bytes that all caches may take together, asked anew each time. */
+  /** Bytes that all caches may take together, evaluated each time. */
   readonly limitBytes: () => number;
   /** Called whenever `infos` may have changed. */
   readonly onChange: () => void;
 }
 
 export interface CacheOrder<T> {
-  /** Of the resource. */
+  /** The resource's name. */
   readonly name: string;
   /** `limitBytes` is what this cache may take now. Nothing is read yet. */
   readonly make: (limitBytes: () => number) => WatchCache<T>;
@@ -121,7 +121,7 @@ export class WatchCaches<T> {
     };
     this.kept.set(name, kept);
     onChange();
-    // Those that wait for it are told.
+    // Waiting lists receive the error.
     kept.filling.catch(() => undefined);
     void cache.ended.then((failure) => {
       // Keep a cache that failed after it was filled, to show why.
