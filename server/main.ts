@@ -7,16 +7,16 @@ import { demoStarter } from './features/demoProcess';
 import { workerStarter } from './features/language/workerThread';
 import { startServer } from './server';
 
-/** So that the client starts the server anew. */
+/** The exit code after a crash, so that the client restarts the server. */
 const CRASHED = 70;
 
 const connection = createConnection(ProposedFeatures.all);
 
-/** A fault that nothing caught leaves an unknown state behind: it is said, and the process ends. */
+/** An uncaught error leaves the state unknown, so report it and exit. */
 function lastResort(error: unknown): void {
   const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
   const leave = (): void => process.exit(CRASHED);
-  // The client may be what is gone, and must not keep the process.
+  // The client may be gone, so do not wait for it indefinitely.
   setTimeout(leave, 1000);
   const [sentence = ''] = text.split('\n');
   process.stderr.write(`error: the language server ends after a fault of its own: ${sentence}\n`);
@@ -28,7 +28,7 @@ function lastResort(error: unknown): void {
   }
 }
 
-// Nobody is there any more to be served, or to be told.
+// The client is gone, so exit silently.
 process.stdout.on('error', () => process.exit(0));
 process.on('uncaughtException', lastResort);
 process.on('unhandledRejection', lastResort);
