@@ -17,7 +17,7 @@ const connectionCodes: ReadonlySet<unknown> = new Set([
 
 export { serverEnded };
 
-/** Thrown when a person closed a question without an answer. */
+/** Thrown when the user dismisses a prompt. */
 export function cancelled(sentence: string): FailureError {
   return new FailureError({ code: 'cancelled', sentence });
 }

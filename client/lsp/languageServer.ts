@@ -18,9 +18,9 @@ export interface ServerSetup {
   readonly log: LogOutputChannel;
   /** Takes the trace of messages. */
   readonly trace: LogOutputChannel;
-  /** Asked at each start. */
+  /** Evaluated at each start. */
   readonly options: () => InitializationOptions;
-  /** Whether the server is to be asked; a pointer that rests anywhere else costs no message. */
+  /** Whether to ask the server for a hover here. Other positions send no request. */
   readonly hoversAt: (document: TextDocument, position: Position) => boolean;
   /** Shows a message of the server, which only sends warnings. */
   readonly warn: (text: string) => void;
@@ -35,7 +35,7 @@ const notifications: Record<LspNotification, true> = {
 
 const stopTimeoutMs = 2000;
 
-/** In the log, in place of the language client's own words, which would say that none is started again. */
+/** Replaces the language client's log message, which claims there will be no restart. */
 const serverEnded = 'The language server ended.';
 
 export async function startLanguageServer(
@@ -61,8 +61,8 @@ export async function startLanguageServer(
 }
 
 /**
- * Says in the log what the language client would show in its own words even where nothing is to be
- * revealed, such as a server that ended while it began. `LspClient` tells of it.
+ * Logs errors that the language client would force into a notification, such as a crash during
+ * startup. `LspClient` reports them to the user.
  */
 class QuietClient extends LanguageClient {
   override error(message: string, data?: unknown, showNotification?: boolean | 'force'): void {
@@ -77,7 +77,7 @@ function makeClient({ module, log, trace, options, hoversAt }: ServerSetup, hook
     { module, transport: TransportKind.ipc },
     {
       documentSelector: serverLanguages.map((language) => ({ language })),
-      // Documents that nobody looks at are not handed over.
+      // Do not send documents until they are visible.
       textSynchronization: { delayOpenNotifications: true },
       markdown: { isTrusted: { enabledCommands: [...hoverCommands] } },
       middleware: {
@@ -88,11 +88,11 @@ function makeClient({ module, log, trace, options, hoversAt }: ServerSetup, hook
       traceOutputChannel: trace,
       revealOutputChannelOn: RevealOutputChannelOn.Never,
       initializationOptions: options,
-      // A life that does not begin is an end like any other; who asked is told.
+      // A failed start counts as an exit, and the caller gets the error.
       initializationFailedHandler: () => false,
       errorHandler: {
         error: () => ({ action: ErrorAction.Continue, handled: true }),
-        // `LspClient` starts the next life, after a pause.
+        // `LspClient` restarts the server after a delay.
         closed: () => {
           hooks.ended();
           return { action: CloseAction.DoNotRestart, handled: true, message: serverEnded };

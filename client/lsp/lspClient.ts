@@ -24,7 +24,7 @@ export interface Timers {
   after(ms: number, action: () => void): { dispose(): void };
 }
 
-/** What features need of it; tests stand in for it. */
+/** The part of the client that features use. Tests replace it. */
 export interface LspCaller {
   request<M extends LspRequest>(
     method: M,
@@ -46,7 +46,7 @@ const givenUp: Failure = {
 
 interface Life {
   readonly started: Promise<ServerLife>;
-  /** It answers. */
+  /** Whether the server is ready for requests. */
   running: boolean;
   over: boolean;
 }
@@ -58,11 +58,11 @@ export class LspClient implements LspCaller {
   readonly usageProgress = new Emitter<LspNotifications['etcdList/usageProgress']>();
 
   readonly watchCachesChanged = new Emitter<LspNotifications['etcdList/watchCaches']>();
-  /** As the server that runs told last. */
+  /** The running server's latest report. */
   watchCaches: LspNotifications['etcdList/watchCaches'] = [];
 
   private life: Life | undefined;
-  /** Whether it was told that the server ended, and not yet that it runs again. */
+  /** Whether an exit was announced, but no recovery yet. */
   private gone = false;
   private endPause: () => void = () => undefined;
   private disposed = false;
@@ -71,7 +71,7 @@ export class LspClient implements LspCaller {
     private readonly startServer: StartServer,
     private readonly policy: RestartPolicy,
     private readonly timers: Timers,
-    /** What must have happened on a server that was started again before it counts as recovered. */
+    /** Runs after a restart, before the server counts as recovered. */
     private readonly restore: () => Promise<void> = () => Promise.resolve(),
   ) {}
 
@@ -95,7 +95,7 @@ export class LspClient implements LspCaller {
     }
   }
 
-  /** Tells a running server; one that starts later is told by its initialization options. */
+  /** Notifies a running server. One that starts later gets this in its initialization options. */
   async notify<N extends ClientNotification>(
     method: N,
     params: ClientNotifications[N],
@@ -109,7 +109,7 @@ export class LspClient implements LspCaller {
     }
   }
 
-  /** Starts the server when it does not run, for what it does without being asked. */
+  /** Starts the server if needed, for work that no request triggers. */
   wake(): void {
     if (this.life || this.disposed || !this.policy.mayStart()) return;
     this.begin(0);
@@ -162,7 +162,7 @@ export class LspClient implements LspCaller {
         this.ended(life);
       },
     );
-    // Also for a start that a person asked for after the pauses were given up.
+    // Also covers a start by the user after automatic restarts gave up.
     if (this.gone) void this.recover(life);
     return life;
   }
@@ -200,7 +200,7 @@ export class LspClient implements LspCaller {
       await life.started;
       await this.restore();
     } catch {
-      // A life that did not begin was counted as an end; what could not be restored shows as status.
+      // A failed start already counted as an exit. A failed restore shows in the status.
     }
     if (life.over) return;
     this.gone = false;

@@ -1,9 +1,9 @@
-/** Takes texts and secrets out of what the client traces of its messages, which may be megabytes long. */
+/** Redacts strings and secrets from the client's message trace, which can be megabytes long. */
 
 /**
- * Members whose texts stay, alone or in a list. Whatever else is a text may be of a document, of an
- * object or typed by a person: a selector, a message that quotes it, a fix, an outline, a token, a
- * password. So a message that is new has none of its texts in the log until it is thought of here.
+ * Members whose strings, or lists of strings, are kept. Any other string may come from a document,
+ * an object or the user: a selector, a fix, a token, a password. So a new message's strings stay
+ * out of the log until they are listed here.
  */
 const KEPT: ReadonlySet<string> = new Set([
   'code',
@@ -30,18 +30,18 @@ const KEPT: ReadonlySet<string> = new Set([
   'version',
 ]);
 
-/** Where a user and password may have been written by mistake, of whatever characters. */
+/** Members that may contain a user and password by mistake, with any characters. */
 const ENDPOINTS: ReadonlySet<string> = new Set(['endpoint', 'endpoints']);
 
 /** Longest name of a member that is looked up. */
 const LONGEST_NAME = 20;
 
-/** Text that may be an address; in it everything before the last `@` goes. */
+/** A possible address. Everything before its last `@` is removed. */
 const word = /[^\s"]+/g;
 /** A document's address, in which an `@` is part of a file's name. */
 const documentScheme = /^(?:file|vscode-[a-z]+|untitled|etcd-list):/i;
 
-/** What a refused request is traced with beside its data: the words of the refusal, and its code. */
+/** Matches the error message and code in the trace of a failed request. */
 const refusal = /^([^\n"]*Request failed: )[^]*( \(-?\d+\)\.(?=\s|$))/;
 
 const notTraced = '(not traced)';
@@ -51,7 +51,7 @@ export function redact(trace: string): string {
   return new Cleaning(clean).withoutTexts().replace(word, withoutUser);
 }
 
-/** Of a word with a scheme, or with a colon before its `@`. */
+/** Removes user info from a word with a scheme, or with a colon before its `@`. */
 function withoutUser(text: string): string {
   const at = text.lastIndexOf('@');
   if (at < 0 || documentScheme.test(text)) return text;
@@ -61,14 +61,14 @@ function withoutUser(text: string): string {
   return colon >= 0 && colon < at ? notTraced + text.slice(at) : text;
 }
 
-/** Goes over the strings of JSON once. A line that is no JSON cannot spoil the next. */
+/** Scans JSON strings in one pass. A line of invalid JSON does not affect the next. */
 class Cleaning {
   private readonly kept: string[] = [];
-  /** What comes before was kept or taken out already. */
+  /** Everything before this offset is processed. */
   private from = 0;
   private lineEnd = -1;
   private member = '';
-  /** Where a text of that member begins, if it is one. */
+  /** Where the member's value starts, if it is a string. */
   private valueAt = -1;
 
   constructor(private readonly trace: string) {}
@@ -100,7 +100,7 @@ class Cleaning {
       const at = this.trace.slice(start, end).lastIndexOf('@');
       if (at >= 0) this.takeOut(start, start + at);
     }
-    // The next of a list.
+    // The next element of a list.
     this.valueAt = behind(this.trace, end + 1, /\s*,\s*/y) ?? -1;
   }
 
@@ -109,7 +109,7 @@ class Cleaning {
     this.from = end;
   }
 
-  /** Where the closing quote stands, or the end of the line when there is none. */
+  /** The offset of the closing quote, or the end of the line if there is none. */
   private endOfString(start: number): number {
     const { trace } = this;
     if (this.lineEnd < start) {
@@ -129,7 +129,7 @@ class Cleaning {
   }
 }
 
-/** Where the pattern ends that stands there; undefined where it does not. */
+/** The end of the pattern's match at `at`; undefined if it does not match. */
 function behind(text: string, at: number, pattern: RegExp): number | undefined {
   pattern.lastIndex = at;
   return pattern.test(text) ? pattern.lastIndex : undefined;

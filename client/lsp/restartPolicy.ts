@@ -7,12 +7,12 @@ export const maxRestarts = 5;
 export class RestartPolicy {
   private ends: readonly number[] = [];
 
-  /** `now` answers milliseconds of any steady clock. */
+  /** `now` returns monotonic milliseconds. */
   constructor(private readonly now: () => number) {}
 
   /**
-   * Records an end. Answers how many milliseconds to wait before the next start, each wait twice the
-   * one before it, or undefined when the server ended too often to be started again.
+   * Records an exit. Returns the restart delay in milliseconds, which doubles each time, or
+   * undefined if the server has exited too often.
    */
   ended(): number | undefined {
     this.ends = [...this.recent(), this.now()];
@@ -20,7 +20,7 @@ export class RestartPolicy {
     return count > maxRestarts ? undefined : firstDelayMs * 2 ** (count - 1);
   }
 
-  /** Whether the server may be started for a person who asks for it. */
+  /** Whether a user's request may start the server. */
   mayStart(): boolean {
     return this.recent().length <= maxRestarts;
   }

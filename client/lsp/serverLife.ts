@@ -1,4 +1,4 @@
-/** One life of the language server's process, as `LspClient` sees it. */
+/** One run of the language server's process, as `LspClient` sees it. */
 import type { CancellationToken } from 'vscode';
 import type { LspNotification } from '../../server/protocol/lsp';
 
@@ -15,5 +15,5 @@ export interface ServerHooks {
   ended(): void;
 }
 
-/** Resolves when the server answers; a rejection means that this life is over. */
+/** Resolves when the server is ready. Rejects if it fails to start. */
 export type StartServer = (hooks: ServerHooks) => Promise<ServerLife>;

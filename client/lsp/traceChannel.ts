@@ -97,13 +97,13 @@ export class TraceChannel implements LogOutputChannel {
     this.levelChanged.dispose();
   }
 
-  /** Never throws, since the language client's messages would be lost with the trace of them. */
+  /** Never throws: a failed trace would also lose the message being traced. */
   private write(into: (clean: string) => void, parts: readonly unknown[]): void {
     let clean = 'trace: (a message that cannot be traced)';
     try {
       clean = redact(parts.map(String).join(' '));
     } catch {
-      // Such as a text beyond what a string holds, or a value without a text.
+      // For example, a string that is too long or a value that cannot be printed.
     }
     into(clean);
   }
