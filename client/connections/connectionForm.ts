@@ -7,7 +7,7 @@ import { cancelled, failureOf } from '../lsp/failure';
 import type { LspCaller } from '../lsp/lspClient';
 import { splitEndpoints } from './endpointText';
 
-/** What was typed for a connection that could not be made, and why not. */
+/** The input of a failed connection attempt, and why it failed. */
 export interface Refused {
   readonly endpoints: string;
   readonly name: string;
@@ -17,7 +17,7 @@ export interface Refused {
 export type FileField = 'ca' | 'cert' | 'key';
 export type TextField = 'user' | 'root';
 
-/** What a person is asked; undefined when the question was closed. */
+/** User prompts. Each returns undefined if dismissed. */
 export interface FormPrompts {
   /** With `refused`, to correct what was typed. */
   endpoints(refused: Refused | undefined): Promise<string | undefined>;
@@ -26,17 +26,17 @@ export interface FormPrompts {
     taken: readonly string[],
     refused: Refused | undefined,
   ): Promise<string | undefined>;
-  /** A path that is typed or picked; `why` says what is wrong, and is empty for nothing. */
+  /** Asks the user to type or pick a path. `why` describes the problem, or is empty. */
   file(field: FileField, given: string, why: string): Promise<string | undefined>;
   text(field: TextField, given: string, why: string): Promise<string | undefined>;
   /** Which field to change; `connect` when all are as they should be. */
   chooseField(connection: ConnectionSetting): Promise<ConnectionField | 'connect' | undefined>;
   importSource(): Promise<ImportParams | undefined>;
-  /** What an import could not take over. */
+  /** Shows what could not be imported. */
   importNotes(notes: readonly string[]): void;
-  /** Whether to keep what cannot be connected, to complete it by hand. Not waited for. */
+  /** Asks whether to save a failed connection for editing by hand. Not awaited. */
   keepAnyway(name: string): Promise<boolean>;
-  /** The settings refused it. */
+  /** Reports that saving to the settings failed. */
   notKept(sentence: string): void;
 }
 
@@ -74,7 +74,7 @@ const notChanged = (): FailureError => cancelled('The connection was not changed
 export class ConnectionForm {
   constructor(private readonly setup: ConnectionFormSetup) {}
 
-  /** Only what connected is kept in the settings. */
+  /** Saves the connection only if it connects. */
   async add(): Promise<ConnectionStatus> {
     return this.addFrom(await this.askForConnection(undefined));
   }
@@ -158,7 +158,7 @@ export class ConnectionForm {
     return { field: 'endpoints', sentence: failure.sentence };
   }
 
-  /** The connection with another value in this field; undefined when the question was closed. */
+  /** Asks for a new value of one field. Returns the updated connection; undefined if dismissed. */
   private async ask(
     field: ConnectionField,
     connection: ConnectionSetting,
@@ -188,7 +188,7 @@ export class ConnectionForm {
     const endpoints = await prompts.endpoints(before);
     if (endpoints === undefined) return undefined;
     const changed = { ...connection, endpoints: splitEndpoints(endpoints) };
-    // One that is in the settings keeps its name.
+    // A saved connection keeps its name.
     if (names().includes(name)) return changed;
     const chosen = await prompts.name(endpoints, names(), before);
     return chosen === undefined ? undefined : { ...changed, name: chosen.trim() };
@@ -242,7 +242,7 @@ export class ConnectionForm {
   }
 }
 
-/** An empty text takes the member out. */
+/** An empty string removes the member. */
 function withMember<T extends object>(from: T, name: string & keyof T, text: string): T {
   const others = Object.entries(from).filter(([key]) => key !== name);
   return Object.fromEntries(text === '' ? others : [...others, [name, text]]) as T;

@@ -12,18 +12,18 @@ import type { Memory } from '../common/memory';
 import { plainText } from '../../server/protocol/plainText';
 import type { SecretKind, Secrets } from './secrets';
 
-/** What a person is asked; undefined when the question was closed. */
+/** User prompts. Each returns undefined if dismissed. */
 export interface Prompts extends FormPrompts {
-  /** Another name for a connection that is there. */
+  /** Asks for an existing connection's new name. */
   newName(name: string, taken: readonly string[]): Promise<string | undefined>;
   secret(
     kind: SecretKind,
     connection: ConnectionSetting,
     again: boolean,
   ): Promise<string | undefined>;
-  /** Not waited for by whoever connects. */
+  /** Connecting does not wait for this prompt. */
   remember(kind: SecretKind, connection: ConnectionSetting): Promise<boolean>;
-  /** The storage of VS Code refused to keep it. */
+  /** Reports that VS Code could not store the secret. */
   notRemembered(error: unknown): void;
 }
 
@@ -37,7 +37,7 @@ export interface ConnectionsSetup {
   } & ConnectionFormSetup['settings'];
   readonly secrets: Secrets;
   readonly prompts: Prompts;
-  /** Of the workspace. */
+  /** Workspace state. */
   readonly memory: Memory;
   readonly isTrusted: () => boolean;
   /** See `expandConnection`. */
@@ -56,9 +56,9 @@ export const untrusted: Failure = {
 };
 
 export class Connections {
-  /** How to connect again after the language server was started anew; of what connected last. */
+  /** Reopens the last connection after a language server restart. */
   private again: (() => Promise<ConnectionStatus>) | undefined;
-  /** Fired when `names` may answer otherwise than before. */
+  /** Fires when the result of `names` may have changed. */
   readonly changed = new Emitter<readonly string[]>();
 
   private readonly form: ConnectionForm;
@@ -123,7 +123,7 @@ export class Connections {
     return this.form.edit(this.written(name));
   }
 
-  /** Asks for another name. Kept secrets belong to the rest of the connection. */
+  /** Asks for a new name. Saved secrets do not depend on the name. */
   async rename(name: string): Promise<void> {
     const { prompts, settings } = this.setup;
     const others = this.names().filter((each) => each !== name);
@@ -133,13 +133,12 @@ export class Connections {
     await this.closeIfOpen(name);
   }
 
-  /** Takes it out of the settings. */
   async remove(name: string): Promise<void> {
     await this.setup.settings.changeConnection(name);
     await this.closeIfOpen(name);
   }
 
-  /** Checks it step by step; what is connected stays so. */
+  /** Checks a connection step by step, without affecting the open one. */
   async diagnose(name: string): Promise<readonly DiagnosedEndpoint[]> {
     this.requireTrust();
     const connection = this.setup.expand(this.written(name));
@@ -166,9 +165,9 @@ export class Connections {
     this.changed.fire(this.names());
   }
 
-  /** To be called with what the language server says of itself. */
+  /** Call with each status from the language server. */
   noteStatus(status: ConnectionStatus): void {
-    // Such as a demo that ended: nobody asked for it to be begun again.
+    // Do not reopen a connection that ended by itself, such as the demo.
     if (status.state === 'disconnected' && status.failure) this.again = undefined;
   }
 
@@ -181,7 +180,7 @@ export class Connections {
     return this.setup.lsp.request('etcdList/probe', null);
   }
 
-  /** After the server was started anew; a person who was connected stays so. */
+  /** Reconnects after a server restart, if the user was connected. */
   async restore(): Promise<void> {
     await this.again?.();
   }
@@ -209,14 +208,14 @@ export class Connections {
     }
   }
 
-  /** Those that are kept; for others the person is asked. */
+  /** Returns the saved secrets, and prompts for missing ones. */
   private async givenSecrets(
     connection: ConnectionSetting,
   ): Promise<{ readonly secrets: GivenSecrets; readonly asked: Set<SecretKind> }> {
     const secrets: GivenSecrets = {};
     const asked = new Set<SecretKind>();
     for (const kind of await this.neededSecrets(connection)) {
-      // Where VS Code's storage fails, the person is asked as if nothing were kept.
+      // If VS Code's storage fails, prompt as if nothing were saved.
       const kept = await this.setup.secrets.get(connection, kind).catch(() => undefined);
       if (kept === undefined) asked.add(kind);
       secrets[kind] = kept ?? (await this.ask(kind, connection, false));
@@ -224,7 +223,7 @@ export class Connections {
     return { secrets, asked };
   }
 
-  /** Throws what is no matter of a secret. */
+  /** Throws failures that are not about a password or passphrase. */
   private async attempt(
     params: ConnectParams,
     token: CancellationToken | undefined,

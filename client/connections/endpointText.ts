@@ -1,4 +1,4 @@
-/** What is checked of endpoints while they are typed; the language server has the last word. */
+/** A quick check of endpoints as the user types. The language server validates them fully. */
 const endpoint = /^(?:https?:\/\/)?(?:\[[0-9a-f:.]+\]|[a-z0-9_.-]+)(?::(\d{1,5}))?\/?$/i;
 
 export function splitEndpoints(text: string): readonly string[] {
@@ -8,7 +8,7 @@ export function splitEndpoints(text: string): readonly string[] {
     .filter((part) => part !== '');
 }
 
-/** A sentence about the first thing that cannot be an endpoint; undefined when all may be. */
+/** Describes the first invalid endpoint; undefined if all look valid. */
 export function endpointsProblem(text: string): string | undefined {
   const parts = splitEndpoints(text);
   if (parts.length === 0) return 'Enter at least one endpoint, such as 127.0.0.1:2379.';
@@ -30,7 +30,7 @@ export function nameProblem(text: string, taken: readonly string[]): string | un
   return taken.includes(name) ? `A connection "${name}" already exists.` : undefined;
 }
 
-/** The first endpoint's host, made unlike the names that are taken. */
+/** The first endpoint's host, made unique among existing names. */
 export function suggestName(text: string, taken: readonly string[]): string {
   const [first = 'etcd'] = splitEndpoints(text);
   const socket = /^unixs?:.*?([^/]+)$/i.exec(first)?.[1];

@@ -1,19 +1,19 @@
-/** A look at the file of a client key, which may be anything that somebody named. */
+/** Inspects a client key file. The user's path may point to anything. */
 import { constants } from 'node:fs';
 import { open, stat } from 'node:fs/promises';
 
-/** Bytes looked at; what the language server refuses for its size needs no passphrase. */
+/** Maximum bytes to read. The language server refuses larger files anyway. */
 const mostBytes = 1024 * 1024;
 
 /**
- * Whether it says that it is encrypted. False for what is no readable file: the language server says
- * what is wrong with it. Never waits for a pipe or a device.
+ * Whether the key is marked as encrypted. False if it is not a readable file, which the language
+ * server reports. Never blocks on a pipe or device.
  */
 export async function isEncryptedKey(path: string): Promise<boolean> {
   try {
     // Some devices act when they are opened.
     if (!(await stat(path)).isFile()) return false;
-    // Another may stand there by now, and opening a pipe waits for its writer otherwise.
+    // The file may have been replaced by a pipe, and a blocking open would wait for its writer.
     const handle = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
     try {
       const { buffer, bytesRead } = await handle.read(Buffer.alloc(mostBytes), 0, mostBytes, 0);

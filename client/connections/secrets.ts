@@ -1,4 +1,4 @@
-/** Passwords and passphrases, kept by VS Code where a person agreed to it, else for the session. */
+/** Passwords and passphrases: saved in VS Code if the user agrees, else for this session only. */
 import { createHash } from 'node:crypto';
 import type { ConnectionSetting } from '../../server/protocol/settings';
 import type { Memory } from '../common/memory';
@@ -47,7 +47,7 @@ export class Secrets {
     );
   }
 
-  /** Answers how many were kept by VS Code. */
+  /** Returns how many secrets VS Code had saved. */
   async forgetAll(): Promise<number> {
     const keys = this.index();
     this.session.clear();
@@ -63,8 +63,8 @@ export class Secrets {
 }
 
 /**
- * A secret belongs to all that a connection says, not to its name: a folder's settings that point the
- * same name elsewhere, or turn the check of certificates off, do not get it.
+ * Keys a secret by the connection's settings, not its name. A workspace that points the same name
+ * elsewhere, or turns off certificate checks, does not get it.
  */
 function keyOf(connection: ConnectionSetting, kind: SecretKind): string {
   const { endpoints, user = '', tls = {} } = connection;
