@@ -1,6 +1,6 @@
 /**
- * A text as notifications and input boxes may show it: VS Code makes `[x](command:y)` in them a link
- * that runs a command, and names out of an etcd may hold one.
+ * Makes text safe for notifications and input boxes. VS Code turns `[x](command:y)` into a link
+ * that runs a command, and names from etcd may contain one.
  */
 export function noticeText(text: string): string {
   return text.replaceAll('](', '] (');

@@ -48,12 +48,12 @@ export async function showError(
   return notify('showErrorMessage', text, actions);
 }
 
-/** Keeps everything else waiting until it is answered. */
+/** Shows a modal confirmation. */
 export async function confirmed(text: string, yes: string): Promise<boolean> {
   return (await window.showWarningMessage(noticeText(text), { modal: true }, yes)) === yes;
 }
 
-/** Something that runs, as it is shown to a person, who may stop it. */
+/** A progress indicator that the user can cancel. */
 export interface Shown {
   readonly token: CancellationToken;
   readonly report: (text: string) => void;
@@ -74,7 +74,7 @@ export function showProgress<T>(title: string, work: (shown: Shown) => Promise<T
   );
 }
 
-/** Shown until the work ends. Its token is cancelled by the person in the notification, or with `outer`. */
+/** Shows progress until the work ends. The user or `outer` can cancel its token. */
 export async function whileStoppable<T>(
   title: string,
   work: (token: CancellationToken) => Promise<T>,
@@ -96,7 +96,7 @@ export async function whileStoppable<T>(
   }
 }
 
-/** Said in the status bar until the work ends, where that takes longer than a moment. */
+/** Shows progress in the status bar if the work takes more than a moment. */
 export async function whileBusy<T>(title: string, work: () => Promise<T>): Promise<T> {
   return window.withProgress({ location: ProgressLocation.Window, title: noticeText(title) }, work);
 }
@@ -107,11 +107,11 @@ export interface Question {
   readonly value?: string;
   readonly placeHolder?: string;
   readonly password?: boolean;
-  /** A sentence about what is wrong with the text; undefined for nothing. */
+  /** Returns a validation message, or undefined if the text is valid. */
   readonly problem?: (text: string) => string | undefined;
 }
 
-/** One line of text. It stays open when another window is looked at; undefined when it was closed. */
+/** Asks for one line of text. Stays open when it loses focus; undefined if dismissed. */
 export async function askText({ problem, prompt, ...rest }: Question): Promise<string | undefined> {
   const validateInput = (text: string): string | undefined => {
     const found = problem?.(text);
