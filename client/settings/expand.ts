@@ -1,4 +1,4 @@
-/** Values that a setting names instead of holding. */
+/** Expands variables and relative paths in connection settings. */
 import { homedir } from 'node:os';
 import { isAbsolute, join, resolve } from 'node:path';
 import type { ConnectionSetting } from '../../server/protocol/settings';
@@ -41,7 +41,7 @@ export function expandConnection(
   };
 }
 
-/** What the settings are checked for as they are written, a variable can still hold. */
+/** Checks again after expansion: a variable can add a user or password. */
 function withoutUsers(endpoints: readonly string[]): readonly string[] {
   if (!endpoints.some((endpoint) => endpoint.includes('@'))) return endpoints;
   throw refused(

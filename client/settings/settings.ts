@@ -1,4 +1,4 @@
-/** The typed way to VS Code's configuration. */
+/** Typed access to VS Code's configuration. */
 import { ConfigurationTarget, workspace } from 'vscode';
 import { settingsSection } from '../../server/protocol/names';
 import { showWarning } from '../common/notices';
@@ -22,7 +22,7 @@ export interface SettingsLog {
 }
 
 export class SettingsReader {
-  /** What was already said in this session. */
+  /** Problems already reported in this session. */
   private said = '';
 
   constructor(private readonly log: SettingsLog) {}
@@ -72,7 +72,7 @@ export class SettingsReader {
     );
   }
 
-  /** Where the gate is named among the others it is set there, which is where it is read. */
+  /** If `featureGates` names the gate, sets it there, because that takes priority. */
   async setRangeStream(on: boolean): Promise<void> {
     const configuration = workspace.getConfiguration(settingsSection);
     const named = 'featureGates' satisfies keyof Settings;
@@ -131,7 +131,7 @@ function namesStream(gates: unknown): boolean {
   return typeof gates === 'object' && gates !== null && Object.hasOwn(gates, name);
 }
 
-/** What a notification says of all that is wrong: the first problem, and how many follow. */
+/** The notification text: the first problem, and how many more there are. */
 function summary(problems: readonly string[]): string {
   const [first = '', ...others] = problems;
   if (others.length === 0) return first;
