@@ -77,7 +77,7 @@ export async function runFromMenu(facts: StatusFacts, gateOn: boolean): Promise<
   if (picked) await commands.executeCommand(picked.command);
 }
 
-/** What a query is copied as; undefined when the question was closed. */
+/** Asks which format to copy a query in; undefined if dismissed. */
 export async function chooseForm(): Promise<CopyForm | undefined> {
   const forms = Object.entries(copyForms) as [CopyForm, string][];
   const items = forms.map(([form, label]) => ({ label, form }));

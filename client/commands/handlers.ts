@@ -1,4 +1,4 @@
-/** What each command does. Thin: one service a command. */
+/** Command handlers. Each delegates to one service. */
 import { commands as vscodeCommands, env, window } from 'vscode';
 import type { ExtensionContext, LogOutputChannel } from 'vscode';
 import type { ConnectionStatus } from '../../server/protocol/model';
@@ -147,7 +147,7 @@ function tokenToInspect(argument: unknown): Promise<string> {
 async function toggleRangeStream({ settings, lsp }: Services): Promise<void> {
   const on = !settings.read().rangeStream;
   await settings.setRangeStream(on);
-  // Elsewhere the next start of the language server reads the setting.
+  // Otherwise the next start of the language server reads the setting.
   if (lsp.isStarted) await lsp.request('etcdList/setRangeStreamGate', { on });
   window.setStatusBarMessage(`etcd LIST: RangeStream is ${on ? 'on' : 'off'}`, 3000);
 }

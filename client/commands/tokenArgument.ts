@@ -1,11 +1,11 @@
-/** What the token inspector opens on. */
+/** Chooses the token inspector's initial text. */
 import { tokenIn } from '../hover/candidate';
 
 export interface TokenSources {
-  /** Of the command: from a link or a keybinding. */
+  /** The command's argument, from a link or a keybinding. */
   readonly argument: unknown;
   readonly selection: string;
-  /** Asked last: a browser asks the person for leave to read it. */
+  /** Read last, because browsers ask the user for permission. */
   readonly clipboard: () => PromiseLike<string>;
 }
 
