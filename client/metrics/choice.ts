@@ -1,11 +1,11 @@
-/** Asks which texts of metrics are to be read. */
+/** Asks which metrics scrapes to read. */
 import { env, Uri, window } from 'vscode';
 import type { QuickPickItem } from 'vscode';
 import { chosenName, ofDocument, type ChosenText } from './sources';
 
 export interface ChosenTexts {
   readonly newer: readonly ChosenText[];
-  /** Older ones of the same servers; empty where all since their start is asked for. */
+  /** Earlier scrapes of the same servers; empty to count from server start. */
   readonly older: readonly ChosenText[];
 }
 

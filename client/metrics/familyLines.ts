@@ -1,4 +1,4 @@
-/** The lines of a text that tell of an API server's lists, found without reading the rest. */
+/** Finds an API server's list metrics in a text, without parsing the other lines. */
 import { LONGEST_HOVER_LINE, MOST_HOVER_LINES } from '../../server/protocol/names';
 
 export interface FamilyLine {
@@ -11,7 +11,7 @@ const FAMILIES =
   'apiserver_(?:storage|cache)_list_|apiserver_storage_decode_errors_|apiserver_watch_cache_consistent_read_|(?:apiserver_)?etcd_request(?:s|_errors|_duration_seconds)_?';
 const FAMILY = new RegExp(`^[ \\t]*(?:${FAMILIES})`);
 
-/** Whether a line may tell of lists. */
+/** Whether a line may be a list metric. */
 export function isFamilyLine(text: string): boolean {
   return text.length <= LONGEST_HOVER_LINE && FAMILY.test(text);
 }
@@ -43,12 +43,12 @@ function lineBreaks(text: string, start: number, end: number): number {
 /** Up to Kubernetes 1.33 a server counts reads from its watch cache under `/pods`, all else under `pods`. */
 const RESOURCE = /[{,][ \t]*(?:resource|type|resource_prefix)[ \t]*=[ \t]*"\/?((?:[^"\\]|\\.)*)"/;
 
-/** Up to 1.33 under the storage prefix, such as `/minions`: only the language server knows whose it is. */
+/** Up to 1.33 these use the storage prefix, such as `/minions`. Only the server can resolve it. */
 const PREFIXED_READS = /^[ \t]*apiserver_watch_cache_consistent_read_total\{.*="\//;
 
 /**
- * Those of the same resource as the line with that number, and which of them it is; undefined where it
- * is none. Consistent reads of a storage prefix are among them. Of very many those around it are taken.
+ * The lines of the given line's resource, and its index among them; undefined if it is not a list
+ * metric. Includes consistent reads by storage prefix. Keeps the nearest if there are too many.
  */
 export function besideLine(
   lines: readonly FamilyLine[],

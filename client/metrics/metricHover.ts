@@ -11,7 +11,7 @@ import { failureOf } from '../lsp/failure';
 import type { LspCaller } from '../lsp/lspClient';
 import { besideLine, familyLines, isFamilyLine, type FamilyLine } from './familyLines';
 
-/** Files of metrics, whatever language VS Code takes them for. */
+/** Metrics files, whatever language VS Code assigns them. */
 const FILES: readonly DocumentFilter[] = [{ pattern: '**/*.{prom,metrics}' }];
 
 /** What is kept of the document that was hovered over last. */
@@ -21,7 +21,7 @@ interface Seen {
   readonly lines: readonly FamilyLine[];
 }
 
-/** Says what a number in a scrape means. Lines of the same resource alone leave the extension host. */
+/** Explains a number in a scrape. Sends the server only the lines of the same resource. */
 class MetricHover implements HoverProvider {
   private seen: Seen | undefined;
 

@@ -29,7 +29,7 @@ export class Metrics {
 
   private readonly hovers: MetricHovers;
 
-  /** `log` is told of hovers that had no answer. */
+  /** `log` is called when a hover request fails. */
   constructor(
     private readonly lsp: LspCaller,
     private readonly panel: Pick<ListPanel, 'showMetrics'>,

@@ -10,7 +10,7 @@ export type ChosenText =
   | { readonly kind: 'file'; readonly uri: Uri }
   | { readonly kind: 'text'; readonly name: string; readonly text: string };
 
-/** A document that is on disk as it stands is read from there; its text is not sent. */
+/** The server reads a saved, unmodified document from disk, so its text is not sent. */
 export function ofDocument(document: TextDocument): ChosenText {
   const { uri, isDirty } = document;
   if (uri.scheme === 'file' && !isDirty) return { kind: 'file', uri };
@@ -25,7 +25,7 @@ export function chosenName(chosen: ChosenText): string {
   return chosen.kind === 'file' ? nameOf(chosen.uri) : chosen.name;
 }
 
-/** Files that are elsewhere are read through VS Code. */
+/** Reads non-local files through VS Code. */
 export async function handOver(
   chosen: ChosenText,
   lsp: LspCaller,
