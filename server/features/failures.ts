@@ -280,7 +280,7 @@ const byCode: Readonly<Record<StoreErrorCode, Wording>> = {
     sentence: (text) =>
       `etcd's answers contradict each other: ${text}. Check for a proxy between you and etcd.`,
   },
-  otherHistory: { code: 'etcd', sentence: (text) => `The watch cannot go on: ${text}.` },
+  otherHistory: { code: 'etcd', sentence: (text) => `The watch cannot continue: ${text}.` },
   invalidKey: {
     code: 'badRequest',
     sentence: (text) =>

@@ -172,6 +172,6 @@ function unknownText(name: string, version: KubernetesVersion): string {
   const { stages, removedIn = '' } = historyOf(found);
   const when = isRemoved(found, version)
     ? `it was removed in ${removedIn}`
-    : `it came with ${stages[0]?.since ?? ''}`;
+    : `it was added in ${stages[0]?.since ?? ''}`;
   return `kube-apiserver ${version} refuses it: unrecognized feature gate: ${name} (${when})`;
 }

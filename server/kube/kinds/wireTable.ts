@@ -100,7 +100,7 @@ class WireTables {
 
   /** The table for a field's message, or for its entries if it is a map. */
   inside(field: Field | undefined): WireTable {
-    if (field === undefined) throw new RangeError('no message stands in a field that nobody knows');
+    if (field === undefined) throw new RangeError('an unknown field has no message type');
     const { type, container } = field;
     const isMap = container === 'map';
     const name = `${isMap ? 'map of ' : ''}${nameOf(type)}`;
@@ -131,7 +131,7 @@ const nameOf = (type: Field['type']): string => (typeof type === 'string' ? type
 function messageOf(type: Field['type']): Shape {
   if (type === 'quantity') return QUANTITY;
   const shape = typeof type === 'string' ? SCALAR_MESSAGES.get(type) : shapeOf(type);
-  if (shape === undefined) throw new RangeError(`${nameOf(type)} is no message`);
+  if (shape === undefined) throw new RangeError(`${nameOf(type)} is not a message`);
   return shape;
 }
 

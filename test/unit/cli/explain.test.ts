@@ -186,7 +186,7 @@ describe('explain', () => {
     [['pods', '--kubernetes-version=1.29'], '"1.29" is not supported: use 1.30 to 1.37'],
     [
       ['pods', '--kubernetes-version=1.36', '--feature-gates=EtcdRangeStream=true'],
-      'kube-apiserver 1.36 refuses it: unrecognized feature gate: EtcdRangeStream (it came with 1.37)',
+      'kube-apiserver 1.36 refuses it: unrecognized feature gate: EtcdRangeStream (it was added in 1.37)',
     ],
     [
       ['pods', '--kubernetes-version=1.34', '--feature-gates=ConsistentListFromCache=false'],

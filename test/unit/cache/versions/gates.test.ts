@@ -75,9 +75,9 @@ describe('gates', () => {
       '1.36',
       'EtcdRangeStream',
       true,
-      'unrecognized feature gate: EtcdRangeStream (it came with 1.37)',
+      'unrecognized feature gate: EtcdRangeStream (it was added in 1.37)',
     ],
-    ['1.32', 'ListFromCacheSnapshot', false, '(it came with 1.33)'],
+    ['1.32', 'ListFromCacheSnapshot', false, '(it was added in 1.33)'],
     ['1.37', 'ConsistentListFromCache', true, '(it was removed in 1.37)'],
     [
       '1.34',

@@ -71,7 +71,7 @@ it('reads nothing before a connection is expanded, then counts, sizes and namesp
   expect([lsp.asked, connections.connect.mock.calls]).toEqual([[], []]);
 
   const resource = await first(tree, prod);
-  expect(connections.connect).toHaveBeenCalledWith('prod');
+  expect(connections.connect).toHaveBeenCalledWith('prod', undefined, undefined);
   await vi.waitFor(() => {
     expect(shown).toContain(resource);
   });

@@ -178,7 +178,7 @@ describe('what a connection tells', () => {
     expect(found.version).toBe('1.33');
     expect(found.gates).toMatchObject({ ListFromCacheSnapshot: true, EtcdRangeStream: false });
     expect(found.notes).toEqual([
-      'etcdList.featureGates: EtcdRangeStream is ignored: kube-apiserver 1.33 refuses it: unrecognized feature gate: EtcdRangeStream (it came with 1.37).',
+      'etcdList.featureGates: EtcdRangeStream is ignored: kube-apiserver 1.33 refuses it: unrecognized feature gate: EtcdRangeStream (it was added in 1.37).',
     ]);
     const { notes, server } = explain(
       explainRequestOfQuery({ ...nothing, resource: 'pods' }),
