@@ -1,6 +1,7 @@
 /** Reads the flags of containers from the manifests of Pods, with the files of the node that they name. */
 import { posix } from 'node:path';
 import { LineCounter, parseAllDocuments, type Document } from 'yaml';
+import { isNestedTooDeeply } from '../kube/decode/yamlDepth';
 import { splitShell } from '../language/shell/splitCommand';
 import { ImportError } from './importedConnection';
 
@@ -32,6 +33,7 @@ export function podContainers(text: string): PodContainer[] {
 }
 
 function documents(text: string): unknown[] {
+  if (isNestedTooDeeply(text)) throw new ImportError('The YAML is nested too deeply.');
   const lines = new LineCounter();
   const parsed = parseAllDocuments(text, { lineCounter: lines, prettyErrors: false });
   return [...parsed].map((document: Document) => {

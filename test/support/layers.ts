@@ -16,6 +16,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   'server/metrics': ['server/common'],
   'server/connections': [
     'server/common',
+    'server/kube/decode/yamlDepth',
     'server/kube/print/cellText',
     'server/language/shell/splitCommand',
   ],

@@ -1,5 +1,6 @@
 /** Parses an EncryptionConfiguration and finds the line of an error. */
 import { LineCounter, parseDocument, type Document } from 'yaml';
+import { isNestedTooDeeply } from '../decode/yamlDepth';
 import { configProblem, type ConfigPath, type EncryptionConfiguration } from './configRules';
 
 /** `message` never repeats the file's text, which holds keys. */
@@ -9,6 +10,7 @@ export class EncryptionConfigError extends Error {
 
 /** Takes YAML and JSON. Throws `EncryptionConfigError`. */
 export function parseEncryptionConfig(text: string): EncryptionConfiguration {
+  if (isNestedTooDeeply(text)) throw new EncryptionConfigError('its YAML is nested too deeply');
   const lines = new LineCounter();
   // Pretty errors would quote the file.
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });

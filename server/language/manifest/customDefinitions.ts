@@ -1,5 +1,6 @@
 /** Finds what custom resources can be selected by, in the definitions that YAML or JSON files hold. */
 import { parse } from 'yaml';
+import { isNestedTooDeeply } from '../../kube/decode/yamlDepth';
 import { isPlainPath } from '../../kube/fields/selectableFields';
 import { HAS_DEFINITION } from '../knownResources';
 import type { KnownCustomResource } from '../query/options';
@@ -20,7 +21,9 @@ function parseDocument(document: string): unknown {
   try {
     if (/^\s*\{\s*"/.test(document)) return JSON.parse(document);
     const yaml = withoutSchemas(document);
-    return yaml.includes('{{') ? undefined : parse(yaml, { logLevel: 'silent' });
+    return yaml.includes('{{') || isNestedTooDeeply(yaml)
+      ? undefined
+      : parse(yaml, { logLevel: 'silent' });
   } catch {
     // The file's own diagnostics report the error.
     return undefined;

@@ -1,5 +1,6 @@
 /** A YAML query file (`*.etcdlist.yaml`): one query per YAML document. */
 import { parseAllDocuments } from 'yaml';
+import { isNestedTooDeeply } from '../../kube/decode/yamlDepth';
 import type { Span } from '../../kube/selectors';
 import { diagnostic, type Edit, type Diagnostic, type CodeAction } from '../diagnostics';
 import { formatNumber } from '../stored/resourceNoun';
@@ -116,36 +117,23 @@ export class YamlQueryFile implements QueryDocument {
   }
 
   private parseYaml(): ParsedYamlDocument[] {
-    try {
-      const documents = parseAllDocuments(this.text, {
-        prettyErrors: false,
-        // They are looked for here, in time that does not grow with their square.
-        uniqueKeys: false,
-        intAsBigInt: true,
-        logLevel: 'silent',
-      });
-      if (!Array.isArray(documents)) return [];
-      return documents.some(isTooDeep) ? this.tooDeep() : documents;
-    } catch (error) {
-      if (!(error instanceof RangeError)) throw error;
-      return this.tooDeep();
+    if (isNestedTooDeeply(this.text)) {
+      this.addLimit('This file is nested too deeply to check.');
+      return [];
     }
-  }
-
-  private tooDeep(): [] {
-    this.addLimit('This file is nested too deeply to check.');
-    return [];
+    return parseAllDocuments(this.text, {
+      prettyErrors: false,
+      // The parser's own check takes quadratic time.
+      uniqueKeys: false,
+      intAsBigInt: true,
+      logLevel: 'silent',
+    });
   }
 
   private addLimit(message: string, at = 0): void {
     const end = Math.min(this.text.length, at + 1);
     this.limits.push(diagnostic('not-checked', message, { start: Math.min(at, end), end }));
   }
-}
-
-/** The parser calls itself for each level, and tells of it where it could still do so. */
-function isTooDeep({ errors }: ParsedYamlDocument): boolean {
-  return errors.some(({ code }) => code === 'RESOURCE_EXHAUSTION');
 }
 
 function lineBreaks(text: string, start: number, end: number): number {

@@ -1,5 +1,6 @@
 /** Parses YAML documents with all scalars as text. */
 import { Composer, Lexer, Parser, Schema, type CST, type Document, type YAMLError } from 'yaml';
+import { MAX_YAML_DEPTH } from '../../kube/decode/yamlDepth';
 import type { ThrowIfCancelled } from '../model';
 import {
   explainSyntaxError,
@@ -110,12 +111,19 @@ function* parseTokens(text: string, checkpoint?: ThrowIfCancelled): Generator<CS
     if (++read % LEXEMES_PER_CHECK === 0) checkpoint?.();
     if (read > MAX_LEXEMES) throw new TooManyLexemesError();
     yield* parser.next(lexeme);
+    if (parser.stack.length <= MAX_YAML_DEPTH) continue;
+    // The part so far is still composed: lines that only need joining can look deep too.
+    yield* parser.end();
+    yield { type: 'error', offset: text.length, source: '', message: TOO_DEEP };
+    return;
   }
   yield* parser.end();
 }
 
+const TOO_DEEP = 'nested too deeply';
+
 function isTooDeep({ errors }: Document.Parsed): boolean {
-  return errors.some(({ code }) => code === 'RESOURCE_EXHAUSTION');
+  return errors.some(({ message }) => message === TOO_DEEP);
 }
 
 /** Errors that do not change the structure of the rest. */

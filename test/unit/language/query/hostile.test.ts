@@ -213,7 +213,11 @@ describe('YAML', () => {
     ['of members', 'resource: pods\n', 'Duplicate field resource.'],
     ['of other members', 'lmit: 1\n', /^Unknown field "lmit": it has no effect\./],
     ['of anchors', '- &a [*a]\n', /^Must be a mapping with fields/],
-    ['of quotes', '"', /^(?:Must be a mapping|Unexpected double-quoted-scalar)/],
+    [
+      'of quotes',
+      '"',
+      /^(?:Must be a mapping|Correct the YAML here: unexpected double-quoted-scalar)/,
+    ],
     ['of colons', ':\n', /^(?:Unknown field|Missing resource)/],
     ['of merges', '<<: {a: b}\n', /^Missing resource/],
     ['of tabulators', '\t', ''],
