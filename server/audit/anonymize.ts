@@ -1,4 +1,4 @@
-/** Replaces names of people and addresses. */
+/** Replaces names of people, addresses and namespaces. */
 import type { RankedGroup } from './rankCallers';
 
 /** Kubernetes components: their names identify no person. */
@@ -8,6 +8,7 @@ export function callerNames(groups: RankedGroup[], anonymizes: boolean): RankedG
   if (!anonymizes) return groups;
   const users = new Numbers('user');
   const addresses = new Numbers('address');
+  const namespaces = new Numbers('namespace');
   return groups.map((group) => {
     const { user, agent } = group.caller;
     const isComponent = user === '' || user === 'system:node:*' || COMPONENT.test(user);
@@ -15,6 +16,9 @@ export function callerNames(groups: RankedGroup[], anonymizes: boolean): RankedG
       ...group,
       caller: { user: isComponent ? user : users.of(user), agent },
       addresses: group.addresses.map((address) => addresses.of(address)),
+      namespaces: new Map(
+        [...group.namespaces].map(([name, count]) => [name && namespaces.of(name), count]),
+      ),
     };
   });
 }

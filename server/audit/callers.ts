@@ -16,8 +16,8 @@ export interface RequestGroup {
   readonly requests: number;
   /** The first ones. */
   readonly addresses: readonly string[];
-  /** How many namespaces were asked for, at most `MOST_NAMED`. */
-  readonly namespaces: number;
+  /** Requests by namespace, for the first `MOST_NAMED` namespaces. */
+  readonly namespaces: ReadonlyMap<string, number>;
 }
 
 export interface CallerReport {
@@ -43,7 +43,7 @@ const MANY_SELECTORS = 20;
 interface Group extends RequestGroup {
   requests: number;
   readonly addresses: string[];
-  readonly seen: Set<string>;
+  readonly namespaces: Map<string, number>;
 }
 
 export class CallerTally {
@@ -69,18 +69,16 @@ export class CallerTally {
       return;
     }
     group.requests++;
-    if (group.seen.size < MOST_NAMED) group.seen.add(shaped.namespace);
-    const { addresses } = group;
+    const { addresses, namespaces } = group;
+    const before = namespaces.get(shaped.namespace) ?? 0;
+    if (before > 0 || namespaces.size < MOST_NAMED) namespaces.set(shaped.namespace, before + 1);
     const isNew = request.address !== '' && !addresses.includes(request.address);
     if (isNew && addresses.length < MOST_ADDRESSES) addresses.push(request.address);
   }
 
   get report(): CallerReport {
     const { requests, ungrouped, from, to } = this;
-    const groups = [...this.groups.values()].map(({ seen, ...group }) => ({
-      ...group,
-      namespaces: seen.size,
-    }));
+    const groups = [...this.groups.values()];
     return { groups, requests, ungrouped, from, to };
   }
 
@@ -117,8 +115,7 @@ export class CallerTally {
       first,
       requests: 0,
       addresses: [],
-      namespaces: 0,
-      seen: new Set<string>(),
+      namespaces: new Map<string, number>(),
     };
     this.groups.set(key, group);
     return group;

@@ -1,7 +1,7 @@
 /** Says for each group of requests who serves it and what it costs etcd, and what would help. */
 import { exactly } from '../explain/estimateCost';
 import { estimateOf } from '../explain/estimate';
-import type { Cost, StoredKeys } from '../explain/estimateModel';
+import type { StoredKeys } from '../explain/estimateModel';
 import { explain } from '../explain/explain';
 import type { ServerFacts } from '../explain/explainRequest';
 import { likelyPath, type Explanation, type Way } from '../explain/model';
@@ -19,11 +19,11 @@ export interface RankedGroup extends RequestGroup {
 
 export interface RankOptions {
   readonly facts: ServerFacts;
-  /** By `PLURAL.GROUP`. */
+  /** By `PLURAL.GROUP`, and by `PLURAL.GROUP/NAMESPACE` where a namespace was counted. */
   readonly stored: ReadonlyMap<string, StoredObjects>;
 }
 
-/** The group that costs etcd most comes first; without counts, the one with most requests to etcd. */
+/** The group that costs etcd most comes first; without counts, the one with most lists from etcd. */
 export function rankCallers({ groups }: CallerReport, options: RankOptions): RankedGroup[] {
   return groups
     .map((group) => ranked(group, options))
@@ -31,6 +31,7 @@ export function rankCallers({ groups }: CallerReport, options: RankOptions): Ran
       (a, b) =>
         (b.keys ?? 0) - (a.keys ?? 0) ||
         Number(readsEtcd(b)) - Number(readsEtcd(a)) ||
+        Number(b.shape.verb === 'list') - Number(a.shape.verb === 'list') ||
         b.requests - a.requests,
     );
 }
@@ -38,53 +39,118 @@ export function rankCallers({ groups }: CallerReport, options: RankOptions): Ran
 export const readsEtcd = ({ way }: Pick<RankedGroup, 'way'>): boolean => way.startsWith('etcd');
 
 function ranked(group: RequestGroup, { facts, stored }: RankOptions): RankedGroup {
-  const { first, shape, requests } = group;
+  const { first, shape } = group;
   if (shape.verb === 'watch') {
     return { ...group, way: 'watchCache', keys: 0, bytes: 0, advice: '' };
   }
   const explanation = explain(first.request, facts);
   const { way } = likelyPath(explanation.trail).end;
-  const cost = costOf(group, explanation, stored);
-  const bytes = cost?.bytes && Math.round(cost.bytes.likely * requests);
+  const costs = rangesOf(group, stored).map((range) => costOf(group, explanation, range));
   return {
     ...group,
     way,
-    keys: cost && Math.round(cost.keys.likely * requests),
-    bytes,
+    keys: total(costs.map(({ keys }) => keys)),
+    bytes: total(costs.map(({ bytes }) => bytes)),
     advice: adviceOf(group, explanation, way),
   };
 }
 
-function costOf(
-  { first, shape, namespaces }: RequestGroup,
-  explanation: Explanation,
-  stored: ReadonlyMap<string, StoredObjects>,
-): Cost | undefined {
-  const found = stored.get(shape.resource);
-  if (found === undefined || found.keys === 0) return undefined;
-  // Objects of a namespace are not counted one by one: this is the mean of all namespaces.
+/** Undefined if a part is unknown. */
+const total = (parts: readonly (number | undefined)[]): number | undefined =>
+  parts.every((part) => part !== undefined)
+    ? Math.round(parts.reduce((sum, part) => sum + part, 0))
+    : undefined;
+
+interface ListedRange {
+  readonly objects: StoredObjects | undefined;
+  readonly requests: number;
+}
+
+/** A namespace that was not counted is taken to be of average size. */
+function rangesOf(
+  { shape, namespaces, requests }: RequestGroup,
+  stored: RankOptions['stored'],
+): ListedRange[] {
+  const all = stored.get(shape.resource);
+  // A resource without keys may be in another etcd, as events often are.
+  if (all === undefined || all.keys === 0) return [{ objects: undefined, requests }];
+  if (shape.scope !== 'namespace') return [{ objects: all, requests }];
+  const counted = [...namespaces].flatMap(([namespace, count]) => {
+    const objects = stored.get(`${shape.resource}/${namespace}`);
+    return objects === undefined ? [] : [{ objects, requests: count }];
+  });
+  const rest = counted.reduce((left, range) => left - range.requests, requests);
+  if (rest === 0) return counted;
   const count = stored.get('namespaces')?.keys;
-  if (shape.scope === 'namespace' && count === undefined) return undefined;
-  const all = Math.max(namespaces, count ?? 1);
-  const keys = shape.scope === 'namespace' ? Math.ceil(found.keys / all) : found.keys;
-  const keysOf: StoredKeys = {
+  const keys = Math.ceil(all.keys / Math.max(namespaces.size, count ?? 1));
+  const average = { keys, bytes: all.bytes && (all.bytes * keys) / all.keys };
+  return [...counted, { objects: count === undefined ? undefined : average, requests: rest }];
+}
+
+function costOf(
+  { first }: RequestGroup,
+  explanation: Explanation,
+  { objects, requests }: ListedRange,
+): Pick<RankedGroup, 'keys' | 'bytes'> {
+  if (objects === undefined) return { keys: undefined, bytes: undefined };
+  const { keys, bytes } = objects;
+  if (keys === 0) return { keys: 0, bytes: 0 };
+  const range: StoredKeys = {
     keys,
-    ...(found.bytes !== undefined && { bytesPerKey: exactly(found.bytes / found.keys) }),
+    ...(bytes !== undefined && { bytesPerKey: exactly(bytes / keys) }),
     matches: { kind: 'unknown' },
     source: { kind: 'given' },
   };
-  return estimateOf(first.request, explanation, keysOf)?.rows.find(({ name }) => name === 'asked')
-    ?.cost;
+  const rows = estimateOf(first.request, explanation, range)?.rows;
+  const cost = rows?.find(({ name }) => name === 'asked')?.cost;
+  return {
+    keys: cost && cost.keys.likely * requests,
+    bytes: cost?.bytes && cost.bytes.likely * requests,
+  };
+}
+
+const MOST_COUNTED = 200;
+
+/** The namespaces that are listed from etcd most often, as `PLURAL.GROUP/NAMESPACE`. */
+export function namespacesToCount(report: CallerReport, facts: ServerFacts): string[] {
+  const groups = report.groups.filter(({ shape }) => shape.scope === 'namespace');
+  const names = rankCallers({ ...report, groups }, { facts, stored: new Map() })
+    .filter(readsEtcd)
+    .flatMap(({ shape, namespaces }) =>
+      [...namespaces].map(([namespace, count]) => ({
+        name: `${shape.resource}/${namespace}`,
+        count,
+      })),
+    )
+    .sort((a, b) => b.count - a.count)
+    .map(({ name }) => name);
+  return [...new Set(names)].slice(0, MOST_COUNTED);
 }
 
 /** A caller that lists this often should watch. */
 const MANY_LISTS = 20;
 
-function adviceOf({ shape, requests }: RequestGroup, explanation: Explanation, way: Way): string {
+/** The same program at this many addresses probably runs on every node. */
+const MANY_ADDRESSES = 4;
+
+function habitAdvice({ shape, requests, addresses }: RequestGroup): string {
+  const isAllPods =
+    shape.resource === 'pods' &&
+    shape.scope === 'all' &&
+    !shape.fieldSelector.includes('spec.nodeName=');
+  if (isAllPods && addresses.length >= MANY_ADDRESSES) {
+    return 'If each node needs only its own Pods, select by the indexed field spec.nodeName.';
+  }
+  return requests >= MANY_LISTS && !shape.isContinued
+    ? 'Use an informer instead of listing again.'
+    : '';
+}
+
+function adviceOf(group: RequestGroup, explanation: Explanation, way: Way): string {
+  const { shape } = group;
   if (way === 'refused') return 'The API server refuses it.';
   if (shape.verb === 'get') return '';
-  const isOften = requests >= MANY_LISTS && !shape.isContinued;
-  if (!way.startsWith('etcd')) return isOften ? 'Watch instead of listing again.' : '';
+  if (!way.startsWith('etcd')) return habitAdvice(group);
   const fromCache = explanation.alternatives.some(
     ({ name, trail }) => name === 'resourceVersion0' && likelyPath(trail).end.way === 'watchCache',
   );
@@ -92,5 +158,5 @@ function adviceOf({ shape, requests }: RequestGroup, explanation: Explanation, w
   if (shape.limit === '0') return 'Read it in pages, with limit=500.';
   const hasSelector = shape.labelSelector !== '' || shape.fieldSelector !== '';
   if (hasSelector && shape.scope === 'all') return 'Ask for one namespace, to read fewer keys.';
-  return isOften ? 'Watch instead of listing again.' : '';
+  return habitAdvice(group);
 }

@@ -7,8 +7,9 @@ import type { SampleShape } from '../store/spreadSample';
 import { sampleSize } from './sampleSize';
 
 const FEW: SampleShape = { objects: 60, places: 9, probes: 12 };
+const FIRST: SampleShape = { objects: 5, places: 1, probes: 0 };
 
-/** `names` are like `deployments.apps`. Reads a few objects in up to nine places. */
+/** `names` are like `deployments.apps`, or `pods/web` for a namespace. Reads a few objects of each. */
 export async function countStored(
   etcd: Pick<EtcdReader, 'range' | 'byteBudget'>,
   root: string,
@@ -17,11 +18,15 @@ export async function countStored(
 ): Promise<Map<string, StoredObjects>> {
   const stored = new Map<string, StoredObjects>();
   for (const name of names) {
-    const prefix = prefixOf(name);
+    const [resource = '', ...namespace] = name.split('/');
+    const prefix = prefixOf(resource);
     if (prefix === undefined) continue;
-    const key = utf8(`${root}/${prefix}/`);
+    const key = utf8([root, prefix, ...namespace, ''].join('/'));
     const range = { etcd, start: key, end: prefixEnd(key), namespaced: false, signal };
-    const { keys, bytes } = await sampleSize({ ...range, sample: FEW });
+    const { keys, bytes } = await sampleSize({
+      ...range,
+      sample: namespace.length > 0 ? FIRST : FEW,
+    });
     stored.set(name, { keys, bytes });
   }
   return stored;

@@ -70,6 +70,7 @@ export function auditPlan(
     version,
     patch,
     gates: gatesFrom(given.featureGates, version),
+    featureGates: given.featureGates,
     connection: connectionPlan(given, env),
     asksEtcd: namesEtcd(given, env),
   };

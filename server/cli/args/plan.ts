@@ -241,6 +241,8 @@ export interface AuditPlan {
   readonly anonymizes: boolean;
   /** No version was given. */
   readonly assumesVersion: boolean;
+  /** As typed, to apply to the version that a scrape names. */
+  readonly featureGates: string | undefined;
   /** Most rows of the table. */
   readonly top: number;
   readonly output: (typeof auditFormats)[number];

@@ -2,7 +2,6 @@
 import { indentedJson } from '../../kube/print/encode';
 import type { CallerReport } from '../../audit/callers';
 import { readsEtcd, type RankedGroup } from '../../audit/rankCallers';
-import type { RequestShape } from '../../audit/requestShape';
 import { csvText } from '../output/csv';
 import { cell } from '../output/text';
 import { elideMiddle, padEnd, padStart, textWidth } from '../output/width';
@@ -54,11 +53,11 @@ function summary({ groups, requests, from, to }: AuditReport): string {
   const minutes = from === undefined || to === undefined ? 0 : (to - from) / 60_000;
   const time = minutes < 1 ? '' : ` in ${plural(Math.round(minutes), 'minute')}`;
   const costs = groups.some(({ keys }) => keys !== undefined);
-  const mark = costs ? ' Keys and bytes are estimates.' : '';
+  const mark = costs ? ' Keys and bytes are estimates; with a selector, the worst case.' : '';
   return `${plural(requests, 'request')}${time}, ${thousands(toEtcd)} of them to etcd.${mark}`;
 }
 
-function cellsOf({ keys, bytes, requests, way, caller, shape }: RankedGroup): string[] {
+function cellsOf({ keys, bytes, requests, way, caller, shape, namespaces }: RankedGroup): string[] {
   const who = [caller.user || 'unknown user', caller.agent].filter((text) => text !== '');
   return [
     keys === undefined ? UNKNOWN : thousands(keys),
@@ -66,16 +65,20 @@ function cellsOf({ keys, bytes, requests, way, caller, shape }: RankedGroup): st
     thousands(requests),
     SERVED[way],
     elideMiddle(cell(who.join(' ')), CALLER_WIDTH),
-    cell(requestText(shape)),
+    cell(requestText({ shape, namespaces })),
   ];
 }
 
 /** Such as `list pods -A -l app=nginx limit=500`. */
-function requestText(shape: RequestShape): string {
+function requestText({ shape, namespaces }: Pick<RankedGroup, 'shape' | 'namespaces'>): string {
   const { verb, resource, scope, labelSelector, fieldSelector, limit } = shape;
   const { resourceVersion, resourceVersionMatch, isContinued } = shape;
   const words = [verb, resource];
   if (scope === 'all') words.push('-A');
+  if (scope === 'namespace') {
+    const [name = ''] = namespaces.keys();
+    words.push(namespaces.size === 1 ? `-n ${name}` : `in ${plural(namespaces.size, 'namespace')}`);
+  }
   if (labelSelector !== '') words.push(`-l ${labelSelector}`);
   if (fieldSelector !== '') words.push(`--field-selector ${fieldSelector}`);
   if (limit !== '0') words.push(`limit=${limit}`);
@@ -98,8 +101,17 @@ export function auditCsv({ groups }: AuditReport): string {
   ];
   return csvText(
     columns,
-    groups.map(({ keys, bytes, requests, way, caller, shape, advice }) => [
-      ...[keys, bytes, requests, way, caller.user, caller.agent, requestText(shape), advice],
+    groups.map(({ keys, bytes, requests, way, caller, shape, namespaces, advice }) => [
+      ...[
+        keys,
+        bytes,
+        requests,
+        way,
+        caller.user,
+        caller.agent,
+        requestText({ shape, namespaces }),
+        advice,
+      ],
     ]),
   );
 }
@@ -116,6 +128,7 @@ export function auditJson({ groups, requests, ungrouped, from, to }: AuditReport
       agent: group.caller.agent,
       addresses: group.addresses,
       ...group.shape,
+      namespaces: [...group.namespaces.keys()].filter((name) => name !== ''),
       limit: Number(group.shape.limit),
       requests: group.requests,
       way: group.way,

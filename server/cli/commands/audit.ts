@@ -2,13 +2,16 @@
 import { callerNames } from '../../audit/anonymize';
 import { CallerTally } from '../../audit/callers';
 import { requestsOf } from '../../audit/loggedRequest';
-import { rankCallers } from '../../audit/rankCallers';
+import { namespacesToCount, rankCallers } from '../../audit/rankCallers';
+import { kubernetesVersion, patchRelease } from '../../cache/versions/version';
 import { Turns } from '../../common/turns';
-import { UNKNOWN_SERVER } from '../../explain/explainRequest';
+import { UNKNOWN_SERVER, type ServerFacts } from '../../explain/explainRequest';
 import { LineSplitter } from '../../metrics/scrape/lineSplitter';
-import { ScrapeError } from '../../metrics/scrape/scrapeReader';
-import { StoredObjectsReader, type StoredObjects } from '../../metrics/storedObjects';
+import type { Scrape } from '../../metrics/scrape/model';
+import { ScrapeError, ScrapeReader } from '../../metrics/scrape/scrapeReader';
+import type { StoredObjects } from '../../metrics/storedObjects';
 import { countStored } from '../../usage/countStored';
+import { gatesFrom } from '../args/gates';
 import type { AuditPlan } from '../args/plan';
 import { auditCsv, auditJson, auditText } from '../audit/report';
 import { connectTo } from '../connectTo';
@@ -36,22 +39,31 @@ export async function runAudit(plan: AuditPlan, context: Context): Promise<void>
       `${thousands(report.ungrouped)} requests are not shown: the log has too many different callers and requests`,
     );
   }
-  const resources = new Set(report.groups.map(({ shape }) => shape.resource));
-  const stored = await storedOf(plan, resources, context);
-  const facts = {
-    ...UNKNOWN_SERVER,
-    version: plan.version,
-    patch: plan.patch,
-    gates: plan.gates,
-    root: plan.connection.root,
-  };
+  const scrape =
+    plan.metricsFile === undefined ? undefined : await scrapeOf(plan.metricsFile, context);
+  const release = plan.assumesVersion ? releaseIn(scrape, plan) : undefined;
+  const { version, patch, gates } = release ?? plan;
+  const facts = { ...UNKNOWN_SERVER, version, patch, gates, root: plan.connection.root };
+  const names = new Set([...report.groups.map(({ shape }) => shape.resource), 'namespaces']);
+  const inNamespaces = plan.asksEtcd ? namespacesToCount(report, facts) : [];
+  const stored = await storedOf(plan, scrape, [...names, ...inNamespaces], context);
   const ranked = callerNames(rankCallers(report, { facts, stored }), plan.anonymizes);
   const printed = { json: auditJson, csv: auditCsv, table: auditText }[plan.output];
   await context.rows.write(printed({ ...report, groups: ranked }, plan.top));
   if (stored.size === 0 && plan.output === 'table') note(context, NO_COUNTS);
-  if (plan.assumesVersion) {
+  if (plan.assumesVersion && release === undefined) {
     note(context, `this assumes Kubernetes ${plan.version}; for others, add --kubernetes-version`);
   }
+}
+
+/** Undefined if the scrape names no supported version. */
+function releaseIn(
+  scrape: Scrape | undefined,
+  { featureGates }: AuditPlan,
+): Pick<ServerFacts, 'version' | 'patch' | 'gates'> | undefined {
+  const text = scrape?.servers[0]?.version ?? '';
+  const version = kubernetesVersion(text);
+  return version && { version, patch: patchRelease(text), gates: gatesFrom(featureGates, version) };
 }
 
 const NO_COUNTS =
@@ -90,11 +102,8 @@ async function* textOf(file: string, context: Context): AsyncGenerator<string> {
   }
 }
 
-async function scrapeOf(
-  file: string,
-  context: Context,
-): Promise<ReadonlyMap<string, StoredObjects>> {
-  const reader = new StoredObjectsReader();
+async function scrapeOf(file: string, context: Context): Promise<Scrape> {
+  const reader = new ScrapeReader('');
   try {
     for await (const piece of textOf(file, context)) reader.push(piece);
     return reader.end();
@@ -104,25 +113,23 @@ async function scrapeOf(
   }
 }
 
-/** Numbers that were given count more than those of etcd, and these more than those of a scrape. */
+/** `--keys` overrides etcd's counts, which override those of a scrape. */
 async function storedOf(
-  { metricsFile, keys, asksEtcd, connection }: AuditPlan,
-  resources: ReadonlySet<string>,
+  { keys, asksEtcd, connection }: AuditPlan,
+  scrape: Scrape | undefined,
+  names: readonly string[],
   context: Context,
 ): Promise<Map<string, StoredObjects>> {
-  const stored = new Map<string, StoredObjects>();
+  const stored = new Map(scrape?.stored);
   const add = (more: Iterable<readonly [string, StoredObjects]>): void => {
     for (const [name, objects] of more) stored.set(name, objects);
   };
-  if (metricsFile !== undefined) {
-    add(await scrapeOf(metricsFile, context));
-  }
   if (asksEtcd) {
     const etcd = await connectTo(connection, context);
     try {
       context.notes.status('counting the objects …');
-      const names = [...resources, 'namespaces'];
-      add(await countStored(etcd, connection.root, names, context.signal));
+      const wanted = names.filter((name) => !keys.has(name.split('/', 1)[0] ?? ''));
+      add(await countStored(etcd, connection.root, wanted, context.signal));
     } finally {
       context.notes.clearStatus();
       etcd.close();

@@ -2,12 +2,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { CallerTally } from '../../../server/audit/callers';
 import { requestsOf } from '../../../server/audit/loggedRequest';
 import { shapeOf } from '../../../server/audit/requestShape';
 import { runApp } from '../../../server/cli/app';
 import { systemClock } from '../../../server/common/clock';
+import { startDemoEtcd } from '../../../server/demo/demoEtcd';
 import { keptContext } from '../cli/support';
 
 const event = (more: object = {}) => ({
@@ -194,6 +195,58 @@ describe('etcd-list audit', () => {
     const { printed } = await run(file, '--metrics', scrape, '-o', 'json');
     const { groups } = JSON.parse(printed) as { groups: unknown[] };
     expect(groups[0]).toMatchObject({ resource: 'events', etcdKeys: 6000, bytes: null });
+  });
+
+  const logOf = (name: string, events: readonly object[]): string => {
+    writeFileSync(join(folder, name), half(events.map((more) => event({ auditID: '', ...more }))));
+    return join(folder, name);
+  };
+
+  it('counts the namespaces that are listed, and names them', async () => {
+    const etcd = await startDemoEtcd();
+    onTestFinished(() => etcd.stop());
+    for (let i = 0; i < 100; i++) {
+      etcd.store.put(
+        Buffer.from(`/registry/events/${i < 90 ? 'big' : 'small'}/${i}`),
+        Buffer.from('{}'),
+      );
+    }
+    const list = (username: string, namespace: string) => ({
+      user: { username },
+      requestURI: `/api/v1/namespaces/${namespace}/events`,
+    });
+    const lists = [
+      list('ann', 'big'),
+      list('ann', 'big'),
+      list('bob', 'small'),
+      list('bob', 'big'),
+      list('bob', 'none'),
+    ];
+    const argv = [logOf('namespaces.gz', lists), '--endpoints', etcd.endpoint, '-o', 'csv'];
+    const [, ann, bob] = (await run(...argv)).printed.split('\r\n');
+    expect(ann).toMatch(/^180,\d+,2,.*,list events -n big,/);
+    expect(bob).toMatch(/^100,\d+,3,.*,list events in 3 namespaces,/);
+    expect((await run(...argv, '--anonymize')).printed).toContain('-n namespace-1,');
+  });
+
+  it('puts lists before gets without counts, and tells agents of nodes to use the index', async () => {
+    const get = { verb: 'get', requestURI: '/api/v1/namespaces/a' };
+    const agents = [1, 2, 3, 4].map((node) => ({ sourceIPs: [`10.0.0.${node}`] }));
+    const { printed } = await run(
+      logOf('mixed.gz', [get, get, { requestURI: '/api/v1/events' }, ...agents]),
+    );
+    expect(printed).toMatch(/list events[^]*get namespaces[^]*indexed field spec\.nodeName/);
+  });
+
+  it('takes the version from a scrape', async () => {
+    const scrape = join(folder, 'version.txt');
+    writeFileSync(
+      scrape,
+      'kubernetes_build_info{git_version="v1.34.3"} 1\napiserver_storage_list_total{group="",resource="events"} 1\n',
+    );
+    const { printed, said } = await run(file, '--metrics', scrape, '-o', 'csv');
+    expect(printed).toContain('30,etcdPages');
+    expect(said).toBe('');
   });
 
   it('says what is missing', async () => {
