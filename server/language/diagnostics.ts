@@ -56,7 +56,8 @@ export const DIAGNOSTICS = {
   'selects-nothing': { severity: 'hint', about: 'a selector that matches nothing known' },
   'selects-no-pod': {
     severity: 'warning',
-    about: 'a Service, PodDisruptionBudget or spread constraint that selects no Pod of its file',
+    about:
+      'a workload, Service, PodDisruptionBudget or spread constraint that selects no Pod of its file',
   },
   'no-effect': {
     severity: 'warning',

@@ -18,6 +18,7 @@ import {
 } from './checkServices';
 import { checkKind, reportUnrecognizedObject } from './checkKind';
 import { checkSyntax } from './checkSyntax';
+import { checkMissingSelector } from './checkTemplateLabels';
 import { checkType } from './checkType';
 import { reportRepeatedKey } from './repeatedKeys';
 import { shellEdits } from './codeActions';
@@ -153,6 +154,7 @@ class DocumentAnalyzer {
     const { collector, tree } = this;
     const before = collector.selectors.length;
     checkKind(collector, object);
+    checkMissingSelector(collector, object);
     const check = new FieldChecker(collector, object, this.texts, (labels) => {
       this.pods.push({ ...namespaceOf(object), labels: labelsOf(labels) });
     });

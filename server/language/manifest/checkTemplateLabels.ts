@@ -10,7 +10,13 @@ import { invalid, requirementMatcher, labelSelectorJson } from '../../kube/selec
 import type { CodeAction } from '../diagnostics';
 import type { SelectorRequirement } from '../model';
 import { insertBelow, insertEntry } from '../yaml/editYaml';
-import { type YamlEntry, type YamlTree, type YamlValue, scalarValue } from '../yaml/yamlTree';
+import {
+  type YamlEntry,
+  type YamlTree,
+  type YamlValue,
+  scalarValue,
+  stringValue,
+} from '../yaml/yamlTree';
 import { DEFAULT_LABEL_RULES, parseLabels, type ParsedLabels } from './checkLabels';
 import type { DiagnosticCollector } from './diagnosticCollector';
 import type { KubeObject } from './kubeObject';
@@ -54,6 +60,27 @@ export function checkTemplateLabels(
     message,
     fixes,
   );
+}
+
+const WORKLOAD = /^(?:deployments|replicasets|daemonsets|statefulsets)\.apps$/;
+
+/** Warns of a workload that has Pod labels and images but no selector. A patch rarely has both. */
+export function checkMissingSelector(collector: DiagnosticCollector, object: KubeObject): void {
+  if (!WORKLOAD.test(object.resource ?? '')) return;
+  const { tree } = collector;
+  const at = (from: YamlValue | undefined, name: string): YamlEntry | undefined =>
+    from && tree.field(from, name);
+  const spec = at(object.value, 'spec');
+  if (spec === undefined || at(spec, 'selector') !== undefined) return;
+  // Older versions take the selector from the template.
+  if (stringValue(at(object.value, 'apiVersion')) !== 'apps/v1') return;
+  const template = at(spec, 'template');
+  const containers = at(at(template, 'spec'), 'containers');
+  const [first] = containers === undefined ? [] : tree.items(containers);
+  if (!at(first, 'image') || !at(at(template, 'metadata'), 'labels')) return;
+  const message =
+    'Add a selector for the labels of the template, unless Kustomize adds it. spec.selector: Required value';
+  collector.addIfCertain([spec], spec.keySpan, 'selects-no-pod', message);
 }
 
 function findTemplate(

@@ -141,3 +141,21 @@ it.each([
 ])('leaves the files of other tools alone: %j', (text) => {
   expect(marks(text)).toEqual([]);
 });
+
+it('warns of a workload without a selector, but not of a patch', () => {
+  const text = `apiVersion: apps/v1
+kind: Deployment
+spec:
+  template:
+    metadata:
+      labels: {app: web}
+    spec:
+      containers:
+        - name: web
+          image: nginx
+`;
+  expect(marks(text)).toEqual([['selects-no-pod', 'spec']]);
+  expect(marks(text.replace('labels', 'annotations'))).toEqual([]);
+  expect(marks(text.replace('image', 'workingDir'))).toEqual([]);
+  expect(marks(`${text}  selector: {matchLabels: {app: web}}\n`)).toEqual([]);
+});
