@@ -49,7 +49,7 @@ function tooLargeWords(rows: readonly EstimateRow[]): string[] {
   });
   if (large.length === 0) return [];
   return [
-    `A list fails when one reply of etcd is larger than gRPC's 2 GiB: ${large.join(', ')}. Use a smaller limit.`,
+    `A list fails when one reply of etcd is larger than gRPC's 2 GiB: ${large.join(', ')}. Read it in smaller pages.`,
   ];
 }
 

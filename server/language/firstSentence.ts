@@ -1,7 +1,7 @@
 /** Puts a sentence that people can act on in front of Kubernetes' own error text. */
 import { typographic } from '../common/typography';
 import type { Diagnostic } from './diagnostics';
-import { repairToken } from './query/repairToken';
+import { isUnsetValue, repairToken } from './query/repairToken';
 
 /** The message as it is shown. `document` is the text that the span belongs to. */
 export function shownMessage(shown: Diagnostic, document: string): string {
@@ -197,11 +197,8 @@ function notANumber(text: string, _: string, message: string): string {
     : `${quoted(text)} is not a whole number.`;
 }
 
-/** What programs print where a variable has no value. */
-const NOTHING = new Set(['', 'undefined', 'null', 'none', 'nil', '<nil>', '<none>', '<no value>']);
-
 function tokenSentence(covered: string): string {
-  if (NOTHING.has(covered.trim().toLowerCase())) return 'The variable was not set.';
+  if (isUnsetValue(covered)) return 'The variable was not set.';
   if (VARIABLE.test(covered))
     return 'The variable was not set: paste the token, or use {{name.continue}}.';
   return repairToken(covered) === undefined

@@ -9,6 +9,7 @@ import {
 import { decodeRawUrlBase64 } from '../../store/goBase64';
 import { isEtcdError } from '../../etcd/errors';
 import { rootBytes } from '../../kube/resources/resources';
+import { isUnsetValue, repairToken } from '../../language/query/repairToken';
 import type { ConnectionPlan, TokenPlan } from '../args/plan';
 import { connectTo } from '../connectTo';
 import { note, type Context } from '../context';
@@ -37,7 +38,7 @@ async function check(plan: CheckPlan, context: Context): Promise<ExitCode> {
     token = decodeContinue(plan.token, utf8(plan.prefix));
   } catch (error) {
     if (!(error instanceof TokenError)) throw error;
-    context.notes.line(`invalid continue token: ${cell(error.message)}`);
+    context.notes.line(refusalText(plan.token, error));
     return ExitCode.failed;
   }
   if (plan.connection === undefined) {
@@ -77,12 +78,22 @@ async function readAtRevision(
   }
 }
 
+/** The likely cause, then the API server's own text. */
+function refusalText(token: string, { message }: TokenError): string {
+  const upstream = `invalid continue token: ${cell(message)}`;
+  if (isUnsetValue(token) || token.startsWith('$')) return `the variable was not set. ${upstream}`;
+  const repaired = repairToken(token);
+  return repaired === undefined
+    ? upstream
+    : `the token was altered, use ${repaired} instead. ${upstream}`;
+}
+
 function decoded(token: string, prefix: string): DecodedToken {
   try {
     return decodeContinue(token, utf8(prefix));
   } catch (error) {
     if (!(error instanceof TokenError)) throw error;
-    throw usageError(`invalid continue token: ${cell(error.message)}`, { cause: error });
+    throw usageError(refusalText(token, error), { cause: error });
   }
 }
 

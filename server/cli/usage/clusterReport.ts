@@ -10,25 +10,28 @@ const UNKNOWN = '–';
 
 export function clusterText(rows: readonly ClusterRow[], top: number): string {
   const total = rows.reduce((sum, { bytes = 0 }) => sum + bytes, 0);
-  const lines = rows
-    .slice(0, top)
-    .map(({ resource, keys, bytes }) => [
+  const unknown = rows.filter(({ keys, bytes }) => bytes === undefined && keys > 0);
+  // Events have no size, but are often what fills etcd.
+  const lines = [...new Set([...rows.slice(0, top), ...unknown.slice(0, 1)])].map(
+    ({ resource, keys, bytes }) => [
       cell(resource),
       thousands(keys),
       ...(bytes === undefined
         ? [UNKNOWN, UNKNOWN, UNKNOWN]
         : [printSize(bytes), partText(bytes, total), printSize(averageOf(keys, bytes))]),
-    ]);
+    ],
+  );
   const rest = rows.length - lines.length;
-  const unknown = rows.filter(({ bytes }) => bytes === undefined).length;
+  const objects = rows.reduce((sum, { keys }) => sum + keys, 0);
   const text = [
     ...layOut([['RESOURCE', 'OBJECTS', 'SIZE', 'SHARE', 'AVERAGE'], ...lines]),
     ...(rest === 0 ? [] : [`${plural(rest, 'more resource')} (--top=0 shows them)`]),
-    ...(unknown === 0
+    '',
+    `Total: ${plural(objects, 'object')}${total > 0 ? `, ${printSize(total)} where the size is known` : ''}.`,
+    ...(unknown.length === 0
       ? []
       : [
-          '',
-          `The API server does not know the size of ${plural(unknown, 'resource')}. Kubernetes 1.34 and later know most of them, but not events.`,
+          `${UNKNOWN} marks an unknown size. Kubernetes reports sizes since 1.34, but not for events.`,
         ]),
   ];
   return text.map((line) => `${line}\n`).join('');

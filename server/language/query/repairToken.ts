@@ -2,7 +2,12 @@
 import { utf8 } from '../../common/bytes';
 import { decodeContinue } from '../../store/continueToken';
 
-/** Longer texts are no tokens. */
+/** What programs print for a variable that has no value. */
+const UNSET = new Set(['', 'undefined', 'null', 'none', 'nil', '<nil>', '<none>', '<no value>']);
+
+export const isUnsetValue = (text: string): boolean => UNSET.has(text.trim().toLowerCase());
+
+/** No token is longer. */
 const MAX_LENGTH = 4096;
 
 /**

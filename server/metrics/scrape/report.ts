@@ -116,7 +116,9 @@ const MOST_SLOWEST = 3;
 /** Part of the time from which a resource is named. */
 const SOME_TIME = 0.05;
 
-const takesTime = ({ costs }: EtcdRow): boolean => (costs.time.share ?? 0) >= SOME_TIME;
+/** On an idle server, a few milliseconds would be all of the time. */
+const takesTime = ({ costs, requestSeconds = 0 }: EtcdRow): boolean =>
+  requestSeconds >= 0.01 && (costs.time.share ?? 0) >= SOME_TIME;
 
 function etcdRows(lists: readonly (EtcdLists & Pick<EtcdRow, 'server'>)[]): EtcdRow[] {
   const costsOf = costsAmong(lists);

@@ -38,6 +38,8 @@ describe.skipIf(process.platform === 'win32')('--context', () => {
       'apiserver_resource_objects{group="",resource="events"} 9000',
       'apiserver_resource_size_estimate_bytes{group="",resource="events"} -1',
     ]);
+    const first = await run(script, 'usage', '--context', 'prod', '--top=1');
+    expect(first.printed).toMatch(/^events +9,000 +–[^]*Total: 9,250 objects, 250/m);
     const { code, printed } = await run(script, 'usage', '--context', 'prod');
     expect(code).toBe(0);
     expect(printed.split('\n').slice(0, 3)).toEqual([

@@ -176,7 +176,7 @@ describe('a reply that is larger than gRPC can send', () => {
     // 1,048,575 keys of 2 KiB are 2 kB below 2 GiB.
     expect(words('list events', 1_048_575)).toBeUndefined();
     expect(words('list events', 1_100_000)).toBe(
-      'A list fails when one reply of etcd is larger than gRPC\'s 2 GiB: "The same from etcd, without RangeStream" (2.3 GB). Use a smaller limit.',
+      'A list fails when one reply of etcd is larger than gRPC\'s 2 GiB: "The same from etcd, without RangeStream" (2.3 GB). Read it in smaller pages.',
     );
     expect(words('list events --limit=500', 1_100_000)).toContain(
       '"Without a limit, one read" (2.3 GB).',

@@ -1,0 +1,15 @@
+import { expect, it } from 'vitest';
+import { runApp } from '../../../server/cli/app';
+import { keptContext } from './support';
+
+const token = Buffer.from('{"v":"meta.k8s.io/v1","rv":5,"start":"a"}').toString('base64url');
+
+it.each([
+  ['decode', 'undefined', 2, 'the variable was not set'],
+  ['check', '${TOKEN}', 1, 'the variable was not set'],
+  ['decode', `${token}%3D`, 2, `use ${token} instead`],
+])('token %s %s names the likely cause', async (command, text, code, cause) => {
+  const { context, notes } = keptContext();
+  expect(await runApp(['token', command, text], context, '0')).toBe(code);
+  expect(notes.join()).toContain(`${cause}. invalid continue token:`);
+});
