@@ -279,7 +279,7 @@ describe('tokens', () => {
       verdict: 'ok',
       upstreamError: '',
       why: expect.any(String) as string,
-      revisionMeaning: expect.stringContaining('410 Expired') as string,
+      revisionMeaning: expect.stringContaining('expires (410)') as string,
       compactedUnknown: 'etcd was not asked',
     });
     const url = `https://k/api/v1/pods?limit=5&continue=${token}%3D&x=1`;
