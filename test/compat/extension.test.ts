@@ -125,7 +125,9 @@ describe('settings', () => {
     const { settings, problems } = checkSettings((name) => saved[`etcdList.${name}`]);
     expect(problems).toEqual([]);
     for (const [name, value] of Object.entries(settings)) {
-      expect(value, name).toEqual(saved[`etcdList.${name}`]);
+      const id = `etcdList.${name}`;
+      // A setting that the release did not have takes its default.
+      expect(value, name).toEqual(id in saved ? saved[id] : properties[id]?.default);
     }
   });
 

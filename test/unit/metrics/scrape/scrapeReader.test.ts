@@ -165,12 +165,12 @@ describe('a text that means harm', () => {
       (i) => `process_start_time_seconds{instance="${i}"} 1\n`,
       'it names more than 50000 servers',
     ],
-    ['series', 210_000, (i) => list(`resource="r${i}"`), 'more than 200000 numbers'],
+    ['series', 210_000, (i) => list(`resource="r${i}"`), 'more than 200000 series'],
     [
       'series of one server',
       210_000,
       (i) => `process_start_time_seconds{x="${i}"} 1\n`,
-      'more than 200000 numbers',
+      'more than 200000 series',
     ],
   ];
 
