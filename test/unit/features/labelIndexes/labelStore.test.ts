@@ -532,7 +532,7 @@ describe('a custom resource', () => {
     expect(await ready(made, 'gadgets.example.com', 'web')).toBeUndefined();
     expect(made.store.state('gadgets.example.com', 'web')).toMatchObject({
       state: 'failed',
-      sentence: expect.stringMatching(/unknown resource type "gadgets\.example\.com"/i) as string,
+      sentence: expect.stringMatching(/there is no resource "gadgets\.example\.com"/i) as string,
     });
     expect(made.etcd.requests.length).toBeLessThan(7);
     expect(made.etcd.requests.every(({ keysOnly, rangeEnd }) => keysOnly ?? !rangeEnd)).toBe(true);
