@@ -287,8 +287,8 @@ describe('other commands', () => {
     expectGolden('token-decode-relative.txt', relative.stdout);
     expect([ok.code, ok.stdout]).toEqual([0, 'ok\n']);
     expect(bad.code).toBe(1);
-    expect(bad.stderr).toMatch(
-      /^invalid continue token: continue key is not valid: illegal base64/,
+    expect(bad.stderr).toContain(
+      `use ${token} instead. invalid continue token: continue key is not valid: illegal base64`,
     );
   });
 

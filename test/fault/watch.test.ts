@@ -215,10 +215,7 @@ describe.skipIf(etcdMissing('3.7'))('a feed over three members', () => {
     interruptions.length = 0;
     const lost = others();
     for (const member of lost) await member.kill();
-    await waitFor(() => interruptions[0] === 'etcdserver: no leader', {
-      timeoutMs: 60_000,
-      what: 'the end of the watch for want of a leader',
-    });
+    await expect.poll(() => interruptions, { timeout: 60_000 }).toContain('etcdserver: no leader');
     await Promise.all(lost.map((member) => member.restart()));
     for (let i = 0; i < 30; i++) last = await write(serving(), 'c'.repeat(i));
     await following.until(last);

@@ -21,14 +21,12 @@ import {
 
 const server = useServer();
 
-/** An etcd whose RangeStream and Range never answer once `stall` was called. */
-async function stalling() {
+/** An etcd that never answers these methods once `stall` was called. */
+async function stalling(methods = /Range(?:Stream)?$/) {
   const state = { stalled: false };
   const etcd = await startDemoEtcd({
     onCall: (method) =>
-      state.stalled && /Range(?:Stream)?$/.test(method)
-        ? new Promise<void>(() => undefined)
-        : undefined,
+      state.stalled && methods.test(method) ? new Promise<void>(() => undefined) : undefined,
   });
   server.after(() => etcd.stop());
   await seedCluster(etcd.store, { pods: 200 });
@@ -201,7 +199,7 @@ describe('connecting while a list runs', () => {
   });
 
   it('during the probe of the one before wins over it', async () => {
-    const { etcd, stall, heal } = await stalling();
+    const { etcd, stall, heal } = await stalling(/RangeStream$/);
     const client = await server.start();
     stall();
     const first = refusalOf(connectTo(client, etcd.endpoint, 'first'));
@@ -266,7 +264,7 @@ describe('a probe that is cancelled', () => {
   });
 
   it('with the request to connect leaves no connection', async () => {
-    const { etcd, stall } = await stalling();
+    const { etcd, stall } = await stalling(/RangeStream$/);
     const client = await server.start();
     stall();
     const source = new CancellationTokenSource();

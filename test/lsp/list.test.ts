@@ -226,7 +226,7 @@ describe('a list', () => {
     ['a selector', { labelSelector: 'a in (' }, 'Invalid label selector'],
     ['a field', { fieldSelector: 'spec.x=1' }, 'field label not supported: spec.x'],
     ['a limit', { limit: 'many' }, 'The limit "many" is not a whole number. Leave it empty'],
-    ['a resource', { resource: 'podz' }, 'Unknown resource type "podz"'],
+    ['a resource', { resource: 'podz' }, 'There is no resource "podz"'],
     ['no resource', { resource: ' ' }, 'Choose a resource, such as pods.'],
     ['an empty prefix', { resource: '//' }, 'an empty one would read every key'],
     [

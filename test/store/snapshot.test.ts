@@ -44,7 +44,11 @@ describe.each(etcdVersions)('a snapshot of etcd %s', (version) => {
       etcd = await startEtcd(version);
       await fill(etcd);
       const file = join(folder, `${version}.db`);
-      await saveSnapshot(etcd.url, file);
+      // etcd counts freed pages as in use until a later commit. Each snapshot forces one.
+      for (const value of ['1', '2', '3']) {
+        await etcd.writer.put('/registry/events/ns-1/b', value);
+        await saveSnapshot(etcd.url, file);
+      }
       live = connect({ endpoints: [etcd.url], clock: systemClock });
       saved = await openSnapshot(file, { clock: systemClock, signal, byteBudget: 2 ** 30 });
     });
