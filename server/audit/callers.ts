@@ -32,7 +32,7 @@ export interface CallerReport {
 }
 
 const MOST_GROUPS = 20_000;
-const MOST_NAMED = 1000;
+export const MOST_NAMED = 1000;
 const MOST_ADDRESSES = 5;
 /** Requests whose later events are recognized. Two sets of this size are kept. */
 const MOST_IDS = 200_000;

@@ -114,17 +114,16 @@ const MOST_COUNTED = 200;
 /** The namespaces that are listed from etcd most often, as `PLURAL.GROUP/NAMESPACE`. */
 export function namespacesToCount(report: CallerReport, facts: ServerFacts): string[] {
   const groups = report.groups.filter(({ shape }) => shape.scope === 'namespace');
-  const names = rankCallers({ ...report, groups }, { facts, stored: new Map() })
-    .filter(readsEtcd)
-    .flatMap(({ shape, namespaces }) =>
-      [...namespaces].map(([namespace, count]) => ({
-        name: `${shape.resource}/${namespace}`,
-        count,
-      })),
-    )
-    .sort((a, b) => b.count - a.count)
-    .map(({ name }) => name);
-  return [...new Set(names)].slice(0, MOST_COUNTED);
+  const ranked = rankCallers({ ...report, groups }, { facts, stored: new Map() });
+  const counts = new Map<string, number>();
+  for (const { shape, namespaces } of ranked.filter(readsEtcd)) {
+    for (const [namespace, count] of namespaces) {
+      const name = `${shape.resource}/${namespace}`;
+      counts.set(name, (counts.get(name) ?? 0) + count);
+    }
+  }
+  const sorted = [...counts].sort(([, a], [, b]) => b - a);
+  return sorted.slice(0, MOST_COUNTED).map(([name]) => name);
 }
 
 /** A caller that lists this often should watch. */

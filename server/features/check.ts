@@ -116,7 +116,7 @@ function checkResource(query: ListQuery, known: KnownTarget): QueryProblem[] {
   const names = known.nearest().map(cellText);
   const nearest = names.length === 0 ? 'no resource has a similar name' : nearestText(names);
   return known.certain
-    ? problem('error', `Unknown resource type "${cellText(word)}": ${nearest}.`)
+    ? problem('error', `There is no resource "${cellText(word)}": ${nearest}.`)
     : problem(
         'warning',
         `"${cellText(word)}" is not a built-in resource: ${nearest}. Custom resources are looked up when the list runs.`,

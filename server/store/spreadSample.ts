@@ -90,7 +90,6 @@ class Sampler<T> {
     const reply = await this.page(start, Math.min(FIRST_PAGE, this.shape.objects));
     this.total = Number(reply.count);
     this.revision = reply.revision;
-    this.take(reply, first);
     const fitting = Math.floor(this.mostBytes / Math.max(1, this.mean));
     const goal = Math.min(this.total, this.shape.objects, fitting);
     const isWhole = goal >= this.total;
@@ -98,6 +97,8 @@ class Sampler<T> {
     const stretches = isWhole ? [first] : await this.stretches(first, firstKey);
     for (const stretch of stretches) {
       const share = isWhole ? goal : Math.max(1, Math.round((goal * stretch.keys) / this.total));
+      // More of the first page would outweigh the other places, and may overlap them.
+      if (stretch === first) this.take(reply, first, share);
       await this.readOn(stretch, share);
     }
     const { keys, bytes, requests, unreadable, total } = this;
@@ -114,7 +115,6 @@ class Sampler<T> {
     return this.values.bytes / Math.max(1, this.values.keys);
   }
 
-  /** `first` already has its first page. */
   private async stretches(first: Stretch, firstKey: Uint8Array): Promise<Stretch[]> {
     const { end } = this.range;
     const { places: most, probes: reads } = this.shape;
@@ -146,8 +146,11 @@ class Sampler<T> {
     }
   }
 
-  private page(key: Uint8Array, limit: number): Promise<RangeReply> {
-    return this.ask({ key, limit: BigInt(limit) });
+  private async page(key: Uint8Array, limit: number): Promise<RangeReply> {
+    const reply = await this.ask({ key, limit: BigInt(limit) });
+    this.values.keys += reply.kvs.length;
+    this.values.bytes += reply.bytes;
+    return reply;
   }
 
   private async ask(request: Omit<RangeRequest, 'rangeEnd' | 'revision'>): Promise<RangeReply> {
@@ -174,11 +177,10 @@ class Sampler<T> {
     return reply;
   }
 
-  private take({ kvs, bytes }: RangeReply, stretch: Stretch): void {
-    for (const kv of kvs) stretch.add(this.selects(kv), kv.key);
-    stretch.bytes += bytes;
-    this.values.keys += kvs.length;
-    this.values.bytes += bytes;
+  private take({ kvs, bytes }: RangeReply, stretch: Stretch, most = Infinity): void {
+    const taken = kvs.slice(0, most);
+    for (const kv of taken) stretch.add(this.selects(kv), kv.key);
+    stretch.bytes += Math.round((bytes * sizeOf(taken)) / Math.max(1, sizeOf(kvs)));
   }
 
   private selects(kv: RangeReply['kvs'][number]): boolean {
@@ -193,6 +195,9 @@ class Sampler<T> {
     }
   }
 }
+
+const sizeOf = (kvs: RangeReply['kvs']): number =>
+  kvs.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
 
 /** A run of consecutive keys, read from one sample position. */
 class Stretch {

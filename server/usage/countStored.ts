@@ -6,8 +6,8 @@ import type { StoredObjects } from '../metrics/storedObjects';
 import type { SampleShape } from '../store/spreadSample';
 import { sampleSize } from './sampleSize';
 
-const FEW: SampleShape = { objects: 60, places: 9, probes: 12 };
-const FIRST: SampleShape = { objects: 5, places: 1, probes: 0 };
+const PER_RESOURCE: SampleShape = { objects: 60, places: 9, probes: 12 };
+const PER_NAMESPACE: SampleShape = { objects: 8, places: 4, probes: 6 };
 
 /** `names` are like `deployments.apps`, or `pods/web` for a namespace. Reads a few objects of each. */
 export async function countStored(
@@ -25,7 +25,7 @@ export async function countStored(
     const range = { etcd, start: key, end: prefixEnd(key), namespaced: false, signal };
     const { keys, bytes } = await sampleSize({
       ...range,
-      sample: namespace.length > 0 ? FIRST : FEW,
+      sample: namespace.length > 0 ? PER_NAMESPACE : PER_RESOURCE,
     });
     stored.set(name, { keys, bytes });
   }

@@ -1,5 +1,4 @@
 /** Estimates how much a range of keys takes, from a bounded sample that is spread over it. */
-import { toHex } from '../common/bytes';
 import type { EtcdReader } from '../etcd/interfaces';
 import type { ItemDecoder } from '../store/interfaces';
 import { spreadSample, type SampleShape } from '../store/spreadSample';
@@ -26,21 +25,17 @@ export async function sampleSize(range: SizedRange): Promise<SampledSize> {
   const { start, namespaced } = range;
   const tally = new Tally(namespaced ? start.length : undefined);
   const sizes: number[] = [];
-  // In a small range, the first page overlaps the other places.
-  const seen = new Set<string>();
   const decoder: ItemDecoder<undefined> = {
     transform: (value) => value,
     decode: (value, { key }) => {
-      const id = toHex(key);
-      if (!seen.has(id)) tally.add({ key, value });
-      seen.add(id);
+      tally.add({ key, value });
       sizes.push(key.length + value.length);
     },
     attributes: () => ({ labels: new Map(), fields: new Map() }),
   };
   const predicate = { label: undefined, field: undefined };
   const { keys, places } = await spreadSample({ ...range, decoder, predicate });
-  if (seen.size >= keys) return { ...tally.usage, namespaces: tally.namespaces };
+  if (sizes.length >= keys) return { ...tally.usage, namespaces: tally.namespaces };
   const { mean, error } = meanOf(
     sizes,
     places.map(({ objects }) => objects),

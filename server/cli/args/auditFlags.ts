@@ -7,7 +7,7 @@ import { cell } from '../output/text';
 import { parseCount } from '../quantities';
 import { oneOf } from './choice';
 import { addConnectionFlags, connectionPlan, namesEtcd, type ConnectionFlags } from './connection';
-import { gatesFrom, kubernetesReleaseOf } from './gates';
+import { kubernetesReleaseOf } from './gates';
 import { auditFormats, type AuditPlan } from './plan';
 
 export interface AuditFlags extends ConnectionFlags {
@@ -32,7 +32,7 @@ export function addAuditFlags(command: Command): void {
       '--keys <resource=n>',
       'Number of objects of a resource, such as pods=20000; can be repeated',
     ).argParser(collect),
-    new Option('--anonymize', 'Replace names of users and addresses'),
+    new Option('--anonymize', 'Replace names of users, addresses and namespaces'),
     new Option('--top <n>', `Show at most n rows, 0 for all (default: ${DEFAULT_TOP})`),
     new Option(
       '-o, --output <format>',
@@ -69,7 +69,6 @@ export function auditPlan(
     output: oneOf('--output', given.output ?? 'table', auditFormats),
     version,
     patch,
-    gates: gatesFrom(given.featureGates, version),
     featureGates: given.featureGates,
     connection: connectionPlan(given, env),
     asksEtcd: namesEtcd(given, env),

@@ -249,7 +249,6 @@ export interface AuditPlan {
   readonly version: KubernetesVersion;
   /** Undefined for the newest. */
   readonly patch: number | undefined;
-  readonly gates: Gates;
   readonly connection: ConnectionPlan;
   /** The user named an etcd, so count the objects there. */
   readonly asksEtcd: boolean;

@@ -1,6 +1,6 @@
 /** Whose requests cost etcd most, as a table, CSV or JSON. */
 import { indentedJson } from '../../kube/print/encode';
-import type { CallerReport } from '../../audit/callers';
+import { MOST_NAMED, type CallerReport } from '../../audit/callers';
 import { readsEtcd, type RankedGroup } from '../../audit/rankCallers';
 import { csvText } from '../output/csv';
 import { cell } from '../output/text';
@@ -78,6 +78,7 @@ function requestText({ shape, namespaces }: Pick<RankedGroup, 'shape' | 'namespa
   if (scope === 'namespace') {
     const [name = ''] = namespaces.keys();
     words.push(namespaces.size === 1 ? `-n ${name}` : `in ${plural(namespaces.size, 'namespace')}`);
+    if (namespaces.size >= MOST_NAMED) words.push('or more');
   }
   if (labelSelector !== '') words.push(`-l ${labelSelector}`);
   if (fieldSelector !== '') words.push(`--field-selector ${fieldSelector}`);

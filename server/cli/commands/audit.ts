@@ -24,6 +24,11 @@ import { streamText } from '../streamText';
 import { whyUnreadable } from '../unreadableFile';
 
 export async function runAudit(plan: AuditPlan, context: Context): Promise<void> {
+  const scrape =
+    plan.metricsFile === undefined ? undefined : await scrapeOf(plan.metricsFile, context);
+  const release = plan.assumesVersion ? releaseIn(scrape) : undefined;
+  const { version, patch } = release ?? plan;
+  const gates = gatesFrom(plan.featureGates, version);
   const tally = new CallerTally();
   for (const file of plan.files) await readLog(file, tally, context);
   context.notes.clearStatus();
@@ -39,10 +44,6 @@ export async function runAudit(plan: AuditPlan, context: Context): Promise<void>
       `${thousands(report.ungrouped)} requests are not shown: the log has too many different callers and requests`,
     );
   }
-  const scrape =
-    plan.metricsFile === undefined ? undefined : await scrapeOf(plan.metricsFile, context);
-  const release = plan.assumesVersion ? releaseIn(scrape, plan) : undefined;
-  const { version, patch, gates } = release ?? plan;
   const facts = { ...UNKNOWN_SERVER, version, patch, gates, root: plan.connection.root };
   const names = new Set([...report.groups.map(({ shape }) => shape.resource), 'namespaces']);
   const inNamespaces = plan.asksEtcd ? namespacesToCount(report, facts) : [];
@@ -57,13 +58,10 @@ export async function runAudit(plan: AuditPlan, context: Context): Promise<void>
 }
 
 /** Undefined if the scrape names no supported version. */
-function releaseIn(
-  scrape: Scrape | undefined,
-  { featureGates }: AuditPlan,
-): Pick<ServerFacts, 'version' | 'patch' | 'gates'> | undefined {
+function releaseIn(scrape: Scrape | undefined): Pick<ServerFacts, 'version' | 'patch'> | undefined {
   const text = scrape?.servers[0]?.version ?? '';
   const version = kubernetesVersion(text);
-  return version && { version, patch: patchRelease(text), gates: gatesFrom(featureGates, version) };
+  return version && { version, patch: patchRelease(text) };
 }
 
 const NO_COUNTS =

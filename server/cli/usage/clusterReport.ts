@@ -12,7 +12,8 @@ export function clusterText(rows: readonly ClusterRow[], top: number): string {
   const total = rows.reduce((sum, { bytes = 0 }) => sum + bytes, 0);
   const unknown = rows.filter(({ keys, bytes }) => bytes === undefined && keys > 0);
   // Events have no size, but are often what fills etcd.
-  const lines = [...new Set([...rows.slice(0, top), ...unknown.slice(0, 1)])].map(
+  const events = unknown.filter(({ resource }) => resource === 'events');
+  const lines = [...new Set([...rows.slice(0, top), ...events])].map(
     ({ resource, keys, bytes }) => [
       cell(resource),
       thousands(keys),

@@ -54,5 +54,5 @@ export function indexTargetOf(
 
 function unknownText(word: string, nearest: readonly string[]): string {
   const near = nearest.length === 0 ? '' : `; ${nearestText(nearest.map(plainText))}`;
-  return `Unknown resource type "${plainText(word)}"${near}.`;
+  return `There is no resource "${plainText(word)}"${near}.`;
 }

@@ -202,6 +202,11 @@ describe('etcd-list audit', () => {
     return join(folder, name);
   };
 
+  const list = (username: string, namespace: string) => ({
+    user: { username },
+    requestURI: `/api/v1/namespaces/${namespace}/events`,
+  });
+
   it('counts the namespaces that are listed, and names them', async () => {
     const etcd = await startDemoEtcd();
     onTestFinished(() => etcd.stop());
@@ -211,10 +216,6 @@ describe('etcd-list audit', () => {
         Buffer.from('{}'),
       );
     }
-    const list = (username: string, namespace: string) => ({
-      user: { username },
-      requestURI: `/api/v1/namespaces/${namespace}/events`,
-    });
     const lists = [
       list('ann', 'big'),
       list('ann', 'big'),
@@ -227,6 +228,23 @@ describe('etcd-list audit', () => {
     expect(ann).toMatch(/^180,\d+,2,.*,list events -n big,/);
     expect(bob).toMatch(/^100,\d+,3,.*,list events in 3 namespaces,/);
     expect((await run(...argv, '--anonymize')).printed).toContain('-n namespace-1,');
+  });
+
+  it('counts the namespace that most callers list, among more than it can name', async () => {
+    const etcd = await startDemoEtcd();
+    onTestFinished(() => etcd.stop());
+    etcd.store.put(Buffer.from('/registry/events/other/a'), Buffer.from('{}'));
+    for (const name of 'abc') {
+      etcd.store.put(Buffer.from(`/registry/events/big/${name}`), Buffer.from('{}'));
+    }
+    const lists = [
+      ...Array.from({ length: 1400 }, (_, i) => list('operator', `ns-${i % 1100}`)),
+      ...['ann', 'bob', 'eve'].map((user) => list(user, 'big')),
+    ];
+    const argv = [logOf('many.gz', lists), '--endpoints', etcd.endpoint, '-o', 'csv'];
+    const { printed } = await run(...argv);
+    expect(printed).toMatch(/^3,\d+,1,.*ann.*-n big,/m);
+    expect(printed).toContain('in 1,000 namespaces or more');
   });
 
   it('puts lists before gets without counts, and tells agents of nodes to use the index', async () => {
@@ -247,6 +265,9 @@ describe('etcd-list audit', () => {
     const { printed, said } = await run(file, '--metrics', scrape, '-o', 'csv');
     expect(printed).toContain('30,etcdPages');
     expect(said).toBe('');
+    const removedLater = '--feature-gates=ResilientWatchCacheInitialization=true';
+    expect((await run(file, '--metrics', scrape, removedLater)).code).toBe(0);
+    expect((await run(file, removedLater)).code).toBe(2);
   });
 
   it('says what is missing', async () => {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { runApp } from '../../../server/cli/app';
 import { systemClock } from '../../../server/common/clock';
+import { clusterText } from '../../../server/cli/usage/clusterReport';
 import { keptContext } from './support';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcd-list-kubectl-'));
@@ -74,4 +75,13 @@ describe.skipIf(process.platform === 'win32')('--context', () => {
       said: expect.stringContaining(why) as unknown,
     });
   });
+});
+
+it('shows Events below --top when no resource has a size', () => {
+  const rows = ['pods', 'secrets', 'events'].map((resource) => ({
+    resource,
+    keys: 9,
+    bytes: undefined,
+  }));
+  expect(clusterText(rows, 1)).toMatch(/^pods .*\nevents .*\n1 more resource/m);
 });

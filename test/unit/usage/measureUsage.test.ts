@@ -4,6 +4,7 @@ import { systemClock } from '../../../server/common/clock';
 import { startDemoEtcd, type DemoEtcd } from '../../../server/demo/demoEtcd';
 import { connect } from '../../../server/etcd/connect';
 import type { EtcdReader } from '../../../server/etcd/interfaces';
+import { countStored } from '../../../server/usage/countStored';
 import { measureUsage } from '../../../server/usage/measureUsage';
 import { sampleSize } from '../../../server/usage/sampleSize';
 
@@ -77,4 +78,18 @@ it('counts each key once in a range that is barely larger than its sample', asyn
     const size = await sampleSize({ ...range, sample, signal: new AbortController().signal });
     expect(size).toMatchObject({ keys, bytes: 100 * keys });
   }
+});
+
+it.each([
+  ['large', 8, 10_000, 16, 1000],
+  ['small', 5, 1000, 200, 30_000],
+])('sizes a namespace whose first objects are %s', async (namespace, few, first, many, later) => {
+  const put = (name: string, bytes: number) =>
+    etcd.store.put(utf8(`/uneven/secrets/${namespace}/${name}`), new Uint8Array(bytes));
+  for (let i = 0; i < few; i++) put(`app-${i}`, first);
+  for (let i = 0; i < many; i++) put(`sh.helm.release.v1.${i}`, later);
+  const name = `secrets/${namespace}`;
+  const stored = await countStored(reader, '/uneven', [name], new AbortController().signal);
+  const share = (stored.get(name)?.bytes ?? 0) / (few * first + many * later);
+  expect(Math.abs(share - 1)).toBeLessThan(0.15);
 });
