@@ -4,8 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createConnection, ProposedFeatures } from 'vscode-languageserver/node';
 import { demoStarter } from './features/demoProcess';
-import { workerStarter } from './features/language/workerThread';
-import { startServer } from './server';
+import { startEarly, workerStarter } from './features/language/workerThread';
 
 /** The exit code after a crash, so that the client restarts the server. */
 const CRASHED = 70;
@@ -43,9 +42,14 @@ function productVersion(): string {
   }
 }
 
-startServer({
-  connection,
-  startDemo: demoStarter(join(__dirname, '..', 'demo', 'main.js')),
-  startWorker: workerStarter(join(__dirname, 'worker.js')),
-  version: productVersion(),
+const startWorker = startEarly(workerStarter(join(__dirname, 'worker.js')));
+
+// The thread loads its code while this one loads the server's.
+void import('./server').then(({ startServer }) => {
+  startServer({
+    connection,
+    startDemo: demoStarter(join(__dirname, '..', 'demo', 'main.js')),
+    startWorker,
+    version: productVersion(),
+  });
 });

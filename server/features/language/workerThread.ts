@@ -1,7 +1,7 @@
 /** Starts the worker thread that analyzes documents. */
 import { Worker } from 'node:worker_threads';
 import type { FromWorker, WorkerData } from '../../worker/messages';
-import type { StartThread, ThreadEnd } from './documentWorker';
+import type { StartThread, ThreadEnd, ThreadHooks, WorkerThread } from './documentWorker';
 
 /** Memory of the thread, for all documents and their analyses. */
 export const MEMORY_MIB = 1024;
@@ -15,8 +15,6 @@ export function workerStarter(path: string, memoryMib = MEMORY_MIB): StartThread
     const workerData: WorkerData = { cancelled: new Int32Array(new SharedArrayBuffer(4)) };
     const resourceLimits = { maxOldGenerationSizeMb: memoryMib };
     const worker = new Worker(path, { workerData, resourceLimits });
-    // The process may end while the thread runs.
-    worker.unref();
     let failed: unknown;
     worker.on('error', (error) => {
       failed = error;
@@ -24,6 +22,8 @@ export function workerStarter(path: string, memoryMib = MEMORY_MIB): StartThread
     worker.on('message', (message: FromWorker) => {
       received(message);
     });
+    // The process may end while the thread runs. Adding a 'message' listener would undo this.
+    worker.unref();
     // 'exit' comes after 'error'.
     const exited = (code: number): void => {
       ended(endOf(failed, code));
@@ -41,6 +41,23 @@ export function workerStarter(path: string, memoryMib = MEMORY_MIB): StartThread
         void worker.terminate();
       },
     };
+  };
+}
+
+/** Starts the first thread now, so that it is ready when the first document arrives. */
+export function startEarly(start: StartThread): StartThread {
+  let hooks: ThreadHooks | undefined;
+  let first: WorkerThread | undefined = start({
+    received: (message) => hooks?.received(message),
+    ended: (end) => {
+      first = undefined;
+      hooks?.ended(end);
+    },
+  });
+  return (wanted) => {
+    if (first === undefined || hooks !== undefined) return start(wanted);
+    hooks = wanted;
+    return first;
   };
 }
 

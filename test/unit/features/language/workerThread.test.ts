@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { FromWorker } from '../../../../server/worker/messages';
-import type { ThreadEnd } from '../../../../server/features/language/documentWorker';
-import { workerStarter } from '../../../../server/features/language/workerThread';
+import type { StartThread, ThreadEnd } from '../../../../server/features/language/documentWorker';
+import { startEarly, workerStarter } from '../../../../server/features/language/workerThread';
 
 let folder = '';
 beforeAll(() => {
@@ -71,4 +71,25 @@ it('a thread that is ended from outside tells of no end, and what it answers is 
   // Whoever else listens for the exit was told before.
   await exited;
   expect(ends).toEqual([]);
+});
+
+const fakeStart = () =>
+  vi.fn<StartThread>(() => ({ send: vi.fn(), cancel: vi.fn(), end: vi.fn() }));
+
+it('a thread that started early goes to the first caller only', () => {
+  const start = fakeStart();
+  const take = startEarly(start);
+  const hooks = { received: vi.fn(), ended: vi.fn() };
+  expect(start).toHaveBeenCalledOnce();
+  expect(take(hooks)).toBe(start.mock.results[0]?.value);
+  expect(take(hooks)).toBe(start.mock.results[1]?.value);
+  start.mock.calls[0]?.[0].ended({});
+  expect(hooks.ended).toHaveBeenCalledExactlyOnceWith({});
+});
+
+it('a thread that started early is replaced if it ended unused', () => {
+  const start = fakeStart();
+  const take = startEarly(start);
+  start.mock.calls[0]?.[0].ended({ fault: 'cannot start' });
+  expect(take({ received: vi.fn(), ended: vi.fn() })).toBe(start.mock.results[1]?.value);
 });
