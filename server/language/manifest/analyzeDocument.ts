@@ -141,6 +141,9 @@ class DocumentAnalyzer {
         (span, message) => {
           collector.addNotChecked(span, message);
         },
+        (span, message) => {
+          collector.add(span, 'no-effect', message);
+        },
       );
     }
     const { diagnostics, omitted, selectors } = collector;

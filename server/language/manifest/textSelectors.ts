@@ -13,8 +13,10 @@ import {
   commandSelectors,
   type CommandSelector,
   findUnquotedSelector,
+  kubectlIndex,
   type UnquotedSelector,
 } from '../shell/kubectlSelectors';
+import { pastedTextDiagnostics } from '../shell/pastedText';
 import { parseScript } from '../shell/script';
 import { literalWord, type ShellWord } from '../shell/words';
 import { type MappedText, documentSpan } from '../text/mappedText';
@@ -71,12 +73,15 @@ export type OnNotChecked = (span: Span, message: string) => void;
 interface Visitors {
   readonly visit: (found: Omit<TextSelector, 'isInFlow'>) => void;
   readonly notChecked: OnNotChecked;
+  /** Called for a typographic dash or space in a kubectl command. */
+  readonly pasted: (span: Span, message: string) => void;
 }
 
 export function findTextSelectors(
   tree: YamlTree,
   visit: (found: TextSelector) => void,
   notChecked: OnNotChecked = () => undefined,
+  pasted: Visitors['pasted'] = () => undefined,
 ): void {
   const ahead: { readonly node: unknown; readonly isInFlow: boolean }[] = [
     { node: tree.root().node, isInFlow: false },
@@ -90,6 +95,7 @@ export function findTextSelectors(
         visit({ ...found, isInFlow: isInFlow || (isSeq(value) && value.flow === true) });
       },
       notChecked,
+      pasted,
     });
     const below = isMap(node) ? visitMap(tree, node, visitors) : node.items;
     for (const each of below) ahead.push({ node: each, isInFlow });
@@ -240,7 +246,7 @@ function visitCommandSelector(
 /** Longer scripts are generated. */
 export const MAX_SCRIPT_LENGTH = 200_000;
 
-function visitScript(tree: YamlTree, node: Scalar, { visit, notChecked }: Visitors): void {
+function visitScript(tree: YamlTree, node: Scalar, { visit, notChecked, pasted }: Visitors): void {
   const { value } = node;
   if (typeof value !== 'string' || !/(?:kubectl|\boc)\s/.test(value)) return;
   const span = nodeSpan(node) ?? { start: 0, end: 0 };
@@ -256,6 +262,11 @@ function visitScript(tree: YamlTree, node: Scalar, { visit, notChecked }: Visito
   for (const found of read.flatMap(commandSelectors)) {
     if (found.isCertain) visit(locateSelector(found, mapped));
   }
+  const inKubectl = read.flatMap((words) => {
+    const at = kubectlIndex(words);
+    return at < 0 ? [] : pastedTextDiagnostics(mapped.text, words.slice(at));
+  });
+  for (const found of inKubectl) pasted(mapped.toDocument(found.span), found.message);
   if (!isWhole) notChecked(span, SCRIPT_TOO_DEEP);
 }
 

@@ -1,6 +1,5 @@
 /** What `kubectl get` and `list` share: flags, shell diagnostics and the word at the cursor. */
 import { FILTERS } from '../../common/listFilters';
-import { typographic } from '../../common/typography';
 import type { Span } from '../../kube/selectors';
 import { diagnostic, type Diagnostic, type CodeAction } from '../diagnostics';
 import { goParseBool } from '../goNumbers';
@@ -13,6 +12,7 @@ import {
   type FlagUse,
   type ParsedFlags,
 } from '../shell/flags';
+import { pastedTextDiagnostics } from '../shell/pastedText';
 import type { ShellCommand, ShellProblemKind } from '../shell/splitCommand';
 import { encodingOf, wordPart, type ShellWord } from '../shell/words';
 import { encodeText } from '../text/encodeText';
@@ -302,53 +302,4 @@ function valueWord({ value }: Flag, at: CursorWord): WordAtCursor | undefined {
     default:
       return undefined;
   }
-}
-
-// Typographic spaces and dashes of commands pasted from documents and chats.
-
-/** Blanks that no shell splits words at. */
-const ODD_BLANK = /[\u00a0\u1680\u2000-\u200b\u202f\u205f\u3000\ufeff]/;
-/** Hyphens and dashes that begin no flag. */
-const ODD_HYPHEN = /^[\u2010-\u2015\u2212](?=[A-Za-z])/;
-
-/** The first of each kind, outside quotes. */
-export function pastedTextDiagnostics(text: string, words: readonly ShellWord[]): Diagnostic[] {
-  return [...first(words, (word) => oddBlank(text, word)), ...first(words, oddHyphen)];
-}
-
-function first(
-  words: readonly ShellWord[],
-  find: (word: ShellWord) => Diagnostic | undefined,
-): Diagnostic[] {
-  for (const word of words) {
-    const found = find(word);
-    if (found !== undefined) return [found];
-  }
-  return [];
-}
-
-function oddBlank(text: string, { span, quoted }: ShellWord): Diagnostic | undefined {
-  const raw = text.slice(span.start, span.end);
-  const index = raw.search(ODD_BLANK);
-  if (index < 0) return undefined;
-  const start = span.start + index;
-  if (quoted.some((each) => each.span.start <= start && start < each.span.end)) return undefined;
-  const name = typographic(raw.charAt(index))?.name ?? 'this character';
-  const message = `Replace ${name} with a plain space: a shell reads it as part of the word.`;
-  return replacement(message, { start, end: start + 1 }, 'Replace with a plain space', ' ');
-}
-
-/** A long dash stands for two hyphens. */
-function oddHyphen({ text, span }: ShellWord): Diagnostic | undefined {
-  if (!ODD_HYPHEN.test(text.text)) return undefined;
-  const isLong = text.text.startsWith('\u2014') || /^.[a-z]{2}/.test(text.text);
-  const message = 'Replace the dash: flags start with "-".';
-  const at = { start: span.start, end: span.start + 1 };
-  return replacement(message, at, 'Replace with plain hyphens', isLong ? '--' : '-');
-}
-
-function replacement(message: string, span: Span, title: string, text: string): Diagnostic {
-  return diagnostic('query', message, span, [
-    { title, edits: [{ span, text }], isPreferred: true },
-  ]);
 }

@@ -61,11 +61,17 @@ function verbOf(words: readonly ShellWord[]): string {
 
 const isKnown = ({ isCertain }: ShellWord): boolean => isCertain;
 
+/** The word that runs kubectl; -1 if it is absent or only mentioned. */
+export function kubectlIndex(words: readonly ShellWord[]): number {
+  const at = words.findIndex(({ text, isCertain }) => isCertain && PROGRAM.test(text.text));
+  return at < 0 || isMentionOnly(words.slice(0, at)) ? -1 : at;
+}
+
 /** The selectors of the first kubectl command. Empty if kubectl is only mentioned. */
 export function commandSelectors(words: readonly ShellWord[]): CommandSelector[] {
-  const at = words.findIndex(({ text, isCertain }) => isCertain && PROGRAM.test(text.text));
-  const before = words.slice(0, Math.max(0, at));
-  if (at < 0 || isMentionOnly(before)) return [];
+  const at = kubectlIndex(words);
+  if (at < 0) return [];
+  const before = words.slice(0, at);
   const isPlaceholder = placeholderTest(before);
   const mayChange = mayChangeLater(before);
   const own = words
