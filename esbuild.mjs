@@ -2,6 +2,7 @@
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { context, transform } from 'esbuild';
+import { decodedDescriptors } from './server/etcd/rpc/descriptorPlugin.mjs';
 import { ownStreamDecoder } from './server/etcd/streamDecoderPlugin.mjs';
 
 const watch = process.argv.includes('--watch');
@@ -30,7 +31,11 @@ const split = {
   splitting: true,
   sourcemap: !production && 'inline',
   write: false,
-  plugins: [ownStreamDecoder, { name: 'commonJs', setup: ({ onEnd }) => onEnd(writeCommonJs) }],
+  plugins: [
+    ownStreamDecoder,
+    decodedDescriptors,
+    { name: 'commonJs', setup: ({ onEnd }) => onEnd(writeCommonJs) },
+  ],
 };
 
 async function writeCommonJs({ outputFiles = [] }) {

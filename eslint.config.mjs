@@ -9,7 +9,7 @@ const sizes = {
 };
 
 export default tseslint.config(
-  { ignores: ['dist/', 'build/', 'node_modules/'] },
+  { ignores: ['dist/', 'build/', 'node_modules/', 'server/etcd/rpc/generated/'] },
   js.configs.recommended,
   {
     files: ['**/*.mjs'],

@@ -34,10 +34,10 @@ export function clusterStatus(store: MvccStore, version: string): StatusResponse
 
 export function memberList(endpoint: string): MemberListResponse {
   const member = {
-    id: memberId,
+    ID: memberId,
     name: 'demo',
-    peerUrls: ['http://localhost:2380'],
-    clientUrls: [`http://${endpoint}`],
+    peerURLs: ['http://localhost:2380'],
+    clientURLs: [`http://${endpoint}`],
     isLearner: false,
   };
   // etcd leaves the revision out of this header.

@@ -1,5 +1,9 @@
 /** A Range request on the store (upstream: `etcdserver/txn/range.go` and the checks of `v3rpc/key.go`). */
 import { compareBytes } from '../common/bytes';
+import {
+  RangeRequest_SortOrder as SortOrder,
+  RangeRequest_SortTarget as SortTarget,
+} from '../etcd/rpc/generated/rpc_pb';
 import type { KeyValue, RangeRequest, RangeResponse } from '../etcd/rpc/messages';
 import { failures } from './failures';
 import { rangeEndOf } from './mvcc';
@@ -10,16 +14,13 @@ export interface Readable {
   range(query: RangeQuery): RangeResult;
 }
 
-const order = { none: 0, ascend: 1, descend: 2 } as const;
-const target = { key: 0, version: 1, create: 2, mod: 3, value: 4 } as const;
-
 const maxInt64 = 2n ** 63n - 1n;
 const noValue = new Uint8Array(0);
 
 export function checkRangeRequest(request: RangeRequest): void {
   if (request.key.length === 0) throw failures.emptyKey();
-  if (!Object.values<number>(order).includes(request.sortOrder)) throw failures.invalidSortOption();
-  if (!Object.values<number>(target).includes(request.sortTarget)) {
+  if (!(request.sortOrder in SortOrder)) throw failures.invalidSortOption();
+  if (!(request.sortTarget in SortTarget)) {
     throw failures.invalidSortOption();
   }
 }
@@ -27,8 +28,8 @@ export function checkRangeRequest(request: RangeRequest): void {
 /** Whether the keys come in byte order anyway, as far as reading with a limit is concerned. */
 export function isDefaultOrder(request: RangeRequest): boolean {
   return (
-    request.sortOrder === order.none ||
-    (request.sortTarget === target.key && request.sortOrder === order.ascend)
+    request.sortOrder === SortOrder.NONE ||
+    (request.sortTarget === SortTarget.KEY && request.sortOrder === SortOrder.ASCEND)
   );
 }
 
@@ -90,25 +91,25 @@ function filtered(kvs: KeyValue[], request: RangeRequest): KeyValue[] {
  */
 function sorted(kvs: KeyValue[], request: RangeRequest): KeyValue[] {
   const { sortTarget, sortOrder } = request;
-  if (sortTarget === target.key && sortOrder !== order.descend) return kvs;
+  if (sortTarget === SortTarget.KEY && sortOrder !== SortOrder.DESCEND) return kvs;
   const compare = comparison(sortTarget);
-  const sign = sortOrder === order.descend ? -1 : 1;
+  const sign = sortOrder === SortOrder.DESCEND ? -1 : 1;
   return [...kvs].sort((a, b) => sign * compare(a, b));
 }
 
-function comparison(sortTarget: number): (a: KeyValue, b: KeyValue) => number {
+function comparison(sortTarget: SortTarget): (a: KeyValue, b: KeyValue) => number {
   const by =
     (value: (kv: KeyValue) => bigint) =>
     (a: KeyValue, b: KeyValue): number =>
       Number(value(a) - value(b));
   switch (sortTarget) {
-    case target.version:
+    case SortTarget.VERSION:
       return by((kv) => kv.version);
-    case target.create:
+    case SortTarget.CREATE:
       return by((kv) => kv.createRevision);
-    case target.mod:
+    case SortTarget.MOD:
       return by((kv) => kv.modRevision);
-    case target.value:
+    case SortTarget.VALUE:
       return (a, b) => compareBytes(a.value, b.value);
     default:
       return (a, b) => compareBytes(a.key, b.key);

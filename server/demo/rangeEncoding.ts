@@ -4,7 +4,7 @@
  * costs more than all else. The bytes are those the general codec makes.
  */
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
-import { responseHeader } from '../etcd/rpc/kvCodecs';
+import { responseHeader } from '../etcd/rpc/codecs';
 import type { KeyValue, RangeResponse, RangeStreamResponse } from '../etcd/rpc/messages';
 import {
   integerFieldSize,

@@ -1,8 +1,7 @@
 /** etcd's gRPC services on a store (upstream: `etcdserver/api/v3rpc`). */
-import * as kv from '../etcd/rpc/kvCodecs';
+import * as rpc from '../etcd/rpc/codecs';
 import type * as m from '../etcd/rpc/messages';
 import { methods } from '../etcd/rpc/methods';
-import * as service from '../etcd/rpc/serviceCodecs';
 import type { Codec } from '../etcd/rpc/codec';
 import { refuseMethod, serveDuplex, serveStream, serveUnary } from './calls';
 import type { CallContext } from './calls';
@@ -64,14 +63,14 @@ export function addServices(options: ServiceOptions): void {
 
 function addReads(options: ServiceOptions): void {
   const { store } = options;
-  const codecs = { request: kv.rangeRequest, response: { encode: encodeRangeResponse } };
+  const codecs = { request: rpc.rangeRequest, response: { encode: encodeRangeResponse } };
   serveUnary(options, methods.range, codecs, (request) => {
     checkRangeRequest(request);
     const response = executeRange(store, request, true);
     return { ...response, header: filledHeader(response.header, store) };
   });
   const streamResponse = { encode: encodeRangeStreamResponse };
-  const streamCodecs = { request: kv.rangeRequest, response: streamResponse };
+  const streamCodecs = { request: rpc.rangeRequest, response: streamResponse };
   serveStream(options, methods.rangeStream, streamCodecs, function* (request) {
     if (!options.rangeStream) throw unknownMethod(methods.rangeStream);
     checkRangeStreamRequest(request);
@@ -87,20 +86,20 @@ function addWrites(options: ServiceOptions): void {
   const limitSize = <T extends object>(codec: Codec<T>, request: T): void => {
     if (codec.encode(request).length > options.maxRequestBytes) throw failures.requestTooLarge();
   };
-  const put = { request: kv.putRequest, response: kv.putResponse };
+  const put = { request: rpc.putRequest, response: rpc.putResponse };
   serveUnary(options, methods.put, put, (request) => {
     checkPutRequest(request);
-    limitSize(kv.putRequest, request);
+    limitSize(rpc.putRequest, request);
     checkPutOnStore(store, request);
     return filled(
       store.write((txn) => executePut(txn, request)),
       store,
     );
   });
-  const deletion = { request: kv.deleteRangeRequest, response: kv.deleteRangeResponse };
+  const deletion = { request: rpc.deleteRangeRequest, response: rpc.deleteRangeResponse };
   serveUnary(options, methods.deleteRange, deletion, (request) => {
     checkDeleteRequest(request);
-    limitSize(kv.deleteRangeRequest, request);
+    limitSize(rpc.deleteRangeRequest, request);
     const before = store.revision;
     return filled(
       store.write((txn) => executeDeleteRange(txn, request, before)),
@@ -110,21 +109,21 @@ function addWrites(options: ServiceOptions): void {
   serveUnary(
     options,
     methods.txn,
-    { request: kv.txnRequest, response: kv.txnResponse },
+    { request: rpc.txnRequest, response: rpc.txnResponse },
     (request) => {
       checkTxnRequest(request);
-      if (!isReadOnly(request)) limitSize(kv.txnRequest, request);
+      if (!isReadOnly(request)) limitSize(rpc.txnRequest, request);
       return filled(executeTxn(store, request), store);
     },
   );
-  const compaction = { request: kv.compactionRequest, response: kv.compactionResponse };
+  const compaction = { request: rpc.compactionRequest, response: rpc.compactionResponse };
   serveUnary(options, methods.compact, compaction, (request) => {
     store.compact(request.revision);
     return filled({ header: revisionHeader(store.revision) }, store);
   });
 }
 
-function filled<T extends { readonly header: m.ResponseHeader | undefined }>(
+function filled<T extends { readonly header?: m.ResponseHeader | undefined }>(
   response: T,
   store: MvccStore,
 ): T {
@@ -137,7 +136,7 @@ function isReadOnly(request: m.TxnRequest): boolean {
 
 function addWatch(options: ServiceOptions): void {
   const { store } = options;
-  const codecs = { request: service.watchRequest, response: service.watchResponse };
+  const codecs = { request: rpc.watchRequest, response: rpc.watchResponse };
   serveDuplex(options, methods.watch, codecs, (send) => {
     const fragmentBytes = options.maxRequestBytes + grpcOverheadBytes;
     const stream = new WatchStream({ store, header: clusterHeader, send, fragmentBytes });
@@ -162,11 +161,11 @@ function addWatch(options: ServiceOptions): void {
 
 function addOthers(options: ServiceOptions): void {
   const { store, version } = options;
-  const status = { request: service.statusRequest, response: service.statusResponse };
+  const status = { request: rpc.statusRequest, response: rpc.statusResponse };
   serveUnary(options, methods.status, status, () => clusterStatus(store, version));
-  const members = { request: service.memberListRequest, response: service.memberListResponse };
+  const members = { request: rpc.memberListRequest, response: rpc.memberListResponse };
   serveUnary(options, methods.memberList, members, () => memberList(options.endpoint()));
-  const auth = { request: service.authenticateRequest, response: service.authenticateResponse };
+  const auth = { request: rpc.authenticateRequest, response: rpc.authenticateResponse };
   serveUnary(options, methods.authenticate, auth, () => {
     throw failures.authNotEnabled();
   });

@@ -1,5 +1,9 @@
 /** Transactions on the store (upstream: `etcdserver/txn/txn.go`). */
 import { compareBytes } from '../common/bytes';
+import {
+  Compare_CompareResult as CompareResult,
+  Compare_CompareTarget as CompareTarget,
+} from '../etcd/rpc/generated/rpc_pb';
 import type * as m from '../etcd/rpc/messages';
 import { failures } from './failures';
 import { rangeEndOf } from './mvcc';
@@ -14,9 +18,6 @@ interface Path {
   /** One for each op that is a transaction itself, in order. */
   readonly nested: readonly Path[];
 }
-
-const compareTarget = { version: 0, create: 1, mod: 2, value: 3, lease: 4 } as const;
-const compareResult = { equal: 0, greater: 1, less: 2, notEqual: 3 } as const;
 
 const missing: m.KeyValue = {
   key: new Uint8Array(0),
@@ -73,45 +74,38 @@ function execute(txn: WriteTxn, path: Path, before: bigint): m.TxnResponse {
   const nested = path.nested.values();
   const responses = path.ops.map((op): m.ResponseOp => {
     if (op.requestRange !== undefined) {
-      return { ...noResponse, responseRange: executeRange(txn, op.requestRange, true) };
+      return { responseRange: executeRange(txn, op.requestRange, true) };
     }
     if (op.requestPut !== undefined) {
-      return { ...noResponse, responsePut: executePut(txn, op.requestPut) };
+      return { responsePut: executePut(txn, op.requestPut) };
     }
     if (op.requestDeleteRange !== undefined) {
       const deleted = executeDeleteRange(txn, op.requestDeleteRange, before);
-      return { ...noResponse, responseDeleteRange: deleted };
+      return { responseDeleteRange: deleted };
     }
     const { value } = nested.next();
-    return { ...noResponse, responseTxn: value && execute(txn, value, before) };
+    return { responseTxn: value && execute(txn, value, before) };
   });
   return { header: revisionHeader(0n), succeeded: path.succeeded, responses };
 }
-
-const noResponse: m.ResponseOp = {
-  responseRange: undefined,
-  responsePut: undefined,
-  responseDeleteRange: undefined,
-  responseTxn: undefined,
-};
 
 function holds(store: MvccStore, compare: m.Compare): boolean {
   const end = rangeEndOf(compare.rangeEnd);
   const { kvs } = store.range({ key: compare.key, end, revision: 0n, limit: 0n });
   if (kvs.length > 0) return kvs.every((kv) => holdsFor(kv, compare));
-  return compare.target !== compareTarget.value && holdsFor(missing, compare);
+  return compare.target !== CompareTarget.VALUE && holdsFor(missing, compare);
 }
 
 function holdsFor(kv: m.KeyValue, compare: m.Compare): boolean {
   const order = orderOf(kv, compare);
   switch (compare.result) {
-    case compareResult.equal:
+    case CompareResult.EQUAL:
       return order === 0;
-    case compareResult.greater:
+    case CompareResult.GREATER:
       return order > 0;
-    case compareResult.less:
+    case CompareResult.LESS:
       return order < 0;
-    case compareResult.notEqual:
+    case CompareResult.NOT_EQUAL:
       return order !== 0;
     default:
       return true;
@@ -120,15 +114,15 @@ function holdsFor(kv: m.KeyValue, compare: m.Compare): boolean {
 
 function orderOf(kv: m.KeyValue, compare: m.Compare): number {
   switch (compare.target) {
-    case compareTarget.version:
+    case CompareTarget.VERSION:
       return Number(kv.version - compare.version);
-    case compareTarget.create:
+    case CompareTarget.CREATE:
       return Number(kv.createRevision - compare.createRevision);
-    case compareTarget.mod:
+    case CompareTarget.MOD:
       return Number(kv.modRevision - compare.modRevision);
-    case compareTarget.value:
+    case CompareTarget.VALUE:
       return compareBytes(kv.value, compare.value);
-    case compareTarget.lease:
+    case CompareTarget.LEASE:
       return Number(kv.lease - compare.lease);
     default:
       return 0;

@@ -4,7 +4,7 @@
  * revision in one response; a stream whose reader is slow catches up from the store's history.
  */
 import { compareBytes } from '../common/bytes';
-import { watchResponse } from '../etcd/rpc/serviceCodecs';
+import { watchResponse } from '../etcd/rpc/codecs';
 import type * as m from '../etcd/rpc/messages';
 import type { MvccStore } from './mvcc';
 import { Watcher } from './watcher';

@@ -1,11 +1,10 @@
 /** One watch of a watch stream: what it asked for and how far it has come (upstream: `storage/mvcc/watcher.go`). */
+import { Event_EventType as EventType } from '../etcd/rpc/generated/kv_pb';
+import { WatchCreateRequest_FilterType as FilterType } from '../etcd/rpc/generated/rpc_pb';
 import type { Event, WatchCreateRequest } from '../etcd/rpc/messages';
 import type { Change } from './keyIndex';
 import { inRange, rangeEndOf } from './mvcc';
 import type { MvccStore } from './mvcc';
-
-const eventType = { put: 0, delete: 1 } as const;
-const filter = { noPut: 0, noDelete: 1 } as const;
 
 /** Revisions with events in one response to a watch that lags behind. */
 const maxRevisionsPerBatch = 1000;
@@ -63,14 +62,14 @@ export class Watcher {
   }
 
   private isFilteredOut(change: Change): boolean {
-    return this.request.filters.includes(change.deleted ? filter.noDelete : filter.noPut);
+    return this.request.filters.includes(change.deleted ? FilterType.NODELETE : FilterType.NOPUT);
   }
 
   private eventOf({ deleted, kv }: Change): Event {
     const isCreation = !deleted && kv.createRevision === kv.modRevision;
     const wantsBefore = this.request.prevKv && !isCreation;
     return {
-      type: deleted ? eventType.delete : eventType.put,
+      type: deleted ? EventType.DELETE : EventType.PUT,
       kv,
       prevKv: wantsBefore ? this.store.valueBefore(kv.key, kv.modRevision) : undefined,
     };

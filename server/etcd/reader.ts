@@ -17,14 +17,16 @@ import { isKineHeader, KineReads, refusedByKine, type PlainRead } from './kine';
 import { openServerStream, type MessageSource } from './messageStream';
 import { decodeReply } from './replies';
 import type { Codec } from './rpc/codec';
-import { rangeRequest, rangeResponse, rangeStreamResponse } from './rpc/kvCodecs';
-import type { RangeResponse } from './rpc/messages';
 import {
   memberListRequest,
   memberListResponse,
+  rangeRequest,
+  rangeResponse,
+  rangeStreamResponse,
   statusRequest,
   statusResponse,
-} from './rpc/serviceCodecs';
+} from './rpc/codecs';
+import type { RangeResponse } from './rpc/messages';
 import type { EndpointLanes, CallPlan, Session } from './session';
 import { unaryCall } from './unaryCall';
 import { openWatch } from './watchStream';
@@ -162,7 +164,11 @@ export class Reader implements EtcdReader {
     const plan: CallPlan = { method: 'memberList', lane: 'calls', options };
     const request = memberListRequest.encode({ linearizable });
     const { message } = await this.#unary(plan, request, memberListResponse);
-    return message.members.map(({ id, name, clientUrls }) => ({ id, name, clientUrls }));
+    return message.members.map(({ ID, name, clientURLs }) => ({
+      id: ID,
+      name,
+      clientUrls: clientURLs,
+    }));
   }
 
   close(): void {

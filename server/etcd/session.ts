@@ -11,7 +11,7 @@ import type { Lane } from './client';
 import { EtcdError, isEtcdError, isLearnerRefusal } from './errors';
 import type { CallOptions } from './interfaces';
 import { decodeReply } from './replies';
-import { authenticateRequest, authenticateResponse } from './rpc/serviceCodecs';
+import { authenticateRequest, authenticateResponse } from './rpc/codecs';
 import { unaryCall } from './unaryCall';
 
 /** The connections to one endpoint; streams have their own, since a stalled one fills its window. */

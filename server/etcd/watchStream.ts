@@ -13,13 +13,11 @@ import type {
 } from './interfaces';
 import { openDuplex, type MessageSource } from './messageStream';
 import { decodeReply } from './replies';
+import { Event_EventType } from './rpc/generated/kv_pb';
 import type * as m from './rpc/messages';
-import { watchRequest, watchResponse } from './rpc/serviceCodecs';
+import { watchRequest, watchResponse } from './rpc/codecs';
 import type { CallPlan, Session } from './session';
 import { translateFailure } from './translate';
-
-/** `EventType` of etcd's `mvccpb`. */
-const deleteEvent = 1;
 
 /** The watch ID that addresses all watches on a call. */
 const everyWatch = -1n;
@@ -177,7 +175,7 @@ const noKeyValue: m.KeyValue = {
 };
 
 function eventOf({ type, kv = noKeyValue, prevKv }: m.Event): WatchEvent {
-  const base = { type: type === deleteEvent ? 'delete' : 'put', kv } as const;
+  const base = { type: type === Event_EventType.DELETE ? 'delete' : 'put', kv } as const;
   return prevKv === undefined ? base : { ...base, prevKv };
 }
 

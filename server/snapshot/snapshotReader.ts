@@ -14,7 +14,7 @@ import type {
   RangeStreamChunk,
   WatchStream,
 } from '../etcd/interfaces';
-import { keyValue } from '../etcd/rpc/kvCodecs';
+import { keyValue } from '../etcd/rpc/codecs';
 import type { StoredPlace, StoredState } from './storedState';
 
 /** Keys of one part of a stream. */

@@ -2,6 +2,7 @@
 import { cpSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
+import { decodedDescriptors } from '../../server/etcd/rpc/descriptorPlugin.mjs';
 import { ownStreamDecoder } from '../../server/etcd/streamDecoderPlugin.mjs';
 import { root } from '../../setup.mjs';
 
@@ -35,7 +36,7 @@ export async function bundle(entry, folder, { plainGrpc = false } = {}) {
     format: 'cjs',
     sourcemap: true,
     logLevel: 'warning',
-    plugins: plainGrpc ? [dirnames] : [dirnames, ownStreamDecoder],
+    plugins: [dirnames, decodedDescriptors, ...(plainGrpc ? [] : [ownStreamDecoder])],
   });
   return outfile;
 }

@@ -4,7 +4,7 @@ import { nextKey, prefixEnd, utf8 } from '../../server/common/bytes';
 import { silentLog } from '../../server/common/log';
 import { createFeatureChecker } from '../../server/etcd/features';
 import type { EtcdReader, KeyValue, RangeRequest } from '../../server/etcd/interfaces';
-import { rangeRequest } from '../../server/etcd/rpc/kvCodecs';
+import { rangeRequest } from '../../server/etcd/rpc/codecs';
 import { findResource } from '../../server/kube/resources/resources';
 import { parseFieldSelector, parseLabelSelector } from '../../server/kube/selectors';
 import { createStoreMetrics } from '../../server/metrics/storeMetrics';

@@ -1,5 +1,5 @@
 /** What a list came to, in one form for both sides, so that equal means equal text. */
-import { rangeRequest } from '../../server/etcd/rpc/kvCodecs';
+import { rangeRequest } from '../../server/etcd/rpc/codecs';
 import type { RangeRequest } from '../../server/etcd/rpc/messages';
 import { theirFailures } from './failures';
 import type { ListAnswer, ListAsk } from './oracle';
@@ -41,7 +41,7 @@ export function showRequest(method: string, message: Uint8Array, base = 0n): str
   const request: RangeRequest = rangeRequest.decode(message);
   const { key, rangeEnd, limit, revision, ...rest } = request;
   const flags = Object.entries(rest).filter(
-    ([, value]) => value !== 0n && value !== 0 && value !== false,
+    ([name, value]) => name !== '$typeName' && value !== 0n && value !== 0 && value !== false,
   );
   const at = revision > 0n ? relativeRevision(String(revision), base) : `(${String(revision)})`;
   const extra = flags.map(([name, value]) => ` ${name}=${String(value)}`).join('');

@@ -1,7 +1,7 @@
 /** What a feed asks of etcd, beside what upstream's watch cache asks to fill itself and to follow. */
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { connect } from '../../server/etcd/connect';
-import { watchRequest } from '../../server/etcd/rpc/serviceCodecs';
+import { watchRequest } from '../../server/etcd/rpc/codecs';
 import { etcdMissing, startEtcd, type EtcdVersion } from '../support/etcdServer';
 import { follow } from '../support/followedFeed';
 import { startRecordingProxy, type RecordedCall } from '../support/recordingProxy';

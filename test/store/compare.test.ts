@@ -5,7 +5,7 @@ import { compareWays, type CompareHooks } from '../../server/compare/compare';
 import { wayNames, type Comparison, type WayName } from '../../server/compare/model';
 import { connect } from '../../server/etcd/connect';
 import type { EtcdReader } from '../../server/etcd/interfaces';
-import { rangeRequest } from '../../server/etcd/rpc/kvCodecs';
+import { rangeRequest } from '../../server/etcd/rpc/codecs';
 import { startRecordingProxy, type RecordingProxy } from '../support/recordingProxy';
 import { oldestAndNewest, startSubject, type StoreSubject } from '../support/storeSubjects';
 import { encodeTestObject, type TestObject } from '../support/testObjects';

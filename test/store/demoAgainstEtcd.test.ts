@@ -4,7 +4,7 @@ import { utf8 } from '../../server/common/bytes';
 import { startDemoEtcd } from '../../server/demo/demoEtcd';
 import type { DemoEtcd } from '../../server/demo/demoEtcd';
 import type * as m from '../../server/etcd/rpc/messages';
-import { rangeRequest } from '../../server/etcd/rpc/kvCodecs';
+import { rangeRequest } from '../../server/etcd/rpc/codecs';
 import { plainKeyValue } from '../support/plainKeyValue';
 import { etcdMissing, etcdVersions, startEtcd } from '../support/etcdServer';
 import type { EtcdVersion, RunningEtcd } from '../support/etcdServer';

@@ -6,7 +6,7 @@ import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { nextKey, utf8, utf8Lossy } from '../../server/common/bytes';
 import { connect } from '../../server/etcd/connect';
 import type { EtcdReader } from '../../server/etcd/interfaces';
-import { rangeRequest } from '../../server/etcd/rpc/kvCodecs';
+import { rangeRequest } from '../../server/etcd/rpc/codecs';
 import { encodeContinue } from '../../server/store/continueToken';
 import type { ListResult } from '../../server/store/interfaces';
 import { failureOf, listContract } from './listContract';

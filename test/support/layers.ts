@@ -39,7 +39,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'server/common',
     'server/etcd/interfaces',
     'server/etcd/errors',
-    'server/etcd/rpc/kvCodecs',
+    'server/etcd/rpc/codecs',
   ],
   'server/store': [
     'server/common',
@@ -308,6 +308,7 @@ export function faultsOf(path: string, source: string): string[] {
   const file = ts.createSourceFile(path, source, ts.ScriptTarget.Latest);
   const imports = specifiersOf(file).flatMap((specifier) => importFault(path, specifier) ?? []);
   const lines = source.trimEnd().split('\n').length;
-  const length = lines > maxLines ? [`${path}: ${lines} lines, more than ${maxLines}`] : [];
+  const isLong = lines > maxLines && !path.includes('/generated/');
+  const length = isLong ? [`${path}: ${lines} lines, more than ${maxLines}`] : [];
   return [...imports, ...stateFaults(file), ...length];
 }

@@ -2,10 +2,9 @@
 import { Client, credentials, Metadata } from '@grpc/grpc-js';
 import type { ClientDuplexStream, ClientReadableStream, ServiceError } from '@grpc/grpc-js';
 import type { Codec } from '../../server/etcd/rpc/codec';
-import * as kv from '../../server/etcd/rpc/kvCodecs';
+import * as rpc from '../../server/etcd/rpc/codecs';
 import type * as m from '../../server/etcd/rpc/messages';
 import { methods } from '../../server/etcd/rpc/methods';
-import * as service from '../../server/etcd/rpc/serviceCodecs';
 
 export interface StreamEnd<T> {
   readonly messages: readonly T[];
@@ -66,46 +65,42 @@ export class RawEtcd {
   }
 
   range(request: Partial<m.RangeRequest>): Promise<m.RangeResponse> {
-    return this.unary(methods.range, [kv.rangeRequest, request], kv.rangeResponse);
+    return this.unary(methods.range, [rpc.rangeRequest, request], rpc.rangeResponse);
   }
 
   put(request: Partial<m.PutRequest>): Promise<m.PutResponse> {
-    return this.unary(methods.put, [kv.putRequest, request], kv.putResponse);
+    return this.unary(methods.put, [rpc.putRequest, request], rpc.putResponse);
   }
 
   deleteRange(request: Partial<m.DeleteRangeRequest>): Promise<m.DeleteRangeResponse> {
     return this.unary(
       methods.deleteRange,
-      [kv.deleteRangeRequest, request],
-      kv.deleteRangeResponse,
+      [rpc.deleteRangeRequest, request],
+      rpc.deleteRangeResponse,
     );
   }
 
   txn(request: Partial<m.TxnRequest>): Promise<m.TxnResponse> {
-    return this.unary(methods.txn, [kv.txnRequest, request], kv.txnResponse);
+    return this.unary(methods.txn, [rpc.txnRequest, request], rpc.txnResponse);
   }
 
   compact(request: Partial<m.CompactionRequest>): Promise<m.CompactionResponse> {
-    return this.unary(methods.compact, [kv.compactionRequest, request], kv.compactionResponse);
+    return this.unary(methods.compact, [rpc.compactionRequest, request], rpc.compactionResponse);
   }
 
   status(): Promise<m.StatusResponse> {
-    return this.unary(methods.status, [service.statusRequest, {}], service.statusResponse);
+    return this.unary(methods.status, [rpc.statusRequest, {}], rpc.statusResponse);
   }
 
   memberList(): Promise<m.MemberListResponse> {
-    return this.unary(
-      methods.memberList,
-      [service.memberListRequest, {}],
-      service.memberListResponse,
-    );
+    return this.unary(methods.memberList, [rpc.memberListRequest, {}], rpc.memberListResponse);
   }
 
   authenticate(request: Partial<m.AuthenticateRequest>): Promise<m.AuthenticateResponse> {
     return this.unary(
       methods.authenticate,
-      [service.authenticateRequest, request],
-      service.authenticateResponse,
+      [rpc.authenticateRequest, request],
+      rpc.authenticateResponse,
     );
   }
 
@@ -113,8 +108,8 @@ export class RawEtcd {
   openRangeStream(request: Partial<m.RangeRequest>): ClientReadableStream<m.RangeStreamResponse> {
     return this.client.makeServerStreamRequest(
       methods.rangeStream,
-      writer(kv.rangeRequest),
-      reader(kv.rangeStreamResponse),
+      writer(rpc.rangeRequest),
+      reader(rpc.rangeStreamResponse),
       request,
     );
   }
@@ -142,8 +137,8 @@ export class RawEtcd {
     return new RawWatch(
       this.client.makeBidiStreamRequest(
         methods.watch,
-        writer(service.watchRequest),
-        reader(service.watchResponse),
+        writer(rpc.watchRequest),
+        reader(rpc.watchResponse),
       ),
     );
   }

@@ -2,7 +2,7 @@
 import { toHex, utf8Lossy } from '../../server/common/bytes';
 import { connect } from '../../server/etcd/connect';
 import type { EtcdReader } from '../../server/etcd/interfaces';
-import { rangeRequest } from '../../server/etcd/rpc/kvCodecs';
+import { rangeRequest } from '../../server/etcd/rpc/codecs';
 import { encodeContinue } from '../../server/store/continueToken';
 import type { ItemContext, ListHooks, ListItem, ListOptions } from '../../server/store/interfaces';
 import { ListFailedError } from '../../server/store/interfaces';

@@ -1,211 +1,70 @@
-/**
- * A lean protobuf codec for etcd's messages, driven by field tables. Unlike a reflective one it
- * hands out keys and values as views into the received buffer, without a copy, and int64 as bigint.
- */
-import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
+/** Encodes and decodes generated messages. Decoded keys and values are views of the input. */
+import {
+  create,
+  fromBinary,
+  ScalarType,
+  toBinary,
+  type DescField,
+  type DescMessage,
+  type MessageInitShape,
+  type MessageShape,
+} from '@bufbuild/protobuf';
+import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
+import type { Plain } from './messages';
 
-type Scalar = 'bytes' | 'string' | 'int64' | 'uint64' | 'bool' | 'enum';
-
-export interface FieldSpec {
-  readonly no: number;
-  readonly name: string;
-  /** A scalar, or the codec of an embedded message (a function, since types refer to each other). */
-  readonly type: FieldType;
-  readonly repeated?: true;
-}
-
-export type FieldType = Scalar | (() => Writable);
-
-export const field = (no: number, name: string, type: FieldType): FieldSpec => ({ no, name, type });
-
-export const many = (no: number, name: string, type: FieldType): FieldSpec => ({
-  ...field(no, name, type),
-  repeated: true,
-});
-
-interface Writable {
-  decode(bytes: Uint8Array): object;
-  write(message: object, writer: BinaryWriter): void;
-}
-
-/** Encodes and decodes one message type. Fields at their proto3 default are left out. */
 export interface Codec<T extends object> {
   readonly name: string;
   encode(message: Partial<T>): Uint8Array;
-  /** Throws when the bytes are no such message. Unknown fields are skipped. */
+  /** Throws if the bytes are damaged. Skips unknown fields. */
   decode(bytes: Uint8Array): T;
-  write(message: Partial<T>, writer: BinaryWriter): void;
 }
 
-type Slots = Record<string, unknown>;
-
-const empty = new Uint8Array(0);
-
-const wireTypes: Record<Scalar, WireType> = {
-  bytes: WireType.LengthDelimited,
-  string: WireType.LengthDelimited,
-  int64: WireType.Varint,
-  uint64: WireType.Varint,
-  bool: WireType.Varint,
-  enum: WireType.Varint,
-};
-
-function defaultOf(spec: FieldSpec): unknown {
-  if (spec.repeated) return [];
-  switch (spec.type) {
-    case 'bytes':
-      return empty;
-    case 'string':
-      return '';
-    case 'int64':
-    case 'uint64':
-      return 0n;
-    case 'bool':
-      return false;
-    case 'enum':
-      return 0;
-    default:
-      return undefined;
-  }
+export function codecOf<S extends DescMessage>(schema: S): Codec<Plain<MessageShape<S>>> {
+  return {
+    name: schema.name,
+    encode: (message) => {
+      // `create` would take a changed copy of a decoded message for complete.
+      const init = { ...message, $typeName: undefined } as MessageInitShape<S>;
+      return toBinary(schema, create(schema, init));
+    },
+    decode: ({ buffer, byteOffset, length }) => {
+      // Not a Buffer, whose `slice` would share memory.
+      const bytes = new Uint8Array(buffer, byteOffset, length);
+      checkFields(schema, new BinaryReader(bytes), length);
+      return fromBinary(schema, bytes, { readUnknownFields: false }) as Plain<MessageShape<S>>;
+    },
+  };
 }
 
-function isDefault(value: unknown): boolean {
-  return (
-    value === undefined ||
-    value === 0n ||
-    value === 0 ||
-    value === '' ||
-    value === false ||
-    (value instanceof Uint8Array && value.length === 0)
-  );
-}
-
-function writeScalar(type: Scalar, value: unknown, writer: BinaryWriter): void {
-  switch (type) {
-    case 'bytes':
-      writer.bytes(value as Uint8Array);
-      return;
-    case 'string':
-      writer.string(value as string);
-      return;
-    case 'int64':
-      writer.int64(value as bigint);
-      return;
-    case 'uint64':
-      writer.uint64(value as bigint);
-      return;
-    case 'bool':
-      writer.bool(value as boolean);
-      return;
-    case 'enum':
-      writer.int32(value as number);
-  }
-}
-
-function readScalar(type: Scalar, reader: BinaryReader): unknown {
-  switch (type) {
-    case 'bytes':
-      return reader.bytes();
-    case 'string':
-      return reader.string();
-    case 'int64':
-      return BigInt(reader.int64());
-    case 'uint64':
-      return BigInt(reader.uint64());
-    case 'bool':
-      return reader.bool();
-    case 'enum':
-      return reader.int32();
-  }
-}
-
-function writeValue(spec: FieldSpec, value: unknown, writer: BinaryWriter): void {
-  if (typeof spec.type === 'function') {
-    writer.tag(spec.no, WireType.LengthDelimited).fork();
-    spec.type().write(value as Slots, writer);
-    writer.join();
-  } else {
-    writer.tag(spec.no, wireTypes[spec.type]);
-    writeScalar(spec.type, value, writer);
-  }
-}
-
-function readValue(spec: FieldSpec, reader: BinaryReader): unknown {
-  if (typeof spec.type === 'function') return spec.type().decode(reader.bytes());
-  return readScalar(spec.type, reader);
-}
-
-/** Repeated scalars may arrive packed: many values in one length-delimited field. */
-function readRepeated(
-  spec: FieldSpec,
-  wire: WireType,
-  reader: BinaryReader,
-  into: unknown[],
-): void {
-  const scalar = typeof spec.type === 'function' ? undefined : spec.type;
-  const packed =
-    scalar !== undefined &&
-    wire === WireType.LengthDelimited &&
-    wireTypes[scalar] === WireType.Varint;
-  if (!packed) {
-    into.push(readValue(spec, reader));
-    return;
-  }
-  const inner = new BinaryReader(reader.bytes());
-  while (inner.pos < inner.len) into.push(readScalar(scalar, inner));
-}
-
-function checkWire(spec: FieldSpec, wire: WireType): void {
-  const wanted = typeof spec.type === 'function' ? WireType.LengthDelimited : wireTypes[spec.type];
-  if (wire !== wanted && !(spec.repeated && wire === WireType.LengthDelimited)) {
-    throw new Error(`field ${spec.name} has wire type ${wire}, expected ${wanted}`);
-  }
-}
-
-/** A Buffer as a plain array: a Buffer's `slice` shares memory, which callers must not have to know. */
-function plainBytes(bytes: Uint8Array): Uint8Array {
-  if (bytes.constructor === Uint8Array) return bytes;
-  return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-}
-
-export function messageCodec<T extends object>(
-  name: string,
-  fields: readonly FieldSpec[],
-): Codec<T> {
-  const byNumber = new Map(fields.map((spec) => [spec.no, spec]));
-  const write = (message: Partial<T>, writer: BinaryWriter): void => {
-    const slots = message as Slots;
-    for (const spec of fields) {
-      const value = slots[spec.name];
-      if (spec.repeated) {
-        for (const one of (value ?? []) as unknown[]) writeValue(spec, one, writer);
-      } else if (!isDefault(value)) {
-        writeValue(spec, value, writer);
-      }
+/**
+ * `fromBinary` ignores wire types and lets a field run past the end of its message, so it would
+ * return wrong data for a damaged reply.
+ */
+function checkFields(schema: DescMessage, reader: BinaryReader, end: number): void {
+  while (reader.pos < end) {
+    const [number, wire] = reader.tag();
+    const field = schema.fields.find((known) => known.number === number);
+    if (field === undefined) {
+      reader.skip(wire, number);
+      continue;
     }
-  };
-  const decode = (received: Uint8Array): T => {
-    const bytes = plainBytes(received);
-    const slots: Slots = {};
-    for (const spec of fields) slots[spec.name] = defaultOf(spec);
-    const reader = new BinaryReader(bytes);
-    while (reader.pos < reader.len) {
-      const [no, wire] = reader.tag();
-      const spec = byNumber.get(no);
-      if (spec === undefined) {
-        reader.skip(wire, no);
-        continue;
-      }
-      checkWire(spec, wire);
-      if (spec.repeated) readRepeated(spec, wire, reader, slots[spec.name] as unknown[]);
-      else slots[spec.name] = readValue(spec, reader);
-    }
-    return slots as T;
-  };
-  const encode = (message: Partial<T>): Uint8Array => {
-    const writer = new BinaryWriter();
-    write(message, writer);
-    return writer.finish();
-  };
-  return { name, encode, decode, write };
+    checkWireType(field, wire);
+    // A length, or the value of an integer field.
+    const varint = reader.uint32();
+    if (field.message !== undefined) checkFields(field.message, reader, reader.pos + varint);
+    else if (wire === WireType.LengthDelimited) reader.pos += varint;
+  }
+  if (reader.pos > end) throw new RangeError('premature EOF');
+}
+
+/** etcd's messages have no fixed-width fields. */
+function checkWireType(field: DescField, wire: WireType): void {
+  const { message, scalar, fieldKind, localName } = field;
+  const hasLength =
+    message !== undefined || scalar === ScalarType.BYTES || scalar === ScalarType.STRING;
+  const expected = hasLength ? WireType.LengthDelimited : WireType.Varint;
+  const isPacked = fieldKind === 'list' && wire === WireType.LengthDelimited;
+  if (wire !== expected && !isPacked) {
+    throw new Error(`field ${localName} has wire type ${wire}, expected ${expected}`);
+  }
 }

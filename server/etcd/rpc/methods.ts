@@ -1,15 +1,20 @@
 /** gRPC paths of etcd's methods that this project calls or, in the demo, serves. */
+import type { DescMethod } from '@bufbuild/protobuf';
+import { Auth, Cluster, KV, Maintenance, Watch } from './generated/rpc_pb';
+
+const pathOf = ({ parent, name }: DescMethod): string => `/${parent.typeName}/${name}`;
+
 export const methods = {
-  range: '/etcdserverpb.KV/Range',
-  rangeStream: '/etcdserverpb.KV/RangeStream',
-  put: '/etcdserverpb.KV/Put',
-  deleteRange: '/etcdserverpb.KV/DeleteRange',
-  txn: '/etcdserverpb.KV/Txn',
-  compact: '/etcdserverpb.KV/Compact',
-  watch: '/etcdserverpb.Watch/Watch',
-  status: '/etcdserverpb.Maintenance/Status',
-  memberList: '/etcdserverpb.Cluster/MemberList',
-  authenticate: '/etcdserverpb.Auth/Authenticate',
+  range: pathOf(KV.method.range),
+  rangeStream: pathOf(KV.method.rangeStream),
+  put: pathOf(KV.method.put),
+  deleteRange: pathOf(KV.method.deleteRange),
+  txn: pathOf(KV.method.txn),
+  compact: pathOf(KV.method.compact),
+  watch: pathOf(Watch.method.watch),
+  status: pathOf(Maintenance.method.status),
+  memberList: pathOf(Cluster.method.memberList),
+  authenticate: pathOf(Auth.method.authenticate),
 } as const;
 
 export type MethodName = keyof typeof methods;

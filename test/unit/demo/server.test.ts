@@ -3,7 +3,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { utf8 } from '../../../server/common/bytes';
 import { startDemoEtcd } from '../../../server/demo/demoEtcd';
 import type { DemoEtcd, DemoEtcdOptions } from '../../../server/demo/demoEtcd';
-import * as kv from '../../../server/etcd/rpc/kvCodecs';
+import * as kv from '../../../server/etcd/rpc/codecs';
 import { methods } from '../../../server/etcd/rpc/methods';
 import { RawEtcd } from '../../support/rawEtcd';
 import { waitFor } from '../../support/waitFor';
@@ -248,7 +248,7 @@ describe('the embedded etcd', () => {
     expect([state.version, state.leader === state.header?.memberId]).toEqual(['3.5.13', true]);
     expect(state.dbSize).toBe(BigInt(etcd.store.size));
     expect((await client.memberList()).members).toMatchObject([
-      { clientUrls: [`http://${etcd.endpoint}`] },
+      { clientURLs: [`http://${etcd.endpoint}`] },
     ]);
     await expect(client.authenticate({ name: 'root', password: 'x' })).rejects.toMatchObject({
       code: status.FAILED_PRECONDITION,

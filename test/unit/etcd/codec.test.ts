@@ -1,17 +1,28 @@
 import { describe, expect, it } from 'vitest';
 import {
+  memberListResponse,
   rangeRequest,
   rangeResponse,
-  requestOp,
+  rangeStreamResponse,
   txnRequest,
-} from '../../../server/etcd/rpc/kvCodecs';
-import { memberListResponse, watchCreateRequest } from '../../../server/etcd/rpc/serviceCodecs';
+  watchRequest,
+  watchResponse,
+} from '../../../server/etcd/rpc/codecs';
 import { toHex, utf8 } from '../../../server/common/bytes';
+import { codecOf } from '../../../server/etcd/rpc/codec';
+import {
+  RequestOpSchema,
+  WatchCreateRequestSchema,
+} from '../../../server/etcd/rpc/generated/rpc_pb';
+
+const requestOp = codecOf(RequestOpSchema);
+const watchCreateRequest = codecOf(WatchCreateRequestSchema);
 
 describe('etcd message codec', () => {
   it('writes the bytes that protobuf prescribes', () => {
     const bytes = rangeRequest.encode({ key: utf8('a'), rangeEnd: utf8('b'), limit: 300n });
     expect(toHex(bytes)).toBe('0a0161' + '120162' + '18ac02');
+    expect(toHex(watchRequest.encode({ progressRequest: {} }))).toBe('1a00');
   });
 
   it('keeps int64 exact beyond 2^53 and below zero', () => {
@@ -52,5 +63,28 @@ describe('etcd message codec', () => {
     expect(memberListResponse.decode(Uint8Array.of(0xf8, 0x07, 1)).members).toEqual([]);
     expect(() => memberListResponse.decode(Uint8Array.of(0x12, 5, 0))).toThrow();
     expect(() => memberListResponse.decode(Uint8Array.of(0x10, 5))).toThrow(/wire type/);
+  });
+
+  it.each([
+    ['a key that runs past its message', '5a06' + '1202' + '0a02' + '0801', /premature EOF/],
+    ['a message that runs past its event', '5a02' + '1202' + '1001', /premature EOF/],
+    ['a revision sent as bytes', '5a04' + '1202' + '1a00', /modRevision has wire type 2/],
+  ])('throws on %s', (_what, hex, error) => {
+    expect(() => watchResponse.decode(Buffer.from(hex, 'hex'))).toThrow(error);
+  });
+
+  it('encodes a changed copy of a decoded message', () => {
+    const copy = { ...watchRequest.decode(new Uint8Array()), cancelRequest: { watchId: 1n } };
+    expect(toHex(watchRequest.encode(copy))).toBe('12020801');
+  });
+
+  it('reads a chunk of a stream on the fast path, unless it has unknown fields', () => {
+    const first = (hex: string) =>
+      rangeStreamResponse.decode(Buffer.from(hex, 'hex')).rangeResponse?.kvs[0];
+    const chunk = '0a05' + '1203' + '2a0176';
+    expect(first(chunk)?.within).toBeDefined();
+    expect(first(chunk)?.value).toStrictEqual(utf8('v'));
+    expect(first(chunk + '1001')?.value).toStrictEqual(utf8('v'));
+    expect(() => first(chunk + '10')).toThrow(/premature EOF/);
   });
 });

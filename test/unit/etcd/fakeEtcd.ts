@@ -13,22 +13,20 @@ import {
 } from '@grpc/grpc-js';
 import type { Codec } from '../../../server/etcd/rpc/codec';
 import {
-  rangeRequest,
-  rangeResponse,
-  rangeStreamResponse,
-} from '../../../server/etcd/rpc/kvCodecs';
-import type * as m from '../../../server/etcd/rpc/messages';
-import { methods, type MethodName } from '../../../server/etcd/rpc/methods';
-import {
   authenticateRequest,
   authenticateResponse,
   memberListRequest,
   memberListResponse,
+  rangeRequest,
+  rangeResponse,
+  rangeStreamResponse,
   statusRequest,
   statusResponse,
   watchRequest,
   watchResponse,
-} from '../../../server/etcd/rpc/serviceCodecs';
+} from '../../../server/etcd/rpc/codecs';
+import type * as m from '../../../server/etcd/rpc/messages';
+import { methods, type MethodName } from '../../../server/etcd/rpc/methods';
 
 type Unary<Q, A> = (request: Q, token: string | undefined) => Partial<A> | Promise<Partial<A>>;
 export type StreamCall = ServerWritableStream<Buffer, Buffer>;

@@ -1,19 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { Random } from '../../../server/demo/seedRandom';
-import { field, many, messageCodec, type Codec } from '../../../server/etcd/rpc/codec';
-import { keyValue, rangeResponse, responseHeader } from '../../../server/etcd/rpc/kvCodecs';
+import { codecOf } from '../../../server/etcd/rpc/codec';
+import { rangeResponse } from '../../../server/etcd/rpc/codecs';
+import { RangeResponseSchema } from '../../../server/etcd/rpc/generated/rpc_pb';
 import type { RangeResponse } from '../../../server/etcd/rpc/messages';
 import { readRangeResponse } from '../../../server/etcd/rpc/rangeReader';
 import { plainKeyValue } from '../../support/plainKeyValue';
 import { bySize } from '../../support/testSize';
 
-/** The field tables, without the quick way. */
-const tables: Codec<RangeResponse> = messageCodec<RangeResponse>('RangeResponse', [
-  field(1, 'header', () => responseHeader),
-  many(2, 'kvs', () => keyValue),
-  field(3, 'more', 'bool'),
-  field(4, 'count', 'int64'),
-]);
+/** The generated decoder, without the fast path. */
+const generated = codecOf(RangeResponseSchema);
 
 const kv = (key: string, modRevision: bigint) => ({
   key: Uint8Array.from(Buffer.from(key)),
@@ -36,11 +32,16 @@ const reply: RangeResponse = {
   count: 100_000n,
 };
 
-/** The reply with its keys as plain members. */
-const plain = (reply: RangeResponse | undefined): RangeResponse | undefined =>
-  reply && { ...reply, kvs: reply.kvs.map(plainKeyValue) };
+/** The reply with its keys as plain members, and without type names. */
+const plain = (reply: RangeResponse | undefined): object | undefined =>
+  reply && {
+    ...reply,
+    $typeName: undefined,
+    header: reply.header && { ...reply.header, $typeName: undefined },
+    kvs: reply.kvs.map(plainKeyValue),
+  };
 
-function outcome(decode: () => RangeResponse): RangeResponse | string | undefined {
+function outcome(decode: () => RangeResponse): object | string | undefined {
   try {
     return plain(decode());
   } catch (error) {
@@ -50,13 +51,15 @@ function outcome(decode: () => RangeResponse): RangeResponse | string | undefine
 
 describe('the quick reader of replies', () => {
   it('reads what etcd writes, integers of 64 bits included', () => {
-    const bytes = tables.encode(reply);
+    const bytes = generated.encode(reply);
     expect(plain(readRangeResponse(bytes))).toEqual(reply);
-    expect(readRangeResponse(new Uint8Array(0))).toEqual(tables.decode(new Uint8Array(0)));
+    expect(readRangeResponse(new Uint8Array(0))).toEqual(
+      plain(generated.decode(new Uint8Array(0))),
+    );
   });
 
   it('gives views that are plain arrays, of a Buffer too', () => {
-    const [first] = readRangeResponse(Buffer.from(tables.encode(reply)))?.kvs ?? [];
+    const [first] = readRangeResponse(Buffer.from(generated.encode(reply)))?.kvs ?? [];
     expect(first?.key.constructor).toBe(Uint8Array);
     expect(first?.value.constructor).toBe(Uint8Array);
     expect(first?.value).toBe(first?.value);
@@ -64,28 +67,28 @@ describe('the quick reader of replies', () => {
 
   it('says where each value stands', () => {
     for (const { value, within, valueStart, valueEnd } of readRangeResponse(
-      Buffer.from(tables.encode(reply)),
+      Buffer.from(generated.encode(reply)),
     )?.kvs ?? []) {
       expect(Uint8Array.from(within ?? []).slice(valueStart, valueEnd)).toEqual(value);
     }
   });
 
-  it('leaves what is out of the ordinary to the tables', () => {
-    const unknown = Uint8Array.of(0x28, 1, ...tables.encode(reply));
+  it('leaves what is out of the ordinary to the generated decoder', () => {
+    const unknown = Uint8Array.of(0x28, 1, ...generated.encode(reply));
     expect(readRangeResponse(unknown)).toBeUndefined();
     expect(plain(rangeResponse.decode(unknown))).toEqual(reply);
   });
 
-  it('never differs from the tables, whatever byte is changed', () => {
+  it('never differs from the generated decoder, whatever byte is changed', () => {
     const random = new Random(11);
-    const whole = tables.encode(reply);
+    const whole = generated.encode(reply);
     let quick = 0;
     for (let i = 0; i < bySize(100, 1000); i++) {
       const bytes = Uint8Array.from(whole).subarray(0, whole.length - random.below(3));
       bytes[random.below(bytes.length)] = random.below(256);
       if (readRangeResponse(bytes) !== undefined) quick++;
       expect(outcome(() => rangeResponse.decode(bytes))).toEqual(
-        outcome(() => tables.decode(bytes)),
+        outcome(() => generated.decode(bytes)),
       );
     }
     expect(quick).toBeGreaterThan(bySize(10, 100));

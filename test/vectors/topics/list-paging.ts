@@ -1,5 +1,5 @@
 import { utf8Lossy } from '../../../server/common/bytes';
-import { rangeRequest } from '../../../server/etcd/rpc/kvCodecs';
+import { rangeRequest } from '../../../server/etcd/rpc/codecs';
 import { encodeContinue } from '../../../server/store/continueToken';
 import type { ListResult } from '../../../server/store/interfaces';
 import { embeddedName, subjectNames } from '../../support/storeSubjects';
