@@ -1,5 +1,6 @@
 /** Prints the notices of a list. */
-import { noticeText, type ListNotice, type NoticeAdvice } from '../lists/notices';
+import type { ListNotice } from '../lists/notices';
+import { noticeText, type NoticeAdvice } from '../notices/noticeText';
 import { note, warn, type Context } from './context';
 
 const ADVICE: NoticeAdvice = {

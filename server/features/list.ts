@@ -4,7 +4,8 @@ import type { Clock } from '../common/clock';
 import type { Log } from '../common/log';
 import { cellText } from '../kube/print/cellText';
 import { keyText } from '../kube/print/keyText';
-import { noticeText, type ListNotice, type NoticeAdvice } from '../lists/notices';
+import type { ListNotice } from '../lists/notices';
+import { noticeText, type NoticeAdvice } from '../notices/noticeText';
 import {
   listForTarget,
   prepareList,

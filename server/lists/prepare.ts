@@ -94,9 +94,7 @@ export async function findTarget(
     onDefinition: (read) => {
       definitions.set(qualifiedName({ group: read.group, resource: read.plural }), read);
     },
-    notice: (text) => {
-      notice({ kind: 'lookup', text });
-    },
+    notice,
   });
   if (!target.namespaced && namespace !== '') notice({ kind: 'notNamespaced', name: target.name });
   return target;

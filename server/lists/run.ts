@@ -90,8 +90,8 @@ function hooksOf(
     ...(request.skipUnreadable && request.name === undefined ? { unreadable: 'skip' } : {}),
     onRequest: events.request,
     onItems: (items) => {
-      for (const note of encrypted.of(items)) events.notice({ kind: 'encrypted', ...note });
-      for (const text of misplaced.of(items)) events.notice({ kind: 'misplaced', text });
+      for (const note of encrypted.of(items)) events.notice(note);
+      for (const note of misplaced.of(items)) events.notice(note);
       return events.rows(items);
     },
     onFallback: (reason) => {

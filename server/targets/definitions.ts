@@ -97,11 +97,6 @@ export async function readDefinitions(
   return { definitions, left };
 }
 
-/** Says that definitions are read and why, such as `to find "wd"`. */
-export function readingNotice(count: number, why: string): string {
-  return `reading ${count} ${count === 1 ? 'definition' : 'definitions'} of custom resources ${why}`;
-}
-
 function pagesOf(names: readonly string[], all: readonly string[]): string[][] {
   const wanted = new Set(names);
   const pages: string[][] = [[]];

@@ -8,11 +8,15 @@ import type { ListTarget, StoredValue } from './target';
 const MOST_NOTES = 5;
 
 export interface EncryptedNote {
-  /** One sentence. Holds untrusted text. */
-  readonly text: string;
-  /** No EncryptionConfiguration is given. */
-  readonly needsConfig: boolean;
+  readonly kind: 'encrypted';
+  readonly resource: string;
+  readonly error: EncryptedObject['error'];
 }
+
+export type MisplacedNote =
+  /** `name` includes the namespace, if there is one. */
+  | { readonly kind: 'misplaced'; readonly key: Uint8Array; readonly name: string }
+  | { readonly kind: 'moreMisplaced' };
 
 export class EncryptedNotes {
   private readonly seen = new Set<string>();
@@ -25,17 +29,12 @@ export class EncryptedNotes {
     const notes: EncryptedNote[] = [];
     for (const { object } of items) {
       if (!(object.object instanceof EncryptedObject)) continue;
-      const { sentence, reason } = object.object.error;
-      if (this.seen.has(sentence) || this.seen.size >= MOST_NOTES) continue;
-      this.seen.add(sentence);
-      notes.push({ text: `${this.title} are ${sentence}.`, needsConfig: reason === 'noConfig' });
+      const { error } = object.object;
+      if (this.seen.has(error.sentence) || this.seen.size >= MOST_NOTES) continue;
+      this.seen.add(error.sentence);
+      notes.push({ kind: 'encrypted', resource: this.resource, error });
     }
     return notes;
-  }
-
-  private get title(): string {
-    const { resource } = this;
-    return resource.includes('.') ? resource : resource.charAt(0).toUpperCase() + resource.slice(1);
   }
 }
 
@@ -44,21 +43,19 @@ export class MisplacedNotes {
 
   constructor(private readonly target: Pick<ListTarget, 'kind' | 'namespaced'>) {}
 
-  /** One sentence for each of the first such objects, and one more if there are others. Holds untrusted text. */
-  of(items: readonly ListItem<StoredValue>[]): string[] {
+  /** One note for each of the first such objects, and one more if there are others. */
+  of(items: readonly ListItem<StoredValue>[]): MisplacedNote[] {
     const { kind, namespaced } = this.target;
     if (kind !== 'objects' || this.count > MOST_NOTES) return [];
-    const notes: string[] = [];
+    const notes: MisplacedNote[] = [];
     for (const { key, object } of items) {
       if (object.object === undefined) continue;
       const { name, namespace } = object.object.metadata;
       const path = namespaced ? `${namespace}/${name}` : name;
-      const text = utf8Lossy(key);
-      if (text.endsWith(`/${path}`)) continue;
+      if (utf8Lossy(key).endsWith(`/${path}`)) continue;
       this.count++;
-      if (this.count > MOST_NOTES)
-        return [...notes, 'More objects have a name that differs from their key.'];
-      notes.push(`The object at ${text} is named ${JSON.stringify(path)}.`);
+      if (this.count > MOST_NOTES) return [...notes, { kind: 'moreMisplaced' }];
+      notes.push({ kind: 'misplaced', key, name: path });
     }
     return notes;
   }

@@ -8,14 +8,9 @@ import { findResource, type FoundResource } from '../kube/resources/resources';
 import { nearestText, suggestResources } from '../kube/resources/suggest';
 import { shownVersion, kubectlVersion, servedVersions } from './customDefinition';
 import type { CustomDefinition } from './customDefinition';
-import {
-  definitionNames,
-  readDefinition,
-  readDefinitions,
-  readingNotice,
-  type StorageRead,
-} from './definitions';
+import { definitionNames, readDefinition, readDefinitions, type StorageRead } from './definitions';
 import { TargetError } from './errors';
+import type { LookupNotice } from './lookupNotice';
 import {
   hasVersion,
   isInGroup,
@@ -26,14 +21,14 @@ import {
   parseResourceWord,
   type DefinitionMatch,
 } from './matchDefinitions';
-import { checkShortName, lowerPriorityNotices } from './shortNames';
+import { checkShortName } from './shortNames';
 import { findEmptyRoot, findDiscoveredResource, isServed } from './storedKeys';
 import { builtInTarget, customTarget, discoveredTarget, type ListTarget } from './target';
 
 /** Options for looking up a resource. Lookups reject with `TargetError` or `EtcdError`. */
 export interface Lookup extends StorageRead {
   /** Called with a note on each extra read. */
-  readonly notice: (text: string) => void;
+  readonly notice: (notice: LookupNotice) => void;
   /** Receives each definition that was read. */
   readonly onDefinition?: (definition: CustomDefinition) => void;
   /** Definitions that were read before. */
@@ -102,9 +97,7 @@ async function resolveCustom(
   if (builtIn !== undefined) return builtInTarget(builtIn, root);
   const kind = await findDiscoveredResource(lookup, word, names);
   if (kind !== undefined) {
-    notice(
-      `${cell(qualifiedName(kind))} has no definition here: only its metadata can be selected`,
-    );
+    notice({ kind: 'noDefinition', name: qualifiedName(kind) });
     return discoveredTarget(kind, root);
   }
   const emptyRoot = names.length === 0 ? await findEmptyRoot(lookup) : undefined;
@@ -119,7 +112,7 @@ function foundCustom(
   { root, notice, onDefinition }: Lookup,
 ): ListTarget {
   onDefinition?.(match.definition);
-  for (const text of matchNotices(word, match, builtIn)) notice(text);
+  for (const each of matchNotices(word, match, builtIn)) notice(each);
   return customTarget(match.definition, match.version, root);
 }
 
@@ -128,7 +121,7 @@ async function findByFullName(word: string, lookup: Lookup): Promise<DefinitionM
   const found = findResource(word);
   if (found?.resource.custom !== true) return undefined;
   const name = qualifiedName(found.resource);
-  lookup.notice(`reading the definition of ${cell(name)}`);
+  lookup.notice({ kind: 'readingDefinition', name });
   const definition = await readDefinition(lookup, name);
   if (definition === undefined) return undefined;
   return matchOf(definition, found.version, []);
@@ -190,7 +183,7 @@ async function findAmongAll(
   if (match !== undefined && !match.byShortName) return match;
   const rest = inGroup.filter((name) => !beginsAlike(word, name));
   if (rest.length > 0) {
-    lookup.notice(readingNotice(rest.length, `to find "${cell(word)}"`));
+    lookup.notice({ kind: 'searching', word, definitions: rest.length });
   }
   const more = await read(rest);
   const all = [...first.definitions, ...more.definitions];
@@ -198,13 +191,13 @@ async function findAmongAll(
   const found = matchDefinitions(word, all);
   const left = first.left + more.left;
   const unreadable = inGroup.length - left - all.length;
-  const advice = `use the full name, such as ${cell(inGroup[0] ?? '')}`;
+  const searched = { total: inGroup.length, example: inGroup[0] ?? '' };
   if (left > 0) {
-    const count = `${inGroup.length - left} of ${inGroup.length}`;
-    lookup.notice(`the search ended at ${MOST_MIB} MiB, after ${count} definitions: ${advice}`);
+    const count = inGroup.length - left;
+    lookup.notice({ kind: 'searchEnded', limitMiB: MOST_MIB, count, ...searched });
   }
   if (found === undefined && unreadable > 0) {
-    lookup.notice(`${unreadable} of ${inGroup.length} definitions cannot be read: ${advice}`);
+    lookup.notice({ kind: 'unreadableDefinitions', count: unreadable, ...searched });
   }
   return found;
 }
@@ -236,20 +229,16 @@ function matchNotices(
   word: string,
   { definition, version, others, byShortName }: DefinitionMatch,
   builtIn: FoundResource | undefined,
-): string[] {
-  const name = cell(definitionName(definition));
-  const taken = cell(word);
-  const notices: string[] = [];
+): LookupNotice[] {
+  const name = definitionName(definition);
+  const notices: LookupNotice[] = [];
   if (builtIn !== undefined) {
-    const other = qualifiedName(builtIn.resource);
-    notices.push(`"${taken}" is ${name}, since this cluster does not serve ${other}`);
-  } else if (!word.includes('.')) notices.push(`"${taken}" is ${name}`);
-  notices.push(...lowerPriorityNotices(word, others, byShortName));
+    notices.push({ kind: 'resolved', word, name, unserved: qualifiedName(builtIn.resource) });
+  } else if (!word.includes('.')) notices.push({ kind: 'resolved', word, name });
+  for (const other of others) notices.push({ kind: 'alsoMatches', word, name: other, byShortName });
   const [shown, wanted] = [shownVersion(definition, version), kubectlVersion(definition, version)];
   if (shown !== undefined && wanted !== undefined && shown !== wanted) {
-    notices.push(
-      `showing ${name} in the stored version ${cell(shown.name)}: a webhook converts it to ${cell(wanted.name)} for kubectl`,
-    );
+    notices.push({ kind: 'storedVersion', name, shown: shown.name, wanted: wanted.name });
   }
   return notices;
 }
@@ -265,8 +254,9 @@ async function resolveUnreadable(
   const isLocked = cause instanceof TransformError && cause.lacksKey;
   const [name] = isLocked ? namesOfPlural(word, await definitionNames(lookup)).names : [];
   const kind = name === undefined ? undefined : await findDiscoveredResource(lookup, name, []);
-  if (kind === undefined) throw new TargetError('unreadableDefinition', message, error);
-  lookup.notice(`${message}. Only metadata can be selected`);
+  const unreadable = new TargetError('unreadableDefinition', message, error);
+  if (kind === undefined) throw unreadable;
+  lookup.notice({ kind: 'encryptedDefinition', error: unreadable });
   return discoveredTarget(kind, lookup.root);
 }
 

@@ -6,10 +6,9 @@
 import { compareUtf8 } from '../common/goText';
 import { qualifiedName } from '../common/groupResource';
 import { isEtcdError } from '../etcd/errors';
-import { cellText as cell } from '../kube/print/cellText';
 import { BUILT_IN, type Resource } from '../kube/resources/resources';
 import type { CustomDefinition } from './customDefinition';
-import { definitionNames, readDefinitions, readingNotice } from './definitions';
+import { definitionNames, readDefinitions } from './definitions';
 import { matchDefinitions, definitionName, type DefinitionMatch } from './matchDefinitions';
 import type { Lookup } from './resolveResource';
 
@@ -35,8 +34,10 @@ export async function checkShortName(
     ...definitions.filter((each) => hasName(each, name)),
   ].map((other) => ('plural' in other ? definitionName(other) : qualifiedName(other)));
   if (others.length === 0) return undefined;
-  lookup.notice(`"${cell(word)}" is ${qualifiedName(resource)}`);
-  for (const text of lowerPriorityNotices(word, others, true)) lookup.notice(text);
+  lookup.notice({ kind: 'resolved', word, name: qualifiedName(resource) });
+  for (const other of others) {
+    lookup.notice({ kind: 'alsoMatches', word, name: other, byShortName: true });
+  }
   return undefined;
 }
 
@@ -50,8 +51,7 @@ async function allDefinitions(name: string, lookup: Lookup): Promise<CustomDefin
     const stored = await definitionNames(lookup);
     const unread = stored.filter((each) => !known.has(each));
     if (unread.length > 0) {
-      const why = `to check the short name "${cell(name)}"`;
-      lookup.notice(readingNotice(unread.length, why));
+      lookup.notice({ kind: 'checkingShortName', word: name, definitions: unread.length });
     }
     const { definitions } = await readDefinitions(lookup, unread, stored, MOST_BYTES);
     for (const definition of definitions) lookup.onDefinition?.(definition);
@@ -61,14 +61,4 @@ async function allDefinitions(name: string, lookup: Lookup): Promise<CustomDefin
     if (!isEtcdError(error) || error.code === 'cancelled') throw error;
     return [];
   }
-}
-
-/** In kubectl's words. */
-export function lowerPriorityNotices(
-  word: string,
-  others: readonly string[],
-  byShortName: boolean,
-): string[] {
-  const what = byShortName ? `short name "${cell(word)}"` : `"${cell(word)}"`;
-  return others.map((other) => `${what} could also match lower priority resource ${cell(other)}`);
 }

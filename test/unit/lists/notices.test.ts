@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseLabelSelector } from '../../../server/kube/selectors';
-import { noticeText, readingNotices } from '../../../server/lists/notices';
+import { readingNotices } from '../../../server/lists/notices';
+import { noticeText } from '../../../server/notices/noticeText';
 import type { ListOptions, StreamMode } from '../../../server/store/interfaces';
 
 interface Asked {

@@ -1,6 +1,7 @@
 /** An etcd of a few keys, to look resources up in. */
 import { compareBytes, utf8 } from '../../../server/common/bytes';
 import type { EtcdReader, RangeRequest } from '../../../server/etcd/interfaces';
+import { lookupText } from '../../../server/notices/lookupText';
 import type { Lookup } from '../../../server/targets/resolveResource';
 
 /** Answers ranges from a map, and keeps what was asked. */
@@ -39,7 +40,7 @@ export function lookup(
     etcd: { range },
     root,
     signal: new AbortController().signal,
-    notice: (text) => notices.push(text),
+    notice: (notice) => notices.push(lookupText(notice)),
     notices,
   };
 }

@@ -1,0 +1,59 @@
+/** The wording of a list's notices, shared by the command line and the editor. */
+import { utf8Lossy } from '../common/bytes';
+import { keyText } from '../kube/print/keyText';
+import type { ListNotice } from '../lists/notices';
+import type { EncryptedNote } from '../targets/itemNotes';
+import { lookupText } from './lookupText';
+
+/** What to do, in the words of the front end. */
+export interface NoticeAdvice {
+  /** A sentence: how to read encrypted objects. */
+  readonly addConfig: string;
+  /** How to list without a limit, such as `leave out the limit`. */
+  readonly dropLimit: string;
+}
+
+/** Holds untrusted text. */
+export function noticeText(notice: ListNotice, advice: NoticeAdvice): string {
+  switch (notice.kind) {
+    case 'notNamespaced':
+      return `${notice.name} are not namespaced: the namespace has no effect`;
+    case 'forWatchCache':
+      return `with resourceVersion=${notice.resourceVersion} an API server answers from its watch cache, not from etcd: this is what etcd would have to read`;
+    case 'notStreamed':
+      if (notice.because === 'oneKey') return 'one key is read without a stream';
+      return `a list with both a limit and a selector is never streamed, so pages are read: ${advice.dropLimit} to stream it`;
+    case 'fallback':
+      return notice.reason;
+    case 'inexactToken':
+      return `the continue token cannot carry the key ${keyText(notice.key)}, which is not UTF-8 or not a clean path: the next page ${EFFECTS[notice.effect]}`;
+    case 'prefixIsKey':
+      return 'this prefix is itself a key, and has no keys below it';
+    case 'encrypted':
+      return encryptedText(notice, advice);
+    case 'misplaced':
+      return `The object at ${utf8Lossy(notice.key)} is named ${JSON.stringify(notice.name)}.`;
+    case 'moreMisplaced':
+      return 'More objects have a name that differs from their key.';
+    case 'nonObjects':
+      return nonObjectsText(notice.values, notice.encoded);
+    default:
+      return lookupText(notice);
+  }
+}
+
+const EFFECTS = { skipsKeys: 'may skip keys', repeatsKeys: 'repeats keys' } as const;
+
+function nonObjectsText(values: number, encoded: number): string {
+  const count = (number: number): string => number.toLocaleString('en-US');
+  const some = encoded > 0 ? `, ${count(encoded)} of them encrypted or CBOR` : '';
+  return `no selector selects ${count(values)} of the values read, because they are not objects that can be decoded${some}`;
+}
+
+function encryptedText({ resource, error }: EncryptedNote, advice: NoticeAdvice): string {
+  const title = resource.includes('.')
+    ? resource
+    : resource.charAt(0).toUpperCase() + resource.slice(1);
+  const text = `${title} are ${error.sentence}.`;
+  return error.reason === 'noConfig' ? `${text} ${advice.addConfig}` : text;
+}
