@@ -41,7 +41,7 @@ export function showRequest(method: string, message: Uint8Array, base = 0n): str
   const request: RangeRequest = rangeRequest.decode(message);
   const { key, rangeEnd, limit, revision, ...rest } = request;
   const flags = Object.entries(rest).filter(
-    ([name, value]) => name !== '$typeName' && value !== 0n && value !== 0 && value !== false,
+    ([name, value]) => name !== '$typeName' && Boolean(value),
   );
   const at = revision > 0n ? relativeRevision(String(revision), base) : `(${String(revision)})`;
   const extra = flags.map(([name, value]) => ` ${name}=${String(value)}`).join('');

@@ -5,6 +5,13 @@ import { startDemoEtcd } from '../../server/demo/demoEtcd';
 import type { DemoEtcd } from '../../server/demo/demoEtcd';
 import type * as m from '../../server/etcd/rpc/messages';
 import { rangeRequest } from '../../server/etcd/rpc/codecs';
+import {
+  Compare_CompareResult as CompareResult,
+  Compare_CompareTarget as CompareTarget,
+  RangeRequest_SortOrder as SortOrder,
+  RangeRequest_SortTarget as SortTarget,
+  WatchCreateRequest_FilterType as FilterType,
+} from '../../server/etcd/rpc/generated/rpc_pb';
 import { plainKeyValue } from '../support/plainKeyValue';
 import { etcdMissing, etcdVersions, startEtcd } from '../support/etcdServer';
 import type { EtcdVersion, RunningEtcd } from '../support/etcdServer';
@@ -56,8 +63,23 @@ const range = fc.record({
   rangeEnd,
   limit: fc.oneof(small, fc.constantFrom(0n, 100n, -1n, 2n ** 63n - 1n)),
   revision,
-  sortOrder: fc.constantFrom(0, 0, 0, 1, 2),
-  sortTarget: fc.constantFrom(0, 0, 0, 0, 1, 2, 3, 4),
+  sortOrder: fc.constantFrom(
+    SortOrder.NONE,
+    SortOrder.NONE,
+    SortOrder.NONE,
+    SortOrder.ASCEND,
+    SortOrder.DESCEND,
+  ),
+  sortTarget: fc.constantFrom(
+    SortTarget.KEY,
+    SortTarget.KEY,
+    SortTarget.KEY,
+    SortTarget.KEY,
+    SortTarget.VERSION,
+    SortTarget.CREATE,
+    SortTarget.MOD,
+    SortTarget.VALUE,
+  ),
   serializable: fc.boolean(),
   keysOnly: fc.boolean(),
   countOnly: fc.oneof({ weight: 5, arbitrary: fc.constant(false) }, fc.boolean()),
@@ -84,8 +106,18 @@ const put = fc.record({
 const deleteRange = fc.record({ key: maybeKey, rangeEnd, prevKv: fc.boolean() });
 
 const compare = fc.record({
-  result: fc.constantFrom(0, 1, 2, 3),
-  target: fc.constantFrom(0, 1, 2, 3),
+  result: fc.constantFrom(
+    CompareResult.EQUAL,
+    CompareResult.GREATER,
+    CompareResult.LESS,
+    CompareResult.NOT_EQUAL,
+  ),
+  target: fc.constantFrom(
+    CompareTarget.VERSION,
+    CompareTarget.CREATE,
+    CompareTarget.MOD,
+    CompareTarget.VALUE,
+  ),
   key: maybeKey,
   rangeEnd: fc.oneof({ weight: 3, arbitrary: fc.constant(utf8('')) }, rangeEnd),
   number: small,
@@ -297,13 +329,13 @@ async function watched(client: RawEtcd, start: bigint, version: EtcdVersion): Pr
   await client.deleteRange({ key: utf8('w/a') });
   watch.create({ ...prefix, startRevision: start + 1n, prevKv: true });
   await take(2);
-  watch.create({ ...prefix, startRevision: start + 2n, filters: [0], watchId: 9n });
+  watch.create({ ...prefix, startRevision: start + 2n, filters: [FilterType.NOPUT], watchId: 9n });
   await take(2);
-  watch.create({ ...prefix, filters: [1], watchId: 9n });
+  watch.create({ ...prefix, filters: [FilterType.NODELETE], watchId: 9n });
   watch.create({ key: utf8('w/b'), rangeEnd: utf8('w/a') });
   if (version !== '3.4') watch.create({ ...prefix, startRevision: -1n });
   await take(version === '3.4' ? 2 : 3);
-  watch.create({ key: utf8('w/c'), filters: [1], fragment: true });
+  watch.create({ key: utf8('w/c'), filters: [FilterType.NODELETE], fragment: true });
   await take(1);
   const puts = ['w/b', 'w/c', 'x'].map((name) => ({
     ...noOp,

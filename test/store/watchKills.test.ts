@@ -5,6 +5,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { prefixEnd, utf8, utf8Lossy } from '../../server/common/bytes';
 import { connect } from '../../server/etcd/connect';
+import { Event_EventType as EventType } from '../../server/etcd/rpc/generated/kv_pb';
 import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
 import { FoldedState } from '../support/foldedState';
 import { RawEtcd } from '../support/rawEtcd';
@@ -68,7 +69,9 @@ async function history(endpoint: string, after: bigint, until: bigint): Promise<
       if (kv === undefined) throw new Error('an event without a key');
       revision = kv.modRevision;
       const put = kv.createRevision === revision ? 'created' : 'modified';
-      changes.push(`${type === 0 ? put : 'deleted'} ${utf8Lossy(kv.key)} ${String(revision)}`);
+      changes.push(
+        `${type === EventType.PUT ? put : 'deleted'} ${utf8Lossy(kv.key)} ${String(revision)}`,
+      );
     }
   }
   watch.cancel();

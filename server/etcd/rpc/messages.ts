@@ -42,7 +42,6 @@ export type WatchCreateRequest = Plain<rpc.WatchCreateRequest>;
 export type WatchResponse = Plain<rpc.WatchResponse>;
 export type MemberListRequest = Plain<rpc.MemberListRequest>;
 export type MemberListResponse = Plain<rpc.MemberListResponse>;
-export type StatusRequest = Plain<rpc.StatusRequest>;
 export type StatusResponse = Plain<rpc.StatusResponse>;
 export type AuthenticateRequest = Plain<rpc.AuthenticateRequest>;
 export type AuthenticateResponse = Plain<rpc.AuthenticateResponse>;

@@ -5,6 +5,7 @@ import { startDemoEtcd } from '../../../server/demo/demoEtcd';
 import type { DemoEtcd, DemoEtcdOptions } from '../../../server/demo/demoEtcd';
 import * as kv from '../../../server/etcd/rpc/codecs';
 import { methods } from '../../../server/etcd/rpc/methods';
+import { RangeRequest_SortOrder as SortOrder } from '../../../server/etcd/rpc/generated/rpc_pb';
 import { RawEtcd } from '../../support/rawEtcd';
 import { waitFor } from '../../support/waitFor';
 import { loadFiles, vectorsDir } from '../../vectors/harness';
@@ -163,7 +164,7 @@ describe('RangeStream of the embedded etcd', () => {
 
   it('refuses custom orders and revision filters', async () => {
     const { client } = await start();
-    const orders = await client.rangeStream({ ...all, sortOrder: 2 });
+    const orders = await client.rangeStream({ ...all, sortOrder: SortOrder.DESCEND });
     expect(orders.error).toMatchObject({
       code: status.UNIMPLEMENTED,
       details: 'RangeStream does not support custom sort orders',

@@ -4,6 +4,8 @@ import { startDemoEtcd } from '../../../server/demo/demoEtcd';
 import type { DemoEtcd } from '../../../server/demo/demoEtcd';
 import type { WatchResponse } from '../../../server/etcd/rpc/messages';
 import { methods } from '../../../server/etcd/rpc/methods';
+import { Event_EventType as EventType } from '../../../server/etcd/rpc/generated/kv_pb';
+import { WatchCreateRequest_FilterType as FilterType } from '../../../server/etcd/rpc/generated/rpc_pb';
 import { RawEtcd } from '../../support/rawEtcd';
 import type { RawWatch } from '../../support/rawEtcd';
 import { waitFor } from '../../support/waitFor';
@@ -30,7 +32,7 @@ const put = (name: string, value = ''): bigint => etcd.store.put(utf8(name), utf
 function brief(response: WatchResponse): string[] {
   return response.events.map(
     ({ type, kv, prevKv }) =>
-      `${type === 1 ? 'del' : 'put'} ${Buffer.from(kv!.key).toString()}@${kv!.modRevision}` +
+      `${type === EventType.DELETE ? 'del' : 'put'} ${Buffer.from(kv!.key).toString()}@${kv!.modRevision}` +
       (prevKv ? ` was ${Buffer.from(prevKv.value).toString()}` : ''),
   );
 }
@@ -62,8 +64,8 @@ describe('watches of the embedded etcd', () => {
   });
 
   it('share one stream, each with its own filters and id', async () => {
-    watch.create({ ...prefix, filters: [0] });
-    watch.create({ ...prefix, filters: [1], watchId: 7n });
+    watch.create({ ...prefix, filters: [FilterType.NOPUT] });
+    watch.create({ ...prefix, filters: [FilterType.NODELETE], watchId: 7n });
     watch.create({ key: utf8('w/a') });
     const ids = [await watch.next(), await watch.next(), await watch.next()].map((r) => r.watchId);
     expect(ids).toEqual([0n, 7n, 1n]);

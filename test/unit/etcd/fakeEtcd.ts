@@ -34,7 +34,7 @@ export type WatchCall = ServerDuplexStream<Partial<m.WatchRequest>, Partial<m.Wa
 
 export interface Handlers {
   range?: Unary<m.RangeRequest, m.RangeResponse>;
-  status?: Unary<m.StatusRequest, m.StatusResponse>;
+  status?: Unary<object, m.StatusResponse>;
   memberList?: Unary<m.MemberListRequest, m.MemberListResponse>;
   authenticate?: Unary<m.AuthenticateRequest, m.AuthenticateResponse>;
   rangeStream?: (call: StreamCall, request: m.RangeRequest, token: string | undefined) => void;

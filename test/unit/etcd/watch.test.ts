@@ -5,6 +5,7 @@ import { utf8 } from '../../../server/common/bytes';
 import { connect, type ConnectionConfig } from '../../../server/etcd/connect';
 import type { EtcdReader, WatchBatch } from '../../../server/etcd/interfaces';
 import type * as m from '../../../server/etcd/rpc/messages';
+import { Event_EventType as EventType } from '../../../server/etcd/rpc/generated/kv_pb';
 import { waitFor } from '../../support/waitFor';
 import {
   etcdRefusals,
@@ -39,7 +40,7 @@ const at = (revision: bigint): m.ResponseHeader => ({
   raftTerm: 0n,
 });
 const put = (key: string): m.Event => ({
-  type: 0,
+  type: EventType.PUT,
   kv: {
     key: utf8(key),
     value: utf8('v'),
@@ -88,7 +89,7 @@ describe('watch', () => {
         created = create;
         call.write({
           header: at(10n),
-          events: [put('/a/x'), { ...put('/a/y'), type: 1, prevKv: put('/a/y').kv }],
+          events: [put('/a/x'), { ...put('/a/y'), type: EventType.DELETE, prevKv: put('/a/y').kv }],
         });
       }),
     );
