@@ -33,8 +33,12 @@ const mocking = unitTestsWith('vi.mock(');
 /** Real processes may miss a moment on a busy machine. The run names each test that needed a second try. */
 const retry = 1;
 
+const build = 'test/support/build.mjs';
+const sharedEtcd = 'test/support/sharedEtcd.ts';
+
 /** Tests that run the programs in `dist/` as processes. */
-const programs: Options = { retry, globalSetup: 'test/support/build.mjs' };
+const programs: Options = { retry, globalSetup: build };
+const programsWithEtcd: Options = { retry, globalSetup: [build, sharedEtcd] };
 
 export default defineConfig({
   test: {
@@ -57,15 +61,15 @@ export default defineConfig({
       project('smoke', ['test/smoke/**/*.test.ts'], 60, programs),
       project('compat', ['test/compat/**/*.test.ts'], 60, programs),
       project('install', ['test/install/**/*.test.ts'], 300),
-      project('store', ['test/store/**/*.test.ts'], 180, { retry }),
-      project('fault', ['test/fault/**/*.test.ts'], 160, programs),
-      project('cli', ['test/cli/**/*.test.ts'], 160, programs),
-      project('lsp', ['test/lsp/**/*.test.ts'], 160, programs),
+      project('store', ['test/store/**/*.test.ts'], 180, { retry, globalSetup: sharedEtcd }),
+      project('fault', ['test/fault/**/*.test.ts'], 160, programsWithEtcd),
+      project('cli', ['test/cli/**/*.test.ts'], 160, programsWithEtcd),
+      project('lsp', ['test/lsp/**/*.test.ts'], 160, programsWithEtcd),
       project('cluster', ['test/cluster/**/*.test.ts'], 160, {
         globalSetup: 'test/cluster/setup.ts',
       }),
       project('referee', ['test/referee/**/*.test.ts'], 160, {
-        globalSetup: 'test/oracle/setup.mjs',
+        globalSetup: ['test/oracle/setup.mjs', sharedEtcd],
       }),
     ],
   },

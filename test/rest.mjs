@@ -53,6 +53,15 @@ function endedCpu() {
 }
 let knownCpu = 0;
 
+/** Starts the etcds that the stages share; resolves with a function that stops them. */
+async function startEtcds() {
+  // Not a static import: the packages may have been installed only just now.
+  const { runnerImport } = await import('vite');
+  const { module } = await runnerImport(join(root, 'test/support/sharedEtcd.ts'), { root });
+  return module.setup();
+}
+let stopEtcds;
+
 /** Runs one stage to its end; resolves with its seconds, on the clock and of CPU, and whether it passed. */
 async function run({ name, command = process.execPath, args }) {
   console.log(`${name}: started`);
@@ -86,6 +95,7 @@ async function runAll(chosen) {
     const next = [...waiting].find(isReady);
     if (next && running.size < availableParallelism()) {
       waiting.delete(next);
+      if (next.needs.includes('programs')) stopEtcds ??= await startEtcds();
       const end = run(next).then((result) => {
         results.set(next.name, result);
         running.delete(end);
@@ -118,7 +128,7 @@ rmSync(join(root, 'build', 'etcd-logs'), { recursive: true, force: true });
 for (const folder of [logs, reports]) mkdirSync(folder, { recursive: true });
 for (const { report } of chosen) if (report) rmSync(report, { force: true });
 
-const results = await runAll(chosen);
+const results = await runAll(chosen).finally(() => stopEtcds?.());
 const figure = (seconds) => seconds.toFixed(0).padStart(5);
 for (const [name, { seconds, cpu, passed }] of results)
   console.log(

@@ -111,6 +111,7 @@ describe.each(realOnes)('etcd %s', (version, options, expected) => {
   it.skipIf(etcdMissing(version))(
     'is only read by every command',
     async () => {
+      // Own etcd: its revision must not move.
       const etcd = await startEtcd(version, options);
       const proxy = await startRecordingProxy(etcd.endpoint);
       const source = new RawEtcd(seeded.endpoint);

@@ -2,9 +2,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { certificatesMissing, makeCertificates, type Certificates } from '../support/certificates';
 import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
+import { sharedEtcd, type SharedEtcd } from '../support/sharedEtcd';
 import { runCommand } from './inProcess';
 import { expectCalm, receiptOf, type CliResult } from './process';
 
@@ -21,19 +22,27 @@ const names = ['get', 'pods', '-o', 'name', '--receipt=json'];
 
 describe.each(['3.4', '3.6', '3.7'] as const)('etcd %s', (version) => {
   describe.skipIf(etcdMissing(version))('running', () => {
-    let etcd: RunningEtcd;
+    let etcd: SharedEtcd;
 
     beforeAll(async () => {
-      etcd = await startEtcd(version);
+      etcd = sharedEtcd(version);
       for (const name of ['a', 'b', 'c']) {
-        await etcd.writer.put(`/registry/pods/web/${name}`, pod(name));
+        await etcd.writer.put(`${etcd.root}/pods/web/${name}`, pod(name));
       }
     });
 
-    afterAll(() => etcd.stop());
+    afterAll(() => {
+      etcd.close();
+    });
 
     it('lists the same rows by stream or by pages', async () => {
-      const { code, stdout, stderr } = await run([...names, '--endpoints', etcd.endpoint]);
+      const { code, stdout, stderr } = await run([
+        ...names,
+        '--endpoints',
+        etcd.endpoint,
+        '--root',
+        etcd.root,
+      ]);
       expect([code, stdout]).toEqual([0, 'pod/a\npod/b\npod/c\n']);
       const { requests } = receiptOf(stderr);
       const streamed = requests.at(-1)?.['operation'] === 'listStream';
@@ -42,7 +51,13 @@ describe.each(['3.4', '3.6', '3.7'] as const)('etcd %s', (version) => {
 
     it('is compared in as many ways as it can be read', async () => {
       const words = ['compare', 'pods', '--limit=2', '--to-the-end', '--yes', '-o', 'json'];
-      const { code, stdout } = await run([...words, '--endpoints', etcd.endpoint]);
+      const { code, stdout } = await run([
+        ...words,
+        '--endpoints',
+        etcd.endpoint,
+        '--root',
+        etcd.root,
+      ]);
       expect(code).toBe(0);
       const { agreed, ways } = JSON.parse(stdout) as { agreed: number; ways: object[] };
       expect(agreed).toBe(version === '3.7' ? 3 : 2);
@@ -53,7 +68,7 @@ describe.each(['3.4', '3.6', '3.7'] as const)('etcd %s', (version) => {
     });
 
     it('is probed rightly', async () => {
-      const { code, stdout } = await run(['probe', '--endpoints', etcd.url]);
+      const { code, stdout } = await run(['probe', '--endpoints', etcd.url, '--root', etcd.root]);
       expect(code).toBe(0);
       expect(stdout).toContain(` ${version}.`);
       const answer = version === '3.7' ? 'RangeStream: supported' : 'RangeStream: not supported';
@@ -61,13 +76,16 @@ describe.each(['3.4', '3.6', '3.7'] as const)('etcd %s', (version) => {
     });
 
     it('says whether it still has the revision of a continue token', async () => {
-      const revision = await etcd.writer.put('/registry/pods/web/c', pod('c'));
+      // Own etcd: the test compacts it.
+      const own = await startEtcd(version);
+      onTestFinished(() => own.stop());
+      const revision = await own.writer.put('/registry/pods/web/c', pod('c'));
       const made = ['token', 'encode', `--rv=${revision}`, '--start=web/a'];
       const token = (await run(made)).stdout.trim();
       const check = (...args: string[]) => run(['token', 'check', token, ...args]);
-      const endpoints = ['--endpoints', etcd.endpoint];
+      const endpoints = ['--endpoints', own.endpoint];
       expect(await check(...endpoints)).toEqual({ code: 0, stdout: 'ok\n', stderr: '' });
-      await etcd.writer.compact(await etcd.writer.put('/registry/pods/web/c', pod('c')));
+      await own.writer.compact(await own.writer.put('/registry/pods/web/c', pod('c')));
       for (const args of [endpoints, [...endpoints, '--prefix=/registry/pods/']]) {
         const { code, stdout, stderr } = await check(...args);
         expect([code, stdout]).toEqual([3, '']);

@@ -176,6 +176,7 @@ describe('while etcd compacts in the middle of the fill', () => {
 const has34 = requireOrSkip('etcd 3.4', etcdBinary('3.4'), 'it is looked for in the system');
 describe.skipIf(has34)('on etcd 3.4', () => {
   it('says that consistent lists go to etcd, which serves them', async () => {
+    // Own etcd: after a write elsewhere, a cache on 3.4 would not reach the revision of the token.
     const old = await startEtcd('3.4');
     try {
       for (let i = 0; i < 5; i++) {

@@ -2,8 +2,9 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { startFaultProxy } from '../support/faultProxy';
 import type { FaultProxy } from '../support/faultProxy';
-import { etcdMissing, startEtcd } from '../support/etcdServer';
-import type { RunningEtcd } from '../support/etcdServer';
+import { etcdMissing } from '../support/etcdServer';
+import { sharedEtcd } from '../support/sharedEtcd';
+import type { SharedEtcd } from '../support/sharedEtcd';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { ListPanel } from './support/panel';
 import { connectByPalette, dialog, statusMenu, statusTooltip } from './support/parts';
@@ -11,8 +12,8 @@ import { pods } from './support/pods';
 import { until } from './support/waiting';
 
 interface Servers {
-  readonly old: RunningEtcd;
-  readonly new: RunningEtcd;
+  readonly old: SharedEtcd;
+  readonly new: SharedEtcd;
   readonly proxy: FaultProxy;
 }
 
@@ -20,8 +21,8 @@ interface Servers {
 const podCount = 600;
 
 async function start(): Promise<Servers> {
-  const [old, newest] = await Promise.all([startEtcd('3.4'), startEtcd('3.7')]);
-  for (const { writer } of [old, newest]) await writer.bulkLoad(pods(podCount));
+  const [old, newest] = [sharedEtcd('3.4'), sharedEtcd('3.7')];
+  for (const { writer, root } of [old, newest]) await writer.bulkLoad(pods(podCount, root));
   return { old, new: newest, proxy: await startFaultProxy(newest.endpoint) };
 }
 
@@ -34,15 +35,15 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
   const prepare = async () => {
     servers = await start();
     const connections = [
-      { name: 'new', endpoints: [servers.proxy.endpoint] },
-      { name: 'old', endpoints: [servers.old.endpoint] },
+      { name: 'new', endpoints: [servers.proxy.endpoint], root: servers.new.root },
+      { name: 'old', endpoints: [servers.old.endpoint], root: servers.old.root },
     ];
     return { settings: { 'etcdList.connections': connections } };
   };
   afterAll(async () => {
     await servers?.proxy.close();
-    await servers?.old.stop();
-    await servers?.new.stop();
+    servers?.old.close();
+    servers?.new.close();
   });
 
   const options = { name: 'the status bar item', newWindow: false, prepare } as const;
@@ -91,7 +92,7 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
       const lines = await statusTooltip(code, /^etcd new ·/, /RangeStream is supported/);
       await code.screenshot('tooltip');
       expect(lines).toEqual([
-        'new, root /registry',
+        `new, root ${running().new.root}`,
         expect.stringMatching(new RegExp(String.raw`^${proxy.endpoint}: etcd 3\.7\.\d+$`)),
         'RangeStream is supported.',
         expect.stringMatching(/^Last checked: \d\d:\d\d\.$/),
@@ -112,7 +113,7 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
       const lines = await statusTooltip(code, /RangeStream \?/, /is unknown/);
       await code.screenshot('unknown');
       expect(lines).toEqual([
-        'new, root /registry',
+        `new, root ${running().new.root}`,
         expect.stringMatching(
           new RegExp(
             `^${proxy.endpoint}: etcd at ${proxy.endpoint} cannot be reached \\(.*\\): check the address and the member's health\\.$`,

@@ -25,7 +25,7 @@ export default defineConfig({
     dir: import.meta.dirname,
     include: ['**/*.test.ts'],
     exclude: [...configDefaults.exclude, ...(withPictures ? [] : ['**/pictures.test.ts'])],
-    globalSetup: 'test/e2e/support/globalSetup.ts',
+    globalSetup: ['test/support/sharedEtcd.ts', 'test/e2e/support/globalSetup.ts'],
     sequence: { sequencer: ByWindow },
     isolate: false,
     maxWorkers: 1,

@@ -2,8 +2,9 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { startFaultProxy } from '../support/faultProxy';
 import type { FaultProxy } from '../support/faultProxy';
-import { etcdMissing, startEtcd } from '../support/etcdServer';
-import type { RunningEtcd } from '../support/etcdServer';
+import { etcdMissing } from '../support/etcdServer';
+import { sharedEtcd } from '../support/sharedEtcd';
+import type { SharedEtcd } from '../support/sharedEtcd';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { ListPanel } from './support/panel';
 import { clearNotifications, pageSays, statusTooltip } from './support/parts';
@@ -13,20 +14,22 @@ import { token, wellFormed } from './support/tokens';
 const podToken = token({ rv: 42, start: 'web/pod-1\u0000' });
 
 describe.skipIf(etcdMissing('3.7'))('with a real etcd that nothing may reach', () => {
-  let etcd: RunningEtcd | undefined;
+  let etcd: SharedEtcd | undefined;
   /** Counts the connections: `door` is named by the user's settings, `trap` by the folder's. */
   let door: FaultProxy | undefined;
   let trap: FaultProxy | undefined;
   const accepted = () => ({ door: door?.accepted, trap: trap?.accepted });
 
   const prepare = async () => {
-    etcd = await startEtcd('3.7');
-    await etcd.writer.bulkLoad(pods(250));
+    etcd = sharedEtcd('3.7');
+    const { root } = etcd;
+    await etcd.writer.bulkLoad(pods(250, root));
     door = await startFaultProxy(etcd.endpoint);
     trap = await startFaultProxy(etcd.endpoint);
     const connection = (name: string, { endpoint }: FaultProxy) => ({
       name,
       endpoints: [endpoint],
+      root,
     });
     const real = connection('real', door);
     const folderSettings = { 'etcdList.connections': [real, connection('trap', trap)] };
@@ -42,7 +45,7 @@ describe.skipIf(etcdMissing('3.7'))('with a real etcd that nothing may reach', (
   afterAll(async () => {
     await door?.close();
     await trap?.close();
-    await etcd?.stop();
+    etcd?.close();
   });
 
   const suite = { name: 'an untrusted folder', trusted: false, prepare };

@@ -10,6 +10,7 @@ const pod = (name: string): string =>
 
 describe.each(etcdVersions)('a learner of etcd %s', (version) => {
   it.skipIf(etcdMissing(version))('is passed over, and read alone serializably', async () => {
+    // Own etcd: the test adds a member.
     const leader = await startEtcd(version);
     onTestFinished(() => leader.stop());
     for (const name of ['a', 'b', 'c']) {
@@ -44,6 +45,7 @@ describe.each(etcdVersions)('a learner of etcd %s', (version) => {
 });
 
 it.skipIf(etcdMissing('3.6'))('probe shows the alarms of a member', async () => {
+  // Own etcd: the alarm stops all writes.
   const etcd = await startEtcd('3.6');
   onTestFinished(() => etcd.stop());
   await askGateway(etcd.url, 'maintenance/alarm', { action: 'ACTIVATE', alarm: 'NOSPACE' });

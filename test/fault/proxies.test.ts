@@ -11,6 +11,7 @@ import type { FaultProxy } from '../support/faultProxy';
 import { decodeRange } from '../support/rangeRequest';
 import { startRecordingProxy } from '../support/recordingProxy';
 import type { RecordingProxy } from '../support/recordingProxy';
+import { sharedEtcd } from '../support/sharedEtcd';
 import { waitFor } from '../support/waitFor';
 
 const raw = (message: Buffer): Buffer => message;
@@ -18,18 +19,22 @@ const rangePath = '/etcdserverpb.KV/Range';
 const watchPath = '/etcdserverpb.Watch/Watch';
 
 describe.skipIf(etcdMissing('3.7'))('recording proxy', () => {
-  async function setUp(): Promise<{ etcd: RunningEtcd; proxy: RecordingProxy; client: Client }> {
+  async function ownEtcd(): Promise<RunningEtcd> {
     const etcd = await startEtcd('3.7');
-    const proxy = await startRecordingProxy(etcd.endpoint);
+    onTestFinished(() => etcd.stop());
+    return etcd;
+  }
+
+  async function setUp(endpoint: string): Promise<{ proxy: RecordingProxy; client: Client }> {
+    const proxy = await startRecordingProxy(endpoint);
     const client = new Client(proxy.endpoint, credentials.createInsecure(), {
       'grpc.max_receive_message_length': -1,
     });
     onTestFinished(async () => {
       client.close();
       await proxy.close();
-      await etcd.stop();
     });
-    return { etcd, proxy, client };
+    return { proxy, client };
   }
 
   function unary(client: Client, path: string, request: Buffer): Promise<Buffer> {
@@ -42,7 +47,9 @@ describe.skipIf(etcdMissing('3.7'))('recording proxy', () => {
   }
 
   it('records methods and request messages, in order', async () => {
-    const { etcd, proxy } = await setUp();
+    // Own etcd: the test checks exact revisions.
+    const etcd = await ownEtcd();
+    const { proxy } = await setUp(etcd.endpoint);
     const writer = new EtcdWriter({ endpoint: `http://${proxy.endpoint}` });
     onTestFinished(() => {
       writer.close();
@@ -62,11 +69,18 @@ describe.skipIf(etcdMissing('3.7'))('recording proxy', () => {
   });
 
   it('passes replies of many megabytes and the status of a refusal on', async () => {
-    const { etcd, proxy, client } = await setUp();
+    const etcd = sharedEtcd('3.7');
+    onTestFinished(() => {
+      etcd.close();
+    });
+    const { proxy, client } = await setUp(etcd.endpoint);
     const value = 'v'.repeat(100_000);
-    await etcd.writer.bulkLoad(Array.from({ length: 100 }, (_, i) => [`/a/${i}`, value] as const));
-    // key "/a/", range end "/a0"
-    const reply = await unary(client, rangePath, Buffer.from('0a032f612f12032f6130', 'hex'));
+    await etcd.writer.bulkLoad(
+      Array.from({ length: 100 }, (_, i) => [`${etcd.root}/${i}`, value] as const),
+    );
+    const field = (tag: number, text: string) => Buffer.of(tag, text.length, ...Buffer.from(text));
+    const [key, rangeEnd] = [field(0x0a, `${etcd.root}/`), field(0x12, `${etcd.root}0`)];
+    const reply = await unary(client, rangePath, Buffer.concat([key, rangeEnd]));
     expect(reply.length).toBeGreaterThan(10_000_000);
     expect(proxy.calls[0]?.replyLengths).toEqual([reply.length]);
 
@@ -75,9 +89,9 @@ describe.skipIf(etcdMissing('3.7'))('recording proxy', () => {
         code: status.UNIMPLEMENTED,
       },
     );
-    // Revision 99 is in the future: the refusal's text comes in the trailers.
+    // Revision 2^35 is in the future: the refusal's text comes in the trailers.
     await expect(
-      unary(client, rangePath, Buffer.from('0a012f20e707', 'hex')),
+      unary(client, rangePath, Buffer.from('0a012f20808080808001', 'hex')),
     ).rejects.toMatchObject({
       code: status.OUT_OF_RANGE,
       details: 'etcdserver: mvcc: required revision is a future revision',
@@ -86,7 +100,9 @@ describe.skipIf(etcdMissing('3.7'))('recording proxy', () => {
   });
 
   it('carries a cancellation to the server and says so', async () => {
-    const { etcd, proxy, client } = await setUp();
+    // Own etcd: the test reads its metrics.
+    const etcd = await ownEtcd();
+    const { proxy, client } = await setUp(etcd.endpoint);
     const call = client.makeBidiStreamRequest(watchPath, raw, raw);
     call.on('error', () => undefined);
     call.write(Buffer.from('0a050a032f612f', 'hex'));
@@ -108,7 +124,9 @@ describe.skipIf(etcdMissing('3.7'))('recording proxy', () => {
   });
 
   it('tells the client when the server is gone', async () => {
-    const { etcd, client } = await setUp();
+    // Own etcd: the test kills it.
+    const etcd = await ownEtcd();
+    const { client } = await setUp(etcd.endpoint);
     const call = client.makeBidiStreamRequest(watchPath, raw, raw);
     const failed = new Promise((resolve) => call.once('error', resolve));
     call.write(Buffer.from('0a050a032f612f', 'hex'));

@@ -21,6 +21,7 @@ import {
 } from '../support/etcdServer';
 import { startFaultProxy } from '../support/faultProxy';
 import { startRecordingProxy, type RecordingProxy } from '../support/recordingProxy';
+import { sharedEtcd } from '../support/sharedEtcd';
 import { waitFor } from '../support/waitFor';
 
 const prefix = utf8('/registry/pods/');
@@ -68,6 +69,7 @@ for (const version of etcdVersions) {
     let proxy: RecordingProxy;
     let reader: EtcdReader;
     beforeAll(async () => {
+      // Own etcd: the tests compact it and check exact revisions, and the last one checks the calls of all.
       etcd = await startEtcd(version);
       await etcd.writer.bulkLoad(pods());
       proxy = await startRecordingProxy(etcd.endpoint);
@@ -356,6 +358,7 @@ describe.skipIf(etcdMissing('3.6') || certificatesMissing())('etcd over TLS', ()
 
 describe.skipIf(etcdMissing('3.6'))('an etcd that goes away', () => {
   it('is unavailable while it is gone and read again once it is back', async () => {
+    // Own etcd: the test kills it.
     const etcd = await startEtcd('3.6');
     await etcd.writer.put('/registry/pods/a', '1');
     await withReader({ endpoints: [etcd.endpoint] }, async (reader) => {
@@ -370,6 +373,7 @@ describe.skipIf(etcdMissing('3.6'))('an etcd that goes away', () => {
   });
 
   it('is left at its deadline while it hangs', async () => {
+    // Own etcd: the test pauses it.
     const etcd = await startEtcd('3.6');
     await withReader({ endpoints: [etcd.endpoint] }, async (reader) => {
       await reader.range(all);
@@ -385,8 +389,10 @@ describe.skipIf(etcdMissing('3.6'))('an etcd that goes away', () => {
 
 describe.skipIf(etcdMissing('3.7'))("etcd's own gRPC proxy", () => {
   it('is read through, and named as what lacks RangeStream', async () => {
-    const etcd = await startEtcd('3.7');
-    await etcd.writer.put('/registry/pods/a', '1');
+    const etcd = sharedEtcd('3.7');
+    const key = utf8(`${etcd.root}/pods/`);
+    const range = { key, rangeEnd: prefixEnd(key) };
+    await etcd.writer.put(`${etcd.root}/pods/a`, '1');
     const port = await freePort();
     const args = ['grpc-proxy', 'start', `--endpoints=${etcd.endpoint}`];
     const child = spawn(etcdBinary('3.7')!, [...args, `--listen-addr=127.0.0.1:${port}`], {
@@ -394,16 +400,16 @@ describe.skipIf(etcdMissing('3.7'))("etcd's own gRPC proxy", () => {
     });
     try {
       await withReader({ endpoints: [`127.0.0.1:${port}`] }, async (reader) => {
-        const reply = await waitFor(() => reader.range(all), { what: 'the proxy' });
+        const reply = await waitFor(() => reader.range(range), { what: 'the proxy' });
         expect(reply.kvs).toHaveLength(1);
-        const answer = await probeRangeStream(reader, prefix);
+        const answer = await probeRangeStream(reader, key);
         expect(answer).toMatchObject({ answer: 'notSupported', proxy: true });
       });
     } finally {
       const gone = once(child, 'exit');
       child.kill('SIGKILL');
       await gone;
-      await etcd.stop();
+      etcd.close();
     }
   });
 });

@@ -332,6 +332,7 @@ describe('the demo', () => {
 
 describe.skipIf(etcdMissing('3.7'))('etcd 3.7', () => {
   it('has it, and a server that goes away is said so', async () => {
+    // Own etcd: the test kills it.
     const etcd = await startEtcd('3.7');
     const client = await start({ deadlineSeconds: 3 });
     const status = connected(await connectTo(client, etcd.endpoint));

@@ -6,7 +6,8 @@ import { describe, expect, it } from 'vitest';
 import { startDemoEtcd } from '../../server/demo/demoEtcd';
 import type { ConnectionStatus } from '../../server/protocol/model';
 import type { ConnectionSetting } from '../../server/protocol/settings';
-import { etcdMissing, etcdVersions, startEtcd } from '../support/etcdServer';
+import { etcdMissing, etcdVersions } from '../support/etcdServer';
+import { sharedEtcd } from '../support/sharedEtcd';
 import { waitFor } from '../support/waitFor';
 import { deadEndpoint, noHost, startFakeEtcd } from '../unit/etcd/fakeEtcd';
 import {
@@ -176,10 +177,14 @@ describe('an etcd that lacks what is needed', () => {
 
 describe.each(etcdVersions.map((version) => ({ version })))('etcd $version', ({ version }) => {
   it.skipIf(etcdMissing(version))('says what it is, and what becomes of a stream', async () => {
-    const etcd = await startEtcd(version);
-    server.after(() => etcd.stop());
+    const etcd = sharedEtcd(version);
+    server.after(() => {
+      etcd.close();
+    });
     const client = await server.start();
-    const status = connected(await connectTo(client, etcd.endpoint));
+    const status = connected(
+      await connect(client, { endpoints: [etcd.endpoint], root: etcd.root }),
+    );
     const streams = version === '3.7';
     expect(status).toMatchObject({
       endpoints: [etcd.endpoint],

@@ -7,6 +7,7 @@ import type { ListEvent } from '../../server/protocol/model';
 import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
 import { startFaultProxy } from '../support/faultProxy';
 import { startRecordingProxy, type RecordedCall } from '../support/recordingProxy';
+import { sharedEtcd, type SharedEtcd } from '../support/sharedEtcd';
 import { waitFor } from '../support/waitFor';
 import { connectTo, hasGaps, list, rowsOf, useServer, type Client } from './client';
 
@@ -15,23 +16,24 @@ const server = useServer();
 const pod = (name: string, extra: object = {}) =>
   JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { namespace: 'a', name, ...extra } });
 
-/** An etcd of its own for the test, with pods of about 1 KiB each. */
+const connectBelow = (client: Client, endpoint: string, root: string) =>
+  client.request('etcdList/connect', { connection: { name: 'test', endpoints: [endpoint], root } });
+
 async function withPods(count: number): Promise<RunningEtcd> {
-  const etcd = await startWithPods(count);
+  // Own etcd: the callers kill, pause or compact it.
+  const etcd = await startEtcd('3.7');
   server.after(() => etcd.stop());
+  await etcd.writer.bulkLoad(podEntries('/registry', count));
   return etcd;
 }
 
-async function startWithPods(count: number): Promise<RunningEtcd> {
-  const etcd = await startEtcd('3.7');
+/** Pods of about 1 KiB each. */
+function podEntries(root: string, count: number): [string, string][] {
   const annotations = { filler: 'x'.repeat(900) };
-  await etcd.writer.bulkLoad(
-    Array.from({ length: count }, (_, i) => {
-      const name = `p-${String(i).padStart(6, '0')}`;
-      return [`/registry/pods/a/${name}`, pod(name, { annotations })] as const;
-    }),
-  );
-  return etcd;
+  return Array.from({ length: count }, (_, i) => {
+    const name = `p-${String(i).padStart(6, '0')}`;
+    return [`${root}/pods/a/${name}`, pod(name, { annotations })];
+  });
 }
 
 const rowCounts = (events: readonly ListEvent[]) =>
@@ -42,11 +44,14 @@ const CANCEL = 8;
 describe.skipIf(etcdMissing('3.7'))('a list', () => {
   const pods = 1500;
   /** The tests only read it. */
-  let etcd: RunningEtcd;
+  let etcd: SharedEtcd;
   beforeAll(async () => {
-    etcd = await startWithPods(pods);
+    etcd = sharedEtcd('3.7');
+    await etcd.writer.bulkLoad(podEntries(etcd.root, pods));
   });
-  afterAll(() => etcd.stop());
+  afterAll(() => {
+    etcd.close();
+  });
 
   it.each([
     ['a stream', { readMode: 'stream' }, 'RangeStream'],
@@ -59,7 +64,7 @@ describe.skipIf(etcdMissing('3.7'))('a list', () => {
     const proxy = await startRecordingProxy(slow.endpoint);
     server.after(() => proxy.close());
     const client = await server.start();
-    await connectTo(client, proxy.endpoint);
+    await connectBelow(client, proxy.endpoint, etcd.root);
     proxy.clear();
     slow.slow(100_000);
     const source = new CancellationTokenSource();
@@ -93,7 +98,7 @@ describe.skipIf(etcdMissing('3.7'))('a list', () => {
     const proxy = await startRecordingProxy(silent.endpoint);
     server.after(() => proxy.close());
     const client = await server.start();
-    await connectTo(client, proxy.endpoint);
+    await connectBelow(client, proxy.endpoint, etcd.root);
     proxy.clear();
     silent.stall('toClient');
     const source = new CancellationTokenSource();
@@ -107,7 +112,7 @@ describe.skipIf(etcdMissing('3.7'))('a list', () => {
 
   it('keeps its numbers and batches apart from another, and may be stopped alone', async () => {
     const client = await server.start();
-    await connectTo(client, etcd.endpoint);
+    await connectBelow(client, etcd.endpoint, etcd.root);
     const source = new CancellationTokenSource();
     const [one, two, three] = await Promise.all([
       list(client, { limit: '7' }, { listId: 'one', follow: true }, source.token),
@@ -133,7 +138,7 @@ describe.skipIf(etcdMissing('3.7'))('a list', () => {
     const proxy = await startRecordingProxy(etcd.endpoint);
     server.after(() => proxy.close());
     const client = await server.start({ byteBudgetMiB: 1 });
-    await connectTo(client, proxy.endpoint);
+    await connectBelow(client, proxy.endpoint, etcd.root);
     proxy.clear();
     const done = await list(client, { readMode: 'pages' });
     expect(done.failure).toMatchObject({ code: 'overBudget' });
@@ -152,7 +157,7 @@ describe.skipIf(etcdMissing('3.7'))('a list', () => {
       /raise the setting etcdList.byteBudgetMiB|1 MiB are allowed/,
     );
     await client.notify('etcdList/settings', { byteBudgetMiB: 64 });
-    await connectTo(client, proxy.endpoint);
+    await connectBelow(client, proxy.endpoint, etcd.root);
     const allowed = await list(client, { readMode: 'pages' });
     expect(allowed.failure).toBeUndefined();
     expect(allowed.total.returned).toBe(pods);
@@ -232,11 +237,13 @@ describe.skipIf(etcdMissing('3.7'))('a list on an etcd that fails', () => {
 });
 
 describe.skipIf(etcdMissing('3.7'))('stored values', () => {
-  let etcd: RunningEtcd;
-  beforeAll(async () => {
-    etcd = await startEtcd('3.7');
+  let etcd: SharedEtcd;
+  beforeAll(() => {
+    etcd = sharedEtcd('3.7');
   });
-  afterAll(() => etcd.stop());
+  afterAll(() => {
+    etcd.close();
+  });
 
   const hostile = {
     __proto__: 'polluted',
@@ -245,9 +252,9 @@ describe.skipIf(etcdMissing('3.7'))('stored values', () => {
   };
   /** All that is stored. */
   const entries = async (client: Client, values: [string, string | Uint8Array][]) => {
-    await etcd.writer.deletePrefix('/');
+    await etcd.writer.deletePrefix(`${etcd.root}/`);
     await etcd.writer.bulkLoad(values, { putsPerTxn: 1 });
-    await connectTo(client, etcd.endpoint);
+    await connectBelow(client, etcd.endpoint, etcd.root);
   };
 
   it('with markup, control characters and odd label names come as they are', async () => {
@@ -258,7 +265,7 @@ describe.skipIf(etcdMissing('3.7'))('stored values', () => {
     )
       .map(([key, value]) => `${JSON.stringify(key)}:${JSON.stringify(value)}`)
       .join(',')},"__proto__":"polluted"}}}`;
-    await entries(client, [['/registry/pods/a/odd', json]]);
+    await entries(client, [[`${etcd.root}/pods/a/odd`, json]]);
     for (const asked of [{}, { labelSelector: 'constructor' }, { labelSelector: 'toString!=x' }]) {
       client.events.splice(0);
       const done = await list(client, asked);
@@ -277,7 +284,7 @@ describe.skipIf(etcdMissing('3.7'))('stored values', () => {
     client.events.splice(0);
     expect((await list(client, { labelSelector: 'hasOwnProperty' })).total.returned).toBe(0);
     const opened = await client.request('etcdList/openObject', {
-      key: rowsOf(client)[0]?.key ?? Buffer.from('/registry/pods/a/odd').toString('hex'),
+      key: rowsOf(client)[0]?.key ?? Buffer.from(`${etcd.root}/pods/a/odd`).toString('hex'),
       revision: '',
       resource: 'pods',
       reveal: false,
@@ -296,22 +303,24 @@ describe.skipIf(etcdMissing('3.7'))('stored values', () => {
   ])('that are %s end the list with their key, or are left out', async (_, value) => {
     const client = await server.start();
     await entries(client, [
-      ['/registry/pods/a/1', pod('1')],
-      ['/registry/pods/a/2', value],
-      ['/registry/pods/a/3', pod('3')],
+      [`${etcd.root}/pods/a/1`, pod('1')],
+      [`${etcd.root}/pods/a/2`, value],
+      [`${etcd.root}/pods/a/3`, pod('3')],
     ]);
     const done = await list(client);
-    expect(done.failure).toMatchObject({ code: 'unreadable', key: '/registry/pods/a/2' });
+    expect(done.failure).toMatchObject({ code: 'unreadable', key: `${etcd.root}/pods/a/2` });
     expect(done.failure?.sentence).toMatch(
-      /^\/registry\/pods\/a\/2 cannot be read: .+\. Skip unreadable objects to list the others\.$/,
+      new RegExp(
+        String.raw`^${etcd.root}/pods/a/2 cannot be read: .+\. Skip unreadable objects to list the others\.$`,
+      ),
     );
     client.events.splice(0);
     const skipping = await list(client, { skipUnreadable: true });
     expect(skipping.failure).toBeUndefined();
     expect(rowsOf(client).map(({ name }) => name)).toEqual(['1', '3']);
-    expect(skipping.unreadable.map(({ key }) => key)).toEqual(['/registry/pods/a/2']);
+    expect(skipping.unreadable.map(({ key }) => key)).toEqual([`${etcd.root}/pods/a/2`]);
     const opened = await client.request('etcdList/openObject', {
-      key: Buffer.from('/registry/pods/a/2').toString('hex'),
+      key: Buffer.from(`${etcd.root}/pods/a/2`).toString('hex'),
       revision: '',
       resource: 'pods',
       reveal: false,
@@ -321,7 +330,7 @@ describe.skipIf(etcdMissing('3.7'))('stored values', () => {
 
   it('that are encrypted are listed by their keys, and named where they are needed', async () => {
     const client = await server.start();
-    await entries(client, [['/registry/pods/a/1', 'k8s:enc:aescbc:v1:key1:\u0001\u0002']]);
+    await entries(client, [[`${etcd.root}/pods/a/1`, 'k8s:enc:aescbc:v1:key1:\u0001\u0002']]);
     const listed = await list(client);
     expect([listed.failure, rowsOf(client)]).toMatchObject([
       undefined,
@@ -332,7 +341,7 @@ describe.skipIf(etcdMissing('3.7'))('stored values', () => {
     expect(notices).toEqual([`Pods are encrypted by aescbc (key1). ${advice} to read them.`]);
     const selected = await list(client, { labelSelector: 'app=web' });
     expect(selected.failure?.sentence).toContain(
-      `/registry/pods/a/1 cannot be read: encrypted by aescbc (key1). ${advice} to read it.`,
+      `${etcd.root}/pods/a/1 cannot be read: encrypted by aescbc (key1). ${advice} to read it.`,
     );
   });
 
@@ -350,8 +359,14 @@ describe.skipIf(etcdMissing('3.7'))('stored values', () => {
     const encryptionConfig = join(folder, 'encryption.yaml');
     writeFileSync(encryptionConfig, configs.cbc);
     const client = await server.start();
-    await entries(client, [[written!.key, Buffer.from(written!.stored, 'base64')]]);
-    const connection = { name: 'encrypted', endpoints: [etcd.endpoint], encryptionConfig };
+    const key = written!.key.replace('/registry', etcd.root);
+    await entries(client, [[key, Buffer.from(written!.stored, 'base64')]]);
+    const connection = {
+      name: 'encrypted',
+      endpoints: [etcd.endpoint],
+      root: etcd.root,
+      encryptionConfig,
+    };
     await client.request('etcdList/connect', { connection });
     const done = await list(client, { resource: 'secrets', labelSelector: '!app' });
     expect([done.failure, done.total.returned]).toEqual([undefined, 1]);

@@ -69,6 +69,7 @@ describe.each(etcdVersions.map((version) => ({ version })))('etcd $version', ({ 
   it.skipIf(etcdMissing(version))(
     'opens the latest state of a row once its revision is compacted',
     async () => {
+      // Own etcd: the test compacts it.
       const etcd = await startEtcd(version);
       server.after(() => etcd.stop());
       const { writer } = etcd;

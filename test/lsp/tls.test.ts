@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ConnectionSetting } from '../../server/protocol/settings';
 import { certificatesMissing, makeCertificates, type Certificates } from '../support/certificates';
 import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
+import { sharedEtcd } from '../support/sharedEtcd';
 import { list, refusalOf, useServer, type Client } from './client';
 
 const server = useServer();
@@ -149,8 +150,10 @@ describe.skipIf(certificatesMissing() || etcdMissing('3.7'))('TLS', () => {
 
   it('and plain text are told apart', async () => {
     const client = await server.start();
-    const plain = await startEtcd('3.7');
-    server.after(() => plain.stop());
+    const plain = sharedEtcd('3.7');
+    server.after(() => {
+      plain.close();
+    });
     const spoken = await refusalOf(
       connect(client, { ca: made.ca }, undefined, `https://${plain.endpoint}`),
     );

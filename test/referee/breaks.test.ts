@@ -168,6 +168,7 @@ describe.skipIf(oracleMissing() || etcdMissing('3.7'))('no etcd is left behind',
 
 describe.skipIf(etcdMissing('3.7'))('etcd is named', () => {
   it('when it does not answer, and when it has ended for want of space', async () => {
+    // Own etcd: the test pauses and kills it.
     const etcd = await startEtcd('3.7');
     try {
       expect(await stateOf(etcd)).toContain('"health":"true"');

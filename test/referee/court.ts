@@ -14,6 +14,7 @@ export class Court {
   ) {}
 
   static async open(version: EtcdVersion, quotaBytes = 8 * 1024 ** 3): Promise<Court> {
+    // Own etcd: both sides must read at the same revision, and plans compact it.
     const etcd = await startEtcd(version, { quotaBytes, extraArgs: compactAtOnce });
     const started: Stoppable[] = [etcd];
     try {

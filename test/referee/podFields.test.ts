@@ -4,9 +4,9 @@
  */
 import { beforeAll, describe, expect, it } from 'vitest';
 import { etcdMissing } from '../support/etcdServer';
+import { sharedEtcd, type SharedEtcd } from '../support/sharedEtcd';
 import { objects } from '../unit/kube/fixtures';
-import { Court } from './court';
-import { oracleMissing } from './oracle';
+import { Oracle, oracleMissing } from './oracle';
 import { Place } from './place';
 import { listOf } from './plans/lists';
 import type { ClusterPlan } from './plans/plan';
@@ -16,10 +16,15 @@ const pods = objects.filter(({ kind }) => kind === 'Pod');
 const escaped = (value: string): string => value.replace(/[\\,=]/g, '\\$&');
 
 describe.skipIf(oracleMissing() || etcdMissing('3.7'))('the oracle’s fields of Pods', () => {
-  let court: Court;
+  let etcd: SharedEtcd;
+  let oracle: Oracle;
   beforeAll(async () => {
-    court = await Court.open('3.7');
-    return () => court.close();
+    etcd = sharedEtcd('3.7');
+    oracle = await Oracle.start(etcd.endpoint);
+    return async () => {
+      etcd.close();
+      await oracle.stop();
+    };
   });
 
   it.each(pods.map((pod, i) => [pod.name, pod, i] as const))(
@@ -34,9 +39,9 @@ describe.skipIf(oracleMissing() || etcdMissing('3.7'))('the oracle’s fields of
           },
         ],
       };
-      const place = await Place.found(court.oracle, plan, `fields${i}`, [plan.writes]);
+      const place = await Place.found(oracle, plan, `${etcd.root.slice(1)}x${i}`, [plan.writes]);
       const found = async (selector: { field: string }): Promise<number> => {
-        const { error, items } = await court.oracle.list(place.ask(listOf(selector)));
+        const { error, items } = await oracle.list(place.ask(listOf(selector)));
         expect(error).toBeNull();
         return items.length;
       };
@@ -47,7 +52,7 @@ describe.skipIf(oracleMissing() || etcdMissing('3.7'))('the oracle’s fields of
         const counts = [await found({ field: both[0]! }), await found({ field: both[1]! })];
         expect([field, value, ...counts]).toEqual([field, value, 1, 0]);
       }
-      const { items } = await court.oracle.list(place.ask(listOf({})));
+      const { items } = await oracle.list(place.ask(listOf({})));
       const labels = Object.entries(pod.labels).map((pair) => pair.join('='));
       expect(items).toEqual([expect.stringMatching(/\|[^|]*$/)]);
       expect(items[0]!.split('|').at(-1)).toBe(labels.sort().join(',') || '<none>');

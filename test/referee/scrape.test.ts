@@ -1,15 +1,18 @@
 /** Upstream's own `/metrics`, read as a person would have it read, beside what upstream did. */
-import { beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { EtcdRow } from '../../server/metrics/scrape/report';
 import { metricsReport } from '../../server/metrics/scrape/report';
 import { ScrapeReader } from '../../server/metrics/scrape/scrapeReader';
 import { etcdMissing } from '../support/etcdServer';
-import { Court } from './court';
+import { sharedEtcd, type SharedEtcd } from '../support/sharedEtcd';
+import { Engine } from './engine';
 import { tell } from './enough';
-import { oracleMissing, type Change, type ListAnswer, type ListAsk } from './oracle';
+import { Oracle, oracleMissing, type Change, type ListAnswer, type ListAsk } from './oracle';
+
+let etcd: SharedEtcd;
 
 const ask = (more: Partial<ListAsk>): ListAsk => ({
-  root: 'scraped',
+  root: etcd.root.slice(1),
   resourcePrefix: '/pods',
   stream: false,
   aggregate: false,
@@ -32,7 +35,7 @@ const ask = (more: Partial<ListAsk>): ListAsk => ({
 const PODS = 2000;
 
 const pod = (i: number): Change => ({
-  key: Buffer.from(`/scraped/pods/web/pod-${String(i).padStart(5, '0')}`).toString('base64'),
+  key: Buffer.from(`${etcd.root}/pods/web/pod-${String(i).padStart(5, '0')}`).toString('base64'),
   pod: {
     namespace: 'web',
     name: `pod-${String(i).padStart(5, '0')}`,
@@ -72,26 +75,28 @@ function sum(lines: readonly string[], name: string): number {
 const readsOfLists = ({ requests }: ListAnswer): number => requests.length;
 
 describe.skipIf(oracleMissing() || etcdMissing('3.7'))('upstream’s metrics', () => {
-  let court: Court;
+  let oracle: Oracle;
+  let engine: Engine;
   beforeAll(async () => {
-    court = await Court.open('3.7');
-    const close = (): Promise<void> => court.close();
-    const pods = Array.from({ length: PODS }, (_, i) => pod(i));
-    await court.oracle.apply(pods).catch(async (error: unknown) => {
-      await close();
-      throw error;
-    });
-    return close;
+    etcd = sharedEtcd('3.7');
+    oracle = await Oracle.start(etcd.endpoint);
+    engine = await Engine.start(etcd.endpoint);
+    await oracle.apply(Array.from({ length: PODS }, (_, i) => pod(i)));
+  });
+  afterAll(async () => {
+    etcd.close();
+    await oracle.stop();
+    await engine.stop();
   });
 
   it('of many lists are read as what they did', async (context) => {
     const answers: ListAnswer[] = [];
     const lines: string[] = [];
     for (const [i, list] of LISTS.entries()) {
-      answers.push(await court.oracle.list(ask({ ...list, keep: i > 0 })));
-      lines.push(...(await court.engine.list(ask(list))).outcome.metrics);
+      answers.push(await oracle.list(ask({ ...list, keep: i > 0 })));
+      lines.push(...(await engine.list(ask(list))).outcome.metrics);
     }
-    const { scrape, report } = read(await court.oracle.scrape());
+    const { scrape, report } = read(await oracle.scrape());
     expect([scrape.faultCount, scrape.openEnd, report.cache]).toEqual([0, undefined, []]);
     expect(report.servers).toMatchObject([{ dialect: 'storage', name: 'oracle' }]);
     expect(report.servers[0]?.startedAt).toBeGreaterThan(1.7e9);
@@ -113,8 +118,8 @@ describe.skipIf(oracleMissing() || etcdMissing('3.7'))('upstream’s metrics', (
 
   it('of a spiral are one, and of whole reads are none', async () => {
     const verdictOf = async (list: Partial<ListAsk>) => {
-      for (let i = 0; i < 3; i++) await court.oracle.list(ask({ ...list, keep: i > 0 }));
-      return read(await court.oracle.scrape()).report.etcd[0]?.verdict;
+      for (let i = 0; i < 3; i++) await oracle.list(ask({ ...list, keep: i > 0 }));
+      return read(await oracle.scrape()).report.etcd[0]?.verdict;
     };
     expect(await verdictOf({ labelSelector: 'app=rare', limit: '10' })).toBe('spiral');
     expect(await verdictOf({ labelSelector: 'app=rare' })).toBe('scan');
@@ -124,10 +129,10 @@ describe.skipIf(oracleMissing() || etcdMissing('3.7'))('upstream’s metrics', (
 
   it('between two scrapes tell what came in between', async () => {
     const list = ask({ labelSelector: 'app=rare', limit: '10' });
-    await court.oracle.list(list);
-    const before = read(await court.oracle.scrape()).scrape;
-    const { items } = await court.oracle.list({ ...list, keep: true });
-    const after = read(await court.oracle.scrape()).scrape;
+    await oracle.list(list);
+    const before = read(await oracle.scrape()).scrape;
+    const { items } = await oracle.list({ ...list, keep: true });
+    const after = read(await oracle.scrape()).scrape;
     const options = { sort: 'fetched', byServer: false, top: undefined, seconds: 10 } as const;
     const { etcd, notes } = metricsReport([after], [before], options);
     expect(etcd).toMatchObject([{ lists: 1, returned: items.length }]);
@@ -137,10 +142,10 @@ describe.skipIf(oracleMissing() || etcdMissing('3.7'))('upstream’s metrics', (
 
   it('of the watch cache stand apart from those of etcd', async () => {
     const cached = ask({ cached: true, labelSelector: 'app=rare' });
-    await court.oracle.list(cached);
-    await court.oracle.list({ ...cached, keep: true });
-    await court.oracle.list({ ...cached, resourceVersion: '0', keep: true });
-    const { etcd, cache } = read(await court.oracle.scrape()).report;
+    await oracle.list(cached);
+    await oracle.list({ ...cached, keep: true });
+    await oracle.list({ ...cached, resourceVersion: '0', keep: true });
+    const { etcd, cache } = read(await oracle.scrape()).report;
     expect(etcd).toEqual([]);
     expect(cache).toMatchObject([
       {

@@ -77,6 +77,7 @@ describe.skipIf(missing)('the sync and watch of upstream’s cache', () => {
   it.each(cases)(
     'are those of a feed, on etcd %s with the stream %s',
     async (version, stream, requests) => {
+      // Own etcd: the requests of both sides must name the same revision.
       const etcd = await startEtcd(version);
       onTestFinished(() => etcd.stop());
       const proxy = await startRecordingProxy(etcd.endpoint);

@@ -7,13 +7,12 @@ import { connect } from '../../server/etcd/connect';
 import type { EtcdReader } from '../../server/etcd/interfaces';
 import { rangeRequest } from '../../server/etcd/rpc/codecs';
 import { startRecordingProxy, type RecordingProxy } from '../support/recordingProxy';
-import { oldestAndNewest, startSubject, type StoreSubject } from '../support/storeSubjects';
+import { oldestAndNewest, sharedSubject, type SharedSubject } from '../support/storeSubjects';
 import { encodeTestObject, type TestObject } from '../support/testObjects';
 import { listOptions, testStore } from '../support/testStore';
 
 const keys = 5000;
 const nameOf = (i: number): string => `pod-${String(i).padStart(5, '0')}`;
-const keyOf = (i: number): string => `/registry/pods/web/${nameOf(i)}`;
 
 /** The last of each ten `even=yes`; 400 side by side `run=yes`. */
 function objectOf(i: number, more: [string, string][] = []): Uint8Array {
@@ -27,12 +26,13 @@ const valueOf = ({ name, labels }: TestObject): Uint8Array =>
   utf8(JSON.stringify([name, ...labels]));
 
 describe.each(oldestAndNewest())('%s', (name) => {
-  let subject: StoreSubject;
+  let subject: SharedSubject;
   let proxy: RecordingProxy;
   let reader: EtcdReader;
+  const keyOf = (i: number): string => `${subject.root}/pods/web/${nameOf(i)}`;
 
   beforeAll(async () => {
-    subject = await startSubject(name);
+    subject = await sharedSubject(name);
     await subject.writer.bulkLoad(Array.from({ length: keys }, (_, i) => [keyOf(i), objectOf(i)]));
     proxy = await startRecordingProxy(subject.endpoint);
     reader = connect({ endpoints: [proxy.endpoint] });
@@ -54,8 +54,13 @@ describe.each(oldestAndNewest())('%s', (name) => {
     proxy.clear();
     const { selector: labelSelector, limit, toTheEnd = false, ways = wayNames } = asked;
     const options = listOptions({ key: '/pods/web', limit, labelSelector });
-    const keyPrefix = utf8('/registry/pods/web/');
-    const list = { store: testStore({ etcd: reader }), options, keyPrefix, toEnd: toTheEnd };
+    const keyPrefix = utf8(`${subject.root}/pods/web/`);
+    const list = {
+      store: testStore({ etcd: reader, root: subject.root }),
+      options,
+      keyPrefix,
+      toEnd: toTheEnd,
+    };
     const { signal } = new AbortController();
     return compareWays({ list, ways, rounds: 1, valueOf }, { signal, ...hooks });
   }

@@ -384,6 +384,7 @@ function suite(version: EtcdVersion): void {
   let demoClient: RawEtcd;
 
   beforeAll(async () => {
+    // Own etcd: the tests compact it and compare exact revisions.
     real = await startEtcd(version);
     demo = await startDemoEtcd({ rangeStream: hasStream });
     realClient = new RawEtcd(real.endpoint);

@@ -31,9 +31,9 @@ import { encodeTestObject, testDecoder } from '../support/testObjects';
 import { listOptions, testStore } from '../support/testStore';
 import {
   embeddedName,
-  startSubject,
+  sharedSubject,
   subjectNames,
-  type StoreSubject,
+  type SharedSubject,
 } from '../support/storeSubjects';
 
 const KEYS = 30_000;
@@ -149,14 +149,14 @@ interface Told {
 class Bench {
   readonly told: Told[] = [];
   private constructor(
-    readonly subject: StoreSubject,
+    readonly subject: SharedSubject,
     readonly etcd: EtcdReader,
   ) {}
 
   static async start(name: string, cases: readonly Case[]): Promise<Bench> {
-    const subject = await startSubject(name);
+    const subject = await sharedSubject(name);
     for (const varied of new Set(cases.map((one) => one.varied === true))) {
-      const prefix = `/registry/${varied ? 'varied' : 'same'}/`;
+      const prefix = `${subject.root}/${varied ? 'varied' : 'same'}/`;
       const numbers = Array.from({ length: KEYS + 300 }, (_, i) => i + 1);
       await subject.writer.bulkLoad(numbers.map((i) => entry(prefix, i, varied)));
     }
@@ -171,7 +171,12 @@ class Bench {
   async run(one: Case): Promise<Told> {
     const { varied = false, streams = false, selector = '', limit, toEnd = false } = one;
     const resource = varied ? 'varied' : 'same';
-    const store = testStore({ etcd: this.etcd, resourcePrefix: `/${resource}/`, stream: streams });
+    const store = testStore({
+      etcd: this.etcd,
+      root: this.subject.root,
+      resourcePrefix: `/${resource}/`,
+      stream: streams,
+    });
     const first = listOptions({
       key: `/${resource}/${one.within ?? ''}`,
       limit: BigInt(limit),
@@ -208,7 +213,7 @@ class Bench {
   }
 
   private async stored(one: Case, resource: string, token: string): Promise<StoredKeys> {
-    const prefix = utf8(`/registry/${resource}/${one.within ?? ''}`);
+    const prefix = utf8(`${this.subject.root}/${resource}/${one.within ?? ''}`);
     if (one.share !== undefined) return this.given(one.share, prefix);
     const start = token === '' ? prefix : decodeContinue(token, prefix).key;
     const sample = await spreadSample({

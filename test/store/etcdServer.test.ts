@@ -5,11 +5,13 @@ import { certificatesMissing, makeCertificates } from '../support/certificates';
 import { etcdMissing, startEtcd } from '../support/etcdServer';
 import type { EtcdOptions, RunningEtcd } from '../support/etcdServer';
 import { EtcdWriter } from '../support/etcdWriter';
+import { setup, sharedEtcd } from '../support/sharedEtcd';
 import { waitFor } from '../support/waitFor';
 
 const version = '3.7';
 
 async function start(options?: EtcdOptions): Promise<RunningEtcd> {
+  // Own etcd: these are the tests of starting, pausing and killing one.
   const etcd = await startEtcd(version, options);
   onTestFinished(() => etcd.stop());
   return etcd;
@@ -107,5 +109,22 @@ describe.skipIf(etcdMissing(version) || certificatesMissing())('etcd over TLS', 
     await expect(shake(certificates.ca, true)).resolves.toBe('greeted');
     await expect(shake(certificates.wrongCa, true)).rejects.toThrow(/certificate|signature/);
     await expect(shake(certificates.ca, false)).rejects.toThrow(/certificate|alert/);
+  });
+});
+
+describe.skipIf(etcdMissing(version))('the shared etcd', () => {
+  it('gives each caller its own prefix, and outlives the setup of another stage', async () => {
+    const first = sharedEtcd(version);
+    const stop = await setup();
+    const second = sharedEtcd(version);
+    onTestFinished(() => {
+      first.close();
+      second.close();
+    });
+    await stop();
+    expect(second.endpoint).toBe(first.endpoint);
+    expect(second.root).not.toBe(first.root);
+    const written = await first.writer.put(`${first.root}/a`, '1');
+    expect(await second.writer.revision()).toBeGreaterThanOrEqual(written);
   });
 });

@@ -8,6 +8,7 @@ import { listSuite, loadSuite, type SuiteRig } from './listSuite';
 describe.each(subjectNames())('%s', (name) => {
   let rig: SuiteRig;
   beforeAll(async () => {
+    // Own etcd: the contract compacts it and checks exact revisions.
     const subject = await startSubject(name);
     await loadSuite(subject);
     const proxy = await startRecordingProxy(subject.endpoint);

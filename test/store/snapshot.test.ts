@@ -41,6 +41,7 @@ describe.each(etcdVersions)('a snapshot of etcd %s', (version) => {
     let saved: EtcdReader;
 
     beforeAll(async () => {
+      // Own etcd: a snapshot holds the whole database.
       etcd = await startEtcd(version);
       await fill(etcd);
       const file = join(folder, `${version}.db`);

@@ -13,7 +13,14 @@ import { follow, type Following } from '../support/followedFeed';
 import { FoldedState } from '../support/foldedState';
 import { notReadOnly } from '../support/readOnly';
 import { startRecordingProxy, type RecordingProxy } from '../support/recordingProxy';
-import { newest, startSubject, subjectNames, type StoreSubject } from '../support/storeSubjects';
+import {
+  newest,
+  sharedSubject,
+  startSubject,
+  subjectNames,
+  type SharedSubject,
+  type StoreSubject,
+} from '../support/storeSubjects';
 import { takeTold, testFeeds, type TestFeeds } from '../support/testFeed';
 import { waitFor } from '../support/waitFor';
 
@@ -23,19 +30,15 @@ const large = 3_000;
 const flowControlWindow = 8 * 1024 * 1024;
 const text = (value: string): Uint8Array => new TextEncoder().encode(value);
 
-describe.each(subjectNames())('a feed over %s', (name) => {
-  let subject: StoreSubject;
+/** Opens a subject for a suite, and checks at its end that the feeds have only read. */
+function useFeeds(open: () => Promise<SharedSubject>) {
+  let subject: SharedSubject;
   let recording: RecordingProxy;
   let reader: EtcdReader;
   beforeAll(async () => {
-    subject = await startSubject(name);
+    subject = await open();
     recording = await startRecordingProxy(subject.endpoint);
     reader = connect({ endpoints: [recording.endpoint] });
-    const entries = Array.from(
-      { length: many },
-      (_, i) => [`/registry/many/${String(i).padStart(5, '0')}`, text(`value ${i}`)] as const,
-    );
-    await subject.writer.bulkLoad(entries);
   });
   afterAll(async () => {
     reader.close();
@@ -56,14 +59,29 @@ describe.each(subjectNames())('a feed over %s', (name) => {
       own.close();
       await proxy.close();
     });
-    return { feeds: testFeeds({ etcd: own, resourcePrefix: prefix }), proxy };
+    return { feeds: testFeeds({ etcd: own, root: subject.root, resourcePrefix: prefix }), proxy };
   }
 
   const feedsOf = (resourcePrefix: string, stream = false): TestFeeds =>
-    testFeeds({ etcd: reader, resourcePrefix, stream });
+    testFeeds({ etcd: reader, root: subject.root, resourcePrefix, stream });
 
   const differences = ({ state }: Following, prefix: string): Promise<string[]> =>
-    state.differences(reader, `/registry${prefix}/`);
+    state.differences(reader, `${subject.root}${prefix}/`);
+
+  return { breakable, feedsOf, differences, reader: () => reader, recording: () => recording };
+}
+
+describe.each(subjectNames())('a feed over %s', (name) => {
+  let subject: SharedSubject;
+  const { breakable, feedsOf, differences, reader, recording } = useFeeds(async () => {
+    subject = await sharedSubject(name);
+    const entries = Array.from(
+      { length: many },
+      (_, i) => [`${subject.root}/many/${String(i).padStart(5, '0')}`, text(`value ${i}`)] as const,
+    );
+    await subject.writer.bulkLoad(entries);
+    return subject;
+  });
 
   it('syncs to what is stored, by stream and by pages', async () => {
     const revision = await subject.writer.revision();
@@ -94,7 +112,7 @@ describe.each(subjectNames())('a feed over %s', (name) => {
   });
 
   it('tells changes once and in order while much is written', async () => {
-    const key = (i: number): string => `/registry/busy/${i % 37}`;
+    const key = (i: number): string => `${subject.root}/busy/${i % 37}`;
     for (let i = 0; i < 40; i++) await subject.writer.put(key(i), text(`before ${i}`));
     const writing = (async () => {
       for (let i = 0; i < 300; i++) {
@@ -110,6 +128,97 @@ describe.each(subjectNames())('a feed over %s', (name) => {
     await following.until(last);
     expect(await differences(following, '/busy')).toEqual([]);
     expect(following.state.changes.length).toBeGreaterThan(0);
+  });
+
+  it('refuses a revision that etcd has not reached', async () => {
+    const afterRevision = (await subject.writer.revision()) + 1_000_000_000n;
+    const following = follow(feedsOf('/none'), { afterRevision }, afterRevision);
+    expect(await following.ended).toMatchObject({ code: 'tooLargeResourceVersion', status: 504 });
+  });
+
+  // The rest is up to the client.
+  if (name !== newest()) return;
+
+  it('goes on when the connection breaks, again and again', async () => {
+    const { feeds, proxy } = await breakable('/cut');
+    let resumed = 0;
+    const following = follow(feeds, { onResumed: () => resumed++ });
+    await following.until(1n);
+    let last = 0n;
+    for (let i = 0; i < 300; i++) {
+      if (i % 50 === 25) proxy.cut();
+      last = await subject.writer.put(`${subject.root}/cut/${i % 11}`, text(`${i}`));
+    }
+    await following.until(last);
+    expect(following.state.changes).toHaveLength(300);
+    expect(resumed).toBeGreaterThan(0);
+    expect(await differences(following, '/cut')).toEqual([]);
+  });
+
+  it('holds back etcd, and one message in memory, while its reader is slow', async () => {
+    const value = new Uint8Array(1_000_000).fill(0x78);
+    const { feeds, proxy } = await breakable('/slow', 3_500_000);
+    const start = await subject.writer.put(`${subject.root}/slow/0`, text('first'));
+    const iterator = feeds.open({ afterRevision: start })[Symbol.asyncIterator]();
+    const next = async (): Promise<FeedEvent> => {
+      const step = await iterator.next();
+      if (step.done === true) throw new Error('the feed ended');
+      return step.value;
+    };
+    const first = next();
+    await subject.writer.put(`${subject.root}/slow/0`, value);
+    const told = await first;
+    // What was written before the watch is there comes in one message, however large.
+    for (let i = 1; i < 40; i++) await subject.writer.put(`${subject.root}/slow/${i}`, value);
+    const last = await subject.writer.put(`${subject.root}/slow/last`, text('last'));
+    const state = new FoldedState(start);
+    state.objects.set(`${subject.root}/slow/0`, { value: text('first'), modRevision: start });
+    state.fold(told);
+    // What etcd could send, it has: nothing more comes until the reader goes on.
+    let before = -1;
+    await waitFor(
+      () => {
+        const passed = proxy.passed('toClient');
+        const isStill = passed === before;
+        before = passed;
+        return isStill;
+      },
+      { intervalMs: 300 },
+    );
+    // A first message of all of it is refused after a window at most; parts of it come then.
+    expect(before).toBeLessThan(2 * flowControlWindow + 8_000_000);
+    while (state.revision < last) state.fold(await next());
+    await iterator.return?.();
+    expect(proxy.passed('toClient')).toBeGreaterThan(40_000_000);
+    expect(await state.differences(reader(), `${subject.root}/slow/`)).toEqual([]);
+  });
+
+  it('ends its call when it is left or aborted, and holds on to nothing', async () => {
+    const stop = new AbortController();
+    const start = await subject.writer.put(`${subject.root}/left/a`, text('1'));
+    const options = { afterRevision: start - 1n, signal: stop.signal };
+    const cancel = 8;
+    recording().clear();
+    await takeTold(feedsOf('/left').open(options), 1);
+    await waitFor(() => recording().calls.at(-1)?.clientReset === cancel);
+    expect(getEventListeners(stop.signal, 'abort')).toEqual([]);
+
+    recording().clear();
+    const waiting = takeTold(feedsOf('/left').open(options), 2).catch((error: unknown) => error);
+    await waitFor(() => recording().calls.at(-1)?.replyLengths.length);
+    stop.abort();
+    expect(await waiting).toMatchObject({ code: 'cancelled' });
+    await waitFor(() => recording().calls.at(-1)?.clientReset === cancel);
+    expect(getEventListeners(stop.signal, 'abort')).toEqual([]);
+  });
+});
+
+describe.each(subjectNames())('a feed alone on %s', (name) => {
+  let subject: StoreSubject;
+  const { breakable, feedsOf, differences, reader } = useFeeds(async () => {
+    // Own etcd: these tests compact it or check exact revisions.
+    subject = await startSubject(name);
+    return { ...subject, root: '/registry' };
   });
 
   it('is 410 when etcd has compacted what comes next, now and when it goes on', async () => {
@@ -159,20 +268,14 @@ describe.each(subjectNames())('a feed over %s', (name) => {
     });
   });
 
-  it('refuses a revision that etcd has not reached', async () => {
-    const afterRevision = (await subject.writer.revision()) + 1_000n;
-    const following = follow(feedsOf('/none'), { afterRevision }, afterRevision);
-    expect(await following.ended).toMatchObject({ code: 'tooLargeResourceVersion', status: 504 });
-  });
-
   it('tells how far it has come when asked, where etcd can be believed', async () => {
     const features = createFeatureChecker(systemClock);
     const stop = new AbortController();
     onTestFinished(() => {
       stop.abort();
     });
-    await features.checkAll(reader, stop.signal);
-    const feeds = testFeeds({ etcd: reader, resourcePrefix: '/asked', features });
+    await features.checkAll(reader(), stop.signal);
+    const feeds = testFeeds({ etcd: reader(), resourcePrefix: '/asked', features });
     const events: string[] = [];
     let progress: bigint | undefined;
     const feed = feeds.open({ signal: stop.signal });
@@ -206,22 +309,6 @@ describe.each(subjectNames())('a feed over %s', (name) => {
   // The rest is up to the client.
   if (name !== newest()) return;
 
-  it('goes on when the connection breaks, again and again', async () => {
-    const { feeds, proxy } = await breakable('/cut');
-    let resumed = 0;
-    const following = follow(feeds, { onResumed: () => resumed++ });
-    await following.until(1n);
-    let last = 0n;
-    for (let i = 0; i < 300; i++) {
-      if (i % 50 === 25) proxy.cut();
-      last = await subject.writer.put(`/registry/cut/${i % 11}`, text(`${i}`));
-    }
-    await following.until(last);
-    expect(following.state.changes).toHaveLength(300);
-    expect(resumed).toBeGreaterThan(0);
-    expect(await differences(following, '/cut')).toEqual([]);
-  });
-
   it('goes on within a revision whose events came in parts', async () => {
     const value = new Uint8Array(4_000).fill(0x78);
     const keys = Array.from(
@@ -250,63 +337,6 @@ describe.each(subjectNames())('a feed over %s', (name) => {
     expect(interruptions).toHaveLength(2);
     expect(new Set(following.state.changes).size).toBe(2 * large);
     expect(following.state.objects.size).toBe(0);
-  });
-
-  it('holds back etcd, and one message in memory, while its reader is slow', async () => {
-    const value = new Uint8Array(1_000_000).fill(0x78);
-    const { feeds, proxy } = await breakable('/slow', 3_500_000);
-    const start = await subject.writer.put('/registry/slow/0', text('first'));
-    const iterator = feeds.open({ afterRevision: start })[Symbol.asyncIterator]();
-    const next = async (): Promise<FeedEvent> => {
-      const step = await iterator.next();
-      if (step.done === true) throw new Error('the feed ended');
-      return step.value;
-    };
-    const first = next();
-    await subject.writer.put('/registry/slow/0', value);
-    const told = await first;
-    // What was written before the watch is there comes in one message, however large.
-    for (let i = 1; i < 40; i++) await subject.writer.put(`/registry/slow/${i}`, value);
-    const last = await subject.writer.put('/registry/slow/last', text('last'));
-    const state = new FoldedState(start);
-    state.objects.set('/registry/slow/0', { value: text('first'), modRevision: start });
-    state.fold(told);
-    // What etcd could send, it has: nothing more comes until the reader goes on.
-    let before = -1;
-    await waitFor(
-      () => {
-        const passed = proxy.passed('toClient');
-        const isStill = passed === before;
-        before = passed;
-        return isStill;
-      },
-      { intervalMs: 300 },
-    );
-    // A first message of all of it is refused after a window at most; parts of it come then.
-    expect(before).toBeLessThan(2 * flowControlWindow + 8_000_000);
-    while (state.revision < last) state.fold(await next());
-    await iterator.return?.();
-    expect(proxy.passed('toClient')).toBeGreaterThan(40_000_000);
-    expect(await state.differences(reader, '/registry/slow/')).toEqual([]);
-  });
-
-  it('ends its call when it is left or aborted, and holds on to nothing', async () => {
-    const stop = new AbortController();
-    const start = await subject.writer.put('/registry/left/a', text('1'));
-    const options = { afterRevision: start - 1n, signal: stop.signal };
-    const cancel = 8;
-    recording.clear();
-    await takeTold(feedsOf('/left').open(options), 1);
-    await waitFor(() => recording.calls.at(-1)?.clientReset === cancel);
-    expect(getEventListeners(stop.signal, 'abort')).toEqual([]);
-
-    recording.clear();
-    const waiting = takeTold(feedsOf('/left').open(options), 2).catch((error: unknown) => error);
-    await waitFor(() => recording.calls.at(-1)?.replyLengths.length);
-    stop.abort();
-    expect(await waiting).toMatchObject({ code: 'cancelled' });
-    await waitFor(() => recording.calls.at(-1)?.clientReset === cancel);
-    expect(getEventListeners(stop.signal, 'abort')).toEqual([]);
   });
 });
 

@@ -49,6 +49,7 @@ describe.each(oldestAndNewest())('a watch cache over %s', (name) => {
   let rig: CacheRig;
   let direct: ListStore<TestObject>;
   beforeAll(async () => {
+    // Own etcd: the tests compact it, and a cache on 3.4 falls behind with each write elsewhere.
     subject = await startSubject(name);
     const entries = namespaces.flatMap((namespace) =>
       Array.from(

@@ -21,6 +21,7 @@ describe.each(subjectNames())('%s', (name) => {
     return cache;
   };
   beforeAll(async () => {
+    // Own etcd: the contract compacts it and checks exact revisions.
     subject = await startSubject(name);
     reader = connect({ endpoints: [subject.endpoint] });
     store = await anew();

@@ -57,6 +57,7 @@ it.skipIf(etcdMissing('3.7'))(
   `a watch cache is what etcd holds through ${String(writes)} writes and ${String(kills)} kills`,
   { timeout: timeoutMs },
   async () => {
+    // Own etcd: the test kills it.
     const etcd = await startEtcd('3.7');
     onTestFinished(() => etcd.stop());
     const reader = connect({ endpoints: [etcd.endpoint] });

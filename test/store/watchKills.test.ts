@@ -84,6 +84,7 @@ describe.each(['3.4', '3.7'] as const)('a feed over etcd %s', (version) => {
     `tells its history through ${String(writes)} writes and ${String(kills)} kills`,
     { timeout: timeoutMs },
     async () => {
+      // Own etcd: the test kills it.
       const etcd = await startEtcd(version);
       onTestFinished(() => etcd.stop());
       const reader = connect({ endpoints: [etcd.endpoint] });

@@ -332,7 +332,10 @@ async function launch(
   };
 }
 
-/** Starts an etcd of this version on free ports of 127.0.0.1; resolves when it answers. */
+/**
+ * Starts an etcd of this version on free ports of 127.0.0.1; resolves when it answers. Prefer `sharedEtcd`.
+ * Unless the options show why a test needs its own etcd, say so at the call.
+ */
 export async function startEtcd(
   version: EtcdVersion,
   options: EtcdOptions = {},

@@ -8,6 +8,7 @@ import {
   type EtcdVersion,
   type RunningEtcd,
 } from './etcdServer';
+import { sharedEtcd } from './sharedEtcd';
 
 /** Writes to an etcd that a test owns. Keys are text or bytes. */
 export interface SubjectWriter {
@@ -28,6 +29,12 @@ export interface StoreSubject {
   readonly hasRangeStream: boolean;
   readonly writer: SubjectWriter;
   stop(): Promise<void>;
+}
+
+/** A subject that other files may write to, outside of `root`. */
+export interface SharedSubject extends Omit<StoreSubject, 'writer'> {
+  readonly root: string;
+  readonly writer: Omit<SubjectWriter, 'clear' | 'compact'>;
 }
 
 export const embeddedName = 'embedded';
@@ -106,8 +113,8 @@ function embeddedWriter(
 const started = new Map<EtcdVersion, Promise<RunningEtcd>>();
 
 /**
- * One etcd of each version serves all files that a process runs, one after another: each leaves it empty. It
- * ends with the process.
+ * The files of a process run one after another, so they take turns on one etcd of each version: each leaves
+ * it empty. It ends with the process.
  */
 async function startReal(version: EtcdVersion): Promise<StoreSubject> {
   const running = started.get(version) ?? startEtcd(version);
@@ -136,9 +143,25 @@ async function startReal(version: EtcdVersion): Promise<StoreSubject> {
   };
 }
 
-export function startSubject(name: string): Promise<StoreSubject> {
-  if (name === embeddedName) return startEmbedded();
+function versionOf(name: string): EtcdVersion {
   const version = etcdVersions.find((candidate) => name === `etcd ${candidate}`);
   if (version === undefined) throw new Error(`no such subject: ${name}`);
-  return startReal(version);
+  return version;
+}
+
+/** An etcd that nobody else uses until `stop()`: for tests that compact it or check exact revisions. */
+export function startSubject(name: string): Promise<StoreSubject> {
+  return name === embeddedName ? startEmbedded() : startReal(versionOf(name));
+}
+
+/** A prefix on the run's etcd, or a new embedded etcd. */
+export async function sharedSubject(name: string): Promise<SharedSubject> {
+  if (name === embeddedName) return { ...(await startEmbedded()), root: '/registry' };
+  const etcd = sharedEtcd(versionOf(name));
+  const { endpoint, root, writer } = etcd;
+  const stop = (): Promise<void> => {
+    etcd.close();
+    return Promise.resolve();
+  };
+  return { name, endpoint, root, writer, hasRangeStream: canStream(name), stop };
 }

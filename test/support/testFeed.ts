@@ -11,6 +11,7 @@ import type { FeedEvent, FeedSource } from '../../server/store/watchInterfaces';
 
 export interface TestFeedOptions {
   readonly etcd: EtcdReader;
+  readonly root?: string;
   readonly resourcePrefix?: string;
   /** The gate `EtcdRangeStream`; off when absent. */
   readonly stream?: boolean;
@@ -34,7 +35,7 @@ export function testFeeds(options: TestFeedOptions): TestFeeds {
   const { sound, timing } = options;
   const source = createFeedSource({
     etcd: options.etcd,
-    root: '/registry',
+    root: options.root ?? '/registry',
     resourcePrefix: options.resourcePrefix ?? '/pods',
     groupResource: { group: '', resource: 'pods' },
     streamSupport: features,

@@ -30,6 +30,7 @@ export interface ReplayRig {
 }
 
 export async function openRig(name: string): Promise<ReplayRig> {
+  // Own etcd: the vectors compact it and name exact revisions.
   const subject = await startSubject(name);
   const proxy = await startRecordingProxy(subject.endpoint);
   return { subject, proxy, reader: connect({ endpoints: [proxy.endpoint] }) };
