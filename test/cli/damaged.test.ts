@@ -5,6 +5,7 @@ import { startDemoEtcd, type DemoEtcd } from '../../server/demo/demoEtcd';
 import { encodeEnvelope, encodeObjectMeta } from '../../server/kube/encode';
 import { messageField } from '../unit/kube/decode/wire';
 import { runCommand } from './inProcess';
+import { cli } from './process';
 
 let etcd: DemoEtcd;
 
@@ -46,6 +47,16 @@ describe('a Pod with a damaged spec', () => {
       expect(skipped.stdout).toContain('a');
     },
   );
+
+  it('is found without WebAssembly too', async () => {
+    const args = ['get', 'pods', '-l', 'app=a', '-o', 'name', '--skip-unreadable'];
+    const env = { NODE_OPTIONS: '--jitless' };
+    const { code, stdout, stderr } = await cli.run([...args, '--endpoints', etcd.endpoint], {
+      env,
+    });
+    expect([code, stdout]).toEqual([0, 'pod/a\n']);
+    expect(stderr).toContain(`${key} and was skipped: ${reason}`);
+  });
 
   it('is shown as far as it can be read when it is asked for by name', async () => {
     const shown = await get('pod', 'b', '-n', 'web', '-o', 'json');

@@ -20,7 +20,10 @@ const HeaderTag = { cluster: 0x08, member: 0x10, revision: 0x18, term: 0x20 } as
 
 /** Undefined when the message is not plainly what etcd writes. */
 export function readRangeResponse(received: Uint8Array): RangeResponse | undefined {
-  const reader = new RangeReader(received);
+  // Not a Buffer, whose `slice` would share memory and whose `subarray` is slow.
+  const reader = new RangeReader(
+    new Uint8Array(received.buffer, received.byteOffset, received.length),
+  );
   const reply = reader.response(received.length);
   return reader.failed ? undefined : reply;
 }
@@ -44,11 +47,11 @@ class ReceivedKeyValue implements KeyValue {
   constructor(readonly within: Uint8Array) {}
 
   get key(): Uint8Array {
-    return (this.madeKey ??= this.view(this.keyStart, this.keyEnd));
+    return (this.madeKey ??= this.within.subarray(this.keyStart, this.keyEnd));
   }
 
   get value(): Uint8Array {
-    return (this.madeValue ??= this.view(this.valueStart, this.valueEnd));
+    return (this.madeValue ??= this.within.subarray(this.valueStart, this.valueEnd));
   }
 
   get createRevision(): bigint {
@@ -65,12 +68,6 @@ class ReceivedKeyValue implements KeyValue {
 
   get lease(): bigint {
     return BigInt(this.leased);
-  }
-
-  /** A plain array, never a Buffer, whose `slice` would share memory. */
-  private view(start: number, end: number): Uint8Array<ArrayBuffer> {
-    const { buffer, byteOffset } = this.within;
-    return new Uint8Array(buffer as ArrayBuffer, byteOffset + start, end - start);
   }
 }
 

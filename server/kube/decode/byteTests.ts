@@ -1,7 +1,9 @@
 /** Selector requirements as tests on undecoded bytes. They return true if they cannot tell. */
 import { utf8 } from '../../common/bytes';
 import type { LabelRequirement } from '../selectors/types';
-import { isSame, NUMBER } from './prefilter';
+
+/** End of a slot whose start is a number. */
+export const NUMBER = -2;
 
 /** `found` has two numbers a slot, see `Prefilter`. */
 export type ByteTest = (bytes: Uint8Array, found: Int32Array) => boolean;
@@ -64,3 +66,10 @@ export function fieldTest(field: FieldSlots, value: string, isWanted: boolean): 
 
 const numberText = (number: number, type: FieldSlots['type']): string =>
   type === 'bool' ? String(number !== 0) : String(number);
+
+export function isSame(data: Uint8Array, start: number, end: number, text: Uint8Array): boolean {
+  const { length } = text;
+  if (end - start !== length) return false;
+  for (let i = 0; i < length; i++) if (data[start + i] !== text[i]) return false;
+  return true;
+}

@@ -7,7 +7,8 @@ import { goQuote } from '../../common/goText';
 import type { SelectableFields } from '../fields/selectableFields';
 import { type FieldPlan, readJsonFields } from '../fields/readPlan';
 import { kindShape } from '../kinds/shapes';
-import { metadataTable, wireTableOf } from '../kinds/wireTable';
+import { scannerOf } from '../kinds/wireScan';
+import { checkedShape, METADATA_ONLY } from '../kinds/wireTable';
 import { BUILT_IN_GROUPS, DOTTED_GROUPS } from '../resources/builtIn';
 import type { StringSet } from '../selectors/types';
 import { parseCborObject } from './cbor';
@@ -126,9 +127,9 @@ function decodeProtobuf(
     { ...place, rawStart, rawEnd: rawStart + raw.length },
   );
   if (item !== undefined) checkStoredType({ apiVersion, kind }, item);
-  const table = checked === 'whole' ? wireTableOf(apiVersion, kind) : metadataTable();
-  const isPlain = table.isSurelyValid(raw, 0, raw.length);
-  if (!isPlain) checkMessage(new WireReader(raw), { ...table.shape, name: kind });
+  const shape = checked === 'whole' ? checkedShape(apiVersion, kind) : METADATA_ONLY;
+  const isPlain = scannerOf(shape)?.isSurelyValid(raw, 0, raw.length) === true;
+  if (!isPlain) checkMessage(new WireReader(raw), { ...shape, name: kind });
   if (!isPlain || hasDefaultLabels({ apiVersion, kind })) object.readMetadataNow();
   return object;
 }

@@ -1,13 +1,15 @@
 /** Builds the prefilter for a list's selectors. */
-import type { Branch, FieldPlan, Leaf } from '../fields/readPlan';
+import type { Branch, FieldPlan } from '../fields/readPlan';
 import type { SelectableFields } from '../fields/selectableFields';
 import { isAscii, utf8 } from '../../common/bytes';
 import type { FieldSelector, LabelSelector } from '../selectors/types';
+import { MARK_MASK } from '../kinds/scanLayout';
+import { markingScanner } from '../kinds/wireScan';
+import { checkedShape, type WantedFields } from '../kinds/wireTable';
 import type { ItemType } from './envelope';
 import { fieldTest, labelTest, type FieldSlots, type ByteTest } from './byteTests';
 import { hasFastPath } from './plainEnvelope';
-import { FieldAction, Prefilter, type FieldActions } from './prefilter';
-import { TAGS } from './wirePositions';
+import { type MarkAction, Prefilter } from './prefilter';
 
 export interface PrefilterSelectors {
   readonly label: LabelSelector | undefined;
@@ -29,12 +31,13 @@ export function prefilterFor(
 ): Prefilter | undefined {
   if (!hasFastPath(item) || isOfNothing(label) || isOfNothing(field)) return undefined;
   const draft = new Draft(selectable, selectable.planFor(item.apiVersion));
-  const object = draft.add({ label, field })
-    ? draft.objectActions(readsFields || field?.empty() === false)
+  const wanted = draft.add({ label, field })
+    ? draft.wantedFields(readsFields || field?.empty() === false)
     : undefined;
-  if (object === undefined) return undefined;
-  const { labels, slotCount, tests } = draft;
-  return new Prefilter(item, { object, labels, slotCount, tests });
+  if (wanted === undefined) return undefined;
+  const { actions, labels, slotCount, tests } = draft;
+  const scanner = markingScanner(checkedShape(item.apiVersion, item.kind), wanted, labels);
+  return scanner && new Prefilter(item, scanner, { actions, labels, slotCount, tests });
 }
 
 /** Whether the selector matches nothing. */
@@ -43,16 +46,16 @@ const isOfNothing = (selector: LabelSelector | FieldSelector | undefined): boole
 
 const Meta = { name: 1, namespace: 3, labels: 11 } as const;
 const METADATA = 1;
-/** Slots below this are for labels. Selectors with more skip the prefilter. */
+/** Selectors with more labels skip the prefilter, which compares each with every label. */
 const MOST_LABELS = 32;
-const MOST_SLOTS = 128;
-const MOST_FIELDS = TAGS / 8;
 
 class Draft {
+  /** By mark, and 0 is no mark. */
+  readonly actions: (MarkAction | undefined)[] = [undefined];
   readonly labels: Uint8Array[] = [];
   readonly tests: ByteTest[] = [];
   private readonly keys: string[] = [];
-  /** Slots by field path, such as `1.3`. */
+  /** Slots by field path, such as `1.3`. They follow the slots of the labels. */
   private readonly places = new Map<string, number>();
 
   constructor(
@@ -61,7 +64,7 @@ class Draft {
   ) {}
 
   get slotCount(): number {
-    return MOST_LABELS + this.places.size;
+    return this.keys.length + this.places.size;
   }
 
   /** False if a requirement needs the decoder. */
@@ -88,18 +91,19 @@ class Draft {
     const slots = this.slotsFor(field);
     if (slots === undefined || !isAscii(value)) return false;
     this.tests.push(fieldTest(slots, value, operator === '='));
-    return this.places.size <= MOST_SLOTS;
+    return true;
   }
 
-  /** Actions for the metadata and, if `readsFields`, all messages with selectable fields. */
-  objectActions(readsFields: boolean): FieldActions | undefined {
+  /** The metadata and, if `readsFields`, all selectable fields. */
+  wantedFields(readsFields: boolean): WantedFields | undefined {
     const { root } = this.plan;
     if (root.leaves[METADATA] !== undefined || root.branches[METADATA] !== undefined) {
       return undefined;
     }
-    const object = readsFields ? this.branchActions(root, '') : skipAll();
-    if (object !== undefined) enter(object, METADATA, this.metadataActions(), FieldAction.inside);
-    return object;
+    const wanted = readsFields ? this.branchFields(root, '') : {};
+    if (wanted === undefined) return undefined;
+    wanted[METADATA] = { type: 'message', mark: 0, inside: this.metadataFields() };
+    return this.actions.length <= MARK_MASK ? wanted : undefined;
   }
 
   private slotsFor(field: string): FieldSlots | undefined {
@@ -126,72 +130,37 @@ class Draft {
     return slot;
   }
 
-  private metadataActions(): FieldActions {
-    const made = skipAll();
+  private markFor(type: MarkAction['type'], slot: number | undefined): number {
+    return slot === undefined ? 0 : this.actions.push({ type, slot }) - 1;
+  }
+
+  private metadataFields(): WantedFields {
+    const wanted: WantedFields = {};
     for (const field of [Meta.name, Meta.namespace]) {
       const slot = this.places.get(`${METADATA}.${field}`);
-      if (slot !== undefined) mark(made, field * 8 + 2, FieldAction.text, slot);
+      wanted[field] = { type: 'text', mark: this.markFor('text', slot) };
     }
-    if (this.keys.length > 0) mark(made, Meta.labels * 8 + 2, FieldAction.label, 0);
-    return made;
+    if (this.keys.length > 0)
+      wanted[Meta.labels] = { type: 'label', mark: this.markFor('label', 0) };
+    return wanted;
   }
 
-  private branchActions(branch: Branch, above: string): FieldActions | undefined {
-    const made = skipAll();
+  private branchFields(branch: Branch, above: string): WantedFields | undefined {
+    const wanted: WantedFields = {};
     for (const [field, leaf] of branch.leaves.entries()) {
       if (leaf === undefined) continue;
-      if (field >= MOST_FIELDS || leaf.type === 'any') return undefined;
-      this.addLeaf(made, field, leaf, above);
+      if (leaf.type === 'any') return undefined;
+      const type = leaf.type === 'text' ? 'text' : 'number';
+      wanted[field] = { type, mark: this.markFor(type, this.places.get(`${above}${field}`)) };
     }
-    let lists = 0;
     for (const [field, below] of branch.branches.entries()) {
       if (below === undefined) continue;
-      if (below.firstOnly) lists++;
-      const inside = this.branchActions(below, `${above}${field}.`);
-      if (inside === undefined || field >= MOST_FIELDS || lists > 1) return undefined;
-      enter(made, field, inside, below.firstOnly ? FieldAction.first : FieldAction.inside);
+      const place = `${above}${field}.`;
+      const inside = this.branchFields(below, place);
+      if (inside === undefined) return undefined;
+      const mark = below.firstOnly ? this.markFor('list', this.slotOf(place)) : 0;
+      wanted[field] = { type: 'message', mark, inside };
     }
-    return made;
+    return wanted;
   }
-
-  private addLeaf(made: FieldActions, field: number, { type }: Leaf, above: string): void {
-    const isText = type === 'text';
-    made.actions[field * 8 + (isText ? 0 : 2)] = FieldAction.stop;
-    const slot = this.places.get(`${above}${field}`);
-    if (slot === undefined) return;
-    mark(made, field * 8 + (isText ? 2 : 0), isText ? FieldAction.text : FieldAction.flag, slot);
-  }
-}
-
-const noActions = (): FieldActions => ({
-  actions: new Uint8Array(TAGS),
-  slots: new Uint8Array(TAGS),
-  steps: undefined,
-  inside: Array.from({ length: TAGS }, () => undefined),
-});
-
-/** Skips every field. */
-function skipAll(): FieldActions {
-  const made = noActions();
-  for (let field = 1; field < MOST_FIELDS; field++) {
-    made.actions[field * 8] = FieldAction.pass;
-    made.actions[field * 8 + 2] = FieldAction.bytes;
-  }
-  return made;
-}
-
-function mark({ actions, slots }: FieldActions, tag: number, act: number, slot: number): void {
-  actions[tag] = act;
-  slots[tag] = slot;
-}
-
-function enter(
-  { actions, inside }: FieldActions,
-  field: number,
-  below: FieldActions,
-  act: number,
-): void {
-  actions[field * 8] = FieldAction.stop;
-  actions[field * 8 + 2] = act;
-  inside[field * 8 + 2] = below;
 }

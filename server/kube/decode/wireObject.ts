@@ -2,7 +2,8 @@
 import { isAscii } from '../../common/bytes';
 import type { SelectableFields } from '../fields/selectableFields';
 import { WireFields } from '../fields/wireFields';
-import { wireTableOf } from '../kinds/wireTable';
+import { scannerOf } from '../kinds/wireScan';
+import { checkedShape } from '../kinds/wireTable';
 import type { StringSet } from '../selectors/types';
 import { defaultLabels, wireTemplateLabels } from './defaults';
 import type { ItemType } from './envelope';
@@ -174,11 +175,12 @@ export function inPlaceOf(item: ItemType, selectable: SelectableFields): InPlace
   if (!hasFastPath(item)) return undefined;
   const envelope = new PlainEnvelope(item);
   const of = { ...item, selectable };
-  const table = wireTableOf(item.apiVersion, item.kind);
+  const scanner = scannerOf(checkedShape(item.apiVersion, item.kind));
+  if (scanner === undefined) return undefined;
   return {
     isSurelyValid: (bytes, start, end) => {
       const from = envelope.messageAt(bytes, start, end);
-      return from >= 0 && table.isSurelyValid(bytes, from, envelope.endOf(end));
+      return from >= 0 && scanner.isSurelyValid(bytes, from, envelope.endOf(end));
     },
     make: (within, start, end) => {
       const rawStart = envelope.messageAt(within, start, end);

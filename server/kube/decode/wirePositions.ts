@@ -3,21 +3,15 @@
  * and lengths of up to three, which nearly all objects have.
  */
 
-/** Tags below this are known: the field's number, up to 63, times eight, plus the wire type. */
-export const TAGS = 512;
-
 /** An offset beyond any value. */
 const FAR = 2 ** 31 - 1;
 
-/** Reads a tag of one or two bytes. Returns `TAGS` or more for any other. */
-export function tagAt(data: Uint8Array, at: number): number {
+function tagAt(data: Uint8Array, at: number): number {
   const first = data[at] ?? 0;
-  if (first < 0x80) return first;
-  const second = data[at + 1] ?? 0;
-  return second === 0 ? TAGS : (first & 0x7f) | (second << 7);
+  return first < 0x80 ? first : (first & 0x7f) | ((data[at + 1] ?? 0) << 7);
 }
 
-export function skipVarint(data: Uint8Array, start: number): number {
+function skipVarint(data: Uint8Array, start: number): number {
   let at = start;
   while ((data[at] ?? 0) >= 0x80) at++;
   return at - start < 10 ? at + 1 : FAR;

@@ -1,78 +1,127 @@
-/** Tables for `wireScan.ts` that describe what upstream's generated decoders accept. */
-import { TAGS } from '../decode/wirePositions';
-import { wireTypeOf } from './scalars';
+/** Writes the rows for `assembly/scan.ts` that describe what upstream's generated decoders accept. */
+import { WireType } from '../decode/wire';
 import { SCALAR_MESSAGES } from './scalarMessages';
+import { wireTypeOf } from './scalars';
+import {
+  BYTES,
+  KIND_MASK,
+  LABEL,
+  MARK_SHIFT,
+  MESSAGE,
+  OTHER,
+  PAIR,
+  QUANTITY,
+  ROW_BYTES,
+  ROW_MASK,
+  ROWS_START,
+  TAGS,
+  TIME,
+  VARINT,
+} from './scanLayout';
+import type { ScanModule } from './scanModule';
 import { type Field, kindShape, type Shape, shapeOf } from './shapes';
-import { type MessageSteps, skipValid, Step } from './wireScan';
 
-const MOST_FIELDS = TAGS / 8;
+/** A field that the caller reads. If it has another type, the scan fails. */
+export interface WantedField {
+  readonly type: 'number' | 'text' | 'label' | 'message';
+  /** The scan reports the field under this number, unless it is 0. */
+  readonly mark: number;
+  readonly inside?: WantedFields;
+}
 
-const VARINT = 0;
-const BYTES = 2;
+/** By field number. */
+export type WantedFields = Record<number, WantedField>;
 
-/** Nested tables are built on first use: most objects use few of their kind's messages. */
-export class WireTable implements MessageSteps {
-  readonly steps = new Uint8Array(TAGS);
-  /** By the number of the field that contains the message. */
-  private readonly known: (WireTable | undefined)[] = Array.from({ length: MOST_FIELDS });
+export interface MessageType {
+  readonly shape: Shape;
+  readonly wanted?: WantedFields | undefined;
+}
 
-  constructor(
-    readonly shape: Shape,
-    private readonly tables: WireTables,
-  ) {
-    // Upstream skips unknown fields. Map entries are stricter: label lookup expects none.
-    for (let number = 1; number < MOST_FIELDS && !isEntry(shape); number++) {
-      this.steps[number * 8 + VARINT] = Step.varint;
-      this.steps[number * 8 + BYTES] = Step.bytes;
+/** A step for each of the eight wire types. */
+const FIELD_BYTES = 8 * 4;
+
+/** Rows are added on first use: most objects use few of their kind's messages. */
+export class WireTable {
+  /** The address after the last row. */
+  end = ROWS_START;
+  private readonly types = new Map<number, MessageType>();
+  /** By shape, then by the wanted fields as JSON. */
+  private readonly rows = new Map<Shape, Map<string, number>>();
+
+  constructor(readonly module: ScanModule) {}
+
+  /** Returns the address of the type's row. */
+  rowOf(type: MessageType): number {
+    const rows = this.rows.get(type.shape) ?? new Map<string, number>();
+    const key = JSON.stringify(type.wanted ?? {});
+    const row = rows.get(key) ?? this.addRow(type);
+    this.rows.set(type.shape, rows.set(key, row));
+    return row;
+  }
+
+  /** Links the step at this address to the row of its message. False if it needs none. */
+  addNestedRow(address: number): boolean {
+    const step = this.module.read(address);
+    const type = this.types.get(address & ROW_MASK);
+    const field = type?.shape.byNumber.get(Math.floor((address % ROW_BYTES) / FIELD_BYTES));
+    if (field === undefined || !isMessage(step & KIND_MASK) || (step & ROW_MASK) !== 0)
+      return false;
+    const wanted = type?.wanted?.[field.number]?.inside;
+    this.module.write(address, step | this.rowOf({ shape: messageOf(field), wanted }));
+    return true;
+  }
+
+  private addRow(type: MessageType): number {
+    const { module, end: row } = this;
+    this.end += ROW_BYTES;
+    this.types.set(row, type);
+    module.reserve(this.end);
+    module.bytes.fill(OTHER, row, this.end);
+    const write = (number: number, step: number): void => {
+      const wireType = (step & KIND_MASK) === VARINT ? WireType.varint : WireType.bytes;
+      module.write(row + number * FIELD_BYTES + 4 * wireType, step);
+    };
+    for (let number = 1; number < TAGS / 8; number++) {
+      const field = type.shape.byNumber.get(number);
+      const wanted = type.wanted?.[number];
+      if (field !== undefined) write(number, stepOf(field, wanted));
+      else if (wanted === undefined && type.shape.name !== ENTRY) {
+        // Upstream skips unknown fields. Map entries are stricter: label lookup expects none.
+        write(number, VARINT);
+        write(number, BYTES);
+      }
     }
-    for (const field of shape.fields) if (field.number < MOST_FIELDS) this.add(field);
-  }
-
-  /**
-   * True if upstream's decoder accepts the message. False if it may refuse it:
-   * `checkMessage` knows.
-   */
-  isSurelyValid(data: Uint8Array, start: number, end: number): boolean {
-    try {
-      return skipValid(data, start, end, this, this.steps) === end;
-    } catch (error) {
-      // The message is nested deeper than the stack allows.
-      if (error instanceof RangeError) return false;
-      throw error;
-    }
-  }
-
-  inside(tag: number): WireTable {
-    const number = tag >> 3;
-    return (this.known[number] ??= this.tables.inside(this.shape.byNumber.get(number)));
-  }
-
-  private add({ number, type, container }: Field): void {
-    const tag = number * 8;
-    this.steps.fill(Step.other, tag, tag + 8);
-    const isVarint = typeof type === 'string' && wireTypeOf(type) === VARINT;
-    if (isVarint && container !== 'map') this.steps[tag + VARINT] = Step.varint;
-    else this.steps[tag + BYTES] = container === 'map' ? entryStep(type) : stepOf(type);
+    return row;
   }
 }
 
-/** For values that are not integers. */
-function stepOf(type: Field['type']): number {
-  if (type === 'quantity') return Step.quantity;
-  if (type === 'time' || type === 'microtime') return Step.time;
-  if (type === 'double') return Step.other;
-  const message = typeof type === 'string' ? SCALAR_MESSAGES.get(type) : shapeOf(type);
-  if (message === undefined) return Step.bytes;
-  return [1, 2].every((number) => isText(message.byNumber.get(number))) ? Step.pair : Step.message;
+const isMessage = (kind: number): boolean => kind === MESSAGE || kind === PAIR || kind === TIME;
+
+const WANTED_KINDS = { number: VARINT, text: BYTES, label: LABEL, message: MESSAGE } as const;
+
+function stepOf(field: Field, wanted: WantedField | undefined): number {
+  const kind = kindOf(field);
+  if (wanted === undefined) return kind;
+  const wantedKind = WANTED_KINDS[wanted.type];
+  const fits = kind === wantedKind || (kind === PAIR && [LABEL, MESSAGE].includes(wantedKind));
+  return fits ? wantedKind | (wanted.mark << MARK_SHIFT) : OTHER;
+}
+
+function kindOf(field: Field): number {
+  const { type, container } = field;
+  if (container !== 'map' && typeof type === 'string') {
+    if (type === 'quantity') return QUANTITY;
+    if (type === 'time' || type === 'microtime') return TIME;
+    if (type === 'double') return OTHER;
+    if (!SCALAR_MESSAGES.has(type)) return wireTypeOf(type) === WireType.varint ? VARINT : BYTES;
+  }
+  const { byNumber } = messageOf(field);
+  return isText(byNumber.get(1)) && isText(byNumber.get(2)) ? PAIR : MESSAGE;
 }
 
 const isText = (field: Field | undefined): boolean =>
   (field?.type === 'string' || field?.type === 'bytes') && field.container !== 'map';
 
-const entryStep = (type: Field['type']): number =>
-  stepOf(type) === Step.bytes ? Step.pair : Step.message;
-
-const isEntry = ({ name }: Shape): boolean => name === ENTRY;
 const ENTRY = 'entry';
 
 function shapeWith(name: string, ...types: readonly (readonly [string, Field['type']])[]): Shape {
@@ -82,63 +131,16 @@ function shapeWith(name: string, ...types: readonly (readonly [string, Field['ty
   return { name, fields, byNumber: new Map(fields.map((each) => [each.number, each])), kept: 0 };
 }
 
-const METADATA_ONLY = shapeWith('', ['ObjectMeta', { message: 'meta.v1.ObjectMeta' }]);
+export const METADATA_ONLY = shapeWith('', ['ObjectMeta', { message: 'meta.v1.ObjectMeta' }]);
 
-class WireTables {
-  private readonly byVersion = new Map<string, Map<string, WireTable>>();
-  private readonly messages = new Map<string, WireTable>();
-  private known: WireTable | undefined;
+/** The part of an object that is checked: only its metadata if the descriptor lacks its kind. */
+export const checkedShape = (apiVersion: string, kind: string): Shape =>
+  kindShape(apiVersion, kind) ?? METADATA_ONLY;
 
-  /** For objects whose metadata alone is checked. */
-  get metadata(): WireTable {
-    return (this.known ??= new WireTable(METADATA_ONLY, this));
-  }
-
-  of(apiVersion: string, kind: string): WireTable {
-    return this.byVersion.get(apiVersion)?.get(kind) ?? this.make(apiVersion, kind);
-  }
-
-  /** The table for a field's message, or for its entries if it is a map. */
-  inside(field: Field | undefined): WireTable {
-    if (field === undefined) throw new RangeError('an unknown field has no message type');
-    const { type, container } = field;
-    const isMap = container === 'map';
-    const name = `${isMap ? 'map of ' : ''}${nameOf(type)}`;
-    const known = this.messages.get(name);
-    if (known !== undefined) return known;
-    const shape = isMap ? shapeWith(ENTRY, ['Key', 'string'], ['Value', type]) : messageOf(type);
-    const table = new WireTable(shape, this);
-    this.messages.set(name, table);
-    return table;
-  }
-
-  private make(apiVersion: string, kind: string): WireTable {
-    const shape = kindShape(apiVersion, kind);
-    // Not cached by name: a stored kind can be any string.
-    if (shape === undefined) return this.metadata;
-    const table = new WireTable(shape, this);
-    const kinds = this.byVersion.get(apiVersion) ?? new Map<string, WireTable>();
-    this.byVersion.set(apiVersion, kinds.set(kind, table));
-    return table;
-  }
-}
-
-/** Only quantities that take the fast path of `isSurelyValid` count as valid. */
-const QUANTITY = shapeWith(ENTRY);
-
-const nameOf = (type: Field['type']): string => (typeof type === 'string' ? type : type.message);
-
-function messageOf(type: Field['type']): Shape {
-  if (type === 'quantity') return QUANTITY;
+/** The shape of a field's message, or of its entries if it is a map. */
+function messageOf({ type, container, goName }: Field): Shape {
+  if (container === 'map') return shapeWith(ENTRY, ['Key', 'string'], ['Value', type]);
   const shape = typeof type === 'string' ? SCALAR_MESSAGES.get(type) : shapeOf(type);
-  if (shape === undefined) throw new RangeError(`${nameOf(type)} is not a message`);
+  if (shape === undefined) throw new RangeError(`${goName} is not a message`);
   return shape;
 }
-
-const tables = new WireTables();
-
-export const metadataTable = (): WireTable => tables.metadata;
-
-/** Falls back to `metadataTable` for kinds that the descriptor lacks. */
-export const wireTableOf = (apiVersion: string, kind: string): WireTable =>
-  tables.of(apiVersion, kind);

@@ -3,17 +3,20 @@ import { describe, expect, it } from 'vitest';
 import { concatBytes, utf8 } from '../../../../server/common/bytes';
 import { Random } from '../../../../server/demo/seedRandom';
 import { attributesOf, decodeObject, readFields } from '../../../../server/kube/decode/object';
+import { hasFastPath } from '../../../../server/kube/decode/plainEnvelope';
 import { prefilterFor } from '../../../../server/kube/decode/prefilterPlan';
 import { encodeEnvelope, encodeObjectMeta } from '../../../../server/kube/encode';
 import { FIELD_TABLE } from '../../../../server/kube/fields/fieldTable';
 import type { FieldRule } from '../../../../server/kube/fields/rule';
 import { selectableFieldsOf } from '../../../../server/kube/fields/selectableFields';
+import { findResource } from '../../../../server/kube/resources/resources';
 import { parseFieldSelector, parseLabelSelector } from '../../../../server/kube/selectors';
 import { matchesAttributes } from '../../../../server/store/predicate';
 import { bySize } from '../../../support/testSize';
 import { messageField, varintField } from './wire';
 
 const words = ['', 'a', 'b', 'Always', '10.0.0.1'];
+const values = [...words, 'true', 'false', '0', '300', '-1'];
 const keys = ['app', 'tier', ''];
 
 function leaf(random: Random, number: number, type: FieldRule['type']): Uint8Array {
@@ -64,7 +67,12 @@ function object(random: Random, rules: readonly FieldRule[]): Uint8Array {
   return concatBytes(...shuffled(random, parts));
 }
 
-const versionOf = (group: string): string => (group === '' ? 'v1' : `${group}/v1`);
+/** A kind that the descriptor lacks, and the real one, whose fields the prefilter can read. */
+function itemsOf(group: string, resource: string) {
+  const apiVersion = group === '' ? 'v1' : `${group}/v1`;
+  const real = { apiVersion, kind: findResource(resource)!.resource.kind };
+  return [{ apiVersion, kind: `Other${real.kind}` }, real].filter(hasFastPath);
+}
 
 const cases = FIELD_TABLE.flatMap(({ resource, groups, namespaced, forms }) =>
   forms
@@ -72,12 +80,14 @@ const cases = FIELD_TABLE.flatMap(({ resource, groups, namespaced, forms }) =>
       ({ rules }) =>
         rules.length > 0 && rules.every(({ sources }) => sources.every(({ wire }) => wire.length)),
     )
-    .map(({ group, rules }) => ({
-      name: `${resource} stored as ${versionOf(group)}`,
-      rules,
-      item: { apiVersion: versionOf(group), kind: `${resource[0]?.toUpperCase()}x` },
-      selectable: selectableFieldsOf({ group: groups[0] ?? '', resource }, namespaced),
-    })),
+    .flatMap(({ group, rules }) =>
+      itemsOf(group, resource).map((item) => ({
+        name: `${item.apiVersion} ${item.kind}`,
+        rules,
+        item,
+        selectable: selectableFieldsOf({ group: groups[0] ?? '', resource }, namespaced),
+      })),
+    ),
 );
 
 describe('the prefilter never rejects what decoding selects or cannot read', () => {
@@ -92,7 +102,9 @@ describe('the prefilter never rejects what decoding selects or cannot read', () 
       const rule = rules[random.below(rules.length)];
       const operator = random.below(2) === 0 ? '=' : '!=';
       const field =
-        random.below(4) === 0 ? '' : `${rule?.name}${operator}${words[random.below(5)]}`;
+        random.below(4) === 0
+          ? ''
+          : `${rule?.name}${operator}${values[random.below(values.length)]}`;
       const label = ['', 'app=a', 'app!=a', '!tier', 'app in (a,b)'][random.below(5)] ?? '';
       const selectors = { label: parseLabelSelector(label), field: parseFieldSelector(field) };
       const value = encodeEnvelope(item.apiVersion, item.kind, object(random, rules));

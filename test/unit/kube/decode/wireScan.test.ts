@@ -1,26 +1,30 @@
 import { describe, expect, it } from 'vitest';
-import { utf8 } from '../../../../server/common/bytes';
+import { concatBytes, utf8 } from '../../../../server/common/bytes';
 import { DecodeError } from '../../../../server/kube/decode/errors';
 import { emptyMetadata, readObjectMeta } from '../../../../server/kube/decode/metadata';
 import { WireReader, WireType } from '../../../../server/kube/decode/wire';
 import { checkMessage } from '../../../../server/kube/decode/wireCheck';
 import { WireLabels } from '../../../../server/kube/decode/wireObject';
-import { wireTableOf } from '../../../../server/kube/kinds/wireTable';
+import { UNSURE } from '../../../../server/kube/kinds/scanLayout';
+import { markingScanner, scannerOf } from '../../../../server/kube/kinds/wireScan';
+import { checkedShape } from '../../../../server/kube/kinds/wireTable';
 import { corpusEntries } from '../../../bench/corpus';
 import { openEnvelope } from '../../../../server/kube/decode/envelope';
 import { Random } from '../../../../server/demo/seedRandom';
 import { bySize } from '../../../support/testSize';
+import { messageField } from './wire';
 
 const [entry] = corpusEntries({ root: '/registry', pods: 1, size: 'small' });
 const pod = (): Uint8Array => Uint8Array.from(openEnvelope(entry![1]).raw);
 
-const table = wireTableOf('v1', 'Pod');
-const isPlainlySound = (raw: Uint8Array): boolean => table.isSurelyValid(raw, 0, raw.length);
+const shape = checkedShape('v1', 'Pod');
+const scanner = scannerOf(shape)!;
+const isPlainlySound = (raw: Uint8Array): boolean => scanner.isSurelyValid(raw, 0, raw.length);
 
 /** What the readers say: the error's text, or the labels. */
 function read(raw: Uint8Array): string | Map<string, string> {
   try {
-    checkMessage(new WireReader(raw), table.shape);
+    checkMessage(new WireReader(raw), shape);
     const metadata = emptyMetadata();
     const reader = new WireReader(raw);
     while (reader.next('Pod')) {
@@ -82,5 +86,64 @@ describe('an object that is looked over instead of read', () => {
     const raw = Uint8Array.from([...meta('one'), ...meta('two')]);
     expect(expectAgreement(raw)).toBe('sound');
     expect(read(raw)).toEqual(new Map([['a', 'two']]));
+  });
+});
+
+const nested = (numbers: number[], bytes: Uint8Array): Uint8Array =>
+  numbers.reduceRight((inside, number) => messageField(number, inside), bytes);
+
+describe('the limits of the scan', () => {
+  it('accepts whole quantities with the units of Kubernetes only', () => {
+    // spec.overhead
+    const isFast = (text: string) => expectAgreement(nested([2, 32, 2, 1], utf8(text))) === 'sound';
+    const letters = Array.from({ length: 128 }, (_, code) => String.fromCharCode(code));
+    expect(letters.filter((unit) => isFast(`1${unit}`)).join('')).toBe('0123456789EGMPTkmnu');
+    expect(letters.filter((unit) => isFast(`1${unit}i`)).join('')).toBe('EGKMPT');
+    expect(['', 'Mi', '1Mii', '1.5', '1'.repeat(21)].filter(isFast)).toEqual([]);
+  });
+
+  it('accepts varints of up to ten bytes', () => {
+    // metadata.generation
+    const varint = (bytes: number) =>
+      nested([1], Uint8Array.of(0x38, ...Array<number>(bytes - 1).fill(0xff), 1));
+    expect([4, 10, 11].map((bytes) => expectAgreement(varint(bytes)))).toEqual([
+      'sound',
+      'sound',
+      'damaged',
+    ]);
+  });
+
+  it('leaves very large objects to the decoder', () => {
+    const part = nested([1, 1], new Uint8Array(1_500_000));
+    expect(expectAgreement(concatBytes(part, part))).toBe('sound');
+    expect(expectAgreement(concatBytes(part, part, part))).toBe('unusual');
+    expect(expectAgreement(nested([1, 1], new Uint8Array(2 ** 21)))).toBe('unusual');
+  });
+
+  it('leaves very deep objects to the decoder', () => {
+    const definitions = scannerOf(
+      checkedShape('apiextensions.k8s.io/v1', 'CustomResourceDefinition'),
+    )!;
+    const verdicts = [200, 5000, 200].map((depth) => {
+      // spec.versions.schema.openAPIV3Schema.not.not…
+      const raw = nested([2, 7, 4, 1, ...Array<number>(depth).fill(28)], new Uint8Array());
+      return definitions.isSurelyValid(raw, 0, raw.length);
+    });
+    expect(verdicts).toEqual([true, false, true]);
+    expect(expectAgreement(pod())).toBe('sound');
+  });
+
+  it('leaves objects with very many marks to the decoder', () => {
+    const names = markingScanner(
+      shape,
+      { 1: { type: 'message', mark: 0, inside: { 1: { type: 'text', mark: 1 } } } },
+      [],
+    )!;
+    const counts = [1000, 5000, 1].map((count) => {
+      const raw = concatBytes(...Array<Uint8Array>(count).fill(nested([1, 1], utf8('a'))));
+      return names.scan(raw, 0, raw.length);
+    });
+    expect(counts).toEqual([1000, UNSURE, 1]);
+    expect(expectAgreement(pod())).toBe('sound');
   });
 });
