@@ -159,7 +159,7 @@ function decodeJson(
       ? parseCborObject(value)
       : parseJsonObject(value, isStruct, (alone) => replaced.push(alone));
   const { kind, apiVersion } = withDefaultType(
-    encoding === 'cbor' ? typeOf(object) : jsonType(object),
+    encoding === 'cbor' ? typeOf(object) : jsonType(object, item),
     item,
   );
   if (kind === '') throw new DecodeError("malformed object: 'kind' is missing");
@@ -188,18 +188,20 @@ const typeOf = (object: JsonObject): ItemType => ({
 });
 
 /**
- * The type of an object in JSON, whose members may be written in any letter case, and the last one counts.
+ * The type of an object in JSON. A built-in object may write `kind` and `apiVersion` in any letter case,
+ * and the last one counts. A custom resource must write them exactly.
  *
- * Upstream: `SimpleMetaFactory.Interpret`, which reads them with `encoding/json`.
+ * Upstream: `SimpleMetaFactory.Interpret`, and `json.Serializer.Decode` into `Unstructured`.
  */
-function jsonType(object: JsonObject): ItemType {
+function jsonType(object: JsonObject, item: ItemType | undefined): ItemType {
   const type = { kind: '', apiVersion: '' };
   for (const [name, value] of Object.entries(object)) {
     if (value === null) continue;
     if (/^kind$/iu.test(name)) type.kind = textMember(object, name, 'kind');
     else if (/^apiversion$/iu.test(name)) type.apiVersion = textMember(object, name, 'apiVersion');
   }
-  return type;
+  const isUnstructured = item === undefined && (isCustom(type.apiVersion) || !isStruct(object));
+  return isUnstructured ? typeOf(object) : type;
 }
 
 /** Checks a replaced value: Go refuses a wrong type there too. */

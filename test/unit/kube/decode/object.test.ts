@@ -223,10 +223,23 @@ describe('JSON', () => {
   const head = '"apiVersion":"example.com/v1","kind":"Widget"';
   const builtIn = '"apiVersion":"v1","kind":"ConfigMap"';
 
-  it('has its type in any letter case, and the last one counts', () => {
-    const text =
-      '{"apiVersion":"other.com/v1","KIND":"Widget","ApiVersion":"example.com/v1","kind":null}';
-    expect(read(text)).toMatchObject({ apiVersion: 'example.com/v1', kind: 'Widget' });
+  it('has a built-in type in any letter case, and the last one counts', () => {
+    const text = '{"apiVersion":"apps/v1","KIND":"ConfigMap","ApiVersion":"v1","kind":null}';
+    expect(read(text)).toMatchObject({ apiVersion: 'v1', kind: 'ConfigMap' });
+  });
+
+  it('has a custom type only under the exact names', () => {
+    expect(() => read('{"apiVersion":"example.com/v1","Kind":"Widget"}')).toThrow(
+      "'kind' is missing",
+    );
+    expect(() => read('{"ApiVersion":"example.com/v1","kind":"Widget"}')).toThrow(
+      "'apiVersion' is missing",
+    );
+    expect(() => read(`{${head},"KIND":1}`)).toThrow('kind must be a string');
+    expect(read(`{${head},"ApiVersion":"v1","KIND":"Pod"}`)).toMatchObject({
+      apiVersion: 'example.com/v1',
+      kind: 'Widget',
+    });
   });
 
   it('keeps int64 exact, takes the last duplicate and no inherited member', () => {
