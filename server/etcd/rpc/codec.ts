@@ -23,7 +23,7 @@ export function codecOf<S extends DescMessage>(schema: S): Codec<Plain<MessageSh
   return {
     name: schema.name,
     encode: (message) => {
-      // `create` would take a changed copy of a decoded message for complete.
+      // `create` skips the defaults if `$typeName` is set, as in a copy of a decoded message.
       const init = { ...message, $typeName: undefined } as MessageInitShape<S>;
       return toBinary(schema, create(schema, init));
     },

@@ -1,6 +1,6 @@
 /**
- * Fast path for a RangeResponse as etcd writes it, several times faster than the field tables.
- * Leaves unusual or damaged messages to them.
+ * Fast path for a RangeResponse as etcd writes it, several times faster than the generated code.
+ * Leaves unusual or damaged messages to that.
  */
 import type { KeyValue, RangeResponse, ResponseHeader } from './messages';
 

@@ -2,7 +2,7 @@
  * Drops valid objects that do not match, without decoding them. Leaves all others to the decoder.
  */
 import { FAR, UNSURE } from '../kinds/scanLayout';
-import type { WireScanner } from '../kinds/wireScan';
+import type { MarkingScanner } from '../kinds/wireScan';
 import type { ItemType } from './envelope';
 import { type ByteTest, isSame, NUMBER } from './byteTests';
 import { PlainEnvelope } from './plainEnvelope';
@@ -33,7 +33,7 @@ export class Prefilter {
 
   constructor(
     item: ItemType,
-    private readonly scanner: WireScanner,
+    private readonly scanner: MarkingScanner,
     private readonly plan: PrefilterPlan,
   ) {
     this.found = new Int32Array(2 * plan.slotCount);

@@ -85,9 +85,12 @@ const scanners = new WireScanners();
 /** Undefined where WebAssembly cannot run. */
 export const scannerOf = (shape: Shape): WireScanner | undefined => scanners.of(shape);
 
-/** A scanner that also marks these fields, and at least the labels with these keys. */
+/** Leaves marked labels unchecked, so it cannot say by itself that a message is valid. */
+export type MarkingScanner = Omit<WireScanner, 'isSurelyValid'>;
+
+/** Marks these fields, and at least the labels with these keys. */
 export const markingScanner = (
   shape: Shape,
   wanted: WantedFields,
   labels: readonly Uint8Array[],
-): WireScanner | undefined => scanners.make({ shape, wanted }, labels);
+): MarkingScanner | undefined => scanners.make({ shape, wanted }, labels);

@@ -24,7 +24,7 @@ import {
 /**
  * Returns the number of marks if upstream's decoder accepts the message. Otherwise returns `UNSURE`, or
  * the negated address of the step at which it stopped. Marks a label only if it has an unusual form or
- * `keyLengths` has the bit for the length of its key.
+ * `keyLengths` has the bit for the length of its key. The caller must check marked labels.
  */
 export function scan(at: i32, end: i32, row: i32, keyLengths: i32): i32 {
   let stack = 0;
@@ -77,7 +77,7 @@ function byteAt(at: i32): i32 {
   return load<u8>(at);
 }
 
-/** A tag of two bytes, or 0 if the rows do not reach it. */
+/** A tag of two bytes, or 0 if it is padded or its field number exceeds 63. */
 function longTag(first: i32, second: i32): i32 {
   const tag = (first & 0x7f) | (second << 7);
   return second === 0 || tag >= TAGS ? 0 : tag;
@@ -113,7 +113,7 @@ function countMarks(marks: i32): i32 {
   return marks === ROWS_START ? UNSURE : (marks - MARKS_START) / MARK_BYTES;
 }
 
-/** Whether the value is valid without a look at its row. Half of all messages are. */
+/** Whether the scan can skip the value without entering it, as it can for half of all messages. */
 function isUsual(kind: i32, at: i32, length: i32): bool {
   if (kind === PAIR) return isPair(at, length);
   if (kind === TIME) return length === 0 || isTime(at, length);
@@ -130,7 +130,7 @@ function isPair(at: i32, length: i32): bool {
   return firstLength + secondLength + 4 === length && (firstLength | secondLength) < 0x80;
 }
 
-/** Five bytes of seconds (1978 to 2106) and one byte of nanoseconds, each after its tag. */
+/** Five bytes of seconds (1978 to 3058) and one byte of nanoseconds, each after its tag. */
 function isTime(at: i32, length: i32): bool {
   return (
     length === 8 &&
