@@ -73,7 +73,7 @@ const keyOf = (file) =>
 
 const keys = new Map(sources.map((file) => [file, keyOf(file)]));
 const passed = new Set(existsSync(record) ? JSON.parse(readFileSync(record, 'utf8')) : []);
-const eslint = new ESLint({ cwd: root });
+const eslint = new ESLint({ cwd: root, warnIgnored: false });
 const changed = sources.filter((file) => !passed.has(keys.get(file)));
 console.log(`${changed.length} of ${sources.length} files to lint`);
 
