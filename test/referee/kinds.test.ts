@@ -104,7 +104,9 @@ function showOrFail(value: Uint8Array): OurVerdict | undefined {
 
 /** Upstream's text alone. The path before it holds keys of maps, in which any character may occur. */
 function withoutPath(place: string): string {
-  const own = /^(?:.*: )?(proto: .*|unexpected EOF)$/s.exec(place)?.[1];
+  const own = /^(?:.*: )?((?:proto:|quantities must|unable to parse) .*|unexpected EOF)$/s.exec(
+    place,
+  )?.[1];
   return own ?? place.replace(/^[a-zA-Z][\w.[\]]*: (?=.)/, '');
 }
 
