@@ -39,7 +39,7 @@ const stages = [
   projects('install', [], 'install'),
   tests('panel', ['package'], ...vitest, '--config', 'test/webview/vitest.config.mts'),
   { name: 'corpus', needs: [], args: ['test/corpus/run.mjs'] },
-  { name: 'wasm', needs: [], args: ['server/kube/kinds/assembly/compile.mjs', '--check'] },
+  { name: 'generated', needs: [], args: ['generate/run.mjs', '--check'] },
   { name: 'format', needs: [], args: ['test/format.mjs'] },
 ];
 

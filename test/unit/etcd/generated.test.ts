@@ -1,5 +1,4 @@
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -17,18 +16,6 @@ const folder = mkdtempSync(join(tmpdir(), 'etcd-list-generated-'));
 afterAll(() => {
   rmSync(folder, { recursive: true });
 });
-
-const filesIn = (path: string): string[][] =>
-  readdirSync(path).map((name) => [name, ...readFileSync(join(path, name), 'utf8').split(/\r?\n/)]);
-
-it('the generated messages are up to date', () => {
-  const buf = join(root, 'node_modules/@bufbuild/buf/bin/buf');
-  const env = { ...process.env, BUF_CACHE_DIR: join(folder, 'cache') };
-  execFileSync(process.execPath, [buf, 'generate', '--output', folder], { cwd: root, env });
-  expect(filesIn(join(root, generated)), 'To update them, run: npm run generate').toEqual(
-    filesIn(join(folder, generated)),
-  );
-}, 60_000);
 
 /** Leaves out links to other descriptors, and the names for JSON, which we do not use. */
 const fieldsOf = (file: DescFile): object[] =>

@@ -1,9 +1,8 @@
 # `npm run generate` writes the code for etcd's messages.
 version: v2
-clean: true
 inputs:
-  - directory: server/etcd/rpc/proto
+  - directory: ../server/etcd/rpc/proto
 plugins:
   - local: [node, node_modules/@bufbuild/protoc-gen-es/bin/protoc-gen-es]
-    out: server/etcd/rpc/generated
+    out: .
     opt: target=ts
