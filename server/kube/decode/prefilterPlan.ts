@@ -50,7 +50,7 @@ const METADATA = 1;
 const MOST_LABELS = 32;
 
 class Draft {
-  /** By mark, and 0 is no mark. */
+  /** Indexed by mark. Marks start at 1. */
   readonly actions: (MarkAction | undefined)[] = [undefined];
   readonly labels: Uint8Array[] = [];
   readonly tests: ByteTest[] = [];

@@ -25,7 +25,7 @@ const sizeOf = ({ body }: ListEvent): number => (body.kind === 'rows' ? body.row
 
 describe('the events of a list', () => {
   beforeEach(() => {
-    vi.useFakeTimers({ now: 1_000_000 });
+    vi.useFakeTimers({ now: 1_000_000, toFake: ['Date', 'setTimeout', 'clearTimeout'] });
   });
   afterEach(() => {
     vi.useRealTimers();
@@ -119,7 +119,6 @@ describe('the events of a list', () => {
   });
 
   it('send no rows before the ones before were taken, and fail with the client', async () => {
-    vi.useRealTimers();
     const taken: (() => void)[] = [];
     const sizes: number[] = [];
     const send = (batch: readonly ListEvent[]): Promise<void> => {
