@@ -1,9 +1,10 @@
 // Bundles what ships.
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { context, transform } from 'esbuild';
+import { build, context, transform } from 'esbuild';
 import { decodedDescriptors } from './server/etcd/rpc/descriptorPlugin.mjs';
 import { ownStreamDecoder } from './server/etcd/streamDecoderPlugin.mjs';
+import { buildRecord } from './setup.mjs';
 
 const watch = process.argv.includes('--watch');
 const production = process.argv.includes('--production');
@@ -123,13 +124,14 @@ const bundles = [
   },
 ];
 
+await rm(buildRecord, { force: true });
 // What is packaged holds nothing of an earlier build.
 if (production) await rm('dist', { recursive: true, force: true });
-for (const options of bundles) {
-  const build = await context(options);
-  if (watch) await build.watch();
-  else {
-    await build.rebuild();
-    await build.dispose();
-  }
+if (watch) {
+  for (const options of bundles) await (await context(options)).watch();
+} else {
+  const built = await Promise.all(bundles.map((options) => build({ ...options, metafile: true })));
+  const outputs = Object.assign({}, ...built.map(({ metafile }) => metafile.outputs));
+  await mkdir(dirname(buildRecord), { recursive: true });
+  await writeFile(buildRecord, JSON.stringify({ production, outputs }));
 }

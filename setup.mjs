@@ -1,9 +1,9 @@
 // What every entry point needs first: the right Node.js, and the packages of the lock file.
 // It must itself run on any Node.js, to say that another one is needed.
 import { spawn, spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { constants } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export const root = dirname(fileURLToPath(import.meta.url));
@@ -51,23 +51,33 @@ export function ensureInstalled() {
   process.exit(1);
 }
 
-const changedAt = (file) => statSync(join(root, file), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+/** A build writes this file last: its mode, and esbuild's account of each bundle. */
+export const buildRecord = join(root, 'build', 'bundles.json');
 
-/** Whether the bundles are newer than everything they are made of. */
+const changedAt = (file) => statSync(resolve(root, file), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+
+/** Whether dist/ has a complete production build that is newer than all its sources. */
 function isBuilt() {
-  // The last file that a build writes.
-  const built = changedAt('dist/webview/main.js');
-  const sources = ['client', 'server', 'webview'].flatMap((folder) =>
-    readdirSync(join(root, folder), { recursive: true }).map((file) => join(folder, file)),
+  if (!existsSync(buildRecord)) return false;
+  const { production, outputs } = JSON.parse(readFileSync(buildRecord, 'utf8'));
+  const sources = ['client', 'server', 'webview'].flatMap((folder) => [
+    folder,
+    ...readdirSync(join(root, folder), { recursive: true }).map((file) => join(folder, file)),
+  ]);
+  const settings = ['esbuild.mjs', 'package.json', 'package-lock.json', 'tsconfig.base.json'];
+  const built = changedAt(buildRecord);
+  return (
+    production &&
+    Object.keys(outputs).every((file) => existsSync(join(root, file))) &&
+    [...settings, ...sources].every((file) => changedAt(file) < built)
   );
-  return ['esbuild.mjs', 'package-lock.json', ...sources].every((file) => changedAt(file) < built);
 }
 
-/** Builds `dist/` unless it is up to date. Leaves the process when the build fails. */
+/** Builds what ships, unless it is up to date. Leaves the process when the build fails. */
 export async function ensureBuilt() {
   if (isBuilt()) return;
-  console.log('Building (node esbuild.mjs)');
-  const code = await runNode('esbuild.mjs', '--quiet');
+  console.log('Building (node esbuild.mjs --production)');
+  const code = await runNode('esbuild.mjs', '--production', '--quiet');
   if (code !== 0) process.exit(code);
 }
 
@@ -84,10 +94,13 @@ function runWith(output, args) {
   const terminal = [process.stdin, process.stdout, process.stderr].some((stream) => stream.isTTY);
   process.on('SIGINT', () => terminal || child.kill('SIGINT'));
   process.on('SIGTERM', () => child.kill('SIGTERM'));
-  return new Promise((resolve, reject) => {
+  return new Promise((done, reject) => {
     child.on('error', reject);
-    child.on('exit', (code, signal) => resolve(code ?? 128 + constants.signals[signal]));
+    child.on('exit', (code, signal) => done(code ?? 128 + constants.signals[signal]));
   });
 }
 
-if (fileURLToPath(import.meta.url) === realpathSync(process.argv[1])) ensureInstalled();
+if (fileURLToPath(import.meta.url) === realpathSync(process.argv[1])) {
+  ensureInstalled();
+  if (process.argv.includes('--build')) await ensureBuilt();
+}

@@ -1,5 +1,6 @@
 // `npm run test:e2e`: installs, gets what the tests need, packages the extension and tries that
 // package in real VS Codes. Arguments go to vitest. Logs are in build/e2e, with PICTURES=1 also screenshots.
+import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -37,19 +38,8 @@ must(
   process.env.REQUIRE_ALL === '1' ? missing.length : 0,
 );
 if (!process.env.ETCD_LIST_VSIX) {
-  must('The build', await runNode('esbuild.mjs', '--production', '--quiet'));
-  must(
-    'Packaging',
-    await runNode(
-      'node_modules/@vscode/vsce/vsce',
-      'package',
-      '--no-dependencies',
-      '--allow-missing-repository',
-      '--no-rewrite-relative-links',
-      '--out',
-      vsix,
-    ),
-  );
+  const args = ['run', 'package', '--', '--out', vsix];
+  must('Packaging', spawnSync('npm', args, { cwd: root, stdio: 'inherit' }).status);
 }
 
 const id = randomUUID();

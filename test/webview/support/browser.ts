@@ -169,10 +169,14 @@ interface Listener {
   readonly onFault: (text: string) => void;
 }
 
+let restartable: string | undefined;
+
 function restartableScript(): string {
   const entryPoints = [join(import.meta.dirname, 'restartable.ts')];
-  const built = buildSync({ entryPoints, bundle: true, target: 'chrome124', write: false });
-  return built.outputFiles.map(({ text }) => text).join('');
+  restartable ??= buildSync({ entryPoints, bundle: true, target: 'chrome124', write: false })
+    .outputFiles.map(({ text }) => text)
+    .join('');
+  return restartable;
 }
 
 /** A browser tab that shows one panel after another. */

@@ -1,29 +1,14 @@
-import { resolve } from 'node:path';
-import { build, type Metafile } from 'esbuild';
-import { beforeAll, expect, it } from 'vitest';
+/** What the built bundles load. It decides how fast each command starts, so a new import needs a reason. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Metafile } from 'esbuild';
+import { expect, it } from 'vitest';
 
-/** What each command loads decides how fast it starts, so a new import here needs a reason. */
-const root = resolve(import.meta.dirname, '../..');
-let outputs: Metafile['outputs'];
+const record = join(import.meta.dirname, '../../build/bundles.json');
+const { outputs } = JSON.parse(readFileSync(record, 'utf8')) as Pick<Metafile, 'outputs'>;
 
-beforeAll(async () => {
-  const { metafile } = await build({
-    entryPoints: ['server/cli/main.ts', 'server/main.ts', 'server/worker/main.ts'],
-    absWorkingDir: root,
-    outdir: 'dist',
-    bundle: true,
-    splitting: true,
-    format: 'esm',
-    platform: 'node',
-    write: false,
-    metafile: true,
-    logLevel: 'silent',
-  });
-  ({ outputs } = metafile);
-});
-
-/** The packages that are loaded with these sources, unless an `import()` asks for them. */
-function packagesOf(...sources: readonly string[]): string[] {
+/** The files that are loaded with these sources, unless an `import()` asks for them. */
+function inputsOf(...sources: readonly string[]): string[] {
   const files = Object.keys(outputs).filter((file) =>
     sources.includes(outputs[file]?.entryPoint ?? ''),
   );
@@ -34,8 +19,13 @@ function packagesOf(...sources: readonly string[]): string[] {
       if (kind === 'import-statement' && path in outputs) loaded.add(path);
     }
   }
-  const inputs = [...loaded].flatMap((file) => Object.keys(outputs[file]?.inputs ?? {}));
-  const names = inputs.map((path) => /^node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1]);
+  return [...loaded].flatMap((file) => Object.keys(outputs[file]?.inputs ?? {}));
+}
+
+function packagesOf(...sources: readonly string[]): string[] {
+  const names = inputsOf(...sources).map(
+    (path) => /^node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1],
+  );
   return [...new Set(names)].filter((name) => name !== undefined).toSorted();
 }
 
@@ -64,4 +54,13 @@ it.each(['get', 'probe', 'resources', 'explain', 'compare', 'run'])(
 it('the language server and its thread load gRPC only when it connects', () => {
   expect(packagesOf('server/main.ts')).not.toContain('@grpc/grpc-js');
   expect(packagesOf('server/worker/main.ts')).toEqual(['yaml']);
+});
+
+it('the extension host loads neither gRPC nor anything of the engine', () => {
+  const isEngine = (path: string): boolean =>
+    /^node_modules\/(?:@grpc|etcd3)\/|^server\/(?!protocol\/)/.test(path);
+  const inputs = inputsOf('client/extension.ts');
+  expect(inputs).toContain('client/lsp/languageServer.ts');
+  expect(inputs.filter(isEngine)).toEqual([]);
+  expect(inputsOf('server/main.ts').some(isEngine)).toBe(true);
 });
