@@ -55,8 +55,7 @@ export default defineConfig({
         [...unitTestsWith('support/testSize'), 'test/vectors/{embedded,language}.test.ts'],
         160,
       ),
-      // These give the process a browser's globals.
-      project('page', ['test/webview/pure/**/*.test.ts'], 60, { isolate: true }),
+      project('page', ['test/webview/pure/**/*.test.ts'], 60),
       project('vectors', ['test/vectors/**/*.test.ts'], 160),
       project('smoke', ['test/smoke/**/*.test.ts'], 60, programs),
       project('compat', ['test/compat/**/*.test.ts'], 60, programs),

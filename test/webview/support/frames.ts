@@ -1,10 +1,10 @@
-/** Frames for page code in Node. They stay for the whole file: a timer may ask for one after its test has ended. */
-import { vi } from 'vitest';
-
+/** Frames for page code in Node. They stay for the whole run: a timer may ask for one after its test has ended. */
 export function stubFrames(): void {
-  vi.stubGlobal('requestAnimationFrame', (show: () => void) => {
-    queueMicrotask(show);
+  globalThis.requestAnimationFrame = (show) => {
+    queueMicrotask(() => {
+      show(0);
+    });
     return 1;
-  });
-  vi.stubGlobal('cancelAnimationFrame', () => undefined);
+  };
+  globalThis.cancelAnimationFrame = () => undefined;
 }
