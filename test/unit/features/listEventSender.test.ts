@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ListEventSender } from '../../../server/features/listEventSender';
 import type { ListEvent, RequestEntry, Row } from '../../../server/protocol/model';
+import { eventually } from '../../support/eventually';
 
 const clock = { now: () => Date.now(), monotonic: () => Date.now() };
 const request = (n: number): RequestEntry => ({ n, operation: 'list' }) as RequestEntry;
@@ -101,13 +102,13 @@ describe('the events of a list', () => {
     };
     const events = new ListEventSender('l', send, clock, stop.signal);
     const sending = events.rows(rows(5000));
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect(batches).toHaveLength(4);
     });
     await new Promise(setImmediate);
     expect(batches).toHaveLength(4);
     events.acknowledge(1);
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect(batches).toHaveLength(6);
     });
     await new Promise(setImmediate);

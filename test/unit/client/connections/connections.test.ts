@@ -5,6 +5,7 @@ import { refused } from '../../../../client/lsp/failure';
 import { FailureError, type Failure } from '../../../../server/protocol/errors';
 import type { ConnectParams } from '../../../../server/protocol/model';
 import { defaultSettings, type ConnectionSetting } from '../../../../server/protocol/settings';
+import { eventually } from '../../../support/eventually';
 import { connected, FakeMemory, FakeServer } from '../support';
 
 const plain = { name: 'dev', endpoints: ['a:1'] };
@@ -136,7 +137,7 @@ describe('Connections', () => {
   it('asks for a password once, and keeps it when the person agrees', async () => {
     const { service, ask, sent, kept, remember } = setup(() => connected, ['hunter2']);
     await service.connect('prod');
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect([...kept.values()]).toEqual(['hunter2']);
     });
     await service.connect('prod');
@@ -178,7 +179,7 @@ describe('Connections', () => {
     }, ['one', 'two']);
     storage.broken = true;
     await service.connect('prod');
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect(notRemembered).toHaveBeenCalledTimes(1);
     });
     await service.connect('prod');
@@ -196,14 +197,14 @@ describe('Connections', () => {
       ['first', 'second'],
     );
     await service.connect('prod');
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect([...kept.values()]).toEqual(['first']);
     });
     right = 'second';
     await service.connect('prod');
     expect(ask.mock.calls.map(([, , again]) => again)).toEqual([false, true]);
     expect(sent().map(({ password }) => password)).toEqual(['first', 'first', 'second']);
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect([...kept.values()]).toEqual(['second']);
     });
   });
@@ -245,7 +246,7 @@ describe('Connections', () => {
     await secrets.remember(withUser, 'password', 'old');
     await service.connect('prod');
     expect(sent().map(({ password }) => password)).toEqual(['old', 'new']);
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect([...kept.values()]).toEqual(['new']);
     });
   });
@@ -322,7 +323,7 @@ describe('Connections', () => {
       endpoints.mockResolvedValueOnce('x:1').mockResolvedValueOnce(undefined);
       keepAnyway.mockResolvedValueOnce(keep);
       await expect(service.add()).rejects.toMatchObject({ failure: { code: 'cancelled' } });
-      await vi.waitFor(() => {
+      await eventually(() => {
         expect(connections.slice(3)).toEqual(keep ? [{ name: 'new', endpoints: ['x:1'] }] : []);
       });
     }
@@ -334,7 +335,7 @@ describe('Connections', () => {
     endpoints.mockResolvedValueOnce('x:1').mockResolvedValueOnce(undefined);
     keepAnyway.mockResolvedValueOnce(true);
     await expect(service.add()).rejects.toMatchObject({ failure: { code: 'cancelled' } });
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect(notKept.mock.calls).toEqual([['Mend settings.json.']]);
     });
   });

@@ -4,6 +4,7 @@ import type { ExplorerNode } from '../../../../client/explorer/nodes';
 import { Emitter } from '../../../../client/common/emitter';
 import type { StatusFacts } from '../../../../client/status/statusText';
 import type { ConnectionStatus } from '../../../../server/protocol/model';
+import { eventually } from '../../../support/eventually';
 import { connected, FakeServer } from '../support';
 
 vi.mock('vscode', () => ({
@@ -72,7 +73,7 @@ it('reads nothing before a connection is expanded, then counts, sizes and namesp
 
   const resource = await first(tree, prod);
   expect(connections.connect).toHaveBeenCalledWith('prod', undefined, undefined);
-  await vi.waitFor(() => {
+  await eventually(() => {
     expect(shown).toContain(resource);
   });
   expect(tree.getTreeItem(resource)).toMatchObject({

@@ -2,6 +2,7 @@ import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Uri } from 'vscode';
 import { ObjectDocuments } from '../../../../client/objects/objectDocuments';
 import { FailureError } from '../../../../server/protocol/errors';
+import { eventually } from '../../../support/eventually';
 import { FakeServer, FakeSource } from '../support';
 
 const vscode = vi.hoisted(() => ({
@@ -91,7 +92,7 @@ describe('ObjectDocuments', () => {
   it('says that it waits for etcd, as long as it does', async () => {
     const waiting = setup(() => new Promise(() => undefined));
     void waiting.open();
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect(vscode.busy).toEqual(['Opening the stored object…']);
     });
     vscode.busy.splice(0);
@@ -131,7 +132,7 @@ describe('ObjectDocuments', () => {
     });
     vscode.showInformationMessage.mockImplementation((_, action) => Promise.resolve(action));
     await open();
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect(vscode.showErrorMessage).toHaveBeenCalledTimes(1);
     });
     expect(asked).toEqual([params, { ...params, connectionNumber: 4, reveal: true }]);

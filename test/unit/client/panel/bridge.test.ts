@@ -5,6 +5,7 @@ import type { Message } from '../../../../server/protocol/panelRpc';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import type { HistoryEntry, ListEvent, RequestEntry, Row } from '../../../../server/protocol/model';
 import { FailureError } from '../../../../server/protocol/errors';
+import { eventually } from '../../../support/eventually';
 import { connected, FakeServer, query, total, type FakeSource } from '../support';
 import { openPage, setup, surroundings, untilCancelled } from './setup';
 
@@ -47,7 +48,7 @@ function cancellable(): { server: FakeServer; cancelled: () => boolean[] } {
 
 /** What was asked has reached the server. */
 const reached = (server: FakeServer, count: number) =>
-  vi.waitFor(() => {
+  eventually(() => {
     expect(server.asked).toHaveLength(count);
   });
 
@@ -76,12 +77,12 @@ describe('Bridge', () => {
       columnChoices: {},
     });
     expect(page.told).toEqual([]);
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect(page.told).toEqual([['inspectToken', { text: 'eyJ2' }]]);
     });
     bridge.inspectToken('eyJ3');
     bridge.explainAnew();
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect(page.told.slice(1)).toEqual([
         ['inspectToken', { text: 'eyJ3' }],
         ['explainAnew', null],
@@ -102,7 +103,7 @@ describe('Bridge', () => {
     const onEnd = vi.fn();
     bridge.runQuery({ query, follow: true, onEnd });
     bridge.runQuery({ query, follow: false, onEnd });
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect(named('runQuery').at(-1)).toEqual({ query, follow: false });
     });
     await ask('list', list('a'));
@@ -133,7 +134,7 @@ describe('Bridge', () => {
   it('tells the page when the connections of the settings changed', async () => {
     const { common, bridge, named } = await setup(new FakeServer({}));
     common.connections.noteSettings();
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect(named('connections')).toEqual([['prod']]);
     });
     bridge.dispose();
@@ -168,7 +169,7 @@ describe('Bridge', () => {
     status.set({ status: connected });
     await ask('list', list('mine'));
     lsp.listEvents.fire([requestEvent('mine', 2)]);
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect(named('history')).toHaveLength(1);
     });
     expect(named('listEvents')).toMatchObject([
@@ -216,7 +217,7 @@ describe('Bridge', () => {
     ];
     for (const each of unanswered) each.catch(() => undefined);
     await reached(server, 2);
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect(signals).toHaveLength(2);
     });
     const sizes = () => [lsp.listEvents, lsp.serverGone, status.changed].map(({ size }) => size);
@@ -250,7 +251,7 @@ describe('Bridge', () => {
     expect(focus).toHaveBeenCalledTimes(5);
     const save = vi.spyOn(common.workbench, 'save');
     ask('export', file).catch(() => undefined);
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect(save).toHaveBeenCalledOnce();
       bridge.dispose();
     });
@@ -283,7 +284,7 @@ describe('Bridge', () => {
     expect(await page.client.call('ready', null)).toMatchObject({ interrupted: true });
     expect(cancelled()).toEqual([true, true]);
     // The receipt that the page points to.
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect(history.entries()).toMatchObject([{ failure: { code: 'cancelled' } }]);
     });
     expect(posted.filter((message) => 'id' in message)).toHaveLength(1);
@@ -293,7 +294,7 @@ describe('Bridge', () => {
     const { lsp, status, named } = await setup(new FakeServer({}));
     status.set({ status: connected });
     lsp.serverGone.fire({ recovered: false });
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect(named('serverGone')).toEqual([{ recovered: false }]);
     });
     expect(named('status')).toMatchObject([{ state: 'connected' }, { state: 'disconnected' }]);
@@ -306,7 +307,7 @@ describe('Bridge', () => {
       throw new Error('Webview is disposed');
     });
     bridge.receive({ jsonrpc: '2.0', id: 1, method: 'ready', params: [null] });
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect(log).toHaveBeenCalledWith(expect.stringContaining('Webview is disposed'));
     });
   });

@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 
 import type { Uri, WebviewPanel } from 'vscode';
 import { Emitter } from '../../../../client/common/emitter';
 import { ListPanel } from '../../../../client/panel/listPanel';
+import { eventually } from '../../../support/eventually';
 import { FakeServer, query, type FakeSource } from '../support';
 import { surroundings, untilCancelled } from './setup';
 
@@ -112,18 +113,18 @@ describe('ListPanel', () => {
     };
     const server = new FakeServer({ 'etcdList/list': answer, 'etcdList/namespaces': answer });
     const { panel, sizes, before } = open(server);
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect(sizes()).not.toEqual(before);
     });
     expect(panel.listeners).toBe(2);
     panel.ask(0, 'ready', null);
     panel.ask(1, 'list', list);
     panel.ask(2, 'namespaces', null);
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect(server.asked).toHaveLength(2);
     });
     panel.dispose();
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect(sizes()).toEqual(before);
     });
     expect(tokens.map((token) => token.isCancellationRequested)).toEqual([true, true]);
@@ -147,13 +148,13 @@ describe('ListPanel', () => {
     const { panel } = open(new FakeServer({}));
     panel.ask(0, 'ready', null);
     panel.ask(1, 'confirmUnlimited', { text: '?' });
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect(panel.posted).toHaveLength(2);
     });
     expect(panel.reveal.mock.calls).toEqual([[undefined, false]]);
     panel.active = false;
     panel.ask(2, 'confirmUnlimited', { text: '?' });
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect(panel.posted).toHaveLength(3);
     });
     expect(panel.reveal).toHaveBeenCalledOnce();
@@ -170,7 +171,7 @@ describe('ListPanel', () => {
     expect(places).toEqual([-1, { viewColumn: -2, preserveFocus: true }]);
     const [, anew] = panels;
     anew?.ask(0, 'ready', null);
-    await vi.waitFor(() => {
+    await eventually(() => {
       expect(anew?.posted).toContainEqual({
         jsonrpc: '2.0',
         method: 'runQuery',

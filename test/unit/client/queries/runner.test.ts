@@ -7,6 +7,7 @@ import { MOST_ROWS } from '../../../../client/queries/resultText';
 import type { Shown } from '../../../../client/common/notices';
 import type { ConnectionStatus, ListEvent, ListParams } from '../../../../server/protocol/model';
 import { FailureError } from '../../../../server/protocol/errors';
+import { eventually } from '../../../support/eventually';
 import { untilCancelled } from '../panel/setup';
 import { connected, FakeSource, query, total } from '../support';
 import { done, fileOf, ListingServer, request, row, uri } from './support';
@@ -159,7 +160,7 @@ describe('a query with results beside', () => {
       const { runner, server, bar, runs, marks, pages } = started;
       const file = fileOf(request());
       const first = runner.beside({ file, index: 0 });
-      await vi.waitFor(() => {
+      await eventually(() => {
         expect(server.lists).toHaveLength(1);
       });
       if (stop === 'bar') bar.cancel();

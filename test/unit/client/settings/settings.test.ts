@@ -1,5 +1,6 @@
 import { beforeEach, expect, it, vi, type Mock } from 'vitest';
 import { SettingsReader } from '../../../../client/settings/settings';
+import { eventually } from '../../../support/eventually';
 
 interface Mocked {
   values: Record<string, unknown>;
@@ -36,7 +37,7 @@ it('tells the first mistake and has all of them in the log, once', async () => {
   expect(vscode.showWarningMessage.mock.calls).toEqual([
     [expect.stringContaining('(2 more in the log'), 'Open setting', 'Show log'],
   ]);
-  await vi.waitFor(() => {
+  await eventually(() => {
     expect(log.show).toHaveBeenCalledTimes(1);
   });
 });

@@ -170,6 +170,7 @@ describe('stopping', () => {
     await waitFor(() => etcd.waiting === 1);
     stop.abort();
     expect(await waiting).toBeUndefined();
+    await waitFor(() => etcd.cancelled > 0 && store.state('pods', 'web').state === 'idle');
     await settle();
     expect(etcd.cancelled).toBe(1);
     expect(store.state('pods', 'web')).toEqual({ state: 'idle' });
@@ -210,6 +211,7 @@ describe('the connection', () => {
     expect(await waiting).toBeUndefined();
     expect(store.index('pods', 'web')).toBeUndefined();
     expect(store.keysRead).toBe(0);
+    await waitFor(() => etcd.cancelled > 0);
     await settle();
     expect(etcd.cancelled).toBe(1);
     const before = etcd.requests.length;
