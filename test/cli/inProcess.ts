@@ -9,6 +9,7 @@ import { makeStyle } from '../../server/cli/style';
 import { productVersion } from '../../server/cli/version';
 import { systemClock } from '../../server/common/clock';
 import { readSmallFile } from '../../server/common/smallFile';
+import { longDialTimeout } from '../support/longDialTimeout';
 import type { CliResult, RunOptions } from './process';
 
 /** Keeps what is written, as a pipe's reader would get it. */
@@ -43,7 +44,8 @@ export async function runCommand(
   const stdin = Readable.from([Buffer.from(input)]);
   const style = makeStyle(false);
   const context = {
-    ...{ env, clock: systemClock, rows, notes, style, rowStyle: style, signal: stop.signal, stdin },
+    env: { ...longDialTimeout, ...env },
+    ...{ clock: systemClock, rows, notes, style, rowStyle: style, signal: stop.signal, stdin },
     invocation: { program: 'etcd-list', argv },
     askSecret: (question: Parameters<typeof askSecret>[0]) =>
       askSecret(question, stdin, (text) => stderr.write(text)),

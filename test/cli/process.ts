@@ -3,6 +3,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { longDialTimeout } from '../support/longDialTimeout';
 import { programs } from '../support/programs';
 
 export interface CliResult {
@@ -37,7 +38,7 @@ function runCli(
     ([name]) => !/^ETCDCTL_|^NODE_OPTIONS$|^npm_lifecycle_event$/.test(name),
   );
   const child = spawn(process.execPath, [programs.cli, ...args], {
-    env: { ...Object.fromEntries(inherited), ...env },
+    env: { ...Object.fromEntries(inherited), ...longDialTimeout, ...env },
     stdio: [input === undefined && !keepsInput ? 'ignore' : 'pipe', 'pipe', 'pipe'],
     ...(cwd === undefined ? {} : { cwd }),
   });

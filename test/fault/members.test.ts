@@ -1,14 +1,16 @@
 /** Lists and watch caches while one of several members hangs or goes away. */
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { utf8 } from '../../server/common/bytes';
+import { silentLog } from '../../server/common/log';
 import { startDemoEtcd, type DemoEtcd } from '../../server/demo/demoEtcd';
-import { connect } from '../../server/etcd/connect';
+import { connect, type ConnectionConfig } from '../../server/etcd/connect';
 import type { EtcdReader } from '../../server/etcd/interfaces';
 import { startFaultProxy, type FaultProxy } from '../support/faultProxy';
 import { follow } from '../support/followedFeed';
 import { testFeeds } from '../support/testFeed';
 import { encodeTestObject } from '../support/testObjects';
 import { listOptions, testStore, type ListInput } from '../support/testStore';
+import { waitFor } from '../support/waitFor';
 
 const count = 2000;
 const nameOf = (i: number): string => `p${String(i).padStart(4, '0')}`;
@@ -24,14 +26,13 @@ interface Members {
 }
 
 /** Three ways to one etcd, as if members had the same data. */
-async function threeMembers(): Promise<Members> {
+async function threeMembers(config: Partial<ConnectionConfig> = {}): Promise<Members> {
   const etcd = await startDemoEtcd();
   onTestFinished(() => etcd.stop());
   for (const name of names) etcd.store.put(keyOf(name), objectOf(name));
   const proxies = await Promise.all([1, 2, 3].map(() => startFaultProxy(etcd.endpoint)));
   const endpoints = proxies.map(({ endpoint }) => endpoint);
-  const keepalive = { intervalMs: 500, timeoutMs: 500 };
-  const reader = connect({ endpoints, keepalive, connectTimeoutMs: 500 });
+  const reader = connect({ endpoints, connectTimeoutMs: 60_000, ...config });
   onTestFinished(async () => {
     reader.close();
     await Promise.all(proxies.map((proxy) => proxy.close()));
@@ -47,6 +48,7 @@ async function listWhile(
   { stream, ...input }: ListInput & { readonly stream: boolean },
   when: When,
   act: () => void,
+  onFailure?: () => void,
 ) {
   const seen: string[] = [];
   let hasActed = false;
@@ -54,7 +56,8 @@ async function listWhile(
     onItems: (items) => {
       seen.push(...items.map(({ object }) => object.name));
     },
-    onRequest: (_, state) => {
+    onRequest: ({ error }, state) => {
+      if (error !== undefined) onFailure?.();
       if (hasActed || state !== when) return;
       hasActed = true;
       act();
@@ -70,11 +73,31 @@ describe('while the first of three members hangs', () => {
     ['a stream', 'progress', { stream: true }],
     ['a stream with a limit', 'progress', { stream: true, limit: 1500n }],
   ] as const)('a list goes on: %s', async (_, when, input) => {
-    const members = await threeMembers();
-    await members.reader.range({ key: utf8('/') });
-    const { seen, result } = await listWhile(members, input, when, () => {
-      members.first.stall();
+    // Time passes only while the list waits for the first member, so no other member times out.
+    let phase: 'healthy' | 'hanging' | 'over' = 'healthy';
+    const end = (): void => {
+      phase = 'over';
+    };
+    const members = await threeMembers({
+      keepalive: { intervalMs: 500, timeoutMs: 500 },
+      connectTimeoutMs: 500,
+      // The reader logs when it gives up on a member.
+      log: { ...silentLog, debug: end },
     });
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
+    await members.reader.range({ key: utf8('/') });
+    const stall = (): void => {
+      members.first.stall();
+      phase = 'hanging';
+    };
+    const [{ seen, result }] = await Promise.all([
+      listWhile(members, input, when, stall, end).finally(end),
+      waitFor(() => {
+        if (phase === 'hanging') vi.advanceTimersByTime(250);
+        return phase === 'over';
+      }),
+    ]);
     const limit = 'limit' in input ? input.limit : undefined;
     expect(seen).toEqual(limit === 3n ? ['p1990'] : names.slice(0, Number(limit ?? count)));
     expect(result.resourceVersion).toBe(members.etcd.store.revision);

@@ -8,6 +8,7 @@ import { concatBytes, utf8 } from '../../../server/common/bytes';
 import { CallFailure } from '../../../server/demo/failures';
 import type { CallRecord } from '../../../server/demo/callLog';
 import { startDemoEtcd, type DemoEtcd } from '../../../server/demo/demoEtcd';
+import { longDialTimeout } from '../../support/longDialTimeout';
 import { keptContext, type KeptContext } from './support';
 
 let etcd: DemoEtcd;
@@ -50,7 +51,7 @@ interface Ran extends KeptContext {
 
 async function run(argv: readonly string[], extra: Parameters<typeof keptContext>[0] = {}) {
   const kept = keptContext({
-    env: { ETCDCTL_ENDPOINTS: etcd.endpoint },
+    env: { ...longDialTimeout, ETCDCTL_ENDPOINTS: etcd.endpoint },
     clock: systemClock,
     invocation: { program: 'etcd-list', argv },
     ...extra,

@@ -50,7 +50,7 @@ async function diagnosed(
   const subject: DiagnosedConnection = {
     endpoints: [endpoint],
     root: '/registry',
-    timeoutMs: 5000,
+    timeoutMs: 60_000,
     open: connect,
     words: {
       ca: '--cacert',

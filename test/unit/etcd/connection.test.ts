@@ -5,7 +5,7 @@ import { createServer as createHttp2, type Http2Server } from 'node:http2';
 import type { AddressInfo, Server as NetServer, Socket } from 'node:net';
 import { createServer } from 'node:net';
 import { ServerCredentials, status } from '@grpc/grpc-js';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { utf8 } from '../../../server/common/bytes';
 import { ConnectionConfigError } from '../../../server/etcd/configError';
 import { startDemoEtcd } from '../../../server/demo/demoEtcd';
@@ -20,6 +20,7 @@ import {
   makeCertificates,
   type Certificates,
 } from '../../support/certificates';
+import { waitFor } from '../../support/waitFor';
 import {
   deadEndpoint,
   noHost,
@@ -32,13 +33,14 @@ import {
 
 const closers: (() => void)[] = [];
 afterEach(() => {
+  vi.useRealTimers();
   for (const close of closers.splice(0)) close();
 });
 
 const key = utf8('/registry/');
 
 async function failure(config: ConnectionConfig): Promise<EtcdError> {
-  const reader = connect({ deadlineMs: 8_000, ...config });
+  const reader = connect({ connectTimeoutMs: 60_000, ...config });
   closers.push(() => {
     reader.close();
   });
@@ -91,7 +93,7 @@ describe('an address that is no etcd', () => {
   });
 
   it('no such host: unavailable', async () => {
-    const error = await failure({ endpoints: [noHost], connectTimeoutMs: 6_000 });
+    const error = await failure({ endpoints: [noHost] });
     expect(error.code).toBe('unavailable');
     expect(error.message).toContain(noHost);
   });
@@ -107,14 +109,22 @@ describe('an address that is no etcd', () => {
   });
 
   it('a silent first endpoint does not keep the second from answering', async () => {
-    const silent = await rawServer(() => undefined);
+    let isReached = false;
+    const silent = await rawServer(() => {
+      isReached = true;
+    });
     const good = await startFakeEtcd({ range: () => ({ count: 3n }) });
     const reader = connect({ endpoints: [silent, good.endpoint], connectTimeoutMs: 1_000 });
     closers.push(() => {
       reader.close();
       good.stop();
     });
-    expect((await reader.range({ key })).endpoint).toBe(good.endpoint);
+    // Time passes only for the silent endpoint.
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    const reply = reader.range({ key });
+    await waitFor(() => isReached);
+    vi.advanceTimersByTime(1_000);
+    expect((await reply).endpoint).toBe(good.endpoint);
   });
 
   it('an HTTP/1 server: not etcd', async () => {
@@ -153,7 +163,7 @@ describe('an address that is no etcd', () => {
 describe('the RangeStream probe', () => {
   async function probe(handlers: Handlers, config: Partial<ConnectionConfig> = {}) {
     const server = await startFakeEtcd(handlers);
-    const reader = connect({ endpoints: [server.endpoint], deadlineMs: 3_000, ...config });
+    const reader = connect({ endpoints: [server.endpoint], connectTimeoutMs: 60_000, ...config });
     closers.push(() => {
       reader.close();
       server.stop();
@@ -378,7 +388,7 @@ describe('the configuration', () => {
 describe('an etcd that comes back', () => {
   it('answers the next call, without the pause between two tries of one channel', async () => {
     const endpoint = await deadEndpoint();
-    const reader = connect({ endpoints: [endpoint], deadlineMs: 8_000 });
+    const reader = connect({ endpoints: [endpoint], connectTimeoutMs: 60_000 });
     closers.push(() => {
       reader.close();
     });

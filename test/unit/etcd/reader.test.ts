@@ -40,7 +40,7 @@ async function fake(handlers: Handlers): Promise<FakeEtcd> {
 }
 
 function open(config: ConnectionConfig): EtcdReader {
-  const reader = connect({ deadlineMs: 10_000, connectTimeoutMs: 2_000, ...config });
+  const reader = connect({ connectTimeoutMs: 60_000, ...config });
   closers.push(() => {
     reader.close();
   });
@@ -567,7 +567,7 @@ describe('range stream', () => {
     const reader = open({ endpoints: [server.endpoint] });
     const iterator = reader.rangeStream({ key })[Symbol.asyncIterator]();
     await iterator.next();
-    expect((await reader.range({ key }, { deadlineMs: 3_000 })).count).toBe(9n);
+    expect((await reader.range({ key })).count).toBe(9n);
     await iterator.return?.();
   });
 

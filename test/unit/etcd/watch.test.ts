@@ -25,7 +25,7 @@ async function setUp(
   config: Partial<ConnectionConfig> = {},
 ): Promise<{ server: FakeEtcd; reader: EtcdReader }> {
   const server = await startFakeEtcd(handlers);
-  const reader = connect({ endpoints: [server.endpoint], deadlineMs: 5_000, ...config });
+  const reader = connect({ endpoints: [server.endpoint], connectTimeoutMs: 60_000, ...config });
   closers.push(() => {
     reader.close();
     server.stop();
