@@ -9,12 +9,12 @@ import { waitFor } from '../support/waitFor';
 import { deadEndpoint } from '../unit/etcd/fakeEtcd';
 import {
   connectTo,
-  expectInTenMinutes,
   query,
   refusalOf,
   startClient,
   startProcess,
   statusWhere,
+  stopWallClock,
   type Client,
   type StartOptions,
 } from './client';
@@ -153,12 +153,12 @@ describe('a connection', () => {
     expect(status?.rangeStream).toEqual({ answer: 'notSupported' });
     client.statuses.splice(0);
     const list = { listId: 'l', query: query(), follow: false, confirmed: false };
-    const before = Date.now();
+    const expectInTenMinutes = stopWallClock();
     await client.request('etcdList/list', list);
     const marked = connected(await statusWhere(client, (each) => each.state === 'connected'));
     const { rangeStream } = marked!;
     const retryAt = rangeStream.answer === 'notSupported' ? (rangeStream.retryAt ?? 0) : 0;
-    expectInTenMinutes(retryAt, before);
+    expectInTenMinutes(retryAt);
     const said = client.events.flatMap(({ body }) => (body.kind === 'notice' ? body.text : []));
     expect(said).toEqual([
       'Nothing is stored below /registry/. Set the "root" of this connection in the setting etcdList.connections.',
@@ -334,7 +334,7 @@ describe.skipIf(etcdMissing('3.7'))('etcd 3.7', () => {
   it('has it, and a server that goes away is said so', async () => {
     // Own etcd: the test kills it.
     const etcd = await startEtcd('3.7');
-    const client = await start({ deadlineSeconds: 3 });
+    const client = await start();
     const status = connected(await connectTo(client, etcd.endpoint));
     expect(status?.rangeStream).toEqual({ answer: 'supported' });
     expect(status?.members[0]?.version).toMatch(/^3\.7\./);

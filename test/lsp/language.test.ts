@@ -180,7 +180,8 @@ describe('a manifest', () => {
     expect(proxy.methods()).toEqual([]);
     await connectTo(client, proxy.endpoint);
     proxy.clear();
-    expect((await everything()).items).not.toEqual([]);
+    // Labels that are not read yet are left out.
+    await waitFor(async () => (await everything()).items.length > 0, { what: 'a stored label' });
     expect(proxy.methods()).toContain('Range');
   });
 

@@ -172,7 +172,7 @@ describe.skipIf(etcdMissing('3.7'))('a list on an etcd that fails', () => {
     const etcd = await withPods(1500);
     const slow = await startFaultProxy(etcd.endpoint);
     server.after(() => slow.close());
-    const client = await server.start({ deadlineSeconds: 10 });
+    const client = await server.start();
     await connectTo(client, slow.endpoint);
     slow.slow(150_000);
     const running = list(client, asked, { follow: true, confirmed: true });
@@ -196,8 +196,9 @@ describe.skipIf(etcdMissing('3.7'))('a list on an etcd that fails', () => {
 
   it('that stands still runs into the deadline', async () => {
     const etcd = await withPods(10);
-    const client = await server.start({ deadlineSeconds: 1 });
+    const client = await server.start();
     await connectTo(client, etcd.endpoint);
+    await client.notify('etcdList/settings', { deadlineSeconds: 1 });
     await etcd.pause();
     const done = await list(client, { readMode: 'pages', limit: '5' });
     etcd.resume();

@@ -7,7 +7,7 @@ const server = useServer();
 
 it('a list that is refused before anything is sent says nothing about an etcd that is gone', async () => {
   const etcd = await startDemoEtcd();
-  const client = await server.start({ deadlineSeconds: 3 });
+  const client = await server.start();
   await connectTo(client, etcd.endpoint);
   await etcd.stop();
   expect((await list(client)).failure?.code).toBe('etcd');
@@ -26,7 +26,7 @@ it.each([
 ] as const)('%s says that etcd is gone, and that it is there again', async (method, params) => {
   const etcd = await startDemoEtcd();
   etcd.store.put(Buffer.from('/r'), Buffer.from('x'));
-  const client = await server.start({ deadlineSeconds: 3 });
+  const client = await server.start();
   await connectTo(client, etcd.endpoint);
   const unreachable = async () => {
     const status = await client.request('etcdList/status', null);
