@@ -21,11 +21,12 @@ export class Freshness {
   private waking: NodeJS.Immediate | undefined;
   private readonly waiters = new Set<Waiter>();
 
-  /** `onWait` gets the length of each wait in seconds. */
+  /** `onWait` gets the length of each wait in seconds. `timeoutMs` is read at the start of each wait. */
   constructor(
     private readonly requester: ProgressRequester,
     private readonly now: () => number,
     private readonly onWait: (seconds: number) => void,
+    private readonly timeoutMs: () => number = () => blockTimeoutMs,
   ) {}
 
   /**
@@ -84,7 +85,7 @@ export class Freshness {
       const timer = setTimeout(() => {
         if (revision <= this.known) end();
         else end(tooLargeResourceVersion(revision, this.known, TOO_HIGH_RETRY_SECONDS));
-      }, blockTimeoutMs);
+      }, this.timeoutMs());
       this.waiters.add(waiter);
       signal?.addEventListener('abort', stop);
       if (signal?.aborted === true) stop();

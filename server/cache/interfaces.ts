@@ -22,6 +22,8 @@ export interface WatchCacheConfig<T> {
   readonly gates: CacheGates;
   /** Memory limit in bytes, checked whenever the cache grows. */
   readonly limitBytes: number;
+  /** How long a list waits for a revision, read for each wait. Defaults to upstream's 3 s. */
+  readonly blockTimeoutMs?: () => number;
 }
 
 export type CacheState =

@@ -207,14 +207,15 @@ class OneWatchCache<T> implements WatchCache<T> {
   }
 
   private makeFreshness(): Freshness {
-    const { metrics, store } = this.config;
+    const { metrics, store, blockTimeoutMs } = this.config;
     const requester = new ProgressRequester(store.clock, () => {
       this.reflector.requestProgress();
     });
     const now = (): number => store.clock.monotonic();
-    return new Freshness(requester, now, (seconds) => {
+    const onWait = (seconds: number): void => {
       metrics.recordReadWait(store.groupResource, seconds);
-    });
+    };
+    return new Freshness(requester, now, onWait, blockTimeoutMs);
   }
 }
 

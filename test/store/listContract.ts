@@ -16,6 +16,8 @@ export interface ContractRig {
   readonly store: ListStore<TestObject>;
   /** The same kind of store, which has seen nothing of what was before now. */
   readonly anew: () => Promise<ListStore<TestObject>>;
+  /** For a store that waits for revisions: waits for this one, then shortens the waits of this test. */
+  readonly shortenWaits?: (current: bigint) => Promise<void>;
 }
 
 const count = 1_500;
@@ -184,7 +186,7 @@ function versionCases(held: Held, rig: () => ContractRig): void {
 
   it('refuses a revision of the future', async () => {
     const current = await rig().writer.revision();
-    // The cache waits 3 s for each.
+    await rig().shortenWaits?.(current);
     const failures = await Promise.all(
       ['Exact', 'NotOlderThan'].map((resourceVersionMatch) =>
         failureOf(held.list({ resourceVersion: future, resourceVersionMatch })),

@@ -6,7 +6,7 @@ import { startDemoEtcd } from '../../server/demo/demoEtcd';
 import type { EtcdReader } from '../../server/etcd/interfaces';
 import { nextOptions } from '../../server/lists/pages';
 import type { ListResult, ListStore } from '../../server/store/interfaces';
-import { cacheRig, type CacheRig } from '../support/cacheRig';
+import { cacheRig, longBlockMs, shortBlockMs, type CacheRig } from '../support/cacheRig';
 import { notReadOnly } from '../support/readOnly';
 import { startRecordingProxy, type RecordingProxy } from '../support/recordingProxy';
 import { oldestAndNewest, startSubject, type StoreSubject } from '../support/storeSubjects';
@@ -60,7 +60,7 @@ describe.each(oldestAndNewest())('a watch cache over %s', (name) => {
     await subject.writer.bulkLoad(entries);
     proxy = await startRecordingProxy(subject.endpoint);
     reader = connect({ endpoints: [proxy.endpoint] });
-    rig = cacheRig({ etcd: reader, stream: true });
+    rig = cacheRig({ etcd: reader, stream: true, blockTimeoutMs: () => longBlockMs });
     direct = testStore({ etcd: reader, resourcePrefix: '/pods' });
     await rig.cache.start();
   });
@@ -245,7 +245,7 @@ describe('consistent reads of a watch cache', () => {
   ])('on etcd %s are served by %s', async (version, source) => {
     const demo = await startDemoEtcd({ version });
     const reader = connect({ endpoints: [demo.endpoint] });
-    const { cache } = cacheRig({ etcd: reader });
+    const { cache } = cacheRig({ etcd: reader, blockTimeoutMs: () => longBlockMs });
     try {
       demo.store.put(utf8('/registry/pods/web/a'), encodeTestObject({ name: 'a' }));
       await cache.start();
@@ -268,7 +268,8 @@ describe('consistent reads of a watch cache', () => {
     const demo = await startDemoEtcd();
     const reader = connect({ endpoints: [demo.endpoint] });
     const clock = { now, monotonic: () => performance.now() };
-    const { cache } = cacheRig({ etcd: reader, clock });
+    let blockMs = longBlockMs;
+    const { cache } = cacheRig({ etcd: reader, clock, blockTimeoutMs: () => blockMs });
     try {
       await cache.start();
       for (const name of ['a', 'b', 'c']) {
@@ -277,6 +278,7 @@ describe('consistent reads of a watch cache', () => {
         expect(items.at(-1)?.object.name).toBe(name);
         expect(receipt.total.servedBy).toBe('watchcache');
       }
+      blockMs = shortBlockMs;
       const future = { resourceVersion: '999999', resourceVersionMatch: 'NotOlderThan' };
       await expect(cache.getList(listOptions(future))).rejects.toMatchObject({
         cause: { code: 'tooLargeResourceVersion' },

@@ -1,12 +1,13 @@
 /** The contract of a LIST over the watch cache, on every etcd. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { connect } from '../../server/etcd/connect';
 import type { EtcdReader } from '../../server/etcd/interfaces';
 import type { WatchCache } from '../../server/cache/interfaces';
-import { cacheRig } from '../support/cacheRig';
+import { cacheRig, longBlockMs, shortBlockMs } from '../support/cacheRig';
 import { startSubject, subjectNames, type StoreSubject } from '../support/storeSubjects';
 import type { TestObject } from '../support/testObjects';
 import { listOptions } from '../support/testStore';
+import { waitFor } from '../support/waitFor';
 import { listContract } from './listContract';
 
 describe.each(subjectNames())('%s', (name) => {
@@ -14,11 +15,19 @@ describe.each(subjectNames())('%s', (name) => {
   let reader: EtcdReader;
   let store: WatchCache<TestObject>;
   const started: WatchCache<TestObject>[] = [];
+  let blockMs = longBlockMs;
   const anew = async (): Promise<WatchCache<TestObject>> => {
-    const { cache } = cacheRig({ etcd: reader, stream: true });
+    const { cache } = cacheRig({ etcd: reader, stream: true, blockTimeoutMs: () => blockMs });
     started.push(cache);
     await cache.start();
     return cache;
+  };
+  const shortenWaits = async (current: bigint): Promise<void> => {
+    await waitFor(() => store.status().revision >= current);
+    blockMs = shortBlockMs;
+    onTestFinished(() => {
+      blockMs = longBlockMs;
+    });
   };
   beforeAll(async () => {
     // Own etcd: the contract compacts it and checks exact revisions.
@@ -32,7 +41,7 @@ describe.each(subjectNames())('%s', (name) => {
     await subject.stop();
   });
 
-  listContract('watch cache', 'c', () => ({ writer: subject.writer, store, anew }));
+  listContract('watch cache', 'c', () => ({ writer: subject.writer, store, anew, shortenWaits }));
 
   it('was served out of memory where a revision was named', async () => {
     const { receipt } = await store.getList(listOptions({ resourceVersion: '0' }));

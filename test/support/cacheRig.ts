@@ -20,6 +20,7 @@ export interface CacheRigOptions {
   readonly gates?: Partial<CacheGates>;
   readonly stream?: boolean;
   readonly limitBytes?: number;
+  readonly blockTimeoutMs?: () => number;
   readonly clock?: Clock;
   readonly log?: Log;
   readonly features?: FeatureChecker;
@@ -32,8 +33,13 @@ export interface CacheRig {
   readonly counted: () => Promise<string[]>;
 }
 
+/** For a wait that must succeed: on a busy machine the cache may lag by more than the default 3 s. */
+export const longBlockMs = 60_000;
+/** For a wait that must time out. It leaves time for a progress request. */
+export const shortBlockMs = 250;
+
 export function cacheRig(options: CacheRigOptions): CacheRig {
-  const { etcd, feeds, clock = systemClock } = options;
+  const { etcd, feeds, blockTimeoutMs, clock = systemClock } = options;
   const metrics = createStoreMetrics();
   const features = options.features ?? createFeatureChecker(clock);
   const cache = createWatchCache({
@@ -54,6 +60,7 @@ export function cacheRig(options: CacheRigOptions): CacheRig {
       guardUnlimitedReads: false,
     },
     ...(feeds !== undefined && { feeds }),
+    ...(blockTimeoutMs !== undefined && { blockTimeoutMs }),
     progress: options.progress ?? features,
     metrics: createCacheMetrics(metrics.registry),
     gates: {
