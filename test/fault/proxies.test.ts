@@ -3,6 +3,7 @@ import { connect, createServer } from 'node:net';
 import type { Socket } from 'node:net';
 import { Client, credentials, status } from '@grpc/grpc-js';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { connect as connectReader } from '../../server/etcd/connect';
 import { etcdMissing, startEtcd } from '../support/etcdServer';
 import type { RunningEtcd } from '../support/etcdServer';
 import { EtcdWriter } from '../support/etcdWriter';
@@ -47,15 +48,20 @@ describe.skipIf(etcdMissing('3.7'))('recording proxy', () => {
   }
 
   it('records methods and request messages, in order', async () => {
-    // Own etcd: the test checks exact revisions.
-    const etcd = await ownEtcd();
+    const etcd = sharedEtcd('3.7');
     const { proxy } = await setUp(etcd.endpoint);
     const writer = new EtcdWriter({ endpoint: `http://${proxy.endpoint}` });
+    const direct = connectReader({ endpoints: [etcd.endpoint] });
     onTestFinished(() => {
-      writer.close();
+      for (const each of [writer, direct, etcd]) each.close();
     });
-    expect(await writer.put('/a', 'b')).toBe(2n);
-    expect(await writer.revision()).toBe(await etcd.writer.revision());
+    const key = `${etcd.root}/a`;
+    const written = await writer.put(key, 'b');
+    const current = await writer.revision();
+    const stored = await direct.range({ key: Buffer.from(key) });
+    expect(written).toBe(stored.kvs[0]?.modRevision);
+    expect(current).toBeGreaterThanOrEqual(written);
+    expect(current).toBeLessThanOrEqual(stored.revision);
     expect(proxy.methods()).toEqual(['Put', 'Range']);
     expect(proxy.calls[0]).toMatchObject({ path: '/etcdserverpb.KV/Put', status: status.OK });
     expect(decodeRange(proxy.calls[1]!.requests[0]!)).toMatchObject({
