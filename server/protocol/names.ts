@@ -1,4 +1,4 @@
-/** The names that `package.json` contributes. A test keeps the two in sync. */
+/** The names that `package.json` contributes. After a change, run `npm run docs`. */
 export const commands = {
   listResources: 'etcdList.listResources',
   inspectToken: 'etcdList.inspectToken',

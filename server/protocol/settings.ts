@@ -1,6 +1,7 @@
-/** The settings below `etcdList`, as `package.json` contributes them: each with its schema and default. */
+/** The settings below `etcdList`, each with its schema and default. `npm run docs` writes them to `package.json`. */
 import * as v from 'valibot';
 import { ContextName } from './contexts';
+import { FEATURE_GATES, KUBERNETES_VERSIONS, type FeatureGate } from './kubernetes';
 import { hasControls, plainText } from './plainText';
 import {
   anObject,
@@ -15,33 +16,11 @@ import {
   type TypeOf,
 } from './schema';
 
+export type { FeatureGate };
+
 /** How severe a diagnostic is shown, or not at all. */
 export const SEVERITY_SETTINGS = ['error', 'warning', 'information', 'hint', 'off'] as const;
 export type SeveritySetting = (typeof SEVERITY_SETTINGS)[number];
-
-/** The versions of Kubernetes whose decisions Explain knows. */
-export const kubernetesVersions = [
-  '1.30',
-  '1.31',
-  '1.32',
-  '1.33',
-  '1.34',
-  '1.35',
-  '1.36',
-  '1.37',
-] as const;
-
-/** The API server's feature gates that change lists, of any of these versions. */
-export const featureGates = [
-  'EtcdRangeStream',
-  'WatchList',
-  'ListFromCacheSnapshot',
-  'ConsistentListFromCacheSkipTimeoutFallback',
-  'AllowUnsafeMalformedObjectDeletion',
-  'ConsistentListFromCache',
-  'ResilientWatchCacheInitialization',
-] as const;
-export type FeatureGate = (typeof featureGates)[number];
 
 const LONGEST_NAME = 200;
 const MOST_ENDPOINTS = 100;
@@ -148,6 +127,16 @@ function integer(minimum: number, maximum: number, fallback: number) {
   return { ...setting(schema, fallback), minimum, maximum };
 }
 
+function choice<const T extends string>(
+  choices: readonly T[],
+  problem: string,
+  fallback: TypeOf<SchemaOf<T>>,
+  instead?: string,
+) {
+  const schema: SchemaOf<T> = v.picklist(choices, problem);
+  return { ...setting(schema, fallback, instead), choices };
+}
+
 const IGNORED = 'it is ignored';
 
 type SchemaOf<T> = v.GenericSchema<unknown, T>;
@@ -221,10 +210,8 @@ const languageId = v.pipe(
 const languages = ['yaml', 'json', 'jsonc', 'log', 'plaintext', 'etcdlist'];
 const languageList = v.array(v.string(), 'must be a list of language ids');
 
-export const traceLevels = ['off', 'messages', 'verbose'] as const;
-
 const isOn = v.boolean('write true or false');
-const unknownGate = v.never(`there is no such gate for lists; use ${featureGates.join(', ')}`);
+const unknownGate = v.never(`there is no such gate for lists; use ${FEATURE_GATES.join(', ')}`);
 
 const severity = v.picklist(
   SEVERITY_SETTINGS,
@@ -245,13 +232,14 @@ export const settings = {
   ),
   /** The gate `EtcdRangeStream`; `featureGates` wins where it names the gate. */
   rangeStream: setting(flag, true),
-  kubernetesVersion: setting(
-    v.picklist(kubernetesVersions, `must be one of ${kubernetesVersions.join(', ')}, in quotes`),
+  kubernetesVersion: choice(
+    KUBERNETES_VERSIONS,
+    `must be one of ${KUBERNETES_VERSIONS.join(', ')}, in quotes`,
     '1.37',
   ),
   /** Unlisted gates keep the version's default. */
   featureGates: objectOfEach<FeatureGate, boolean>((name) =>
-    featureGates.some((gate) => gate === name) ? isOn : unknownGate,
+    FEATURE_GATES.some((gate) => gate === name) ? isOn : unknownGate,
   ),
   /** Languages whose documents get hovers on continue tokens. */
   hoverLanguages: listOfEach(
@@ -281,8 +269,9 @@ export const settings = {
   'metrics.port': integer(0, 65_535, 0),
   /** Memory that all watch caches may take together. */
   'watchCache.memoryLimitMiB': integer(1, 2048, 256),
-  'trace.server': setting(
-    v.picklist(traceLevels, 'must be "off", "messages" or "verbose"'),
+  'trace.server': choice(
+    ['off', 'messages', 'verbose'],
+    'must be "off", "messages" or "verbose"',
     'off',
     '"off" is used',
   ),

@@ -49,7 +49,13 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'server/etcd/features',
     'server/etcd/errors',
   ],
-  'server/cache': ['server/common', 'server/kube', 'server/metrics', 'server/store'],
+  'server/cache': [
+    'server/common',
+    'server/protocol/kubernetes',
+    'server/kube',
+    'server/metrics',
+    'server/store',
+  ],
   'server/targets': [
     'server/common',
     'server/kube',

@@ -6,97 +6,20 @@ import { describe, expect, it } from 'vitest';
 import rawManifest from '../../package.json';
 import texts from '../../package.nls.json';
 import { isConnectedContext, isManifestContext } from '../../client/commands/contextKeys';
-import {
-  commands,
-  pages,
-  panelViewType,
-  serverLanguages,
-  settingsSection,
-} from '../../server/protocol/names';
-import {
-  defaultSettings,
-  featureGates,
-  kubernetesVersions,
-  settings,
-  SEVERITY_SETTINGS,
-  traceLevels,
-} from '../../server/protocol/settings';
-import { DIAGNOSTICS } from '../../server/language/diagnostics';
-import { shownManifest as manifest } from '../support/manifest';
+import { commands } from '../../server/protocol/names';
+import { withTexts } from '../support/manifest';
 import { requireOrSkip } from '../support/requireOrSkip';
 
+const manifest = withTexts(rawManifest, texts);
 const root = resolve(import.meta.dirname, '../..');
 const git = spawnSync('git', ['ls-files', '-z'], { cwd: root, encoding: 'utf8' });
 const tracked = git.status === 0 ? git.stdout.split('\0').filter(Boolean) : undefined;
-
-const small = (findings: typeof DIAGNOSTICS) =>
-  Object.fromEntries(
-    Object.entries(findings).map(([code, { severity, about }]) => [
-      code,
-      { severity, about: about.replace(/^./, (first) => first.toLowerCase()) },
-    ]),
-  );
 
 /** Of a query file, in either way of writing one. */
 const inQueries = String.raw`editorLangId == etcdlist || resourceFilename =~ /\.etcdlist\.ya?ml$/i`;
 const inObjects = 'resourceScheme == etcd-list';
 
 describe('package.json', () => {
-  it('contributes the commands that the code names, and no others', () => {
-    const contributed = manifest.contributes.commands.map(({ command }) => command);
-    expect(contributed.toSorted()).toEqual(Object.values<string>(commands).toSorted());
-  });
-
-  it('contributes the settings that the code names, with their types, defaults and choices', () => {
-    const { properties } = manifest.contributes.configuration;
-    const contributed = Object.entries(properties).map(([id, { type, default: value }]) => [
-      id,
-      type === 'integer' ? 'number' : type,
-      value,
-    ]);
-    const named = Object.entries(defaultSettings).map(([name, value]: [string, unknown]) => [
-      `${settingsSection}.${name}`,
-      Array.isArray(value) ? 'array' : typeof value,
-      value,
-    ]);
-    expect(contributed).toEqual(named);
-    expect(properties['etcdList.trace.server'].enum).toEqual(traceLevels);
-    const severities = Object.entries(properties['etcdList.diagnostics.severity'].properties).map(
-      ([code, { enum: choices, default: severity, description }]) => {
-        expect(choices).toEqual(SEVERITY_SETTINGS);
-        return [
-          code,
-          {
-            severity,
-            about: description.replace(/^./, (first) => first.toLowerCase()).replace(/\.$/, ''),
-          },
-        ];
-      },
-    );
-    expect(Object.fromEntries(severities)).toEqual(small(DIAGNOSTICS));
-    expect(properties['etcdList.kubernetesVersion'].enum).toEqual(kubernetesVersions);
-    const gates = properties['etcdList.featureGates'];
-    expect([gates.additionalProperties, Object.keys(gates.properties)]).toEqual([
-      false,
-      featureGates,
-    ]);
-    for (const [name, setting] of Object.entries(settings)) {
-      if (!('minimum' in setting)) continue;
-      const { minimum, maximum } = setting;
-      expect(
-        Object.entries(properties).find(([id]) => id === `etcdList.${name}`)?.[1],
-      ).toMatchObject({ minimum, maximum });
-    }
-  });
-
-  it('is activated by hovers in the languages of the default setting, by those of the server, by its panel, and by nothing else', () => {
-    const languages = [...new Set([...defaultSettings.hoverLanguages, ...serverLanguages])];
-    expect(manifest.activationEvents).toEqual([
-      ...languages.map((language) => `onLanguage:${language}`),
-      `onWebviewPanel:${panelViewType}`,
-    ]);
-  });
-
   it('keeps palette entries where they make sense, by keys that the code sets', () => {
     const known = new Set<string>(Object.values(commands));
     const trusted = 'isWorkspaceTrusted';
@@ -179,10 +102,8 @@ describe('package.json', () => {
     expect(configurationDefaults['[etcdlist]']['editor.snippetSuggestions']).toBe('none');
   });
 
-  it('has explanations wrapped by the editor, by the name that their pages have', () => {
-    const { languages, configurationDefaults } = manifest.contributes;
-    const [pattern] = languages.flatMap(({ filenamePatterns = [] }) => filenamePatterns);
-    expect(pattern).toBe(`${pages.folder}/* ${pages.explanation}`);
+  it('has explanations wrapped by the editor', () => {
+    const { configurationDefaults } = manifest.contributes;
     expect(configurationDefaults['[etcdlist-explanation]']['editor.wordWrap']).toBe('on');
   });
 

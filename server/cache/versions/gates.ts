@@ -3,6 +3,7 @@
  * of `k8s.io/apiserver` at each release, and `featuregate` of `k8s.io/component-base`.
  */
 import { nearest } from '../../common/nearest';
+import { FEATURE_GATES, type FeatureGate } from '../../protocol/kubernetes';
 import { isAtLeast, type KubernetesVersion } from './version';
 
 interface Stage {
@@ -19,7 +20,7 @@ interface History {
   readonly removedIn?: KubernetesVersion;
 }
 
-const HISTORIES = {
+const HISTORIES: Readonly<Record<FeatureGate, History>> = {
   EtcdRangeStream: { stages: [{ since: '1.37', stage: 'beta', on: true }] },
   WatchList: {
     stages: [
@@ -59,32 +60,26 @@ const HISTORIES = {
     ],
     removedIn: '1.37',
   },
-} as const satisfies Readonly<Record<string, History>>;
-
-export type GateName = keyof typeof HISTORIES;
+};
 
 /**
  * A value for every gate. Gates that do not exist yet are off; removed ones keep their last value.
  */
-export type Gates = Readonly<Record<GateName, boolean>>;
+export type Gates = Readonly<Record<FeatureGate, boolean>>;
 
-const NAMES = Object.keys(HISTORIES) as GateName[];
-
-const historyOf = (name: GateName): History => HISTORIES[name];
-
-function isRemoved(name: GateName, version: KubernetesVersion): boolean {
-  const { removedIn } = historyOf(name);
+function isRemoved(name: FeatureGate, version: KubernetesVersion): boolean {
+  const { removedIn } = HISTORIES[name];
   return removedIn !== undefined && isAtLeast(version, removedIn);
 }
 
-function stageAt(name: GateName, version: KubernetesVersion): Stage | undefined {
-  return historyOf(name).stages.findLast(({ since }) => isAtLeast(version, since));
+function stageAt(name: FeatureGate, version: KubernetesVersion): Stage | undefined {
+  return HISTORIES[name].stages.findLast(({ since }) => isAtLeast(version, since));
 }
 
 /** The gates that a kube-apiserver of the version knows, with their stages. */
-export function gatesOf(version: KubernetesVersion): ReadonlyMap<GateName, Stage> {
+export function gatesOf(version: KubernetesVersion): ReadonlyMap<FeatureGate, Stage> {
   return new Map(
-    NAMES.flatMap((name) => {
+    FEATURE_GATES.flatMap((name) => {
       const stage = stageAt(name, version);
       return stage === undefined || isRemoved(name, version) ? [] : [[name, stage] as const];
     }),
@@ -92,7 +87,7 @@ export function gatesOf(version: KubernetesVersion): ReadonlyMap<GateName, Stage
 }
 
 export function defaultGates(version: KubernetesVersion): Gates {
-  const on = NAMES.map((name) => [name, stageAt(name, version)?.on ?? false] as const);
+  const on = FEATURE_GATES.map((name) => [name, stageAt(name, version)?.on ?? false] as const);
   return Object.fromEntries(on) as Gates;
 }
 
@@ -120,7 +115,7 @@ const STAGES: ReadonlyMap<string, Stage['stage']> = new Map([
 
 /** The gates of a server that was started with these. Throws `GateError`. */
 export function setGates(version: KubernetesVersion, given: ReadonlyMap<string, boolean>): Gates {
-  const gates: Record<GateName, boolean> = { ...defaultGates(version) };
+  const gates: Record<FeatureGate, boolean> = { ...defaultGates(version) };
   const known = gatesOf(version);
   for (const [name, on] of given) {
     const stage = STAGES.get(name);
@@ -147,8 +142,8 @@ export function gateProblem(
   }
 }
 
-function checked(name: string, on: boolean, version: KubernetesVersion): GateName {
-  const found = NAMES.find((each) => each === name);
+function checked(name: string, on: boolean, version: KubernetesVersion): FeatureGate {
+  const found = FEATURE_GATES.find((each) => each === name);
   const stage = found === undefined ? undefined : gatesOf(version).get(found);
   if (found === undefined || stage === undefined) {
     throw new GateError(name, unknownText(name, version));
@@ -162,14 +157,14 @@ function checked(name: string, on: boolean, version: KubernetesVersion): GateNam
 
 /** If another version has the gate, upstream is known to refuse it in this one. */
 function unknownText(name: string, version: KubernetesVersion): string {
-  const found = NAMES.find((each) => each === name);
+  const found = FEATURE_GATES.find((each) => each === name);
   if (found === undefined) {
     const known = [...gatesOf(version).keys()];
     const close = nearest(name, known, 1)[0];
     const hint = close === undefined ? '' : `; did you mean ${close}?`;
     return `it is not a gate of ${version} that changes lists: use ${known.join(', ')}${hint}`;
   }
-  const { stages, removedIn = '' } = historyOf(found);
+  const { stages, removedIn = '' } = HISTORIES[found];
   const when = isRemoved(found, version)
     ? `it was removed in ${removedIn}`
     : `it was added in ${stages[0]?.since ?? ''}`;

@@ -1,16 +1,7 @@
-/** The Kubernetes versions whose decisions about lists were checked, and at which release. */
-export const KUBERNETES_VERSIONS = [
-  '1.30',
-  '1.31',
-  '1.32',
-  '1.33',
-  '1.34',
-  '1.35',
-  '1.36',
-  '1.37',
-] as const;
+/** Parses and compares Kubernetes versions, and names the release at which each was checked. */
+import { KUBERNETES_VERSIONS, type KubernetesVersion } from '../../protocol/kubernetes';
 
-export type KubernetesVersion = (typeof KUBERNETES_VERSIONS)[number];
+export { KUBERNETES_VERSIONS, type KubernetesVersion };
 
 /** The Kubernetes version that the engine follows. */
 export const NEWEST_VERSION: KubernetesVersion = '1.37';

@@ -3,16 +3,7 @@ import { FILTERS } from '../../common/listFilters';
 import { nearest } from '../../common/nearest';
 import { cellText } from '../../kube/print/cellText';
 import { diagnostic, type Diagnostic } from '../diagnostics';
-import {
-  connectionFlag,
-  CONNECTION_HAS_NO_EFFECT,
-  flagWithoutEffect,
-  OUTPUT_HAS_NO_EFFECT,
-  refusedFlag,
-  ignoredFlag,
-  requestFlag,
-  type Flag,
-} from '../shell/flags';
+import { CONNECTION_HAS_NO_EFFECT, OUTPUT_HAS_NO_EFFECT, type Flag } from '../shell/flags';
 import { splitShell } from '../shell/splitCommand';
 import { wordPart, type ShellWord } from '../shell/words';
 import { documentSpan } from '../text/mappedText';
@@ -27,6 +18,7 @@ import {
   withoutUncertain,
   type Command,
 } from './commandRequest';
+import { GET_FLAGS } from './getFlags';
 import type { QueryRequest } from './model';
 import { pagingOf } from './paging';
 import type {
@@ -156,63 +148,57 @@ function resourceTokens({ operands }: Command) {
 
 // Flags of `list`: those of `etcd-list get`, where they say what is requested.
 
-export const LIST_FLAGS: readonly Flag[] = [
-  requestFlag('-n --namespace', 'namespace', 'Namespace (default: all namespaces)'),
-  requestFlag('-A --all-namespaces', 'switch', 'All namespaces, also if -n is given'),
-  ...FILTERS.map(({ flag, shortFlag, syntax, description }) =>
-    requestFlag(shortFlag ? `${shortFlag} ${flag}` : flag, syntax, description),
-  ),
-  requestFlag('--limit', 'whole', 'Read one page of up to n objects (default: all in one read)'),
-  requestFlag('--follow', 'switch', 'With --limit, read all pages'),
-  requestFlag('--continue', 'token', 'Start at this continue token'),
-  requestFlag('--resource-version', 'version', 'Read at this resource version, or a later one'),
-  requestFlag('--resource-version-match', 'match', 'How to match it: Exact or NotOlderThan'),
-  requestFlag('--stream', 'stream', 'Use RangeStream: auto, on or off'),
-  requestFlag('--skip-unreadable', 'switch', 'Skip objects that cannot be read, and name them'),
-  refusedFlag(
-    '--chunk-size',
-    'whole',
-    'Read all objects in pages of n',
-    'list makes one request: use --limit, and add --follow to read all pages.',
-  ),
-  flagWithoutEffect('-o --output', 'text', 'Output format', OUTPUT_HAS_NO_EFFECT),
-  flagWithoutEffect('--receipt', 'text', 'Receipt format', OUTPUT_HAS_NO_EFFECT),
-  ignoredFlag('--show-secrets', 'switch', 'Show the values of Secrets'),
-  ignoredFlag('--show-managed-fields', 'switch', 'Show managedFields in JSON and YAML'),
-  refusedFlag(
-    '--serve-from',
-    'text',
-    'Read from etcd or a watch cache',
-    'Query files always read etcd: remove this flag, or use etcd-list get or the panel for a watch cache.',
-  ),
-  ignoredFlag('--watch-cache-limit', 'text', 'Maximum memory of the watch cache'),
-  refusedFlag(
-    '--feature-gates',
-    'text',
-    'API server feature gates',
-    'Query files use the feature gates in the settings: remove this flag, or use etcd-list get.',
-  ),
-  ignoredFlag('--explain', 'switch', 'Estimate the cost first, and compare'),
-  connectionFlag('endpoints', 'etcd endpoints'),
-  connectionFlag('cacert', 'CA certificate file'),
-  connectionFlag('cert', 'Client certificate file'),
-  connectionFlag('key', 'Key file of the client certificate'),
-  connectionFlag('user', 'etcd user'),
-  connectionFlag('password-file', 'Password file'),
-  connectionFlag('dial-timeout', 'Timeout to connect'),
-  connectionFlag('command-timeout', 'Timeout of each etcd request'),
-  connectionFlag('encryption-config', "The API server's EncryptionConfiguration"),
-  connectionFlag('root', 'Storage root of the API server'),
-  connectionFlag('byte-budget', 'Maximum size of an etcd response'),
-  connectionFlag('from-manifest', 'Connect as this manifest does'),
-  connectionFlag('snapshot', 'Snapshot file to read'),
-  connectionFlag('context', 'kubectl context to list through'),
-  flagWithoutEffect(
-    '--insecure-skip-tls-verify',
-    'switch',
-    "Don't verify the server certificate",
-    CONNECTION_HAS_NO_EFFECT,
-  ),
-  flagWithoutEffect('--insecure-transport', 'switch', 'Use plain text', CONNECTION_HAS_NO_EFFECT),
-  flagWithoutEffect('--serializable', 'switch', 'Use serializable reads', CONNECTION_HAS_NO_EFFECT),
-];
+type GetFlag = (typeof GET_FLAGS)[number];
+
+/** Also overrides the flag's value and description, where they differ in a query. */
+type Rule = Pick<Flag, 'effect'> & Partial<Pick<Flag, 'why' | 'value' | 'about'>>;
+
+const GROUP_RULES = {
+  filter: { effect: 'request' },
+  connection: { effect: 'noEffect', why: CONNECTION_HAS_NO_EFFECT },
+} as const;
+
+const RULES: Readonly<Record<Exclude<GetFlag, { group: string }>['name'], Rule>> = {
+  namespace: { effect: 'request', value: 'namespace' },
+  'all-namespaces': { effect: 'request' },
+  limit: {
+    effect: 'request',
+    value: 'whole',
+    about: 'Read one page of up to n objects (default: all in one read)',
+  },
+  follow: { effect: 'request' },
+  continue: { effect: 'request', value: 'token' },
+  'resource-version': { effect: 'request', value: 'version' },
+  'resource-version-match': { effect: 'request', value: 'match' },
+  stream: { effect: 'request', value: 'stream', about: 'Use RangeStream: auto, on or off' },
+  'skip-unreadable': {
+    effect: 'request',
+    about: 'Skip objects that cannot be read, and name them',
+  },
+  'chunk-size': {
+    effect: 'refused',
+    value: 'whole',
+    why: 'list makes one request: use --limit, and add --follow to read all pages.',
+  },
+  'serve-from': {
+    effect: 'refused',
+    why: 'Query files always read etcd: remove this flag, or use etcd-list get or the panel for a watch cache.',
+  },
+  'feature-gates': {
+    effect: 'refused',
+    why: 'Query files use the feature gates in the settings: remove this flag, or use etcd-list get.',
+  },
+  output: { effect: 'noEffect', why: OUTPUT_HAS_NO_EFFECT },
+  receipt: { effect: 'noEffect', why: OUTPUT_HAS_NO_EFFECT },
+  context: GROUP_RULES.connection,
+  'show-secrets': { effect: 'ignored' },
+  'show-managed-fields': { effect: 'ignored' },
+  'watch-cache-limit': { effect: 'ignored' },
+  explain: { effect: 'ignored' },
+};
+
+const LIST_FLAGS: readonly Flag[] = GET_FLAGS.map((flag) => ({
+  why: '',
+  ...flag,
+  ...('group' in flag ? GROUP_RULES[flag.group] : RULES[flag.name]),
+}));

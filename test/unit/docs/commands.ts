@@ -9,10 +9,11 @@ const program = buildProgram({ env: {}, version: '', width: 100 }, [], () => und
 const leaves = (command: Command): readonly Command[] =>
   command.commands.length === 0 ? [command] : command.commands.flatMap(leaves);
 
-const isConnection = (option: Option): boolean =>
+export const isConnection = (option: Option): boolean =>
   option.helpGroupHeading?.startsWith('Connection') === true;
 
-const flagsOf = (command: Command): Option[] => command.options.filter((option) => !option.hidden);
+export const flagsOf = (command: Command): Option[] =>
+  command.options.filter((option) => !option.hidden);
 
 const nameOf = (command: Command): string => commandPath(command).replace('etcd-list ', '');
 

@@ -1,9 +1,11 @@
 /** What docs/settings.md says of the settings, from package.json and its texts. */
-import type { GateName } from '../../../server/cache/versions/gates';
-import { shownManifest } from '../../support/manifest';
+import type { FeatureGate } from '../../../server/protocol/kubernetes';
+import { withTexts } from '../../support/manifest';
+import { manifest, texts } from './manifest';
 import { count, plainLinks, sentence, table } from './markdown';
 
-const { properties } = shownManifest.contributes.configuration;
+// Not from the files, which the same run may still have to update.
+const { properties } = withTexts(manifest, texts).contributes.configuration;
 
 interface Setting {
   readonly type?: string;
@@ -53,7 +55,7 @@ export function connectionFields(): string {
 }
 
 /** A gate's description, without its sentences about versions. */
-export function gateMeaning(name: GateName): string {
+export function gateMeaning(name: FeatureGate): string {
   return aboutOf(properties['etcdList.featureGates'].properties[name])
     .split(/(?<=\.) /)
     .filter((text) => !/\b1\.\d\d/.test(text))

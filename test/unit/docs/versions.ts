@@ -1,11 +1,12 @@
 /** What docs/explain.md says of the Kubernetes versions, as `etcd-list explain` decides for each. */
 import { utf8 } from '../../../server/common/bytes';
-import { defaultGates, gatesOf, type GateName } from '../../../server/cache/versions/gates';
+import { defaultGates, gatesOf } from '../../../server/cache/versions/gates';
 import {
   CHECKED_RELEASES,
   KUBERNETES_VERSIONS,
   type KubernetesVersion,
 } from '../../../server/cache/versions/version';
+import type { FeatureGate } from '../../../server/protocol/kubernetes';
 import type { Outcome } from '../../../server/explain/model';
 import { encodeContinue } from '../../../server/store/continueToken';
 import { ending, explained } from '../explain/support';
@@ -70,14 +71,14 @@ export function decisions(): string {
 export const releases = (): string =>
   KUBERNETES_VERSIONS.map((version) => CHECKED_RELEASES[version]).join(', ');
 
-function stageOf(name: GateName, version: KubernetesVersion): string {
+function stageOf(name: FeatureGate, version: KubernetesVersion): string {
   const gate = gatesOf(version).get(name);
   if (gate === undefined) return 'removed';
   return `${gate.stage}, ${gate.locked ? 'locked ' : ''}${gate.on ? 'on' : 'off'}`;
 }
 
 /** The versions in which a gate changes, such as "1.33 alpha, off; 1.34 beta, on". */
-function stageChanges(name: GateName): string {
+function stageChanges(name: FeatureGate): string {
   const first = KUBERNETES_VERSIONS.findIndex((version) => gatesOf(version).has(name));
   return KUBERNETES_VERSIONS.slice(first)
     .map((version) => ({ version, stage: stageOf(name, version) }))

@@ -1,6 +1,5 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import manifest from '../../../package.json';
 import { checkSettings, defaultSettings } from '../../../server/protocol/settings';
 
 const read = (values: Record<string, unknown>) => checkSettings((name) => values[name]);
@@ -10,12 +9,8 @@ describe('checkSettings', () => {
     expect(read({})).toEqual({ settings: defaultSettings, problems: [] });
   });
 
-  it('takes what the manifest has as defaults', () => {
-    const properties: Record<string, { default: unknown }> =
-      manifest.contributes.configuration.properties;
-    const { settings, problems } = checkSettings((name) => properties[`etcdList.${name}`]?.default);
-    expect(problems).toEqual([]);
-    expect(settings).toEqual(defaultSettings);
+  it('accepts each default when it is written out', () => {
+    expect(read(defaultSettings)).toEqual({ settings: defaultSettings, problems: [] });
   });
 
   it('takes the gate of streams from either setting, the list of gates first', () => {

@@ -10,7 +10,6 @@ import {
   kubernetesVersion,
   type KubernetesVersion,
 } from '../../../../server/cache/versions/version';
-import { featureGates, kubernetesVersions } from '../../../../server/protocol/settings';
 import { versionAnswers } from '../../../support/versionAnswers';
 
 const set = (version: KubernetesVersion, given: Record<string, boolean>) =>
@@ -49,11 +48,6 @@ describe('gates', () => {
       );
     },
   );
-
-  it('and versions are those that the settings offer', () => {
-    expect(kubernetesVersions).toEqual(KUBERNETES_VERSIONS);
-    expect(featureGates).toEqual(Object.keys(defaultGates('1.37')));
-  });
 
   it('are set by name, and by stage where no name is given', () => {
     expect(set('1.33', { ListFromCacheSnapshot: true }).ListFromCacheSnapshot).toBe(true);

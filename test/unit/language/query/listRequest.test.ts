@@ -1,7 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { addGetFlags } from '../../../../server/cli/args/get';
-import { Command } from 'commander';
-import { LIST_FLAGS } from '../../../../server/language/query/listRequest';
 import { brief, found, fixed, nothing, request } from './support';
 
 const pods = { ...nothing, resource: 'pods' };
@@ -136,15 +133,5 @@ describe('list', () => {
   it('offers what was meant', () => {
     const text = 'list pods --resource-version 5 --resource-version-match exact';
     expect(fixed(text, 'Change to Exact')).toBe(text.replace(/exact$/, 'Exact'));
-  });
-
-  it('knows every flag of etcd-list get, and no others', () => {
-    const command = new Command();
-    addGetFlags(command);
-    const names = command.options
-      .filter(({ hidden }) => !hidden)
-      .map(({ long, short }) => [long?.slice(2), short?.slice(1) ?? '']);
-    const ours = LIST_FLAGS.map(({ name, short }) => [name, short]);
-    expect(ours.toSorted()).toEqual(names.toSorted());
   });
 });

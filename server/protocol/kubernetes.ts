@@ -1,0 +1,26 @@
+/** The versions and gates that settings and flags offer. `cache/versions` describes each of them. */
+
+/** The Kubernetes versions whose decisions about lists were checked, oldest first. */
+export const KUBERNETES_VERSIONS = [
+  '1.30',
+  '1.31',
+  '1.32',
+  '1.33',
+  '1.34',
+  '1.35',
+  '1.36',
+  '1.37',
+] as const;
+export type KubernetesVersion = (typeof KUBERNETES_VERSIONS)[number];
+
+/** The API server's feature gates that change lists, of any of these versions. */
+export const FEATURE_GATES = [
+  'EtcdRangeStream',
+  'WatchList',
+  'ListFromCacheSnapshot',
+  'ConsistentListFromCacheSkipTimeoutFallback',
+  'AllowUnsafeMalformedObjectDeletion',
+  'ConsistentListFromCache',
+  'ResilientWatchCacheInitialization',
+] as const;
+export type FeatureGate = (typeof FEATURE_GATES)[number];

@@ -1,0 +1,27 @@
+/** The flags of `get` as data, for `language/`, which may not import the command line. */
+import { Command, type Option } from 'commander';
+import { addGetFlags } from '../../../server/cli/args/get';
+import { FILTERS } from '../../../server/common/listFilters';
+import { flagsOf, isConnection } from './commands';
+
+function entryOf(option: Option): object {
+  const filter = FILTERS.find(({ flag }) => flag === option.long);
+  const group = filter ? 'filter' : isConnection(option) ? 'connection' : undefined;
+  return {
+    name: option.name(),
+    short: option.short?.slice(1) ?? '',
+    value: filter?.syntax ?? (option.required ? 'text' : 'switch'),
+    about: option.description,
+    group,
+  };
+}
+
+export function getFlags(): string {
+  const command = new Command();
+  addGetFlags(command);
+  return [
+    '// Generated from cli/args/get.ts by `npm run docs`. Do not edit.',
+    '',
+    `export const GET_FLAGS = ${JSON.stringify(flagsOf(command).map(entryOf))} as const;`,
+  ].join('\n');
+}

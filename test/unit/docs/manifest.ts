@@ -1,0 +1,110 @@
+/**
+ * `package.json` and `package.nls.json` with the commands, settings and activation events of the code.
+ * Other fields, such as a command's icon or a setting's order and description, stay as written.
+ */
+import written from '../../../package.json';
+import writtenTexts from '../../../package.nls.json';
+import { DIAGNOSTICS } from '../../../server/language/diagnostics';
+import { FEATURE_GATES } from '../../../server/protocol/kubernetes';
+import {
+  commands,
+  pages,
+  panelViewType,
+  serverLanguages,
+  settingsSection,
+} from '../../../server/protocol/names';
+import { defaultSettings, settings, SEVERITY_SETTINGS } from '../../../server/protocol/settings';
+import { sentence } from './markdown';
+
+const { contributes } = written;
+
+const hoverOrServer = new Set([...defaultSettings.hoverLanguages, ...serverLanguages]);
+
+const activationEvents = [
+  ...[...hoverOrServer].map((language) => `onLanguage:${language}`),
+  `onWebviewPanel:${panelViewType}`,
+];
+
+const commandEntries = Object.entries(commands).map(([name, command]) => ({
+  ...contributes.commands.find((each) => each.command === command),
+  command,
+  title: `%command.${name}%`,
+  category: '%category%',
+}));
+
+const languages = contributes.languages.map((language) =>
+  language.id === 'etcdlist-explanation'
+    ? { ...language, filenamePatterns: [`${pages.folder}/* ${pages.explanation}`] }
+    : language,
+);
+
+const SEVERITY_TEXT = 'setting.diagnostics.severity';
+
+const textKeyOf = (code: string): string =>
+  `${SEVERITY_TEXT}.${code.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase())}`;
+
+const only = (members: readonly (readonly [string, object])[]) => ({
+  additionalProperties: false,
+  properties: Object.fromEntries(members),
+});
+
+/** Of the settings that are objects. */
+const MEMBERS: Readonly<Record<string, object>> = {
+  featureGates: only(
+    FEATURE_GATES.map((gate) => [
+      gate,
+      { type: 'boolean', description: `%setting.featureGates.${gate}%` },
+    ]),
+  ),
+  'diagnostics.severity': only(
+    Object.entries(DIAGNOSTICS).map(([code, { severity }]) => [
+      code,
+      { enum: SEVERITY_SETTINGS, default: severity, description: `%${textKeyOf(code)}%` },
+    ]),
+  ),
+};
+
+interface Setting {
+  readonly default: unknown;
+  readonly minimum?: number;
+  readonly maximum?: number;
+  readonly choices?: readonly string[];
+}
+
+function typeOf(value: unknown): string {
+  if (Array.isArray(value)) return 'array';
+  return typeof value === 'number' ? 'integer' : typeof value;
+}
+
+const writtenSettings: Readonly<Record<string, object>> = contributes.configuration.properties;
+
+const properties = Object.fromEntries(
+  Object.entries<Setting>(settings).map(([name, { default: value, minimum, maximum, choices }]) => {
+    const id = `${settingsSection}.${name}`;
+    const schema = { type: typeOf(value), enum: choices, minimum, maximum, default: value };
+    return [id, { ...writtenSettings[id], ...schema, ...MEMBERS[name] }];
+  }),
+);
+
+export const manifest = {
+  ...written,
+  activationEvents,
+  contributes: {
+    ...contributes,
+    commands: commandEntries,
+    languages,
+    configuration: { ...contributes.configuration, properties },
+  },
+} as unknown as typeof written;
+
+const diagnosticTexts = Object.entries(DIAGNOSTICS).map(([code, { about }]): [string, string] => [
+  textKeyOf(code),
+  sentence(about.replace(/^./, (first) => first.toUpperCase())),
+]);
+
+/** The texts of the diagnostics follow the text of their setting. */
+export const texts = Object.fromEntries(
+  Object.entries(writtenTexts)
+    .filter(([key]) => !key.startsWith(`${SEVERITY_TEXT}.`))
+    .flatMap((entry) => (entry[0] === SEVERITY_TEXT ? [entry, ...diagnosticTexts] : [entry])),
+);
