@@ -1,6 +1,8 @@
 /** Commands that ask the API server of a kubectl context. */
-import { delimiter, dirname } from 'node:path';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, dirname, join } from 'node:path';
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { runCommand } from '../cli/inProcess';
 import { startClient } from '../lsp/client';
 import { clusterUnderTest } from './cluster';
@@ -12,23 +14,36 @@ const under = await clusterUnderTest();
 const ROLES =
   '/apis/rbac.authorization.k8s.io/v1/clusterroles?labelSelector=%21kubernetes.io%2Fbootstrapping';
 
+/** A script that runs this kubectl. From its second call on, it first lists the events four times. */
+const listingKubectl = (kubectl: string): string => `#!/bin/sh
+set -e
+if [ -e "$0.called" ]; then
+  for i in 1 2 3 4; do '${kubectl}' --context=test get --raw /api/v1/events > /dev/null; done
+fi
+: > "$0.called"
+exec '${kubectl}' "$@"
+`;
+
 describe.skipIf(under === undefined)('--context', () => {
   if (under === undefined) return;
   const { cluster, api } = under;
+  afterAll(() => {
+    api.close();
+  });
   const PATH = [dirname(cluster.kubectl), process.env['PATH']].join(delimiter);
   const env = { PATH, HOME: cluster.certificates.dir, KUBECONFIG: cluster.api.kubeconfig };
   const run = (...args: string[]) => runCommand(args, { env });
 
   it('ranks the lists that came in between', async () => {
-    const stop = new AbortController();
-    const lists = (async () => {
-      while (!stop.signal.aborted) await api.get('/api/v1/events');
-    })();
-    const args = ['metrics', '--context', 'test', '--interval', '1500ms', '-o', 'json'];
-    const { code, stdout } = await run(...args);
-    stop.abort();
-    await lists;
-    api.close();
+    const folder = mkdtempSync(join(tmpdir(), 'etcd-list-kubectl-'));
+    onTestFinished(() => {
+      rmSync(folder, { recursive: true });
+    });
+    writeFileSync(join(folder, 'kubectl'), listingKubectl(cluster.kubectl), { mode: 0o755 });
+    const args = ['metrics', '--context', 'test', '--interval', '1ms', '-o', 'json'];
+    const { code, stdout } = await runCommand(args, {
+      env: { ...env, PATH: [folder, PATH].join(delimiter) },
+    });
     expect(code).toBe(0);
     const { etcd } = JSON.parse(stdout) as { etcd: { resource: string; lists: number }[] };
     const events = etcd.find(({ resource }) => resource === 'events');
