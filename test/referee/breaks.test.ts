@@ -173,7 +173,9 @@ describe.skipIf(etcdMissing('3.7'))('etcd is named', () => {
     try {
       expect(await stateOf(etcd)).toContain('"health":"true"');
       await etcd.pause();
-      expect(await stateOf(etcd)).toBe('etcd 3.7 does not answer within 3 s, but has not ended');
+      expect(await stateOf(etcd, 0.25)).toBe(
+        'etcd 3.7 does not answer within 0.25 s, but has not ended',
+      );
       expect(await troubleOf(etcd)).toBe('etcd does not answer');
       await etcd.kill();
       const panic = '{"level":"panic","error":"write wal: no space left on device"}';

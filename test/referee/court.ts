@@ -38,19 +38,18 @@ export class Court {
 const endings = /no space left on device|"level":"(?:fatal|panic)"|^panic: |^fatal error: /;
 
 /** Whether etcd answers, in a clause, and where it has ended what its log says of that. */
-export async function stateOf({
-  version,
-  endpoint,
-  logs,
-}: Pick<RunningEtcd, 'version' | 'endpoint' | 'logs'>): Promise<string> {
+export async function stateOf(
+  { version, endpoint, logs }: Pick<RunningEtcd, 'version' | 'endpoint' | 'logs'>,
+  seconds = 30,
+): Promise<string> {
   const name = `etcd ${version}`;
   try {
-    const options = { signal: AbortSignal.timeout(3_000) };
+    const options = { signal: AbortSignal.timeout(seconds * 1000) };
     const answer = await fetch(`http://${endpoint}/health`, options);
     return `${name} says of its health: ${(await answer.text()).trim().slice(0, 300)}`;
   } catch (error) {
     if (error instanceof Error && error.name === 'TimeoutError') {
-      return `${name} does not answer within 3 s, but has not ended`;
+      return `${name} does not answer within ${seconds} s, but has not ended`;
     }
     const why = logs()
       .split('\n')

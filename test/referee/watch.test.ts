@@ -1,8 +1,8 @@
 /** What a feed asks of etcd, beside what upstream's watch cache asks to fill itself and to follow. */
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { connect } from '../../server/etcd/connect';
 import { watchRequest } from '../../server/etcd/rpc/codecs';
-import { etcdMissing, startEtcd, type EtcdVersion } from '../support/etcdServer';
+import { etcdMissing, startEtcd, type EtcdVersion, type RunningEtcd } from '../support/etcdServer';
 import { follow } from '../support/followedFeed';
 import { startRecordingProxy, type RecordedCall } from '../support/recordingProxy';
 import { testFeeds } from '../support/testFeed';
@@ -64,28 +64,46 @@ function asked(calls: readonly RecordedCall[]): string[] {
   });
 }
 
-/** The last of each is how many requests there are. */
-const cases: readonly (readonly [EtcdVersion, boolean, number])[] = [
-  ['3.7', true, 2],
-  ['3.7', false, 3],
-  ['3.6', true, 4],
+/** For each etcd: whether the stream is on, and how many requests there are. */
+const cases: readonly (readonly [EtcdVersion, readonly (readonly [boolean, number])[]])[] = [
+  [
+    '3.7',
+    [
+      [true, 2],
+      [false, 3],
+    ],
+  ],
+  ['3.6', [[true, 4]]],
 ];
 
 const missing = oracleMissing() || etcdMissing('3.7') || etcdMissing('3.6');
 
-describe.skipIf(missing)('the sync and watch of upstream’s cache', () => {
-  it.each(cases)(
-    'are those of a feed, on etcd %s with the stream %s',
-    async (version, stream, requests) => {
+async function writePods(endpoint: string): Promise<void> {
+  const oracle = await Oracle.start(endpoint);
+  try {
+    const pods = Array.from({ length: objects }, (_, i) => pod(i));
+    for (let i = 0; i < objects; i += 1_000) await oracle.apply(pods.slice(i, i + 1_000));
+  } finally {
+    await oracle.stop();
+  }
+}
+
+describe.skipIf(missing).each(cases)(
+  'the sync and watch of upstream’s cache on etcd %s',
+  (version, reads) => {
+    let etcd: RunningEtcd;
+    beforeAll(async () => {
       // Own etcd: the requests of both sides must name the same revision.
-      const etcd = await startEtcd(version);
-      onTestFinished(() => etcd.stop());
+      etcd = await startEtcd(version);
+      await writePods(etcd.endpoint);
+    });
+    afterAll(() => etcd.stop());
+
+    it.each(reads)('are those of a feed, with the stream %s', async (stream, requests) => {
       const proxy = await startRecordingProxy(etcd.endpoint);
       onTestFinished(() => proxy.close());
       const oracle = await Oracle.start(proxy.endpoint);
       onTestFinished(() => oracle.stop());
-      const pods = Array.from({ length: objects }, (_, i) => pod(i));
-      for (let i = 0; i < objects; i += 1_000) await oracle.apply(pods.slice(i, i + 1_000));
       const isWatched = (): boolean => proxy.methods().includes('Watch');
 
       proxy.clear();
@@ -104,6 +122,6 @@ describe.skipIf(missing)('the sync and watch of upstream’s cache', () => {
       expect(following.state.objects.size).toBe(objects);
       expect(upstream).toHaveLength(requests);
       expect(asked(proxy.calls)).toEqual(upstream);
-    },
-  );
-});
+    });
+  },
+);
