@@ -23,7 +23,9 @@ describeVSCode([newestVSCode], options, (workbench) => {
   });
 
   it('shows pages of 100 to 6,400 keys and the exact totals of a list with 1 % matches', async () => {
-    await workbench().palette('View: Close Primary Side Bar');
+    // The palette offers this only while the side bar is open, so not at a second try.
+    if (await workbench().page.locator('.part.sidebar').isVisible())
+      await workbench().palette('View: Close Primary Side Bar');
     const panel = await ListPanel.find(workbench());
     await panel.run({ labels: 'app=nginx', limit: '100' });
     expect(await panel.totalsText()).toMatch(

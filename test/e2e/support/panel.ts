@@ -94,7 +94,10 @@ export class ListPanel {
   async totalsText(): Promise<string> {
     const details = this.button('Details');
     if ((await details.getAttribute('aria-expanded')) !== 'true') await details.click();
-    const text = await this.totals.locator('.totals-lines').innerText();
+    const lines = this.totals.locator('.totals-lines');
+    // They unfold at the next frame, and a hidden element's text has no spaces between its parts.
+    await lines.waitFor();
+    const text = await lines.innerText();
     return text.replaceAll(/\s+/g, ' ').trim();
   }
 
