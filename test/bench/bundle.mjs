@@ -10,13 +10,16 @@ import { root } from '../../setup.mjs';
 const dirnames = {
   name: 'dirnames',
   setup({ onLoad }) {
-    onLoad({ filter: /(etcdServer\.ts|binaries\.mjs|binary\.mjs)$/ }, ({ path }) => ({
-      contents: readFileSync(path, 'utf8').replaceAll(
-        'import.meta.dirname',
-        JSON.stringify(dirname(path)),
-      ),
-      loader: path.endsWith('.ts') ? 'ts' : 'js',
-    }));
+    onLoad(
+      { filter: /(etcdServer\.ts|difference\.ts|binaries\.mjs|binary\.mjs)$/ },
+      ({ path }) => ({
+        contents: readFileSync(path, 'utf8').replaceAll(
+          'import.meta.dirname',
+          JSON.stringify(dirname(path)),
+        ),
+        loader: path.endsWith('.ts') ? 'ts' : 'js',
+      }),
+    );
   },
 };
 

@@ -1,26 +1,15 @@
 // `npm run test:referee -- --replay FILE` and `--seed N --case NAME:N`: one plan, played again.
-import { root } from '../../setup.mjs';
+import { pathToFileURL } from 'node:url';
 
 /** Resolves to the exit code. `prepare` gets etcd and oracle, and says what code a want of them gives. */
 export async function playOne({ replay, seed, case: name }, prepare) {
   // Not before the packages are installed.
-  const { createServer } = await import('vite');
-  const loader = await createServer({
-    root,
-    configFile: false,
-    appType: 'custom',
-    logLevel: 'warn',
-    optimizeDeps: { noDiscovery: true, include: [] },
-    server: { middlewareMode: true, hmr: false, ws: false, watch: null },
-  });
-  try {
-    const player = await loader.ssrLoadModule('/test/referee/replay.ts');
-    const plan = await planFor(player, { replay, seed, name });
-    if (plan === undefined) return 2;
-    return prepare() || (await player.replay(plan));
-  } finally {
-    await loader.close();
-  }
+  const { bundle } = await import('../bench/bundle.mjs');
+  const file = await bundle('test/referee/replay.ts', 'replay');
+  const { default: player } = await import(pathToFileURL(file).href);
+  const plan = await planFor(player, { replay, seed, name });
+  if (plan === undefined) return 2;
+  return prepare() || (await player.replay(plan));
 }
 
 /** Undefined, having said why, where there is none. */
