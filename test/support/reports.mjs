@@ -16,6 +16,8 @@ const brokenFiles = ({ testResults }) =>
       status === 'failed' && !assertionResults.some((test) => test.status === 'failed'),
   ).length;
 
+const outcomes = { passed: 'passed', skipped: 'skipped', todo: 'skipped' };
+
 /** `12 passed, 0 failed` over all these reports; one that is missing counts as a failure. */
 export function closingLine(files) {
   const counts = { passed: 0, failed: 0, skipped: 0 };
@@ -25,9 +27,10 @@ export function closingLine(files) {
       continue;
     }
     const report = JSON.parse(readFileSync(file, 'utf8'));
-    counts.passed += report.numPassedTests;
-    counts.failed += report.numFailedTests + brokenFiles(report);
-    counts.skipped += report.numPendingTests + report.numTodoTests;
+    const tests = report.testResults.flatMap(({ assertionResults }) => assertionResults);
+    // A test is left `pending` when its process dies.
+    for (const { status } of tests) counts[outcomes[status] ?? 'failed']++;
+    counts.failed += brokenFiles(report);
   }
   const line = `${counts.passed} passed, ${counts.failed} failed`;
   return counts.skipped > 0 ? `${line}, ${counts.skipped} skipped` : line;
