@@ -203,12 +203,12 @@ describe('objects by name', () => {
   });
 
   it.each([
-    ['elements', 'core.v1.PodSpec', bytes(2, '')],
-    ['map entries', 'core.v1.ConfigMap', bytes(2, '')],
-    ['packed numbers', 'core.v1.PodSecurityContext', bytes(4, new Uint8Array(100))],
-    ['unknown fields', 'core.v1.Pod', varint(90, 1)],
-  ])('stop at too many %s', (_, message, part) => {
-    const { damage } = read(message, many(part, 400_000));
+    ['elements', 'core.v1.PodSpec', bytes(2, ''), 400_000],
+    ['map entries', 'core.v1.ConfigMap', bytes(2, ''), 400_000],
+    ['packed numbers', 'core.v1.PodSecurityContext', bytes(4, new Uint8Array(100)), 4000],
+    ['unknown fields', 'core.v1.Pod', varint(90, 1), 400_000],
+  ])('stop at too many %s', (_, message, part, times) => {
+    const { damage } = read(message, many(part, times));
     expect(damage.at(-1)?.message).toBe('there are too many fields and elements to show all');
   });
 
