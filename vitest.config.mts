@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import type { TestProjectInlineConfiguration } from 'vitest/config';
 import { cacheDir } from './test/etcd/binaries.mjs';
+import { v8Flags } from './test/support/v8Flags.mjs';
 
 type Options = TestProjectInlineConfiguration['test'];
 
@@ -13,6 +14,7 @@ const project = (name: string, include: string[], seconds: number, options?: Opt
     name,
     include,
     isolate: false,
+    execArgv: v8Flags,
     testTimeout: seconds * 1000,
     hookTimeout: seconds * 1000,
     ...options,
@@ -29,6 +31,10 @@ function unitTestsWith(text: string): string[] {
 }
 
 const mocking = unitTestsWith('vi.mock(');
+const sized = unitTestsWith('support/testSize');
+
+/** A mocked module stays mocked as long as its process lives. */
+const isolated: Options = { isolate: true };
 
 /** Real processes may miss a moment on a busy machine. The run names each test that needed a second try. */
 const retry = 1;
@@ -47,18 +53,21 @@ export default defineConfig({
     experimental: { fsModuleCache: true, fsModuleCachePath: join(cacheDir(), 'vitest') },
     projects: [
       project('unit', ['test/unit/**/*.test.ts'], 60, { exclude: mocking }),
-      // A mocked module stays mocked as long as its process lives.
-      project('mocked', mocking, 60, { isolate: true }),
+      project('mocked', mocking, 60, isolated),
       // What these do with a small input in `npm test`, they do here with a large one.
+      project('large', [...sized, 'test/vectors/{embedded,language}.test.ts'], 160, {
+        exclude: mocking,
+      }),
       project(
-        'large',
-        [...unitTestsWith('support/testSize'), 'test/vectors/{embedded,language}.test.ts'],
+        'large-mocked',
+        sized.filter((file) => mocking.includes(file)),
         160,
+        isolated,
       ),
       project('page', ['test/webview/pure/**/*.test.ts'], 60),
       project('vectors', ['test/vectors/**/*.test.ts'], 160),
       project('smoke', ['test/smoke/**/*.test.ts'], 60, programs),
-      project('compat', ['test/compat/**/*.test.ts'], 60, programs),
+      project('compat', ['test/compat/**/*.test.ts'], 60, { ...programs, ...isolated }),
       project('install', ['test/install/**/*.test.ts'], 300),
       project('store', ['test/store/**/*.test.ts'], 180, { retry, globalSetup: sharedEtcd }),
       project('fault', ['test/fault/**/*.test.ts'], 160, programsWithEtcd),

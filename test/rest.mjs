@@ -2,11 +2,14 @@
 // prints its output when it ends, and a table of times closes the run. Arguments name the stages to run (with
 // what they need); without any, all run.
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { closeSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { ensureInstalled, root } from '../setup.mjs';
 import { closingLine, reportTo } from './support/reports.mjs';
+import { startStopwatch, timeLine, totalLine } from './support/stopwatch.mjs';
+import { v8Flags } from './support/v8Flags.mjs';
 
 const logs = join(root, 'build', 'logs');
 const reports = join(root, 'build', 'reports');
@@ -32,27 +35,16 @@ const stages = [
   tests('e2e', ['package', 'programs'], 'test/e2e/run.mjs'),
   projects('processes', ['package', 'programs'], 'store', 'fault', 'cli', 'lsp'),
   { name: 'lint', needs: ['types'], args: ['test/lint.mjs'] },
-  projects('large', [], 'large'),
-  projects('cluster', ['programs'], 'cluster'),
+  projects('large', [], 'large', 'large-mocked'),
   projects('referee', ['programs'], 'referee'),
-  projects('compat', ['package'], 'compat'),
-  projects('install', [], 'install'),
+  projects('cluster', ['programs'], 'cluster'),
   tests('panel', ['package'], ...vitest, '--config', 'test/webview/vitest.config.mts'),
+  projects('install', [], 'install'),
+  projects('compat', ['package'], 'compat'),
   { name: 'corpus', needs: [], args: ['test/corpus/run.mjs'] },
   { name: 'generated', needs: [], args: ['generate/run.mjs', '--check'] },
   { name: 'format', needs: [], args: ['test/format.mjs'] },
 ];
-
-/** CPU seconds of all children that have ended, with theirs; 0 where the system has no `/proc`. */
-function endedCpu() {
-  try {
-    const fields = readFileSync('/proc/self/stat', 'latin1').split(') ').at(-1).split(' ');
-    return (Number(fields[13]) + Number(fields[14])) / 100;
-  } catch {
-    return 0;
-  }
-}
-let knownCpu = 0;
 
 /** Starts the etcds that the stages share; resolves with a function that stops them. */
 async function startEtcds() {
@@ -63,30 +55,24 @@ async function startEtcds() {
 }
 let stopEtcds;
 
-/** Runs one stage to its end; resolves with its seconds, on the clock and of CPU, and whether it passed. */
-async function run({ name, command = process.execPath, args }) {
+/** Runs one stage to its end; resolves with its time and whether it passed. */
+async function run({ name, command, args }) {
   console.log(`${name}: started`);
   const log = join(logs, `${name}.log`);
   const output = openSync(log, 'w');
-  const began = performance.now();
-  const child = spawn(command, args, {
+  const stopwatch = startStopwatch();
+  const child = spawn(command ?? process.execPath, command ? args : [...v8Flags, ...args], {
     cwd: root,
     stdio: ['ignore', output, output],
     env: { ...process.env, ETCD_LIST_VSIX: vsix, TEST_SIZE: 'full' },
   });
-  const code = await new Promise((resolve, reject) => {
-    child.on('error', reject);
-    child.on('exit', resolve);
-  });
-  // A child counts from its end on, so what has come since the last end is of this one.
-  const cpu = endedCpu() - knownCpu;
-  knownCpu += cpu;
+  const [code] = await once(child, 'exit');
   closeSync(output);
   console.log(`\n=== ${name}\n${readFileSync(log, 'utf8').trimEnd()}\n`);
-  return { seconds: (performance.now() - began) / 1000, cpu, passed: code === 0 };
+  return { time: stopwatch(), passed: code === 0 };
 }
 
-/** Starts each stage once what it needs has passed, at most one for each core: more take longer in all. */
+/** Starts each stage once what it needs has passed, at most one for each core, which keeps all cores busy. */
 async function runAll(chosen) {
   const results = new Map();
   const running = new Set();
@@ -105,7 +91,6 @@ async function runAll(chosen) {
     } else if (running.size > 0) await Promise.race(running);
     else break;
   }
-  for (const { name } of waiting) results.set(name, { seconds: 0, cpu: 0, passed: false });
   return results;
 }
 
@@ -123,6 +108,7 @@ function choose(names) {
   return stages.filter(({ name }) => wanted.has(name));
 }
 
+const stopwatch = startStopwatch();
 const chosen = choose(process.argv.slice(2));
 ensureInstalled();
 rmSync(join(root, 'build', 'etcd-logs'), { recursive: true, force: true });
@@ -130,11 +116,12 @@ for (const folder of [logs, reports]) mkdirSync(folder, { recursive: true });
 for (const { report } of chosen) if (report) rmSync(report, { force: true });
 
 const results = await runAll(chosen).finally(() => stopEtcds?.());
-const figure = (seconds) => seconds.toFixed(0).padStart(5);
-for (const [name, { seconds, cpu, passed }] of results)
-  console.log(
-    `${name.padEnd(10)} ${figure(seconds)} s ${figure(cpu)} CPU s  ${passed ? 'passed' : 'FAILED'}`,
-  );
+for (const { name, needs } of chosen) {
+  const result = results.get(name);
+  if (result) console.log(timeLine(name, result.time, result.passed ? 'passed' : 'FAILED'));
+  else console.log(timeLine(name, { seconds: 0 }, `NOT RUN: needs ${needs.join(' and ')}`));
+}
+console.log(totalLine(stopwatch()));
 const counted = chosen.flatMap(({ report }) => (report ? [report] : []));
 if (counted.length > 0) console.log(closingLine(counted));
-if ([...results.values()].some(({ passed }) => !passed)) process.exitCode = 1;
+if (chosen.some(({ name }) => !results.get(name)?.passed)) process.exitCode = 1;

@@ -4,20 +4,35 @@ import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureBuilt, ensureInstalled, root, runNode } from '../setup.mjs';
 import { closingLine, reportTo } from './support/reports.mjs';
+import { startStopwatch, timeLine, totalLine } from './support/stopwatch.mjs';
+import { v8Flags } from './support/v8Flags.mjs';
 
 const projects = ['unit', 'mocked', 'page', 'vectors', 'smoke'];
 const report = join(root, 'build', 'reports', 'quick.json');
 
-ensureInstalled();
-await ensureBuilt();
+const stopwatch = startStopwatch();
+const times = [];
+
+async function timed(name, step) {
+  const time = startStopwatch();
+  await step();
+  times.push(timeLine(name, time()));
+}
+
+await timed('npm ci', ensureInstalled);
+await timed('build', ensureBuilt);
 mkdirSync(join(report, '..'), { recursive: true });
 rmSync(report, { force: true });
-process.exitCode = await runNode(
-  'node_modules/vitest/vitest.mjs',
-  'run',
-  ...projects.map((name) => `--project=${name}`),
-  ...reportTo(report),
-  ...process.argv.slice(2),
-);
+await timed('tests', async () => {
+  process.exitCode = await runNode(
+    ...v8Flags,
+    'node_modules/vitest/vitest.mjs',
+    'run',
+    ...projects.map((name) => `--project=${name}`),
+    ...reportTo(report),
+    ...process.argv.slice(2),
+  );
+});
+console.log([...times, totalLine(stopwatch())].join('\n'));
 // Without a report vitest could not begin, and has said why.
 if (existsSync(report)) console.log(closingLine([report]));

@@ -4,6 +4,7 @@ import { cpSync, existsSync, readdirSync, rmSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { root, runNode } from '../setup.mjs';
 import { cacheDir } from './etcd/binaries.mjs';
+import { v8Flags } from './support/v8Flags.mjs';
 
 const here = join(root, 'build', 'types');
 const kept = join(cacheDir(), 'types');
@@ -14,7 +15,7 @@ if (!existsSync(here) && existsSync(kept)) {
   for (const file of readdirSync(here, { recursive: true, encoding: 'utf8' }))
     if (file.endsWith('.tsbuildinfo')) utimesSync(join(here, file), 0, 0);
 }
-process.exitCode = await runNode('node_modules/typescript/bin/tsc', '-b');
+process.exitCode = await runNode(...v8Flags, 'node_modules/typescript/bin/tsc', '-b');
 if (process.exitCode === 0) {
   rmSync(kept, { recursive: true, force: true });
   cpSync(here, kept, { recursive: true });

@@ -6,6 +6,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureInstalled, root, runNode } from '../../setup.mjs';
 import { getEtcds } from '../etcd/get.mjs';
+import { v8Flags } from '../support/v8Flags.mjs';
 import { getCodeServers } from './get.mjs';
 
 const out = join(root, 'build', 'e2e');
@@ -45,6 +46,7 @@ if (!process.env.ETCD_LIST_VSIX) {
 const id = randomUUID();
 process.env.ETCD_LIST_E2E_RUN = id;
 process.exitCode = await runNode(
+  ...v8Flags,
   'node_modules/vitest/vitest.mjs',
   'run',
   '--config',

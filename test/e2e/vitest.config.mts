@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import { configDefaults, defineConfig } from 'vitest/config';
 import { BaseSequencer } from 'vitest/node';
 import type { TestSpecification } from 'vitest/node';
+import { v8Flags } from '../support/v8Flags.mjs';
 
 const withPictures = process.env['PICTURES'] === '1';
 
@@ -28,6 +29,7 @@ export default defineConfig({
     globalSetup: ['test/support/sharedEtcd.ts', 'test/e2e/support/globalSetup.ts'],
     sequence: { sequencer: ByWindow },
     isolate: false,
+    execArgv: v8Flags,
     maxWorkers: 1,
     // VS Code moves the focus when it likes.
     retry: 1,

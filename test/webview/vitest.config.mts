@@ -1,5 +1,6 @@
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { v8Flags } from '../support/v8Flags.mjs';
 
 /** The states take about as long as all other files together, so they must not start last. */
 class StatesFirst extends BaseSequencer {
@@ -16,6 +17,7 @@ export default defineConfig({
     include: ['test/webview/browser/**/*.test.ts'],
     // The files keep nothing at module level, and importing everything anew for each takes seconds.
     isolate: false,
+    execArgv: v8Flags,
     maxWorkers: 2,
     sequence: { sequencer: StatesFirst },
     retry: 1,
