@@ -124,6 +124,7 @@ const bundles = [
   },
 ];
 
+const startedAt = Date.now();
 await rm(buildRecord, { force: true });
 // What is packaged holds nothing of an earlier build.
 if (production) await rm('dist', { recursive: true, force: true });
@@ -133,5 +134,5 @@ if (watch) {
   const built = await Promise.all(bundles.map((options) => build({ ...options, metafile: true })));
   const outputs = Object.assign({}, ...built.map(({ metafile }) => metafile.outputs));
   await mkdir(dirname(buildRecord), { recursive: true });
-  await writeFile(buildRecord, JSON.stringify({ production, outputs }));
+  await writeFile(buildRecord, JSON.stringify({ startedAt, production, outputs }));
 }

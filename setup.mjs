@@ -51,34 +51,44 @@ export function ensureInstalled() {
   process.exit(1);
 }
 
-/** A build writes this file last: its mode, and esbuild's account of each bundle. */
+/** A build writes this file last. It has the build's start time, its mode and esbuild's metafile outputs. */
 export const buildRecord = join(root, 'build', 'bundles.json');
 
-const changedAt = (file) => statSync(resolve(root, file), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+const buildInputs = [
+  'esbuild.mjs',
+  'package.json',
+  'tsconfig.base.json',
+  'node_modules/.package-lock.json',
+];
 
-/** Whether dist/ has a complete production build that is newer than all its sources. */
-function isBuilt() {
-  if (!existsSync(buildRecord)) return false;
-  const { production, outputs } = JSON.parse(readFileSync(buildRecord, 'utf8'));
+/** NaN for a missing file, so that every comparison fails. */
+const changedAt = (file) =>
+  statSync(resolve(root, file), { throwIfNoEntry: false })?.mtimeMs ?? NaN;
+
+/** The record of the last build, unless a source or a bundle has changed since. */
+function currentBuild() {
+  if (!existsSync(buildRecord)) return undefined;
+  const build = JSON.parse(readFileSync(buildRecord, 'utf8'));
   const sources = ['client', 'server', 'webview'].flatMap((folder) => [
     folder,
     ...readdirSync(join(root, folder), { recursive: true }).map((file) => join(folder, file)),
   ]);
-  const settings = ['esbuild.mjs', 'package.json', 'package-lock.json', 'tsconfig.base.json'];
-  const built = changedAt(buildRecord);
-  return (
-    production &&
-    Object.keys(outputs).every((file) => existsSync(join(root, file))) &&
-    [...settings, ...sources].every((file) => changedAt(file) < built)
-  );
+  const endedAt = changedAt(buildRecord);
+  const isCurrent =
+    [...buildInputs, ...sources].every((file) => changedAt(file) < build.startedAt) &&
+    Object.keys(build.outputs).every((file) => changedAt(file) <= endedAt);
+  return isCurrent ? build : undefined;
 }
 
-/** Builds what ships, unless it is up to date. Leaves the process when the build fails. */
-export async function ensureBuilt() {
-  if (isBuilt()) return;
+async function buildForProduction() {
   console.log('Building (node esbuild.mjs --production)');
   const code = await runNode('esbuild.mjs', '--production', '--quiet');
   if (code !== 0) process.exit(code);
+}
+
+/** Builds `dist/` unless it is up to date. Leaves the process when the build fails. */
+export async function ensureBuilt() {
+  if (!currentBuild()) await buildForProduction();
 }
 
 /** Runs a Node.js program in the foreground; resolves with its exit code. */
@@ -102,5 +112,5 @@ function runWith(output, args) {
 
 if (fileURLToPath(import.meta.url) === realpathSync(process.argv[1])) {
   ensureInstalled();
-  if (process.argv.includes('--build')) await ensureBuilt();
+  if (process.argv.includes('--build') && !currentBuild()?.production) await buildForProduction();
 }
