@@ -1,9 +1,8 @@
 /** Starts language servers, in this process or as one of their own, and speaks LSP with them. */
-import { systemClock } from '../../server/common/clock';
 import '../../server/common/quiet';
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { PassThrough, type Readable, type Writable } from 'node:stream';
-import { afterEach, expect, onTestFinished, vi } from 'vitest';
+import { afterEach, expect } from 'vitest';
 import {
   createMessageConnection,
   ResponseError,
@@ -241,23 +240,10 @@ export async function refusalOf(request: Promise<unknown>): Promise<Refused> {
 export const statusWhere = (client: Client, test: (status: ConnectionStatus) => boolean) =>
   waitFor(() => client.statuses.find(test), { what: 'the status' });
 
-/**
- * Stops the wall clock of the servers in this process until the test ends. Returns a check that a time
- * is ten minutes after an event that happened since.
- */
-export function stopWallClock(): (time: number) => void {
-  const now = Date.UTC(2030, 0, 1);
-  const stoppedAt = performance.now();
-  const spy = vi.spyOn(systemClock, 'now').mockReturnValue(now);
-  onTestFinished(() => {
-    spy.mockRestore();
-  });
-  return (time) => {
-    // The server subtracts the monotonic time since the event.
-    const passed = Math.ceil(performance.now() - stoppedAt);
-    expect(time).toBeGreaterThanOrEqual(now + 600_000 - passed);
-    expect(time).toBeLessThanOrEqual(now + 600_000);
-  };
+/** Milliseconds of the epoch: ten minutes after an event between `before` and now. */
+export function expectInTenMinutes(time: number, before: number): void {
+  expect(time).toBeGreaterThanOrEqual(before + 600_000);
+  expect(time).toBeLessThanOrEqual(Date.now() + 600_000);
 }
 
 /** Every list's events count from 0 without gaps. */

@@ -9,12 +9,12 @@ import { waitFor } from '../support/waitFor';
 import { deadEndpoint } from '../unit/etcd/fakeEtcd';
 import {
   connectTo,
+  expectInTenMinutes,
   query,
   refusalOf,
   startClient,
   startProcess,
   statusWhere,
-  stopWallClock,
   type Client,
   type StartOptions,
 } from './client';
@@ -153,12 +153,12 @@ describe('a connection', () => {
     expect(status?.rangeStream).toEqual({ answer: 'notSupported' });
     client.statuses.splice(0);
     const list = { listId: 'l', query: query(), follow: false, confirmed: false };
-    const expectInTenMinutes = stopWallClock();
+    const before = Date.now();
     await client.request('etcdList/list', list);
     const marked = connected(await statusWhere(client, (each) => each.state === 'connected'));
     const { rangeStream } = marked!;
     const retryAt = rangeStream.answer === 'notSupported' ? (rangeStream.retryAt ?? 0) : 0;
-    expectInTenMinutes(retryAt);
+    expectInTenMinutes(retryAt, before);
     const said = client.events.flatMap(({ body }) => (body.kind === 'notice' ? body.text : []));
     expect(said).toEqual([
       'Nothing is stored below /registry/. Set the "root" of this connection in the setting etcdList.connections.',

@@ -12,10 +12,10 @@ import { waitFor } from '../support/waitFor';
 import { deadEndpoint, noHost, startFakeEtcd } from '../unit/etcd/fakeEtcd';
 import {
   connectTo,
+  expectInTenMinutes,
   list,
   refusalOf,
   statusWhere,
-  stopWallClock,
   useServer,
   type Client,
 } from './client';
@@ -197,14 +197,14 @@ describe.each(etcdVersions.map((version) => ({ version })))('etcd $version', ({ 
     );
     expect(status?.rangeStream).not.toHaveProperty('retryAt');
     client.statuses.splice(0);
-    const expectInTenMinutes = stopWallClock();
+    const before = Date.now();
     const done = await list(client);
     expect(done.failure).toBeUndefined();
     expect(done.total.streamed).toBe(streams);
     if (streams) return;
     const marked = await waitFor(() => connected(client.statuses.at(-1)));
     const { retryAt = 0 } = marked.rangeStream as { retryAt?: number };
-    expectInTenMinutes(retryAt);
+    expectInTenMinutes(retryAt, before);
     // A second list and a probe leave the mark as it is.
     const again = await list(client);
     expect(again.total.requests).toBe(done.total.requests - 1);

@@ -196,7 +196,7 @@ describe.skipIf(etcdMissing('3.7'))('a list on an etcd that fails', () => {
 
   it('that stands still runs into the deadline', async () => {
     const etcd = await withPods(10);
-    const client = await server.start();
+    const client = await server.start({ deadlineSeconds: 3600 });
     await connectTo(client, etcd.endpoint);
     await client.notify('etcdList/settings', { deadlineSeconds: 1 });
     await etcd.pause();

@@ -1,6 +1,5 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { startDemoEtcd } from '../../server/demo/demoEtcd';
-import { waitFor } from '../support/waitFor';
 import { connectTo, useServer, type Client } from './client';
 
 const server = useServer();
@@ -52,6 +51,11 @@ it('it is said why it is not known whether the revision of a token is compacted'
 });
 
 it('a hover says whether a token is still valid, once an etcd is connected', async () => {
+  // On a busy machine, etcd may take longer than a hover waits.
+  const timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(new AbortController().signal);
+  server.after(() => {
+    timeout.mockRestore();
+  });
   const client = await server.start();
   const etcd = await startDemoEtcd();
   server.after(() => etcd.stop());
@@ -63,18 +67,12 @@ it('a hover says whether a token is still valid, once an etcd is connected', asy
     const [sentence] = found?.markdown.split('\n') ?? [];
     return sentence?.replace(/&#(\d+);/g, (_, code: string) => String.fromCharCode(Number(code)));
   };
-  // A hover leaves the verdict out if etcd does not answer in time.
-  const withVerdict = (revision: string): Promise<string> =>
-    waitFor(async () => {
-      const text = await hover(revision);
-      return text?.includes('. ') === true ? text : undefined;
-    });
   const sentence = 'Continues after Pod web/a at revision 2.';
   expect(await hover('2')).toBe(sentence);
   await connectTo(client, etcd.endpoint);
-  expect(await withVerdict('2')).toBe(`${sentence} Still valid.`);
-  expect(await withVerdict('999999')).toMatch(/etcd has not reached the revision yet/);
+  expect(await hover('2')).toBe(`${sentence} Still valid.`);
+  expect(await hover('999999')).toMatch(/etcd has not reached the revision yet/);
   etcd.store.put(Buffer.from('/registry/pods/web/a'), Buffer.from('{}'));
   etcd.store.compact(3n);
-  expect(await withVerdict('2')).toBe(`${sentence} Expired (compacted).`);
+  expect(await hover('2')).toBe(`${sentence} Expired (compacted).`);
 });
