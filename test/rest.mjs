@@ -72,7 +72,7 @@ async function run({ name, command, args }) {
   return { time: stopwatch(), passed: code === 0 };
 }
 
-/** Starts each stage once what it needs has passed, at most one for each core, which keeps all cores busy. */
+/** Starts each stage once what it needs has passed, at most one for each core. */
 async function runAll(chosen) {
   const results = new Map();
   const running = new Set();

@@ -1,4 +1,4 @@
-/** The names that `package.json` contributes. After a change, run `npm run docs`. */
+/** The names that `package.json` contributes. `npm run docs` writes its commands and activation events. */
 export const commands = {
   listResources: 'etcdList.listResources',
   inspectToken: 'etcdList.inspectToken',

@@ -1,4 +1,4 @@
-// Bundles of the benches, built as what ships is built, so that what is measured is what ships.
+// Bundles the benchmarks and the referee's tools like the product, so that they run the code that ships.
 import { cpSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';

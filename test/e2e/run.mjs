@@ -40,7 +40,8 @@ must(
 );
 if (!process.env.ETCD_LIST_VSIX) {
   const args = ['run', 'package', '--', '--out', vsix];
-  must('Packaging', spawnSync('npm', args, { cwd: root, stdio: 'inherit' }).status);
+  const options = { cwd: root, stdio: 'inherit', shell: process.platform === 'win32' };
+  must('Packaging', spawnSync('npm', args, options).status);
 }
 
 const id = randomUUID();

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 export async function playOne({ replay, seed, case: name }, prepare) {
   // Not before the packages are installed.
   const { bundle } = await import('../bench/bundle.mjs');
-  const file = await bundle('test/referee/replay.ts', 'replay');
+  const file = await bundle('test/referee/replay.ts', 'replay', { plainGrpc: true });
   const { default: player } = await import(pathToFileURL(file).href);
   const plan = await planFor(player, { replay, seed, name });
   if (plan === undefined) return 2;

@@ -35,7 +35,7 @@ export interface CacheRig {
 
 /** For a wait that must succeed: on a busy machine the cache may lag by more than the default 3 s. */
 export const longBlockMs = 60_000;
-/** For a wait that must time out. It leaves time for a progress request. */
+/** For a wait that must time out. Longer than the 100 ms between progress requests. */
 export const shortBlockMs = 250;
 
 export function cacheRig(options: CacheRigOptions): CacheRig {

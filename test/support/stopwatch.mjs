@@ -19,4 +19,4 @@ export const timeLine = (name, { seconds }, remark = '') =>
   `${name.padEnd(10)} ${seconds.toFixed(0).padStart(5)} s  ${remark}`.trimEnd();
 
 export const totalLine = (time) =>
-  timeLine('total', time, `${time.cpu.toFixed(0)} CPU s on ${cpus().length} cores`);
+  timeLine('total', time, `${time.cpu.toFixed(0)} CPU s (whole machine, ${cpus().length} cores)`);

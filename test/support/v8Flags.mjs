@@ -1,5 +1,5 @@
 /**
- * Node.js flags for test runners and checkers; the programs in dist/ run without them. Tests run a lot of
+ * Node.js flags for test runners and checkers; the processes that tests start run without them. Tests run a lot of
  * code only briefly, on cores that are all busy, so inlining and parallel garbage collection cost more CPU
  * time than they save. Do not add heap sizes: they override the memory limits of worker threads.
  */

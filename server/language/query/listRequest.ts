@@ -150,7 +150,7 @@ function resourceTokens({ operands }: Command) {
 
 type GetFlag = (typeof GET_FLAGS)[number];
 
-/** Also overrides the flag's value and description, where they differ in a query. */
+/** What a flag does in a query. It can override the flag's value and description. */
 type Rule = Pick<Flag, 'effect'> & Partial<Pick<Flag, 'why' | 'value' | 'about'>>;
 
 const GROUP_RULES = {

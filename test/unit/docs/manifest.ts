@@ -48,7 +48,7 @@ const only = (members: readonly (readonly [string, object])[]) => ({
   properties: Object.fromEntries(members),
 });
 
-/** Of the settings that are objects. */
+/** Schemas for the members of object settings. */
 const MEMBERS: Readonly<Record<string, object>> = {
   featureGates: only(
     FEATURE_GATES.map((gate) => [
