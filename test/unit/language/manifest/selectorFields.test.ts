@@ -101,7 +101,7 @@ function fits(form: FieldForm, field: Field, path: string): boolean {
 const dir = apiModule();
 const read = dir === undefined ? undefined : new GoTypes(dir);
 
-describe.skipIf(requireOrSkip('k8s.io/api', dir, 'Go, or the module, cannot be had'))(
+describe.skipIf(requireOrSkip('k8s.io/api', dir, 'install Go, which downloads it'))(
   'the table of kinds',
   () => {
     const types = read!;
