@@ -14,8 +14,8 @@ import { listOptions, type ListInput } from '../support/testStore';
 export interface ContractRig {
   readonly writer: SubjectWriter;
   readonly store: ListStore<TestObject>;
-  /** The same kind of store, which has seen nothing of what was before now. */
-  readonly anew: () => Promise<ListStore<TestObject>>;
+  /** Creates a store of the same kind that has seen no earlier revision. */
+  readonly newStore: () => Promise<ListStore<TestObject>>;
   /** For a store that waits for revisions: waits for this one, then shortens the waits of this test. */
   readonly shortenWaits?: (current: bigint) => Promise<void>;
 }
@@ -218,7 +218,7 @@ function expiryCases(held: Held, rig: () => ContractRig): void {
     await held.load(8);
     const old = { resourceVersion: String(await revisionOf()), resourceVersionMatch: 'Exact' };
     await held.compact();
-    const failed = await failureOf(held.list(old, await rig().anew()));
+    const failed = await failureOf(held.list(old, await rig().newStore()));
     expect(failed.message).toBe('The resourceVersion for the provided list is too old.');
     expect([failed.cause.status, failed.cause.continueToken]).toEqual([410, undefined]);
   });
@@ -226,7 +226,7 @@ function expiryCases(held: Held, rig: () => ContractRig): void {
   it('offers a token at the latest revision when the request carried one', async () => {
     const { continueToken } = await held.list({ limit: 3n });
     await held.compact();
-    const store = await rig().anew();
+    const store = await rig().newStore();
     const failed = await failureOf(held.list({ limit: 3n, continueToken }, store));
     const token = failed.cause.continueToken ?? '';
     expect([failed.cause.status, held.resumesAt(token)]).toEqual([410, [2, -1n]]);
@@ -245,7 +245,7 @@ function expiryCases(held: Held, rig: () => ContractRig): void {
       resourceVersionMatch: 'Exact',
       continueToken: encodeContinue(nextKey(utf8(held.key(0))), held.prefix, old),
     };
-    const failed = await failureOf(held.list(one, await rig().anew()));
+    const failed = await failureOf(held.list(one, await rig().newStore()));
     expect(failed.message).toBe(
       'The provided continue parameter is too old to display a consistent list result. ' +
         'You can start a new list without the continue parameter.',
@@ -259,7 +259,7 @@ function expiryCases(held: Held, rig: () => ContractRig): void {
     await writer.put('/other', utf8('y'));
     await writer.compact(at);
     const exact = { resourceVersion: String(at), resourceVersionMatch: 'Exact' };
-    expect((await held.list(exact, await rig().anew())).items).toHaveLength(8);
+    expect((await held.list(exact, await rig().newStore())).items).toHaveLength(8);
   });
 }
 

@@ -105,7 +105,7 @@ export function listSuite(name: string, stream: boolean, getRig: () => SuiteRig)
     listContract('store', stream ? 's' : 'p', () => ({
       writer: getRig().subject.writer,
       store,
-      anew: () => Promise.resolve(store),
+      newStore: () => Promise.resolve(store),
     }));
     pagingCases(one, list);
     unfilteredCases(one, list);

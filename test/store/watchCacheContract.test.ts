@@ -16,7 +16,7 @@ describe.each(subjectNames())('%s', (name) => {
   let store: WatchCache<TestObject>;
   const started: WatchCache<TestObject>[] = [];
   let blockMs = longBlockMs;
-  const anew = async (): Promise<WatchCache<TestObject>> => {
+  const newStore = async (): Promise<WatchCache<TestObject>> => {
     const { cache } = cacheRig({ etcd: reader, stream: true, blockTimeoutMs: () => blockMs });
     started.push(cache);
     await cache.start();
@@ -33,7 +33,7 @@ describe.each(subjectNames())('%s', (name) => {
     // Own etcd: the contract compacts it and checks exact revisions.
     subject = await startSubject(name);
     reader = connect({ endpoints: [subject.endpoint] });
-    store = await anew();
+    store = await newStore();
   });
   afterAll(async () => {
     await Promise.all(started.map((cache) => cache.stop()));
@@ -41,7 +41,12 @@ describe.each(subjectNames())('%s', (name) => {
     await subject.stop();
   });
 
-  listContract('watch cache', 'c', () => ({ writer: subject.writer, store, anew, shortenWaits }));
+  listContract('watch cache', 'c', () => ({
+    writer: subject.writer,
+    store,
+    newStore,
+    shortenWaits,
+  }));
 
   it('was served out of memory where a revision was named', async () => {
     const { receipt } = await store.getList(listOptions({ resourceVersion: '0' }));
