@@ -25,7 +25,8 @@ export async function openTerminal(
   const path = [folder, process.env['PATH'] ?? ''].join(delimiter);
   // Without a language server there is no connection.
   const access = lsp.isStarted ? await lsp.request('etcdList/accessVariables', null) : null;
-  const terminal = window.createTerminal({ name: 'etcd-list', env: { ...access, PATH: path } });
+  const env = { ...access, ...shim.env, PATH: path };
+  const terminal = window.createTerminal({ name: 'etcd-list', env });
   terminal.show();
   terminal.sendText('etcd-list --help');
 }

@@ -15,12 +15,15 @@ beforeEach(() => {
   createTerminal.mockReturnValue({ show: () => undefined, sendText: () => undefined });
 });
 
-async function opened(isStarted: boolean, variables: object | null) {
+async function opened(isStarted: boolean, variables: object | null, extension = '') {
   const folder = mkdtempSync(join(tmpdir(), 'etcd-list-terminal-'));
   onTestFinished(() => {
     rmSync(folder, { recursive: true });
   });
-  const context = { globalStorageUri: { fsPath: folder }, asAbsolutePath: (path: string) => path };
+  const context = {
+    globalStorageUri: { fsPath: folder },
+    asAbsolutePath: (path: string) => extension + path,
+  };
   const server = new FakeServer({ 'etcdList/accessVariables': () => variables });
   const lsp = { isStarted, request: server.request.bind(server) };
   await openTerminal(context as unknown as ExtensionContext, lsp);
@@ -40,4 +43,15 @@ it('leaves the environment as it is without a connection, and starts nothing for
   const { env, asked } = await opened(false, null);
   expect(Object.keys(env)).toEqual(['PATH']);
   expect(asked).toEqual([]);
+});
+
+it('passes the paths of a Windows profile that is not ASCII to the batch file', async () => {
+  const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('win32');
+  onTestFinished(() => {
+    platform.mockRestore();
+  });
+  expect((await opened(false, null, 'C:\\Users\\Jürgen\\')).env).toMatchObject({
+    ETCD_LIST_NODE: process.execPath,
+    ETCD_LIST_MAIN: `C:\\Users\\Jürgen\\${join('dist', 'cli', 'main.js')}`,
+  });
 });

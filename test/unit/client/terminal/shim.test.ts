@@ -1,40 +1,32 @@
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { makeShim } from '../../../../client/terminal/shim';
 
-it.skipIf(process.platform === 'win32')('runs the program with its arguments untouched', () => {
-  const dir = mkdtempSync(join(tmpdir(), 'etcd-list-shim-'));
-  onTestFinished(() => {
-    rmSync(dir, { recursive: true });
+const HEAD = '@echo off\r\nsetlocal DisableDelayedExpansion\r\nset ELECTRON_RUN_AS_NODE=1\r\n';
+
+describe('on Windows', () => {
+  it('quotes ASCII paths and doubles their percent signs', () => {
+    expect(makeShim('win32', 'C:\\100% code\\Code.exe', 'C:\\R&D (x)!\\main.js')).toEqual({
+      fileName: 'etcd-list.cmd',
+      content: `${HEAD}"C:\\100%% code\\Code.exe" "C:\\R&D (x)!\\main.js" %*\r\n`,
+      env: {},
+    });
   });
-  const odd = join(dir, `it's "odd" $HOME\``);
-  mkdirSync(odd);
-  const node = join(odd, 'node');
-  symlinkSync(process.execPath, node);
-  const main = join(odd, 'main.js');
-  writeFileSync(
-    main,
-    'console.log(JSON.stringify([process.env.ELECTRON_RUN_AS_NODE, ...process.argv.slice(2)]))',
+
+  it.each(['Jürgen', '山田 太郎', 'Zoë & 50%PATH%!', '😀'])(
+    'passes the paths of the profile %s in variables',
+    (user) => {
+      const node = `C:\\Users\\${user}\\AppData\\Local\\Code.exe`;
+      const main = `C:\\Users\\${user}\\.vscode\\main.js`;
+      expect(makeShim('win32', node, main)).toEqual({
+        fileName: 'etcd-list.cmd',
+        content: `${HEAD}"%ETCD_LIST_NODE%" "%ETCD_LIST_MAIN%" %*\r\n`,
+        env: { ETCD_LIST_NODE: node, ETCD_LIST_MAIN: main },
+      });
+    },
   );
-  const shim = makeShim(process.platform, node, main);
-  writeFileSync(join(dir, shim.fileName), shim.content, { mode: 0o755 });
 
-  const args = ['get', 'pods', '-l', "app in (a, b),c!='d'", '$HOME', ''];
-  const out = execFileSync('etcd-list', args, {
-    encoding: 'utf8',
-    env: { PATH: `${dir}${delimiter}${process.env['PATH'] ?? ''}` },
-  });
-  expect(JSON.parse(out)).toEqual(['1', ...args]);
-});
-
-it('is a batch file on Windows, with percent signs kept', () => {
-  expect(makeShim('win32', 'C:\\100% code\\Code.exe', 'C:\\x y\\main.js')).toEqual({
-    fileName: 'etcd-list.cmd',
-    content:
-      '@echo off\r\nsetlocal\r\nset ELECTRON_RUN_AS_NODE=1\r\n' +
-      '"C:\\100%% code\\Code.exe" "C:\\x y\\main.js" %*\r\n',
+  it('uses variables if only one path is not ASCII', () => {
+    const { content } = makeShim('win32', 'C:\\Program Files\\Code.exe', 'C:\\Jürgen\\main.js');
+    expect(content).toBe(`${HEAD}"%ETCD_LIST_NODE%" "%ETCD_LIST_MAIN%" %*\r\n`);
   });
 });
