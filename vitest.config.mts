@@ -25,11 +25,13 @@ const project = (name: string, include: string[], seconds: number, options?: Opt
 function unitTestsWith(text: string): string[] {
   const folder = join(import.meta.dirname, 'test/unit');
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })
-    .filter((file) => file.endsWith('.test.ts'))
+    .filter((file) => file.endsWith('.test.ts') && !file.endsWith('.linux.test.ts'))
     .filter((file) => readFileSync(join(folder, file), 'utf8').includes(text))
     .map((file) => join('test/unit', file));
 }
 
+/** Unit tests that need named pipes, devices, `/proc`, `sh` or file modes. `npm test` leaves them out. */
+const linux = 'test/unit/**/*.linux.test.ts';
 const mocking = unitTestsWith('vi.mock(');
 const sized = unitTestsWith('support/testSize');
 
@@ -52,8 +54,9 @@ export default defineConfig({
     // Compiles a source again only when it has changed since the last run in this folder, once for all projects.
     experimental: { fsModuleCache: true, fsModuleCachePath: join(cacheDir(), 'vitest') },
     projects: [
-      project('unit', ['test/unit/**/*.test.ts'], 60, { exclude: mocking }),
+      project('unit', ['test/unit/**/*.test.ts'], 60, { exclude: [...mocking, linux] }),
       project('mocked', mocking, 60, isolated),
+      project('linux', [linux], 60, isolated),
       // What these do with a small input in `npm test`, they do here with a large one.
       project('large', [...sized, 'test/vectors/{embedded,language}.test.ts'], 160, {
         exclude: mocking,

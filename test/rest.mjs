@@ -41,6 +41,7 @@ const stages = [
   tests('panel', ['package'], ...vitest, '--config', 'test/webview/vitest.config.mts'),
   projects('install', [], 'install'),
   projects('compat', ['package'], 'compat'),
+  projects('linux', ['package'], 'linux'),
   { name: 'corpus', needs: [], args: ['test/corpus/run.mjs'] },
   { name: 'generated', needs: [], args: ['generate/run.mjs', '--check'] },
   { name: 'format', needs: [], args: ['test/format.mjs'] },

@@ -287,8 +287,8 @@ describe('words', () => {
   });
 
   it.each([
-    [{ ETCDCTL_CACERT: '/tmp' }, [], 'ETCDCTL_CACERT /tmp cannot be read: it is a folder'],
-    [{}, ['--cacert=/tmp'], '--cacert /tmp cannot be read: it is a folder'],
+    [{ ETCDCTL_CACERT: '.' }, [], 'ETCDCTL_CACERT . cannot be read: it is a folder'],
+    [{}, ['--cacert=.'], '--cacert . cannot be read: it is a folder'],
     [{ ETCDCTL_ENDPOINTS: '::1:2379' }, [], 'ETCDCTL_ENDPOINTS is invalid: The IPv6 address'],
     [{}, ['--endpoints=::1:2379'], '--endpoints is invalid: The IPv6 address'],
     [

@@ -1,10 +1,8 @@
 /** `lint` in this process: files, forms of the report, exit codes. */
-import { execFileSync, spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, sep } from 'node:path';
 import { Readable } from 'node:stream';
-import { setTimeout } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runApp } from '../../../server/cli/app';
 import { StoppedError } from '../../../server/cli/exit';
@@ -59,7 +57,6 @@ beforeAll(() => {
   writeFileSync(at('large', 'a.yaml'), '');
   truncateSync(at('large', 'a.yaml'), LARGEST_TEXT + 1);
   writeFileSync(at('large', 'b.yaml'), BAD_VALUE);
-  execFileSync('mkfifo', [at('pipe')]);
 });
 
 afterAll(() => {
@@ -83,7 +80,7 @@ async function found(...paths: string[]): Promise<string[]> {
   for await (const each of findFiles(paths)) {
     names.push(each instanceof UnreadableFileError ? each.message : relative(dir, each.path));
   }
-  return names;
+  return names.map((name) => name.replaceAll(sep, '/'));
 }
 
 describe('files', () => {
@@ -191,17 +188,6 @@ describe('the text of a file', () => {
     const reason = new StoppedError('interrupt');
     stop.abort(reason);
     await expect(reading).rejects.toBe(reason);
-  });
-
-  it('comes from pipes, and not from devices', async () => {
-    const { context } = keptContext();
-    const reading = readText(at('pipe'), context);
-    const early = await Promise.race([reading, setTimeout(100, 'nobody has written')]);
-    expect(early).toBe('nobody has written');
-    const writer = spawn('sh', ['-c', 'printf a: 1 > "$0"', at('pipe')]);
-    expect(await reading).toBe('a:');
-    expect(writer.killed).toBe(false);
-    await expect(readText('/dev/zero', context)).rejects.toThrow(UnreadableFileError);
   });
 });
 

@@ -31,7 +31,7 @@ const lists = (count: number, startedAt: number) => [
   `process_start_time_seconds ${startedAt}`,
 ];
 
-describe.skipIf(process.platform === 'win32')('--context', () => {
+describe('--context', () => {
   it('shows what the API server knows of sizes', async () => {
     const script = scrape([
       'apiserver_resource_objects{group="",resource="configmaps"} 250',

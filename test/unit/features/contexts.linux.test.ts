@@ -21,7 +21,7 @@ const query = {
 };
 const METRICS = '--context=prod get --raw /metrics';
 
-describe.skipIf(process.platform === 'win32')('a context', () => {
+describe('a context', () => {
   const server = useServer();
   let folder = '';
   beforeEach(() => {

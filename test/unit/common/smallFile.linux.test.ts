@@ -1,0 +1,88 @@
+/** `readSmallFile` on named pipes, devices and files without a size. */
+import { execFileSync, spawn } from 'node:child_process';
+import {
+  closeSync,
+  mkdtempSync,
+  openSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { isEncryptedKey } from '../../../client/connections/keyFile';
+import { LARGEST_FILE, readSmallFile } from '../../../server/common/smallFile';
+
+let dir: string;
+const at = (name: string): string => resolve(dir, name);
+const never = new AbortController().signal;
+
+beforeAll(() => {
+  dir = mkdtempSync(join(tmpdir(), 'small-file-'));
+  execFileSync('mkfifo', [at('pipe')]);
+  writeFileSync(at('key'), 'ENCRYPTED');
+  writeFileSync(at('full'), Buffer.alloc(LARGEST_FILE, 1));
+  symlinkSync(at('pipe'), at('linkToPipe'));
+});
+
+afterAll(() => {
+  rmSync(dir, { recursive: true });
+});
+
+describe('a small file', () => {
+  it('is read where its size is not known beforehand', async () => {
+    const bytes = await readSmallFile('/proc/self/status', { signal: never });
+    expect(Buffer.from(bytes).toString()).toContain('Pid:');
+  });
+
+  it.each(['pipe', 'linkToPipe', '/dev/zero'])('is not %s', async (name) => {
+    const reading = readSmallFile(at(name), { signal: never });
+    await expect(reading).rejects.toMatchObject({ code: 'NOT_A_FILE' });
+  });
+
+  it('may be a pipe where pipes are taken, however slow its writer', async () => {
+    const writer = openSync(at('pipe'), 'r+');
+    const reading = readSmallFile(at('pipe'), { signal: never, pipes: true });
+    try {
+      await readSmallFile(at('full'), { signal: never });
+      writeSync(writer, 'slow ');
+      await readSmallFile(at('full'), { signal: never });
+      writeSync(writer, 'words');
+    } finally {
+      closeSync(writer);
+    }
+    expect(Buffer.from(await reading).toString()).toBe('slow words');
+  });
+
+  it('is no pipe that says too much', async () => {
+    const writer = spawn('sh', ['-c', `exec cat /dev/zero >"${at('pipe')}"`], { stdio: 'ignore' });
+    const holding = openSync(at('pipe'), 'r+');
+    try {
+      const reading = readSmallFile(at('pipe'), { signal: never, pipes: true });
+      await expect(reading).rejects.toMatchObject({ code: 'TOO_LARGE' });
+    } finally {
+      closeSync(holding);
+      writer.kill();
+    }
+  });
+
+  it('ends with the reason of its signal, also while a pipe says nothing', async () => {
+    const stop = new AbortController();
+    const reason = new Error('stopped');
+    const silent = openSync(at('pipe'), 'r+');
+    try {
+      const reading = readSmallFile(at('pipe'), { signal: stop.signal, pipes: true });
+      await readSmallFile(at('key'), { signal: never });
+      stop.abort(reason);
+      await expect(reading).rejects.toBe(reason);
+    } finally {
+      closeSync(silent);
+    }
+  });
+});
+
+it.each(['pipe', '/dev/zero'])('does not take %s for an encrypted key', async (name) => {
+  expect(await isEncryptedKey(at(name))).toBe(false);
+});
