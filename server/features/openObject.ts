@@ -12,7 +12,7 @@ import { yamlText } from '../kube/print/encode';
 import { keyText } from '../kube/print/keyText';
 import { withoutManagedFields } from '../kube/print/managedFields';
 import { isMasked, toPrintable } from '../kube/print/printable';
-import { isSecret } from '../kube/print/secrets';
+import { isSecret, mayBeSecret } from '../kube/print/secrets';
 import type { OpenedObject, OpenObjectParams } from '../protocol/model';
 import type { ConnectionHolder } from './connectionHolder';
 import { InvalidParamsError, badRequest, unreadableText } from './failures';
@@ -141,19 +141,14 @@ function titleOf(key: Uint8Array): string {
   return keyText(key).split('/').filter(Boolean).slice(-2).join('/') || keyText(key);
 }
 
-/**
- * A damaged Secret is still a Secret. Masks the whole value if it is under the Secrets prefix or
- * mentions that kind anywhere.
- */
+/** A damaged Secret is still a Secret, so its whole value is masked. */
 function openedBytes(
   { key, value }: KeyValue,
   { reveal }: OpenObjectParams,
   title: string,
   error: DecodeError | TransformError,
 ): ReadObject {
-  const mayBeSecret =
-    Buffer.from(key).includes('/secrets/') || Buffer.from(value).includes('Secret');
-  const masked = !reveal && mayBeSecret;
+  const masked = !reveal && mayBeSecret(key, value);
   const reason = unreadableText(error);
   const encrypted = detectEncoding(value).kind === 'encrypted';
   const readable = encrypted ? undefined : utf8Strict(value);

@@ -1,6 +1,7 @@
 /** Items of the engine as rows of the grid. */
 import { toHex } from '../common/bytes';
 import { keyText } from '../kube/print/keyText';
+import { hasMaskedColumns, isMasked, MASK } from '../kube/print/printable';
 import type { StoredObject } from '../kube/decode/object';
 import type { TableColumns } from '../kube/printing/tableColumns';
 import type { Row } from '../protocol/model';
@@ -21,15 +22,24 @@ export function cellsOf({ cells }: TableColumns, now: number): CellsOf {
 
 /** A value that is not an object uses its key as its name. */
 export function rowOf(
-  { key, modRevision, size, object }: ListItem<StoredValue>,
+  { key, modRevision, size, object: { object } }: ListItem<StoredValue>,
   cells?: CellsOf,
 ): Row {
-  const read = cells && { cells: object.object ? cells(object.object) : [] };
+  const read = cells && { cells: object ? shownCells(object, key, cells) : [] };
   const shared = { key: toHex(key), version: modRevision.toString(), size, ...read };
-  const metadata = object.object?.metadata;
-  if (metadata === undefined) {
+  if (object === undefined) {
     return { ...shared, namespace: '', name: keyText(key), labels: [], created: '' };
   }
-  const { namespace, name, labels, creationTimestamp } = metadata;
-  return { ...shared, namespace, name, labels: [...labels], created: creationTimestamp ?? '' };
+  const { namespace, name, creationTimestamp } = object.metadata;
+  const labels = shownLabels(object, key);
+  return { ...shared, namespace, name, labels, created: creationTimestamp ?? '' };
+}
+
+function shownCells(object: StoredObject, key: Uint8Array, cells: CellsOf): readonly string[] {
+  return hasMaskedColumns(object, key) ? cells(object).map(() => MASK) : cells(object);
+}
+
+function shownLabels(object: StoredObject, key: Uint8Array): Row['labels'] {
+  const labels = [...object.metadata.labels];
+  return isMasked(object, key) ? labels.map(([name]) => [name, MASK]) : labels;
 }

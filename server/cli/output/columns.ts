@@ -2,7 +2,7 @@
 import type { Clock } from '../../common/clock';
 import { printAge } from '../../kube/printing/age';
 import type { TableColumns } from '../../kube/printing/tableColumns';
-import { isMasked, MASK } from '../../kube/print/printable';
+import { hasMaskedColumns, isMasked, MASK } from '../../kube/print/printable';
 import { thousands } from '../quantities';
 import { foreignEncoding } from './encoding';
 import { cell, keyText } from './text';
@@ -16,7 +16,7 @@ export interface ColumnChoice {
   readonly namespaces: boolean;
   /** Thousands separators, for people. */
   readonly grouped: boolean;
-  /** Also show the labels of other kinds stored under a Secret's key. */
+  /** Also show the labels and columns of other kinds stored under a Secret's key. */
   readonly showSecrets: boolean;
   /** Of the resource, for the wide table. */
   readonly columns?: TableColumns | undefined;
@@ -42,15 +42,23 @@ export function columnsFor(choice: ColumnChoice, clock: Clock): Column[] {
     { header: 'AGE', cell: (item) => age(item, clock.now()) },
     ...shared,
     ...wideOnly(choice, labels(choice.showSecrets)),
-    ...(choice.wide && choice.columns ? resourceColumns(choice.columns, clock) : []),
+    ...(choice.wide && choice.columns
+      ? resourceColumns(choice.columns, choice.showSecrets, clock)
+      : []),
   ];
 }
 
 /** The cells of an object are read together, once. */
-function resourceColumns({ headers, cells }: TableColumns, clock: Clock): Column[] {
+function resourceColumns(
+  { headers, cells }: TableColumns,
+  showSecrets: boolean,
+  clock: Clock,
+): Column[] {
   let read: { readonly item: Item; readonly cells: readonly string[] } | undefined;
   const cellsOf = (item: Item): readonly string[] => {
     const { object } = item.object;
+    if (object && !showSecrets && hasMaskedColumns(object, item.key))
+      return headers.map(() => MASK);
     if (read?.item !== item) read = { item, cells: object ? cells(object, clock.now()) : [] };
     return read.cells;
   };

@@ -6,7 +6,7 @@ import type { StoredObject } from '../../kube/decode/object';
 import type { MemberOrder } from '../../kube/print/order';
 import { withoutManagedFields } from '../../kube/print/managedFields';
 import { MASK, toPrintable } from '../../kube/print/printable';
-import { isSecretKey } from '../../kube/print/secrets';
+import { mayBeSecret } from '../../kube/print/secrets';
 import { jsonKey } from '../receiptJson';
 import { type CliError, failure } from '../exit';
 import { foreignEncoding } from './encoding';
@@ -78,11 +78,11 @@ function plainObject(
   return { ...plain, fault: failure(text) };
 }
 
-/** A value that is not an object. Below `/secrets/`, it may be a damaged Secret. */
+/** A value that is not an object. It may be a damaged Secret. */
 function plainValue(item: Item, showSecrets: boolean): JsonObject {
   const { value } = item.object;
   const key = jsonKey(item.key);
-  const hidden = !showSecrets && isSecretKey(item.key);
+  const hidden = !showSecrets && mayBeSecret(item.key, value);
   return {
     key: typeof key === 'string' ? key : { hex: key.hex },
     modRevision: item.modRevision.toString(),

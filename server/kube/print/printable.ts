@@ -116,6 +116,11 @@ export function isMasked(object: StoredObject, key: Uint8Array): boolean {
   return isListOfSecrets(object) || isSecretKey(key, object.metadata.namespace);
 }
 
+/** Whether the resource's own columns could show masked values. Those of a built-in Secret cannot. */
+export function hasMaskedColumns(object: StoredObject, key: Uint8Array): boolean {
+  return isSecret(object) ? object.apiVersion !== 'v1' : isMasked(object, key);
+}
+
 function printProtobuf(object: StoredObject, options: PrintOptions): Printable {
   const { apiVersion, kind } = object;
   const type = { apiVersion, kind };

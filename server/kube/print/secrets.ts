@@ -1,12 +1,38 @@
 /** Masks what a Secret holds. Everything not known to be harmless is masked. */
-import { isObject, type JsonObject, type JsonValue, member } from '../decode/jsonText';
+import { isObject, type JsonObject, type JsonValue } from '../decode/jsonText';
 import { WireReader, WireType } from '../decode/wire';
+import { UNDECODED } from '../kinds/draft';
 import type { FieldPrinter } from './undecoded';
 
 export const MASK = '(masked)';
 
-const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
-const OPEN_MEMBERS: readonly string[] = ['apiVersion', 'kind', 'metadata', 'type', 'immutable'];
+const OPEN_MEMBERS: readonly string[] = ['apiVersion', 'kind', 'type', 'immutable'];
+/** Members of `ObjectMeta`. API servers store no `selfLink`. */
+const OPEN_METADATA: readonly string[] = [
+  'name',
+  'namespace',
+  'uid',
+  'resourceVersion',
+  'generation',
+  'creationTimestamp',
+  'deletionTimestamp',
+  'deletionGracePeriodSeconds',
+  'labels',
+  'ownerReferences',
+  'finalizers',
+  'managedFields',
+];
+/** These only name other objects. Tools such as kubectl and kapp copy the whole Secret into others. */
+const OPEN_ANNOTATIONS: readonly string[] = [
+  'kubernetes.io/service-account.name',
+  'kubernetes.io/service-account.uid',
+  'meta.helm.sh/release-name',
+  'meta.helm.sh/release-namespace',
+  'cert-manager.io/certificate-name',
+  'cert-manager.io/issuer-group',
+  'cert-manager.io/issuer-kind',
+  'cert-manager.io/issuer-name',
+];
 const SECRETS = 'secrets';
 /** The lowest possible index of the namespace in `/ROOT/RESOURCE/NAMESPACE/NAME`. */
 const FIRST_NAMESPACE = 3;
@@ -20,7 +46,10 @@ const MAP_FIELDS: readonly number[] = [2, 4];
  * exception is a namespace called `secrets` that matches the object's own.
  */
 export function isSecretKey(key: Uint8Array, namespace = ''): boolean {
-  const segments = Buffer.from(key).toString('latin1').split('/');
+  const text = Buffer.from(key).toString('latin1');
+  // The panel asks for every row.
+  if (!text.includes(SECRETS)) return false;
+  const segments = text.split('/');
   const namespaceAt = segments.length - 2;
   return segments.some(
     (segment, i) =>
@@ -28,6 +57,12 @@ export function isSecretKey(key: Uint8Array, namespace = ''): boolean {
       i < segments.length - 1 &&
       !(i === namespaceAt && i >= FIRST_NAMESPACE && namespace === SECRETS),
   );
+}
+
+/** Whether a value that cannot be decoded may be a damaged Secret. */
+export function mayBeSecret(key: Uint8Array, value: Uint8Array): boolean {
+  const bytes = Buffer.from(value.buffer, value.byteOffset, value.byteLength);
+  return isSecretKey(key) || bytes.includes('Secret');
 }
 
 /** Masks all but the names of a non-Secret JSON object stored under a Secret's key. */
@@ -40,9 +75,7 @@ export function maskForeign(object: JsonObject): JsonObject {
 
 /** Masks the metadata of a non-Secret object stored under a Secret's key. */
 export function maskAllButNames(metadata: JsonObject): JsonObject {
-  return mapMembers(metadata, (name, value) =>
-    name === 'name' || name === 'namespace' ? value : MASK,
-  );
+  return maskValues(metadata, ['name', 'namespace']);
 }
 
 /** Prints any protobuf field as masked. */
@@ -63,22 +96,45 @@ export function isListOfSecrets(object: { readonly kind: string }): boolean {
 /** A Secret's JSON: the names in `data` and `stringData` stay, their values go. */
 export function maskSecret(object: JsonObject): JsonObject {
   return mapMembers(object, (name, value) => {
-    if (name === 'metadata') return isObject(value) ? maskMetadata(value) : value;
-    return OPEN_MEMBERS.includes(name) ? value : maskValues(value);
+    if (name === 'metadata' && isObject(value)) return maskMetadata(value);
+    if (isObject(value)) return maskValues(value);
+    return OPEN_MEMBERS.includes(name) ? maskDamage(value) : MASK;
   });
 }
 
-/** kubectl keeps the whole object it applied in an annotation. */
+/** A Secret's metadata: annotations and unknown members keep their names, and lose their values. */
 export function maskMetadata(metadata: JsonObject): JsonObject {
   return mapMembers(metadata, (name, value) => {
-    if (name !== 'annotations' || !isObject(value)) return value;
-    if (member(value, LAST_APPLIED) === undefined) return value;
-    return mapMembers(value, (key, text) => (key === LAST_APPLIED ? MASK : text));
+    if (value === null || OPEN_METADATA.includes(name)) return maskDamage(value);
+    if (name === 'generateName' && isNamedAfter(metadata, value)) return value;
+    return name === 'annotations' && isObject(value) ? maskValues(value, OPEN_ANNOTATIONS) : MASK;
   });
 }
 
-function maskValues(value: JsonValue): JsonValue {
-  return isObject(value) ? mapMembers(value, () => MASK) : MASK;
+/** With a damaged length, an annotation's value is read as `generateName`: both are field 2. */
+function isNamedAfter({ name }: JsonObject, generateName: JsonValue): boolean {
+  if (typeof name !== 'string' || typeof generateName !== 'string') return false;
+  return maskOverrun(name).startsWith(generateName);
+}
+
+function maskValues(object: JsonObject, open: readonly string[] = []): JsonObject {
+  return mapMembers(object, (name, value) => (open.includes(name) ? maskDamage(value) : MASK));
+}
+
+/** Masks the places where damage can move secret bytes into a harmless field. */
+function maskDamage(value: JsonValue): JsonValue {
+  if (typeof value === 'string') return maskOverrun(value);
+  if (Array.isArray(value)) return (value as readonly JsonValue[]).map(maskDamage);
+  if (!isObject(value)) return value;
+  return mapMembers(value, (name, inner) => (name === UNDECODED ? MASK : maskDamage(inner)));
+}
+
+/**
+ * A protobuf string with a damaged length runs on into the next fields. The tag before a map's
+ * value is a control character, which no name has.
+ */
+function maskOverrun(text: string): string {
+  return text.replace(/\p{Cc}.*/su, MASK);
 }
 
 function mapMembers(
@@ -86,7 +142,7 @@ function mapMembers(
   map: (name: string, value: JsonValue) => JsonValue,
 ): JsonObject {
   return Object.fromEntries(
-    Object.entries(object).map(([name, value]) => [name, map(name, value)]),
+    Object.entries(object).map(([name, value]) => [maskOverrun(name), map(name, value)]),
   );
 }
 
@@ -113,5 +169,5 @@ function maskedEntry(entry: Uint8Array): JsonValue {
   } catch {
     return MASK;
   }
-  return { '1': key, '2': MASK };
+  return { '1': maskOverrun(key), '2': MASK };
 }

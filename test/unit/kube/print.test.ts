@@ -202,10 +202,10 @@ describe('secrets', () => {
     expect(shown).toContain('c2VjcmV0');
   });
 
-  it('keep type, names and other annotations', () => {
+  it('keep their type and the names of values and annotations', () => {
     const { value } = print(protobufOf(fixture('Secret', 'token')));
     expect(value).toMatchObject({ type: 'kubernetes.io/tls', data: { 'tls.key': MASK } });
-    expect(metadataOf(value)['annotations']).toMatchObject({ note: 'héllo \x1b[31m' });
+    expect(metadataOf(value)['annotations']).toMatchObject({ note: MASK });
     expect(metadataOf(value)['managedFields']).toHaveLength(1);
   });
 
