@@ -17,6 +17,9 @@ export interface RankedGroup extends RequestGroup {
   readonly advice: string;
 }
 
+/** What a report prints of a group. */
+export type ShownGroup = Omit<RankedGroup, 'first'>;
+
 export interface RankOptions {
   readonly facts: ServerFacts;
   /** By `PLURAL.GROUP`, and by `PLURAL.GROUP/NAMESPACE` where a namespace was counted. */

@@ -132,6 +132,10 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   ],
   'server/audit': [
     'server/common',
+    'server/kube/fields/fieldLabels',
+    'server/kube/resources/resources',
+    'server/kube/selectors',
+    'server/language/selectors/selectableFields',
     'server/metrics/storedObjects',
     'server/explain/estimate',
     'server/explain/estimateCost',

@@ -32,7 +32,7 @@ export function addAuditFlags(command: Command): void {
       '--keys <resource=n>',
       'Number of objects of a resource, such as pods=20000; can be repeated',
     ).argParser(collect),
-    new Option('--anonymize', 'Replace users, addresses and namespaces, except in selectors'),
+    new Option('--anonymize', "Replace all names except Kubernetes' own, also in selectors"),
     new Option('--top <n>', `Show at most n rows, 0 for all (default: ${DEFAULT_TOP})`),
     new Option(
       '-o, --output <format>',

@@ -1,7 +1,7 @@
 /** Whose requests cost etcd most, as a table, CSV or JSON. */
 import { indentedJson } from '../../kube/print/encode';
 import { MOST_NAMED, type CallerReport } from '../../audit/callers';
-import { readsEtcd, type RankedGroup } from '../../audit/rankCallers';
+import { readsEtcd, type ShownGroup } from '../../audit/rankCallers';
 import { csvText } from '../output/csv';
 import { cell } from '../output/text';
 import { elideMiddle, padEnd, padStart, textWidth } from '../output/width';
@@ -9,7 +9,7 @@ import { printSize, thousands } from '../quantities';
 import { plural } from '../receiptText';
 
 export interface AuditReport extends Omit<CallerReport, 'groups'> {
-  readonly groups: readonly RankedGroup[];
+  readonly groups: readonly ShownGroup[];
 }
 
 const HEADERS = ['ETCD KEYS', 'BYTES', 'REQUESTS', 'SERVED BY', 'CALLER', 'REQUEST'];
@@ -17,7 +17,7 @@ const NUMBERS = 3;
 const CALLER_WIDTH = 40;
 const UNKNOWN = '–';
 
-const SERVED: Readonly<Record<RankedGroup['way'], string>> = {
+const SERVED: Readonly<Record<ShownGroup['way'], string>> = {
   watchCache: 'watch cache',
   etcdPages: 'etcd',
   etcdStream: 'etcd',
@@ -57,7 +57,7 @@ function summary({ groups, requests, from, to }: AuditReport): string {
   return `${plural(requests, 'request')}${time}, ${thousands(toEtcd)} of them to etcd.${mark}`;
 }
 
-function cellsOf({ keys, bytes, requests, way, caller, shape, namespaces }: RankedGroup): string[] {
+function cellsOf({ keys, bytes, requests, way, caller, shape, namespaces }: ShownGroup): string[] {
   const who = [caller.user || 'unknown user', caller.agent].filter((text) => text !== '');
   return [
     keys === undefined ? UNKNOWN : thousands(keys),
@@ -70,7 +70,7 @@ function cellsOf({ keys, bytes, requests, way, caller, shape, namespaces }: Rank
 }
 
 /** Such as `list pods -A -l app=nginx limit=500`. */
-function requestText({ shape, namespaces }: Pick<RankedGroup, 'shape' | 'namespaces'>): string {
+function requestText({ shape, namespaces }: Pick<ShownGroup, 'shape' | 'namespaces'>): string {
   const { verb, resource, scope, labelSelector, fieldSelector, limit } = shape;
   const { resourceVersion, resourceVersionMatch, isContinued } = shape;
   const words = [verb, resource];

@@ -1,5 +1,5 @@
 /** `audit`: whose lists load the API server, and what they cost etcd. */
-import { callerNames } from '../../audit/anonymize';
+import { ANONYMIZED_NOTE, anonymizeGroup, Anonymizer } from '../../audit/anonymize';
 import { CallerTally } from '../../audit/callers';
 import { requestsOf } from '../../audit/loggedRequest';
 import { namespacesToCount, rankCallers } from '../../audit/rankCallers';
@@ -13,7 +13,8 @@ import type { StoredObjects } from '../../metrics/storedObjects';
 import { countStored } from '../../usage/countStored';
 import { gatesFrom } from '../args/gates';
 import type { AuditPlan } from '../args/plan';
-import { auditCsv, auditJson, auditText } from '../audit/report';
+import { hideFileNames } from '../audit/hideFileNames';
+import { auditCsv, auditJson, auditText, type AuditReport } from '../audit/report';
 import { connectTo } from '../connectTo';
 import { note, warn, type Context } from '../context';
 import { failure, usageError } from '../exit';
@@ -23,7 +24,12 @@ import { shownName, UnreadableFileError } from '../readText';
 import { streamText } from '../streamText';
 import { whyUnreadable } from '../unreadableFile';
 
-export async function runAudit(plan: AuditPlan, context: Context): Promise<void> {
+export function runAudit(plan: AuditPlan, context: Context): Promise<void> {
+  if (!plan.anonymizes) return audit(plan, context);
+  return hideFileNames(plan, context, (hidden) => audit(plan, hidden));
+}
+
+async function audit(plan: AuditPlan, context: Context): Promise<void> {
   const scrape =
     plan.metricsFile === undefined ? undefined : await scrapeOf(plan.metricsFile, context);
   const release = plan.assumesVersion ? releaseIn(scrape) : undefined;
@@ -48,13 +54,22 @@ export async function runAudit(plan: AuditPlan, context: Context): Promise<void>
   const names = new Set([...report.groups.map(({ shape }) => shape.resource), 'namespaces']);
   const inNamespaces = plan.asksEtcd ? namespacesToCount(report, facts) : [];
   const stored = await storedOf(plan, scrape, [...names, ...inNamespaces], context);
-  const ranked = callerNames(rankCallers(report, { facts, stored }), plan.anonymizes);
-  const printed = { json: auditJson, csv: auditCsv, table: auditText }[plan.output];
-  await context.rows.write(printed({ ...report, groups: ranked }, plan.top));
+  const groups = rankCallers(report, { facts, stored });
+  await printReport({ ...report, groups }, plan, context);
   if (stored.size === 0 && plan.output === 'table') note(context, NO_COUNTS);
   if (plan.assumesVersion && release === undefined) {
     note(context, `this assumes Kubernetes ${plan.version}; for others, add --kubernetes-version`);
   }
+}
+
+async function printReport(report: AuditReport, plan: AuditPlan, context: Context): Promise<void> {
+  const anonymizer = new Anonymizer();
+  const groups = plan.anonymizes
+    ? report.groups.map((group) => anonymizeGroup(group, anonymizer))
+    : report.groups;
+  const printed = { json: auditJson, csv: auditCsv, table: auditText }[plan.output];
+  await context.rows.write(printed({ ...report, groups }, plan.top));
+  if (plan.anonymizes) note(context, ANONYMIZED_NOTE);
 }
 
 /** Undefined if the scrape names no supported version. */
