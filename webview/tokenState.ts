@@ -42,6 +42,8 @@ export function reduceToken(token: TokenState, message: TokenMessage): TokenStat
     case 'tokenEdited':
       return { ...token, edited: message.fields };
     case 'tokenFacts':
+      // The text is on the screen, and VS Code saves it to disk.
+      if (message.facts.verdict === 'credential') return { ...emptyToken(), facts: message.facts };
       return {
         ...token,
         text: token.edited === null ? token.text : message.facts.token,

@@ -1,4 +1,5 @@
 /** Prints errors. */
+import { withoutWebTokens } from '../common/webTokens';
 import type { Context } from './context';
 import { ExitCode, StoppedError } from './exit';
 import { cell, shortened } from './output/text';
@@ -13,7 +14,7 @@ export function reportError(error: unknown, context: Context): ExitCode {
   const { text, exitCode } = describeError(actual, (token) => continueCommand(invocation, token));
   notes.clearStatus();
   // Arguments are repeated in sentences, and may hold what a terminal obeys.
-  const said = exitCode === ExitCode.expired ? text : shortened(text);
+  const said = exitCode === ExitCode.expired ? text : shortened(withoutWebTokens(text));
   const safe = said.split('\n').map(cell).join('\n');
   if (actual instanceof StoppedError && safe !== '') notes.line(safe);
   else if (safe !== '') notes.line(`${style.red('error:')} ${safe}`);

@@ -1,4 +1,5 @@
 /** Masks tokens and passwords in pasted text before it is shown. */
+import { replaceWebTokens } from './webTokens';
 
 const SECRETS: readonly RegExp[] = [
   // Headers, as curl takes them and as logs print them.
@@ -22,6 +23,6 @@ export function maskSecrets(text: string): string {
           match.slice(0, start) + '*'.repeat(secret.length) + match.slice(start + secret.length)
         );
       }),
-    text,
+    replaceWebTokens(text, (token) => '*'.repeat(token.length)),
   );
 }

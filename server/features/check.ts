@@ -1,6 +1,7 @@
 /** Checks a query while it is typed; nothing is sent. */
 import { pastedToken } from '../language/continueTokens';
 import { utf8 } from '../common/bytes';
+import { hasWebToken, WEB_TOKEN_WARNING } from '../common/webTokens';
 import type { CacheStatus } from '../cache/interfaces';
 import { cellText } from '../kube/print/cellText';
 import { nearestText } from '../kube/resources/suggest';
@@ -218,6 +219,8 @@ function checkVersion(query: ListQuery): QueryProblem[] {
 function checkToken(query: ListQuery): QueryProblem[] {
   const { continueToken } = query;
   if (continueToken === '') return [];
+  if (hasWebToken(continueToken))
+    return [whole(query, 'continueToken', 'error', WEB_TOKEN_WARNING)];
   try {
     decodeContinue(continueToken, utf8('/'));
     return [];

@@ -1,4 +1,5 @@
 /** Requests about continue tokens: decode, encode, hover. */
+import { findWebTokens, WEB_TOKEN_WARNING } from '../common/webTokens';
 import { isEtcdError, type EtcdErrorCode } from '../etcd/errors';
 import { DEFAULT_ROOT, findResource } from '../kube/resources/resources';
 import {
@@ -68,7 +69,8 @@ async function factsOf(
   const { accepted, ...facts } = explainToken(token, prefix);
   const pinned = accepted !== undefined && accepted.resourceVersion > 0n ? accepted : undefined;
   const compacted = pinned ? await ask(pinned.key, pinned.resourceVersion) : unpinned(facts);
-  return { token, foundIn: where, ...facts, ...known(compacted) };
+  const shown = facts.verdict === 'credential' ? '' : token;
+  return { token: shown, foundIn: where, ...facts, ...known(compacted) };
 }
 
 function known(answer: boolean | string): Partial<TokenFacts> {
@@ -91,6 +93,10 @@ export async function hoverToken(
   signal: AbortSignal,
 ): Promise<HoverToken | null> {
   if (!mayContainToken(line)) return null;
+  const credential = findWebTokens(line).find(
+    ({ start, end }) => start <= character && character <= end,
+  );
+  if (credential !== undefined) return { ...credential, markdown: WEB_TOKEN_WARNING, token: '' };
   const found = tokenAt(line, character);
   if (found === undefined) return null;
   const { resource, namespace } = resourceBeforeToken(line, found.start) ?? {

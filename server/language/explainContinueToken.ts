@@ -1,13 +1,20 @@
 /** Decodes a continue token and says whether the API server accepts it (rules T1 to T3). */
 import { utf8, utf8Lossy } from '../common/bytes';
 import { goJsonString } from '../common/goText';
+import { hasWebToken, WEB_TOKEN_WARNING } from '../common/webTokens';
 import { cellText } from '../kube/print/cellText';
 import { decodeContinue, TokenError } from '../store/continueToken';
 import { decodeRawUrlBase64, encodeRawUrlBase64 } from '../store/goBase64';
 import { parseTokenJson, type TokenFields } from '../store/tokenJson';
 
 export type TokenVerdict =
-  'ok' | 'notAToken' | 'unrecognizedVersion' | 'zeroRevision' | 'emptyStart' | 'uncleanStart';
+  | 'ok'
+  | 'credential'
+  | 'notAToken'
+  | 'unrecognizedVersion'
+  | 'zeroRevision'
+  | 'emptyStart'
+  | 'uncleanStart';
 
 export interface TokenExplanation {
   /** The JSON inside, printable; empty when there is none. */
@@ -30,6 +37,7 @@ export interface TokenExplanation {
 
 const WHY: Readonly<Record<TokenVerdict, string>> = {
   ok: 'The start key is a clean path, so the token cannot lead outside the prefix of the list.',
+  credential: WEB_TOKEN_WARNING,
   notAToken:
     'A token is a small JSON object in base64url without padding. If it does not decode, it was altered or does not come from an API server.',
   unrecognizedVersion:
@@ -42,8 +50,21 @@ const WHY: Readonly<Record<TokenVerdict, string>> = {
     'A start key with "..", "." or empty parts could lead out of the prefix of the list, into objects that the client may not read. It is refused and never repaired.',
 };
 
+const CREDENTIAL: TokenExplanation = {
+  json: '',
+  version: '',
+  resourceVersion: '',
+  start: '',
+  resumesAt: '',
+  verdict: 'credential',
+  upstreamError: '',
+  why: WHY.credential,
+  revisionMeaning: '',
+};
+
 /** `prefix` is the list's etcd prefix with its trailing slash; undefined when it is not known. */
 export function explainToken(token: string, prefix: Uint8Array | undefined): TokenExplanation {
+  if (hasWebToken(token)) return CREDENTIAL;
   const fields = readFields(token);
   const parts = {
     json: printableJson(token),
@@ -87,10 +108,13 @@ function verdictOf(error: TokenError, fields: TokenFields | undefined): TokenVer
   }
 }
 
-/** Decoded leniently, so that a token with padding or the standard alphabet shows its content. */
+/**
+ * Decoded leniently, so that a token with padding or the standard alphabet shows its content. JSON
+ * without any field of a token may be a secret.
+ */
 function printableJson(token: string): string {
   const text = Buffer.from(token, 'base64').toString('utf8');
-  return /^\s*\{/.test(text) ? cellText(text) : '';
+  return /^\s*\{/.test(text) && /"(?:v|rv|start)"\s*:/i.test(text) ? cellText(text) : '';
 }
 
 function meaningOf(revision: bigint): string {

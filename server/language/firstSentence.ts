@@ -1,12 +1,13 @@
 /** Puts a sentence that people can act on in front of Kubernetes' own error text. */
 import { typographic } from '../common/typography';
+import { withoutWebTokens } from '../common/webTokens';
 import type { Diagnostic } from './diagnostics';
 import { isUnsetValue, repairToken } from './query/repairToken';
 
 /** The message as it is shown. `document` is the text that the span belongs to. */
 export function shownMessage(shown: Diagnostic, document: string): string {
   const sentence = shown.advice ?? firstSentence(shown, document);
-  return sentence === undefined ? shown.message : `${sentence} ${shown.message}`;
+  return withoutWebTokens(sentence === undefined ? shown.message : `${sentence} ${shown.message}`);
 }
 
 const MAX_COVERED = 4096;

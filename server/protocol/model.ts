@@ -362,11 +362,17 @@ export interface OpenedObject {
 }
 
 export type TokenVerdictKind =
-  'ok' | 'notAToken' | 'unrecognizedVersion' | 'zeroRevision' | 'emptyStart' | 'uncleanStart';
+  | 'ok'
+  | 'credential'
+  | 'notAToken'
+  | 'unrecognizedVersion'
+  | 'zeroRevision'
+  | 'emptyStart'
+  | 'uncleanStart';
 
 /** What a token says and whether the API server would take it. */
 export interface TokenFacts {
-  /** The token found in the pasted text. */
+  /** The token found in the pasted text; empty for a credential. */
   readonly token: string;
   /** Where it was found: raw, quoted, percent-encoded, a URL's parameter, a list's metadata. */
   readonly foundIn: string;

@@ -290,6 +290,12 @@ describe('tokens', () => {
     });
     const list = JSON.stringify({ metadata: { resourceVersion: '5', continue: token } }, null, 2);
     expect(await decode(list)).toMatchObject({ token, foundIn: "a list's metadata" });
+    const claims = Buffer.from('{"sub":"carol","exp":1}').toString('base64url');
+    expect(await decode(`Bearer ${claims}`)).toMatchObject({
+      verdict: 'credential',
+      token: '',
+      json: '',
+    });
   });
 
   it('are made from edited fields', async () => {

@@ -7,6 +7,7 @@ import { button, textArea, textField } from '../toolkit';
 import type { View } from './view';
 
 const refusals: Readonly<Record<Exclude<TokenVerdictKind, 'ok'>, string>> = {
+  credential: 'Invalid: this is a credential',
   notAToken: 'Invalid: not a continue token',
   unrecognizedVersion: 'Invalid: unknown version',
   zeroRevision: 'Invalid: resourceVersion is zero',
@@ -98,6 +99,9 @@ function verdictView(facts: TokenFacts): HTMLElement {
     facts.why !== '' && h('p', { class: 'quiet' }, facts.why),
   );
 }
+
+const hasDetails = (facts: TokenFacts | null): boolean =>
+  facts !== null && facts.verdict !== 'credential';
 
 const noFields: TokenFields = { version: '', resourceVersion: '', start: '' };
 
@@ -202,10 +206,10 @@ export class TokenTab implements View {
     this.paste.set(token.text);
     setHidden(this.failure, failure === null);
     setText(this.failure, failure?.sentence ?? '');
-    setHidden(this.typed, facts === null);
+    setHidden(this.typed, !hasDetails(facts));
     // Hide the previous token's details while the fields are invalid.
     const shown = failure ? null : facts;
-    setHidden(this.result, shown === null);
+    setHidden(this.result, !hasDetails(shown));
     const values = fieldsOf(token);
     for (const [name, control] of Object.entries(this.fields)) {
       control.set(values[name as keyof TokenFields]);

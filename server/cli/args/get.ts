@@ -2,6 +2,7 @@
 import { FILTERS, readFilters, type FilterName, type Filters } from '../../common/listFilters';
 import { cell } from '../output/text';
 import { Option, type Command } from 'commander';
+import { hasWebToken, WEB_TOKEN_WARNING } from '../../common/webTokens';
 import type { Environment } from '../context';
 import { shellWord } from '../../common/shellWord';
 import { usageError } from '../exit';
@@ -122,6 +123,8 @@ export function getPlan(operands: readonly string[], given: GetFlags, env: Envir
   const target = parseTarget(operands, given);
   refuseWithName(target, given);
   refuseWithContext(target, given);
+  // With --context, it would reach the API server's logs as part of a URL.
+  if (hasWebToken(given.continue ?? '')) throw usageError(`--continue: ${WEB_TOKEN_WARNING}`);
   return {
     command: 'get',
     context: given.context,

@@ -3,6 +3,7 @@ import { cell } from '../output/text';
 import type { Command, CommanderError } from 'commander';
 import { ExitCode, usageError } from '../exit';
 import { nearest } from '../../common/nearest';
+import { hasWebToken, WEB_TOKEN_WARNING } from '../../common/webTokens';
 import { PASSWORD_REFUSED } from './connection';
 import { kubectlFlagAdvice } from './kubectlFlags';
 
@@ -13,6 +14,10 @@ export class HelpShown extends Error {
 
 export function translateParserError(command: Command, error: CommanderError): Error {
   if (error.exitCode === ExitCode.done) return new HelpShown();
+  // `Bearer` and its token, pasted without quotes.
+  if (error.code === 'commander.excessArguments' && command.args.some(hasWebToken)) {
+    return usageError(WEB_TOKEN_WARNING);
+  }
   const path = commandPath(command);
   const advice = error.code === 'commander.unknownOption' && adviceFor(command, quotedIn(error));
   if (advice) return usageError(advice);

@@ -1,5 +1,6 @@
 /** `token decode`, `token check` and `token encode`: work on text; only `check` may read etcd. */
 import { compareBytes, equalBytes, utf8 } from '../../common/bytes';
+import { hasWebToken, WEB_TOKEN_WARNING } from '../../common/webTokens';
 import {
   decodeContinue,
   encodeContinueDetailed,
@@ -80,6 +81,7 @@ async function readAtRevision(
 
 /** The likely cause, then the API server's own text. */
 function refusalText(token: string, { message }: TokenError): string {
+  if (hasWebToken(token)) return WEB_TOKEN_WARNING;
   const upstream = `invalid continue token: ${cell(message)}`;
   if (isUnsetValue(token) || token.startsWith('$')) return `the variable was not set. ${upstream}`;
   const repaired = repairToken(token);

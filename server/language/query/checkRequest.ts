@@ -2,6 +2,7 @@
 import { readFilters } from '../../common/listFilters';
 import { repairToken } from './repairToken';
 import { utf8 } from '../../common/bytes';
+import { hasWebToken, WEB_TOKEN_WARNING } from '../../common/webTokens';
 import { goQuote } from '../../common/goText';
 import { nearest } from '../../common/nearest';
 import { cellText } from '../../kube/print/cellText';
@@ -191,6 +192,10 @@ function checkContinue(
   const reference = referenceIn(token);
   if (reference !== undefined) {
     return { source: checkReference(reference, stated, index, names, diagnostics), token };
+  }
+  if (hasWebToken(token)) {
+    diagnostics.push(diagnostic('request', WEB_TOKEN_WARNING, valueSpan(stated)));
+    return { source: undefined, token };
   }
   checkToken(token, stated, diagnostics);
   return { source: { kind: 'token', token }, token };

@@ -1,0 +1,38 @@
+/** Recognizes JSON Web Tokens. They look like continue tokens, but are credentials. */
+
+export const WEB_TOKEN_WARNING =
+  'This is a JSON Web Token, not a continue token. It is a credential, so it is not shown. If you have shared it, revoke it.';
+
+/** A JSON object in base64url, then the other segments of a signed or encrypted token. */
+const CANDIDATE = /e(?:y[JA]|w[o0])[\w-]{12}[\w-]*(?:={0,2}\.{1,2}[\w-]+){0,4}/g;
+
+/** Header parameters (RFC 7515), registered claims (RFC 7519) and a service account's claims. */
+const MEMBER = /"(?:alg|typ|kid|iss|sub|aud|exp|nbf|iat|jti|kubernetes\.io[\w./-]{0,60})"\s*:/;
+const CONTINUE_VERSION = /"v"\s*:\s*"meta\.k8s\.io/i;
+
+/** Does not parse the JSON, so that a token that was cut off counts too. */
+function isWebToken(candidate: string): boolean {
+  const segments = candidate.split('.', 3).map((part) => Buffer.from(part, 'base64url').toString());
+  if (CONTINUE_VERSION.test(segments[0] ?? '')) return false;
+  return segments.length === 3 || segments.some((json) => MEMBER.test(json));
+}
+
+/** Where the text has tokens, or only their headers or payloads. */
+export function findWebTokens(text: string): { readonly start: number; readonly end: number }[] {
+  return [...text.matchAll(CANDIDATE)]
+    .filter(([candidate]) => isWebToken(candidate))
+    .map(({ 0: token, index }) => ({ start: index, end: index + token.length }));
+}
+
+export function hasWebToken(text: string): boolean {
+  return findWebTokens(text).length > 0;
+}
+
+export function replaceWebTokens(text: string, replace: (token: string) => string): string {
+  return text.replace(CANDIDATE, (found) => (isWebToken(found) ? replace(found) : found));
+}
+
+/** For a message that quotes what the user wrote. */
+export function withoutWebTokens(message: string): string {
+  return replaceWebTokens(message, () => '(a JSON Web Token, which is a credential)');
+}
