@@ -16,6 +16,7 @@ import { CliError, ExitCode, StoppedError } from './exit';
 import { cell, keyText } from './output/text';
 import { printSize, thousands } from './quantities';
 import { SKIP_HINT, unreadableText } from './unreadableObjects';
+import { whyUnwritable } from './unwritableFile';
 
 export interface ErrorDescription {
   /** What is printed, without `error:`; empty for silence. May hold several lines. */
@@ -95,20 +96,11 @@ function explainTarget({ kind, message, emptyRoot }: TargetError): ErrorDescript
 const failed = (text: string): ErrorDescription => ({ text, exitCode: ExitCode.failed });
 const usage = (text: string): ErrorDescription => ({ text, exitCode: ExitCode.usage });
 
-/** Errors of writing to standard output. */
-const WRITE_FAILURES: ReadonlyMap<string, string> = new Map([
-  ['ENOSPC', 'no space left'],
-  ['EDQUOT', 'the disk quota is used up'],
-  ['EFBIG', 'the file is too large'],
-  ['EIO', 'input/output error'],
-  ['EBADF', 'it is not open for writing'],
-]);
-
 /** For all other errors: no stack trace, no control characters. */
 function unexpected(error: unknown): string {
   const { code, syscall, path } = (error ?? {}) as Partial<NodeJS.ErrnoException>;
   if (code !== undefined && syscall === 'write' && path === undefined) {
-    return `cannot write to standard output: ${WRITE_FAILURES.get(code) ?? cell(code)}`;
+    return `cannot write to standard output: ${whyUnwritable(code)}`;
   }
   if (code !== undefined && syscall !== undefined) {
     const where = path === undefined ? '' : ` ${cell(path)}`;

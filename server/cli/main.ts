@@ -6,7 +6,7 @@ import { readSmallFile } from '../common/smallFile';
 import { runApp } from './app';
 import type { Context } from './context';
 import { ExitCode, StoppedError } from './exit';
-import { messageOutput, rowOutput } from './outputStreams';
+import { messageOutput, redirectedFile, rowOutput } from './outputStreams';
 import { askSecret, askYes } from './prompt';
 import { makeStyle, wantsColour } from './style';
 import { productVersion } from './version';
@@ -14,8 +14,9 @@ import { productVersion } from './version';
 async function main(argv: readonly string[]): Promise<ExitCode> {
   const { env, stdout, stderr } = process;
   const stop = new AbortController();
-  const notes = messageOutput(stderr);
-  const rows = rowOutput(stdout, stop, () => {
+  const notesFile = redirectedFile(stderr);
+  const notes = messageOutput(notesFile ?? stderr);
+  const rows = rowOutput(redirectedFile(stdout) ?? stdout, stop, () => {
     notes.clearStatus();
   });
   stopOnSignals(stop);
@@ -45,7 +46,9 @@ async function main(argv: readonly string[]): Promise<ExitCode> {
     rowStyle: makeStyle(wantsColour(rows.isTTY, env)),
     readFile: (path) => readSmallFile(path, { signal: stop.signal, pipes: true }),
   };
-  return runApp(argv, context, productVersion(__dirname));
+  const code = await runApp(argv, context, productVersion(__dirname));
+  // Receipts and warnings are output too. There is nowhere left to say that they are cut off.
+  return code === ExitCode.done && notesFile?.errored ? ExitCode.failed : code;
 }
 
 /** The first Ctrl-C stops the work and lets it write its totals; the second ends the process. */

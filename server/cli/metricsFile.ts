@@ -1,26 +1,14 @@
 /** What lists counted, written to a file that was named. */
 import { constants } from 'node:fs';
-import { open, type FileHandle } from 'node:fs/promises';
-import type { StoreMetrics } from '../metrics/storeMetrics';
+import { open, stat, type FileHandle } from 'node:fs/promises';
+import { OWN_METRICS_HEADER, type StoreMetrics } from '../metrics/storeMetrics';
 import { failure, usageError } from './exit';
-import { cell } from './output/text';
 import { shownName } from './readText';
-
-const REASONS: ReadonlyMap<string, string> = new Map([
-  ['ENOENT', 'there is no such folder'],
-  ['EISDIR', 'it is a folder'],
-  ['ENOTDIR', 'part of its path is not a folder'],
-  ['EACCES', 'permission denied'],
-  ['EPERM', 'permission denied'],
-  ['EROFS', 'the disk is read-only'],
-  ['ENOSPC', 'no space is left'],
-  ['EDQUOT', 'the disk quota is used up'],
-  ['ENXIO', 'the pipe has no reader'],
-]);
+import { whyUnwritable } from './unwritableFile';
 
 function sentence(path: string, error: unknown): string {
   const code = (error as NodeJS.ErrnoException | null)?.code ?? 'unwritable';
-  return `--metrics ${shownName(path)} cannot be written: ${REASONS.get(code) ?? cell(code)}`;
+  return `--metrics ${shownName(path)} cannot be written: ${whyUnwritable(code)}`;
 }
 
 /** Opening a pipe that nobody reads does not wait. */
@@ -54,9 +42,25 @@ export async function withMetricsFile<T>(
 
 async function opened(path: string): Promise<FileHandle> {
   try {
-    return await open(path, FLAGS);
+    if (await isReplaceable(path)) return await open(path, FLAGS);
   } catch (error) {
     throw usageError(sentence(path, error), { cause: error });
+  }
+  throw usageError(
+    `--metrics would overwrite ${shownName(path)}, which etcd-list did not write. Name a new file, or read a scrape with "etcd-list metrics FILE"`,
+  );
+}
+
+/** `audit --metrics` reads its file, so a user may well name a scrape here. */
+async function isReplaceable(path: string): Promise<boolean> {
+  const stats = await stat(path).catch(() => undefined);
+  if (!stats?.isFile() || stats.size === 0) return true;
+  const file = await open(path);
+  try {
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(OWN_METRICS_HEADER.length));
+    return buffer.toString('latin1', 0, bytesRead) === OWN_METRICS_HEADER;
+  } finally {
+    await file.close();
   }
 }
 

@@ -2,6 +2,9 @@
  * The two ways out of the process. Rows go to standard output and wait while it is full; all else
  * goes to standard error.
  */
+import { writeFileSync } from 'node:fs';
+import { Socket } from 'node:net';
+import { Writable as NodeWritable } from 'node:stream';
 import { systemClock } from '../common/clock';
 import { Turns } from '../common/turns';
 import { StoppedError } from './exit';
@@ -19,6 +22,8 @@ export interface RowOutput {
   readonly columns: number | undefined;
   /** Resolves once the text is written; rejects with `StoppedError` when the reader has closed the stream. */
   write(text: string): Promise<void>;
+  /** From now on, a reader that closes the stream does not stop the command: the rest is dropped. */
+  outliveReader(): void;
 }
 
 export interface MessageOutput {
@@ -33,6 +38,26 @@ export interface MessageOutput {
 }
 
 /**
+ * Replaces a standard stream that is redirected to a file; undefined for a terminal or a pipe.
+ * Node.js ignores a short write to a file, which is all that a filling disk reports at first.
+ * `writeFileSync` writes the rest, and so gets the error.
+ */
+export function redirectedFile(stream: { readonly fd: number }): NodeWritable | undefined {
+  if (stream instanceof Socket) return undefined;
+  return new NodeWritable({
+    write(chunk: Buffer, _encoding, done): void {
+      try {
+        writeFileSync(stream.fd, chunk);
+      } catch (error) {
+        done(error as Error);
+        return;
+      }
+      done();
+    },
+  });
+}
+
+/**
  * Standard output. When its reader is found gone, `stop` is aborted; when `stop` is aborted, for
  * whatever reason, a write that waits gives up.
  */
@@ -41,10 +66,12 @@ export function rowOutput(
   stop: AbortController,
   beforeWrite: () => void,
 ): RowOutput {
-  let failed: Error | undefined;
+  let isClosed = false;
+  let outlivesReader = false;
   const note = (error: Error): void => {
-    failed ??= isClosedPipe(error) ? new StoppedError('pipe') : error;
-    stop.abort(failed);
+    isClosed = true;
+    if (!isClosedPipe(error)) stop.abort(error);
+    else if (!outlivesReader) stop.abort(new StoppedError('pipe'));
   };
   stream.on('error', note);
   const turns = new Turns(systemClock);
@@ -54,9 +81,12 @@ export function rowOutput(
     async write(text) {
       // Writes to a file never wait: without this yield, Ctrl-C would have no effect.
       if (turns.due()) await turns.give();
-      if (text === '') return;
+      if (text === '' || (isClosed && !stop.signal.aborted)) return;
       beforeWrite();
       await taken(stream, text, stop.signal, note);
+    },
+    outliveReader() {
+      outlivesReader = true;
     },
   };
 }
@@ -89,7 +119,7 @@ function isClosedPipe(error: Error): boolean {
   return code === 'EPIPE' || code === 'ERR_STREAM_DESTROYED' || code === 'ECONNRESET';
 }
 
-/** Standard error. Errors are ignored, since the rows matter more. */
+/** Standard error. An error does not stop the command, since the rows matter more. */
 export function messageOutput(stream: Writable): MessageOutput {
   let gone = false;
   let shown = false;

@@ -51,6 +51,10 @@ const perStorage = [...perResource, 'storage'] as const;
 const perIndex = [...perStorage, 'index'] as const;
 const perOperation = ['operation', ...perResource] as const;
 
+/** The first line of our metrics, in every release. An API server words it differently. */
+export const OWN_METRICS_HEADER =
+  '# HELP apiserver_storage_list_total LIST requests served from storage.\n';
+
 function listCounters(registers: Registry[]) {
   const counter = <L extends string>(name: string, help: string, labelNames: readonly L[]) =>
     new Counter({ name: `apiserver_storage_list_${name}`, help, labelNames, registers });

@@ -90,15 +90,34 @@ describe('forms', () => {
   });
 });
 
+/** `out` is the first line of the output, then the exit code. */
+function lintIntoHead(...args: string[]): { out: string; said: string } {
+  const lint = [process.execPath, cli.main, 'lint', ...args].map(shellWord).join(' ');
+  const command = `${lint} 2>"$0" | head -1; echo "\${PIPESTATUS[0]}"`;
+  const stderr = join(dir, 'stderr');
+  const out = execFileSync('bash', ['-c', command, stderr], { encoding: 'utf8' });
+  return { out, said: readFileSync(stderr, 'utf8') };
+}
+
 describe('stopping', () => {
-  it('is silent and no failure when the reader goes away', () => {
-    const many = join(dir, 'many.yaml');
-    writeFileSync(many, `${BAD}---\n`.repeat(2000));
-    const command = `${[process.execPath, cli.main, 'lint', many].map(shellWord).join(' ')} 2>"$0" | head -1; echo "\${PIPESTATUS[0]}"`;
-    const said = join(dir, 'stderr');
-    const out = execFileSync('bash', ['-c', command, said], { encoding: 'utf8' });
-    expect(out).toMatch(/^.*many\.yaml:5:10: error: .*\n0\n$/);
-    expect(readFileSync(said, 'utf8')).toBe('');
+  it.each(['text', 'json', 'sarif'])(
+    'exits with 1 for errors when head closes the %s',
+    (format) => {
+      const many = join(dir, 'many.yaml');
+      writeFileSync(many, `${BAD}---\n`.repeat(2000));
+      const { out, said } = lintIntoHead(many, '-o', format);
+      expect(out).toMatch(/^.+\n1\n$/);
+      expect(said).toBe('1 file, 0 selectors: 2,000 errors, 0 warnings\n');
+    },
+  );
+
+  it('checks the remaining files after head has closed the output', () => {
+    const warnings = join(dir, 'warnings.etcdlist');
+    writeFileSync(warnings, 'list pods -n web -l app=a,app=b\n###\n'.repeat(900));
+    const late = join(dir, 'late.yaml');
+    writeFileSync(late, BAD);
+    expect(lintIntoHead(warnings).out).toMatch(/^.*: warning: .*\n0\n$/);
+    expect(lintIntoHead(warnings, late).out).toMatch(/^.*: warning: .*\n1\n$/);
   });
 
   it('does not wait for standard input', async () => {

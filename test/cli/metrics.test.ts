@@ -214,6 +214,33 @@ describe('lists', () => {
     expect(JSON.parse(stdout)).toMatchObject({ etcd: [{ lists: 1, returned: 7 }] });
   });
 
+  it.each([
+    ['a scrape', '# HELP apiserver_storage_list_total [ALPHA] Number of LIST requests\n'],
+    ['any other text', '#'],
+  ])('do not overwrite %s, and read nothing', async (_, text) => {
+    const file = inDir('theirs.txt', text);
+    const before = etcd.calls.length;
+    const { code, stderr } = await get('get', 'pods', `--metrics=${file}`);
+    expect([code, readFileSync(file, 'utf8')]).toEqual([2, text]);
+    expect(stderr).toContain('theirs.txt, which etcd-list did not write');
+    expect(etcd.calls.length).toBe(before);
+  });
+
+  it.each([
+    ['an empty file', ''],
+    [
+      'a file of the first release',
+      '# HELP apiserver_storage_list_total LIST requests served from storage.\n# TYPE apiserver_storage_list_total counter\n',
+    ],
+  ])('replace %s, and then their own', async (_, text) => {
+    const file = inDir('again.txt', text);
+    for (const limit of [3, 4]) {
+      expect((await get('get', 'pods', `--limit=${limit}`, `--metrics=${file}`)).code).toBe(0);
+      const { stdout } = await metrics([file, '-o', 'json']);
+      expect(JSON.parse(stdout)).toMatchObject({ etcd: [{ lists: 1, returned: limit }] });
+    }
+  });
+
   it('say that their file cannot be written before anything is read', async () => {
     const before = etcd.calls.length;
     const results = await Promise.all([

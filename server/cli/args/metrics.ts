@@ -96,7 +96,7 @@ export function addMetricsFlag(command: Command): void {
   command.optionsGroup('Metrics:');
   command.option(
     '--metrics <file>',
-    "Write the metrics of the lists to this file, under the API server's names",
+    "Write the metrics of the lists to this file, under the API server's names. Replaces only a file that etcd-list wrote",
   );
 }
 

@@ -34,6 +34,8 @@ export async function runLint(
   context: Context,
   version: string,
 ): Promise<ExitCode> {
+  // The exit code is the result, also in `lint | head`.
+  context.rows.outliveReader();
   const report = await lintFiles(plan, context);
   const { files, unread } = report;
   if (files.length === 0 && unread.length === 0) {

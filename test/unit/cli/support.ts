@@ -26,6 +26,7 @@ export function keptContext(extra: Partial<Context> = {}): KeptContext {
         rows.push(text);
         return Promise.resolve();
       },
+      outliveReader: () => undefined,
     },
     notes: {
       isTTY: false,
