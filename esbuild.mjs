@@ -2,9 +2,10 @@
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { build, context, transform } from 'esbuild';
+import { thirdPartyNotices } from './generate/notices.mjs';
 import { decodedDescriptors } from './server/etcd/rpc/descriptorPlugin.mjs';
 import { ownStreamDecoder } from './server/etcd/streamDecoderPlugin.mjs';
-import { buildRecord } from './setup.mjs';
+import { buildRecord, root } from './setup.mjs';
 
 const watch = process.argv.includes('--watch');
 const production = process.argv.includes('--production');
@@ -133,6 +134,7 @@ if (watch) {
 } else {
   const built = await Promise.all(bundles.map((options) => build({ ...options, metafile: true })));
   const outputs = Object.assign({}, ...built.map(({ metafile }) => metafile.outputs));
+  await writeFile('dist/THIRD-PARTY-NOTICES.txt', thirdPartyNotices(outputs, root));
   await mkdir(dirname(buildRecord), { recursive: true });
   await writeFile(buildRecord, JSON.stringify({ startedAt, production, outputs }));
 }

@@ -56,6 +56,7 @@ export const buildRecord = join(root, 'build', 'bundles.json');
 
 const buildInputs = [
   'esbuild.mjs',
+  'generate/notices.mjs',
   'package.json',
   'tsconfig.base.json',
   'node_modules/.package-lock.json',

@@ -61,6 +61,9 @@ it('npm pack makes a small package of the command line alone', () => {
   expect(statSync(tarball).size).toBeLessThan(1_000_000);
   const files = runs('tar', '-tzf', tarball).trim().split('\n');
   expect(files).toContain('package/dist/cli/main.js');
+  for (const notice of ['LICENSE', 'NOTICE', 'SECURITY.md', 'dist/THIRD-PARTY-NOTICES.txt']) {
+    expect(files).toContain(`package/${notice}`);
+  }
   expect(files.filter((file) => /\.(ts|map)$/.test(file))).toEqual([]);
 });
 

@@ -64,3 +64,13 @@ it('the extension host loads neither gRPC nor anything of the engine', () => {
   expect(inputs.filter(isEngine)).toEqual([]);
   expect(inputsOf('server/main.ts').some(isEngine)).toBe(true);
 });
+
+it('has a licence notice for every bundled package', () => {
+  const notices = readFileSync(join(record, '../../dist/THIRD-PARTY-NOTICES.txt'), 'utf8');
+  const bundled = Object.values(outputs)
+    .flatMap(({ inputs }) => Object.keys(inputs))
+    .flatMap((path) => /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1] ?? []);
+  const listed = [...notices.matchAll(/^=+\n(\S+) \d\S*, .+\n=+$/gm)].map(([, name]) => name);
+  expect(new Set(listed)).toEqual(new Set(bundled));
+  expect(listed).toContain('etcd3');
+});

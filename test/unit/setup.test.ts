@@ -55,7 +55,7 @@ describe('--build', () => {
     execFileSync(process.execPath, [join(project, 'setup.mjs'), '--build']).includes('esbuild ran');
 
   const inputs = ['client/a.ts', 'server/a.ts', 'webview/a.ts', 'package.json'];
-  inputs.push('tsconfig.base.json', 'node_modules/.package-lock.json');
+  inputs.push('generate/notices.mjs', 'tsconfig.base.json', 'node_modules/.package-lock.json');
 
   beforeEach(() => {
     for (const file of [...inputs, 'package-lock.json']) write(file, builtAt - 1);

@@ -1,0 +1,4 @@
+export function thirdPartyNotices(
+  outputs: Record<string, { inputs: Record<string, unknown> }>,
+  root: string,
+): string;
