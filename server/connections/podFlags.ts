@@ -1,7 +1,6 @@
 /** Reads the flags of containers from the manifests of Pods, with the files of the node that they name. */
 import { posix } from 'node:path';
-import { LineCounter, parseAllDocuments, type Document } from 'yaml';
-import { isNestedTooDeeply } from '../kube/decode/yamlDepth';
+import { lineOfOffset, parseYamlData, YamlDataError } from '../kube/decode/yamlData';
 import { splitShell } from '../language/shell/splitCommand';
 import { ImportError } from './importedConnection';
 
@@ -33,21 +32,15 @@ export function podContainers(text: string): PodContainer[] {
 }
 
 function documents(text: string): unknown[] {
-  if (isNestedTooDeeply(text)) throw new ImportError('The YAML is nested too deeply.');
-  const lines = new LineCounter();
-  const parsed = parseAllDocuments(text, { lineCounter: lines, prettyErrors: false });
-  return [...parsed].map((document: Document) => {
-    const [error] = document.errors;
-    if (error !== undefined) {
-      const { line } = lines.linePos(error.pos[0]);
-      throw new ImportError(`Line ${line} is not valid YAML: ${error.message}`);
-    }
-    try {
-      return document.toJS() as unknown;
-    } catch {
-      throw new ImportError('The YAML aliases cannot be resolved.');
-    }
-  });
+  try {
+    return parseYamlData(text).map(({ data }) => data);
+  } catch (error) {
+    if (!(error instanceof YamlDataError)) throw error;
+    if (error.kind === 'depth') throw new ImportError('The YAML is nested too deeply.');
+    if (error.kind === 'aliases') throw new ImportError('The YAML aliases cannot be resolved.');
+    const line = lineOfOffset(text, error.offset);
+    throw new ImportError(`Line ${line} is not valid YAML: ${error.message}`);
+  }
 }
 
 /** Of a Pod, of a template with one, and of a List. */

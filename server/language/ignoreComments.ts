@@ -31,36 +31,58 @@ export function withoutIgnored(
   // `test` also takes what a broken client may send instead of a string.
   if (!MARK.test(text)) return diagnostics;
   const ignored = [...ignoredCodes(text)];
-  const isSilenced = (found: Diagnostic): boolean => ignored.some((each) => silences(each, found));
-  const unused = ignored.filter((each) => !diagnostics.some((found) => silences(each, found)));
+  const { silenced, used } = matchCodes(ignored, diagnostics);
+  const unused = ignored.filter((each) => !used.has(each));
   const isPartial = !isComplete || diagnostics.some(({ code }) => code === 'not-checked');
   // `selects-nothing` appears only with a connection to etcd.
   const mayMatch = ({ code }: IgnoredCode): boolean =>
     code === 'selects-nothing' || (isPartial && isDiagnosticCode(code));
   return [
-    ...diagnostics.filter((found) => !isSilenced(found)),
+    ...diagnostics.filter((found) => !silenced.has(found)),
     ...unused.flatMap((each) => (mayMatch(each) ? [] : [unusedCode(each)])),
   ];
 }
 
-function silences({ code, line }: IgnoredCode, found: Diagnostic): boolean {
-  return code === found.code && line.start <= found.span.start && found.span.start <= line.end;
+/** Takes linear time after sorting, because the lines of `ignored` start and end in order. */
+function matchCodes(
+  ignored: readonly IgnoredCode[],
+  diagnostics: readonly Diagnostic[],
+): { readonly silenced: ReadonlySet<Diagnostic>; readonly used: ReadonlySet<IgnoredCode> } {
+  const silenced = new Set<Diagnostic>();
+  const used = new Set<IgnoredCode>();
+  const sorted = [...diagnostics].sort((a, b) => a.span.start - b.span.start);
+  for (const code of new Set(sorted.map((found) => found.code))) {
+    const comments = ignored.filter((each) => each.code === code);
+    let next = 0;
+    let silencedUntil = -1;
+    for (const found of sorted.filter((each) => each.code === code)) {
+      const { start } = found.span;
+      for (let each = comments[next]; each && each.line.start <= start; each = comments[++next]) {
+        silencedUntil = each.line.end;
+        if (start <= silencedUntil) used.add(each);
+      }
+      if (start <= silencedUntil) silenced.add(found);
+    }
+  }
+  return { silenced, used };
 }
 
 function* ignoredCodes(text: string): Generator<IgnoredCode> {
-  let waiting: Omit<IgnoredCode, 'line'>[] = [];
+  let waiting: Omit<IgnoredCode, 'line'>[][] = [];
+  let lastEnd = -1;
   for (const { start, end } of linesBetween(text, 0, text.length)) {
     const written = text.slice(start, end);
     const codes = COMMENT.exec(written)?.[1];
-    if (codes !== undefined) waiting.push(...codesIn(codes, end - codes.length));
+    if (codes !== undefined) waiting.push(codesIn(codes, end - codes.length));
     else if (waiting.length > 0 && !/^[ \t]*(?:#(?!##)|$)/.test(written)) {
-      const line = { start, end: commandEnd(text, end) };
-      for (const each of waiting) yield { ...each, line };
+      if (end > lastEnd) lastEnd = commandEnd(text, end);
+      const line = { start, end: lastEnd };
+      for (const each of waiting.flat()) yield { ...each, line };
       waiting = [];
     }
   }
   const line = { start: text.length + 1, end: text.length + 1 };
-  for (const each of waiting) yield { ...each, line };
+  for (const each of waiting.flat()) yield { ...each, line };
 }
 
 /** Text after a second `#` is the user's reason. */

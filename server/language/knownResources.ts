@@ -10,20 +10,17 @@ const nameOf = ({ plural, group }: KnownCustomResource): string => `${plural}.${
 
 /** Files may hold several releases of a definition. A field is selectable if any of them lists it. */
 export function mergeDefinitions(all: readonly KnownCustomResource[]): KnownCustomResource[] {
-  const byName = new Map<string, KnownCustomResource>();
+  const byName = new Map<string, [KnownCustomResource, ...KnownCustomResource[]]>();
   for (const resource of all) {
-    const first = byName.get(nameOf(resource)) ?? resource;
-    byName.set(nameOf(resource), {
-      ...first,
-      otherNames: union(first.otherNames, resource.otherNames),
-      selectablePaths: union(first.selectablePaths, resource.selectablePaths),
-    });
+    const releases = byName.get(nameOf(resource));
+    if (releases === undefined) byName.set(nameOf(resource), [resource]);
+    else releases.push(resource);
   }
-  return [...byName.values()];
-}
-
-function union(a: readonly string[] = [], b: readonly string[] = []): string[] {
-  return [...new Set([...a, ...b])];
+  return [...byName.values()].map((releases) => ({
+    ...releases[0],
+    otherNames: [...new Set(releases.flatMap(({ otherNames }) => otherNames))],
+    selectablePaths: [...new Set(releases.flatMap(({ selectablePaths = [] }) => selectablePaths))],
+  }));
 }
 
 /** A definition that was read from etcd overrides the workspace's. */
@@ -38,4 +35,19 @@ export function withWorkspaceResources(
     if (byName.get(name)?.selectablePaths === undefined) byName.set(name, resource);
   }
   return [...byName.values()];
+}
+
+export type CustomResourcesByName = ReadonlyMap<string, readonly KnownCustomResource[]>;
+
+/** Lists each resource under its plural and its other names, in the order given. */
+export function indexByName(all: readonly KnownCustomResource[]): CustomResourcesByName {
+  const byName = new Map<string, KnownCustomResource[]>();
+  for (const resource of all) {
+    for (const name of [resource.plural, ...resource.otherNames]) {
+      const named = byName.get(name) ?? [];
+      named.push(resource);
+      byName.set(name, named);
+    }
+  }
+  return byName;
 }

@@ -6,7 +6,7 @@ import ts from 'typescript';
  * The root of `server/` is the composition root.
  */
 export const mayImport: Readonly<Record<string, readonly string[]>> = {
-  client: ['client', 'server/protocol'],
+  client: ['client', 'server/protocol', 'server/common/decodedText'],
   webview: ['webview', 'server/protocol'],
   server: ['server'],
   'server/common': [],
@@ -16,7 +16,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   'server/metrics': ['server/common'],
   'server/connections': [
     'server/common',
-    'server/kube/decode/yamlDepth',
+    'server/kube/decode/yamlData',
     'server/kube/print/cellText',
     'server/language/shell/splitCommand',
   ],

@@ -19,6 +19,7 @@ import {
 /** Prints each diagnostic, then its source line with carets below. */
 export function lintText(file: CheckedFile, least: Severity, style: Style): string {
   const lines = new LineIndex(file.text);
+  const longLines = new Set<number>();
   const found = shown(file.diagnostics, least)
     .map((found) => {
       const { line, column } = lines.positionAt(found.span.start);
@@ -26,7 +27,7 @@ export function lintText(file: CheckedFile, least: Severity, style: Style): stri
       const severity = coloured(severityOf(found), style);
       const message = cell(clipped(shownMessage(found, file.text)));
       const code = style.dim(`[${found.code}]`);
-      return `${place} ${severity}: ${message} ${code}\n${excerpt(lines, found)}`;
+      return `${place} ${severity}: ${message} ${code}\n${excerpt(lines, found, longLines)}`;
     })
     .join('');
   return found + moreLine(file, least, style);
@@ -46,9 +47,15 @@ const WITHOUT_EXCERPT: ReadonlySet<Diagnostic['code']> = new Set(['syntax', 'not
 /** One line may hold a whole Secret. */
 const HAS_DATA = /\b(?:data|stringData)["']?\s*:/;
 
-function excerpt(lines: LineIndex, { code, span }: Diagnostic): string {
+/** Each excerpt searches its whole line for secrets, so a longer line gets only one. */
+const MAX_REPEATED_LINE = 10_000;
+
+/** `longLines` holds the starts of the long lines that have had their excerpt. */
+function excerpt(lines: LineIndex, { code, span }: Diagnostic, longLines: Set<number>): string {
   if (WITHOUT_EXCERPT.has(code)) return '';
   const { text, start } = lines.lineAround(span.start);
+  if (longLines.has(start)) return '';
+  if (text.length > MAX_REPEATED_LINE) longLines.add(start);
   if (text === '' || HAS_DATA.test(text)) return '';
   const within = { start: span.start - start, end: span.end - start };
   return codeFrame(text, within)

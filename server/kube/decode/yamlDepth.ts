@@ -2,16 +2,17 @@
  * The `yaml` package recurses for each level of a document. Catching the stack overflow is not enough:
  * V8 ends the whole process if it has to compile a regular expression at that moment.
  */
-import { Lexer, Parser } from 'yaml';
+import { Lexer, Parser, type CST } from 'yaml';
 
 export const MAX_YAML_DEPTH = 400;
 
-/** Call it before you parse. */
-export function isNestedTooDeeply(text: string): boolean {
+/** As `Parser.parse`. Undefined if the text is nested too deeply to compose. */
+export function yamlTokens(text: string): CST.Token[] | undefined {
   const parser = new Parser();
+  const tokens: CST.Token[] = [];
   for (const lexeme of new Lexer().lex(text)) {
-    Array.from(parser.next(lexeme));
-    if (parser.stack.length > MAX_YAML_DEPTH) return true;
+    for (const token of parser.next(lexeme)) tokens.push(token);
+    if (parser.stack.length > MAX_YAML_DEPTH) return undefined;
   }
-  return false;
+  return [...tokens, ...parser.end()];
 }

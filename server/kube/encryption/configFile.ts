@@ -1,6 +1,6 @@
 /** Parses an EncryptionConfiguration and finds the line of an error. */
-import { LineCounter, parseDocument, type Document } from 'yaml';
-import { isNestedTooDeeply } from '../decode/yamlDepth';
+import type { Document } from 'yaml';
+import { lineOfOffset, parseYamlData, YamlDataError, type YamlData } from '../decode/yamlData';
 import { configProblem, type ConfigPath, type EncryptionConfiguration } from './configRules';
 
 /** `message` never repeats the file's text, which holds keys. */
@@ -10,28 +10,29 @@ export class EncryptionConfigError extends Error {
 
 /** Takes YAML and JSON. Throws `EncryptionConfigError`. */
 export function parseEncryptionConfig(text: string): EncryptionConfiguration {
-  if (isNestedTooDeeply(text)) throw new EncryptionConfigError('its YAML is nested too deeply');
-  const lines = new LineCounter();
-  // Pretty errors would quote the file.
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
-  const [syntax] = document.errors;
-  if (syntax !== undefined) {
-    throw new EncryptionConfigError(`line ${lines.linePos(syntax.pos[0]).line}: not valid YAML`);
-  }
-  const data = dataOf(document);
-  const problem = configProblem(data);
-  if (problem === undefined) return data as EncryptionConfiguration;
-  const { path, message } = problem;
-  const line = lines.linePos(offsetOf(document, path)).line;
-  throw new EncryptionConfigError(`line ${line}: ${message}`);
+  const [first, second] = parseDocuments(text);
+  if (second !== undefined) throw errorAt(text, second.document.range[0], 'not valid YAML');
+  const problem = configProblem(first?.data);
+  if (problem === undefined) return first?.data as EncryptionConfiguration;
+  throw errorAt(text, first ? offsetOf(first.document, problem.path) : 0, problem.message);
 }
 
-function dataOf(document: Document): unknown {
+function parseDocuments(text: string): YamlData[] {
   try {
-    return document.toJS();
-  } catch {
-    throw new EncryptionConfigError('its YAML aliases cannot be resolved');
+    return parseYamlData(text);
+  } catch (error) {
+    if (!(error instanceof YamlDataError)) throw error;
+    if (error.kind === 'syntax') throw errorAt(text, error.offset, 'not valid YAML');
+    throw new EncryptionConfigError(
+      error.kind === 'depth'
+        ? 'its YAML is nested too deeply'
+        : 'its YAML aliases cannot be resolved',
+    );
   }
+}
+
+function errorAt(text: string, offset: number, message: string): EncryptionConfigError {
+  return new EncryptionConfigError(`line ${lineOfOffset(text, offset)}: ${message}`);
 }
 
 /** The offset of the value, or of its nearest parent if it is missing. */

@@ -116,10 +116,11 @@ function* overlapProblems(names: readonly string[], path: ConfigPath): Problems 
   if (new Set(names).size < names.length) {
     yield problem(path, `${text(path)}: the same resource cannot be specified multiple times`);
   }
+  const perGroup = new Map<string, number>();
+  for (const { group } of all) perGroup.set(group, (perGroup.get(group) ?? 0) + 1);
   const overlaps = all.some(
-    ({ group, resource }, i) =>
-      resource === '*' &&
-      all.some((other, j) => i !== j && (group === '*' || other.group === group)),
+    ({ group, resource }) =>
+      resource === '*' && (group === '*' ? all.length : (perGroup.get(group) ?? 0)) > 1,
   );
   if (!overlaps) return;
   yield problem(

@@ -36,7 +36,8 @@ export interface ValueReader {
 
 /** Holds the keys of an EncryptionConfiguration; nothing prints or sends them. */
 export class Encryption {
-  readonly #chains: ReadonlyMap<string, readonly PrefixTransformer[]>;
+  /** For each resource, the providers of each entry that names it. */
+  readonly #chains: ReadonlyMap<string, readonly (readonly PrefixTransformer[])[]>;
   readonly #readers = new Map<string, ValueReader>();
 
   private constructor(configuration: EncryptionConfiguration) {
@@ -66,7 +67,10 @@ export class Encryption {
 
   private chainFor({ group, resource }: GroupResource): readonly PrefixTransformer[] | undefined {
     const names = [qualifiedName({ group, resource }), `*.${group}`, '*.*'];
-    return names.map((name) => this.#chains.get(name)).find((chain) => chain !== undefined);
+    return names
+      .map((name) => this.#chains.get(name))
+      .find((chain) => chain !== undefined)
+      ?.flat();
   }
 }
 
@@ -121,13 +125,15 @@ function resourceOfKey(key: Uint8Array, root: string): GroupResource {
 }
 
 function chainsOf({ resources }: EncryptionConfiguration) {
-  const chains = new Map<string, PrefixTransformer[]>();
+  const chains = new Map<string, PrefixTransformer[][]>();
   for (const entry of resources) {
     const transformers = entry.providers.map(providerTransformer);
     for (const name of entry.resources) {
       const { group, resource } = parseGroupResource(name);
       const key = resource === '*' ? `*.${group}` : qualifiedName({ group, resource });
-      chains.set(key, [...(chains.get(key) ?? []), ...transformers]);
+      const chain = chains.get(key) ?? [];
+      chain.push(transformers);
+      chains.set(key, chain);
     }
   }
   return chains;

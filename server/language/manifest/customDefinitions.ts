@@ -1,12 +1,12 @@
 /** Finds what custom resources can be selected by, in the definitions that YAML or JSON files hold. */
-import { parse } from 'yaml';
-import { isNestedTooDeeply } from '../../kube/decode/yamlDepth';
+import { parseYamlData } from '../../kube/decode/yamlData';
 import { isPlainPath } from '../../kube/fields/selectableFields';
 import { HAS_DEFINITION } from '../knownResources';
 import type { KnownCustomResource } from '../query/options';
 import { splitYamlDocuments } from '../yaml/splitDocuments';
+import { MANIFEST_LIMITS } from './limits';
 
-/** Skips definitions that have templates outside their schemas. */
+/** Skips definitions that have templates outside their schemas, or are too large without them. */
 export function customDefinitions(text: string): KnownCustomResource[] {
   if (!HAS_DEFINITION.test(text)) return [];
   return [...splitYamlDocuments(text)]
@@ -21,9 +21,8 @@ function parseDocument(document: string): unknown {
   try {
     if (/^\s*\{\s*"/.test(document)) return JSON.parse(document);
     const yaml = withoutSchemas(document);
-    return yaml.includes('{{') || isNestedTooDeeply(yaml)
-      ? undefined
-      : parse(yaml, { logLevel: 'silent' });
+    const isSkipped = yaml.includes('{{') || yaml.length > MANIFEST_LIMITS.document;
+    return isSkipped ? undefined : parseYamlData(yaml)[0]?.data;
   } catch {
     // The file's own diagnostics report the error.
     return undefined;

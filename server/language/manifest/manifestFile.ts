@@ -11,7 +11,7 @@ import {
   sumCounts,
   limitDiagnostics,
 } from '../diagnostics';
-import { HAS_FIELD_SELECTOR } from '../knownResources';
+import { HAS_FIELD_SELECTOR, indexByName, type CustomResourcesByName } from '../knownResources';
 import type {
   DocumentAnalysis,
   CompletionContext,
@@ -49,6 +49,7 @@ export class ManifestFile {
   private text: string;
   private options: ManifestOptions;
   private ownDefinitions: readonly KnownCustomResource[] | undefined;
+  private resourcesByName: CustomResourcesByName | undefined;
   /** Analyses by the text of their document. */
   private cache = new Map<string, YamlDocumentAnalysis>();
   private lastAnalysis: DocumentAnalysis | undefined;
@@ -65,11 +66,15 @@ export class ManifestFile {
   }
 
   /** Definitions in this file override all others. */
-  private customResources(): readonly KnownCustomResource[] {
-    return [...this.definitions(), ...(this.options.customResources?.() ?? [])];
+  private customResources(): CustomResourcesByName {
+    return (this.resourcesByName ??= indexByName([
+      ...this.definitions(),
+      ...(this.options.customResources?.() ?? []),
+    ]));
   }
 
   invalidate(): void {
+    this.resourcesByName = undefined;
     if (!HAS_FIELD_SELECTOR.test(this.text)) return;
     this.cache.clear();
     this.lastAnalysis = undefined;
@@ -84,6 +89,7 @@ export class ManifestFile {
     const hadDefinitions = this.ownDefinitions !== undefined && this.ownDefinitions.length > 0;
     this.text = text;
     this.ownDefinitions = undefined;
+    this.resourcesByName = undefined;
     if (hadDefinitions || (HAS_FIELD_SELECTOR.test(text) && this.definitions().length > 0))
       this.cache.clear();
     const isManifest = isKubeObject(text);

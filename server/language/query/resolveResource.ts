@@ -17,6 +17,7 @@ import {
 } from '../../kube/resources/resources';
 import { nearestText, suggestResources } from '../../kube/resources/suggest';
 import { type Diagnostic, diagnostic, type CodeAction } from '../diagnostics';
+import type { CustomResourcesByName } from '../knownResources';
 import type { SelectorTarget } from '../model';
 import {
   customSelectableFields,
@@ -120,10 +121,12 @@ function versioned(resource: string, version: string, group: string): string {
 /** What a custom resource can be selected by; undefined where its definition is not known. */
 export function customFieldsOf(
   written: string,
-  customResources: readonly KnownCustomResource[],
+  byName: CustomResourcesByName,
 ): SelectableFields | undefined {
   const word = written.toLowerCase();
-  const found = findCustomResource(word, findResource(word)?.resource, { customResources });
+  const resource = findResource(word)?.resource;
+  const customResources = byName.get(resource?.resource ?? word) ?? [];
+  const found = findCustomResource(word, resource, { customResources });
   return found && customResourceOf(found, '').fields;
 }
 

@@ -16,6 +16,7 @@ import {
 import { columnOf, splitLineAt } from '../yaml/editYaml';
 import { mapScalarText } from '../yaml/scalarText';
 import { explainSyntaxError } from '../yaml/syntaxErrors';
+import { Anchors } from '../yaml/yamlTree';
 import { MATCH_CHOICES, BOOLEAN_CHOICES } from './choices';
 import type { SemanticToken } from './model';
 import { MAX_DIAGNOSTICS } from './options';
@@ -177,11 +178,16 @@ const TARGETS: ReadonlySet<string> = new Set(['resource', 'prefix']);
 class FieldParser {
   readonly fields: WrittenField[] = [];
   readonly diagnostics: Diagnostic[] = [];
+  private readonly anchors: Anchors;
+  /** Merging a map again adds nothing. */
+  private readonly merged = new Set<unknown>();
 
   constructor(
     private readonly source: string,
     private readonly document: ParsedYamlDocument,
-  ) {}
+  ) {
+    this.anchors = new Anchors(document.contents);
+  }
 
   read(contents: ParsedNode | null): void {
     // Later errors mostly follow from the first.
@@ -225,11 +231,14 @@ class FieldParser {
   /** One level: maps that are merged into those are not looked at. */
   private merge(value: ParsedNode | null, key: Span): void {
     for (const each of isSeq(value) ? value.items : [value]) {
-      const node = isAlias(each) ? each.resolve(this.document) : each;
+      const node = isAlias(each) ? this.anchors.resolve(each) : each;
       const span = each === null ? key : spanOf(each);
       if (isAlias(each) && node === undefined) this.unknownAnchor(each.source, span);
       else if (!isMap(node)) this.diagnostics.push(diagnostic('query', NO_MERGE, span));
-      else for (const pair of node.items) this.take(pair as Pair<ParsedNode, ParsedNode | null>);
+      else if (!this.merged.has(node)) {
+        this.merged.add(node);
+        for (const pair of node.items) this.take(pair as Pair<ParsedNode, ParsedNode | null>);
+      }
     }
   }
 
@@ -247,7 +256,7 @@ class FieldParser {
   }
 
   private textOf(field: QueryField, value: ParsedNode | null, key: Span): MappedText | undefined {
-    const node = isAlias(value) ? value.resolve(this.document) : value;
+    const node = isAlias(value) ? this.anchors.resolve(value) : value;
     const span = value === null ? key : spanOf(value);
     if (isAlias(value) && node === undefined) this.unknownAnchor(value.source, span);
     if (node === null || node === undefined) return undefined;

@@ -1,6 +1,7 @@
 /** A YAML query file (`*.etcdlist.yaml`): one query per YAML document. */
-import { parseAllDocuments } from 'yaml';
-import { isNestedTooDeeply } from '../../kube/decode/yamlDepth';
+import { Composer } from 'yaml';
+import { LINEAR_YAML } from '../../kube/decode/yamlData';
+import { yamlTokens } from '../../kube/decode/yamlDepth';
 import type { Span } from '../../kube/selectors';
 import { diagnostic, type Edit, type Diagnostic, type CodeAction } from '../diagnostics';
 import { formatNumber } from '../stored/resourceNoun';
@@ -117,17 +118,12 @@ export class YamlQueryFile implements QueryDocument {
   }
 
   private parseYaml(): ParsedYamlDocument[] {
-    if (isNestedTooDeeply(this.text)) {
+    const tokens = yamlTokens(this.text);
+    if (tokens === undefined) {
       this.addLimit('This file is nested too deeply to check.');
       return [];
     }
-    return parseAllDocuments(this.text, {
-      prettyErrors: false,
-      // The parser's own check takes quadratic time.
-      uniqueKeys: false,
-      intAsBigInt: true,
-      logLevel: 'silent',
-    });
+    return [...new Composer({ ...LINEAR_YAML, intAsBigInt: true }).compose(tokens)];
   }
 
   private addLimit(message: string, at = 0): void {

@@ -63,7 +63,8 @@ function splitJsonValues({ start, text }: YamlDocument): YamlDocument[] {
 function jsonObjectStarts(text: string): number[] {
   const starts: number[] = [];
   let depth = 0;
-  for (const { 0: token, index } of text.matchAll(/"(?:[^"\\]|\\.)*"|[{}]/g)) {
+  // An unclosed string is a token too, or the search would start again at each quote in it.
+  for (const { 0: token, index } of text.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"?|[{}]/g)) {
     if (token === '{') depth++;
     else if (token === '}') depth--;
     const next = index + token.length;

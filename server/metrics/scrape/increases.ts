@@ -90,9 +90,9 @@ function namedAlike(older: readonly ServerScrape[], newer: readonly ServerScrape
 
 /** Servers may be started together: those whose times are nearest to each other are one. */
 function startedAlike(older: readonly ServerScrape[], newer: readonly ServerScrape[]): Match[] {
+  const unnamed = older.filter((other) => !isInstance(other));
   const near = newer.flatMap((server) =>
-    older
-      .filter((other) => !(isInstance(server) && isInstance(other)))
+    (isInstance(server) ? unnamed : older)
       .filter((other) => isOneStart(other, server) === true)
       .map((other) => ({ server, other, apart: apartOf(server, other) })),
   );

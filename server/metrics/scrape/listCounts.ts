@@ -184,12 +184,18 @@ const IRREGULAR: ReadonlyMap<string, string> = new Map([
 function withoutRevisionReads(server: ServerScrape): ServerScrape {
   if (server.dialect === 'storage') return server;
   const all = [...server.counters];
-  const reads = all.flatMap(([, counter]) => (counter.role === 'consistentReads' ? [counter] : []));
-  if (reads.length === 0) return server;
+  const reads = new Map<string, number>();
+  for (const read of server.counters.values()) {
+    if (read.role !== 'consistentReads') continue;
+    for (const key of keysOfRead(read)) reads.set(key, (reads.get(key) ?? 0) + read.value);
+  }
+  if (reads.size === 0) return server;
   const counters = all.map(([key, counter]): [string, Counter] => {
     if (counter.role !== 'lists') return [key, counter];
-    const own = reads.filter((read) => isOfResource(read, counter));
-    const rest = own.reduce((value, read) => value - read.value, counter.value);
+    const rest = keysOfLists(counter).reduce(
+      (left, each) => left - (reads.get(each) ?? 0),
+      counter.value,
+    );
     // A scrape can be cut or put together from several: then the counts do not fit.
     return [key, rest < 0 ? counter : { ...counter, value: rest }];
   });
@@ -197,10 +203,15 @@ function withoutRevisionReads(server: ServerScrape): ServerScrape {
 }
 
 /** Up to 1.33 a consistent read is counted under the storage prefix, such as `/deployments`. */
-function isOfResource(read: Counter, { group, resource }: Counter): boolean {
-  if (!read.resource.startsWith('/')) return read.resource === resource && read.group === group;
-  const prefix = read.resource.slice(1);
-  if (prefix === `${group}/${resource}`) return true;
+function keysOfRead({ group, resource }: Counter): string[] {
+  if (!resource.startsWith('/')) return [`resource ${group}/${resource}`];
+  const prefix = resource.slice(1);
+  return [`prefix ${prefix}`, `built-in ${IRREGULAR.get(prefix) ?? prefix}`];
+}
+
+/** The keys under which `keysOfRead` counts the reads of this resource. */
+function keysOfLists({ group, resource }: Counter): string[] {
+  const keys = [`resource ${group}/${resource}`, `prefix ${group}/${resource}`];
   const isBuiltIn = !group.includes('.') || group.endsWith('.k8s.io');
-  return isBuiltIn && (IRREGULAR.get(prefix) ?? prefix) === resource;
+  return isBuiltIn ? [...keys, `built-in ${resource}`] : keys;
 }

@@ -124,7 +124,7 @@ function unescaped(text: string): string {
   return text.includes('\\') ? text.replace(/\\./g, (pair) => ESCAPES.get(pair) ?? pair) : text;
 }
 
-const NUMBER = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i;
+const NUMBER = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
 const SPECIAL: ReadonlyMap<string, number> = new Map([
   ['nan', NaN],
   ['inf', Infinity],

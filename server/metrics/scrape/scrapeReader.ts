@@ -57,6 +57,9 @@ const newSection = (): Section => ({ headings: new Set(), series: new Map(), end
 /** Most characters of a JSON text, which is read at once. */
 const MOST_JSON = 256 * 1024 * 1024;
 
+/** Characters after which a text of unknown format is read as lines. */
+const MAX_UNDECIDED = 1024 * 1024;
+
 /** Series whose values follow in lines of their own. */
 interface OpenSeries {
   readonly series: string;
@@ -115,7 +118,8 @@ export class ScrapeReader {
   }
 
   private detectFormat(): void {
-    const found = isJson(this.json);
+    // Blank lines decide nothing, and would be searched again with each piece.
+    const found = isJson(this.json) ?? (this.json.length > MAX_UNDECIDED ? false : undefined);
     if (found === undefined) return;
     this.format = found ? 'json' : 'lines';
     if (found) return;

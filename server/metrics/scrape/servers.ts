@@ -10,23 +10,42 @@ export interface Servers {
 export function serversOf(scrapes: readonly Scrape[]): Servers {
   const kept: ServerScrape[] = [];
   const notes: Note[] = [];
+  const indexes = new Map<string, number>();
+  const keep = (server: ServerScrape, index: number): void => {
+    kept[index] = server;
+    for (const key of keysOf(server).own) indexes.set(key, index);
+  };
   for (const server of scrapes.flatMap(({ servers }) => servers)) {
-    const index = kept.findIndex((other) => isSame(server, other));
+    const candidates = keysOf(server).wanted.flatMap((key) => indexes.get(key) ?? []);
+    const index = candidates.find((at) => isSame(server, kept[at])) ?? kept.length;
     const other = kept[index];
     if (other === undefined) {
-      kept.push(server);
+      keep(server, index);
       continue;
     }
     const later = isLater(server, other) ? server : other;
     notes.push(
       `${other.name} and ${server.name} are from the same server, so only the later one is used: ${later.name}. To see what happened in between, compare the two scrapes (--since).`,
     );
-    kept[index] = later;
+    keep(later, index);
   }
   return { servers: kept, notes };
 }
 
-function isSame(a: ServerScrape, b: ServerScrape): boolean {
+/** The keys that lead to this server, and those that lead to servers which may be the same. */
+function keysOf({
+  isInstance,
+  name,
+  startedAt = NaN,
+}: ServerScrape): Record<'own' | 'wanted', string[]> {
+  const [named, started, unnamed] = [`name ${name}`, `start ${startedAt}`, `unnamed ${startedAt}`];
+  return isInstance
+    ? { own: [named, started], wanted: [named, unnamed] }
+    : { own: [unnamed, started], wanted: [unnamed, started] };
+}
+
+function isSame(a: ServerScrape, b: ServerScrape | undefined): boolean {
+  if (b === undefined) return false;
   if (a.isInstance && b.isInstance) return a.name === b.name;
   return a.startedAt !== undefined && a.startedAt === b.startedAt;
 }

@@ -475,3 +475,13 @@ describe('very many findings', () => {
     ]);
   });
 });
+
+it('shows a very long line below its first finding only', async () => {
+  const labels = `{a: x y, b: x y, c: ${' '.repeat(10_000)}x y}`;
+  const text = `apiVersion: v1\nkind: Pod\nmetadata:\n  labels: ${labels}\n`;
+  const { context, rows } = keptContext({ stdin: Readable.from([Buffer.from(text)]) });
+  await runApp(['lint', '-'], context, '');
+  const printed = rows.join('');
+  expect(printed.match(/^stdin:4:/gm)).toHaveLength(3);
+  expect(printed.match(/^ +\^+$/gm)).toHaveLength(1);
+});
