@@ -1,6 +1,7 @@
 /** Inspects a client key file. The user's path may point to anything. */
 import { constants } from 'node:fs';
 import { open, stat } from 'node:fs/promises';
+import { decodeText } from '../../server/common/decodedText';
 
 /** Maximum bytes to read. The language server refuses larger files anyway. */
 const mostBytes = 1024 * 1024;
@@ -17,7 +18,7 @@ export async function isEncryptedKey(path: string): Promise<boolean> {
     const handle = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
     try {
       const { buffer, bytesRead } = await handle.read(Buffer.alloc(mostBytes), 0, mostBytes, 0);
-      return buffer.subarray(0, bytesRead).includes('ENCRYPTED');
+      return decodeText(buffer.subarray(0, bytesRead)).includes('ENCRYPTED');
     } finally {
       await handle.close();
     }

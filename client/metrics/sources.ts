@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { workspace } from 'vscode';
 import type { CancellationToken, TextDocument, Uri } from 'vscode';
+import { decodeText } from '../../server/common/decodedText';
 import type { ScrapeSource } from '../../server/protocol/metrics';
 import { LONGEST_PART } from '../../server/protocol/names';
 import type { LspCaller } from '../lsp/lspClient';
@@ -35,7 +36,7 @@ export async function handOver(
   const { uri } = chosen;
   if (uri.scheme === 'file') return { kind: 'file', path: uri.fsPath };
   const bytes = await workspace.fs.readFile(uri);
-  return sendParts(nameOf(uri), new TextDecoder().decode(bytes), lsp, token);
+  return sendParts(nameOf(uri), decodeText(bytes), lsp, token);
 }
 
 /** One part after another, so that nothing else has to wait for a large text. */

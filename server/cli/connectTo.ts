@@ -1,6 +1,6 @@
 /** Opens the connection that the flags describe: files are read, and secrets asked for, here. */
 import { isUtf8 } from 'node:buffer';
-import { encodingOf } from '../common/decodedText';
+import { decodeText, encodingOf, toPlainUtf8 } from '../common/decodedText';
 import type { Log } from '../common/log';
 import { LARGEST_FILE } from '../common/smallFile';
 import { ConnectionConfigError } from '../etcd/configError';
@@ -114,10 +114,12 @@ function endpointsOf({ endpoints, names }: ConnectionPlan) {
 
 async function tlsFiles({ cacert, cert, key, names }: ConnectionPlan, context: Context) {
   const tls: { -readonly [K in keyof Tls]: Tls[K] } = {};
-  if (cacert !== undefined) tls.rootCertificate = await readNamed(names.cacert, cacert, context);
-  if (cert !== undefined) tls.clientCertificate = await readNamed(names.cert, cert, context);
+  const readPem = async (flag: string, path: string): Promise<Uint8Array> =>
+    toPlainUtf8(await readNamed(flag, path, context));
+  if (cacert !== undefined) tls.rootCertificate = await readPem(names.cacert, cacert);
+  if (cert !== undefined) tls.clientCertificate = await readPem(names.cert, cert);
   if (key !== undefined) {
-    tls.clientKey = await readNamed(names.key, key, context);
+    tls.clientKey = await readPem(names.key, key);
     if (Buffer.from(tls.clientKey).includes('ENCRYPTED')) {
       tls.passphrase = await context.askSecret({
         prompt: `Passphrase for ${cell(key)}: `,
@@ -138,16 +140,14 @@ async function authConfig(plan: ConnectionPlan, context: Context) {
 
 /** Editors and shells write other encodings than UTF-8, or end the file with a blank line. */
 function passwordIn(bytes: Uint8Array): string {
-  return new TextDecoder(passwordEncoding(bytes)).decode(bytes).replace(/(?:[\r\n][ \t]*)+$/, '');
-}
-
-/** No password has a NUL, and hardly one in another encoding is valid UTF-8. */
-function passwordEncoding(bytes: Uint8Array): string {
-  const marked = encodingOf(bytes);
-  if (marked !== 'utf-8') return marked;
-  if (bytes[0] === 0) return 'utf-16be';
-  if (bytes[1] === 0) return 'utf-16le';
-  return isUtf8(bytes) ? marked : 'windows-1252';
+  // Hardly any password in a Windows code page is valid UTF-8.
+  const isCodePage = encodingOf(bytes) === 'utf-8' && !isUtf8(bytes);
+  const text = isCodePage ? decodeText(bytes, 'windows-1252') : decodeText(bytes);
+  let end = text.length;
+  for (let at = end - 1; at >= 0 && ' \t\r\n'.includes(text.charAt(at)); at--) {
+    if (text[at] === '\r' || text[at] === '\n') end = at;
+  }
+  return text.slice(0, end);
 }
 
 /** From the environment, the file, or the person, in this order of nearness to the command. */

@@ -1,11 +1,12 @@
 /** `--from-manifest`: reads the file and completes the connection of a command with it. */
 import { LARGEST_FILE } from '../common/smallFile';
-import { connectionFromPath } from '../connections/fromPath';
+import { connectionFromPath, fileExists } from '../connections/fromPath';
 import { ImportError, type ImportedConnection } from '../connections/importedConnection';
 import { connectionPlan, type ConnectionFlags } from './args/connection';
 import type { ConnectionPlan, ConnectionOption, Plan } from './args/plan';
 import { note, type Context } from './context';
-import { usageError } from './exit';
+import { StoppedError, usageError } from './exit';
+import { interruptibleSteps } from './interruptible';
 import { cell } from './output/text';
 import { whyUnreadable } from './unreadableFile';
 
@@ -31,9 +32,10 @@ async function completed(plan: ConnectionPlan, context: Context): Promise<Connec
 
 async function importFrom(file: string, context: Context): Promise<ImportedConnection> {
   try {
-    return await connectionFromPath(file, context.readFile);
+    const runStep = interruptibleSteps(context.signal);
+    return await connectionFromPath(file, context.readFile, fileExists, runStep);
   } catch (error) {
-    if (context.signal.aborted) throw error;
+    if (context.signal.aborted || error instanceof StoppedError) throw error;
     const why =
       error instanceof ImportError
         ? error.message

@@ -3,7 +3,8 @@ import type { EtcdReader } from '../etcd/interfaces';
 import { BoltError } from '../snapshot/boltFile';
 import { openSnapshot } from '../snapshot/openSnapshot';
 import type { Context } from './context';
-import { usageError } from './exit';
+import { StoppedError, usageError } from './exit';
+import { interruptibleSteps } from './interruptible';
 import { cell } from './output/text';
 import { printSize } from './quantities';
 import { whyUnreadable } from './unreadableFile';
@@ -18,9 +19,10 @@ export async function readSnapshot(
     const onProgress = (bytes: number): void => {
       notes.status(`reading ${cell(path)}: ${printSize(bytes)} …`);
     };
-    return await openSnapshot(path, { byteBudget, clock, signal, onProgress });
+    const runStep = interruptibleSteps(signal);
+    return await openSnapshot(path, { byteBudget, clock, signal, onProgress, runStep });
   } catch (error) {
-    if (signal.aborted) throw error;
+    if (signal.aborted || error instanceof StoppedError) throw error;
     throw usageError(`--snapshot ${cell(path)} cannot be read: ${why(error)}`, { cause: error });
   } finally {
     notes.clearStatus();

@@ -1,6 +1,6 @@
 /** Reads the text of a file or of standard input. */
 import { addAbortSignal, type Readable } from 'node:stream';
-import { encodingOf } from '../common/decodedText';
+import { decodeText, encodingOf } from '../common/decodedText';
 import { readSmallFile, SmallFileError } from '../common/smallFile';
 import type { Context } from './context';
 import { cell } from './output/text';
@@ -28,20 +28,18 @@ export class UnreadableFileError extends Error {
   }
 }
 
-/**
- * Of any Unicode encoding that has a mark at its beginning, else UTF-8; what is none becomes U+FFFD.
- * Rejects with `UnreadableFileError`, and with the signal's reason as soon as it aborts.
- */
+/** Rejects with `UnreadableFileError`, and with the signal's reason as soon as it aborts. */
 export async function readText(
   path: string,
   { stdin, signal }: Pick<Context, 'stdin' | 'signal'>,
+  findEncoding: (bytes: Uint8Array) => string = encodingOf,
 ): Promise<string> {
   try {
     const bytes =
       path === STDIN
         ? await readAll(stdin, signal)
         : await readSmallFile(path, { signal, pipes: true, largest: LARGEST_TEXT });
-    return textOf(bytes);
+    return decodeText(bytes, findEncoding(bytes));
   } catch (error) {
     signal.throwIfAborted();
     throw new UnreadableFileError(path, whyUnreadable(error, LARGEST_TEXT), { cause: error });
@@ -57,8 +55,4 @@ async function readAll(stream: Readable, signal: AbortSignal): Promise<Uint8Arra
     parts.push(part);
   }
   return Buffer.concat(parts);
-}
-
-function textOf(bytes: Uint8Array): string {
-  return new TextDecoder(encodingOf(bytes)).decode(bytes);
 }

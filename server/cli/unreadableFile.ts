@@ -1,4 +1,5 @@
 /** Explains why a file cannot be read. */
+import { GzipError } from '../common/unpackGzip';
 import { cell } from './output/text';
 
 const REASONS: ReadonlyMap<string, string> = new Map([
@@ -16,6 +17,7 @@ const REASONS: ReadonlyMap<string, string> = new Map([
 
 /** Of what `readSmallFile` and Node reject with; `largest` in bytes, whole MiB. */
 export function whyUnreadable(error: unknown, largest: number): string {
+  if (error instanceof GzipError) return error.message;
   const code = (error as NodeJS.ErrnoException | null)?.code ?? 'unreadable';
   if (code === 'TOO_LARGE') return `it is larger than ${largest / 1024 / 1024} MiB`;
   return REASONS.get(code) ?? cell(code);

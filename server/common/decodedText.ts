@@ -1,9 +1,29 @@
-/** Decodes bytes by their byte order mark, or as UTF-8 without one. */
+/** The one decoder for text from files, pipes and standard input: UTF-8 and UTF-16. */
 import { TextDecoder } from 'node:util';
 
-export function encodingOf([first, second]: Uint8Array): string {
+type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
+
+/** The encoding that the byte order mark names, or UTF-8 without one. */
+export function markedEncodingOf([first, second]: Uint8Array): Encoding {
   if (first === 0xff && second === 0xfe) return 'utf-16le';
   return first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
+}
+
+/** Also finds UTF-16 without a mark, by the NUL byte in its first character. */
+export function encodingOf(bytes: Uint8Array): Encoding {
+  const [first = 0, second] = bytes;
+  if (second === undefined || (first === 0) === (second === 0)) return markedEncodingOf(bytes);
+  return first === 0 ? 'utf-16be' : 'utf-16le';
+}
+
+/** Drops the byte order mark. Invalid byte sequences become U+FFFD. */
+export function decodeText(bytes: Uint8Array, encoding: string = encodingOf(bytes)): string {
+  return new TextDecoder(encoding).decode(bytes);
+}
+
+/** The text as UTF-8 with LF line ends, which is how OpenSSL reads PEM. */
+export function toPlainUtf8(bytes: Uint8Array): Uint8Array {
+  return new TextEncoder().encode(decodeText(bytes).replace(/\r\n?/g, '\n'));
 }
 
 /** Old programs end lines with CR alone. A CR LF split across pieces may add an empty line. */
@@ -11,7 +31,7 @@ function withLineFeeds(text: string): string {
   return text.replace(/\r(?!\n)/g, '\n');
 }
 
-/** Invalid byte sequences become U+FFFD. */
+/** Like `decodeText`, for text that arrives in pieces. */
 export async function* decodedText(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   let head: Uint8Array = new Uint8Array();
   let decoder: TextDecoder | undefined;

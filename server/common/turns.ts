@@ -27,3 +27,24 @@ export class Turns {
     this.endsAt = this.clock.monotonic() + stretchMs;
   }
 }
+
+/** Runs synchronous work that cannot give turns, such as a sort. The command line lets Ctrl-C end it. */
+export type RunStep = <T>(work: () => T) => Promise<T>;
+
+export const runDirectly: RunStep = (work) => Promise.resolve().then(work);
+
+/** As `items.map(convert)`, with turns between the items. Rejects with the signal's reason. */
+export async function mapInTurns<T, R>(
+  items: readonly T[],
+  convert: (item: T) => R,
+  { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
+): Promise<R[]> {
+  const turns = new Turns(clock);
+  const results: R[] = [];
+  for (const item of items) {
+    if (turns.due()) await turns.give();
+    signal.throwIfAborted();
+    results.push(convert(item));
+  }
+  return results;
+}

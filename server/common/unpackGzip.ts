@@ -1,36 +1,68 @@
 /** Decompresses the data if it is gzip. */
-import { pipeline, Readable } from 'node:stream';
-import { createGunzip } from 'node:zlib';
+import { createGunzip, type Gunzip } from 'node:zlib';
 
 const PIECE = 256 * 1024;
 
-/** Gzip begins with the bytes 1f 8b. A file may have several compressed parts. */
+/** The message is the end of a sentence about the file. */
+export class GzipError extends Error {
+  override readonly name = 'GzipError';
+  constructor(
+    /** The data ends too early. All that came before the error is right. */
+    readonly isCut: boolean,
+    options?: ErrorOptions,
+  ) {
+    super(isCut ? 'the gzip file is cut off' : 'the gzip file is damaged', options);
+  }
+}
+
+/** Gzip begins with the bytes 1f 8b. A file may have several compressed parts. Throws `GzipError`. */
 export async function* unpackGzip(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const iterator = pieces[Symbol.asyncIterator]();
+  const rest = { [Symbol.asyncIterator]: () => iterator };
   try {
-    yield* unpacked(iterator);
+    const head = await firstBytes(iterator);
+    const all = async function* (): AsyncGenerator<Uint8Array> {
+      if (head.length > 0) yield head;
+      yield* rest;
+    };
+    yield* head[0] === 0x1f && head[1] === 0x8b ? gunzip(all()) : all();
   } finally {
     // Closes the file if the reader stops early.
     await iterator.return?.();
   }
 }
 
-async function* unpacked(iterator: AsyncIterator<Uint8Array>): AsyncGenerator<Uint8Array> {
-  const first = await iterator.next();
-  if (first.done === true) return;
-  const rest = { [Symbol.asyncIterator]: () => iterator };
-  if (first.value[0] !== 0x1f || first.value[1] !== 0x8b) {
-    yield first.value;
-    yield* rest;
-    return;
+/** At least two bytes, unless the data is shorter. */
+async function firstBytes(iterator: AsyncIterator<Uint8Array>): Promise<Uint8Array> {
+  let head: Uint8Array = new Uint8Array();
+  while (head.length < 2) {
+    const next = await iterator.next();
+    if (next.done === true) break;
+    head = Buffer.concat([head, next.value]);
   }
-  const packed = async function* (): AsyncGenerator<Buffer> {
-    // Copies, since a piece is filled again when the next one is asked for.
-    yield Buffer.from(first.value);
-    for await (const piece of rest) yield Buffer.from(piece);
-  };
+  return head;
+}
+
+async function* gunzip(packed: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const unpacker = createGunzip({ chunkSize: PIECE });
-  // An error ends the iteration below as well.
-  pipeline(Readable.from(packed()), unpacker, () => undefined);
-  yield* unpacker as AsyncIterable<Buffer>;
+  feed(unpacker, packed).catch((error: unknown) => unpacker.destroy(error as Error));
+  try {
+    yield* unpacker as AsyncIterable<Buffer>;
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code !== 'Z_BUF_ERROR' && code !== 'Z_DATA_ERROR') throw error;
+    // An error ends the iteration before the stream's buffer is empty.
+    const buffered = unpacker.read() as Buffer | null;
+    if (buffered !== null) yield buffered;
+    throw new GzipError(code === 'Z_BUF_ERROR', { cause: error });
+  }
+}
+
+/** Waits for each piece: zlib drops the output of a cut piece that it gets together with the end. */
+async function feed(unpacker: Gunzip, packed: AsyncIterable<Uint8Array>): Promise<void> {
+  for await (const piece of packed) {
+    await new Promise((resolve) => unpacker.write(piece, resolve));
+    if (unpacker.destroyed) return;
+  }
+  unpacker.end();
 }

@@ -1,5 +1,6 @@
 /** Imports a connection from the static Pod manifest of etcd or of an API server. */
 import { posix } from 'node:path';
+import { runDirectly, type RunStep } from '../common/turns';
 import { clientCertificateIn, type CertificatePair } from './clientCertificate';
 import {
   checkedEndpoints,
@@ -17,8 +18,9 @@ const WANTED = 'Choose the etcd.yaml or kube-apiserver.yaml of /etc/kubernetes/m
 export async function connectionFromManifest(
   text: string,
   exists: FileExists,
+  runStep: RunStep = runDirectly,
 ): Promise<ImportedConnection> {
-  const containers = podContainers(text);
+  const containers = await runStep(() => podContainers(text));
   const apiServer = containers.find((container) => container.flag('etcd-servers') !== undefined);
   if (apiServer !== undefined) return fromApiServer(apiServer, exists);
   const etcd = containers.find((container) => clientUrls(container) !== undefined);

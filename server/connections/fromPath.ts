@@ -1,7 +1,7 @@
 /** Imports a connection from a file or folder that somebody chose. */
 import { stat } from 'node:fs/promises';
-import { TextDecoder } from 'node:util';
-import { encodingOf } from '../common/decodedText';
+import { decodeText } from '../common/decodedText';
+import type { RunStep } from '../common/turns';
 import { connectionFromFolder } from './fromFolder';
 import { connectionFromManifest } from './fromManifest';
 import type { FileExists, ImportedConnection } from './importedConnection';
@@ -25,6 +25,7 @@ export async function connectionFromPath(
   path: string,
   readFile: (path: string) => Promise<Uint8Array>,
   exists: FileExists = fileExists,
+  runStep?: RunStep,
 ): Promise<ImportedConnection> {
   let bytes: Uint8Array;
   try {
@@ -33,5 +34,5 @@ export async function connectionFromPath(
     if ((error as NodeJS.ErrnoException).code !== 'EISDIR') throw error;
     return connectionFromFolder(path, exists);
   }
-  return connectionFromManifest(new TextDecoder(encodingOf(bytes)).decode(bytes), exists);
+  return connectionFromManifest(decodeText(bytes), exists, runStep);
 }

@@ -1,7 +1,7 @@
 /** Fills a store with a cluster that looks like a real one and is the same for the same seed. */
 import { utf8 } from '../common/bytes';
 import { systemClock } from '../common/clock';
-import { Turns } from '../common/turns';
+import { runDirectly, Turns, type RunStep } from '../common/turns';
 import type { MvccStore, StoredObject } from './mvcc';
 import { namespace, node } from './seedBasics';
 import { widget, widgetDefinition } from './seedCustom';
@@ -18,6 +18,7 @@ export interface SeedOptions {
   readonly pods?: number;
   readonly seed?: number;
   readonly signal?: AbortSignal;
+  readonly runStep?: RunStep;
 }
 
 /** A selector worth trying, and how many Pods it matches. */
@@ -49,8 +50,8 @@ export async function seedCluster(
   store: MvccStore,
   options: SeedOptions = {},
 ): Promise<SeedSummary> {
-  const { pods = defaultPods, seed = 1, signal } = options;
-  const plan = planCluster(pods, seed);
+  const { pods = defaultPods, seed = 1, signal, runStep = runDirectly } = options;
+  const plan = await runStep(() => planCluster(pods, seed));
   const counts = new Map<string, number>();
   const seeding = { random: new Random(seed + 1), out: new Fields() };
   const objects: StoredObject[] = [];
@@ -61,12 +62,14 @@ export async function seedCluster(
     await turns.give();
     signal?.throwIfAborted();
   }
-  store.bulkLoad(objects);
+  await runStep(() => {
+    store.bulkLoad(objects);
+  });
   return {
     counts,
     total: [...counts.values()].reduce((sum, count) => sum + count, 0),
     namespaces: plan.namespaces,
-    selectors: selectorsOf(plan),
+    selectors: await runStep(() => selectorsOf(plan)),
     revision: store.revision,
   };
 }

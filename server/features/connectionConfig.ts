@@ -1,6 +1,7 @@
 /** Turns a connection setting into a reader's configuration. */
 import { homedir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
+import { decodeText, toPlainUtf8 } from '../common/decodedText';
 import type { Log } from '../common/log';
 import type { EtcdReader } from '../etcd/interfaces';
 import { EncryptionConfigError } from '../kube/encryption/configFile';
@@ -47,8 +48,8 @@ export async function readerConfig(
   if (endpoints.every((endpoint) => endpoint.trim() === '')) {
     throw badRequest('The connection has no endpoint, such as 127.0.0.1:2379.');
   }
-  const files =
-    tls === undefined ? undefined : await tlsFiles(tls, (path) => readFile(path, { signal }));
+  const readPem: Read = async (path) => toPlainUtf8(await readFile(path, { signal }));
+  const files = tls === undefined ? undefined : await tlsFiles(tls, readPem);
   if (files !== undefined && passphrase !== undefined) files.passphrase = passphrase;
   return {
     endpoints,
@@ -70,7 +71,7 @@ export async function encryptionOf(
   const read: Read = (path) => readFile(path, { signal });
   const bytes = await readNamed('encryptionConfig', encryptionConfig, read);
   try {
-    return Encryption.parse(Buffer.from(bytes).toString('utf8'));
+    return Encryption.parse(decodeText(bytes));
   } catch (error) {
     if (!(error instanceof EncryptionConfigError)) throw error;
     throw badRequest(

@@ -86,7 +86,8 @@ export class BoltFile {
       return;
     }
     const waiting = [tree];
-    const most = this.pagesRead + this.size / this.pageSize;
+    // No page belongs to two trees, and each tree is read once.
+    const most = this.size / this.pageSize;
     for (let id = waiting.pop(); id !== undefined; id = waiting.pop()) {
       if (this.pagesRead > most) throw new BoltError('its pages refer to each other in a loop');
       const bytes = this.read(id);

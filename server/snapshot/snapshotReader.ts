@@ -20,6 +20,8 @@ import type { StoredPlace, StoredState } from './storedState';
 /** Keys of one part of a stream. */
 const CHUNK = 1000n;
 
+const KEYS_PER_TURN = 1024;
+
 export interface SnapshotSource {
   readonly fd: number;
   /** For messages and receipts. */
@@ -46,10 +48,8 @@ export class SnapshotReader implements EtcdReader {
   }
 
   async range(request: RangeRequest, options?: CallOptions): Promise<RangeReply> {
-    // Reads are synchronous, so yield here to notice an abort.
-    if (this.turns.due()) await this.turns.give();
-    options?.signal?.throwIfAborted();
-    return this.read(request);
+    await this.giveTurn(options);
+    return this.read(request, options);
   }
 
   async *rangeStream(
@@ -110,14 +110,22 @@ export class SnapshotReader implements EtcdReader {
     closeSync(this.source.fd);
   }
 
-  private read(request: RangeRequest): RangeReply {
+  /** Reads are synchronous, so they would never notice an abort without this. */
+  private async giveTurn(options: CallOptions | undefined): Promise<void> {
+    if (this.turns.due()) await this.turns.give();
+    options?.signal?.throwIfAborted();
+  }
+
+  private async read(request: RangeRequest, options: CallOptions | undefined): Promise<RangeReply> {
     const { state, name } = this.source;
     this.checkRevision(request.revision ?? 0n);
     const [from, to] = this.bounds(request);
     const limit = Number(request.limit ?? 0n);
     const end = limit > 0 ? Math.min(to, from + limit) : to;
     const countOnly = request.countOnly === true;
-    const { kvs, bytes } = countOnly ? { kvs: [], bytes: 0 } : this.values(request, from, end);
+    const { kvs, bytes } = countOnly
+      ? { kvs: [], bytes: 0 }
+      : await this.values(request, from, end, options);
     return {
       kvs,
       count: BigInt(to - from),
@@ -128,15 +136,17 @@ export class SnapshotReader implements EtcdReader {
     };
   }
 
-  private values(
+  private async values(
     { keysOnly, minModRevision = 0n }: RangeRequest,
     from: number,
     end: number,
-  ): Pick<RangeReply, 'kvs' | 'bytes'> {
+    options: CallOptions | undefined,
+  ): Promise<Pick<RangeReply, 'kvs' | 'bytes'>> {
     const { keys, places } = this.source.state;
     const kvs: KeyValue[] = [];
     let bytes = 0;
-    for (const key of keys.slice(from, end)) {
+    for (const [i, key] of keys.slice(from, end).entries()) {
+      if ((i + 1) % KEYS_PER_TURN === 0) await this.giveTurn(options);
       const place = places.get(key);
       if (place === undefined) continue;
       const kv = this.valueAt(place);

@@ -1,7 +1,7 @@
 /** What an etcd data file holds: each key at its latest revision, found by one pass over all revisions. */
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
 import type { Clock } from '../common/clock';
-import { Turns } from '../common/turns';
+import { runDirectly, Turns, type RunStep } from '../common/turns';
 import { BoltError, elementOf, type BoltFile, type BoltTree, type LeafPage } from './boltFile';
 
 /** Where the latest value of a key is: a `KeyValue` message of etcd. */
@@ -25,6 +25,7 @@ export interface StoredState {
 export interface ReadState {
   readonly clock: Clock;
   readonly signal: AbortSignal;
+  readonly runStep?: RunStep;
   /** Called with the number of bytes read. */
   readonly onProgress?: (bytes: number) => void;
 }
@@ -46,12 +47,15 @@ export async function readState(file: BoltFile, how: ReadState): Promise<StoredS
     await turns.give();
     how.signal.throwIfAborted();
   }
-  let compacted = 0n;
-  for (const [name, other] of buckets) {
-    if (name === 'meta') compacted = compactedIn(file, other);
-    else if (name !== 'key') file.countPages(other);
-  }
-  return found.state(file.pagesRead * file.pageSize, compacted);
+  const { runStep = runDirectly } = how;
+  return runStep(() => {
+    let compacted = 0n;
+    for (const [name, other] of buckets) {
+      if (name === 'meta') compacted = compactedIn(file, other);
+      else if (name !== 'key') file.countPages(other);
+    }
+    return found.state(file.pagesRead * file.pageSize, compacted);
+  });
 }
 
 /** The bucket `meta` says up to which revision etcd was compacted. */

@@ -5,6 +5,7 @@ import { requestsOf } from '../../audit/loggedRequest';
 import { namespacesToCount, rankCallers } from '../../audit/rankCallers';
 import { kubernetesVersion, patchRelease } from '../../cache/versions/version';
 import { Turns } from '../../common/turns';
+import { GzipError } from '../../common/unpackGzip';
 import { UNKNOWN_SERVER, type ServerFacts } from '../../explain/explainRequest';
 import { LineSplitter } from '../../metrics/scrape/lineSplitter';
 import type { Scrape } from '../../metrics/scrape/model';
@@ -17,7 +18,8 @@ import { hideFileNames } from '../audit/hideFileNames';
 import { auditCsv, auditJson, auditText, type AuditReport } from '../audit/report';
 import { connectTo } from '../connectTo';
 import { note, warn, type Context } from '../context';
-import { failure, usageError } from '../exit';
+import { failure, usageError, type CliError } from '../exit';
+import { interruptible } from '../interruptible';
 import { printSize, thousands } from '../quantities';
 import { plural } from '../receiptText';
 import { shownName, UnreadableFileError } from '../readText';
@@ -36,30 +38,33 @@ async function audit(plan: AuditPlan, context: Context): Promise<void> {
   const { version, patch } = release ?? plan;
   const gates = gatesFrom(plan.featureGates, version);
   const tally = new CallerTally();
-  for (const file of plan.files) await readLog(file, tally, context);
+  const cut = await readLogs(plan.files, tally, context);
   context.notes.clearStatus();
   const { report } = tally;
-  if (report.requests === 0) {
-    throw failure(
-      'no list, watch or get was found: audit needs an audit log (JSON lines), or a log of kube-apiserver with -v=3',
-    );
-  }
-  if (report.ungrouped > 0) {
-    warn(
-      context,
-      `${thousands(report.ungrouped)} requests are not shown: the log has too many different callers and requests`,
-    );
-  }
+  if (report.requests === 0) throw cut ?? failure(NO_REQUESTS);
+  warnOfUngrouped(report.ungrouped, context);
   const facts = { ...UNKNOWN_SERVER, version, patch, gates, root: plan.connection.root };
   const names = new Set([...report.groups.map(({ shape }) => shape.resource), 'namespaces']);
   const inNamespaces = plan.asksEtcd ? namespacesToCount(report, facts) : [];
   const stored = await storedOf(plan, scrape, [...names, ...inNamespaces], context);
-  const groups = rankCallers(report, { facts, stored });
+  const groups = await interruptible(() => rankCallers(report, { facts, stored }), context.signal);
   await printReport({ ...report, groups }, plan, context);
   if (stored.size === 0 && plan.output === 'table') note(context, NO_COUNTS);
   if (plan.assumesVersion && release === undefined) {
     note(context, `this assumes Kubernetes ${plan.version}; for others, add --kubernetes-version`);
   }
+  if (cut !== undefined) throw cut;
+}
+
+const NO_REQUESTS =
+  'no list, watch or get was found: audit needs an audit log (JSON lines), or a log of kube-apiserver with -v=3';
+
+function warnOfUngrouped(count: number, context: Context): void {
+  if (count === 0) return;
+  warn(
+    context,
+    `${thousands(count)} requests are not shown: the log has too many different callers and requests`,
+  );
 }
 
 async function printReport(report: AuditReport, plan: AuditPlan, context: Context): Promise<void> {
@@ -81,6 +86,28 @@ function releaseIn(scrape: Scrape | undefined): Pick<ServerFacts, 'version' | 'p
 
 const NO_COUNTS =
   'to see the keys and bytes, add --endpoints, or --metrics with a file from "kubectl get --raw /metrics"';
+
+/** Returns the error that ends the command if a gzip file is cut off. Its whole lines are counted. */
+async function readLogs(
+  files: readonly string[],
+  tally: CallerTally,
+  context: Context,
+): Promise<CliError | undefined> {
+  const cut: string[] = [];
+  for (const file of files) {
+    try {
+      await readLog(file, tally, context);
+    } catch (error) {
+      const { cause } = error as Error;
+      if (!(cause instanceof GzipError && cause.isCut)) throw error;
+      cut.push(shownName(file));
+    }
+  }
+  if (cut.length === 0) return undefined;
+  return usageError(
+    `${cut.join(', ')}: the gzip file is cut off, so the requests after the cut are missing`,
+  );
+}
 
 async function readLog(file: string, tally: CallerTally, context: Context): Promise<void> {
   const turns = new Turns(context.clock);
@@ -119,7 +146,7 @@ async function scrapeOf(file: string, context: Context): Promise<Scrape> {
   const reader = new ScrapeReader('');
   try {
     for await (const piece of textOf(file, context)) reader.push(piece);
-    return reader.end();
+    return await interruptible(() => reader.end(), context.signal);
   } catch (error) {
     if (!(error instanceof ScrapeError)) throw error;
     throw failure(`${shownName(file)} cannot be read: ${error.message}`, { cause: error });

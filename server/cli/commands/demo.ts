@@ -4,6 +4,7 @@ import { seedCluster, type SeedSummary } from '../../demo/seed';
 import type { DemoPlan } from '../args/plan';
 import type { Context } from '../context';
 import { ExitCode, failure, usageError } from '../exit';
+import { interruptibleSteps } from '../interruptible';
 import { cell } from '../output/text';
 import { thousands } from '../quantities';
 import { plural } from '../receiptText';
@@ -27,7 +28,8 @@ export async function runDemo(
   try {
     context.notes.status(`seeding ${thousands(plan.pods)} pods …`);
     const { pods, seed } = plan;
-    seeding = seedCluster(etcd.store, { pods, seed, signal: context.signal });
+    const { signal } = context;
+    seeding = seedCluster(etcd.store, { pods, seed, signal, runStep: interruptibleSteps(signal) });
     const summary = await seeding;
     context.notes.clearStatus();
     if (plan.run.length > 0) {

@@ -1,5 +1,6 @@
 /** `explain`: which way an API server would serve a query, why, and at what cost. No list is run. */
 import { knownGates } from '../../cache/versions/gates';
+import { mapInTurns } from '../../common/turns';
 import type { ExplainRequest } from '../../explain/explainRequest';
 import { estimateOf } from '../../explain/estimate';
 import type { Estimate, StoredKeys } from '../../explain/estimateModel';
@@ -14,6 +15,7 @@ import { noteEmptyRoot } from '../noteEmptyRoot';
 import { ExitCode } from '../exit';
 import { explainedQueries, type Explained } from '../explain/explainQueries';
 import { serverFactsOf } from '../explain/serverFacts';
+import { interruptible } from '../interruptible';
 import { noticePrinter } from '../notices';
 import { cell } from '../output/text';
 import { withSession } from '../session';
@@ -25,8 +27,9 @@ interface Estimated extends Explained {
 export async function runExplain(plan: ExplainPlan, context: Context): Promise<ExitCode> {
   const explained = await explainedQueries(plan, context, () => serverFactsOf(plan, context));
   const estimated = await estimates(explained, plan, context);
-  const text = plan.output === 'json' ? jsonOf(estimated, plan) : textOf(estimated);
-  await context.rows.write(text);
+  const print = (): string =>
+    plan.output === 'json' ? jsonOf(estimated, plan) : textOf(estimated);
+  await context.rows.write(await interruptible(print, context.signal));
   return ExitCode.done;
 }
 
@@ -38,7 +41,9 @@ async function estimates(
 ): Promise<Estimated[]> {
   const { cost, connection } = plan;
   if (cost.kind === 'none') return explained.map((one) => ({ ...one, estimate: undefined }));
-  if (cost.kind === 'given') return explained.map((one) => estimated(one, cost.stored));
+  if (cost.kind === 'given') {
+    return mapInTurns(explained, (one) => estimated(one, cost.stored), context);
+  }
   const options = { signal: context.signal, notice: noticePrinter(context) };
   return withSession({ connection }, context, async (session) => {
     const all: Estimated[] = [];

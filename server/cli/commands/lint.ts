@@ -1,4 +1,5 @@
 /** `lint`: what the API server would refuse, and what cannot be meant, in the selectors of files. */
+import { markedEncodingOf } from '../../common/decodedText';
 import {
   diagnostic,
   totalCount,
@@ -12,6 +13,7 @@ import { openDocument } from '../../language/openDocument';
 import type { LintPlan } from '../args/plan';
 import type { Context } from '../context';
 import { ExitCode, failure } from '../exit';
+import { interruptible } from '../interruptible';
 import { findFiles, type FoundFile } from '../lint/files';
 import { readDefinitions } from '../lint/readDefinitions';
 import { lintJson } from '../lint/json';
@@ -83,8 +85,13 @@ async function lintFile(
   context: Context,
   { customResources, matched }: LintState,
 ): Promise<LintedFile> {
-  const text = await readText(path, context);
-  const { diagnostics, omitted, selectorCount } = analyze({ path, isNamed, text }, customResources);
+  // kubectl refuses UTF-16 without a mark, so `analyze` reports it.
+  const text = await readText(path, context, markedEncodingOf);
+  const { diagnostics, omitted, selectorCount } = await interruptible(
+    () => analyze({ path, isNamed, text }, customResources),
+    context.signal,
+    text.length,
+  );
   const isIgnored = (code: DiagnosticCode): boolean => plan.ignore.includes(code);
   const checked = {
     name: nameOf(path),

@@ -10,8 +10,9 @@ import { noListsText } from '../../metrics/scrape/noListsText';
 import { reportText } from '../../metrics/scrape/reportText';
 import type { MetricsPlan } from '../args/plan';
 import { note, warn, type Context } from '../context';
-import { CliError, ExitCode, failure, usageError } from '../exit';
+import { CliError, ExitCode, failure, StoppedError, usageError } from '../exit';
 import { kubectlGet, throwAsCliError } from '../cluster/kubectl';
+import { interruptible, interruptibleSteps } from '../interruptible';
 import { cell } from '../output/text';
 import { shownName, STDIN, UnreadableFileError } from '../readText';
 import { streamText } from '../streamText';
@@ -22,13 +23,17 @@ export async function runMetrics(plan: MetricsPlan, context: Context): Promise<E
     plan.context === undefined
       ? { older: await scrapesOf(plan.since, context), newer: await scrapesOf(plan.files, context) }
       : await scrapesOfCluster(plan.context, plan.seconds, context);
-  const report = reportOf(read.newer, read.older, { ...plan, ...read });
+  const report = await interruptible(
+    () => reportOf(read.newer, read.older, { ...plan, ...read }),
+    context.signal,
+  );
   for (const text of report.notes) warn(context, text);
   const others = grouped(report.others);
   if (report.others > 0) note(context, `${others} other metrics were skipped`);
   const style = { clean: cell, bold: (line: string) => context.rowStyle.bold(line) };
-  const text = plan.output === 'json' ? reportJson(report) : reportText(report, style);
-  await context.rows.write(text);
+  const print = (): string =>
+    plan.output === 'json' ? reportJson(report) : reportText(report, style);
+  await context.rows.write(await interruptible(print, context.signal));
   return ExitCode.done;
 }
 
@@ -101,10 +106,14 @@ async function parsed(
   { clock, signal }: Context,
 ): Promise<Scrape> {
   try {
-    return await readScrape(nameOf(file), text, { clock, signal });
+    return await readScrape(nameOf(file), text, {
+      clock,
+      signal,
+      runStep: interruptibleSteps(signal),
+    });
   } catch (error) {
     signal.throwIfAborted();
-    if (error instanceof CliError) throw error;
+    if (error instanceof CliError || error instanceof StoppedError) throw error;
     if (error instanceof ScrapeError) {
       throw failure(`${shownName(file)} cannot be read: ${error.message}`, { cause: error });
     }

@@ -6,6 +6,7 @@ import type { QueryDocument } from '../../language/query/model';
 import type { RunPlan } from '../args/plan';
 import type { Context } from '../context';
 import { type ExitCode, usageError } from '../exit';
+import { interruptible } from '../interruptible';
 import { plural } from '../receiptText';
 import { selectQueries, type SelectedQuery } from '../run/selectQueries';
 import { QueryRun } from '../run/queryRun';
@@ -16,11 +17,10 @@ import { withSession } from '../session';
 
 export async function runQueries(plan: RunPlan, context: Context): Promise<ExitCode> {
   const text = await textOf(plan.file, context);
-  const document = openQueries(
-    { uri: plan.file, text },
-    { namespace: plan.namespace, root: plan.connection.root },
-  );
-  const queries = checkedQueries(document, text, plan, context);
+  const options = { namespace: plan.namespace, root: plan.connection.root };
+  const check = (): SelectedQuery[] =>
+    checkedQueries(openQueries({ uri: plan.file, text }, options), text, plan, context);
+  const queries = await interruptible(check, context.signal, text.length);
   const chosen = selectQueries(queries, plan.names, plan.file);
   return withSession(plan, context, (session) =>
     new QueryRun({ plan, context, session, text, queries: chosen }).run(),

@@ -1,4 +1,5 @@
 /** Explains the queries of `explain`: the one in the arguments, or those of a file. */
+import { mapInTurns } from '../../common/turns';
 import {
   explainRequestOfQuery,
   explainRequestOf,
@@ -15,6 +16,7 @@ import type { Query, QueryDocument } from '../../language/query/model';
 import type { ExplainPlan } from '../args/plan';
 import type { Context } from '../context';
 import { usageError } from '../exit';
+import { interruptible } from '../interruptible';
 import { lintText } from '../lint/text';
 import { chosenNames } from '../run/selectQueries';
 import { readText, shownName, UnreadableFileError } from '../readText';
@@ -42,15 +44,20 @@ export async function explainedQueries(
   }
   const file = subject.kind === 'file' ? subject.file : 'query.etcdlist';
   const text = subject.kind === 'file' ? await textOf(file, context) : subject.text;
-  const document = openQueries(
-    { uri: file, text },
-    { namespace: plan.namespace, root: plan.connection.root },
-  );
   const name = subject.kind === 'file' ? shownName(file) : 'the query';
-  const queries = chosenQueries(document, subject.kind === 'file' ? subject.names : [], name);
-  const explained = queries.map((query) => explainQuery(query, document, text, { name, context }));
+  const options = { namespace: plan.namespace, root: plan.connection.root };
+  const check = (): ((known: ServerFacts) => Explained)[] => {
+    const document = openQueries({ uri: file, text }, options);
+    const queries = chosenQueries(document, subject.kind === 'file' ? subject.names : [], name);
+    const { diagnostics } = document.analyze();
+    return queries.map((query) => {
+      const explainBy = explainQuery(query, diagnostics, text, { name, context });
+      return (known) => ({ ...explainBy(known), name: query.name ?? '' });
+    });
+  };
+  const checked = await interruptible(check, context.signal, text.length);
   const known = await facts();
-  return explained.map((explainBy, i) => ({ ...explainBy(known), name: queries[i]?.name ?? '' }));
+  return mapInTurns(checked, (explainBy) => explainBy(known), context);
 }
 
 const explainedList = (asked: ExplainRequest, facts: ServerFacts): Explained => ({
@@ -85,13 +92,13 @@ interface Said {
 /** Throws `CliError` before any server is contacted if the query cannot be sent. */
 function explainQuery(
   query: Query,
-  document: QueryDocument,
+  diagnostics: readonly Diagnostic[],
   text: string,
   { name, context }: Said,
 ): (facts: ServerFacts) => Explained {
   const { request, sent, span, anchor } = query;
   if (request !== undefined) return (facts) => explainedList(explainRequestOfQuery(request), facts);
-  const errors = errorsOf(document, query);
+  const errors = errorsOf(diagnostics, query);
   const shown = text.slice(anchor.start, Math.min(span.end, anchor.start + LONGEST_LINE));
   const [line = ''] = shown.split(/[\r\n]/, 1);
   const written = { line, errors, ...(sent && { sent }) };
@@ -106,13 +113,11 @@ function explainQuery(
 
 const LONGEST_LINE = 200;
 
-function errorsOf(document: QueryDocument, { span }: Query): Diagnostic[] {
-  return document
-    .analyze()
-    .diagnostics.filter(
-      (found) =>
-        DIAGNOSTICS[found.code].severity === 'error' &&
-        found.span.start >= span.start &&
-        found.span.start <= span.end,
-    );
+function errorsOf(diagnostics: readonly Diagnostic[], { span }: Query): Diagnostic[] {
+  return diagnostics.filter(
+    (found) =>
+      DIAGNOSTICS[found.code].severity === 'error' &&
+      found.span.start >= span.start &&
+      found.span.start <= span.end,
+  );
 }

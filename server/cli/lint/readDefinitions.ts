@@ -4,6 +4,7 @@ import { mergeDefinitions } from '../../language/knownResources';
 import { customDefinitions } from '../../language/manifest/customDefinitions';
 import type { KnownCustomResource } from '../../language/query/options';
 import type { Context } from '../context';
+import { interruptible } from '../interruptible';
 import { readText, STDIN, UnreadableFileError } from '../readText';
 import { findFiles } from './files';
 
@@ -11,20 +12,21 @@ export async function readDefinitions(
   paths: readonly string[],
   context: Context,
 ): Promise<KnownCustomResource[]> {
-  const found: KnownCustomResource[] = [];
+  const found: KnownCustomResource[][] = [];
   for await (const file of findFiles(paths)) {
     context.signal.throwIfAborted();
     if (file instanceof UnreadableFileError || file.path === STDIN) continue;
-    found.push(...(await definitionsIn(file.path, context)));
+    found.push(await definitionsIn(file.path, context));
   }
-  return mergeDefinitions(found);
+  return mergeDefinitions(found.flat());
 }
 
 /** A pipe can be read only once, and a file that cannot be read is reported where it is checked. */
 async function definitionsIn(path: string, context: Context): Promise<KnownCustomResource[]> {
   try {
-    const isFile = (await stat(path)).isFile();
-    return isFile ? customDefinitions(await readText(path, context)) : [];
+    if (!(await stat(path)).isFile()) return [];
+    const text = await readText(path, context);
+    return await interruptible(() => customDefinitions(text), context.signal, text.length);
   } catch (error) {
     context.signal.throwIfAborted();
     if (error instanceof UnreadableFileError || isSystemError(error)) return [];

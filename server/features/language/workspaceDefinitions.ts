@@ -1,7 +1,7 @@
 /** The CustomResourceDefinitions in the saved files of the workspace. */
 import { lstat } from 'node:fs/promises';
 import { dirname, isAbsolute, relative, sep } from 'node:path';
-import { encodingOf } from '../../common/decodedText';
+import { decodeText } from '../../common/decodedText';
 import { hasManifestExtension, manifestFiles, SKIPPED_FOLDERS } from '../../common/manifestFiles';
 import { readSmallFile } from '../../common/smallFile';
 import { HAS_DEFINITION, mergeDefinitions } from '../../language/knownResources';
@@ -112,7 +112,7 @@ export class WorkspaceDefinitions {
   private async read(file: string, largest: number): Promise<number> {
     const { signal, parse } = this.parts;
     const bytes = await readSmallFile(file, { signal, largest }).catch(() => new Uint8Array());
-    const text = new TextDecoder(encodingOf(bytes)).decode(bytes);
+    const text = decodeText(bytes);
     if (HAS_DEFINITION.test(text)) this.byFile.set(file, await parse(text));
     return bytes.length;
   }

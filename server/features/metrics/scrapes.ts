@@ -2,7 +2,7 @@
 import type { Clock } from '../../common/clock';
 import { decodedText } from '../../common/decodedText';
 import { readPieces, SmallFileError } from '../../common/smallFile';
-import { unpackGzip } from '../../common/unpackGzip';
+import { GzipError, unpackGzip } from '../../common/unpackGzip';
 import type { Scrape } from '../../metrics/scrape/model';
 import { readScrape } from '../../metrics/scrape/readScrape';
 import { ScrapeError, ScrapeReader } from '../../metrics/scrape/scrapeReader';
@@ -85,6 +85,7 @@ const REASONS: ReadonlyMap<string, string> = new Map([
 function unread(name: string, error: unknown): FailureError {
   const shown = plainText(name);
   if (error instanceof ScrapeError) return badRequest(`${shown} is not read: ${error.message}.`);
+  if (error instanceof GzipError) return badRequest(`${shown} cannot be read: ${error.message}.`);
   const code = error instanceof SmallFileError ? error.code : codeOf(error);
   return badRequest(`${shown} cannot be read: ${REASONS.get(code) ?? plainText(code)}.`);
 }

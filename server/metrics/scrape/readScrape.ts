@@ -1,6 +1,6 @@
 /** Reads a scrape that is in memory, and yields to other work. */
 import type { Clock } from '../../common/clock';
-import { Turns } from '../../common/turns';
+import { runDirectly, Turns, type RunStep } from '../../common/turns';
 import type { Scrape } from './model';
 import { ScrapeReader } from './scrapeReader';
 
@@ -10,13 +10,14 @@ const PIECE = 256 * 1024;
 export interface ReadScrape {
   readonly clock: Clock;
   readonly signal: AbortSignal;
+  readonly runStep?: RunStep;
 }
 
 /** Rejects with `ScrapeError`, and with the signal's reason as soon as it aborts. */
 export async function readScrape(
   source: string,
   pieces: AsyncIterable<string> | Iterable<string>,
-  { clock, signal }: ReadScrape,
+  { clock, signal, runStep = runDirectly }: ReadScrape,
 ): Promise<Scrape> {
   const reader = new ScrapeReader(source);
   const turns = new Turns(clock);
@@ -28,5 +29,5 @@ export async function readScrape(
     }
   }
   signal.throwIfAborted();
-  return reader.end();
+  return runStep(() => reader.end());
 }

@@ -155,6 +155,25 @@ describe('etcd-list audit', () => {
     return { code, printed: kept.rows.join(''), said: kept.notes.join('\n') };
   };
 
+  it('reports the requests of a gzip file that is cut off, and fails', async () => {
+    const cut = join(folder, 'cut.log.gz');
+    const last = half([event({ auditID: 'last' })]);
+    writeFileSync(cut, Buffer.concat([half(log.slice(0, 9)), last.subarray(0, -30)]));
+    const { code, printed, said } = await run(cut, '-o', 'json');
+    expect(JSON.parse(printed)).toMatchObject({ requests: 9 });
+    expect(said).toContain('cut.log.gz: the gzip file is cut off, so the requests after the cut');
+    expect(said).not.toContain('unreadable line');
+    expect(code).toBe(2);
+  });
+
+  it('reports nothing from a damaged gzip file', async () => {
+    const damaged = join(folder, 'damaged.log.gz');
+    writeFileSync(damaged, Buffer.concat([half(log).subarray(0, -8), Buffer.alloc(8)]));
+    const { code, printed, said } = await run(damaged);
+    expect([code, printed]).toEqual([2, '']);
+    expect(said).toContain('damaged.log.gz cannot be read: the gzip file is damaged');
+  });
+
   it('ranks callers by what they cost etcd', async () => {
     const { code, printed } = await run(
       file,

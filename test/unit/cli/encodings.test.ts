@@ -1,0 +1,81 @@
+/** The command line and the language server read the same encodings from every file. */
+import { Readable } from 'node:stream';
+import { describe, expect, it } from 'vitest';
+import { connectionPlan } from '../../../server/cli/args/connection';
+import { connectionConfig } from '../../../server/cli/connectTo';
+import { encryptionOf } from '../../../server/cli/encryptionConfig';
+import { readText } from '../../../server/cli/readText';
+import { streamText } from '../../../server/cli/streamText';
+import { utf8 } from '../../../server/common/bytes';
+import { connectionFromPath } from '../../../server/connections/fromPath';
+import * as languageServer from '../../../server/features/connectionConfig';
+import { etcdManifest } from '../connections/manifests';
+import { keptContext } from './support';
+
+const PEM = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
+const ENCRYPTION = `kind: EncryptionConfiguration
+apiVersion: apiserver.config.k8s.io/v1
+resources: [{ resources: [secrets], providers: [kms: { name: vault }] }]
+`;
+const SECRETS = { group: '', resource: 'secrets' };
+
+describe.each<[string, (text: string) => Buffer]>([
+  ['UTF-8', (text) => Buffer.from(text)],
+  ['UTF-8 with a mark', (text) => Buffer.from(`\ufeff${text}`)],
+  ['UTF-16 LE', (text) => Buffer.from(`\ufeff${text}`, 'utf16le')],
+  ['UTF-16 BE', (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
+  ['UTF-16 LE without a mark', (text) => Buffer.from(text, 'utf16le')],
+  ['UTF-16 BE without a mark', (text) => Buffer.from(text, 'utf16le').swap16()],
+])('%s', (_, encode) => {
+  const fileWith = (text: string) => () => Promise.resolve(encode(text));
+  const contextWith = (text: string) =>
+    keptContext({ readFile: fileWith(text), stdin: Readable.from([encode(text)]) }).context;
+  const { signal } = new AbortController();
+  const connection = { name: 'a', endpoints: ['https://127.0.0.1:2379'] };
+
+  it('is read from standard input, whole and in pieces', async () => {
+    expect(await readText('-', contextWith('Jürgen\n'))).toBe('Jürgen\n');
+    const pieces = await Readable.from(streamText('-', contextWith('Jürgen\n'))).toArray();
+    expect(pieces.join('')).toBe('Jürgen\n');
+  });
+
+  it('is read as an EncryptionConfiguration', async () => {
+    const plan = connectionPlan({ encryptionConfig: 'a' }, {});
+    const setting = { ...connection, encryptionConfig: '/a' };
+    const both = [
+      await encryptionOf(plan, contextWith(ENCRYPTION)),
+      await languageServer.encryptionOf(setting, fileWith(ENCRYPTION), signal),
+    ];
+    expect(both.map((each) => each?.readerFor(SECRETS).takesPlain)).toEqual([false, false]);
+  });
+
+  it('is read as a manifest', async () => {
+    const imported = await connectionFromPath('a', fileWith(etcdManifest()), () =>
+      Promise.resolve(false),
+    );
+    expect(imported.endpoints).toEqual(['https://192.168.0.10:2379']);
+  });
+
+  it('is read as a password', async () => {
+    const plan = connectionPlan({ user: 'ann', passwordFile: 'a' }, {});
+    const { auth } = await connectionConfig(plan, contextWith('pä ss \r\n \n'));
+    expect(auth?.password).toBe('pä ss ');
+  });
+
+  it('is read as a certificate and a key', async () => {
+    const plan = connectionPlan({ cacert: 'a', cert: 'b', key: 'c' }, {});
+    const setting = { ...connection, tls: { ca: '/a', cert: '/b', key: '/c' } };
+    const files = {
+      rootCertificate: utf8(PEM),
+      clientCertificate: utf8(PEM),
+      clientKey: utf8(PEM),
+    };
+    expect((await connectionConfig(plan, contextWith(PEM))).tls).toMatchObject(files);
+    const config = await languageServer.readerConfig(
+      { connection: setting },
+      fileWith(PEM),
+      signal,
+    );
+    expect(config.tls).toMatchObject(files);
+  });
+});
