@@ -1,9 +1,10 @@
-// Gets the programs that the full tests compare with: etcd 3.4, 3.6 and 3.7, kine, a Kubernetes API server with
+// Gets the programs that the full tests compare with: etcd 3.4 to 3.7, kine, a Kubernetes API server with
 // kubectl, and the oracle, a Go program on Kubernetes' own code. Keeps them in a cache outside the clone.
 // Prints which are missing, and fails for them under REQUIRE_ALL=1.
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { getKubernetes, kubernetesRelease } from './cluster/programs.mjs';
+import { allEtcdVersions } from './etcd/binaries.mjs';
 import { getEtcds, getKine } from './etcd/get.mjs';
 import { getOracle } from './oracle/binary.mjs';
 
@@ -11,7 +12,7 @@ const isOnPath = (tool) =>
   (process.env.PATH ?? '').split(delimiter).some((folder) => existsSync(join(folder, tool)));
 
 const missing = [
-  ...getEtcds().map((version) => `etcd ${version}`),
+  ...getEtcds(allEtcdVersions).map((version) => `etcd ${version}`),
   ...(getKine() ? [] : ['kine']),
   ...(getKubernetes() ? [] : [`Kubernetes ${kubernetesRelease}`]),
   ...(getOracle() === undefined ? ['the oracle'] : []),

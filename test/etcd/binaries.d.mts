@@ -1,5 +1,6 @@
-export type EtcdVersion = '3.4' | '3.6' | '3.7';
+export type EtcdVersion = '3.4' | '3.5' | '3.6' | '3.7';
 export const etcdVersions: readonly EtcdVersion[];
+export const allEtcdVersions: readonly EtcdVersion[];
 export const kine: 'kine';
 type Server = EtcdVersion | typeof kine;
 export function cacheDir(): string;

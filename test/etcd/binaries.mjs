@@ -5,7 +5,11 @@ import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
 
+/** The versions that every suite runs on. */
 export const etcdVersions = ['3.4', '3.6', '3.7'];
+
+/** With 3.5, which runs only the list contract and the tests of snapshots, logins and progress. */
+export const allEtcdVersions = ['3.4', '3.5', '3.6', '3.7'];
 
 /** What stands in for etcd in k3s; wherever a version is asked for, this names kine. */
 export const kine = 'kine';
@@ -57,7 +61,7 @@ export function findKine() {
 }
 
 /**
- * The server of this version (`3.4`, `3.6`, `3.7`): the binary that `ETCD_BIN` names, the cached
+ * The server of this version (such as `3.6`): the binary that `ETCD_BIN` names, the cached
  * one, or an `etcd` on PATH. A binary that was not made here counts only when it reports the version.
  */
 export function findEtcd(version) {

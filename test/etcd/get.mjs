@@ -6,6 +6,7 @@ import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import {
+  allEtcdVersions,
   cachedBinary,
   etcdVersions,
   findEtcd,
@@ -79,8 +80,8 @@ function unpackFromDebian(version) {
 }
 
 /** Makes what is missing, prints one line per server, and returns the versions still missing. */
-export function getEtcds() {
-  return etcdVersions.filter((version) => {
+export function getEtcds(versions = etcdVersions) {
+  return versions.filter((version) => {
     try {
       const make = moduleDir(version) ? buildWithGo : unpackFromDebian;
       const binary = findEtcd(version) ?? make(version);
@@ -105,7 +106,7 @@ export function getKine() {
 }
 
 if (import.meta.url === pathToFileURL(process.argv[1]).href) {
-  const missing = [...getEtcds(), ...(getKine() ? [] : [kine])];
+  const missing = [...getEtcds(allEtcdVersions), ...(getKine() ? [] : [kine])];
   if (missing.length > 0 && process.env.REQUIRE_ALL === '1') {
     console.error(`REQUIRE_ALL=1, and these servers are missing: ${missing.join(', ')}`);
     process.exitCode = 1;

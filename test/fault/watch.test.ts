@@ -9,8 +9,8 @@ import type { EtcdReader } from '../../server/etcd/interfaces';
 import { StoreError } from '../../server/store/errors';
 import { certificatesMissing, makeCertificates } from '../support/certificates';
 import {
+  allEtcdVersions,
   etcdMissing,
-  etcdVersions,
   freePorts,
   startEtcd,
   type EtcdVersion,
@@ -37,7 +37,7 @@ async function failureOf(ended: Promise<unknown>): Promise<{ store: StoreError; 
   throw new Error(`expected a failure of etcd, got ${String(store)}`);
 }
 
-describe.each(etcdVersions)('a feed over etcd %s with authentication', (version) => {
+describe.each(allEtcdVersions)('a feed over etcd %s with authentication', (version) => {
   it.skipIf(etcdMissing(version))(
     'ends at once where the user may not read, and when the password is no longer right',
     async () => {
@@ -100,11 +100,12 @@ describe.skipIf(etcdMissing('3.6') || certificatesMissing())('a feed over TLS', 
 /** etcd's setting of how often it tells of progress by itself. */
 const noticeFlag: Readonly<Record<EtcdVersion, string>> = {
   '3.4': '--experimental-watch-progress-notify-interval',
+  '3.5': '--experimental-watch-progress-notify-interval',
   '3.6': '--watch-progress-notify-interval',
   '3.7': '--watch-progress-notify-interval',
 };
 
-describe.each(etcdVersions)('a feed over etcd %s that tells of progress often', (version) => {
+describe.each(allEtcdVersions)('a feed over etcd %s that tells of progress often', (version) => {
   it.skipIf(etcdMissing(version))('tells it after the events, and goes on behind it', async () => {
     const etcd = await startEtcd(version, { extraArgs: [`${noticeFlag[version]}=100ms`] });
     onTestFinished(() => etcd.stop());

@@ -1,11 +1,12 @@
 import { afterAll, beforeAll, describe, expect } from 'vitest';
 import { connect } from '../../server/etcd/connect';
+import { allEtcdVersions } from '../support/etcdServer';
 import { notReadOnly } from '../support/readOnly';
 import { startRecordingProxy } from '../support/recordingProxy';
 import { canStream, startSubject, subjectNames } from '../support/storeSubjects';
 import { listSuite, loadSuite, type SuiteRig } from './listSuite';
 
-describe.each(subjectNames())('%s', (name) => {
+describe.each(subjectNames(allEtcdVersions))('%s', (name) => {
   let rig: SuiteRig;
   beforeAll(async () => {
     // Own etcd: the contract compacts it and checks exact revisions.

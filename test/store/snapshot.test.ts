@@ -8,7 +8,7 @@ import { systemClock } from '../../server/common/clock';
 import { connect } from '../../server/etcd/connect';
 import type { EtcdReader, RangeRequest } from '../../server/etcd/interfaces';
 import { openSnapshot } from '../../server/snapshot/openSnapshot';
-import { etcdMissing, etcdVersions, startEtcd, type RunningEtcd } from '../support/etcdServer';
+import { allEtcdVersions, etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
 import { plainKeyValue } from '../support/plainKeyValue';
 import { saveSnapshot } from '../support/saveSnapshot';
 
@@ -34,7 +34,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-describe.each(etcdVersions)('a snapshot of etcd %s', (version) => {
+describe.each(allEtcdVersions)('a snapshot of etcd %s', (version) => {
   describe.skipIf(etcdMissing(version))('', () => {
     let etcd: RunningEtcd;
     let live: EtcdReader;

@@ -4,13 +4,14 @@ import { connect } from '../../server/etcd/connect';
 import type { EtcdReader } from '../../server/etcd/interfaces';
 import type { WatchCache } from '../../server/cache/interfaces';
 import { cacheRig, longBlockMs, shortBlockMs } from '../support/cacheRig';
+import { allEtcdVersions } from '../support/etcdServer';
 import { startSubject, subjectNames, type StoreSubject } from '../support/storeSubjects';
 import type { TestObject } from '../support/testObjects';
 import { listOptions } from '../support/testStore';
 import { waitFor } from '../support/waitFor';
 import { listContract } from './listContract';
 
-describe.each(subjectNames())('%s', (name) => {
+describe.each(subjectNames(allEtcdVersions))('%s', (name) => {
   let subject: StoreSubject;
   let reader: EtcdReader;
   let store: WatchCache<TestObject>;
@@ -47,6 +48,12 @@ describe.each(subjectNames())('%s', (name) => {
     newStore,
     shortenWaits,
   }));
+
+  it('serves a consistent read from memory, except on etcd 3.4 before 3.4.31', async () => {
+    await subject.writer.put('/registry/elsewhere/a', new Uint8Array(1));
+    const { receipt } = await store.getList(listOptions());
+    expect(receipt.total.servedBy ?? 'etcd').toBe(name === 'etcd 3.4' ? 'etcd' : 'watchcache');
+  });
 
   it('was served out of memory where a revision was named', async () => {
     const { receipt } = await store.getList(listOptions({ resourceVersion: '0' }));

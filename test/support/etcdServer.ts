@@ -22,7 +22,7 @@ import { EtcdWriter } from './etcdWriter';
 import { requireOrSkip } from './requireOrSkip';
 import { waitFor } from './waitFor';
 
-export { etcdVersions } from '../etcd/binaries.mjs';
+export { allEtcdVersions, etcdVersions } from '../etcd/binaries.mjs';
 export type { EtcdVersion };
 
 export interface EtcdOptions {

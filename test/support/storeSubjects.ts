@@ -2,6 +2,7 @@
 import { startDemoEtcd } from '../../server/demo/demoEtcd';
 import { prefixEnd, utf8 } from '../../server/common/bytes';
 import {
+  allEtcdVersions,
   etcdBinary,
   etcdVersions,
   startEtcd,
@@ -40,8 +41,8 @@ export interface SharedSubject extends Omit<StoreSubject, 'writer'> {
 export const embeddedName = 'embedded';
 
 /** Names of the subjects this machine can run; a missing real etcd is named where binaries are looked for. */
-export function subjectNames(): string[] {
-  const real = etcdVersions.filter((version) => etcdBinary(version) !== undefined);
+export function subjectNames(versions = etcdVersions): string[] {
+  const real = versions.filter((version) => etcdBinary(version) !== undefined);
   return [embeddedName, ...real.map((version) => `etcd ${version}`)];
 }
 
@@ -144,7 +145,7 @@ async function startReal(version: EtcdVersion): Promise<StoreSubject> {
 }
 
 function versionOf(name: string): EtcdVersion {
-  const version = etcdVersions.find((candidate) => name === `etcd ${candidate}`);
+  const version = allEtcdVersions.find((candidate) => name === `etcd ${candidate}`);
   if (version === undefined) throw new Error(`no such subject: ${name}`);
   return version;
 }
