@@ -2,8 +2,8 @@
 import { DecodeError } from './errors';
 import type { JsonValue } from './jsonText';
 
-/** No field that we read is nested deeper. */
-const MAX_READ_DEPTH = 8;
+/** Replaced values are reported down to this depth. Only the schemas of CRDs nest deeper. */
+const MAX_READ_DEPTH = 16;
 
 /** Nesting that Go's decoder allows. */
 const MAX_DEPTH = 10_000;

@@ -6,22 +6,25 @@
 import { printQuantity } from '../kinds/quantity';
 import { type Field, type Scalar, type Shape, shapeOf } from '../kinds/shapes';
 import { DecodeError } from './errors';
-import { isObject, type JsonObject, type JsonValue, member } from './jsonText';
+import { isInteger, isObject, type JsonObject, type JsonValue, member } from './jsonText';
 import { parseMicroTime, parseTime } from './jsonTimes';
 
 /** Only CustomResourceDefinitions can nest without limit. Deeper levels are not checked. */
 const MOST_LEVELS = 1_000;
 
-const FRACTION = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d+(?:\.\d+|\.?\d*[eE][-+]?\d+)/gs;
-const WHOLE_FRACTION = /\d(?:\.0+|[eE][-+]?\d+)\s*[,}\]]/;
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/gs;
+const PERHAPS_FRACTION = /\d(?:\.\d+|[eE][-+]?\d+)\s*[,}\]]/;
 
 /**
- * Replaces `1.0` and `1e3` by 0.5: integers in JavaScript, but not in Go. Undefined if there are
- * none.
+ * Replaces `1.0`, `1e3` and `0.99999999999999999` by 0.5: integers in JavaScript, but not in Go.
+ * Undefined if there are none.
  */
 export function withPlainFractions(text: string): string | undefined {
-  if (!WHOLE_FRACTION.test(text)) return undefined;
-  return text.replace(FRACTION, (token) => (token.startsWith('"') ? token : '0.5'));
+  if (!PERHAPS_FRACTION.test(text)) return undefined;
+  const plain = text.replace(STRING_OR_NUMBER, (token) =>
+    /^-?\d+[.eE]/.test(token) && Number.isInteger(Number(token)) ? '0.5' : token,
+  );
+  return plain === text ? undefined : plain;
 }
 
 /** Throws `DecodeError` for the first wrong value; `path` names the object, and is empty for the outermost. */
@@ -131,19 +134,14 @@ function isNumber(value: JsonValue): value is number | bigint {
   return typeof value === 'number' || typeof value === 'bigint';
 }
 
-function isInteger(value: JsonValue, bits: 32 | 64): boolean {
-  if (!isNumber(value) || (typeof value === 'number' && !Number.isInteger(value))) return false;
-  const whole = BigInt(value);
-  return BigInt.asIntN(bits, whole) === whole;
-}
-
 const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
 
 /** Go takes a list of numbers too, and skips line breaks in base64. */
 function isBytes(value: JsonValue): boolean {
   if (typeof value === 'string') return BASE64.test(value.replace(/[\r\n]/g, ''));
+  // An unsigned number has no minus sign, not even `-0`.
   const isByte = (each: JsonValue): boolean =>
-    each === null || (isInteger(each, 64) && Number(each) >= 0 && Number(each) <= 255);
+    each === null || (isInteger(each, 32) && each >= 0 && each <= 255 && !Object.is(each, -0));
   return Array.isArray(value) && (value as readonly JsonValue[]).every(isByte);
 }
 

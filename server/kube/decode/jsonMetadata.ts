@@ -1,10 +1,8 @@
 /** Reads the metadata that lists need out of a JSON object. Texts here are ours, not upstream's. */
 import { DecodeError } from './errors';
-import { isObject, type JsonObject, type JsonValue, member } from './jsonText';
+import { isInteger, isObject, type JsonObject, type JsonValue, member } from './jsonText';
 import { parseTime } from './jsonTimes';
 import { emptyMetadata, formatTime, type MetadataDraft } from './metadata';
-
-const INT64_LIMIT = 1n << 63n;
 
 /** What a member of the wrong type means: an error, or that the member is dropped. */
 export type Malformed = 'refuse' | 'drop';
@@ -28,7 +26,7 @@ export function jsonMetadata(object: JsonObject, malformed: Malformed): Metadata
     () => (draft.labels = jsonLabels(member(metadata, 'labels'), 'metadata.labels')),
     () => (draft.creationTimestamp = jsonTime(metadata, 'creationTimestamp')),
     () => (draft.deletionTimestamp = jsonTime(metadata, 'deletionTimestamp')),
-    () => (draft.generation = jsonGeneration(member(metadata, 'generation'))),
+    () => (draft.generation = jsonGeneration(member(metadata, 'generation'), malformed)),
   ];
   for (const read of readers) {
     if (malformed === 'refuse') read();
@@ -77,13 +75,16 @@ function jsonTime(metadata: JsonObject, name: string): string | undefined {
 }
 
 /** Undefined when absent, null or zero. */
-function jsonGeneration(value: JsonValue | undefined): bigint | undefined {
+function jsonGeneration(value: JsonValue | undefined, malformed: Malformed): bigint | undefined {
   if (value === undefined || value === null || value === 0) return undefined;
-  const whole = typeof value === 'number' && Number.isInteger(value) ? BigInt(value) : value;
-  if (typeof whole !== 'bigint' || whole >= INT64_LIMIT || whole < -INT64_LIMIT) {
-    throw wrongType('metadata.generation', 'a 64-bit integer');
-  }
-  return whole;
+  const whole = malformed === 'drop' ? reprinted(value) : value;
+  if (!isInteger(whole, 64)) throw wrongType('metadata.generation', 'a 64-bit integer');
+  return BigInt(whole);
+}
+
+/** Upstream prints a custom resource's metadata and parses it again, which makes `1e18` an integer. */
+function reprinted(value: JsonValue): JsonValue {
+  return typeof value === 'number' && /^-?\d+$/.test(String(value)) ? BigInt(String(value)) : value;
 }
 
 function wrongType(path: string, wanted: string): DecodeError {

@@ -44,6 +44,17 @@ export function isObject(value: JsonValue | undefined): value is JsonObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
+/**
+ * Whether a parsed value is an integer of this size. A `number` beyond 2^53 never is: it was rounded
+ * from a fraction, an exponent or an integer beyond 64 bits, all of which Go refuses.
+ */
+export function isInteger(value: JsonValue, bits: 32 | 64): value is number | bigint {
+  if (typeof value === 'number') {
+    return bits === 64 ? Number.isSafeInteger(value) : (value | 0) === value;
+  }
+  return typeof value === 'bigint' && BigInt.asIntN(bits, value) === value;
+}
+
 /** Whether arrays and objects are nested more than `levels` deep, whatever the depth. */
 export function isDeeper(value: JsonValue, levels: number): boolean {
   let layer: readonly JsonValue[] = [value];

@@ -173,9 +173,12 @@ function decodeJson(
   for (const alone of replaced) checkTypes(plan, alone);
   const shape = checked === 'whole' ? kindShape(apiVersion, kind) : undefined;
   if (shape !== undefined) {
-    for (const each of [object, ...replaced]) checkJson(each, shape);
+    const check = (members: JsonObject): void => {
+      checkJson(members, shape);
+    };
+    for (const each of [object, ...replaced]) check(each);
     const text = withPlainFractions(utf8Lossy(value));
-    if (text !== undefined) checkJson(parseJsonObject(utf8(text)), shape);
+    if (text !== undefined) check(parseJsonObject(utf8(text), isStruct, check));
   }
   return new JsonStored(encoding, apiVersion, kind, metadata, value, selectable, (fields) => {
     for (const [name, text] of own) fields.set(name, text);

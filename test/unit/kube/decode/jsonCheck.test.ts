@@ -64,3 +64,25 @@ describe('an object stored as JSON', () => {
     expect(read).toBe('a');
   });
 });
+
+describe('a 64-bit field', () => {
+  const deadline = (number: string): string => pod(`"activeDeadlineSeconds":${number}`);
+
+  it.each(['9223372036854775807', '-9223372036854775808', '9007199254740993', '-0'])(
+    'accepts %s',
+    (number) => {
+      expect(deadline(number)).toBe('a');
+    },
+  );
+
+  it.each([
+    '9223372036854775808',
+    '-9223372036854775809',
+    '-9223372036854775888',
+    '0.99999999999999999',
+    '4503599627370497.5',
+    '1.0,"activeDeadlineSeconds":1',
+  ])('refuses %s', (number) => {
+    expect(deadline(number)).toMatch(/activeDeadlineSeconds must be a 64-bit integer$/);
+  });
+});

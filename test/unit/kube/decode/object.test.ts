@@ -372,6 +372,7 @@ describe('JSON', () => {
     [`{${head},"metadata":[]}`, /metadata must be an object/],
     [`{${builtIn},"metadata":{"generation":1.5}}`, /generation must be a 64-bit integer/],
     [`{${builtIn},"metadata":{"generation":9223372036854775808}}`, /64-bit integer/],
+    [`{${builtIn},"metadata":{"generation":-9223372036854775888}}`, /64-bit integer/],
     [`{${builtIn},"metadata":{"creationTimestamp":"yesterday"}}`, /RFC 3339/],
     [`{${head}`, /^malformed JSON: /],
     ['{"apiVersion":"v1"}', /'kind' is missing/],
@@ -387,6 +388,16 @@ describe('JSON', () => {
     );
     expect(metadata).toMatchObject({ name: 'a', namespace: '', labels: new Map() });
     expect(metadata.generation).toBeUndefined();
+  });
+
+  it.each([
+    ['-9223372036854775808', -9223372036854775808n],
+    ['-9223372036854775888', undefined],
+    ['1e18', 1000000000000000000n],
+    ['1e21', undefined],
+  ])('reads the generation %s of a custom resource as %s', (number, generation) => {
+    const { metadata } = read(`{${head},"metadata":{"generation":${number}}}`);
+    expect(metadata.generation).toBe(generation);
   });
 
   it('takes a null label for the empty value, as Go does', () => {
