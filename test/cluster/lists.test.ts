@@ -17,12 +17,6 @@ interface Row {
   readonly verdict: Verdict;
 }
 
-/** Their status is newer than the server, which does not print it. */
-const NEWER_STATUS = ['csinodes.storage.k8s.io', 'devicetaintrules.resource.k8s.io'];
-
-const isOfNewerStatus = (resource: string, fault: string): boolean =>
-  NEWER_STATUS.includes(resource) && fault.endsWith('status: {}, not missing');
-
 const changedColumns = Object.entries(CHANGED_COLUMNS)
   .map(([resource, columns]) => `${columns.join(' and ')} of ${resource}`)
   .join(', ');
@@ -30,7 +24,6 @@ const changedColumns = Object.entries(CHANGED_COLUMNS)
 const IGNORED = `Not compared:
   the order of members and the layout of the text: values are compared
   metadata of the List itself: kubectl leaves it empty, etcd-list gives revision and token
-  the empty status of ${NEWER_STATUS.join(' and ')}: this server has none yet
   NAME, AGE and CREATED AT: etcd-list shows them in columns of its own
   columns that Kubernetes 1.37 changed since this server: ${changedColumns}
   the slash in continue tokens that the server's watch cache writes: both sides take both
@@ -83,7 +76,7 @@ describe.skipIf(under === undefined)('etcd-list get beside kubectl get', () => {
       ...list.yaml.map((text) => `YAML: ${text}`),
       ...(await putBack(api, list)),
       ...(await compareTable(api, list.served)),
-    ].filter((fault) => !isOfNewerStatus(resource, fault));
+    ];
     const wrong = isUndecoded(list) ? 'undecoded' : 'different';
     const verdict = faults.length === 0 ? 'equal' : wrong;
     rows.push({ resource, objects: list.theirs.objects.length, verdict });

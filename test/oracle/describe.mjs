@@ -31,11 +31,13 @@ export function descriptorTable() {
   const oracle = getOracle();
   if (oracle === undefined) return undefined;
   const facts = ask(oracle);
-  const declared = readProtos();
+  const protos = readProtos();
+  const declared = mergeReleases(protos);
   const differences = facts.messages.flatMap((message) => compare(message, declared));
   if (differences.length > 0) throw new Error(differences.join('\n'));
   requireAllKinds(facts, declared);
-  return printTable(facts);
+  const messages = facts.messages.map((message) => withOptionalStructs(message, protos));
+  return printTable({ ...facts, messages });
 }
 
 function ask(oracle) {
@@ -80,7 +82,7 @@ function moduleDir(path, cwd = import.meta.dirname) {
   return JSON.parse(go.stdout).Dir;
 }
 
-/** Every message that a release since 1.30 declares: its fields by number, also those removed since. */
+/** The name and the fields by number of every message, once for each release since 1.30, newest first. */
 function readProtos() {
   const versions = join(import.meta.dirname, 'versions');
   const releases = readdirSync(versions).filter((name) => /^v0\.\d+$/.test(name));
@@ -95,12 +97,32 @@ function readProtos() {
     // The last release with PodSecurityPolicies.
     join(moduleDir('k8s.io/api28'), 'policy/v1beta1'),
   ];
+  return dirs.flatMap(protosIn);
+}
+
+/** The fields of every message, also those that a later release removed. */
+function mergeReleases(protos) {
   const declared = new Map();
-  for (const [name, fields] of dirs.flatMap(protosIn)) {
+  for (const [name, fields] of protos) {
     const newer = declared.get(name) ?? [];
     declared.set(name, new Map([...fields, ...newer]));
   }
   return declared;
+}
+
+/**
+ * Go prints a struct even if it is empty, and always stores it. So where a struct is not stored, the
+ * release that wrote the object lacks the field, and does not print it.
+ */
+function withOptionalStructs({ name, fields }, protos) {
+  const short = shortName(name, '');
+  const releases = protos.filter(([declared]) => declared === short);
+  const isOptional = ({ number, container, type }) =>
+    container === '' && type.includes('.') && releases.some(([, known]) => !known.has(number));
+  return {
+    name,
+    fields: fields.map((field) => (isOptional(field) ? { ...field, keep: false } : field)),
+  };
 }
 
 function protosIn(dir) {

@@ -4,7 +4,7 @@ import { isMap, isScalar, isSeq, parseDocument } from 'yaml';
 import { utf8 } from '../../server/common/bytes';
 import { openEnvelope } from '../../server/kube/decode/envelope';
 import { DecodeError } from '../../server/kube/decode/errors';
-import { isObject, type JsonValue } from '../../server/kube/decode/jsonText';
+import { isObject, type JsonObject, type JsonValue } from '../../server/kube/decode/jsonText';
 import { decodeObject } from '../../server/kube/decode/object';
 import { encodeEnvelope } from '../../server/kube/encode';
 import { metadataFields } from '../../server/kube/fields/selectableFields';
@@ -86,7 +86,7 @@ interface OurVerdict {
 function showOrFail(value: Uint8Array): OurVerdict | undefined {
   try {
     const { value: shown, damage } = show(value);
-    if (damage === undefined) return { error: '', json: jsonText(named(shown)) };
+    if (damage === undefined) return { error: '', json: jsonText(named(withNewerStatus(shown))) };
     const places = shown['x-damaged'] as readonly string[];
     // What ends a message here, and in upstream at most its printing.
     if (
@@ -100,6 +100,15 @@ function showOrFail(value: Uint8Array): OurVerdict | undefined {
     if (error instanceof DecodeError) return { error: error.message, json: '', isListing: true };
     throw error;
   }
+}
+
+/** Older releases have no status in these kinds. We print it only if it is stored, the oracle always. */
+const NEWER_STATUS =
+  /^storage\.k8s\.io\/\w+ CSINode$|^resource\.k8s\.io\/v1alpha3 DeviceTaintRule$/;
+
+function withNewerStatus(object: JsonObject): JsonObject {
+  const type = `${object['apiVersion'] as string} ${object['kind'] as string}`;
+  return NEWER_STATUS.test(type) ? { status: {}, ...object } : object;
 }
 
 /** Upstream's text alone. The path before it holds keys of maps, in which any character may occur. */

@@ -33,7 +33,10 @@ export interface Field {
   readonly goName: string;
   readonly container: Container;
   readonly type: Scalar | ShapeName;
-  /** The member appears in JSON even when it is zero. */
+  /**
+   * The member appears in JSON even when it is zero or not stored. False for a struct that some
+   * releases lack: it appears only if it is stored.
+   */
   readonly keep: boolean;
 }
 

@@ -229,3 +229,17 @@ describe('objects by name', () => {
     expect(value).toEqual({ kind: '\ufffd\ufffdA' });
   });
 });
+
+describe.each([
+  'storage.v1.CSINode',
+  'storage.v1beta1.CSINode',
+  'resource.v1alpha3.DeviceTaintRule',
+])('the status of %s, which older releases lack', (message) => {
+  it('is not printed if it is not stored', () => {
+    expect(Object.keys(read(message).value)).toEqual(['metadata', 'spec']);
+  });
+
+  it('is printed if it is stored empty', () => {
+    expect(read(message, bytes(3, '')).value['status']).toEqual({});
+  });
+});
