@@ -1,13 +1,13 @@
 /** Runs the built command line against one embedded etcd and compares it with `contract.ts`. */
 import { spawn, type ChildProcess } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createSecureServer, type ServerHttp2Session } from 'node:http2';
-import { createServer, type AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
+import { connect, createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { pipeline } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { parseAllDocuments } from 'yaml';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { parse, parseAllDocuments, stringify } from 'yaml';
 import { utf8 } from '../../server/common/bytes';
 import { wantsColour } from '../../server/cli/style';
 import { encodeEnvelope } from '../../server/kube/encode';
@@ -15,17 +15,27 @@ import { cli, receiptOf, type CliResult } from '../cli/process';
 import { certificatesMissing, makeCertificates, type Certificates } from '../support/certificates';
 import { RawEtcd } from '../support/rawEtcd';
 import * as contract from './contract';
+import { freePort } from './freePort';
 import { expectShape } from './shape';
+import {
+  copySamples,
+  csvRows,
+  jsonOf,
+  lines,
+  once,
+  outcome,
+  recordsOf,
+  type Listed,
+} from './support';
 
 const { exitCodes, flags, tables } = contract;
 
 /** Working directory of all commands, with the samples in it. */
-const dir = mkdtempSync(join(tmpdir(), 'compat-'));
+const dir = copySamples();
 let demo: ChildProcess;
 let endpoint: string;
 
 beforeAll(async () => {
-  cpSync(join(import.meta.dirname, 'samples'), dir, { recursive: true });
   demo = spawn(process.execPath, [cli.main, 'demo', '--pods=400'], {
     stdio: ['ignore', 'pipe', 2],
   });
@@ -39,7 +49,6 @@ beforeAll(async () => {
 
 afterAll(() => {
   demo.kill('SIGKILL');
-  rmSync(dir, { recursive: true });
 });
 
 const run = (args: readonly string[], input?: string) =>
@@ -49,49 +58,10 @@ const run = (args: readonly string[], input?: string) =>
 const ask = (args: readonly string[], input?: string) =>
   run([...args, `--endpoints=${endpoint}`], input);
 
-/** Runs a command for all tests that look at its output. */
-function once(start: () => Promise<CliResult>): () => Promise<CliResult> {
-  let result: Promise<CliResult> | undefined;
-  return () => (result ??= start());
-}
-
-const lines = (text: string): string[] => text.split('\n').filter((line) => line !== '');
-
-/** 0, or the exit code with the error. */
-const outcome = ({ code, stderr }: CliResult) => (code === 0 ? 0 : `${code}: ${stderr}`);
-
 const header = ({ stdout }: CliResult) =>
   lines(stdout)[0]
     ?.split(/\s{2,}/)
     .join(' ');
-
-interface Listed {
-  readonly items: readonly {
-    readonly kind: string;
-    readonly metadata: { readonly name: string };
-    readonly data?: Readonly<Record<string, string>>;
-  }[];
-  readonly metadata: { readonly continue?: string };
-}
-
-describe('flags', () => {
-  it.each(['get', 'explain'] as const)('%s accepts all of them', async (command) => {
-    const all = [...flags[command], ...contract.connectionFlags];
-    // The parser names the first flag that it does not know.
-    const result = await run([command, ...all, '--no-such-flag']);
-    expect(result).toEqual({
-      code: exitCodes.usage,
-      stdout: '',
-      stderr: expect.stringContaining('--no-such-flag') as string,
-    });
-  });
-
-  it('help names every command', async () => {
-    const { stdout } = await run(['help']);
-    const named = lines(stdout).map((line) => /^ {2}([a-z]+)/.exec(line)?.[1]);
-    expect(named).toEqual(expect.arrayContaining(contract.commands));
-  });
-});
 
 describe('get', () => {
   const firstPage = once(() =>
@@ -149,6 +119,22 @@ describe('get', () => {
     expect(names).toHaveLength(4);
   });
 
+  it('prints a List as YAML with the number of remaining objects, and one object alone', async () => {
+    const list = parse((await ask(['get', 'pods', '--limit=1', '-o', 'yaml'])).stdout) as Listed;
+    expectShape(list, contract.list);
+    expect(list).toMatchObject({ kind: 'List', metadata: { remainingItemCount: 399 } });
+    const { name = '', namespace = '' } = list.items[0]?.metadata ?? {};
+    const pod = jsonOf(await ask(['get', 'pods', name, '-n', namespace, '-o', 'json']));
+    expectShape(pod, { spec: 'object' });
+    expect(pod).toMatchObject({ kind: 'Pod', metadata: { name, namespace } });
+  });
+
+  it('lists the keys of a prefix', async () => {
+    const result = await ask(['get', '/registry/pods/', '--limit=1']);
+    expect(header(result)).toBe(tables.getPrefix);
+    expect(lines(result.stdout)).toHaveLength(2);
+  });
+
   it('reads pages of 500 without a limit', async () => {
     expect(receiptOf((await allPages()).stderr).requests[0]).toMatchObject({ limit: 500 });
   });
@@ -159,12 +145,14 @@ describe('get', () => {
     expectShape(estimateAgainstReceipt, contract.receipt.estimateAgainstReceipt);
   });
 
-  it('writes its counters to a file', async () => {
+  it('writes its counters to a file that metrics reads', async () => {
     await allPages();
     const text = readFileSync(join(dir, 'get.prom'), 'utf8');
     for (const name of contract.counters) {
       expect(text).toMatch(new RegExp(`^${name}\\{.*\\} \\d`, 'm'));
     }
+    const report = jsonOf(await run(['metrics', 'get.prom', '-o', 'json']));
+    expect(report).toMatchObject({ etcd: [{ resource: 'pods', lists: 1 }] });
   });
 
   it('serves a list from a watch cache', async () => {
@@ -177,14 +165,6 @@ describe('get', () => {
     expect(receiptOf(stderr).total).toMatchObject({ servedBy: 'watchcache', requests: 0 });
   });
 });
-
-/** JSON lines of standard error, the first of each type. */
-function recordsOf(stderr: string): Record<string, Record<string, unknown>> {
-  const records = lines(stderr)
-    .filter((line) => line.startsWith('{"type":'))
-    .map((line) => JSON.parse(line) as Record<string, unknown>);
-  return Object.fromEntries(records.reverse().map((record) => [String(record['type']), record]));
-}
 
 describe('damaged objects and compacted revisions', () => {
   beforeAll(async () => {
@@ -210,13 +190,16 @@ describe('damaged objects and compacted revisions', () => {
   });
 
   it('exits with 3 when the revision is compacted, and has a token to go on with', async () => {
-    const old = Buffer.from('{"v":"meta.k8s.io/v1","rv":1,"start":"a\\u0000"}');
+    const old = Buffer.from('{"v":"meta.k8s.io/v1","rv":1,"start":"a\\u0000"}').toString(
+      'base64url',
+    );
     const result = await ask([
       ...['get', 'pods', '--limit=5', '--receipt=json'],
-      `--continue=${old.toString('base64url')}`,
+      `--continue=${old}`,
     ]);
     expect(result).toMatchObject({ code: exitCodes.expired, stdout: '' });
     expectShape(receiptOf(result.stderr).total, contract.expiredError);
+    expect((await ask(['token', 'check', old])).code).toBe(exitCodes.expired);
   });
 });
 
@@ -266,6 +249,12 @@ describe('run', () => {
     expectShape(recordsOf((await textQueries()).stderr)['query'], contract.receipt.query);
   });
 
+  it('runs a query by its name, after the query whose token it needs', async () => {
+    const result = await ask(['run', 'queries.etcdlist', 'second', '-o', 'name']);
+    const pages = (await results()).slice(0, 2).flatMap(({ list }) => list?.items ?? []);
+    expect(lines(result.stdout)).toEqual(pages.map(({ metadata }) => `pod/${metadata.name}`));
+  });
+
   it('runs YAML queries with every member', async () => {
     expect(outcome(await yamlQueries())).toBe(0);
     expect(await lists()).toHaveLength(5);
@@ -295,65 +284,80 @@ describe('run', () => {
   });
 });
 
-describe('lint', () => {
-  it('finds every kind, and prints them as JSON', async () => {
-    writeFileSync(join(dir, 'binary.yaml'), 'a: \0');
-    const files = ['findings.yaml', 'findings.etcdlist', 'binary.yaml'];
-    const { code, stdout } = await run(['lint', ...flags.lint, ...files]);
-    expect(code).toBe(exitCodes.failed);
-    const report = JSON.parse(stdout) as { findings: { code: string; severity: string }[] };
-    expectShape(report, contract.lint);
-    const found = Object.fromEntries(report.findings.map((one) => [one.code, one.severity]));
-    // Only a file with thousands of findings has the first one. A Service without Pods in its own file has
-    // the last one, and the second needs an etcd since.
-    const others = { 'more-findings': 'information', 'selects-nothing': 'hint' };
-    expect({ ...found, ...others }).toEqual({ ...contract.findings, 'selects-no-pod': 'warning' });
+describe('usage', () => {
+  it('prints objects and bytes as JSON', async () => {
+    const usage = jsonOf(await ask(['usage', '-o', 'json'])) as {
+      resources: { resource: string }[];
+    };
+    expectShape(usage, contract.usage);
+    const pods = usage.resources.find(({ resource }) => resource === 'pods');
+    expectShape(pods, contract.usageByNamespace);
+    expect(pods).toMatchObject({ objects: 400, prefix: '/registry/pods/' });
   });
 
-  it('prints text as FILE:LINE:COLUMN: SEVERITY: … [CODE]', async () => {
-    const { stdout } = await run(['lint', 'findings.etcdlist']);
-    expect(stdout).toMatch(/^findings\.etcdlist:2:32: error: .+ \[label-selector\]$/m);
-  });
-
-  it('prints SARIF 2.1.0, and exits with 0 without an error', async () => {
-    const { code, stdout } = await run(['lint', '-o', 'sarif', 'queries.etcdlist']);
-    expect(code).toBe(exitCodes.done);
-    interface Run {
-      tool: { driver: { rules: { id: string }[] } };
-      results: object[];
-    }
-    const { version, runs } = JSON.parse(stdout) as { version: string; runs: Run[] };
-    expect(version).toBe('2.1.0');
-    const rules = runs[0]?.tool.driver.rules.map(({ id }) => id);
-    expect(rules).toEqual(expect.arrayContaining(Object.keys(contract.findings)));
-    expect(runs[0]?.results).toMatchObject([{ ruleId: 'no-effect', level: 'warning' }]);
+  it('prints exact figures as CSV', async () => {
+    const result = await ask(['usage', '--exact', '--yes', '-o', 'csv']);
+    expect(csvRows(result, contract.csv.usage)).toContainEqual(
+      expect.stringMatching(/^pods,,400,\d+,0,/),
+    );
   });
 });
 
-it('explain says how an API server serves each query, and estimates the cost', async () => {
-  writeFileSync(join(dir, 'ways.etcdlist'), Object.keys(contract.ways).join('\n###\n'));
-  const { stdout } = await run([
-    ...['explain', '-o', 'json', '--keys=50000', '--match-rate=1%', '--object-size=2KiB'],
-    'ways.etcdlist',
-  ]);
-  const explained = JSON.parse(stdout) as { way: string }[];
-  expect(explained.map(({ way }) => way)).toEqual(Object.values(contract.ways));
-  for (const one of explained) expectShape(one, contract.explanation);
-  expectShape(explained[0], contract.wholeExplanation);
+describe('connections', () => {
+  const onePod = ['get', 'pods', '--limit=1', '-o', 'name'];
+  const found = { code: exitCodes.done, stdout: expect.stringMatching(/^pod\/\S+\n$/) as string };
+  /** Names an etcd that is not there. */
+  const elsewhere = async () => ({ ETCDCTL_ENDPOINTS: `127.0.0.1:${await freePort()}` });
+
+  it('--from-manifest takes the endpoint of an API server, and refuses another file', async () => {
+    const command = ['kube-apiserver', `--etcd-servers=http://${endpoint}`];
+    const pod = {
+      apiVersion: 'v1',
+      kind: 'Pod',
+      spec: { containers: [{ name: 'server', command }] },
+    };
+    writeFileSync(join(dir, 'kube-apiserver.yaml'), stringify(pod));
+    const options = { cwd: dir, env: await elsewhere() };
+    const from = (file: string) => cli.run([...onePod, `--from-manifest=${file}`], options);
+    expect(await from('kube-apiserver.yaml')).toMatchObject(found);
+    expect(await from('findings.yaml')).toMatchObject({ code: exitCodes.usage, stdout: '' });
+  });
+
+  it.skipIf(process.platform === 'win32')('--endpoints takes a Unix socket', async () => {
+    const socket = join(dir, 'etcd.sock');
+    const { hostname, port } = new URL(`http://${endpoint}`);
+    const relay = createServer((client) => {
+      pipeline(client, connect(Number(port), hostname), client, () => undefined);
+    });
+    await new Promise<void>((resolve) => relay.listen(socket, resolve));
+    onTestFinished(() => void relay.close());
+    expect(await run([...onePod, `--endpoints=unix://${socket}`])).toMatchObject(found);
+  });
+
+  it('doctor prints its steps, and exits with 0 where etcd answers', async () => {
+    const result = await ask(['doctor']);
+    expect(outcome(result)).toBe(0);
+    expect(result.stdout).not.toBe('');
+  });
+
+  it('doctor and get exit with 1 where nothing listens', async () => {
+    const env = { ...(await elsewhere()), ETCDCTL_DIAL_TIMEOUT: '1s' };
+    const [doctor, get] = await Promise.all([
+      cli.run(['doctor'], { env }),
+      cli.run(onePod, { env }),
+    ]);
+    expect(doctor.code).toBe(exitCodes.failed);
+    expect(doctor.stdout).not.toBe('');
+    expect(get).toMatchObject({ code: exitCodes.failed, stdout: '' });
+  });
 });
 
-it('metrics judges the lists of a scrape', async () => {
-  const { stdout } = await run(['metrics', 'scrape.txt', ...flags.metrics]);
-  type Rows = { resource: string; verdict: string }[];
-  const report = JSON.parse(stdout) as { etcd: Rows; watchCache: Rows };
-  expectShape(report, contract.metrics);
-  const verdicts = (rows: Rows) =>
-    Object.fromEntries(rows.map(({ resource, verdict }) => [resource, verdict]));
-  expect({ etcd: verdicts(report.etcd), watchCache: verdicts(report.watchCache) }).toEqual(
-    contract.verdicts,
-  );
-  expect(report.etcd[0]).toMatchObject({ resource: 'pods', fetched: 3_000_000 });
-});
+it.each(Object.entries(contract.failures))(
+  '%s prints no rows and exits with %i',
+  async (command, code) => {
+    expect(await ask(command.split(' '))).toMatchObject({ code, stdout: '' });
+  },
+);
 
 it('compare reads a list in four ways', async () => {
   const result = await ask(['compare', 'pods', ...flags.compare]);
@@ -365,32 +369,11 @@ it('compare reads a list in four ways', async () => {
   expectShape(recordsOf(result.stderr)['run'], contract.receipt.run);
 });
 
-describe('token', () => {
-  const [text = ''] = Object.values(contract.tokens);
-
-  it.each(Object.entries(contract.tokens))('encode %s', async (from, made) => {
-    expect((await run(['token', 'encode', ...from.split(' ')])).stdout).toBe(`${made}\n`);
-  });
-
-  it('decode prints JSON, revision and start key', async () => {
-    const { stdout } = await run(['token', 'decode', text, '--prefix=/registry/pods/']);
-    for (const [name, value] of Object.entries(contract.decodedToken)) {
-      expect(lines(stdout).find((line) => line.startsWith(`${name}  `))).toContain(value);
-    }
-  });
-
-  it.each([
-    [text, exitCodes.done],
-    ['bm90aGluZw', exitCodes.failed],
-  ])('check %s exits with %i', async (given, code) => {
-    expect((await run(['token', 'check', given, '--prefix=/registry/pods/'])).code).toBe(code);
-  });
-});
-
 it.each(['probe', 'resources'] as const)('%s prints a table', async (command) => {
   const result = await ask([command]);
   expect(outcome(result)).toBe(0);
   expect(header(result)).toMatch(new RegExp(`^${tables[command]}\\b`));
+  if (command === 'resources') expect(result.stdout).toMatch(/^pods +400 +namespaced +pods\b/m);
 });
 
 it('demo runs a command against an etcd of its own, and has its exit code', async () => {

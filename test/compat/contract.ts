@@ -1,6 +1,6 @@
 /**
- * What users, scripts and other programs rely on since release 0.1.0. The tests in this folder check
- * each entry on the built program and the extension.
+ * What users, scripts and other programs rely on in the releases so far. The tests in this folder
+ * check each entry on the built program and the extension.
  *
  * Add entries for what a later release promises. Removing or changing one breaks somebody's scripts,
  * settings or files.
@@ -28,16 +28,17 @@ export const program = {
 // The command line
 
 export const commands = words(`
-  get token probe resources lint run explain metrics compare demo help`);
+  get token probe resources lint run explain metrics compare demo help doctor usage audit`);
 
-/** Flags with values that they take. Not all of `get` and `explain` go together. */
+/** Flags with values that they take. Not all flags of a command go together. */
 export const flags = {
   get: words(`
     -n web --namespace=web -A --all-namespaces -l app=web --selector=app=web
     --field-selector=spec.nodeName=a -o name --output=name --chunk-size=500 --limit=5 --follow
     --continue=TOKEN --resource-version=1 --resource-version-match=Exact --stream=auto
     --feature-gates=EtcdRangeStream=true --serve-from=etcd --watch-cache-limit=64MiB
-    --skip-unreadable --show-secrets --receipt=json --explain --metrics=get.prom`),
+    --skip-unreadable --show-secrets --receipt=json --explain --metrics=get.prom
+    --show-managed-fields=false`),
   run: words(`
     -n web --namespace=web -o json --output=json --keep-going --skip-unreadable --show-secrets
     --feature-gates=EtcdRangeStream=true --receipt=json --metrics=run.prom`),
@@ -49,17 +50,34 @@ export const flags = {
     -n web --namespace=web -A --all-namespaces -l app=nginx --selector=app=nginx
     --field-selector=metadata.name!=none --limit=100 --to-the-end
     --ways=pages,stream,naive,adaptive --repeat=2 -y --yes -o json --output=json --receipt=json`),
-  lint: words('-o json --output=json --severity=hint'),
+  lint: words('-o json --output=json --severity=hint --ignore=more-findings'),
   metrics: words(`
     --since=older-scrape.txt --interval=5m -o json --output=json --sort=time --by-server --top=20`),
   demo: words('--pods=20 --seed=2 --port=0 --no-range-stream'),
+  usage: words('--exact -y --yes --top=20 -o json --output=json'),
+  audit: words(`
+    --metrics=scrape.txt --keys=pods=2000 --anonymize --top=20 -o json --output=json
+    --kubernetes-version=1.33.2 --feature-gates=ListFromCacheSnapshot=true`),
+  doctor: [],
 };
 
 /** Of every command that may ask an etcd. */
 export const connectionFlags = words(`
   --endpoints=127.0.0.1:2379 --cacert=ca.pem --cert=client.pem --key=client.key
   --insecure-skip-tls-verify --insecure-transport --user=reader --password-file=password.txt
-  --dial-timeout=5s --command-timeout=30s --root=/registry --serializable --byte-budget=64MiB`);
+  --dial-timeout=5s --command-timeout=30s --root=/registry --serializable --byte-budget=64MiB
+  --from-manifest=kube-apiserver.yaml --encryption-config=encryption.yaml`);
+
+/** Commands that take the connection flags. All but `doctor` take `--snapshot` too. */
+export const connectingCommands = [
+  'get',
+  'run',
+  'explain',
+  'compare',
+  'usage',
+  'audit',
+  'doctor',
+] as const;
 
 export const exitCodes = {
   done: 0,
@@ -70,6 +88,24 @@ export const exitCodes = {
   interrupted: 130,
 };
 
+/** Commands that fail on an etcd that answers. Without a terminal, the last two need `--yes`. */
+export const failures = {
+  'get pods --resource-version=987654321 --resource-version-match=Exact': exitCodes.failed,
+  'get pods --selector=app=(': exitCodes.usage,
+  'get pods --continue=?': exitCodes.usage,
+  'get unicorns': exitCodes.usage,
+  'compare pods --limit=2': exitCodes.usage,
+  'usage --exact': exitCodes.usage,
+};
+
+/** Commands whose file is missing, or has nothing for them. */
+export const fileFailures = {
+  'lint missing.yaml': exitCodes.usage,
+  'audit missing.jsonl': exitCodes.usage,
+  'audit findings.yaml': exitCodes.failed,
+  'metrics findings.yaml': exitCodes.failed,
+};
+
 /** Column headers. */
 export const tables = {
   get: 'NAMESPACE NAME AGE REVISION SIZE',
@@ -77,6 +113,13 @@ export const tables = {
   getPrefix: 'KEY REVISION SIZE',
   probe: 'ENDPOINT VERSION REVISION',
   resources: 'RESOURCE OBJECTS SCOPE PREFIX',
+};
+
+/** The first columns of `-o csv`. Lines end with CRLF. */
+export const csv = {
+  usage: 'resource,namespace,objects,bytes,marginBytes,averageBytes,largestBytes',
+  usageOfContext: 'resource,objects,bytes',
+  audit: 'etcdKeys,bytes,requests,servedBy,user,agent,request,advice',
 };
 
 /** Continue tokens with the flags of `token encode` that make them, byte for byte those of an API server. */
@@ -122,6 +165,11 @@ export const receipt = {
     resourceVersion: 'string|null',
     continue: 'string',
     streamed: 'boolean',
+  },
+  apiServer: {
+    ...each('number', 'requests rows'),
+    etcd: each('number', 'lists fetched evaluated returned requests'),
+    watchCache: each('number', 'lists evaluated returned'),
   },
   query: { name: 'string', request: 'string', line: 'number' },
   run: { way: 'string', round: 'number' },
@@ -176,6 +224,8 @@ export const findings = {
   deprecated: 'warning',
   'not-checked': 'information',
   'more-findings': 'information',
+  syntax: 'error',
+  'selects-no-pod': 'warning',
 };
 
 /** Queries with `way` of `explain -o json`: how an API server serves them. */
@@ -186,6 +236,9 @@ export const ways = {
   'list events -n web --field-selector metadata.name=a': 'etcdKey',
   'GET /api/v1/pods?resourceVersionMatch=Exact': 'refused',
 };
+
+/** The same of `list pods --limit=5`, by `--kubernetes-version`. */
+export const waysByVersion = { '1.30': 'etcdPages', '1.34.2': 'watchCache', '1.37': 'watchCache' };
 
 export const explanation = {
   ...each('string', 'way request'),
@@ -229,6 +282,8 @@ export const metrics: Shape = {
       ...each('number|null', 'lists fetched evaluated returned fetchedPerReturned'),
       ...each('number|null', 'evaluatedPerReturned requests requestsPerList failedRequests'),
       ...each('number|null', 'requestSeconds listSeconds streamedLists decodeErrors'),
+      ...each('number|null', 'fetchedBytes timeRank timeShare bytesRank bytesShare'),
+      expensive: 'boolean',
       perSecond: each('number|null', 'lists fetched requests'),
     },
   ],
@@ -254,6 +309,45 @@ export const comparison: Shape = {
       ...each('number', 'requests lists fetched examined overFetched evaluated returned'),
       ...each('number', 'bytes largestReplyBytes durationMs'),
       durationsMs: ['number'],
+    },
+  ],
+};
+
+const sizes = each('number', 'objects bytes marginBytes averageBytes largestBytes');
+
+/** `usage -o json`. The database of a snapshot has `oldBytes` too. */
+export const usage: Shape = {
+  exact: 'boolean',
+  total: sizes,
+  resources: [{ ...each('string', 'resource prefix'), ...sizes, namespaces: 'array' }],
+  otherKeys: 'number',
+  databases: [
+    { endpoint: 'string', ...each('number', 'sizeBytes inUseBytes'), quotaBytes: 'number|null' },
+  ],
+  read: each('number', 'requests keys bytes'),
+};
+
+/** A namespaced resource in it. */
+export const usageByNamespace: Shape = { namespaces: [{ namespace: 'string', ...sizes }] };
+
+export const usageOfContext: Shape = {
+  exact: 'boolean',
+  resources: [
+    { resource: 'string', objects: 'number', ...each('number|null', 'bytes averageBytes') },
+  ],
+};
+
+export const audit: Shape = {
+  ...each('number', 'requests ungrouped'),
+  ...each('string', 'from to'),
+  groups: [
+    {
+      ...each('string', 'user agent verb resource scope labelSelector fieldSelector'),
+      ...each('string', 'resourceVersion resourceVersionMatch way advice'),
+      ...each('number', 'limit requests'),
+      ...each('number|null', 'etcdKeys bytes'),
+      ...each('array', 'addresses namespaces'),
+      isContinued: 'boolean',
     },
   ],
 };
@@ -294,7 +388,15 @@ export const vscodeCommands = words(`
   listResources inspectToken connect connectDemo disconnect probe statusMenu toggleRangeStream
   forgetPasswords showLog openTerminal runQuery runQueryToEnd runQueryBeside runAllQueries
   explainQuery compareQuery copyQueryAsKubectl copyQueryAsEtcdctl copyQueryAs revealValues
-  copySelector showMetrics readMetrics`).map((name) => `etcdList.${name}`);
+  copySelector showMetrics readMetrics toggleManagedFields addConnection importConnection
+  editConnection renameConnection removeConnection diagnoseConnection refreshExplorer listStored
+  listSelected listManifest explainStored copyStoredAsKubectl copyKeyPrefix runAgain runDemoList
+  showUsage listContext analyzeContext removeContext`).map((name) => `etcdList.${name}`);
+
+/** VS Code keeps people's layout and progress by these ids. */
+export const viewContainer = 'etcdList';
+export const views = words('etcdList.connectionsView etcdList.queriesView etcdList.recentView');
+export const walkthrough = 'firstList';
 
 export const keybinding = { command: 'etcdList.runQuery', key: 'ctrl+enter', mac: 'cmd+enter' };
 
@@ -314,6 +416,7 @@ export const settings: Readonly<
   >
 > = {
   'etcdList.connections': { default: [] },
+  'etcdList.contexts': { default: [] },
   'etcdList.rangeStream': { default: true },
   // The default is the newest.
   'etcdList.kubernetesVersion': { choices: words('1.30 1.31 1.32 1.33 1.34 1.35 1.36 1.37') },
@@ -331,6 +434,17 @@ export const settings: Readonly<
   'etcdList.metrics.port': { default: 0, from: 0, to: 65_535 },
   'etcdList.watchCache.memoryLimitMiB': { default: 256, from: 1, to: 2048 },
   'etcdList.trace.server': { default: 'off', choices: words('off messages verbose') },
+};
+
+/** Members of an entry of `etcdList.connections`. No other member may become required. */
+export const connection = {
+  required: words('name endpoints'),
+  members: {
+    ...each('string', 'name root user encryptionConfig'),
+    endpoints: 'array',
+    serializable: 'boolean',
+  },
+  tls: { ...each('string', 'ca cert key serverName'), skipVerify: 'boolean' },
 };
 
 export const severities = words('error warning information hint off');

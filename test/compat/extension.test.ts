@@ -1,8 +1,6 @@
 /** What the extension contributes, and what the release kept on people's machines. */
 import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { createServer, type AddressInfo } from 'node:net';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -16,6 +14,7 @@ import manifest from '../../package.json';
 import { isConnectedContext } from '../../client/commands/contextKeys';
 import { Connections, type ConnectionsSetup } from '../../client/connections/connections';
 import { Secrets } from '../../client/connections/secrets';
+import { ColumnChoices } from '../../client/panel/columnChoices';
 import { History } from '../../client/panel/history';
 import { expandConnection } from '../../client/settings/expand';
 import { checkSettings } from '../../server/protocol/settings';
@@ -26,6 +25,7 @@ import { programs } from '../support/programs';
 import { waitFor } from '../support/waitFor';
 import { FakeMemory } from '../unit/client/support';
 import * as contract from './contract';
+import { freePort } from './freePort';
 import savedSettings from './samples/settings.json';
 import storage from './samples/storage.json';
 import { expectShape } from './shape';
@@ -44,9 +44,20 @@ interface Property {
   readonly maximum?: number;
   readonly enum?: readonly string[];
   readonly properties?: Readonly<Record<string, Property>>;
+  readonly items?: Property;
+  readonly required?: readonly string[];
 }
 
-const properties: Readonly<Record<string, Property>> = contributes.configuration.properties;
+/** `configuration` may be one group of settings or several. */
+const properties: Readonly<Record<string, Property>> = Object.fromEntries(
+  [contributes.configuration].flat().flatMap((group) => Object.entries<Property>(group.properties)),
+);
+
+/** The type of each member in a schema. */
+const memberTypes = (schema?: Property) =>
+  Object.fromEntries(
+    Object.entries(schema?.properties ?? {}).map(([name, { type }]) => [name, type]),
+  );
 
 const readJson = (path: string): unknown => JSON.parse(readFileSync(join(root, path), 'utf8'));
 
@@ -60,6 +71,7 @@ describe('the package', () => {
     expect(manifest).toMatchObject({ name, publisher });
     const program = new Map(Object.entries(manifest.bin)).get(bin) ?? '';
     expect(readFileSync(join(root, program), 'utf8')).toMatch(/^#!/);
+    expect(existsSync(join(root, manifest.main))).toBe(true);
   });
 
   it('runs on the oldest Node.js and VS Code that the release ran on', () => {
@@ -72,6 +84,14 @@ describe('commands, keys and files', () => {
   it('keeps the ids of all commands', () => {
     const ids = contributes.commands.map(({ command }) => command);
     expect(ids).toEqual(expect.arrayContaining(contract.vscodeCommands));
+  });
+
+  it('keeps the ids of the views and the walkthrough', () => {
+    const ids = (all: readonly { id: string }[]) => all.map(({ id }) => id);
+    const { viewsContainers, views, walkthroughs } = contributes;
+    expect(ids(Object.values(viewsContainers).flat())).toContain(contract.viewContainer);
+    expect(ids(Object.values(views).flat())).toEqual(expect.arrayContaining(contract.views));
+    expect(ids(walkthroughs)).toContain(contract.walkthrough);
   });
 
   it('keeps the key that runs a query, and the context key', () => {
@@ -92,10 +112,7 @@ describe('commands, keys and files', () => {
   it('keeps the schema of YAML queries', () => {
     const [schema] = contributes.yamlValidation;
     expect(schema?.fileMatch).toEqual(expect.arrayContaining(contract.yamlFiles));
-    const { properties: members } = readJson(schema?.url ?? '') as Required<Property>;
-    for (const [name, type] of Object.entries(contract.yamlQuery)) {
-      expect(members[name]?.type, name).toBe(type);
-    }
+    expect(memberTypes(readJson(schema?.url ?? '') as Property)).toMatchObject(contract.yamlQuery);
   });
 });
 
@@ -117,6 +134,15 @@ describe('settings', () => {
     }
     const gates = properties['etcdList.featureGates']?.properties ?? {};
     expect(Object.keys(gates)).toEqual(expect.arrayContaining(contract.featureGates));
+  });
+
+  it('keep the members of a connection, and contexts as names', () => {
+    const connection = properties['etcdList.connections']?.items;
+    const { required, members, tls } = contract.connection;
+    expect(required).toEqual(expect.arrayContaining([...(connection?.required ?? [])]));
+    expect(memberTypes(connection)).toMatchObject(members);
+    expect(memberTypes(connection?.properties?.['tls'])).toMatchObject(tls);
+    expect(properties['etcdList.contexts']?.items?.type).toBe('string');
   });
 
   it('are read as the release read them', () => {
@@ -163,7 +189,12 @@ describe('what VS Code stores', () => {
       settings: { read: () => settings },
     };
     const connections = new Connections(parts as unknown as ConnectionsSetup);
-    expect(connections.names()).toEqual(['staging', 'local', 'prod']);
+    expect(connections.names()).toEqual(['staging', 'local', 'prod', 'vault']);
+  });
+
+  it('has the columns chosen for each resource', () => {
+    const choices = new ColumnChoices(remembered(storage.globalState));
+    expect(choices.all()).toEqual(storage.globalState['etcdList.columns']);
   });
 
   it('has passwords and passphrases, which can all be forgotten', async () => {
@@ -253,11 +284,3 @@ describe('programs beside VS Code', () => {
     for (const name of contract.counters) expect(text).toContain(`# TYPE ${name} counter`);
   });
 });
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), 'close');
-  return port;
-}

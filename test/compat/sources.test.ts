@@ -1,0 +1,154 @@
+/** Compares the command line with `contract.ts` when it reads a snapshot, or a cluster through kubectl. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { describe, expect, it } from 'vitest';
+import { cli } from '../cli/process';
+import { writeFakeKubectl } from '../support/fakeKubectl';
+import * as contract from './contract';
+import { expectShape } from './shape';
+import { copySamples, csvRows, jsonOf, outcome, recordsOf, type Listed } from './support';
+
+const { exitCodes } = contract;
+
+const dir = copySamples();
+
+/** The value of every Secret in the snapshot and in the fake cluster. */
+const secret = 'aHVudGVyMg==';
+
+/**
+ * Saved by etcd 3.6. The ConfigMap `logging` was written twice and `removed` was deleted. Three Secrets are
+ * named after the provider that encrypted them, and repeat their value in the last-applied annotation.
+ */
+const snapshot = gunzipSync(readFileSync(join(dir, 'snapshot.db.gz')));
+
+describe('--snapshot', () => {
+  writeFileSync(join(dir, 'snapshot.db'), snapshot);
+  const read = (...args: string[]) =>
+    cli.run([...args, '--snapshot=snapshot.db', '-o', 'json'], { cwd: dir });
+  const decrypt = '--encryption-config=encryption.yaml';
+
+  it('lists the latest values and no deleted object', async () => {
+    const list = jsonOf(await read('get', 'configmaps'));
+    expectShape(list, contract.list);
+    expect(list).toMatchObject({
+      metadata: { resourceVersion: '8' },
+      items: [{ metadata: { name: 'logging', managedFields: [{}] }, data: { level: 'warn' } }],
+    });
+  });
+
+  it('hides managedFields with --show-managed-fields=false', async () => {
+    const { items } = jsonOf(
+      await read('get', 'configmaps', '--show-managed-fields=false'),
+    ) as Listed;
+    expect(items.map(({ metadata }) => 'managedFields' in metadata)).toEqual([false]);
+  });
+
+  it('has the exact usage of keys and values at the latest revision', async () => {
+    const usage = jsonOf(await read('usage'));
+    expectShape(usage, contract.usage);
+    expectShape(usage, { databases: [{ oldBytes: 'number' }] });
+    expect(usage).toMatchObject({
+      exact: true,
+      total: { objects: 4, bytes: 1120, marginBytes: 0 },
+    });
+  });
+
+  it('decrypts Secrets with --encryption-config', async () => {
+    expect(jsonOf(await read('get', 'secrets', decrypt, '--show-secrets'))).toMatchObject({
+      items: ['aescbc', 'aesgcm', 'secretbox'].map((name) => ({
+        metadata: { name },
+        data: { key: secret },
+      })),
+    });
+  });
+
+  it('masks decrypted Secrets and their last-applied annotation', async () => {
+    const result = await read('get', 'secrets', decrypt);
+    expectShape(jsonOf(result), { items: [{ data: { key: 'string' } }] });
+    expect(result.stdout + result.stderr).not.toContain(secret);
+  });
+
+  it('exits with 1 for encrypted objects without --encryption-config', async () => {
+    expect((await read('get', 'secrets')).code).toBe(exitCodes.failed);
+  });
+
+  it('exits with 2 for a file that is cut short', async () => {
+    writeFileSync(join(dir, 'short.db'), snapshot.subarray(0, 3 * 4096));
+    const result = await cli.run(['get', 'configmaps', '--snapshot=short.db'], { cwd: dir });
+    expect(result).toMatchObject({ code: exitCodes.usage, stdout: '' });
+  });
+});
+
+describe.skipIf(process.platform === 'win32')('--context', () => {
+  /** Only the fake kubectl knows the context. `before` is the start of its script. */
+  async function through(args: readonly string[], before?: string) {
+    const bin = join(dir, 'bin');
+    const calls = writeFakeKubectl(bin, before);
+    const env = {
+      PATH: `${bin}${delimiter}${process.env['PATH'] ?? ''}`,
+      KUBECONFIG: join(dir, 'missing-kubeconfig'),
+    };
+    const result = await cli.run([...args, '--context=prod'], { cwd: dir, env });
+    return { ...result, calls: calls() };
+  }
+
+  it('get follows the pages with GET alone, and prints their cost', async () => {
+    const result = await through(['get', 'secrets', '-o', 'name', '--receipt=json']);
+    expect(outcome(result)).toBe(0);
+    expect(result.stdout).toBe('secret/first\nsecret/second\n');
+    const { apiServer } = recordsOf(result.stderr);
+    expectShape(apiServer, contract.receipt.apiServer);
+    expect(apiServer).toMatchObject({ requests: 2, rows: 2, etcd: { lists: 2, fetched: 1400 } });
+    const local = /^(?:config (?:view|get-contexts|current-context)|version)\b/;
+    const sent = result.calls.filter((call) => !local.test(call));
+    expect(sent).not.toEqual([]);
+    for (const call of sent) {
+      expect(call).toMatch(/--context[= ]prod\b/);
+      expect(call).toMatch(/\bget .*--raw\b/);
+    }
+  });
+
+  it('get masks Secrets', async () => {
+    const result = await through(['get', 'secrets', '-o', 'json']);
+    expectShape(jsonOf(result), { items: [{ data: { key: 'string' } }] });
+    expect(result.stdout + result.stderr).not.toContain(secret);
+  });
+
+  it('get exits with 1 when kubectl fails', async () => {
+    const result = await through(['get', 'secrets', '-o', 'name'], 'echo Unauthorized >&2; exit 1');
+    expect(result).toMatchObject({ code: exitCodes.failed, stdout: '' });
+  });
+
+  it('usage prints JSON with null for an unknown size', async () => {
+    const usage = jsonOf(await through(['usage', '-o', 'json', '--top=20']));
+    expectShape(usage, contract.usageOfContext);
+    expect(usage).toMatchObject({
+      exact: false,
+      resources: expect.arrayContaining([
+        expect.objectContaining({
+          resource: 'pods',
+          objects: 3000,
+          bytes: 9e6,
+          averageBytes: 3000,
+        }),
+        expect.objectContaining({
+          resource: 'events',
+          objects: 9000,
+          bytes: null,
+          averageBytes: null,
+        }),
+      ]) as unknown,
+    });
+  });
+
+  it('usage prints CSV', async () => {
+    const rows = csvRows(await through(['usage', '-o', 'csv']), contract.csv.usageOfContext);
+    expect(rows).toContainEqual(expect.stringMatching(/^pods,3000,9000000\b/));
+  });
+
+  it('metrics reads a scrape', async () => {
+    const report = jsonOf(await through(['metrics', '-o', 'json']));
+    expect(report).toMatchObject({ etcd: [{ resource: 'secrets', lists: 5, fetched: 3500 }] });
+  });
+});

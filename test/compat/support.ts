@@ -1,0 +1,59 @@
+/** A working directory for the built command line, and readers of its output. */
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect } from 'vitest';
+import type { CliResult } from '../cli/process';
+
+/** The copy is removed after the tests of the file. */
+export function copySamples(): string {
+  const dir = mkdtempSync(join(tmpdir(), 'compat-'));
+  cpSync(join(import.meta.dirname, 'samples'), dir, { recursive: true });
+  afterAll(() => {
+    rmSync(dir, { recursive: true });
+  });
+  return dir;
+}
+
+/** Runs a command for all tests that look at its output. */
+export function once(start: () => Promise<CliResult>): () => Promise<CliResult> {
+  let result: Promise<CliResult> | undefined;
+  return () => (result ??= start());
+}
+
+export const lines = (text: string): string[] => text.split('\n').filter((line) => line !== '');
+
+/** 0, or the exit code with the error. */
+export const outcome = ({ code, stderr }: CliResult) => (code === 0 ? 0 : `${code}: ${stderr}`);
+
+/** The JSON of a command that must succeed. */
+export function jsonOf(result: CliResult): unknown {
+  expect(outcome(result)).toBe(0);
+  return JSON.parse(result.stdout);
+}
+
+/** The rows of CSV that must start with these columns. More columns may follow. */
+export function csvRows(result: CliResult, columns: string): string[] {
+  expect(outcome(result)).toBe(0);
+  const [header, ...rows] = result.stdout.split('\r\n');
+  expect(header).toMatch(new RegExp(`^${columns}(?:,|$)`));
+  expect(rows.pop()).toBe('');
+  return rows;
+}
+
+/** JSON lines of standard error, the first of each type. */
+export function recordsOf(stderr: string): Record<string, Record<string, unknown>> {
+  const records = lines(stderr)
+    .filter((line) => line.startsWith('{"type":'))
+    .map((line) => JSON.parse(line) as Record<string, unknown>);
+  return Object.fromEntries(records.reverse().map((record) => [String(record['type']), record]));
+}
+
+export interface Listed {
+  readonly items: readonly {
+    readonly kind: string;
+    readonly metadata: { readonly name: string; readonly namespace?: string };
+    readonly data?: Readonly<Record<string, string>>;
+  }[];
+  readonly metadata: { readonly continue?: string };
+}
