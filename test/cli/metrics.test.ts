@@ -106,7 +106,7 @@ describe('bad input', () => {
       [['-'], 'up 1\n', 1, 'standard input has no list metrics'],
       [['-'], '{"a":1}', 1, 'standard input is not in Prometheus text format'],
       [['-'], '{"status":"error","error":"no query"}', 1, 'answered with an error: no query'],
-      [['-'], 'a\0', 1, 'standard input cannot be read: it is not text'],
+      [['-'], 'ab\0', 1, 'standard input cannot be read: it is not text'],
       [['-', '-'], '', 2, 'standard input is given twice'],
       [['-', '--since', '-'], '', 2, 'standard input is given twice'],
       [

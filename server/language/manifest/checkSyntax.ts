@@ -79,7 +79,7 @@ function findJsonComment(text: string): Span | undefined {
   return undefined;
 }
 
-const JSON_TEXT_OR_COMMENT = /"(?:[^"\\]|\\.)*"|\/\/[^\r\n]*|\/\*[^]*?(?:\*\/|$)/g;
+const JSON_TEXT_OR_COMMENT = /"(?:[^"\\]|\\.)*"?|\/\/[^\r\n]*|\/\*[^]*?(?:\*\/|$)/g;
 
 /** Whether a placeholder has the line for itself, as `__VOLUMES__` of a script that replaces it. */
 function isPlaceholderLine(text: string, { start }: Span): boolean {

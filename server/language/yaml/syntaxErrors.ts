@@ -237,7 +237,8 @@ function joinLines(flow: string): string {
   return joined.replace(/[\r\n\t]/g, ' ');
 }
 
-const FLOW_TOKEN = /"(?:[^"\\]|\\[^])*"|'(?:[^']|'')*'|(?<=\s)#.*|[[\]{}]/g;
+/** An unclosed string is a token too, or the search would start again at each quote in it. */
+const FLOW_TOKEN = /"(?:[^"\\]|\\[^])*(?<closingQuote>"?)|'(?:[^']|'')*'|(?<=\s)#.*|[[\]{}]/g;
 
 /** Where the quoted text, list or map that begins at `start` ends; undefined if it does not. */
 function flowEnd(text: string, start: number): number | undefined {
@@ -245,6 +246,7 @@ function flowEnd(text: string, start: number): number | undefined {
   tokens.lastIndex = start;
   let depth = 0;
   for (let match = tokens.exec(text); match !== null; match = tokens.exec(text)) {
+    if (match.groups?.['closingQuote'] === '') return undefined;
     if (/^[[{]$/.test(match[0])) depth++;
     else if (/^[\]}]$/.test(match[0])) depth--;
     if (depth === 0) return match.index + match[0].length;
