@@ -14,6 +14,8 @@ export interface Context {
   readonly env: Environment;
   readonly clock: Clock;
   readonly rows: RowOutput;
+  /** From now on, a reader that closes standard output does not stop the command: rows are dropped. */
+  readonly outliveReader: () => void;
   readonly notes: MessageOutput;
   /** Style of standard error. */
   readonly style: Style;

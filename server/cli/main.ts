@@ -24,6 +24,7 @@ async function main(argv: readonly string[]): Promise<ExitCode> {
     env,
     clock: systemClock,
     rows,
+    outliveReader: rows.outliveReader,
     notes,
     style: makeStyle(wantsColour(notes.isTTY, env)),
     signal: stop.signal,

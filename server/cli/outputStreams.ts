@@ -22,8 +22,10 @@ export interface RowOutput {
   readonly columns: number | undefined;
   /** Resolves once the text is written; rejects with `StoppedError` when the reader has closed the stream. */
   write(text: string): Promise<void>;
-  /** From now on, a reader that closes the stream does not stop the command: the rest is dropped. */
-  outliveReader(): void;
+}
+
+interface StandardOutput extends RowOutput {
+  readonly outliveReader: () => void;
 }
 
 export interface MessageOutput {
@@ -65,7 +67,7 @@ export function rowOutput(
   stream: Writable,
   stop: AbortController,
   beforeWrite: () => void,
-): RowOutput {
+): StandardOutput {
   let isClosed = false;
   let outlivesReader = false;
   const note = (error: Error): void => {

@@ -37,7 +37,7 @@ export async function runLint(
   version: string,
 ): Promise<ExitCode> {
   // The exit code is the result, also in `lint | head`.
-  context.rows.outliveReader();
+  context.outliveReader();
   const report = await lintFiles(plan, context);
   const { files, unread } = report;
   if (files.length === 0 && unread.length === 0) {

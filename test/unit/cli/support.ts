@@ -26,8 +26,8 @@ export function keptContext(extra: Partial<Context> = {}): KeptContext {
         rows.push(text);
         return Promise.resolve();
       },
-      outliveReader: () => undefined,
     },
+    outliveReader: () => undefined,
     notes: {
       isTTY: false,
       columns: undefined,
