@@ -47,6 +47,7 @@ export async function runCommand(
     env: { ...longDialTimeout, ...env },
     ...{ clock: systemClock, rows, notes, style, rowStyle: style, signal: stop.signal, stdin },
     invocation: { program: 'etcd-list', argv },
+    outliveReader: rows.outliveReader,
     askSecret: (question: Parameters<typeof askSecret>[0]) =>
       askSecret(question, stdin, (text) => stderr.write(text)),
     readFile: (path: string) => readSmallFile(path, { signal: stop.signal, pipes: true }),
