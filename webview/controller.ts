@@ -1,7 +1,7 @@
 /** Turns user actions into requests to the host and changes of the state. */
 import { CancellationTokenSource } from 'vscode-jsonrpc';
+import type { CheckResult } from '../server/protocol/check';
 import type {
-  CheckResult,
   ColumnChoice,
   HistoryEntry,
   ListEvent,

@@ -1,6 +1,7 @@
 /** Sends the Explain tab's requests. Only Measure reads from etcd. */
 import type { ExplainedList, ExplainParams, GivenCost } from '../server/protocol/explain';
-import type { ConnectionStatus, ListQuery } from '../server/protocol/model';
+import type { ConnectionStatus } from '../server/protocol/status';
+import type { ListQuery } from '../server/protocol/model';
 import { sameQuery } from '../server/protocol/sameQuery';
 import { failureOf } from './failures';
 import type { PanelClient } from '../server/protocol/panelRpc';

@@ -1,5 +1,5 @@
 /** Decodes pasted tokens and encodes edited fields. */
-import type { TokenFacts } from '../server/protocol/model';
+import type { TokenFacts } from '../server/protocol/token';
 import { failureOf } from './failures';
 import type { PanelClient } from '../server/protocol/panelRpc';
 import { Latest } from './latest';

@@ -1,7 +1,7 @@
 /** One run: a list and what was appended to it by Next page. */
 import type { Failure } from '../server/protocol/errors';
+import type { ConnectionStatus } from '../server/protocol/status';
 import type {
-  ConnectionStatus,
   HistoryEntry,
   ListColumns,
   ListQuery,

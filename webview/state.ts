@@ -1,15 +1,15 @@
 /** The page's whole state, and how each message changes it. Pure: no DOM, no clock. */
 import { assertNever, type Failure } from '../server/protocol/errors';
+import type { CheckResult } from '../server/protocol/check';
 import type {
-  CheckResult,
   ColumnChoice,
-  ConnectionStatus,
   HistoryEntry,
   ListDone,
   ListEvent,
   ListQuery,
   ResourceEntry,
 } from '../server/protocol/model';
+import type { ConnectionStatus } from '../server/protocol/status';
 import type { MetricsRead } from '../server/protocol/metrics';
 import type { PanelStart, PanelTab } from '../server/protocol/panel';
 import { sameQuery } from '../server/protocol/sameQuery';

@@ -1,6 +1,6 @@
 /** The token inspector's part of the state, and how each message changes it. */
 import type { Failure } from '../server/protocol/errors';
-import type { TokenFacts } from '../server/protocol/model';
+import type { TokenFacts } from '../server/protocol/token';
 
 export interface TokenFields {
   readonly version: string;

@@ -1,7 +1,7 @@
 /** Command handlers. Each delegates to one service. */
 import { commands as vscodeCommands, env, window } from 'vscode';
 import type { ExtensionContext, LogOutputChannel } from 'vscode';
-import type { ConnectionStatus } from '../../server/protocol/model';
+import type { ConnectionStatus } from '../../server/protocol/status';
 import * as names from '../../server/protocol/names';
 import { FailureError } from '../../server/protocol/errors';
 import { showInformation } from '../common/notices';

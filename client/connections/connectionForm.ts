@@ -1,7 +1,7 @@
 /** Asks for a connection until it connects. What fails is corrected in the field that caused it. */
 import type { ConnectionField, ImportParams } from '../../server/protocol/connections';
 import type { Failure, FailureCode, FailureError } from '../../server/protocol/errors';
-import type { ConnectionStatus } from '../../server/protocol/model';
+import type { ConnectionStatus } from '../../server/protocol/status';
 import type { ConnectionSetting } from '../../server/protocol/settings';
 import { cancelled, failureOf } from '../lsp/failure';
 import type { LspCaller } from '../lsp/lspClient';

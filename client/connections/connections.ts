@@ -2,7 +2,8 @@
 import type { CancellationToken } from 'vscode';
 import { FailureError, type Failure } from '../../server/protocol/errors';
 import type { DiagnosedEndpoint } from '../../server/protocol/connections';
-import type { ConnectionStatus, ConnectParams } from '../../server/protocol/model';
+import type { ConnectionStatus } from '../../server/protocol/status';
+import type { ConnectParams } from '../../server/protocol/model';
 import type { ConnectionSetting, Settings } from '../../server/protocol/settings';
 import { cancelled, failureOf, refused } from '../lsp/failure';
 import type { LspCaller } from '../lsp/lspClient';

@@ -1,6 +1,6 @@
 import type { CancellationToken } from 'vscode';
 import { FailureError } from '../../server/protocol/errors';
-import type { ConnectionStatus } from '../../server/protocol/model';
+import type { ConnectionStatus } from '../../server/protocol/status';
 import type { Connections } from './connections';
 
 /** Connects unless this etcd is the open one. Undefined names the demo cluster. Throws if it fails. */

@@ -1,12 +1,8 @@
 /** What the explorer view shows, without a tie to VS Code. */
 import type { StoredResource } from '../../server/protocol/explorer';
 import { bytes, thousands, timeOfDay } from '../../server/protocol/format';
-import {
-  defaultQuery,
-  type ConnectionStatus,
-  type HistoryEntry,
-  type ListQuery,
-} from '../../server/protocol/model';
+import { defaultQuery, type HistoryEntry, type ListQuery } from '../../server/protocol/model';
+import type { ConnectionStatus } from '../../server/protocol/status';
 import { plainText } from '../../server/protocol/plainText';
 import type { UsageRow } from '../../server/protocol/usage';
 import type { NamedEndpoints } from '../connections/connections';

@@ -8,7 +8,7 @@ import type {
   TextDocument,
 } from 'vscode';
 import { hoverCommands, serverLanguages } from '../../server/protocol/names';
-import type { HoverToken } from '../../server/protocol/model';
+import type { HoverToken } from '../../server/protocol/token';
 import { failureOf } from '../lsp/failure';
 import type { LspCaller } from '../lsp/lspClient';
 import { candidateAt, type Candidate } from './candidate';

@@ -1,6 +1,6 @@
 /** What the status bar item says. */
 import { timeOfDay } from '../../server/protocol/format';
-import type { ConnectionStatus, RangeStreamAnswer } from '../../server/protocol/model';
+import type { ConnectionStatus, RangeStreamAnswer } from '../../server/protocol/status';
 
 export interface StatusFacts {
   readonly status: ConnectionStatus;

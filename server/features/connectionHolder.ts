@@ -1,7 +1,7 @@
 /** The one connection that is used, its status, and the workspace's trust. */
 import { cancelled, failureOf, plainText } from './failures';
 import { FailureError, type Failure } from '../protocol/errors';
-import type { ConnectionStatus } from '../protocol/model';
+import type { ConnectionStatus } from '../protocol/status';
 import { onConnection } from './onConnection';
 import type { OpenConnection } from './openConnection';
 

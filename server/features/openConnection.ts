@@ -9,7 +9,7 @@ import { probeRangeStream, type RangeStreamProbe } from '../etcd/probe';
 import type { Encryption } from '../kube/encryption/encryption';
 import { cellText } from '../kube/print/cellText';
 import { normalizeRoot, rootBytes } from '../kube/resources/resources';
-import type { ConnectionStatus, MemberInfo, RangeStreamAnswer } from '../protocol/model';
+import type { ConnectionStatus, MemberInfo, RangeStreamAnswer } from '../protocol/status';
 import type { RangeMeasure, RequestRecord } from '../store/interfaces';
 import type { CustomDefinition } from '../targets/customDefinition';
 import type { DiscoveredResource } from '../targets/storedKeys';

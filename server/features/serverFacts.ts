@@ -4,7 +4,7 @@ import { gateProblem, gatesOf, setGates } from '../cache/versions/gates';
 import { createFeatureChecker } from '../etcd/features';
 import { UNKNOWN_SERVER, type Fact, type ServerFacts } from '../explain/explainRequest';
 import { cellText } from '../kube/print/cellText';
-import type { ConnectionStatus } from '../protocol/model';
+import type { ConnectionStatus } from '../protocol/status';
 import type { Settings } from '../protocol/settings';
 import type { ConnectionHolder } from './connectionHolder';
 

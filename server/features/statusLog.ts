@@ -1,6 +1,6 @@
 /** Logs changes of the connection status. */
 import type { Log } from '../common/log';
-import type { ConnectionStatus, MemberInfo, RangeStreamAnswer } from '../protocol/model';
+import type { ConnectionStatus, MemberInfo, RangeStreamAnswer } from '../protocol/status';
 import { plainText } from './failures';
 
 /** Call with every status. Skips repeated lines. */

@@ -19,7 +19,7 @@ import {
   type TokenPlace,
 } from '../language/continueTokens';
 import { keyPrefixOf } from '../lists/prepare';
-import type { HoverToken, HoverTokenParams, TokenFacts } from '../protocol/model';
+import type { HoverToken, HoverTokenParams, TokenFacts } from '../protocol/token';
 import * as names from '../protocol/names';
 import type { ConnectionHolder } from './connectionHolder';
 import { plainText, badRequest } from './failures';

@@ -19,16 +19,10 @@ import { HoverMetricParams, ReadMetricsParams, ScrapePart, type MetricsRead } fr
 import {
   CommandsParams,
   ConnectParams,
-  DecodeTokenParams,
-  EncodeTokenParams,
-  HoverTokenParams,
   ListParams,
   ListQuery,
   OpenObjectParams,
   type AccessVariables,
-  type CheckResult,
-  type ConnectionStatus,
-  type HoverToken,
   type ListDone,
   type ListEvent,
   type Measure,
@@ -36,8 +30,16 @@ import {
   type QueryCommands,
   type ResourceEntry,
   type Taken,
-  type TokenFacts,
 } from './model';
+import {
+  DecodeTokenParams,
+  EncodeTokenParams,
+  HoverTokenParams,
+  type HoverToken,
+  type TokenFacts,
+} from './token';
+import type { CheckResult } from './check';
+import type { ConnectionStatus } from './status';
 import { LONGEST_PASTE, QueryPlace, type FileQueries, type PastedRequest } from './queryFiles';
 import { flag, nothing, record, text, whole, type TypeOf } from './schema';
 import type { Settings } from './settings';

@@ -24,41 +24,6 @@ import { ConnectionSetting } from './settings';
 
 export type { HoverPlace, HoverText, TextPosition, TextRange } from './hover';
 
-export type RangeStreamAnswer =
-  | { readonly answer: 'supported' }
-  /** `retryAt` is when it is tried again, in milliseconds since 1970; absent when not remembered. */
-  | { readonly answer: 'notSupported'; readonly retryAt?: number; readonly byProxy?: boolean }
-  | { readonly answer: 'unknown'; readonly reason: string }
-  /** The gate `EtcdRangeStream` is off. */
-  | { readonly answer: 'gateOff' };
-
-export interface MemberInfo {
-  readonly endpoint: string;
-  readonly version: string;
-  /** Empty when the member answered. */
-  readonly problem: string;
-}
-
-export type ConnectionStatus =
-  | { readonly state: 'disconnected'; readonly failure?: Failure }
-  | { readonly state: 'connecting'; readonly name: string }
-  | {
-      readonly state: 'connected';
-      readonly name: string;
-      /** Unique to this connection, even across reconnects and restarts of the server. */
-      readonly connectionNumber: number;
-      readonly endpoints: readonly string[];
-      readonly root: string;
-      readonly isDemo: boolean;
-      readonly probing: boolean;
-      readonly members: readonly MemberInfo[];
-      readonly rangeStream: RangeStreamAnswer;
-      /** The last list did not reach etcd. */
-      readonly unreachable?: true;
-      /** Milliseconds since 1970 of the last probe; 0 before the first. */
-      readonly probedAt: number;
-    };
-
 /** Environment variables that point a terminal at a connection; null unsets one. Never a password. */
 export type AccessVariables = Readonly<Record<string, string | null>>;
 
@@ -297,34 +262,6 @@ export const CommandsParams = record({
 });
 export type CommandsParams = TypeOf<typeof CommandsParams>;
 
-export type QueryField =
-  | 'resource'
-  | 'namespace'
-  | (typeof queryFilters)[number]['name']
-  | 'limit'
-  | 'resourceVersion'
-  | 'resourceVersionMatch'
-  | 'continueToken';
-
-export interface QueryProblem {
-  readonly field: QueryField;
-  readonly severity: 'error' | 'warning';
-  readonly message: string;
-  /** UTF-16 offsets into that field's text. */
-  readonly start: number;
-  readonly end: number;
-}
-
-export interface CheckResult {
-  readonly problems: readonly QueryProblem[];
-  readonly labelRequirements: number;
-  readonly fieldRequirements: number;
-  /** Whether this would read everything, in one reply or as a stream. */
-  readonly unlimited: boolean;
-  /** Whether a watch cache would be filled first, which needs confirmation. */
-  readonly fillsCache?: true;
-}
-
 /** The size of a read without a limit, or of a watch cache before it is filled. */
 export interface Measure {
   /** Stored keys below the list's prefix. */
@@ -359,81 +296,6 @@ export interface OpenedObject {
   readonly masked: boolean;
   /** Identifies the connection that read the object. */
   readonly connectionNumber: number;
-}
-
-export type TokenVerdictKind =
-  | 'ok'
-  | 'credential'
-  | 'notAToken'
-  | 'unrecognizedVersion'
-  | 'zeroRevision'
-  | 'emptyStart'
-  | 'uncleanStart';
-
-/** What a token says and whether the API server would take it. */
-export interface TokenFacts {
-  /** The token found in the pasted text; empty for a credential. */
-  readonly token: string;
-  /** Where it was found: raw, quoted, percent-encoded, a URL's parameter, a list's metadata. */
-  readonly foundIn: string;
-  /** The JSON inside, printable; empty when it is not base64. */
-  readonly json: string;
-  readonly version: string;
-  readonly resourceVersion: string;
-  /** Start key with control characters shown. */
-  readonly start: string;
-  /** Absolute key it resumes at for the chosen resource; empty when refused. */
-  readonly resumesAt: string;
-  readonly verdict: TokenVerdictKind;
-  /** Upstream's whole error text; empty when accepted. */
-  readonly upstreamError: string;
-  /** Why the rule exists, one or two sentences. */
-  readonly why: string;
-  /** What the revision means, including -1. */
-  readonly revisionMeaning: string;
-  /** Whether the revision is compacted on the connected etcd; undefined when not asked or unknown. */
-  readonly compacted?: boolean;
-  /** Why `compacted` is not known, as the end of a sentence; only without it. */
-  readonly compactedUnknown?: string;
-  /** The connected etcd has not reached the revision: it refuses the token. Absent when not so or unknown. */
-  readonly notReached?: boolean;
-}
-
-export const DecodeTokenParams = record({
-  /** What was pasted: a token, or anything around one. */
-  text: text(32 * 1024 * 1024),
-  /** Resource whose prefix the start key is put under; empty for pods. */
-  resource: text(LONGEST_NAME),
-  namespace: text(LONGEST_NAME),
-  /** Ask the connected etcd whether the revision is compacted (one count-only read). */
-  askEtcd: flag,
-});
-export type DecodeTokenParams = TypeOf<typeof DecodeTokenParams>;
-
-export const EncodeTokenParams = record({
-  version: text(10_000),
-  resourceVersion: text(100),
-  /** Start key with escapes as shown (`\x00`). */
-  start: text(100_000),
-  resource: text(LONGEST_NAME),
-  namespace: text(LONGEST_NAME),
-});
-export type EncodeTokenParams = TypeOf<typeof EncodeTokenParams>;
-
-export const HoverTokenParams = record({
-  /** The one line under the pointer. */
-  line: text(),
-  /** UTF-16 offset of the pointer in it. */
-  character: whole(0, Number.MAX_SAFE_INTEGER),
-});
-export type HoverTokenParams = TypeOf<typeof HoverTokenParams>;
-
-export interface HoverToken {
-  /** Ends with a link that opens the token inspector. */
-  readonly markdown: string;
-  readonly start: number;
-  readonly end: number;
-  readonly token: string;
 }
 
 /** One past run, kept without values. */

@@ -2,13 +2,10 @@
 import type { Failure } from './errors';
 import type { ExplainedList, ExplainParams } from './explain';
 import type { MetricsRead } from './metrics';
+import type { CheckResult } from './check';
 import type {
-  CheckResult,
   ColumnChoice,
   CommandsParams,
-  ConnectionStatus,
-  DecodeTokenParams,
-  EncodeTokenParams,
   HistoryEntry,
   ListDone,
   ListEvent,
@@ -19,8 +16,9 @@ import type {
   ResourceEntry,
   Taken,
   Row,
-  TokenFacts,
 } from './model';
+import type { ConnectionStatus } from './status';
+import type { DecodeTokenParams, EncodeTokenParams, TokenFacts } from './token';
 import type { PastedRequest } from './queryFiles';
 import type { WatchCacheInfo } from './watchCache';
 

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { ConnectionStatus } from '../../server/protocol/model';
+import type { ConnectionStatus } from '../../server/protocol/status';
 import {
   etcdMissing,
   etcdVersions,

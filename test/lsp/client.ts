@@ -16,12 +16,8 @@ import { demoStarter } from '../../server/features/demoProcess';
 import { workerStarter } from '../../server/features/language/workerThread';
 import type { Failure } from '../../server/protocol/errors';
 import type { InitializationOptions, LspRequest, LspRequests } from '../../server/protocol/lsp';
-import type {
-  ConnectionStatus,
-  ListEvent,
-  ListParams,
-  ListQuery,
-} from '../../server/protocol/model';
+import type { ConnectionStatus } from '../../server/protocol/status';
+import type { ListEvent, ListParams, ListQuery } from '../../server/protocol/model';
 import { startServer } from '../../server/server';
 import { programs } from '../support/programs';
 import { waitFor } from '../support/waitFor';

@@ -2,7 +2,7 @@ import { createServer } from 'node:net';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { startDemoEtcd, type DemoEtcd } from '../../server/demo/demoEtcd';
 import type { LspRequest } from '../../server/protocol/lsp';
-import type { ConnectionStatus } from '../../server/protocol/model';
+import type { ConnectionStatus } from '../../server/protocol/status';
 import { certificatesMissing, makeCertificates } from '../support/certificates';
 import { etcdMissing, startEtcd } from '../support/etcdServer';
 import { waitFor } from '../support/waitFor';

@@ -4,7 +4,7 @@ import { createServer, type Server, type Socket } from 'node:net';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { describe, expect, it } from 'vitest';
 import { startDemoEtcd } from '../../server/demo/demoEtcd';
-import type { ConnectionStatus } from '../../server/protocol/model';
+import type { ConnectionStatus } from '../../server/protocol/status';
 import type { ConnectionSetting } from '../../server/protocol/settings';
 import { etcdMissing, etcdVersions } from '../support/etcdServer';
 import { sharedEtcd } from '../support/sharedEtcd';

@@ -1,5 +1,5 @@
 /** Announces progress and results to screen readers. */
-import type { ConnectionStatus } from '../../server/protocol/model';
+import type { ConnectionStatus } from '../../server/protocol/status';
 import { h } from '../dom';
 import { counted, roundTrips, thousands } from '../../server/protocol/format';
 import { hasEnded, isOtherList, isRunning, progressOf, type Run } from '../run';

@@ -1,5 +1,5 @@
 /** What is wrong with what was typed, under the input, with the offending characters marked. */
-import type { QueryField, QueryProblem } from '../../server/protocol/model';
+import type { QueryField, QueryProblem } from '../../server/protocol/check';
 import { h, replaceChildren, setHidden } from '../dom';
 import { excerpt } from '../texts';
 import type { PanelState } from '../state';

@@ -1,11 +1,6 @@
 /** What is asked: connection, resource, namespace, selectors, limit, and how to read. */
-import {
-  queryFilters,
-  type CheckResult,
-  type ListQuery,
-  type QueryField,
-  type ReadMode,
-} from '../../server/protocol/model';
+import { queryFilters, type ListQuery, type ReadMode } from '../../server/protocol/model';
+import type { CheckResult, QueryField } from '../../server/protocol/check';
 import { h, setAttribute, setHidden } from '../dom';
 import type { Controller } from '../controller';
 import type { FocusStops } from '../focus';

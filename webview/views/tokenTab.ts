@@ -1,5 +1,6 @@
 /** The token inspector: paste anything, see what it says and whether the API server would take it. */
-import type { ListQuery, TokenFacts, TokenVerdictKind } from '../../server/protocol/model';
+import type { ListQuery } from '../../server/protocol/model';
+import type { TokenFacts, TokenVerdictKind } from '../../server/protocol/token';
 import { h, replaceChildren, setHidden, setText } from '../dom';
 import type { Controller } from '../controller';
 import type { TokenFields, TokenState } from '../tokenState';

@@ -1,5 +1,6 @@
 import type { AbstractCancellationTokenSource } from 'vscode-jsonrpc';
-import type { ConnectionStatus, ListQuery, TotalEntry } from '../../../server/protocol/model';
+import type { ConnectionStatus } from '../../../server/protocol/status';
+import type { ListQuery, TotalEntry } from '../../../server/protocol/model';
 import type { LspRequest, LspRequests } from '../../../server/protocol/lsp';
 import type { Memory } from '../../../client/common/memory';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { statusLine, statusLogger } from '../../../server/features/statusLog';
-import type { ConnectionStatus } from '../../../server/protocol/model';
+import type { ConnectionStatus } from '../../../server/protocol/status';
 
 const connected = {
   state: 'connected',

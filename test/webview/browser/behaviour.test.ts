@@ -1,6 +1,7 @@
 import type { Browser, Locator } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import type { DecodeTokenParams, ListParams, Row } from '../../../server/protocol/model';
+import type { DecodeTokenParams } from '../../../server/protocol/token';
+import type { ListParams, Row } from '../../../server/protocol/model';
 import { waitFor, type WaitOptions } from '../../support/waitFor';
 import {
   launch,

@@ -2,7 +2,8 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { FailureError, type Failure } from '../../../server/protocol/errors';
-import type { ConnectionStatus, ListParams, Measure } from '../../../server/protocol/model';
+import type { ConnectionStatus } from '../../../server/protocol/status';
+import type { ListParams, Measure } from '../../../server/protocol/model';
 import { waitFor } from '../../support/waitFor';
 import {
   launch,

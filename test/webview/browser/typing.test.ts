@@ -1,7 +1,8 @@
 /** What is asked of the host, and what stays on the page, while a person types and moves about. */
 import type { Browser } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { defaultQuery, type EncodeTokenParams } from '../../../server/protocol/model';
+import { defaultQuery } from '../../../server/protocol/model';
+import type { EncodeTokenParams } from '../../../server/protocol/token';
 import { FailureError } from '../../../server/protocol/errors';
 import { maxSavedText } from '../../../webview/savedState';
 import { waitFor } from '../../support/waitFor';

@@ -3,7 +3,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { FailureError } from '../../../server/protocol/errors';
 import { PanelClient, type PanelListeners } from '../../../server/protocol/panelRpc';
 import type { ExplainParams } from '../../../server/protocol/explain';
-import type { ConnectionStatus } from '../../../server/protocol/model';
+import type { ConnectionStatus } from '../../../server/protocol/status';
 import { Controller } from '../../../webview/controller';
 import { compareWithEstimate } from '../../../webview/compareWithEstimate';
 import { freshRun, type Run } from '../../../webview/run';

@@ -6,9 +6,9 @@ import type {
   ExplainedList,
   ExplainParams,
 } from '../../../server/protocol/explain';
+import type { CheckResult } from '../../../server/protocol/check';
+import type { ConnectionStatus } from '../../../server/protocol/status';
 import type {
-  CheckResult,
-  ConnectionStatus,
   HistoryEntry,
   ListDone,
   ListEvent,
@@ -17,9 +17,9 @@ import type {
   RequestEntry,
   ResourceEntry,
   Row,
-  TokenFacts,
   TotalEntry,
 } from '../../../server/protocol/model';
+import type { TokenFacts } from '../../../server/protocol/token';
 import type { MetricsRead } from '../../../server/protocol/metrics';
 import type { PanelStart } from '../../../server/protocol/panel';
 import type { WatchCacheInfo } from '../../../server/protocol/watchCache';

@@ -1,13 +1,8 @@
 /** A test double of the extension host: the real rpc, with answers a test writes. */
 import type { CancellationToken, RequestMessage } from 'vscode-jsonrpc/node';
 import 'vscode-jsonrpc/node';
-import type {
-  ConnectionStatus,
-  ListColumns,
-  ListDone,
-  ListEvent,
-  ListParams,
-} from '../../../server/protocol/model';
+import type { ConnectionStatus } from '../../../server/protocol/status';
+import type { ListColumns, ListDone, ListEvent, ListParams } from '../../../server/protocol/model';
 import type { PanelNotifications, PanelRequests } from '../../../server/protocol/panel';
 import { failureIn } from '../../../server/protocol/errors';
 import { PanelServer, type Message, type PanelHandlers } from '../../../server/protocol/panelRpc';

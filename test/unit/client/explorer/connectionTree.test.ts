@@ -3,7 +3,7 @@ import { ConnectionTree } from '../../../../client/explorer/connectionTree';
 import type { ExplorerNode } from '../../../../client/explorer/nodes';
 import { Emitter } from '../../../../client/common/emitter';
 import type { StatusFacts } from '../../../../client/status/statusText';
-import type { ConnectionStatus } from '../../../../server/protocol/model';
+import type { ConnectionStatus } from '../../../../server/protocol/status';
 import { eventually } from '../../../support/eventually';
 import { connected, FakeServer } from '../support';
 

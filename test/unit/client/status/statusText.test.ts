@@ -4,7 +4,7 @@ import { StatusStore } from '../../../../client/status/statusStore';
 import { escapeMarkdown, statusView } from '../../../../client/status/statusText';
 import { Emitter } from '../../../../client/common/emitter';
 import type { ServerGone } from '../../../../client/lsp/lspClient';
-import type { ConnectionStatus, RangeStreamAnswer } from '../../../../server/protocol/model';
+import type { ConnectionStatus, RangeStreamAnswer } from '../../../../server/protocol/status';
 import * as names from '../../../../server/protocol/names';
 import { connected } from '../support';
 

@@ -5,7 +5,7 @@ import { explain } from '../../../../server/explain/explain';
 import { hoverQuery, registerExplain } from '../../../../server/features/language/explainQuery';
 import { serverFacts } from '../../../../server/features/serverFacts';
 import type { Router } from '../../../../server/features/router';
-import type { ConnectionStatus } from '../../../../server/protocol/model';
+import type { ConnectionStatus } from '../../../../server/protocol/status';
 import { nothing } from '../../language/query/support';
 import { LabelIndexBuilder } from '../../../../server/language/stored/labelIndex';
 import { resourceNoun } from '../../../../server/language/stored/resourceNoun';
