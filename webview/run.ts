@@ -1,8 +1,10 @@
 /** One run: a list and what was appended to it by Next page. */
 import type { Failure } from '../server/protocol/errors';
+import { addSamples, isOwnRead, type OwnReads } from '../server/protocol/listCost';
 import type { ConnectionStatus } from '../server/protocol/status';
 import type {
   HistoryEntry,
+  KindNames,
   ListColumns,
   ListQuery,
   QueryCommands,
@@ -73,11 +75,13 @@ export interface Run {
   readonly commands: QueryCommands | null;
   /** Null until the server sends the columns. */
   readonly columns: ListColumns | null;
+  /** Null if the kind is unknown. */
+  readonly kind: KindNames | null;
   /** Storage roots that hold keys, where the one that was listed holds none. */
   readonly otherRoots: readonly string[];
   /** A run of the history: its rows were not kept. */
   readonly past: boolean;
-  /** Of a past run whose requests were not all kept: the bytes of all of them. */
+  /** Of a past run whose requests were not all kept: the list's bytes, without samples. */
   readonly pastBytes: number | null;
 }
 
@@ -111,6 +115,7 @@ export function freshRun(
     failure: null,
     commands: null,
     columns: null,
+    kind: null,
     otherRoots: [],
     past: false,
     pastBytes: null,
@@ -212,15 +217,18 @@ export function canResume(run: Run): boolean {
 }
 
 export function pastRun(entry: HistoryEntry): Run {
+  const { bytes, total, failure = null } = entry;
+  const isStopped = failure?.code === 'cancelled';
   return {
     ...freshRun('', entry.query, entry.follow ?? false, entry.connection),
-    phase: entry.failure ? 'failed' : 'done',
+    phase: isStopped ? 'stopped' : failure ? 'failed' : 'done',
     requests: entry.requests.map((request) => ({ ...request, ended: true })),
-    before: entry.isContinued ? entry.total : null,
-    total: entry.total,
-    failure: entry.failure ?? null,
+    before: entry.isContinued ? total : null,
+    total,
+    failure: isStopped ? null : failure,
+    kind: entry.kind ?? null,
     past: true,
-    pastBytes: entry.bytes ?? null,
+    pastBytes: bytes === undefined ? null : bytes - (total.samples?.bytes ?? 0),
   };
 }
 
@@ -255,10 +263,9 @@ const countingOperations: ReadonlySet<string> = new Set([
   'getCurrentResourceVersion',
 ]);
 
+/** What the list has cost, without our own reads. */
 export interface Progress {
   readonly requests: number;
-  /** Requests among them that only found out that etcd has no RangeStream. */
-  readonly refusedStreams: number;
   readonly fetched: number;
   readonly returned: number;
   readonly bytes: number;
@@ -270,17 +277,28 @@ export function progressOf(run: Run): Progress {
   let fetched = 0;
   let size = 0;
   let durationMs = 0;
-  for (const request of run.requests) {
+  const requests = run.requests.filter((request) => !isOwnRead(request));
+  for (const request of requests) {
     if (!countingOperations.has(request.operation)) fetched += request.keys;
     size += request.bytes;
     durationMs += request.durationMs;
   }
   return {
-    requests: run.requests.length,
-    refusedStreams: run.requests.filter(({ refused }) => refused).length,
+    requests: requests.length,
     fetched,
     returned: run.past ? (run.total?.returned ?? 0) : run.rowCount,
     bytes: run.pastBytes ?? size,
     durationMs,
   };
+}
+
+/** The totals have them once the list has ended; history may have dropped their requests. */
+export function ownReadsOf(run: Run): OwnReads {
+  if (run.total && !isRunning(run)) return run.total;
+  const samples = run.requests
+    .filter(({ sample }) => sample)
+    .map(({ keys, bytes, durationMs }) => ({ requests: 1, keys, bytes, durationMs }))
+    .reduce<OwnReads['samples']>(addSamples, undefined);
+  const refusedStreams = run.requests.filter(({ refused }) => refused).length;
+  return { refusedStreams, ...(samples && { samples }) };
 }

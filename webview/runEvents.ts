@@ -40,6 +40,7 @@ function take(draft: Draft, body: Exclude<ListEvent['body'], { readonly kind: 'r
       return;
     case 'columns':
       draft.columns = body.columns;
+      draft.kind = body.columns.kind ?? null;
       return;
     case 'notice':
       draft.notices = [...draft.notices, body.text];

@@ -4,11 +4,12 @@ import {
   bytes,
   counted,
   duration,
-  roundTrips,
   rowCountText,
   thousands,
+  visible,
 } from '../server/protocol/format';
-import { isRunning, progressOf, type Progress, type Run } from './run';
+import { listCost, notCountedText } from '../server/protocol/listCost';
+import { isRunning, ownReadsOf, progressOf, type Progress, type Run } from './run';
 
 export interface TotalsText {
   readonly fetched: string;
@@ -46,9 +47,8 @@ function countsOf(run: Run): Omit<Progress, 'bytes'> & { readonly evaluated: str
   const live = progressOf(run);
   const { total } = run;
   if (isRunning(run) || !total) return { ...live, evaluated: isRunning(run) ? '…' : '–' };
-  const { requests, refusedStreams = 0, fetched, returned, durationMs } = total;
-  const counts = { requests, refusedStreams, fetched, returned, durationMs };
-  return { ...counts, evaluated: thousands(total.evaluated) };
+  const { fetched, returned } = total;
+  return { ...listCost(total), fetched, returned, evaluated: thousands(total.evaluated) };
 }
 
 function costText(run: Run, counting: boolean): string {
@@ -57,7 +57,7 @@ function costText(run: Run, counting: boolean): string {
   const revision = total?.resourceVersion ?? null;
   return joined([
     served[total?.servedBy ?? 'etcd'],
-    roundTrips(counts.requests, counts.refusedStreams),
+    counted(counts.requests, 'request'),
     bytes(progressOf(run).bytes),
     duration(counts.durationMs),
     revision === null ? '' : `revision ${revision}`,
@@ -84,8 +84,12 @@ export function totalsText(run: Run, counting = false): TotalsText {
   };
 }
 
-/** `100 pods`, `1 object`; of a prefix, keys. */
-function objectsText(count: number, { columns, query }: Run): string {
+/** Our size samples and refused streams, which the sentence leaves out; empty if none. */
+export const ownReadsText = (run: Run): string => notCountedText(ownReadsOf(run));
+
+/** `100 Pods`, `1 Pod`. Without a kind, `100 widgets`, `1 object`; of a prefix, keys. */
+function objectsText(count: number, { columns, kind, query }: Run): string {
+  if (kind) return visible(counted(count, kind.one, kind.many));
   if (query.resource.startsWith('/')) return counted(count, 'key');
   const [resource = ''] = (columns?.resource ?? query.resource).trim().split('.');
   return count === 1 || resource === ''
@@ -93,11 +97,11 @@ function objectsText(count: number, { columns, query }: Run): string {
     : `${thousands(count)} ${resource}`;
 }
 
-/** `100 pods took 7 requests · 12,700 keys read · 24.8 MB · 312 ms`; it grows while the list runs. */
+/** `100 Pods took 7 requests · 12,700 keys read · 24.8 MB · 312 ms`; it grows while the list runs. */
 export function sentenceOf(run: Run): string {
-  const { requests, refusedStreams, fetched, returned, durationMs } = countsOf(run);
+  const { requests, fetched, returned, durationMs } = countsOf(run);
   const what = objectsText(returned, run);
-  const made = counted(requests - refusedStreams, 'request');
+  const made = counted(requests, 'request');
   const isCached = run.total?.servedBy === 'watchcache';
   return joined([
     isRunning(run) ? `${what} so far · ${made}` : `${what} took ${made}`,

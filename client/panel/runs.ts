@@ -2,6 +2,7 @@
 import type { CancellationToken } from 'vscode';
 import type {
   HistoryEntry,
+  KindNames,
   ListDone,
   ListEvent,
   ListParams,
@@ -19,6 +20,7 @@ interface Run {
   readonly requests: RequestEntry[];
   /** Of all replies so far. */
   bytes: number;
+  kind?: KindNames | undefined;
 }
 
 export class Runs {
@@ -75,6 +77,7 @@ export class Runs {
       keep(run.requests, { ...request, n: request.n + (run.before?.total.requests ?? 0) });
       run.bytes += body.request.bytes;
     }
+    if (run && body.kind === 'columns') run.kind = body.columns.kind;
     return run !== undefined;
   }
 
@@ -86,7 +89,7 @@ export class Runs {
 /** One entry for all that is on the screen, however many lists brought it. */
 function entryOf(
   { query, follow, position }: ListParams,
-  { before, requests, bytes }: Run,
+  { before, requests, bytes, kind }: Run,
   { total, failure }: ListDone,
 ): Omit<HistoryEntry, 'at' | 'connection'> {
   const kept = before && position ? { ...before.total, returned: position.rows } : null;
@@ -95,6 +98,7 @@ function entryOf(
     requests,
     total: addTotals(kept, total, query.limit),
     bytes,
+    ...(kind && { kind }),
     ...(follow && { follow }),
     ...(before && { isContinued: true }),
     ...(failure && { failure }),

@@ -1,6 +1,13 @@
 /** Collects the events of a list for the results document. */
-import type { ListDone, ListEvent, Row, TotalEntry } from '../../server/protocol/model';
+import type {
+  ListDone,
+  ListEvent,
+  RequestEntry,
+  Row,
+  TotalEntry,
+} from '../../server/protocol/model';
 import { counted } from '../../server/protocol/format';
+import { isOwnRead } from '../../server/protocol/listCost';
 import { joined } from './receiptText';
 import type { Result } from './resultText';
 
@@ -32,8 +39,7 @@ export class Collected {
         this.rowCount += body.rows.length;
         return;
       case 'request':
-        this.bytes += body.request.bytes - (this.bytesOf.get(body.request.n) ?? 0);
-        this.bytesOf.set(body.request.n, body.request.bytes);
+        this.count(body.request);
         return;
       case 'totals':
         this.total = body.total;
@@ -43,6 +49,16 @@ export class Collected {
       case 'notice':
         if (this.notices.length < MOST_NOTICES) this.notices.push(body.text);
     }
+  }
+
+  private count(request: RequestEntry): void {
+    // A stream is known to be refused only after it has started.
+    if (isOwnRead(request)) {
+      this.bytesOf.delete(request.n);
+      return;
+    }
+    this.bytes += request.bytes - (this.bytesOf.get(request.n) ?? 0);
+    this.bytesOf.set(request.n, request.bytes);
   }
 
   done({ total, unreadable, failure }: ListDone): void {

@@ -48,7 +48,8 @@ function tokenOf(outcome: Outcome | undefined, name: string): string {
     throw refused(`Run ${name} again first: it ran on another connection.`);
   }
   if (outcome.failure !== undefined || outcome.total === undefined) {
-    throw refused(`Run ${name} again first: its last run failed.`);
+    const ended = outcome.failure?.code === 'cancelled' ? 'was stopped' : 'failed';
+    throw refused(`Run ${name} again first: its last run ${ended}.`);
   }
   return outcome.total.continue;
 }

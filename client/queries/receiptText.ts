@@ -1,6 +1,7 @@
 /** What a run cost, in one line. */
 import type { TotalEntry } from '../../server/protocol/model';
-import { counted, duration, roundTrips, thousands, timeOfDay } from '../../server/protocol/format';
+import { counted, duration, thousands, timeOfDay } from '../../server/protocol/format';
+import { listCost } from '../../server/protocol/listCost';
 import { plainText } from '../../server/protocol/plainText';
 import type { LastRun } from './lastRuns';
 
@@ -13,7 +14,9 @@ export function receiptText({ at, total, failure }: LastRun, now: number): strin
   return joined([`Failed: ${plainText(failure.sentence)}`, when]);
 }
 
-function lastCostText({ requests, fetched, returned, durationMs }: TotalEntry): string {
+function lastCostText(total: TotalEntry): string {
+  const { fetched, returned } = total;
+  const { requests, durationMs } = listCost(total);
   const keys = `${counted(fetched, 'key')} → ${thousands(returned)}`;
   return joined([counted(requests, 'request'), keys, duration(durationMs)]);
 }
@@ -22,8 +25,9 @@ export function countsText({ fetched, evaluated, returned }: TotalEntry): string
   return `${thousands(fetched)} fetched → ${thousands(evaluated)} evaluated → ${thousands(returned)} returned`;
 }
 
-export function costText({ requests, refusedStreams, durationMs }: TotalEntry): string {
-  return joined([roundTrips(requests, refusedStreams), duration(durationMs)]);
+export function costText(total: TotalEntry): string {
+  const { requests, durationMs } = listCost(total);
+  return joined([counted(requests, 'request'), duration(durationMs)]);
 }
 
 export function timeText(at: number, now: number): string {

@@ -8,6 +8,7 @@ import {
   thousands,
   visible,
 } from '../../server/protocol/format';
+import { notCountedText } from '../../server/protocol/listCost';
 import type { Row, TotalEntry, UnreadableEntry } from '../../server/protocol/model';
 import { costText, countsText, joined } from './receiptText';
 
@@ -25,6 +26,7 @@ export interface Result {
   readonly rows: readonly Row[];
   /** All that came. */
   readonly rowCount: number;
+  /** Of the list's replies, without samples. */
   readonly bytes: number;
   readonly notices: readonly string[];
   readonly unreadable: readonly UnreadableEntry[];
@@ -93,7 +95,8 @@ function totalLines({ total, bytes: received }: Result): string[] {
     naiveRequests === null ? '' : `With a fixed page size: ${counted(naiveRequests, 'request')}`,
   ]);
   const token = total.continue === '' ? [] : [`continue: ${total.continue}`];
-  return [countsText(total), cost, ...token];
+  const notCounted = notCountedText(total);
+  return [countsText(total), cost, ...(notCounted === '' ? [] : [notCounted]), ...token];
 }
 
 interface Column {

@@ -1,5 +1,5 @@
 /** The receipt as text: a line for each request, then the totals. */
-import type { RequestRecord } from '../store/interfaces';
+import type { RequestRecord, SampleCost } from '../store/interfaces';
 import type { CommandTotal } from '../lists/totals';
 import { keyText } from './output/text';
 import { elideMiddle, padEnd, padStart, textWidth } from './output/width';
@@ -89,6 +89,9 @@ function outcome(record: RequestRecord): Outcome {
     const who = record.error === undefined ? 'this etcd has' : 'a learner serves';
     return { text: `  refused: ${who} no RangeStream`, colour: 'yellow' };
   }
+  if (record.sample === true) {
+    return { text: `  sample, not counted${record.error ? `: ${record.error.code}` : ''}` };
+  }
   const tooLarge = /larger than max \((\d+) /.exec(record.error?.message ?? '')?.[1];
   if (tooLarge !== undefined && record.limit > 1n && record.chunks === undefined) {
     const size = printSize(Number(tooLarge));
@@ -127,12 +130,13 @@ export function totalLines(
     readonly limit: bigint;
     /** LIST requests that the totals cover. */
     readonly pages: number;
-    /** All replies together, for people. */
-    readonly bytes: string;
+    /** Of all replies, samples included. */
+    readonly bytes: number;
     readonly style: Style;
   },
 ): string[] {
   const { style, limit, pages, bytes } = context;
+  const { samples, refusedStreams = 0 } = total;
   const counts = [
     `${thousands(total.fetched)} fetched`,
     `${thousands(total.evaluated)} evaluated`,
@@ -140,25 +144,34 @@ export function totalLines(
   ].join(' : ');
   const cost = [
     ...servedBy(total),
-    tripsText(total),
+    plural(total.requests - refusedStreams - (samples?.requests ?? 0), 'round trip'),
     ...(pages > 1 ? [`${thousands(pages)} LIST requests`] : []),
-    bytes,
-    printMs(total.durationMs),
+    printSize(bytes - (samples?.bytes ?? 0)),
+    printMs(total.durationMs - (samples?.durationMs ?? 0)),
     revisionText(total),
   ];
   return [
     style.bold(counts) + amplification(total),
     cost.join(' · '),
+    ...notCountedLine(total),
     ...naiveLine(total, limit),
     ...remainingLine(total),
   ];
 }
 
-/** An API server would not have made the requests that only found out about RangeStream. */
-function tripsText({ requests, refusedStreams = 0 }: CommandTotal): string {
-  const trips = plural(requests - refusedStreams, 'round trip');
-  if (refusedStreams === 0) return trips;
-  return `${trips}, and ${thousands(refusedStreams)} to find out that there is no RangeStream`;
+/** An API server takes no samples, and checks for RangeStream only once in ten minutes. */
+function notCountedLine({ samples, refusedStreams = 0 }: CommandTotal): string[] {
+  const parts = samples === undefined ? [] : [samplesText(samples)];
+  if (refusedStreams > 0) {
+    const count = samples ? thousands(refusedStreams) : plural(refusedStreams, 'request');
+    parts.push(`${count} to check for RangeStream`);
+  }
+  return parts.length === 0 ? [] : [`not counted: ${parts.join(' and ')}`];
+}
+
+function samplesText({ requests, keys, bytes, durationMs }: SampleCost): string {
+  const cost = [plural(keys, 'key'), printSize(bytes), printMs(durationMs)].join(', ');
+  return `${plural(requests, 'request')} to estimate the size first (${cost})`;
 }
 
 function servedBy({ servedBy: source }: CommandTotal): string[] {

@@ -3,7 +3,6 @@ import type { RequestRecord } from '../store/interfaces';
 import type { ReceiptForm } from './args/plan';
 import { closedByReader, type Context } from './context';
 import { CostCounter } from './explain/costCounter';
-import { printSize } from './quantities';
 import { requestJson, totalJson } from './receiptJson';
 import { receiptHeader, roundTripLine, runningText, totalLines } from './receiptText';
 import type { CommandTotal, Totals } from '../lists/totals';
@@ -22,15 +21,13 @@ export class Reporter {
   private next = 1;
   private nextStatus = 0;
   private readonly ended = new Map<number, RequestRecord>();
-  readonly spent: CostCounter;
+  readonly spent = new CostCounter();
 
   constructor(
     private readonly context: Context,
     private readonly form: ReceiptForm,
     private readonly limit: bigint,
-  ) {
-    this.spent = new CostCounter(limit);
-  }
+  ) {}
 
   /** Takes a request, whose number counts on from page to page. Lines come in the order of numbers. */
   request(record: RequestRecord, state: 'started' | 'progress' | 'done'): void {
@@ -101,7 +98,7 @@ export class Reporter {
     return totalLines(total, {
       limit: this.single ? 0n : this.limit,
       pages,
-      bytes: printSize(this.bytes),
+      bytes: this.bytes,
       style,
     });
   }

@@ -34,6 +34,7 @@ import {
   badRequest,
   unreadableText,
 } from './failures';
+import { kindNames } from './kindNames';
 import { ListEventSender, type SendEvents } from './listEventSender';
 import { onConnection } from './onConnection';
 import type { MeasuredList, OpenConnection } from './openConnection';
@@ -142,11 +143,13 @@ async function list(
 /** Undefined if cells were not requested, or kubectl shows only name and age. */
 function tellColumns(
   { cells = false }: ListParams,
-  { name, columns }: ListTarget,
+  target: ListTarget,
   events: ListEventSender,
 ): TableColumns | undefined {
   if (!cells) return undefined;
-  events.columns({ resource: name, headers: columns?.headers ?? [] });
+  const { name, columns } = target;
+  const kind = kindNames(target);
+  events.columns({ resource: name, headers: columns?.headers ?? [], ...(kind && { kind }) });
   return columns;
 }
 

@@ -32,7 +32,7 @@ export function registerMeasure(router: Router, parts: MeasureParts): void {
 }
 
 /**
- * A limited read returns the whole count. The next list shows it as its first request, unless it
+ * A limited read returns the whole count. The next list shows it as a sample, unless it
  * was for filling a watch cache.
  */
 async function measure(

@@ -38,7 +38,7 @@ export interface RunOptions {
   readonly servedFrom: 'etcd' | 'watchCache';
   /** Counted by the decoder of `store`. */
   readonly nonObjects?: NonObjectCounts;
-  /** The read that counted the keys before. Shown as the list's first request. */
+  /** The read that counted the keys before. It comes first in the receipt, as a sample. */
   readonly measured?: (RangeMeasure & { readonly requests: readonly RequestRecord[] }) | undefined;
 }
 

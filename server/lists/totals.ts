@@ -1,5 +1,6 @@
 /** Sums the receipts of a list that is followed through its continue tokens. */
 import type { RequestRecord, TotalRecord } from '../store/interfaces';
+import { addSamples, sampleCost } from '../store/sampleCost';
 
 export interface CommandError {
   readonly code: string;
@@ -60,6 +61,7 @@ export class Totals {
   }
 
   private withMeasures(total: TotalRecord): TotalRecord {
+    const samples = addSamples(sampleCost(this.measures), total.samples);
     return this.measures.reduce(
       (sum, { bytes, durationMs }) => ({
         ...sum,
@@ -67,7 +69,7 @@ export class Totals {
         largestReplyBytes: Math.max(sum.largestReplyBytes, bytes),
         durationMs: sum.durationMs + durationMs,
       }),
-      total,
+      samples ? { ...total, samples } : total,
     );
   }
 
@@ -75,10 +77,12 @@ export class Totals {
     const examined = before.examined + next.examined;
     const servedBy = before.servedBy === next.servedBy ? next.servedBy : 'mixed';
     const refusedStreams = (before.refusedStreams ?? 0) + (next.refusedStreams ?? 0);
+    const samples = addSamples(before.samples, next.samples);
     return {
       ...next,
       ...(servedBy === undefined ? {} : { servedBy }),
       ...(refusedStreams === 0 ? {} : { refusedStreams }),
+      ...(samples && { samples }),
       requests: before.requests + next.requests,
       fetched: before.fetched + next.fetched,
       examined,

@@ -1,3 +1,4 @@
+import { addSamples } from './listCost';
 import type { TotalEntry } from './model';
 
 /** Requests needed for that many objects with fixed-size pages; null without a limit. */
@@ -12,6 +13,7 @@ export function addTotals(before: TotalEntry | null, last: TotalEntry, limit: st
   const examined = before.examined + last.examined;
   const servedBy = before.servedBy === last.servedBy ? last.servedBy : 'mixed';
   const refusedStreams = (before.refusedStreams ?? 0) + (last.refusedStreams ?? 0);
+  const samples = addSamples(before.samples, last.samples);
   return {
     ...last,
     // A page that failed before reading has no version, so keep the earlier one.
@@ -19,6 +21,7 @@ export function addTotals(before: TotalEntry | null, last: TotalEntry, limit: st
     ...(servedBy && { servedBy }),
     requests: before.requests + last.requests,
     ...(refusedStreams > 0 && { refusedStreams }),
+    ...(samples && { samples }),
     fetched: before.fetched + last.fetched,
     examined,
     evaluated: before.evaluated + last.evaluated,

@@ -10,13 +10,6 @@ export function counted(count: number, one: string, many = `${one}s`): string {
   return `${thousands(count)} ${count === 1 ? one : many}`;
 }
 
-/** `7 requests`. Requests that only found RangeStream unsupported are counted separately. */
-export function roundTrips(requests: number, refusedStreams = 0): string {
-  const trips = counted(requests - refusedStreams, 'request');
-  if (refusedStreams === 0) return trips;
-  return `${trips} (plus ${thousands(refusedStreams)} to check for RangeStream)`;
-}
-
 /**
  * The rows of a finished list: `100 of 20,000 rows`. A list that started at a token is never complete.
  * @param remaining Null if there are more rows, but their number is unknown.

@@ -124,7 +124,7 @@ export const ListParams = record({
   follow: flag,
   /** Allows an unlimited read that was just counted and, if large, confirmed by the user. */
   confirmed: flag,
-  /** It was measured just now: that read is its first round trip. */
+  /** It was measured just now: that read comes first in its receipt, as a sample. */
   measured: optional(flag),
   /** Batches of events are answered by `etcdList/taken`; the list waits for a client that lags. */
   acknowledged: optional(flag),
@@ -151,11 +151,17 @@ export interface Row {
   readonly cells?: readonly string[];
 }
 
+/** What to call one object and several: `Pod`, `Pods`. */
+export const KindNames = record({ one: text(), many: text() });
+export type KindNames = TypeOf<typeof KindNames>;
+
 /** The columns of kubectl's wide table, besides name and age. */
 export interface ListColumns {
   /** Name with its group: `pods`, `deployments.apps`. */
   readonly resource: string;
   readonly headers: readonly string[];
+  /** Absent if the kind is unknown. */
+  readonly kind?: KindNames;
 }
 
 /** The user's column choices for one resource. */
@@ -186,14 +192,28 @@ export const RequestEntry = record({
   durationMs: number,
   chunks: optional(number),
   refused: optional(yes),
+  /** Our own count or size sample before a list without a limit. */
+  sample: optional(yes),
   error: optional(requestError),
 });
 export type RequestEntry = TypeOf<typeof RequestEntry>;
 
+/** The sum of the requests that have `sample`. */
+export const SampleCost = record({
+  requests: number,
+  keys: number,
+  bytes: number,
+  durationMs: number,
+});
+export type SampleCost = TypeOf<typeof SampleCost>;
+
+/** `requests` and `durationMs` include our own reads; `listCost()` subtracts them. */
 export const TotalEntry = record({
   requests: number,
   /** How many of the requests were refused streams; absent if none. */
   refusedStreams: optional(number),
+  /** Absent if none. Their keys are not in `fetched`. */
+  samples: optional(SampleCost),
   fetched: number,
   examined: number,
   evaluated: number,
@@ -310,8 +330,9 @@ export const HistoryEntry = record({
   /** A long run keeps only its first and last requests. */
   requests: listOf(RequestEntry, 10_000),
   total: TotalEntry,
-  /** Bytes of all replies, including requests that are not kept. Older entries lack it. */
+  /** Bytes of all replies, including samples and requests that are not kept. Older entries lack it. */
   bytes: optional(number),
+  kind: optional(KindNames),
   failure: optional(Failure),
 });
 export type HistoryEntry = TypeOf<typeof HistoryEntry>;

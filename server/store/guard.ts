@@ -25,6 +25,8 @@ interface KeyRange {
   readonly revision?: bigint;
 }
 
+const asSample = (context: RangeContext): RangeContext => ({ ...context, sample: true });
+
 /** The first keys of a range: 100, or fewer where these are over the byte budget. */
 export async function readSample(
   context: RangeContext,
@@ -32,7 +34,7 @@ export async function readSample(
   limit = sampleSize,
 ): Promise<RangeReply> {
   try {
-    const { reply, request } = await recordedRange(context, 'list', { ...range, limit });
+    const { reply, request } = await recordedRange(asSample(context), 'list', { ...range, limit });
     request.done();
     return reply;
   } catch (error) {
@@ -48,7 +50,10 @@ async function measure(context: ReadContext, range: ReadRange): Promise<RangeMea
   const { revision, continueKey } = range;
   const read = { key: continueKey ?? keyPrefix, rangeEnd: prefixEnd(keyPrefix), revision };
   try {
-    const counted = await recordedRange(context, 'listWithCount', { ...read, countOnly: true });
+    const counted = await recordedRange(asSample(context), 'listWithCount', {
+      ...read,
+      countOnly: true,
+    });
     counted.request.done();
     const { count } = counted.reply;
     if (count <= sampleSize) return { count, bytes: 0 };

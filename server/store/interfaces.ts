@@ -111,13 +111,25 @@ export interface RequestRecord {
   readonly chunks?: number;
   /** RangeStream was answered Unimplemented (rule M2), or refused by a learner: then there is an `error`. */
   readonly refused?: true;
+  /** Our own count or size sample before a list without a limit. */
+  readonly sample?: true;
   readonly error?: { readonly code: string; readonly message: string };
+}
+
+/** The sum of the requests that have `sample`. */
+export interface SampleCost {
+  readonly requests: number;
+  readonly keys: number;
+  readonly bytes: number;
+  readonly durationMs: number;
 }
 
 export interface TotalRecord {
   readonly requests: number;
   /** How many of the requests were refused RangeStream calls; absent if none. */
   readonly refusedStreams?: number;
+  /** Included in `requests` and `durationMs`, but not in `fetched`; absent if none. */
+  readonly samples?: SampleCost;
   readonly fetched: number;
   /** Keys examined, unreadable ones included. */
   readonly examined: number;

@@ -4,6 +4,7 @@ import { isEtcdError, isLearnerRefusal } from '../etcd/errors';
 import type { KeyValue } from '../etcd/interfaces';
 import { isStoreError } from './errors';
 import type { Operation, Receipt, RequestRecord, TotalRecord } from './interfaces';
+import { sampleCost } from './sampleCost';
 
 export interface RequestStart {
   readonly operation: Operation;
@@ -13,6 +14,7 @@ export interface RequestStart {
   readonly endKey: Uint8Array | undefined;
   readonly limit: bigint;
   readonly revision: bigint;
+  readonly sample?: true;
 }
 
 export interface RecordedError {
@@ -28,7 +30,7 @@ interface Reply {
 }
 
 /** Totals that the receipt adds by itself. */
-type MeasuredTotal = 'requests' | 'refusedStreams' | 'largestReplyBytes' | 'durationMs';
+type MeasuredTotal = 'requests' | 'refusedStreams' | 'samples' | 'largestReplyBytes' | 'durationMs';
 
 type Listener = (record: RequestRecord, state: 'started' | 'progress' | 'done') => void;
 
@@ -114,10 +116,12 @@ export class ReceiptBuilder {
   /** Closes the receipt with the engine's counts. */
   finish(totals: Omit<TotalRecord, MeasuredTotal>): Receipt {
     const refusedStreams = this.records.filter(({ refused }) => refused === true).length;
+    const samples = sampleCost(this.records);
     const total: TotalRecord = {
       ...totals,
       requests: this.records.length,
       ...(refusedStreams === 0 ? {} : { refusedStreams }),
+      ...(samples && { samples }),
       largestReplyBytes: this.largestReply,
       durationMs: this.clock.monotonic() - this.startedAt,
     };

@@ -28,14 +28,17 @@ export function requestForm<N>(record: RequestRecord, int64: WriteInt64<N>) {
     durationMs: roundMs(record.durationMs),
     ...(record.chunks === undefined ? {} : { chunks: record.chunks }),
     ...(record.refused === true ? { refused: true as const } : {}),
+    ...(record.sample === true ? { sample: true as const } : {}),
     ...(record.error === undefined ? {} : { error: record.error }),
   };
 }
 
 export function totalForm<N>(total: TotalRecord, int64: WriteInt64<N>) {
+  const { samples } = total;
   return {
     requests: total.requests,
     ...(total.refusedStreams === undefined ? {} : { refusedStreams: total.refusedStreams }),
+    ...(samples && { samples: { ...samples, durationMs: roundMs(samples.durationMs) } }),
     fetched: total.fetched,
     examined: total.examined,
     evaluated: total.evaluated,

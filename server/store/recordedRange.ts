@@ -20,7 +20,10 @@ export const callOptions = ({
 export type RangeContext = Pick<
   ReadContext,
   'etcd' | 'receipt' | 'metrics' | 'groupResource' | 'clock' | 'signal'
->;
+> & {
+  /** Marks the read as our own sample. */
+  readonly sample?: true;
+};
 
 /**
  * Closes the record and rethrows if the transport fails. `serializable` defaults to the
@@ -41,6 +44,7 @@ export async function recordedRange(
     endKey: range.rangeEnd,
     limit: range.limit ?? 0n,
     revision: range.revision ?? 0n,
+    ...(context.sample && { sample: true }),
   });
   const startedAt = clock.monotonic();
   let failed = true;

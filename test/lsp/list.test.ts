@@ -120,6 +120,7 @@ describe('a list', () => {
     expect(columns).toEqual([
       {
         resource: 'pods',
+        kind: { one: 'Pod', many: 'Pods' },
         headers: [
           ...['READY', 'STATUS', 'RESTARTS', 'IP', 'NODE'],
           ...['NOMINATED NODE', 'READINESS GATES'],

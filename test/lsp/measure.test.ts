@@ -56,12 +56,13 @@ it('the read that measured a list is the first of its receipt, and of no other l
   const requests = client.events.flatMap(({ body }) =>
     body.kind === 'request' && body.done ? [body.request] : [],
   );
-  expect(requests.map(({ n, limit, keys }) => [n, limit, keys])).toEqual([
-    [1, 100, 100],
-    [2, 0, 300],
+  expect(requests.map(({ n, limit, keys, sample }) => [n, limit, keys, sample])).toEqual([
+    [1, 100, 100, true],
+    [2, 0, 300, undefined],
   ]);
   expect(proxy.calls.map(({ method }) => method)).toEqual(['Range', 'Range']);
   expect(done.total).toMatchObject({ requests: 2, fetched: 300, returned: 300 });
+  expect(done.total.samples).toMatchObject({ requests: 1, keys: 100, bytes: requests[0]?.bytes });
   const again = await client.request('etcdList/list', { ...measured, listId: 'again' });
   expect(again.total.requests).toBe(1);
   // Measured, not wished for, and another list in its place.
@@ -83,7 +84,7 @@ async function overBudget() {
     const limits = client.events.flatMap(({ listId: id, body }) =>
       id === listId && body.kind === 'request' && body.done ? [body.request.limit] : [],
     );
-    expect(total.requests).toBe(limits.length);
+    expect([total.requests, total.samples?.requests]).toEqual([limits.length, limits.length]);
     return { limits, sentence: failure?.sentence };
   };
   return { client, proxy, list };

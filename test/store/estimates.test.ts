@@ -192,7 +192,7 @@ class Bench {
     const estimate = estimateOf(asked, explain(asked, facts), stored)!;
     const row = estimate.rows.find(({ name }) => name === (toEnd ? 'toEnd' : 'asked'))!;
 
-    const counter = new CostCounter(BigInt(limit));
+    const counter = new CostCounter();
     const totals = new Totals(BigInt(limit));
     const onRequest = (record: Parameters<CostCounter['add']>[0], state: string): void => {
       if (state === 'done') counter.add(record);

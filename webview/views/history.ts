@@ -1,7 +1,8 @@
 /** The last runs as a menu; choosing one shows its receipt and fills the query bar. */
 import type { HistoryEntry } from '../../server/protocol/model';
 import type { Controller } from '../controller';
-import { counted, roundTrips, timeOfDay } from '../../server/protocol/format';
+import { counted, timeOfDay } from '../../server/protocol/format';
+import { listCost } from '../../server/protocol/listCost';
 import { queryText } from '../../server/protocol/queryText';
 import { menuButton, type MenuButton } from './menu';
 
@@ -21,7 +22,7 @@ export function outcome(entry: HistoryEntry, now: number): string {
   const what =
     failure && ended === ''
       ? 'failed'
-      : `${ended}${counted(total.returned, 'row')} from ${counted(total.fetched, 'key')}, ${roundTrips(total.requests, total.refusedStreams)}`;
+      : `${ended}${counted(total.returned, 'row')} from ${counted(total.fetched, 'key')}, ${counted(listCost(total).requests, 'request')}`;
   return `${connection} · ${when} · ${what}`;
 }
 

@@ -1,7 +1,8 @@
 /** Announces progress and results to screen readers. */
 import type { ConnectionStatus } from '../../server/protocol/status';
 import { h } from '../dom';
-import { counted, roundTrips, thousands } from '../../server/protocol/format';
+import { counted, thousands } from '../../server/protocol/format';
+import { listCost } from '../../server/protocol/listCost';
 import { hasEnded, isOtherList, isRunning, progressOf, type Run } from '../run';
 import type { PanelState } from '../state';
 import type { View } from './view';
@@ -12,14 +13,14 @@ export function announcement(run: Run): string {
   const { total } = run;
   if (run.failure) return run.failure.sentence;
   if (isRunning(run) || !total) {
-    const { requests, refusedStreams, fetched } = progressOf(run);
+    const { requests, fetched } = progressOf(run);
     const state = run.phase === 'stopped' ? 'Stopped. ' : '';
-    return `${state}${roundTrips(requests, refusedStreams)}, ${counted(fetched, 'key')} fetched, ${counted(run.rowCount, 'row')} so far.`;
+    return `${state}${counted(requests, 'request')}, ${counted(fetched, 'key')} fetched, ${counted(run.rowCount, 'row')} so far.`;
   }
   const what = run.phase === 'stopped' ? 'Stopped. ' : '';
   const later = run.snapshots.length > 0 ? ' Some rows were read at a later revision.' : '';
   const more = total.continue === '' ? '' : ' More rows are available.';
-  return `${what}${counted(total.returned, 'row')} from ${thousands(total.fetched)} keys in ${roundTrips(total.requests, total.refusedStreams)}.${later}${more}`;
+  return `${what}${counted(total.returned, 'row')} from ${thousands(total.fetched)} keys in ${counted(listCost(total).requests, 'request')}.${later}${more}`;
 }
 
 function connectionNews(status: ConnectionStatus): string {

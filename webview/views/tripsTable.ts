@@ -1,6 +1,7 @@
 /** The same numbers as the chart, as a table; of its rows only those in sight are in the document. */
 import { h, setAttribute, setHidden, setText } from '../dom';
 import { counted, thousands, bytes, duration, keyText } from '../../server/protocol/format';
+import { isOwnRead } from '../../server/protocol/listCost';
 import { tripsMade } from '../chartLayout';
 import type { Run, RunRequest } from '../run';
 import type { PanelState } from '../state';
@@ -101,6 +102,7 @@ const tripColumns: readonly (readonly [title: string, className: string])[] = [
 
 function outcome(request: RunRequest): string {
   if (request.refused) return `${request.operation} (not supported; reading pages instead)`;
+  if (request.sample) return `sample, not counted (${request.error?.message ?? request.operation})`;
   const tooLarge = /larger than max \((\d+) /.exec(request.error?.message ?? '')?.[1];
   if (tooLarge !== undefined && request.limit > 1 && request.chunks === undefined) {
     const size = bytes(Number(tooLarge));
@@ -143,6 +145,7 @@ class TripsRow implements VirtualRow<RunRequest> {
     element.style.setProperty('transform', `translateY(${top}px)`);
     if (this.shown === request) return;
     this.shown = request;
+    element.classList.toggle('quiet', isOwnRead(request));
     element.classList.toggle('failed', request.error !== undefined);
     cellTexts(request).forEach((text, index) => {
       const cell = this.cells[index];

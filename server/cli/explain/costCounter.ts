@@ -6,15 +6,12 @@ export class CostCounter {
   private requests = 0;
   private bytes = 0;
   private largestReply = 0;
-  /** Requests not counted: guard reads before an unlimited list, and refused streams. */
+  /** Requests not counted: samples, counts and refused streams. */
   private leftOut = 0;
-
-  /** `limit` is the client's, zero for none. */
-  constructor(private readonly limit: bigint) {}
 
   /** Call it when a request has ended. */
   add(record: RequestRecord): void {
-    if (record.refused === true || this.isGuard(record)) {
+    if (record.refused === true || record.sample === true || record.operation === 'listWithCount') {
       this.leftOut++;
       return;
     }
@@ -30,10 +27,5 @@ export class CostCounter {
     const { requests, bytes, leftOut } = this;
     const { fetched: keys, examined, returned } = total;
     return { spent: { requests, keys, examined, returned, bytes, largestReply }, leftOut };
-  }
-
-  private isGuard({ operation, limit }: RequestRecord): boolean {
-    if (this.limit > 0n) return false;
-    return operation === 'listWithCount' || (operation === 'list' && limit > 0n);
   }
 }

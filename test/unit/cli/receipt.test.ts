@@ -215,8 +215,23 @@ describe('the text receipt', () => {
       totals.add({ ...total, requests: 2, refusedStreams: 1, naiveRequests: 1 });
     });
     expect(notes.slice(1)).toEqual([
-      '1 round trip, and 1 to find out that there is no RangeStream · 0 B · 312 ms · revision 84213',
+      '1 round trip · 0 B · 312 ms · revision 84213',
+      'not counted: 1 request to check for RangeStream',
       'fixed pages of 100 would have needed 1 round trip',
+    ]);
+  });
+
+  it('shows a sample apart from the requests, bytes and time of the list', () => {
+    const samples = { requests: 1, keys: 100, bytes: 2000, durationMs: 12 };
+    const { notes } = report((reporter, totals) => {
+      reporter.request({ ...request, keys: 100, bytes: 2000, sample: true }, 'done');
+      reporter.request({ ...request, n: 2, bytes: 7000 }, 'done');
+      totals.add({ ...total, requests: 3, refusedStreams: 1, samples, naiveRequests: null });
+    });
+    expect(notes[0]).toMatch(/ {2}sample, not counted$/);
+    expect(notes.slice(3)).toEqual([
+      '1 round trip · 7.0 kB · 300 ms · revision 84213',
+      'not counted: 1 request to estimate the size first (100 keys, 2.0 kB, 12.0 ms) and 1 to check for RangeStream',
     ]);
   });
 

@@ -45,7 +45,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     await says('1 requirement');
     await panel.run();
     await says('100 rows · more available');
-    await says('100 pods took 7 requests · 12,700 keys read · 24.8 MB · 312 ms');
+    await says('100 Pods took 7 requests · 12,700 keys read · 24.8 MB · 312 ms');
     await panel.unfold('Details');
     const totals = await panel.page.locator('.totals').innerText();
     expect(totals.replace(/\s+/g, ' ')).toContain(
@@ -141,7 +141,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     await says('15 rows so far');
     await panel.button('Stop').click();
     await says('15 rows · partial');
-    await says(/^15 pods took 5 requests · .* · stopped$/);
+    await says(/^15 Pods took 5 requests · .* · stopped$/);
     expect(panel.host.cancelled).toEqual(['list']);
   });
 

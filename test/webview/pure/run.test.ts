@@ -19,7 +19,7 @@ import { saysServerGone } from '../../../webview/serverState';
 import { savedState } from '../../../webview/savedState';
 import { initialState, reduce } from '../../../webview/state';
 import { emptyQuery, setOptions } from '../../../webview/query';
-import { rowsText, totalsText } from '../../../webview/totalsText';
+import { ownReadsText, rowsText, sentenceOf, totalsText } from '../../../webview/totalsText';
 import * as data from '../support/data';
 
 const fresh = (): Run => freshRun('a', emptyQuery, false);
@@ -174,6 +174,52 @@ it('the bytes of a past run are those of all its round trips', () => {
   expect(progressOf(pastRun(entry)).bytes).toBe(390_000);
 });
 
+describe('a sample before a list without a limit', () => {
+  const samples = { requests: 1, keys: 100, bytes: 2000, durationMs: 12 };
+  const requests = [
+    data.request(1, { keys: 100, bytes: 2000, durationMs: 12, sample: true }),
+    data.request(2, { keys: 300, bytes: 7000, durationMs: 30 }),
+  ];
+  const total = data.total({ requests: 2, fetched: 300, returned: 1, durationMs: 42, samples });
+  const kind = { one: 'Pod', many: 'Pods' };
+  const apart = 'Not counted: 1 request to estimate the size first (100 keys, 2.0 kB, 12 ms).';
+  const cost = '1 request · 300 keys read · 7.0 kB · 30 ms';
+
+  it('is shown apart while the list runs and after it', () => {
+    const running = afterEvents(fresh(), [
+      event(0, { kind: 'columns', columns: { resource: 'pods', headers: [], kind } }),
+      ...requests.map((request) => event(request.n, { kind: 'request', request, done: true })),
+    ]);
+    expect([sentenceOf(running), ownReadsText(running)]).toEqual([
+      `0 Pods so far · ${cost}`,
+      apart,
+    ]);
+    const done = afterDone(running, 'a', data.done({ total }));
+    expect([sentenceOf(done), ownReadsText(done)]).toEqual([`1 Pod took ${cost}`, apart]);
+    expect(ownReadsText(fresh())).toBe('');
+  });
+
+  it('is shown apart in a past run whose requests were dropped', () => {
+    const past = pastRun({ ...data.history[0]!, requests: [], total, bytes: 9000, kind });
+    expect([sentenceOf(past), ownReadsText(past)]).toEqual([`1 Pod took ${cost}`, apart]);
+  });
+
+  it('is summed over the lists of a run', () => {
+    expect(addTotals(total, data.total(), '').samples).toEqual(samples);
+    expect(addTotals(total, total, '').samples).toMatchObject({ requests: 2, bytes: 4000 });
+  });
+});
+
+it('a past run that was stopped shows its figures and no failure', () => {
+  const failure = { code: 'cancelled', sentence: 'Stopped.' } as const;
+  const past = pastRun({ ...data.history[0]!, failure });
+  expect(past.failure).toBeNull();
+  expect(sentenceOf(past)).toMatch(/ took .* · stopped$/);
+  expect(pastRun({ ...data.history[0]!, failure: { ...failure, code: 'etcd' } }).phase).toBe(
+    'failed',
+  );
+});
+
 describe('the next page', () => {
   it('appends: rows stay, requests count on, totals are summed', () => {
     const first = afterDone(
@@ -266,13 +312,16 @@ describe('the end of a list', () => {
       event(0, { kind: 'request', request: stream, done: true }),
       event(1, { kind: 'request', request: data.request(2), done: true }),
     ]);
-    const cost = '1 request (plus 1 to check for RangeStream) · ';
-    expect(totalsText(asked).cost).toContain(cost);
+    const apart = 'Not counted: 1 request to check for RangeStream.';
+    expect(sentenceOf(asked)).toContain(' · 1 request · ');
+    expect(ownReadsText(asked)).toBe(apart);
     const { total } = data.done();
     const first = { ...total, requests: 2, refusedStreams: 1 };
     const both = addTotals(first, { ...total, requests: 3 }, '');
     expect(both).toMatchObject({ requests: 5, refusedStreams: 1 });
-    expect(totalsText(afterDone(asked, 'a', data.done({ total: first }))).cost).toContain(cost);
+    const done = afterDone(asked, 'a', data.done({ total: first }));
+    expect(sentenceOf(done)).toContain(' took 1 request · ');
+    expect(ownReadsText(done)).toBe(apart);
   });
 
   it('says why it was cancelled, when nobody pressed Stop', () => {

@@ -120,7 +120,8 @@ export class ScriptedHost {
   }
 
   private columnsOf({ query: { resource } }: ListParams): ListColumns {
-    return { resource, headers: resource === 'pods' ? data.headers : [] };
+    if (resource !== 'pods') return { resource, headers: [] };
+    return { resource, headers: data.headers, kind: { one: 'Pod', many: 'Pods' } };
   }
 
   private runList(params: ListParams, token: CancellationToken): Promise<ListDone> {

@@ -1,0 +1,42 @@
+/** Separates what a list cost from our own reads: size samples, and streams that etcd refused. */
+import { bytes, counted, duration, thousands } from './format';
+import type { RequestEntry, SampleCost, TotalEntry } from './model';
+
+export type OwnReads = Pick<TotalEntry, 'samples' | 'refusedStreams'>;
+
+export const isOwnRead = ({ sample, refused }: RequestEntry): boolean =>
+  sample === true || refused === true;
+
+/** The list's requests and time. The fields of the totals include our own reads. */
+export function listCost(total: TotalEntry): Pick<TotalEntry, 'requests' | 'durationMs'> {
+  const { requests, durationMs, samples, refusedStreams = 0 } = total;
+  return {
+    requests: requests - refusedStreams - (samples?.requests ?? 0),
+    durationMs: Math.max(0, durationMs - (samples?.durationMs ?? 0)),
+  };
+}
+
+export function addSamples(a?: SampleCost, b?: SampleCost): SampleCost | undefined {
+  if (a === undefined || b === undefined) return a ?? b;
+  return {
+    requests: a.requests + b.requests,
+    keys: a.keys + b.keys,
+    bytes: a.bytes + b.bytes,
+    durationMs: a.durationMs + b.durationMs,
+  };
+}
+
+/** `Not counted: 1 request to check for RangeStream.`; empty if there were no such reads. */
+export function notCountedText({ samples, refusedStreams = 0 }: OwnReads): string {
+  const parts = samples === undefined ? [] : [samplesText(samples)];
+  if (refusedStreams > 0) {
+    const count = samples ? thousands(refusedStreams) : counted(refusedStreams, 'request');
+    parts.push(`${count} to check for RangeStream`);
+  }
+  return parts.length === 0 ? '' : `Not counted: ${parts.join(' and ')}.`;
+}
+
+function samplesText(samples: SampleCost): string {
+  const cost = [counted(samples.keys, 'key'), bytes(samples.bytes), duration(samples.durationMs)];
+  return `${counted(samples.requests, 'request')} to estimate the size first (${cost.join(', ')})`;
+}

@@ -1,0 +1,143 @@
+/** The panel, a query file and the command line show the same cost for the same list. */
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { CancellationToken } from 'vscode-jsonrpc/node';
+import { Emitter } from '../../client/common/emitter';
+import { Collected } from '../../client/queries/collected';
+import { Lists, type ListServer } from '../../client/queries/lists';
+import { receiptText } from '../../client/queries/receiptText';
+import { resultsText } from '../../client/queries/resultText';
+import { startDemoEtcd, type DemoEtcd } from '../../server/demo/demoEtcd';
+import { seedCluster } from '../../server/demo/seed';
+import type { ListEvent, ListQuery } from '../../server/protocol/model';
+import type { PanelClient } from '../../server/protocol/panelRpc';
+import type { ConnectionStatus } from '../../server/protocol/status';
+import { Controller } from '../../webview/controller';
+import type { Run } from '../../webview/run';
+import { initialState } from '../../webview/state';
+import { Store } from '../../webview/store';
+import { ownReadsText, sentenceOf } from '../../webview/totalsText';
+import { runCommand } from '../cli/inProcess';
+import { connectTo, query, useServer, type Client } from './client';
+
+const server = useServer();
+
+beforeAll(() => {
+  vi.stubGlobal('requestAnimationFrame', () => 1);
+});
+
+afterAll(() => {
+  vi.unstubAllGlobals();
+});
+
+/** Runs the panel's own controller, with its requests passed on to the language server. */
+async function inPanel(
+  client: Client,
+  status: ConnectionStatus,
+  asked: ListQuery,
+  follow: boolean,
+): Promise<Run> {
+  const store = new Store({ ...initialState(), ready: true, status, query: asked });
+  const call = (method: string, params: unknown): Promise<unknown> => {
+    if (method === 'confirmUnlimited') return Promise.resolve({ yes: true });
+    if (method === 'taken') return client.notify('etcdList/taken', params);
+    return client.rpc.sendRequest(`etcdList/${method}`, params);
+  };
+  const controller = new Controller(store, { call } as unknown as PanelClient, () => undefined);
+  client.rpc.onNotification('etcdList/listEvents', (events: ListEvent[]) => {
+    store.dispatch({ type: 'events', events });
+    controller.taken(events);
+  });
+  await controller.run(follow);
+  controller.dispose();
+  if (store.state.run === null) throw new Error('The panel did not run the list.');
+  return store.state.run;
+}
+
+async function inQueryFile(client: Client, asked: ListQuery, follow: boolean) {
+  const listEvents = new Emitter<readonly ListEvent[]>();
+  client.rpc.onNotification('etcdList/listEvents', (events: ListEvent[]) => {
+    listEvents.fire(events);
+  });
+  const lists = new Lists({ ...client, listEvents } as ListServer, () => Promise.resolve(true));
+  const collected = new Collected('pods', 0);
+  const done = await lists.run(
+    { query: asked, follow, isHere: () => true },
+    (body) => {
+      collected.take(body);
+    },
+    CancellationToken.None,
+  );
+  collected.done(done);
+  return {
+    results: resultsText([collected.result], 0),
+    lens: receiptText({ at: 0, connection: 1, total: done.total }, 0),
+    progress: collected.progress,
+  };
+}
+
+async function onCommandLine(etcd: DemoEtcd, asked: ListQuery, follow: boolean): Promise<string> {
+  const { stderr } = await runCommand([
+    ...['get', 'pods', '-A', '-o', 'name', '--endpoints', etcd.endpoint],
+    ...(asked.limit === '' ? ['--chunk-size=0'] : [`--limit=${asked.limit}`]),
+    ...(asked.labelSelector === '' ? [] : ['-l', asked.labelSelector]),
+    ...(asked.readMode === 'pages' ? ['--stream=off'] : []),
+    ...(follow ? ['--follow'] : []),
+  ]);
+  return stderr;
+}
+
+describe.each([true, false])('RangeStream: %s', (rangeStream) => {
+  let etcd: DemoEtcd;
+
+  beforeAll(async () => {
+    etcd = await startDemoEtcd({ rangeStream });
+    await seedCluster(etcd.store, { pods: 600 });
+  });
+
+  afterAll(() => etcd.stop());
+
+  async function connected(): Promise<[Client, ConnectionStatus]> {
+    const client = await server.start();
+    return [client, await connectTo(client, etcd.endpoint)];
+  }
+
+  it.each<[string, Partial<ListQuery>, boolean, string, number]>([
+    ['with a limit', { limit: '50' }, false, '1 request', 50],
+    ['with doubling pages', { limit: '50', labelSelector: 'a=b' }, false, '4 requests', 600],
+    ['followed', { limit: '250' }, true, '3 requests', 600],
+    ['without a limit', { limit: '' }, false, '1 request', 600],
+    [
+      'without a limit, with a selector',
+      { limit: '', labelSelector: 'a=b' },
+      false,
+      '1 request',
+      600,
+    ],
+    ['without a limit, in one reply', { limit: '', readMode: 'pages' }, false, '1 request', 600],
+  ])('gives the same totals for a list %s', async (_, over, follow, requests, keys) => {
+    const asked = query(over);
+    const run = await inPanel(...(await connected()), asked, follow);
+    const file = await inQueryFile((await connected())[0], asked, follow);
+    const line = await onCommandLine(etcd, asked, follow);
+
+    const [took, read, size] = sentenceOf(run).split(' · ');
+    const returned = asked.labelSelector === '' ? keys : 0;
+    expect([took, read]).toEqual([`${returned} Pods took ${requests}`, `${keys} keys read`]);
+    expect(file.lens).toMatch(new RegExp(`^${requests} · ${keys} keys → ${returned} · `));
+    expect(file.progress).toBe(`${returned} rows · ${requests}`);
+    expect(file.results).toMatch(
+      new RegExp(`^${keys} fetched → .*\n${requests} · [^·]+ · ${size} · `, 'm'),
+    );
+    const trips = requests.replace('request', 'round trip');
+    expect(line).toMatch(
+      new RegExp(`^${keys} fetched : .*\n${trips} · (\\d+ LIST requests · )?${size} · `, 'm'),
+    );
+
+    const sampled = /ot counted: \d requests? to estimate the size first \(100 keys, /;
+    const isUnlimited = asked.limit === '';
+    expect(sampled.test(ownReadsText(run))).toBe(isUnlimited);
+    expect(sampled.test(file.results)).toBe(isUnlimited);
+    // The command line asks nobody, so it takes no sample before a stream.
+    expect(sampled.test(line)).toBe(isUnlimited && run.total?.streamed === false);
+  });
+});
