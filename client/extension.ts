@@ -75,6 +75,7 @@ export function activate(context: ExtensionContext): void {
   const explorer = new Explorer({ lsp, status, connections, contexts, panel, recent });
   const services: Services = {
     ...{ ...own, connections, status, panel, queries, metrics, objects, explorer, contexts, usage },
+    history: recent.history,
   };
   context.subscriptions.push(
     ...[panel, queries, metrics, hovers, objects, comparison, texts, explorer, contexts, usage],

@@ -46,6 +46,9 @@ function listeners(store: Store, controller: () => Controller): PanelListeners {
     runQuery: ({ query, follow }) => {
       controller().runGiven(query, follow);
     },
+    showPast: (entry) => {
+      controller().showPast(entry);
+    },
     explainAnew: () => {
       controller().explainer.again();
     },

@@ -4,7 +4,9 @@ import type { ExtensionContext, LogOutputChannel } from 'vscode';
 import type { ConnectionStatus } from '../../server/protocol/status';
 import * as names from '../../server/protocol/names';
 import { FailureError } from '../../server/protocol/errors';
-import { showInformation } from '../common/notices';
+import { HistoryEntry } from '../../server/protocol/model';
+import { fits } from '../../server/protocol/schema';
+import { confirmed, showInformation } from '../common/notices';
 import type { Connections } from '../connections/connections';
 import type { Secrets } from '../connections/secrets';
 import type { Contexts } from '../contexts/contexts';
@@ -12,6 +14,7 @@ import type { Explorer } from '../explorer/explorer';
 import type { LspClient } from '../lsp/lspClient';
 import type { Metrics } from '../metrics/metrics';
 import type { ObjectDocuments } from '../objects/objectDocuments';
+import type { History } from '../panel/history';
 import type { ListPanel } from '../panel/listPanel';
 import type { Queries } from '../queries/queries';
 import type { SettingsReader } from '../settings/settings';
@@ -20,6 +23,7 @@ import { openTerminal } from '../terminal/openTerminal';
 import { chooseSource, sourceOf } from '../usage/chooseSource';
 import type { UsagePanels } from '../usage/usagePanels';
 import { chooseConnection, chooseConnectionKind, runFromMenu } from './choices';
+import { openDocumentation } from './openDocumentation';
 import type { CommandHandlers } from './register';
 import { tokenText } from './tokenArgument';
 
@@ -32,6 +36,7 @@ export interface Services {
   readonly connections: Connections;
   readonly status: StatusStore;
   readonly panel: ListPanel;
+  readonly history: History;
   readonly queries: Queries;
   readonly metrics: Metrics;
   readonly objects: Pick<ObjectDocuments, 'reveal' | 'toggleManagedFields'>;
@@ -82,6 +87,7 @@ export function commandHandlers(services: Services): CommandHandlers {
     [commands.showLog]: () => {
       log.show();
     },
+    [commands.openDocumentation]: () => openDocumentation(context.extensionUri),
     [commands.openTerminal]: () => openTerminal(context, lsp),
     [commands.revealValues]: (argument) => objects.reveal(argument),
     [commands.toggleManagedFields]: (argument) => {
@@ -91,6 +97,7 @@ export function commandHandlers(services: Services): CommandHandlers {
     [commands.showMetrics]: () => metrics.show(),
     [commands.readMetrics]: (argument) => metrics.readTexts(argument),
     ...queryHandlers(queries),
+    ...recentHandlers(services),
   };
 }
 
@@ -130,6 +137,26 @@ function queryHandlers(queries: Queries) {
     [commands.copyQueryAsKubectl]: (argument: unknown) => queries.copy(argument, 'kubectl'),
     [commands.copyQueryAsEtcdctl]: (argument: unknown) => queries.copy(argument, 'etcdctl'),
     [commands.copyQueryAs]: (argument: unknown) => queries.copy(argument),
+  };
+}
+
+function recentHandlers({ history, panel }: Services) {
+  const { commands } = names;
+  return {
+    [commands.openRun]: (entry: unknown) => {
+      if (fits(HistoryEntry, entry)) panel.showPast(entry);
+    },
+    [commands.removeRun]: async (entry: unknown) => {
+      if (!fits(HistoryEntry, entry)) return;
+      await history.remove(entry);
+      panel.refreshHistory();
+    },
+    [commands.clearRecent]: async () => {
+      if (history.entries().length === 0) return;
+      if (!(await confirmed('Clear all recent lists of this workspace?', 'Clear'))) return;
+      await history.clear();
+      panel.refreshHistory();
+    },
   };
 }
 

@@ -1,7 +1,7 @@
 /** What the explorer view shows, without a tie to VS Code. */
 import type { StoredResource } from '../../server/protocol/explorer';
-import { bytes, thousands, timeOfDay } from '../../server/protocol/format';
-import { defaultQuery, type HistoryEntry, type ListQuery } from '../../server/protocol/model';
+import { bytes, thousands } from '../../server/protocol/format';
+import { defaultQuery, type ListQuery } from '../../server/protocol/model';
 import type { ConnectionStatus } from '../../server/protocol/status';
 import { plainText } from '../../server/protocol/plainText';
 import type { UsageRow } from '../../server/protocol/usage';
@@ -143,9 +143,3 @@ export const listOf = ({
   resource,
   namespace,
 });
-
-export function runText({ at, total, failure }: HistoryEntry): string {
-  const result =
-    failure === undefined ? `${thousands(total.fetched)} → ${thousands(total.returned)}` : 'failed';
-  return `${result} · ${timeOfDay(at)}`;
-}

@@ -2,25 +2,28 @@
 import { EventEmitter, ThemeIcon, TreeItem, TreeItemCollapsibleState } from 'vscode';
 import type { TreeDataProvider } from 'vscode';
 import type { HistoryEntry } from '../../server/protocol/model';
+import { commands } from '../../server/protocol/names';
 import type { Memory } from '../common/memory';
-import { plainText } from '../../server/protocol/plainText';
 import { selectionText } from '../../server/protocol/queryText';
 import { History, historyKey } from '../panel/history';
-import { runText } from './nodes';
+import { runEnding, runText, runTooltip } from './runText';
 
 /** Runs shown. */
-const MOST_RUNS = 20;
+const MAX_RUNS = 20;
+
+const ICONS = { done: 'history', stopped: 'stop-circle', failed: 'warning' } as const;
 
 export class RecentTree implements TreeDataProvider<HistoryEntry> {
   private readonly changed = new EventEmitter<undefined>();
   readonly onDidChangeTreeData = this.changed.event;
-  private readonly history: History;
+  /** Changes to it show in this view. */
+  readonly history: History;
 
   constructor(private readonly workspaceState: Memory) {
-    this.history = new History(workspaceState);
+    this.history = new History(this.memory);
   }
 
-  /** The same memory, which tells this view of each new run. */
+  /** The same memory, which refreshes this view when the history changes. */
   get memory(): Memory {
     const { workspaceState, changed } = this;
     return {
@@ -35,14 +38,15 @@ export class RecentTree implements TreeDataProvider<HistoryEntry> {
   getTreeItem(entry: HistoryEntry): TreeItem {
     const item = new TreeItem(selectionText(entry.query), TreeItemCollapsibleState.None);
     item.description = runText(entry);
-    item.tooltip = `${selectionText(entry.query)}\n${plainText(entry.connection)} · ${runText(entry)}`;
-    item.iconPath = new ThemeIcon(entry.failure === undefined ? 'history' : 'warning');
+    item.tooltip = runTooltip(entry);
+    item.iconPath = new ThemeIcon(ICONS[runEnding(entry)]);
     item.contextValue = 'run';
+    item.command = { command: commands.openRun, title: 'Show in panel', arguments: [entry] };
     return item;
   }
 
   getChildren(entry?: HistoryEntry): HistoryEntry[] {
-    return entry === undefined ? this.history.entries().slice(0, MOST_RUNS) : [];
+    return entry === undefined ? this.history.entries().slice(0, MAX_RUNS) : [];
   }
 
   dispose(): void {

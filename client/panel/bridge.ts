@@ -138,6 +138,14 @@ export class Bridge {
     this.whenReady('metrics', read);
   }
 
+  showPast(entry: HistoryEntry): void {
+    this.whenReady('showPast', entry);
+  }
+
+  refreshHistory(): void {
+    this.page?.notify('history', this.history.entries());
+  }
+
   runQuery(given: GivenQuery): void {
     const { query, follow } = given;
     this.given = given;

@@ -27,6 +27,15 @@ export class History {
     await this.memory.update(historyKey, entries);
     return entries;
   }
+
+  async remove(entry: HistoryEntry): Promise<void> {
+    const others = this.entries().filter(({ at }) => at !== entry.at);
+    await this.memory.update(historyKey, others);
+  }
+
+  async clear(): Promise<void> {
+    await this.memory.update(historyKey, []);
+  }
 }
 
 /** Drops what is over the bounds: first requests of long runs, then the receipts of the oldest runs. */

@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { env, Uri, ViewColumn, window } from 'vscode';
 import type { Disposable, WebviewPanel, WebviewPanelSerializer } from 'vscode';
 import type { MetricsRead } from '../../server/protocol/metrics';
+import type { HistoryEntry } from '../../server/protocol/model';
 import { panelViewType } from '../../server/protocol/names';
 import type { Bridge, BridgeSetup, GivenQuery } from './bridge';
 import { pageHtml } from './html';
@@ -41,6 +42,20 @@ export class ListPanel implements WebviewPanelSerializer {
     this.show();
     this.withBridge((bridge) => {
       bridge.showMetrics(read);
+    });
+  }
+
+  showPast(entry: HistoryEntry): void {
+    this.show();
+    this.withBridge((bridge) => {
+      bridge.showPast(entry);
+    });
+  }
+
+  /** Call this after runs were removed from the history. */
+  refreshHistory(): void {
+    this.withBridge((bridge) => {
+      bridge.refreshHistory();
     });
   }
 
@@ -93,7 +108,8 @@ export class ListPanel implements WebviewPanelSerializer {
 
   private attach(panel: WebviewPanel): void {
     const { webview } = panel;
-    panel.iconPath = Uri.joinPath(this.extension, 'client', 'assets', 'icon.png');
+    const asset = (name: string): Uri => Uri.joinPath(this.extension, 'client', 'assets', name);
+    panel.iconPath = { light: asset('icon-light.svg'), dark: asset('icon-dark.svg') };
     const focus = (): void => {
       if (panel.active) panel.reveal(undefined, false);
     };

@@ -54,7 +54,7 @@ export function roundTripLine(
   columns?: number,
 ): string {
   const key = keyText(record.startKey);
-  const end = outcome(record);
+  const end = record.sample ? sampleOutcome(record) : outcome(record);
   const room = columns === undefined ? undefined : columns - keyAt(columns) - textWidth(end.text);
   const line = layOut(
     [
@@ -84,13 +84,15 @@ interface Outcome {
   readonly colour?: 'red' | 'yellow';
 }
 
+function sampleOutcome({ error }: RequestRecord): Outcome {
+  const text = '  sample, not counted';
+  return error === undefined ? { text } : { text: `${text}: ${error.code}`, colour: 'red' };
+}
+
 function outcome(record: RequestRecord): Outcome {
   if (record.refused === true) {
     const who = record.error === undefined ? 'this etcd has' : 'a learner serves';
     return { text: `  refused: ${who} no RangeStream`, colour: 'yellow' };
-  }
-  if (record.sample === true) {
-    return { text: `  sample, not counted${record.error ? `: ${record.error.code}` : ''}` };
   }
   const tooLarge = /larger than max \((\d+) /.exec(record.error?.message ?? '')?.[1];
   if (tooLarge !== undefined && record.limit > 1n && record.chunks === undefined) {

@@ -135,6 +135,8 @@ export interface PanelNotifications {
   inspectToken: { readonly text: string };
   /** Puts this into the query bar and runs it, as the user's own Run would. */
   runQuery: { readonly query: ListQuery; readonly follow: boolean };
+  /** Shows a run of the history, without reading anything. */
+  showPast: HistoryEntry;
   /** Names of the connections in the settings, after they changed. */
   connections: readonly string[];
   /** The language server ended; `recovered` is true once it runs again. */

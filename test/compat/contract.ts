@@ -391,7 +391,8 @@ export const vscodeCommands = words(`
   copySelector showMetrics readMetrics toggleManagedFields addConnection importConnection
   editConnection renameConnection removeConnection diagnoseConnection refreshExplorer listStored
   listSelected listManifest explainStored copyStoredAsKubectl copyKeyPrefix runAgain runDemoList
-  showUsage listContext analyzeContext removeContext`).map((name) => `etcdList.${name}`);
+  showUsage listContext analyzeContext removeContext openRun removeRun clearRecent
+  openDocumentation`).map((name) => `etcdList.${name}`);
 
 /** VS Code keeps people's layout and progress by these ids. */
 export const viewContainer = 'etcdList';

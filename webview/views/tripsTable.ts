@@ -100,9 +100,11 @@ const tripColumns: readonly (readonly [title: string, className: string])[] = [
   ['Start key', 'text key'],
 ];
 
+const sampleOutcome = ({ error, operation }: RunRequest): string =>
+  `sample, not counted (${error?.message ?? operation})`;
+
 function outcome(request: RunRequest): string {
   if (request.refused) return `${request.operation} (not supported; reading pages instead)`;
-  if (request.sample) return `sample, not counted (${request.error?.message ?? request.operation})`;
   const tooLarge = /larger than max \((\d+) /.exec(request.error?.message ?? '')?.[1];
   if (tooLarge !== undefined && request.limit > 1 && request.chunks === undefined) {
     const size = bytes(Number(tooLarge));
@@ -117,10 +119,10 @@ function outcome(request: RunRequest): string {
 function cellTexts(request: RunRequest): readonly string[] {
   return [
     thousands(request.n),
-    outcome(request),
+    request.sample ? sampleOutcome(request) : outcome(request),
     request.limit === 0 ? 'all' : thousands(request.limit),
     thousands(request.keys),
-    thousands(request.matched),
+    request.sample ? '–' : thousands(request.matched),
     bytes(request.bytes),
     request.ended ? duration(request.durationMs) : '…',
     keyText(request.startKey),

@@ -131,7 +131,7 @@ export class Workbench {
   async palette(title: string): Promise<void> {
     await this.pick(
       `>${title}`,
-      new RegExp(`^${escaped(title)}(,|$)`),
+      new RegExp(`^(Kubernetes )?${escaped(title)}(,|$)`),
       `“${title}” in the palette`,
     );
   }

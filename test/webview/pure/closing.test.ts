@@ -38,6 +38,7 @@ const listeners = {
   metrics: ignore,
   explainAnew: ignore,
   runQuery: ignore,
+  showPast: ignore,
   connections: ignore,
   serverGone: ignore,
   trusted: ignore,

@@ -28,6 +28,7 @@ async function started(prepare: (host: ScriptedHost) => void = () => undefined) 
     metrics: nothing,
     explainAnew: nothing,
     runQuery: nothing,
+    showPast: nothing,
     connections: nothing,
     serverGone: ({ recovered }) => {
       store.dispatch({ type: 'server', recovered });

@@ -34,6 +34,7 @@ async function started(
     history: nothing,
     inspectToken: nothing,
     runQuery: nothing,
+    showPast: nothing,
     connections: nothing,
     serverGone: nothing,
     trusted: nothing,

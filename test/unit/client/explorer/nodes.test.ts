@@ -3,13 +3,12 @@ import { diagnosisText } from '../../../../client/explorer/diagnosisText';
 import {
   connectionNodes,
   resourceNodes,
-  runText,
   storedText,
   type StoredNode,
 } from '../../../../client/explorer/nodes';
 import type { StoredResource } from '../../../../server/protocol/explorer';
 import { selectionText } from '../../../../server/protocol/queryText';
-import { connected, query, total } from '../support';
+import { connected, query } from '../support';
 
 const listed = [
   { name: 'prod', endpoints: ['10.0.0.1:2379', '10.0.0.2:2379'] },
@@ -65,12 +64,8 @@ describe('resources', () => {
   });
 });
 
-it('a run shows its query, and what was read and returned', () => {
+it('a run shows its query', () => {
   expect(selectionText({ ...query, namespace: 'web' })).toBe('pods -n web -l app=nginx');
-  const entry = { at: 0, connection: 'prod', query, requests: [], total };
-  expect(runText(entry)).toMatch(/^2 → 1 · .*\d\d:\d\d$/);
-  const failure = { code: 'etcd', sentence: 'No.' } as const;
-  expect(runText({ ...entry, failure })).toMatch(/^failed · /);
 });
 
 it('a diagnosis has one line for each check, and the fix', () => {

@@ -35,6 +35,15 @@ describe('History', () => {
     expect([times[0], times.at(-1)]).toEqual([maxRuns + 4, 5]);
   });
 
+  it('removes one run, and all runs', async () => {
+    const history = new History(new FakeMemory());
+    for (const at of [1, 2, 3]) await history.add(entry(at));
+    await history.remove(entry(2));
+    expect(history.entries().map(({ at }) => at)).toEqual([3, 1]);
+    await history.clear();
+    expect(history.entries()).toEqual([]);
+  });
+
   it('keeps one entry of a list that went on', async () => {
     const history = new History(new FakeMemory());
     await history.add(entry(1));

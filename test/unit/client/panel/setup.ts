@@ -74,6 +74,7 @@ const notifications: readonly (keyof PanelNotifications)[] = [
   'metrics',
   'inspectToken',
   'runQuery',
+  'showPast',
   'connections',
   'serverGone',
   'trusted',

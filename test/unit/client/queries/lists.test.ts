@@ -133,6 +133,8 @@ describe('a token of an earlier query', () => {
     ]) {
       expect(() => continued(second, outcome(failed))).toThrow(/Run "first" again first/);
     }
+    const stopped = { ...token, failure: { code: 'cancelled', sentence: 'Stopped.' } } as const;
+    expect(() => continued(second, outcome(stopped))).toThrow(/its last run was stopped\.$/);
   });
 });
 

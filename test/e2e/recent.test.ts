@@ -1,0 +1,123 @@
+/** The Recent view, the manual, and how a newcomer finds the commands. */
+import { expect, it } from 'vitest';
+import type { Locator } from 'playwright-core';
+import { describeVSCode, newestVSCode } from './support/describeVSCode';
+import { openWalkthrough, pictures, treeRow } from './support/explorer';
+import { ListPanel } from './support/panel';
+import { dialog } from './support/parts';
+import { until } from './support/waiting';
+import type { Workbench } from './support/workbench';
+
+const settings = { 'etcdList.demoPods': 2000 };
+
+/** Waits until a page in the window has loaded this picture and shows it. */
+const pictureShows = (code: Workbench, file: string): Promise<boolean> =>
+  until(`the picture ${file}`, async () => {
+    for (const frame of code.page.frames()) {
+      const widths = await frame
+        .locator(`img[src*="${file}"]`)
+        .evaluateAll((all) =>
+          all.map((image) => (image as HTMLImageElement).naturalWidth && image.clientWidth),
+        );
+      if (widths.some((width) => width > 0)) return true;
+    }
+    return false;
+  });
+
+describeVSCode([newestVSCode], { name: 'recent', settings, newWindow: false }, (workbench) => {
+  const unlimited = (): Locator => treeRow(workbench(), /^pods -l !unlimited/);
+  const stopped = (): Locator => treeRow(workbench(), /^pods -l !stopped/);
+
+  it('counts one request for a list without a limit, and marks the sample', async () => {
+    const code = workbench();
+    await code.palette('View: Show etcd LIST');
+    const panel = await ListPanel.open(code);
+    await panel.connect('Demo cluster');
+    await panel.ask({ resource: 'pods', labels: '!unlimited', limit: '' });
+    await panel.untilEnded(async () => {
+      await panel.button('Run').click();
+      await dialog(code).getByRole('button', { name: /^Read/ }).click();
+    });
+    await panel.totals.getByText(/^2,000 Pods took 1 request · 2,000 keys read/).waitFor();
+    const operations = (await panel.roundTrips()).map(([, operation]) => operation);
+    expect(operations).toEqual([
+      'sample, not counted (list)',
+      expect.stringMatching(/^listStream/),
+    ]);
+  });
+
+  it('calls a stopped list stopped', async () => {
+    const panel = await ListPanel.find(workbench());
+    await panel.run({ labels: '!stopped', limit: '1' });
+    await panel.untilEnded(async () => {
+      await panel.button('Fetch all pages').click();
+      await panel.footerSays(/^\d{2,} rows · loading/);
+      await panel.button('Stop').click();
+    });
+    await stopped()
+      .filter({ hasText: /stopped · [\d,]+ → [\d,]+ · / })
+      .waitFor();
+    expect(await stopped().innerText()).not.toContain('failed');
+  });
+
+  it('opens a run by a click or by Enter, without a connection', async () => {
+    const code = workbench();
+    await code.palette('etcd LIST: Disconnect');
+    await code.palette('View: Close All Editors');
+    await unlimited().locator('.label-name').click();
+    const panel = await ListPanel.find(code);
+    await panel.totals.getByText(/^2,000 Pods took 1 request · /).waitFor();
+    await panel.footerSays(/^2,000 rows · from history/);
+    await pictures(code, 'run from Recent');
+    await code.palette('etcd LIST: Focus on Recent View');
+    await code.page.keyboard.press('Home');
+    await code.page.keyboard.press('Enter');
+    await panel.totals.getByText(/^[\d,]+ Pods took .* · stopped$/).waitFor();
+    expect(await panel.connection.innerText()).not.toContain('demo');
+  });
+
+  it('removes one run and all runs, also from the History menu', async () => {
+    const code = workbench();
+    const panel = await ListPanel.find(code);
+    await stopped().hover();
+    await stopped().getByRole('button', { name: 'Remove from Recent' }).click();
+    await stopped().waitFor({ state: 'detached' });
+    await panel.more();
+    await panel.button('History').click();
+    await panel.frame.getByRole('menuitem', { name: /!unlimited/ }).waitFor();
+    expect(await panel.frame.getByRole('menuitem', { name: /!stopped/ }).count()).toBe(0);
+    await code.page.keyboard.press('Escape');
+    await code.palette('etcd LIST: Clear recent lists');
+    await dialog(code).getByRole('button', { name: 'Clear' }).click();
+    await code.page.getByText('Your last lists appear here').waitFor();
+    await panel.menu('History', 'No runs yet');
+  });
+
+  it('finds the main commands by "kubernetes"', async () => {
+    const code = workbench();
+    await code.palette('View: Close All Editors');
+    await code.page.keyboard.press('F1');
+    for (const title of ['List resources', 'Inspect continue token', 'Open documentation']) {
+      await code.quickBox.fill(`>kubernetes ${title.toLowerCase()}`);
+      await code.quickRows.filter({ hasText: `Kubernetes etcd LIST: ${title}` }).waitFor();
+    }
+    await code.quickBox.fill('>kubernetes');
+    await code.quickRows.filter({ hasText: 'etcd LIST: Add connection' }).waitFor();
+    await code.screenshot('palette');
+    await code.page.keyboard.press('Escape');
+  });
+
+  it('opens the manual with its pictures, and shows the chart in the walkthrough', async () => {
+    const code = workbench();
+    await code.palette('etcd LIST: Open documentation');
+    expect(await pictureShows(code, 'panel.png')).toBe(true);
+    await code.screenshot('manual');
+    // VS Code hides the pictures of a walkthrough in an editor of up to 950 pixels.
+    await code.palette('View: Toggle Primary Side Bar Visibility');
+    await openWalkthrough(code);
+    await code.page.locator('.getting-started-step', { hasText: 'List the nginx Pods' }).click();
+    expect(await pictureShows(code, 'chart.png')).toBe(true);
+    await code.screenshot('chart in the walkthrough');
+    await code.palette('View: Toggle Primary Side Bar Visibility');
+  });
+});
