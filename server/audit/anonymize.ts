@@ -22,7 +22,7 @@ import type { ShownGroup } from './rankCallers';
 import type { RequestShape } from './requestShape';
 
 export const ANONYMIZED_NOTE =
-  "names are replaced. What stays: Kubernetes' own users, programs with their versions, namespaces and label keys; built-in resources, fields and fixed values such as Running; times, counts and sizes";
+  'names are replaced, except those that Kubernetes itself defines (users, programs, namespaces, label keys, resources, fields, and values such as Running). Times, counts and sizes stay';
 
 /** A vendor's suffix after the version may name a company. */
 const AGENT = /^([a-z-]+)(?:\.exe)?(\/v\d{1,2}\.\d{1,3}\.\d{1,3})(?:[-+].*)?$/;

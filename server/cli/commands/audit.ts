@@ -14,7 +14,6 @@ import type { StoredObjects } from '../../metrics/storedObjects';
 import { countStored } from '../../usage/countStored';
 import { gatesFrom } from '../args/gates';
 import type { AuditPlan } from '../args/plan';
-import { hideFileNames } from '../audit/hideFileNames';
 import { auditCsv, auditJson, auditText, type AuditReport } from '../audit/report';
 import { connectTo } from '../connectTo';
 import { note, warn, type Context } from '../context';
@@ -22,23 +21,33 @@ import { failure, usageError, type CliError } from '../exit';
 import { interruptible } from '../interruptible';
 import { printSize, thousands } from '../quantities';
 import { plural } from '../receiptText';
-import { shownName, UnreadableFileError } from '../readText';
+import { shownName, STDIN } from '../readText';
 import { streamText } from '../streamText';
 import { whyUnreadable } from '../unreadableFile';
 
-export function runAudit(plan: AuditPlan, context: Context): Promise<void> {
-  if (!plan.anonymizes) return audit(plan, context);
-  return hideFileNames(plan, context, (hidden) => audit(plan, hidden));
+/** Returns what messages call a file. */
+type NameFile = (path: string) => string;
+
+/** Paths often name a cluster or a person, so `--anonymize` numbers the files, logs first. */
+function fileNamer({ anonymizes, files, metricsFile }: AuditPlan): NameFile {
+  if (!anonymizes) return shownName;
+  const anonymizer = new Anonymizer();
+  const nameFile: NameFile = (path) => (path === STDIN ? shownName(path) : anonymizer.file(path));
+  for (const path of metricsFile === undefined ? files : [...files, metricsFile]) nameFile(path);
+  return nameFile;
 }
 
-async function audit(plan: AuditPlan, context: Context): Promise<void> {
+export async function runAudit(plan: AuditPlan, context: Context): Promise<void> {
+  const nameFile = fileNamer(plan);
   const scrape =
-    plan.metricsFile === undefined ? undefined : await scrapeOf(plan.metricsFile, context);
+    plan.metricsFile === undefined
+      ? undefined
+      : await scrapeOf(plan.metricsFile, nameFile, context);
   const release = plan.assumesVersion ? releaseIn(scrape) : undefined;
   const { version, patch } = release ?? plan;
   const gates = gatesFrom(plan.featureGates, version);
   const tally = new CallerTally();
-  const cut = await readLogs(plan.files, tally, context);
+  const cut = await readLogs(plan.files, nameFile, tally, context);
   context.notes.clearStatus();
   const { report } = tally;
   if (report.requests === 0) throw cut ?? failure(NO_REQUESTS);
@@ -90,17 +99,18 @@ const NO_COUNTS =
 /** Returns the error that ends the command if a gzip file is cut off. Its whole lines are counted. */
 async function readLogs(
   files: readonly string[],
+  nameFile: NameFile,
   tally: CallerTally,
   context: Context,
 ): Promise<CliError | undefined> {
   const cut: string[] = [];
   for (const file of files) {
     try {
-      await readLog(file, tally, context);
+      await readLog(file, nameFile, tally, context);
     } catch (error) {
       const { cause } = error as Error;
       if (!(cause instanceof GzipError && cause.isCut)) throw error;
-      cut.push(shownName(file));
+      cut.push(nameFile(file));
     }
   }
   if (cut.length === 0) return undefined;
@@ -109,7 +119,12 @@ async function readLogs(
   );
 }
 
-async function readLog(file: string, tally: CallerTally, context: Context): Promise<void> {
+async function readLog(
+  file: string,
+  nameFile: NameFile,
+  tally: CallerTally,
+  context: Context,
+): Promise<void> {
   const turns = new Turns(context.clock);
   let unread = 0;
   const lines = new LineSplitter(({ text }) => {
@@ -118,38 +133,38 @@ async function readLog(file: string, tally: CallerTally, context: Context): Prom
     for (const request of requests ?? []) tally.add(request);
   });
   let characters = 0;
-  for await (const piece of textOf(file, context)) {
+  for await (const piece of textOf(file, nameFile, context)) {
     lines.push(piece);
     characters += piece.length;
     if (!turns.due()) continue;
-    context.notes.status(`reading ${shownName(file)}: ${printSize(characters)} …`);
+    context.notes.status(`reading ${nameFile(file)}: ${printSize(characters)} …`);
     await turns.give();
     context.signal.throwIfAborted();
   }
   lines.end();
   if (unread > 0) {
-    warn(context, `${shownName(file)}: skipped ${plural(unread, 'unreadable line')}`);
+    warn(context, `${nameFile(file)}: skipped ${plural(unread, 'unreadable line')}`);
   }
 }
 
-async function* textOf(file: string, context: Context): AsyncGenerator<string> {
+async function* textOf(file: string, nameFile: NameFile, context: Context): AsyncGenerator<string> {
   try {
     yield* streamText(file, context);
   } catch (error) {
     context.signal.throwIfAborted();
-    const unreadable = new UnreadableFileError(file, whyUnreadable(error, Infinity));
-    throw usageError(unreadable.message, { cause: error });
+    const why = whyUnreadable(error, Infinity);
+    throw usageError(`${nameFile(file)} cannot be read: ${why}`, { cause: error });
   }
 }
 
-async function scrapeOf(file: string, context: Context): Promise<Scrape> {
+async function scrapeOf(file: string, nameFile: NameFile, context: Context): Promise<Scrape> {
   const reader = new ScrapeReader('');
   try {
-    for await (const piece of textOf(file, context)) reader.push(piece);
+    for await (const piece of textOf(file, nameFile, context)) reader.push(piece);
     return await interruptible(() => reader.end(), context.signal);
   } catch (error) {
     if (!(error instanceof ScrapeError)) throw error;
-    throw failure(`${shownName(file)} cannot be read: ${error.message}`, { cause: error });
+    throw failure(`${nameFile(file)} cannot be read: ${error.message}`, { cause: error });
   }
 }
 

@@ -108,11 +108,20 @@ describe('audit --anonymize', () => {
     async (format) => {
       const { printed, said } = await run(file, '-o', format);
       expect(printed).toContain('involvedObject.namespace=namespace-1');
-      expect(said).toContain('What stays');
+      expect(said).toContain('except those that Kubernetes itself defines');
       expect(said).toContain('file-1: skipped 1 unreadable line');
       expect(printed + said).not.toContain('acme');
     },
   );
+
+  it("replaces a file's name only where it names the file", async () => {
+    expect((await run('read')).said).toBe('error: file-1 cannot be read: there is no such file');
+  });
+
+  it('numbers the scrape after the logs', async () => {
+    const { said } = await run(file, '--metrics', file.replace('.log', '.txt'));
+    expect(said).toBe('error: file-2 cannot be read: there is no such file');
+  });
 
   it('numbers the files in errors by their order', async () => {
     const { said } = await run(file, join(folder, 'missing.log'));
