@@ -87,7 +87,7 @@ async function lintFile(
 ): Promise<LintedFile> {
   // kubectl refuses UTF-16 without a mark, so `analyze` reports it.
   const text = await readText(path, context, markedEncodingOf);
-  const { diagnostics, omitted, selectorCount } = await interruptible(
+  const { diagnostics, omitted, selectorCount, isFullyChecked } = await interruptible(
     () => analyze({ path, isNamed, text }, customResources),
     context.signal,
     text.length,
@@ -105,6 +105,7 @@ async function lintFile(
   return {
     name: checked.name,
     selectors: selectorCount,
+    isFullyChecked,
     counts: countBySeverity(checked),
     diagnostics: isPrinted ? [] : placedDiagnostics(checked, plan.severity),
     omitted: omittedCounts(checked, plan.severity),
@@ -123,19 +124,20 @@ const NOWHERE = { start: 0, end: 0 };
 function analyze(
   { path, isNamed, text }: FoundFile & { text: string },
   customResources: readonly KnownCustomResource[],
-): DocumentAnalysis {
+): DocumentAnalysis & Pick<LintedFile, 'isFullyChecked'> {
   if (!isText(text)) {
     const isUtf16 = /^(?:[^\0]\0){4}|^(?:\0[^\0]){4}/.test(text);
     const found =
       isUtf16 && isNamed
         ? diagnostic('syntax', 'Save this file as UTF-8: it is UTF-16 without its mark.', NOWHERE)
         : diagnostic('not-checked', 'Not checked: this is a binary file.', NOWHERE);
-    return { ...EMPTY_ANALYSIS, diagnostics: [found] };
+    return { ...EMPTY_ANALYSIS, diagnostics: [found], isFullyChecked: false };
   }
   const document = { uri: path, languageId: '', text, isNamed };
   const file = openDocument(document, undefined, () => customResources);
   const analysis = file?.analyze() ?? EMPTY_ANALYSIS;
   const isComplete = totalCount(analysis.omitted) === 0;
   const diagnostics = withoutIgnored(text, analysis.diagnostics, isComplete);
-  return { ...analysis, diagnostics };
+  const isFullyChecked = !analysis.diagnostics.some(({ code }) => code === 'not-checked');
+  return { ...analysis, diagnostics, isFullyChecked };
 }

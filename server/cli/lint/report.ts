@@ -26,6 +26,8 @@ export interface LintedFile {
   readonly name: string;
   /** Number of selectors checked. */
   readonly selectors: number;
+  /** False if it got `not-checked`, even if that is hidden or ignored. */
+  readonly isFullyChecked: boolean;
   /** Counts all diagnostics, including hidden ones. */
   readonly counts: Counts;
   /** The diagnostics to print. */

@@ -72,11 +72,13 @@ function coloured(severity: Severity, style: Style): string {
 export function lintSummary({ files, unread }: LintReport): string {
   const counts = totalCounts(files);
   const selectors = selectorsOf(files);
+  const unchecked = files.filter(({ isFullyChecked }) => !isFullyChecked).length;
   const found = [
     plural(counts.error, 'error'),
     plural(counts.warning, 'warning'),
     ...(counts.information > 0 ? [plural(counts.information, 'remark')] : []),
     ...(counts.hint > 0 ? [plural(counts.hint, 'hint')] : []),
+    ...(unchecked > 0 ? [`${plural(unchecked, 'file')} not fully checked`] : []),
     ...(unread.length > 0 ? [`${plural(unread.length, 'file')} not read`] : []),
   ];
   return `${plural(files.length, 'file')}, ${plural(selectors, 'selector')}: ${found.join(', ')}`;

@@ -485,3 +485,15 @@ it('shows a very long line below its first finding only', async () => {
   expect(printed.match(/^stdin:4:/gm)).toHaveLength(3);
   expect(printed.match(/^ +\^+$/gm)).toHaveLength(1);
 });
+
+it.each([[[]], [['--severity=warning']], [['--ignore=not-checked']], [['-o', 'json']]])(
+  'counts the files that are not fully checked in the summary, with %j',
+  async (flags) => {
+    writeFileSync(at('binary.yaml'), '\0\0\x01');
+    writeFileSync(at('comments.json'), '// note\n{"selector": "app=web"}\n');
+    const files = ['binary.yaml', 'comments.json', 'good.yaml'].map((name) => at(name));
+    const { context, notes } = keptContext();
+    expect(await runApp(['lint', ...flags, ...files], context, '1')).toBe(0);
+    expect(notes.at(-1)).toMatch(/^3 files, .*, 2 files not fully checked$/);
+  },
+);
