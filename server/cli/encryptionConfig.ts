@@ -1,5 +1,5 @@
 /** `--encryption-config`: the keys of encryption at rest. */
-import { decodeText } from '../common/decodedText';
+import { decodeText, whyNotText } from '../common/decodedText';
 import { EncryptionConfigError } from '../kube/encryption/configFile';
 import { Encryption } from '../kube/encryption/encryption';
 import type { ConnectionPlan } from './args/plan';
@@ -16,12 +16,15 @@ export async function encryptionOf(
 ): Promise<Encryption | undefined> {
   if (encryptionConfig === undefined) return undefined;
   const bytes = await readNamed('--encryption-config', encryptionConfig, context);
+  const text = decodeText(bytes);
+  const file = `--encryption-config ${cell(encryptionConfig)}`;
+  const why = whyNotText(text);
+  if (why !== undefined) throw usageError(`${file} ${why}`);
   try {
-    const parse = (): Encryption => Encryption.parse(decodeText(bytes));
+    const parse = (): Encryption => Encryption.parse(text);
     return await interruptible(parse, context.signal, bytes.length);
   } catch (error) {
     if (!(error instanceof EncryptionConfigError)) throw error;
-    const text = `--encryption-config ${cell(encryptionConfig)}, ${cell(error.message)}`;
-    throw usageError(text, { cause: error });
+    throw usageError(`${file}, ${cell(error.message)}`, { cause: error });
   }
 }

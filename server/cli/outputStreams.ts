@@ -7,6 +7,7 @@ import { Socket } from 'node:net';
 import { Writable as NodeWritable } from 'node:stream';
 import { systemClock } from '../common/clock';
 import { Turns } from '../common/turns';
+import { withoutWebTokens } from '../common/webTokens';
 import { StoppedError } from './exit';
 
 /** The part of a Node stream that is used. */
@@ -121,7 +122,10 @@ function isClosedPipe(error: Error): boolean {
   return code === 'EPIPE' || code === 'ERR_STREAM_DESTROYED' || code === 'ECONNRESET';
 }
 
-/** Standard error. An error does not stop the command, since the rows matter more. */
+/**
+ * Standard error. An error does not stop the command, since the rows matter more. Receipts and
+ * notes repeat what the user typed, so JSON Web Tokens are removed here.
+ */
 export function messageOutput(stream: Writable): MessageOutput {
   let gone = false;
   let shown = false;
@@ -142,12 +146,12 @@ export function messageOutput(stream: Writable): MessageOutput {
     clearStatus,
     line(text) {
       clearStatus();
-      write(`${text}\n`);
+      write(`${withoutWebTokens(text)}\n`);
     },
     status(text) {
       if (!isTTY) return;
       const room = Math.max(10, (stream.columns ?? 80) - 1);
-      write(`\r\x1b[K${text.slice(0, room)}`);
+      write(`\r\x1b[K${withoutWebTokens(text).slice(0, room)}`);
       shown = true;
     },
   };

@@ -21,6 +21,22 @@ export function decodeText(bytes: Uint8Array, encoding: string = encodingOf(byte
   return new TextDecoder(encoding).decode(bytes);
 }
 
+/** The bytes 1f 8b 08 after `decodeText`. */
+const GZIP_START = '\x1f\ufffd\x08';
+const SAMPLE_LENGTH = 1024;
+/** Compressed data has twice this share of control characters. */
+const MAX_CONTROL_SHARE = 0.05;
+
+/** Takes the result of `decodeText`. Returns the rest of a sentence about the file, if it is not text. */
+export function whyNotText(decoded: string): string | undefined {
+  if (decoded.startsWith(GZIP_START)) return 'is a gzip file. Unpack it with gunzip first';
+  const sample = decoded.slice(0, SAMPLE_LENGTH);
+  const controls = sample.match(/(?!\s)\p{Cc}/gu)?.length ?? 0;
+  // One stray character is better reported with its position.
+  const isBinary = controls > Math.max(1, sample.length * MAX_CONTROL_SHARE);
+  return isBinary ? 'is a binary file, not text' : undefined;
+}
+
 /** The text as UTF-8 with LF line ends, which is how OpenSSL reads PEM. */
 export function toPlainUtf8(bytes: Uint8Array): Uint8Array {
   return new TextEncoder().encode(decodeText(bytes).replace(/\r\n?/g, '\n'));

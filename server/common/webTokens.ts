@@ -4,18 +4,24 @@ export const WEB_TOKEN_WARNING =
   'This is a JSON Web Token, not a continue token. It is a credential, so it is not shown. If you have shared it, revoke it.';
 
 /** A JSON object in base64url, then the other segments of a signed or encrypted token. */
-const CANDIDATE = /e(?:y[JA]|w[o0])[\w-]{12}[\w-]*(?:={0,2}\.{1,2}[\w-]+){0,4}/g;
+const TOKEN = /(?:eyJ[\w-]|eyA[giK]|ewo[giJ]|ew0K)[\w-]{11}[\w-]*(?:={0,2}\.{1,2}[\w-]+){0,4}/;
+/** `eyJ` in base64, which is how a token starts in a Secret's `data`. */
+const ENCODED_START = 'ZXlK';
+const CANDIDATE = new RegExp(`${TOKEN.source}|${ENCODED_START}[\\w+/-]{16}[\\w+/-]*={0,2}`, 'g');
 
+const OBJECT_START = /^\{\s*"/;
 /** Header parameters (RFC 7515), registered claims (RFC 7519) and a service account's claims. */
 const MEMBER = /"(?:alg|typ|kid|iss|sub|aud|exp|nbf|iat|jti|kubernetes\.io[\w./-]{0,60})"\s*:/;
 const CONTINUE_VERSION = /"v"\s*:\s*"meta\.k8s\.io/i;
 
 /** Does not parse the JSON, so that a token that was cut off counts too. */
 function isWebToken(candidate: string): boolean {
-  const segments = candidate.split('.', 3).map((part) => Buffer.from(part, 'base64url').toString());
-  if (CONTINUE_VERSION.test(segments[0] ?? '')) return false;
-  return segments.length === 3 || segments.some((json) => MEMBER.test(json));
+  const token = candidate.startsWith(ENCODED_START) ? decode(candidate) : candidate;
+  const json = decode(token.split('.', 1)[0] ?? '');
+  return OBJECT_START.test(json) && MEMBER.test(json) && !CONTINUE_VERSION.test(json);
 }
+
+const decode = (base64: string): string => Buffer.from(base64, 'base64url').toString();
 
 /** Where the text has tokens, or only their headers or payloads. */
 export function findWebTokens(text: string): { readonly start: number; readonly end: number }[] {

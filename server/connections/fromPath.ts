@@ -1,10 +1,10 @@
 /** Imports a connection from a file or folder that somebody chose. */
 import { stat } from 'node:fs/promises';
-import { decodeText } from '../common/decodedText';
+import { decodeText, whyNotText } from '../common/decodedText';
 import type { RunStep } from '../common/turns';
 import { connectionFromFolder } from './fromFolder';
 import { connectionFromManifest } from './fromManifest';
-import type { FileExists, ImportedConnection } from './importedConnection';
+import { ImportError, type FileExists, type ImportedConnection } from './importedConnection';
 
 const MISSING: readonly unknown[] = ['ENOENT', 'ENOTDIR'];
 
@@ -34,5 +34,8 @@ export async function connectionFromPath(
     if ((error as NodeJS.ErrnoException).code !== 'EISDIR') throw error;
     return connectionFromFolder(path, exists);
   }
-  return connectionFromManifest(decodeText(bytes), exists, runStep);
+  const text = decodeText(bytes);
+  const why = whyNotText(text);
+  if (why !== undefined) throw new ImportError(`This ${why}.`);
+  return connectionFromManifest(text, exists, runStep);
 }

@@ -45,7 +45,10 @@ const flags: readonly (readonly [string, string])[] = [
 
 /** Does not parse the arguments after the first word of the query. */
 export function addExplainFlags(command: Command): void {
-  command.argument('[query...]').passThroughOptions();
+  addFlags(command.argument('[query...]').passThroughOptions());
+}
+
+function addFlags(command: Command): void {
   command.optionsGroup('API server:');
   for (const [flag, description] of flags) command.addOption(new Option(flag, description));
   command.addOption(
@@ -64,9 +67,8 @@ export function explainPlan(
   before: ExplainFlags,
   env: Environment,
 ): ExplainPlan {
-  const { given, rest } = isWritten(words)
-    ? { given: before, rest: words }
-    : withFlagsBehind(words, before);
+  const { after, rest } = splitFlags(words);
+  const given = { ...before, ...after };
   const { featureGates, ...asked } = given;
   const { version, patch } = kubernetesReleaseOf(given.kubernetesVersion);
   return {
@@ -128,14 +130,34 @@ function refuseOwnFlags(words: readonly string[]): void {
   throw usageError(`put the flags of explain before the query: ${command}`);
 }
 
-/** Quotes the words again, except in a GET path. */
-function written(words: readonly string[]): string {
-  const [first = '', ...others] = words;
-  if (others.length === 0 || first === 'GET') return words.join(' ');
-  return words.map(shellWord).join(' ');
+/** Quotes the words again, except in a GET path. The first may be a whole query. */
+function written([first = '', ...others]: readonly string[]): string {
+  return [first, ...(first === 'GET' ? others : others.map(shellWord))].join(' ');
 }
 
-function withFlagsBehind(words: readonly string[], before: ExplainFlags) {
+interface SplitWords {
+  /** The flags of `explain` after the first word. */
+  readonly after: ExplainFlags;
+  readonly rest: readonly string[];
+}
+
+function splitFlags(words: readonly string[]): SplitWords {
+  if (!isWritten(words)) {
+    const { after, rest } = parseFlags(words, addResourceFlags);
+    return { after, rest: rest[0] === 'get' ? rest.slice(1) : rest };
+  }
+  // Without quotes around these queries, flags such as -o and -n belong to them.
+  const ownsFlags = words[0] === 'kubectl' || words[0] === 'list';
+  return ownsFlags ? { after: {}, rest: words } : parseFlags(words, addFlags);
+}
+
+function addResourceFlags(command: Command): void {
+  addListFlags(command);
+  addConnectionFlags(command);
+  withOwnFlags(command);
+}
+
+function parseFlags(words: readonly string[], addKnown: (command: Command) => void): SplitWords {
   const command = new Command('etcd-list').command('explain');
   command
     .configureOutput({ writeErr: () => undefined })
@@ -145,12 +167,9 @@ function withFlagsBehind(words: readonly string[], before: ExplainFlags) {
     .showSuggestionAfterError(false)
     .helpOption(false)
     .argument('[words...]');
-  addListFlags(command);
-  addConnectionFlags(command);
-  withOwnFlags(command);
+  addKnown(command);
   command.parse(words, { from: 'user' });
-  const rest = command.args[0] === 'get' ? command.args.slice(1) : command.args;
-  return { given: { ...before, ...command.opts<ExplainFlags>() }, rest };
+  return { after: command.opts<ExplainFlags>(), rest: command.args };
 }
 
 function withOwnFlags(command: Command): Command {

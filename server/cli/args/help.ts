@@ -160,7 +160,8 @@ export const lintHelp: HelpText = {
   notes: `
 Finds selectors and labels that the API server refuses or that cannot match. Nothing is sent to a
 server. Text that a template fills in ({{ … }}, \${…}) is skipped.
-Exit codes: 0 no errors, 1 errors, unreadable files or nothing to check, 2 a missing path.`,
+Exit codes: 0 no errors found, 1 errors, unreadable files or no files, 2 a missing path. A file that
+is binary or too large to check is not an error: the summary counts it as "not fully checked".`,
 };
 
 export const runHelp: HelpText = {
@@ -202,8 +203,8 @@ Shows step by step whether the API server's watch cache or etcd serves the list,
 Each step names its rule and Kubernetes' source file. If a step depends on something unknown, both
 ways are shown, the likely one first. The list itself is not run.
 
-Put the flags of explain before a kubectl, GET or list query. etcd is contacted only if you name it
-(--endpoints, --from-manifest or ETCDCTL_ENDPOINTS) or add --measure.`,
+Put the flags of explain before a kubectl or list query, or put the query in quotes. etcd is
+contacted only if you name it (--endpoints, --from-manifest or ETCDCTL_ENDPOINTS) or add --measure.`,
 };
 
 export const compareHelp: HelpText = {

@@ -1,4 +1,5 @@
 /** `compare`: one list in several ways at one revision, side by side. */
+import { withoutWebTokens } from '../../common/webTokens';
 import { prefixEnd } from '../../common/bytes';
 import { compareWays } from '../../compare/compare';
 import { forecastOf, type Forecast } from '../../compare/forecast';
@@ -144,7 +145,8 @@ function listOf({ plan, context, session, prepared }: Compared): ComparedList<St
 async function tell({ plan, context, prepared }: Compared, comparison: Comparison): Promise<void> {
   context.notes.clearStatus();
   if (plan.output === 'json') {
-    await context.rows.write(comparisonJson(comparison, plan, prepared.target.name));
+    const json = comparisonJson(comparison, plan, prepared.target.name);
+    await context.rows.write(withoutWebTokens(json));
     return;
   }
   const table = comparisonTable(comparison, plan.toTheEnd);

@@ -1,6 +1,7 @@
 /** `explain`: which way an API server would serve a query, why, and at what cost. No list is run. */
 import { knownGates } from '../../cache/versions/gates';
 import { mapInTurns } from '../../common/turns';
+import { withoutWebTokens } from '../../common/webTokens';
 import type { ExplainRequest } from '../../explain/explainRequest';
 import { estimateOf } from '../../explain/estimate';
 import type { Estimate, StoredKeys } from '../../explain/estimateModel';
@@ -28,7 +29,7 @@ export async function runExplain(plan: ExplainPlan, context: Context): Promise<E
   const explained = await explainedQueries(plan, context, () => serverFactsOf(plan, context));
   const estimated = await estimates(explained, plan, context);
   const print = (): string =>
-    plan.output === 'json' ? jsonOf(estimated, plan) : textOf(estimated);
+    withoutWebTokens(plan.output === 'json' ? jsonOf(estimated, plan) : textOf(estimated));
   await context.rows.write(await interruptible(print, context.signal));
   return ExitCode.done;
 }

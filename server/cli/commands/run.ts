@@ -10,13 +10,14 @@ import { interruptible } from '../interruptible';
 import { plural } from '../receiptText';
 import { selectQueries, type SelectedQuery } from '../run/selectQueries';
 import { QueryRun } from '../run/queryRun';
+import { readQueryFile } from '../run/readQueryFile';
 import { lintText } from '../lint/text';
 import { countOf } from '../lint/report';
-import { readText, shownName, UnreadableFileError } from '../readText';
+import { shownName } from '../readText';
 import { withSession } from '../session';
 
 export async function runQueries(plan: RunPlan, context: Context): Promise<ExitCode> {
-  const text = await textOf(plan.file, context);
+  const text = await readQueryFile(plan.file, context);
   const options = { namespace: plan.namespace, root: plan.connection.root };
   const check = (): SelectedQuery[] =>
     checkedQueries(openQueries({ uri: plan.file, text }, options), text, plan, context);
@@ -25,15 +26,6 @@ export async function runQueries(plan: RunPlan, context: Context): Promise<ExitC
   return withSession(plan, context, (session) =>
     new QueryRun({ plan, context, session, text, queries: chosen }).run(),
   );
-}
-
-async function textOf(file: string, context: Context): Promise<string> {
-  try {
-    return await readText(file, context);
-  } catch (error) {
-    if (!(error instanceof UnreadableFileError)) throw error;
-    throw usageError(error.message, { cause: error });
-  }
 }
 
 /** Reports the file's diagnostics. An error or an unchecked query prevents the whole run. */

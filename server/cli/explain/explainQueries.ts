@@ -1,4 +1,5 @@
 /** Explains the queries of `explain`: the one in the arguments, or those of a file. */
+import { maskSecrets } from '../../common/maskSecrets';
 import { mapInTurns } from '../../common/turns';
 import {
   explainRequestOfQuery,
@@ -18,8 +19,9 @@ import type { Context } from '../context';
 import { usageError } from '../exit';
 import { interruptible } from '../interruptible';
 import { lintText } from '../lint/text';
+import { readQueryFile } from '../run/readQueryFile';
 import { chosenNames } from '../run/selectQueries';
-import { readText, shownName, UnreadableFileError } from '../readText';
+import { shownName } from '../readText';
 
 export interface Explained {
   /** Empty where it has none. */
@@ -43,7 +45,7 @@ export async function explainedQueries(
     return [explainedList(asked, await facts())];
   }
   const file = subject.kind === 'file' ? subject.file : 'query.etcdlist';
-  const text = subject.kind === 'file' ? await textOf(file, context) : subject.text;
+  const text = subject.kind === 'file' ? await readQueryFile(file, context) : subject.text;
   const name = subject.kind === 'file' ? shownName(file) : 'the query';
   const options = { namespace: plan.namespace, root: plan.connection.root };
   const check = (): ((known: ServerFacts) => Explained)[] => {
@@ -66,15 +68,6 @@ const explainedList = (asked: ExplainRequest, facts: ServerFacts): Explained => 
   asked,
   explain: (other) => explain(other, facts),
 });
-
-async function textOf(file: string, context: Context): Promise<string> {
-  try {
-    return await readText(file, context);
-  } catch (error) {
-    if (!(error instanceof UnreadableFileError)) throw error;
-    throw usageError(error.message, { cause: error });
-  }
-}
 
 function chosenQueries(document: QueryDocument, names: readonly string[], file: string): Query[] {
   const queries = document.queries();
@@ -101,7 +94,7 @@ function explainQuery(
   const errors = errorsOf(diagnostics, query);
   const shown = text.slice(anchor.start, Math.min(span.end, anchor.start + LONGEST_LINE));
   const [line = ''] = shown.split(/[\r\n]/, 1);
-  const written = { line, errors, ...(sent && { sent }) };
+  const written = { line: maskSecrets(line), errors, ...(sent && { sent }) };
   const refused = refusedQuery(written, UNKNOWN_SERVER);
   if (refused !== undefined) {
     return (facts) => ({ name: '', explanation: refusedQuery(written, facts) ?? refused });

@@ -268,3 +268,29 @@ describe('explain', () => {
     expect(printed).toContain('not all members answered');
   });
 });
+
+describe('flags after a query', () => {
+  const flags = ['-o', 'json', '-n', 'web', '--kubernetes-version=1.33', '--keys', '9'];
+
+  it.each([
+    [['GET /api/v1/pods?resourceVersion=0&limit=500']],
+    [['GET', '/api/v1/pods?limit=5']],
+    [["kubectl get pods -l 'a in (b)' -o wide"]],
+    [['list pods --limit=5']],
+  ])('work as they do before %j', async (query) => {
+    const after = await explainIt([...query, ...flags]);
+    expect(after).toEqual(await explainIt([...flags, ...query]));
+    expect(JSON.parse(after.printed)).toHaveProperty('estimate');
+  });
+
+  it('are refused if they belong inside its quotes', async () => {
+    const { code, said } = await explainIt(['kubectl get pods', '-l', 'app=web']);
+    expect(said).toContain('unknown flag -l');
+    expect(code).toBe(2);
+  });
+});
+
+it('masks the password in a query that it repeats', async () => {
+  const { printed } = await explainIt(['GET /api/v1/pods?password=hunter2&watch=1&continue=a']);
+  expect(printed).toContain('password=*******&');
+});

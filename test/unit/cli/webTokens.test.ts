@@ -2,9 +2,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { runApp } from '../../../server/cli/app';
-import { hasWebToken } from '../../../server/common/webTokens';
+import { messageOutput } from '../../../server/cli/outputStreams';
+import { hasWebToken, replaceWebTokens } from '../../../server/common/webTokens';
 import { hoverToken } from '../../../server/features/token';
 import { pastedToken } from '../../../server/language/continueTokens';
 import { explainToken } from '../../../server/language/explainContinueToken';
@@ -12,6 +14,7 @@ import { emptyToken, reduceToken } from '../../../webview/tokenState';
 import { keptContext } from './support';
 
 const encode = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');
+const encodedAgain = (text: string): string => Buffer.from(text).toString('base64');
 const header = encode({ alg: 'RS256', kid: 'made-up' });
 const payload = encode({ sub: 'carol', exp: 1900000000 });
 const signature = 'bWFkZS11cC1zaWduYXR1cmU';
@@ -26,7 +29,8 @@ afterAll(() => {
 function expectHidden(output: string): void {
   expect(output).toContain('JSON Web Token');
   expect(output).toContain('credential');
-  for (const part of [header, payload, signature]) expect(output).not.toContain(part.slice(0, 15));
+  for (const part of [header, payload, signature, encodedAgain(jwt)])
+    expect(output).not.toContain(part.slice(0, 15));
   expect(output).not.toContain('carol');
 }
 
@@ -40,6 +44,7 @@ describe.each([
   ['alone', jwt],
   ['after Bearer', `Bearer ${jwt}`],
   ['in quotes', `"${jwt}"`],
+  ['after an escaped space', `Bearer%20${jwt}`],
   ['as its header', header],
   ['as its payload', payload],
   ['cut off', payload.slice(0, 22)],
@@ -85,18 +90,97 @@ describe.each([
   });
 });
 
+it.each(['token decode', 'token check', 'get pods --continue'])(
+  "names a token from a Secret's data in %s",
+  async (command) => {
+    expectHidden((await run([...command.split(' '), encodedAgain(jwt)])).output);
+  },
+);
+
 it('still finds the continue token of a command that also has a credential', () => {
   const text = `curl -H "Authorization: Bearer ${jwt}" 'https://h/api/v1/pods?continue=${continueToken}'`;
   expect(explainToken(pastedToken(text).token, undefined).verdict).toBe('ok');
 });
 
-it.each([continueToken, `${continueToken}.a.b`, encode({ v: 'meta.k8s.io/v1', exp: 1 })])(
-  'does not take a continue token for a credential: %s',
-  (text) => {
-    expect(hasWebToken(text)).toBe(false);
-  },
-);
+it.each([
+  continueToken,
+  encodedAgain(continueToken),
+  `${continueToken}.a.b`,
+  encode({ v: 'meta.k8s.io/v1', exp: 1 }),
+])('does not take a continue token for a credential: %s', (text) => {
+  expect(hasWebToken(text)).toBe(false);
+});
 
 it('shows no JSON that lacks all fields of a continue token', () => {
   expect(explainToken(encode({ password: 'hunter2' }), undefined).json).toBe('');
+});
+
+describe('a JSON Web Token in a query', () => {
+  const path = `/api/v1/pods?continue=${jwt}`;
+
+  it.each([
+    `GET ${path}`,
+    `kubectl get --raw '${path}'`,
+    `GET /api/v1/pods?labelSelector=${jwt}`,
+    `GET /api/v1/pods?resourceVersion=${jwt}`,
+    `list pods --field-selector metadata.name=${jwt}`,
+    `list ${path}`,
+  ])('is not shown by explain: %s', async (query) => {
+    const file = join(folder, 'explained.etcdlist');
+    writeFileSync(file, query);
+    for (const subject of [query, file]) {
+      expectHidden((await run(['explain', subject])).output);
+      const { output } = await run(['explain', '-o', 'json', subject]);
+      expectHidden(JSON.stringify(JSON.parse(output)));
+    }
+  });
+
+  it('is not shown by explain in a key prefix', async () => {
+    expectHidden((await run(['explain', path])).output);
+  });
+
+  it('is not shown in receipts, notes or the status line', () => {
+    let written = '';
+    const write = (text: string): boolean => (written += text) !== '';
+    const notes = messageOutput({ isTTY: true, columns: 200, write, on: () => undefined });
+    notes.status(`reading ${path}`);
+    notes.line(`no keys below ${path}/ found`);
+    expectHidden(written);
+  });
+});
+
+describe('an ordinary name', () => {
+  const part = fc.oneof(
+    fc.constantFrom('framework', 'firewood', 'homeworld', 'view0', 'keyJar', 'ewog', 'ewoi'),
+    fc.stringMatching(/^[a-z0-9-]{1,20}$/),
+  );
+  const label = fc.array(part, { minLength: 1, maxLength: 3 }).map((parts) => parts.join(''));
+  const name = fc.array(label, { minLength: 1, maxLength: 6 }).map((labels) => labels.join('.'));
+  const examples: [string][] = [
+    ['frameworks.frameworkcontroller.microsoft.com'],
+    ['framework-components.prod.yaml'],
+  ];
+
+  it('is not taken for a JSON Web Token', () => {
+    fc.assert(
+      fc.property(name, (text) => {
+        expect(hasWebToken(text)).toBe(false);
+      }),
+      { examples, numRuns: 1000 },
+    );
+  });
+
+  it('stays when a token is joined to it', () => {
+    expect(replaceWebTokens(`framework-${jwt}`, () => 'TOKEN')).toBe('framework-TOKEN');
+  });
+});
+
+it.each([
+  '{ "alg": "none" }',
+  '{\n  "alg": "none"\n}',
+  '{\n\t"alg": "none"}',
+  '{\r\n"alg": "none"}',
+])('recognizes a token whose header is %j', (json) => {
+  const token = `${Buffer.from(json).toString('base64url')}.${payload}.${signature}`;
+  expect(replaceWebTokens(token, () => 'TOKEN')).toBe('TOKEN');
 });

@@ -1,0 +1,40 @@
+/** A gzip or binary file, given where text is expected. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { afterAll, describe, expect, it } from 'vitest';
+import { runApp } from '../../../server/cli/app';
+import { whyNotText } from '../../../server/common/decodedText';
+import { keptContext } from './support';
+
+const folder = mkdtempSync(join(tmpdir(), 'etcd-list-binary-'));
+afterAll(() => {
+  rmSync(folder, { recursive: true });
+});
+
+describe.each([
+  ['gzip', gzipSync('kind: Pod\n')],
+  ['binary', Uint8Array.from({ length: 4096 }, (_, index) => (index * 37 + 1) % 256)],
+])('a %s file', (kind, bytes) => {
+  it.each([
+    'get pods --snapshot missing.db --encryption-config',
+    'get pods --from-manifest',
+    'run --snapshot missing.db',
+    'explain',
+  ])('is called that by %s', async (command) => {
+    const file = join(folder, 'input.yaml');
+    writeFileSync(file, bytes);
+    const { context, notes } = keptContext({ readFile: (path) => readFile(path) });
+    expect(await runApp([...command.split(' '), file], context, '1')).toBe(2);
+    expect(notes).toEqual([expect.stringContaining(`is a ${kind} file`)]);
+  });
+});
+
+it.each(['', 'a\0', '\t\t\r\n\r\n', '# \ufffd\ufffd\ufffd\nlist pods'])(
+  'reads %j as text',
+  (text) => {
+    expect(whyNotText(text)).toBeUndefined();
+  },
+);
