@@ -1,9 +1,12 @@
 /** What lists counted, written to a file that was named. */
-import { constants } from 'node:fs';
-import { open, stat, type FileHandle } from 'node:fs/promises';
-import { OWN_METRICS_HEADER, type StoreMetrics } from '../metrics/storeMetrics';
+import { constants, fstatSync, type BigIntStats } from 'node:fs';
+import { open, readFile, stat, type FileHandle } from 'node:fs/promises';
+import { withoutWebTokens } from '../common/webTokens';
+import { isOwnMetrics } from '../metrics/isOwnMetrics';
+import type { StoreMetrics } from '../metrics/storeMetrics';
 import { failure, usageError } from './exit';
 import { shownName } from './readText';
+import { replaceFile } from './replaceFile';
 import { whyUnwritable } from './unwritableFile';
 
 function sentence(path: string, error: unknown): string {
@@ -11,8 +14,10 @@ function sentence(path: string, error: unknown): string {
   return `--metrics ${shownName(path)} cannot be written: ${whyUnwritable(code)}`;
 }
 
+const MAX_OWN_BYTES = 64 * 1024 * 1024;
+
 /** Opening a pipe that nobody reads does not wait. */
-const FLAGS = constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC | constants.O_NONBLOCK;
+const FLAGS = constants.O_WRONLY | constants.O_CREAT | constants.O_NONBLOCK;
 
 /**
  * The file is opened before `work`, so that an unwritable file is reported before anything is read,
@@ -29,11 +34,11 @@ export async function withMetricsFile<T>(
   try {
     done = await work();
   } catch (error) {
-    await write(file, metrics).catch(() => undefined);
+    await write(path, file, metrics).catch(() => undefined);
     throw error;
   }
   try {
-    await write(file, metrics);
+    await write(path, file, metrics);
   } catch (error) {
     throw failure(sentence(path, error), { cause: error });
   }
@@ -41,32 +46,38 @@ export async function withMetricsFile<T>(
 }
 
 async function opened(path: string): Promise<FileHandle> {
+  let refusal: string | undefined;
   try {
-    if (await isReplaceable(path)) return await open(path, FLAGS);
+    refusal = await whyNotReplaceable(path);
+    if (refusal === undefined) return await open(path, FLAGS);
   } catch (error) {
     throw usageError(sentence(path, error), { cause: error });
   }
-  throw usageError(
-    `--metrics would overwrite ${shownName(path)}, which etcd-list did not write. Name a new file, or read a scrape with "etcd-list metrics FILE"`,
-  );
+  throw usageError(`--metrics would overwrite ${shownName(path)}, ${refusal}`);
 }
 
-/** `audit --metrics` reads its file, so a user may well name a scrape here. */
-async function isReplaceable(path: string): Promise<boolean> {
-  const stats = await stat(path).catch(() => undefined);
-  if (!stats?.isFile() || stats.size === 0) return true;
-  const file = await open(path);
-  try {
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(OWN_METRICS_HEADER.length));
-    return buffer.toString('latin1', 0, bytesRead) === OWN_METRICS_HEADER;
-  } finally {
-    await file.close();
+async function whyNotReplaceable(path: string): Promise<string | undefined> {
+  const stats = await stat(path, { bigint: true }).catch(() => undefined);
+  if (!stats?.isFile()) return undefined;
+  if (isOpenAs(1, stats)) return 'which is also standard output. Name another file';
+  if (isOpenAs(2, stats)) return 'which is also standard error. Name another file';
+  if (stats.size === 0n) return undefined;
+  if (stats.size <= MAX_OWN_BYTES && (await isOwnMetrics(await readFile(path, 'utf8')))) {
+    return undefined;
   }
+  // `audit --metrics` reads its file, so a user may well name a scrape here.
+  return 'which has text that etcd-list did not write. Name a new file, or read a scrape with "etcd-list metrics FILE"';
 }
 
-async function write(file: FileHandle, { registry }: StoreMetrics): Promise<void> {
+function isOpenAs(descriptor: number, { dev, ino }: BigIntStats): boolean {
+  const stream = fstatSync(descriptor, { bigint: true });
+  return stream.isFile() && stream.dev === dev && stream.ino === ino;
+}
+
+async function write(path: string, file: FileHandle, { registry }: StoreMetrics): Promise<void> {
   try {
-    await file.writeFile(await registry.metrics());
+    // A key prefix becomes a label as it was typed.
+    await replaceFile(path, file, withoutWebTokens(await registry.metrics()));
   } finally {
     await file.close();
   }

@@ -51,10 +51,6 @@ const perStorage = [...perResource, 'storage'] as const;
 const perIndex = [...perStorage, 'index'] as const;
 const perOperation = ['operation', ...perResource] as const;
 
-/** The first line of our metrics, in every release. An API server words it differently. */
-export const OWN_METRICS_HEADER =
-  '# HELP apiserver_storage_list_total LIST requests served from storage.\n';
-
 function listCounters(registers: Registry[]) {
   const counter = <L extends string>(name: string, help: string, labelNames: readonly L[]) =>
     new Counter({ name: `apiserver_storage_list_${name}`, help, labelNames, registers });
@@ -130,7 +126,10 @@ function watchCounters(registers: Registry[]) {
   };
 }
 
-/** Metrics in a new registry, which the caller owns. */
+/**
+ * Metrics in a new registry, which the caller owns. `--metrics` recognizes the files of earlier
+ * releases by these families, their order and their help texts.
+ */
 export function createStoreMetrics(): StoreMetrics {
   const registry = new Registry();
   const registers = [registry];

@@ -1,6 +1,14 @@
 /** A limit on the file size cuts a write short, as a disk does that fills up. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  linkSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
@@ -60,10 +68,38 @@ it('prints all rows and fails when the receipt is cut short', () => {
   expect(status).toBe(1);
 });
 
-it('fails when the metrics file is cut short', () => {
+const oldMetrics = readFileSync('test/compat/samples/own-metrics.txt', 'utf8');
+
+it('fails and keeps the old metrics file when the new one is cut short', () => {
+  writeFileSync(join(dir, 'own.txt'), oldMetrics);
   const { status, stderr } = runLimited(`${demo} get pods -o name --metrics=own.txt`);
   expect(stderr).toContain('--metrics own.txt cannot be written: the file is too large');
   expect(status).toBe(1);
+  expect(readFileSync(join(dir, 'own.txt'), 'utf8')).toBe(oldMetrics);
+  expect(readdirSync(dir).filter((name) => name.endsWith('.tmp'))).toEqual([]);
+});
+
+it('empties a metrics file with a hard link when it is cut short', () => {
+  writeFileSync(join(dir, 'linked.txt'), oldMetrics);
+  linkSync(join(dir, 'linked.txt'), join(dir, 'link.txt'));
+  expect(runLimited(`${demo} get pods -o name --metrics=link.txt`).status).toBe(1);
+  expect(readFileSync(join(dir, 'linked.txt'), 'utf8')).toBe('');
+});
+
+it.each([
+  ['same.txt > same.txt', 'output'],
+  ['/dev/stdout > same.txt', 'output'],
+  ['same.txt 2> same.txt', 'error'],
+])('refuses --metrics %s', (args, stream) => {
+  const { status, stderr } = runLimited(`${demo} get pods -o name --metrics ${args}`);
+  const said = stderr + readFileSync(join(dir, 'same.txt'), 'utf8');
+  expect(said).toContain(`which is also standard ${stream}`);
+  expect(status).toBe(2);
+});
+
+it.each(['/dev/stdout', '/dev/stderr 2>&1'])('writes --metrics %s to a pipe', (args) => {
+  const { stdout } = runLimited(`${demo} get pods -o name --metrics ${args} | cat`);
+  expect(stdout).toMatch(/^pod\/[^]*# TYPE etcd_bookmark_total counter\n/m);
 });
 
 it('succeeds when the output fits', () => {

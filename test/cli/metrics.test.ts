@@ -216,13 +216,17 @@ describe('lists', () => {
 
   it.each([
     ['a scrape', '# HELP apiserver_storage_list_total [ALPHA] Number of LIST requests\n'],
-    ['any other text', '#'],
+    ['any other text', '# notes'],
+    [
+      'their own file with a note added',
+      `${readFileSync('test/compat/samples/own-metrics.txt', 'utf8')}# before the upgrade\n`,
+    ],
   ])('do not overwrite %s, and read nothing', async (_, text) => {
     const file = inDir('theirs.txt', text);
     const before = etcd.calls.length;
     const { code, stderr } = await get('get', 'pods', `--metrics=${file}`);
     expect([code, readFileSync(file, 'utf8')]).toEqual([2, text]);
-    expect(stderr).toContain('theirs.txt, which etcd-list did not write');
+    expect(stderr).toContain('theirs.txt, which has text that etcd-list did not write');
     expect(etcd.calls.length).toBe(before);
   });
 
@@ -238,6 +242,20 @@ describe('lists', () => {
       expect((await get('get', 'pods', `--limit=${limit}`, `--metrics=${file}`)).code).toBe(0);
       const { stdout } = await metrics([file, '-o', 'json']);
       expect(JSON.parse(stdout)).toMatchObject({ etcd: [{ lists: 1, returned: limit }] });
+    }
+  });
+
+  it('do not repeat a JSON Web Token in a key prefix, and neither does the receipt', async () => {
+    const header = Buffer.from('{"alg":"RS256"}').toString('base64url');
+    const file = inDir('token.txt', '');
+    const { stderr } = await get(
+      'get',
+      `/api/v1/pods?continue=${header}.e30.a`,
+      `--metrics=${file}`,
+    );
+    for (const text of [stderr, readFileSync(file, 'utf8')]) {
+      expect(text).toContain('continue=(a JSON Web Token');
+      expect(text).not.toContain(header);
     }
   });
 

@@ -1,0 +1,23 @@
+/** Tells the metrics that we wrote from an API server's, which have other help texts. */
+import { createStoreMetrics } from './storeMetrics';
+
+/** What follows the family's name in a sample's line, and any start of that. */
+const SAMPLE = /^(?:_bucket|_sum|_count)?\{.*\} [\d.e+-]+$/;
+const CUT_SAMPLE = /^(?:_[a-z]*)?(?:\{[^}]*(?:\}(?: [\d.e+-]*)?)?)?$/;
+
+/** Whether every line is ours. The text may be cut off anywhere. */
+export async function isOwnMetrics(text: string): Promise<boolean> {
+  const empty = await createStoreMetrics().registry.metrics();
+  const comments = empty.split('\n').filter((line) => line.startsWith('#'));
+  const lines = text.split('\n');
+  const cut = lines.pop() ?? '';
+  let family: string | undefined;
+  const isOfFamily = (line: string, rest: RegExp): boolean =>
+    family !== undefined &&
+    (line === '' || (line.startsWith(family) && rest.test(line.slice(family.length))));
+  for (const line of lines) {
+    if (line === comments[0]) family = comments.shift()?.split(' ')[2];
+    else if (!isOfFamily(line, SAMPLE)) return false;
+  }
+  return [comments[0], family].some((next) => next?.startsWith(cut)) || isOfFamily(cut, CUT_SAMPLE);
+}
