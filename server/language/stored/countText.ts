@@ -15,6 +15,14 @@ export function shortShare(count: number, { coverage, isExact }: LabelIndex): st
   return isExact ? formatNumber(count) : percentText(count, coverage.objects);
 }
 
+/** `(7 Pods)`, or `(about 28 % of sampled Pods)`. A bare number would look like part of the value before it. */
+export function inlayText(count: number, { coverage, resource, isExact }: LabelIndex): string {
+  if (isExact) return `(${formatCount(count, resource.noun)})`;
+  if (count === 0) return `(no sampled ${resource.noun.plural})`;
+  const share = count === coverage.objects ? 'all' : `${percentText(count, coverage.objects)} of`;
+  return `(${share} sampled ${resource.noun.plural})`;
+}
+
 /** What a selector matches: `12 of 4,210 Pods in web`, `about 3 % (16 of a sample of 500 Pods) in web`. */
 export function matchText(count: number, index: LabelIndex): string {
   return `${matchedText(count, index)}${placeText(index)}`;
@@ -34,7 +42,7 @@ function matchedText(count: number, { coverage, resource, isExact }: LabelIndex)
   return `${percentText(count, objects)} (${formatNumber(count)} of ${sample})`;
 }
 
-function placeText({ resource: { namespace, namespaced } }: LabelIndex): string {
+export function placeText({ resource: { namespace, namespaced } }: LabelIndex): string {
   if (!namespaced) return '';
   return namespace === undefined ? ' in all namespaces' : ` in ${cellText(namespace)}`;
 }

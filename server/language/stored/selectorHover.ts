@@ -11,7 +11,7 @@ import { diagnostic, type Diagnostic } from '../diagnostics';
 import type { EmptyMeaning, SelectorInfo, SelectorRequirement } from '../model';
 import { escapeMarkdown } from '../tokenMarkdown';
 import { internalFieldName } from './completionItems';
-import { coverageText, matchText, shortShare } from './countText';
+import { coverageText, inlayText, matchText, shortShare } from './countText';
 import type { LabelIndex, Selection } from './labelIndex';
 import { resourceNoun, OBJECTS, formatNumber, type ResourceNoun } from './resourceNoun';
 import { findMisspellings, type Misspelling } from './similarLabels';
@@ -147,19 +147,27 @@ function nounOfSite({ target }: SelectorInfo): ResourceNoun {
   return found === undefined ? OBJECTS : resourceNoun(found.kind, found.resource);
 }
 
-/** How many objects one requirement alone matches, in a few characters; undefined if unknown. */
+/** How many objects one requirement alone matches, in a few words; undefined if unknown. */
 export function requirementInlayHint(
+  requirement: SelectorRequirement,
+  selector: SelectorInfo,
+  index: LabelIndex,
+): string | undefined {
+  const count = countRequirement(requirement, selector, index);
+  return count === undefined ? undefined : inlayText(count, index);
+}
+
+/** The number of indexed objects that one requirement alone matches; undefined if unknown. */
+export function countRequirement(
   requirement: SelectorRequirement,
   { target }: SelectorInfo,
   index: LabelIndex,
-): string | undefined {
+): number | undefined {
   const { kind, key, operator, values } = requirement;
-  if (kind === 'label')
-    return shortShare(index.countLabelMatches({ key, operator, values }), index);
+  if (kind === 'label') return index.countLabelMatches({ key, operator, values });
   const field = internalFieldName(key, target.resource, index);
   if (field === undefined) return undefined;
-  const asked = fieldRequirementOf(requirement);
-  return shortShare(index.countFieldMatches({ ...asked, field }), index);
+  return index.countFieldMatches({ ...fieldRequirementOf(requirement), field });
 }
 
 /** Bold, because a code span would show Markdown's escapes. */
@@ -177,8 +185,9 @@ function requirementText(
   if (index === undefined) return words;
   // For a single requirement, the first line of the hover already has the count.
   const isAlone = selector.requirements.length === 1 && countMatches(selector, index) !== undefined;
-  const count = isAlone ? undefined : requirementInlayHint(requirement, selector, index);
-  const counts = [count, missingLabelText(requirement, index)].filter((each) => each !== undefined);
+  const count = isAlone ? undefined : countRequirement(requirement, selector, index);
+  const share = count === undefined ? undefined : shortShare(count, index);
+  const counts = [share, missingLabelText(requirement, index)].filter((each) => each !== undefined);
   return counts.length === 0 ? words : `${words}: ${escapeMarkdown(counts.join(', '))}`;
 }
 

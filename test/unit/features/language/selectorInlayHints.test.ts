@@ -24,8 +24,8 @@ async function hintsOf(text: string) {
 
 it('stand behind each of several, and nowhere in an address', async () => {
   expect(await hintsOf('list pods -l app=web,tier=a')).toEqual([
-    [20, '2'],
-    [27, '1'],
+    [20, '(2 Pods)'],
+    [27, '(1 Pod)'],
   ]);
   expect(await hintsOf('GET /api/v1/pods?labelSelector=app%3Dweb%2Ctier%3Da')).toEqual([]);
 });

@@ -29,12 +29,18 @@ describe('a hint behind a requirement', () => {
     requirementInlayHint(requirement(...text), nginx, from);
 
   it('counts what the requirement alone matches', () => {
-    expect(hint(['app', '=', ['nginx']])).toBe('12');
-    expect(hint(['app', '!=', ['nginx']])).toBe('8');
+    expect(hint(['app', '=', ['nginx']])).toBe('(12 Pods)');
+    expect(hint(['app', '!=', ['nginx']])).toBe('(8 Pods)');
     expect(hint(['app', 'exists'], indexOf(objects, {}, { namespace: undefined as never }))).toBe(
-      '15',
+      '(15 Pods)',
     );
-    expect(hint(['tier', 'exists'], indexOf(objects, { total: 500 }))).toBe('about 25 %');
+  });
+
+  it('says when the count is of a sample', () => {
+    const sample = indexOf(objects, { total: 500 });
+    expect(hint(['tier', 'exists'], sample)).toBe('(about 25 % of sampled Pods)');
+    expect(hint(['zone', 'exists'], sample)).toBe('(no sampled Pods)');
+    expect(hint(['zone', '!'], sample)).toBe('(all sampled Pods)');
   });
 
   it('knows fields that the resource has', () => {
@@ -42,7 +48,7 @@ describe('a hint behind a requirement', () => {
       ...requirement(key, '=', ['node-1']),
       kind: 'field' as const,
     });
-    expect(requirementInlayHint(field('spec.nodeName'), nginx, index)).toBe('12');
+    expect(requirementInlayHint(field('spec.nodeName'), nginx, index)).toBe('(12 Pods)');
     expect(requirementInlayHint(field('spec.nope'), nginx, index)).toBeUndefined();
   });
 });
