@@ -37,6 +37,7 @@ import {
   registerLanguage,
   type Language,
 } from './features/language/registerLanguage';
+import { registerSelectorInputs } from './features/language/selectorInputs';
 import { serverFacts } from './features/serverFacts';
 import { registerList } from './features/list';
 import { LabelStore } from './features/labelIndexes/labelStore';
@@ -113,6 +114,7 @@ export function startServer({ connection, startDemo, startWorker, version }: Ser
   registerFileQueries(router, documents, worker);
   registerPastedRequest(router, worker);
   registerObjectAt(router, documents);
+  registerSelectorInputs(router, holder, stored);
   registerExplain(router, explaining);
   registerExplainList(router, { holder, facts: explaining.facts });
   const port = metricsPort(connection, metrics, log);

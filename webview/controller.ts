@@ -19,8 +19,9 @@ import { Latest } from './latest';
 import { Names } from './names';
 import { Outputs } from './outputs';
 import { canResume, indexOfRow, isRunning, revisionAt, type Cause, type Continuation } from './run';
+import { SelectorHelp } from './selectorHelp';
 import type { PanelState } from './state';
-import { emptyQuery } from './query';
+import { emptyQuery, sameSelection } from './query';
 import type { Store } from './store';
 import { whyNoRun } from './texts';
 
@@ -33,6 +34,7 @@ export class Controller {
   readonly explainer: Explainer;
   readonly names: Names;
   readonly outputs: Outputs;
+  readonly selectors: SelectorHelp;
   private readonly checks: Latest<ListQuery, CheckResult>;
   private listNumber = 0;
   private counting = new CancellationTokenSource();
@@ -56,18 +58,26 @@ export class Controller {
       () => undefined,
     );
     this.names = new Names(store, rpc);
+    this.selectors = new SelectorHelp(store, rpc);
     this.outputs = new Outputs(store, rpc);
     this.inspector = new Inspector(store, rpc, debounceMs);
     this.explainer = new Explainer(store, rpc, debounceMs);
     store.subscribe((state, previous) => {
       if (previous?.ready) this.refreshAfterChange(state, previous);
+      if (state.ready) this.keepQuery(state, previous);
     });
+  }
+
+  private keepQuery({ query, example }: PanelState, previous: PanelState | null): void {
+    if (previous?.ready && query === previous.query && example === previous.example) return;
+    this.rpc.call('keepQuery', { query, example }).catch(() => undefined);
   }
 
   /** Refreshes the check, the token and Explain after the connection or the query changes. */
   private refreshAfterChange(state: PanelState, previous: PanelState): void {
     const isOther = state.connectionNumber !== previous.connectionNumber;
     const { resource, namespace } = previous.query;
+    if (isOther) this.selectors.cancel();
     if (isOther) this.checks.request(state.query, true);
     if (isOther || state.query.resource !== resource || state.query.namespace !== namespace)
       this.inspector.askAgain();
@@ -77,6 +87,7 @@ export class Controller {
   /** Cancels debounced requests. */
   dispose(): void {
     this.checks.cancel();
+    this.selectors.cancel();
     this.inspector.dispose();
     this.explainer.dispose();
   }
@@ -90,14 +101,21 @@ export class Controller {
     this.explainer.changed(this.store.state);
   }
 
+  /** A change by the user. */
   edit(patch: Partial<ListQuery>): void {
+    const before = this.store.state.query;
+    this.setQuery(patch);
+    if (!sameSelection(before, this.store.state.query)) this.selectors.checkMatches();
+  }
+
+  private setQuery(patch: Partial<ListQuery>): void {
     this.store.dispatch({ type: 'edit', patch });
     this.checks.request(this.store.state.query);
   }
 
   /** Puts a query from the host into the query bar and runs it. */
   runGiven(query: ListQuery, follow: boolean): void {
-    this.edit({ ...emptyQuery, ...query });
+    this.setQuery({ ...emptyQuery, ...query });
     void this.run(follow);
   }
 
@@ -206,8 +224,9 @@ export class Controller {
       const done = await this.rpc.call('list', params, this.listing.token);
       this.store.dispatch({ type: 'done', listId, done });
       // The list may have read the definition that a warning was about.
-      const { check, query: current } = this.store.state;
+      const { check, query: current, run } = this.store.state;
       if (check?.problems.length) this.checks.request(current, true);
+      if (!done.failure && run?.rowCount === 0) this.selectors.checkMatches(true);
     } catch (error) {
       this.store.dispatch({ type: 'refused', listId, failure: failureOf(error) });
     }
@@ -266,7 +285,7 @@ export class Controller {
       ...(state.run?.query ?? state.query),
       ...over,
     };
-    this.edit(query);
+    this.setQuery(query);
     // Skipping applies to this run only, so it does not go into the query bar.
     void this.run(state.run?.follow ?? false, { skipUnreadable });
   }

@@ -1,6 +1,8 @@
-/** Moves the focus when the focused control is disabled or removed. */
+/** Puts the focus into the query at the start, and moves it when the focused control is disabled or removed. */
 
 export interface FocusStops {
+  /** Takes the focus when the page opens. */
+  readonly start: HTMLElement;
   /** Takes the focus while something runs. */
   readonly stop: HTMLElement;
   /** Fallbacks, in order. */
@@ -30,6 +32,7 @@ export class FocusKeeper {
 
   /** @param held What had the focus before the page changed. */
   afterChange(held: Element | null, running: boolean): void {
+    if (this.last === null) this.start();
     if (!(held instanceof HTMLElement) || held === document.body) return;
     if (canTake(held)) {
       if (held !== this.stops.stop) this.origin = null;
@@ -42,6 +45,14 @@ export class FocusKeeper {
     requestAnimationFrame(() => {
       this.moveFrom(held);
     });
+  }
+
+  /** A panel that opens beside the editor leaves the focus there, until the user comes over. */
+  private start(): void {
+    const { start } = this.stops;
+    if (!canTake(start)) return;
+    this.last = start;
+    if (document.hasFocus()) start.focus();
   }
 
   private moveFrom(held: HTMLElement): void {

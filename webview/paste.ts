@@ -1,4 +1,5 @@
 /** Fills the query bar from a pasted command, URL or log line. */
+import type { ListQuery } from '../server/protocol/model';
 import { LONGEST_PASTE } from '../server/protocol/queryFiles';
 import type { PanelClient } from '../server/protocol/panelRpc';
 import type { Controller } from './controller';
@@ -10,13 +11,18 @@ const COMMAND =
   /(?:^|[\s/\\])(?:kubectl|oc|curl|etcdctl|list|GET)(?:\.exe)?[ \t]+(?!(?:not)?in\b)[^\s=!<>,)]/;
 /** No value of a field has one, so it marks any other command. */
 const FLAG = /\s--?[a-zA-Z]/;
+/** Flags without their command, such as `-l app=nginx`; not the end of a name, such as `-system`. */
+const ONLY_FLAGS = /^\s*(?:--[a-z]|-[a-zA-Z][\s=]+\S|-A\s*$|-l[\w./-]+!?=)/;
+const NAMESPACE_FLAG = /(?:^|\s)(?:-n|-A|--namespace|--all-namespaces)/;
 const API_PATH = /\/api\\?\/v1\\?\/|\/apis\\?\/[\w.-]{1,253}\\?\/v\d\w*\\?\//;
 const KEY_PREFIX = /^\/(?!apis?\/|k8s\/clusters\/)[^\s?]*$/;
 
 /** False for the value of one field, such as a selector or a key prefix. */
 export function looksLikeRequest(text: string): boolean {
   if (KEY_PREFIX.test(text.trim())) return false;
-  return [COMMAND, FLAG, API_PATH, /took too long/].some((pattern) => pattern.test(text));
+  return [COMMAND, FLAG, ONLY_FLAGS, API_PATH, /took too long/].some((pattern) =>
+    pattern.test(text),
+  );
 }
 
 /** The text never enters a field: fields are saved, and a command may hold a token or a password. */
@@ -33,13 +39,40 @@ export function listenForPaste(controller: Controller, rpc: PanelClient): void {
 
 async function fillQuery(controller: Controller, rpc: PanelClient, text: string): Promise<void> {
   const { store } = controller;
-  const pasted = await attempt(store, () => rpc.call('pastedRequest', { text }));
+  const pasted = await attempt(store, () =>
+    ONLY_FLAGS.test(text) ? readFlags(rpc, store.state.query, text) : readRequest(rpc, text),
+  );
   if (pasted === undefined) return;
-  if ('query' in pasted) {
+  if ('patch' in pasted) {
     store.dispatch({ type: 'trouble', failure: null });
-    controller.edit({ ...emptyQuery, ...pasted.query });
+    controller.edit(pasted.patch);
   } else {
     const sentence = `Cannot use the pasted text. ${pasted.problem}`;
     store.dispatch({ type: 'trouble', failure: { code: 'badRequest', sentence } });
   }
+}
+
+type Pasted = { readonly patch: Partial<ListQuery> } | { readonly problem: string };
+
+async function readRequest(rpc: PanelClient, text: string): Promise<Pasted> {
+  const pasted = await rpc.call('pastedRequest', { text });
+  return 'query' in pasted ? { patch: { ...emptyQuery, ...pasted.query } } : pasted;
+}
+
+/** Changes only what the flags set: the difference between `kubectl get` with and without them. */
+async function readFlags(rpc: PanelClient, query: ListQuery, flags: string): Promise<Pasted> {
+  const command = `kubectl get ${/^\w[\w.-]*$/.test(query.resource) ? query.resource : 'pods'}`;
+  const [plain, flagged] = await Promise.all([
+    readRequest(rpc, command),
+    readRequest(rpc, `${command} ${flags.trim()}`.slice(0, LONGEST_PASTE)),
+  ]);
+  if (!('patch' in flagged)) return flagged;
+  if (!('patch' in plain)) return plain;
+  const changed = Object.entries(flagged.patch).filter(([name, value]) =>
+    name === 'namespace'
+      ? NAMESPACE_FLAG.test(flags)
+      : value !== plain.patch[name as keyof ListQuery],
+  );
+  if (changed.length === 0) return { problem: 'Its flags do not change the list.' };
+  return { patch: Object.fromEntries(changed) };
 }

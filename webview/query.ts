@@ -7,6 +7,12 @@ export const emptyQuery: ListQuery = {
   named: undefined,
 };
 
+/** Whether both choose the same objects, however they read them. */
+export function sameSelection(a: ListQuery, b: ListQuery): boolean {
+  const names = ['resource', 'namespace', ...queryFilters.map(({ name }) => name)] as const;
+  return names.every((name) => a[name] === b[name]);
+}
+
 /** The label selector is always visible; the other filters are behind ⋯. */
 export const moreFilters = queryFilters.filter(({ name }) => name !== 'labelSelector');
 

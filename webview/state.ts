@@ -1,6 +1,7 @@
 /** The page's whole state, and how each message changes it. Pure: no DOM, no clock. */
 import { assertNever, type Failure } from '../server/protocol/errors';
-import type { CheckResult } from '../server/protocol/check';
+import type { CheckResult, QueryProblem } from '../server/protocol/check';
+import type { KeptQuery } from '../server/protocol/keptQuery';
 import type {
   ColumnChoice,
   HistoryEntry,
@@ -14,7 +15,8 @@ import type { MetricsRead } from '../server/protocol/metrics';
 import type { PanelStart, PanelTab } from '../server/protocol/panel';
 import { sameQuery } from '../server/protocol/sameQuery';
 import type { WatchCacheInfo } from '../server/protocol/watchCache';
-import { emptyQuery } from './query';
+import { queryAfterEdit, queryAtStart, queryOnConnection } from './demoExample';
+import { emptyQuery, sameSelection } from './query';
 import { continuedRun, freshRun, isRunning, pastRun, type Cause, type Run } from './run';
 import { afterDone, afterEvents, afterRefusal } from './runEvents';
 import type { SavedState } from './savedState';
@@ -44,7 +46,10 @@ export interface PanelState {
   readonly resources: readonly ResourceEntry[];
   readonly namespaces: readonly string[];
   readonly query: ListQuery;
+  readonly example: KeptQuery['example'];
   readonly check: CheckResult | null;
+  /** Warnings that a selector of the query matches nothing on this connection. */
+  readonly unmatched: readonly QueryProblem[];
   readonly moreOpen: boolean;
   /** Whether the numbers of a run are all shown, with its chart in full size. */
   readonly detailsOpen: boolean;
@@ -80,6 +85,11 @@ export type Message =
   | { readonly type: 'namespaces'; readonly namespaces: readonly string[] }
   | { readonly type: 'edit'; readonly patch: Partial<ListQuery> }
   | { readonly type: 'checked'; readonly query: ListQuery; readonly result: CheckResult }
+  | {
+      readonly type: 'unmatched';
+      readonly query: ListQuery;
+      readonly problems: readonly QueryProblem[];
+    }
   | { readonly type: 'more'; readonly open: boolean }
   | { readonly type: 'tab'; readonly tab: PanelTab }
   | { readonly type: 'request'; readonly n: number }
@@ -123,7 +133,9 @@ export function initialState(saved?: SavedState): PanelState {
     resources: [],
     namespaces: [],
     query,
+    example: 'due',
     check: null,
+    unmatched: [],
     moreOpen: false,
     detailsOpen: saved?.details ?? false,
     request: null,
@@ -170,6 +182,10 @@ export function reduce(state: PanelState, message: Message): PanelState {
       return edited(state, message.patch);
     case 'checked':
       return message.query === state.query ? { ...state, check: message.result } : state;
+    case 'unmatched':
+      return sameSelection(message.query, state.query)
+        ? { ...state, unmatched: message.problems }
+        : state;
     case 'more':
       return { ...state, moreOpen: message.open };
     case 'tab':
@@ -247,9 +263,11 @@ const interrupted: Failure = {
   sentence: 'The panel was reloaded, which stopped the list. Its requests are in History.',
 };
 
-function afterStart(state: PanelState, { interrupted: isCut, ...start }: PanelStart): PanelState {
+function afterStart(state: PanelState, given: PanelStart): PanelState {
+  const { interrupted: isCut, keptQuery, ...start } = given;
+  const query = queryAtStart(state.query, keptQuery, start.status);
   const trouble = isCut ? interrupted : null;
-  return { ...state, ...start, ...withConnection(state, start), trouble, ready: true };
+  return { ...state, ...start, ...query, ...withConnection(state, start), trouble, ready: true };
 }
 
 function reduceRun(state: PanelState, message: RunMessage): PanelState {
@@ -307,8 +325,9 @@ const ofLists = (tab: PanelTab): PanelTab => (tab === 'token' || tab === 'metric
 function edited(state: PanelState, patch: Partial<ListQuery>): PanelState {
   const start = dropsToken(state, patch) ? { continueToken: '' } : {};
   // A query that a user edits is a list again.
-  const query = { ...state.query, ...start, named: undefined, ...patch };
-  return { ...state, query };
+  const { query, example } = queryAfterEdit(state, { ...start, named: undefined, ...patch });
+  const unmatched = sameSelection(query, state.query) ? state.unmatched : [];
+  return { ...state, query, example, unmatched };
 }
 
 /** A token that was run belongs to that list: once its query is changed, the next list begins at its start. */
@@ -341,6 +360,8 @@ function afterStatus(state: PanelState, status: ConnectionStatus): PanelState {
     ? {}
     : {
         connectionNumber: state.connectionNumber + 1,
+        ...queryOnConnection(state, status),
+        unmatched: [],
         namespaces: [],
         resources: state.resources.map((resource) => ({ ...resource, stored: false })),
       };

@@ -40,8 +40,6 @@ export interface ValueControl<V> extends Control {
 export interface TextControl extends ValueControl<string> {
   /** What is wrong with the value, empty when nothing is; and whether it is refused for it. */
   setProblem(problem: { readonly text: string; readonly refused: boolean }): void;
-  /** A short remark inside the field, at its end. */
-  setRemark(text: string): void;
 }
 
 function create(
@@ -93,13 +91,8 @@ function textControl(
   element.addEventListener('input', () => {
     onInput(element.value);
   });
-  const remark = create('span', { slot: 'end', class: 'remark' });
   return {
     element,
-    setRemark: (text) => {
-      remark.textContent = text;
-      if (!remark.isConnected) element.append(remark);
-    },
     get: () => element.value,
     set: (value) => {
       if (element.value !== value) element.value = value;

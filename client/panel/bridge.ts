@@ -21,6 +21,7 @@ import type { LspClient } from '../lsp/lspClient';
 import type { StatusStore } from '../status/statusStore';
 import { ColumnChoices } from './columnChoices';
 import { History } from './history';
+import { keepLastQuery, readLastQuery } from './lastQuery';
 import { Runs } from './runs';
 
 type Params<M extends keyof PanelRequests> = PanelRequests[M]['params'];
@@ -56,7 +57,7 @@ export interface BridgeSetup {
   readonly lsp: LspClient;
   readonly status: StatusStore;
   readonly connections: Connections;
-  /** Keeps the history of the workspace. */
+  /** Keeps the history and the last query of the workspace. */
   readonly memory: Memory;
   /** Keeps what is the same in all workspaces. */
   readonly everywhere: Memory;
@@ -173,7 +174,7 @@ export class Bridge {
   }
 
   private handlers(interrupted: boolean): PanelHandlers {
-    const { connections, workbench, lsp } = this.setup;
+    const { connections, workbench, lsp, memory } = this.setup;
     const ask =
       <M extends LspRequest>(method: M) =>
       (params: LspRequests[M]['params'], token: CancellationToken) =>
@@ -187,6 +188,9 @@ export class Bridge {
       resources: ask('etcdList/resources'),
       namespaces: ask('etcdList/namespaces'),
       check: ask('etcdList/check'),
+      checkMatches: ask('etcdList/checkMatches'),
+      completeSelector: ask('etcdList/completeSelector'),
+      keepQuery: (kept) => keepLastQuery(memory, kept).then(nothing),
       pastedRequest: ask('etcdList/pastedRequest'),
       measure: ask('etcdList/measure'),
       explain: ask('etcdList/explainList'),
@@ -237,6 +241,7 @@ export class Bridge {
       interrupted,
       watchCaches: lsp.watchCaches,
       columnChoices: this.columnChoices.all(),
+      keptQuery: readLastQuery(this.setup.memory),
     });
   }
 

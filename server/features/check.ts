@@ -5,13 +5,7 @@ import { hasWebToken, WEB_TOKEN_WARNING } from '../common/webTokens';
 import type { CacheStatus } from '../cache/interfaces';
 import { cellText } from '../kube/print/cellText';
 import { nearestText } from '../kube/resources/suggest';
-import {
-  namespaceNameErrors,
-  parseFieldSelector,
-  parseLabelSelector,
-  SelectorError,
-  type FieldTransform,
-} from '../kube/selectors';
+import { namespaceNameErrors } from '../kube/selectors';
 import { RequestError } from '../lists/errors';
 import { listForTarget } from '../lists/prepare';
 import { optionProblems } from '../lists/request';
@@ -23,6 +17,7 @@ import { StoreError } from '../store/errors';
 import { parseRequestedVersion } from '../store/resourceVersion';
 import type { ConnectionHolder } from './connectionHolder';
 import { knownTarget, type KnownTarget } from './knownTargets';
+import { checkSelectorInput } from './language/selectorInputs';
 import { parseLimit, requestOf } from './query';
 import type { Router } from './router';
 import type { WatchCacheManager } from './watchCaches/watchCacheManager';
@@ -56,8 +51,8 @@ function staysInCache(
 }
 
 export function checkQuery(query: ListQuery, known: KnownTarget): CheckResult {
-  const label = checkLabels(query.labelSelector);
-  const field = checkFields(query.fieldSelector, transformOf(known));
+  const label = checkSelectorInput(query, 'labelSelector', known);
+  const field = checkSelectorInput(query, 'fieldSelector', known);
   const problems = [
     ...checkResource(query, known),
     ...checkNamespace(query, known),
@@ -143,42 +138,6 @@ function checkNamespace(query: ListQuery, known: KnownTarget): QueryProblem[] {
   }
   const wrong = namespaceNameErrors(namespace)[0];
   return wrong === undefined ? [] : problem('warning', `No namespace has this name: ${wrong}`);
-}
-
-interface Checked {
-  readonly problems: QueryProblem[];
-  readonly requirements: number;
-}
-
-function checkLabels(text: string): Checked {
-  return checkSelector('labelSelector', text, () => parseLabelSelector(text));
-}
-
-function checkFields(text: string, transform: FieldTransform): Checked {
-  return checkSelector('fieldSelector', text, () => parseFieldSelector(text, transform));
-}
-
-function checkSelector(
-  field: 'labelSelector' | 'fieldSelector',
-  text: string,
-  parse: () => { readonly requirements: readonly unknown[] },
-): Checked {
-  if (text === '') return { problems: [], requirements: 0 };
-  try {
-    return { problems: [], requirements: parse().requirements.length };
-  } catch (error) {
-    if (!(error instanceof SelectorError)) throw error;
-    const { start, end } = error.span;
-    const message = [error.advice ?? [], error.message].flat().join(' ');
-    const problem: QueryProblem = { field, severity: 'error', message, start, end };
-    return { problems: [problem], requirements: 0 };
-  }
-}
-
-/** Where the fields are not known, any will do. */
-function transformOf(known: KnownTarget): FieldTransform {
-  if (known.kind === 'target') return known.target.fieldTransform;
-  return (field, value) => [field, value];
 }
 
 function checkLimit(text: string): QueryProblem[] {

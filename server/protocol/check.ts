@@ -1,5 +1,6 @@
 /** What the language server finds in a query while it is typed. */
-import type { queryFilters } from './model';
+import { queryMembers, type queryFilters } from './model';
+import { oneOf, record, text, whole, type TypeOf } from './schema';
 
 export type QueryField =
   | 'resource'
@@ -10,6 +11,15 @@ export type QueryField =
   | 'resourceVersionMatch'
   | 'continueToken';
 
+export const selectorFields = ['labelSelector', 'fieldSelector'] as const;
+export type SelectorField = (typeof selectorFields)[number];
+
+export interface QueryFix {
+  readonly title: string;
+  /** The whole text of the field after the fix. */
+  readonly text: string;
+}
+
 export interface QueryProblem {
   readonly field: QueryField;
   readonly severity: 'error' | 'warning';
@@ -17,6 +27,8 @@ export interface QueryProblem {
   /** UTF-16 offsets into that field's text. */
   readonly start: number;
   readonly end: number;
+  /** Best first. */
+  readonly fixes?: readonly QueryFix[];
 }
 
 export interface CheckResult {
@@ -27,4 +39,31 @@ export interface CheckResult {
   readonly unlimited: boolean;
   /** Whether a watch cache would be filled first, which needs confirmation. */
   readonly fillsCache?: true;
+}
+
+/** The cursor in a selector input. */
+export const SelectorPosition = record({
+  resource: queryMembers.resource,
+  namespace: queryMembers.namespace,
+  field: oneOf(selectorFields),
+  text: text(),
+  /** In UTF-16 units. */
+  offset: whole(0, Number.MAX_SAFE_INTEGER),
+});
+export type SelectorPosition = TypeOf<typeof SelectorPosition>;
+
+export interface SelectorCompletion {
+  readonly label: string;
+  /** How many objects have it, or what it means; perhaps empty. */
+  readonly detail: string;
+  /** Replaces the selector's text from `start` to `end`. */
+  readonly text: string;
+  readonly start: number;
+  readonly end: number;
+}
+
+export interface SelectorCompletions {
+  readonly items: readonly SelectorCompletion[];
+  /** The stored labels are still being read: ask again for more. */
+  readonly isReading: boolean;
 }

@@ -38,7 +38,12 @@ import {
   type HoverToken,
   type TokenFacts,
 } from './token';
-import type { CheckResult } from './check';
+import {
+  SelectorPosition,
+  type CheckResult,
+  type QueryProblem,
+  type SelectorCompletions,
+} from './check';
 import type { ConnectionStatus } from './status';
 import { LONGEST_PASTE, QueryPlace, type FileQueries, type PastedRequest } from './queryFiles';
 import { flag, nothing, record, text, whole, type TypeOf } from './schema';
@@ -69,6 +74,8 @@ export const requestParams = {
   'etcdList/contextList': ContextQuery,
   'etcdList/objectAt': HoverPlace,
   'etcdList/check': ListQuery,
+  'etcdList/checkMatches': ListQuery,
+  'etcdList/completeSelector': SelectorPosition,
   'etcdList/measure': ListQuery,
   'etcdList/list': ListParams,
   'etcdList/forecastWays': CompareParams,
@@ -127,6 +134,9 @@ interface Results {
   /** The list that returns the object at a position; null where there is none. */
   'etcdList/objectAt': SelectedObjects | null;
   'etcdList/check': CheckResult;
+  /** Warns of selectors that match no stored object. May read a sample of labels, as completion does. */
+  'etcdList/checkMatches': readonly QueryProblem[];
+  'etcdList/completeSelector': SelectorCompletions;
   /** What a list without a limit would read; one small read. */
   'etcdList/measure': Measure;
   'etcdList/list': ListDone;

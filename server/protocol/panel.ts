@@ -2,7 +2,8 @@
 import type { Failure } from './errors';
 import type { ExplainedList, ExplainParams } from './explain';
 import type { MetricsRead } from './metrics';
-import type { CheckResult } from './check';
+import type { CheckResult, QueryProblem, SelectorCompletions, SelectorPosition } from './check';
+import type { KeptQuery } from './keptQuery';
 import type {
   ColumnChoice,
   CommandsParams,
@@ -34,6 +35,8 @@ export interface PanelStart {
   readonly watchCaches: readonly WatchCacheInfo[];
   /** By resource. */
   readonly columnChoices: Readonly<Record<string, ColumnChoice>>;
+  /** What the query bar held last in this workspace. */
+  readonly keptQuery?: KeptQuery | undefined;
 }
 
 export type ExportFormat = 'csv' | 'json' | 'ndjson' | 'receipt';
@@ -59,6 +62,11 @@ export interface PanelRequests {
   namespaces: { params: null; result: readonly string[] };
   pastedRequest: { params: { readonly text: string }; result: PastedRequest };
   check: { params: ListQuery; result: CheckResult };
+  /** Warns of selectors that match no stored object. */
+  checkMatches: { params: ListQuery; result: readonly QueryProblem[] };
+  completeSelector: { params: SelectorPosition; result: SelectorCompletions };
+  /** Keeps the query for the next panel of this workspace. */
+  keepQuery: { params: KeptQuery; result: null };
   /** Before a read without a limit: count, then ask. */
   measure: { params: ListQuery; result: Measure };
   /** Reads from etcd only when the user selects Measure. */

@@ -74,11 +74,11 @@ describeVSCode([newestVSCode], options, (workbench) => {
     try {
       const panel = await ListPanel.open(second);
       await panel.connect('Demo cluster');
-      await first.run({ limit: '20' });
+      await first.run({ labels: '', limit: '20' });
       await first.untilEnded(async () => {
         await first.button('Fetch all pages').click();
         await first.footerSays(/^\d+ rows · loading/);
-        await panel.run({ limit: '1' });
+        await panel.run({ labels: '', limit: '1' });
         await panel.untilEnded(async () => {
           await panel.button('Fetch all pages').click();
           await panel.footerSays(/^\d{2,} rows · loading/);

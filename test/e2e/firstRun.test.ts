@@ -14,6 +14,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     const panel = await ListPanel.open(code);
     await code.statusBarItem(/^etcd: not connected$/).waitFor();
     await panel.frame.getByText('See what a LIST costs').waitFor();
+    await panel.field('labels').and(panel.frame.locator(':focus')).waitFor();
     await code.screenshot('empty');
     await panel.button('Connect to demo cluster').click();
     await panel.connectedTo('demo');
@@ -27,7 +28,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     if (await workbench().page.locator('.part.sidebar').isVisible())
       await workbench().palette('View: Close Primary Side Bar');
     const panel = await ListPanel.find(workbench());
-    await panel.run({ labels: 'app=nginx', limit: '100' });
+    await panel.follow('List pods');
     expect(await panel.totalsText()).toMatch(
       /^12,700 fetched → 9,901 evaluated → 100 returned 127 keys read per object returned 7 requests · [\d.]+ MB · [\d.]+ m?s · revision [\d,]+ With a fixed page size: 100 requests$/,
     );
@@ -87,6 +88,33 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await frame.evaluate(() => {
       document.body.lastElementChild?.remove();
     });
+  });
+
+  it('helps with a selector, and keeps it when the panel is closed', async () => {
+    const code = workbench();
+    const { keyboard } = code.page;
+    const panel = await ListPanel.find(code);
+    const labels = panel.field('labels');
+    const holds = (text: string) =>
+      until(`the selector ${text}`, async () => (await labels.inputValue()) === text);
+    await labels.fill('app=ngnix');
+    await panel.frame
+      .getByText('No Pod in a sample of 500 has app=ngnix. Did you mean nginx?')
+      .waitFor();
+    await code.screenshot('typo');
+    await keyboard.press('Control+.');
+    await holds('app=nginx');
+    await keyboard.type(',tier=');
+    await panel.frame.getByRole('option', { name: /^backend about \d+ % of a sample/ }).waitFor();
+    await code.screenshot('completion');
+    await code.page.evaluate(() => navigator.clipboard.writeText("-l 'tier in (web)'"));
+    await keyboard.press('Control+V');
+    await holds('tier in (web)');
+    await panel.frame.getByText('1 requirement').waitFor({ state: 'attached' });
+    await code.palette('View: Close All Editors');
+    await until('the panel to close', () => panel.frame.isDetached());
+    const again = await ListPanel.open(code);
+    expect(await again.field('labels').inputValue()).toBe('tier in (web)');
   });
 
   it('breaks no rule of its content policy, and throws nothing', async () => {

@@ -52,7 +52,6 @@ describeVSCode([newestVSCode], { name: 'by keys alone', newWindow: false }, (wor
     await panel.connectedTo('demo');
 
     await tabTo(code, panel.field('labels'), 'Shift+Tab');
-    await keyboard.type('app=nginx');
     await panel.untilEnded(() => keyboard.press('Enter'));
     expect(await panel.totalsText()).toMatch(/^12,700 fetched → 9,901 evaluated → 100 returned/);
 

@@ -17,7 +17,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     const panel = await ListPanel.open(code);
     await panel.button('Connect to demo cluster').click();
     await panel.connectedTo('demo');
-    await panel.run({ limit: '1' });
+    await panel.run({ labels: '', limit: '1' });
     await panel.button('Fetch all pages').click();
     await panel.footerSays(/^\d{2,} rows · loading/);
     const killed = await code.killServer(languageServer);

@@ -14,7 +14,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await panel.connect('Demo cluster');
     await panel.more();
     await panel.choose('Source', 'watch cache');
-    await panel.ask({ limit: '10' });
+    await panel.ask({ labels: '', limit: '10' });
     await panel.button('Run').click();
     const question = dialog(code).getByText(/^A watch cache of pods reads all 2,000 objects, /);
     await question.waitFor();

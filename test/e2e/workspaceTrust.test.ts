@@ -111,7 +111,7 @@ describe.skipIf(etcdMissing('3.7'))('with a real etcd that nothing may reach', (
       await panel.tab('Results').click();
       await panel.button('Connect to demo cluster').click();
       await panel.connectedTo('demo');
-      await panel.run({ limit: '7' });
+      await panel.run({ labels: '', limit: '7' });
       expect(await panel.footer.innerText()).toMatch(/^7 of 20,000 rows/);
       expect(accepted()).toEqual({ door: 0, trap: 0 });
     });

@@ -320,6 +320,8 @@ describe('an untrusted workspace', () => {
     'etcdList/contextMetrics': { context: 'no-such-context', seconds: 0 },
     'etcdList/contextList': { ...query(), context: 'no-such-context', limit: 1 },
     'etcdList/check': query(),
+    'etcdList/checkMatches': query({ labelSelector: 'app=web' }),
+    'etcdList/completeSelector': { ...query(), field: 'labelSelector', text: 'app=', offset: 4 },
     'etcdList/measure': query(),
     'etcdList/list': { listId: 'l', query: query(), follow: false, confirmed: true },
     'etcdList/forecastWays': { query: query(), toTheEnd: false },

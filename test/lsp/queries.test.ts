@@ -79,7 +79,7 @@ describe('check without a connection', () => {
     const { problems } = await check({ labelSelector: 'app=web, tier in (a', limit: '5' });
     const [problem] = problems;
     expect(problem?.message).toContain('unable to parse requirement');
-    expect([problem?.start, problem?.end]).toEqual([19, 19]);
+    expect([problem?.start, problem?.end]).toEqual([18, 19]);
     const counted = await check({ labelSelector: 'a,b!=c', fieldSelector: 'metadata.name=x' });
     expect(counted).toMatchObject({ labelRequirements: 2, fieldRequirements: 1 });
   });

@@ -6,7 +6,7 @@ import ts from 'typescript';
  * The root of `server/` is the composition root.
  */
 export const mayImport: Readonly<Record<string, readonly string[]>> = {
-  client: ['client', 'server/protocol', 'server/common/decodedText'],
+  client: ['client', 'server/protocol', 'server/common/decodedText', 'server/common/maskSecrets'],
   webview: ['webview', 'server/protocol'],
   server: ['server'],
   'server/common': [],

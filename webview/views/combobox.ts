@@ -1,5 +1,5 @@
 /** A text input with suggestions, after the ARIA combobox pattern with a listbox. Any text may stand. */
-import { h, replaceChildren, setAttribute } from '../dom';
+import { h, replaceChildren, setAttribute, setText } from '../dom';
 import type { FieldProblem } from './problems';
 
 export interface Suggestion {
@@ -8,9 +8,13 @@ export interface Suggestion {
   readonly text?: string;
   /** A quieter second part. */
   readonly detail?: string;
+  /** Where the cursor goes in the value; at its end by default. */
+  readonly cursor?: number;
 }
 
-const mostShown = 60;
+const MAX_SHOWN = 60;
+
+const CURSOR_KEYS: ReadonlySet<string> = new Set(['ArrowLeft', 'ArrowRight', 'Home', 'End']);
 
 interface ComboboxOptions {
   readonly id: string;
@@ -18,6 +22,8 @@ interface ComboboxOptions {
   /** The visible label, if any. `label` is for screen readers. */
   readonly shownLabel?: string;
   readonly placeholder: string;
+  /** The suggestions complete the word at the cursor: they come filtered, and fit only that place. */
+  readonly completesWord?: boolean;
   readonly onInput: (text: string) => void;
   /** Enter with no suggestion chosen. */
   readonly onEnter: () => void;
@@ -29,6 +35,7 @@ export class Combobox {
   readonly element: HTMLElement;
   readonly input: HTMLInputElement;
   private readonly list: HTMLElement;
+  private readonly remark = h('span', { class: 'remark' });
   private all: readonly Suggestion[] = [];
   private shown: readonly Suggestion[] = [];
   private active = -1;
@@ -64,17 +71,17 @@ export class Combobox {
       { class: 'field combobox' },
       h('label', { for: id, class: 'heard' }, label),
       shownLabel !== undefined && h('span', { class: 'quiet', 'aria-hidden': 'true' }, shownLabel),
-      h('div', { class: 'combobox-box' }, this.input, this.list),
+      h('div', { class: 'combobox-box' }, this.input, this.remark, this.list),
     );
     this.listen();
   }
 
   setSuggestions(all: readonly Suggestion[]): void {
-    this.all = all;
+    if (this.wanted || !this.options.completesWord) this.all = all;
     if (!this.wanted) return;
     const chosen = this.shown[this.active]?.value;
     const { ahead } = this;
-    this.open(this.filter);
+    this.render();
     const count = this.shown.length;
     // Suggestions that arrive late do not take the choice away, nor the keys pressed before them.
     if (ahead === 0) this.setActive(this.shown.findIndex(({ value }) => value === chosen));
@@ -82,7 +89,14 @@ export class Combobox {
   }
 
   set(value: string): void {
-    if (this.input.value !== value) this.input.value = value;
+    if (this.input.value === value) return;
+    this.input.value = value;
+    if (this.options.completesWord) this.close();
+  }
+
+  /** A short remark inside the field, at its end. */
+  setRemark(text: string): void {
+    setText(this.remark, text);
   }
 
   setProblem({ text, refused }: FieldProblem): void {
@@ -96,6 +110,7 @@ export class Combobox {
       this.open(this.input.value);
     });
     this.input.addEventListener('click', () => {
+      if (this.options.completesWord) this.close();
       if (this.list.hidden) this.open('');
     });
     this.input.addEventListener('focus', () => {
@@ -116,14 +131,18 @@ export class Combobox {
   private open(filter: string): void {
     this.options.onUse(false);
     this.wanted = true;
+    this.filter = this.options.completesWord ? '' : filter;
+    this.render();
+  }
+
+  private render(): void {
     this.ahead = 0;
-    this.filter = filter;
-    const text = filter.toLowerCase();
+    const text = this.filter.toLowerCase();
     const starts = this.all.filter(({ value }) => value.toLowerCase().startsWith(text));
     const holds = this.all.filter(
       ({ value }) => !value.toLowerCase().startsWith(text) && value.toLowerCase().includes(text),
     );
-    this.shown = [...starts, ...holds].slice(0, mostShown);
+    this.shown = [...starts, ...holds].slice(0, MAX_SHOWN);
     this.setActive(-1);
     replaceChildren(
       this.list,
@@ -153,12 +172,15 @@ export class Combobox {
   }
 
   private choose(suggestion: Suggestion): void {
-    this.input.value = suggestion.value;
+    const { value, cursor = value.length } = suggestion;
+    this.input.value = value;
+    this.input.setSelectionRange(cursor, cursor);
     this.close();
-    this.options.onInput(suggestion.value);
+    this.options.onInput(value);
   }
 
   private close(): void {
+    if (this.options.completesWord) this.all = [];
     this.wanted = false;
     this.ahead = 0;
     this.list.hidden = true;
@@ -180,7 +202,9 @@ export class Combobox {
     if (event.isComposing) return;
     const { key } = event;
     const isOpen = !this.list.hidden;
+    if (this.options.completesWord && CURSOR_KEYS.has(key)) this.close();
     if (key === 'ArrowDown' || key === 'ArrowUp') this.step(key === 'ArrowDown' ? 1 : -1);
+    else if (key === ' ' && event.ctrlKey) this.open('');
     else if (key === 'Enter') this.enter(isOpen ? this.shown[this.active] : undefined);
     else if (key === 'Escape' && this.wanted) this.close();
     else return;

@@ -1,6 +1,7 @@
 /** The first step, where there are no rows yet. */
 import { h, replaceChildren, setHidden } from '../dom';
 import type { Controller } from '../controller';
+import { EXAMPLE_SELECTOR } from '../demoExample';
 import type { PanelState } from '../state';
 import { button } from '../toolkit';
 import { connectActions, demoAction, settingButtons, trustAction } from './failure';
@@ -52,7 +53,8 @@ function disconnected(state: PanelState, controller: Controller): HTMLElement {
 }
 
 function connected(controller: Controller): HTMLElement {
-  const { resource } = controller.store.state.query;
+  const { query, example } = controller.store.state;
+  const { resource } = query;
   const name = resource === '' ? 'pods' : resource;
   const start = button(
     `List ${name}`,
@@ -63,10 +65,16 @@ function connected(controller: Controller): HTMLElement {
     'div',
     {},
     h('p', { class: 'empty-title' }, 'Ready'),
+    example === 'shown' &&
+      h(
+        'p',
+        {},
+        `Few Pods here have the label ${EXAMPLE_SELECTOR}. List them to see what etcd reads.`,
+      ),
     h(
       'p',
       {},
-      'Choose a resource, or paste a kubectl command, a URL or a log line. Until you select Run, only resource and namespace names are read, for suggestions.',
+      'Choose a resource, or paste a kubectl command, a URL or a log line. Until you select Run, only names and a sample of objects are read, for suggestions as you type.',
     ),
     h('div', { class: 'actions' }, start.element),
   );
@@ -82,6 +90,7 @@ export function emptyView(controller: Controller): View {
     state.trusted,
     state.connections,
     state.query.resource,
+    state.example,
   ];
   return {
     element,

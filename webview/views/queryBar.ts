@@ -1,6 +1,11 @@
 /** What is asked: connection, resource, namespace, selectors, limit, and how to read. */
 import { queryFilters, type ListQuery, type ReadMode } from '../../server/protocol/model';
-import type { CheckResult, QueryField } from '../../server/protocol/check';
+import {
+  selectorFields,
+  type CheckResult,
+  type QueryField,
+  type SelectorField,
+} from '../../server/protocol/check';
 import { h, setAttribute, setHidden } from '../dom';
 import type { Controller } from '../controller';
 import type { FocusStops } from '../focus';
@@ -15,6 +20,7 @@ import { Combobox } from './combobox';
 import { connectionView } from './connection';
 import { historyMenu } from './history';
 import { Problems, problemOf } from './problems';
+import { selectorInput } from './selectorInput';
 import type { View } from './view';
 
 type Choices<V> = readonly [readonly [V, string], ...(readonly [V, string])[]];
@@ -32,7 +38,6 @@ const matchRules: Choices<ListQuery['resourceVersionMatch']> = [
 ];
 
 const textFields = [
-  ...queryFilters,
   { name: 'limit', label: 'limit', placeholder: 'none' },
   { name: 'resourceVersion', label: 'resourceVersion', placeholder: 'latest' },
   { name: 'continueToken', label: 'continue token', placeholder: 'from an earlier list' },
@@ -47,11 +52,17 @@ const sources: Choices<'etcd' | 'watchCache'> = [
 
 const alwaysVisible: ReadonlySet<QueryField> = new Set(['resource', 'namespace', 'labelSelector']);
 
-const problemsByRow = () => ({
-  top: new Problems(['resource', 'namespace']),
-  labels: new Problems(['labelSelector']),
-  fields: new Problems(moreFilters.map(({ name }) => name)),
-  rest: new Problems(['limit', 'resourceVersion', 'resourceVersionMatch', 'continueToken']),
+const problemsByRow = (applyFix: (field: QueryField, text: string) => void) => ({
+  top: new Problems(['resource', 'namespace'], applyFix),
+  labels: new Problems(['labelSelector'], applyFix),
+  fields: new Problems(
+    moreFilters.map(({ name }) => name),
+    applyFix,
+  ),
+  rest: new Problems(
+    ['limit', 'resourceVersion', 'resourceVersionMatch', 'continueToken'],
+    applyFix,
+  ),
 });
 
 export class QueryBar implements View {
@@ -59,6 +70,7 @@ export class QueryBar implements View {
   private readonly connection: View;
   private readonly resource: Combobox;
   private readonly namespace: Combobox;
+  private readonly selectors: Readonly<Record<SelectorField, Combobox>>;
   private readonly texts: Readonly<Record<TextFieldName, TextControl>>;
   private readonly readMode;
   private readonly match;
@@ -74,27 +86,14 @@ export class QueryBar implements View {
   constructor(private readonly controller: Controller) {
     const run = (): void => void controller.run();
     this.connection = connectionView(controller);
-    this.resource = new Combobox({
-      id: 'resource',
-      label: 'resource',
-      placeholder: 'pods',
-      onInput: (resource) => {
-        controller.edit({ resource });
-      },
-      onEnter: run,
-      onUse: (entered) => void controller.names.offer('resources', entered),
-    });
-    this.namespace = new Combobox({
-      id: 'namespace',
-      label: 'namespace',
+    this.resource = nameInput(controller, 'resource', { placeholder: 'pods' });
+    this.namespace = nameInput(controller, 'namespace', {
       shownLabel: 'in',
       placeholder: 'all namespaces',
-      onInput: (namespace) => {
-        controller.edit({ namespace });
-      },
-      onEnter: run,
-      onUse: (entered) => void controller.names.offer('namespaces', entered),
     });
+    this.selectors = Object.fromEntries(
+      queryFilters.map((filter) => [filter.name, selectorInput(controller, filter)]),
+    ) as Record<SelectorField, Combobox>;
     this.texts = Object.fromEntries(
       textFields.map(({ name, label, placeholder }) => [name, this.text(name, label, placeholder)]),
     ) as Record<TextFieldName, TextControl>;
@@ -116,7 +115,10 @@ export class QueryBar implements View {
     });
     this.moreButton = this.createMoreButton();
     this.chips = chipsView(controller);
-    const { top, labels, fields, rest } = problemsByRow();
+    const { top, labels, fields, rest } = problemsByRow((field, text) => {
+      controller.edit({ [field]: text });
+      this.focusField(field);
+    });
     this.problems = [top, labels, fields, rest];
     this.fillMore();
     this.element = h('section', { class: 'query-bar', 'aria-label': 'Query' });
@@ -130,6 +132,7 @@ export class QueryBar implements View {
   get focusStops(): FocusStops {
     const first = this.connection.element.querySelector('button');
     return {
+      start: this.selectors.labelSelector.input,
       stop: this.stopButton.element,
       rest: [this.runButton.element, ...(first ? [first] : [])],
     };
@@ -138,14 +141,20 @@ export class QueryBar implements View {
   /** Puts the focus on the first field with an error. */
   focusProblem(check: CheckResult): void {
     const field = check.problems.find(({ severity }) => severity === 'error')?.field;
-    if (field && !alwaysVisible.has(field)) {
+    if (field) this.focusField(field);
+  }
+
+  private focusField(field: QueryField): void {
+    if (!alwaysVisible.has(field)) {
       this.controller.store.dispatch({ type: 'more', open: true });
       this.controller.store.show();
     }
     if (field === 'resource') this.resource.input.focus();
     else if (field === 'namespace') this.namespace.input.focus();
     else if (field === 'resourceVersionMatch') this.match.element.focus();
-    else if (field) this.texts[field].element.focus();
+    else if (field === 'labelSelector' || field === 'fieldSelector')
+      this.selectors[field].input.focus();
+    else this.texts[field].element.focus();
   }
 
   private topRow(): HTMLElement {
@@ -158,7 +167,7 @@ export class QueryBar implements View {
       h(
         'div',
         { class: 'query-run' },
-        this.texts.labelSelector.element,
+        this.selectors.labelSelector.element,
         this.runButton.element,
         this.stopButton.element,
         this.moreButton,
@@ -204,7 +213,7 @@ export class QueryBar implements View {
     });
     this.source.element.classList.add('source');
     this.more.append(
-      ...moreFilters.map(({ name }) => this.texts[name].element),
+      ...moreFilters.map(({ name }) => this.selectors[name].element),
       this.texts.limit.element,
       labelled('Read mode', this.readMode.element),
       labelled('Source', this.source.element),
@@ -225,7 +234,8 @@ export class QueryBar implements View {
       const names = state.namespaces.map((value) => ({ value }));
       this.namespace.setSuggestions([{ value: '', text: 'all namespaces' }, ...names]);
     }
-    if (state.check !== previous?.check) this.updateCheck(state);
+    const checked = ['check', 'unmatched', 'run'] as const;
+    if (checked.some((name) => state[name] !== previous?.[name])) this.updateCheck(state);
     if (state.moreOpen !== previous?.moreOpen) {
       setHidden(this.more, !state.moreOpen);
       setAttribute(this.moreButton, 'aria-expanded', String(state.moreOpen));
@@ -237,6 +247,7 @@ export class QueryBar implements View {
   private updateValues(query: ListQuery): void {
     this.resource.set(query.resource);
     this.namespace.set(query.namespace);
+    for (const name of selectorFields) this.selectors[name].set(query[name]);
     for (const { name } of textFields) this.texts[name].set(query[name]);
     this.readMode.set(query.readMode);
     this.match.set(query.resourceVersionMatch);
@@ -260,13 +271,10 @@ export class QueryBar implements View {
     this.resource.setProblem(problemOf(state, 'resource'));
     this.namespace.setProblem(problemOf(state, 'namespace'));
     for (const { name } of textFields) this.texts[name].setProblem(problemOf(state, name));
-    const { check } = state;
-    this.texts.labelSelector.setRemark(
-      requirements(state, 'labelSelector', check?.labelRequirements),
-    );
-    this.texts.fieldSelector.setRemark(
-      requirements(state, 'fieldSelector', check?.fieldRequirements),
-    );
+    for (const name of selectorFields) {
+      this.selectors[name].setProblem(problemOf(state, name));
+      this.selectors[name].setRemark(requirements(state, name));
+    }
   }
 
   private updateButtons(state: PanelState): void {
@@ -276,12 +284,27 @@ export class QueryBar implements View {
   }
 }
 
+function nameInput(
+  controller: Controller,
+  field: 'resource' | 'namespace',
+  texts: { readonly shownLabel?: string; readonly placeholder: string },
+): Combobox {
+  return new Combobox({
+    id: field,
+    label: field,
+    ...texts,
+    onInput: (text) => {
+      controller.edit({ [field]: text });
+    },
+    onEnter: () => void controller.run(),
+    onUse: (entered) => void controller.names.offer(`${field}s`, entered),
+  });
+}
+
 /** A selector that is refused has no requirements to count. */
-function requirements(
-  state: PanelState,
-  field: 'labelSelector' | 'fieldSelector',
-  count: number | undefined,
-): string {
+function requirements(state: PanelState, field: SelectorField): string {
+  const count =
+    state.check?.[field === 'labelSelector' ? 'labelRequirements' : 'fieldRequirements'];
   const { refused } = problemOf(state, field);
   if (refused || count === undefined || state.query[field].trim() === '') return '';
   return counted(count, 'requirement');

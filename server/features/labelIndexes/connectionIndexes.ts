@@ -37,7 +37,7 @@ export interface ConnectionIndexesParts {
 const LETTERS = ['c', 'e', 'h', 'k', 'n', 'p', 's', 'v'];
 const NAMESPACES = 'namespaces';
 const DEFINITIONS = 'definitions';
-const SECRETS = 'secrets';
+export const SECRETS = 'secrets';
 
 /** The label indexes that each open document has asked for, in its current version. */
 class RequestedIndexes {
@@ -86,6 +86,11 @@ export class ConnectionIndexes {
 
   index(id: string): LabelIndex | undefined {
     return this.cache.get(id);
+  }
+
+  /** Undefined if it is older than the settings allow. */
+  recentIndex(id: string): LabelIndex | undefined {
+    return this.isYoung(id) ? this.cache.get(id) : undefined;
   }
 
   get namespaces(): readonly string[] | undefined {

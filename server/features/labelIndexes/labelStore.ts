@@ -15,7 +15,7 @@ import type { KnownCustomResource } from '../../language/query/options';
 import type { ConnectionHolder } from '../connectionHolder';
 import type { OpenConnection } from '../openConnection';
 import type { ServerSettings } from '../settings';
-import { ConnectionIndexes } from './connectionIndexes';
+import { ConnectionIndexes, SECRETS } from './connectionIndexes';
 import { indexTargetOf, type IndexTarget } from './indexTarget';
 import { ReadQueue } from './readQueue';
 
@@ -88,6 +88,20 @@ export class LabelStore implements StoredLabels {
     if (job !== undefined && old !== undefined) this.queue.ask(job);
     else if (job !== undefined) await this.queue.wait(job, signal, until - clock.monotonic());
     return this.live().held === held ? held.index(target.id) : undefined;
+  }
+
+  /** As `whenReady`, but never returns a stale index, and never reads Secrets. */
+  async whenRecent(
+    resource: string,
+    namespace: string | undefined,
+    signal: AbortSignal,
+    withinMs: number,
+  ): Promise<LabelIndex | undefined> {
+    const { held, target } = await this.findWhenReady(resource, namespace, signal, withinMs);
+    if (target === undefined) return undefined;
+    const job = target.name === SECRETS ? undefined : held.indexJob(target);
+    if (job !== undefined) await this.queue.wait(job, signal, withinMs);
+    return this.live().held === held ? held.recentIndex(target.id) : undefined;
   }
 
   /** What may be a custom resource is one, or none, once the names of these are known. */

@@ -24,7 +24,7 @@ export interface CompletionParts {
 }
 
 /** Longest time that completion waits for etcd. What comes later is there the next time. */
-const WAIT_MS = 1000;
+export const WAIT_MS = 1000;
 
 /** Characters that start completion; letters always do. */
 export const TRIGGERS = [' ', ':', '=', ',', '(', '!', '/', '-', '"', "'", '&', '?', '{'];

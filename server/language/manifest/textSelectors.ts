@@ -1,13 +1,8 @@
 /** Finds and checks selectors written as text anywhere in YAML, also in shell commands. */
 import { isMap, isScalar, isSeq, type Scalar, type YAMLMap } from 'yaml';
 import type { Span } from '../../kube/selectors';
-import type { EmptyMeaning, SelectorTarget, SelectorInfo } from '../model';
-import {
-  checkFieldText,
-  checkLabelText,
-  fieldRequirements,
-  labelRequirements,
-} from '../selectors/checkSelector';
+import type { EmptyMeaning, SelectorTarget } from '../model';
+import { checkSelectorText } from '../selectors/checkSelector';
 import type { SelectableFields } from '../selectors/selectableFields';
 import {
   commandSelectors,
@@ -353,8 +348,9 @@ export function checkTextSelector(
     collector.addNotChecked(span, SELECTOR_TOO_LONG);
     return;
   }
-  const checked =
-    field.kind === 'label' ? parseLabelText(mapped) : parseFieldText(mapped, field, rules);
+  const resource = field.kind === 'field' ? (field.target.resource ?? field.word) : undefined;
+  const fields = resource === undefined ? undefined : rules.fields(resource);
+  const checked = checkSelectorText(field.kind, mapped, fields);
   if (field.mayBeProse === true && !checked.isSound && isProse(text)) return;
   for (const { span: at, code, message, fixes, advice } of checked.diagnostics) {
     collector.add(at, code, message, fixes, advice);
@@ -370,33 +366,6 @@ export function checkTextSelector(
     isComplete: checked.alternatives !== undefined,
     emptyMeaning: field.emptyMeaning,
   });
-}
-
-interface Checked extends Pick<SelectorInfo, 'requirements' | 'alternatives'> {
-  readonly diagnostics: ReturnType<typeof checkLabelText>['diagnostics'];
-  readonly isSound: boolean;
-}
-
-function parseLabelText(mapped: MappedText): Checked {
-  const { parsed, diagnostics } = checkLabelText(mapped);
-  const requirements = labelRequirements(mapped, parsed);
-  const labels = parsed.selector?.toString();
-  const alternatives = labels === undefined ? undefined : [{ labels, fields: '' }];
-  return { diagnostics: diagnostics, requirements, alternatives, isSound: parsed.error === null };
-}
-
-function parseFieldText(
-  mapped: MappedText,
-  { target, word }: TextSelectorPlace,
-  rules: SelectableFieldLookup,
-): Checked {
-  const resource = target.resource ?? word;
-  const known = resource === undefined ? undefined : rules.fields(resource);
-  const { parsed, diagnostics } = checkFieldText(mapped, known);
-  const requirements = fieldRequirements(mapped, parsed);
-  const fields = parsed.selector?.toString();
-  const alternatives = fields === undefined ? undefined : [{ labels: '', fields }];
-  return { diagnostics: diagnostics, requirements, alternatives, isSound: parsed.error === null };
 }
 
 /** `app in web`, which lacks its parentheses; a caption begins with a capital. */

@@ -9,7 +9,7 @@ import {
   type DetailedFieldSelector,
 } from '../../kube/selectors';
 import { diagnostic, type Diagnostic, type CodeAction } from '../diagnostics';
-import type { TextLocation, SelectorRequirement } from '../model';
+import type { TextLocation, SelectorInfo, SelectorRequirement } from '../model';
 import { formatNumber } from '../stored/resourceNoun';
 import { type MappedText, editsInDocument, wordEncoding } from '../text/mappedText';
 import {
@@ -23,6 +23,31 @@ import { proposeFieldRepairs } from './fieldSelectorFixes';
 import type { Repair } from './findRepairs';
 import { proposeRepairs } from './labelSelectorFixes';
 import type { SelectableFields } from './selectableFields';
+
+export interface CheckedSelector extends Pick<SelectorInfo, 'requirements' | 'alternatives'> {
+  readonly diagnostics: readonly Diagnostic[];
+  /** Whether it can be parsed. */
+  readonly isSound: boolean;
+}
+
+export function checkSelectorText(
+  kind: 'label' | 'field',
+  text: MappedText,
+  selectable?: SelectableFields,
+): CheckedSelector {
+  if (kind === 'label') {
+    const { parsed, diagnostics } = checkLabelText(text);
+    const requirements = labelRequirements(text, parsed);
+    const labels = parsed.selector?.toString();
+    const alternatives = labels === undefined ? undefined : [{ labels, fields: '' }];
+    return { diagnostics, requirements, alternatives, isSound: parsed.error === null };
+  }
+  const { parsed, diagnostics } = checkFieldText(text, selectable);
+  const requirements = fieldRequirements(text, parsed);
+  const fields = parsed.selector?.toString();
+  const alternatives = fields === undefined ? undefined : [{ labels: '', fields }];
+  return { diagnostics, requirements, alternatives, isSound: parsed.error === null };
+}
 
 export interface CheckedLabelText {
   readonly parsed: DetailedLabelSelector;

@@ -1,7 +1,7 @@
 /** Quick fixes for common mistakes in field selectors. */
 import { editDistance, nearest } from '../../common/nearest';
 import { parseFieldSelectorDetailed, SelectorError } from '../../kube/selectors';
-import { findRepairs, replaceAll, type Repair } from './findRepairs';
+import { findRepairs, removeFlag, replaceAll, type Repair } from './findRepairs';
 import type { SelectableFields } from './selectableFields';
 
 /** Repairs that make the selector valid for the resource; the best first. */
@@ -11,7 +11,8 @@ export function proposeFieldRepairs(text: string, fields?: SelectableFields): Re
     const isClean = requirements.every(({ value }) => !isDecorated(value?.text ?? ''));
     if (error === null && isClean) return 'valid';
     const names = error?.cause instanceof SelectorError ? (fields?.names ?? []) : [];
-    return [...punctuation(current), ...(error === null ? [] : renames(current, error, names))];
+    const renamed = error === null ? [] : renames(current, error, names);
+    return [...removeFlag(current), ...punctuation(current), ...renamed];
   });
 }
 

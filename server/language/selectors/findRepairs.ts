@@ -6,7 +6,7 @@ import { applyEdits } from '../text/mappedText';
 export interface Repair {
   readonly title: string;
   readonly edits: readonly Edit[];
-  /** It puts another word in the place of one. */
+  /** It replaces or removes a word. */
   readonly isRenaming?: boolean;
 }
 
@@ -76,6 +76,14 @@ function wordsOf(text: string): string {
     .filter((word) => !/^(?:and|not|in|notin)$/.test(word))
     .map((word) => (/^-?\d+$/.test(word) ? '0' : word))
     .join(' ');
+}
+
+/** Removes the kubectl flag that was copied along with the selector. */
+export function removeFlag(text: string): Repair[] {
+  const [found, flag = ''] = /^\s*(-l|--selector|--field-selector)[\s=]+/.exec(text) ?? [];
+  if (found === undefined) return [];
+  const edits = [{ span: { start: 0, end: found.length }, text: '' }];
+  return [{ title: `Remove ${flag}`, edits, isRenaming: true }];
 }
 
 export function replaceAll(title: string, text: string, pattern: RegExp, by: string): Repair[] {

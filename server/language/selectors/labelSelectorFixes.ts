@@ -4,7 +4,7 @@ import {
   type SelectorError,
   parseLabelSelectorDetailed,
 } from '../../kube/selectors';
-import { findRepairs, INVISIBLE, replaceAll, type Repair } from './findRepairs';
+import { findRepairs, INVISIBLE, removeFlag, replaceAll, type Repair } from './findRepairs';
 
 type Propose = (text: string, error: SelectorError, parsed: DetailedLabelSelector) => Repair[];
 
@@ -138,6 +138,7 @@ const missingComma: Propose = (_text, { span, message }) =>
     : [];
 
 const PROPOSALS: readonly Propose[] = [
+  removeFlag,
   quotes,
   pastedCharacters,
   wordOperators,

@@ -38,20 +38,25 @@ export function findMisspellings(selector: SelectorInfo, index: LabelIndex): Mis
 
 /** The nearest stored one in the place of each that is not; only where the document can be edited. */
 export function similarLabelFixes(selector: SelectorInfo, index: LabelIndex): CodeAction[] {
-  return findMisspellings(selector, index).flatMap(({ similar, place, part, requirement }) =>
-    similar.flatMap((each, i) => {
-      const isEscaped =
-        selector.form === 'text' && requirement.kind === 'field' && part === 'value';
-      const put = isEscaped ? escapeFieldValue(each.text) : each.text;
-      const text = place && encodeText(put, place.encoding);
-      if (text === undefined || text === '') return [];
-      const verb = part === 'key' ? 'carry' : 'have';
-      const title = `Change to ${cellText(each.text)}, which ${objectsWithText(each.count, index, verb)}`;
-      return [
-        { title, edits: [{ span: place?.span ?? selector.span, text }], isPreferred: i === 0 },
-      ];
-    }),
+  return findMisspellings(selector, index).flatMap((each) =>
+    misspellingFixes(each, selector, index),
   );
+}
+
+export function misspellingFixes(
+  { similar, place, part, requirement }: Misspelling,
+  selector: SelectorInfo,
+  index: LabelIndex,
+): CodeAction[] {
+  return similar.flatMap((each, i) => {
+    const isEscaped = selector.form === 'text' && requirement.kind === 'field' && part === 'value';
+    const put = isEscaped ? escapeFieldValue(each.text) : each.text;
+    const text = place && encodeText(put, place.encoding);
+    if (text === undefined || text === '') return [];
+    const verb = part === 'key' ? 'carry' : 'have';
+    const title = `Change to ${cellText(each.text)}, which ${objectsWithText(each.count, index, verb)}`;
+    return [{ title, edits: [{ span: place?.span ?? selector.span, text }], isPreferred: i === 0 }];
+  });
 }
 
 interface Unstored {

@@ -316,9 +316,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     await panel.page.locator('.problems mark').waitFor();
     expect(await panel.page.locator('.problems mark').textContent()).toBe('(web');
     await panel.run();
-    await until(() =>
-      panel.page.evaluate(() => document.activeElement?.classList.contains('labelSelector')),
-    );
+    await until(() => panel.page.evaluate(() => document.activeElement?.id === 'labels'));
     expect(lists()).toEqual([]);
     await panel.textbox('labels').fill('tier in (web)');
     await panel.page.locator('.problems mark').waitFor({ state: 'detached' });
@@ -656,8 +654,9 @@ describe.skipIf(noBrowser)('the panel', () => {
     await open();
     const outline = () =>
       panel.page
-        .locator('.labelSelector .root')
+        .locator('.labelSelector .combobox-box')
         .evaluate((root) => getComputedStyle(root).outlineStyle);
+    await panel.button('Run').focus();
     expect(await outline()).toBe('none');
     await panel.textbox('labels').press('Enter');
     expect(await outline()).toBe('solid');
@@ -716,7 +715,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     for (const key of ['ArrowDown', 'ArrowDown', 'Enter']) await keyboard.press(key);
     expect(await panel.page.locator('#resource').inputValue()).toBe('pods');
     await tabTo('labels');
-    await keyboard.type('app=nginx');
+    expect(await panel.textbox('labels').inputValue()).toBe('app=nginx');
     await keyboard.press('Enter');
     await says('100 rows · more available');
     await tabTo('Results');

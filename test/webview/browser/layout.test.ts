@@ -149,7 +149,7 @@ describe.skipIf(noBrowser)('the layout', () => {
       await show(width);
       const last = panel.page.getByRole('columnheader').last();
       expect((await box(last)).right).toBeLessThanOrEqual(width);
-      for (const name of ['in', 'labels']) {
+      for (const name of ['in', 'Labels']) {
         const label = panel.page.getByText(name, { exact: true }).first();
         const { width: room, height } = await box(label);
         expect(Math.min(room, height), name).toBeGreaterThan(10);

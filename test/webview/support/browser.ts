@@ -70,7 +70,11 @@ export class Panel {
   ) {}
 
   button = (name: string) => this.page.getByRole('button', { name, exact: true });
-  textbox = (name: string) => this.page.getByRole('textbox', { name, exact: true });
+  /** A text input, with or without suggestions. */
+  textbox = (name: string) =>
+    this.page
+      .getByRole('textbox', { name, exact: true })
+      .or(this.page.getByRole('combobox', { name, exact: true }));
   tab = (name: string) => this.page.getByRole('tab', { name });
 
   /** Unfolds what stands behind ⋯, or the details of a run. */

@@ -40,6 +40,9 @@ export class ScriptedHost {
       resources: () => Promise.resolve(data.resources),
       namespaces: () => Promise.resolve(data.namespaces),
       check: (query) => Promise.resolve(data.check(query)),
+      checkMatches: () => Promise.resolve([]),
+      completeSelector: () => Promise.resolve({ items: [], isReading: false }),
+      keepQuery: nothing,
       taken: nothing,
       measure: () =>
         Promise.resolve({

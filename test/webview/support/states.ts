@@ -3,6 +3,7 @@ import { FailureError } from '../../../server/protocol/errors';
 import type { OpenOptions, Panel } from './browser';
 import * as data from './data';
 import type { ScriptedHost } from './host';
+import { helpWithSelectors } from './selectorHelp';
 
 export interface PageState extends OpenOptions {
   readonly name: string;
@@ -108,6 +109,24 @@ export const states: readonly PageState[] = [
       await panel.page.getByRole('combobox', { name: 'resource', exact: true }).click();
       await panel.page.keyboard.press('ArrowDown');
       await panel.page.getByRole('option', { name: /pods/ }).waitFor();
+    },
+  },
+  {
+    name: 'label-suggestions',
+    prepare: helpWithSelectors,
+    reach: async (panel) => {
+      await panel.textbox('labels').fill('app=');
+      await panel.page.getByText('1 requirement').waitFor();
+      await panel.page.keyboard.press('ArrowDown');
+      await panel.page.getByRole('option', { name: /^nginx/, selected: true }).waitFor();
+    },
+  },
+  {
+    name: 'label-typo',
+    prepare: helpWithSelectors,
+    reach: async (panel) => {
+      await panel.textbox('labels').fill('app=ngnix');
+      await panel.page.getByText('Did you mean nginx?').waitFor();
     },
   },
   {

@@ -302,6 +302,17 @@ describe('what a document asks for', () => {
 });
 
 describe('age', () => {
+  it('waits for a new index where an old one will not do', async () => {
+    const made = await rig({ maxAgeSeconds: 60 });
+    const { store, etcd, clock } = made;
+    putPods(etcd, 'web', 3);
+    await ready(made, 'pods', 'web');
+    putPods(etcd, 'web', 5);
+    clock.pass(61_000);
+    const index = await store.whenRecent('pods', 'web', new AbortController().signal, 60_000);
+    expect(index?.coverage.total).toBe(5);
+  });
+
   it('has an old index read again when it is asked for, and not before', async () => {
     const made = await rig({ maxAgeSeconds: 60 });
     const { store, etcd, clock } = made;

@@ -1,0 +1,31 @@
+/** The query that the panel showed last in a workspace. */
+import { maskSecrets } from '../../server/common/maskSecrets';
+import { KeptQuery } from '../../server/protocol/keptQuery';
+import { check } from '../../server/protocol/schema';
+import type { Memory } from '../common/memory';
+
+const queryKey = 'etcdList.query';
+
+/** In UTF-16 units. The query is written at every edit. */
+const MAX_TEXT_LENGTH = 10_000;
+
+export function readLastQuery(memory: Memory): KeptQuery | undefined {
+  const checked = check(KeptQuery, memory.get(queryKey));
+  return 'value' in checked ? checked.value : undefined;
+}
+
+/**
+ * Empties each field that holds a credential, and always the continue token: it expires within minutes,
+ * and other kinds of token get pasted there by mistake.
+ */
+export async function keepLastQuery(memory: Memory, { query, example }: KeptQuery): Promise<void> {
+  const emptied = Object.entries(query)
+    .filter(([, value]) => typeof value === 'string' && !mayKeep(value))
+    .map(([name]) => [name, ''] as const);
+  const kept = { ...query, ...Object.fromEntries(emptied), continueToken: '' };
+  await memory.update(queryKey, { query: kept, example });
+}
+
+function mayKeep(text: string): boolean {
+  return text.length <= MAX_TEXT_LENGTH && maskSecrets(text) === text;
+}

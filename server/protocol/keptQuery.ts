@@ -1,0 +1,13 @@
+/** What the query bar keeps while the panel is closed. */
+import { ListQuery } from './model';
+import { oneOf, record, type TypeOf } from './schema';
+
+export const KeptQuery = record({
+  query: ListQuery,
+  /**
+   * The demo's example selector. `due`: it goes into an empty query when the demo connects. `shown`: the
+   * label selector is the example, not the user's. `dismissed`: the user has another query on the demo.
+   */
+  example: oneOf(['due', 'shown', 'dismissed']),
+});
+export type KeptQuery = TypeOf<typeof KeptQuery>;

@@ -1,0 +1,139 @@
+/** Completion, errors and typos in the panel's selector inputs, as the language server answers them. */
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { startDemoEtcd, type DemoEtcd } from '../../server/demo/demoEtcd';
+import { seedCluster } from '../../server/demo/seed';
+import type { SelectorField } from '../../server/protocol/check';
+import { startRecordingProxy } from '../support/recordingProxy';
+import { waitFor } from '../support/waitFor';
+import { connectTo, query, useServer, type Client, type StartOptions } from './client';
+
+const server = useServer();
+
+let etcd: DemoEtcd;
+beforeAll(async () => {
+  etcd = await startDemoEtcd();
+  await seedCluster(etcd.store, { pods: 600 });
+});
+afterAll(() => etcd.stop());
+
+async function connected(options?: StartOptions) {
+  const proxy = await startRecordingProxy(etcd.endpoint);
+  server.after(() => proxy.close());
+  const client = await server.start(options);
+  await connectTo(client, proxy.endpoint);
+  proxy.clear();
+  return { client, reads: () => proxy.methods().filter((method) => method === 'Range').length };
+}
+
+/** `|` marks the cursor. */
+function complete(client: Client, field: SelectorField, marked: string) {
+  const position = { field, text: marked.replace('|', ''), offset: marked.indexOf('|') };
+  const params = { resource: 'pods', namespace: '', ...position };
+  return waitFor(async () => {
+    const { items, isReading } = await client.request('etcdList/completeSelector', params);
+    return isReading ? undefined : items;
+  });
+}
+
+const typo = query({ labelSelector: 'app=ngnix' });
+
+describe('completion', () => {
+  it('replaces the word at the cursor with a stored value, and counts its objects', async () => {
+    const { client } = await connected();
+    const [first] = await complete(client, 'labelSelector', 'app=ngi|x,tier');
+    expect(first).toEqual({
+      label: 'nginx',
+      detail: '6 of 600 Pods',
+      text: 'nginx',
+      start: 4,
+      end: 8,
+    });
+    const [key] = await complete(client, 'labelSelector', 'app=nginx,tie|');
+    expect(key).toMatchObject({ text: 'tier', start: 10, end: 13 });
+    const [phase] = await complete(client, 'fieldSelector', 'status.phase=Run|');
+    expect(phase?.text).toBe('Running');
+    expect(phase?.detail).toMatch(/^\d+ of 600 Pods$/);
+  });
+
+  it('offers field names without a connection', async () => {
+    const [first] = await complete(await server.start(), 'fieldSelector', 'spec.nodeN|');
+    expect(first?.text).toBe('spec.nodeName');
+  });
+});
+
+describe('a problem in the text', () => {
+  it.each([
+    ['labelSelector', 'app in (web', 'error', 'Add closing parenthesis. ', 'app in (web)'],
+    ['labelSelector', 'app:web', 'error', 'Write =. ', 'app=web'],
+    ['labelSelector', '-l app=web', 'error', 'Remove -l. ', 'app=web'],
+    [
+      'fieldSelector',
+      '--field-selector spec.nodeName=a',
+      'error',
+      'The API server cannot select ',
+      'spec.nodeName=a',
+    ],
+    [
+      'fieldSelector',
+      'spec.nodename=a',
+      'error',
+      'The API server cannot select ',
+      'spec.nodeName=a',
+    ],
+    ['fieldSelector', 'status.phase=running', 'warning', 'Use Running: ', 'status.phase=Running'],
+  ])(
+    'of %s %s starts with a plain sentence, and has a fix',
+    async (field, text, severity, start, fixed) => {
+      const client = await server.start();
+      const { problems } = await client.request('etcdList/check', query({ [field]: text }));
+      expect(problems).toMatchObject([{ field, severity }]);
+      expect(problems[0]?.message.slice(0, start.length)).toBe(start);
+      expect(problems[0]?.fixes?.[0]?.text).toBe(fixed);
+    },
+  );
+});
+
+describe('a selector that matches nothing', () => {
+  it('gets the stored value that is nearest', async () => {
+    const { client } = await connected();
+    expect(await client.request('etcdList/checkMatches', typo)).toEqual([
+      {
+        field: 'labelSelector',
+        severity: 'warning',
+        message: 'No Pod has app=ngnix. Did you mean nginx?',
+        start: 4,
+        end: 9,
+        fixes: [{ title: 'Change to nginx, which 6 Pods have', text: 'app=nginx' }],
+      },
+    ]);
+    const sound = query({ labelSelector: 'app=nginx' });
+    expect(await client.request('etcdList/checkMatches', sound)).toEqual([]);
+  });
+});
+
+describe('etcd is not read', () => {
+  it('when completion is off', async () => {
+    const { client, reads } = await connected({ 'completion.enabled': false });
+    expect(await complete(client, 'labelSelector', 'app=|')).toEqual([]);
+    expect(await client.request('etcdList/checkMatches', typo)).toEqual([]);
+    expect(reads()).toBe(0);
+  });
+
+  it('after a disconnect', async () => {
+    const { client, reads } = await connected();
+    await client.request('etcdList/disconnect', null);
+    expect(await complete(client, 'labelSelector', 'app=|')).toEqual([]);
+    expect(await client.request('etcdList/checkMatches', typo)).toEqual([]);
+    expect(reads()).toBe(0);
+  });
+
+  it('for the check before a run, for a query without a selector, or for a typo about Secrets', async () => {
+    const { client, reads } = await connected();
+    await client.request('etcdList/check', typo);
+    await client.request('etcdList/checkMatches', query());
+    await client.request('etcdList/checkMatches', { ...typo, resource: 'secrets' });
+    expect(reads()).toBe(0);
+    await client.request('etcdList/checkMatches', typo);
+    expect(reads()).toBeGreaterThan(0);
+  });
+});

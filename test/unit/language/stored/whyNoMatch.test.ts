@@ -1,0 +1,42 @@
+import { expect, it } from 'vitest';
+import { checkSelectorText } from '../../../../server/language/selectors/checkSelector';
+import type { LabelIndex } from '../../../../server/language/stored/labelIndex';
+import { whyNoMatch } from '../../../../server/language/stored/whyNoMatch';
+import { verbatimText } from '../../../../server/language/text/mappedText';
+import { indexOf, site, times } from './support';
+
+const objects = [
+  ...times(3, { labels: { app: 'nginx', rack: 'rack-16' } }),
+  ...times(2, { labels: { app: 'cart', tier: 'backend' } }),
+];
+const exact = indexOf(objects);
+const sample = indexOf(objects, { total: 900 });
+
+function messages(text: string, index: LabelIndex): string[] {
+  const { requirements } = checkSelectorText('label', verbatimText(text, 0));
+  return whyNoMatch(site(text, requirements), index).map(({ message }) => message);
+}
+
+it.each([
+  ['app=ngnix', 'No Pod in web has app=ngnix. Did you mean nginx?'],
+  ['teir', 'No Pod in web has the label teir. Did you mean tier?'],
+  ['rack=rack-17', 'No Pod in web has rack=rack-17. Did you mean rack-16?'],
+  ['app=postgres', 'This selector matches none of 5 Pods in web.'],
+  ['app in (nginx,carts),tier=backend', 'This selector matches none of 5 Pods in web.'],
+])('explains %s when every object is known', (text, message) => {
+  expect(messages(text, exact)).toEqual([message]);
+});
+
+it('names the sample when not every object is known', () => {
+  expect(messages('app=ngnix', sample)).toEqual([
+    'No Pod in a sample of 5 in web has app=ngnix. Did you mean nginx?',
+  ]);
+});
+
+it.each(['app=postgres', 'rack=rack-17'])('says nothing of %s, which a sample may miss', (text) => {
+  expect(messages(text, sample)).toEqual([]);
+});
+
+it.each(['app=nginx', 'app!=ngnix', '!teir'])('says nothing of %s, which matches', (text) => {
+  expect(messages(text, exact)).toEqual([]);
+});

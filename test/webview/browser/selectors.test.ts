@@ -1,0 +1,135 @@
+/** The Labels and Fields inputs: completion, fixes, pasted flags, and the first focus. */
+import type { Browser } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import type { SelectorPosition } from '../../../server/protocol/check';
+import { defaultQuery, type ListParams } from '../../../server/protocol/model';
+import { launch, noBrowser, openPanel, patienceMs, type Panel } from '../support/browser';
+import * as data from '../support/data';
+import type { ScriptedHost } from '../support/host';
+import { helpWithSelectors } from '../support/selectorHelp';
+
+describe.skipIf(noBrowser)('a selector input', () => {
+  let browser: Browser;
+  let panel: Panel;
+  const open = async (prepare: (host: ScriptedHost) => void = helpWithSelectors) => {
+    panel = await openPanel(browser, { prepare });
+    return { labels: panel.textbox('labels'), keyboard: panel.page.keyboard, host: panel.host };
+  };
+  const option = (name: RegExp) => panel.page.getByRole('option', { name });
+  const warning = () => panel.page.getByText('No Pod has app=ngnix. Did you mean nginx?');
+  const listed = () =>
+    (panel.host.called('list') as ListParams[]).map(({ query }) => query.labelSelector);
+  const holds = (name: string, text: string) =>
+    expect.poll(() => panel.textbox(name).inputValue(), { timeout: patienceMs }).toBe(text);
+  const focused = () => panel.page.evaluate(() => document.activeElement?.id);
+
+  beforeAll(async () => {
+    browser = await launch();
+  });
+  afterEach(async () => {
+    expect(panel.faults).toEqual([]);
+    await panel.close();
+  });
+  afterAll(() => browser.close());
+
+  it('has the focus at the start, and asks for no labels until the user types', async () => {
+    const { host, keyboard } = await open((scripted) => {
+      scripted.start = data.start(data.connected('demo', true));
+    });
+    expect(await focused()).toBe('labels');
+    await keyboard.press('Enter');
+    await panel.page.getByText('100 rows').first().waitFor();
+    expect(listed()).toEqual(['app=nginx']);
+    expect([...host.called('completeSelector'), ...host.called('checkMatches')]).toEqual([]);
+  });
+
+  it('completes the word at the cursor, and runs with Enter when nothing is chosen', async () => {
+    const { labels, keyboard } = await open();
+    await labels.fill('app=,tier');
+    for (let i = 0; i < ',tier'.length; i++) await keyboard.press('ArrowLeft');
+    await keyboard.type('n');
+    await option(/^nginx 200 of 20,000 Pods$/).waitFor();
+    await keyboard.press('ArrowDown');
+    await keyboard.press('Enter');
+    expect(await labels.getAttribute('aria-expanded')).toBe('false');
+    await keyboard.type(',app=');
+    await option(/^cart/).waitFor();
+    expect(listed()).toEqual([]);
+    await keyboard.press('Enter');
+    await panel.page.getByText('100 rows').first().waitFor();
+    expect(listed()).toEqual(['app=nginx,app=,tier']);
+    expect(await labels.getAttribute('aria-expanded')).toBe('false');
+  });
+
+  it('closes its list with Escape or when the cursor moves, and opens it with Ctrl+Space', async () => {
+    const { labels, keyboard } = await open();
+    await labels.fill('app=');
+    for (const key of ['Escape', 'End']) {
+      await option(/^cart/).waitFor();
+      await keyboard.press(key);
+      expect(await labels.getAttribute('aria-expanded')).toBe('false');
+      await keyboard.press('Control+Space');
+    }
+    await option(/^cart/).click();
+    await holds('labels', 'app=cart');
+  });
+
+  it('asks again while the labels are being read', async () => {
+    const { labels, host } = await open();
+    const answer = host.handlers.completeSelector;
+    host.handlers.completeSelector = () => {
+      host.handlers.completeSelector = answer;
+      return Promise.resolve({ items: [], isReading: true });
+    };
+    await labels.fill('app=');
+    await option(/^cart/).waitFor();
+    const asked = host.called('completeSelector') as SelectorPosition[];
+    expect(asked.map(({ text }) => text)).toEqual(['app=', 'app=']);
+  });
+
+  it.each(['click', 'key'])('applies a fix with one %s, and keeps the focus', async (how) => {
+    const { labels, keyboard } = await open();
+    await labels.fill('app=ngnix');
+    await warning().waitFor();
+    if (how === 'key') await keyboard.press('Control+.');
+    else await panel.button('Change to nginx, which 200 Pods have').click();
+    await warning().waitFor({ state: 'detached' });
+    expect(await labels.inputValue()).toBe('app=nginx');
+    expect(await focused()).toBe('labels');
+  });
+
+  it('drops the warning when the list has rows after all', async () => {
+    const { labels } = await open();
+    await labels.fill('app=ngnix');
+    await warning().waitFor();
+    await panel.run();
+    await warning().waitFor({ state: 'detached' });
+    expect(listed()).toEqual(['app=ngnix']);
+  });
+
+  it('drops the warning on another cluster', async () => {
+    const { labels, host } = await open();
+    await labels.fill('app=ngnix');
+    await warning().waitFor();
+    await host.tell('status', data.connected('staging'));
+    await panel.settled();
+    expect(await warning().count()).toBe(0);
+  });
+
+  it('takes a pasted -l flag, and keeps the rest of the query', async () => {
+    const { labels, keyboard, host } = await open();
+    host.handlers.pastedRequest = ({ text }) => {
+      const labelSelector = text === 'kubectl get pods -l app=nginx' ? 'app=nginx' : '';
+      const query = { ...defaultQuery, namespace: 'default', limit: '500', labelSelector };
+      return Promise.resolve({ query });
+    };
+    await panel.textbox('namespace').fill('web');
+    await labels.fill('-l app=nginx');
+    for (const key of ['Control+A', 'Control+X', 'Control+V']) await keyboard.press(key);
+    await holds('labels', 'app=nginx');
+    await panel.settled();
+    expect(host.called('keepQuery').at(-1)).toMatchObject({
+      query: { namespace: 'web', limit: '100', labelSelector: 'app=nginx' },
+    });
+  });
+});

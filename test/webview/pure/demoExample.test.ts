@@ -1,0 +1,50 @@
+/** When the query bar holds the demo's example, and when the user's own query. */
+import { expect, it } from 'vitest';
+import type { ListQuery } from '../../../server/protocol/model';
+import type { ConnectionStatus } from '../../../server/protocol/status';
+import { emptyQuery } from '../../../webview/query';
+import { initialState, reduce, type PanelState } from '../../../webview/state';
+import * as data from '../support/data';
+
+const off: ConnectionStatus = { state: 'disconnected' };
+const demo = data.connected('demo', true);
+const real = data.connected('staging');
+
+type Step = ConnectionStatus | Partial<ListQuery> | 'reopen' | 'reload';
+
+function take(state: PanelState, step: Step): PanelState {
+  if (typeof step === 'object')
+    return reduce(
+      state,
+      'state' in step ? { type: 'status', status: step } : { type: 'edit', patch: step },
+    );
+  const { query, example, status } = state;
+  const page = step === 'reload' ? { ...initialState(), query } : initialState();
+  const start = { ...data.start(step === 'reload' ? off : status), keptQuery: { query, example } };
+  return reduce(page, { type: 'started', start });
+}
+
+it.each<[string, ConnectionStatus, Step[], string]>([
+  ['fills a panel that opens on the demo', demo, [], 'app=nginx'],
+  ['fills an empty query when the demo connects', off, [demo], 'app=nginx'],
+  ['fills the query of a panel that was open before', off, ['reopen', demo], 'app=nginx'],
+  ['stays when the limit changes', demo, [{ limit: '5' }, 'reopen'], 'app=nginx'],
+  ['is not used for a real cluster', real, [], ''],
+  ['goes when a real cluster connects', demo, [{ limit: '5' }, off, real], ''],
+  ['goes for a real cluster after a reload', demo, ['reload', real], ''],
+  [
+    'goes for a real cluster after Start again',
+    demo,
+    [{ ...emptyQuery, labelSelector: 'app=nginx' }, real],
+    '',
+  ],
+  ['comes back with the demo', demo, [real, demo], 'app=nginx'],
+  ['goes with another resource', demo, [{ resource: 'nodes' }], ''],
+  ['does not replace a typed selector', off, [{ labelSelector: 'tier=web' }, demo], 'tier=web'],
+  ['does not join a typed namespace', off, [{ namespace: 'web' }, demo], ''],
+  ['stays away once it was deleted', demo, [{ labelSelector: '' }, off, demo, 'reopen'], ''],
+  ['belongs to the user who typed it', demo, [{ labelSelector: 'app=nginx' }, real], 'app=nginx'],
+])('the example %s', (_, status, steps, labels) => {
+  const first = reduce(initialState(), { type: 'started', start: data.start(status) });
+  expect(steps.reduce(take, first).query.labelSelector).toBe(labels);
+});
