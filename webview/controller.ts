@@ -220,7 +220,9 @@ export class Controller {
     const position = continueToken === '' ? undefined : { continueToken, listId: before, rows };
     try {
       const how = { confirmed, measured, acknowledged: true, cells: true };
-      const params = { listId, query, position, follow, ...how };
+      const connectionNumber = this.store.state.run?.connectionNumber ?? null;
+      const origin = position && connectionNumber !== null && { connectionNumber };
+      const params = { listId, query, position, follow, ...how, ...origin };
       const done = await this.rpc.call('list', params, this.listing.token);
       this.store.dispatch({ type: 'done', listId, done });
       // The list may have read the definition that a warning was about.

@@ -101,14 +101,19 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
     disposeAll(this.subscriptions);
   }
 
+  private get connectionNumber(): number | undefined {
+    const { status } = this.setup.status;
+    return status.state === 'connected' ? status.connectionNumber : undefined;
+  }
+
   private connectionNodes(): ExplorerNode[] {
     const { connections, contexts, status } = this.setup;
     return connectionNodes(connections.listed(), status.status, contexts.names());
   }
 
-  /** A probe changes the status often: the tree is drawn again only when its text differs. */
+  /** A probe changes the status often: the tree is drawn again only when its text or etcd differs. */
   private showConnections(): void {
-    const roots = JSON.stringify(this.connectionNodes());
+    const roots = JSON.stringify([this.connectionNodes(), this.connectionNumber]);
     if (roots === this.roots) return;
     this.roots = roots;
     const saved = this.setup.contexts.names();
@@ -128,15 +133,7 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
     // Another item once it is open or closed: a closed connection is not expanded.
     item.id = `${isOpen ? 'open' : 'closed'}:${idOf(node)}`;
     item.description = description;
-    item.iconPath = new ThemeIcon(
-      state === 'opening'
-        ? 'loading~spin'
-        : name === undefined
-          ? 'beaker'
-          : isOpen
-            ? 'vm-active'
-            : 'vm',
-    );
+    item.iconPath = new ThemeIcon(connectionIcon(node));
     item.contextValue = `${name === undefined ? 'demo' : 'connection'}.${state}`;
     return item;
   }
@@ -173,8 +170,7 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
 
   /** Once for each connection, until it is refreshed. */
   private readStored(): Promise<ExplorerNode[]> {
-    const { status } = this.setup.status;
-    const number = status.state === 'connected' ? status.connectionNumber : undefined;
+    const number = this.connectionNumber;
     if (this.stored !== undefined && this.storedOf === number) return this.stored;
     const stored = this.requestStored();
     this.stored = stored;
@@ -229,6 +225,13 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
 }
 
 const idOf = ({ name }: ConnectionNode): string => (name === undefined ? 'demo' : `name:${name}`);
+
+function connectionIcon({ name, state, unreachable }: ConnectionNode): string {
+  if (state === 'opening') return 'loading~spin';
+  if (unreachable) return 'warning';
+  if (name === undefined) return 'beaker';
+  return state === 'open' ? 'vm-active' : 'vm';
+}
 
 const plainMessage = (text: string): string => text.replace(/\s+/g, ' ');
 

@@ -12,6 +12,8 @@ export interface ConnectionNode {
   /** Undefined for the demo cluster. */
   readonly name: string | undefined;
   readonly state: 'open' | 'opening' | 'closed';
+  /** Open, but etcd does not answer. */
+  readonly unreachable?: true;
   readonly description: string;
 }
 
@@ -78,8 +80,9 @@ export function connectionNodes(
   if (listed.length + contexts.length === 0 && !isOpen) return [];
   const nodes = listed.map(({ name, endpoints }): ConnectionNode => {
     const state = isDemoOpen ? 'closed' : stateOf(name, status);
-    const description = state === 'open' ? openText(status) : endpoints.join(', ');
-    return { kind: 'connection', name, state, description: plainText(description) };
+    const shown =
+      state === 'open' ? openState(status) : { description: plainText(endpoints.join(', ')) };
+    return { kind: 'connection', name, state, ...shown };
   });
   const isOpeningDemo = status.state === 'connecting' && status.name === DEMO_NAME;
   const isNamedDemo = listed.some(({ name }) => name === DEMO_NAME);
@@ -87,7 +90,7 @@ export function connectionNodes(
     kind: 'connection',
     name: undefined,
     state: isDemoOpen ? 'open' : isOpeningDemo && !isNamedDemo ? 'opening' : 'closed',
-    description: isDemoOpen ? openText(status) : 'an etcd inside this extension',
+    ...(isDemoOpen ? openState(status) : { description: 'an etcd inside this extension' }),
   };
   return [
     ...nodes,
@@ -101,13 +104,16 @@ function stateOf(name: string, status: ConnectionStatus): ConnectionNode['state'
   return status.state === 'connected' ? 'open' : 'opening';
 }
 
-function openText(status: ConnectionStatus): string {
-  if (status.state !== 'connected') return '';
+function openState(status: ConnectionStatus): Pick<ConnectionNode, 'description' | 'unreachable'> {
+  if (status.state !== 'connected') return { description: '' };
   const { members, unreachable } = status;
-  if (unreachable) return 'cannot be reached';
-  const version = members.find((member) => member.version !== '')?.version ?? '';
-  const count = members.length > 1 ? ` · ${members.length} members` : '';
-  return version === '' ? 'connected' : `etcd ${plainText(version)}${count}`;
+  if (unreachable) return { description: 'unreachable', unreachable: true };
+  const version = members.find((member) => member.version !== '')?.version;
+  if (version === undefined) return { description: 'connected' };
+  const up = members.filter(({ problem }) => problem === '').length;
+  const count = up === members.length ? `${up}` : `${up} of ${members.length}`;
+  const ofMembers = members.length > 1 ? ` · ${count} members` : '';
+  return { description: `etcd ${plainText(version)}${ofMembers}` };
 }
 
 export function resourceNodes(stored: readonly StoredResource[]): (StoredNode | MoreNode)[] {

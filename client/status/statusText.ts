@@ -1,6 +1,12 @@
 /** What the status bar item says. */
 import { timeOfDay } from '../../server/protocol/format';
-import type { ConnectionStatus, RangeStreamAnswer } from '../../server/protocol/status';
+import type {
+  ConnectionStatus,
+  Outage,
+  OutageCause,
+  ProbeCause,
+  RangeStreamAnswer,
+} from '../../server/protocol/status';
 
 export interface StatusFacts {
   readonly status: ConnectionStatus;
@@ -60,14 +66,23 @@ function disconnected(failure: string | undefined, trusted: boolean): StatusView
 
 type Connected = Extract<ConnectionStatus, { state: 'connected' }>;
 
+interface StateText {
+  readonly icon: string;
+  readonly short: string;
+  /** For a screen reader. */
+  readonly long: string;
+}
+
 function connected(status: Connected): StatusView {
   const name = `etcd ${shown(status.name)}`;
-  const answer = status.probing ? 'checking' : shortAnswer(status.rangeStream);
-  return {
-    text: `${status.probing ? '$(loading~spin) ' : ''}${name} · ${answer}`,
-    tooltip: tooltip(status),
-    label: `${name}: ${status.probing ? 'checking' : longAnswer(status.rangeStream)}`,
-  };
+  const { icon, short, long } = stateText(status);
+  return { text: `${icon}${name} · ${short}`, tooltip: tooltip(status), label: `${name}: ${long}` };
+}
+
+function stateText({ unreachable, probing, rangeStream }: Connected): StateText {
+  if (probing) return { icon: '$(loading~spin) ', short: 'checking', long: 'checking' };
+  if (unreachable) return { icon: '$(warning) ', short: 'unreachable', long: 'unreachable' };
+  return { icon: '', short: shortAnswer(rangeStream), long: longAnswer(rangeStream) };
 }
 
 function shortAnswer({ answer }: RangeStreamAnswer): string {
@@ -111,12 +126,39 @@ function tooltip(status: Connected): string {
   return [
     `**${escapeMarkdown(status.name)}**${status.isDemo ? ' (demo cluster)' : ''}, root ${escapeMarkdown(status.root)}`,
     (members.length > 0 ? members : endpoints).join('\n'),
-    escapeMarkdown(`${capital(tooltipAnswer(status))}.`),
-    status.probedAt > 0 ? `Last checked: ${timeOfDay(status.probedAt)}.` : '',
+    ...stateSentences(status).map(escapeMarkdown),
     prompt,
   ]
     .filter((part) => part !== '')
     .join('\n\n');
+}
+
+const OUTAGE_CAUSES: Readonly<Record<OutageCause, string>> = {
+  closed: 'the connection closed, and reconnecting failed',
+  request: 'a request got no answer',
+  probe: 'a status check got no answer',
+};
+
+const PROBE_CAUSES: Readonly<Record<ProbeCause, string>> = {
+  connect: 'when you connected',
+  refresh: 'when you refreshed the status',
+  reconnect: 'after reconnecting',
+  list: 'by a list',
+};
+
+/** The state, and how and when we learned it. */
+function stateSentences(status: Connected): readonly string[] {
+  const { unreachable, replaced, probedAt, probeCause } = status;
+  if (unreachable) return [outageSentence(unreachable)];
+  return [
+    `${capital(tooltipAnswer(status))}.`,
+    probeCause ? `Last checked at ${timeOfDay(probedAt)}, ${PROBE_CAUSES[probeCause]}.` : '',
+    replaced ? `${replaced.sentence} Noticed at ${timeOfDay(replaced.at)}.` : '',
+  ];
+}
+
+function outageSentence({ since, cause }: Outage): string {
+  return `Unreachable since ${timeOfDay(since)}: ${OUTAGE_CAUSES[cause]}. Retrying in the background.`;
 }
 
 /** Omits a reason that the list of members already shows. */

@@ -4,6 +4,7 @@ import type { CallOptions, Client, Metadata } from '@grpc/grpc-js';
 import type { ReadMethod } from './allowList';
 import { isConnecting, type Lane } from './client';
 import { EtcdError, type EtcdErrorCode } from './errors';
+import type { ConnectionObserver } from './interfaces';
 
 export interface Attempt {
   readonly lane: Lane;
@@ -16,6 +17,7 @@ export interface Attempt {
   readonly timeoutMs: number;
   /** Milliseconds to wait for a connection. */
   readonly connectTimeoutMs: number;
+  readonly observer: ConnectionObserver | undefined;
 }
 
 export function attemptError(

@@ -41,6 +41,8 @@ export interface Lane {
   start(begin: (client: Client, metadata: Metadata) => void): Promise<void>;
   /** Drops the connection that this client uses, so that the next call makes a new one. */
   drop(client: Client): void;
+  /** Reports the end of each established connection, and stops reconnecting between calls. */
+  observe(onClosed: () => void): void;
   close(): void;
 }
 
@@ -116,13 +118,38 @@ function isBackingOff(client: Client): boolean {
   );
 }
 
+/** Calls `onChange` for each change of the channel's state until it is closed. Never connects. */
+function followState(
+  client: Client,
+  onChange: (from: connectivityState, to: connectivityState) => void,
+): void {
+  const channel = getClientChannel(client);
+  const from = channel.getConnectivityState(false);
+  if (from === connectivityState.SHUTDOWN) return;
+  channel.watchConnectivityState(from, Infinity, () => {
+    followState(client, onChange);
+    onChange(from, channel.getConnectivityState(false));
+  });
+}
+
 export function openLane(options: LaneOptions): Lane {
   let etcd: ReadOnlyEtcd | undefined;
   let used: Client | undefined;
+  let onClosed: (() => void) | undefined;
   const close = (): void => {
     etcd?.close();
     etcd = undefined;
     used = undefined;
+  };
+  const follow = (client: Client): void => {
+    followState(client, (from, to) => {
+      if (from === connectivityState.READY) onClosed?.();
+      if (to !== connectivityState.TRANSIENT_FAILURE) return;
+      // Waiting calls must get the channel's error first.
+      setImmediate(() => {
+        if (client === used && isBackingOff(client)) close();
+      });
+    });
   };
   return {
     endpoint: options.endpoint.name,
@@ -132,12 +159,16 @@ export function openLane(options: LaneOptions): Lane {
       if (used && isBackingOff(used)) close();
       etcd ??= new ReadOnlyEtcd(options);
       return etcd.start((client, metadata) => {
+        if (onClosed !== undefined && client !== used) follow(client);
         used = client;
         begin(client, metadata);
       });
     },
     drop: (client) => {
       if (client === used) close();
+    },
+    observe: (listener) => {
+      onClosed = listener;
     },
     close,
   };

@@ -2,6 +2,7 @@
  * The transport as the engine sees it: reads, and nothing but reads. Plain data, no gRPC types.
  * Keys are bytes; revisions, limits and counts are int64 and therefore bigint.
  */
+import type { EtcdError } from './errors';
 
 export interface RangeRequest {
   readonly key: Uint8Array;
@@ -73,6 +74,8 @@ export interface CallOptions {
   readonly deadlineMs?: number;
   /** Absent uses the connection's choice; false is linearizable. */
   readonly serializable?: boolean;
+  /** For `range`: asks this endpoint alone, without waiting for `ConnectionObserver.beforeCall`. */
+  readonly endpoint?: string;
 }
 
 export interface WatchRequest {
@@ -135,6 +138,8 @@ export interface MemberStatus {
   readonly oldBytes?: number;
   readonly leader: bigint;
   readonly memberId: bigint;
+  /** Absent for a snapshot. */
+  readonly clusterId?: bigint;
   readonly isLearner: boolean;
   /** What the member reports about itself, alarms such as NOSPACE included; untrusted text. */
   readonly errors: readonly string[];
@@ -146,6 +151,25 @@ export interface Member {
   readonly id: bigint;
   readonly name: string;
   readonly clientUrls: readonly string[];
+}
+
+/** Who sent a reply. The IDs are 0 if the server names none. */
+export interface ReplyHeader {
+  readonly clusterId: bigint;
+  readonly memberId: bigint;
+  readonly revision: bigint;
+}
+
+/** Follows what happens on a reader's connections. */
+export interface ConnectionObserver {
+  /** An established connection ended, for whatever reason. */
+  closed(endpoint: string): void;
+  /** Called for each message before it is used. Closing the reader here discards the message. */
+  answered(endpoint: string, header: ReplyHeader | undefined): void;
+  /** A call failed at `error.endpoint`. It may still succeed at another one. */
+  failed(error: EtcdError): void;
+  /** A read waits for the promise, if any, and treats its rejection as the endpoint's failure. */
+  beforeCall(endpoint: string): Promise<void> | undefined;
 }
 
 /** The engine's only view of etcd. Every failure rejects with an `EtcdError`. */
@@ -169,5 +193,10 @@ export interface EtcdReader {
   watch(request: WatchRequest, options?: CallOptions): WatchStream;
   status(endpoint: string, options?: CallOptions): Promise<MemberStatus>;
   members(options?: CallOptions): Promise<readonly Member[]>;
+  /**
+   * Call it before the first read. An observed reader no longer reconnects between calls: the observer
+   * decides when to try again.
+   */
+  observe?(observer: ConnectionObserver): void;
   close(): void;
 }

@@ -4,6 +4,7 @@ import type { Attempt } from './attempt';
 import { withDeniedRead } from './denied';
 import type {
   CallOptions,
+  ConnectionObserver,
   EtcdReader,
   Member,
   MemberStatus,
@@ -15,7 +16,7 @@ import type {
 } from './interfaces';
 import { isKineHeader, KineReads, refusedByKine, type PlainRead } from './kine';
 import { openServerStream, type MessageSource } from './messageStream';
-import { decodeReply } from './replies';
+import { decodeReply, type WithHeader } from './replies';
 import type { Codec } from './rpc/codec';
 import {
   memberListRequest,
@@ -67,7 +68,7 @@ export class Reader implements EtcdReader {
     this.#reads = new KineReads({
       read: (request, callOptions) => this.#read(request, callOptions),
       version: async (callOptions) =>
-        (await this.status(this.currentEndpoint, callOptions)).version,
+        (await this.status(callOptions?.endpoint ?? this.currentEndpoint, callOptions)).version,
       onKine: () => {
         if (options.serializable) options.log.warn(noSerializable);
       },
@@ -90,7 +91,8 @@ export class Reader implements EtcdReader {
   }
 
   async #read(request: RangeRequest, options?: CallOptions): Promise<PlainRead> {
-    const plan: CallPlan = { method: 'range', lane: 'calls', options };
+    const only = options?.endpoint === undefined ? undefined : this.#lanesOf(options.endpoint);
+    const plan: CallPlan = { method: 'range', lane: 'calls', options, ...(only && { only }) };
     const { message, bytes, endpoint } = await this.#unary(
       plan,
       this.#encodeRange(request, options),
@@ -125,6 +127,7 @@ export class Reader implements EtcdReader {
         message = await opened.source.next(idleMs);
       }
     } catch (error) {
+      if (isEtcdError(error)) opened.source.attempt.observer?.failed(error);
       if (isEtcdError(error, 'unavailable')) this.#session.leave(error.endpoint);
       throw error;
     } finally {
@@ -137,8 +140,7 @@ export class Reader implements EtcdReader {
   }
 
   async status(endpoint: string, options?: CallOptions): Promise<MemberStatus> {
-    const only = this.#lanes.find(({ name }) => name === endpoint);
-    if (only === undefined) throw unknownEndpoint(endpoint);
+    const only = this.#lanesOf(endpoint);
     const plan: CallPlan = { method: 'status', lane: 'calls', options, only };
     const { message } = await this.#unary(plan, statusRequest.encode({}), statusResponse);
     const isKine = isKineHeader(message.header);
@@ -152,6 +154,7 @@ export class Reader implements EtcdReader {
       quotaBytes: message.dbSizeQuota,
       leader: message.leader,
       memberId: message.header?.memberId ?? 0n,
+      clusterId: message.header?.clusterId ?? 0n,
       isLearner: message.isLearner,
       errors: message.errors,
       isKine,
@@ -171,8 +174,18 @@ export class Reader implements EtcdReader {
     }));
   }
 
+  observe(observer: ConnectionObserver): void {
+    this.#session.observe(observer);
+  }
+
   close(): void {
     this.#session.close();
+  }
+
+  #lanesOf(endpoint: string): EndpointLanes {
+    const lanes = this.#lanes.find(({ name }) => name === endpoint);
+    if (lanes === undefined) throw unknownEndpoint(endpoint);
+    return lanes;
   }
 
   #openStream(request: RangeRequest, options: CallOptions | undefined): Promise<Opened> {
@@ -200,7 +213,7 @@ export class Reader implements EtcdReader {
       : {};
   }
 
-  #unary<T extends object>(
+  #unary<T extends WithHeader>(
     plan: CallPlan,
     request: Uint8Array,
     codec: Codec<T>,

@@ -1,7 +1,8 @@
 /** Reply handling shared by unary and streaming calls. */
 import type { Metadata } from '@grpc/grpc-js';
-import { attemptError, type Attempt } from './attempt';
+import { attemptError, cancelledError, type Attempt } from './attempt';
 import { EtcdError } from './errors';
+import type { ReplyHeader } from './interfaces';
 import type { Codec } from './rpc/codec';
 
 export function contentTypeOf(metadata: Metadata): string | undefined {
@@ -15,11 +16,27 @@ export function unstarted(attempt: Attempt, error: unknown): EtcdError {
   return attemptError(attempt, 'other', text, { cause: error });
 }
 
-export function decodeReply<T extends object>(
+/** RangeStream wraps its reply, and with it the header. */
+export interface WithHeader {
+  readonly header?: ReplyHeader | undefined;
+  readonly rangeResponse?: WithHeader | undefined;
+}
+
+/** Every message from etcd passes here, so the observer sees them all. */
+export function decodeReply<T extends WithHeader>(
   codec: Codec<T>,
   bytes: Uint8Array,
-  where: Pick<Attempt, 'lane' | 'method'>,
+  attempt: Attempt,
 ): T {
+  const message = decode(codec, bytes, attempt);
+  const { observer, lane, closed } = attempt;
+  if (observer === undefined) return message;
+  observer.answered(lane.endpoint, (message.rangeResponse ?? message).header);
+  if (closed.aborted) throw cancelledError(attempt);
+  return message;
+}
+
+function decode<T extends object>(codec: Codec<T>, bytes: Uint8Array, where: Attempt): T {
   try {
     return codec.decode(bytes);
   } catch (error) {

@@ -9,7 +9,7 @@ import { cancelledError, deadlineError, isStopped, type Attempt } from './attemp
 import { createAuthenticator, type AuthConfig, type Authenticator } from './authenticator';
 import type { Lane } from './client';
 import { EtcdError, isEtcdError, isLearnerRefusal } from './errors';
-import type { CallOptions } from './interfaces';
+import type { CallOptions, ConnectionObserver } from './interfaces';
 import { decodeReply } from './replies';
 import { authenticateRequest, authenticateResponse } from './rpc/codecs';
 import { unaryCall } from './unaryCall';
@@ -53,6 +53,7 @@ export class Session {
   readonly #options: SessionOptions;
   readonly #auth: Authenticator | undefined;
   #current = 0;
+  #observer: ConnectionObserver | undefined;
   readonly #closing = new AbortController();
 
   constructor(options: SessionOptions) {
@@ -82,6 +83,17 @@ export class Session {
     return ms > 0 ? Math.min(ms, longestTimerMs) : 0;
   }
 
+  observe(observer: ConnectionObserver): void {
+    this.#observer = observer;
+    for (const { name, calls, streams, watches } of this.#options.endpoints) {
+      for (const lane of [calls, streams, watches]) {
+        lane.observe(() => {
+          observer.closed(name);
+        });
+      }
+    }
+  }
+
   close(): void {
     this.#closing.abort();
     for (const { calls, streams, watches } of this.#options.endpoints) {
@@ -95,13 +107,13 @@ export class Session {
     const running = { plan, totalMs, endsAt: this.#options.clock.monotonic() + totalMs };
     const auth = this.#auth;
     if (auth === undefined) return this.#pass(running, undefined, work);
-    const token = await this.#awaitToken(running, () => auth.token());
+    const token = await this.#await(running, this.current, () => auth.token());
     try {
       return await this.#pass(running, token, work);
     } catch (error) {
       if (!wantsRenewal(error, plan)) throw error;
     }
-    const renewed = await this.#awaitToken(running, () => auth.renew(token));
+    const renewed = await this.#await(running, this.current, () => auth.renew(token));
     try {
       return await this.#pass(running, renewed, work);
     } catch (error) {
@@ -138,10 +150,25 @@ export class Session {
     token: string | undefined,
     work: Work<T>,
   ): Promise<T> {
+    const { only, method } = running.plan;
+    const observer = this.#observer;
+    // The observer's own calls name their endpoint, and may need to log in.
+    const check =
+      only || method === 'authenticate' ? undefined : observer?.beforeCall(endpoint.name);
+    if (check !== undefined) {
+      // The call may end before it waits for the check.
+      check.catch(() => undefined);
+      await this.#await(running, endpoint, () => check);
+    }
     const attempt = this.#attempt(running, endpoint, token);
-    const result = await work(attempt);
-    if (!running.plan.only) this.#current = this.#options.endpoints.indexOf(endpoint);
-    return result;
+    try {
+      const result = await work(attempt);
+      if (!only) this.#current = this.#options.endpoints.indexOf(endpoint);
+      return result;
+    } catch (error) {
+      if (isEtcdError(error)) observer?.failed(error);
+      throw error;
+    }
   }
 
   /** An endpoint that refuses is alive: the next call starts there. A silent one proves nothing. */
@@ -159,19 +186,17 @@ export class Session {
       closed: this.#closing.signal,
       timeoutMs: endsAt - this.#options.clock.monotonic(),
       connectTimeoutMs: this.#options.connectTimeoutMs,
+      observer: this.#observer,
     };
     if (isStopped(attempt)) throw cancelledError(attempt);
     if (attempt.timeoutMs <= 0) throw deadlineError(attempt, totalMs);
     return attempt;
   }
 
-  /** Waits for the shared authentication, but no longer than this call's own limits. */
-  #awaitToken(
-    running: Running,
-    ask: () => Promise<string | undefined>,
-  ): Promise<string | undefined> {
+  /** Waits for work that calls share, but no longer than this call's own limits. */
+  #await<T>(running: Running, endpoint: EndpointLanes, ask: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
-      const attempt = this.#attempt(running, this.current, undefined);
+      const attempt = this.#attempt(running, endpoint, undefined);
       const onAbort = (): void => {
         settle();
         reject(cancelledError(attempt));

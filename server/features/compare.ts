@@ -17,7 +17,7 @@ import { createStore } from '../store/list';
 import type { ConnectionHolder } from './connectionHolder';
 import { engineGates } from './engineGates';
 import { failureOf, badRequest } from './failures';
-import { onConnection, readOnConnection } from './onConnection';
+import { onConnection } from './onConnection';
 import type { OpenConnection } from './openConnection';
 import type { Progress, StartProgress } from './progress';
 import { requestOf } from './query';
@@ -35,9 +35,7 @@ export interface CompareDeps {
 export function registerCompare(router: Router, deps: CompareDeps): void {
   router.handle('etcdList/forecastWays', (params, call) => {
     const connection = deps.holder.required();
-    return readOnConnection(connection, call.signal, (signal) =>
-      forecast(params, connection, signal),
-    );
+    return onConnection(connection, call.signal, (signal) => forecast(params, connection, signal));
   });
   router.handle('etcdList/compareWays', async (params, call) => {
     const connection = deps.holder.required();

@@ -5,6 +5,7 @@ import { createFeatureChecker } from '../etcd/features';
 import type { EtcdReader } from '../etcd/interfaces';
 import { DEFAULT_ROOT } from '../kube/resources/resources';
 import type { ConnectParams } from '../protocol/model';
+import type { Replacement } from '../protocol/status';
 import { accessVariables } from './accessFlags';
 import { encryptionOf, readerConfig, type OpenReader, type ReadFile } from './connectionConfig';
 import type { ConnectionHolder, Opening } from './connectionHolder';
@@ -62,19 +63,27 @@ function openConfigured(params: ConnectParams, deps: ConnectionDeps): Opening {
     const { connection: access } = params;
     const { name, root = DEFAULT_ROOT, tls } = access;
     const explain = (error: unknown): unknown => withTlsAdvice(error, tls);
-    const parts = {
-      name,
-      root,
-      encryption,
-      access,
-      isDemo: false,
-      ...shared(deps),
-      onChange,
-      explain,
+    const open = (changed: () => void, replaced?: Replacement): OpenConnection => {
+      const opened: OpenConnection = new OpenConnection({
+        name,
+        reader: openReader({ ...config, ...limits(deps) }),
+        root,
+        encryption,
+        access,
+        isDemo: false,
+        ...shared(deps),
+        onChange: changed,
+        onReplaced: (replacement) => {
+          deps.log.info(replacement.sentence);
+          deps.holder.takeOver(opened, (next) => open(next, replacement));
+        },
+        replaced,
+        explain,
+      });
+      return opened;
     };
     try {
-      const reader = openReader({ ...config, ...limits(deps) });
-      return new OpenConnection({ ...parts, reader });
+      return open(onChange);
     } catch (error) {
       throw explain(error);
     }

@@ -24,10 +24,17 @@ const NOT_CONNECTED: Failure = {
   sentence: 'Not connected. Connect to etcd first.',
 };
 
+const SEVERAL_ETCDS: Failure = {
+  code: 'etcd',
+  sentence: 'More than one etcd cluster answers at this address: check the proxy or load balancer.',
+};
+
 export class ConnectionHolder {
   /** Stays in use until a new connection answers. */
   private open: OpenConnection | undefined;
   private openNumber = 0;
+  /** The first probe of the connection that `takeOver` opened last. */
+  private takingOver: Promise<void> | undefined;
   private attempt: AbortController | undefined;
   private rest: ConnectionStatus = { state: 'disconnected' };
   private gate = true;
@@ -122,11 +129,9 @@ export class ConnectionHolder {
     let opened: OpenConnection | undefined;
     try {
       opened = await opening(both, () => {
-        const isUsed = this.open !== undefined && this.open === opened;
-        if (isUsed && this.attempt === undefined) this.announce();
+        if (opened !== undefined) this.changed(opened);
       });
-      await opened.askMembers(both);
-      await opened.requireUser(both);
+      await opened.requireAnswer(both);
       if (both.aborted) throw cancelled(STOPPED);
     } catch (error) {
       opened?.close();
@@ -145,10 +150,11 @@ export class ConnectionHolder {
 
   private async firstProbe(opened: OpenConnection, signal: AbortSignal): Promise<void> {
     try {
-      await opened.probe(signal, false);
+      await opened.probe(signal, 'connect');
     } catch (error) {
       const stopped = signal.aborted || opened.closed.aborted;
-      const failure = stopped ? cancelled(STOPPED).failure : failureOf(error);
+      const ended = stopped ? cancelled(STOPPED).failure : failureOf(error);
+      const failure = opened.closedBy === undefined ? ended : SEVERAL_ETCDS;
       this.lost(opened, failure);
       throw new FailureError(failure, error);
     }
@@ -169,8 +175,39 @@ export class ConnectionHolder {
 
   async probe(signal: AbortSignal): Promise<ConnectionStatus> {
     const connection = this.required();
-    await onConnection(connection, signal, (both) => connection.probe(both, true));
+    try {
+      await onConnection(connection, signal, (both) => connection.probe(both, 'refresh'));
+    } catch (error) {
+      if (connection.closedBy === undefined) throw error;
+      await this.takingOver;
+    }
     return this.status;
+  }
+
+  /**
+   * Another etcd answered, which closed `former`. What we remember about an etcd belongs to a connection
+   * or its number, so a new connection forgets it all.
+   */
+  takeOver(former: OpenConnection, reopen: (onChange: () => void) => OpenConnection): void {
+    if (this.open !== former) return;
+    // Reopening would never end if each new connection reached another cluster.
+    if (!former.wasProbed) {
+      this.lost(former, SEVERAL_ETCDS);
+      return;
+    }
+    const next = reopen(() => {
+      this.changed(next);
+    });
+    this.number += 1;
+    this.open = next;
+    this.openNumber = this.number;
+    this.takingOver = next.probe(this.shutdown, 'reconnect').catch((error: unknown) => {
+      this.lost(next, failureOf(error));
+    });
+  }
+
+  private changed(connection: OpenConnection): void {
+    if (this.open === connection && this.attempt === undefined) this.announce();
   }
 
   /** `failure`: why, unless the user asked for it. */

@@ -8,7 +8,7 @@ import { discoverPrefixes, rangeOfPrefix, type StoredPrefix } from '../targets/d
 import { countNamespaces } from '../usage/namespaces';
 import { sampleSize } from '../usage/sampleSize';
 import type { ConnectionHolder } from './connectionHolder';
-import { readOnConnection } from './onConnection';
+import { onConnection } from './onConnection';
 import type { OpenConnection } from './openConnection';
 import type { Router } from './router';
 
@@ -21,7 +21,7 @@ export function registerExplorer(router: Router, holder: ConnectionHolder): void
     work: (connection: OpenConnection, signal: AbortSignal) => Promise<T>,
   ): Promise<T> => {
     const connection = holder.required();
-    return readOnConnection(connection, signal, (both) => work(connection, both));
+    return onConnection(connection, signal, (both) => work(connection, both));
   };
   router.handle('etcdList/storedResources', (_, { signal }) => read(signal, storedResources));
   router.handle('etcdList/storedNamespaces', ({ prefix }, { signal }) =>

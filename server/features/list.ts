@@ -30,7 +30,6 @@ import {
   emptyRootSentence,
   failureOf,
   isEtcdFailure,
-  isUnreachable,
   badRequest,
   unreadableText,
 } from './failures';
@@ -63,6 +62,10 @@ export function registerList(router: Router, deps: ListDeps): void {
   deps.onTaken(({ listId, seq }) => running.get(listId)?.acknowledge(seq));
   router.handle('etcdList/list', async (params, { signal }) => {
     const connection = deps.holder.required();
+    const { connectionNumber } = deps.holder;
+    if ((params.connectionNumber ?? connectionNumber) !== connectionNumber) {
+      throw badRequest('These rows are from an earlier connection. Run the list again.');
+    }
     if (running.has(params.listId)) {
       throw badRequest('A list with this listId is already running: wait for its end, or stop it.');
     }
@@ -178,17 +181,13 @@ async function storeFor(
   return { store, nonObjects, servedFrom: 'watchCache' as const, notes };
 }
 
-/** Notes in the status whether etcd was reached. */
 function failureOfRun(
-  { error, totals }: ListOutcome,
+  { error }: ListOutcome,
   events: ListEventSender,
   connection: OpenConnection,
   log: Log,
 ): { failure?: Failure } {
   const failure = failureOfList(events.failure ?? error, connection);
-  if (failure?.code !== 'cancelled' && (totals.total?.requests ?? 0) > 0) {
-    connection.setUnreachable(isUnreachable(error) ? failure?.sentence : undefined);
-  }
   if (failure === undefined) return {};
   if (isEtcdFailure(failure)) log.warn(`etcdList/list: ${failure.sentence}`);
   return { failure };
@@ -250,6 +249,8 @@ function failureOfList(error: unknown, connection: OpenConnection): Failure | un
   if (error === undefined) return undefined;
   const failure = failureOf(error);
   if (failure.code !== 'cancelled' || !connection.closed.aborted) return failure;
+  const { closedBy } = connection;
+  if (closedBy) return { code: 'etcd', sentence: `${closedBy.sentence} Run the list again.` };
   return cancelled('The connection was closed while the list ran: run it again.').failure;
 }
 

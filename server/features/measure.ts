@@ -9,7 +9,7 @@ import { estimatedBytes, readSample } from '../store/guard';
 import type { RequestRecord } from '../store/interfaces';
 import { ReceiptBuilder } from '../store/receipt';
 import type { ConnectionHolder } from './connectionHolder';
-import { readOnConnection } from './onConnection';
+import { onConnection } from './onConnection';
 import type { OpenConnection } from './openConnection';
 import { requestOf, willStream } from './query';
 import type { Router } from './router';
@@ -25,7 +25,7 @@ export interface MeasureParts {
 export function registerMeasure(router: Router, parts: MeasureParts): void {
   router.handle('etcdList/measure', async (query, call): Promise<Measure> => {
     const connection = parts.holder.required();
-    return readOnConnection(connection, call.signal, (signal) =>
+    return onConnection(connection, call.signal, (signal) =>
       measure(query, connection, parts, signal),
     );
   });

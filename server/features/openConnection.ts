@@ -1,19 +1,23 @@
 /** One open connection: its reader, what is known of its etcd, and its end. */
-import { equalBytes } from '../common/bytes';
+import { equalBytes, utf8 } from '../common/bytes';
 import type { Clock } from '../common/clock';
-import { describeEtcdError } from '../etcd/describe';
 import type { FeatureChecker } from '../etcd/features';
 import { isEtcdError } from '../etcd/errors';
 import type { EtcdReader } from '../etcd/interfaces';
 import { probeRangeStream, type RangeStreamProbe } from '../etcd/probe';
 import type { Encryption } from '../kube/encryption/encryption';
-import { cellText } from '../kube/print/cellText';
 import { normalizeRoot, rootBytes } from '../kube/resources/resources';
-import type { ConnectionStatus, MemberInfo, RangeStreamAnswer } from '../protocol/status';
+import type {
+  ConnectionStatus,
+  ProbeCause,
+  RangeStreamAnswer,
+  Replacement,
+} from '../protocol/status';
 import type { RangeMeasure, RequestRecord } from '../store/interfaces';
 import type { CustomDefinition } from '../targets/customDefinition';
 import type { DiscoveredResource } from '../targets/storedKeys';
 import type { Access } from './accessFlags';
+import { ConnectionMonitor } from './connectionMonitor';
 import { cancelled } from './failures';
 
 export interface ConnectionParts {
@@ -28,6 +32,10 @@ export interface ConnectionParts {
   readonly clock: Clock;
   /** Called after every change of `status`. */
   readonly onChange: () => void;
+  /** Called when another etcd answers, after this connection was closed. */
+  readonly onReplaced?: (replacement: Replacement) => void;
+  /** Why this connection took the place of an earlier one. */
+  readonly replaced?: Replacement | undefined;
   /** Adds detail to the transport's error when etcd cannot be reached. */
   readonly explain?: (error: unknown) => unknown;
   /** Ends what was started for this connection alone. */
@@ -71,14 +79,18 @@ export class OpenConnection {
   private measured: MeasuredList | undefined;
   private definitionsRead: DefinitionsRead | undefined;
   private readonly closing = new AbortController();
-  private members: readonly MemberInfo[] = [];
+  private readonly monitor: ConnectionMonitor;
+  private replacement: Replacement | undefined;
   private answer = notAsked;
   private byProxy = false;
   private retryAt: number | undefined;
-  /** Why the last list did not reach etcd. */
-  private unreached: string | undefined;
-  private probing = false;
+  /** Running probes that the user sees. */
+  private probes = 0;
+  private isReprobing = false;
+  /** etcd was unreachable since the last probe, so `answer` may be about another one. */
+  private isStale = false;
   private probedAt = 0;
+  private probeCause: ProbeCause | undefined;
   private retryTimer: NodeJS.Timeout | undefined;
 
   constructor(private readonly parts: ConnectionParts) {
@@ -89,6 +101,20 @@ export class OpenConnection {
     this.access = parts.access;
     this.isDemo = parts.isDemo;
     this.features = parts.features;
+    this.monitor = new ConnectionMonitor({
+      reader: parts.reader,
+      namespaceKey: utf8(`${normalizeRoot(parts.root)}namespaces/kube-system`),
+      clock: parts.clock,
+      closed: this.closed,
+      onChange: () => {
+        this.isStale ||= this.monitor.outage !== undefined;
+        parts.onChange();
+      },
+      onServerChanged: () => void this.reprobe(),
+      onReplaced: (endpoint, evidence) => {
+        this.noteReplaced(`Another etcd now answers at ${endpoint} (${evidence}).`);
+      },
+    });
   }
 
   /** Names of the definitions that are stored; undefined before they were asked for, or when too many. */
@@ -124,19 +150,33 @@ export class OpenConnection {
     return this.closing.signal;
   }
 
+  /** Set if the connection was closed because another etcd answered. */
+  get closedBy(): Replacement | undefined {
+    return this.replacement;
+  }
+
+  get wasProbed(): boolean {
+    return this.probeCause !== undefined;
+  }
+
   /** Without the connection's number, which its holder knows. */
   status(gate: boolean): OpenStatus {
+    const { members, outage } = this.monitor;
+    const { replaced } = this.parts;
+    const { probeCause } = this;
     return {
       state: 'connected',
       name: this.name,
       endpoints: this.reader.endpoints,
       root: this.root,
       isDemo: this.isDemo,
-      probing: this.probing,
-      members: this.members,
-      ...(this.unreached === undefined ? {} : { unreachable: true }),
+      probing: this.probes > 0 || (this.isStale && outage === undefined),
+      members,
+      ...(outage && { unreachable: outage }),
+      ...(replaced && { replaced }),
       rangeStream: gate ? this.shownRangeStream() : { answer: 'gateOff' },
       probedAt: this.probedAt,
+      ...(probeCause && { probeCause }),
     };
   }
 
@@ -153,70 +193,71 @@ export class OpenConnection {
 
   /** An etcd that cannot be reached supports nothing, whatever it answered before. */
   private shownRangeStream(): RangeStreamAnswer {
-    const reason = this.unreached;
-    return reason === undefined ? this.rangeStream() : { answer: 'unknown', reason };
+    const { outage } = this.monitor;
+    if (outage !== undefined) return { answer: 'unknown', reason: outage.reason };
+    return this.isStale ? notAsked : this.rangeStream();
   }
 
-  /**
-   * Asks every endpoint's version. Rejects with the first failure when none answers. Once the signal
-   * aborts nothing is learned.
-   */
-  async askMembers(signal: AbortSignal): Promise<void> {
-    const failures: unknown[] = [];
-    const members = await Promise.all(
-      this.reader.endpoints.map(async (endpoint): Promise<MemberInfo> => {
-        try {
-          const { version } = await this.reader.status(endpoint, { signal });
-          return { endpoint, version: cellText(version).slice(0, 100), problem: '' };
-        } catch (error) {
-          failures.push(error);
-          return { endpoint, version: '', problem: describeEtcdError(error) };
-        }
-      }),
-    );
-    if (signal.aborted) throw cancelled();
-    this.members = members;
-    const [first] = failures;
-    if (failures.length === members.length) throw this.parts.explain?.(first) ?? first;
-  }
-
-  /** One key, without its value. Rejects when etcd requires a user and the connection has none. */
-  async requireUser(signal: AbortSignal): Promise<void> {
-    const range = { key: rootBytes(this.root), limit: 1n, keysOnly: true };
-    try {
-      await this.reader.range(range, { signal });
-    } catch (error) {
-      // The first list reports any other failure.
-      if (isEtcdError(error, 'userEmpty')) throw error;
+  /** Rejects if no endpoint answers, or if etcd requires a user and the connection has none. */
+  async requireAnswer(signal: AbortSignal): Promise<void> {
+    const results = await this.monitor.checkAll('probe', signal);
+    const first = results[0]?.failure;
+    if (results.every(({ failure }) => failure !== undefined)) {
+      throw this.parts.explain?.(first) ?? first;
+    }
+    // The first list reports any other failure to read.
+    for (const { readFailure } of results) {
+      if (isEtcdError(readFailure, 'userEmpty')) throw readFailure;
     }
   }
 
   /**
-   * Asks versions and RangeStream. A failure becomes part of the status. Rejects when it is cancelled
-   * or the connection closed: what was known before stays.
+   * Asks for the versions, unless `requireAnswer` just did, and for RangeStream. A failure becomes part
+   * of the status. Rejects when it is cancelled or the connection closed.
    */
-  async probe(signal: AbortSignal, askMembers: boolean): Promise<void> {
+  async probe(signal: AbortSignal, cause: Exclude<ProbeCause, 'list'>): Promise<void> {
     const both = AbortSignal.any([signal, this.closed]);
-    this.probing = true;
+    this.probes += 1;
     this.parts.onChange();
     try {
-      if (askMembers) await this.askMembers(both).catch(() => undefined);
-      const prefix = rootBytes(this.root);
-      const answer = await probeRangeStream(this.reader, prefix, { signal: both });
-      if (both.aborted) throw cancelled();
-      this.unreached = this.problemOfAll();
-      this.take(answer);
-      this.probedAt = this.parts.clock.now();
+      if (cause !== 'connect') await this.monitor.checkAll('probe', both);
+      await this.probeStream(both, cause);
     } finally {
-      this.probing = false;
+      this.probes -= 1;
       this.parts.onChange();
     }
   }
 
-  /** Why no member answered when they were asked; undefined when one did. */
-  private problemOfAll(): string | undefined {
-    const answered = this.members.some(({ problem }) => problem === '');
-    return answered ? undefined : this.members[0]?.problem;
+  /** Shows no spinner: a proxy may close the idle connection every minute. */
+  private async reprobe(): Promise<void> {
+    if (this.isReprobing || !this.wasProbed || this.monitor.outage !== undefined) return;
+    this.isReprobing = true;
+    // It rejects once the connection is closed.
+    await this.probeStream(this.closed, 'reconnect').catch(() => undefined);
+    this.isReprobing = false;
+    this.parts.onChange();
+  }
+
+  private async probeStream(signal: AbortSignal, cause: ProbeCause): Promise<void> {
+    if (this.monitor.outage === undefined) {
+      const answer = await probeRangeStream(this.reader, rootBytes(this.root), { signal });
+      if (signal.aborted) throw cancelled();
+      this.take(answer);
+    }
+    this.isStale = this.monitor.outage !== undefined;
+    this.noteProbed(cause);
+  }
+
+  private noteProbed(cause: ProbeCause): void {
+    this.probedAt = this.parts.clock.now();
+    this.probeCause = cause;
+  }
+
+  private noteReplaced(sentence: string): void {
+    if (this.closed.aborted) return;
+    this.replacement = { at: this.parts.clock.now(), sentence };
+    this.close();
+    this.parts.onReplaced?.(this.replacement);
   }
 
   private take(probe: RangeStreamProbe): void {
@@ -235,6 +276,7 @@ export class OpenConnection {
       this.noteRetry();
     }, wait + 1);
     this.retryTimer.unref();
+    this.noteProbed('list');
     this.parts.onChange();
   }
 
@@ -248,13 +290,7 @@ export class OpenConnection {
   noteStreamed(): void {
     if (this.answer.answer === 'supported') return;
     this.answer = { answer: 'supported' };
-    this.parts.onChange();
-  }
-
-  /** A list ended: undefined when etcd was reached, else a sentence that says why not. */
-  setUnreachable(unreached: string | undefined): void {
-    if (unreached === this.unreached) return;
-    this.unreached = unreached;
+    this.noteProbed('list');
     this.parts.onChange();
   }
 

@@ -17,7 +17,7 @@ import type { OpenedObject, OpenObjectParams } from '../protocol/model';
 import type { ConnectionHolder } from './connectionHolder';
 import { InvalidParamsError, badRequest, unreadableText } from './failures';
 import { listedTarget } from './knownTargets';
-import { readOnConnection } from './onConnection';
+import { onConnection } from './onConnection';
 import type { OpenConnection } from './openConnection';
 import type { Router } from './router';
 
@@ -40,7 +40,7 @@ export function registerOpenObject(
       throw badRequest(CHANGED);
     const key = keyOf(params.key);
     const revision = revisionOf(params.revision);
-    const { stored, compacted } = await readOnConnection(connection, signal, (both) =>
+    const { stored, compacted } = await onConnection(connection, signal, (both) =>
       read(connection.reader, key, revision, both),
     );
     if (stored === undefined) throw badRequest(missing(key, revision, compacted));

@@ -29,19 +29,16 @@ export function statusLine(status: ConnectionStatus, afterLoss = false): string 
   const name = JSON.stringify(plainText(status.name));
   if (status.state === 'connecting') return `Connecting to ${name}.`;
   if (status.probing) return undefined;
-  const { rangeStream } = status;
-  if (isLost(status)) {
-    const why = rangeStream.answer === 'unknown' ? rangeStream.reason : 'It does not answer.';
-    return `Lost ${name}: ${plainText(why)}`;
-  }
+  const { rangeStream, unreachable } = status;
+  if (unreachable !== undefined) return `Lost ${name}: ${plainText(unreachable.reason)}`;
   const members = status.members.map(memberText).join('; ');
   const what = afterLoss ? 'Reached again:' : 'Connected to';
   return `${what} ${name} (${members}). ${answerText(rangeStream)}`;
 }
 
-/** Whether the connection is open but last failed to reach etcd. */
+/** Whether the connection is open but etcd does not answer. */
 function isLost(status: ConnectionStatus): boolean {
-  return status.state === 'connected' && status.unreachable === true;
+  return status.state === 'connected' && status.unreachable !== undefined;
 }
 
 function memberText({ endpoint, version, problem }: MemberInfo): string {

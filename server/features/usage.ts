@@ -7,7 +7,7 @@ import { totalOf, type DatabaseUsage, type ResourceUsage, type UsageReport } fro
 import { fragmentedBytes, hasOtherRoots, isMostlyHistory } from '../usage/reclaimable';
 import type { ConnectionHolder } from './connectionHolder';
 import { plainText } from './failures';
-import { readOnConnection } from './onConnection';
+import { onConnection } from './onConnection';
 import type { Router } from './router';
 
 export function registerUsage(
@@ -22,7 +22,7 @@ export function registerUsage(
       // Fails only if the client is gone.
       sendProgress({ runId, resource, keys }).catch(() => undefined);
     };
-    const report = await readOnConnection(connection, call.signal, (signal) =>
+    const report = await onConnection(connection, call.signal, (signal) =>
       measureUsage({ etcd, root, signal, isExact, onProgress }),
     );
     return storageUsage(report, root);

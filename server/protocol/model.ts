@@ -120,6 +120,8 @@ export const ListParams = record({
   query: ListQuery,
   /** Absent for a list that begins as its query says. */
   position: orUndefined(ListPosition),
+  /** Of the earlier pages. The list is refused if another connection is open by now. */
+  connectionNumber: optional(whole(0, Number.MAX_SAFE_INTEGER)),
   /** Follow all tokens to the end. */
   follow: flag,
   /** Allows an unlimited read that was just counted and, if large, confirmed by the user. */

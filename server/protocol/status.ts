@@ -16,13 +16,38 @@ export interface MemberInfo {
   readonly problem: string;
 }
 
+/** What showed that etcd does not answer: its connection closed, a request failed, or a probe. */
+export type OutageCause = 'closed' | 'request' | 'probe';
+
+export interface Outage {
+  /** Milliseconds since 1970. */
+  readonly since: number;
+  readonly cause: OutageCause;
+  /** A sentence about the latest failure. */
+  readonly reason: string;
+}
+
+/** What last showed whether etcd has RangeStream. */
+export type ProbeCause = 'connect' | 'refresh' | 'reconnect' | 'list';
+
+/** Another etcd took over an address of the connection. */
+export interface Replacement {
+  /** Milliseconds since 1970. */
+  readonly at: number;
+  /** Names the address and what differs. */
+  readonly sentence: string;
+}
+
 export type ConnectionStatus =
   | { readonly state: 'disconnected'; readonly failure?: Failure }
   | { readonly state: 'connecting'; readonly name: string }
   | {
       readonly state: 'connected';
       readonly name: string;
-      /** Unique to this connection, even across reconnects and restarts of the server. */
+      /**
+       * Unique, even across restarts of the server. Changes when the user connects again, and when
+       * another etcd takes over the address.
+       */
       readonly connectionNumber: number;
       readonly endpoints: readonly string[];
       readonly root: string;
@@ -30,8 +55,10 @@ export type ConnectionStatus =
       readonly probing: boolean;
       readonly members: readonly MemberInfo[];
       readonly rangeStream: RangeStreamAnswer;
-      /** The last list did not reach etcd. */
-      readonly unreachable?: true;
+      /** Set while no endpoint answers. */
+      readonly unreachable?: Outage;
+      readonly replaced?: Replacement;
       /** Milliseconds since 1970 of the last probe; 0 before the first. */
       readonly probedAt: number;
+      readonly probeCause?: ProbeCause;
     };

@@ -6,6 +6,7 @@ import { etcdMissing } from '../support/etcdServer';
 import { sharedEtcd } from '../support/sharedEtcd';
 import type { SharedEtcd } from '../support/sharedEtcd';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
+import { pictures, treeRow } from './support/explorer';
 import { ListPanel } from './support/panel';
 import { connectByPalette, dialog, statusMenu, statusTooltip } from './support/parts';
 import { pods } from './support/pods';
@@ -95,40 +96,84 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
         `new, root ${running().new.root}`,
         expect.stringMatching(new RegExp(String.raw`^${proxy.endpoint}: etcd 3\.7\.\d+$`)),
         'RangeStream is supported.',
-        expect.stringMatching(/^Last checked: \d\d:\d\d\.$/),
+        expect.stringMatching(/^Last checked at \d\d:\d\d, when you connected\.$/),
         'Click for actions.',
       ]);
     });
 
-    it('says “probing” while a probe runs, and why its answer is not known', async () => {
+    it('says “checking” while a refresh runs', async () => {
       const code = workbench();
       const { proxy } = running();
       proxy.stall();
       await statusMenu(code, /^etcd new ·/, /Refresh connection status/);
       await code.statusBarItem(/etcd new · checking$/).waitFor();
       await code.screenshot('probing');
+      await proxy.heal();
+      await code.statusBarItem(/^etcd new · RangeStream ✓$/).waitFor();
+    });
+
+    it('shows “unreachable” in status bar, tree and panel as soon as etcd is down', async () => {
+      const code = workbench();
+      const { proxy } = running();
+      await code.palette('View: Show etcd LIST');
+      await treeRow(code, /^new/).filter({ hasText: 'etcd 3.7.' }).waitFor();
       await proxy.refuse();
       proxy.cut();
-      await code.statusBarItem(/^etcd new · RangeStream \?$/).waitFor();
-      const lines = await statusTooltip(code, /RangeStream \?/, /is unknown/);
-      await code.screenshot('unknown');
-      expect(lines).toEqual([
+      await code
+        .statusBarItem(/etcd new · unreachable$/)
+        .locator('.codicon-warning')
+        .waitFor();
+      const row = treeRow(code, /^new/).filter({ hasText: 'unreachable' });
+      await row.locator('.codicon-warning').waitFor();
+      await (await ListPanel.find(code)).connection.getByText('unreachable').waitFor();
+      await pictures(code, 'unreachable');
+      expect(await statusTooltip(code, /· unreachable$/, /ECONNREFUSED/)).toEqual([
         `new, root ${running().new.root}`,
-        expect.stringMatching(
-          new RegExp(
-            `^${proxy.endpoint}: etcd at ${proxy.endpoint} cannot be reached \\(.*\\): check the address and the member's health\\.$`,
-          ),
-        ),
-        // The reason is left out where it is the member's own, said above.
-        expect.stringMatching(
-          /^RangeStream support is unknown(: etcd at .* cannot be reached .*)?\.$/,
-        ),
-        expect.stringMatching(/^Last checked: /),
+        expect.stringContaining(`etcd at ${proxy.endpoint} cannot be reached`),
+        expect.stringMatching(/^Unreachable since \d\d:\d\d: the connection closed/),
         'Click for actions.',
       ]);
+      await code.screenshot('unreachable');
+    });
+
+    it('no longer shows “unreachable” while rows arrive', async () => {
+      const code = workbench();
+      const { proxy } = running();
+      const panel = await ListPanel.find(code);
+      await panel.ask({ limit: '1' });
       await proxy.heal();
-      await statusMenu(code, /^etcd new ·/, /Refresh connection status/);
+      await panel.run();
       await code.statusBarItem(/^etcd new · RangeStream ✓$/).waitFor();
+      await proxy.refuse();
+      proxy.cut();
+      await code.statusBarItem(/· unreachable$/).waitFor();
+      await proxy.heal();
+      // Slow enough that the 600 pages never end.
+      proxy.slow(1000);
+      await panel.button('Fetch all pages').click();
+      await panel.footerSays(/\b(?:[3-9]|\d\d+) rows/);
+      expect(await code.page.locator('.statusbar').innerText()).not.toContain('unreachable');
+      expect(await treeRow(code, /^new/).innerText()).toContain('etcd 3.7.');
+      expect(await panel.connection.innerText()).toBe('new');
+      await panel.untilEnded(() => panel.button('Stop').click());
+      await proxy.heal();
+    });
+
+    it('shows the version and RangeStream support of an etcd that took over the address', async () => {
+      const code = workbench();
+      const { proxy, old } = running();
+      const panel = await ListPanel.find(code);
+      await panel.run();
+      proxy.pointAt(old.endpoint);
+      proxy.cut();
+      await code.statusBarItem(/^etcd new · no RangeStream$/).waitFor();
+      await treeRow(code, /^new/).filter({ hasText: 'etcd 3.4.' }).waitFor();
+      expect(await statusTooltip(code, /^etcd new ·/, /Another etcd/)).toContainEqual(
+        expect.stringMatching(/^Another etcd now answers at \S+ \(version 3\.4\.\d+, was 3\.7\./),
+      );
+      await panel.button('Next page').click();
+      await panel.frame.getByText('These rows are from an earlier connection').first().waitFor();
+      await code.screenshot('another etcd');
     });
 
     it('says of an etcd that it has no RangeStream, and when that is tried again', async () => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { startDemoEtcd } from '../../server/demo/demoEtcd';
 import { waitFor } from '../support/waitFor';
-import { connectTo, list, query, refusalOf, useServer } from './client';
+import { connectTo, list, query, refusalOf, statusWhere, useServer } from './client';
 
 const server = useServer();
 
@@ -11,12 +11,12 @@ it('a list that is refused before anything is sent says nothing about an etcd th
   await connectTo(client, etcd.endpoint);
   await etcd.stop();
   expect((await list(client)).failure?.code).toBe('etcd');
-  const gone = await client.request('etcdList/status', null);
+  const gone = await statusWhere(client, (status) => 'unreachable' in status);
   expect(gone).toMatchObject({ rangeStream: { answer: 'unknown' } });
   const refused = await list(client, { resourceVersion: 'x' });
   expect(refused.failure?.code).toBe('badRequest');
   expect(refused.total.requests).toBe(0);
-  expect(await client.request('etcdList/status', null)).toEqual(gone);
+  expect(await client.request('etcdList/status', null)).toHaveProperty('unreachable');
 });
 
 it.each([
@@ -30,12 +30,12 @@ it.each([
   await connectTo(client, etcd.endpoint);
   const unreachable = async () => {
     const status = await client.request('etcdList/status', null);
-    return status.state === 'connected' ? (status.unreachable ?? false) : undefined;
+    return status.state === 'connected' ? status.unreachable !== undefined : undefined;
   };
-  await etcd.stop();
   expect(await unreachable()).toBe(false);
+  await etcd.stop();
   expect((await refusalOf(client.request(method, params as never))).failure.code).toBe('etcd');
-  expect(await unreachable()).toBe(true);
+  await waitFor(unreachable);
   const again = await startDemoEtcd({ port: Number(etcd.endpoint.split(':')[1]) });
   again.store.put(Buffer.from('/r'), Buffer.from('x'));
   await waitFor(() => client.request(method, params as never).then(() => true), {

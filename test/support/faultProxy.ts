@@ -18,6 +18,8 @@ export interface FaultProxy {
   passed(direction: Direction): number;
   /** Ends every open connection at once. New ones are accepted. */
   cut(): void;
+  /** Sends new connections to another `host:port`, like a tunnel that is pointed elsewhere. */
+  pointAt(target: string): void;
   /** Cuts as soon as this many more bytes have gone to the client. */
   cutAfter(bytesToClient: number): void;
   /** Holds all bytes of one direction back, or of both, until `heal()`. */
@@ -112,7 +114,7 @@ async function listen(server: Server, port: number): Promise<number> {
 
 /** Starts a proxy in front of `target`, which is `host:port`. */
 export async function startFaultProxy(target: string): Promise<FaultProxy> {
-  const { hostname, port: targetPort } = new URL(`tcp://${target}`);
+  let url = new URL(`tcp://${target}`);
   const faults = new Faults();
   const pairs = new Set<readonly [Socket, Socket]>();
   let accepted = 0;
@@ -122,7 +124,7 @@ export async function startFaultProxy(target: string): Promise<FaultProxy> {
   };
   const server = createServer({ noDelay: true }, (front) => {
     accepted++;
-    const back = connect({ host: hostname, port: Number(targetPort), noDelay: true });
+    const back = connect({ host: url.hostname, port: Number(url.port), noDelay: true });
     const pair = [front, back] as const;
     pairs.add(pair);
     const toServer = new Gate('toServer', faults, cut);
@@ -150,6 +152,9 @@ export async function startFaultProxy(target: string): Promise<FaultProxy> {
     },
     passed: (direction) => faults.passed[direction],
     cut,
+    pointAt: (other) => {
+      url = new URL(`tcp://${other}`);
+    },
     cutAfter: (bytes) => {
       faults.cutAt = faults.passed.toClient + bytes;
     },

@@ -1,5 +1,5 @@
 /** Which etcd is asked: a status dot, its name, and a menu to change it. */
-import { h } from '../dom';
+import { h, setHidden } from '../dom';
 import type { Controller } from '../controller';
 import { nameOf, type PanelState } from '../state';
 import { trustAction } from './failure';
@@ -16,15 +16,6 @@ export function connectionText({ status }: PanelState): string {
     case 'connected':
       return status.name;
   }
-}
-
-/** Whether the connected etcd did not answer when it was asked last. */
-export function isUnreachable({ status }: PanelState): boolean {
-  if (status.state !== 'connected') return false;
-  const { unreachable, members } = status;
-  return (
-    unreachable === true || (members.length > 0 && members.every(({ problem }) => problem !== ''))
-  );
 }
 
 function entries(state: PanelState, controller: Controller): readonly MenuEntry[] {
@@ -70,15 +61,19 @@ export function connectionView(controller: Controller): View {
     entries: () => entries(controller.store.state, controller),
   });
   const dot = h('span', { class: 'dot', 'aria-hidden': 'true' });
+  const warning = h('span', { class: 'unreachable', hidden: '' }, 'unreachable');
   menu.button.prepend(dot);
+  menu.button.querySelector('.menu-text')?.after(warning);
   return {
     element: menu.element,
     update(state, previous) {
       if (state.status === previous?.status) return;
-      const unreachable = isUnreachable(state);
-      dot.className = `dot ${unreachable ? 'warning' : state.status.state}`;
+      const { status } = state;
+      const unreachable = status.state === 'connected' && status.unreachable !== undefined;
+      dot.className = `dot ${unreachable ? 'warning' : status.state}`;
+      setHidden(warning, !unreachable);
       menu.setText(connectionText(state));
-      menu.setRemark(unreachable ? 'etcd is not responding' : '');
+      menu.setRemark(unreachable ? 'unreachable' : '');
     },
   };
 }

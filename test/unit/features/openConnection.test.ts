@@ -35,7 +35,7 @@ function connection(streams: readonly (readonly ScriptStep[])[]) {
     open.features.markUnsupported('RangeStream');
     open.noteFallback();
   };
-  const probe = () => open.probe(new AbortController().signal, false);
+  const probe = () => open.probe(new AbortController().signal, 'connect');
   return { open, onChange, fallBack, probe, reader };
 }
 
@@ -108,35 +108,25 @@ describe('the mark of an etcd without RangeStream', () => {
   });
 });
 
-it('an etcd that a list did not reach is told apart from one that answers', async () => {
-  const { open, probe } = connection([answer]);
-  await probe();
-  expect(open.status(true)).not.toHaveProperty('unreachable');
-  open.setUnreachable('Etcd does not answer.');
-  expect(open.status(true)).toMatchObject({ unreachable: true });
-  expect(open.status(false)).toMatchObject({ unreachable: true });
-  open.setUnreachable(undefined);
-  expect(open.status(true)).not.toHaveProperty('unreachable');
-});
-
 describe('a probe', () => {
-  it('that no member answers leaves a connection that is lost, until a list reaches it', async () => {
+  it('reports an outage if no member answers, whatever the gate says', async () => {
     const { open, reader } = connection([answer]);
-    reader.status = () => Promise.reject(scriptedError('unavailable'));
-    await open.probe(new AbortController().signal, true);
-    expect(open.status(true)).toMatchObject({ unreachable: true });
-    open.setUnreachable(undefined);
-    expect(open.status(true)).not.toHaveProperty('unreachable');
+    reader.status = () => Promise.reject(scriptedError('unavailable', 'Connection dropped'));
+    await open.probe(new AbortController().signal, 'refresh');
+    const unreachable = { since: 1_000_000, cause: 'probe' };
+    expect(open.status(true)).toMatchObject({ unreachable, rangeStream: { answer: 'unknown' } });
+    expect(open.status(false)).toMatchObject({ unreachable });
+    open.close();
+    expect(vi.getTimerCount()).toBe(0);
   });
 
-  it('that is cancelled learns nothing, neither of members nor of RangeStream', async () => {
+  it('changes nothing if it is cancelled', async () => {
     const { open } = connection([answer]);
-    await open.probe(new AbortController().signal, true);
-    open.setUnreachable('Etcd does not answer.');
+    await open.probe(new AbortController().signal, 'refresh');
     const before = open.status(true);
     expect(before.members).toMatchObject([{ version: '3.7.0' }]);
     const cancelled = { failure: { code: 'cancelled' } };
-    await expect(open.probe(AbortSignal.abort(), true)).rejects.toMatchObject(cancelled);
+    await expect(open.probe(AbortSignal.abort(), 'refresh')).rejects.toMatchObject(cancelled);
     expect(open.status(true)).toEqual(before);
   });
 

@@ -58,7 +58,7 @@ describe('statusLogger', () => {
     const reason = 'a:1 does not answer.';
     const lost = {
       ...connected,
-      unreachable: true,
+      unreachable: { since: 1, cause: 'closed', reason },
       rangeStream: { answer: 'unknown', reason },
     } as const;
     take(connected);
@@ -75,7 +75,7 @@ describe('statusLogger', () => {
       expect.stringMatching(
         /^Reached again: "prod" \(a:1: etcd 3\.7\.3;.*RangeStream is supported/,
       ),
-      'Lost "prod": It does not answer.',
+      'Lost "prod": a:1 does not answer.',
       'Not connected: The demo ended.',
     ]);
   });

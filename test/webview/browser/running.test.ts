@@ -277,15 +277,15 @@ describe.skipIf(noBrowser)('lists of the panel', () => {
     panel.host.notify('status', {
       ...(status as Extract<ConnectionStatus, { state: 'connected' }>),
       rangeStream: { answer: 'unknown', reason: gone.sentence },
-      unreachable: true,
+      unreachable: { since: 1, cause: 'closed', reason: gone.sentence },
     });
     await panel.page.locator('.dot.warning').waitFor();
-    expect(await button.getAttribute('aria-label')).toBe(
-      'Connection: prod, etcd is not responding',
-    );
+    expect(await button.getAttribute('aria-label')).toBe('Connection: prod, unreachable');
+    expect(await button.innerText()).toMatch(/^prod\s+unreachable$/);
     panel.host.notify('status', data.connected());
     await panel.page.locator('.dot.connected').waitFor();
     expect(await button.getAttribute('aria-label')).toBe('Connection: prod');
+    expect(await button.innerText()).toBe('prod');
   });
 
   describe('started by keys', () => {

@@ -56,7 +56,7 @@ function setup(connect: () => ConnectionStatus, saved: readonly string[] = []) {
   const tree = new ConnectionTree({ lsp, status: status as never, connections, contexts });
   const shown: unknown[] = [];
   tree.onDidChangeTreeData((node) => shown.push(node));
-  return { tree, lsp, connections, shown };
+  return { tree, lsp, connections, shown, status };
 }
 
 const first = async (tree: ConnectionTree, node?: ExplorerNode): Promise<ExplorerNode> => {
@@ -115,4 +115,27 @@ it('runs kubectl once when a context is expanded, and again only after a refresh
     contextValue: 'served',
   });
   expect(connections.connect).not.toHaveBeenCalled();
+});
+
+it('shows an outage, and reads the counts again when another etcd takes over', async () => {
+  const { tree, lsp, status, shown } = setup(() => connected);
+  const show = (next: ConnectionStatus): void => {
+    status.status = next;
+    status.changed.fire({ status: next, trusted: true, serverGone: false });
+  };
+  const reads = (): number => JSON.stringify(lsp.asked).split('storedResources').length - 1;
+  await first(tree, await first(tree));
+  show({ ...connected, unreachable: { since: 1, cause: 'closed', reason: 'It is down.' } });
+  const down = { description: 'unreachable', iconPath: { id: 'warning' } };
+  expect(tree.getTreeItem(await first(tree))).toMatchObject(down);
+  const members = [...connected.members, { endpoint: 'b:1', version: '', problem: 'It is down.' }];
+  show({ ...connected, members });
+  expect(tree.getTreeItem(await first(tree)).description).toBe('etcd 3.7.3 · 1 of 2 members');
+  await first(tree, await first(tree));
+  expect(reads()).toBe(1);
+  shown.splice(0);
+  show({ ...connected, members, connectionNumber: 2 });
+  expect(shown).toEqual([undefined]);
+  await first(tree, await first(tree));
+  expect(reads()).toBe(2);
 });

@@ -48,13 +48,28 @@ describe('statusView', () => {
       members: [...connected.members, { endpoint: 'b:1', version: '', problem: 'refused <b>' }],
       rangeStream: { answer: 'unknown', reason: 'HTTP 404' },
       probedAt: now,
+      probeCause: 'reconnect',
     });
     expect(tooltip).toContain('etcd 3\\.7\\.3');
     expect(tooltip).toContain('refused &lt;b\\>');
     expect(tooltip).toContain('HTTP 404');
-    expect(tooltip).toContain('Last checked');
+    expect(tooltip).toMatch(/Last checked at \d\d&#58;\d\d, after reconnecting/);
     expect(label).toContain('HTTP 404');
   });
+
+  it.each<RangeStreamAnswer>([{ answer: 'supported' }, { answer: 'gateOff' }])(
+    'shows an outage with a warning icon in place of %o',
+    (rangeStream) => {
+      const unreachable = { since: now, cause: 'closed', reason: 'It is down.' } as const;
+      const { text, label, tooltip } = view({ ...connected, rangeStream, unreachable });
+      expect([text, label]).toEqual([
+        '$(warning) etcd prod · unreachable',
+        'etcd prod: unreachable',
+      ]);
+      expect(tooltip).toMatch(/Unreachable since \d\d&#58;\d\d&#58; the connection closed/);
+      expect(tooltip).not.toContain('RangeStream');
+    },
+  );
 
   it('does not say the problem of a member twice', () => {
     const problem = 'etcd at b:1 cannot be reached: check the address.';

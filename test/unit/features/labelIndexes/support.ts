@@ -64,9 +64,9 @@ export class FakeEtcd {
     return keys.filter((key) => key.endsWith('/'));
   }
 
-  async range(request: RangeRequest, { signal }: CallOptions = {}): Promise<RangeReply> {
-    // A new connection reads the key of its root, to learn whether etcd requires a user.
-    if (request.rangeEnd === undefined && request.keysOnly === true) return this.reply(request);
+  async range(request: RangeRequest, { signal, endpoint }: CallOptions = {}): Promise<RangeReply> {
+    // A new connection reads one key of each endpoint, to identify its etcd.
+    if (endpoint !== undefined) return this.reply(request);
     this.requests.push(request);
     this.inFlight++;
     this.most = Math.max(this.most, this.inFlight);
