@@ -1,143 +1,149 @@
-/**
- * Where the bars of the round-trip chart stand. Slots only ever get narrower by halves and the scale
- * only grows in round steps, so that bars stay in place while a list runs.
- */
-import type { RequestEntry } from '../server/protocol/model';
-import { pageSize } from '../server/protocol/format';
-import type { Run } from './run';
+/** Where the bars of a page size chart go. The first pages and the last one always get a label. */
+import { thousands } from '../server/protocol/format';
 
-export type Trip = Pick<RequestEntry, 'keys' | 'matched' | 'limit'> & { readonly ended: boolean };
+/** A request, or a chunk of a stream. */
+export interface Page {
+  /** The limit of the request; 0 for none. */
+  readonly asked: number;
+  readonly keys: number;
+  readonly matched: number;
+}
 
 export interface Bar {
+  /** Position of its page. A narrow bar shows the largest of several pages. */
+  readonly index: number;
   readonly x: number;
   readonly width: number;
-  /** Heights in pixels from the base line. */
+  /** Heights in pixels. */
+  readonly askedHeight: number;
   readonly keysHeight: number;
   readonly matchedHeight: number;
-  /** Page size above the bar; empty where there is no room or nothing new to say. */
-  readonly label: string;
-  /** A reply is still coming. */
-  readonly pending: boolean;
+  readonly isLabelled: boolean;
 }
 
 export interface ChartLayout {
   readonly bars: readonly Bar[];
-  /** Round trips that one bar sums; 1 unless there are more trips than room. */
-  readonly tripsPerBar: number;
-  /** Keys at the top of the scale. */
-  readonly top: number;
-  /** How far the bars reach, in pixels: the axis ends there. */
+  /** The pages without a label. */
+  readonly middle?: { readonly x: number; readonly width: number; readonly count: number };
+  /** Where the last bar ends. */
   readonly extent: number;
 }
 
-const widestSlot = 96;
-const narrowestSlot = 4;
-/** A single key, and a single match among thousands, are still seen. */
-const leastKeys = 5;
-const leastMatched = 2;
-
-interface Heights {
-  readonly keysHeight: number;
-  readonly matchedHeight: number;
+export interface Scale {
+  readonly heightOf: (keys: number) => number;
+  readonly isLinear: boolean;
 }
 
-/** However small, a bar is full only when every key matched, and empty only when none did. */
-export function heights(keys: number, matched: number, pixelsPerKey: number): Heights {
-  if (keys === 0) return { keysHeight: 0, matchedHeight: 0 };
-  const keysHeight = Math.max(leastKeys, Math.round(keys * pixelsPerKey));
-  if (matched === 0) return { keysHeight, matchedHeight: 0 };
-  if (matched >= keys) return { keysHeight, matchedHeight: keysHeight };
-  const height = Math.max(leastMatched, Math.round(matched * pixelsPerKey));
-  return { keysHeight, matchedHeight: Math.min(height, keysHeight - leastMatched) };
-}
+/** A list's pages stop doubling here (rule P1). */
+export const MAX_PAGE_SIZE = 10_000;
+export const BARS_HEIGHT = 84;
+/** High enough to show matches and dropped keys in the smallest page. */
+const SMALLEST_PAGE_HEIGHT = 8;
+const MIN_BAR_HEIGHT = 4;
+const MIN_PART_HEIGHT = 2;
+/** A labelled slot has room for `10,000` and an arrow. */
+const MIN_SLOT = 54;
+const MAX_SLOT = 104;
+export const GAP = 16;
+const NARROW_SLOT = 4;
+/** Enough to show pages of 100 doubling up to the cap. */
+const MAX_FIRST_LABELS = 8;
 
-/** Longest label at the chart's font, in pixels. */
-const labelWidth = 28;
-
-/** The next of 1, 2, 4, 8, 10, 20, 40, … that is not below `value`: pages grow by doubling. */
-export function roundUp(value: number): number {
-  if (value <= 1) return 1;
-  const power = 10 ** Math.floor(Math.log10(value));
-  const step = [1, 2, 4, 8, 10].find((candidate) => candidate * power >= value) ?? 10;
-  return step * power;
-}
-
-/** Slot width, and trips that share one. */
-export function slotsFor(trips: number, width: number): { slot: number; tripsPerBar: number } {
-  let slot = widestSlot;
-  while (slot * trips > width && slot > narrowestSlot) slot = Math.max(slot / 2, narrowestSlot);
-  let tripsPerBar = 1;
-  while (slot * Math.ceil(trips / tripsPerBar) > width && tripsPerBar < trips) tripsPerBar *= 2;
-  return { slot, tripsPerBar };
-}
-
-interface Sum {
-  readonly keys: number;
-  readonly matched: number;
-  readonly limit: number;
-  readonly pending: boolean;
-}
-
-function sums(trips: readonly Trip[], perBar: number): Sum[] {
-  const found: Sum[] = [];
-  for (let at = 0; at < trips.length; at += perBar) {
-    const part = trips.slice(at, at + perBar);
-    found.push({
-      keys: part.reduce((sum, trip) => sum + trip.keys, 0),
-      matched: part.reduce((sum, trip) => sum + trip.matched, 0),
-      limit: part[0]?.limit ?? 0,
-      pending: part.some(({ ended }) => !ended),
-    });
-  }
-  return found;
-}
-
-/** A label that reaches beyond its slot must have no taller bar there. */
-function labelsOf(groups: readonly Sum[], slot: number, tripsPerBar: number): string[] {
-  const reach = Math.ceil(labelWidth / slot);
-  let free = 0;
-  let last = '';
-  return groups.map(({ keys, limit }, index) => {
-    const text = tripsPerBar > 1 ? '' : pageSize(limit);
-    const isBlocked = groups.slice(index + 1, index + reach).some((next) => next.keys > keys);
-    if (text === '' || index < free || isBlocked) return '';
-    if (text === last && slot < widestSlot) return '';
-    last = text;
-    free = index + reach;
-    return text;
-  });
-}
-
-/** The total number of requests if history dropped some of them; otherwise null. */
-export function tripsMade({
-  past,
-  total,
-  requests,
-}: Pick<Run, 'past' | 'total' | 'requests'>): number | null {
-  return past && total && total.requests > requests.length ? total.requests : null;
-}
+/** The size that a page is labelled with. */
+export const sizeOf = ({ asked, keys }: Page): number => (asked > 0 ? asked : keys);
 
 /**
- * @param height Of the bars' area, in pixels.
- * @param atLeast Keys that the scale has room for at least, so that several pictures have the same.
+ * Linear where that leaves the smallest page visible. Otherwise a power scale that does, because a
+ * page of 100 beside one of 6,400 would be a single pixel.
  */
-export function layoutChart(
-  trips: readonly Trip[],
+export function scaleFor(pages: readonly Page[], minTop = 1): Scale {
+  const sizes = pages.map(sizeOf).filter((size) => size > 0);
+  const top = sizes.reduce((max, size) => Math.max(max, size), minTop);
+  // A stream's last chunk may be tiny, so only the first size counts.
+  const ratio = (sizes[0] ?? top) / top;
+  const wanted = SMALLEST_PAGE_HEIGHT / BARS_HEIGHT;
+  const power = ratio >= wanted ? 1 : Math.log(wanted) / Math.log(ratio);
+  return {
+    isLinear: power === 1,
+    heightOf: (keys) =>
+      keys === 0 ? 0 : Math.max(MIN_BAR_HEIGHT, Math.round(BARS_HEIGHT * (keys / top) ** power)),
+  };
+}
+
+/** The matches' share of the bar. It is full only if all keys matched, and empty only if none did. */
+function matchedHeightOf({ keys, matched }: Page, height: number): number {
+  if (matched === 0 || matched >= keys) return matched === 0 ? 0 : height;
+  const share = Math.round((height * matched) / keys);
+  return Math.min(Math.max(share, MIN_PART_HEIGHT), height - MIN_PART_HEIGHT);
+}
+
+type Place = Pick<Bar, 'index' | 'x' | 'width' | 'isLabelled'>;
+
+/** Pages `from` to `to` in narrow bars. Where they do not fit, a bar takes the largest of a group. */
+function narrowPlaces(
+  pages: readonly Page[],
+  [from, to]: readonly [number, number],
+  x: number,
   width: number,
-  height: number,
-  atLeast = 1,
-): ChartLayout {
-  const { slot, tripsPerBar } = slotsFor(trips.length, Math.max(width, narrowestSlot));
-  const groups = sums(trips, tripsPerBar);
-  const top = roundUp(Math.max(atLeast, ...groups.map(({ keys }) => keys)));
-  const gap = slot >= 12 ? Math.round(slot / 4) : 1;
-  const labels = labelsOf(groups, slot, tripsPerBar);
-  const bars = groups.map((group, index): Bar => ({
-    x: index * slot,
-    width: slot - gap,
-    ...heights(group.keys, group.matched, height / top),
-    label: labels[index] ?? '',
-    pending: group.pending,
-  }));
-  return { bars, tripsPerBar, top, extent: slot * Math.max(1, bars.length) - gap };
+): Place[] {
+  const perBar = Math.ceil((to - from) / Math.max(1, Math.floor(width / NARROW_SLOT)));
+  const slot = width / Math.ceil((to - from) / perBar);
+  const places: Place[] = [];
+  for (let start = from; start < to; start += perBar) {
+    const keys = pages.slice(start, Math.min(start + perBar, to)).map((page) => page.keys);
+    const index = start + keys.indexOf(keys.reduce((max, count) => Math.max(max, count)));
+    places.push({ index, x: x + places.length * slot, width: slot * 0.75, isLabelled: false });
+  }
+  return places;
+}
+
+function placePages(
+  pages: readonly Page[],
+  width: number,
+): { readonly places: readonly Place[] } & Pick<ChartLayout, 'middle'> {
+  const labelled = (index: number, x: number, slot: number): Place => ({
+    index,
+    x,
+    width: slot - GAP,
+    isLabelled: true,
+  });
+  const slots = Math.max(3, Math.floor(width / MIN_SLOT));
+  if (pages.length <= slots) {
+    // Slots keep their width while the first pages arrive.
+    const count = Math.max(pages.length, Math.min(slots, MAX_FIRST_LABELS));
+    const slot = Math.min(MAX_SLOT, Math.floor(width / count));
+    return { places: pages.map((_, index) => labelled(index, index * slot, slot)) };
+  }
+  const first = Math.max(1, Math.min(MAX_FIRST_LABELS, slots - 3));
+  const last = pages.length - 1;
+  const x = first * MIN_SLOT;
+  const room = Math.min(width - x - MIN_SLOT - GAP, (last - first) * MIN_SLOT);
+  const middle = { x, width: Math.max(NARROW_SLOT, room), count: last - first };
+  const places = [
+    ...pages.slice(0, first).map((_, index) => labelled(index, index * MIN_SLOT, MIN_SLOT)),
+    ...narrowPlaces(pages, [first, last], x, middle.width),
+    labelled(last, x + middle.width + GAP, MIN_SLOT),
+  ];
+  return { places, middle };
+}
+
+export function layoutChart(pages: readonly Page[], width: number, scale: Scale): ChartLayout {
+  const { places, middle } = placePages(pages, width);
+  const bars = places.flatMap((place): Bar[] => {
+    const page = pages[place.index];
+    if (!page) return [];
+    const keysHeight = scale.heightOf(page.keys);
+    const matchedHeight = matchedHeightOf(page, keysHeight);
+    return [{ ...place, askedHeight: scale.heightOf(page.asked), keysHeight, matchedHeight }];
+  });
+  const last = bars.at(-1);
+  return { bars, ...(middle && { middle }), extent: last ? last.x + last.width : 0 };
+}
+
+/** `100 → 200 → 400 → … → 6,400`. */
+export function sizesText(pages: readonly Page[]): string {
+  const text = (some: readonly Page[]): string[] => some.map((page) => thousands(sizeOf(page)));
+  const isShort = pages.length <= 5;
+  const parts = isShort ? text(pages) : [...text(pages.slice(0, 3)), '…', ...text(pages.slice(-1))];
+  return parts.join(' → ');
 }

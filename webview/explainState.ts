@@ -5,6 +5,8 @@ import type { ListQuery } from '../server/protocol/model';
 
 export interface ExplainState {
   readonly given: GivenCost;
+  /** A run fills the inputs until the user types or measures. */
+  readonly givenBy: 'nobody' | 'run' | 'user';
   readonly answer: ExplainedList | null;
   /** The query that the answer explains. */
   readonly query: ListQuery | null;
@@ -15,6 +17,8 @@ export interface ExplainState {
 
 export type ExplainMessage =
   | { readonly type: 'givenCost'; readonly patch: Partial<GivenCost> }
+  /** Undefined: the run no longer applies. */
+  | { readonly type: 'givenByRun'; readonly given: GivenCost | undefined }
   | { readonly type: 'explaining'; readonly measuring: boolean }
   /** The answer is out of date. */
   | { readonly type: 'explainStale' }
@@ -27,6 +31,7 @@ export type ExplainMessage =
 
 export const nothingExplained: ExplainState = {
   given: { keys: '', matchRate: '', objectSize: '', clustered: false },
+  givenBy: 'nobody',
   answer: null,
   query: null,
   measuring: false,
@@ -36,7 +41,15 @@ export const nothingExplained: ExplainState = {
 export function reduceExplain(explain: ExplainState, message: ExplainMessage): ExplainState {
   switch (message.type) {
     case 'givenCost':
-      return { ...explain, given: { ...explain.given, ...message.patch } };
+      return { ...explain, given: { ...explain.given, ...message.patch }, givenBy: 'user' };
+    case 'givenByRun': {
+      const { given } = message;
+      return {
+        ...explain,
+        given: given ?? nothingExplained.given,
+        givenBy: given ? 'run' : 'nobody',
+      };
+    }
     case 'explaining':
       return { ...explain, measuring: message.measuring, failure: null };
     case 'explainStale':
@@ -56,6 +69,7 @@ export function reduceExplain(explain: ExplainState, message: ExplainMessage): E
 
 const types: ReadonlySet<string> = new Set<ExplainMessage['type']>([
   'givenCost',
+  'givenByRun',
   'explaining',
   'explainStale',
   'explained',

@@ -7,7 +7,9 @@ import { failureOf } from './failures';
 import type { PanelClient } from '../server/protocol/panelRpc';
 import { Latest } from './latest';
 import type { PanelState } from './state';
+import type { Run } from './run';
 import type { Store } from './store';
+import { givenByRun } from './whyRun';
 
 /** The inputs of an answer. */
 interface Subject {
@@ -23,6 +25,7 @@ export class Explainer {
   private isUnanswered = false;
   /** etcd's versions and RangeStream support at the last request. */
   private known = '';
+  private filledFrom: Run | null = null;
 
   constructor(
     private readonly store: Store,
@@ -52,11 +55,24 @@ export class Explainer {
    * for it.
    */
   changed(state: PanelState, previous?: PanelState): void {
-    if (state.tab !== 'explain') return;
+    if (state.tab !== 'explain' || this.fillFromRun(state)) return;
     const isOpened = previous?.tab !== 'explain';
     const isKnown = this.asked !== undefined && isSame(this.asked, subjectOf(state));
     if (!isKnown || (isOpened && this.isUnanswered)) this.ask(state, false, isOpened);
     else if (this.hasNewFacts(state)) this.ask(state, false, true);
+  }
+
+  /** Whether that changed the state. Figures that the user typed or measured stay. */
+  private fillFromRun({ run, query, explain }: PanelState): boolean {
+    const isMeasured = explain.measuring || (explain.answer?.estimate && explain.given.keys === '');
+    if (explain.givenBy === 'user' || (explain.givenBy === 'nobody' && isMeasured)) return false;
+    const source = run && sameQuery(run.query, query) ? run : null;
+    if (source === this.filledFrom) return false;
+    this.filledFrom = source;
+    const given = source ? givenByRun(source) : undefined;
+    if (!given && explain.givenBy === 'nobody') return false;
+    this.store.dispatch({ type: 'givenByRun', given });
+    return true;
   }
 
   /** Call this after the Kubernetes version or the feature gates change. */
@@ -80,6 +96,8 @@ export class Explainer {
 
   /** Reads a bounded sample from etcd. */
   measure(): void {
+    if (this.store.state.explain.givenBy === 'run')
+      this.store.dispatch({ type: 'givenByRun', given: undefined });
     this.store.dispatch({ type: 'explaining', measuring: true });
     this.ask(this.store.state, true, true);
   }

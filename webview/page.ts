@@ -109,7 +109,7 @@ export function startPage(api: VsCodeApi, root: HTMLElement): void {
     bannerView(controller),
     watchCachesView(controller),
     totalsView(controller),
-    new Chart(),
+    new Chart(controller),
     tabs,
     footerView(controller, () => grid.shownRows()),
     liveRegion(),

@@ -8,6 +8,7 @@ import type {
   ListColumns,
   ListQuery,
   QueryCommands,
+  RequestDetails,
   RequestEntry,
   Row,
   TotalEntry,
@@ -19,7 +20,7 @@ export type Phase = 'running' | 'stopping' | 'done' | 'stopped' | 'failed';
 /** Why a list was started. */
 export type Cause = 'fresh' | 'nextPage' | 'laterSnapshot' | 'resume';
 
-export interface RunRequest extends RequestEntry {
+export interface RunRequest extends RequestEntry, RequestDetails {
   /** False while its reply is still coming. */
   readonly ended: boolean;
 }

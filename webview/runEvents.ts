@@ -19,7 +19,8 @@ export function afterEvents(run: Run, events: readonly ListEvent[]): Run {
     draft.lost += seq - draft.nextSeq;
     draft.nextSeq = seq + 1;
     if (body.kind === 'request') {
-      requests.push({ ...body.request, n: body.request.n + run.requestOffset, ended: body.done });
+      const { request, details, done } = body;
+      requests.push({ ...request, ...details, n: request.n + run.requestOffset, ended: done });
     } else take(draft, body);
   }
   if (draft.nextSeq === run.nextSeq) return run;

@@ -1,6 +1,5 @@
 /** What a list cost, in the texts of the totals. */
 import {
-  amplification,
   bytes,
   counted,
   duration,
@@ -11,15 +10,6 @@ import {
 import { listCost, notCountedText } from '../server/protocol/listCost';
 import { isRunning, ownReadsOf, progressOf, type Progress, type Run } from './run';
 
-export interface TotalsText {
-  readonly fetched: string;
-  readonly evaluated: string;
-  readonly returned: string;
-  readonly amplification: string;
-  readonly cost: string;
-  readonly naive: string;
-}
-
 const phases: Readonly<Record<Run['phase'], string>> = {
   running: 'running',
   stopping: 'stopping',
@@ -28,67 +18,35 @@ const phases: Readonly<Record<Run['phase'], string>> = {
   done: '',
 };
 
-const served = {
-  etcd: '',
-  watchcache: 'served from the watch cache',
-  mixed: 'served partly from the watch cache',
-} as const;
-
 export const countingText = 'Counting keys…';
-
-const phaseText = ({ phase }: Run, counting: boolean): string =>
-  counting ? countingText : phases[phase];
 
 const joined = (parts: readonly string[]): string =>
   parts.filter((part) => part !== '').join(' · ');
 
 /** While a list runs its requests are the source; its totals once they are known. */
-function countsOf(run: Run): Omit<Progress, 'bytes'> & { readonly evaluated: string } {
-  const live = progressOf(run);
+function countsOf(run: Run): Omit<Progress, 'bytes'> {
   const { total } = run;
-  if (isRunning(run) || !total) return { ...live, evaluated: isRunning(run) ? '…' : '–' };
-  const { fetched, returned } = total;
-  return { ...listCost(total), fetched, returned, evaluated: thousands(total.evaluated) };
+  if (isRunning(run) || !total) return progressOf(run);
+  return { ...listCost(total), fetched: total.fetched, returned: total.returned };
 }
 
-function costText(run: Run, counting: boolean): string {
-  const { total } = run;
-  const counts = countsOf(run);
-  const revision = total?.resourceVersion ?? null;
+/** What a run cost before it failed. */
+export function costText(run: Run): string {
+  const { requests, durationMs } = countsOf(run);
+  const revision = run.total?.resourceVersion ?? null;
   return joined([
-    served[total?.servedBy ?? 'etcd'],
-    counted(counts.requests, 'request'),
+    counted(requests, 'request'),
     bytes(progressOf(run).bytes),
-    duration(counts.durationMs),
+    duration(durationMs),
     revision === null ? '' : `revision ${revision}`,
-    total?.streamed ? 'streamed' : '',
-    // Last, so that nothing moves when it goes.
-    phaseText(run, counting),
   ]);
-}
-
-/** @param counting Whether what another read would bring is being counted. */
-export function totalsText(run: Run, counting = false): TotalsText {
-  const { total } = run;
-  const counts = countsOf(run);
-  // A watch cache scans objects in memory, not in etcd.
-  const isCached = total?.servedBy === 'watchcache';
-  const naive = isRunning(run) || isCached ? null : (total?.naiveRequests ?? null);
-  return {
-    fetched: thousands(counts.fetched),
-    evaluated: counts.evaluated,
-    returned: thousands(counts.returned),
-    amplification: isCached ? '–' : (amplification(counts.fetched, counts.returned) ?? '–'),
-    cost: costText(run, counting),
-    naive: naive === null ? '' : `With a fixed page size: ${counted(naive, 'request')}`,
-  };
 }
 
 /** Our size samples and refused streams, which the sentence leaves out; empty if none. */
 export const ownReadsText = (run: Run): string => notCountedText(ownReadsOf(run));
 
 /** `100 Pods`, `1 Pod`. Without a kind, `100 widgets`, `1 object`; of a prefix, keys. */
-function objectsText(count: number, { columns, kind, query }: Run): string {
+export function objectsText(count: number, { columns, kind, query }: Run): string {
   if (kind) return visible(counted(count, kind.one, kind.many));
   if (query.resource.startsWith('/')) return counted(count, 'key');
   const [resource = ''] = (columns?.resource ?? query.resource).trim().split('.');

@@ -5,6 +5,7 @@ import { parseStoredKeys } from '../explain/parseStoredKeys';
 import type { Estimate, EstimateRow, StoredKeys } from '../explain/estimateModel';
 import { pageSizeChart } from '../explain/pageSizeChart';
 import { storedText, WAY_NAMES } from '../explain/estimateText';
+import { etcdVerdict } from '../explain/etcdVerdict';
 import { explain } from '../explain/explain';
 import { measureList } from '../explain/measure';
 import { isFork, likelyPath, type Explanation, type Trail } from '../explain/model';
@@ -99,6 +100,7 @@ function result(explanation: Explanation, estimate: Estimate | undefined): Expla
     request,
     notes,
     way: end.way,
+    verdict: etcdVerdict(explanation),
     served: mostLikelyText(explanation),
     chains: [
       ...chain(stepsTitle(explanation), trail),

@@ -39,6 +39,7 @@ import { onConnection } from './onConnection';
 import type { MeasuredList, OpenConnection } from './openConnection';
 import type { Progress, StartProgress } from './progress';
 import { pageQuery, requestOf } from './query';
+import { followRequests } from './requestDetails';
 import type { Router } from './router';
 import { cellsOf, rowOf, type CellsOf } from './rows';
 import type { ServerSettings } from './settings';
@@ -118,7 +119,7 @@ async function list(
   const unreadable: UnreadableEntry[] = [];
   const cells = tellColumns(params, prepared.target, events);
   const told = { notice, cells: () => cells && cellsOf(cells, deps.clock.now()) };
-  const run = await runList(prepared, eventsOf(told, unreadable, connection, running, follow), {
+  const run = await runList(prepared, eventsOf(told, unreadable, connection, running, params), {
     ...served,
     signal,
     etcd: connection.reader,
@@ -211,8 +212,9 @@ function eventsOf(
   unreadable: UnreadableEntry[],
   connection: OpenConnection,
   { events, progress }: Running,
-  follow: boolean,
+  { follow, cells: isPanel }: ListParams,
 ): ListHandlers {
+  const detailsOf = isPanel ? followRequests() : undefined;
   return {
     notice,
     rows: (items) => {
@@ -220,7 +222,7 @@ function eventsOf(
       return events.rows(items.map((item) => rowOf(item, read)));
     },
     request: (record, state) => {
-      events.request(requestForm(record, Number), state);
+      events.request(requestForm(record, Number), state, detailsOf?.(record));
       if (state === 'done' && isProof(record)) connection.noteStreamed();
     },
     fallback: () => {

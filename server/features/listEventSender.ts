@@ -4,7 +4,14 @@
  */
 import type { Clock } from '../common/clock';
 import { FailureError } from '../protocol/errors';
-import type { ListColumns, ListEvent, RequestEntry, Row, TotalEntry } from '../protocol/model';
+import type {
+  ListColumns,
+  ListEvent,
+  RequestDetails,
+  RequestEntry,
+  Row,
+  TotalEntry,
+} from '../protocol/model';
 import { plainText } from './failures';
 
 /** Rows in one batch at most. */
@@ -57,8 +64,13 @@ export class ListEventSender {
   }
 
   /** Replaces an earlier update of the same request. */
-  request(request: RequestEntry, state: 'started' | 'progress' | 'done'): void {
-    this.replace({ kind: 'request', request, done: state === 'done' }, (body) => {
+  request(
+    request: RequestEntry,
+    state: 'started' | 'progress' | 'done',
+    details?: RequestDetails,
+  ): void {
+    const done = state === 'done';
+    this.replace({ kind: 'request', request, done, ...(details && { details }) }, (body) => {
       return body.kind === 'request' && body.request.n === request.n;
     });
   }

@@ -89,6 +89,13 @@ export interface ListEstimate {
 export interface ExplainedList {
   readonly request: string;
   readonly way: ServedBy;
+  /** Whether an API server would read etcd for the list, and when. */
+  readonly verdict: {
+    readonly answer: string;
+    readonly reason: string;
+    /** Clauses that follow "It reads etcd if". */
+    readonly exceptions: readonly string[];
+  };
   /** One sentence: who serves it. */
   readonly served: string;
   readonly notes: readonly string[];

@@ -60,14 +60,6 @@ export function duration(milliseconds: number): string {
   return `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
 }
 
-/** A page size in short form: `100`, `1.6k`, `10k`; 0 is a read of everything. */
-export function pageSize(limit: number): string {
-  if (limit === 0) return 'all';
-  if (limit < 1000) return String(limit);
-  const thousand = limit / 1000;
-  return `${thousand < 10 ? thousand.toFixed(1).replace(/\.0$/, '') : Math.round(thousand)}k`;
-}
-
 /** Local time, in the format used throughout the UI: `18:31`. */
 export function timeOfDay(at: number): string {
   const two = (part: number): string => String(part).padStart(2, '0');

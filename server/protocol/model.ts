@@ -200,6 +200,14 @@ export const RequestEntry = record({
 });
 export type RequestEntry = TypeOf<typeof RequestEntry>;
 
+/** What the panel's chart and estimate need beyond the receipt. It is not stored. */
+export interface RequestDetails {
+  /** Of a stream, in order. */
+  readonly chunkSizes?: readonly { readonly keys: number; readonly matched: number }[];
+  /** Of a page: etcd's count of the keys from its start to the end of the range. */
+  readonly keysInRange?: number;
+}
+
 /** The sum of the requests that have `sample`. */
 export const SampleCost = record({
   requests: number,
@@ -238,7 +246,13 @@ export interface ListEvent {
   readonly listId: string;
   readonly seq: number;
   readonly body:
-    | { readonly kind: 'request'; readonly request: RequestEntry; readonly done: boolean }
+    | {
+        readonly kind: 'request';
+        readonly request: RequestEntry;
+        readonly done: boolean;
+        /** Only with `cells`. */
+        readonly details?: RequestDetails;
+      }
     /** Before the first rows, where their cells were asked for. */
     | { readonly kind: 'columns'; readonly columns: ListColumns }
     | { readonly kind: 'rows'; readonly rows: readonly Row[] }

@@ -109,6 +109,8 @@ export interface RequestRecord {
   readonly durationMs: number;
   /** Messages of a stream so far. */
   readonly chunks?: number;
+  /** Of a page: etcd's count of the keys from its start to the end of the range. */
+  readonly count?: bigint;
   /** RangeStream was answered Unimplemented (rule M2), or refused by a learner: then there is an `error`. */
   readonly refused?: true;
   /** Our own count or size sample before a list without a limit. */

@@ -27,6 +27,7 @@ interface Reply {
   readonly bytes: number;
   readonly endpoint: string;
   readonly serializable?: false;
+  readonly count?: bigint | undefined;
 }
 
 /** Totals that the receipt adds by itself. */
@@ -90,11 +91,13 @@ export class ReceiptBuilder {
     const elapsed = (): number => this.clock.monotonic() - startedAt;
     update({}, 'started');
     return {
-      reply: ({ kvs, bytes, endpoint, serializable = record.serializable }) => {
+      reply: ({ kvs, bytes, endpoint, count, serializable = record.serializable }) => {
         this.largestReply = Math.max(this.largestReply, bytes);
         const change = { keys: record.keys + kvs.length, bytes: record.bytes + bytes };
-        const chunks = streamed ? { chunks: (record.chunks ?? 0) + 1 } : {};
-        update({ ...change, ...chunks, endpoint, serializable, durationMs: elapsed() }, 'progress');
+        const size = streamed
+          ? { chunks: (record.chunks ?? 0) + 1 }
+          : count !== undefined && { count };
+        update({ ...change, ...size, endpoint, serializable, durationMs: elapsed() }, 'progress');
       },
       matched: (count) => {
         if (count > 0) update({ matched: record.matched + count }, 'progress');

@@ -34,6 +34,9 @@ async function lines(panel: ListPanel, region: string): Promise<string[]> {
 const opened = async (code: Workbench): Promise<ListPanel> => {
   const panel = await ListPanel.open(code);
   await panel.tab('Explain').click();
+  for (const fold of await panel.frame.locator('.explain-fold').all()) {
+    if ((await fold.getAttribute('open')) === null) await fold.locator('> summary').click();
+  }
   return panel;
 };
 
@@ -75,14 +78,30 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await code.screenshot('held');
   });
 
+  it('explains the keys that the run read before it says what an API server would do', async () => {
+    const panel = await opened(workbench());
+    await panel.connect('Demo cluster');
+    await panel.run({ labels: 'app=nginx', limit: '200' });
+    const found = await says(panel, /Filled in from this run/);
+    expect(found).toMatch(
+      /^Only 1 % of the 19,901 Pods checked match app=nginx, .* twice as large .* Would an API server read etcd for this list\? Rarely\./,
+    );
+    await says(panel, /20,000 keys of about 2\.7 kB/);
+  });
+
   it('follows the settings of version and gates while it is looked at', async () => {
     const code = workbench();
     const panel = await opened(code);
     await panel.ask({ labels: 'app=nginx', limit: '100' });
     await asIfOf(code, panel, '1.33');
-    expect(await said(panel)).toMatch(/^Most likely: From the watch cache, at most 100 objects/);
+    expect(await said(panel)).toMatch(
+      /For later pages, yes\. Kubernetes 1\.33 answers the first page/,
+    );
     code.server.changeSettings({ 'etcdList.featureGates': { ConsistentListFromCache: false } });
-    await says(panel, /^From etcd, in pages that begin with 100 keys\./);
+    await says(
+      panel,
+      /Yes\. Kubernetes 1\.33 reads this list from etcd, in pages that begin with 100 keys\./,
+    );
     await code.screenshot('1.33 without consistent reads from the cache');
     code.server.changeSettings({ 'etcdList.kubernetesVersion': '1.37' });
     const newest = await says(panel, /Steps of Kubernetes 1\.37 /);

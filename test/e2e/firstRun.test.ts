@@ -29,8 +29,17 @@ describeVSCode([newestVSCode], options, (workbench) => {
       await workbench().palette('View: Close Primary Side Bar');
     const panel = await ListPanel.find(workbench());
     await panel.follow('List pods');
+    // Without a click.
+    const bars = panel.frame.locator('.chart-box .bar');
+    expect((await bars.locator('.size').allTextContents()).join(' ')).toBe(
+      '100 200 400 800 1,600 3,200 6,400',
+    );
+    const heights = await bars
+      .locator('.fetched')
+      .evaluateAll((all) => all.map((bar) => bar.getBoundingClientRect().height));
+    expect(heights.slice(1).every((height, i) => height >= heights[i]! + 3)).toBe(true);
     expect(await panel.totalsText()).toMatch(
-      /^12,700 fetched → 9,901 evaluated → 100 returned 127 keys read per object returned 7 requests · [\d.]+ MB · [\d.]+ m?s · revision [\d,]+ With a fixed page size: 100 requests$/,
+      /^100 Pods took 7 requests · 12,700 keys read · [\d.]+ MB · [\d.]+ m?s Evaluated 9,901 objects Keys read per object returned 127 Largest reply [\d.]+ MB With fixed pages 100 requests Read as pages Revision \d+$/,
     );
     expect(await panel.askedText()).toBe('pods -l app=nginx limit 100 · demo');
     expect(await panel.footer.innerText()).toContain('100 rows · more available');

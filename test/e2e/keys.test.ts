@@ -53,7 +53,9 @@ describeVSCode([newestVSCode], { name: 'by keys alone', newWindow: false }, (wor
 
     await tabTo(code, panel.field('labels'), 'Shift+Tab');
     await panel.untilEnded(() => keyboard.press('Enter'));
-    expect(await panel.totalsText()).toMatch(/^12,700 fetched → 9,901 evaluated → 100 returned/);
+    expect(await panel.totalsText()).toMatch(
+      /^100 Pods took .* 12,700 keys read .* Evaluated 9,901 /,
+    );
 
     await tabTo(code, panel.button('Next page'));
     await panel.untilEnded(() => keyboard.press('Space'));

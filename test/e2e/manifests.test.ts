@@ -90,7 +90,7 @@ describeVSCode(
       await code.page.keyboard.press('Escape');
       await lens.first().getByRole('button').click();
       const panel = await ListPanel.find(code);
-      await panel.totalsSay(/ returned/);
+      await panel.totalsSay(/ Pods? took /);
       expect(await panel.askedText()).toContain('pods -l app=nginx');
     });
   },

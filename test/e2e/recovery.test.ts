@@ -29,7 +29,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     expect(now).toHaveLength(1);
     expect(now).not.toContain(killed);
     await panel.run({ labels: 'app=nginx', limit: '10' });
-    expect(await panel.totalsText()).toMatch(/ → 10 returned /);
+    expect(await panel.totalsText()).toMatch(/^10 Pods took /);
   });
 
   it('keeps the panel as it is while another editor hides it', async () => {
@@ -63,7 +63,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await panel.button('History').click();
     const past = panel.frame.getByRole('menuitem', { name: /pods -l app=nginx limit 10/ });
     await past.first().click();
-    await panel.totalsSay(/ → 10 returned /);
+    await panel.totalsSay(/^10 Pods took /);
     expect(await panel.footer.innerText()).toContain('from history');
   });
 

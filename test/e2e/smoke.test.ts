@@ -50,7 +50,7 @@ describeVSCode(vscodeVersions, { name: 'smoke', files, newWindow: false }, (work
     await offer.getByRole('button', { name: 'Connect…' }).click();
     await code.choose(/demo cluster/);
     const panel = await ListPanel.find(code);
-    await panel.totalsSay(/^12,700 fetched → 9,901 evaluated → 100 returned/);
+    await panel.totalsSay(/^100 Pods took .* 12,700 keys read .* Evaluated 9,901 /);
     await code.statusBarItem(/^etcd demo · RangeStream ✓$/).waitFor();
     await code.screenshot('list');
   });

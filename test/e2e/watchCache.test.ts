@@ -31,13 +31,13 @@ describeVSCode([newestVSCode], options, (workbench) => {
     expect(await line.innerText()).toMatch(
       / objects · [\d.]+ MiB of at most 256 MiB · revision [\d,]+ · \d+ snapshots?$/,
     );
-    await panel.totalsSay(/ → 10 returned .*served from the watch cache/);
+    await panel.totalsSay(/^10 Pods took .*served from the watch cache/);
     await code.screenshot('ready');
 
     await panel.choose('Source', 'etcd');
     await panel.run();
     const totals = await panel.totalsText();
-    expect(totals).toMatch(/^10 fetched → 10 evaluated → 10 returned/);
+    expect(totals).toMatch(/^10 Pods took .* 10 keys read .* Evaluated 10 objects/);
     expect(totals).not.toContain('watch cache');
     await panel.button('Stop cache of pods').click();
     await caches.waitFor({ state: 'hidden' });

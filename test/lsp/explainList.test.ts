@@ -103,3 +103,28 @@ it('reads nothing unasked, and a bounded sample when it is asked to measure', as
   });
   expect(done.total).toMatchObject({ requests: 6, examined: 200, fetched: 315, returned: 5 });
 });
+
+it.each([
+  ['1.37', 'pods', '', /^Rarely\. Kubernetes 1\.37 answers this list from its watch cache\.$/],
+  ['1.37', 'events', '', /^Yes\. Kubernetes 1\.37 reads .* Events have no watch cache by default/],
+  ['1.33', 'pods', '', /^For later pages, yes\. /],
+  ['1.30', 'pods', '', /^Yes\. Kubernetes 1\.30 reads .* cannot paginate/],
+  ['1.37', 'pods', 'a in (b', /^No\. Refused with 400 /],
+  ['1.37', '/registry/pods/', '', /^No\. It lists resources, not key prefixes\.$/],
+] as const)('says whether %s reads etcd for %s %s', async (version, resource, labels, text) => {
+  const client = await server.start({ kubernetesVersion: version });
+  const asked = query({ resource, labelSelector: labels, limit: '100' });
+  const { verdict } = await client.request('etcdList/explainList', params({ query: asked }));
+  expect(`${verdict.answer} ${verdict.reason}`).toMatch(text);
+});
+
+it('names the cases in which a list that the cache serves reaches etcd', async () => {
+  const client = await server.start();
+  const { verdict } = await client.request('etcdList/explainList', params());
+  expect(verdict.exceptions).toEqual([
+    'the watch cache is turned off for this resource',
+    'a member of etcd does not support RequestWatchProgress',
+    "the cache does not see etcd's current revision within 3 s",
+    'on a later page, the cache no longer has a snapshot of the revision of the first request',
+  ]);
+});

@@ -1,137 +1,127 @@
-/** A bar per round trip: outline for the keys fetched, fill for those matched. */
-import { h, replaceChildren, setAttribute, setHidden, setText, svg } from '../dom';
-import { layoutChart, tripsMade, type Bar, type ChartLayout } from '../chartLayout';
-import { counted, thousands } from '../../server/protocol/format';
+/** The chart of a run: the size of each page and its matches. It grows while the list runs. */
+import { counted, duration, thousands } from '../../server/protocol/format';
+import { MAX_PAGE_SIZE, scaleFor, sizesText } from '../chartLayout';
+import type { Controller } from '../controller';
+import { h, setAttribute, setHidden, setText, svg } from '../dom';
 import { isRunning, type Run } from '../run';
+import { pagesOf, requestsMade, selectorsOf, type RunPages } from '../runPages';
 import { hidesRun, type PanelState } from '../state';
+import { drawPages, watchWidth } from './pageBars';
 import type { View } from './view';
 
-export const barsHeight = 64;
-export const labelsHeight = 14;
-/** Room for the scale on the left. */
-export const scaleWidth = 52;
+const CAPTIONS = {
+  request: 'Page size of each round trip to etcd',
+  chunk: 'Size of each chunk of the stream',
+} as const;
 
-export function drawBar(bar: Bar): SVGElement {
-  const base = labelsHeight + barsHeight;
-  const rectangle = (name: string, height: number, inset: number): SVGElement =>
-    svg('rect', {
-      class: name,
-      x: scaleWidth + bar.x + inset,
-      y: base - height + inset,
-      width: Math.max(1, bar.width - 2 * inset),
-      height: Math.max(0, height - 2 * inset),
-    });
-  return svg(
-    'g',
-    {},
-    bar.width > 3
-      ? rectangle(
-          bar.pending ? 'fetched pending' : 'fetched',
-          Math.max(bar.keysHeight, bar.pending ? 5 : 1),
-          0.5,
-        )
-      : rectangle('fetched thin', bar.keysHeight, 0),
-    rectangle('matched', bar.matchedHeight, 0),
-    bar.label !== '' &&
-      svg(
-        'text',
-        { class: 'bar-label', x: scaleWidth + bar.x, y: base - Math.max(bar.keysHeight, 5) - 4 },
-        bar.label,
-      ),
-  );
+/** While a list runs, the scale has room for six doublings, so that its bars grow and never shrink. */
+const EXPECTED_GROWTH = 64;
+
+function mayDouble(run: Run): boolean {
+  const isPaged = Number(run.query.limit) > 0 && run.query.serveFrom === undefined;
+  return isRunning(run) && isPaged && selectorsOf(run).length > 0;
 }
 
-/** What the picture shows, in words; the table of round trips holds the same requests. */
-export function chartSummary(run: Run, { tripsPerBar }: ChartLayout): string {
-  const keys = run.requests.reduce((sum, request) => sum + request.keys, 0);
-  const matched = run.requests.reduce((sum, request) => sum + request.matched, 0);
-  const made = tripsMade(run);
-  const kept = made === null ? '' : `${thousands(run.requests.length)} of `;
-  const trips = `${kept}${counted(made ?? run.requests.length, 'request')}`;
-  const bars = tripsPerBar > 1 ? ` Each bar combines ${thousands(tripsPerBar)} requests.` : '';
+/** One request needs no chart. A list that may make more gets it at once, so that rows do not jump. */
+function hasChart(run: Run, { pages }: RunPages): boolean {
+  return mayDouble(run) || (pages.length > 1 && pages.some(({ keys }) => keys > 0));
+}
+
+/** The picture in words. */
+function summaryOf(run: Run, { pages, unit }: RunPages): string {
+  const keys = pages.reduce((sum, page) => sum + page.keys, 0);
+  const matched = pages.reduce((sum, page) => sum + page.matched, 0);
+  const made = requestsMade(run);
+  const kept = made === null ? '' : `${thousands(pages.length)} of `;
   const totals = `${counted(keys, 'key')} read, ${thousands(matched)} matched`;
-  return `Chart of ${trips}: ${totals}.${bars} The Requests tab lists each request.`;
+  const what = `${kept}${counted(made ?? pages.length, unit)}`;
+  return `Chart of ${what}: ${totals}. Sizes: ${sizesText(pages)}. The Requests tab lists each request.`;
 }
 
-export function drawScale(top: number, extent: number): SVGElement[] {
-  const base = labelsHeight + barsHeight + 0.5;
-  const line = (name: string, y: number): SVGElement =>
-    svg('line', { class: name, x1: scaleWidth, x2: scaleWidth + extent, y1: y, y2: y });
-  const text = (value: string, y: number): SVGElement =>
-    svg('text', { class: 'scale', x: scaleWidth - 6, y }, value);
-  const half = labelsHeight + barsHeight / 2;
-  const middle = top > 1 ? [line('half', half + 0.5), text(thousands(top / 2), half + 4)] : [];
-  return [...middle, line('base', base), text(thousands(top), labelsHeight + 4), text('0', base)];
+function barTitle({ unit, pages, reads }: RunPages, index: number): string {
+  const { keys = 0, matched = 0 } = pages[index] ?? {};
+  const counts = `${counted(keys, 'key')}, ${thousands(matched)} matched`;
+  const request = unit === 'request' ? reads[index] : undefined;
+  if (!request) return `Chunk ${thousands(index + 1)}: ${counts}`;
+  return `Request ${thousands(request.n)}: ${counts}, ${duration(request.durationMs)}`;
 }
 
-/** A running list reserves room for the chart, so that the rows do not jump. */
-function hasNothing(run: Run): boolean {
-  // A watch cache asks etcd only for the revision.
-  if (run.query.serveFrom === 'watchCache') return run.requests.every(({ keys }) => keys === 0);
-  if (isRunning(run)) return false;
-  return run.failure ? run.requests.every(({ keys }) => keys === 0) : run.requests.length === 0;
-}
+const legendItem = (name: string, text: string): HTMLElement =>
+  h('span', {}, h('span', { class: `swatch ${name}` }), text);
 
 export class Chart implements View {
   readonly element: HTMLElement;
-  private readonly picture = svg('svg', {
-    class: 'chart',
-    role: 'img',
-    height: barsHeight + labelsHeight + 1,
-  });
-  private readonly sizes = h('span', {});
+  private readonly picture = svg('svg', { class: 'chart', role: 'img' });
+  private readonly caption = h('span', {});
+  private readonly fold = h(
+    'button',
+    { type: 'button', class: 'menu-button chart-fold', 'aria-expanded': 'true' },
+    this.caption,
+    h('span', { class: 'chevron', 'aria-hidden': 'true' }),
+  );
+  private readonly sizes = h('p', { class: 'chart-sizes' });
+  private readonly unread = legendItem('asked', 'asked for, not read');
+  private readonly compressed = h('span', {}, 'small pages drawn larger');
   private run: Run | null = null;
-  private drawn: Run['requests'] | null = null;
+  private shown: RunPages | undefined;
   private width = 0;
 
-  constructor() {
-    const swatch = (name: string): HTMLElement =>
-      h('span', { class: `swatch ${name}`, 'aria-hidden': 'true' });
-    this.element = h(
-      'section',
-      { class: 'chart-box', 'aria-label': 'Keys read by each request' },
-      this.picture,
-      h(
-        'p',
-        { class: 'legend quiet' },
-        swatch('fetched'),
-        'Read ',
-        swatch('matched'),
-        'Matched',
-        this.sizes,
-      ),
+  constructor({ store }: Controller) {
+    const legend = h(
+      'p',
+      { class: 'legend quiet', 'aria-hidden': 'true' },
+      legendItem('matched', 'matched'),
+      legendItem('fetched', 'read and dropped'),
+      this.unread,
+      this.compressed,
     );
-    new ResizeObserver(([entry]) => {
-      const width = Math.floor(entry?.contentRect.width ?? 0);
-      if (width === this.width) return;
+    const head = h('div', { class: 'chart-head' }, this.fold, this.sizes, legend);
+    const attributes = { class: 'chart-box', 'aria-label': 'Page sizes' };
+    this.element = h('section', attributes, head, this.picture);
+    this.fold.addEventListener('click', () => {
+      const isFolded = this.element.classList.toggle('folded');
+      setAttribute(this.fold, 'aria-expanded', String(!isFolded));
+    });
+    this.picture.addEventListener('click', ({ target }) => {
+      const index = (target as Element).closest<SVGElement>('.bar')?.dataset['index'];
+      const request = this.shown?.reads[this.shown.unit === 'chunk' ? 0 : Number(index)];
+      if (index !== undefined && request) store.dispatch({ type: 'request', n: request.n });
+    });
+    watchWidth(this.element, (width) => {
       this.width = width;
-      setAttribute(this.picture, 'width', width);
       this.draw();
-    }).observe(this.element);
+    });
   }
 
   update(state: PanelState): void {
     const { run } = state;
+    const isChanged = run?.requests !== this.run?.requests || run?.phase !== this.run?.phase;
     this.run = run;
-    const isFolded = !state.detailsOpen || hidesRun(state);
-    setHidden(this.element, run === null || hasNothing(run) || isFolded);
-    if (run?.requests !== this.drawn) this.draw();
+    if (isChanged) this.shown = run ? pagesOf(run) : undefined;
+    setHidden(this.element, !run || !this.shown || !hasChart(run, this.shown) || hidesRun(state));
+    if (isChanged) this.draw();
   }
 
   private draw(): void {
-    const { run, width } = this;
-    if (!run || width === 0) return;
-    this.drawn = run.requests;
-    const layout = layoutChart(run.requests, width - scaleWidth, barsHeight);
-    const { tripsPerBar } = layout;
-    const sizes =
-      tripsPerBar > 1 ? `(${tripsPerBar} requests per bar)` : '(page size above each bar)';
-    setText(this.sizes, sizes);
-    setAttribute(this.picture, 'aria-label', chartSummary(run, layout));
-    replaceChildren(
-      this.picture,
-      ...drawScale(layout.top, layout.extent),
-      ...layout.bars.map(drawBar),
-    );
+    const { run, shown, width } = this;
+    if (!run || !shown) return;
+    const { pages, unit } = shown;
+    setText(this.caption, CAPTIONS[unit]);
+    setText(this.sizes, sizesText(pages));
+    setAttribute(this.picture, 'aria-label', summaryOf(run, shown));
+    const growth = Math.min(MAX_PAGE_SIZE, (pages[0]?.asked ?? 0) * EXPECTED_GROWTH);
+    const scale = scaleFor(pages, mayDouble(run) ? growth : 1);
+    setHidden(this.compressed, scale.isLinear);
+    setHidden(this.unread, !pages.some(({ asked, keys }) => asked > keys));
+    if (width === 0) return;
+    drawPages(this.picture, {
+      pages,
+      scale,
+      width,
+      sizeTitle: unit === 'chunk' ? 'keys sent' : 'keys asked for',
+      hasMatches: true,
+      omitted: (requestsMade(run) ?? run.requests.length) - run.requests.length,
+      titleOf: (index) => barTitle(shown, index),
+    });
   }
 }

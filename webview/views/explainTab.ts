@@ -1,4 +1,4 @@
-/** The Explain tab: how an API server would serve the query, and at what cost. */
+/** The Explain tab: why the run cost what it did, then whether an API server would read etcd. */
 import type {
   GivenCost,
   ListEstimate,
@@ -7,10 +7,11 @@ import type {
   ExplainedList,
 } from '../../server/protocol/explain';
 import type { Controller } from '../controller';
-import { h, replaceChildren, setHidden, setText } from '../dom';
+import { h, replaceChildren, setHidden, setText, type Child } from '../dom';
 import { compareWithEstimate } from '../compareWithEstimate';
 import type { ExplainState } from '../explainState';
-import type { PanelState } from '../state';
+import { hidesRun, type PanelState } from '../state';
+import { whyRun } from '../whyRun';
 import { button, checkbox, textField } from '../toolkit';
 import { costTable, comparisonTable } from './costTable';
 import { PagesPicture } from './pagesPicture';
@@ -21,7 +22,10 @@ type Text = Exclude<keyof GivenCost, 'clustered'>;
 
 export class ExplainTab implements View {
   readonly element: HTMLElement;
-  private readonly served = h('p', { class: 'explain-served' });
+  private readonly ofRun = h('p', { class: 'explain-run' });
+  private readonly verdict = h('div', { class: 'explain-verdict' });
+  private readonly served = h('p', {});
+  private readonly estimate: HTMLDetailsElement;
   private readonly request = h('p', { class: 'quiet' });
   private readonly notes = h('div', {});
   private readonly fields;
@@ -58,14 +62,16 @@ export class ExplainTab implements View {
     this.stop = button('Stop measuring', () => {
       controller.explainer.stop();
     });
+    this.estimate = fold('Estimate for another size', this.costPart());
     this.element = h(
       'div',
       { class: 'explain-tab' },
-      this.served,
-      this.request,
+      this.ofRun,
+      this.verdict,
       this.notes,
-      this.costPart(),
-      this.chains,
+      this.failure,
+      fold("The API server's steps", this.request, this.served, this.chains),
+      this.estimate,
     );
   }
 
@@ -73,7 +79,6 @@ export class ExplainTab implements View {
     return h(
       'section',
       { class: 'explain-cost', 'aria-label': 'Estimated cost' },
-      h('h2', {}, 'Estimated cost'),
       h(
         'div',
         { class: 'explain-fields', role: 'group', 'aria-label': 'Inputs for the estimate' },
@@ -83,7 +88,6 @@ export class ExplainTab implements View {
         this.stop.element,
       ),
       this.status,
-      this.failure,
       this.table,
       this.held,
       this.picture.element,
@@ -93,16 +97,24 @@ export class ExplainTab implements View {
 
   update(state: PanelState, previous: PanelState | null): void {
     const { explain, run, status } = state;
+    const why = state.tab === 'explain' && run && !hidesRun(state) ? whyRun(run) : '';
+    setText(this.ofRun, why);
+    setHidden(this.ofRun, why === '');
     if (explain === previous?.explain && run === previous.run && status === previous.status) return;
+    // Figures that a command passes in must be seen.
+    if (explain.given !== previous?.explain.given && explain.givenBy === 'user')
+      this.estimate.open = true;
     this.showGiven(explain, status.state === 'connected');
     setHidden(this.failure, explain.failure === null);
     setText(this.failure, explain.failure?.sentence ?? '');
     if (explain.answer !== previous?.explain.answer) this.showAnswer(explain);
-    const held = compareWithEstimate(explain.answer?.estimate, explain.query, run);
+    // An estimate from the run's own figures would only be compared with itself.
+    const measured = explain.givenBy === 'run' ? undefined : explain.answer?.estimate;
+    const held = compareWithEstimate(measured, explain.query, run);
     replaceChildren(this.held, held ? comparisonTable(held) : null);
   }
 
-  private showGiven({ given, measuring, answer }: ExplainState, connected: boolean): void {
+  private showGiven({ given, givenBy, measuring, answer }: ExplainState, connected: boolean): void {
     this.fields.keys.set(given.keys);
     this.fields.matchRate.set(given.matchRate);
     this.fields.objectSize.set(given.objectSize);
@@ -120,10 +132,13 @@ export class ExplainTab implements View {
       ? 'Enter the number of keys, or select Measure to sample up to 500 objects (at most 16 MiB).'
       : 'Enter the number of keys, or connect to etcd to measure it.';
     const idle = answer?.estimate === undefined && answer?.way !== 'refused' ? hint : '';
-    setText(this.status, measuring ? 'Measuring…' : idle);
+    const filled =
+      'Filled in from this run. Change a figure to see what another cluster would pay.';
+    setText(this.status, measuring ? 'Measuring…' : givenBy === 'run' ? filled : idle);
   }
 
   private showAnswer({ answer }: ExplainState): void {
+    replaceChildren(this.verdict, ...(answer ? verdictView(answer, this.controller) : []));
     setText(this.served, answer?.served ?? '');
     setText(this.request, answer?.request ?? '');
     const notes = answer?.notes ?? [];
@@ -146,6 +161,24 @@ export class ExplainTab implements View {
 }
 
 const NO_SERIES = [] as const;
+
+const fold = (title: string, ...content: readonly HTMLElement[]): HTMLDetailsElement =>
+  h('details', { class: 'explain-fold' }, h('summary', {}, title), ...content);
+
+function verdictView({ verdict }: ExplainedList, controller: Controller): Child[] {
+  const { answer, reason, exceptions } = verdict;
+  const hasExceptions = exceptions.length > 0;
+  const version = h('button', { type: 'button', class: 'link' }, 'Choose your Kubernetes version');
+  version.addEventListener('click', () => {
+    controller.openSetting('etcdList.kubernetesVersion');
+  });
+  return [
+    h('h2', {}, `Would an API server read etcd for this list? ${answer}`),
+    h('p', {}, reason, hasExceptions && ' It reads etcd if:'),
+    hasExceptions && h('ul', {}, ...exceptions.map((text) => h('li', {}, text))),
+    h('p', { class: 'quiet' }, 'The version is assumed, since etcd does not show it. ', version),
+  ];
+}
 
 /** The steps in order, each with its rule and upstream's file, and what else could be asked. */
 function chainsView({ chains, alternatives }: ExplainedList): HTMLElement[] {

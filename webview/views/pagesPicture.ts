@@ -1,9 +1,9 @@
 /** Page sizes over round trips: doubling, naive and streamed, each in the style of the chart, on one scale. */
 import type { PageSeries } from '../../server/protocol/explain';
 import { counted, thousands } from '../../server/protocol/format';
-import { layoutChart, type Trip } from '../chartLayout';
+import { scaleFor, type Scale } from '../chartLayout';
 import { h, replaceChildren, setHidden, svg } from '../dom';
-import { barsHeight, drawBar, drawScale, labelsHeight, scaleWidth } from './chart';
+import { drawPages, watchWidth } from './pageBars';
 
 /** Rows of one series in the table of numbers; the picture has them all. */
 const MOST_ROWS = 40;
@@ -19,16 +19,14 @@ export class PagesPicture {
     this.element = h(
       'figure',
       { class: 'pages-figure' },
-      h('figcaption', {}, 'Keys read by each request'),
+      h('figcaption', {}, 'Estimated page sizes'),
       this.pictures,
       h('details', {}, h('summary', {}, 'Show as a table'), this.numbers),
     );
-    new ResizeObserver(([entry]) => {
-      const width = Math.floor(entry?.contentRect.width ?? 0);
-      if (width === this.width) return;
+    watchWidth(this.pictures, (width) => {
       this.width = width;
       this.draw();
-    }).observe(this.pictures);
+    });
   }
 
   show(series: readonly PageSeries[]): void {
@@ -42,8 +40,8 @@ export class PagesPicture {
   private draw(): void {
     const { series, width } = this;
     if (width === 0) return;
-    const most = Math.max(1, ...series.flatMap(({ pages }) => pages.map(({ keys }) => keys)));
-    replaceChildren(this.pictures, ...series.map((one) => pictureOf(one, width, most)));
+    const scale = scaleFor(series.flatMap(({ pages }) => pages));
+    replaceChildren(this.pictures, ...series.map((one) => pictureOf(one, width, scale)));
   }
 }
 
@@ -59,27 +57,20 @@ function titleOf(series: PageSeries): string {
   return `${title}: ${trips}${inOne}, ${counted(keys, 'key')}`;
 }
 
-function pictureOf(series: PageSeries, width: number, most: number): HTMLElement {
-  const trips = series.pages.map(({ asked, keys, matched }): Trip => ({
-    keys,
-    matched,
-    limit: asked,
-    ended: true,
-  }));
-  const layout = layoutChart(trips, width - scaleWidth, barsHeight, most);
-  const { tripsPerBar, top, extent, bars } = layout;
-  const summed = tripsPerBar > 1 ? `, ${thousands(tripsPerBar)} per bar` : '';
-  const left = series.count - trips.length;
-  const kept = left > 0 ? `, ${thousands(left)} more not shown` : '';
-  const title = `${titleOf(series)}${summed}${kept}`;
-  const picture = svg('svg', {
-    class: 'chart',
-    role: 'img',
-    height: barsHeight + labelsHeight + 1,
+function pictureOf(series: PageSeries, width: number, scale: Scale): HTMLElement {
+  const { name, pages, count } = series;
+  const title = titleOf(series);
+  const label = `Chart of ${title}. The table below has the numbers.`;
+  const picture = svg('svg', { class: 'chart', role: 'img', 'aria-label': label });
+  const isStream = name === 'stream';
+  drawPages(picture, {
+    pages,
+    scale,
     width,
-    'aria-label': `Chart of ${title}. The table below has the numbers.`,
+    sizeTitle: isStream ? 'keys sent' : 'keys asked for',
+    hasMatches: !isStream,
+    omitted: count - pages.length,
   });
-  replaceChildren(picture, ...drawScale(top, extent), ...bars.map(drawBar));
   return h('div', { class: 'pages-picture' }, h('p', { class: 'quiet' }, title), picture);
 }
 

@@ -1,57 +1,20 @@
-/** What the list cost, in two lines; a failure takes their place. */
+/** What the list cost, in one sentence, and its details; a failure takes their place. */
 import { h, replaceChildren, setAttribute, setHidden, setText } from '../dom';
 import type { Controller } from '../controller';
 import { counted } from '../../server/protocol/format';
 import { isElsewhere, isRunning, progressOf, type Run } from '../run';
 import { queryText } from '../../server/protocol/queryText';
-import { countingText, sentenceOf, totalsText, type TotalsText } from '../totalsText';
+import { costText, countingText, sentenceOf } from '../totalsText';
 import { progressRing } from '../toolkit';
 import { failureView, settingButtons } from './failure';
-import { smallChart } from './smallChart';
+import { runDetails } from '../runDetails';
 import { hidesRun } from '../state';
 import type { View } from './view';
 
-function figure(name: string): { readonly element: HTMLElement; readonly value: HTMLElement } {
-  const value = h('span', { class: 'figure' });
-  return { value, element: h('span', { class: 'funnel-part' }, value, ` ${name}`) };
-}
-
-interface Figures {
-  readonly element: HTMLElement;
-  show(text: TotalsText, isBusy: boolean): void;
-}
-
-function figures(): Figures {
-  const fetched = figure('fetched');
-  const evaluated = figure('evaluated');
-  const returned = figure('returned');
-  const arrow = (): HTMLElement =>
-    h('span', { class: 'arrow', 'aria-label': 'then', role: 'img' }, '→');
-  const ratio = h('span', { class: 'figure' });
-  const ring = progressRing();
-  const cost = h('span', { class: 'cost' });
-  const naive = h('span', { class: 'naive quiet' });
-  const funnel = [fetched.element, arrow(), evaluated.element, arrow(), returned.element];
-  const element = h(
-    'div',
-    { class: 'totals-lines' },
-    h('div', { class: 'funnel' }, ...funnel),
-    h('div', { class: 'ratio' }, ratio, ' keys read per object returned'),
-    h('div', { class: 'cost-line quiet' }, cost, ring),
-    naive,
+function detailsOf(run: Run): HTMLElement[] {
+  return runDetails(run).map(([name, value]) =>
+    h('div', {}, h('dt', {}, name), h('dd', {}, value)),
   );
-  return {
-    element,
-    show(text, isBusy) {
-      setText(fetched.value, text.fetched);
-      setText(evaluated.value, text.evaluated);
-      setText(returned.value, text.returned);
-      setText(ratio, text.amplification);
-      setText(cost, text.cost);
-      setText(naive, text.naive);
-      setHidden(ring, !isBusy);
-    },
-  };
 }
 
 /** The failure of a run, with what can be done about it now. */
@@ -67,13 +30,13 @@ function failurePart(controller: Controller): View {
       shown = now;
       setHidden(element, failure === null);
       if (!run || !failure) return;
-      const cost = readNothing(run) ? '' : totalsText(run).cost;
+      const cost = readNothing(run) ? '' : costText(run);
       replaceChildren(element, failureView(controller, run, failure, cost));
     },
   };
 }
 
-/** What the list took, in one sentence, with its requests as a picture. */
+/** What the list took, in one sentence. */
 function summaryPart(controller: Controller): View {
   const sentence = h('p', { class: 'sentence' });
   const ring = progressRing();
@@ -93,11 +56,10 @@ function summaryPart(controller: Controller): View {
     const open = !controller.store.state.detailsOpen;
     controller.store.dispatch({ type: 'details', open });
   });
-  const chart = smallChart(controller);
-  const element = h('div', { class: 'summary' }, sentence, ring, why, details, chart.element);
+  const element = h('div', { class: 'summary' }, sentence, ring, why, details);
   return {
     element,
-    update(state, previous) {
+    update(state) {
       const { run, counting, tab, detailsOpen } = state;
       setHidden(element, !hasFigures(run));
       if (!run) return;
@@ -105,7 +67,6 @@ function summaryPart(controller: Controller): View {
       setHidden(ring, !isRunning(run) && !counting);
       setHidden(why, tab === 'explain');
       setAttribute(details, 'aria-expanded', String(detailsOpen));
-      chart.update(state, previous);
     },
   };
 }
@@ -114,12 +75,12 @@ export function totalsView(controller: Controller): View {
   // Names the query of this run, since the query bar may have changed.
   const title = h('p', { class: 'run-of quiet' });
   const summary = summaryPart(controller);
-  const lines = figures();
+  const details = h('dl', { class: 'details' });
   const failure = failurePart(controller);
   const counting = h('p', { class: 'cost-line quiet' }, countingText, progressRing());
   const notes = h('div', { class: 'notes' });
   const element = h('section', { class: 'totals', 'aria-label': 'Totals' });
-  element.append(title, summary.element, lines.element, failure.element, counting, notes);
+  element.append(title, summary.element, details, failure.element, counting, notes);
   return {
     element,
     update(state, previous) {
@@ -127,7 +88,7 @@ export function totalsView(controller: Controller): View {
       failure.update(state, previous);
       setHidden(element, (!run && !state.counting) || hidesRun(state));
       summary.update(state, previous);
-      setHidden(lines.element, !hasFigures(run) || !state.detailsOpen);
+      setHidden(details, !hasFigures(run) || !state.detailsOpen);
       if (run === previous?.run && state.counting === previous.counting) return;
       setHidden(counting, !state.counting);
       setHidden(title, !run);
@@ -135,7 +96,7 @@ export function totalsView(controller: Controller): View {
       const asked = `${queryText(run.query)} · ${run.connection}`;
       setText(title, asked);
       setAttribute(title, 'title', asked);
-      lines.show(totalsText(run, state.counting), isRunning(run) || state.counting);
+      replaceChildren(details, ...detailsOf(run));
       if (notesDiffer(run, previous?.run)) replaceChildren(notes, ...notesOf(run, controller));
     },
   };

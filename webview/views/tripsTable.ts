@@ -2,7 +2,7 @@
 import { h, setAttribute, setHidden, setText } from '../dom';
 import { counted, thousands, bytes, duration, keyText } from '../../server/protocol/format';
 import { isOwnRead } from '../../server/protocol/listCost';
-import { tripsMade } from '../chartLayout';
+import { requestsMade } from '../runPages';
 import type { Run, RunRequest } from '../run';
 import type { PanelState } from '../state';
 import type { View } from './view';
@@ -19,7 +19,7 @@ function tableHead(): HTMLElement {
 
 /** History keeps only the first and last requests of a long run. */
 function hintOf(run: Run | null): string {
-  const all = run && tripsMade(run);
+  const all = run && requestsMade(run);
   if (!run || all === null) {
     return run?.requests.length ? '' : 'Run a list to see each request it sends to etcd.';
   }

@@ -90,15 +90,15 @@ export class ListPanel {
     return this.frame.getByRole('region', { name: 'Row count and actions' });
   }
 
-  /** All numbers of the run on one line, without the signs between them. */
+  /** The sentence and the details of the run, on one line. */
   async totalsText(): Promise<string> {
-    const details = this.button('Details');
-    if ((await details.getAttribute('aria-expanded')) !== 'true') await details.click();
-    const lines = this.totals.locator('.totals-lines');
+    const button = this.button('Details');
+    if ((await button.getAttribute('aria-expanded')) !== 'true') await button.click();
+    const details = this.totals.locator('.details');
     // They unfold at the next frame, and a hidden element's text has no spaces between its parts.
-    await lines.waitFor();
-    const text = await lines.innerText();
-    return text.replaceAll(/\s+/g, ' ').trim();
+    await details.waitFor();
+    const sentence = await this.totals.locator('.sentence').innerText();
+    return `${sentence} ${await details.innerText()}`.replaceAll(/\s+/g, ' ').trim();
   }
 
   /** What was asked, as it stands above the totals. */

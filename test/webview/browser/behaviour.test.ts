@@ -46,22 +46,14 @@ describe.skipIf(noBrowser)('the panel', () => {
     await panel.run();
     await says('100 rows · more available');
     await says('100 Pods took 7 requests · 12,700 keys read · 24.8 MB · 312 ms');
+    const labels = (name: string) => panel.page.locator(`.chart-box .${name}`).allTextContents();
+    expect((await labels('size')).join(' ')).toBe('100 200 400 800 1,600 3,200 6,400');
+    expect((await labels('matches')).join(' ')).toBe('1 2 4 8 16 32 37');
     await panel.unfold('Details');
-    const totals = await panel.page.locator('.totals').innerText();
-    expect(totals.replace(/\s+/g, ' ')).toContain(
-      '12,700 fetched → 9,901 evaluated → 100 returned',
+    await panel.settled();
+    expect((await panel.page.locator('.details').innerText()).replace(/\s+/g, ' ')).toBe(
+      'Evaluated 9,901 objects Keys read per object returned 127 Largest reply 12.5 MB With fixed pages 100 requests Read as pages Revision 84213',
     );
-    expect(totals).toContain('127');
-    expect(totals).toContain('With a fixed page size: 100 requests');
-    expect(await panel.page.locator('.bar-label').allTextContents()).toEqual([
-      '100',
-      '200',
-      '400',
-      '800',
-      '1.6k',
-      '3.2k',
-      '6.4k',
-    ]);
     expect(lists()[0]?.query).toMatchObject({
       resource: 'pods',
       labelSelector: 'app=nginx',
@@ -300,6 +292,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       return answer(params, token);
     };
     const focused = () => panel.page.evaluate(() => document.activeElement?.textContent.trim());
+    await panel.page.getByText('Estimate for another size').press('Enter');
     await panel.button('Measure').focus();
     await panel.page.keyboard.press('Enter');
     await expect.poll(focused).toBe('Stop measuring');

@@ -168,24 +168,15 @@ describe.skipIf(noBrowser)('the layout', () => {
     expect((await box(panel.page.locator('.history .menu-list'))).width).toBe(440);
   });
 
-  it('has no line run through the labels of the chart', async () => {
-    await show(1280);
-    await panel.unfold('Details');
-    const label = await panel.page
-      .locator('.chart .bar-label')
-      .last()
-      .evaluate((element) => {
-        const { paintOrder, stroke, strokeWidth } = getComputedStyle(element);
-        return {
-          paintOrder,
-          stroke,
-          strokeWidth,
-          page: getComputedStyle(document.body).backgroundColor,
-        };
-      });
-    expect(label.paintOrder).toMatch(/^stroke/);
-    expect(label.stroke).toBe(label.page);
-    expect(Number.parseFloat(label.strokeWidth)).toBeGreaterThanOrEqual(4);
+  it.each([520, 800, 1400])('labels all seven pages without overlap at %d', async (width) => {
+    await show(width);
+    const labels = await panel.page.locator('.chart :is(.size, .arrow)').all();
+    const boxes = await Promise.all(labels.map(box));
+    expect(boxes).toHaveLength(13);
+    boxes.slice(1).forEach(({ x }, index) => {
+      expect(x).toBeGreaterThanOrEqual(boxes[index]!.right);
+    });
+    expect(boxes.at(-1)!.right).toBeLessThan(width);
   });
 
   it.each([860, 920, 1280])('has the first row of the query in one row at %d', async (width) => {
@@ -247,11 +238,10 @@ describe.skipIf(noBrowser)('the layout', () => {
       expect(right).toBeLessThanOrEqual(200);
       expect(height).toBeLessThan(32);
     }
-    await panel.unfold('Details');
-    expect((await box(panel.page.locator('.legend'))).height).toBeLessThan(20);
-    expect(
-      await panel.page.locator('.legend').evaluate(({ scrollHeight }) => scrollHeight),
-    ).toBeLessThan(24);
+    expect(await panel.page.locator('.chart').isVisible()).toBe(false);
+    expect(await panel.page.locator('.chart-sizes').innerText()).toBe(
+      '100 → 200 → 400 → … → 6,400',
+    );
   });
 
   it('gives code the background of the text that it stands in', async () => {
@@ -276,7 +266,6 @@ describe.skipIf(noBrowser)('the layout', () => {
 
   it('ends the axis of the chart where the bars end', async () => {
     await show(1280);
-    await panel.unfold('Details');
     const axis = await box(panel.page.locator('.chart .base'));
     const bar = await box(panel.page.locator('.chart .fetched').last());
     expect(Math.abs(axis.right - bar.right)).toBeLessThan(3);

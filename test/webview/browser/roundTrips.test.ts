@@ -67,29 +67,91 @@ describe.skipIf(noBrowser)('round trips', () => {
     await expect.poll(() => table().getAttribute('aria-rowcount')).toBe(String(many + 2));
     await toEnd();
     await expect.poll(async () => (await drawn()).get(many + 2)?.[0]).toBe('5,001');
-    await panel.unfold('Details');
     await expect
       .poll(chartLabel)
       .toMatch(
-        /^Chart of 5,001 requests: 500,100 keys read, .* Each bar combines \d+ requests\. The Requests tab lists each request\.$/,
+        /^Chart of 5,001 requests: 500,100 keys read, .* Sizes: 100 → 100 → 100 → … → 100\. The Requests tab lists each request\.$/,
       );
   });
 
-  it('have a narrow bar each, which names its request and opens it', async () => {
+  it('have a bar each, which names its request and opens it', async () => {
+    await open({});
+    await panel.run();
+    const bar = panel.page.locator('.chart-box .bar').nth(2);
+    await bar.click();
+    expect(await bar.locator('title').textContent()).toBe('Request 3: 400 keys, 4 matched, 17 ms');
+    expect(await table().locator('.row.selected .cell').first().innerText()).toBe('3');
+  });
+
+  it('need no chart if there is only one', async () => {
+    await open({
+      prepare: (host) => {
+        host.list = data.manyRows(10);
+      },
+    });
+    await panel.run();
+    await panel.page.getByText('10 rows · complete').waitFor();
+    expect(await panel.page.locator('.chart-box').isVisible()).toBe(false);
+  });
+
+  it('appear in the chart while the list runs, the pending one as an outline', async () => {
+    await open({
+      prepare: (host) => {
+        host.list = data.untilStopped;
+      },
+    });
+    await panel.textbox('labels').fill('app=nginx');
+    await panel.run();
+    const bars = panel.page.locator('.chart-box .bar');
+    await expect.poll(() => bars.count()).toBe(5);
+    expect(await bars.locator('.asked').count()).toBe(1);
+    expect(await bars.last().locator('.size').textContent()).toBe('1,600');
+    expect(await panel.page.locator('.chart .cap').count()).toBe(0);
+  });
+
+  it('fold into a line of sizes with the keyboard', async () => {
+    await open({});
+    await panel.run();
+    const fold = panel.button('Page size of each round trip to etcd');
+    await fold.press('Enter');
+    expect(await fold.getAttribute('aria-expanded')).toBe('false');
+    expect(await panel.page.locator('.chart').isVisible()).toBe(false);
+    await panel.page.getByText('100 → 200 → 400 → … → 6,400').waitFor();
+  });
+
+  it('show the cap once a page reaches it', async () => {
     await open({
       prepare: (host) => {
         host.list = (_, emit) => {
-          emit({ kind: 'request', request: data.request(1), done: true });
+          for (const [index, limit] of [4000, 8000, 10_000].entries()) {
+            const request = data.request(index + 1, { limit, keys: limit });
+            emit({ kind: 'request', request, done: true });
+          }
           return Promise.resolve(data.done());
         };
       },
     });
     await panel.run();
-    const bar = panel.page.locator('.small-chart g');
-    await bar.click();
-    expect(await bar.textContent()).toMatch(/^Request 1: 100 keys/);
-    expect((await bar.boundingBox())?.width).toBeLessThan(16);
-    await table().locator('.row.selected').waitFor();
+    await panel.page.getByText('cap of 10,000').waitFor();
+  });
+
+  it('show the chunks of a stream, and not our size sample', async () => {
+    await open({
+      prepare: (host) => {
+        host.list = (_, emit) => {
+          emit({ kind: 'request', request: data.request(1, { sample: true }), done: true });
+          const request = data.request(2, { operation: 'listStream', keys: 70, chunks: 3 });
+          const chunkSizes = [10, 20, 40].map((keys) => ({ keys, matched: 1 }));
+          emit({ kind: 'request', request, done: true, details: { chunkSizes } });
+          return Promise.resolve(data.done());
+        };
+      },
+    });
+    await panel.run();
+    await panel.button('Size of each chunk of the stream').waitFor();
+    expect(await chartLabel()).toMatch(
+      /^Chart of 3 chunks: 70 keys read, 3 matched. Sizes: 10 → 20 → 40\./,
+    );
   });
 
   it('of the history are said to be a part where they are', async () => {
@@ -115,7 +177,6 @@ describe.skipIf(noBrowser)('round trips', () => {
     await panel.page
       .getByText('History keeps only the start and end of a long run: 2 of 1,000 requests.')
       .waitFor();
-    await panel.unfold('Details');
     await expect.poll(chartLabel).toMatch(/^Chart of 2 of 1,000 requests:/);
     expect((await drawn()).size).toBe(2);
     await choose(1);

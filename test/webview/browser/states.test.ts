@@ -23,7 +23,7 @@ interface AxeResult {
 const inAllThemes = new Set([
   ...['not-connected', 'watch-cache', 'problem', 'done', 'row-active', 'export-menu', 'trouble'],
   ...['many-round-trips', 'expired', 'token-refused', 'explain-held', 'metrics', 'history'],
-  ...['label-suggestions', 'label-typo'],
+  ...['label-suggestions', 'label-typo', 'why'],
 ]);
 
 /** The rows of a grid are alike, and axe measures even the elements that it is told to exclude. */

@@ -1,100 +1,82 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { layoutChart, roundUp, slotsFor, type Trip } from '../../../webview/chartLayout';
+import { maxPageSize } from '../../../server/store/doublingPages';
+import { BARS_HEIGHT, layoutChart, MAX_PAGE_SIZE } from '../../../webview/chartLayout';
+import { scaleFor, sizesText, type Page } from '../../../webview/chartLayout';
 
-const trip = (limit: number, over: Partial<Trip> = {}): Trip => ({
-  keys: limit,
-  matched: Math.floor(limit / 100),
-  limit,
-  ended: true,
+const page = (asked: number, over: Partial<Page> = {}): Page => ({
+  asked,
+  keys: asked,
+  matched: Math.floor(asked / 100),
   ...over,
 });
 
+const doubling = (first: number, count: number): Page[] =>
+  Array.from({ length: count }, (_, i) => page(Math.min(first * 2 ** i, MAX_PAGE_SIZE)));
+
+const layout = (pages: readonly Page[], width = 800) => layoutChart(pages, width, scaleFor(pages));
+
 describe('the chart', () => {
-  it('has a bar a round trip with the page size above', () => {
-    const layout = layoutChart(
-      [100, 200, 400].map((limit) => trip(limit)),
-      800,
-      100,
-    );
-    expect(layout).toMatchObject({ tripsPerBar: 1, top: 400 });
-    expect(layout.bars.map(({ label }) => label)).toEqual(['100', '200', '400']);
-    const last = layout.bars.at(-1);
-    expect(layout.extent).toBe((last?.x ?? 0) + (last?.width ?? 0));
-    expect(layout.bars.map(({ keysHeight }) => keysHeight)).toEqual([25, 50, 100]);
-    expect(layout.bars.map(({ matchedHeight }) => matchedHeight)).toEqual([2, 2, 2]);
+  it("has the engine's cap", () => {
+    expect(BigInt(MAX_PAGE_SIZE)).toBe(maxPageSize);
   });
 
-  it('draws an empty page as nothing and one key as something', () => {
-    const layout = layoutChart(
-      [trip(100, { keys: 0, matched: 0 }), trip(10_000, { keys: 1 })],
-      800,
-      64,
-    );
-    expect(layout.bars[0]).toMatchObject({ keysHeight: 0, matchedHeight: 0 });
-    expect(layout.bars[1]?.keysHeight).toBe(64);
-  });
-
-  it('fills a bar only when every key matched, however small it is', () => {
-    const bars = (matched: number) =>
-      layoutChart([trip(100, { matched }), trip(10_000)], 800, 64).bars[0];
-    expect(bars(99)).toMatchObject({ keysHeight: 5, matchedHeight: 2 });
-    expect(bars(100)).toMatchObject({ keysHeight: 5, matchedHeight: 5 });
-    expect(bars(0)).toMatchObject({ matchedHeight: 0 });
-  });
-
-  it('puts no label where a taller bar stands', () => {
-    const limits = [100, 200, 400, 800, 1600, 3200, 6400];
-    const { bars } = layoutChart(
-      limits.map((limit) => trip(limit)),
-      24 * 7,
-      64,
-    );
-    expect(bars.map(({ label }) => label)).toEqual(['', '', '', '', '', '', '6.4k']);
-  });
-
-  it('marks a reply that is still coming', () => {
-    expect(layoutChart([trip(100, { ended: false })], 800, 64).bars[0]?.pending).toBe(true);
-  });
-
-  it('fits any number of trips into any width', () => {
-    fc.assert(
-      fc.property(
-        fc.integer({ min: 1, max: 20_000 }),
-        fc.integer({ min: 40, max: 3000 }),
-        (trips, width) => {
-          const { slot, tripsPerBar } = slotsFor(trips, width);
-          expect(Math.ceil(trips / tripsPerBar) * slot).toBeLessThanOrEqual(width);
-        },
-      ),
-    );
-  });
-
-  it('keeps every key and match when trips share a bar', () => {
-    const trips = Array.from({ length: 3001 }, (_, index) => trip(index % 500));
-    const layout = layoutChart(trips, 600, 64);
-    expect(layout.tripsPerBar).toBeGreaterThan(1);
-    expect(layout.bars).toHaveLength(Math.ceil(3001 / layout.tripsPerBar));
-    expect(layout.bars.every(({ keysHeight, matchedHeight }) => matchedHeight <= keysHeight)).toBe(
-      true,
-    );
-  });
-
-  it('moves no bar while the slots stay as wide', () => {
-    const trips = Array.from({ length: 16 }, () => trip(100));
-    const before = layoutChart(trips.slice(0, 9), 96 * 16, 64).bars.map(({ x }) => x);
-    const after = layoutChart(trips, 96 * 16, 64).bars.map(({ x }) => x);
-    expect(after.slice(0, 9)).toEqual(before);
+  it('is linear where the first page stays visible', () => {
+    const pages = doubling(100, 3);
+    expect(scaleFor(pages).isLinear).toBe(true);
+    expect(layout(pages).bars.map(({ keysHeight }) => keysHeight)).toEqual([21, 42, 84]);
   });
 
   it.each([
-    [0, 1],
-    [1, 1],
-    [3, 4],
-    [6400, 8000],
-    [10_000, 10_000],
-    [10_001, 20_000],
-  ])('scales %d keys to %d', (keys, top) => {
-    expect(roundUp(keys)).toBe(top);
+    [100, 7],
+    [100, 8],
+    [5, 12],
+    [1, 15],
+  ])('draws each page higher than the one before, from %d keys in %d pages', (first, count) => {
+    const heights = layout(doubling(first, count), 1200).bars.map(({ keysHeight }) => keysHeight);
+    expect(heights).toHaveLength(count);
+    expect([heights[0], heights.at(-1)]).toEqual([8, BARS_HEIGHT]);
+    expect(heights).toEqual([...new Set(heights)].toSorted((a, b) => a - b));
+  });
+
+  it('draws an empty page as an outline, and one key as a bar', () => {
+    const { bars } = layout([page(10_000, { keys: 0, matched: 0 }), page(10_000, { keys: 1 })]);
+    expect(bars[0]).toMatchObject({ askedHeight: BARS_HEIGHT, keysHeight: 0, matchedHeight: 0 });
+    expect(bars[1]?.keysHeight).toBe(4);
+  });
+
+  it('fills a bar only if every key matched, and leaves it empty only if none did', () => {
+    const filled = (matched: number) => layout([page(100, { matched }), page(10_000)]).bars[0];
+    const heights = [0, 1, 99, 100].map((matched) => filled(matched)?.matchedHeight);
+    expect(heights).toEqual([0, 2, 6, 8]);
+  });
+
+  it('labels the first pages and the last, and fits any number into any width', () => {
+    const counts = fc.integer({ min: 1, max: 3000 });
+    fc.assert(
+      fc.property(counts, fc.integer({ min: 200, max: 3000 }), (count, width) => {
+        const { bars, middle, extent } = layout(doubling(100, count), width);
+        const labelled = bars.filter(({ isLabelled }) => isLabelled).map(({ index }) => index);
+        expect([labelled[0], labelled.at(-1)]).toEqual([0, count - 1]);
+        expect(labelled.length + (middle?.count ?? 0)).toBe(count);
+        expect(extent).toBeLessThanOrEqual(width);
+        expect(bars.slice(1).every(({ x }, i) => x >= bars[i]!.x + bars[i]!.width)).toBe(true);
+      }),
+    );
+  });
+
+  it('keeps the largest page where several share a bar', () => {
+    const pages = Array.from({ length: 3001 }, (_, index) => page(index === 1234 ? 800 : 100));
+    expect(layout(pages).bars.map(({ index }) => index)).toContain(1234);
+  });
+
+  it('moves no bar while the first eight pages arrive', () => {
+    const places = (count: number) => layout(doubling(100, count)).bars.map(({ x }) => x);
+    expect(places(8).slice(0, 2)).toEqual(places(2));
+  });
+
+  it('writes the sizes as text, with the keys of a page without a limit', () => {
+    expect(sizesText(doubling(100, 7))).toBe('100 → 200 → 400 → … → 6,400');
+    expect(sizesText([page(0, { keys: 10 }), page(0, { keys: 20 })])).toBe('10 → 20');
   });
 });

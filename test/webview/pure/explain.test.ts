@@ -107,6 +107,32 @@ describe('the Explain tab', () => {
     expect(asked().map(({ measure }) => measure)).toEqual([false, true, false]);
   });
 
+  it('fills the estimate from the run, until the query changes or the user types', async () => {
+    const { store, controller, asked } = await started();
+    const run = async (labelSelector: string): Promise<void> => {
+      controller.edit({ labelSelector });
+      const { query } = store.state;
+      const start = { listId: labelSelector, query, follow: false, continueToken: '' };
+      store.dispatch({ type: 'run', cause: 'fresh', ...start });
+      const events = data.pageEvents().map((body, seq) => ({ listId: labelSelector, seq, body }));
+      store.dispatch({ type: 'events', events });
+      store.dispatch({ type: 'done', listId: labelSelector, done: data.done() });
+      await waitFor(() => asked().at(-1)?.query.labelSelector === labelSelector);
+    };
+    open(store);
+    await run('app=nginx');
+    expect(asked().at(-1)).toMatchObject({
+      measure: false,
+      given: { keys: '50000', matchRate: '1%', objectSize: '1950B' },
+    });
+    controller.edit({ labelSelector: 'app=other' });
+    await waitFor(() => asked().at(-1)?.query.labelSelector === 'app=other');
+    expect(asked().at(-1)?.given.keys).toBe('');
+    controller.explainer.give({ keys: '7' });
+    await run('app=web');
+    expect(asked().at(-1)?.given).toMatchObject({ keys: '7', matchRate: '' });
+  });
+
   it('asks when the page is loaded anew with it in front', async () => {
     const saved = { query: emptyQuery, tab: 'explain', tokenText: '', details: false } as const;
     const { store, asked } = await started(() => undefined, saved);

@@ -6,7 +6,6 @@ import {
   bytes,
   duration,
   keyText,
-  pageSize,
   rowCountText,
   thousands,
   visible,
@@ -45,16 +44,6 @@ describe('numbers', () => {
     [125_000, '2 min 5 s'],
   ])('%d ms', (count, text) => {
     expect(duration(count)).toBe(text);
-  });
-
-  it.each([
-    [0, 'all'],
-    [100, '100'],
-    [1600, '1.6k'],
-    [1000, '1k'],
-    [10_000, '10k'],
-  ])('page size %d', (limit, text) => {
-    expect(pageSize(limit)).toBe(text);
   });
 
   it('the ratio of keys to rows', () => {

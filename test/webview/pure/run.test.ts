@@ -16,10 +16,11 @@ import {
 } from '../../../webview/run';
 import { afterDone, afterEvents, afterRefusal } from '../../../webview/runEvents';
 import { saysServerGone } from '../../../webview/serverState';
+import { runDetails } from '../../../webview/runDetails';
 import { savedState } from '../../../webview/savedState';
 import { initialState, reduce } from '../../../webview/state';
 import { emptyQuery, setOptions } from '../../../webview/query';
-import { ownReadsText, rowsText, sentenceOf, totalsText } from '../../../webview/totalsText';
+import { ownReadsText, rowsText, sentenceOf } from '../../../webview/totalsText';
 import * as data from '../support/data';
 
 const fresh = (): Run => freshRun('a', emptyQuery, false);
@@ -303,7 +304,7 @@ describe('the end of a list', () => {
     const pending = event(0, { kind: 'request', request: data.request(1), done: false });
     const run = afterRefusal(after(fresh(), pending), 'a', { code: 'internal', sentence: 'Gone.' });
     expect(run.requests).toEqual([{ ...data.request(1), ended: true }]);
-    expect(totalsText(run).evaluated).toBe('–');
+    expect(runDetails(run)).toEqual([['Evaluated', 'unknown']]);
   });
 
   it('counts the question for RangeStream apart from its round trips', () => {

@@ -188,7 +188,8 @@ export function pageEvents(pages = 7): ListEvent['body'][] {
       bytes: limit * 1950,
       durationMs: 4.2 * 2 ** page,
     };
-    bodies.push({ kind: 'request', request: request(page + 1, entry), done: true });
+    const details = { keysInRange: 50_000 - (limit - 100) };
+    bodies.push({ kind: 'request', request: request(page + 1, entry), done: true, details });
     if (kept > 0) bodies.push({ kind: 'rows', rows: rows(row * 100, kept) });
     row += kept;
   }
@@ -416,6 +417,14 @@ export function explained({ query, measure, given }: ExplainParams): ExplainedLi
   return {
     request: `LIST ${query.resource} in all namespaces, limit ${query.limit}`,
     way: 'watchCache',
+    verdict: {
+      answer: 'Rarely.',
+      reason: 'Kubernetes 1.37 answers this list from its watch cache.',
+      exceptions: [
+        'the watch cache is turned off for this resource',
+        "the cache does not see etcd's current revision within 3 s",
+      ],
+    },
     served: 'Most likely: From the watch cache, at most 100 objects; etcd reads no object.',
     notes: [],
     chains: [

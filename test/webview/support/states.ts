@@ -42,11 +42,16 @@ const none = (): Promise<void> => Promise.resolve();
 
 const openExplain = async (panel: Panel): Promise<void> => {
   await panel.tab('Explain').click();
-  await panel.page.getByText('Most likely: From the watch cache').first().waitFor();
+  await panel.page.getByText('answers this list from its watch cache').waitFor();
+};
+
+const openEstimate = async (panel: Panel): Promise<void> => {
+  await openExplain(panel);
+  await panel.page.getByText('Estimate for another size').click();
 };
 
 const measured = async (panel: Panel): Promise<void> => {
-  await openExplain(panel);
+  await openEstimate(panel);
   await panel.button('Measure').click();
   await panel.page.getByText('50,000 keys of about').waitFor();
 };
@@ -480,6 +485,15 @@ export const states: readonly PageState[] = [
     },
     reach: openExplain,
   },
+  {
+    name: 'why',
+    reach: async (panel) => {
+      await runToEnd(panel);
+      await openEstimate(panel);
+      await panel.page.getByText("The API server's steps").click();
+      await panel.page.getByText('50,000 keys of about').waitFor();
+    },
+  },
   { name: 'explain-measured', reach: measured },
   {
     name: 'explain-measuring',
@@ -490,7 +504,7 @@ export const states: readonly PageState[] = [
         params.measure ? new Promise(() => undefined) : explain(params, token);
     },
     reach: async (panel) => {
-      await openExplain(panel);
+      await openEstimate(panel);
       await panel.button('Measure').click();
       await panel.page.getByText('Measuring…').waitFor();
     },
@@ -514,7 +528,7 @@ export const states: readonly PageState[] = [
           : explain(params, token);
     },
     reach: async (panel) => {
-      await openExplain(panel);
+      await openEstimate(panel);
       await panel.button('Measure').click();
       await panel.page.getByText('etcd did not answer').waitFor();
     },

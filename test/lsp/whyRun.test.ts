@@ -1,0 +1,71 @@
+/** The panel's chart and Why?, from the events of real lists on the demo cluster. */
+import { expect, it } from 'vitest';
+import type { ListQuery } from '../../server/protocol/model';
+import { freshRun, type Run } from '../../webview/run';
+import { afterDone, afterEvents } from '../../webview/runEvents';
+import { pagesOf } from '../../webview/runPages';
+import { givenByRun, whyRun } from '../../webview/whyRun';
+import { query, useServer } from './client';
+
+const server = useServer();
+
+async function demo(pods: number, settings = {}) {
+  const client = await server.start(settings);
+  await client.request('etcdList/connectDemo', { pods });
+  let lists = 0;
+  return async (over: Partial<ListQuery>, follow = false): Promise<Run> => {
+    const [listId, asked] = [String(++lists), query({ readMode: 'auto', ...over })];
+    const params = { listId, query: asked, follow, confirmed: true, cells: true };
+    const done = await client.request('etcdList/list', params);
+    return afterDone(afterEvents(freshRun(listId, asked, follow), client.events), listId, done);
+  };
+}
+
+it('explains the doubling, the cap and the stream of a run', async () => {
+  const list = await demo(20_000);
+  const first = await list({ labelSelector: 'app=nginx', limit: '100' });
+  expect(whyRun(first)).toBe(
+    'Only 1 % of the 9,901 Pods checked match app=nginx, and etcd cannot filter by label. So each page was twice as large as the one before, until 100 had matched. Fixed pages of 100 would have taken 100 requests. In return, doubling read 2,799 keys more than needed. A list with both a limit and a selector is never streamed.',
+  );
+  expect(givenByRun(first)).toMatchObject({ keys: '20000', matchRate: '1%' });
+  expect(givenByRun(first)?.objectSize).toMatch(/^27\d\dB$/);
+
+  expect(whyRun(await list({ fieldSelector: 'spec.nodeName=none', limit: '100' }))).toContain(
+    'None of the 20,000 Pods checked match spec.nodeName=none, and etcd cannot filter by field. So each page was twice as large as the one before, until no keys were left. Pages stop growing at 10,000 keys.',
+  );
+  expect(whyRun(await list({ labelSelector: 'app=none', limit: '10000' }))).toContain(
+    'Each request asked for 10,000 keys. Pages of 10,000 keys or more do not grow.',
+  );
+
+  const stream = await list({ labelSelector: 'app=nginx', limit: '' });
+  const { unit, pages } = pagesOf(stream);
+  const sum = (name: 'keys' | 'matched') => pages.reduce((all, page) => all + page[name], 0);
+  expect([unit, sum('keys'), sum('matched')]).toEqual(['chunk', 20_000, 200]);
+  expect(whyRun(stream)).toContain(`as one stream of ${pages.length} chunks, so no reply was`);
+  expect(givenByRun(stream)).toMatchObject({ keys: '20000', matchRate: '1%' });
+});
+
+it('claims no doubling where there was none', async () => {
+  const list = await demo(1000);
+  const page = await list({ limit: '100', readMode: 'pages' });
+  expect(whyRun(page)).toBe(
+    'Without a selector, no key is read and then dropped. One page was enough.',
+  );
+  expect(givenByRun(page)).toMatchObject({ keys: '1000', matchRate: '' });
+  expect(whyRun(await list({ limit: '100' }, true))).toContain('etcd answered with streams');
+  expect(whyRun(await list({ limit: '', readMode: 'pages' }))).toMatch(
+    /etcd sent all keys in one reply of 2\.\d MB\.$/,
+  );
+  const cached = await list({ labelSelector: 'app=nginx', limit: '', serveFrom: 'watchCache' });
+  expect(whyRun(cached)).toMatch(/^The watch cache answered this run: it checked 1,000 Pods/);
+  expect(givenByRun(cached)).toBeUndefined();
+  const next = await list({ limit: '100', continueToken: page.total!.continue });
+  expect(givenByRun(next)).toBeUndefined();
+});
+
+it('names smaller pages within the byte budget as ours', async () => {
+  const list = await demo(2000, { byteBudgetMiB: 1 });
+  expect(whyRun(await list({ labelSelector: 'app=none', limit: '100' }))).toContain(
+    'A page was larger than the byte budget, so this tool read smaller ones.',
+  );
+});

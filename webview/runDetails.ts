@@ -1,0 +1,28 @@
+/** The figures of a run that its sentence does not have. */
+import { amplification, bytes, counted } from '../server/protocol/format';
+import { isRunning, type Run } from './run';
+import { ownReadsText } from './totalsText';
+
+export type Detail = readonly [name: string, value: string];
+
+export function runDetails(run: Run): Detail[] {
+  const { total } = run;
+  if (isRunning(run) || !total) return [['Evaluated', isRunning(run) ? '…' : 'unknown']];
+  const { naiveRequests, servedBy } = total;
+  const evaluated: Detail = ['Evaluated', counted(total.evaluated, 'object')];
+  // A watch cache scans objects in memory, not in etcd.
+  const ofEtcd: Detail[] = [
+    ['Keys read per object returned', amplification(total.fetched, total.returned) ?? ''],
+    ['Largest reply', bytes(total.largestReplyBytes)],
+    ['With fixed pages', naiveRequests === null ? '' : counted(naiveRequests, 'request')],
+    ['Read as', total.streamed ? 'stream' : 'pages'],
+  ];
+  const details: Detail[] = [
+    evaluated,
+    ...(servedBy === 'watchcache' ? [] : ofEtcd),
+    ['Source', servedBy === 'mixed' ? 'watch cache and etcd' : ''],
+    ['Revision', total.resourceVersion ?? ''],
+    ['Our own reads', ownReadsText(run)],
+  ];
+  return details.filter(([, value]) => value !== '');
+}

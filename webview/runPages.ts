@@ -1,0 +1,36 @@
+/** The pages of a run, as the chart and Why? show them. */
+import { isOwnRead } from '../server/protocol/listCost';
+import type { Page } from './chartLayout';
+import type { Run, RunRequest } from './run';
+
+const READS: ReadonlySet<string> = new Set(['list', 'listStream', 'get']);
+
+/** The requests that read the list's keys: no samples, counts or refused streams. */
+export const listReads = ({ requests }: Pick<Run, 'requests'>): RunRequest[] =>
+  requests.filter((request) => READS.has(request.operation) && !isOwnRead(request));
+
+export interface RunPages {
+  /** A list that is a single stream shows its chunks. */
+  readonly unit: 'request' | 'chunk';
+  readonly pages: readonly Page[];
+  readonly reads: readonly RunRequest[];
+}
+
+export function pagesOf(run: Pick<Run, 'requests'>): RunPages {
+  const reads = listReads(run);
+  const chunks = reads.length === 1 ? reads[0]?.chunkSizes : undefined;
+  if (chunks) {
+    const pages = chunks.map(({ keys, matched }) => ({ asked: 0, keys, matched }));
+    return { unit: 'chunk', pages, reads };
+  }
+  const pages = reads.map(({ limit, keys, matched }) => ({ asked: limit, keys, matched }));
+  return { unit: 'request', pages, reads };
+}
+
+/** The number of requests that the run made, if the history kept only some of them. */
+export function requestsMade({ past, total, requests }: Run): number | null {
+  return past && total && total.requests > requests.length ? total.requests : null;
+}
+
+export const selectorsOf = ({ query }: Pick<Run, 'query'>): string[] =>
+  [query.labelSelector.trim(), query.fieldSelector.trim()].filter((text) => text !== '');

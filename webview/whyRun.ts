@@ -1,0 +1,135 @@
+/** Explains the cost of a run from its own requests, and derives the inputs of an estimate. */
+import type { GivenCost } from '../server/protocol/explain';
+import { bytes, counted, thousands } from '../server/protocol/format';
+import { listCost } from '../server/protocol/listCost';
+import type { TotalEntry } from '../server/protocol/model';
+import { MAX_PAGE_SIZE } from './chartLayout';
+import { isRunning, type Run, type RunRequest } from './run';
+import { listReads, selectorsOf } from './runPages';
+import { objectsText } from './totalsText';
+
+/** `1 %`, `0.05 %`. Never 100 % unless all match. */
+function percent(part: number, whole: number): string {
+  const value = Number(((100 * part) / whole).toPrecision(2));
+  const rounded = part < whole ? Math.min(value, 99) : value;
+  return `${rounded.toLocaleString('en-US', { maximumSignificantDigits: 2 })} %`;
+}
+
+function matchRateText(run: Run, { examined, returned }: TotalEntry): string {
+  const selectors = selectorsOf(run).join(' and ');
+  if (selectors === '') return 'Without a selector, no key is read and then dropped.';
+  const checked = `the ${objectsText(examined, run)} checked`;
+  if (returned >= examined) return `All of ${checked} match ${selectors}.`;
+  const by = run.query.labelSelector.trim() === '' ? 'field' : 'label';
+  const rate = percent(returned, examined);
+  const share = returned === 0 ? 'None' : 2 * returned < examined ? `Only ${rate}` : rate;
+  return `${share} of ${checked} match ${selectors}, and etcd cannot filter by ${by}.`;
+}
+
+function endOfDoubling(run: Run, total: TotalEntry): string {
+  const limit = thousands(Number(run.query.limit));
+  if (run.phase !== 'done') return `, to find ${limit} matches`;
+  if (total.continue === '' && total.returned < Number(run.query.limit)) {
+    return ', until no keys were left';
+  }
+  const isOneList = total.returned <= Number(run.query.limit);
+  return `, until ${limit} had matched${isOneList ? '' : `. Then the sizes started again at ${limit}`}`;
+}
+
+function pagesText(run: Run, total: TotalEntry, reads: readonly RunRequest[]): string[] {
+  const limit = Number(run.query.limit);
+  const grew = reads.some((read) => read.limit > limit);
+  const size = thousands(limit);
+  if (!grew) {
+    if (reads.length === 1) return run.phase === 'done' ? ['One page was enough.'] : [];
+    const isCapped = limit >= MAX_PAGE_SIZE && selectorsOf(run).length > 0;
+    const cap = `Pages of ${thousands(MAX_PAGE_SIZE)} keys or more do not grow.`;
+    return [`Each request asked for ${size} keys.`, isCapped ? cap : ''];
+  }
+  const fixed = total.naiveRequests ?? 0;
+  const unused = total.fetched - total.examined;
+  return [
+    `So each page was twice as large as the one before${endOfDoubling(run, total)}.`,
+    reads.some((read) => read.limit === MAX_PAGE_SIZE)
+      ? `Pages stop growing at ${thousands(MAX_PAGE_SIZE)} keys.`
+      : '',
+    fixed > listCost(total).requests
+      ? `Fixed pages of ${size} would have taken ${counted(fixed, 'request')}.`
+      : '',
+    unused > 0 && run.phase === 'done'
+      ? `In return, doubling read ${counted(unused, 'key')} more than needed.`
+      : '',
+  ];
+}
+
+function streamText(total: TotalEntry, reads: readonly RunRequest[]): string {
+  const chunks = reads[0]?.chunkSizes?.length ?? reads[0]?.chunks ?? 0;
+  const largest = `no reply was larger than ${bytes(total.largestReplyBytes)}`;
+  if (reads.length > 1) return `etcd answered with streams, so ${largest}.`;
+  return `etcd sent the keys as one stream of ${counted(chunks, 'chunk')}, so ${largest}.`;
+}
+
+function readingText(run: Run, total: TotalEntry, reads: readonly RunRequest[]): string[] {
+  if (total.streamed) return [streamText(total, reads)];
+  const noStream = total.refusedStreams ? 'This etcd has no RangeStream.' : '';
+  if (!(Number(run.query.limit) > 0)) {
+    const size = bytes(total.largestReplyBytes);
+    return [`Without a limit or a stream, etcd sent all keys in one reply of ${size}.`, noStream];
+  }
+  if (reads.some(({ error }) => error?.code === 'replyTooLarge')) {
+    const text =
+      'A page was larger than the byte budget, so this tool read smaller ones. An API server would not.';
+    return [text];
+  }
+  const isFiltered = selectorsOf(run).length > 0 && reads.length > 1;
+  const neverStreams = 'A list with both a limit and a selector is never streamed.';
+  return [...pagesText(run, total, reads), isFiltered ? neverStreams : noStream];
+}
+
+/** Empty while the list runs, and if it read nothing. */
+export function whyRun(run: Run): string {
+  const { total } = run;
+  if (isRunning(run) || !total) return '';
+  if (total.servedBy === 'watchcache') {
+    return `The watch cache answered this run: it checked ${objectsText(total.evaluated, run)} in memory, and etcd sent none.`;
+  }
+  const reads = listReads(run);
+  if (total.servedBy === 'mixed') {
+    return 'The watch cache answered some pages of this run, and etcd the others.';
+  }
+  if (reads.length === 0 || total.examined === 0) return '';
+  if (reads.every(({ operation }) => operation === 'get')) {
+    return 'The name selects one key, so etcd read only that key.';
+  }
+  const sentences = [matchRateText(run, total), ...readingText(run, total, reads)];
+  return sentences.filter((text) => text !== '').join(' ');
+}
+
+/** How many keys the list ranges over; undefined if the run does not show it. */
+function keysInRange(run: Run, total: TotalEntry): number | undefined {
+  const count = listReads(run)[0]?.keysInRange;
+  if (count !== undefined) return count;
+  // A resumed run has examined some keys twice.
+  if (run.before !== null && total.examined !== total.returned) return undefined;
+  if (total.continue === '') return total.examined;
+  return total.remainingItemCount === null ? undefined : total.examined + total.remainingItemCount;
+}
+
+/** The inputs of an estimate; undefined unless etcd served the run from its start without a failure. */
+export function givenByRun(run: Run): GivenCost | undefined {
+  const { total } = run;
+  const isWhole = run.phase === 'done' && run.query.continueToken === '';
+  if (!total || !isWhole || total.servedBy !== undefined || total.examined === 0) return undefined;
+  const keys = keysInRange(run, total);
+  const reads = listReads(run);
+  const fetched = reads.reduce((sum, read) => sum + read.keys, 0);
+  if (keys === undefined || fetched === 0) return undefined;
+  const size = reads.reduce((sum, read) => sum + read.bytes, 0) / fetched;
+  const rate = percent(total.returned, total.examined).replace(' ', '');
+  return {
+    keys: String(keys),
+    matchRate: selectorsOf(run).length === 0 ? '' : rate,
+    objectSize: `${Math.round(size)}B`,
+    clustered: false,
+  };
+}
