@@ -72,6 +72,8 @@ async function removeOldParts(folder, current) {
   await Promise.all(old.map((path) => rm(path)));
 }
 
+const reportPages = ['usage', 'compare', 'diagnosis'];
+
 const bundles = [
   {
     ...node,
@@ -111,8 +113,7 @@ const bundles = [
     entryPoints: [
       'webview/main.ts',
       'webview/style.css',
-      'webview/usage/main.ts',
-      'webview/usage/style.css',
+      ...reportPages.flatMap((page) => [`webview/${page}/main.ts`, `webview/${page}/style.css`]),
     ],
     outdir: 'dist/webview',
     platform: 'browser',

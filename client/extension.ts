@@ -8,7 +8,7 @@ import type { Settings } from '../server/protocol/settings';
 import { WaysComparison } from './compare/comparison';
 import { isConnectedContext, ownConnectedContext } from './commands/contextKeys';
 import type { Subscription } from './common/emitter';
-import { confirmed, showWarning, whileStoppable } from './common/notices';
+import { showWarning } from './common/notices';
 import { commandHandlers, type Services } from './commands/handlers';
 import { registerCommands } from './commands/register';
 import { Connections } from './connections/connections';
@@ -33,7 +33,7 @@ import { ListPanel } from './panel/listPanel';
 import { createWorkbench } from './panel/workbench';
 import { editorAccess } from './queries/editorAccess';
 import { Queries } from './queries/queries';
-import { comparisonPages, ResultDocuments } from './queries/resultDocuments';
+import { ResultDocuments } from './queries/resultDocuments';
 import { expandConnection } from './settings/expand';
 import { SettingsReader } from './settings/settings';
 import { StatusItem } from './status/statusItem';
@@ -53,8 +53,9 @@ export function activate(context: ExtensionContext): void {
   const status = new StatusStore(lsp, workspace.isTrusted);
   const secrets = new Secrets(context.secrets, context.globalState);
   const connections = makeConnections(context, lsp, settings, secrets);
+  const extension = context.extensionUri;
   const objects = new ObjectDocuments(lsp);
-  const comparison = makeComparison(lsp, status);
+  const comparison = new WaysComparison(extension, { lsp, access: editorAccess(status) });
   const texts = new ResultDocuments(readPages);
   const recent = new RecentTree(context.workspaceState);
   const panelParts = { recent, lsp, status, connections, log, objects, comparison, texts };
@@ -68,11 +69,11 @@ export function activate(context: ExtensionContext): void {
   const own = { context, log, lsp, settings, secrets };
   const documents = new ResultDocuments(contextPages);
   const contexts = new Contexts({ lsp, settings, panel, documents, isTrusted });
-  const usage = new UsagePanels(context.extensionUri, {
+  const usage = new UsagePanels(extension, {
     lsp,
     ensureOpen: (name, token) => ensureOpen(name, status.status, connections, token),
   });
-  const explorer = new Explorer({ lsp, status, connections, contexts, panel, recent });
+  const explorer = new Explorer({ extension, lsp, status, connections, contexts, panel, recent });
   const services: Services = {
     ...{ ...own, connections, status, panel, queries, metrics, objects, explorer, contexts, usage },
     history: recent.history,
@@ -154,16 +155,6 @@ function makeLsp(
     },
     restore,
   );
-}
-
-function makeComparison(lsp: LspClient, status: StatusStore): WaysComparison {
-  return new WaysComparison({
-    lsp,
-    access: editorAccess(status),
-    confirm: (text) => confirmed(text, 'Compare'),
-    whileStoppable,
-    documents: new ResultDocuments(comparisonPages),
-  });
 }
 
 function makeConnections(

@@ -99,7 +99,7 @@ export function startServer({ connection, startDemo, startWorker, version }: Ser
     onTaken: taking(connection),
   });
   registerOthers(router, shared, send);
-  registerCompare(router, shared);
+  registerCompare(router, shared, (progress) => send('etcdList/compareProgress', progress));
   const documents = new TextDocuments(TextDocument);
   documents.listen(connection);
   const stored = new LabelStore({ ...shared, settings });

@@ -9,6 +9,7 @@ import type {
   Row,
 } from '../server/protocol/model';
 import type { PanelRequests } from '../server/protocol/panel';
+import type { QueryToExplain } from '../server/protocol/queryToExplain';
 import { sameQuery } from '../server/protocol/sameQuery';
 import { fillsCacheText, readsAll, weightOf } from '../server/protocol/unlimited';
 import { attempt, failureOf, reportOtherConnection } from './failures';
@@ -117,6 +118,11 @@ export class Controller {
   runGiven(query: ListQuery, follow: boolean): void {
     this.setQuery({ ...emptyQuery, ...query });
     void this.run(follow);
+  }
+
+  explainGiven(given: QueryToExplain): void {
+    this.setQuery({ ...emptyQuery, ...given.query });
+    this.explainer.open(given);
   }
 
   /** Runs the query of the query bar. */
@@ -331,7 +337,7 @@ export class Controller {
     void this.attempt(() => this.rpc.call('openObject', params));
   }
 
-  /** The host asks for confirmation and opens the comparison as a document. */
+  /** The host opens the comparison's page, which asks before it reads. */
   compare(): void {
     if (!this.requireConnection()) return;
     const { query } = this.store.state;

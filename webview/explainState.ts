@@ -6,7 +6,7 @@ import type { ListQuery } from '../server/protocol/model';
 export interface ExplainState {
   readonly given: GivenCost;
   /** A run fills the inputs until the user types or measures. */
-  readonly givenBy: 'nobody' | 'run' | 'user';
+  readonly givenBy: 'nobody' | 'command' | 'run' | 'user';
   readonly answer: ExplainedList | null;
   /** The query that the answer explains. */
   readonly query: ListQuery | null;
@@ -19,6 +19,7 @@ export type ExplainMessage =
   | { readonly type: 'givenCost'; readonly patch: Partial<GivenCost> }
   /** Undefined: the run no longer applies. */
   | { readonly type: 'givenByRun'; readonly given: GivenCost | undefined }
+  | { readonly type: 'givenByCommand'; readonly counts: Partial<GivenCost> | undefined }
   | { readonly type: 'explaining'; readonly measuring: boolean }
   /** The answer is out of date. */
   | { readonly type: 'explainStale' }
@@ -50,6 +51,11 @@ export function reduceExplain(explain: ExplainState, message: ExplainMessage): E
         givenBy: given ? 'run' : 'nobody',
       };
     }
+    case 'givenByCommand': {
+      const { counts } = message;
+      const given = { ...nothingExplained.given, ...counts };
+      return { ...explain, given, givenBy: counts ? 'command' : 'nobody' };
+    }
     case 'explaining':
       return { ...explain, measuring: message.measuring, failure: null };
     case 'explainStale':
@@ -70,6 +76,7 @@ export function reduceExplain(explain: ExplainState, message: ExplainMessage): E
 const types: ReadonlySet<string> = new Set<ExplainMessage['type']>([
   'givenCost',
   'givenByRun',
+  'givenByCommand',
   'explaining',
   'explainStale',
   'explained',

@@ -2,6 +2,7 @@
 import type { ExplainedList, ExplainParams, GivenCost } from '../server/protocol/explain';
 import type { ConnectionStatus } from '../server/protocol/status';
 import type { ListQuery } from '../server/protocol/model';
+import type { FileContext, QueryToExplain } from '../server/protocol/queryToExplain';
 import { sameQuery } from '../server/protocol/sameQuery';
 import { failureOf } from './failures';
 import type { PanelClient } from '../server/protocol/panelRpc';
@@ -16,6 +17,7 @@ interface Subject {
   readonly query: ListQuery;
   readonly given: GivenCost;
   readonly connectionNumber: number;
+  readonly inFile: FileContext | undefined;
 }
 
 export class Explainer {
@@ -26,6 +28,8 @@ export class Explainer {
   /** etcd's versions and RangeStream support at the last request. */
   private known = '';
   private filledFrom: Run | null = null;
+  /** What a command opened. Its file context holds until the query is edited or a list runs. */
+  private opened: (QueryToExplain & { readonly listId: string | undefined }) | undefined;
 
   constructor(
     private readonly store: Store,
@@ -57,7 +61,8 @@ export class Explainer {
   changed(state: PanelState, previous?: PanelState): void {
     if (state.tab !== 'explain' || this.fillFromRun(state)) return;
     const isOpened = previous?.tab !== 'explain';
-    const isKnown = this.asked !== undefined && isSame(this.asked, subjectOf(state));
+    const isKnown =
+      this.asked !== undefined && isSame(this.asked, subjectOf(state, this.fileContext(state)));
     if (!isKnown || (isOpened && this.isUnanswered)) this.ask(state, false, isOpened);
     else if (this.hasNewFacts(state)) this.ask(state, false, true);
   }
@@ -90,13 +95,31 @@ export class Explainer {
     return this.known !== etcdFacts(status);
   }
 
+  /** Shows the tab for a command's query, with its counts in place of all earlier inputs. */
+  open(opened: QueryToExplain): void {
+    const { store } = this;
+    const { query, run } = store.state;
+    const { counts } = opened;
+    this.opened = { ...opened, query, listId: run?.listId };
+    // Only a later run replaces the command's counts.
+    this.filledFrom = counts && run && sameQuery(run.query, query) ? run : null;
+    store.dispatch({ type: 'givenByCommand', counts });
+    store.dispatch({ type: 'tab', tab: 'explain' });
+  }
+
+  private fileContext({ query, run }: PanelState): FileContext | undefined {
+    const { opened } = this;
+    if (opened === undefined || opened.listId !== run?.listId) return undefined;
+    return sameQuery(opened.query, query) ? opened.inFile : undefined;
+  }
+
   give(patch: Partial<GivenCost>): void {
     this.store.dispatch({ type: 'givenCost', patch });
   }
 
   /** Reads a bounded sample from etcd. */
   measure(): void {
-    if (this.store.state.explain.givenBy === 'run')
+    if (this.store.state.explain.givenBy !== 'user' && this.store.state.explain.given.keys !== '')
       this.store.dispatch({ type: 'givenByRun', given: undefined });
     this.store.dispatch({ type: 'explaining', measuring: true });
     this.ask(this.store.state, true, true);
@@ -111,10 +134,10 @@ export class Explainer {
     this.known = etcdFacts(state.status);
     if (!measure && state.explain.measuring)
       this.store.dispatch({ type: 'explaining', measuring: false });
-    this.asked = subjectOf(state);
+    this.asked = subjectOf(state, this.fileContext(state));
     this.isUnanswered = false;
-    const { query, given } = this.asked;
-    this.questions.request({ query, follow: true, measure, given }, now);
+    const { query, given, inFile } = this.asked;
+    this.questions.request({ query, follow: true, measure, given, ...(inFile && { inFile }) }, now);
   }
 }
 
@@ -125,11 +148,14 @@ function etcdFacts(status: ConnectionStatus): string {
   return [rangeStream.answer, ...members.map(({ version }) => version)].join(' ');
 }
 
-function subjectOf({ query, explain: { given }, connectionNumber }: PanelState): Subject {
-  return { query, given, connectionNumber };
+function subjectOf(
+  { query, explain: { given }, connectionNumber }: PanelState,
+  inFile: FileContext | undefined,
+): Subject {
+  return { query, given, connectionNumber, inFile };
 }
 
 function isSame(a: Subject, b: Subject): boolean {
   const isOfSame = a.given === b.given && a.connectionNumber === b.connectionNumber;
-  return isOfSame && sameQuery(a.query, b.query);
+  return isOfSame && a.inFile === b.inFile && sameQuery(a.query, b.query);
 }

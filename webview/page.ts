@@ -49,6 +49,9 @@ function listeners(store: Store, controller: () => Controller): PanelListeners {
     showPast: (entry) => {
       controller().showPast(entry);
     },
+    explainQuery: (given) => {
+      controller().explainGiven(given);
+    },
     explainAnew: () => {
       controller().explainer.again();
     },

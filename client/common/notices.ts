@@ -1,5 +1,5 @@
 /** Notifications and questions. Every one goes through here, so that none of its text is a link. */
-import { CancellationTokenSource, commands, ProgressLocation, ThemeIcon, window } from 'vscode';
+import { commands, ProgressLocation, ThemeIcon, window } from 'vscode';
 import type { CancellationToken } from 'vscode';
 import { settingIn, settingsSection } from '../../server/protocol/names';
 import { noticeText } from './noticeText';
@@ -72,28 +72,6 @@ export function showProgress<T>(title: string, work: (shown: Shown) => Promise<T
         },
       }),
   );
-}
-
-/** Shows progress until the work ends. The user or `outer` can cancel its token. */
-export async function whileStoppable<T>(
-  title: string,
-  work: (token: CancellationToken) => Promise<T>,
-  outer?: CancellationToken,
-): Promise<T> {
-  const source = new CancellationTokenSource();
-  const cancel = (): void => {
-    source.cancel();
-  };
-  const above = outer?.onCancellationRequested(cancel);
-  try {
-    return await showProgress(title, ({ token }) => {
-      token.onCancellationRequested(cancel);
-      return work(source.token);
-    });
-  } finally {
-    above?.dispose();
-    source.dispose();
-  }
 }
 
 /** Shows progress in the status bar if the work takes more than a moment. */

@@ -140,11 +140,11 @@ export class Connections {
   }
 
   /** Checks a connection step by step, without affecting the open one. */
-  async diagnose(name: string): Promise<readonly DiagnosedEndpoint[]> {
+  async diagnose(name: string, token?: CancellationToken): Promise<readonly DiagnosedEndpoint[]> {
     this.requireTrust();
     const connection = this.setup.expand(this.written(name));
     const given = await this.givenSecrets(connection);
-    return this.setup.lsp.request('etcdList/diagnose', { connection, ...given.secrets });
+    return this.setup.lsp.request('etcdList/diagnose', { connection, ...given.secrets }, token);
   }
 
   /** The open connection is known by its name. */

@@ -1,37 +1,38 @@
 /** The explorer in the activity bar: its views, and what their menus do. */
-import { commands as vscodeCommands, env, window } from 'vscode';
+import { env, window } from 'vscode';
+import type { Uri } from 'vscode';
+import type { Diagnosis } from '../../server/protocol/connections';
 import { FailureError } from '../../server/protocol/errors';
-import { HistoryEntry, type ListDone, type ListQuery } from '../../server/protocol/model';
+import { HistoryEntry, type ListQuery } from '../../server/protocol/model';
 import { SelectedObjects } from '../../server/protocol/explorer';
 import { commands, views } from '../../server/protocol/names';
 import { fits } from '../../server/protocol/schema';
-import { thousands } from '../../server/protocol/format';
-import { confirmed, showInformation, whileBusy } from '../common/notices';
+import { confirmed } from '../common/notices';
 import { plainText } from '../../server/protocol/plainText';
-import type { Connections } from '../connections/connections';
+import { untrusted, type Connections } from '../connections/connections';
 import { ensureOpen } from '../connections/ensureOpen';
 import type { Contexts } from '../contexts/contexts';
+import { DiagnosisSession } from '../diagnosis/diagnosisSession';
 import { refused } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
 import type { ListPanel } from '../panel/listPanel';
 import { canRun, type Access } from '../queries/access';
 import { copyText } from '../queries/copies';
 import { editorAccess } from '../queries/editorAccess';
-import { explanationPages, ResultDocuments } from '../queries/resultDocuments';
+import { ReportPages } from '../reports/reportPages';
 import type { StatusStore } from '../status/statusStore';
 import { ConnectionTree } from './connectionTree';
-import { diagnosisText } from './diagnosisText';
-import { explanationText } from './explanation';
 import { listOf, type ConnectionNode, type StoredNode } from './nodes';
 import { QueryTree } from './queryTree';
 import type { RecentTree } from './recentTree';
 
 export interface ExplorerSetup {
+  readonly extension: Uri;
   readonly lsp: LspClient;
   readonly status: StatusStore;
   readonly connections: Connections;
   readonly contexts: Pick<Contexts, 'names'>;
-  readonly panel: Pick<ListPanel, 'runQuery'>;
+  readonly panel: Pick<ListPanel, 'runQuery' | 'explainQuery'>;
   readonly recent: RecentTree;
 }
 
@@ -45,20 +46,22 @@ const messageMs = 3000;
 
 export class Explorer {
   private readonly tree: ConnectionTree;
-  private readonly explanations = new ResultDocuments({
-    ...explanationPages,
-    scheme: 'etcd-list-explorer',
-  });
+  private readonly diagnoses: ReportPages<string, Diagnosis>;
   private readonly subscriptions: readonly { dispose(): unknown }[];
   private readonly access: Access;
 
   constructor(private readonly setup: ExplorerSetup) {
-    const { lsp, status, connections, contexts, recent } = setup;
+    const { extension, lsp, status, connections, contexts, recent } = setup;
     this.access = editorAccess(status);
     this.tree = new ConnectionTree({ lsp, status, connections, contexts });
+    this.diagnoses = new ReportPages(
+      extension,
+      'diagnosis',
+      (name, tab) => new DiagnosisSession(name, connections, tab),
+    );
     const queries = new QueryTree(lsp);
     this.subscriptions = [
-      ...[this.tree, queries, recent, this.explanations],
+      ...[this.tree, queries, recent, this.diagnoses],
       window.registerTreeDataProvider(views.connections, this.tree),
       window.registerTreeDataProvider(views.queries, queries),
       window.registerTreeDataProvider(views.recent, recent),
@@ -80,7 +83,9 @@ export class Explorer {
         if (fits(SelectedObjects, objects)) await this.run({ ...listOf(objects), ...objects });
       },
       [commands.listManifest]: () => this.listManifest(),
-      [commands.explainStored]: (node: unknown) => this.explain(node),
+      [commands.explainStored]: (node: unknown) => {
+        this.explain(node);
+      },
       [commands.copyStoredAsKubectl]: async (node: unknown) => {
         const request = { query: listOf(storedNode(node)), continueOf: null, follow: true };
         await copy(await copyText(this.setup.lsp, request.query, request, 'kubectl'), 'kubectl');
@@ -124,52 +129,26 @@ export class Explorer {
     await this.run(listOf(objects));
   }
 
-  private async explain(node: unknown): Promise<void> {
-    const stored = node === undefined ? undefined : storedNode(node);
-    const query = stored === undefined ? DEMO_LIST : listOf(stored);
-    const keys = stored === undefined ? '' : String(stored.keys);
-    const given = { keys, matchRate: '', objectSize: '', clustered: false };
-    const params = { query, follow: false, measure: false, given };
-    const explained = await this.setup.lsp.request('etcdList/explainList', params);
-    const name = query.resource.replaceAll('/', '-');
-    await this.explanations.open(
-      `explorer:/${encodeURIComponent(name)}`,
-      explanationText(explained),
-    );
+  private explain(node: unknown): void {
+    const { panel } = this.setup;
+    if (node === undefined) panel.explainQuery({ query: DEMO_LIST });
+    else {
+      const stored = storedNode(node);
+      panel.explainQuery({ query: listOf(stored), counts: { keys: String(stored.keys) } });
+    }
   }
 
   /** Connects to the demo cluster when another etcd is open, or none. */
   private async runDemoList(): Promise<void> {
     await ensureOpen(undefined, this.setup.status.status, this.setup.connections);
-    let isSaid = false;
-    this.setup.panel.runQuery({
-      query: DEMO_LIST,
-      follow: false,
-      onEnd: ({ total }) => {
-        if (total === undefined || isSaid) return;
-        isSaid = true;
-        void this.sayCost(total);
-      },
-    });
-  }
-
-  private async sayCost(total: ListDone['total']): Promise<void> {
-    const explain = 'Why?';
-    if ((await showInformation(costSentence(total), explain)) === explain) {
-      await vscodeCommands.executeCommand(commands.explainStored);
-    }
+    this.setup.panel.runQuery({ query: DEMO_LIST, follow: false, onEnd: () => undefined });
   }
 
   private async diagnose(node: unknown): Promise<void> {
     const name = await this.connectionName(node);
     if (name === undefined) return;
-    const title = `etcd LIST: checking the connection ${plainText(name)}`;
-    const found = await whileBusy(title, () => this.setup.connections.diagnose(name));
-    const text = diagnosisText(plainText(name), found);
-    await this.explanations.open(
-      `explorer:/${encodeURIComponent(name.replaceAll('/', '-'))}`,
-      text,
-    );
+    if (!this.setup.status.current.trusted) throw new FailureError(untrusted);
+    await this.diagnoses.show(name);
   }
 
   /** Of the node, else the person is asked. */
@@ -183,17 +162,6 @@ export class Explorer {
     const picked = await window.showQuickPick(items, { title: 'etcd LIST: Connection' });
     return picked?.name;
   }
-}
-
-export function costSentence({
-  returned,
-  requests,
-  fetched,
-  naiveRequests,
-}: ListDone['total']): string {
-  const took = `${thousands(returned)} Pods took ${thousands(requests)} requests and ${thousands(fetched)} keys.`;
-  if (naiveRequests === null) return took;
-  return `${took} A fixed page size would have needed ${thousands(naiveRequests)} requests.`;
 }
 
 function storedNode(node: unknown): StoredNode {

@@ -31,6 +31,7 @@ const notifications: Record<LspNotification, true> = {
   'etcdList/listEvents': true,
   'etcdList/watchCaches': true,
   'etcdList/usageProgress': true,
+  'etcdList/compareProgress': true,
 };
 
 const stopTimeoutMs = 2000;

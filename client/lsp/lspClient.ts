@@ -56,6 +56,7 @@ export class LspClient implements LspCaller {
   readonly statusChanged = new Emitter<LspNotifications['etcdList/statusChanged']>();
   readonly listEvents = new Emitter<LspNotifications['etcdList/listEvents']>();
   readonly usageProgress = new Emitter<LspNotifications['etcdList/usageProgress']>();
+  readonly compareProgress = new Emitter<LspNotifications['etcdList/compareProgress']>();
 
   readonly watchCachesChanged = new Emitter<LspNotifications['etcdList/watchCaches']>();
   /** The running server's latest report. */
@@ -217,6 +218,9 @@ export class LspClient implements LspCaller {
         return;
       case 'etcdList/usageProgress':
         this.usageProgress.fire(params as LspNotifications['etcdList/usageProgress']);
+        return;
+      case 'etcdList/compareProgress':
+        this.compareProgress.fire(params as LspNotifications['etcdList/compareProgress']);
         return;
       case 'etcdList/watchCaches':
         this.noteCaches(params as LspNotifications['etcdList/watchCaches']);

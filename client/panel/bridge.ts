@@ -12,6 +12,7 @@ import {
   type Message,
   type PanelHandlers,
 } from '../../server/protocol/panelRpc';
+import type { QueryToExplain } from '../../server/protocol/queryToExplain';
 import { sameQuery } from '../../server/protocol/sameQuery';
 import type { Connections } from '../connections/connections';
 import type { Memory } from '../common/memory';
@@ -41,8 +42,8 @@ export interface Workbench {
   confirm(text: string, fillsCache: boolean): Promise<boolean>;
   /** Cancelling the token ends the etcd call; no editor opens after that. */
   openObject(params: Params<'openObject'>, token: CancellationToken): Promise<void>;
-  /** Asks first. Cancelling the token ends the etcd call. */
-  compare(query: ListQuery, token: CancellationToken): Promise<void>;
+  /** Opens the comparison's page, which asks before it reads. */
+  compare(query: ListQuery): Promise<void>;
 }
 
 /** What the page is to run, as if the user had typed it. */
@@ -153,6 +154,10 @@ export class Bridge {
     this.whenReady('runQuery', { query, follow });
   }
 
+  explainQuery(given: QueryToExplain): void {
+    this.whenReady('explainQuery', given);
+  }
+
   /** Cancels all pending requests of the page. */
   dispose(): void {
     this.disposed = true;
@@ -203,7 +208,7 @@ export class Bridge {
       openObject: (params, token) => workbench.openObject(params, token).then(nothing),
       decodeToken: ask('etcdList/decodeToken'),
       encodeToken: ask('etcdList/encodeToken'),
-      compare: (query, token) => this.asking(workbench.compare(query, token)).then(nothing),
+      compare: (query) => workbench.compare(query).then(nothing),
       copy: ({ text, what, written = false }) =>
         workbench.copy(written ? null : text, what).then(nothing),
       openMetricsText: (params) => workbench.openMetricsText(params).then(nothing),

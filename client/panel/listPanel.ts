@@ -5,6 +5,7 @@ import type { Disposable, WebviewPanel, WebviewPanelSerializer } from 'vscode';
 import type { MetricsRead } from '../../server/protocol/metrics';
 import type { HistoryEntry } from '../../server/protocol/model';
 import { panelViewType } from '../../server/protocol/names';
+import type { QueryToExplain } from '../../server/protocol/queryToExplain';
 import type { Bridge, BridgeSetup, GivenQuery } from './bridge';
 import { pageHtml } from './html';
 
@@ -71,14 +72,17 @@ export class ListPanel implements WebviewPanelSerializer {
    * editor's own group moves beside it: what the query cost is written in the file.
    */
   runQuery(given: GivenQuery): void {
-    if (this.open) {
-      const { panel } = this.open;
-      const column = window.activeTextEditor?.viewColumn;
-      const covers = column !== undefined && panel.viewColumn === column;
-      panel.reveal(covers ? ViewColumn.Beside : undefined, true);
-    } else this.attach(this.create({ viewColumn: ViewColumn.Beside, preserveFocus: true }));
+    this.showBeside(true);
     this.withBridge((bridge) => {
       bridge.runQuery(given);
+    });
+  }
+
+  /** Opens the Explain tab on the query, without running it. */
+  explainQuery(given: QueryToExplain): void {
+    this.showBeside(false);
+    this.withBridge((bridge) => {
+      bridge.explainQuery(given);
     });
   }
 
@@ -91,6 +95,15 @@ export class ListPanel implements WebviewPanelSerializer {
 
   dispose(): void {
     this.open?.panel.dispose();
+  }
+
+  private showBeside(preserveFocus: boolean): void {
+    if (this.open) {
+      const { panel } = this.open;
+      const column = window.activeTextEditor?.viewColumn;
+      const covers = column !== undefined && panel.viewColumn === column;
+      panel.reveal(covers ? ViewColumn.Beside : undefined, preserveFocus);
+    } else this.attach(this.create({ viewColumn: ViewColumn.Beside, preserveFocus }));
   }
 
   /** In order, as soon as it is loaded; nothing where no panel is open. */

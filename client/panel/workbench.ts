@@ -53,8 +53,7 @@ export function createWorkbench(
       confirmed(text, fillsCache ? 'Fill the watch cache' : 'Read everything'),
     openObject: ({ row, ...params }, token) =>
       objects.open({ ...params, key: row.key, reveal: false }, token),
-    compare: (query, token) =>
-      comparison.run(`panel:/${query.resource.replaceAll('/', '-')}`, query, false, token),
+    compare: (query) => comparison.run(query, false),
   };
 }
 

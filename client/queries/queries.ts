@@ -14,7 +14,7 @@ import { Lists } from './lists';
 import { refused } from '../lsp/failure';
 import { CHANGED, QueryFiles, runnable, type Cursor } from './place';
 import { ReceiptLenses } from './receiptLenses';
-import { explanationPages, ResultDocuments, resultPages } from './resultDocuments';
+import { ResultDocuments, resultPages } from './resultDocuments';
 import { RunMarks } from './runMarks';
 import { QueryRunner } from './runner';
 
@@ -25,13 +25,12 @@ export class Queries {
   private readonly runs = new LastRuns();
   private readonly files: QueryFiles;
   private readonly runner: QueryRunner;
-  private readonly explanations = new ResultDocuments(explanationPages);
   private readonly subscriptions: readonly { dispose(): unknown }[];
 
   constructor(
     private readonly lsp: LspClient,
     status: StatusStore,
-    panel: Pick<ListPanel, 'runQuery'>,
+    private readonly panel: Pick<ListPanel, 'runQuery' | 'explainQuery'>,
     private readonly comparison: Pick<WaysComparison, 'run'>,
   ) {
     const [documents, marks] = [new ResultDocuments(resultPages), new RunMarks()];
@@ -56,14 +55,7 @@ export class Queries {
       makeSource: () => new CancellationTokenSource(),
       now: Date.now,
     });
-    this.subscriptions = [
-      this.runner,
-      lenses,
-      lenses.register(),
-      documents,
-      marks,
-      this.explanations,
-    ];
+    this.subscriptions = [this.runner, lenses, lenses.register(), documents, marks];
   }
 
   /** `argument` comes from a lens. Any other value means the query at the cursor. */
@@ -85,13 +77,13 @@ export class Queries {
     const { uri, version } = file;
     const explained = await this.lsp.request('etcdList/explain', { uri, version, index });
     if (explained === null) throw refused(CHANGED);
-    await this.explanations.open(uri, explained.text);
+    this.panel.explainQuery(explained);
   }
 
   async compare(argument: unknown): Promise<void> {
     const one = runnable(await this.files.chosen(argument));
     const query = continuedAlone(one, this.runner.lastOf(one.file));
-    await this.comparison.run(one.file.uri, query, one.request.follow);
+    await this.comparison.run(query, one.request.follow);
   }
 
   /** Without a form the user is asked for it. */

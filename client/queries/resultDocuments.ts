@@ -1,4 +1,4 @@
-/** Read-only documents for results, explanations and comparisons. */
+/** Read-only documents for results and metrics. */
 import { EventEmitter, Range, Uri, ViewColumn, window, workspace } from 'vscode';
 import type { TextDocument, TextDocumentContentProvider } from 'vscode';
 import { pages } from '../../server/protocol/names';
@@ -19,20 +19,6 @@ export const resultPages: PageKind = {
   title: 'results.txt',
   gone: 'These results are from an earlier session. Run the queries again.\n',
   takesFocus: false,
-};
-
-export const explanationPages: PageKind = {
-  scheme: 'etcd-list-explanation',
-  title: pages.explanation,
-  gone: 'This explanation is from an earlier session. Explain the query again.\n',
-  takesFocus: true,
-};
-
-export const comparisonPages: PageKind = {
-  scheme: 'etcd-list-comparison',
-  title: 'compared.txt',
-  gone: 'This comparison is from an earlier session. Compare again.\n',
-  takesFocus: true,
 };
 
 /** A later text of the same file takes the place of this one. */

@@ -21,6 +21,8 @@ export interface Forecast {
   readonly bytes: number;
   /** It takes more pages than are reckoned with. */
   readonly atLeast: boolean;
+  /** This etcd cannot be read this way, so the way reads nothing. */
+  readonly unsupported?: true;
 }
 
 export interface ForecastRequest {
@@ -28,6 +30,8 @@ export interface ForecastRequest {
   /** The client's; above zero. */
   readonly limit: number;
   readonly toTheEnd: boolean;
+  /** This etcd has no RangeStream. */
+  readonly lacksStream?: boolean;
 }
 
 /** Each list begins anew: its first page is all that was seen. */
@@ -68,7 +72,9 @@ export function forecastOf(sample: Sample, request: ForecastRequest): Forecast[]
     adaptive: () => paged(adaptive(limit)),
     stream: () => ({ requests: 1, fetched: streamed(range, toTheEnd), isPartial: false }),
   };
-  return request.ways.map((way) => {
+  return request.ways.map((way): Forecast => {
+    if (way === 'stream' && request.lacksStream === true)
+      return { way, requests: 0, keys: 0, bytes: 0, atLeast: false, unsupported: true };
     const { requests, fetched: keys, isPartial: atLeast } = read[way]();
     return { way, requests, keys, bytes: Math.round(keys * sample.bytesPerKey), atLeast };
   });

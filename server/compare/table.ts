@@ -1,4 +1,4 @@
-/** A comparison as a table for people, the same on the command line and in the editor. */
+/** A comparison and its forecast as text tables. */
 import { bytesText, grouped } from '../explain/estimateNumbers';
 import type { Forecast } from './forecast';
 import { overFetched, type ComparedWay, type Comparison, type RunFigures } from './model';
@@ -10,6 +10,8 @@ interface Column<Row> {
 
 /** A line's cells, or a way's name and why it has none. */
 type Line = readonly string[] | { readonly name: string; readonly why: string };
+
+const NO_STREAM = 'not supported: this etcd has no RangeStream';
 
 /** The middle one, or the mean of the two in the middle; 0 of none. */
 export function medianOf(values: readonly number[]): number {
@@ -51,7 +53,7 @@ const listsColumn: Column<RunFigures> = { header: 'LISTS', cell: ({ lists }) => 
 
 function lineOf(compared: ComparedWay, columns: readonly Column<RunFigures>[]): Line {
   const { way, figures, durationsMs, unsupported, broken } = compared;
-  if (unsupported) return { name: way, why: 'not supported: this etcd has no RangeStream' };
+  if (unsupported) return { name: way, why: NO_STREAM };
   const shown = figures ?? broken;
   if (shown === undefined) return { name: way, why: 'not run' };
   const time = figures === undefined ? 'incomplete' : msText(medianOf(durationsMs));
@@ -71,7 +73,8 @@ export function comparisonTable({ ways }: Comparison, toTheEnd: boolean): string
 }
 
 export function forecastTable(forecasts: readonly Forecast[]): string[] {
-  const lines = forecasts.map(({ way, requests, keys, bytes, atLeast }) => {
+  const lines = forecasts.map(({ way, requests, keys, bytes, atLeast, unsupported }): Line => {
+    if (unsupported) return { name: way, why: NO_STREAM };
     const more = atLeast ? ' or more' : '';
     return [way, grouped(requests) + more, grouped(keys) + more, bytesText(bytes) + more];
   });

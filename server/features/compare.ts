@@ -4,22 +4,26 @@ import type { Clock } from '../common/clock';
 import type { Log } from '../common/log';
 import { compareWays, type CompareHooks } from '../compare/compare';
 import { forecastOf } from '../compare/forecast';
-import { ComparisonFailedError, wayNames, type Comparison } from '../compare/model';
+import { ComparisonFailedError, overFetched, wayNames, type ComparedWay } from '../compare/model';
 import { sampleList } from '../compare/sample';
-import { comparisonTable } from '../compare/table';
-import { comparisonFailure, hasFigures, samenessText, wayTexts } from '../compare/words';
+import { comparisonFailure, samenessText, wayTexts } from '../compare/words';
+import { probeRangeStream } from '../etcd/probe';
 import { prepareList, storeConfig, type PreparedList } from '../lists/prepare';
 import { createStoreMetrics } from '../metrics/storeMetrics';
-import type { CompareParams, WaysCompared, WaysForecast } from '../protocol/compare';
+import type {
+  CompareParams,
+  CompareProgress,
+  WayResult,
+  WaysCompared,
+  WaysForecast,
+} from '../protocol/compare';
 import type { Failure } from '../protocol/errors';
-import { queryText } from '../protocol/queryText';
 import { createStore } from '../store/list';
 import type { ConnectionHolder } from './connectionHolder';
 import { engineGates } from './engineGates';
 import { failureOf, badRequest } from './failures';
 import { onConnection } from './onConnection';
 import type { OpenConnection } from './openConnection';
-import type { Progress, StartProgress } from './progress';
 import { requestOf } from './query';
 import type { Router } from './router';
 import type { ServerSettings } from './settings';
@@ -27,28 +31,49 @@ import type { ServerSettings } from './settings';
 export interface CompareDeps {
   readonly holder: ConnectionHolder;
   readonly settings: Pick<ServerSettings, 'current'>;
-  readonly startProgress: StartProgress;
   readonly clock: Clock;
   readonly log: Log;
 }
 
-export function registerCompare(router: Router, deps: CompareDeps): void {
+type SendProgress = (progress: CompareProgress) => Promise<void>;
+
+export function registerCompare(router: Router, deps: CompareDeps, send: SendProgress): void {
   router.handle('etcdList/forecastWays', (params, call) => {
     const connection = deps.holder.required();
     return onConnection(connection, call.signal, (signal) => forecast(params, connection, signal));
   });
-  router.handle('etcdList/compareWays', async (params, call) => {
+  router.handle('etcdList/compareWays', (params, call) => {
     const connection = deps.holder.required();
-    const progress = deps.startProgress('Comparing ways to read a list');
-    try {
-      const asked = AbortSignal.any([call.signal, progress.signal]);
-      return await onConnection(connection, asked, (signal) =>
-        compare(params, connection, deps, { signal, progress }),
-      );
-    } finally {
-      progress.end();
-    }
+    return onConnection(connection, call.signal, (signal) =>
+      compare(params, connection, deps, { signal, ...progressHooks(params, deps.clock, send) }),
+    );
   });
+}
+
+const PROGRESS_INTERVAL_MS = 100;
+
+function progressHooks(
+  { runId }: CompareParams,
+  clock: Clock,
+  send: SendProgress,
+): Omit<CompareHooks, 'signal'> {
+  if (runId === undefined) return {};
+  let [fetched, nextAt] = [0, 0];
+  const report = (way: CompareProgress['way'], keys: number): void => {
+    nextAt = clock.monotonic() + PROGRESS_INTERVAL_MS;
+    // A client that is gone needs no progress.
+    send({ runId, way, keys }).catch(() => undefined);
+  };
+  return {
+    onRunStarted: ({ way }) => {
+      fetched = 0;
+      report(way, 0);
+    },
+    onRequest: ({ way }, { keys }, state) => {
+      if (clock.monotonic() >= nextAt) report(way, fetched + keys);
+      if (state === 'done') fetched += keys;
+    },
+  };
 }
 
 /** Throws `FailureError` for what has no pages to compare. */
@@ -87,36 +112,38 @@ async function forecast(
     signal,
   });
   const limit = Number(options.predicate.limit);
-  const ways = forecastOf(sample, { ways: wayNames, limit, toTheEnd: params.toTheEnd });
+  const { answer } = await probeRangeStream(connection.reader, keyPrefix, { signal });
+  const lacksStream = answer === 'notSupported';
+  const ways = forecastOf(sample, {
+    ways: wayNames,
+    limit,
+    toTheEnd: params.toTheEnd,
+    lacksStream,
+  });
   return {
-    keys: String(sample.keys),
-    ways: ways.map(({ way, requests, keys, bytes }) => ({ way, requests, keys, bytes })),
+    keys: sample.keys,
+    sampled: sample.looked,
+    matched: sample.filtered ? sample.matched : null,
+    ways: ways.map(({ way, unsupported, ...estimate }) => ({
+      way,
+      description: wayTexts[way],
+      estimate: unsupported ? null : estimate,
+    })),
   };
-}
-
-interface Running {
-  readonly signal: AbortSignal;
-  readonly progress: Progress;
 }
 
 async function compare(
   params: CompareParams,
   connection: OpenConnection,
   deps: CompareDeps,
-  { signal, progress }: Running,
+  hooks: CompareHooks,
 ): Promise<WaysCompared> {
-  const list = await prepared(params, connection, signal);
+  const list = await prepared(params, connection, hooks.signal);
   const { toTheEnd } = params;
   const { holder, settings, clock, log } = deps;
   const gates = engineGates(holder, settings);
   const engine = { clock, log, gates, metrics: createStoreMetrics(), guardUnlimitedReads: true };
   const store = createStore(storeConfig(list, connection, engine));
-  const hooks: CompareHooks = {
-    signal,
-    onRunStarted: ({ way, nth, of }) => {
-      progress.report(`${way}, ${nth} of ${of}`);
-    },
-  };
   try {
     const comparison = await compareWays(
       {
@@ -127,13 +154,11 @@ async function compare(
       },
       hooks,
     );
-    return { text: textOf(params, comparison, `${samenessText(comparison, toTheEnd)}.`) };
+    const agreement = sentenceOf(samenessText(comparison, toTheEnd));
+    return { ways: comparison.ways.map(wayResult), agreement };
   } catch (error) {
     if (!(error instanceof ComparisonFailedError)) throw error;
-    const failure = failureOfComparison(error);
-    const { comparison } = error;
-    const text = hasFigures(comparison) ? textOf(params, comparison, failure.sentence) : '';
-    return { text, failure };
+    return { ways: error.comparison.ways.map(wayResult), failure: failureOfComparison(error) };
   }
 }
 
@@ -141,25 +166,15 @@ function failureOfComparison(failed: ComparisonFailedError): Failure {
   const found = comparisonFailure(failed);
   if (found === undefined) return failureOf(failed.cause);
   const { kind, sentence } = found;
-  const begun = `${sentence.charAt(0).toUpperCase()}${sentence.slice(1)}.`;
-  return { code: kind === 'expired' ? 'expired' : 'etcd', sentence: begun };
+  return { code: kind === 'expired' ? 'expired' : 'etcd', sentence: sentenceOf(sentence) };
 }
 
-const OVER_FETCHED = 'keys that were fetched after the list was already full';
+const sentenceOf = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 
-function textOf({ query, toTheEnd }: CompareParams, comparison: Comparison, end: string): string {
-  const what = toTheEnd ? 'all lists to the end' : 'one list';
-  const legend = wayNames.map((way) => `${way.padEnd(8)}  ${wayTexts[way]}`);
-  return [
-    `${queryText({ ...query, serveFrom: undefined })}: ${what}, read in ${wayNames.length} ways`,
-    '',
-    ...comparisonTable(comparison, toTheEnd),
-    '',
-    end,
-    '',
-    ...legend,
-    `OVER-FETCHED: ${OVER_FETCHED}.`,
-    'Each way ran once. Use "etcd-list compare --repeat" for medians.',
-    '',
-  ].join('\n');
+function wayResult({ way, figures, broken, unsupported }: ComparedWay): WayResult {
+  if (unsupported) return { way, state: 'unsupported' };
+  const run = figures ?? broken;
+  if (run === undefined) return { way, state: 'notRun' };
+  const state = figures === undefined ? 'incomplete' : 'done';
+  return { way, state, figures: { ...run, overFetched: overFetched(run) } };
 }

@@ -28,6 +28,7 @@ import type {
 import type { ConnectionHolder } from './connectionHolder';
 import { badRequest } from './failures';
 import { listedTarget } from './knownTargets';
+import { withFileContext } from './language/fileContext';
 import { onConnection } from './onConnection';
 import type { OpenConnection } from './openConnection';
 import { requestOf } from './query';
@@ -56,12 +57,13 @@ export function registerExplainList(router: Router, { holder, facts }: ExplainLi
 }
 
 function askedBy(
-  { query, follow }: ExplainParams,
+  { query, follow, inFile }: ExplainParams,
   connection: OpenConnection | undefined,
 ): ExplainRequest {
   const request = requestOf(query, follow);
   if (request.resource === '') throw new RequestError({ kind: 'noResource' });
-  return { ...explainRequestOf(request), ...knownResource(request.resource, connection) };
+  const asked = withFileContext(explainRequestOf(request), inFile);
+  return { ...asked, ...knownResource(request.resource, connection) };
 }
 
 /** Adds the full name and scope if the connection knows the resource. */

@@ -1,33 +1,89 @@
-/** Comparing ways to read a list: the request, the forecast and the result. */
+/** Comparing ways to read a list: the request, the forecast, the result and their page. */
 import type { Failure } from './errors';
 import { ListQuery } from './model';
-import { flag, record, type TypeOf } from './schema';
+import { flag, oneOf, optional, record, text, type TypeOf } from './schema';
+
+export const wayTitles = {
+  pages: 'Doubling pages',
+  stream: 'Stream',
+  naive: 'Fixed pages',
+  adaptive: 'Adaptive pages',
+} as const;
+export type Way = keyof typeof wayTitles;
 
 /** A list to be read in several ways. */
 export const CompareParams = record({
   query: ListQuery,
   /** Follows continue tokens to the end instead of reading one page. */
   toTheEnd: flag,
+  /** Chosen by the caller; progress carries it. */
+  runId: optional(text(200)),
 });
 export type CompareParams = TypeOf<typeof CompareParams>;
 
 /** What a comparison would read, estimated from a bounded sample. */
 export interface WaysForecast {
   /** Stored keys below the list's prefix. */
-  readonly keys: string;
+  readonly keys: number;
+  readonly sampled: number;
+  /** Of the sampled objects; null without a selector. */
+  readonly matched: number | null;
   readonly ways: readonly WayForecast[];
 }
 
 export interface WayForecast {
-  readonly way: string;
+  readonly way: Way;
+  readonly description: string;
+  /** Null for a stream on an etcd without RangeStream. */
+  readonly estimate: WayEstimate | null;
+}
+
+export interface WayEstimate {
   readonly requests: number;
   readonly keys: number;
   readonly bytes: number;
+  /** The figures are lower bounds. */
+  readonly atLeast: boolean;
 }
 
-/** The comparison as text, possibly partial. */
+export interface CompareProgress {
+  readonly runId: string;
+  readonly way: Way;
+  /** Fetched by this way so far. */
+  readonly keys: number;
+}
+
+export interface WayFigures {
+  readonly lists: number;
+  readonly requests: number;
+  readonly fetched: number;
+  /** Fetched after the list was already full. */
+  readonly overFetched: number;
+  readonly evaluated: number;
+  readonly returned: number;
+  readonly bytes: number;
+  readonly largestReplyBytes: number;
+  readonly durationMs: number;
+}
+
+export type WayResult =
+  | { readonly way: Way; readonly state: 'done' | 'incomplete'; readonly figures: WayFigures }
+  | { readonly way: Way; readonly state: 'unsupported' | 'notRun'; readonly figures?: never };
+
+/** What each way took. With a failure, how far each one came. */
 export interface WaysCompared {
-  /** Empty where nothing was read. */
-  readonly text: string;
+  readonly ways: readonly WayResult[];
+  /** Says what all ways agreed on; absent after a failure. */
+  readonly agreement?: string;
   readonly failure?: Failure;
 }
+
+/** The page asks for agreement while there is no result. */
+export interface CompareReport {
+  readonly connection: string;
+  readonly forecast: WaysForecast;
+  readonly result?: WaysCompared;
+}
+
+export const CompareAction = record({ kind: oneOf(['agree', 'decline']) });
+export type CompareAction = TypeOf<typeof CompareAction>;

@@ -1,6 +1,6 @@
 /** Imports and diagnoses of connections, before one is opened. */
 import type { ConnectionSetting } from './settings';
-import { either, text, type TypeOf } from './schema';
+import { either, oneOf, record, text, type TypeOf } from './schema';
 
 /** Where a connection is described: a file or folder, or text with an `etcdctl` command. */
 export const ImportParams = either(
@@ -37,3 +37,12 @@ export interface DiagnosedEndpoint {
   readonly fix?: string;
   readonly field?: ConnectionField;
 }
+
+/** The report of the diagnosis page. */
+export interface Diagnosis {
+  readonly connection: string;
+  readonly endpoints: readonly DiagnosedEndpoint[];
+}
+
+export const DiagnosisAction = record({ kind: oneOf(['edit']) });
+export type DiagnosisAction = TypeOf<typeof DiagnosisAction>;

@@ -1,6 +1,7 @@
 /** Explain, as the panel shows it: the decision as a chain of rules, and what the list would cost. */
 import { ListQuery } from './model';
-import { flag, record, text, type TypeOf } from './schema';
+import { FileContext } from './queryToExplain';
+import { flag, optional, record, text, type TypeOf } from './schema';
 
 /** Inputs for the estimate, as typed; all empty for none. */
 export const GivenCost = record({
@@ -18,6 +19,7 @@ export const ExplainParams = record({
   /** Reads a bounded sample: at most 500 objects, 16 MiB and 24 keys more. Without it nothing is read. */
   measure: flag,
   given: GivenCost,
+  inFile: optional(FileContext),
 });
 export type ExplainParams = TypeOf<typeof ExplainParams>;
 

@@ -3,7 +3,12 @@
  * request cancels the etcd call behind it. A failed request answers `ResponseError` whose `data` is a
  * `Failure`.
  */
-import { CompareParams, type WaysCompared, type WaysForecast } from './compare';
+import {
+  CompareParams,
+  type CompareProgress,
+  type WaysCompared,
+  type WaysForecast,
+} from './compare';
 import { ImportParams, type DiagnosedEndpoint, type ImportResult } from './connections';
 import { ContextMetricsParams, ContextParams, ContextQuery, type ContextPage } from './contexts';
 import { ExplainParams, type ExplainedList } from './explain';
@@ -46,6 +51,7 @@ import {
 } from './check';
 import type { ConnectionStatus } from './status';
 import { LONGEST_PASTE, QueryPlace, type FileQueries, type PastedRequest } from './queryFiles';
+import type { QueryToExplain } from './queryToExplain';
 import { flag, nothing, record, text, whole, type TypeOf } from './schema';
 import type { Settings } from './settings';
 import { UsageParams, type StorageUsage, type UsageProgress } from './usage';
@@ -151,12 +157,9 @@ interface Results {
   'etcdList/queries': FileQueries | null;
   /** The first list in a command, URL or log. Reads nothing. */
   'etcdList/pastedRequest': PastedRequest;
-  /**
-   * Describes how an API server would serve a query, without reading. Null if the document has
-   * changed.
-   */
-  'etcdList/explain': { text: string } | null;
-  /** The same for a panel query, with its cost. Reads etcd only if `measure` is set. */
+  /** A file's query as the Explain tab takes it. Reads nothing. Null if the document has changed. */
+  'etcdList/explain': QueryToExplain | null;
+  /** How an API server would serve a query, and its cost. Reads etcd only if `measure` is set. */
   'etcdList/explainList': ExplainedList;
   'etcdList/openObject': OpenedObject;
   'etcdList/decodeToken': TokenFacts;
@@ -187,6 +190,7 @@ export interface LspNotifications {
   /** All watch caches of the open connection, after each change. */
   'etcdList/watchCaches': readonly WatchCacheInfo[];
   'etcdList/usageProgress': UsageProgress;
+  'etcdList/compareProgress': CompareProgress;
 }
 
 /** What the client hands over when the server starts. */

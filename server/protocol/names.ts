@@ -86,7 +86,7 @@ export const queryDocuments: readonly (
 ];
 
 /** Names of the pages shown beside query files. `package.json` uses them to turn on word wrap. */
-export const pages = { folder: '/etcd LIST', explanation: 'explained.txt' } as const;
+export const pages = { folder: '/etcd LIST' } as const;
 
 /** Views of the explorer in the activity bar. */
 export const views = {

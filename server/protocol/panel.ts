@@ -21,6 +21,7 @@ import type {
 import type { ConnectionStatus } from './status';
 import type { DecodeTokenParams, EncodeTokenParams, TokenFacts } from './token';
 import type { PastedRequest } from './queryFiles';
+import type { QueryToExplain } from './queryToExplain';
 import type { WatchCacheInfo } from './watchCache';
 
 export type PanelTab = 'rows' | 'roundTrips' | 'token' | 'explain' | 'metrics';
@@ -119,7 +120,7 @@ export interface PanelRequests {
   /** Opens VS Code's own view of what an untrusted workspace may do. */
   manageTrust: { params: null; result: null };
   openSetting: { params: { readonly id: string }; result: null };
-  /** Asks the user, reads the list in every way, and opens what each took as a document. */
+  /** Opens the page that compares read strategies. */
   compare: { params: ListQuery; result: null };
   /** Asks the user before a read of everything, or before a watch cache is filled. */
   confirmUnlimited: {
@@ -145,6 +146,8 @@ export interface PanelNotifications {
   runQuery: { readonly query: ListQuery; readonly follow: boolean };
   /** Shows a run of the history, without reading anything. */
   showPast: HistoryEntry;
+  /** Puts this into the query bar and opens the Explain tab. Runs nothing. */
+  explainQuery: QueryToExplain;
   /** Names of the connections in the settings, after they changed. */
   connections: readonly string[];
   /** The language server ended; `recovered` is true once it runs again. */

@@ -1,5 +1,4 @@
 /** When to confirm a read without a limit, and the text of the prompt. */
-import type { WayForecast, WaysForecast } from './compare';
 import { counted, mebibytes, roughBytes, thousands } from './format';
 import type { ListQuery, Measure } from './model';
 
@@ -26,22 +25,4 @@ export function fillsCacheText(query: ListQuery, { keys, bytes, budget }: Measur
   const objects = counted(Number(keys), 'object');
   const all = keys === '1' ? objects : `all ${objects}`;
   return `A watch cache of ${query.resource.trim()} reads ${all}, about ${mebibytes(bytes)} of at most ${mebibytes(budget)}, and keeps watching them until you stop it.`;
-}
-
-const named: Readonly<Record<string, string>> = {
-  pages: 'in doubling pages',
-  stream: 'as a stream',
-  naive: 'in pages of the limit',
-  adaptive: 'in adaptive pages',
-};
-
-const shown = ({ way, requests, keys }: WayForecast): string =>
-  `${named[way] ?? way} about ${thousands(keys)} keys by ${counted(requests, 'request')}`;
-
-/** The confirmation text for a comparison. The estimate assumes evenly spread matches. */
-export function comparesAll(query: ListQuery, { keys, ways }: WaysForecast): string {
-  const where = query.namespace === '' ? '' : ` of namespace ${query.namespace}`;
-  const bytes = ways.reduce((sum, way) => sum + way.bytes, 0);
-  const each = ways.map(shown).join(', ');
-  return `This reads the list ${ways.length} times, of ${thousands(keys)} ${query.resource}${where}: ${each}; altogether about ${roughBytes(bytes)}.`;
 }

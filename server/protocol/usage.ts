@@ -1,5 +1,5 @@
 /** What fills etcd: the language server's report, and the messages of the page that shows it. */
-import { either, flag, LONGEST_NAME, oneOf, record, text, type TypeOf } from './schema';
+import { either, flag, LONGEST_NAME, record, text, type TypeOf } from './schema';
 
 export const UsageParams = record({
   /** Chosen by the caller; progress carries it. */
@@ -56,22 +56,6 @@ export interface StorageUsage {
   readonly notes: readonly string[];
 }
 
-/** Extension to page. A report stays on the page until the next one replaces it. */
-export type UsageMessage =
-  | { readonly kind: 'report'; readonly source: string; readonly usage: StorageUsage | null }
-  | UsageStatus;
-
-export interface UsageStatus {
-  readonly kind: 'status';
-  readonly state: 'running' | 'idle' | 'failed';
-  readonly text: string;
-}
-
-/** Page to extension. */
-export const UsageAction = either(
-  'command',
-  { command: oneOf(['ready', 'refresh', 'readAll', 'cancel', 'openSetting']) },
-  'list',
-  { list: RowList },
-);
+/** The usage page's own actions. */
+export const UsageAction = either('readAll', {}, 'list', { list: RowList });
 export type UsageAction = TypeOf<typeof UsageAction>;

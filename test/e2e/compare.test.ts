@@ -1,36 +1,69 @@
-/** Compare read strategies: what it would read is asked about, and all ways give the same. */
-import { expect, it } from 'vitest';
+/** The pages of Compare read strategies and Diagnose connection. */
+import { afterAll, expect, it } from 'vitest';
+import { startDemoEtcd, type DemoEtcd } from '../../server/demo/demoEtcd';
+import { accessibilityFaults } from './support/axe';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
-import { dialog, pageSays } from './support/parts';
+import { pictures } from './support/explorer';
 
-const files = {
-  'ways.etcdlist': 'list pods -l app=nginx --limit=10\n',
-};
-const settings = { 'etcdList.demoPods': 2000 };
+const files = { 'ways.etcdlist': 'list pods -l app=nginx --limit=10\n' };
+const title = 'Compare: pods -l app=nginx limit 10';
 
-const options = { name: 'Compare read strategies', files, settings, newWindow: false } as const;
+let old: DemoEtcd | undefined;
+afterAll(() => old?.stop());
+
+async function prepare() {
+  old = await startDemoEtcd({ rangeStream: false });
+  const connections = [
+    { name: 'old', endpoints: [old.endpoint] },
+    { name: 'wrong', endpoints: [`https://${old.endpoint}`], user: 'reader' },
+  ];
+  return { files, settings: { 'etcdList.demoPods': 2000, 'etcdList.connections': connections } };
+}
+
+const options = { name: 'report pages', prepare, newWindow: false } as const;
 describeVSCode([newestVSCode], options, (workbench) => {
-  it('asks with what it would read, then shows what each way took, side by side', async () => {
+  it('asks with a table of what it would read, then shows a verdict and bars', async () => {
     const code = workbench();
     await code.palette('etcd LIST: Connect to demo cluster');
     await code.statusBarItem(/^etcd demo · RangeStream ✓$/).waitFor();
     await code.openFile('ways.etcdlist');
     await code.palette('etcd LIST: Compare read strategies');
-    const question = dialog(code).getByText(/^This reads the list 4 times, of 2,000 pods: /);
-    await question.waitFor();
-    expect((await question.innerText()).replaceAll(/\s+/g, ' ')).toMatch(
-      /: in doubling pages about [\d,]+ keys by \d+ requests?, as a stream about .* in pages of the limit about .* in adaptive pages about .*; altogether about [\d.]+ [kMG]B\.$/,
-    );
-    await code.screenshot('question');
-    await dialog(code).getByRole('button', { name: 'Compare', exact: true }).click();
-    const title = 'ways.etcdlist compared.txt';
-    await code.page.locator(`.tab.active[data-resource-name="${title}"]`).waitFor();
-    const text = await pageSays(code, 'compared.txt', /gave the same/);
-    expect(text).toMatch(/^WAY +REQUESTS +FETCHED +OVER-FETCHED +EVALUATED +RETURNED +BYTES +/m);
-    for (const way of ['pages', 'stream', 'naive', 'adaptive'])
-      expect(text).toMatch(new RegExp(`^${way} +[\\d,]+ .* 10 +[\\d.]+ [kM]B +`, 'm'));
-    expect(text).toContain('all 4 runs gave the same 10 objects at revision ');
-    await code.screenshot('compared');
+    const page = await code.panelFrame(title);
+    await page.getByText(/^The comparison reads this list 4 times from demo, about /).waitFor();
+    await page.getByRole('row', { name: /^Stream 1 [\d,]+ [\d.]+ [kM]B$/ }).waitFor();
+    await pictures(code, 'question');
+    await page.getByRole('button', { name: 'Read and compare' }).press('Enter');
+    await page.getByText(/^All 4 strategies returned the same 10 objects on demo, /).waitFor();
+    expect(await page.getByRole('table', { name: 'Requests' }).locator('.fill').count()).toBe(4);
+    expect(await accessibilityFaults(page)).toEqual([]);
+    await pictures(code, 'compared');
+  });
+
+  it('promises no stream on an etcd without one, and closes on Cancel', async () => {
+    const code = workbench();
+    await code.palette('etcd LIST: Connect…');
+    await code.choose(/^old/);
+    await code.statusBarItem(/^etcd old/).waitFor();
+    const page = await code.panelFrame(title);
+    await page.getByRole('button', { name: 'Compare again…' }).click();
+    await page.getByText(/^The comparison reads this list 3 times from old, /).waitFor();
+    await page.getByRole('row', { name: 'Stream This etcd has no RangeStream' }).waitFor();
+    await page.getByRole('button', { name: 'Cancel' }).click({ noWaitAfter: true });
+    await code.page.getByRole('tab', { name: title }).waitFor({ state: 'hidden' });
+  });
+
+  it('asks for the password of a diagnosis, then shows the failed step and its fix', async () => {
+    const code = workbench();
+    await code.palette('etcd LIST: Diagnose connection');
+    await code.choose(/^wrong/);
+    const page = await code.panelFrame('Diagnosis: wrong');
+    await page.getByText('Checking the connection…').waitFor();
+    await code.quickInput.locator('input[type=password]:focus').waitFor();
+    await code.answer('secret');
+    await page.getByText(/^wrong fails the TLS check: /).waitFor();
+    await page.getByText('To fix it:').waitFor();
+    expect(await accessibilityFaults(page)).toEqual([]);
+    await pictures(code, 'diagnosis');
     expect(code.panelErrors).toEqual([]);
   });
 });

@@ -106,7 +106,10 @@ describe.skipIf(certificatesMissing() || etcdMissing('3.7'))('a TLS etcd', () =>
       await code.statusBarItem(/^etcd renamed · RangeStream ✓$/).waitFor();
       await code.palette('etcd LIST: Diagnose connection');
       await code.choose(/^renamed/);
-      await code.page.locator('.view-line', { hasText: /ok\s+RangeStream/ }).waitFor();
+      const page = await code.panelFrame('Diagnosis: renamed');
+      await page.getByText('renamed works: no check failed.').waitFor();
+      expect(await page.getByRole('listitem').last().textContent()).toMatch(/^✓RangeStream/);
+      await pictures(code, 'diagnosis');
     });
 
     it('is removed in the view', async () => {

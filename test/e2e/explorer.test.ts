@@ -25,12 +25,20 @@ describeVSCode([newestVSCode], { name: 'explorer', files, newWindow: false }, (w
     const welcome = view(code, 'Connections').locator('.welcome-view-content');
     await welcome.getByRole('button', { name: 'Add connection' }).waitFor();
     await pictures(code, 'welcome view');
+    await code.page.evaluate(() => {
+      const toasts: string[] = [];
+      Object.assign(globalThis, { toasts });
+      new MutationObserver(() => {
+        const text = document.querySelector('.notification-toast')?.textContent;
+        if (text && !toasts.includes(text)) toasts.push(text);
+      }).observe(document.body, { childList: true, subtree: true });
+    });
     await welcome.getByRole('button', { name: 'Try the demo cluster' }).click();
-    await code.notification(
-      /100 Pods took 7 requests and 12,700 keys\. A fixed page size would have needed 100 requests\./,
-    );
     await row(/^pods -l app=nginx/).waitFor();
     expect(await row(/^pods -l app=nginx/).innerText()).toContain('12,700 → 100');
+    const panel = await ListPanel.find(code);
+    await panel.untilEnded(() => panel.button('Fetch all pages').click());
+    expect(await code.page.evaluate('toasts')).toEqual([]);
   });
 
   it('shows what the demo cluster stores, largest first, once it is expanded', async () => {
@@ -84,5 +92,11 @@ describeVSCode([newestVSCode], { name: 'explorer', files, newWindow: false }, (w
     await until('the third step ticked off', async () =>
       (await stepsDone(code)).includes('Read the cost'),
     );
+    const panel = await ListPanel.find(code);
+    await panel.frame
+      .getByRole('tabpanel', { name: 'Explain' })
+      .getByText(/watch cache/)
+      .first()
+      .waitFor();
   });
 });

@@ -1,6 +1,7 @@
 /** Query files: explained, run in order with their results beside, and copied for other tools. */
 import { expect, it } from 'vitest';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
+import { ListPanel } from './support/panel';
 import { pageSays } from './support/parts';
 import type { Workbench } from './support/workbench';
 import { until } from './support/waiting';
@@ -40,9 +41,6 @@ async function cursorAt(code: Workbench, line: number): Promise<void> {
   await code.answer(`:${line}`);
 }
 
-const explanationSays = (code: Workbench, text: RegExp): Promise<string> =>
-  pageSays(code, 'explained.txt', text);
-
 const resultsSay = (code: Workbench, text: RegExp): Promise<string> =>
   pageSays(code, 'results.txt', text);
 
@@ -54,20 +52,15 @@ describeVSCode(
       const code = workbench();
       await code.openFile('pods.etcdlist');
       await lens(code, 'Explain');
-      const found = await explanationSays(
-        code,
-        /^LIST\s+pods\s+in\s+all\s+namespaces,\s+labels\s+app=nginx,\s/m,
-      );
-      expect(found).toMatch(/^\s*C4\s+No\s+resourceVersion/m);
-      // The editor wraps its lines.
-      const words = found.replaceAll(/\s+/g, ' ');
-      expect(words).toContain('Most likely: From the watch cache, at most 3 objects');
-      expect(words).toContain('No resourceVersion: a consistent read');
+      const { frame } = await ListPanel.find(code);
+      const tab = frame.getByRole('tabpanel', { name: 'Explain' });
+      await tab
+        .getByText(/watch cache/)
+        .first()
+        .waitFor();
+      expect(await tab.textContent()).toContain('From the watch cache, at most 3 objects');
       await code.statusBarItem(/^etcd: not connected$/).waitFor();
       await code.screenshot('explained');
-      // The document has the focus: it scrolls by the keyboard alone.
-      await code.page.keyboard.press('Control+End');
-      await explanationSays(code, /limit\s+and\s+continue\s+token\s+have\s+no\s+effect/);
     });
 
     it('run all in order, with results beside', async () => {

@@ -7,7 +7,7 @@ import { sharedEtcd } from '../support/sharedEtcd';
 import type { SharedEtcd } from '../support/sharedEtcd';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { ListPanel } from './support/panel';
-import { clearNotifications, pageSays, statusTooltip } from './support/parts';
+import { clearNotifications, statusTooltip } from './support/parts';
 import { pods } from './support/pods';
 import { token, wellFormed } from './support/tokens';
 
@@ -95,8 +95,12 @@ describe.skipIf(etcdMissing('3.7'))('with a real etcd that nothing may reach', (
       await lenses.filter({ hasText: /^Run$/ }).click();
       await code.notification(/Trust this workspace to connect to etcd/);
       await lenses.filter({ hasText: /^Explain$/ }).click();
-      await pageSays(code, 'explained.txt', /^Steps of Kubernetes /m);
-      await code.palette('View: Close Editor');
+      const { frame } = await ListPanel.find(code);
+      await frame
+        .getByRole('tabpanel', { name: 'Explain' })
+        .getByText(/watch cache/)
+        .first()
+        .waitFor();
       await clearNotifications(code);
     });
 

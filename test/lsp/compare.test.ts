@@ -2,6 +2,7 @@ import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { expect, it } from 'vitest';
 import { utf8 } from '../../server/common/bytes';
 import { startDemoEtcd, type DemoEtcd } from '../../server/demo/demoEtcd';
+import type { CompareProgress } from '../../server/protocol/compare';
 import { waitFor } from '../support/waitFor';
 import { connectTo, query, refusalOf, useServer } from './client';
 
@@ -35,19 +36,39 @@ it('a comparison is estimated by a bounded sample, and then tells what each way 
   const before = etcd.calls.length;
   const forecast = await client.request('etcdList/forecastWays', { query: asked, toTheEnd: false });
   expect(etcd.calls.length - before).toBeLessThan(40);
-  expect(forecast.keys).toBe('1000');
-  expect(forecast.ways.map(({ way, requests, keys }) => [way, requests, keys])).toEqual([
+  expect(forecast.keys).toBe(1000);
+  expect(
+    forecast.ways.map(({ way, estimate }) => [way, estimate?.requests, estimate?.keys]),
+  ).toEqual([
     ['pages', 4, 75],
     ['stream', 1, 50],
     ['naive', 10, 50],
     ['adaptive', 3, 108],
   ]);
-  const done = await client.request('etcdList/compareWays', { query: asked, toTheEnd: false });
+  const steps: CompareProgress[] = [];
+  client.rpc.onNotification('etcdList/compareProgress', (step: CompareProgress) => {
+    steps.push(step);
+  });
+  const params = { query: asked, toTheEnd: false, runId: 'one' };
+  const done = await client.request('etcdList/compareWays', params);
   expect(done.failure).toBeUndefined();
-  const lines = done.text.split('\n');
-  expect(lines[0]).toBe('pods -l app=nginx limit 5: one list, read in 4 ways');
-  expect(lines[3]).toMatch(/^pages +4 +75 +25 +50 +5 /);
-  expect(done.text).toMatch(/^all 4 runs gave the same 5 objects at revision [\d,]+: keys, /m);
+  expect(done.ways[0]).toMatchObject({
+    way: 'pages',
+    state: 'done',
+    figures: { requests: 4, fetched: 75, overFetched: 25, evaluated: 50, returned: 5 },
+  });
+  expect(done.agreement).toMatch(/^All 4 runs gave the same 5 objects at revision \d+: keys, /);
+  const started = new Set(steps.map(({ runId, way }) => `${runId} ${way}`));
+  expect([...started]).toEqual(['one pages', 'one stream', 'one naive', 'one adaptive']);
+});
+
+it('neither estimates nor reports a stream on an etcd without RangeStream', async () => {
+  const { client } = await connected({ rangeStream: false });
+  const params = { query: asked, toTheEnd: false };
+  const forecast = await client.request('etcdList/forecastWays', params);
+  expect(forecast.ways.map(({ estimate }) => estimate?.requests)).toEqual([4, undefined, 10, 3]);
+  const { ways } = await client.request('etcdList/compareWays', params);
+  expect(ways.map(({ state }) => state)).toEqual(['done', 'unsupported', 'done', 'done']);
 });
 
 it.each([true, false])(
@@ -93,9 +114,8 @@ it('a comparison that is stopped ends the etcd call, and tells what was read til
   );
   source.cancel();
   await waitFor(() => call.cancelled);
-  const { text, failure } = await running;
+  const { ways, failure } = await running;
   expect(failure).toMatchObject({ code: 'cancelled' });
-  expect(text).toMatch(/^pages +4 +75 /m);
-  expect(text).toMatch(/^naive .*incomplete$/m);
-  expect(text).toMatch(/^adaptive {2}not run$/m);
+  expect(ways.map(({ state }) => state)).toEqual(['done', 'done', 'incomplete', 'notRun']);
+  expect(ways[0]?.figures).toMatchObject({ requests: 4, fetched: 75 });
 });

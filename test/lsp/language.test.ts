@@ -368,18 +368,28 @@ list pods -l 'app in (web'
 
   it('are explained, and told of in a hover, by what is known of the server', async () => {
     const { client, ask } = await open(text, 'etcdlist', queries);
-    const explain = (index: number) =>
-      client.request('etcdList/explain', { uri: queries, version: 1, index });
-    expect((await explain(0))?.text).toMatch(/^LIST pods in all namespaces, labels app=nginx, /);
-    expect((await explain(0))?.text).toContain('etcd was not checked');
+    const explain = async (index: number): Promise<string> => {
+      const found = await client.request('etcdList/explain', { uri: queries, version: 1, index });
+      const given = { keys: '', matchRate: '', objectSize: '', clustered: false };
+      const params = { ...found!, follow: true, measure: false, given };
+      const { request, served, chains } = await client.request('etcdList/explainList', params);
+      return [
+        request,
+        served,
+        ...chains.flatMap(({ steps }) => steps.map((step) => step.text)),
+      ].join('\n');
+    };
+    expect(await explain(0)).toMatch(/^LIST pods in all namespaces, labels app=nginx, /);
+    expect(await explain(0)).toContain('etcd was not checked');
+    expect(await explain(1)).toContain('pins the list to the revision of first.');
     const hover = await ask<{ contents: { value: string } }>('textDocument/hover', {
       textDocument: { uri: queries },
       position: { line: 1, character: 1 },
     });
     expect(hover.contents.value).toMatch(/^Served by the watch cache, most likely \(rules /);
     await connectTo(client, etcd.endpoint);
-    expect((await explain(0))?.text).toMatch(/Every member of etcd supports RequestWatchProgress/);
-    expect((await explain(2))?.text).toContain('Refused with 400 "unable to parse requirement: ');
+    expect(await explain(0)).toMatch(/Every member of etcd supports RequestWatchProgress/);
+    expect(await explain(2)).toContain('Refused with 400 "unable to parse requirement: ');
   });
 
   it('are not told of a document that is not open, nor of a parameter that is none', async () => {

@@ -102,14 +102,9 @@ describe('package.json', () => {
     expect(configurationDefaults['[etcdlist]']['editor.snippetSuggestions']).toBe('none');
   });
 
-  it('has explanations wrapped by the editor', () => {
-    const { configurationDefaults } = manifest.contributes;
-    expect(configurationDefaults['[etcdlist-explanation]']['editor.wordWrap']).toBe('on');
-  });
-
   it('contributes colours, brackets, snippets and a schema of query files, which are there', () => {
     const { languages, grammars, snippets, yamlValidation } = manifest.contributes;
-    expect(languages.map(({ id }) => id)).toEqual(['etcdlist', 'etcdlist-explanation']);
+    expect(languages.map(({ id }) => id)).toEqual(['etcdlist']);
     expect([...grammars, ...snippets].map(({ language }) => language)).toEqual(
       ['etcdlist', 'etcdlist'], // prettier-ignore
     );

@@ -1,7 +1,7 @@
 import { visible } from '../../server/protocol/format';
 import type { DatabaseSize } from '../../server/protocol/usage';
 import { h } from '../dom';
-import { bar } from './bar';
+import { bar } from '../report/bar';
 import { databaseText } from './texts';
 
 /** The data file of one member. Without a quota there is no bar, which would look full. */
@@ -12,7 +12,7 @@ export function databaseView(database: DatabaseSize): HTMLElement {
     'section',
     {},
     h('h2', {}, `Database of ${visible(endpoint)}`),
-    quotaBytes !== undefined && bar(quotaBytes, ['fill', 0, used], ['free', used, sizeBytes]),
+    quotaBytes !== undefined && bar(quotaBytes, ['fill', 0, used], ['hatched', used, sizeBytes]),
     h('p', {}, databaseText(database)),
     ...advice.map((sentence) => h('p', {}, sentence)),
   );

@@ -2,7 +2,7 @@
 import { visible } from '../../server/protocol/format';
 import type { RowList, StorageUsage, UsageRow } from '../../server/protocol/usage';
 import { h, replaceChildren, setHidden } from '../dom';
-import { bar } from './bar';
+import { bar } from '../report/bar';
 import { cellTexts } from './texts';
 
 const COLUMNS = [

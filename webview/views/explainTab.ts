@@ -102,7 +102,7 @@ export class ExplainTab implements View {
     setHidden(this.ofRun, why === '');
     if (explain === previous?.explain && run === previous.run && status === previous.status) return;
     // Figures that a command passes in must be seen.
-    if (explain.given !== previous?.explain.given && explain.givenBy === 'user')
+    if (explain.given !== previous?.explain.given && explain.givenBy === 'command')
       this.estimate.open = true;
     this.showGiven(explain, status.state === 'connected');
     setHidden(this.failure, explain.failure === null);

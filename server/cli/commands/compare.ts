@@ -8,6 +8,7 @@ import type { ComparedList } from '../../compare/runWay';
 import { sampleList, type Sample } from '../../compare/sample';
 import { comparisonTable, forecastTable } from '../../compare/table';
 import { comparisonFailure, hasFigures, samenessText } from '../../compare/words';
+import { probeRangeStream } from '../../etcd/probe';
 import { checkRequest, prepareList, storeConfig, type PreparedList } from '../../lists/prepare';
 import { isPrefix } from '../../lists/request';
 import { createStore } from '../../store/list';
@@ -66,7 +67,8 @@ async function agrees(compared: Compared): Promise<boolean> {
   context.notes.status('counting and sampling the keys …');
   const sample = await sampleOf(compared);
   const { limit, toTheEnd, ways, rounds } = plan;
-  const forecasts = forecastOf(sample, { ways, limit: Number(limit), toTheEnd });
+  const lacksStream = ways.includes('stream') && (await refusesStream(compared));
+  const forecasts = forecastOf(sample, { ways, limit: Number(limit), toTheEnd, lacksStream });
   for (const line of question(compared, sample, forecasts)) context.notes.line(line);
   if (sample.keys === 0 && mayBeKey(plan)) note(context, MAYBE_KEY);
   if (sample.keys === 0 && target.kind === 'objects') {
@@ -75,7 +77,14 @@ async function agrees(compared: Compared): Promise<boolean> {
   }
   if (plan.skipsQuestion || context.confirm === undefined) return true;
   const times = rounds === 1 ? '' : `, each ${rounds} times`;
-  return context.confirm(`Read it in ${plural(ways.length, 'way')}${times}? [y/N] `);
+  const possible = forecasts.filter(({ unsupported }) => !unsupported);
+  return context.confirm(`Read it in ${plural(possible.length, 'way')}${times}? [y/N] `);
+}
+
+async function refusesStream({ session, prepared, context }: Compared): Promise<boolean> {
+  const { signal } = context;
+  const { answer } = await probeRangeStream(session.reader, prepared.keyPrefix, { signal });
+  return answer === 'notSupported';
 }
 
 /** `get` reads the key of that very name then. */

@@ -1,4 +1,4 @@
-/** Explains how an API server would serve a query: as a page of text, and as a hover. */
+/** Prepares a file's query for the Explain tab, and says in a hover how it would be served. */
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import {
   explainRequestOfQuery,
@@ -10,19 +10,23 @@ import type { Estimate, StoredKeys } from '../../explain/estimateModel';
 import { indexedKeys } from '../../explain/estimateSample';
 import { costLine } from '../../explain/estimateText';
 import { explain } from '../../explain/explain';
-import type { Explanation } from '../../explain/model';
+import { likelyPath, type Explanation } from '../../explain/model';
 import { refusedQuery } from '../../explain/refusedQuery';
-import { explanationText, servedLine } from '../../explain/explanationText';
+import { mostLikelyText, servedLine } from '../../explain/explanationText';
 import { parseFieldSelector, parseLabelSelector, SelectorError } from '../../kube/selectors';
 import { DIAGNOSTICS } from '../../language/diagnostics';
 import type { Selection } from '../../language/stored/labelIndex';
 import type { StoredLabels } from '../../language/stored/storedLabels';
-import type { Query } from '../../language/query/model';
-import { FailureError } from '../../protocol/errors';
+import type { Query, QueryRequest } from '../../language/query/model';
+import { activeFilters } from '../../lists/request';
 import type { HoverText, TextPosition } from '../../protocol/model';
+import type { QueryToExplain } from '../../protocol/queryToExplain';
+import { badRequest } from '../failures';
 import type { OpenDocuments, HoverOther } from '../hover';
 import type { Router } from '../router';
 import type { DocumentWorker } from './documentWorker';
+import { fileContextOf } from './fileContext';
+import { fileRequestOf } from './fileQueries';
 import { currentResult, rangeOf } from './queryFeatures';
 
 export interface ExplainParts {
@@ -38,28 +42,50 @@ export function registerExplain(router: Router, parts: ExplainParts): void {
   router.handle('etcdList/explain', async ({ uri, version, index }) => {
     const document = parts.documents.get(uri);
     if (document?.version !== version) return null;
-    const text = await explainedText(parts, document, index);
-    return text === undefined ? null : { text };
+    const query = (await currentResult(parts.worker, document, 'queries', null))?.[index];
+    if (query === undefined) return null;
+    if (query.request === undefined) return refusedToExplain(parts, document, query);
+    const counts = countsInIndex(explainRequestOfQuery(query.request), parts);
+    return { ...toExplain(query.request), ...(counts && { counts }) };
   });
 }
 
-/** Undefined when the document has changed meanwhile, or has no such query. */
-async function explainedText(
+function toExplain(request: QueryRequest): QueryToExplain {
+  // An API server gets a named object, whether or not the client minds a missing one.
+  const { query } = fileRequestOf({ ...request, mayBeMissing: false });
+  return { query, inFile: fileContextOf(request) };
+}
+
+/** Throws the API server's answer if the query bar cannot hold the fault. */
+async function refusedToExplain(
   parts: ExplainParts,
   document: TextDocument,
-  index: number,
-): Promise<string | undefined> {
-  const query = (await currentResult(parts.worker, document, 'queries', null))?.[index];
-  if (query === undefined) return undefined;
-  if (query.request === undefined) {
-    const refusal = await refusalOf(parts, document, query);
-    return refusal && explanationText(refusal, Infinity);
+  query: Query,
+): Promise<QueryToExplain | null> {
+  const refusal = await refusalOf(parts, document, query);
+  if (refusal === undefined) return null;
+  const { sent } = query;
+  const match = (['', 'Exact', 'NotOlderThan'] as const).find(
+    (known) => known === sent?.resourceVersionMatch,
+  );
+  if (sent !== undefined && match !== undefined) {
+    const { trail } = explain(explainRequestOfQuery(sent), await parts.facts());
+    if (likelyPath(trail).end.way === 'refused')
+      return toExplain({ ...sent, resourceVersionMatch: match });
   }
-  const asked = explainRequestOfQuery(query.request);
-  const explanation = explain(asked, await parts.facts());
-  const estimate = estimateInIndex(asked, explanation, parts);
-  // The editor wraps it.
-  return explanationText(explanation, Infinity, estimate);
+  throw badRequest(mostLikelyText(refusal));
+}
+
+/** Undefined when the labels were not read yet. */
+function countsInIndex(asked: ExplainRequest, { stored }: ExplainParts): QueryToExplain['counts'] {
+  const known = keysInIndex(asked, stored);
+  if (known === undefined) return undefined;
+  const { matches } = known;
+  const keys = String(known.keys);
+  if (matches.kind !== 'share' || activeFilters(asked).length === 0) return { keys };
+  // A sample without a match does not show that nothing matches.
+  if (matches.share.likely === 0 && matches.counted !== true) return { keys };
+  return { keys, matchRate: `${Number((100 * matches.share.likely).toPrecision(4))}%` };
 }
 
 /** Undefined when the labels were not read yet. */
@@ -101,8 +127,7 @@ async function refusalOf(
   const written = { line, errors, ...(sent && { sent }) };
   const refused = refusedQuery(written, await facts());
   if (refused !== undefined) return refused;
-  const sentence = 'Fix the errors in this query first.';
-  throw new FailureError({ code: 'badRequest', sentence });
+  throw badRequest('Fix the errors in this query first.');
 }
 
 /** The given hover, or that of the query. */

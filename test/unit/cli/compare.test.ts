@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { runApp } from '../../../server/cli/app';
 import { parseArgs } from '../../../server/cli/args/parse';
 import { type CliError, StoppedError } from '../../../server/cli/exit';
@@ -205,7 +205,22 @@ describe('compare', () => {
     // The bounded sample alone: its first page, probes of one key each, and a page at each place.
     const calls = etcd.calls.slice(before).filter(({ method }) => isRange(method));
     expect(calls.length).toBeLessThan(40);
-    expect(etcd.calls.slice(before).every(({ method }) => !method.endsWith('Stream'))).toBe(true);
+    // The probe for RangeStream.
+    expect(etcd.calls.slice(before).filter(({ method }) => method.endsWith('Stream'))).toHaveLength(
+      1,
+    );
+  });
+
+  it('promises no stream on an etcd without RangeStream', async () => {
+    const old = await startDemoEtcd({ rangeStream: false });
+    onTestFinished(() => old.stop());
+    old.store.put(utf8('/things/a'), utf8('x'.repeat(10_000)));
+    const confirm = vi.fn(() => Promise.resolve(false));
+    const { context, notes } = keptContext({ clock: systemClock, confirm });
+    await runApp(['compare', '/things/', '--limit=5', '--endpoints', old.endpoint], context, '1');
+    expect(notes).toContain('  stream    not supported: this etcd has no RangeStream');
+    expect(notes.join('\n')).toMatch(/^about 30\.\d kB altogether$/m);
+    expect(confirm).toHaveBeenCalledWith('Read it in 3 ways? [y/N] ');
   });
 
   it('prints the table on standard output, and that all are the same beside it', async () => {

@@ -8,7 +8,6 @@ import { DIAGNOSTICS } from '../../../server/language/diagnostics';
 import { FEATURE_GATES } from '../../../server/protocol/kubernetes';
 import {
   commands,
-  pages,
   panelViewType,
   serverLanguages,
   settingsSection,
@@ -31,12 +30,6 @@ const commandEntries = Object.entries(commands).map(([name, command]) => ({
   title: `%command.${name}%`,
   category: '%category%',
 }));
-
-const languages = contributes.languages.map((language) =>
-  language.id === 'etcdlist-explanation'
-    ? { ...language, filenamePatterns: [`${pages.folder}/* ${pages.explanation}`] }
-    : language,
-);
 
 const SEVERITY_TEXT = 'setting.diagnostics.severity';
 
@@ -92,7 +85,6 @@ export const manifest = {
   contributes: {
     ...contributes,
     commands: commandEntries,
-    languages,
     configuration: { ...contributes.configuration, properties },
   },
 } as unknown as typeof written;

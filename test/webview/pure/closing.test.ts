@@ -37,6 +37,7 @@ const listeners = {
   inspectToken: ignore,
   metrics: ignore,
   explainAnew: ignore,
+  explainQuery: ignore,
   runQuery: ignore,
   showPast: ignore,
   connections: ignore,

@@ -27,6 +27,7 @@ async function started(prepare: (host: ScriptedHost) => void = () => undefined) 
     inspectToken: nothing,
     metrics: nothing,
     explainAnew: nothing,
+    explainQuery: nothing,
     runQuery: nothing,
     showPast: nothing,
     connections: nothing,

@@ -33,6 +33,7 @@ async function started(
     listEvents: nothing,
     history: nothing,
     inspectToken: nothing,
+    explainQuery: nothing,
     runQuery: nothing,
     showPast: nothing,
     connections: nothing,
@@ -92,6 +93,21 @@ describe('the Explain tab', () => {
     open(store);
     store.show();
     expect(asked()).toHaveLength(3);
+  });
+
+  it('opens on the query and counts of a command, and runs nothing', async () => {
+    const { store, controller, host, asked } = await started();
+    controller.explainer.give({ objectSize: '9KiB' });
+    const query = { ...emptyQuery, resource: 'secrets' };
+    const inFile = { continues: 'first', isWatch: false };
+    controller.explainGiven({ query, counts: { keys: '700' }, inFile });
+    await waitFor(() => store.state.explain.answer !== null);
+    expect(store.state).toMatchObject({ tab: 'explain', query, run: null });
+    expect(asked()).toMatchObject([{ query, inFile, given: { keys: '700', objectSize: '' } }]);
+    expect(host.calls.map(({ method }) => method)).not.toContain('list');
+    controller.edit({ limit: '5' });
+    await waitFor(() => asked().length === 2);
+    expect(asked()[1]).not.toHaveProperty('inFile');
   });
 
   it('measures when the person says so, and drops that with another connection', async () => {

@@ -128,7 +128,7 @@ export class Panel {
   }
 }
 
-async function applyTheme(page: Page, theme: Theme): Promise<void> {
+export async function applyTheme(page: Page, theme: Theme): Promise<void> {
   const declarations = variables(theme).map(([name, value]) => `${name}: ${value};`);
   await page.evaluate(
     ({ css, name }) => {

@@ -1,98 +1,118 @@
-import { describe, expect, it, vi } from 'vitest';
-import { WaysComparison, type ComparisonParts } from '../../../../client/compare/comparison';
-import type { WaysCompared } from '../../../../server/protocol/compare';
-import { comparesAll } from '../../../../server/protocol/unlimited';
-import { query as anyQuery } from '../support';
+import { expect, it, vi } from 'vitest';
+import type { CancellationToken } from 'vscode-jsonrpc';
+import { Emitter } from '../../../../client/common/emitter';
+import { CompareSession } from '../../../../client/compare/compareSession';
+import type { Access } from '../../../../client/queries/access';
+import type { CompareProgress, CompareReport } from '../../../../server/protocol/compare';
+import { compared, forecastWithoutStream as forecast } from '../../../support/sampleReports';
+import { FakeServer, query } from '../support';
 
-const query = { ...anyQuery, resource: 'pods', namespace: 'web', limit: '100' };
-const forecast = {
-  keys: '20000',
-  ways: [
-    { way: 'pages', requests: 7, keys: 12_700, bytes: 34_800_000 },
-    { way: 'stream', requests: 1, keys: 9901, bytes: 27_000_000 },
-  ],
-};
+vi.mock('vscode', async () => ({
+  CancellationTokenSource: (await import('../support')).FakeSource,
+}));
 
-/** Of the notification that is shown while it reads. */
-const stop = { isCancellationRequested: false };
+type Compare = (runId: string, token: CancellationToken) => unknown;
 
-function setup(compared: WaysCompared, agrees = true, trusted = true) {
-  const asked: string[] = [];
-  const shown: string[] = [];
-  const request = vi.fn((method: string) =>
-    Promise.resolve(method === 'etcdList/forecastWays' ? forecast : compared),
+function setup(compare: Compare = () => compared) {
+  const server = new FakeServer({
+    'etcdList/forecastWays': () => forecast,
+    'etcdList/compareWays': ({ runId }: CompareProgress, token: CancellationToken) =>
+      compare(runId, token),
+  });
+  const lsp = Object.assign(server, { compareProgress: new Emitter<CompareProgress>() });
+  const status = { state: 'connected', name: 'prod', connectionNumber: 1 };
+  const access = { facts: () => ({ status, trusted: true }) } as unknown as Access;
+  const page = { report: null as CompareReport | null, statuses: [] as string[], close: vi.fn() };
+  const session = new CompareSession(
+    { query, toTheEnd: true },
+    { lsp, access },
+    {
+      close: page.close,
+      post: (message) => {
+        if (message.kind === 'report') page.report = message.report;
+        else page.statuses.push(`${message.state} ${message.text}`.trim());
+      },
+    },
   );
-  const open = vi.fn(() => Promise.resolve());
-  // An etcd that is not the demo is never connected without trust.
-  const status = { state: trusted ? 'connected' : 'disconnected', name: 'prod' };
-  const parts = {
-    lsp: { request },
-    access: {
-      facts: () => ({ status, trusted }),
-      ask: () => Promise.resolve(undefined),
-      connect: () => Promise.resolve(),
-    },
-    confirm: (text: string) => {
-      asked.push(text);
-      return Promise.resolve(agrees);
-    },
-    whileStoppable: (title: string, work: (token: unknown) => unknown) => {
-      shown.push(title);
-      return work(stop);
-    },
-    documents: { open },
-  } as unknown as ComparisonParts;
-  return { comparison: new WaysComparison(parts), request, open, asked, shown };
+  const press = (kind: string) => session.receive({ kind });
+  const reads = () => lsp.asked.filter(({ method }) => method === 'etcdList/compareWays');
+  return { session, lsp, status, page, press, reads };
 }
 
-const methods = ({ request }: ReturnType<typeof setup>): unknown[] =>
-  request.mock.calls.map(([method]) => method);
-
-describe('a comparison in the editor', () => {
-  it('counts, asks, reads and opens what each way took', async () => {
-    const one = setup({ text: 'a table' });
-    await one.comparison.run('file:///q.etcdlist', query, true);
-    expect(one.asked).toEqual([comparesAll(query, forecast)]);
-    expect(methods(one)).toEqual(['etcdList/forecastWays', 'etcdList/compareWays']);
-    // Both can be stopped, and are shown meanwhile.
-    const params = { query, toTheEnd: true };
-    expect(one.request.mock.calls).toEqual([
-      ['etcdList/forecastWays', params, stop],
-      ['etcdList/compareWays', params, stop],
-    ]);
-    expect(one.shown).toEqual([
-      'etcd LIST: Counting what a comparison would read',
-      'etcd LIST: Comparing ways to read a list',
-    ]);
-    expect(one.open).toHaveBeenCalledWith('file:///q.etcdlist', 'a table');
-  });
-
-  it('reads nothing but the count when the person does not agree', async () => {
-    const one = setup({ text: 'a table' }, false);
-    await one.comparison.run('x', query, false);
-    expect(methods(one)).toEqual(['etcdList/forecastWays']);
-    expect(one.open).not.toHaveBeenCalled();
-  });
-
-  it('asks nothing in an untrusted workspace', async () => {
-    const one = setup({ text: '' }, true, false);
-    await one.comparison.run('x', query, false);
-    expect(methods(one)).toEqual([]);
-  });
-
-  it('shows what was read until it failed or was stopped, and then says why', async () => {
-    const failure = { code: 'etcd', sentence: 'The answers differ.' } as const;
-    const one = setup({ text: 'so far', failure });
-    await expect(one.comparison.run('x', query, false)).rejects.toMatchObject({ failure });
-    expect(one.open).toHaveBeenCalledWith('x', 'so far');
-    const none = setup({ text: '', failure });
-    await expect(none.comparison.run('x', query, false)).rejects.toMatchObject({ failure });
-    expect(none.open).not.toHaveBeenCalled();
-  });
+it('reads the list only after the user agrees, and once for each agreement', async () => {
+  const { page, press, reads } = setup();
+  await press('agree');
+  expect(page.report).toEqual({ connection: 'prod', forecast });
+  expect(reads()).toEqual([]);
+  await Promise.all([press('agree'), press('agree')]);
+  await press('agree');
+  expect(reads()).toMatchObject([{ params: { query, toTheEnd: true } }]);
+  expect(page.report?.result).toEqual(compared);
+  await press('refresh');
+  expect([page.report?.result, reads().length]).toEqual([undefined, 1]);
 });
 
-it('what is asked names each way and all that it reads', () => {
-  expect(comparesAll(query, forecast)).toBe(
-    'This reads the list 2 times, of 20,000 pods of namespace web: in doubling pages about 12,700 keys by 7 requests, as a stream about 9,901 keys by 1 request; altogether about 62 MB.',
-  );
+it('closes the page when the user declines', async () => {
+  const { session, page, press, reads } = setup();
+  await session.refresh();
+  await press('decline');
+  expect(page.close).toHaveBeenCalledOnce();
+  expect(reads()).toEqual([]);
+});
+
+it('asks again if another etcd was opened since the estimate', async () => {
+  const { session, status, page, press, reads } = setup();
+  await session.refresh();
+  Object.assign(status, { name: 'staging', connectionNumber: 2 });
+  await press('agree');
+  expect([page.report?.connection, reads()]).toEqual(['staging', []]);
+  status.state = 'disconnected';
+  await press('agree');
+  expect([page.report, reads()]).toEqual([null, []]);
+  expect(page.statuses.at(-1)).toBe('failed Connect to etcd, then compare again.');
+});
+
+it('shows its own progress, without the stream that this etcd lacks', async () => {
+  const { session, lsp, page, press } = setup((runId) => {
+    lsp.compareProgress.fire({ runId: 'other', way: 'pages', keys: 1 });
+    lsp.compareProgress.fire({ runId, way: 'naive', keys: 1500 });
+    return compared;
+  });
+  await session.refresh();
+  await press('agree');
+  expect(page.statuses.slice(-3)).toEqual([
+    'running Comparing…',
+    'running Fixed pages (2 of 3): 1,500 keys so far…',
+    'idle',
+  ]);
+});
+
+it('shows the partial result of a cancelled comparison', async () => {
+  const partial = { ways: compared.ways, failure: { code: 'cancelled', sentence: 'Stopped.' } };
+  const { session, page, press } = setup(async (_, token): Promise<unknown> => {
+    await press('cancel');
+    return token.isCancellationRequested ? partial : compared;
+  });
+  await session.refresh();
+  await press('agree');
+  expect([page.report?.result, page.statuses.at(-1)]).toEqual([partial, 'idle Cancelled.']);
+});
+
+it('drops the late result of a cancelled comparison once a new estimate is shown', async () => {
+  const { session, page, press } = setup(async (): Promise<unknown> => {
+    await press('cancel');
+    await press('refresh');
+    return compared;
+  });
+  await session.refresh();
+  await press('agree');
+  expect(page.report).toEqual({ connection: 'prod', forecast });
+});
+
+it('shows a failure together with what was read until then', async () => {
+  const failed = { ways: compared.ways, failure: { code: 'etcd', sentence: 'Answers differ.' } };
+  const { session, page, press } = setup(() => failed);
+  await session.refresh();
+  await press('agree');
+  expect([page.report?.result, page.statuses.at(-1)]).toEqual([failed, 'failed Answers differ.']);
 });

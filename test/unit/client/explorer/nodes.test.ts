@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { diagnosisText } from '../../../../client/explorer/diagnosisText';
 import {
   connectionNodes,
   resourceNodes,
@@ -66,20 +65,4 @@ describe('resources', () => {
 
 it('a run shows its query', () => {
   expect(selectionText({ ...query, namespace: 'web' })).toBe('pods -n web -l app=nginx');
-});
-
-it('a diagnosis has one line for each check, and the fix', () => {
-  const checks = [
-    { name: 'TCP', outcome: 'ok', text: 'connected' },
-    { name: 'TLS', outcome: 'failed', text: 'expired' },
-  ] as const;
-  expect(diagnosisText('prod', [{ endpoint: 'a:1', checks, fix: 'Renew it.' }])).toBe(
-    `Diagnosis of connection prod
-
-a:1
-  ok      TCP          connected
-  failed  TLS          expired
-To fix it: Renew it.
-`,
-  );
 });

@@ -207,24 +207,22 @@ describe('Bridge', () => {
       return untilCancelled(_, token).then(() => undefined);
     };
     vi.spyOn(common.workbench, 'openObject').mockImplementation(untilEnd);
-    vi.spyOn(common.workbench, 'compare').mockImplementation(untilEnd);
     const row = { key: '2f' } as Row;
     const unanswered = [
       ask('list', list('a')),
       ask('namespaces', null),
       ask('openObject', { row, revision: '7', resource: 'pods' }),
-      ask('compare', query),
     ];
     for (const each of unanswered) each.catch(() => undefined);
     await reached(server, 2);
     await eventually(() => {
-      expect(signals).toHaveLength(2);
+      expect(signals).toHaveLength(1);
     });
     const sizes = () => [lsp.listEvents, lsp.serverGone, status.changed].map(({ size }) => size);
     expect(sizes()).toEqual([1, 2, 1]);
     bridge.dispose();
     expect(cancelled()).toEqual([true, true]);
-    expect(signals.map((token) => token.isCancellationRequested)).toEqual([true, true]);
+    expect(signals.map((token) => token.isCancellationRequested)).toEqual([true]);
     status.set({ status: connected });
     expect(sizes()).toEqual([0, 1, 0]);
     ask('list', list('late')).catch(() => undefined);

@@ -3,11 +3,7 @@ import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { TextDocument } from 'vscode';
 import { LastRuns } from '../../../../client/queries/lastRuns';
 import { ReceiptLenses } from '../../../../client/queries/receiptLenses';
-import {
-  explanationPages,
-  ResultDocuments,
-  resultPages,
-} from '../../../../client/queries/resultDocuments';
+import { ResultDocuments, resultPages } from '../../../../client/queries/resultDocuments';
 import { RunMarks } from '../../../../client/queries/runMarks';
 import { FakeServer, total } from '../support';
 import { fileOf, request, uri } from './support';
@@ -133,14 +129,14 @@ describe('results', () => {
   });
 });
 
-describe('explanations', () => {
+describe('documents that take the focus', () => {
+  const pages = { scheme: 'own', title: 'read.txt', gone: '', takesFocus: true };
+
   it('have a document of their own, opened at its first line to be read', async () => {
-    const documents = new ResultDocuments(explanationPages);
+    const documents = new ResultDocuments(pages);
     await documents.open(uri, 'why');
     const [document, how] = vscode.showTextDocument.mock.calls[0] as [{ uri: never }, object];
-    expect(String(document.uri)).toBe(
-      'etcd-list-explanation:/etcd LIST/q.etcdlist explained.txt?file:///a/q.etcdlist',
-    );
+    expect(String(document.uri)).toBe('own:/etcd LIST/q.etcdlist read.txt?file:///a/q.etcdlist');
     expect(how).toMatchObject({ viewColumn: -2, preserveFocus: false });
     expect(how).toHaveProperty('selection.numbers', [0, 0, 0, 0]);
     expect(documents.provideTextDocumentContent(document.uri)).toBe('why');
@@ -150,7 +146,7 @@ describe('explanations', () => {
     const document = {};
     vscode.opened = [document];
     vscode.visible = [{ document, viewColumn: 2 }];
-    await new ResultDocuments(explanationPages).open(uri, 'why');
+    await new ResultDocuments(pages).open(uri, 'why');
     expect(vscode.showTextDocument).toHaveBeenCalledWith(
       document,
       expect.objectContaining({ viewColumn: 2, preserveFocus: false }),

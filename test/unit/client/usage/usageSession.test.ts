@@ -3,7 +3,8 @@ import type { CancellationToken } from 'vscode-jsonrpc';
 import { Emitter } from '../../../../client/common/emitter';
 import { refused } from '../../../../client/lsp/failure';
 import { UsageSession } from '../../../../client/usage/usageSession';
-import type { UsageMessage, UsageProgress } from '../../../../server/protocol/usage';
+import type { ReportMessage } from '../../../../server/protocol/report';
+import type { StorageUsage, UsageProgress } from '../../../../server/protocol/usage';
 import { FakeServer } from '../support';
 
 const vscode = vi.hoisted(() => ({ showWarningMessage: vi.fn(), executeCommand: vi.fn() }));
@@ -24,11 +25,15 @@ function setup(during?: (runId: string, token: CancellationToken) => unknown) {
   });
   const lsp = Object.assign(server, { usageProgress: new Emitter<UsageProgress>() });
   const ensureOpen = vi.fn(() => Promise.resolve());
-  const posted: UsageMessage[] = [];
+  const posted: ReportMessage<StorageUsage>[] = [];
   const source = { kind: 'connection', name: 'prod' } as const;
-  const session = new UsageSession(source, { lsp, ensureOpen }, (message) => posted.push(message));
-  const press = (command: string) => session.receive({ kind: 'command', command });
-  const shown = () => posted.map((message) => ('text' in message ? message.text : message.usage));
+  const session = new UsageSession(
+    source,
+    { lsp, ensureOpen },
+    { post: (message) => posted.push(message), close: vi.fn() },
+  );
+  const press = (kind: string) => session.receive({ kind });
+  const shown = () => posted.map((message) => ('text' in message ? message.text : message.report));
   return { session, lsp, ensureOpen, press, shown };
 }
 
@@ -37,7 +42,7 @@ it('shows its own progress and the report, also to a page that loads later', asy
     lsp.usageProgress.fire({ runId: 'other', resource: 'nodes', keys: 0 });
     lsp.usageProgress.fire({ runId, resource: 'pods', keys: 1500 });
   });
-  await session.measure();
+  await session.refresh();
   await press('ready');
   expect(shown()).toEqual([
     'Measuring…',
@@ -57,14 +62,14 @@ it.each(['cancel', 'close'])('stops reading on %s, and drops a late report', asy
     expect(ensureOpen).toHaveBeenCalledWith('prod', token);
     isCancelled = token.isCancellationRequested;
   });
-  await session.measure();
+  await session.refresh();
   expect(isCancelled).toBe(true);
   expect(shown()).toEqual(['Measuring…', ...(how === 'cancel' ? ['Cancelled.'] : [])]);
 });
 
 it('reads all values only after the user agrees to their size', async () => {
   const { session, lsp, press } = setup();
-  await session.measure();
+  await session.refresh();
   await press('readAll');
   expect(vscode.showWarningMessage.mock.lastCall?.[0]).toContain('2,000 objects, about 5.0 MB');
   vscode.showWarningMessage.mockResolvedValueOnce('Read all');

@@ -2,7 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { explainRequestOfQuery, UNKNOWN_SERVER } from '../../../../server/explain/explainRequest';
 import { explain } from '../../../../server/explain/explain';
-import { hoverQuery, registerExplain } from '../../../../server/features/language/explainQuery';
+import {
+  hoverQuery,
+  registerExplain,
+  type ExplainParts,
+} from '../../../../server/features/language/explainQuery';
 import { serverFacts } from '../../../../server/features/serverFacts';
 import type { Router } from '../../../../server/features/router';
 import type { ConnectionStatus } from '../../../../server/protocol/status';
@@ -17,6 +21,8 @@ list pods -n web -l app=nginx --limit=100
 GET /api/v1/pods?resourceVersionMatch=Exact
 ###
 list
+###
+GET /api/v1/pods?resourceVersion=5&resourceVersionMatch=Newest
 `;
 const uri = 'file:///a/q.etcdlist';
 const document = TextDocument.create(uri, 'etcdlist', 7, text);
@@ -30,7 +36,7 @@ const parts = {
 };
 
 /** The request as it comes over the border. */
-async function asked(params: object): Promise<{ text: string } | null> {
+async function asked(params: object, known: ExplainParts = parts): Promise<unknown> {
   let answer: Promise<unknown> | undefined;
   const router: Router = {
     handle: (_, handler) => {
@@ -38,26 +44,29 @@ async function asked(params: object): Promise<{ text: string } | null> {
       answer = Promise.resolve(handler(params as never, call));
     },
   };
-  registerExplain(router, parts);
-  return (await answer) as { text: string } | null;
+  registerExplain(router, known);
+  return await answer;
 }
 
 type Supposed = Parameters<typeof serverFacts>[1];
 
 describe('a query of an open document', () => {
-  it('is explained', async () => {
-    const found = await asked({ uri, version: 7, index: 0 });
-    expect(found?.text).toMatch(/^LIST pods in web, labels app=nginx, limit 100\n/);
-    expect(found?.text).toContain('\nSteps of Kubernetes 1.37 ');
-    // The editor wraps them.
-    expect(
-      Math.max(...(found?.text ?? '').split('\n').map(({ length }) => length)),
-    ).toBeGreaterThan(120);
+  it('is returned for the query bar', async () => {
+    expect(await asked({ uri, version: 7, index: 0 })).toMatchObject({
+      query: { resource: 'pods', namespace: 'web', labelSelector: 'app=nginx', limit: '100' },
+    });
   });
 
-  it('that would be refused is explained as that', async () => {
-    const found = await asked({ uri, version: 7, index: 1 });
-    expect(found?.text).toContain('is invalid: resourceVersionMatch: Forbidden: ');
+  it('keeps the fault that an API server would refuse', async () => {
+    expect(await asked({ uri, version: 7, index: 1 })).toMatchObject({
+      query: { resourceVersion: '', resourceVersionMatch: 'Exact' },
+    });
+  });
+
+  it('fails with the refusal if the query bar cannot hold the fault', async () => {
+    await expect(asked({ uri, version: 7, index: 3 })).rejects.toThrow(
+      /^Refused with 422 .*Newest/,
+    );
   });
 
   it('that is no request is not explained', async () => {
@@ -68,7 +77,7 @@ describe('a query of an open document', () => {
 
   it('of another version, number or document has no answer', async () => {
     expect(await asked({ uri, version: 8, index: 0 })).toBeNull();
-    expect(await asked({ uri, version: 7, index: 3 })).toBeNull();
+    expect(await asked({ uri, version: 7, index: 4 })).toBeNull();
     expect(await asked({ uri: 'file:///b', version: 7, index: 0 })).toBeNull();
   });
 });
@@ -129,18 +138,9 @@ describe('what was read before for completion', () => {
     expect(places).toEqual([['pods', 'web']]);
   });
 
-  it('estimates all the ways in the explanation', async () => {
-    let answer: Promise<unknown> | undefined;
-    const router: Router = {
-      handle: (_, handler) => {
-        const call = { signal: new AbortController().signal };
-        answer = Promise.resolve(handler({ uri, version: 7, index: 0 } as never, call));
-      },
-    };
-    registerExplain(router, known(1000).parts);
-    const { text: told } = (await answer) as { text: string };
-    expect(told).toContain('\nEstimate: 1,000 keys, of which 1 % match\n');
-    expect(told).toContain('All 1,000 keys were read before.');
+  it('gives Explain the number of keys and the match rate', async () => {
+    const found = await asked({ uri, version: 7, index: 0 }, known(40_000).parts);
+    expect(found).toHaveProperty('counts', { keys: '40000', matchRate: '1%' });
   });
 });
 

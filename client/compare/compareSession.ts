@@ -1,0 +1,91 @@
+/** Estimates a comparison for its page, and runs it once the user agrees. */
+import { randomUUID } from 'node:crypto';
+import {
+  CompareAction,
+  wayTitles,
+  type CompareParams,
+  type CompareProgress,
+  type CompareReport,
+  type WaysForecast,
+} from '../../server/protocol/compare';
+import { FailureError } from '../../server/protocol/errors';
+import { counted } from '../../server/protocol/format';
+import { plainText } from '../../server/protocol/plainText';
+import { queryText } from '../../server/protocol/queryText';
+import { fits } from '../../server/protocol/schema';
+import { refused } from '../lsp/failure';
+import type { LspClient } from '../lsp/lspClient';
+import type { Access } from '../queries/access';
+import { ReportSession, type ReportTab } from '../reports/reportSession';
+
+export interface CompareSetup {
+  readonly lsp: Pick<LspClient, 'request' | 'compareProgress'>;
+  readonly access: Access;
+}
+
+export class CompareSession extends ReportSession<CompareReport> {
+  /** Identifies the connection that the estimate is about. */
+  private estimatedOn = '';
+
+  constructor(
+    private readonly params: CompareParams,
+    private readonly setup: CompareSetup,
+    tab: ReportTab<CompareReport>,
+  ) {
+    // A comparison always reads etcd, never the watch cache.
+    const list = plainText(queryText({ ...params.query, serveFrom: undefined }));
+    super(`Compare: ${list}${params.toTheEnd ? ' (all pages)' : ''}`, tab);
+  }
+
+  refresh(): Promise<void> {
+    return this.run('Estimating what the comparison would read…', async ({ token, show }) => {
+      show(null);
+      const open = this.openConnection();
+      if (open === undefined) throw refused('Connect to etcd, then compare again.');
+      const forecast = await this.setup.lsp.request('etcdList/forecastWays', this.params, token);
+      if (token.isCancellationRequested) return;
+      this.estimatedOn = open.id;
+      show({ connection: plainText(open.name), forecast });
+    });
+  }
+
+  protected async act(message: unknown): Promise<void> {
+    if (!fits(CompareAction, message)) return;
+    const { report } = this;
+    if (message.kind === 'decline') this.tab.close();
+    // The user agreed to read the etcd that the page names, and no other.
+    else if (this.openConnection()?.id !== this.estimatedOn) await this.refresh();
+    else if (report !== null && report.result === undefined) await this.compare(report);
+  }
+
+  private compare(question: CompareReport): Promise<void> {
+    const { lsp } = this.setup;
+    return this.run('Comparing…', async ({ token, progress, show }) => {
+      const runId = randomUUID();
+      const listening = lsp.compareProgress.on((step) => {
+        if (step.runId === runId) progress(progressText(step, question.forecast));
+      });
+      try {
+        const result = await lsp.request('etcdList/compareWays', { ...this.params, runId }, token);
+        show({ ...question, result });
+        if (result.failure !== undefined) throw new FailureError(result.failure);
+      } finally {
+        listening.dispose();
+      }
+    });
+  }
+
+  private openConnection(): { readonly id: string; readonly name: string } | undefined {
+    const { status } = this.setup.access.facts();
+    if (status.state !== 'connected') return undefined;
+    // The numbers start again when the language server restarts.
+    return { id: `${status.connectionNumber} ${status.name}`, name: status.name };
+  }
+}
+
+function progressText({ way, keys }: CompareProgress, forecast: WaysForecast): string {
+  const ways = forecast.ways.filter(({ estimate }) => estimate !== null).map((each) => each.way);
+  if (!ways.includes(way)) return 'Comparing…';
+  const read = keys === 0 ? '' : `: ${counted(keys, 'key')} so far`;
+  return `${wayTitles[way]} (${ways.indexOf(way) + 1} of ${ways.length})${read}…`;
+}

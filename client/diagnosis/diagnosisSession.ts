@@ -1,0 +1,32 @@
+/** Checks a connection for the diagnosis page. */
+import { commands as vscodeCommands } from 'vscode';
+import { DiagnosisAction, type Diagnosis } from '../../server/protocol/connections';
+import { commands } from '../../server/protocol/names';
+import { plainText } from '../../server/protocol/plainText';
+import { fits } from '../../server/protocol/schema';
+import type { Connections } from '../connections/connections';
+import { ReportSession, type ReportTab } from '../reports/reportSession';
+
+export class DiagnosisSession extends ReportSession<Diagnosis> {
+  constructor(
+    private readonly name: string,
+    private readonly connections: Pick<Connections, 'diagnose'>,
+    tab: ReportTab<Diagnosis>,
+  ) {
+    super(`Diagnosis: ${plainText(name)}`, tab);
+  }
+
+  refresh(): Promise<void> {
+    return this.run('Checking the connection…', async ({ token, show }) => {
+      show(null);
+      const endpoints = await this.connections.diagnose(this.name, token);
+      show({ connection: plainText(this.name), endpoints });
+    });
+  }
+
+  protected async act(message: unknown): Promise<void> {
+    if (!fits(DiagnosisAction, message)) return;
+    const node = { kind: 'connection', name: this.name };
+    await vscodeCommands.executeCommand(commands.editConnection, node);
+  }
+}

@@ -1,0 +1,71 @@
+/** Opens and tracks the editor tabs of one kind of report. */
+import { randomUUID } from 'node:crypto';
+import { env, Uri, ViewColumn, window } from 'vscode';
+import type { WebviewPanel } from 'vscode';
+import { pageHtml } from '../panel/html';
+import type { ReportSession, ReportTab } from './reportSession';
+
+interface OpenPage<Report> {
+  readonly panel: WebviewPanel;
+  readonly session: ReportSession<Report>;
+}
+
+export class ReportPages<Subject, Report> {
+  private readonly pages = new Map<string, OpenPage<Report>>();
+
+  /** `kind` names the page's folder in `webview/`. */
+  constructor(
+    private readonly extension: Uri,
+    private readonly kind: string,
+    private readonly createSession: (
+      subject: Subject,
+      tab: ReportTab<Report>,
+    ) => ReportSession<Report>,
+  ) {}
+
+  /** Brings the subject's page to the front, and refreshes it. */
+  async show(subject: Subject): Promise<void> {
+    const key = JSON.stringify(subject);
+    const open = this.pages.get(key);
+    open?.panel.reveal();
+    await (open ?? this.create(key, subject)).session.refresh();
+  }
+
+  dispose(): void {
+    for (const { panel } of this.pages.values()) panel.dispose();
+  }
+
+  private create(key: string, subject: Subject): OpenPage<Report> {
+    const session = this.createSession(subject, {
+      post: (message) => void panel.webview.postMessage(message),
+      close: () => void panel.dispose(),
+    });
+    const folder = Uri.joinPath(this.extension, 'dist', 'webview', this.kind);
+    const panel: WebviewPanel = window.createWebviewPanel(
+      `etcdList.${this.kind}`,
+      session.title,
+      ViewColumn.Active,
+      { enableScripts: true, localResourceRoots: [folder], retainContextWhenHidden: true },
+    );
+    const { webview } = panel;
+    webview.onDidReceiveMessage((message: unknown) => session.receive(message));
+    panel.onDidDispose(() => {
+      session.dispose();
+      this.pages.delete(key);
+    });
+    const asset = (name: string): Uri => Uri.joinPath(this.extension, 'client', 'assets', name);
+    panel.iconPath = { light: asset('icon-light.svg'), dark: asset('icon-dark.svg') };
+    const file = (name: string): string =>
+      webview.asWebviewUri(Uri.joinPath(folder, name)).toString();
+    webview.html = pageHtml({
+      cspSource: webview.cspSource,
+      nonce: randomUUID(),
+      styleNonce: randomUUID(),
+      script: file('main.js'),
+      style: file('style.css'),
+      language: env.language,
+    });
+    this.pages.set(key, { panel, session });
+    return { panel, session };
+  }
+}

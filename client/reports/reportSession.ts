@@ -1,0 +1,118 @@
+/** The extension's side of a report page: runs its work, and keeps its report and status. */
+import { CancellationTokenSource } from 'vscode';
+import type { CancellationToken } from 'vscode';
+import { settingIn } from '../../server/protocol/names';
+import { ReportAction, type ReportMessage, type ReportStatus } from '../../server/protocol/report';
+import { fits } from '../../server/protocol/schema';
+import { openSetting } from '../common/notices';
+import { failureOf } from '../lsp/failure';
+
+export interface ReportTab<Report> {
+  readonly post: (message: ReportMessage<Report>) => void;
+  readonly close: () => void;
+}
+
+export interface ReportWork<Report> {
+  readonly token: CancellationToken;
+  readonly progress: (text: string) => void;
+  /** Still works after Cancel, for partial results, until other work starts. */
+  readonly show: (report: Report | null) => void;
+}
+
+export abstract class ReportSession<Report> {
+  protected report: Report | null = null;
+  private status: ReportStatus = { kind: 'status', state: 'idle', text: '' };
+  private latest: CancellationTokenSource | undefined;
+  private isDisposed = false;
+
+  constructor(
+    readonly title: string,
+    protected readonly tab: ReportTab<Report>,
+  ) {}
+
+  abstract refresh(): Promise<void>;
+
+  /** Handles the page's own actions. The message is not checked yet. */
+  protected abstract act(message: unknown): Promise<void>;
+
+  async receive(message: unknown): Promise<void> {
+    if (!fits(ReportAction, message)) return this.act(message);
+    switch (message.kind) {
+      case 'ready':
+        this.setReport(this.report);
+        this.post(this.status);
+        return;
+      case 'refresh':
+        return this.refresh();
+      case 'cancel':
+        this.cancel();
+        return;
+      case 'openSetting':
+        return openSetting(settingIn(this.status.text));
+    }
+  }
+
+  dispose(): void {
+    this.isDisposed = true;
+    if (this.isRunning) this.latest?.cancel();
+  }
+
+  protected get isRunning(): boolean {
+    return this.status.state === 'running';
+  }
+
+  protected cancel(): void {
+    if (!this.isRunning) return;
+    this.latest?.cancel();
+    this.setStatus('idle', 'Cancelled.');
+  }
+
+  /** Does nothing while other work runs. Failures appear on the page. */
+  protected async run(
+    text: string,
+    work: (page: ReportWork<Report>) => Promise<void>,
+  ): Promise<void> {
+    if (this.isRunning || this.isDisposed) return;
+    const source = (this.latest = new CancellationTokenSource());
+    const { token } = source;
+    const progress = (step: string): void => {
+      if (!token.isCancellationRequested) this.setStatus('running', step);
+    };
+    const show = (report: Report | null): void => {
+      if (this.latest === source) this.setReport(report);
+    };
+    progress(text);
+    try {
+      await work({ token, progress, show });
+      if (!token.isCancellationRequested) this.setStatus('idle', '');
+    } catch (error) {
+      if (!token.isCancellationRequested) this.setFailure(error);
+    } finally {
+      source.dispose();
+    }
+  }
+
+  /** For actions beside the page's work, whose progress and Cancel button must stay. */
+  protected showFailure(error: unknown): void {
+    if (!this.isRunning) this.setFailure(error);
+  }
+
+  private setFailure(error: unknown): void {
+    const { code, sentence } = failureOf(error);
+    this.setStatus(code === 'cancelled' ? 'idle' : 'failed', sentence);
+  }
+
+  private setReport(report: Report | null): void {
+    this.report = report;
+    this.post({ kind: 'report', title: this.title, report });
+  }
+
+  private setStatus(state: ReportStatus['state'], text: string): void {
+    this.status = { kind: 'status', state, text };
+    this.post(this.status);
+  }
+
+  private post(message: ReportMessage<Report>): void {
+    if (!this.isDisposed) this.tab.post(message);
+  }
+}

@@ -1,0 +1,43 @@
+import { expect, it, vi } from 'vitest';
+import type { Connections } from '../../../../client/connections/connections';
+import { DiagnosisSession } from '../../../../client/diagnosis/diagnosisSession';
+import { cancelled } from '../../../../client/lsp/failure';
+
+const vscode = vi.hoisted(() => ({ executeCommand: vi.fn() }));
+vi.mock('vscode', async () => ({
+  CancellationTokenSource: (await import('../support')).FakeSource,
+  commands: vscode,
+}));
+
+function setup(diagnose: Connections['diagnose']) {
+  const post = vi.fn();
+  return { post, session: new DiagnosisSession('prod', { diagnose }, { post, close: vi.fn() }) };
+}
+
+it('ends the checks on Cancel', async () => {
+  let isCancelled: boolean | undefined;
+  const { session, post } = setup(async (_, token): Promise<never> => {
+    await session.receive({ kind: 'cancel' });
+    isCancelled = token?.isCancellationRequested;
+    throw cancelled('The request was cancelled.');
+  });
+  await session.refresh();
+  expect(isCancelled).toBe(true);
+  expect(post).toHaveBeenLastCalledWith({ kind: 'status', state: 'idle', text: 'Cancelled.' });
+});
+
+it('does not show a dismissed password prompt as an error', async () => {
+  const text = 'Not connected: password missing.';
+  const { session, post } = setup(() => Promise.reject(cancelled(text)));
+  await session.refresh();
+  expect(post).toHaveBeenLastCalledWith({ kind: 'status', state: 'idle', text });
+});
+
+it('edits its own connection, and ignores unknown messages', async () => {
+  const { session } = setup(() => Promise.resolve([]));
+  for (const message of [null, { kind: 'remove' }, { kind: 'edit', name: 'other' }])
+    await session.receive(message);
+  expect(vscode.executeCommand.mock.calls).toEqual([
+    ['etcdList.editConnection', { kind: 'connection', name: 'prod' }],
+  ]);
+});

@@ -1,0 +1,92 @@
+import { join } from 'node:path';
+import type { Browser } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { accessibilityFaults } from '../../e2e/support/axe';
+import { applyTheme, launch, noBrowser, root } from '../support/browser';
+import { openReportPage, type ReportPage } from '../support/reportPage';
+import * as reports from '../../support/sampleReports';
+import { themes } from '../support/themes';
+
+const question = { connection: 'prod', forecast: reports.forecastWithoutStream };
+const result = { connection: 'prod', forecast: reports.forecast, result: reports.compared };
+const stopped = { ...question, result: reports.stopped };
+const diagnosis = { connection: 'prod', endpoints: [reports.healthy, reports.broken] };
+
+describe.skipIf(noBrowser)('report pages', () => {
+  let browser: Browser;
+  beforeAll(async () => {
+    browser = await launch();
+  });
+  afterAll(() => browser.close());
+
+  async function open(kind: string): Promise<ReportPage> {
+    const opened = await openReportPage(browser, kind);
+    onTestFinished(() => opened.page.close());
+    return opened;
+  }
+
+  it.each([
+    ['question', 'compare', question],
+    ['result', 'compare', result],
+    ['stopped', 'compare', stopped],
+    ['diagnosis', 'diagnosis', diagnosis],
+  ])('%s fits every width and passes axe in every theme', async (name, kind, report) => {
+    const { page, show, faults } = await open(kind);
+    await show(report);
+    for (const fold of await page.locator('details:not([open]) > summary').elementHandles())
+      await fold.press('Enter');
+    for (const [index, theme] of themes.entries()) {
+      const width = [400, 800, 1400][index % 3] ?? 0;
+      await page.setViewportSize({ width, height: 600 });
+      await applyTheme(page, theme);
+      expect(await accessibilityFaults(page.mainFrame())).toEqual([]);
+      const cutOff = await page
+        .locator('html, th, td, li')
+        .evaluateAll((all) => all.filter((each) => each.scrollWidth > each.clientWidth).length);
+      expect(cutOff).toBe(0);
+      const path = join(root, 'build/webview', `${name}.${theme}.png`);
+      if (process.env['PICTURES'] === '1') await page.screenshot({ path, fullPage: true });
+    }
+    expect(faults).toEqual([]);
+  });
+
+  it('runs and cancels a comparison from the keyboard, and keeps the focus', async () => {
+    const { page, show, sent } = await open('compare');
+    const focused = page.locator(':focus');
+    await show(null, 'running', 'Estimating…');
+    await page.keyboard.press('Tab');
+    await show(question);
+    // Enter, meant for Cancel, must not agree.
+    await page.keyboard.press('Enter');
+    expect(await page.getByRole('row', { name: /^Stream/ }).innerText()).toMatch(/no RangeStream$/);
+    await page.keyboard.press('Tab');
+    await page.keyboard.press('Enter');
+    await show(question, 'running', 'Comparing…');
+    expect(await page.getByRole('button').allInnerTexts()).toEqual(['Cancel']);
+    await page.keyboard.press('Enter');
+    expect(await sent()).toEqual(['ready', 'agree', 'cancel']);
+    await show(stopped, 'idle', 'Cancelled.');
+    expect(await focused.innerText()).toBe('Compare again…');
+    expect(await page.getByRole('status').innerText()).toBe(
+      'Cancelled. 1 of 3 strategies finished on prod.',
+    );
+    const cells = page.getByRole('table', { name: 'Requests' }).getByRole('cell');
+    expect(await cells.allTextContents()).toEqual([
+      '7',
+      'This etcd has no RangeStream',
+      '31 incomplete',
+      'Not run',
+    ]);
+  });
+
+  it('unfolds the failed endpoint, with the fix at its step and its text as text', async () => {
+    const { page, show, sent } = await open('diagnosis');
+    await show(diagnosis);
+    const steps = await page.getByRole('listitem').allTextContents();
+    expect(steps).toHaveLength(3);
+    expect(steps[1]).toMatch(/<b>etcd-1<\/b> has expired.*To fix it: Renew /);
+    await page.getByRole('button', { name: 'Edit connection…' }).press('Enter');
+    await page.keyboard.press('Escape');
+    expect(await sent()).toEqual(['ready', 'edit', 'cancel']);
+  });
+});

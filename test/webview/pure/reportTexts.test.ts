@@ -1,0 +1,56 @@
+import { expect, it } from 'vitest';
+import { questionText, sampleText, verdictText } from '../../../webview/compare/texts';
+import { verdictText as diagnosisText } from '../../../webview/diagnosis/texts';
+import * as reports from '../../support/sampleReports';
+
+const { forecast, wayResult, healthy, broken } = reports;
+
+it('counts only the strategies that this etcd supports in the question', () => {
+  expect(questionText('prod', forecast)).toBe(
+    'The comparison reads this list 4 times from prod, about 88.7 MB in all.',
+  );
+  expect(questionText('prod', reports.forecastWithoutStream)).toBe(
+    'The comparison reads this list 3 times from prod, about 68.2 MB in all.',
+  );
+});
+
+it('says when the estimate is a lower bound, and what it rests on', () => {
+  const estimate = { requests: 1, keys: 1, bytes: 5e9, atLeast: true };
+  const ways = forecast.ways.map((way) => ({ ...way, estimate }));
+  expect(questionText('prod', { ...forecast, ways })).toContain('at least 20.0 GB');
+  expect(sampleText(forecast)).toMatch(/^Estimated from 500 of 20,000 keys, with 5 matches\./);
+  expect(sampleText({ ...forecast, matched: null })).toBe('Estimated from 500 of 20,000 keys.');
+});
+
+it.each([
+  [1, 3, 'the stream took the fewest requests: 1, against 7 with doubling pages.'],
+  [
+    2,
+    2,
+    'the stream and adaptive pages took the fewest requests: 2, against 7 with doubling pages.',
+  ],
+  [7, 9, 'none beat the 7 requests of doubling pages.'],
+])('names the strategies with the fewest requests: %i and %i', (stream, adaptive, end) => {
+  const ways = [
+    wayResult('pages', 7),
+    wayResult('stream', stream),
+    wayResult('adaptive', adaptive),
+  ];
+  expect(verdictText('prod', { ways })).toBe(
+    `All 3 strategies returned the same 100 objects on prod, and ${end}`,
+  );
+});
+
+it('names no winner of an unfinished comparison', () => {
+  expect(verdictText('prod', reports.stopped)).toBe('1 of 3 strategies finished on prod.');
+});
+
+it.each([
+  [[healthy], /^prod works: no check failed\.$/],
+  [[healthy, healthy], /^prod works: no check failed on its 2 endpoints\.$/],
+  [[broken], /^prod fails the TLS check: the certificate .* has expired\.$/],
+  [[healthy, broken], /^1 of 2 endpoints of prod fails the TLS check: /],
+  [[broken, healthy, broken], /^2 of 3 endpoints of prod fail, the first at the TLS check: /],
+])('names the first failed check of a diagnosis: %#', (endpoints, verdict) => {
+  expect(diagnosisText({ connection: 'prod', endpoints })).toMatch(verdict);
+});

@@ -1,0 +1,61 @@
+/** The sentences of the comparison page. */
+import {
+  wayTitles,
+  type WayEstimate,
+  type WayResult,
+  type WaysCompared,
+  type WaysForecast,
+} from '../../server/protocol/compare';
+import { bytes, counted, thousands } from '../../server/protocol/format';
+
+export const stateTexts: Readonly<Record<WayResult['state'], string>> = {
+  done: '',
+  incomplete: 'incomplete',
+  unsupported: 'This etcd has no RangeStream',
+  notRun: 'Not run',
+};
+
+export const sentence = (text: string): string =>
+  `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+
+export function totalEstimate({ ways }: WaysForecast): WayEstimate {
+  const estimates = ways.flatMap(({ estimate }) => estimate ?? []);
+  const sum = (figure: 'requests' | 'keys' | 'bytes'): number =>
+    estimates.reduce((total, estimate) => total + estimate[figure], 0);
+  const atLeast = estimates.some((estimate) => estimate.atLeast);
+  return { requests: sum('requests'), keys: sum('keys'), bytes: sum('bytes'), atLeast };
+}
+
+export function questionText(connection: string, forecast: WaysForecast): string {
+  const times = forecast.ways.filter(({ estimate }) => estimate !== null).length;
+  const total = totalEstimate(forecast);
+  const size = `${total.atLeast ? 'at least' : 'about'} ${bytes(total.bytes)}`;
+  return `The comparison reads this list ${times} times from ${connection}, ${size} in all.`;
+}
+
+export function sampleText({ keys, sampled, matched }: WaysForecast): string {
+  if (keys === 0) return 'etcd has no keys for this list.';
+  const basis = `Estimated from ${thousands(sampled)} of ${counted(keys, 'key')}`;
+  if (matched === null) return `${basis}.`;
+  return `${basis}, with ${counted(matched, 'match', 'matches')}. Assumes that matches are spread evenly.`;
+}
+
+/** Names a winner only if every strategy finished. */
+export function verdictText(connection: string, { ways, failure }: WaysCompared): string {
+  const done = ways.flatMap((way) => (way.state === 'done' ? [way] : []));
+  const doubling = done.find(({ way }) => way === 'pages')?.figures;
+  if (failure !== undefined || doubling === undefined) {
+    const planned = ways.filter(({ state }) => state !== 'unsupported').length;
+    return `${done.length} of ${planned} strategies finished on ${connection}.`;
+  }
+  const same = `All ${done.length} strategies returned the same ${counted(doubling.returned, 'object')} on ${connection}`;
+  const fewest = Math.min(...done.map(({ figures }) => figures.requests));
+  const requests = counted(fewest, 'request');
+  if (fewest === doubling.requests)
+    return `${same}, and none beat the ${requests} of doubling pages.`;
+  const winners = done
+    .filter(({ figures }) => figures.requests === fewest)
+    .map(({ way }) => (way === 'stream' ? 'the stream' : wayTitles[way].toLowerCase()));
+  const names = new Intl.ListFormat('en').format(winners);
+  return `${same}, and ${names} took the fewest requests: ${thousands(fewest)}, against ${thousands(doubling.requests)} with doubling pages.`;
+}

@@ -1,0 +1,20 @@
+import type {
+  DiagnosedEndpoint,
+  Diagnosis,
+  DiagnosisCheck,
+} from '../../server/protocol/connections';
+
+export const failedCheck = ({ checks }: DiagnosedEndpoint): DiagnosisCheck | undefined =>
+  checks.find(({ outcome }) => outcome === 'failed');
+
+export function verdictText({ connection, endpoints }: Diagnosis): string {
+  const failures = endpoints.flatMap((endpoint) => failedCheck(endpoint) ?? []);
+  const [first] = failures;
+  const count = endpoints.length;
+  if (first === undefined)
+    return `${connection} works: no check failed${count > 1 ? ` on its ${count} endpoints` : ''}.`;
+  const cause = `the ${first.name} check: ${first.text.replace(/\.$/, '')}.`;
+  if (count === 1) return `${connection} fails ${cause}`;
+  if (failures.length === 1) return `1 of ${count} endpoints of ${connection} fails ${cause}`;
+  return `${failures.length} of ${count} endpoints of ${connection} fail, the first at ${cause}`;
+}
