@@ -1,8 +1,9 @@
 /** Compares the estimated cost of a list with its actual cost. */
 import type { CostFigure, CostRow, ListEstimate } from '../server/protocol/explain';
+import { listCost } from '../server/protocol/listCost';
 import type { ListQuery, TotalEntry } from '../server/protocol/model';
 import { sameQuery } from '../server/protocol/sameQuery';
-import type { Run, RunRequest } from './run';
+import { progressOf, type Run } from './run';
 
 export interface ComparedFigure {
   readonly title: string;
@@ -36,30 +37,23 @@ function isOneList({ phase, before, failure }: Run): boolean {
 }
 
 function figuresOf(row: CostRow, run: Run, total: TotalEntry): ComparedFigure[] {
-  const { requests, query } = run;
-  const own = requests.filter((request) => isApiServerRequest(request, query));
-  // The history keeps the first and last requests alone.
-  const isWhole = requests.length === total.requests;
+  const { requests } = listCost(total);
   const returned = figure('Objects', row.returned, total.returned);
   // The estimate does not cover the objects that the cache scans in memory.
-  if (row.way === 'watchCache') return [figure('Requests', row.requests, total.requests), returned];
-  const bytes = own.reduce((sum, request) => sum + request.bytes, 0);
+  if (row.way === 'watchCache') return [figure('Requests', row.requests, requests), returned];
+  const { bytes } = progressOf(run);
+  // An older history entry has the bytes of the requests that it kept, and no sum.
+  const hasBytes = run.pastBytes !== null || run.requests.length === total.requests;
   return [
-    figure('Requests', row.requests, isWhole ? own.length : total.requests),
+    figure('Requests', row.requests, requests),
     figure('Keys', row.keys, total.fetched),
     figure('Examined', row.examined, total.examined),
     returned,
-    ...(row.bytes && isWhole ? [figure('Bytes', row.bytes, bytes, true)] : []),
+    ...(row.bytes && hasBytes ? [figure('Bytes', row.bytes, bytes, true)] : []),
     ...(row.largestReply
       ? [figure('Largest reply', row.largestReply, total.largestReplyBytes, true)]
       : []),
   ];
-}
-
-/** Excludes our own count before an unlimited read, and refused streams. */
-function isApiServerRequest({ operation, limit, refused }: RunRequest, query: ListQuery): boolean {
-  const isGuard = operation === 'listWithCount' || (operation === 'list' && limit > 0);
-  return refused !== true && !(isGuard && Number(query.limit) <= 0);
 }
 
 function rowOf({ rows }: ListEstimate, { follow, total }: Run): CostRow | undefined {

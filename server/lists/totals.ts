@@ -63,10 +63,9 @@ export class Totals {
   private withMeasures(total: TotalRecord): TotalRecord {
     const samples = addSamples(sampleCost(this.measures), total.samples);
     return this.measures.reduce(
-      (sum, { bytes, durationMs }) => ({
+      (sum, { durationMs }) => ({
         ...sum,
         requests: sum.requests + 1,
-        largestReplyBytes: Math.max(sum.largestReplyBytes, bytes),
         durationMs: sum.durationMs + durationMs,
       }),
       samples ? { ...total, samples } : total,

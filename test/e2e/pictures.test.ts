@@ -87,6 +87,31 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     await code.screenshot('token');
   });
 
+  it('of the first list and of Why?, at three widths in three themes', async () => {
+    const code = workbench();
+    const panel = await ListPanel.find(code);
+    const size = code.page.viewportSize()!;
+    const border = size.width - (await panel.frame.evaluate(() => innerWidth));
+    const show = async (tab: 'Results' | 'Explain', width: number): Promise<void> => {
+      await code.page.setViewportSize({ ...size, width: width + border });
+      await panel.frame.waitForFunction((wanted) => Math.abs(innerWidth - wanted) < 4, width);
+      await panel.tab(tab).click();
+      if (tab === 'Explain') await panel.frame.getByText('Would an API server').waitFor();
+    };
+    for (const theme of ['dark', 'high contrast', 'light'] as const) {
+      await code.theme(theme);
+      for (const width of [400, 800, 1400]) {
+        await show('Results', width);
+        await code.screenshot(`list ${theme} ${width}`);
+        await show('Explain', width);
+        await code.screenshot(`why ${theme} ${width}`);
+      }
+    }
+    await show('Explain', 600);
+    await code.screenshot('chart', panel.region('Page sizes'));
+    await show('Results', size.width - border);
+  });
+
   it('of a custom resource with the columns of its definition', async () => {
     const code = workbench();
     const panel = await ListPanel.find(code);

@@ -107,7 +107,7 @@ export class Chart implements View {
     if (!run || !shown) return;
     const { pages, unit } = shown;
     setText(this.caption, CAPTIONS[unit]);
-    setText(this.sizes, sizesText(pages));
+    setText(this.sizes, `${sizesText(pages)} keys per ${unit}`);
     setAttribute(this.picture, 'aria-label', summaryOf(run, shown));
     const growth = Math.min(MAX_PAGE_SIZE, (pages[0]?.asked ?? 0) * EXPECTED_GROWTH);
     const scale = scaleFor(pages, mayDouble(run) ? growth : 1);

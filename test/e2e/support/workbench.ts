@@ -252,14 +252,14 @@ export class Workbench {
   }
 
   /** Takes a screenshot where PICTURES=1 asks for them. */
-  async screenshot(name: string): Promise<void> {
-    if (process.env['PICTURES'] === '1') await this.takeScreenshot(name);
+  async screenshot(name: string, part?: Locator): Promise<void> {
+    if (process.env['PICTURES'] === '1') await this.takeScreenshot(name, part);
   }
 
-  async takeScreenshot(name: string): Promise<void> {
+  async takeScreenshot(name: string, part?: Locator): Promise<void> {
     const dir = join(this.folder.outDir, 'screenshots');
     mkdirSync(dir, { recursive: true });
     const path = join(dir, `${name.replaceAll(/[^\w.-]+/g, '-')}.png`);
-    await this.page.screenshot({ path });
+    await (part ?? this.page).screenshot({ path });
   }
 }

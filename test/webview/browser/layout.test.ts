@@ -240,7 +240,7 @@ describe.skipIf(noBrowser)('the layout', () => {
     }
     expect(await panel.page.locator('.chart').isVisible()).toBe(false);
     expect(await panel.page.locator('.chart-sizes').innerText()).toBe(
-      '100 → 200 → 400 → … → 6,400',
+      '100 → 200 → 400 → … → 6,400 keys per request',
     );
   });
 
