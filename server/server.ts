@@ -40,7 +40,7 @@ import {
 import { registerSelectorInputs } from './features/language/selectorInputs';
 import { serverFacts } from './features/serverFacts';
 import { registerList } from './features/list';
-import { LabelStore } from './features/labelIndexes/labelStore';
+import { LabelStore, type LabelStoreParts } from './features/labelIndexes/labelStore';
 import { registerOpenObject } from './features/openObject';
 import { progressStarter } from './features/progress';
 import { registerResources } from './features/resources';
@@ -102,10 +102,7 @@ export function startServer({ connection, startDemo, startWorker, version }: Ser
   registerCompare(router, shared, (progress) => send('etcdList/compareProgress', progress));
   const documents = new TextDocuments(TextDocument);
   documents.listen(connection);
-  const stored = new LabelStore({ ...shared, settings });
-  onStatus.push(() => {
-    stored.connectionChanged();
-  });
+  const stored = labelStore(shared, onStatus);
   const worker = new DocumentWorker({ startThread: startWorker, after, fault });
   const language = startLanguage(connection, { worker, documents, stored, settings });
   const facts = () => serverFacts(holder, settings.current);
@@ -123,6 +120,15 @@ export function startServer({ connection, startDemo, startWorker, version }: Ser
     language.settingsChanged();
   });
   connection.listen();
+}
+
+/** Its samples are not the user's lists, so they do not count in the metrics that are shown. */
+function labelStore(parts: Omit<LabelStoreParts, 'metrics'>, onStatus: (() => void)[]): LabelStore {
+  const stored = new LabelStore({ ...parts, metrics: createStoreMetrics() });
+  onStatus.push(() => {
+    stored.connectionChanged();
+  });
+  return stored;
 }
 
 function taking(connection: Connection): (take: (taken: Taken) => void) => void {

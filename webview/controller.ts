@@ -4,6 +4,7 @@ import type { CheckResult } from '../server/protocol/check';
 import type {
   ColumnChoice,
   HistoryEntry,
+  ListDone,
   ListEvent,
   ListQuery,
   Row,
@@ -231,13 +232,17 @@ export class Controller {
       const params = { listId, query, position, follow, ...how, ...origin };
       const done = await this.rpc.call('list', params, this.listing.token);
       this.store.dispatch({ type: 'done', listId, done });
-      // The list may have read the definition that a warning was about.
-      const { check, query: current, run } = this.store.state;
-      if (check?.problems.length) this.checks.request(current, true);
-      if (!done.failure && run?.rowCount === 0) this.selectors.checkMatches(true);
+      this.checkAfterList(done);
     } catch (error) {
       this.store.dispatch({ type: 'refused', listId, failure: failureOf(error) });
     }
+  }
+
+  private checkAfterList({ failure }: ListDone): void {
+    const { check, query, run } = this.store.state;
+    // The list may have read the definition that a warning was about.
+    if (check?.problems.length) this.checks.request(query, true);
+    if (!failure && run?.rowCount === 0) this.selectors.checkMatches(true);
   }
 
   /** Acknowledges a batch. The server pauses a list when the page falls behind. */

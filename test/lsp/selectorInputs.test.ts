@@ -55,6 +55,14 @@ describe('completion', () => {
     expect(phase?.detail).toMatch(/^\d+ of 600 Pods$/);
   });
 
+  it('does not count its reads among the lists of the window', async () => {
+    const { client, reads } = await connected();
+    const before = await client.request('etcdList/metrics', null);
+    await complete(client, 'labelSelector', 'app=|');
+    expect(reads()).toBeGreaterThan(0);
+    expect(await client.request('etcdList/metrics', null)).toEqual(before);
+  });
+
   it('offers field names without a connection', async () => {
     const [first] = await complete(await server.start(), 'fieldSelector', 'spec.nodeN|');
     expect(first?.text).toBe('spec.nodeName');

@@ -120,6 +120,7 @@ export class Combobox {
       this.close();
     });
     this.input.addEventListener('keydown', (event) => {
+      if (this.options.completesWord && CURSOR_KEYS.has(event.key)) this.close();
       this.onKey(event);
     });
     // The input keeps the focus while an option is pressed.
@@ -202,7 +203,6 @@ export class Combobox {
     if (event.isComposing) return;
     const { key } = event;
     const isOpen = !this.list.hidden;
-    if (this.options.completesWord && CURSOR_KEYS.has(key)) this.close();
     if (key === 'ArrowDown' || key === 'ArrowUp') this.step(key === 'ArrowDown' ? 1 : -1);
     else if (key === ' ' && event.ctrlKey) this.open('');
     else if (key === 'Enter') this.enter(isOpen ? this.shown[this.active] : undefined);

@@ -107,6 +107,17 @@ describe.skipIf(noBrowser)('a selector input', () => {
     expect(listed()).toEqual(['app=ngnix']);
   });
 
+  it('looks for a typo when a list from elsewhere returns nothing', async () => {
+    const { host } = await open();
+    host.list = (params, _emit, stopped) => data.onePercent(params, () => undefined, stopped);
+    host.notify('runQuery', {
+      query: { ...defaultQuery, labelSelector: 'app=ngnix' },
+      follow: false,
+    });
+    await warning().waitFor();
+    expect(host.called('checkMatches')).toHaveLength(1);
+  });
+
   it('drops the warning on another cluster', async () => {
     const { labels, host } = await open();
     await labels.fill('app=ngnix');
