@@ -1,4 +1,5 @@
 /** Decodes pasted tokens and encodes edited fields. */
+import type { CancellationToken } from 'vscode-jsonrpc';
 import type { TokenFacts } from '../server/protocol/token';
 import { failureOf } from './failures';
 import type { PanelClient } from '../server/protocol/panelRpc';
@@ -16,7 +17,7 @@ export class Inspector {
   ) {
     this.questions = new Latest<TokenFields | string, TokenFacts>(
       delayMs,
-      (question) => this.ask(question),
+      (question, cancellation) => this.ask(question, cancellation),
       (_, facts) => {
         store.dispatch({ type: 'tokenFacts', facts });
       },
@@ -54,13 +55,19 @@ export class Inspector {
     else if (text.trim() !== '') this.questions.request(text);
   }
 
-  private ask(question: TokenFields | string): Promise<TokenFacts> {
+  private ask(
+    question: TokenFields | string,
+    cancellation: CancellationToken,
+  ): Promise<TokenFacts> {
     const { query, status } = this.store.state;
     const { resource, namespace } = query;
-    if (typeof question !== 'string') {
+    if (typeof question !== 'string')
       return this.rpc.call('encodeToken', { ...question, resource, namespace });
-    }
     const askEtcd = status.state === 'connected';
-    return this.rpc.call('decodeToken', { text: question, resource, namespace, askEtcd });
+    return this.rpc.call(
+      'decodeToken',
+      { text: question, resource, namespace, askEtcd },
+      cancellation,
+    );
   }
 }

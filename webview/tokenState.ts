@@ -46,7 +46,7 @@ export function reduceToken(token: TokenState, message: TokenMessage): TokenStat
       if (message.facts.verdict === 'credential') return { ...emptyToken(), facts: message.facts };
       return {
         ...token,
-        text: token.edited === null ? token.text : message.facts.token,
+        text: token.edited || message.facts.besideCredential ? message.facts.token : token.text,
         facts: message.facts,
         failure: null,
       };

@@ -3,7 +3,7 @@ import type { TextDocument } from 'vscode-languageserver-textdocument';
 import type { HoverText, TextPosition } from '../protocol/model';
 import type { ConnectionHolder } from './connectionHolder';
 import type { Router } from './router';
-import { hoverToken } from './token';
+import { hoverToken } from './tokenHover';
 
 /** Documents by URI; undefined for one that was not handed over. */
 export interface OpenDocuments {

@@ -1,132 +1,128 @@
 /** Requests about continue tokens: decode, encode, hover. */
-import { findWebTokens, WEB_TOKEN_WARNING } from '../common/webTokens';
-import { isEtcdError, type EtcdErrorCode } from '../etcd/errors';
-import { DEFAULT_ROOT, findResource } from '../kube/resources/resources';
+import { equalBytes } from '../common/bytes';
+import { hasWebToken } from '../common/webTokens';
 import {
-  explainToken,
-  encodeTokenFields,
-  unescapeText,
-  type TokenExplanation,
-} from '../language/explainContinueToken';
-import { tokenMarkdown } from '../language/tokenMarkdown';
-import {
-  listKindIn,
-  resourceBeforeToken,
-  mayContainToken,
   pastedToken,
-  tokenAt,
+  resourceBeforeToken,
   type FoundToken,
   type TokenPlace,
 } from '../language/continueTokens';
-import { keyPrefixOf } from '../lists/prepare';
-import type { HoverToken, HoverTokenParams, TokenFacts } from '../protocol/token';
-import * as names from '../protocol/names';
+import { encodeTokenFields, explainToken, unescapeText } from '../language/explainContinueToken';
+import type { DecodeTokenParams, EncodeTokenParams, TokenFacts } from '../protocol/token';
 import type { ConnectionHolder } from './connectionHolder';
-import { plainText, badRequest } from './failures';
-import { knownTarget } from './knownTargets';
+import { badRequest, plainText } from './failures';
 import type { OpenConnection } from './openConnection';
 import type { Router } from './router';
-import { StoreError } from '../store/errors';
-import { prefixTarget } from '../targets/target';
+import { hoverToken } from './tokenHover';
+import {
+  fitsScope,
+  listText,
+  otherListWarning,
+  otherScopeText,
+  tokenList,
+  type TokenList,
+} from './tokenList';
+import { checkRevision } from './tokenRevision';
 
 export function registerToken(router: Router, holder: ConnectionHolder): void {
-  router.handle('etcdList/decodeToken', async (params, { signal }) => {
-    const found = pastedToken(params.text);
-    const prefix = listPrefix(params.resource, params.namespace, holder.current);
-    return factsOf(found.token, foundIn(found), prefix, (key, revision) =>
-      params.askEtcd || holder.current === undefined
-        ? isCompacted(holder.current, key, revision, signal)
-        : 'etcd was not asked',
-    );
-  });
-  router.handle('etcdList/encodeToken', (params) => {
-    const start = unescapeText(params.start);
-    if (start === undefined) {
-      throw badRequest('The start key has a backslash that begins no escape: write \\\\ for one.');
-    }
-    const version = unescapeText(params.version) ?? params.version;
-    const revision = params.resourceVersion.trim();
-    if (!/^-?\d+$/.test(revision)) {
-      throw badRequest(
-        `The resourceVersion "${plainText(revision)}" is not a whole number: write digits.`,
-      );
-    }
-    const token = encodeTokenFields(version, BigInt(revision), start);
-    const prefix = listPrefix(params.resource, params.namespace, holder.current);
-    return factsOf(token, 'edited fields', prefix, () => 'etcd is not asked about edited fields');
-  });
+  router.handle('etcdList/decodeToken', (params, { signal }) =>
+    decodeToken(params, holder.current, signal),
+  );
+  router.handle('etcdList/encodeToken', (params) => encodeToken(params, holder.current));
   router.handle('etcdList/hoverToken', (params, { signal }) =>
     hoverToken({ ...params, before: '' }, holder.current, signal),
   );
 }
 
-async function factsOf(
-  token: string,
-  where: string,
-  prefix: Uint8Array | undefined,
-  ask: (key: Uint8Array, revision: bigint) => Promise<boolean | string> | string,
+const MAX_WAIT_MS = 5000;
+
+async function decodeToken(
+  params: DecodeTokenParams,
+  connection: OpenConnection | undefined,
+  signal: AbortSignal,
 ): Promise<TokenFacts> {
-  const { accepted, ...facts } = explainToken(token, prefix);
-  const pinned = accepted !== undefined && accepted.resourceVersion > 0n ? accepted : undefined;
-  const compacted = pinned ? await ask(pinned.key, pinned.resourceVersion) : unpinned(facts);
-  const shown = facts.verdict === 'credential' ? '' : token;
-  return { token: shown, foundIn: where, ...facts, ...known(compacted) };
+  const { text, askEtcd } = params;
+  const found = pastedToken(text);
+  const list = queryList(params, connection);
+  const { accepted, ...explained } = explainToken(found.token, list?.prefix);
+  const facts = { ...shownToken(found, text, explained), ...explained };
+  if (accepted === undefined) return facts;
+  const { start, resourceVersion } = accepted;
+  const pasted = ifFits(start, listOfUrl(text, found, connection));
+  if (!askEtcd || connection === undefined || resourceVersion < 0n) {
+    return { ...facts, ...compareLists(start, list, pasted) };
+  }
+  const search = { prefix: (pasted ?? ifFits(start, list))?.prefix, guess: pasted === undefined };
+  const { check, guessed } = await checkRevision(connection, accepted, search, signal, MAX_WAIT_MS);
+  const origin = pasted ?? tokenList(guessed ?? '', '', connection);
+  return { ...facts, ...compareLists(start, list, origin), onEtcd: check };
 }
 
-function known(answer: boolean | string): Partial<TokenFacts> {
-  if (typeof answer === 'boolean') return { compacted: answer };
-  return { compactedUnknown: answer, ...(answer === future && { notReached: true }) };
+function shownToken(
+  found: FoundToken,
+  text: string,
+  { verdict }: Pick<TokenFacts, 'verdict'>,
+): Pick<TokenFacts, 'token' | 'foundIn' | 'besideCredential'> {
+  const shown = { token: found.token, foundIn: foundIn(found) };
+  if (verdict === 'credential') return { ...shown, token: '' };
+  return hasWebToken(text) ? { ...shown, besideCredential: true } : shown;
 }
 
-const unpinned = ({ verdict }: Pick<TokenFacts, 'verdict'>): string =>
-  verdict === 'ok' ? 'the token names no revision' : 'the token is refused';
-
-export interface HoveredText extends HoverTokenParams {
-  /** The text above the line, if known. */
-  readonly before: string;
-}
-
-/** With a connection, it takes one small read to find out whether the token is still valid. */
-export async function hoverToken(
-  { line, character, before }: HoveredText,
+function listOfUrl(
+  text: string,
+  { start }: FoundToken,
   connection: OpenConnection | undefined,
-  signal: AbortSignal,
-): Promise<HoverToken | null> {
-  if (!mayContainToken(line)) return null;
-  const credential = findWebTokens(line).find(
-    ({ start, end }) => start <= character && character <= end,
-  );
-  if (credential !== undefined) return { ...credential, markdown: WEB_TOKEN_WARNING, token: '' };
-  const found = tokenAt(line, character);
-  if (found === undefined) return null;
-  const { resource, namespace } = resourceBeforeToken(line, found.start) ?? {
-    resource: listKindIn(`${before}\n${line.slice(0, found.start)}`),
-    namespace: '',
-  };
-  const facts = explainToken(found.token, listPrefix(resource, namespace, connection));
-  const markdown = tokenMarkdown(facts, {
-    kind: findResource(resource)?.resource.kind ?? '',
-    namespace,
-    validity: await validityOf(facts, connection, signal),
-  });
-  const { token, start, end } = found;
-  return { markdown: `${markdown}\n\n${inspectLink(token)}`, start, end, token };
+): TokenList | undefined {
+  const url = resourceBeforeToken(text, start);
+  return url && tokenList(url.resource, url.namespace, connection);
 }
 
-/** Longest time that a hover waits for etcd. */
-const HOVER_WAIT_MS = 2000;
+const ifFits = (start: string, list: TokenList | undefined): TokenList | undefined =>
+  list && fitsScope(start, list) ? list : undefined;
 
-/** Empty without a connection, or if etcd does not answer in time. */
-async function validityOf(
-  { accepted }: TokenExplanation,
+function encodeToken(
+  params: EncodeTokenParams,
   connection: OpenConnection | undefined,
-  signal: AbortSignal,
-): Promise<string> {
-  if (accepted === undefined || accepted.resourceVersion <= 0n || !connection) return '';
-  const inTime = AbortSignal.any([signal, AbortSignal.timeout(HOVER_WAIT_MS)]);
-  const answer = await isCompacted(connection, accepted.key, accepted.resourceVersion, inTime);
-  if (typeof answer === 'boolean') return answer ? 'Expired (compacted).' : 'Still valid.';
-  return answer === stopped ? '' : `Not known whether it is still valid: ${answer}.`;
+): TokenFacts {
+  const start = unescapeText(params.start);
+  if (start === undefined) {
+    throw badRequest('The start key has a backslash that begins no escape: write \\\\ for one.');
+  }
+  const version = unescapeText(params.version) ?? params.version;
+  const revision = params.resourceVersion.trim();
+  if (!/^-?\d+$/.test(revision)) {
+    throw badRequest(
+      `The resourceVersion "${plainText(revision)}" is not a whole number: write digits.`,
+    );
+  }
+  const token = encodeTokenFields(version, BigInt(revision), start);
+  const list = queryList(params, connection);
+  const { accepted, ...explained } = explainToken(token, list?.prefix);
+  const scope = accepted && compareLists(start, list, undefined);
+  return { token, foundIn: 'edited fields', ...explained, ...scope };
+}
+
+/** A field selector does not narrow a list that has a token (rule N1). */
+function queryList(
+  { resource, namespace }: DecodeTokenParams | EncodeTokenParams,
+  connection: OpenConnection | undefined,
+): TokenList | undefined {
+  return tokenList(resource.trim() === '' ? 'pods' : resource.trim(), namespace, connection);
+}
+
+/** `origin` is the list that made the token, if a pasted URL or etcd shows it. */
+function compareLists(
+  start: string,
+  list: TokenList | undefined,
+  origin: TokenList | undefined,
+): Pick<TokenFacts, 'listed' | 'otherList'> {
+  if (list === undefined) return {};
+  const listed = listText(list);
+  if (origin !== undefined && !equalBytes(origin.prefix, list.prefix)) {
+    return { listed, otherList: otherListWarning(listText(origin), list) };
+  }
+  if (fitsScope(start, list)) return { listed };
+  return { listed, otherList: otherListWarning(otherScopeText(list), list) };
 }
 
 const places: Readonly<Record<TokenPlace, string>> = {
@@ -139,66 +135,4 @@ const places: Readonly<Record<TokenPlace, string>> = {
 
 function foundIn({ place, percentEncoded }: FoundToken): string {
   return percentEncoded ? `${places[place]}, percent-encoded` : places[place];
-}
-
-/** Undefined where the resource is not known, or the namespace cannot be one. */
-function listPrefix(
-  resource: string,
-  namespace: string,
-  connection: OpenConnection | undefined,
-): Uint8Array | undefined {
-  const word = resource.trim() === '' ? 'pods' : resource.trim();
-  const known = knownTarget(word, connection);
-  if (known.kind === 'unknown') return undefined;
-  const target =
-    known.kind === 'target'
-      ? known.target
-      : prefixTarget(`${connection?.root ?? DEFAULT_ROOT}${known.path}`);
-  const isScoped = namespace !== '' && (known.kind === 'custom' || target.namespaced);
-  try {
-    return keyPrefixOf(target, isScoped ? `${target.path}/${namespace}` : target.path);
-  } catch (error) {
-    if (error instanceof StoreError) return undefined;
-    throw error;
-  }
-}
-
-/** Makes one count-only read at that revision. Returns the reason if it is inconclusive. */
-async function isCompacted(
-  connection: OpenConnection | undefined,
-  key: Uint8Array,
-  revision: bigint,
-  signal: AbortSignal,
-): Promise<boolean | string> {
-  if (connection === undefined) return 'no etcd is connected';
-  const both = AbortSignal.any([signal, connection.closed]);
-  try {
-    const request = { key, revision, limit: 1n, countOnly: true };
-    await connection.reader.range(request, { signal: both });
-    return false;
-  } catch (error) {
-    if (!isEtcdError(error)) throw error;
-    return error.code === 'compacted' ? true : (reasons.get(error.code) ?? 'etcd did not answer');
-  }
-}
-
-const stopped = 'the question was stopped';
-const future = 'etcd has not reached the revision yet';
-
-const reasons: ReadonlyMap<EtcdErrorCode, string> = new Map([
-  ['futureRevision', future],
-  ['permissionDenied', 'etcd does not permit this user to read there'],
-  ['authentication', 'etcd refused the user'],
-  ['userEmpty', 'etcd asks for a user'],
-  ['invalidAuthToken', 'etcd refused the user'],
-  ['cancelled', stopped],
-]);
-
-/** A Markdown link that opens the token inspector on this token, whatever characters it holds. */
-export function inspectLink(token: string): string {
-  const argument = encodeURIComponent(JSON.stringify([token])).replace(
-    /[()'*]/g,
-    (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`,
-  );
-  return `[Inspect](command:${names.commands.inspectToken}?${argument})`;
 }

@@ -1,4 +1,6 @@
 /** Finds continue tokens in a document or in pasted text. */
+import { readCutToken, type CutToken } from './cutTokens';
+import { repairToken } from './query/repairToken';
 
 /** The syntax around a token. */
 export type TokenPlace = 'raw' | 'quoted' | 'parameter' | 'metadata' | 'text';
@@ -75,6 +77,19 @@ export function tokenAt(line: string, character: number): FoundToken | undefined
   return undefined;
 }
 
+export interface FoundCutToken extends FoundToken {
+  readonly cut: CutToken;
+}
+
+/** The tokens of a text that lack their end. */
+export function findCutTokens(text: string): FoundCutToken[] {
+  return [...text.matchAll(CANDIDATE)].flatMap(({ 0: candidate, index }) => {
+    const [written = ''] = candidate.split(/[^\w-]/, 1);
+    const cut = readCutToken(written);
+    return cut === undefined ? [] : [{ ...foundAt(text, index, written), cut }];
+  });
+}
+
 /** Within this many characters a flag such as `--continue=` is looked for. */
 const MAX_FLAG_LENGTH = 200;
 
@@ -106,7 +121,11 @@ function tokenIn(text: string): FoundToken {
     return { token, start, end: start + inner.length, place, percentEncoded: inner.includes('%') };
   }
   const [first] = findTokens(text);
-  const found = first ?? parameterIn(text);
+  // A token with spaces in it only looks cut off.
+  const isSpaced = first === undefined && repairToken(inner) !== undefined;
+  const found = isSpaced
+    ? undefined
+    : (first ?? parameterIn(text) ?? findCutTokens(text.slice(0, MAX_PASTED_LENGTH))[0]);
   if (found !== undefined) return found;
   const token = inner.slice(0, MAX_SHOWN_LENGTH);
   return { token, start, end: start + token.length, place, percentEncoded: false };
@@ -157,10 +176,13 @@ export function resourceBeforeToken(text: string, tokenStart: number): ListedRes
   return { resource: group === undefined ? plural : `${plural}.${group}`, namespace };
 }
 
-/** The kind of the objects of the last `kind: PodList` in a text, in any writing; empty without one. */
+/**
+ * The kind of the objects of the list whose metadata follows the text: `Pod` after `kind: PodList`,
+ * in any writing. Empty without one. A kind before a `---` or another token is that of another list.
+ */
 export function listKindIn(text: string): string {
-  const kinds = [...text.matchAll(/\bkind["']?\s*:\s*["']?([A-Za-z]{1,63})List\b/g)];
-  return kinds.at(-1)?.[1] ?? '';
+  const marks = /\bkind["']?\s*:\s*["']?([A-Za-z]{0,63})List\b|^---|\beyJ2Ijoi/gm;
+  return [...text.matchAll(marks)].at(-1)?.[1] ?? '';
 }
 
 /** The token is either the whole candidate or the part before its first `+` or `/`. */

@@ -3,9 +3,10 @@ import { utf8, utf8Lossy } from '../common/bytes';
 import { goJsonString } from '../common/goText';
 import { hasWebToken, WEB_TOKEN_WARNING } from '../common/webTokens';
 import { cellText } from '../kube/print/cellText';
-import { decodeContinue, TokenError } from '../store/continueToken';
+import { decodeContinue, TokenError, type DecodedToken } from '../store/continueToken';
 import { decodeRawUrlBase64, encodeRawUrlBase64 } from '../store/goBase64';
 import { parseTokenJson, type TokenFields } from '../store/tokenJson';
+import { repairToken, tokenAdvice } from './query/repairToken';
 
 export type TokenVerdict =
   | 'ok'
@@ -31,8 +32,12 @@ export interface TokenExplanation {
   readonly upstreamError: string;
   readonly why: string;
   readonly revisionMeaning: string;
+  /** The likely cause of a refusal, and what to do. */
+  readonly advice?: string;
+  /** A valid token, if this one was only altered on its way. */
+  readonly repaired?: string;
   /** Set if the token is valid. */
-  readonly accepted?: { readonly key: Uint8Array; readonly resourceVersion: bigint };
+  readonly accepted?: DecodedToken;
 }
 
 const WHY: Readonly<Record<TokenVerdict, string>> = {
@@ -74,16 +79,23 @@ export function explainToken(token: string, prefix: Uint8Array | undefined): Tok
     revisionMeaning: fields === undefined ? '' : meaningOf(fields.rv),
   };
   try {
-    const { key, resourceVersion } = decodeContinue(token, prefix ?? utf8('/'));
-    const resumesAt = prefix === undefined ? '' : escapeText(utf8Lossy(key));
-    const accepted = { key, resourceVersion };
+    const accepted = decodeContinue(token, prefix ?? utf8('/'));
+    const resumesAt = prefix === undefined ? '' : escapeText(utf8Lossy(accepted.key));
     return { ...parts, resumesAt, verdict: 'ok', upstreamError: '', why: WHY.ok, accepted };
   } catch (error) {
     if (!(error instanceof TokenError)) throw error;
     const verdict = verdictOf(error, fields);
     const upstreamError = `invalid continue token: ${error.message}`;
     const refused = { resumesAt: '', revisionMeaning: '', verdict, upstreamError };
-    return { ...parts, ...refused, why: WHY[verdict] };
+    const advice = tokenAdvice(token);
+    const repaired = repairToken(token);
+    return {
+      ...parts,
+      ...refused,
+      why: WHY[verdict],
+      ...(advice !== undefined && { advice }),
+      ...(repaired !== undefined && { repaired }),
+    };
   }
 }
 

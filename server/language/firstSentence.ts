@@ -2,7 +2,7 @@
 import { typographic } from '../common/typography';
 import { withoutWebTokens } from '../common/webTokens';
 import type { Diagnostic } from './diagnostics';
-import { isUnsetValue, repairToken } from './query/repairToken';
+import { tokenAdvice, VARIABLE } from './query/repairToken';
 
 /** The message as it is shown. `document` is the text that the span belongs to. */
 export function shownMessage(shown: Diagnostic, document: string): string {
@@ -140,9 +140,6 @@ function quoted(text: string): string {
   return `"${text.length > MAX_SHOWN_VALUE ? `${text.slice(0, MAX_SHOWN_VALUE)}…` : text}"`;
 }
 
-/** A shell variable, or the braces and brackets around one. */
-const VARIABLE = /\$\(|\$\{|\$[A-Za-z_]/;
-
 function labelValueSentence(value: string): string {
   return VARIABLE.test(value)
     ? `${quoted(value)} was not replaced before this label was used.`
@@ -199,10 +196,5 @@ function notANumber(text: string, _: string, message: string): string {
 }
 
 function tokenSentence(covered: string): string {
-  if (isUnsetValue(covered)) return 'The variable was not set.';
-  if (VARIABLE.test(covered))
-    return 'The variable was not set: paste the token, or use {{name.continue}}.';
-  return repairToken(covered) === undefined
-    ? 'This is not a token of the API server.'
-    : 'The token was altered: remove the padding, encoding or spaces.';
+  return tokenAdvice(covered) ?? 'This is not a token of the API server.';
 }

@@ -1,5 +1,6 @@
 /** Continue tokens and other untrusted text as Markdown. */
 import { cellText } from '../kube/print/cellText';
+import type { CutToken } from './cutTokens';
 import type { TokenExplanation } from './explainContinueToken';
 
 /** Longest text of one field; hovers are read, not scrolled. */
@@ -20,27 +21,52 @@ export interface TokenContext {
   readonly kind: string;
   /** The namespace of the list, which its tokens leave out. */
   readonly namespace: string;
-  /** Whether etcd still has the revision, as a sentence. */
-  readonly validity: string;
+  /** Sentences about the token's scope and revision. */
+  readonly remarks: readonly string[];
 }
 
 /** Where the list continues, in one line. */
 export function tokenMarkdown(
-  { verdict, start, upstreamError, resourceVersion }: TokenExplanation,
-  { kind, namespace, validity }: TokenContext,
+  { verdict, start, upstreamError, resourceVersion, advice }: TokenExplanation,
+  context: TokenContext,
 ): string {
   if (verdict !== 'ok') {
-    return `The API server refuses this continue token: ${escapeMarkdown(upstreamError)}`;
+    const refusal = `The API server refuses this continue token: ${escapeMarkdown(upstreamError)}`;
+    return advice === undefined ? refusal : `${escapeMarkdown(advice)} ${refusal}`;
   }
   const isAfter = start.endsWith(END_OF_KEY);
-  const key = isAfter ? start.slice(0, -END_OF_KEY.length) : start;
+  const key = start.slice(start.startsWith('/') ? 1 : 0, isAfter ? -END_OF_KEY.length : undefined);
+  const position = `${isAfter ? 'after' : 'at'} ${objectText(key, context)}`;
+  const remarks = resourceVersion.startsWith('-') ? [LATEST, ...context.remarks] : context.remarks;
+  const sentence = `Continues ${position} at ${revisionText(resourceVersion)}.`;
+  return [sentence, ...remarks.map(escapeMarkdown)].join(' ');
+}
+
+const LATEST = 'Such a token comes with 410 Gone: later pages may not match the earlier ones.';
+
+/** Says that the token is cut off, and what can still be read. */
+export function cutTokenMarkdown(
+  { resourceVersion, key, isKeyWhole }: CutToken,
+  context: Omit<TokenContext, 'remarks'>,
+): string {
+  const sentence = 'This continue token is cut off.';
+  if (resourceVersion === '') return `${sentence} Its revision and start key are missing.`;
+  const revision = revisionText(resourceVersion);
+  if (key === '') return `${sentence} It continues at ${revision}. Its start key is missing.`;
+  const namespace = key.includes('/') ? '' : context.namespace;
+  const object = objectText(isKeyWhole ? key : `${key}…`, { ...context, namespace });
+  return `${sentence} It continues after ${object} at ${revision}.`;
+}
+
+function objectText(key: string, { kind, namespace }: Omit<TokenContext, 'remarks'>): string {
   const name = escapeMarkdown(namespace === '' ? key : `${namespace}/${key}`);
-  const object = kind === '' ? name : `${escapeMarkdown(kind)} ${name}`;
-  const revision = resourceVersion.startsWith('-')
+  return kind === '' ? name : `${escapeMarkdown(kind)} ${name}`;
+}
+
+function revisionText(resourceVersion: string): string {
+  return resourceVersion.startsWith('-')
     ? 'the latest revision'
     : `revision ${escapeMarkdown(resourceVersion)}`;
-  const sentence = `Continues ${isAfter ? 'after' : 'at'} ${object} at ${revision}.`;
-  return validity === '' ? sentence : `${sentence} ${escapeMarkdown(validity)}`;
 }
 
 /** The next key after an object's own, as `escapeText` shows it. */

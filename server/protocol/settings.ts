@@ -207,7 +207,8 @@ const languageId = v.pipe(
   ),
 );
 
-const languages = ['yaml', 'json', 'jsonc', 'log', 'plaintext', 'etcdlist'];
+/** The named languages stay if the user removes the wildcard. */
+const languages = ['*', 'yaml', 'json', 'jsonc', 'log', 'plaintext', 'etcdlist'];
 const languageList = v.array(v.string(), 'must be a list of language ids');
 
 const isOn = v.boolean('write true or false');

@@ -31,12 +31,28 @@ export interface TokenFacts {
   readonly why: string;
   /** What the revision means, including -1. */
   readonly revisionMeaning: string;
-  /** Whether the revision is compacted on the connected etcd; undefined when not asked or unknown. */
-  readonly compacted?: boolean;
-  /** Why `compacted` is not known, as the end of a sentence; only without it. */
-  readonly compactedUnknown?: string;
-  /** The connected etcd has not reached the revision: it refuses the token. Absent when not so or unknown. */
-  readonly notReached?: boolean;
+  /** The likely cause of a refusal and what to do, as `lint` says it. */
+  readonly advice?: string;
+  /** The token without the padding, encoding or spaces that make it invalid. */
+  readonly repaired?: string;
+  /** The list that `resumesAt` is for, such as `pods in namespace web`. */
+  readonly listed?: string;
+  /** Warns that the token is from another scope or resource than the query. */
+  readonly otherList?: string;
+  /** Absent if etcd was not asked. */
+  readonly onEtcd?: RevisionCheck;
+  /** The pasted text also contains a JSON Web Token. */
+  readonly besideCredential?: boolean;
+}
+
+/** What one etcd says about a token's revision. */
+export interface RevisionCheck {
+  /** `elsewhere`: the token does not match this etcd, so there is no verdict. */
+  readonly kind: 'available' | 'compacted' | 'elsewhere' | 'failed';
+  /** Names the connection. Without a full stop. */
+  readonly title: string;
+  /** A sentence, or empty. */
+  readonly detail: string;
 }
 
 export const DecodeTokenParams = record({
@@ -45,7 +61,7 @@ export const DecodeTokenParams = record({
   /** Resource whose prefix the start key is put under; empty for pods. */
   resource: text(LONGEST_NAME),
   namespace: text(LONGEST_NAME),
-  /** Ask the connected etcd whether the revision is compacted (one count-only read). */
+  /** Ask the connected etcd whether the revision is compacted (a few keys-only reads of one key). */
   askEtcd: flag,
 });
 export type DecodeTokenParams = TypeOf<typeof DecodeTokenParams>;
@@ -69,7 +85,7 @@ export const HoverTokenParams = record({
 export type HoverTokenParams = TypeOf<typeof HoverTokenParams>;
 
 export interface HoverToken {
-  /** Ends with a link that opens the token inspector. */
+  /** For a whole token, ends with a link that opens the token inspector. */
   readonly markdown: string;
   readonly start: number;
   readonly end: number;

@@ -288,7 +288,7 @@ describe('other commands', () => {
     expect([ok.code, ok.stdout]).toEqual([0, 'ok\n']);
     expect(bad.code).toBe(1);
     expect(bad.stderr).toContain(
-      `use ${token} instead. invalid continue token: continue key is not valid: illegal base64`,
+      `Use ${token} instead. invalid continue token: continue key is not valid: illegal base64`,
     );
   });
 

@@ -92,6 +92,14 @@ describe.each([
     expect((await get('pods', '-A', '--limit=2', `--continue=${token}`)).stdout).toBe(
       pods('b1', 'b2'),
     );
+    expect((await run('token', 'check', token)).stderr).toMatch(/^note: not compacted on \S+\n$/);
+  });
+
+  it('reports a token whose revision is compacted', async () => {
+    const key = ['--key=/registry/pods/a/b', '--prefix=/registry/pods/'];
+    const made = await runCommand(['token', 'encode', `--rv=${kine.expired}`, ...key]);
+    const { code, stderr } = await run('token', 'check', made.stdout.trim());
+    expect([code, stderr]).toEqual([3, expect.stringContaining('410 Expired')]);
   });
 
   it('gives ten of twelve objects, and then the others', async () => {

@@ -80,11 +80,26 @@ describe.each(['3.4', '3.6', '3.7'] as const)('etcd %s', (version) => {
       const own = await startEtcd(version);
       onTestFinished(() => own.stop());
       const revision = await own.writer.put('/registry/pods/web/c', pod('c'));
-      const made = ['token', 'encode', `--rv=${revision}`, '--start=web/a'];
+      const made = [
+        'token',
+        'encode',
+        `--rv=${revision}`,
+        '--key=/registry/pods/web/c',
+        '--prefix=/registry/pods/',
+      ];
       const token = (await run(made)).stdout.trim();
       const check = (...args: string[]) => run(['token', 'check', token, ...args]);
       const endpoints = ['--endpoints', own.endpoint];
-      expect(await check(...endpoints)).toEqual({ code: 0, stdout: 'ok\n', stderr: '' });
+      expect(await check(...endpoints)).toEqual({
+        code: 0,
+        stdout: 'ok\n',
+        stderr: `note: not compacted on ${own.endpoint}.\n`,
+      });
+      const other = await check(...endpoints, '--prefix=/registry/secrets/');
+      expect([other.code, other.stdout]).toEqual([0, 'ok\n']);
+      expect(other.stderr).toContain(
+        `no verdict from ${own.endpoint}. It had no key /registry/secrets/web/c`,
+      );
       await own.writer.compact(await own.writer.put('/registry/pods/web/c', pod('c')));
       for (const args of [endpoints, [...endpoints, '--prefix=/registry/pods/']]) {
         const { code, stdout, stderr } = await check(...args);

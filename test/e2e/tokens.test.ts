@@ -7,7 +7,7 @@ import { until } from './support/waiting';
 import type { Workbench } from './support/workbench';
 
 const languageServer = '/dist/server/main.js';
-const settings = { 'etcdList.trace.server': 'messages' };
+const settings = { 'etcdList.trace.server': 'messages', 'etcdList.demoPods': 200 };
 
 /** How many hovers the language server was asked for: by VS Code, and by the extension for one line. */
 function hoverRequests(code: Workbench) {
@@ -29,7 +29,7 @@ const options = { name: 'continue tokens', files: tokenFiles, settings };
 describeVSCode([newestVSCode], options, (workbench) => {
   it('start the language server at the first hover over one, not with a file', async () => {
     const code = workbench();
-    await code.openFile('list.json');
+    await code.openFile('notes.md');
     expect(code.server.processes(languageServer)).toEqual([]);
     await explainedOnce(code);
     expect(code.server.processes(languageServer)).toHaveLength(1);
@@ -39,7 +39,11 @@ describeVSCode([newestVSCode], options, (workbench) => {
 
   it.each([
     ['list.yaml', 'document'],
+    ['list.json', 'document'],
     ['audit.log', 'line'],
+    ['audit.jsonl', 'line'],
+    ['next.sh', 'line'],
+    ['main.go', 'line'],
   ] as const)('are explained once on hover in %s, by %s', async (file, way) => {
     const code = workbench();
     await code.openFile(file);
@@ -49,6 +53,15 @@ describeVSCode([newestVSCode], options, (workbench) => {
     const other = way === 'document' ? 'line' : 'document';
     expect(hoverRequests(code)[other]).toBe(before[other]);
     await code.screenshot(`hover ${file}`);
+  });
+
+  it('get a hover when a log line cut them off', async () => {
+    const code = workbench();
+    await code.openFile('cut.log');
+    const hover = await code.hoverOver(goodToken.slice(0, 30), /cut off/);
+    expect(await hover.innerText()).toContain(
+      'It continues after Pod web/nginx… at revision 84213.',
+    );
   });
 
   it('lead from the hover into the inspector', async () => {
@@ -80,5 +93,28 @@ describeVSCode([newestVSCode], options, (workbench) => {
     const copied = await code.page.evaluate(() => navigator.clipboard.readText());
     expect(copied).toBe(token({ rv: -1, start: 'web/x' }));
     expect(code.panelErrors).toEqual([]);
+  });
+
+  it('get advice in the inspector when they are altered or from another scope', async () => {
+    const code = workbench();
+    const panel = await ListPanel.find(code);
+    await panel.field('Continue token').fill(`${token({ rv: 2, start: 'a\u0000' })}%3D`);
+    await panel.frame.getByText('The token was altered').waitFor();
+    await code.screenshot('inspector altered');
+    await panel.button('Repair the token').click();
+    await panel.frame.getByText('from a list of one namespace').waitFor();
+    await code.screenshot('inspector scope');
+  });
+
+  it('get no verdict from the demo when they are from another cluster', async () => {
+    const code = workbench();
+    await code.palette('etcd LIST: Connect to demo cluster');
+    await (await ListPanel.find(code)).connectedTo('demo');
+    await code.openFile('other.log');
+    const hover = await code.hoverOver(goodToken.slice(0, 30), /demo/);
+    expect(await hover.innerText()).toContain(
+      'No verdict from demo. It had no key /registry/pods/web/elsewhere at that revision',
+    );
+    await code.screenshot('hover from another cluster');
   });
 });

@@ -281,7 +281,7 @@ describe('a list', () => {
       namespace: '',
       askEtcd: true,
     });
-    expect(facts).toMatchObject({ verdict: 'ok', compacted: true });
+    expect(facts).toMatchObject({ verdict: 'ok', onEtcd: { kind: 'compacted' } });
     client.events.splice(0);
     const on = await again(gone.failure?.continueToken ?? '');
     expect(on.total.returned).toBe(10);

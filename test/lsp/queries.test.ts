@@ -280,7 +280,7 @@ describe('tokens', () => {
       upstreamError: '',
       why: expect.any(String) as string,
       revisionMeaning: expect.stringContaining('expires (410)') as string,
-      compactedUnknown: 'etcd was not asked',
+      listed: 'pods in all namespaces',
     });
     const url = `https://k/api/v1/pods?limit=5&continue=${token}%3D&x=1`;
     expect(await decode(url)).toMatchObject({
@@ -335,7 +335,7 @@ describe('tokens', () => {
     const hover = (character: number) => client.request('etcdList/hoverToken', { line, character });
     const found = await hover(start + 3);
     expect(found).toMatchObject({ start, end: start + token.length, token });
-    expect(found?.markdown).toMatch(/^Continues after Pod web&#47;web&#47;a at revision 42\./);
+    expect(found?.markdown).toMatch(/^Continues after web&#47;a at revision 42\./);
     expect(await hover(2)).toBeNull();
   });
 });

@@ -1,56 +1,16 @@
-import { expect, it, vi } from 'vitest';
+/** What the hover and the inspector say about a token's cluster, revision and scope. */
+import { describe, expect, it, vi } from 'vitest';
 import { startDemoEtcd } from '../../server/demo/demoEtcd';
+import { encodeTokenFields } from '../../server/language/explainContinueToken';
 import { connectTo, useServer, type Client } from './client';
 
 const server = useServer();
-const place = { resource: 'pods', namespace: '' };
 
-const edited = (client: Client, resourceVersion: string, start = 'web/a\\x00') =>
-  client.request('etcdList/encodeToken', {
-    version: 'meta.k8s.io/v1',
-    resourceVersion,
-    start,
-    ...place,
-  });
+const tokenOf = (revision: bigint, lastKey: string): string =>
+  encodeTokenFields('meta.k8s.io/v1', revision, `${lastKey}\0`);
 
-async function decoded(client: Client, resourceVersion: string, start?: string) {
-  const { token: text } = await edited(client, resourceVersion, start);
-  return client.request('etcdList/decodeToken', { text, askEtcd: true, ...place });
-}
-
-it('it is said why it is not known whether the revision of a token is compacted', async () => {
-  const client = await server.start();
-  expect((await decoded(client, '1')).compactedUnknown).toBe('no etcd is connected');
-
-  const etcd = await startDemoEtcd();
-  const stopped = { yet: false };
-  const stop = async (): Promise<void> => {
-    if (stopped.yet) return;
-    stopped.yet = true;
-    await etcd.stop();
-  };
-  server.after(stop);
-  etcd.store.put(Buffer.from('/registry/pods/web/a'), Buffer.from('{}'));
-  await connectTo(client, etcd.endpoint);
-
-  const there = await decoded(client, '1');
-  expect(there.compacted).toBe(false);
-  expect(there).not.toHaveProperty('compactedUnknown');
-  expect(there).not.toHaveProperty('notReached');
-  expect(await decoded(client, '999999')).toMatchObject({
-    compactedUnknown: 'etcd has not reached the revision yet',
-    notReached: true,
-  });
-  expect((await decoded(client, '-1')).compactedUnknown).toBe('the token names no revision');
-  expect((await decoded(client, '1', '../a')).compactedUnknown).toBe('the token is refused');
-  expect((await edited(client, '1')).compactedUnknown).toBe(
-    'etcd is not asked about edited fields',
-  );
-  await stop();
-  expect((await decoded(client, '1')).compactedUnknown).toBe('etcd did not answer');
-});
-
-it('a hover says whether a token is still valid, once an etcd is connected', async () => {
+/** Revision 4 has a Pod, a Secret and a Node. The Pod web/later comes after it. */
+async function staging() {
   // On a busy machine, etcd may take longer than a hover waits.
   const timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(new AbortController().signal);
   server.after(() => {
@@ -58,21 +18,157 @@ it('a hover says whether a token is still valid, once an etcd is connected', asy
   });
   const client = await server.start();
   const etcd = await startDemoEtcd();
-  server.after(() => etcd.stop());
-  etcd.store.put(Buffer.from('/registry/pods/web/a'), Buffer.from('{}'));
-  const hover = async (revision: string): Promise<string | undefined> => {
-    const { token } = await edited(client, revision);
-    const line = `/api/v1/pods?continue=${token}`;
-    const found = await client.request('etcdList/hoverToken', { line, character: 40 });
-    const [sentence] = found?.markdown.split('\n') ?? [];
-    return sentence?.replace(/&#(\d+);/g, (_, code: string) => String.fromCharCode(Number(code)));
-  };
-  const sentence = 'Continues after Pod web/a at revision 2.';
-  expect(await hover('2')).toBe(sentence);
-  await connectTo(client, etcd.endpoint);
-  expect(await hover('2')).toBe(`${sentence} Still valid.`);
-  expect(await hover('999999')).toMatch(/etcd has not reached the revision yet/);
-  etcd.store.put(Buffer.from('/registry/pods/web/a'), Buffer.from('{}'));
-  etcd.store.compact(3n);
-  expect(await hover('2')).toBe(`${sentence} Expired (compacted).`);
+  let stopped: Promise<void> | undefined;
+  const stop = (): Promise<void> => (stopped ??= etcd.stop());
+  server.after(stop);
+  for (const key of ['pods/web/a', 'secrets/web/tls', 'minions/node-1', 'pods/web/later']) {
+    etcd.store.put(Buffer.from(`/registry/${key}`), Buffer.from('{}'));
+  }
+  await connectTo(client, etcd.endpoint, 'staging');
+  return { client, store: etcd.store, stop };
+}
+
+async function hover(client: Client, before: string, token: string): Promise<string> {
+  const place = { line: before + token, character: before.length + 5 };
+  const found = await client.request('etcdList/hoverToken', place);
+  const [text = ''] = found?.markdown.split('\n') ?? [];
+  return text.replace(/&#(\d+);/g, (_, code: string) => String.fromCharCode(Number(code)));
+}
+
+const inspect = (client: Client, text: string, query: object = {}) =>
+  client.request('etcdList/decodeToken', {
+    text,
+    resource: 'pods',
+    namespace: '',
+    askEtcd: true,
+    ...query,
+  });
+
+const allPods = '/api/v1/pods?continue=';
+const webPods = '/api/v1/namespaces/web/pods?continue=';
+
+describe('the hover', () => {
+  it.each([
+    [
+      allPods,
+      4n,
+      'web/a',
+      /^Continues after Pod web\/a at revision 4\. Not compacted on staging\.$/,
+    ],
+    [webPods, 4n, 'a', /Pod web\/a at revision 4\. Not compacted on staging\.$/],
+    ['', 4n, 'web/tls', /4\. Not compacted on staging\.$/],
+    ['', 4n, 'node-1', /4\. Not compacted on staging\.$/],
+    ['', 4n, 'a', /Not compacted on staging\. The token may be from another cluster\.$/],
+    [
+      '{"kind":"PodList","continue":"',
+      4n,
+      'a',
+      /Pod a at revision 4\. Not compacted on staging\. The/,
+    ],
+    [
+      allPods,
+      4n,
+      'web/later',
+      /4\. No verdict from staging\. It had no key \/registry\/pods\/web\/later /,
+    ],
+    [allPods, 4n, 'web/tls', /4\. No verdict from staging\./],
+    ['', 4n, 'shop/cart', /4\. No verdict from staging\. Its common resources had no such object/],
+    [allPods, 999n, 'web/a', /999\. No verdict from staging\. It has not reached that revision/],
+    [allPods, -1n, 'web/a', /at the latest revision\. Such a token comes with 410 Gone[^.]*\.$/],
+    [
+      webPods,
+      4n,
+      'web/a',
+      /after web\/a at revision 4\. The token seems to be from a list of all namespaces/,
+    ],
+  ])('after %j, at revision %s and %s', async (before, revision, lastKey, expected) => {
+    const { client } = await staging();
+    expect(await hover(client, before, tokenOf(revision, lastKey))).toMatch(expected);
+  });
+
+  it('does not claim that a token has expired because some etcd compacted its revision', async () => {
+    const { client, store } = await staging();
+    store.compact(5n);
+    expect(await hover(client, allPods, tokenOf(4n, 'shop/cart'))).toContain(
+      '4. Compacted on staging. If the token is from there, it has expired',
+    );
+  });
+
+  it('says so when etcd does not answer', async () => {
+    const { client, stop } = await staging();
+    await stop();
+    expect(await hover(client, allPods, tokenOf(4n, 'web/a'))).toContain(
+      '4. Not checked on staging. etcd did not answer.',
+    );
+  });
+});
+
+describe('the inspector', () => {
+  it('gives the same verdicts as the hover', async () => {
+    const { client } = await staging();
+    const onEtcd = async (revision: bigint, lastKey: string) =>
+      (await inspect(client, tokenOf(revision, lastKey))).onEtcd;
+    expect(await onEtcd(4n, 'web/a')).toEqual({
+      kind: 'available',
+      title: 'Not compacted on staging',
+      detail: '',
+    });
+    expect((await onEtcd(4n, 'web/later'))?.kind).toBe('elsewhere');
+    expect((await onEtcd(999n, 'web/a'))?.kind).toBe('elsewhere');
+    expect(await onEtcd(-1n, 'web/a')).toBeUndefined();
+  });
+
+  it('names the resource that has the last key, if the query does not', async () => {
+    const { client } = await staging();
+    const { onEtcd, otherList } = await inspect(client, tokenOf(4n, 'web/tls'));
+    expect(onEtcd?.kind).toBe('available');
+    expect(otherList).toContain('secrets in all namespaces, but this list is of pods');
+  });
+
+  it.each([
+    [
+      '',
+      'web/a',
+      { namespace: 'web' },
+      'all namespaces, but this list is of pods in namespace web',
+    ],
+    ['', 'web/a', { resource: 'nodes' }, 'all namespaces, but this list is of nodes'],
+    ['', 'a', {}, 'one namespace, or of a resource without namespaces, but'],
+    [
+      webPods,
+      'a',
+      { namespace: 'shop' },
+      'pods in namespace web, but this list is of pods in namespace shop',
+    ],
+  ])('warns that %j %s does not fit %j', async (before, lastKey, query, warning) => {
+    const facts = await inspect(await server.start(), before + tokenOf(4n, lastKey), query);
+    expect(facts.otherList).toContain(warning);
+  });
+
+  it.each([
+    ['web/a', {}],
+    ['a', { namespace: 'web' }],
+    ['a', { resource: 'nodes', namespace: 'web' }],
+    ['a', { resource: 'widgets.example.com' }],
+    ['web/a', { resource: '/registry/pods/' }],
+  ])('does not warn about %s in %j', async (lastKey, query) => {
+    const facts = await inspect(await server.start(), tokenOf(4n, lastKey), query);
+    expect([facts.verdict, facts.otherList]).toEqual(['ok', undefined]);
+  });
+
+  it.each([
+    [`${tokenOf(4n, 'a')}%3D`, 'The token was altered'],
+    ['--continue=${TOKEN}', 'The variable was not set: paste the token'],
+    [`${allPods}undefined`, 'The variable was not set.'],
+  ])('gives the advice of lint for %s', async (text, advice) => {
+    expect((await inspect(await server.start(), text)).advice).toContain(advice);
+  });
+
+  it('reports a credential beside the token, without repeating it', async () => {
+    const claims = Buffer.from('{"sub":"carol","exp":1}').toString('base64url');
+    const cut = tokenOf(4n, 'web/a').slice(0, 50);
+    const facts = await inspect(await server.start(), `Bearer ${claims} next ${cut}`);
+    expect(facts).toMatchObject({ token: cut, besideCredential: true });
+    expect(JSON.stringify(facts)).not.toContain(claims);
+  });
 });

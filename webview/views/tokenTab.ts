@@ -1,6 +1,5 @@
 /** The token inspector: paste anything, see what it says and whether the API server would take it. */
-import type { ListQuery } from '../../server/protocol/model';
-import type { TokenFacts, TokenVerdictKind } from '../../server/protocol/token';
+import type { RevisionCheck, TokenFacts, TokenVerdictKind } from '../../server/protocol/token';
 import { h, replaceChildren, setHidden, setText } from '../dom';
 import type { Controller } from '../controller';
 import type { TokenFields, TokenState } from '../tokenState';
@@ -17,56 +16,56 @@ const refusals: Readonly<Record<Exclude<TokenVerdictKind, 'ok'>, string>> = {
 };
 
 interface Verdict {
-  readonly kind: 'ok' | 'warning' | 'refused';
+  readonly kind: 'ok' | 'unknown' | 'warning' | 'refused';
   readonly title: string;
+  /** A sentence, or empty. */
+  readonly detail: string;
 }
 
-const marks: Readonly<Record<Verdict['kind'], string>> = { ok: '✓', warning: '!', refused: '✕' };
+const marks: Readonly<Record<Verdict['kind'], string>> = {
+  ok: '✓',
+  unknown: '?',
+  warning: '!',
+  refused: '✕',
+};
 
-/** The API server takes a token only where etcd has its revision, which is not always known. */
-function verdictOf({ verdict, compacted, notReached, resourceVersion }: TokenFacts): Verdict {
-  if (verdict !== 'ok') return { kind: 'refused', title: refusals[verdict] };
-  const here = 'Not valid for this etcd:';
-  if (compacted === true) {
-    return {
-      kind: 'warning',
-      title: `${here} revision ${resourceVersion} has been compacted (410 Expired)`,
-    };
+const checkKinds: Readonly<Record<RevisionCheck['kind'], Verdict['kind']>> = {
+  available: 'ok',
+  compacted: 'warning',
+  elsewhere: 'unknown',
+  failed: 'unknown',
+};
+
+/** The most serious comes first. */
+function verdictsOf(facts: TokenFacts): Verdict[] {
+  const { verdict, advice = '', otherList, onEtcd, resourceVersion } = facts;
+  if (verdict !== 'ok') {
+    const isDamaged = verdict === 'notAToken' && advice !== '';
+    const title = isDamaged ? 'Invalid: the API server cannot decode it' : refusals[verdict];
+    return [{ kind: 'refused', title, detail: advice }];
   }
-  if (notReached) {
-    const title = `${here} revision ${resourceVersion} doesn't exist yet (504 Too large resource version)`;
-    return { kind: 'warning', title };
+  const verdicts: Verdict[] = [];
+  if (otherList !== undefined) {
+    verdicts.push({ kind: 'warning', title: 'Does not fit the query', detail: otherList });
   }
-  const isPinned = !resourceVersion.startsWith('-');
-  return compacted === undefined && isPinned
-    ? { kind: 'ok', title: 'Valid until its revision is compacted' }
-    : { kind: 'ok', title: 'Valid' };
+  if (onEtcd) verdicts.push({ ...onEtcd, kind: checkKinds[onEtcd.kind] });
+  if (verdicts.length > 0) return verdicts;
+  return resourceVersion.startsWith('-')
+    ? [{ kind: 'ok', title: 'Valid', detail: '' }]
+    : [{ kind: 'ok', title: 'Valid format', detail: 'Not checked whether it has expired.' }];
 }
 
-function compactedText({ compacted, compactedUnknown, notReached }: TokenFacts): string {
-  if (notReached) return "The revision doesn't exist yet. Lists with this token fail with 504.";
-  if (compacted === undefined) return `Unknown: ${compactedUnknown ?? 'not checked'}`;
-  return compacted
-    ? 'The revision has been compacted. Lists with this token fail with 410.'
-    : 'The revision is still available.';
-}
-
-/** A token does not name its resource, so the query supplies the prefix. */
-function listedText({ resource, namespace }: ListQuery): string {
-  const what = resource.trim() === '' ? 'pods' : resource.trim();
-  return `for ${what} in ${namespace === '' ? 'all namespaces' : `namespace ${namespace}`}, as in the query`;
-}
-
-function factRows(facts: TokenFacts, query: ListQuery): HTMLElement[] {
-  const rows: readonly (readonly [string, string, boolean, string?])[] = [
+function factRows(facts: TokenFacts): HTMLElement[] {
+  // A token does not name its resource, so the query supplies the prefix.
+  const listed = facts.listed && `for ${facts.listed}, as in the query`;
+  const rows: readonly (readonly [string, string, boolean, (string | undefined)?])[] = [
     ['Token', facts.token, true],
     ['Decoded JSON', facts.json, true],
     ['Version', facts.version, true],
     ['resourceVersion', facts.resourceVersion, true],
     ['Meaning', facts.revisionMeaning, false],
     ['Start key', facts.start, true],
-    ['Resumes at', facts.resumesAt, true, listedText(query)],
-    ['On this etcd', facts.verdict === 'notAToken' ? '' : compactedText(facts), false],
+    ['Resumes at', facts.resumesAt, true, listed],
   ];
   return rows
     .filter(([, text]) => text !== '')
@@ -85,19 +84,22 @@ function factRows(facts: TokenFacts, query: ListQuery): HTMLElement[] {
     );
 }
 
-function verdictView(facts: TokenFacts): HTMLElement {
-  const { kind, title } = verdictOf(facts);
-  return h(
-    'div',
-    { class: `verdict ${kind}` },
+function verdictViews(facts: TokenFacts): HTMLElement[] {
+  const hasWhy = facts.verdict !== 'ok' && facts.advice === undefined;
+  return verdictsOf(facts).map(({ kind, title, detail }) =>
     h(
-      'p',
-      { class: 'verdict-title' },
-      h('span', { 'aria-hidden': 'true' }, `${marks[kind]} `),
-      title,
+      'div',
+      { class: `verdict ${kind}` },
+      h(
+        'p',
+        { class: 'verdict-title' },
+        h('span', { 'aria-hidden': 'true' }, `${marks[kind]} `),
+        title,
+      ),
+      detail !== '' && h('p', {}, detail),
+      facts.upstreamError !== '' && h('p', {}, h('code', {}, facts.upstreamError)),
+      hasWhy && h('p', { class: 'quiet' }, facts.why),
     ),
-    facts.upstreamError !== '' && h('p', {}, h('code', {}, facts.upstreamError)),
-    facts.why !== '' && h('p', { class: 'quiet' }, facts.why),
   );
 }
 
@@ -116,13 +118,18 @@ export class TokenTab implements View {
   readonly element: HTMLElement;
   private readonly paste;
   private readonly fields;
-  private readonly verdict = h('div', { role: 'status', 'aria-live': 'polite' });
+  private readonly verdict = h('div', {
+    class: 'token-result',
+    role: 'status',
+    'aria-live': 'polite',
+  });
   private readonly facts = h('tbody', {});
   private readonly typed = h('div', { class: 'token-result', hidden: true });
   /** What is known once the fields make a token. */
   private readonly result = h('div', { class: 'token-result', hidden: true });
   private readonly failure = h('p', { class: 'failure-sentence', role: 'alert', hidden: true });
   private readonly useButton;
+  private readonly repairButton;
   private shown: TokenFacts | null = null;
 
   constructor(private readonly controller: Controller) {
@@ -150,6 +157,13 @@ export class TokenTab implements View {
     this.useButton = button('Use in query', () => {
       this.use();
     });
+    this.repairButton = button(
+      'Repair the token',
+      () => {
+        this.repair();
+      },
+      'primary',
+    );
     this.fillResult();
     this.element = h(
       'div',
@@ -179,6 +193,7 @@ export class TokenTab implements View {
       h(
         'div',
         { class: 'actions' },
+        this.repairButton.element,
         copy('Copy token', ({ token }) => token, 'token'),
         copy('Copy start key', ({ start }) => start, 'start key'),
         copy('Copy as JSON', ({ json }) => json, 'token as JSON'),
@@ -186,6 +201,14 @@ export class TokenTab implements View {
       ),
       h('table', { class: 'facts' }, h('caption', { class: 'heard' }, 'Token details'), this.facts),
     );
+  }
+
+  private repair(): void {
+    const repaired = this.controller.store.state.token.facts?.repaired;
+    if (repaired === undefined) return;
+    this.controller.inspector.paste(repaired);
+    // The button is about to disappear.
+    this.paste.element.focus();
   }
 
   private use(): void {
@@ -217,11 +240,9 @@ export class TokenTab implements View {
     }
     if (shown === this.shown) return;
     this.shown = shown;
-    replaceChildren(this.verdict, shown && verdictView(shown));
-    replaceChildren(
-      this.facts,
-      ...(shown ? factRows(shown, this.controller.store.state.query) : []),
-    );
+    replaceChildren(this.verdict, ...(shown ? verdictViews(shown) : []));
+    replaceChildren(this.facts, ...(shown ? factRows(shown) : []));
+    setHidden(this.repairButton.element, shown?.repaired === undefined);
     this.useButton.setDisabled(shown?.verdict !== 'ok');
   }
 }

@@ -86,7 +86,8 @@ export const tokenCheckHelp: HelpText = {
   # Check that etcd still has the revision
   etcd-list token check TOKEN --endpoints 127.0.0.1:2379 && echo usable`,
   notes: `
-Without --endpoints, nothing is read from etcd. With it, one key is read at the token's revision.
+Without --endpoints, nothing is read from etcd. With it, the last key of the token's
+page is looked up at its revision. A note says if the token seems to be from another cluster.
 Exit codes: 0 valid, 1 invalid, 3 the revision has been compacted.`,
 };
 

@@ -8,9 +8,8 @@ import {
   type DecodedToken,
 } from '../../store/continueToken';
 import { decodeRawUrlBase64 } from '../../store/goBase64';
-import { isEtcdError } from '../../etcd/errors';
-import { rootBytes } from '../../kube/resources/resources';
-import { isUnsetValue, repairToken } from '../../language/query/repairToken';
+import { repairToken, tokenAdvice } from '../../language/query/repairToken';
+import { checkTokenOnEtcd, describeTokenOnEtcd } from '../../targets/tokenOnEtcd';
 import type { ConnectionPlan, TokenPlan } from '../args/plan';
 import { connectTo } from '../connectTo';
 import { note, type Context } from '../context';
@@ -48,46 +47,49 @@ async function check(plan: CheckPlan, context: Context): Promise<ExitCode> {
       "checked only the token's form; give --endpoints to check that etcd still has its revision",
     );
   } else {
-    await readAtRevision(token, plan.prefix, plan.connection, context);
+    await checkOnEtcd(token, plan.prefix, plan.connection, context);
   }
   await context.rows.write('ok\n');
   return ExitCode.done;
 }
 
-/** Reads one key as the token's list would. Rejects when etcd has compacted the revision. */
-async function readAtRevision(
-  { key, resourceVersion }: DecodedToken,
+/** Rejects when etcd has compacted the revision, or has not reached it. */
+async function checkOnEtcd(
+  token: DecodedToken,
   prefix: string,
   connection: ConnectionPlan,
   context: Context,
 ): Promise<void> {
   const etcd = await connectTo(connection, context);
-  // Without a prefix the token does not say which key it starts at.
-  const read = prefix === '/' ? rootBytes(connection.root) : key;
-  const revision = resourceVersion > 0n ? resourceVersion : 0n;
   try {
-    await etcd.range({ key: read, limit: 1n, revision }, { signal: context.signal });
-  } catch (error) {
-    if (!isEtcdError(error) || error.code !== 'compacted') throw error;
-    throw new CliError(
-      `410 Expired: ${error.endpoint} has compacted revision ${revision}, which this token needs: start the list again`,
-      ExitCode.expired,
-      { cause: error },
-    );
+    const from = { etcd, root: connection.root, signal: context.signal };
+    const search = { prefix: prefix === '/' ? undefined : utf8(prefix), guess: false };
+    const result = await checkTokenOnEtcd(from, token, search);
+    if (result.kind === 'compacted') {
+      throw new CliError(
+        `410 Expired: ${result.error.endpoint} has compacted revision ${token.resourceVersion}, which this token needs: start the list again`,
+        ExitCode.expired,
+        { cause: result.error },
+      );
+    }
+    const { title, detail } = describeTokenOnEtcd(result, etcd.endpoints.join(', '));
+    if (token.resourceVersion > 0n) note(context, lowerFirst(`${title}. ${detail}`.trim()));
+    if (result.kind === 'future') throw result.error;
   } finally {
     etcd.close();
   }
 }
 
+const lowerFirst = (text: string): string => text.replace(/^./, (first) => first.toLowerCase());
+
 /** The likely cause, then the API server's own text. */
 function refusalText(token: string, { message }: TokenError): string {
   if (hasWebToken(token)) return WEB_TOKEN_WARNING;
   const upstream = `invalid continue token: ${cell(message)}`;
-  if (isUnsetValue(token) || token.startsWith('$')) return `the variable was not set. ${upstream}`;
+  const advice = tokenAdvice(token);
+  if (advice === undefined) return upstream;
   const repaired = repairToken(token);
-  return repaired === undefined
-    ? upstream
-    : `the token was altered, use ${repaired} instead. ${upstream}`;
+  return `${lowerFirst(advice)}${repaired === undefined ? '' : ` Use ${repaired} instead.`} ${upstream}`;
 }
 
 function decoded(token: string, prefix: string): DecodedToken {

@@ -1,11 +1,26 @@
-/** Restores continue tokens that were changed on their way through URLs, logs and terminals. */
+/** Diagnoses and restores continue tokens that were changed on their way through URLs, logs and terminals. */
 import { utf8 } from '../../common/bytes';
 import { decodeContinue } from '../../store/continueToken';
+import { readCutToken } from '../cutTokens';
 
 /** What programs print for a variable that has no value. */
 const UNSET = new Set(['', 'undefined', 'null', 'none', 'nil', '<nil>', '<none>', '<no value>']);
 
-export const isUnsetValue = (text: string): boolean => UNSET.has(text.trim().toLowerCase());
+/** The start of a shell variable, or of a command in its place. */
+export const VARIABLE = /\$\(|\$\{|\$[A-Za-z_]/;
+
+/** The likely cause of a token's refusal, and what to do. Undefined if there is no common one. */
+export function tokenAdvice(text: string): string | undefined {
+  if (UNSET.has(text.trim().toLowerCase())) return 'The variable was not set.';
+  if (VARIABLE.test(text)) {
+    return 'The variable was not set: paste the token, or use {{name.continue}} in a query file.';
+  }
+  if (repairToken(text) !== undefined) {
+    return 'The token was altered: remove the padding, encoding or spaces.';
+  }
+  const isCut = readCutToken(text.replace(/(?:\.{3}|…)$/, '')) !== undefined;
+  return isCut ? "The token is cut off: copy it again from the list's metadata." : undefined;
+}
 
 /** No token is longer. */
 const MAX_LENGTH = 4096;

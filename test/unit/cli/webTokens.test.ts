@@ -6,8 +6,8 @@ import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { runApp } from '../../../server/cli/app';
 import { messageOutput } from '../../../server/cli/outputStreams';
-import { hasWebToken, replaceWebTokens } from '../../../server/common/webTokens';
-import { hoverToken } from '../../../server/features/token';
+import { hasWebToken, replaceWebTokens, WEB_TOKEN_WARNING } from '../../../server/common/webTokens';
+import { hoverToken } from '../../../server/features/tokenHover';
 import { pastedToken } from '../../../server/language/continueTokens';
 import { explainToken } from '../../../server/language/explainContinueToken';
 import { emptyToken, reduceToken } from '../../../webview/tokenState';
@@ -100,6 +100,20 @@ it.each(['token decode', 'token check', 'get pods --continue'])(
 it('still finds the continue token of a command that also has a credential', () => {
   const text = `curl -H "Authorization: Bearer ${jwt}" 'https://h/api/v1/pods?continue=${continueToken}'`;
   expect(explainToken(pastedToken(text).token, undefined).verdict).toBe('ok');
+});
+
+it('shows no part of a JSON Web Token in a hover, wherever it is cut off', async () => {
+  for (let length = 1; length <= jwt.length; length++) {
+    const hovered = { line: `${jwt.slice(0, length)}...`, character: 0, before: '' };
+    const hover = await hoverToken(hovered, undefined, new AbortController().signal);
+    expect(hover?.markdown).toBe(length < 16 ? undefined : WEB_TOKEN_WARNING);
+  }
+});
+
+it('removes a credential that was pasted together with a continue token', () => {
+  const facts = { ...explainToken(continueToken, undefined), token: continueToken, foundIn: '' };
+  const message = { type: 'tokenFacts', facts: { ...facts, besideCredential: true } } as const;
+  expect(reduceToken(emptyToken(`${jwt} ${continueToken}`), message).text).toBe(continueToken);
 });
 
 it.each([

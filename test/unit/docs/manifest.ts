@@ -20,7 +20,9 @@ const { contributes } = written;
 const hoverOrServer = new Set([...defaultSettings.hoverLanguages, ...serverLanguages]);
 
 const activationEvents = [
-  ...[...hoverOrServer].map((language) => `onLanguage:${language}`),
+  ...[...hoverOrServer].map((language) =>
+    language === '*' ? 'onLanguage' : `onLanguage:${language}`,
+  ),
   `onWebviewPanel:${panelViewType}`,
 ];
 

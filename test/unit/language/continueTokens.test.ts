@@ -28,7 +28,7 @@ const prefix = utf8('/registry/pods/');
 const token = encodeContinue(utf8('/registry/pods/web/nginx-1\0'), prefix, 84213n);
 const base64 = (json: string): string => Buffer.from(json).toString('base64url');
 
-const nothingKnown: TokenContext = { kind: '', namespace: '', validity: '' };
+const nothingKnown: TokenContext = { kind: '', namespace: '', remarks: [] };
 
 const steps = stepCounter<typeof counted>('server/language/continueTokens.ts');
 
@@ -265,12 +265,12 @@ describe('what a hover says of a token', () => {
 
   it('is where the list continues, and whether it can', () => {
     const after = of(1234567n, 'web/checkout-7d9c\u0000');
-    expect(said(after, { kind: 'Pod', validity: 'Still valid.' })).toBe(
-      'Continues after Pod web/checkout-7d9c at revision 1234567. Still valid.',
+    expect(said(after, { kind: 'Pod', remarks: ['Not compacted on a.'] })).toBe(
+      'Continues after Pod web/checkout-7d9c at revision 1234567. Not compacted on a.',
     );
     expect(said(after)).toBe('Continues after web/checkout-7d9c at revision 1234567.');
     expect(said(of(-1n, 'web/a'), { namespace: 'x' })).toBe(
-      'Continues at x/web/a at the latest revision.',
+      'Continues at x/web/a at the latest revision. Such a token comes with 410 Gone: later pages may not match the earlier ones.',
     );
   });
 
@@ -284,6 +284,17 @@ describe('what a hover says of a token', () => {
     expect(listKindIn('{"kind":"PodList","metadata":{"continue":"')).toBe('Pod');
     expect(listKindIn('kind: NodeList\nmetadata:\n  continue: ')).toBe('Node');
     expect(listKindIn('kind: List\nkinds: PodList')).toBe('');
+  });
+
+  it.each(['---\n', 'kind: List\n', `continue: ${of(5n, 'a')}\n`])(
+    'ignores the kind of an earlier list before %j',
+    (between) => {
+      expect(listKindIn(`kind: PodList\n${between}continue: `)).toBe('');
+    },
+  );
+
+  it('leaves out the slash that a start key may begin with', () => {
+    expect(said(of(5n, '/web/a\u0000'))).toBe('Continues after web/a at revision 5.');
   });
 });
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { inspectLink } from '../../../server/features/token';
+import { inspectLink } from '../../../server/features/tokenHover';
 import { encodeTokenFields, explainToken } from '../../../server/language/explainContinueToken';
 import { tokenMarkdown } from '../../../server/language/tokenMarkdown';
 
@@ -32,7 +32,7 @@ describe('the Markdown of a token', () => {
       fc.property(nasty, nasty, fc.bigInt(-5n, 5n), (version, start, revision) => {
         for (const each of ['meta.k8s.io/v1', version]) {
           const token = encodeTokenFields(each, revision, start);
-          const context = { kind: version, namespace: start, validity: version };
+          const context = { kind: version, namespace: start, remarks: [version] };
           const markdown = tokenMarkdown(explainToken(token, prefix), context);
           expect(unescaped(markdown)).not.toMatch(acting);
           expect(markdown).not.toMatch(/command:|https?:/);

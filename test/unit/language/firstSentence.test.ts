@@ -78,7 +78,11 @@ list events --field-selector regarding.name=a
     ['--continue undefined', 'The variable was not set.'],
     [
       "--continue '${TOKEN}'",
-      'The variable was not set: paste the token, or use {{name.continue}}.',
+      'The variable was not set: paste the token, or use {{name.continue}} in a query file.',
+    ],
+    [
+      '--continue eyJ2IjoibWV0YS5rOHMu',
+      "The token is cut off: copy it again from the list's metadata.",
     ],
     ['--continue abcde', 'This is not a token of the API server.'],
   ])('on the flag %s', (flag, sentence) => {

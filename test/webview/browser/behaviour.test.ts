@@ -1,6 +1,6 @@
 import type { Browser, Locator } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import type { DecodeTokenParams } from '../../../server/protocol/token';
+import type { DecodeTokenParams, RevisionCheck } from '../../../server/protocol/token';
 import type { ListParams, Row } from '../../../server/protocol/model';
 import { waitFor, type WaitOptions } from '../../support/waitFor';
 import {
@@ -465,7 +465,7 @@ describe.skipIf(noBrowser)('the panel', () => {
   it('inspects a token, edits its fields, and uses it', async () => {
     await open();
     panel.host.notify('inspectToken', { text: 'eyJ2' });
-    await says(/✓ Valid/);
+    await says(/✓ Not compacted on prod/);
     expect(panel.host.called('decodeToken').at(-1)).toMatchObject({ text: 'eyJ2', askEtcd: true });
     await panel.textbox('start').fill('../secrets/');
     await says('Invalid: the start key could point outside the listed resource');
@@ -475,7 +475,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       resourceVersion: '84213',
     });
     await panel.textbox('start').fill('web/a\\x00');
-    await says(/✓ Valid/);
+    await says(/✓ Not compacted on prod/);
     await panel.button('Use in query').click();
     await panel.unfold('More');
     await expect
@@ -542,24 +542,44 @@ describe.skipIf(noBrowser)('the panel', () => {
     await says('3 objects matched, but rows appear only after a page is complete.');
   });
 
+  const onEtcd = (kind: RevisionCheck['kind']) => ({
+    onEtcd: { kind, title: 'On staging', detail: 'The reason.' },
+  });
+
   it.each([
-    [{ compacted: true }, 'revision 84213 has been compacted (410 Expired)'],
-    [{ compactedUnknown: 'future', notReached: true }, '(504 Too large resource version)'],
-    [{ compactedUnknown: 'etcd was not asked' }, 'Valid until its revision'],
-    [{ compacted: false }, 'Valid'],
-    [{ resourceVersion: '-1', compactedUnknown: 'none' }, 'Valid'],
-  ])('says of a token no more than is known: %j', async (known, title) => {
+    [onEtcd('available'), ['✓ On staging'], 'The reason.'],
+    [onEtcd('compacted'), ['! On staging'], 'The reason.'],
+    [onEtcd('elsewhere'), ['? On staging'], 'The reason.'],
+    [onEtcd('failed'), ['? On staging'], 'The reason.'],
+    [{}, ['✓ Valid format'], 'Not checked whether it has expired.'],
+    [{ resourceVersion: '-1' }, ['✓ Valid'], 'for pods in all namespaces, as in the query'],
+    [
+      { ...onEtcd('available'), otherList: 'From elsewhere.' },
+      ['! Does not fit the query', '✓ On staging'],
+      'From elsewhere.',
+    ],
+  ])('says of a token no more than is known: %j', async (known, titles, detail) => {
     await open();
     const facts = { ...data.tokenFacts('') };
-    delete facts.compacted;
+    delete facts.onEtcd;
     panel.host.handlers.decodeToken = () => Promise.resolve({ ...facts, ...known });
     panel.host.notify('inspectToken', { text: 'eyJ2' });
-    await says(title);
-    const mark = await panel.page.locator('.verdict-title').innerText();
-    expect(mark.slice(0, 1)).toBe(title.includes('(') ? '!' : '✓');
-    const facing = panel.page.getByRole('row', { name: /^Resumes at/ });
-    await panel.page.getByRole('combobox', { name: 'namespace', exact: true }).fill('web');
-    await expect.poll(() => facing.innerText()).toContain('for pods in namespace web, as in the');
+    await says(detail);
+    expect(await panel.page.locator('.verdict-title').allInnerTexts()).toEqual(titles);
+  });
+
+  it('repairs an altered token with the keyboard', async () => {
+    await open();
+    const altered = { ...data.tokenFacts('..'), advice: 'It was altered.', repaired: 'eyJ2' };
+    panel.host.handlers.decodeToken = ({ text }) =>
+      Promise.resolve(text === 'eyJ2' ? data.tokenFacts('') : altered);
+    panel.host.notify('inspectToken', { text: 'eyJ2%3D' });
+    await says('It was altered.');
+    await panel.button('Repair the token').press('Enter');
+    await panel.button('Repair the token').waitFor({ state: 'hidden' });
+    await panel.page.keyboard.press('End');
+    await panel.page.keyboard.type('x');
+    expect(await panel.textbox('Continue token').inputValue()).toBe('eyJ2x');
   });
 
   it('shows no cost of another query above Explain', async () => {
@@ -597,7 +617,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       },
     });
     panel.host.notify('inspectToken', { text: 'eyJ2' });
-    await says(/✓ Valid/);
+    await says(/✓ Not compacted on prod/);
     expect(
       (panel.host.called('decodeToken') as DecodeTokenParams[]).map(({ askEtcd }) => askEtcd),
     ).toEqual([false]);

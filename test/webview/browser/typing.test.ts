@@ -83,9 +83,9 @@ describe.skipIf(noBrowser)('while a person types', () => {
     await open();
     panel.host.handlers.encodeToken = encodeToken;
     panel.host.notify('inspectToken', { text: 'eyJ2' });
-    await says(/✓ Valid/);
+    await says(/✓ Not compacted on prod/);
     const { keyboard } = panel.page;
-    const taken = panel.page.getByText(/✓ Valid/);
+    const taken = panel.page.getByText(/✓ Not compacted on prod/);
     const revision = panel.textbox('rv');
     await revision.focus();
     await keyboard.press('Control+a');
@@ -111,15 +111,6 @@ describe.skipIf(noBrowser)('while a person types', () => {
     await taken.waitFor();
     expect(await panel.textbox('start').inputValue()).toBe('web\\x00');
     expect(await panel.page.getByText('ends within an escape').count()).toBe(0);
-  });
-
-  it('it is said why a revision is not known to be compacted', async () => {
-    await open();
-    const compactedUnknown = 'etcd has not reached the revision yet';
-    panel.host.handlers.decodeToken = () =>
-      Promise.resolve({ ...data.tokenFacts('..'), compactedUnknown });
-    panel.host.notify('inspectToken', { text: 'eyJ2' });
-    await says('Unknown: etcd has not reached the revision yet');
   });
 
   it('names are asked for when their box is entered, once of each connection', async () => {

@@ -317,7 +317,11 @@ const asked: TokenFacts = {
   revisionMeaning: 'The read is pinned to revision 84213.',
 };
 
-const good: TokenFacts = { ...asked, compacted: false };
+const good: TokenFacts = {
+  ...asked,
+  listed: 'pods in all namespaces',
+  onEtcd: { kind: 'available', title: 'Not compacted on prod', detail: '' },
+};
 
 /** Refuses what climbs out of its prefix, takes everything else. */
 export function tokenFacts(text: string): TokenFacts {
@@ -328,7 +332,6 @@ export function tokenFacts(text: string): TokenFacts {
     start: '../secrets/',
     resumesAt: '',
     verdict: 'uncleanStart',
-    compactedUnknown: 'the token is refused',
     upstreamError: 'invalid continue token: ../secrets/',
     why: 'A start key that path cleaning would change could lead outside of the resource’s own prefix, so it is refused and never repaired.',
   };

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { candidateAt, longestLine, tokenIn } from '../../../../client/hover/candidate';
-import { inspectLink } from '../../../../server/features/token';
+import { inspectLink } from '../../../../server/features/tokenHover';
 import { tokenAt } from '../../../../server/language/continueTokens';
 import { bySize, runs } from '../../../support/testSize';
 
@@ -46,6 +46,8 @@ describe('candidateAt', () => {
       encode(` {${fields}`),
       'a'.repeat(50),
       'sha256:eyJ',
+      'eyebrowTextColorDark',
+      'ewma_decay_factor_seconds',
       `x${token}`,
       '',
     ]) {
@@ -70,8 +72,8 @@ describe('candidateAt', () => {
 
   // An expression that backtracks would run until the test times out.
   it.each([
-    ...['e', 'I', '%2', '25', '\\n', '\\u', 'ew '].map((piece) => [piece, false] as const),
-    ...['ey', 'eyJ'].map((piece) => [piece, true] as const),
+    ...['e', 'I', '%2', '25', '\\n', '\\u', 'ew ', 'ey'].map((piece) => [piece, false] as const),
+    ...['ewo', 'eyJ'].map((piece) => [piece, true] as const),
   ])('searches a million times %j', (piece, found) => {
     expect(tokenIn(piece.repeat(1_000_000))).toBe(found);
   });
