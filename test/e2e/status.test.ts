@@ -151,7 +151,7 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
       // Slow enough that the 600 pages never end.
       proxy.slow(1000);
       await panel.button('Fetch all pages').click();
-      await panel.footerSays(/\b(?:[3-9]|\d\d+) rows/);
+      await panel.footerSays(/^\d+ rows · loading/);
       expect(await code.page.locator('.statusbar').innerText()).not.toContain('unreachable');
       expect(await treeRow(code, /^new/).innerText()).toContain('etcd 3.7.');
       expect(await panel.connection.innerText()).toBe('new');
@@ -171,8 +171,8 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
       expect(await statusTooltip(code, /^etcd new ·/, /Another etcd/)).toContainEqual(
         expect.stringMatching(/^Another etcd now answers at \S+ \(version 3\.4\.\d+, was 3\.7\./),
       );
-      await panel.button('Next page').click();
-      await panel.frame.getByText('These rows are from an earlier connection').first().waitFor();
+      await panel.footerSays(/earlier connection/);
+      expect(await panel.button('Next page').isDisabled()).toBe(true);
       await code.screenshot('another etcd');
     });
 

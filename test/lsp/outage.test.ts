@@ -4,6 +4,7 @@ import { startDemoEtcd } from '../../server/demo/demoEtcd';
 import type { ConnectionStatus } from '../../server/protocol/status';
 import { etcdMissing, startEtcd, type EtcdVersion } from '../support/etcdServer';
 import { startFaultProxy, type FaultProxy } from '../support/faultProxy';
+import { kineMissing, startKine } from '../support/kineServer';
 import { sharedEtcd } from '../support/sharedEtcd';
 import { waitFor } from '../support/waitFor';
 import { connectTo, list, rowsOf, useServer, type Client } from './client';
@@ -30,8 +31,8 @@ async function proxyTo(endpoint: string): Promise<FaultProxy> {
   return proxy;
 }
 
-async function connected(endpoints: readonly string[], root = '/registry', deadlineSeconds = 30) {
-  const client = await server.start({ deadlineSeconds });
+async function connected(endpoints: readonly string[], root = '/registry') {
+  const client = await server.start();
   await client.request('etcdList/connect', { connection: { name: 'x', endpoints, root } });
   return { client, first: await until(client, () => true) };
 }
@@ -81,10 +82,12 @@ describe.skipIf(etcdMissing('3.7'))('etcd 3.7', () => {
   it('is unreachable when it stops answering over an open connection', async () => {
     const etcd = shared('3.7');
     const proxy = await proxyTo(etcd.endpoint);
-    const { client } = await connected([proxy.endpoint], etcd.root, 2);
+    const { client } = await connected([proxy.endpoint], etcd.root);
+    await client.notify('etcdList/settings', { deadlineSeconds: 1 });
     proxy.stall();
     expect((await list(client)).failure?.code).toBe('timeout');
     expect((await until(client, isDown)).unreachable?.cause).toBe('request');
+    await client.notify('etcdList/settings', { deadlineSeconds: 30 });
     await proxy.heal();
     expect((await until(client, isBack)).rangeStream).toEqual({ answer: 'supported' });
   });
@@ -133,6 +136,20 @@ it('probes again, and reports no outage, when a proxy closes the idle connection
   expect((await until(client, isBack)).connectionNumber).toBe(first.connectionNumber);
   for (const status of client.statuses) {
     expect(status).toMatchObject({ probing: false, rangeStream: { answer: 'supported' } });
+  }
+});
+
+it.skipIf(kineMissing())('recognizes kine, which has no IDs, after writes', async () => {
+  const kine = await startKine();
+  server.after(() => kine.stop());
+  const { client, first } = await connected([kine.url]);
+  for (const value of ['a', 'b']) {
+    await kine.writer.put('/registry/namespaces/kube-system', value);
+    const status = await client.request('etcdList/probe', null);
+    expect(status).toMatchObject({
+      connectionNumber: first.connectionNumber,
+      members: first.members,
+    });
   }
 });
 
