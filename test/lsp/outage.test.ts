@@ -209,7 +209,7 @@ describe('another etcd with the same cluster ID and version', () => {
     const { accepted } = proxy;
     proxy.cut();
     await waitFor(() => proxy.accepted > accepted);
-    const next = list(client, { ...query, continueToken: total.continue ?? '' });
+    const next = list(client, { ...query, continueToken: total.continue });
     await client.request('etcdList/status', null);
     await proxy.heal();
     expect((await next).failure?.sentence).toBe(
@@ -250,7 +250,9 @@ describe('another etcd with the same cluster ID and version', () => {
 
 it.skipIf(etcdMissing('3.7'))('refuses an address that leads to several clusters', async () => {
   const etcd = shared('3.7');
-  const onCall = (): undefined => void proxy.pointAt(etcd.endpoint);
+  const onCall = (): undefined => {
+    proxy.pointAt(etcd.endpoint);
+  };
   const other = await startDemoEtcd({ onCall });
   server.after(() => other.stop());
   const proxy: FaultProxy = await proxyTo(other.endpoint);

@@ -164,7 +164,7 @@ describe('the allow-list', () => {
       });
       await expect(started).rejects.toThrow(`${path} is refused`);
     }
-    expect(Object.keys(lane).sort()).toEqual(['close', 'drop', 'endpoint', 'start']);
+    expect(Object.keys(lane).sort()).toEqual(['close', 'drop', 'endpoint', 'observe', 'start']);
     expect(server.seen).toEqual([]);
   });
 });
