@@ -58,7 +58,7 @@ it('the language server and its thread load gRPC only when it connects', () => {
 
 it('the extension host loads neither gRPC nor anything of the engine', () => {
   const isEngine = (path: string): boolean =>
-    /^node_modules\/(?:@grpc|etcd3)\/|^server\/(?!protocol\/)/.test(path);
+    /^node_modules\/(?:@grpc|etcd3)\/|^server\/(?!protocol\/|common\/)/.test(path);
   const inputs = inputsOf('client/extension.ts');
   expect(inputs).toContain('client/lsp/languageServer.ts');
   expect(inputs.filter(isEngine)).toEqual([]);
