@@ -1,7 +1,7 @@
 /** Opens and tracks the editor tabs of one kind of report. */
 import { randomUUID } from 'node:crypto';
 import { env, Uri, ViewColumn, window } from 'vscode';
-import type { WebviewPanel } from 'vscode';
+import type { Event, WebviewPanel } from 'vscode';
 import { pageHtml } from '../panel/html';
 import type { ReportSession, ReportTab } from './reportSession';
 
@@ -27,8 +27,14 @@ export class ReportPages<Subject, Report> {
   async show(subject: Subject): Promise<void> {
     const key = JSON.stringify(subject);
     const open = this.pages.get(key);
-    open?.panel.reveal();
-    await (open ?? this.create(key, subject)).session.refresh();
+    const { panel, session } = open ?? this.create(key, subject);
+    // The work may ask for a password. A page that appears later would take the prompt's focus.
+    if (open === undefined) await next(panel.webview.onDidReceiveMessage, panel);
+    else if (!panel.active) {
+      panel.reveal();
+      await next(panel.onDidChangeViewState, panel);
+    }
+    await session.refresh();
   }
 
   dispose(): void {
@@ -68,4 +74,15 @@ export class ReportPages<Subject, Report> {
     this.pages.set(key, { panel, session });
     return { panel, session };
   }
+}
+
+/** Also resolves when the panel is closed. */
+function next(event: Event<unknown>, panel: WebviewPanel): Promise<void> {
+  return new Promise((resolve) => {
+    const done = (): void => {
+      for (const listener of listeners) listener.dispose();
+      resolve();
+    };
+    const listeners = [event(done), panel.onDidDispose(done)];
+  });
 }

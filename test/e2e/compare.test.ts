@@ -4,6 +4,7 @@ import { startDemoEtcd, type DemoEtcd } from '../../server/demo/demoEtcd';
 import { accessibilityFaults } from './support/axe';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { pictures } from './support/explorer';
+import { connectByPalette } from './support/parts';
 
 const files = { 'ways.etcdlist': 'list pods -l app=nginx --limit=10\n' };
 const title = 'Compare: pods -l app=nginx limit 10';
@@ -41,14 +42,13 @@ describeVSCode([newestVSCode], options, (workbench) => {
 
   it('promises no stream on an etcd without one, and closes on Cancel', async () => {
     const code = workbench();
-    await code.palette('etcd LIST: Connect…');
-    await code.choose(/^old/);
+    await connectByPalette(code, /old/);
     await code.statusBarItem(/^etcd old/).waitFor();
     const page = await code.panelFrame(title);
     await page.getByRole('button', { name: 'Compare again…' }).click();
     await page.getByText(/^The comparison reads this list 3 times from old, /).waitFor();
     await page.getByRole('row', { name: 'Stream This etcd has no RangeStream' }).waitFor();
-    await page.getByRole('button', { name: 'Cancel' }).click({ noWaitAfter: true });
+    await page.getByRole('button', { name: 'Cancel' }).click();
     await code.page.getByRole('tab', { name: title }).waitFor({ state: 'hidden' });
   });
 
@@ -64,6 +64,13 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await page.getByText('To fix it:').waitFor();
     expect(await accessibilityFaults(page)).toEqual([]);
     await pictures(code, 'diagnosis');
+    await code.openFile('ways.etcdlist');
+    await code.palette('etcd LIST: Diagnose connection');
+    await code.choose(/^wrong/);
+    await page.getByText('Checking the connection…').waitFor();
+    await code.quickInput.locator('input[type=password]:focus').waitFor();
+    await code.page.keyboard.press('Escape');
+    await page.getByText('Not connected: password missing.').waitFor();
     expect(code.panelErrors).toEqual([]);
   });
 });

@@ -109,9 +109,7 @@ describe('package.json', () => {
       ['etcdlist', 'etcdlist'], // prettier-ignore
     );
     const files = [
-      ...languages.flatMap(({ configuration, icon }) =>
-        icon === undefined ? [] : [configuration, icon.light, icon.dark],
-      ),
+      ...languages.flatMap(({ configuration, icon }) => [configuration, icon.light, icon.dark]),
       ...[...grammars, ...snippets].map(({ path }) => path),
       ...yamlValidation.map(({ url }) => url),
     ];
