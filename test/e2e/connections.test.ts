@@ -49,7 +49,7 @@ describe.skipIf(certificatesMissing() || etcdMissing('3.7'))('a TLS etcd', () =>
     await until(`“${value}” in ${title}`, async () => (await code.quickBox.inputValue()) === value);
   }
 
-  const options = { name: 'connections', newWindow: false, prepare } as const;
+  const options = { name: 'connections', prepare } as const;
   describeVSCode([newestVSCode], options, (workbench) => {
     it('is added field by field, and an error leads back to the field that caused it', async () => {
       const code = workbench();

@@ -34,9 +34,12 @@ describeVSCode([newestVSCode], { name: 'explorer', files, newWindow: false }, (w
       }).observe(document.body, { childList: true, subtree: true });
     });
     await welcome.getByRole('button', { name: 'Try the demo cluster' }).click();
-    await row(/^pods -l app=nginx/).waitFor();
-    expect(await row(/^pods -l app=nginx/).innerText()).toContain('12,700 → 100');
     const panel = await ListPanel.find(code);
+    await panel.footerSays(/^100 rows · more available/);
+    // Recent still has the runs of earlier suites.
+    await until('the run at the top of Recent', async () =>
+      (await row(/^pods -l app=nginx/).innerText()).includes('12,700 → 100'),
+    );
     await panel.untilEnded(() => panel.button('Fetch all pages').click());
     expect(await code.page.evaluate('toasts')).toEqual([]);
   });

@@ -8,7 +8,8 @@ import { findChromium, findCodeServer, newestVSCode, vscodeVersions } from '../c
 import type { VSCodeVersion } from '../codeServers.mjs';
 import { CodeServer } from './codeServer';
 import type { FolderOptions } from './codeServer';
-import { patienceMs } from './waiting';
+import { ListPanel } from './panel';
+import { patienceMs, until } from './waiting';
 import { Workbench } from './workbench';
 
 export { newestVSCode, vscodeVersions };
@@ -58,9 +59,29 @@ async function newPage(): Promise<Page> {
 /** The window of the newest VS Code: opening one takes half a minute of CPU time. */
 let openWindow: Workbench | undefined;
 
+/** The panel keeps its query when it closes, so one suite's query would reach the next. */
+async function clearKeptQuery(workbench: Workbench): Promise<void> {
+  const panel = await ListPanel.open(workbench);
+  await panel.ask({ resource: 'pods', namespace: '', labels: '' });
+  await until('the options to be cleared', () =>
+    panel.frame.evaluate(() => {
+      const chip = document.querySelector<HTMLElement>('.chips .chip');
+      chip?.click();
+      return chip === null;
+    }),
+  );
+  await workbench.palette('View: Close All Editors');
+  await until('the panel to close', () => panel.frame.isDetached());
+  // VS Code's frame around a page may throw when it closes this soon.
+  workbench.consoleErrors.splice(0);
+}
+
 async function sharedWindow(options: SuiteOptions): Promise<Workbench> {
-  if (options.newWindow === false && openWindow && (await openWindow.isReusable()))
-    return await openWindow.reuse(options);
+  if (options.newWindow === false && openWindow && (await openWindow.isReusable())) {
+    const workbench = await openWindow.reuse(options);
+    await clearKeptQuery(workbench);
+    return workbench;
+  }
   const server = new CodeServer(inject('codeServer'));
   await openWindow?.close();
   if (openWindow) await server.removeFolder(openWindow.folder);
