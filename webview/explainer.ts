@@ -4,6 +4,7 @@ import type { ConnectionStatus } from '../server/protocol/status';
 import type { ListQuery } from '../server/protocol/model';
 import type { FileContext, QueryToExplain } from '../server/protocol/queryToExplain';
 import { sameQuery } from '../server/protocol/sameQuery';
+import type { ExplainState } from './explainState';
 import { failureOf } from './failures';
 import type { PanelClient } from '../server/protocol/panelRpc';
 import { Latest } from './latest';
@@ -69,8 +70,7 @@ export class Explainer {
 
   /** Whether that changed the state. Figures that the user typed or measured stay. */
   private fillFromRun({ run, query, explain }: PanelState): boolean {
-    const isMeasured = explain.measuring || (explain.answer?.estimate && explain.given.keys === '');
-    if (explain.givenBy === 'user' || (explain.givenBy === 'nobody' && isMeasured)) return false;
+    if (explain.givenBy === 'user' || explain.measuring || isMeasured(explain)) return false;
     const source = run && sameQuery(run.query, query) ? run : null;
     if (source === this.filledFrom) return false;
     this.filledFrom = source;
@@ -90,8 +90,7 @@ export class Explainer {
   /** Whether more is known about etcd now. False if a refresh would discard a measurement. */
   private hasNewFacts({ status, explain }: PanelState): boolean {
     const isProbing = status.state === 'connected' && status.probing;
-    const isMeasured = explain.answer?.estimate !== undefined && explain.given.keys === '';
-    if (isProbing || isMeasured || explain.measuring) return false;
+    if (isProbing || isMeasured(explain) || explain.measuring) return false;
     return this.known !== etcdFacts(status);
   }
 
@@ -140,6 +139,9 @@ export class Explainer {
     this.questions.request({ query, follow: true, measure, given, ...(inFile && { inFile }) }, now);
   }
 }
+
+const isMeasured = ({ answer, given }: ExplainState): boolean =>
+  answer?.estimate !== undefined && given.keys === '';
 
 /** The properties of the connected etcd that affect the explanation. */
 function etcdFacts(status: ConnectionStatus): string {

@@ -15,25 +15,37 @@ function percent(part: number, whole: number): string {
   return `${rounded.toLocaleString('en-US', { maximumSignificantDigits: 2 })} %`;
 }
 
-function matchRateText(run: Run, { examined, returned }: TotalEntry): string {
+/** After Resume some keys were checked twice, and skipped objects were never compared. */
+const hasExactRate = (run: Run, { returned }: TotalEntry): boolean =>
+  run.unreadable.length === 0 &&
+  (run.past || listReads(run).reduce((sum, read) => sum + read.matched, 0) === returned);
+
+function matchRateText(run: Run, total: TotalEntry): string {
+  const { examined, returned } = total;
   const selectors = selectorsOf(run).join(' and ');
+  if (run.unreadable.length > 0) return 'Unreadable objects were read and then skipped.';
   if (selectors === '') return 'Without a selector, no key is read and then dropped.';
+  if (!hasExactRate(run, total)) return `etcd cannot filter by ${selectors}.`;
+  if (returned >= examined) return `Every object checked matches ${selectors}.`;
   const checked = `the ${objectsText(examined, run)} checked`;
-  if (returned >= examined) return `All of ${checked} match ${selectors}.`;
   const by = run.query.labelSelector.trim() === '' ? 'field' : 'label';
   const rate = percent(returned, examined);
   const share = returned === 0 ? 'None' : 2 * returned < examined ? `Only ${rate}` : rate;
   return `${share} of ${checked} match ${selectors}, and etcd cannot filter by ${by}.`;
 }
 
-function endOfDoubling(run: Run, total: TotalEntry): string {
-  const limit = thousands(Number(run.query.limit));
-  if (run.phase !== 'done') return `, to find ${limit} matches`;
-  if (total.continue === '' && total.returned < Number(run.query.limit)) {
-    return ', until no keys were left';
+function growthText(run: Run, total: TotalEntry, reads: readonly RunRequest[]): string {
+  const limit = Number(run.query.limit);
+  const size = thousands(limit);
+  const growth =
+    2 * limit > MAX_PAGE_SIZE
+      ? 'So the pages grew'
+      : 'So each page was twice as large as the one before';
+  if (reads.slice(1).some((read) => read.limit === limit)) {
+    return `${growth}, while fewer than ${size} had matched. After every ${size} matches, the sizes started again at ${size}.`;
   }
-  const isOneList = total.returned <= Number(run.query.limit);
-  return `, until ${limit} had matched${isOneList ? '' : `. Then the sizes started again at ${limit}`}`;
+  if (run.phase !== 'done') return `${growth}, until the list was interrupted.`;
+  return `${growth}, until ${total.returned < limit ? 'no keys were left' : `${size} had matched`}.`;
 }
 
 function pagesText(run: Run, total: TotalEntry, reads: readonly RunRequest[]): string[] {
@@ -41,29 +53,29 @@ function pagesText(run: Run, total: TotalEntry, reads: readonly RunRequest[]): s
   const grew = reads.some((read) => read.limit > limit);
   const size = thousands(limit);
   if (!grew) {
-    if (reads.length === 1) return run.phase === 'done' ? ['One page was enough.'] : [];
+    if (reads.length === 1) return run.phase === 'done' ? ['The list ended after one page.'] : [];
     const isCapped = limit >= MAX_PAGE_SIZE && selectorsOf(run).length > 0;
     const cap = `Pages of ${thousands(MAX_PAGE_SIZE)} keys or more do not grow.`;
     return [`Each request asked for ${size} keys.`, isCapped ? cap : ''];
   }
   const fixed = total.naiveRequests ?? 0;
+  const hasSaved = fixed > listCost(total).requests;
   const unused = total.fetched - total.examined;
   return [
-    `So each page was twice as large as the one before${endOfDoubling(run, total)}.`,
+    growthText(run, total, reads),
     reads.some((read) => read.limit === MAX_PAGE_SIZE)
       ? `Pages stop growing at ${thousands(MAX_PAGE_SIZE)} keys.`
       : '',
-    fixed > listCost(total).requests
-      ? `Fixed pages of ${size} would have taken ${counted(fixed, 'request')}.`
-      : '',
+    hasSaved ? `Fixed pages of ${size} would have taken ${counted(fixed, 'request')}.` : '',
     unused > 0 && run.phase === 'done'
-      ? `In return, doubling read ${counted(unused, 'key')} more than needed.`
+      ? `${hasSaved ? 'In return, doubling' : 'Doubling'} read ${counted(unused, 'key')} more than needed.`
       : '',
   ];
 }
 
 function streamText(total: TotalEntry, reads: readonly RunRequest[]): string {
   const chunks = reads[0]?.chunkSizes?.length ?? reads[0]?.chunks ?? 0;
+  if (reads.length === 1 && chunks <= 1) return 'etcd sent the keys as a stream of one chunk.';
   const largest = `no reply was larger than ${bytes(total.largestReplyBytes)}`;
   if (reads.length > 1) return `etcd answered with streams, so ${largest}.`;
   return `etcd sent the keys as one stream of ${counted(chunks, 'chunk')}, so ${largest}.`;
@@ -91,7 +103,7 @@ export function whyRun(run: Run): string {
   const { total } = run;
   if (isRunning(run) || !total) return '';
   if (total.servedBy === 'watchcache') {
-    return `The watch cache answered this run: it checked ${objectsText(total.evaluated, run)} in memory, and etcd sent none.`;
+    return `The watch cache answered this run: it checked ${objectsText(total.evaluated, run)} in memory. The cache read them from etcd when it started.`;
   }
   const reads = listReads(run);
   if (total.servedBy === 'mixed') {
@@ -119,11 +131,11 @@ function keysInRange(run: Run, total: TotalEntry): number | undefined {
 export function givenByRun(run: Run): GivenCost | undefined {
   const { total } = run;
   const isWhole = run.phase === 'done' && run.query.continueToken === '';
-  if (!total || !isWhole || total.servedBy !== undefined || total.examined === 0) return undefined;
+  if (!total || !isWhole || total.servedBy !== undefined) return undefined;
   const keys = keysInRange(run, total);
   const reads = listReads(run);
   const fetched = reads.reduce((sum, read) => sum + read.keys, 0);
-  if (keys === undefined || fetched === 0) return undefined;
+  if (keys === undefined || fetched === 0 || !hasExactRate(run, total)) return undefined;
   const size = reads.reduce((sum, read) => sum + read.bytes, 0) / fetched;
   const rate = percent(total.returned, total.examined).replace(' ', '');
   return {

@@ -52,7 +52,7 @@ export function etcdVerdict({ server, trail, following }: Explanation): EtcdVerd
   if (following && readsEtcd(likelyPath(following).end.way)) {
     const reason = `${who} answers the first page from its watch cache, and reads later pages from etcd.`;
     const answer = `For later pages, ${isAlways(following) ? 'yes' : 'probably'}.`;
-    return { answer, reason, exceptions };
+    return { answer, reason, exceptions: [] };
   }
   const later = following ? conditions(following) : [];
   return {

@@ -40,7 +40,12 @@ export async function checkRevision(
   maxWaitMs: number,
 ): Promise<CheckedRevision> {
   const { name, reader: etcd, root, closed } = connection;
-  const signal = AbortSignal.any([cancelled, closed, AbortSignal.timeout(maxWaitMs)]);
+  // Node.js 20 may collect an `AbortSignal.timeout` that only `AbortSignal.any` holds.
+  const late = new AbortController();
+  const timer = setTimeout(() => {
+    late.abort();
+  }, maxWaitMs);
+  const signal = AbortSignal.any([cancelled, closed, late.signal]);
   try {
     const result = await checkTokenOnEtcd({ etcd, root, signal }, token, search);
     const check = { kind: KINDS[result.kind], ...describeTokenOnEtcd(result, name) };
@@ -49,5 +54,7 @@ export async function checkRevision(
     if (!isEtcdError(error)) throw error;
     const detail = REASONS[error.code] ?? 'etcd did not answer.';
     return { check: { kind: 'failed', title: `Not checked on ${name}`, detail } };
+  } finally {
+    clearTimeout(timer);
   }
 }

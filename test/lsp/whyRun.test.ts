@@ -37,6 +37,16 @@ it('explains the doubling, the cap and the stream of a run', async () => {
     'Each request asked for 10,000 keys. Pages of 10,000 keys or more do not grow.',
   );
 
+  expect(whyRun(await list({ labelSelector: 'app=nginx', limit: '6000' }))).toContain(
+    'So the pages grew, until no keys were left. Pages stop growing at 10,000 keys.',
+  );
+  expect(whyRun(await list({ labelSelector: 'app=nginx', limit: '150' }, true))).toContain(
+    'After every 150 matches, the sizes started again at 150.',
+  );
+  const resumed = { ...first, total: { ...first.total!, returned: 90 } };
+  expect(whyRun(resumed)).toMatch(/^etcd cannot filter by app=nginx\. /);
+  expect(givenByRun(resumed)).toBeUndefined();
+
   const stream = await list({ labelSelector: 'app=nginx', limit: '' });
   const { unit, pages } = pagesOf(stream);
   const sum = (name: 'keys' | 'matched') => pages.reduce((all, page) => all + page[name], 0);
@@ -49,7 +59,7 @@ it('claims no doubling where there was none', async () => {
   const list = await demo(1000);
   const page = await list({ limit: '100', readMode: 'pages' });
   expect(whyRun(page)).toBe(
-    'Without a selector, no key is read and then dropped. One page was enough.',
+    'Without a selector, no key is read and then dropped. The list ended after one page.',
   );
   expect(givenByRun(page)).toMatchObject({ keys: '1000', matchRate: '' });
   expect(whyRun(await list({ limit: '100' }, true))).toContain('etcd answered with streams');

@@ -97,24 +97,32 @@ export class ExplainTab implements View {
 
   update(state: PanelState, previous: PanelState | null): void {
     const { explain, run, status } = state;
-    const why = state.tab === 'explain' && run && !hidesRun(state) ? whyRun(run) : '';
-    setText(this.ofRun, why);
-    setHidden(this.ofRun, why === '');
+    this.showRun(state);
     if (explain === previous?.explain && run === previous.run && status === previous.status) return;
-    // Figures that a command passes in must be seen.
-    if (explain.given !== previous?.explain.given && explain.givenBy === 'command')
-      this.estimate.open = true;
     this.showGiven(explain, status.state === 'connected');
-    setHidden(this.failure, explain.failure === null);
-    setText(this.failure, explain.failure?.sentence ?? '');
-    if (explain.answer !== previous?.explain.answer) this.showAnswer(explain);
+    this.showChanges(explain, previous?.explain);
     // An estimate from the run's own figures would only be compared with itself.
     const measured = explain.givenBy === 'run' ? undefined : explain.answer?.estimate;
     const held = compareWithEstimate(measured, explain.query, run);
     replaceChildren(this.held, held ? comparisonTable(held) : null);
   }
 
-  private showGiven({ given, givenBy, measuring, answer }: ExplainState, connected: boolean): void {
+  private showRun(state: PanelState): void {
+    const why = state.tab === 'explain' && state.run && !hidesRun(state) ? whyRun(state.run) : '';
+    setText(this.ofRun, why);
+    setHidden(this.ofRun, why === '');
+  }
+
+  private showChanges(explain: ExplainState, before: ExplainState | undefined): void {
+    // Figures that a command passes in must be seen.
+    if (explain.given !== before?.given && explain.givenBy === 'user') this.estimate.open = true;
+    setHidden(this.failure, explain.failure === null);
+    setText(this.failure, explain.failure?.sentence ?? '');
+    if (explain.answer !== before?.answer) this.showAnswer(explain);
+  }
+
+  private showGiven(explain: ExplainState, connected: boolean): void {
+    const { given, measuring } = explain;
     this.fields.keys.set(given.keys);
     this.fields.matchRate.set(given.matchRate);
     this.fields.objectSize.set(given.objectSize);
@@ -128,13 +136,7 @@ export class ExplainTab implements View {
       requestAnimationFrame(() => {
         this.measure.element.focus();
       });
-    const hint = connected
-      ? 'Enter the number of keys, or select Measure to sample up to 500 objects (at most 16 MiB).'
-      : 'Enter the number of keys, or connect to etcd to measure it.';
-    const idle = answer?.estimate === undefined && answer?.way !== 'refused' ? hint : '';
-    const filled =
-      'Filled in from this run. Change a figure to see what another cluster would pay.';
-    setText(this.status, measuring ? 'Measuring…' : givenBy === 'run' ? filled : idle);
+    setText(this.status, statusText(explain, connected));
   }
 
   private showAnswer({ answer }: ExplainState): void {
@@ -161,6 +163,17 @@ export class ExplainTab implements View {
 }
 
 const NO_SERIES = [] as const;
+
+function statusText({ givenBy, measuring, answer }: ExplainState, connected: boolean): string {
+  if (measuring) return 'Measuring…';
+  if (givenBy === 'run') {
+    return 'Filled in from this run. Change a figure to see what another cluster would pay.';
+  }
+  if (answer?.estimate !== undefined || answer?.way === 'refused') return '';
+  return connected
+    ? 'Enter the number of keys, or select Measure to sample up to 500 objects (at most 16 MiB).'
+    : 'Enter the number of keys, or connect to etcd to measure it.';
+}
 
 const fold = (title: string, ...content: readonly HTMLElement[]): HTMLDetailsElement =>
   h('details', { class: 'explain-fold' }, h('summary', {}, title), ...content);
