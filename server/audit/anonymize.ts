@@ -64,7 +64,7 @@ export class Anonymizer {
     return group === '' ? plural : `${plural}.${this.replace('group', group, PUBLIC_GROUPS)}`;
   }
 
-  /** Prints the selector anew from its parts, so no unparsed text gets through. */
+  /** Rebuilds the selector from its parts, so no unparsed text gets through. */
   labelSelector(text: string): string {
     const { requirements, error } = parseLabelSelectorDetailed(text.replaceAll(ANY, 'x'));
     if (error !== null) return this.replace('selector', text);

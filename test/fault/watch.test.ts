@@ -105,7 +105,7 @@ const noticeFlag: Readonly<Record<EtcdVersion, string>> = {
   '3.7': '--watch-progress-notify-interval',
 };
 
-describe.each(allEtcdVersions)('a feed over etcd %s that tells of progress often', (version) => {
+describe.each(allEtcdVersions)('a feed over etcd %s that reports progress often', (version) => {
   it.skipIf(etcdMissing(version))('tells it after the events, and goes on behind it', async () => {
     const etcd = await startEtcd(version, { extraArgs: [`${noticeFlag[version]}=100ms`] });
     onTestFinished(() => etcd.stop());

@@ -116,7 +116,7 @@ describe.skipIf(etcdMissing('3.7'))('etcd 3.7', () => {
     });
   });
 
-  it('is told from another cluster that a running list reaches over a new connection', async () => {
+  it('notices another cluster that a running list reaches over a new connection', async () => {
     const [etcd, other] = [shared('3.7'), await demo('b')];
     const proxy = await proxyTo(etcd.endpoint);
     const { client } = await connected([proxy.endpoint], etcd.root);
