@@ -5,3 +5,30 @@ export class ClusterError extends Error {
 
 /** The user's word cannot be the name of a resource. */
 export class ResourceNameError extends ClusterError {}
+
+export interface StatusFields {
+  /** The HTTP status code. */
+  readonly status: number;
+  /** The Status's reason, such as `Expired`; may be empty. */
+  readonly reason: string;
+  /** The Status's message, made safe to print; may be empty. */
+  readonly upstream: string;
+  /** The replacement token of a 410; empty if there is none. */
+  readonly continueToken: string;
+}
+
+/** The API server answered with an HTTP error. */
+export class StatusError extends ClusterError implements StatusFields {
+  readonly status: number;
+  readonly reason: string;
+  readonly upstream: string;
+  readonly continueToken: string;
+
+  constructor(message: string, fields: StatusFields) {
+    super(message);
+    this.status = fields.status;
+    this.reason = fields.reason;
+    this.upstream = fields.upstream;
+    this.continueToken = fields.continueToken;
+  }
+}

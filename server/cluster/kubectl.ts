@@ -9,7 +9,7 @@ import { addAbortSignal } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { decodedText } from '../common/decodedText';
 import { cellText } from '../kube/print/cellText';
-import { ClusterError } from './errors';
+import { ClusterError, StatusError, type StatusFields } from './errors';
 
 export interface KubectlOptions {
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -58,8 +58,12 @@ async function* runKubectl(
   const exited = once(child, 'exit') as Promise<[number | null]>;
   // Awaited below, after the output.
   exited.catch(() => undefined);
+  let status: StatusFields | undefined;
   child.stderr.setEncoding('utf8').on('data', (lines: string) => {
-    for (const line of lines.trimEnd().split(/\r?\n/)) onStderr(cellText(line));
+    for (const line of lines.trimEnd().split(/\r?\n/).map(cellText)) {
+      status ??= parseStatusLine(line);
+      onStderr(line);
+    }
   });
   try {
     yield* decodedText(addAbortSignal(signal, child.stdout));
@@ -78,5 +82,33 @@ async function* runKubectl(
   }
   const wait = { signal: AbortSignal.timeout(STDERR_WAIT_MS) };
   await finished(child.stderr, wait).catch(() => undefined);
-  throw new ClusterError(`kubectl could not read ${what}`);
+  const message = `kubectl could not read ${what}`;
+  throw status === undefined ? new ClusterError(message) : new StatusError(message, status);
+}
+
+/** kubectl prints the reason of a Status, but not its code. */
+const STATUS_BY_REASON: ReadonlyMap<string, number> = new Map([
+  ['BadRequest', 400],
+  ['Unauthorized', 401],
+  ['Forbidden', 403],
+  ['NotFound', 404],
+  ['MethodNotAllowed', 405],
+  ['NotAcceptable', 406],
+  ['Expired', 410],
+  ['Gone', 410],
+  ['Invalid', 422],
+  ['TooManyRequests', 429],
+  ['InternalError', 500],
+  ['ServerTimeout', 500],
+  ['ServiceUnavailable', 503],
+  ['Timeout', 504],
+]);
+
+function parseStatusLine(line: string): StatusFields | undefined {
+  const [, reason = '', upstream = ''] =
+    /^Error from server \((\w+)\): (.*)$/.exec(line) ??
+    /^error: You must be logged in to the server \(((Unauthorized))\)$/.exec(line) ??
+    [];
+  const status = STATUS_BY_REASON.get(reason);
+  return status === undefined ? undefined : { status, reason, upstream, continueToken: '' };
 }

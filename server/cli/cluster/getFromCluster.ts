@@ -1,7 +1,6 @@
 /** `get --context`: runs a list through an API server, and shows what its counters say it cost. */
 import type { ServedResource } from '../../cluster/apiPath';
 import { prepareClusterList, runClusterList } from '../../cluster/clusterList';
-import { getRaw, type GetPath } from '../../cluster/kubectl';
 import type { ServerCost, UnknownCost } from '../../cluster/serverCost';
 import { builtInColumns } from '../../kube/printing/builtInColumns';
 import type { GetPlan } from '../args/plan';
@@ -12,7 +11,7 @@ import { thousands } from '../quantities';
 import { plural } from '../receiptText';
 import { continueCommand } from '../shell';
 import { makeStyle, wantsColour } from '../style';
-import { kubectlOptions, throwAsCliError } from './kubectl';
+import { openContext, throwAsCliError } from './kubectl';
 
 export async function getFromCluster(
   cluster: string,
@@ -20,7 +19,7 @@ export async function getFromCluster(
   context: Context,
 ): Promise<void> {
   const { clock, signal, notes, invocation } = context;
-  const get: GetPath = (path) => getRaw(cluster, path, kubectlOptions(context));
+  const get = openContext(cluster, context);
   const list = await prepareClusterList(plan.request, get).catch(throwAsCliError);
   const writer = writerOf(list.served, plan, context);
   const { requests, rows, resourceVersion, continueToken, cost } = await runClusterList(list, {

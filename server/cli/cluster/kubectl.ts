@@ -1,12 +1,12 @@
 /** Runs kubectl for a command: it shares the terminal, and its failures become `CliError`. */
 import { ClusterError, ResourceNameError } from '../../cluster/errors';
-import { getRaw, type KubectlOptions } from '../../cluster/kubectl';
+import { getRaw, type GetPath, type KubectlOptions } from '../../cluster/kubectl';
 import type { Context } from '../context';
 import { failure, usageError } from '../exit';
 
 type Terminal = Pick<Context, 'env' | 'signal' | 'notes'>;
 
-export const kubectlOptions = ({ env, signal, notes }: Terminal): KubectlOptions => ({
+const kubectlOptions = ({ env, signal, notes }: Terminal): KubectlOptions => ({
   env,
   signal,
   stdin: 'inherit',
@@ -14,6 +14,11 @@ export const kubectlOptions = ({ env, signal, notes }: Terminal): KubectlOptions
     notes.line(line);
   },
 });
+
+/** Call it once for a command. Its reads throw `ClusterError`. */
+export function openContext(name: string, context: Context): GetPath {
+  return (path) => getRaw(name, path, kubectlOptions(context));
+}
 
 export function throwAsCliError(error: unknown): never {
   if (!(error instanceof ClusterError)) throw error;
