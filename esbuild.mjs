@@ -3,6 +3,7 @@ import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { build, context, transform } from 'esbuild';
 import { thirdPartyNotices } from './generate/notices.mjs';
+import { slimClientNode } from './server/cluster/clientNodePlugin.mjs';
 import { decodedDescriptors } from './server/etcd/rpc/descriptorPlugin.mjs';
 import { ownStreamDecoder } from './server/etcd/streamDecoderPlugin.mjs';
 import { buildRecord, root } from './setup.mjs';
@@ -36,6 +37,7 @@ const split = {
   plugins: [
     ownStreamDecoder,
     decodedDescriptors,
+    slimClientNode,
     { name: 'commonJs', setup: ({ onEnd }) => onEnd(writeCommonJs) },
   ],
 };

@@ -8,6 +8,9 @@ import { v8Flags } from './test/support/v8Flags.mjs';
 
 type Options = TestProjectInlineConfiguration['test'];
 
+/** Keeps tests, and the programs that they start, away from the developer's own clusters. */
+const noKubeconfig = { KUBECONFIG: join(import.meta.dirname, 'no-kubeconfig'), KUBERC: 'off' };
+
 /** Tests whose files share a process: each of them undoes what it changes. */
 const project = (name: string, include: string[], seconds: number, options?: Options) => ({
   test: {
@@ -15,6 +18,7 @@ const project = (name: string, include: string[], seconds: number, options?: Opt
     include,
     isolate: false,
     execArgv: v8Flags,
+    env: noKubeconfig,
     testTimeout: seconds * 1000,
     hookTimeout: seconds * 1000,
     ...options,

@@ -15,7 +15,9 @@ export async function runApp(
     const width = Math.min(context.rows.columns ?? HELP_WIDTH, HELP_WIDTH);
     const parsed = parseArgs(argv, { env: context.env, version, width });
     if (parsed.kind === 'plan') {
-      return await runCommand(await completedPlan(parsed.plan, context), context, version);
+      const plan = await completedPlan(parsed.plan, context);
+      const access = 'access' in plan ? plan.access : undefined;
+      return await runCommand(plan, access ? { ...context, access } : context, version);
     }
     await context.rows.write(parsed.text);
     return ExitCode.done;

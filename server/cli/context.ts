@@ -1,6 +1,7 @@
 /** The environment of a command: input, output and the signal that stops it. */
 import type { Readable } from 'node:stream';
 import type { Clock } from '../common/clock';
+import type { ContextAccess } from './args/plan';
 import { StoppedError } from './exit';
 import type { MessageOutput, RowOutput } from './outputStreams';
 import type { SecretQuestion } from './prompt';
@@ -31,6 +32,8 @@ export interface Context {
   readonly stdin: Readable;
   /** Style of standard output. */
   readonly rowStyle: Style;
+  /** Set if the command reads a kubeconfig context. */
+  readonly access?: ContextAccess;
 }
 
 /** Prints a warning. Stored text in it cannot move the cursor. */

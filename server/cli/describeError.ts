@@ -226,7 +226,7 @@ const FLAGS: Partial<Record<EtcdErrorCode, (message: string, endpoint: string) =
 };
 
 const NO_ETCD_HERE =
-  ' Name your etcd with --endpoints, or start a demo here with "etcd-list demo --port 2379".';
+  ' Name your etcd with --endpoints, ask an API server with --context (get, usage and metrics), or start a demo here with "etcd-list demo --port 2379".';
 const OTHER_ADDRESS = ' Check --endpoints, or run "etcd-list doctor" to find the cause.';
 
 const WANTS_TLS = ' For TLS, write https:// before the endpoint.';

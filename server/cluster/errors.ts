@@ -32,3 +32,12 @@ export class StatusError extends ClusterError implements StatusFields {
     this.continueToken = fields.continueToken;
   }
 }
+
+/** The file of `--kubeconfig` cannot be read. */
+export class KubeconfigFileError extends ClusterError {}
+
+/** kubectl or a login plugin is missing, or did not start. */
+export class ProgramStartError extends ClusterError {}
+
+/** The context cannot be read directly, but kubectl may be able to read it. */
+export class NeedsKubectlError extends ClusterError {}

@@ -1,89 +1,112 @@
-/**
- * Reads an API server through the user's own kubectl, so that logins, plugins and proxies work as usual.
- * `kubectl get --raw` only sends GET requests.
- */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { text } from 'node:stream/consumers';
-import { addAbortSignal } from 'node:stream';
-import { finished } from 'node:stream/promises';
-import { decodedText } from '../common/decodedText';
+/** The fallback transport: the user's own kubectl. `kubectl get --raw` only sends GET requests. */
 import { cellText } from '../kube/print/cellText';
-import { ClusterError, StatusError, type StatusFields } from './errors';
+import { ClusterError, ProgramStartError, StatusError, type StatusFields } from './errors';
+import { runProgram, shortOutput, type ProgramOptions } from './runProgram';
 
-export interface KubectlOptions {
-  readonly env: Readonly<Record<string, string | undefined>>;
-  /** Ends kubectl. */
-  readonly signal: AbortSignal;
-  /** `inherit` lets a login plugin prompt in the terminal. */
-  readonly stdin: 'inherit' | 'ignore';
-  /** Called with each line of standard error, made safe to print. */
-  readonly onStderr: (line: string) => void;
+export interface GetOptions {
+  /** Lets a load balancer choose an API server again. */
+  readonly newConnection?: boolean;
 }
 
 /** Reads a path of one API server, in pieces. Throws `ClusterError`. */
-export type GetPath = (path: string) => AsyncIterable<string>;
+export type GetPath = (path: string, options?: GetOptions) => AsyncIterable<string>;
 
-export function getRaw(
-  context: string,
-  path: string,
-  options: KubectlOptions,
-): AsyncGenerator<string> {
-  const what = `${cellText(path)} in context ${cellText(context)}`;
-  return runKubectl([`--context=${context}`, 'get', '--raw', path], what, options);
+export interface KubectlOptions extends ProgramOptions {
+  /** The file of `--kubeconfig`. */
+  readonly kubeconfig?: string | undefined;
 }
 
-/** The contexts of the kubeconfig. Contacts no server. */
-export async function contextNames(options: KubectlOptions): Promise<string[]> {
+export interface KubectlTarget {
+  readonly context: string;
+  /** The path of the server's URL, if this kubectl would drop it. */
+  readonly prefix: string;
+}
+
+function runKubectl(
+  args: readonly string[],
+  what: string,
+  options: KubectlOptions,
+): AsyncGenerator<Uint8Array> {
+  const file = options.kubeconfig === undefined ? [] : [`--kubeconfig=${options.kubeconfig}`];
+  return runProgram(['kubectl', ...args, ...file], `kubectl could not read ${what}`, options);
+}
+
+export async function* getRaw(
+  { context, prefix }: KubectlTarget,
+  path: string,
+  options: KubectlOptions,
+): AsyncGenerator<Uint8Array> {
+  const what = `${cellText(path)} in context ${cellText(context)}`;
+  let status: StatusFields | undefined;
+  const onStderr = (line: string): void => {
+    status ??= parseStatusLine(line);
+    options.onStderr(line);
+  };
+  try {
+    const args = [`--context=${context}`, 'get', '--raw', prefix + path];
+    yield* runKubectl(args, what, { ...options, onStderr });
+  } catch (error) {
+    if (status === undefined || !(error instanceof ClusterError)) throw error;
+    throw new StatusError(error.message, status);
+  }
+}
+
+/** Contacts no server. */
+export async function kubectlContexts(options: KubectlOptions): Promise<string[]> {
   const args = ['config', 'get-contexts', '--output=name'];
-  const names = await text(runKubectl(args, 'the kubeconfig', options));
+  const names = await shortOutput(runKubectl(args, 'the kubeconfig', options));
   return names.split(/\r?\n/).filter((name) => name !== '');
 }
 
-/** A login may leave a program behind that keeps standard error open. */
-const STDERR_WAIT_MS = 200;
+/** Without a current context this fails, where `kubectl get` would try localhost:8080. */
+export async function kubectlCurrentContext(options: KubectlOptions): Promise<string> {
+  const args = ['config', 'current-context'];
+  const name = (await shortOutput(runKubectl(args, 'the current context', options))).trim();
+  if (name === '') throw new ClusterError('the kubeconfig has no current context');
+  return name;
+}
 
-async function* runKubectl(
-  args: readonly string[],
-  what: string,
-  { env, signal, stdin, onStderr }: KubectlOptions,
-): AsyncGenerator<string> {
-  signal.throwIfAborted();
-  const child = spawn('kubectl', args, {
-    env: { ...env },
-    signal,
-    stdio: [stdin, 'pipe', 'pipe'],
-    windowsHide: true,
-  });
-  const exited = once(child, 'exit') as Promise<[number | null]>;
-  // Awaited below, after the output.
-  exited.catch(() => undefined);
-  let status: StatusFields | undefined;
-  child.stderr.setEncoding('utf8').on('data', (lines: string) => {
-    for (const line of lines.trimEnd().split(/\r?\n/).map(cellText)) {
-      status ??= parseStatusLine(line);
-      onStderr(line);
-    }
-  });
-  try {
-    yield* decodedText(addAbortSignal(signal, child.stdout));
-    const [code] = await exited;
-    if (code === 0) return;
-  } catch (error) {
-    signal.throwIfAborted();
-    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    const why = isMissing
-      ? 'kubectl was not found: install it, or add its folder to PATH'
-      : 'kubectl did not start';
-    throw new ClusterError(why, { cause: error });
-  } finally {
-    // The caller may stop reading early.
-    if (child.pid !== undefined) child.kill();
+/** Before this minor version, `get --raw` drops the path of the server's URL. */
+const KEEPS_PATH_SINCE = 34;
+
+/** Makes sure that `get --raw` reaches the context's own cluster. Contacts no server. */
+export async function kubectlTarget(
+  context: string,
+  options: KubectlOptions,
+): Promise<KubectlTarget> {
+  const server = await serverUrl(context, options);
+  if (server === '') throw new ClusterError(`context ${cellText(context)} names no server`);
+  const path = /^(?:\w+:\/\/)?[^/]*([^?#]*)/.exec(server ?? '')?.[1]?.replace(/\/$/, '') ?? '';
+  if (path === '') return { context, prefix: '' };
+  const args = ['version', '--client', '--output=json'];
+  const version = await shortOutput(runKubectl(args, 'its version', options));
+  const minor = /"gitVersion":\s*"v1\.(\d+)/.exec(version)?.[1];
+  if (minor === undefined) {
+    throw new ClusterError(
+      `the server URL of context ${cellText(context)} has a path, and a kubectl of unknown version may drop it and read another cluster: use kubectl 1.34 or later`,
+    );
   }
-  const wait = { signal: AbortSignal.timeout(STDERR_WAIT_MS) };
-  await finished(child.stderr, wait).catch(() => undefined);
-  const message = `kubectl could not read ${what}`;
-  throw status === undefined ? new ClusterError(message) : new StatusError(message, status);
+  return { context, prefix: Number(minor) < KEEPS_PATH_SINCE ? path : '' };
+}
+
+/** Undefined if `kubectl` is a wrapper that has no `config view`. */
+async function serverUrl(context: string, options: KubectlOptions): Promise<string | undefined> {
+  const format = '--output=jsonpath=server={.clusters[*].cluster.server}';
+  const args = ['config', 'view', '--minify', `--context=${context}`, format];
+  const errors: string[] = [];
+  const onStderr = (line: string): void => {
+    if (line.startsWith('error: ')) errors.push(line);
+  };
+  try {
+    const what = `the server's URL in context ${cellText(context)}`;
+    const output = await shortOutput(runKubectl(args, what, { ...options, onStderr }));
+    return /^server=(.*)/m.exec(output)?.[1];
+  } catch (error) {
+    const hasRun = error instanceof ClusterError && !(error instanceof ProgramStartError);
+    if (hasRun && errors.length === 0) return undefined;
+    for (const line of errors) options.onStderr(line);
+    throw error;
+  }
 }
 
 /** kubectl prints the reason of a Status, but not its code. */

@@ -3,6 +3,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { Scrape } from '../metrics/scrape/model';
 import type { ReadScrape } from '../metrics/scrape/readScrape';
 import { ClusterError } from './errors';
+import type { GetOptions } from './kubectl';
 
 /** Tries to reach the same API server again behind a load balancer. */
 const MOST_TRIES = 20;
@@ -21,7 +22,7 @@ export interface TwoScrapes {
 }
 
 export async function scrapeTwice(
-  read: () => Promise<Scrape>,
+  read: (options?: GetOptions) => Promise<Scrape>,
   seconds: number,
   { clock, signal, onWait, onOtherServer }: ScrapeTwiceOptions,
 ): Promise<TwoScrapes> {
@@ -31,7 +32,7 @@ export async function scrapeTwice(
   await setTimeout(seconds * 1000, undefined, { signal }).catch(() => undefined);
   signal.throwIfAborted();
   for (let tries = 1; tries <= MOST_TRIES; tries++) {
-    const second = await read();
+    const second = await read({ newConnection: tries > 1 });
     if (second.servers[0]?.startedAt === first.servers[0]?.startedAt) {
       return { older: [first], newer: [second], seconds: (clock.monotonic() - readAt) / 1000 };
     }

@@ -56,6 +56,16 @@ it('the language server and its thread load gRPC only when it connects', () => {
   expect(packagesOf('server/worker/main.ts')).toEqual(['yaml']);
 });
 
+it('loads the Kubernetes client only when a context is read, and without its unused parts', () => {
+  const library = '@kubernetes/client-node';
+  expect(command('usage')).not.toContain(library);
+  expect(packagesOf('server/main.ts')).not.toContain(library);
+  const bundled = Object.values(outputs).flatMap(({ inputs }) => Object.keys(inputs));
+  expect(bundled).toContain(`node_modules/${library}/dist/config.js`);
+  const unused = /client-node\/dist\/gen\/|node_modules\/(?:openid-client|jsonpath-plus|js-yaml)\//;
+  expect(bundled.filter((path) => unused.test(path))).toEqual([]);
+});
+
 it('the extension host loads neither gRPC nor anything of the engine', () => {
   const isEngine = (path: string): boolean =>
     /^node_modules\/(?:@grpc|etcd3)\/|^server\/(?!protocol\/|common\/)/.test(path);

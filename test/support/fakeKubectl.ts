@@ -35,13 +35,20 @@ END
 *) echo '${page('first', 'next')}' ;;
 esac`;
 
-/** `before` runs first, and may exit. Returns a function that reads the calls so far. */
+/** Answers the question for the server's URL, which comes before the first request. */
+export const CONFIG_VIEW = `[ "$1 $2" = 'config view' ] && echo server=https://cluster.test && exit`;
+
+/** `before` runs first, and may exit. Returns a function that reads the calls so far, except `config view`. */
 export function writeFakeKubectl(folder: string, before = ''): () => string[] {
   const program = join(folder, 'kubectl');
   mkdirSync(folder, { recursive: true });
   writeFileSync(`${program}.log`, '');
-  writeFileSync(program, `#!/bin/sh\necho "$*" >> "$0.log"\n${before}\n${CLUSTER}\n`, {
-    mode: 0o755,
-  });
+  writeFileSync(
+    program,
+    `#!/bin/sh\n${CONFIG_VIEW}\necho "$*" >> "$0.log"\n${before}\n${CLUSTER}\n`,
+    {
+      mode: 0o755,
+    },
+  );
   return () => readFileSync(`${program}.log`, 'utf8').split('\n').filter(Boolean);
 }

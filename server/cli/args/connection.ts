@@ -9,7 +9,8 @@ import { parseBool } from './argv';
 import type { ConnectionPlan } from './plan';
 
 export const DEFAULT_ENDPOINT = '127.0.0.1:2379';
-const DEFAULT_BYTE_BUDGET = '512MiB';
+export const DEFAULT_BYTE_BUDGET = '512MiB';
+export const DEFAULT_COMMAND_TIMEOUT = '60s';
 
 export interface ConnectionFlags {
   readonly endpoints?: string;
@@ -150,7 +151,7 @@ export function connectionPlan(given: ConnectionFlags, env: Environment): Connec
     password: nonEmpty(env['ETCDCTL_PASSWORD']) ?? passwordInUser,
     passwordFile: given.passwordFile,
     dialTimeoutMs: duration(given.dialTimeout, 'DIAL_TIMEOUT', '2s'),
-    commandTimeoutMs: duration(given.commandTimeout, 'COMMAND_TIMEOUT', '60s'),
+    commandTimeoutMs: duration(given.commandTimeout, 'COMMAND_TIMEOUT', DEFAULT_COMMAND_TIMEOUT),
     snapshot: given.snapshot,
     root: given.root ?? DEFAULT_ROOT,
     encryptionConfig: given.encryptionConfig,

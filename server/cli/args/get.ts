@@ -9,6 +9,13 @@ import { usageError } from '../exit';
 import { parseCount, parseSize } from '../quantities';
 import { namespaceOf, oneOf, outputFormatOf } from './choice';
 import { addConnectionFlags, connectionPlan, namesEtcd, type ConnectionFlags } from './connection';
+import {
+  addContextFlags,
+  chosenContext,
+  contextFlag,
+  contextPlan,
+  type ContextFlags,
+} from './contextFlags';
 import { cacheGates, engineGates } from './gates';
 import { metricsFileOf } from './metrics';
 import {
@@ -24,8 +31,8 @@ import type { ListRequest } from '../../lists/request';
 const DEFAULT_CHUNK = 500n;
 const DEFAULT_CACHE_LIMIT = '512MiB';
 
-export interface GetFlags extends ConnectionFlags, Partial<Omit<Filters, 'labelSelector'>> {
-  readonly context?: string;
+export interface GetFlags
+  extends ConnectionFlags, ContextFlags, Partial<Omit<Filters, 'labelSelector'>> {
   readonly namespace?: string;
   readonly allNamespaces?: boolean;
   readonly selector?: string;
@@ -98,11 +105,6 @@ const EXPLAIN_FLAG = [
   'Estimate the cost from a small sample first, and compare',
 ] as const;
 
-const CONTEXT_FLAG = [
-  '--context <name>',
-  'List through the API server of this kubectl context, and show what it counted',
-] as const;
-
 export function addGetFlags(command: Command): void {
   command.optionsGroup('What to list:');
   addListFlags(command);
@@ -110,7 +112,7 @@ export function addGetFlags(command: Command): void {
   // What `--show-managed-fields=false` becomes.
   command.addOption(new Option('--no-show-managed-fields').hideHelp());
   command.addOption(new Option(...EXPLAIN_FLAG));
-  command.addOption(new Option(...CONTEXT_FLAG));
+  addContextFlags(command, 'List through the API server of this context, and show what it counted');
   addConnectionFlags(command);
 }
 
@@ -127,7 +129,7 @@ export function getPlan(operands: readonly string[], given: GetFlags, env: Envir
   if (hasWebToken(given.continue ?? '')) throw usageError(`--continue: ${WEB_TOKEN_WARNING}`);
   return {
     command: 'get',
-    context: given.context,
+    ...contextPlan(given),
     request: {
       ...target,
       namespace: oneNamespace(given),
@@ -230,9 +232,7 @@ function refuseWithName(target: Target, given: GetFlags): void {
 
 /** What only a direct read of etcd has. */
 function refuseWithContext({ resource }: Target, given: GetFlags): void {
-  if (given.context === undefined) return;
-  if (given.context === '')
-    throw usageError('--context is empty: give the name of a kubectl context');
+  if (chosenContext(given) === undefined) return;
   if (resource.startsWith('/')) {
     throw usageError(
       `an API server has no etcd prefixes: name a resource instead of ${cell(resource)}`,
@@ -248,7 +248,8 @@ function refuseWithContext({ resource }: Target, given: GetFlags): void {
     ['a flag that names an etcd', namesEtcd(given, {}) || undefined],
   ];
   const found = refused.find(([, value]) => value !== undefined);
-  if (found) throw usageError(`--context reads through an API server: leave out ${found[0]}`);
+  if (found === undefined) return;
+  throw usageError(`${contextFlag(given)} reads through an API server: leave out ${found[0]}`);
 }
 
 function pagingOf({ name }: Target, given: GetFlags): Pick<ListRequest, 'limit' | 'toEnd'> {

@@ -136,7 +136,7 @@ export const usageHelp: HelpText = {
   # Measure all objects instead of a sample
   etcd-list usage --exact --endpoints 10.0.0.5:2379
 
-  # Without access to etcd: ask the API server of a kubectl context
+  # Without access to etcd: ask the API server of a kubeconfig context
   etcd-list usage --context prod
 
   # Look into a snapshot, with no etcd running

@@ -14,7 +14,7 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
   ['--watch-only', ONCE],
   ['--sort-by', 'rows come in the order of their keys. To sort them, use -o json and jq'],
   ['--context', CONNECTS],
-  ['--kubeconfig', 'set the variable KUBECONFIG, and use --context with get, usage or metrics'],
+  ['--kubeconfig', CONNECTS],
   ['--cluster', CONNECTS],
   ['--server', CONNECTS],
   ['-s', CONNECTS],

@@ -5,10 +5,11 @@ import { usageError } from '../exit';
 import { cell } from '../output/text';
 import { parseCount, parseDuration } from '../quantities';
 import { oneOf } from './choice';
+import { DEFAULT_BYTE_BUDGET, DEFAULT_COMMAND_TIMEOUT } from './connection';
+import { addContextFlags, contextFlag, contextPlan, type ContextFlags } from './contextFlags';
 import { metricsFormats, type MetricsPlan } from './plan';
 
-export interface MetricsFlags {
-  readonly context?: string;
+export interface MetricsFlags extends ContextFlags {
   readonly since?: readonly string[];
   readonly interval?: string;
   readonly output?: string;
@@ -29,8 +30,17 @@ export function addMetricsFlags(command: Command): void {
       '--since <file>',
       'Older scrape of the same servers, to show only what happened since; can be repeated',
       collect,
+    );
+  addContextFlags(command, 'Read the metrics of this context instead of files');
+  command
+    .option(
+      '--command-timeout <duration>',
+      `Timeout of each scrape, 0 for none (default: "${DEFAULT_COMMAND_TIMEOUT}")`,
     )
-    .option('--context <name>', 'Read the metrics of this kubectl context instead of files')
+    .option(
+      '--byte-budget <size>',
+      `Maximum size of a scrape from a context (default: "${DEFAULT_BYTE_BUDGET}")`,
+    )
     .option(
       '--interval <duration>',
       'Time between two scrapes; with --context, scrape twice and show the difference',
@@ -45,9 +55,11 @@ export function addMetricsFlags(command: Command): void {
 }
 
 export function metricsPlan(files: readonly string[], given: MetricsFlags): MetricsPlan {
-  const { since = [], interval, context } = given;
+  const { since = [], interval } = given;
+  const source = contextPlan(given);
+  const { context } = source;
   if (context === undefined) refuseFiles(files, since);
-  else refuseFilesBeside(context, [...files, ...since]);
+  else refuseFilesBeside(contextFlag(given), [...files, ...since]);
   if (interval !== undefined && context === undefined && since.length === 0) {
     throw usageError('--interval needs --since, the older scrape, or --context');
   }
@@ -55,7 +67,7 @@ export function metricsPlan(files: readonly string[], given: MetricsFlags): Metr
   if (between === 0) throw usageError('--interval must be above 0');
   return {
     command: 'metrics',
-    context,
+    ...source,
     files,
     since,
     seconds: between,
@@ -66,9 +78,8 @@ export function metricsPlan(files: readonly string[], given: MetricsFlags): Metr
   };
 }
 
-function refuseFilesBeside(context: string, files: readonly string[]): void {
-  if (context === '') throw usageError('--context is empty: give the name of a kubectl context');
-  if (files.length > 0) throw usageError('--context reads an API server: leave out the files');
+function refuseFilesBeside(flag: string, files: readonly string[]): void {
+  if (files.length > 0) throw usageError(`${flag} reads an API server: leave out the files`);
 }
 
 function refuseFiles(files: readonly string[], since: readonly string[]): void {

@@ -62,10 +62,19 @@ export interface ConnectionPlan {
   readonly byteBudget: number;
 }
 
+/** How to read the API server of a context. */
+export interface ContextAccess {
+  readonly kubeconfig: string | undefined;
+  /** Deadline of one request in milliseconds; 0 is none. */
+  readonly commandTimeoutMs: number;
+  readonly byteBudget: number;
+}
+
 export interface GetPlan {
   readonly command: 'get';
-  /** A context of kubectl whose API server is asked instead of etcd. */
+  /** A kubeconfig context whose API server is asked instead of etcd. */
   readonly context?: string | undefined;
+  readonly access?: ContextAccess;
   readonly request: ListRequest;
   readonly output: OutputFormat;
   readonly showSecrets: boolean;
@@ -122,8 +131,9 @@ export const usageFormats = ['table', 'csv', 'json'] as const;
 
 export interface UsagePlan {
   readonly command: 'usage';
-  /** A context of kubectl whose API server is asked instead of etcd. */
+  /** A kubeconfig context whose API server is asked instead of etcd. */
   readonly context: string | undefined;
+  readonly access?: ContextAccess;
   /** Read all values instead of a sample. */
   readonly isExact: boolean;
   /** Do not ask before that. */
@@ -258,8 +268,9 @@ export const metricsFormats = ['table', 'json'] as const;
 
 export interface MetricsPlan {
   readonly command: 'metrics';
-  /** A context of kubectl that is read instead of files. */
+  /** A kubeconfig context that is read instead of files. */
   readonly context: string | undefined;
+  readonly access?: ContextAccess;
   /** Scrapes; `-` is standard input. */
   readonly files: readonly string[];
   /** Older scrapes to subtract. */

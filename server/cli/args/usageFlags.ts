@@ -5,10 +5,16 @@ import { usageError } from '../exit';
 import { parseCount } from '../quantities';
 import { oneOf } from './choice';
 import { addConnectionFlags, connectionPlan, namesEtcd, type ConnectionFlags } from './connection';
+import {
+  addContextFlags,
+  chosenContext,
+  contextFlag,
+  contextPlan,
+  type ContextFlags,
+} from './contextFlags';
 import { usageFormats, type UsagePlan } from './plan';
 
-export interface UsageFlags extends ConnectionFlags {
-  readonly context?: string;
+export interface UsageFlags extends ConnectionFlags, ContextFlags {
   readonly exact?: boolean;
   readonly yes?: boolean;
   readonly top?: string;
@@ -18,10 +24,8 @@ export interface UsageFlags extends ConnectionFlags {
 const DEFAULT_TOP = '15';
 
 export function addUsageFlags(command: Command): void {
+  addContextFlags(command, 'Ask the API server of this context instead of etcd');
   command
-    .addOption(
-      new Option('--context <name>', 'Ask the API server of this kubectl context instead of etcd'),
-    )
     .addOption(new Option('--exact', 'Read all values instead of a sample'))
     .addOption(new Option('-y, --yes', 'Do not ask before reading all values'))
     .addOption(
@@ -37,15 +41,15 @@ export function addUsageFlags(command: Command): void {
 }
 
 export function usagePlan(given: UsageFlags, env: Environment): UsagePlan {
-  if (given.context === '')
-    throw usageError('--context is empty: give the name of a kubectl context');
-  if (given.context !== undefined && namesEtcd(given, {})) {
-    throw usageError('--context asks an API server: leave out the flags that name an etcd');
+  if (chosenContext(given) !== undefined && namesEtcd(given, {})) {
+    throw usageError(
+      `${contextFlag(given)} asks an API server: leave out the flags that name an etcd`,
+    );
   }
   const top = Number(parseCount('--top', given.top ?? DEFAULT_TOP, 'give 0 for all resources'));
   return {
     command: 'usage',
-    context: given.context,
+    ...contextPlan(given),
     // A file can be read whole without loading an etcd.
     isExact: given.exact === true || given.snapshot !== undefined,
     skipsQuestion: given.yes === true || given.snapshot !== undefined,

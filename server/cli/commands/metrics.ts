@@ -1,4 +1,5 @@
 /** `metrics`: which lists cost most, from the metrics of API servers. */
+import type { GetOptions } from '../../cluster/kubectl';
 import { scrapeTwice } from '../../cluster/scrapeTwice';
 import { grouped } from '../../metrics/scrape/formatNumber';
 import { reportJson } from '../../metrics/scrape/reportJson';
@@ -11,7 +12,7 @@ import { reportText } from '../../metrics/scrape/reportText';
 import type { MetricsPlan } from '../args/plan';
 import { note, warn, type Context } from '../context';
 import { CliError, ExitCode, failure, StoppedError, usageError } from '../exit';
-import { kubectlGet, throwAsCliError } from '../cluster/kubectl';
+import { contextLabel, openContext, throwAsCliError, withCliErrors } from '../cluster/kubectl';
 import { interruptible, interruptibleSteps } from '../interruptible';
 import { cell } from '../output/text';
 import { shownName, STDIN, UnreadableFileError } from '../readText';
@@ -70,9 +71,11 @@ async function scrapesOfCluster(
   seconds: number | undefined,
   context: Context,
 ): Promise<ClusterScrapes> {
-  const read = (): Promise<Scrape> =>
-    scrapeOf(cluster, context, kubectlGet(cluster, '/metrics', context));
-  context.notes.status(`reading the metrics of ${cell(cluster)} …`);
+  const get = openContext(cluster, context);
+  const label = contextLabel(cluster);
+  const read = (options?: GetOptions): Promise<Scrape> =>
+    scrapeOf(label, context, withCliErrors(get('/metrics', options)));
+  context.notes.status(`reading the metrics of ${cell(label)} …`);
   if (seconds === undefined) return { older: [], newer: [await read()] };
   const scrapes = await scrapeTwice(read, seconds, {
     clock: context.clock,

@@ -9,7 +9,7 @@ import type { UsagePlan } from '../args/plan';
 import { connectTo } from '../connectTo';
 import { note, type Context } from '../context';
 import { failure, usageError } from '../exit';
-import { kubectlGet } from '../cluster/kubectl';
+import { contextLabel, openContext, withCliErrors } from '../cluster/kubectl';
 import { noteEmptyRoot } from '../noteEmptyRoot';
 import { cell } from '../output/text';
 import { printSize, thousands } from '../quantities';
@@ -57,11 +57,12 @@ async function usageOfCluster(
   const reader = new StoredObjectsReader();
   let rows: ReturnType<typeof clusterRows>;
   try {
-    for await (const piece of kubectlGet(cluster, '/metrics', context)) reader.push(piece);
+    const get = openContext(cluster, context);
+    for await (const piece of withCliErrors(get('/metrics'))) reader.push(piece);
     rows = clusterRows(reader.end());
   } catch (error) {
     if (!(error instanceof ScrapeError)) throw error;
-    throw failure(`the metrics of ${cell(cluster)} are not read: ${error.message}`, {
+    throw failure(`the metrics of ${cell(contextLabel(cluster))} are not read: ${error.message}`, {
       cause: error,
     });
   }

@@ -1,69 +1,51 @@
-/** Runs kubectl without a terminal: with a deadline and a size limit, and with its error text in ours. */
-import { ClusterError } from '../../cluster/errors';
-import { contextNames, getRaw, type GetPath, type KubectlOptions } from '../../cluster/kubectl';
+/** Reads contexts for one request of the extension: without a terminal, and within the settings' limits. */
+import { ContextClient, contextNames, type ClientOptions } from '../../cluster/contextClient';
+import type { GetPath } from '../../cluster/kubectl';
+import type { Clock } from '../../common/clock';
 import type { Settings } from '../../protocol/settings';
-import { plainText } from '../failures';
 
 export type KubectlLimits = Pick<Settings, 'deadlineSeconds' | 'byteBudgetMiB'>;
 
-/** kubectl prints its error last, after any log lines. */
-const KEPT_LINES = 2;
-
 export class KubectlRunner {
-  constructor(
-    private readonly limits: KubectlLimits,
-    readonly signal: AbortSignal,
-  ) {}
+  private readonly options: ClientOptions;
+  private readonly clients = new Map<string, ContextClient>();
 
-  async contextNames(): Promise<string[]> {
-    const { options, rethrow } = this.start();
-    return contextNames(options).catch(rethrow);
+  constructor(
+    { deadlineSeconds, byteBudgetMiB }: KubectlLimits,
+    readonly signal: AbortSignal,
+    clock: Clock,
+  ) {
+    this.options = {
+      env: process.env,
+      signal,
+      clock,
+      // Standard input may carry the messages of the language server.
+      stdin: 'ignore',
+      canPrompt: false,
+      timeout: {
+        value: deadlineSeconds * 1000,
+        text: `${deadlineSeconds} s`,
+        advice: 'Log in from a terminal first, or raise etcdList.deadlineSeconds',
+      },
+      byteBudget: {
+        value: byteBudgetMiB * 1024 ** 2,
+        text: `${byteBudgetMiB} MiB`,
+        advice: 'Read fewer objects, or raise etcdList.byteBudgetMiB',
+      },
+    };
+  }
+
+  contextNames(): Promise<string[]> {
+    return contextNames(this.options);
   }
 
   getter(context: string): GetPath {
-    return (path) => this.get(context, path);
+    const client = this.clients.get(context) ?? new ContextClient(context, this.options);
+    this.clients.set(context, client);
+    return client.get;
   }
 
-  private async *get(context: string, path: string): AsyncGenerator<string> {
-    const { byteBudgetMiB } = this.limits;
-    const { options, rethrow } = this.start();
-    let size = 0;
-    try {
-      for await (const piece of getRaw(context, path, options)) {
-        size += Buffer.byteLength(piece);
-        if (size > byteBudgetMiB * 1024 ** 2) {
-          throw new ClusterError(
-            `the API server sent more than ${byteBudgetMiB} MiB. Read fewer objects, or raise etcdList.byteBudgetMiB`,
-          );
-        }
-        yield piece;
-      }
-    } catch (error) {
-      rethrow(error);
-    }
-  }
-
-  private start(): { options: KubectlOptions; rethrow: (error: unknown) => never } {
-    const { deadlineSeconds } = this.limits;
-    const deadline = AbortSignal.timeout(deadlineSeconds * 1000);
-    let stderr: string[] = [];
-    const options: KubectlOptions = {
-      env: process.env,
-      signal: AbortSignal.any([this.signal, deadline]),
-      // Standard input may carry the messages of the language server.
-      stdin: 'ignore',
-      onStderr: (line) => {
-        stderr = [...stderr, plainText(line)].slice(-KEPT_LINES);
-      },
-    };
-    const rethrow = (error: unknown): never => {
-      const details = stderr.length === 0 ? '' : `: ${stderr.join(' ').replace(/\.$/, '')}`;
-      if (error instanceof ClusterError) throw new ClusterError(`${error.message}${details}`);
-      if (!deadline.aborted) throw error;
-      throw new ClusterError(
-        `kubectl did not finish in ${deadlineSeconds} s${details}. Log in from a terminal first, or raise etcdList.deadlineSeconds`,
-      );
-    };
-    return { options, rethrow };
+  close(): void {
+    for (const client of this.clients.values()) client.close();
   }
 }

@@ -1,6 +1,7 @@
 /** Requests for kubeconfig contexts. A kubeconfig can start programs, so all of them need trust. */
 import { clusterRows } from '../../cluster/clusterRows';
 import { ClusterError } from '../../cluster/errors';
+import type { GetOptions } from '../../cluster/kubectl';
 import { scrapeTwice } from '../../cluster/scrapeTwice';
 import type { Clock } from '../../common/clock';
 import type { Scrape } from '../../metrics/scrape/model';
@@ -25,14 +26,20 @@ export function registerContexts(router: Router, { holder, settings, clock }: Co
   async function run<T>(call: Call, work: (kubectl: KubectlRunner) => Promise<T>): Promise<T> {
     holder.requireTrust('Trust this workspace to run kubectl.');
     const signal = AbortSignal.any([call.signal, holder.shutdown]);
+    const runner = new KubectlRunner(settings.current, signal, clock);
     try {
-      return await work(new KubectlRunner(settings.current, signal));
+      return await work(runner);
     } catch (error) {
       throw signal.aborted ? cancelled() : asFailure(error);
+    } finally {
+      runner.close();
     }
   }
-  const scrape = (kubectl: KubectlRunner, context: string): Promise<Scrape> =>
-    readScrape(context, kubectl.getter(context)('/metrics'), { clock, signal: kubectl.signal });
+  const scrape = (kubectl: KubectlRunner, context: string, options?: GetOptions): Promise<Scrape> =>
+    readScrape(context, kubectl.getter(context)('/metrics', options), {
+      clock,
+      signal: kubectl.signal,
+    });
 
   router.handle('etcdList/contexts', (_, call) => run(call, (kubectl) => kubectl.contextNames()));
   router.handle('etcdList/contextUsage', ({ context }, call) =>
@@ -40,7 +47,8 @@ export function registerContexts(router: Router, { holder, settings, clock }: Co
   );
   router.handle('etcdList/contextMetrics', ({ context, seconds }, call) =>
     run(call, async (kubectl) => {
-      const read = async (): Promise<Scrape> => requireLists(await scrape(kubectl, context));
+      const read = async (how?: GetOptions): Promise<Scrape> =>
+        requireLists(await scrape(kubectl, context, how));
       const options = { sort: 'fetched', byServer: false } as const;
       if (seconds === 0) return metricsRead([await read()], [], options);
       const both = await scrapeTwice(read, seconds, { clock, signal: kubectl.signal });

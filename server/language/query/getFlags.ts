@@ -108,7 +108,14 @@ export const GET_FLAGS = [
     name: 'context',
     short: '',
     value: 'text',
-    about: 'List through the API server of this kubectl context, and show what it counted',
+    about:
+      'List through the API server of this context, and show what it counted; . is the current context',
+  },
+  {
+    name: 'kubeconfig',
+    short: '',
+    value: 'text',
+    about: 'Kubeconfig file; without --context, use its current context',
   },
   {
     name: 'endpoints',

@@ -191,6 +191,7 @@ const RULES: Readonly<Record<Exclude<GetFlag, { group: string }>['name'], Rule>>
   output: { effect: 'noEffect', why: OUTPUT_HAS_NO_EFFECT },
   receipt: { effect: 'noEffect', why: OUTPUT_HAS_NO_EFFECT },
   context: GROUP_RULES.connection,
+  kubeconfig: GROUP_RULES.connection,
   'show-secrets': { effect: 'ignored' },
   'show-managed-fields': { effect: 'ignored' },
   'watch-cache-limit': { effect: 'ignored' },

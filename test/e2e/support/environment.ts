@@ -10,6 +10,7 @@ export function codeServerEnvironment(home: string): NodeJS.ProcessEnv {
   return {
     ...Object.fromEntries(kept),
     HOME: home,
+    KUBECONFIG: join(home, '.kube', 'config'),
     // For programs that tests write.
     PATH: [join(home, 'bin'), process.env['PATH']].join(delimiter),
     // No marketplace, which VS Code would contact at once.

@@ -127,7 +127,7 @@ describe('get', () => {
     ['get pods --match-rate=5%', 'unknown flag --match-rate: it belongs to explain; see'],
     ['run x --limit=5', 'unknown flag --limit: it belongs to get and compare'],
     ['run x --top=5', 'unknown flag --top: it belongs to usage, audit and metrics; see'],
-    ['lint --kubeconfig x', 'unknown flag --kubeconfig; see'],
+    ['lint --kubeconfig x', 'unknown flag --kubeconfig: it belongs to get, usage and metrics'],
     ['lint --context x', 'unknown flag --context: it belongs to get, usage and metrics; see'],
     ['get pods -l app in nginx', "put the selector in quotes: -l 'app in (nginx)'"],
     ['get pods -l app notin (a,b)', "-l 'app notin (a,b)'"],

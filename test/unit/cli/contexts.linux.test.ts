@@ -6,6 +6,8 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { runApp } from '../../../server/cli/app';
 import { systemClock } from '../../../server/common/clock';
 import { clusterText } from '../../../server/cli/usage/clusterReport';
+import { kubeconfigText, startFakeApiServer } from '../../support/fakeApiServer';
+import { CONFIG_VIEW } from '../../support/fakeKubectl';
 import { keptContext } from './support';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcd-list-kubectl-'));
@@ -16,7 +18,7 @@ afterAll(() => {
 /** Runs a command with this script as kubectl. */
 async function run(script: string, ...argv: string[]) {
   const kubectl = join(folder, 'kubectl');
-  writeFileSync(kubectl, `#!/bin/sh\n${script}\n`);
+  writeFileSync(kubectl, `#!/bin/sh\n${CONFIG_VIEW}\n${script}\n`);
   chmodSync(kubectl, 0o755);
   const env = { PATH: `${folder}:${process.env['PATH']}` };
   const kept = keptContext({ clock: systemClock, env, invocation: { program: 'etcd-list', argv } });
@@ -65,7 +67,31 @@ describe('--context', () => {
     expect(JSON.parse(printed)).toMatchObject({ etcd: [{ resource: 'events', lists: 3 }] });
   });
 
+  it('reads the current context of --kubeconfig without kubectl', async () => {
+    const { url, requests } = await startFakeApiServer((_, response) =>
+      response.end('apiserver_storage_objects{resource="pods"} 12\n'),
+    );
+    const file = join(folder, 'kubeconfig');
+    writeFileSync(file, kubeconfigText({ server: `${url}/clusters/prod` }));
+    const { code, printed } = await run('exit 1', 'usage', '--kubeconfig', file, '-o', 'csv');
+    expect([code, printed]).toEqual([0, 'resource,objects,bytes\r\npods,12,\r\n']);
+    expect(requests.map((request) => request.url)).toEqual(['/clusters/prod/metrics']);
+  });
+
+  it.each([['get', 'pods'], ['usage'], ['metrics']])('%s obeys the limits', async (...argv) => {
+    const slow = await run('exec sleep 600', ...argv, '--context=a', '--command-timeout=100ms');
+    expect(slow.code).toBe(1);
+    expect(slow.said).toMatch(/did not finish in 0\.1 s.*--command-timeout/);
+    const large = await run('exec yes " "', ...argv, '--context=a', '--byte-budget=1000');
+    expect(large.code).toBe(1);
+    expect(large.said).toMatch(/more than the byte budget of 1\.0 kB.*--byte-budget/);
+  });
+
   it.each([
+    [['usage', '--kubeconfig', join(folder, 'missing')], 'missing does not exist'],
+    [['get', 'pods', '--kubeconfig', join(folder, 'missing')], 'missing does not exist'],
+    [['get', 'pods', '--kubeconfig=a', '--explain'], '--kubeconfig reads through an API server'],
+    [['metrics', '--kubeconfig='], '--kubeconfig is empty'],
     [['usage', '--context', 'a', '--endpoints', 'b:1'], 'leave out the flags that name an etcd'],
     [['metrics', 'file', '--context', 'a'], 'leave out the files'],
     [['usage', '--context='], '--context is empty'],

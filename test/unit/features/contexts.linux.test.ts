@@ -1,10 +1,11 @@
 /** Kubeconfig contexts in the language server, with a scripted kubectl. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { refusalOf, useServer } from '../../lsp/client';
+import { kubeconfigText, startFakeApiServer } from '../../support/fakeApiServer';
 import { writeFakeKubectl } from '../../support/fakeKubectl';
 import { hasEnded } from '../../support/processes';
 import { waitFor } from '../../support/waitFor';
@@ -83,13 +84,49 @@ describe('a context', () => {
     expect(tables[0]?.rows[0]?.values).toContain(fetched);
   });
 
-  it('never runs kubectl in an untrusted workspace', async () => {
+  /** Returns whether the context's login plugin has run. */
+  async function useLoginPlugin(): Promise<() => boolean> {
+    const { url } = await startFakeApiServer((_, response) => response.end());
+    const mark = join(folder, 'logged-in');
+    const exec = { apiVersion: 'client.authentication.k8s.io/v1', command: 'touch', args: [mark] };
+    const file = join(folder, 'kubeconfig');
+    writeFileSync(file, kubeconfigText({ server: url.replace('http', 'https') }, { exec }));
+    vi.stubEnv('KUBECONFIG', file);
+    return () => existsSync(mark);
+  }
+
+  it('runs a login plugin only when its context is read', async () => {
+    writeFakeKubectl(folder);
+    const hasRun = await useLoginPlugin();
+    const client = await server.start();
+    await client.request('etcdList/contexts', null);
+    expect(hasRun()).toBe(false);
+    const { failure } = await refusalOf(client.request('etcdList/contextUsage', prod));
+    expect(failure.sentence).toBe('The login plugin touch printed no token and no certificate.');
+    expect(hasRun()).toBe(true);
+  });
+
+  it('reads an API server without kubectl, and closes the connection', async () => {
+    const calls = writeFakeKubectl(folder);
+    const { url, sockets } = await startFakeApiServer((_, response) =>
+      response.end('apiserver_storage_objects{resource="pods"} 12\n'),
+    );
+    writeFileSync(join(folder, 'kubeconfig'), kubeconfigText({ server: url }));
+    vi.stubEnv('KUBECONFIG', join(folder, 'kubeconfig'));
+    const { total } = await (await server.start()).request('etcdList/contextUsage', prod);
+    expect([total, calls()]).toEqual([{ keys: 12 }, []]);
+    await waitFor(() => [...sockets].every(({ destroyed }) => destroyed));
+  });
+
+  it('never runs kubectl or a login plugin in an untrusted workspace', async () => {
+    const hasRun = await useLoginPlugin();
     const calls = writeFakeKubectl(folder);
     const client = await server.start({ trusted: false });
     for (const name of ['contexts', 'contextUsage', 'contextMetrics', 'contextList'] as const) {
       const request = client.rpc.sendRequest(`etcdList/${name}`, { ...query, seconds: 0 });
       expect((await refusalOf(request)).failure.code).toBe('untrusted');
     }
+    expect(hasRun()).toBe(false);
     expect(calls()).toEqual([]);
   });
 

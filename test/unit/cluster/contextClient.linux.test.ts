@@ -1,0 +1,435 @@
+/** Both transports of a context, with a fake API server, login plugin and kubectl. */
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { connect, createServer as createTcpServer, type Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { delimiter, dirname, join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import type { TLSSocket } from 'node:tls';
+import { gzipSync } from 'node:zlib';
+import { afterAll, afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import {
+  ContextClient,
+  contextNames,
+  type ClientOptions,
+} from '../../../server/cluster/contextClient';
+import { Deadline } from '../../../server/cluster/deadline';
+import { systemClock } from '../../../server/common/clock';
+import { certificatesMissing, makeCertificates } from '../../support/certificates';
+import {
+  kubeconfigText,
+  listen,
+  startFakeApiServer,
+  type Handler,
+} from '../../support/fakeApiServer';
+import { waitFor } from '../../support/waitFor';
+
+let home = '';
+beforeEach(() => {
+  home = mkdtempSync(join(tmpdir(), 'etcd-list-home-'));
+});
+afterEach(() => {
+  rmSync(home, { recursive: true });
+});
+
+function write(name: string, content: string): string {
+  const path = join(home, name);
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, content, { mode: 0o755 });
+  return path;
+}
+
+const useConfig = (cluster: object, user?: object) =>
+  write('.kube/config', kubeconfigText(cluster, user));
+
+/** Returns the arguments of each run so far. */
+function script(name: string, body: string): () => string[] {
+  const log = `${write(name, `#!/bin/sh\necho "$*" >> "$0.log"\n${body}\n`)}.log`;
+  return () => (existsSync(log) ? readFileSync(log, 'utf8').split('\n').slice(0, -1) : []);
+}
+
+const kubectl = (server = 'https://cluster.test', version = 'v1.34.0') =>
+  script(
+    'bin/kubectl',
+    `case "$1 $2" in
+'config view') printf 'server=${server}' ;;
+'config current-context') echo k3s ;;
+'config get-contexts') echo k3s ;;
+version*) echo '{"clientVersion": {"gitVersion": "${version}"}}' ;;
+*) printf 'kubectl %s KUBERC=%s' "$*" "$KUBERC" ;;
+esac`,
+  );
+
+const limit = (value: number) => ({ value, text: `${value}`, advice: 'Raise it' });
+const options = (change: Partial<ClientOptions> = {}): ClientOptions => ({
+  clock: systemClock,
+  signal: new AbortController().signal,
+  stdin: 'ignore',
+  canPrompt: false,
+  timeout: limit(0),
+  byteBudget: limit(1e6),
+  ...change,
+  env: { HOME: home, PATH: join(home, 'bin'), ...change.env },
+});
+
+function open(change?: Partial<ClientOptions>, context = 'prod') {
+  const client = new ContextClient(context, options(change));
+  onTestFinished(() => {
+    client.close();
+  });
+  return (path = '/api', newConnection = false) => text(client.get(path, { newConnection }));
+}
+
+const echo: Handler = (request, response) => response.end(request.url);
+
+async function serve(handle = echo) {
+  const server = await startFakeApiServer(handle);
+  useConfig({ server: server.url });
+  return server;
+}
+
+describe('a direct read', () => {
+  it('keeps the path of the URL, and sends GETs over one connection', async () => {
+    const { url, requests, sockets } = await startFakeApiServer(echo);
+    useConfig({ server: `${url}/clusters/prod/` });
+    const get = open();
+    expect(await get('/api?limit=1')).toBe('/clusters/prod/api?limit=1');
+    expect(await get('/metrics')).toBe('/clusters/prod/metrics');
+    expect(requests.map(({ method }) => method)).toEqual(['GET', 'GET']);
+    expect(sockets.size).toBe(1);
+    await get('/metrics', true);
+    expect(sockets.size).toBe(2);
+  });
+
+  it('sends no credentials over http://', async () => {
+    const { url, requests } = await startFakeApiServer(echo);
+    useConfig({ server: url }, { token: 'secret' });
+    await open()();
+    expect(requests[0]?.headers).not.toHaveProperty('authorization');
+  });
+
+  it('unpacks gzip, and counts the unpacked bytes against the budget', async () => {
+    const { requests } = await serve((_, response) =>
+      response.setHeader('Content-Encoding', 'gzip').end(gzipSync('é'.repeat(500))),
+    );
+    expect(await open({ byteBudget: limit(1000) })()).toBe('é'.repeat(500));
+    expect(requests[0]?.headers['accept-encoding']).toBe('gzip');
+    await expect(open({ byteBudget: limit(999) })()).rejects.toThrow('more than 999. Raise it');
+  });
+
+  it('throws the fields of a Status', async () => {
+    const status = { reason: 'Expired', message: 'too\x1b old', metadata: { continue: 'next' } };
+    await serve((_, response) => response.writeHead(410).end(JSON.stringify(status)));
+    await expect(open()('/api/v1/pods?continue=old')).rejects.toMatchObject({
+      message: 'cannot read /api/v1/pods in context prod: 410 Expired: too\\x1b old',
+      status: 410,
+      reason: 'Expired',
+      upstream: 'too\\x1b old',
+      continueToken: 'next',
+    });
+  });
+
+  it('does not follow a redirect', async () => {
+    const { requests } = await serve((_, response) =>
+      response.writeHead(302, { Location: '/login' }).end(),
+    );
+    await expect(open()()).rejects.toThrow('302 Found: redirects are not followed');
+    expect(requests).toHaveLength(1);
+  });
+
+  it('obeys Retry-After ten times', async () => {
+    const { requests } = await serve((_, response, count) =>
+      response.writeHead(count === 13 ? 200 : 429, { 'Retry-After': '0' }).end('done'),
+    );
+    const get = open();
+    await expect(get()).rejects.toMatchObject({ status: 429 });
+    expect(requests).toHaveLength(11);
+    expect(await get()).toBe('done');
+  });
+
+  it('connects again if the server closes the idle connection', async () => {
+    await serve((request, response, count) =>
+      count === 2 ? request.socket.destroy() : response.end('ok'),
+    );
+    const get = open();
+    expect([await get(), await get()]).toEqual(['ok', 'ok']);
+  });
+
+  it.each([{}, { 'Content-Encoding': 'gzip' }])('fails if a reply breaks off: %j', async (head) => {
+    await serve((request, response) =>
+      response.writeHead(200, head).write(gzipSync('{}'), () => request.socket.destroy()),
+    );
+    await expect(open()()).rejects.toThrow('the connection was closed');
+  });
+
+  it.each<[string, Handler]>([
+    ['before its headers', () => undefined],
+    ['in its body', (_, response) => response.write('{"items":')],
+  ])('times out if the reply stalls %s', async (_, handle) => {
+    await serve(handle);
+    await expect(open({ timeout: limit(100) })()).rejects.toThrow(
+      'reading /api in context prod did not finish in 100. Raise it',
+    );
+  });
+
+  it('closes the connection when it is cancelled', async () => {
+    const { requests } = await serve(() => undefined);
+    const stop = new AbortController();
+    const reply = open({ signal: stop.signal })();
+    const { socket } = await waitFor(() => requests[0]);
+    stop.abort(new Error('stopped'));
+    await expect(reply).rejects.toThrow('stopped');
+    await waitFor(() => socket.destroyed);
+  });
+});
+
+it('does not count paused time against a deadline', () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const clock = { ...systemClock, monotonic: () => Date.now() };
+  const deadline = new Deadline(100, new AbortController().signal, clock);
+  vi.advanceTimersByTime(60);
+  deadline.pause();
+  vi.advanceTimersByTime(1000);
+  deadline.resume();
+  vi.advanceTimersByTime(39);
+  expect(deadline.hasExpired).toBe(false);
+  vi.advanceTimersByTime(1);
+  expect(deadline.signal.aborted).toBe(true);
+});
+
+describe('the kubeconfig', () => {
+  it('skips missing files of KUBECONFIG, and lets the first file win', async () => {
+    const { url } = await startFakeApiServer(echo);
+    const files = ['a', 'b'].map((name) =>
+      write(name, kubeconfigText({ server: `${url}/${name}` })),
+    );
+    const env = { KUBECONFIG: [join(home, 'missing'), ...files].join(delimiter) };
+    expect(await open({ env }, '.')()).toBe('/a/api');
+    expect(await open({ env, kubeconfig: files[1] })()).toBe('/b/api');
+  });
+
+  it('lists contexts without kubectl, and adds those that only kubectl knows', async () => {
+    useConfig({ server: 'https://cluster.test' });
+    expect(await contextNames(options())).toEqual(['prod']);
+    kubectl();
+    expect(await contextNames(options())).toEqual(['k3s', 'prod']);
+  });
+
+  it.each([
+    ['prod', 'the kubeconfig has no context prod, and kubectl was not found'],
+    ['.', 'the kubeconfig has no current context, and kubectl was not found'],
+  ])('has no default server for %s', async (context, message) => {
+    await expect(open({}, context)()).rejects.toThrow(message);
+  });
+
+  it('does not quote a broken file', async () => {
+    write('.kube/config', 'users: [token: "hunter2');
+    await expect(open()()).rejects.toThrow(/^\S+ cannot be read as a kubeconfig, and kubectl was/);
+  });
+});
+
+describe('kubectl', () => {
+  it.each([
+    ['https://gateway.test/clusters/a/', 'v1.33.4+k3s1', '/clusters/a/api'],
+    ['https://gateway.test/clusters/a', 'v1.34.0', '/api'],
+    ['https://gateway.test:6443/', 'unknown', '/api'],
+  ])('reads %s with %s as %s, without kuberc', async (server, version, path) => {
+    kubectl(server, version);
+    expect(await open({}, '.')()).toBe(`kubectl --context=k3s get --raw ${path} KUBERC=off`);
+  });
+
+  it.each([
+    ['https://gateway.test/clusters/a', 'may drop it and read another cluster'],
+    ['', 'context prod names no server'],
+  ])('sends nothing that may reach another cluster than "%s"', async (server, message) => {
+    const calls = kubectl(server, 'unknown');
+    await expect(open()()).rejects.toThrow(message);
+    expect(calls().join()).not.toContain('--raw');
+  });
+
+  it('gets the file of --kubeconfig', async () => {
+    kubectl();
+    const kubeconfig = write('empty', '');
+    expect(await open({ kubeconfig })()).toContain(`--kubeconfig=${kubeconfig}`);
+  });
+
+  it('throws the status that it prints', async () => {
+    script('bin/kubectl', 'echo "Error from server (Expired): too old" >&2; exit 1');
+    await expect(open()()).rejects.toMatchObject({ status: 410, upstream: 'too old' });
+  });
+
+  const exec = { apiVersion: 'client.authentication.k8s.io/v1', command: 'login' };
+  it.each([
+    ['an auth-provider', { 'auth-provider': { name: 'oidc' } }],
+    ['impersonated groups', { as: 'ann', 'as-groups': ['dev'] }],
+    ['a plugin that does not start', { exec }],
+  ])('reads a context with %s', async (_, user) => {
+    kubectl();
+    useConfig({ server: (await startFakeApiServer(echo)).url.replace('http', 'https') }, user);
+    expect(await open()()).toMatch(/^kubectl /);
+  });
+
+  it('decides whether a plugin may run if kuberc has a policy', async () => {
+    kubectl();
+    const logins = script('bin/login', '');
+    useConfig({ server: (await startFakeApiServer(echo)).url.replace('http', 'https') }, { exec });
+    write('.kube/kuberc', 'kind: Preference\ncredentialPluginPolicy: DenyAll\n');
+    expect(await open()()).toMatch(/ KUBERC=$/);
+    expect(logins()).toEqual([]);
+  });
+});
+
+describe.skipIf(certificatesMissing())('over TLS', () => {
+  const certificates = makeCertificates();
+  afterAll(() => {
+    certificates.remove();
+  });
+
+  const whoAmI: Handler = ({ headers, socket }, response) =>
+    response.end(
+      (socket as TLSSocket).authorized ? 'certificate' : (headers.authorization ?? 'nobody'),
+    );
+
+  async function serveTls(user: object, handle = whoAmI, cluster: object = {}) {
+    const server = await startFakeApiServer(handle, certificates);
+    useConfig({ server: server.url, 'certificate-authority': certificates.ca, ...cluster }, user);
+    return server;
+  }
+
+  const exec = { apiVersion: 'client.authentication.k8s.io/v1', command: './login' };
+  const plugin = (status: object, before = '') =>
+    script('.kube/login', `${before}\nprintf %s '${JSON.stringify({ status })}'`);
+
+  it.each([
+    [{}, 'nobody'],
+    [{ token: 'abc', exec }, 'Bearer abc'],
+    [{ tokenFile: 'token' }, 'Bearer from-file'],
+    [{ username: 'a', password: 'b' }, 'Basic YTpi'],
+    [
+      { 'client-certificate': certificates.clientCert, 'client-key': certificates.clientKey },
+      'certificate',
+    ],
+  ])('logs in, case %#', async (user, who) => {
+    write('.kube/token', 'from-file\n');
+    const { requests } = await serveTls(user);
+    expect(await open()()).toBe(who);
+    expect(requests[0]?.headers).not.toHaveProperty('impersonate-user');
+  });
+
+  it('impersonates a user', async () => {
+    const { requests } = await serveTls({ token: 'abc', as: 'ann' });
+    await open()();
+    expect(requests[0]?.headers['impersonate-user']).toBe('ann');
+  });
+
+  it.each([{ 'certificate-authority': certificates.wrongCa }, { 'tls-server-name': 'other.test' }])(
+    'sends nothing to a server that it cannot verify, case %#',
+    async (cluster) => {
+      const { requests } = await serveTls({ token: 'abc' }, whoAmI, cluster);
+      await expect(open()()).rejects.toThrow(/cert.*, and kubectl was not found/);
+      expect(requests).toEqual([]);
+    },
+  );
+
+  it('runs a plugin once, on the first read, and shows its prompt', async () => {
+    const logins = plugin({ token: 'abc' }, 'printf "$GREETING $KUBERNETES_EXEC_INFO" >&2');
+    const env = [{ name: 'GREETING', value: 'Code?' }];
+    const { url, sockets } = await serveTls({
+      exec: { ...exec, args: ['-x'], env, provideClusterInfo: true },
+    });
+    let stderr = '';
+    const get = open({ canPrompt: true, onStderr: (line) => (stderr += line) });
+    expect(logins()).toEqual([]);
+    expect([await get(), await get()]).toEqual(['Bearer abc', 'Bearer abc']);
+    expect([logins(), sockets.size]).toEqual([['-x'], 1]);
+    const ca = readFileSync(certificates.ca, 'base64');
+    expect(JSON.parse(stderr.replace('Code? ', ''))).toEqual({
+      kind: 'ExecCredential',
+      apiVersion: exec.apiVersion,
+      spec: { interactive: true, cluster: { server: url, 'certificate-authority-data': ca } },
+    });
+  });
+
+  it("uses a plugin's certificate, and renews it when it has expired", async () => {
+    const logins = plugin({
+      clientCertificateData: readFileSync(certificates.clientCert, 'utf8'),
+      clientKeyData: readFileSync(certificates.clientKey, 'utf8'),
+      expirationTimestamp: '2001-01-01T00:00:00Z',
+    });
+    await serveTls({ exec });
+    const get = open();
+    expect([await get(), await get()]).toEqual(['certificate', 'certificate']);
+    expect(logins()).toHaveLength(2);
+  });
+
+  it('logs in again once if the server stops accepting a token', async () => {
+    const logins = plugin({ token: 'abc' });
+    await serveTls({ exec }, (_, response, count) =>
+      response.writeHead(count === 1 ? 200 : 401).end(),
+    );
+    const get = open();
+    await get();
+    await expect(get()).rejects.toMatchObject({ status: 401 });
+    expect(logins()).toHaveLength(2);
+  });
+
+  it.each([
+    ['echo "session expired" >&2; exit 1', /login failed: session expired$/],
+    ['echo hunter2; exit', /login printed no token and no certificate$/],
+  ])('does not repeat a login that failed: %s', async (before, message) => {
+    const logins = plugin({}, before);
+    await serveTls({ exec });
+    const get = open();
+    await expect(get()).rejects.toThrow(message);
+    await expect(get()).rejects.toThrow(message);
+    expect(logins()).toHaveLength(1);
+  });
+
+  it('times out on a plugin that waits, without a terminal', async () => {
+    plugin({}, 'exec /bin/sleep 600');
+    await serveTls({ exec });
+    await expect(open({ timeout: limit(200) })()).rejects.toThrow('did not finish in 200');
+  });
+
+  function tunnel(socket: Socket, port: number): void {
+    const upstream = connect(port, '127.0.0.1').on('error', () => socket.destroy());
+    socket
+      .on('error', () => upstream.destroy())
+      .pipe(upstream)
+      .pipe(socket);
+  }
+
+  it('goes through an HTTP proxy', async () => {
+    const targets: string[] = [];
+    const proxy = createServer().on('connect', ({ url = '' }, socket: Socket) => {
+      targets.push(`https://${url}`);
+      socket.write('HTTP/1.1 200 OK\r\n\r\n');
+      tunnel(socket, Number(url.split(':')[1]));
+    });
+    const cluster = { 'proxy-url': `http://127.0.0.1:${await listen(proxy)}` };
+    const { url } = await serveTls({ token: 'abc' }, whoAmI, cluster);
+    const get = open();
+    expect([await get(), await get()]).toEqual(['Bearer abc', 'Bearer abc']);
+    expect(targets).toEqual([url]);
+  });
+
+  it('goes through a SOCKS proxy', async () => {
+    let tunnels = 0;
+    const proxy = createTcpServer((socket) => {
+      socket.once('data', () => {
+        socket.write(Uint8Array.of(5, 0));
+        socket.once('data', (request) => {
+          tunnels++;
+          socket.write(Uint8Array.of(5, 0, 0, 1, 0, 0, 0, 0, 0, 0));
+          tunnel(socket, request.readUInt16BE(request.length - 2));
+        });
+      });
+    });
+    const cluster = { 'proxy-url': `socks5://127.0.0.1:${await listen(proxy)}` };
+    await serveTls({ token: 'abc' }, whoAmI, cluster);
+    const get = open();
+    expect([await get(), await get()]).toEqual(['Bearer abc', 'Bearer abc']);
+    expect(tunnels).toBe(1);
+  });
+});
