@@ -41,13 +41,9 @@ const connectionOf = (plan: Plan): ConnectionPlan | undefined =>
 async function runCommand(plan: Plan, context: Context, version: string): Promise<ExitCode> {
   switch (plan.command) {
     case 'get': {
-      if (plan.context !== undefined) {
-        const { getFromCluster } = await import('./cluster/getFromCluster');
-        await getFromCluster(plan.context, plan, context);
-        return ExitCode.done;
-      }
       const { runGet } = await import('./commands/get');
-      await runGet(plan, await withPlainText(plan.connection, context));
+      const readsEtcd = plan.context === undefined;
+      await runGet(plan, readsEtcd ? await withPlainText(plan.connection, context) : context);
       return ExitCode.done;
     }
     case 'demo': {

@@ -1,10 +1,9 @@
-/** Runs `get` on etcd, or on a watch cache that is filled for it and stopped afterwards. */
+/** Runs `get` on its source, or on a watch cache that is filled for it and stopped afterwards. */
 import type { CacheEstimate, CacheStatus, WatchCache } from '../cache/interfaces';
 import { createWatchCache } from '../cache/watchCache';
 import type { FeatureChecker } from '../etcd/features';
 import { createCacheMetrics } from '../metrics/cacheMetrics';
-import type { ListStore } from '../store/interfaces';
-import { createStore, type StoreConfig } from '../store/list';
+import type { OpenList } from '../sources/source';
 import type { GetPlan } from './args/plan';
 import { note, type Context } from './context';
 import { plural } from './receiptText';
@@ -15,30 +14,32 @@ export interface ServingAsk {
   readonly context: Context;
   /** Of what is listed, for words. */
   readonly name: string;
-  readonly features: FeatureChecker;
+  /** Undefined without a connection to etcd. */
+  readonly features: FeatureChecker | undefined;
 }
 
 /** Stops the cache after `work`, even if it fails. */
-export async function withStore<T, R>(
+export async function withStore<R>(
   ask: ServingAsk,
-  config: StoreConfig<T>,
-  work: (store: ListStore<T>) => Promise<R>,
+  opened: OpenList,
+  work: (served: OpenList) => Promise<R>,
 ): Promise<R> {
   const { serveFrom } = ask.plan;
-  if (serveFrom.kind === 'etcd') return work(createStore(config));
+  const [{ config }, { features }] = [opened, ask];
+  if (serveFrom.kind === 'etcd' || !config || !features) return work(opened);
   const { stream } = ask.plan.request;
   const streams = stream === 'auto' ? config.gates.etcdRangeStream : stream !== 'off';
   const gates = { ...config.gates, etcdRangeStream: streams };
   const cache = createWatchCache({
     store: { ...config, gates },
-    progress: ask.features,
+    progress: features,
     metrics: createCacheMetrics(config.metrics.registry),
     gates: serveFrom.gates,
     limitBytes: serveFrom.limitBytes,
   });
   try {
     await fill(cache, ask);
-    return await work(cache);
+    return await work({ ...opened, store: cache, servedFrom: 'watchCache' });
   } finally {
     await cache.stop();
   }

@@ -1,42 +1,12 @@
-/** The paths under which an API server serves a resource. */
+/** The paths under which an API server serves a resource, and its replies as JSON. */
 import { text } from 'node:stream/consumers';
 import { isObject, member, parseJsonValue, type JsonValue } from '../kube/decode/jsonText';
 import { cellText } from '../kube/print/cellText';
-import { customResource, findResource, type Resource } from '../kube/resources/resources';
+import { escapeFieldValue } from '../kube/selectors';
 import type { ListRequest } from '../lists/request';
-import { ClusterError, ResourceNameError } from './errors';
+import type { ListTarget } from '../targets/target';
+import { ClusterError } from './errors';
 import type { GetPath } from './kubectl';
-
-export interface ServedResource {
-  readonly resource: Resource;
-  /** Such as `/apis/apps/v1`. */
-  readonly base: string;
-  readonly namespaced: boolean;
-}
-
-/** Finds a version that serves the resource, the preferred one first. Throws `ClusterError`. */
-export async function servedResource(word: string, get: GetPath): Promise<ServedResource> {
-  const [plural = '', ...group] = word.split('.');
-  const resource = findResource(word)?.resource ?? customResource(group.join('.'), plural);
-  if (resource === undefined) {
-    throw new ResourceNameError(
-      `"${cellText(word)}" is not a built-in resource: write a custom resource as PLURAL.GROUP, such as widgets.example.com`,
-    );
-  }
-  const { group: name, namespaced = true } = resource;
-  if (name === '') return { resource, base: '/api/v1', namespaced };
-  const found = await getJson(get, `/apis/${name}`);
-  const preferred = textAt(found, 'preferredVersion', 'groupVersion');
-  const others = listAt(found, 'versions').map((version) => textAt(version, 'groupVersion'));
-  for (const version of new Set([preferred, ...others])) {
-    const resources = listAt(await getJson(get, `/apis/${version}`), 'resources');
-    const own = resources.find((each) => textAt(each, 'name') === resource.resource);
-    if (own === undefined) continue;
-    const scope = isObject(own) && member(own, 'namespaced') === true;
-    return { resource, base: `/apis/${version}`, namespaced: scope };
-  }
-  throw new ClusterError(`the API server does not have ${cellText(word)}`);
-}
 
 export async function getJson(get: GetPath, path: string): Promise<JsonValue> {
   const reply = await text(get(path));
@@ -47,40 +17,49 @@ export async function getJson(get: GetPath, path: string): Promise<JsonValue> {
   }
 }
 
+/** The value at the end of these members. */
+export function valueAt(value: JsonValue, ...names: readonly string[]): JsonValue | undefined {
+  let at: JsonValue | undefined = value;
+  for (const name of names) at = isObject(at) ? member(at, name) : undefined;
+  return at;
+}
+
 export function listAt(value: JsonValue, name: string): readonly JsonValue[] {
-  const found = isObject(value) ? member(value, name) : undefined;
+  const found = valueAt(value, name);
   return Array.isArray(found) ? (found as readonly JsonValue[]) : [];
 }
 
-/** The text at the end of these members; empty where there is none. */
+/** Empty where there is no text. */
 export function textAt(value: JsonValue, ...names: readonly string[]): string {
-  let at: JsonValue | undefined = value;
-  for (const name of names) at = isObject(at) ? member(at, name) : undefined;
-  return typeof at === 'string' ? at : '';
+  const found = valueAt(value, ...names);
+  return typeof found === 'string' ? found : '';
 }
 
+/** Such as `/apis/apps/v1`. */
+export const versionPath = (group: string, version: string): string =>
+  `${group === '' ? '/api' : `/apis/${encodeURIComponent(group)}`}/${encodeURIComponent(version)}`;
+
+/** A get ignores `resourceVersionMatch`, so with it one object is read as a list. */
+export const isGet = ({ name, resourceVersionMatch }: ListRequest): boolean =>
+  name !== undefined && resourceVersionMatch === '';
+
 /** One page of a list, or one object. */
-export function requestPath(
-  { resource: { resource }, base, namespaced }: ServedResource,
-  request: ListRequest,
-  token: string,
-): string {
+export function requestPath(target: ListTarget, request: ListRequest): string {
+  const { groupResource, version, namespaced } = target;
   const { namespace, name, limit } = request;
-  const scope =
-    namespaced && namespace !== '' ? `/namespaces/${encodeURIComponent(namespace)}` : '';
-  const path = `${base}${scope}/${resource}`;
-  if (name !== undefined) return `${path}/${encodeURIComponent(name)}`;
-  const isFirst = token === '';
+  const scope = namespaced && namespace !== '' ? ['namespaces', namespace] : [];
+  const parts = [...scope, groupResource.resource, ...(isGet(request) ? [name ?? ''] : [])];
+  const path = [versionPath(groupResource.group, version), ...parts.map(encodeURIComponent)];
+  const byName = name !== undefined && !isGet(request);
   const query = new URLSearchParams(
     Object.entries({
       labelSelector: request.labelSelector,
-      fieldSelector: request.fieldSelector,
+      fieldSelector: byName ? `metadata.name=${escapeFieldValue(name)}` : request.fieldSelector,
       limit: limit > 0n ? limit.toString() : '',
-      // A token has its own version.
-      resourceVersion: isFirst ? request.resourceVersion : '',
-      resourceVersionMatch: isFirst ? request.resourceVersionMatch : '',
-      continue: token,
+      resourceVersion: request.resourceVersion,
+      resourceVersionMatch: request.resourceVersionMatch,
+      continue: request.continueToken,
     }).filter(([, value]) => value !== ''),
   );
-  return query.size === 0 ? path : `${path}?${query.toString()}`;
+  return path.join('/') + (query.size === 0 ? '' : `?${query.toString()}`);
 }

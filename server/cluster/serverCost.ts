@@ -1,8 +1,11 @@
 /** What the API server's own counters say that lists of one resource cost. */
-import { qualifiedName } from '../common/groupResource';
-import type { Resource } from '../kube/resources/resources';
 import type { Scrape } from '../metrics/scrape/model';
+import { readScrape, type ReadScrape } from '../metrics/scrape/readScrape';
 import { metricsReport, type CacheRow, type EtcdRow } from '../metrics/scrape/report';
+import { ScrapeError } from '../metrics/scrape/scrapeReader';
+import type { ListTarget } from '../targets/target';
+import { ClusterError } from './errors';
+import type { GetPath } from './kubectl';
 
 export interface ServerCost {
   /** Undefined where no list of the resource read etcd. */
@@ -21,21 +24,47 @@ const SEVERAL_SERVERS: UnknownCost = {
   unknown: 'several API servers answered, and each has its own counters',
 };
 
+/**
+ * Reads the counters now. The result reads them again, and takes the number of lists that were sent.
+ * A user who may not read the metrics gets an unknown cost.
+ */
+export async function startCounting(
+  get: GetPath,
+  target: ListTarget,
+  options: ReadScrape,
+): Promise<(lists: number) => Promise<ServerCost | UnknownCost>> {
+  const before = await tryScrape(get, options);
+  return async (lists) => {
+    if ('unknown' in before) return before;
+    const after = await tryScrape(get, options);
+    return 'unknown' in after ? after : serverCost(before, after, target, lists);
+  };
+}
+
+async function tryScrape(get: GetPath, options: ReadScrape): Promise<Scrape | UnknownCost> {
+  try {
+    return await readScrape('/metrics', get('/metrics'), options);
+  } catch (error) {
+    options.signal.throwIfAborted();
+    if (!(error instanceof ClusterError || error instanceof ScrapeError)) throw error;
+    return { unknown: error.message };
+  }
+}
+
 /** `lists` is how many lists were sent. If fewer were counted, another server answered them. */
-export function serverCost(
+function serverCost(
   before: Scrape,
   after: Scrape,
-  resource: Resource,
+  { name, path }: ListTarget,
   lists: number,
 ): ServerCost | UnknownCost {
   if (before.servers[0]?.startedAt !== after.servers[0]?.startedAt) return SEVERAL_SERVERS;
   const options = { sort: 'fetched', byServer: false, top: undefined, seconds: undefined } as const;
   const { etcd, cache } = metricsReport([after], [before], options);
-  const name = qualifiedName(resource);
   const cost = {
     etcd: etcd.find((row) => row.resource === name),
     // Before Kubernetes 1.34, the prefix stands for the resource.
-    cache: cache.find((row) => row.resource === name || row.resource === `/${resource.prefix}`),
+    cache: cache.find((row) => row.resource === name || row.resource === path),
   };
   const counted = (cost.etcd?.lists ?? 0) + (cost.cache?.lists ?? 0);
   return counted < lists ? SEVERAL_SERVERS : { ...cost, otherLists: counted - lists };

@@ -7,13 +7,23 @@ import {
   type ListItem,
   type ListOptions,
   type ListResult,
-  type ListStore,
+  type Receipt,
 } from '../store/interfaces';
 import { TokenLoopError } from './errors';
 import { Totals } from './totals';
 
+export interface ListPage<T> extends Omit<ListResult<T>, 'receipt'> {
+  /** An API server gives none, so its lists have no totals. */
+  readonly receipt?: Receipt;
+}
+
+/** A `ListStore`, or an API server. */
+export interface PageStore<T> {
+  getList(options: ListOptions, hooks?: ListHooks<T>): Promise<ListPage<T>>;
+}
+
 export interface PagedList<T> {
-  readonly store: ListStore<T>;
+  readonly store: PageStore<T>;
   readonly options: ListOptions;
   /** The list's prefix in etcd, to which its tokens are relative. */
   readonly keyPrefix: Uint8Array;
@@ -26,7 +36,7 @@ export interface PageHooks<T> extends Omit<ListHooks<T>, 'onItems'> {
   /** Takes the objects as they come. If it rejects, the list ends with that error. */
   readonly onItems: (items: readonly ListItem<T>[]) => void | Promise<void>;
   /** Called after each page, before the next is read. */
-  readonly onPage?: (page: ListResult<T>) => void | Promise<void>;
+  readonly onPage?: (page: ListPage<T>) => void | Promise<void>;
   /** A token cannot hold this key: the next page skips or repeats keys. */
   readonly onInexactToken?: (key: Uint8Array, effect: Exclude<TokenEffect, 'exact'>) => void;
 }
@@ -34,7 +44,7 @@ export interface PageHooks<T> extends Omit<ListHooks<T>, 'onItems'> {
 export interface PagesOutcome<T> {
   readonly totals: Totals;
   /** The last page; undefined if the list failed. */
-  readonly last: ListResult<T> | undefined;
+  readonly last: ListPage<T> | undefined;
   /** Why the list failed. */
   readonly error?: Error;
   /** Objects that were handed out. */
@@ -75,11 +85,11 @@ export async function readPages<T>(
 
 /** If `onItems` rejects, stops the store and waits for its totals. */
 async function readPage<T>(
-  store: ListStore<T>,
+  store: PageStore<T>,
   options: ListOptions,
   hooks: PageHooks<T>,
   totals: Totals,
-): Promise<ListResult<T>> {
+): Promise<ListPage<T>> {
   const stop = new AbortController();
   let refused: { readonly error: unknown } | undefined;
   try {
@@ -97,7 +107,7 @@ async function readPage<T>(
         }
       },
     });
-    totals.add(result.receipt.total);
+    if (result.receipt !== undefined) totals.add(result.receipt.total);
     if (refused === undefined) return result;
   } catch (error) {
     if (error instanceof ListFailedError) totals.add(error.receipt.total);
@@ -108,7 +118,7 @@ async function readPage<T>(
 
 function checkToken<T>(
   { keyPrefix, toEnd }: PagedList<T>,
-  { continueToken, lastKey }: ListResult<T>,
+  { continueToken, lastKey }: ListPage<T>,
   { onInexactToken }: PageHooks<T>,
 ): void {
   if (continueToken === '' || lastKey === undefined) return;

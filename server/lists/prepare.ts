@@ -11,9 +11,10 @@ import type { FeatureGates, ListOptions, StreamSupport } from '../store/interfac
 import { etcdKey, prepareKey, storePathPrefix } from '../store/keys';
 import type { StoreConfig } from '../store/list';
 import { narrowedOptions } from '../store/narrow';
+import { storedCatalog } from '../targets/catalog';
 import type { CustomDefinition } from '../targets/customDefinition';
 import { decryptedTarget } from '../targets/decryptedTarget';
-import { resolveResource } from '../targets/resolveResource';
+import { resolveResource, type Lookup } from '../targets/resolveResource';
 import { prefixTarget, allowingDamage, type ListTarget, type StoredValue } from '../targets/target';
 import { RequestError } from './errors';
 import type { ListNotice } from './notices';
@@ -37,6 +38,8 @@ export interface PrepareOptions {
   readonly notice: (notice: ListNotice) => void;
   /** Fail on objects that cannot be decrypted; otherwise list them by etcd key. */
   readonly needsContent?: boolean;
+  /** The resource's own columns are shown. An API server needs one more request for them. */
+  readonly needsColumns?: boolean;
   /** Return an object also where only its metadata can be read. */
   readonly allowDamaged?: boolean;
 }
@@ -71,24 +74,14 @@ export function checkRequest(request: ListRequest): void {
 }
 
 /** Finds the resource or prefix of a request. */
-export async function findTarget(
-  { resource, namespace }: Pick<ListRequest, 'resource' | 'namespace'>,
-  connection: ListConnection,
+export function findTarget(
+  request: Pick<ListRequest, 'resource' | 'namespace'>,
+  { reader: etcd, root, encryption, definitions, servedBuiltIns }: ListConnection,
   { signal, notice }: Pick<PrepareOptions, 'signal' | 'notice'>,
 ): Promise<ListTarget> {
-  const word = resource;
-  if (word === '') throw new RequestError({ kind: 'noResource' });
-  if (/^[/\s]*$/.test(word)) throw new RequestError({ kind: 'emptyPrefix' });
-  if (isPrefix({ resource: word })) {
-    if (namespace !== '') throw new RequestError({ kind: 'namespaceOfPrefix' });
-    return prefixTarget(word);
-  }
-  const { reader: etcd, root, encryption, definitions, servedBuiltIns } = connection;
-  const target = await resolveResource(word, {
-    etcd,
+  return resolveTarget(request, {
+    catalog: storedCatalog({ etcd, root, encryption, signal }),
     root,
-    encryption,
-    signal,
     servedBuiltIns,
     known: definitions.values(),
     onDefinition: (read) => {
@@ -96,7 +89,22 @@ export async function findTarget(
     },
     notice,
   });
-  if (!target.namespaced && namespace !== '') notice({ kind: 'notNamespaced', name: target.name });
+}
+
+/** The same for any source. Throws `RequestError` and `TargetError`. */
+export async function resolveTarget(
+  { resource: word, namespace }: Pick<ListRequest, 'resource' | 'namespace'>,
+  lookup: Omit<Lookup, 'notice'> & Pick<PrepareOptions, 'notice'>,
+): Promise<ListTarget> {
+  if (word === '') throw new RequestError({ kind: 'noResource' });
+  if (/^[/\s]*$/.test(word)) throw new RequestError({ kind: 'emptyPrefix' });
+  if (isPrefix({ resource: word })) {
+    if (namespace !== '') throw new RequestError({ kind: 'namespaceOfPrefix' });
+    return prefixTarget(word);
+  }
+  const target = await resolveResource(word, lookup);
+  if (!target.namespaced && namespace !== '')
+    lookup.notice({ kind: 'notNamespaced', name: target.name });
   return target;
 }
 

@@ -1,23 +1,23 @@
 /** Runs a list, wherever it was asked for: on the command line, in the panel or in a query file. */
 import type { EtcdReader } from '../etcd/interfaces';
-import type {
-  ListItem,
-  ListResult,
-  ListStore,
-  RangeMeasure,
-  RequestRecord,
-} from '../store/interfaces';
+import type { ListItem, RangeMeasure, RequestRecord } from '../store/interfaces';
 import { EncryptedNotes, MisplacedNotes } from '../targets/itemNotes';
 import { findEmptyRoot, type EmptyRoot } from '../targets/storedKeys';
 import type { StoredValue } from '../targets/target';
 import { NotFoundError } from './errors';
 import { readingNotices, type ListNotice } from './notices';
-import { readPages, type PageHooks, type PagesOutcome } from './pages';
+import {
+  readPages,
+  type ListPage,
+  type PageHooks,
+  type PageStore,
+  type PagesOutcome,
+} from './pages';
 import type { PreparedList, NonObjectCounts } from './prepare';
 import { isPrefix } from './request';
 import { Totals } from './totals';
 
-export type Page = ListResult<StoredValue>;
+export type Page = ListPage<StoredValue>;
 
 export interface ListHandlers {
   /** Takes the rows as they come. If it rejects, the list ends with that error. */
@@ -33,9 +33,10 @@ export interface ListHandlers {
 
 export interface RunOptions {
   readonly signal: AbortSignal;
-  readonly store: ListStore<StoredValue>;
-  readonly etcd: EtcdReader;
-  readonly servedFrom: 'etcd' | 'watchCache';
+  readonly store: PageStore<StoredValue>;
+  /** To check the storage root if there are no rows. */
+  readonly etcd?: EtcdReader;
+  readonly servedFrom: 'etcd' | 'watchCache' | 'apiServer';
   /** Counted by the decoder of `store`. */
   readonly nonObjects?: NonObjectCounts;
   /** The read that counted the keys before. It comes first in the receipt, as a sample. */
@@ -122,9 +123,10 @@ async function withMissing(
   const { error, rows, totals } = outcome;
   if (error !== undefined || rows > 0) return outcome;
   const isEmpty = target.kind === 'objects' && totals.total?.fetched === 0;
-  const emptyRoot = isEmpty
-    ? await findEmptyRoot({ etcd, root: target.root, signal }).catch(() => undefined)
-    : undefined;
+  const emptyRoot =
+    isEmpty && etcd !== undefined
+      ? await findEmptyRoot({ etcd, root: target.root, signal }).catch(() => undefined)
+      : undefined;
   const found = emptyRoot === undefined ? outcome : { ...outcome, emptyRoot };
   if (request.name === undefined) return found;
   const namespace = target.namespaced ? request.namespace : '';

@@ -15,6 +15,10 @@ export function lookupText(notice: LookupNotice): string {
       return `${share(notice)} cannot be read: ${useFullName(notice)}`;
     case 'noDefinition':
       return `${cell(notice.name)} has no definition here: only its metadata can be selected`;
+    case 'failedGroups':
+      return `discovery failed for ${notice.groups.map((group) => cell(group || 'the core group')).join(', ')}: the resource may be there`;
+    case 'noColumns':
+      return `the columns of ${cell(notice.name)} are missing, because its definition cannot be read: ${notice.error.message}`;
     case 'encryptedDefinition':
       return `${notice.error.message}. Only metadata can be selected`;
     case 'resolved':

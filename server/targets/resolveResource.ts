@@ -1,4 +1,4 @@
-/** Finds the resource for a word, as kubectl does, from what is stored. */
+/** Finds the resource for a word, as kubectl does, from stored definitions or from discovery. */
 import { qualifiedName } from '../common/groupResource';
 import { nearest } from '../common/nearest';
 import { isEtcdError } from '../etcd/errors';
@@ -6,9 +6,9 @@ import { DecodeError, TransformError } from '../kube/decode/errors';
 import { cellText as cell } from '../kube/print/cellText';
 import { findResource, type FoundResource } from '../kube/resources/resources';
 import { nearestText, suggestResources } from '../kube/resources/suggest';
+import type { Catalog } from './catalog';
 import { shownVersion, kubectlVersion, servedVersions } from './customDefinition';
 import type { CustomDefinition } from './customDefinition';
-import { definitionNames, readDefinition, readDefinitions, type StorageRead } from './definitions';
 import { TargetError } from './errors';
 import type { LookupNotice } from './lookupNotice';
 import {
@@ -22,11 +22,13 @@ import {
   type DefinitionMatch,
 } from './matchDefinitions';
 import { checkShortName } from './shortNames';
-import { findEmptyRoot, findDiscoveredResource, isServed } from './storedKeys';
-import { builtInTarget, customTarget, discoveredTarget, type ListTarget } from './target';
+import { builtInTarget, customTarget, type ListTarget } from './target';
 
-/** Options for looking up a resource. Lookups reject with `TargetError` or `EtcdError`. */
-export interface Lookup extends StorageRead {
+/** Options for looking up a resource. Lookups reject with `TargetError`, or the catalog's errors. */
+export interface Lookup {
+  readonly catalog: Catalog;
+  /** Storage root, such as `/registry`. */
+  readonly root: string;
   /** Called with a note on each extra read. */
   readonly notice: (notice: LookupNotice) => void;
   /** Receives each definition that was read. */
@@ -49,8 +51,9 @@ export async function resolveResource(word: string, lookup: Lookup): Promise<Lis
   } catch (error) {
     if (error instanceof DecodeError) return resolveUnreadable(word, error, lookup);
     const isFullName = found?.resource.custom === true;
-    if (!isEtcdError(error) || isFullName || error.code === 'cancelled') throw error;
+    if (!lookup.catalog.isReadFailure(error) || isFullName) throw error;
     if (builtIn !== undefined) return builtInTarget(builtIn, lookup.root);
+    if (!isEtcdError(error)) throw error;
     throw unknownResource(word, [], ', and custom resources could not be looked up in etcd', error);
   }
 }
@@ -61,8 +64,24 @@ async function resolveBuiltIn(
   lookup: Lookup,
 ): Promise<ListTarget> {
   const namesake = await checkShortName(word, builtIn.resource, lookup);
-  if (namesake === undefined) return builtInTarget(builtIn, lookup.root);
-  return foundCustom(word, namesake, undefined, lookup);
+  if (namesake !== undefined) return foundCustom(word, namesake, undefined, lookup);
+  const version = await builtInVersion(word, builtIn, lookup);
+  return builtInTarget({ ...builtIn, version }, lookup.root);
+}
+
+/** The version in the word, else the one that the cluster prefers, else the one that we do. */
+async function builtInVersion(
+  word: string,
+  { resource, version }: FoundResource,
+  { catalog }: Lookup,
+): Promise<string> {
+  const served = await catalog.builtInVersions(resource).catch((error: unknown): string[] => {
+    if (catalog.isReadFailure(error)) return [];
+    throw error;
+  });
+  if (parseResourceWord(word)[0]?.version !== version) return served[0] ?? version;
+  if (served.length === 0 || served.includes(version)) return version;
+  throw unservedVersion(qualifiedName(resource), version, served);
 }
 
 /** A word with a group means that group. */
@@ -74,11 +93,11 @@ async function mayBeCustom(
   const name = qualifiedName(resource);
   if (!resource.optional || word.includes('.') || lookup.servedBuiltIns?.has(name)) return false;
   try {
-    if (!(await isServed(lookup, resource))) return true;
+    if (!(await lookup.catalog.isServed(resource))) return true;
     lookup.servedBuiltIns?.add(name);
     return false;
   } catch (error) {
-    if (!isEtcdError(error) || error.code === 'cancelled') throw error;
+    if (!lookup.catalog.isReadFailure(error)) throw error;
     return false;
   }
 }
@@ -88,19 +107,16 @@ async function resolveCustom(
   builtIn: FoundResource | undefined,
   lookup: Lookup,
 ): Promise<ListTarget> {
-  const { root, notice } = lookup;
+  const { catalog, root, notice } = lookup;
   const full = await findByFullName(word, lookup);
-  const names = full === undefined ? await definitionNames(lookup) : [];
+  const names = full === undefined ? await catalog.definitionNames() : [];
   const isPlural = builtIn?.resource.resource === word.trim().toLowerCase();
   const match = full ?? (await findDefinition(word, names, lookup, isPlural));
   if (match !== undefined) return foundCustom(word, match, builtIn, lookup);
   if (builtIn !== undefined) return builtInTarget(builtIn, root);
-  const kind = await findDiscoveredResource(lookup, word, names);
-  if (kind !== undefined) {
-    notice({ kind: 'noDefinition', name: qualifiedName(kind) });
-    return discoveredTarget(kind, root);
-  }
-  const emptyRoot = names.length === 0 ? await findEmptyRoot(lookup) : undefined;
+  const other = await catalog.findOther(word, names, notice);
+  if (other !== undefined) return other;
+  const emptyRoot = names.length === 0 ? await catalog.findEmptyRoot() : undefined;
   throw unknownResource(word, names, '', undefined, emptyRoot);
 }
 
@@ -122,7 +138,7 @@ async function findByFullName(word: string, lookup: Lookup): Promise<DefinitionM
   if (found?.resource.custom !== true) return undefined;
   const name = qualifiedName(found.resource);
   lookup.notice({ kind: 'readingDefinition', name });
-  const definition = await readDefinition(lookup, name);
+  const definition = await lookup.catalog.readDefinition(name);
   if (definition === undefined) return undefined;
   return matchOf(definition, found.version, []);
 }
@@ -133,12 +149,16 @@ function matchOf(
   others: readonly string[],
 ): DefinitionMatch {
   if (version !== '' && !hasVersion(definition, version)) {
-    const served = servedVersions(definition).map(({ name }) => cell(name));
-    const advice = served.length === 0 ? '' : `: use ${served.join(' or ')}`;
-    const message = `${cell(definitionName(definition))} is not served in version ${cell(version)}${advice}`;
-    throw new TargetError('unservedVersion', message);
+    const served = servedVersions(definition).map(({ name }) => name);
+    throw unservedVersion(definitionName(definition), version, served);
   }
   return { definition, version, others, byShortName: false };
+}
+
+function unservedVersion(name: string, version: string, served: readonly string[]): TargetError {
+  const advice = served.length === 0 ? '' : `: use ${served.map(cell).join(' or ')}`;
+  const message = `${cell(name)} is not served in version ${cell(version)}${advice}`;
+  return new TargetError('unservedVersion', message);
 }
 
 /**
@@ -154,13 +174,13 @@ async function findDefinition(
   const plurals = namesOfPlural(word, names);
   const [plural, ...others] = plurals.names;
   if (plural !== undefined) {
-    const definition = await readDefinition(lookup, plural);
+    const definition = await lookup.catalog.readDefinition(plural);
     if (definition !== undefined) return matchOf(definition, plurals.version, others);
   }
   if (isPlural) return undefined;
   const before = lookup.known && matchDefinitions(word, [...lookup.known]);
   if (before !== undefined) {
-    const definition = await readDefinition(lookup, definitionName(before.definition));
+    const definition = await lookup.catalog.readDefinition(definitionName(before.definition));
     const now = definition && matchDefinitions(word, [definition]);
     if (now !== undefined) return { ...before, definition: now.definition };
   }
@@ -176,7 +196,7 @@ async function findAmongAll(
   lookup: Lookup,
 ): Promise<DefinitionMatch | undefined> {
   const read = (some: readonly string[]) =>
-    readDefinitions(lookup, some, names, MOST_MIB * 1024 * 1024);
+    lookup.catalog.readDefinitions(some, names, MOST_MIB * 1024 * 1024);
   const inGroup = names.filter((name) => mayMatch(word, name));
   const first = await read(inGroup.filter((name) => beginsAlike(word, name)));
   const match = matchDefinitions(word, first.definitions);
@@ -252,12 +272,13 @@ async function resolveUnreadable(
   const message = `the definition of "${cell(word)}" cannot be read: ${cell(error.message)}`;
   const { cause } = error;
   const isLocked = cause instanceof TransformError && cause.lacksKey;
-  const [name] = isLocked ? namesOfPlural(word, await definitionNames(lookup)).names : [];
-  const kind = name === undefined ? undefined : await findDiscoveredResource(lookup, name, []);
+  const [name] = isLocked ? namesOfPlural(word, await lookup.catalog.definitionNames()).names : [];
+  const target =
+    name === undefined ? undefined : await lookup.catalog.findOther(name, [], () => undefined);
   const unreadable = new TargetError('unreadableDefinition', message, error);
-  if (kind === undefined) throw unreadable;
+  if (target === undefined) throw unreadable;
   lookup.notice({ kind: 'encryptedDefinition', error: unreadable });
-  return discoveredTarget(kind, lookup.root);
+  return target;
 }
 
 function unknownResource(

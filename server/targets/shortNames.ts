@@ -5,10 +5,8 @@
  */
 import { compareUtf8 } from '../common/goText';
 import { qualifiedName } from '../common/groupResource';
-import { isEtcdError } from '../etcd/errors';
 import { BUILT_IN, type Resource } from '../kube/resources/resources';
 import type { CustomDefinition } from './customDefinition';
-import { definitionNames, readDefinitions } from './definitions';
 import { matchDefinitions, definitionName, type DefinitionMatch } from './matchDefinitions';
 import type { Lookup } from './resolveResource';
 
@@ -44,21 +42,21 @@ export async function checkShortName(
 const hasName = ({ shortNames }: Resource | CustomDefinition, name: string): boolean =>
   shortNames.includes(name);
 
-/** Sorted by group. Empty if etcd refuses the read: the resource itself may still be readable. */
+/** Sorted by group. Empty if the read fails: the resource itself may still be readable. */
 async function allDefinitions(name: string, lookup: Lookup): Promise<CustomDefinition[]> {
   const known = new Map([...(lookup.known ?? [])].map((each) => [definitionName(each), each]));
   try {
-    const stored = await definitionNames(lookup);
+    const stored = await lookup.catalog.definitionNames();
     const unread = stored.filter((each) => !known.has(each));
     if (unread.length > 0) {
       lookup.notice({ kind: 'checkingShortName', word: name, definitions: unread.length });
     }
-    const { definitions } = await readDefinitions(lookup, unread, stored, MOST_BYTES);
+    const { definitions } = await lookup.catalog.readDefinitions(unread, stored, MOST_BYTES);
     for (const definition of definitions) lookup.onDefinition?.(definition);
     const all = [...definitions, ...stored.flatMap((each) => known.get(each) ?? [])];
     return all.sort((a, b) => compareUtf8(a.group, b.group));
   } catch (error) {
-    if (!isEtcdError(error) || error.code === 'cancelled') throw error;
+    if (!lookup.catalog.isReadFailure(error)) throw error;
     return [];
   }
 }

@@ -188,7 +188,7 @@ export function customTarget(
     groupResource: name,
     version: version?.name ?? '',
     root,
-    path: `/${group}/${plural}`,
+    path: group === '' ? `/${plural}` : `/${group}/${plural}`,
     namespaced,
     fieldTransform: customFieldTransform(namespaced, paths, plural),
     decoder: decoderOf(customSelectableFields(namespaced, paths), undefined, (object) => {

@@ -1,17 +1,14 @@
 /** `get`: one page of a list, a list to its end, or one object. */
+import { ClusterError } from '../../cluster/errors';
 import { TokenLoopError } from '../../lists/errors';
-import {
-  checkRequest,
-  prepareList,
-  storeConfig,
-  type PreparedList,
-  type NonObjectCounts,
-} from '../../lists/prepare';
+import { checkRequest, type PreparedList } from '../../lists/prepare';
 import { runList, type ListHandlers, type ListOutcome, type Page } from '../../lists/run';
+import { etcdSource } from '../../sources/etcdSource';
+import type { OpenList, Source } from '../../sources/source';
 import { isStoreError } from '../../store/errors';
-import { ListFailedError, type ListStore } from '../../store/interfaces';
-import type { StoredValue } from '../../targets/target';
+import { ListFailedError } from '../../store/interfaces';
 import type { GetPlan } from '../args/plan';
+import { failedReceiptLine, printServerCost } from '../cluster/serverReceipt';
 import { commandError } from '../commandError';
 import { closedByReader, warn, type Context } from '../context';
 import { emptyRootSentence } from '../describeError';
@@ -34,38 +31,51 @@ import { isUnreadable, unreadableText } from '../unreadableObjects';
 export async function runGet(plan: GetPlan, context: Context): Promise<void> {
   // A bad request needs no password and no connection.
   checkRequest(plan.request);
-  await withSession(plan, context, (session) => getOn(session, plan, context));
+  if (plan.context === undefined) {
+    await withSession(plan, context, (session) => getOn(session, plan, context));
+    return;
+  }
+  const { withContextSource } = await import('../cluster/contextSource');
+  await withContextSource(plan.context, context, (source) => getFrom(source, plan, context));
 }
 
 /** Resolves with the token that the list ended with, empty at its end. */
-export async function getOn(
-  session: CommandSession,
+export function getOn(session: CommandSession, plan: GetPlan, context: Context): Promise<string> {
+  const source = etcdSource(session, listEngine(session, plan.gates, context));
+  return getFrom(source, plan, context, session);
+}
+
+/** An estimate and a watch cache need the `session`, so the arguments refuse them with a context. */
+async function getFrom(
+  source: Source,
   plan: GetPlan,
   context: Context,
+  session?: CommandSession,
 ): Promise<string> {
-  const { request, output, gates } = plan;
+  const { request, output } = plan;
   const showsKeysOnly = output === 'table' || output === 'name';
   const showsWholeObject = ['json', 'yaml', 'ndjson'].includes(output);
-  const list = await prepareList(request, session, {
+  const list = await source.prepare(request, {
     signal: context.signal,
     notice: noticePrinter(context),
     needsContent: !showsKeysOnly,
+    needsColumns: output === 'wide',
     // One object is shown as far as it can be read.
     allowDamaged: request.name !== undefined && showsWholeObject,
   });
-  const estimate = plan.explain ? await estimateBefore(plan, session, context) : undefined;
-  const nonObjects: NonObjectCounts = { values: 0, encoded: 0 };
-  const config = storeConfig(list, session, listEngine(session, gates, context), nonObjects);
-  const served = { plan, context, name: list.target.name, features: session.features };
+  const estimate =
+    plan.explain && session ? await estimateBefore(plan, session, context) : undefined;
+  const ask = { plan, context, name: list.target.name, features: session?.features };
   try {
-    return await withStore(served, config, async (store) => {
+    return await withStore(ask, await source.open(list, context.signal), async (served) => {
       const reporter = new Reporter(context, plan.receipt, list.options.predicate.limit);
-      const outcome = await listFrom(store, { session, list, plan, context, reporter, nonObjects });
+      const listing = { source, served, list, plan, context, reporter };
+      const outcome = await listFrom(listing);
       const { total } = outcome.totals;
       if (estimate !== undefined && total !== undefined) {
         sayAgainst(estimate, reporter.spent, total, plan, context);
       }
-      sayEnd(list, outcome, plan, context);
+      sayEnd(outcome, listing);
       return outcome.last?.continueToken ?? '';
     });
   } catch (error) {
@@ -74,46 +84,44 @@ export async function getOn(
 }
 
 interface Listing {
-  readonly session: CommandSession;
+  readonly source: Source;
+  readonly served: OpenList;
   readonly list: PreparedList;
   readonly plan: GetPlan;
   readonly context: Context;
   readonly reporter: Reporter;
-  readonly nonObjects: NonObjectCounts;
 }
 
 /** Writes the rows and the receipt. Throws what the list failed with. */
-async function listFrom(
-  store: ListStore<StoredValue>,
-  { session, list, plan, context, reporter, nonObjects }: Listing,
-): Promise<ListOutcome> {
+async function listFrom(listing: Listing): Promise<ListOutcome> {
+  const { served, list, plan, context, reporter } = listing;
   const { signal } = context;
-  const writer = writerOf(list, plan, context);
+  const writer = writerOf(listing);
   const skipped = new SkippedObjects((text) => {
     warn(context, text);
   });
-  const outcome = await runList(list, eventsOf(writer, skipped, reporter, context), {
-    signal,
-    store,
-    nonObjects,
-    etcd: session.reader,
-    servedFrom: plan.serveFrom.kind === 'etcd' ? 'etcd' : 'watchCache',
-  });
+  const events = eventsOf(writer, skipped, reporter, context);
+  const outcome = await runList(list, events, { ...served, signal });
   skipped.end();
   try {
     signal.throwIfAborted();
     if (outcome.error !== undefined) {
-      if (outcome.error instanceof ListFailedError) await writer.fail();
+      if (isReadFailure(outcome.error)) await writer.fail();
       throw outcome.error;
     }
     if (outcome.last !== undefined) await writer.end(outcome.last);
   } catch (error) {
-    if (!closedByReader(signal)) sayFailure(error, outcome, plan, context, reporter);
+    if (!closedByReader(signal)) sayFailure(error, outcome, listing);
     throw error;
   }
-  if (!closedByReader(signal)) reporter.finish(outcome.totals);
+  if (closedByReader(signal)) return outcome;
+  reporter.finish(outcome.totals);
+  if (served.counters) await printServerCost(served.counters, outcome, plan.receipt, context);
   return outcome;
 }
+
+const isReadFailure = (error: Error): boolean =>
+  error instanceof ListFailedError || error instanceof ClusterError || isStoreError(error);
 
 function eventsOf(
   writer: RowWriter,
@@ -135,7 +143,7 @@ function eventsOf(
   };
 }
 
-function writerOf({ target }: PreparedList, plan: GetPlan, context: Context): RowWriter {
+function writerOf({ served, list: { target }, plan, context }: Listing): RowWriter {
   const { request, output, showSecrets, showManagedFields } = plan;
   const single = request.name !== undefined;
   return rowWriter(
@@ -152,6 +160,7 @@ function writerOf({ target }: PreparedList, plan: GetPlan, context: Context): Ro
       style: makeStyle(wantsColour(context.rows.isTTY, context.env)),
       clock: context.clock,
       group: target.groupResource.group,
+      served: served.servedFrom === 'apiServer',
       notice: (text) => {
         warn(context, text);
       },
@@ -163,14 +172,15 @@ function writerOf({ target }: PreparedList, plan: GetPlan, context: Context): Ro
 /** Prints the totals of a failed list, and the command that continues it. */
 function sayFailure(
   error: unknown,
-  { totals, page }: ListOutcome,
-  { receipt }: GetPlan,
-  context: Context,
-  reporter: Reporter,
+  { totals, page, rows }: ListOutcome,
+  { served: { counters }, plan: { receipt }, context, reporter }: Listing,
 ): void {
   const token = mayGoOn(error) ? page.token : '';
-  totals.failed(commandError(error), token);
+  const failed = commandError(error instanceof ClusterError ? failure(error.message) : error);
+  totals.failed(failed, token);
   reporter.finish(totals);
+  if (counters && receipt === 'json')
+    context.notes.line(failedReceiptLine(counters, rows, failed, token));
   if (token !== '' && receipt === 'text') {
     context.notes.line(resumeLine(token, page.rows, context));
   }
@@ -186,10 +196,8 @@ function mayGoOn(error: unknown): boolean {
 
 /** Prints what is missing, and the command that continues the list. */
 function sayEnd(
-  { target, keyPrefix }: PreparedList,
   { last, rows, skipped, emptyRoot }: ListOutcome,
-  { receipt }: GetPlan,
-  context: Context,
+  { source, list: { target, keyPrefix }, plan: { receipt }, context }: Listing,
 ): void {
   if (last === undefined) return;
   if (rows === 0) {
@@ -202,7 +210,7 @@ function sayEnd(
     if (emptyRoot !== undefined) context.notes.line(emptyRootSentence(emptyRoot));
   }
   if (last.continueToken === '' || receipt === 'json') return;
-  for (const line of continueLines(last, context)) context.notes.line(line);
+  for (const line of continueLines(last, source, context)) context.notes.line(line);
 }
 
 /** Drops the advice to skip unreadable objects where that is impossible. */
@@ -219,12 +227,13 @@ const WHOLE_CACHE = 'a watch cache needs all objects of a resource: list from et
 /** Explains the continue token of a list that has more. */
 function continueLines(
   { continueToken, resourceVersion, lastKey }: Page,
+  { cannot }: Source,
   { invocation, style }: Pick<Context, 'invocation' | 'style'>,
 ): string[] {
   const start = lastKey === undefined ? 'at its start key' : `right after ${keyText(lastKey)}`;
   return [
     `${style.bold('more follow, continue token:')} ${continueToken}`,
-    `  revision ${resourceVersion}, starting ${start}`,
+    `  revision ${resourceVersion}${cannot.keys === undefined ? `, starting ${start}` : ''}`,
     `  expires (410) once etcd compacts revision ${resourceVersion}`,
     `  next page: ${continueCommand(invocation, continueToken)}`,
   ];

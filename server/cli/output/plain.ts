@@ -20,6 +20,8 @@ export interface PlainChoice {
   readonly showManagedFields: boolean;
   /** The API group that was asked for. */
   readonly group?: string;
+  /** An API server returned the objects, so they keep their version. */
+  readonly served?: boolean;
   /** Leaves out an object that is damaged where listing did not look, with a notice. */
   readonly skipUnreadable: boolean;
   readonly notice: (text: string) => void;
@@ -67,7 +69,7 @@ function plainObject(
   notice: (text: string) => void,
 ): Plain {
   const { group = '', showSecrets: reveal } = choice;
-  const options = { key, modRevision, reveal, group };
+  const options = { key, modRevision, reveal, group, asStored: choice.served === true };
   const { value, warning, damage } = toPrintable(object, options);
   if (damage !== undefined && !choice.single) throw new DecodeError(damage);
   if (warning !== undefined) notice(warning);

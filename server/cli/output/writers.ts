@@ -28,6 +28,8 @@ export interface WriterChoice {
   readonly notice: (text: string) => void;
   /** The API group that was asked for. */
   readonly group?: string;
+  /** An API server returned the objects, so they keep their version. */
+  readonly served?: boolean;
 }
 
 export function rowWriter(choice: WriterChoice, write: Write): RowWriter {

@@ -1,42 +1,53 @@
 /** Reads one page of a list through an API server, and prints it with its cost. */
-import { requestPath, type ServedResource } from '../../cluster/apiPath';
-import { prepareClusterList, runClusterList } from '../../cluster/clusterList';
+import { requestPath } from '../../cluster/apiPath';
 import type { GetPath } from '../../cluster/kubectl';
 import type { ServerCost, UnknownCost } from '../../cluster/serverCost';
 import { untrustedShellWord as word } from '../../common/shellWord';
-import { builtInColumns } from '../../kube/printing/builtInColumns';
+import { runList, type ListHandlers } from '../../lists/run';
 import type { ReadScrape } from '../../metrics/scrape/readScrape';
 import type { ContextPage, ContextQuery } from '../../protocol/contexts';
 import { age, counted, thousands, visible } from '../../protocol/format';
 import { defaultQuery, type Row } from '../../protocol/model';
+import { apiServerSource } from '../../sources/apiServer/apiServerSource';
+import type { ListTarget } from '../../targets/target';
 import { requestOf } from '../query';
 import { cellsOf, rowOf } from '../rows';
 
 export async function contextPage(
   { context, limit, ...query }: ContextQuery,
   get: GetPath,
-  options: ReadScrape,
+  { clock, signal }: ReadScrape,
 ): Promise<ContextPage> {
   const request = requestOf({ ...defaultQuery, ...query, limit: String(limit) });
-  const list = await prepareClusterList(request, get);
-  const now = options.clock.now();
-  const columns = builtInColumns(list.served.resource);
+  const source = apiServerSource(get, clock);
+  const notice = (): void => undefined;
+  const list = await source.prepare(request, { signal, notice, needsColumns: true });
+  const now = clock.now();
+  const { columns } = list.target;
   let rows: Row[] = [];
-  const { cost, continueToken } = await runClusterList(list, {
-    ...options,
-    onPage: (items) => {
+  const handlers: ListHandlers = {
+    notice,
+    request: () => undefined,
+    page: () => Promise.resolve(),
+    rows: (items) => {
       rows = items.map((item) => rowOf(item, columns && cellsOf(columns, now)));
+      return Promise.resolve();
     },
-  });
-  const path = requestPath(list.served, request, request.continueToken);
+  };
+  const opened = await source.open(list, signal);
+  const { last, error } = await runList(list, handlers, { ...opened, signal });
+  if (error !== undefined) throw error;
+  const cost = await opened.counters?.cost();
+  const continueToken = last?.continueToken ?? '';
+  const path = requestPath(list.target, request);
   const more = continueToken === '' ? '' : ' For more, list again and choose Next page.';
   const lines = [
     `kubectl ${word(`--context=${context}`)} get --raw ${word(path)}`,
     '',
     `${counted(rows.length, 'object')}.${more}`,
-    ...costLines(cost),
+    ...(cost ? costLines(cost) : []),
     '',
-    ...(rows.length === 0 ? [] : [...table(rows, columns?.headers ?? [], list.served, now), '']),
+    ...(rows.length === 0 ? [] : [...table(rows, columns?.headers ?? [], list.target, now), '']),
   ];
   return { text: lines.join('\n'), continueToken };
 }
@@ -65,7 +76,7 @@ function costLines(cost: ServerCost | UnknownCost): string[] {
 function table(
   rows: readonly Row[],
   headers: readonly string[],
-  { namespaced }: ServedResource,
+  { namespaced }: ListTarget,
   now: number,
 ): string[] {
   const lines = [

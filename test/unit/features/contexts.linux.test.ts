@@ -145,7 +145,7 @@ describe('a context', () => {
 
   it.each([
     ['echo "error: You must be logged in" >&2; exit 1', {}, /in context prod: error: You must be/],
-    ['echo "<html>"; exit', {}, /^The reply to \/apis\/apps is not JSON\.$/],
+    ['echo "<html>"; exit', {}, /^The reply to \/apis\/apps\/v1\/\S+ is not JSON\.$/],
     ['exec yes', { byteBudgetMiB: 1 }, /more than 1 MiB.*etcdList\.byteBudgetMiB/],
     ['exec sleep 600', { deadlineSeconds: 1 }, /did not finish in 1 s.*etcdList\.deadlineSeconds/],
   ])('says why kubectl failed: %s', async (script, settings, why) => {

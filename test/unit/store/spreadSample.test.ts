@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { compareBytes, prefixEnd, utf8 } from '../../../server/common/bytes';
 import { EtcdError } from '../../../server/etcd/errors';
 import { parseLabelSelector } from '../../../server/kube/selectors';
+import { storedCatalog } from '../../../server/targets/catalog';
 import { resolveResource } from '../../../server/targets/resolveResource';
 import { cutOf, evenPlaces, type RankedKey } from '../../../server/store/samplePlaces';
 import { spreadSample } from '../../../server/store/spreadSample';
@@ -13,7 +14,8 @@ const END = prefixEnd(START);
 
 async function sampled(etcd: FakeEtcd, selector: string) {
   const signal = new AbortController().signal;
-  const lookup = { etcd: etcd as never, root: '/registry', signal, notice: () => undefined };
+  const catalog = storedCatalog({ etcd: etcd as never, root: '/registry', signal });
+  const lookup = { catalog, root: '/registry', notice: () => undefined };
   const target = await resolveResource('pods', lookup);
   const decoder = target.decoder({ readsFields: true, onNonObject: () => undefined });
   const label = parseLabelSelector(selector);

@@ -2,6 +2,8 @@
 import { compareBytes, utf8 } from '../../../server/common/bytes';
 import type { EtcdReader, RangeRequest } from '../../../server/etcd/interfaces';
 import { lookupText } from '../../../server/notices/lookupText';
+import { storedCatalog } from '../../../server/targets/catalog';
+import type { StorageRead } from '../../../server/targets/definitions';
 import type { Lookup } from '../../../server/targets/resolveResource';
 
 /** Answers ranges from a map, and keeps what was asked. */
@@ -34,12 +36,12 @@ export function fakeEtcd(stored: ReadonlyMap<string, Uint8Array>) {
 export function lookup(
   range: EtcdReader['range'],
   root = '/registry',
-): Lookup & { notices: string[] } {
+): Lookup & StorageRead & { notices: string[] } {
   const notices: string[] = [];
+  const from = { etcd: { range }, root, signal: new AbortController().signal };
   return {
-    etcd: { range },
-    root,
-    signal: new AbortController().signal,
+    ...from,
+    catalog: storedCatalog(from),
     notice: (notice) => notices.push(lookupText(notice)),
     notices,
   };

@@ -1,0 +1,23 @@
+/** Opens the API server of a kubeconfig context as a source. */
+import { apiServerSource } from '../../sources/apiServer/apiServerSource';
+import type { Source } from '../../sources/source';
+import { TargetError } from '../../targets/errors';
+import type { Context } from '../context';
+import { usageError } from '../exit';
+import { openContext, throwAsCliError } from './kubectl';
+
+export async function withContextSource<T>(
+  name: string,
+  context: Context,
+  work: (source: Source) => Promise<T>,
+): Promise<T> {
+  try {
+    return await work(apiServerSource(openContext(name, context), context.clock));
+  } catch (error) {
+    if (error instanceof TargetError && error.kind === 'unknownResource') {
+      const advice = '"kubectl api-resources" lists those that are served';
+      throw usageError(`${error.message}; ${advice}`, { cause: error });
+    }
+    return throwAsCliError(error);
+  }
+}

@@ -1,0 +1,192 @@
+/** An API server's discovery, as the catalog that resource names are resolved from. */
+import { getJson, listAt, textAt, valueAt, versionPath } from '../../cluster/apiPath';
+import { ClusterError, StatusError } from '../../cluster/errors';
+import type { GetPath } from '../../cluster/kubectl';
+import { compareUtf8 } from '../../common/goText';
+import { isObject, type JsonValue } from '../../kube/decode/jsonText';
+import { cellText } from '../../kube/print/cellText';
+import { DOTTED_GROUPS } from '../../kube/resources/builtIn';
+import { DEFAULT_ROOT, type Resource } from '../../kube/resources/resources';
+import type { Catalog } from '../../targets/catalog';
+import { definitionOf, type CustomDefinition } from '../../targets/customDefinition';
+import type { DefinitionsRead } from '../../targets/definitions';
+import type { LookupNotice } from '../../targets/lookupNotice';
+import {
+  definitionName,
+  matchDefinitions,
+  mayMatch,
+  splitDefinitionName,
+} from '../../targets/matchDefinitions';
+import { customTarget, type ListTarget } from '../../targets/target';
+
+const MAX_PARALLEL_GROUPS = 8;
+
+const DEFINITIONS_PATH = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
+
+/** Reads each group at most once, so make a new one for each lookup. */
+export class Discovery implements Catalog {
+  /** The versions of each group, once `/apis` has been read. */
+  private groups: ReadonlyMap<string, readonly string[]> | undefined;
+  private readonly resources = new Map<string, Promise<CustomDefinition[]>>();
+  private readonly failedGroups = new Set<string>();
+
+  constructor(private readonly get: GetPath) {}
+
+  async definitionNames(): Promise<string[]> {
+    const groups = (await this.groupNames()).filter(isCustomGroup);
+    return (await this.readGroups(groups)).map(definitionName).sort(compareUtf8);
+  }
+
+  async readDefinition(name: string): Promise<CustomDefinition | undefined> {
+    const [plural, group] = splitDefinitionName(name);
+    return (await this.readGroup(group)).find((each) => each.plural === plural);
+  }
+
+  async readDefinitions(names: readonly string[]): Promise<DefinitionsRead> {
+    const read = await Promise.all(names.map((name) => this.readDefinition(name)));
+    return { definitions: read.filter((each) => each !== undefined), left: 0 };
+  }
+
+  async isServed(resource: Resource): Promise<boolean> {
+    return (await this.builtInVersions(resource)).length > 0;
+  }
+
+  async builtInVersions({ group, resource }: Resource): Promise<readonly string[]> {
+    if (group === '') return ['v1'];
+    const found = await this.readDefinition(`${resource}.${group}`);
+    return found?.versions.map(({ name }) => name) ?? [];
+  }
+
+  /** Kubernetes' own groups have resources that are not stored, or are newer than our table. */
+  async findOther(
+    word: string,
+    _names: readonly string[],
+    notice: (notice: LookupNotice) => void,
+  ): Promise<ListTarget | undefined> {
+    const fits = (group: string): boolean => mayMatch(word, `.${group}`);
+    const groups = ['', ...(await this.groupNames())].filter((each) => !isCustomGroup(each));
+    const match = matchDefinitions(word, await this.readGroups(groups.filter(fits)));
+    if (match !== undefined) return customTarget(match.definition, match.version, DEFAULT_ROOT);
+    const failed = [...this.failedGroups].filter(fits).sort(compareUtf8);
+    if (failed.length > 0) notice({ kind: 'failedGroups', groups: failed });
+    return undefined;
+  }
+
+  findEmptyRoot(): Promise<undefined> {
+    return Promise.resolve(undefined);
+  }
+
+  isReadFailure(error: unknown): boolean {
+    return error instanceof ClusterError;
+  }
+
+  /** With its columns and selectable fields. Undefined for a resource of an aggregated API server. */
+  async readFullDefinition(name: string): Promise<CustomDefinition | undefined> {
+    const reply = await this.getIfFound(`${DEFINITIONS_PATH}/${encodeURIComponent(name)}`);
+    const definition = isObject(reply) ? definitionOf(reply) : undefined;
+    // The API server calls the webhook, so every served version can be shown.
+    return definition && { ...definition, hasWebhook: false };
+  }
+
+  private async groupNames(): Promise<string[]> {
+    this.groups ??= new Map(
+      requireList(await getJson(this.get, '/apis'), 'groups', '/apis').map((group) => [
+        textAt(group, 'name'),
+        versionNames(group),
+      ]),
+    );
+    return [...this.groups.keys()];
+  }
+
+  /** Skips groups that fail, as kubectl does: an aggregated API server is often down. */
+  private async readGroups(groups: readonly string[]): Promise<CustomDefinition[]> {
+    const found: CustomDefinition[] = [];
+    const waiting = groups.values();
+    const work = async (): Promise<void> => {
+      for (const group of waiting) {
+        try {
+          found.push(...(await this.readGroup(group)));
+        } catch (error) {
+          if (!this.isReadFailure(error)) throw error;
+          this.failedGroups.add(group);
+        }
+      }
+    };
+    await Promise.all(Array.from({ length: MAX_PARALLEL_GROUPS }, work));
+    return found;
+  }
+
+  private readGroup(group: string): Promise<CustomDefinition[]> {
+    const read = this.resources.get(group) ?? this.fetchGroup(group);
+    this.resources.set(group, read);
+    return read;
+  }
+
+  private async fetchGroup(group: string): Promise<CustomDefinition[]> {
+    const byPlural = new Map<string, CustomDefinition>();
+    for (const version of await this.groupVersions(group)) {
+      const path = versionPath(group, version);
+      for (const entry of requireList(await getJson(this.get, path), 'resources', path)) {
+        const found = parseResource(entry, group, version);
+        if (found === undefined) continue;
+        const before = byPlural.get(found.plural);
+        const versions = [...(before?.versions ?? []), ...found.versions];
+        byPlural.set(found.plural, { ...(before ?? found), versions });
+      }
+    }
+    return [...byPlural.values()];
+  }
+
+  private async groupVersions(group: string): Promise<readonly string[]> {
+    if (group === '') return ['v1'];
+    if (this.groups !== undefined) return this.groups.get(group) ?? [];
+    const path = `/apis/${encodeURIComponent(group)}`;
+    const reply = await this.getIfFound(path);
+    if (reply === undefined) return [];
+    requireList(reply, 'versions', path);
+    return versionNames(reply);
+  }
+
+  private async getIfFound(path: string): Promise<JsonValue | undefined> {
+    try {
+      return await getJson(this.get, path);
+    } catch (error) {
+      if (error instanceof StatusError && error.status === 404) return undefined;
+      throw error;
+    }
+  }
+}
+
+const isCustomGroup = (group: string): boolean => group.includes('.') && !DOTTED_GROUPS.has(group);
+
+function requireList(reply: JsonValue, name: string, path: string): readonly JsonValue[] {
+  if (valueAt(reply, name) !== undefined) return listAt(reply, name);
+  throw new ClusterError(`the reply to ${cellText(path)} is not a discovery document`);
+}
+
+/** The preferred one first. */
+function versionNames(group: JsonValue): string[] {
+  const all = [valueAt(group, 'preferredVersion') ?? null, ...listAt(group, 'versions')];
+  const names = all.map((each) => textAt(each, 'groupVersion').split('/')[1] ?? '');
+  return [...new Set(names)].filter((name) => name !== '');
+}
+
+/** Undefined for a subresource. */
+function parseResource(
+  entry: JsonValue,
+  group: string,
+  version: string,
+): CustomDefinition | undefined {
+  const [plural, kind] = [textAt(entry, 'name'), textAt(entry, 'kind')];
+  if (!/^[^./]+$/.test(plural)) return undefined;
+  return {
+    group,
+    plural,
+    singular: textAt(entry, 'singularName') || kind.toLowerCase(),
+    kind,
+    shortNames: listAt(entry, 'shortNames').filter((name) => typeof name === 'string'),
+    namespaced: valueAt(entry, 'namespaced') === true,
+    versions: [{ name: version, served: true, storage: false, selectablePaths: [], columns: [] }],
+    hasWebhook: false,
+  };
+}

@@ -1,0 +1,44 @@
+/** An object from an API server's reply, as a row of a list. */
+import { textAt } from '../../cluster/apiPath';
+import { utf8 } from '../../common/bytes';
+import { jsonMetadata } from '../../kube/decode/jsonMetadata';
+import type { JsonObject, JsonValue } from '../../kube/decode/jsonText';
+import type { StoredObject } from '../../kube/decode/object';
+import { compactJson } from '../../kube/print/encode';
+import type { ListItem } from '../../store/interfaces';
+import type { ListTarget, StoredValue } from '../../targets/target';
+
+/** Zero where an aggregated API server has none, or one that is not a number. */
+export const resourceVersionOf = (object: JsonValue): bigint =>
+  BigInt(/^\d+$/.exec(textAt(object, 'metadata', 'resourceVersion'))?.[0] ?? 0);
+
+/** Its bytes are made at first use, since names and labels need none. */
+export function servedItem(members: JsonObject, target: ListTarget): ListItem<StoredValue> {
+  let bytes: Uint8Array | undefined;
+  const object: StoredObject = {
+    apiVersion: textAt(members, 'apiVersion'),
+    kind: textAt(members, 'kind'),
+    encoding: 'json',
+    metadata: jsonMetadata(members, 'drop'),
+    // The server has applied the field selector.
+    fields: new Map(),
+    get value() {
+      return (bytes ??= utf8(compactJson(members)));
+    },
+  };
+  const { namespace, name } = object.metadata;
+  return {
+    object: {
+      object,
+      get value() {
+        return object.value;
+      },
+    },
+    // Masking goes by the key, so it is the one that the object would have in etcd.
+    key: utf8(`${target.root}${target.path}/${target.namespaced ? `${namespace}/` : ''}${name}`),
+    modRevision: resourceVersionOf(members),
+    get size() {
+      return object.value.length;
+    },
+  };
+}
