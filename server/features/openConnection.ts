@@ -170,6 +170,8 @@ export class OpenConnection {
       endpoints: this.reader.endpoints,
       root: this.root,
       isDemo: this.isDemo,
+      source: { kind: this.isDemo ? 'demo' : 'etcd', id: this.name },
+      cannot: {},
       probing: this.probes > 0 || (this.isStale && outage === undefined),
       members,
       ...(outage && { unreachable: outage }),

@@ -49,6 +49,7 @@ import {
   type QueryProblem,
   type SelectorCompletions,
 } from './check';
+import { ConnectContextParams, ConnectSnapshotParams } from './sources';
 import type { ConnectionStatus } from './status';
 import { LONGEST_PASTE, QueryPlace, type FileQueries, type PastedRequest } from './queryFiles';
 import type { QueryToExplain } from './queryToExplain';
@@ -61,6 +62,8 @@ import type { WatchCacheInfo } from './watchCache';
 export const requestParams = {
   'etcdList/connect': ConnectParams,
   'etcdList/connectDemo': record({ pods: whole(1, 1_000_000) }),
+  'etcdList/connectContext': ConnectContextParams,
+  'etcdList/connectSnapshot': ConnectSnapshotParams,
   'etcdList/importConnection': ImportParams,
   'etcdList/diagnose': ConnectParams,
   'etcdList/disconnect': nothing,
@@ -107,6 +110,10 @@ export const requestParams = {
 interface Results {
   'etcdList/connect': ConnectionStatus;
   'etcdList/connectDemo': ConnectionStatus;
+  /** Logs in and reads `/version`, then `/metrics` if it may. */
+  'etcdList/connectContext': ConnectionStatus;
+  /** Reads the whole file once, and shows its own progress. */
+  'etcdList/connectSnapshot': ConnectionStatus;
   /** Reads the file that is named; sends nothing. */
   'etcdList/importConnection': ImportResult;
   /** Checks each endpoint step by step; the open connection stays as it is. */

@@ -1,5 +1,6 @@
 /** The state of the connection, as the language server reports it. */
 import type { Failure } from './failure';
+import type { Cannot, SourceId } from './sources';
 
 export type RangeStreamAnswer =
   | { readonly answer: 'supported' }
@@ -49,12 +50,20 @@ export type ConnectionStatus =
        * another etcd takes over the address.
        */
       readonly connectionNumber: number;
+      /** etcd's endpoints, the API server's URL, or the snapshot's path. */
       readonly endpoints: readonly string[];
       readonly root: string;
       readonly isDemo: boolean;
+      readonly source: SourceId;
+      readonly cannot: Cannot;
+      /** Of an API server, such as `v1.34.3`. Absent if unknown. */
+      readonly kubernetesVersion?: string;
       readonly probing: boolean;
+      /** Empty for a snapshot and an API server. */
       readonly members: readonly MemberInfo[];
       readonly rangeStream: RangeStreamAnswer;
+      /** Where `rangeStream` is not the answer of etcd itself: a sentence that says how we know. */
+      readonly rangeStreamEvidence?: string;
       /** Set while no endpoint answers. */
       readonly unreachable?: Outage;
       readonly replaced?: Replacement;

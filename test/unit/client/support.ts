@@ -94,6 +94,8 @@ export const connected: Extract<ConnectionStatus, { state: 'connected' }> = {
   endpoints: ['10.0.0.1:2379'],
   root: '/registry',
   isDemo: false,
+  source: { kind: 'etcd', id: 'prod' },
+  cannot: {},
   probing: false,
   members: [{ endpoint: '10.0.0.1:2379', version: '3.7.3', problem: '' }],
   rangeStream: { answer: 'supported' },

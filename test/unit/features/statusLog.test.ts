@@ -9,6 +9,8 @@ const connected = {
   endpoints: ['a:1', 'b:1'],
   root: '/registry',
   isDemo: false,
+  source: { kind: 'etcd', id: 'prod' },
+  cannot: {},
   probing: false,
   members: [
     { endpoint: 'a:1', version: '3.7.3', problem: '' },

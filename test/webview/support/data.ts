@@ -37,6 +37,8 @@ export function connected(name = 'prod', isDemo = false, again = 0): ConnectionS
     endpoints: ['https://10.0.0.1:2379'],
     root: '/registry',
     isDemo,
+    source: { kind: isDemo ? 'demo' : 'etcd', id: name },
+    cannot: {},
     probing: false,
     members: [{ endpoint: 'https://10.0.0.1:2379', version: '3.7.3', problem: '' }],
     rangeStream: { answer: 'supported' },

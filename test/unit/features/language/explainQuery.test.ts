@@ -152,6 +152,8 @@ describe('what a connection tells', () => {
     endpoints: ['a:1'],
     root: '/k8s',
     isDemo: false,
+    source: { kind: 'etcd', id: 'prod' },
+    cannot: {},
     probing: false,
     members: [{ endpoint: 'a:1', version: '3.6.16', problem: '' }],
     rangeStream: { answer: 'supported' },

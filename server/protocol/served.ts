@@ -1,0 +1,53 @@
+/** What we can measure of a list through an API server, which gives no receipt of its etcd requests. */
+import { nullable, number, oneOf, optional, record, text, type TypeOf } from './schema';
+
+/** One request to the API server. */
+export const ServedPage = record({
+  /** Counts from 1 within one list. */
+  n: number,
+  /** 0 for none. */
+  limit: number,
+  rows: number,
+  /** Of the reply's JSON, unpacked. */
+  bytes: number,
+  durationMs: number,
+});
+export type ServedPage = TypeOf<typeof ServedPage>;
+
+/** How much the API server's own counters for the resource grew while the list ran. */
+export const ServerCounts = record({
+  /** Absent if no list read etcd. A figure is absent if this server does not report it. */
+  etcd: optional(
+    record({
+      requests: optional(number),
+      fetched: optional(number),
+      evaluated: optional(number),
+      returned: optional(number),
+    }),
+  ),
+  /** Absent if the watch cache served no list. */
+  watchCache: optional(record({ evaluated: optional(number), returned: optional(number) })),
+  /** Lists of other clients that are included. */
+  otherLists: number,
+});
+export type ServerCounts = TypeOf<typeof ServerCounts>;
+
+/** It shares only the members of `TotalEntry` that mean the same. */
+export const ServedTotal = record({
+  servedBy: oneOf(['apiServer']),
+  /** Requests to the API server for the list itself. */
+  requests: number,
+  returned: number,
+  bytes: number,
+  /** Of those requests. Our reads of discovery and `/metrics` are not included. */
+  durationMs: number,
+  resourceVersion: nullable(text()),
+  continue: text(),
+  remainingItemCount: nullable(number),
+  /** Absent while the list runs, and if `whyUncounted` is set. */
+  counts: optional(ServerCounts),
+  /** Why the counters could not be read. It starts in lower case. */
+  whyUncounted: optional(text()),
+  error: optional(record({ code: text(), message: text() })),
+});
+export type ServedTotal = TypeOf<typeof ServedTotal>;

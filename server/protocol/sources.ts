@@ -1,0 +1,44 @@
+/** What the language server can connect to, and what each kind of source cannot do. */
+import { ContextName } from './contexts';
+import { oneOf, optional, record, text, type TypeOf } from './schema';
+
+/** Names a source, to tell it from others and to open it again. */
+export const SourceId = record({
+  kind: oneOf(['etcd', 'demo', 'snapshot', 'context']),
+  /** The name in `etcdList.connections`, `demo`, the snapshot's path, or the kubeconfig's context. */
+  id: text(),
+});
+export type SourceId = TypeOf<typeof SourceId>;
+
+export const sameSource = (a: SourceId, b: SourceId): boolean => a.kind === b.kind && a.id === b.id;
+
+export type Ability =
+  /** List by prefix, name etcd keys, and count them by namespace. */
+  | 'keys'
+  /** Report each etcd request of a list. */
+  | 'receipt'
+  | 'chooseStream'
+  | 'skipUnreadable'
+  /** Fill our own watch cache. */
+  | 'watchCache'
+  | 'compare'
+  /** Read every value to measure usage. */
+  | 'exactUsage';
+
+/** For each ability that a source lacks, the reason. It starts in lower case and has no full stop. */
+export type Cannot = Readonly<Partial<Record<Ability, string>>>;
+
+export const ConnectContextParams = record({
+  context: ContextName,
+  /** Shown in place of the context's name. */
+  name: optional(text(1000)),
+});
+export type ConnectContextParams = TypeOf<typeof ConnectContextParams>;
+
+export const ConnectSnapshotParams = record({
+  path: text(),
+  root: optional(text()),
+  /** Path of an EncryptionConfiguration. */
+  encryptionConfig: optional(text()),
+});
+export type ConnectSnapshotParams = TypeOf<typeof ConnectSnapshotParams>;
