@@ -14,6 +14,7 @@ import { registerCommands } from './commands/register';
 import { Connections } from './connections/connections';
 import { ensureOpen } from './connections/ensureOpen';
 import { isEncryptedKey } from './connections/keyFile';
+import { kubeconfigStamp } from './connections/kubeconfigStamp';
 import { prompts } from './connections/prompts';
 import { Secrets } from './connections/secrets';
 import { contextPages, Contexts } from './contexts/contexts';
@@ -169,6 +170,8 @@ function makeConnections(
     secrets,
     prompts,
     memory: context.workspaceState,
+    everywhere: context.globalState,
+    kubeconfigStamp: () => kubeconfigStamp(process.env),
     isTrusted,
     expand: (connection) => {
       const folder = workspace.workspaceFolders?.find(({ uri }) => uri.scheme === 'file');
@@ -203,10 +206,8 @@ function followVSCode(
     logged(lsp.notify('etcdList/settings', options));
   };
   return [
-    lsp.statusChanged.on((said) => {
-      connections.noteStatus(said);
-    }),
     status.changed.on((facts) => {
+      connections.noteStatus(facts.status);
       const isConnected = facts.status.state === 'connected';
       void commands.executeCommand('setContext', isConnectedContext, isConnected);
       if (isConnected && !facts.status.isDemo) {

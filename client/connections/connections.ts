@@ -5,18 +5,24 @@ import type { DiagnosedEndpoint } from '../../server/protocol/connections';
 import type { ConnectionStatus } from '../../server/protocol/status';
 import type { ConnectParams } from '../../server/protocol/model';
 import type { ConnectionSetting, Settings } from '../../server/protocol/settings';
+import { fits } from '../../server/protocol/schema';
+import { sameSource, SourceId, type ConnectSnapshotParams } from '../../server/protocol/sources';
 import { cancelled, failureOf, refused } from '../lsp/failure';
-import type { LspCaller } from '../lsp/lspClient';
 import { ConnectionForm, type ConnectionFormSetup, type FormPrompts } from './connectionForm';
 import { Emitter } from '../common/emitter';
 import type { Memory } from '../common/memory';
 import { plainText } from '../../server/protocol/plainText';
+import { DEMO, type KnownSource } from './knownSource';
+import { KubeContexts, type KubeContextsSetup } from './kubeContexts';
 import type { SecretKind, Secrets } from './secrets';
+import { describeSnapshot, Snapshots } from './snapshots';
 
 /** User prompts. Each returns undefined if dismissed. */
 export interface Prompts extends FormPrompts {
   /** Asks for an existing connection's new name. */
   newName(name: string, taken: readonly string[]): Promise<string | undefined>;
+  /** Asks before an action leaves the open connection. */
+  confirmSwitch(from: string, to: string): Promise<boolean>;
   secret(
     kind: SecretKind,
     connection: ConnectionSetting,
@@ -31,8 +37,7 @@ export interface Prompts extends FormPrompts {
 /** As it is written in the settings. */
 export type NamedEndpoints = Pick<ConnectionSetting, 'name' | 'endpoints'>;
 
-export interface ConnectionsSetup {
-  readonly lsp: LspCaller;
+export interface ConnectionsSetup extends KubeContextsSetup {
   readonly settings: {
     read(): Settings;
   } & ConnectionFormSetup['settings'];
@@ -40,15 +45,17 @@ export interface ConnectionsSetup {
   readonly prompts: Prompts;
   /** Workspace state. */
   readonly memory: Memory;
-  readonly isTrusted: () => boolean;
   /** See `expandConnection`. */
   readonly expand: (connection: ConnectionSetting) => ConnectionSetting;
   /** Whether the file of a client key says that it is encrypted. */
   readonly isEncrypted: (path: string) => Promise<boolean>;
 }
 
+type Connect = (token?: CancellationToken) => Promise<ConnectionStatus>;
+
 type GivenSecrets = { [K in SecretKind]?: string };
 
+/** Holds the name of an etcd connection, or the `SourceId` of another source. */
 const lastKey = 'etcdList.lastConnection';
 
 export const untrusted: Failure = {
@@ -58,17 +65,26 @@ export const untrusted: Failure = {
 
 export class Connections {
   /** Reopens the last connection after a language server restart. */
-  private again: (() => Promise<ConnectionStatus>) | undefined;
-  /** Fires when the result of `names` may have changed. */
-  readonly changed = new Emitter<readonly string[]>();
+  private again: Connect | undefined;
+  /** Fires when the result of `sources` may have changed. */
+  readonly changed = new Emitter<readonly KnownSource[]>();
+  readonly contexts: KubeContexts;
+  /** The source that was asked for last. While connecting, the status has only its name. */
+  requested: SourceId | undefined;
 
+  private status: ConnectionStatus = { state: 'disconnected' };
+  private readonly snapshots: Snapshots;
   private readonly form: ConnectionForm;
 
   constructor(private readonly setup: ConnectionsSetup) {
+    this.contexts = new KubeContexts(setup, () => {
+      this.noteSettings();
+    });
+    this.snapshots = new Snapshots(setup.memory);
     this.form = new ConnectionForm({
       ...setup,
       names: () => this.names(),
-      open: (connection) => this.open(connection),
+      open: (connection) => this.openEtcd(connection),
       usePassword: (connection, password) => {
         setup.secrets.useInSession(connection, 'password', password);
       },
@@ -76,6 +92,78 @@ export class Connections {
         this.noteSettings();
       },
     });
+  }
+
+  /** Every source but the demo, in a fixed order. Contexts appear after `contexts.find()`. */
+  all(): readonly KnownSource[] {
+    const etcds = this.setup.settings
+      .read()
+      .connections.map(({ name, endpoints }): KnownSource => ({
+        source: { kind: 'etcd', id: name },
+        name,
+        detail: endpoints.join(', '),
+      }));
+    return [...etcds, ...this.contexts.all(), ...this.snapshots.all()];
+  }
+
+  /** The same for menus: the one used last in this workspace comes first. */
+  sources(): readonly KnownSource[] {
+    const kept = this.setup.memory.get(lastKey);
+    const last = typeof kept === 'string' ? { kind: 'etcd', id: kept } : kept;
+    const rank = ({ source }: KnownSource): number =>
+      fits(SourceId, last) && sameSource(source, last) ? 0 : 1;
+    return this.all().toSorted((a, b) => rank(a) - rank(b));
+  }
+
+  /** The name that the user sees, also for a source that is not listed. */
+  nameOf(source: SourceId): string {
+    const known = [DEMO, ...this.all()].find((each) => sameSource(each.source, source));
+    return (
+      known?.name ?? (source.kind === 'snapshot' ? describeSnapshot(source.id).name : source.id)
+    );
+  }
+
+  /** Connects without asking. `root` replaces the storage root of an etcd or a snapshot. */
+  async open(
+    source: SourceId,
+    root?: string,
+    token?: CancellationToken,
+  ): Promise<ConnectionStatus> {
+    const { kind, id } = source;
+    if (kind === 'demo') return this.connectDemo(token);
+    this.requireTrust();
+    const changes = root === undefined ? {} : { root };
+    switch (kind) {
+      case 'etcd':
+        return this.openEtcd({ ...this.written(id), ...changes }, token);
+      case 'snapshot':
+        return this.openSnapshot({ ...this.snapshots.params(id), ...changes }, token);
+      case 'context':
+        return this.openContext(source, token);
+    }
+  }
+
+  /**
+   * For an action that needs this source. Asks before it leaves another one. Throws a failure if it
+   * does not connect, with the code `cancelled` if the user declines.
+   */
+  async ensureOpen(source: SourceId, token?: CancellationToken): Promise<void> {
+    const { status } = this;
+    if (this.isOpen(source)) return;
+    if (source.kind !== 'demo') this.requireTrust();
+    const current = status.state === 'connected' ? status.source : this.requested;
+    if (status.state !== 'disconnected' && !(current && sameSource(current, source))) {
+      const agreed = await this.setup.prompts.confirmSwitch(status.name, this.nameOf(source));
+      if (!agreed) throw cancelled(`Still connected to "${plainText(status.name)}".`);
+    }
+    const opened = await this.open(source, undefined, token);
+    if (opened.state === 'connected' && sameSource(opened.source, source)) return;
+    const failure = opened.state === 'disconnected' ? opened.failure : undefined;
+    throw failure ? new FailureError(failure) : cancelled('Not connected.');
+  }
+
+  isOpen(source: SourceId): boolean {
+    return this.status.state === 'connected' && sameSource(this.status.source, source);
   }
 
   /** Names in the settings, the one used last in this workspace first. */
@@ -91,21 +179,16 @@ export class Connections {
       .connections.toSorted((a, b) => Number(b.name === last) - Number(a.name === last));
   }
 
-  /** `root` replaces the storage root of the settings. */
-  async connect(name: string, root?: string, token?: CancellationToken): Promise<ConnectionStatus> {
-    this.requireTrust();
-    const found = this.written(name);
-    return this.open(root === undefined ? found : { ...found, root }, token);
+  connect(name: string, root?: string, token?: CancellationToken): Promise<ConnectionStatus> {
+    return this.open({ kind: 'etcd', id: name }, root, token);
   }
 
   /** Needs no trust: nothing of it comes from the workspace. */
-  async connectDemo(token?: CancellationToken): Promise<ConnectionStatus> {
+  connectDemo(token?: CancellationToken): Promise<ConnectionStatus> {
     const pods = this.setup.settings.read().demoPods;
-    const open = (until?: CancellationToken) =>
+    const connect: Connect = (until) =>
       this.setup.lsp.request('etcdList/connectDemo', { pods }, until);
-    const status = await open(token);
-    if (status.state === 'connected') this.again = open;
-    return status;
+    return this.openWith(DEMO.source, connect, token);
   }
 
   /** Asks for endpoints, a name and what else etcd requires; only what connected is kept. */
@@ -163,11 +246,12 @@ export class Connections {
 
   /** To be called when the settings changed. */
   noteSettings(): void {
-    this.changed.fire(this.names());
+    this.changed.fire(this.sources());
   }
 
   /** Call with each status from the language server. */
   noteStatus(status: ConnectionStatus): void {
+    this.status = status;
     // Do not reopen a connection that ended by itself, such as the demo.
     if (status.state === 'disconnected' && status.failure) this.again = undefined;
   }
@@ -190,12 +274,58 @@ export class Connections {
     if (!this.setup.isTrusted()) throw new FailureError(untrusted);
   }
 
-  private async open(
+  private async openWith(
+    source: SourceId,
+    connect: Connect,
+    token?: CancellationToken,
+  ): Promise<ConnectionStatus> {
+    this.requested = source;
+    const status = await connect(token);
+    if (status.state === 'connected') this.again = connect;
+    return status;
+  }
+
+  private async openContext(
+    source: SourceId,
+    token?: CancellationToken,
+  ): Promise<ConnectionStatus> {
+    const connect: Connect = (until) =>
+      this.setup.lsp.request(
+        'etcdList/connectContext',
+        { context: source.id, name: this.nameOf(source) },
+        until,
+      );
+    const status = await this.openWith(source, connect, token);
+    if (status.state === 'connected') await this.noteUsed(source);
+    return status;
+  }
+
+  private async openSnapshot(
+    params: ConnectSnapshotParams,
+    token?: CancellationToken,
+  ): Promise<ConnectionStatus> {
+    const source: SourceId = { kind: 'snapshot', id: params.path };
+    const connect: Connect = (until) =>
+      this.setup.lsp.request('etcdList/connectSnapshot', params, until);
+    const status = await this.openWith(source, connect, token);
+    if (status.state !== 'connected') return status;
+    await this.snapshots.keep(params);
+    await this.noteUsed(source);
+    return status;
+  }
+
+  private async noteUsed(source: SourceId): Promise<void> {
+    await this.setup.memory.update(lastKey, source.kind === 'etcd' ? source.id : source);
+    this.noteSettings();
+  }
+
+  private async openEtcd(
     written: ConnectionSetting,
     token?: CancellationToken,
   ): Promise<ConnectionStatus> {
     const connection = this.setup.expand(written);
     const { secrets: given, asked } = await this.givenSecrets(connection);
+    this.requested = { kind: 'etcd', id: connection.name };
     for (;;) {
       const { status, failure } = await this.attempt({ connection, ...given }, token);
       const wanted = failure?.needs;
@@ -256,7 +386,7 @@ export class Connections {
     given: GivenSecrets,
     asked: ReadonlySet<SecretKind>,
   ): Promise<void> {
-    const { lsp, memory, secrets } = this.setup;
+    const { lsp, secrets } = this.setup;
     this.again = () => lsp.request('etcdList/connect', { connection, ...given });
     for (const kind of asked) {
       const value = given[kind];
@@ -266,8 +396,7 @@ export class Connections {
         this.setup.prompts.notRemembered(error);
       });
     }
-    await memory.update(lastKey, connection.name);
-    this.noteSettings();
+    await this.noteUsed({ kind: 'etcd', id: connection.name });
   }
 
   private async offerToRemember(

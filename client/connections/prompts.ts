@@ -1,6 +1,6 @@
 /** The questions of `Connections`, asked in VS Code. */
 import type { ConnectionSetting } from '../../server/protocol/settings';
-import { askText, showError, showInformation, showWarning } from '../common/notices';
+import { askText, confirmed, showError, showInformation, showWarning } from '../common/notices';
 import { plainText } from '../../server/protocol/plainText';
 import { importPrompts } from './importPrompts';
 import { fieldPrompts } from './fieldPrompts';
@@ -47,6 +47,11 @@ export const prompts: Prompts = {
       value: name,
       problem: (text) => nameProblem(text, taken),
     }),
+  confirmSwitch: (from, to) =>
+    confirmed(
+      `Switch from "${plainText(from)}" to "${plainText(to)}"? This stops any running list.`,
+      'Switch',
+    ),
   keepAnyway: async (name) => {
     const keep = 'Keep in settings';
     const choice = await showWarning(

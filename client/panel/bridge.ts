@@ -107,8 +107,8 @@ export class Bridge {
       lsp.watchCachesChanged.on((caches) => {
         this.page?.notify('watchCaches', caches);
       }),
-      connections.changed.on((names) => {
-        this.page?.notify('connections', names);
+      connections.changed.on(() => {
+        this.page?.notify('connections', connections.names());
       }),
       lsp.serverGone.on((gone) => {
         this.page?.notify('serverGone', gone);

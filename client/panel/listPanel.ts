@@ -135,6 +135,7 @@ export class ListPanel implements WebviewPanelSerializer {
         }),
     );
     this.open = { panel, bridge };
+    void this.setup.connections.contexts.find();
     const subscriptions = [
       webview.onDidReceiveMessage((message: unknown) => {
         this.withBridge((loaded) => {

@@ -54,6 +54,16 @@ export type ConnectionSetting = TypeOf<typeof ConnectionSetting>;
 const NO_NAME = 'must be a string that is not empty';
 const NO_ENDPOINTS = `must be a list of 1 to ${MOST_ENDPOINTS} strings, such as "127.0.0.1:2379"`;
 
+const displayName = v.pipe(
+  v.string(NO_NAME),
+  v.check((name) => name.trim() !== '', NO_NAME),
+  v.check(
+    (name) => name.length <= LONGEST_NAME && !hasControls(name),
+    `must be one line of at most ${LONGEST_NAME} characters, without control characters`,
+  ),
+  v.trim(),
+);
+
 /** A connection as written in `settings.json`, where every mistake must be reported. */
 const writtenConnection = v.pipe(
   anObject('it must be an object with "name" and "endpoints"'),
@@ -62,15 +72,7 @@ const writtenConnection = v.pipe(
     'passwords do not belong in settings; remove it, and VS Code asks for it',
   ),
   strictRecord({
-    name: v.pipe(
-      v.string(NO_NAME),
-      v.check((name) => name.trim() !== '', NO_NAME),
-      v.check(
-        (name) => name.length <= LONGEST_NAME && !hasControls(name),
-        `must be one line of at most ${LONGEST_NAME} characters, without control characters`,
-      ),
-      v.trim(),
-    ),
+    name: displayName,
     endpoints: v.pipe(
       v.array(v.string(NO_ENDPOINTS), NO_ENDPOINTS),
       v.filterItems((endpoint) => endpoint.trim() !== ''),
@@ -225,12 +227,14 @@ export const settings = {
     [],
     newConnection,
   ),
-  /** Names of kubeconfig contexts. */
+  /** Names of kubeconfig contexts to show first. */
   contexts: listOfEach(
     setting(v.array(v.unknown(), 'must be a list'), [], IGNORED),
     [],
     () => ContextName,
   ),
+  /** Display names, by the name of the context. */
+  contextNames: objectOfEach<string, string>(() => displayName),
   /** The gate `EtcdRangeStream`; `featureGates` wins where it names the gate. */
   rangeStream: setting(flag, true),
   kubernetesVersion: choice(

@@ -57,6 +57,7 @@ function setup(connect: (params: ConnectParams) => unknown, answers: (string | u
     importSource,
     importNotes: () => undefined,
     newName,
+    confirmSwitch: () => Promise.resolve(true),
     endpoints,
     name,
     keepAnyway,
@@ -83,6 +84,8 @@ function setup(connect: (params: ConnectParams) => unknown, answers: (string | u
     secrets,
     prompts,
     memory,
+    everywhere: global,
+    kubeconfigStamp: () => Promise.resolve(''),
     isTrusted: () => trust.on,
     expand: (connection) => connection,
     isEncrypted: () => Promise.resolve(true),
@@ -301,7 +304,7 @@ describe('Connections', () => {
     endpoints.mockResolvedValueOnce('typo:1').mockResolvedValueOnce('typo:2');
     name.mockResolvedValueOnce('mine');
     const told: unknown[] = [];
-    service.changed.on((names) => told.push(names));
+    service.changed.on((sources) => told.push(sources.map((each) => each.name)));
     expect(await service.add()).toEqual(connected);
     expect(sent()).toHaveLength(3);
     expect(connections.slice(3)).toEqual([{ name: 'new', endpoints: ['x:1', 'y:2'] }]);

@@ -55,6 +55,7 @@ export function surroundings(server: FakeServer) {
       read: () => ({ ...defaultSettings, connections: [{ name: 'prod', endpoints: ['a:1'] }] }),
     },
     memory,
+    isTrusted: () => true,
   } as unknown as ConstructorParameters<typeof Connections>[0]);
   const log = vi.fn();
   const focus = vi.fn();

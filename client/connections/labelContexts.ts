@@ -1,0 +1,47 @@
+import type { KnownSource } from './knownSource';
+
+/** The names that cloud providers generate for contexts. */
+const GENERATED = [
+  {
+    provider: 'EKS',
+    pattern: /^arn:aws[\w-]*:eks:(?<place>[^:]+):(?<owner>\d+):cluster\/(?<cluster>.+)$/,
+  },
+  {
+    provider: 'EKS',
+    pattern: /^(?<owner>.+)@(?<cluster>[^@.]+)\.(?<place>[^@.]+)\.eksctl\.io$/,
+  },
+  { provider: 'GKE', pattern: /^gke_(?<owner>[^_]+)_(?<place>[^_]+)_(?<cluster>[^_]+)$/ },
+] as const;
+
+/** Labels for a context, shortest first, and its detail. */
+function describe(context: string): { readonly labels: string[]; readonly detail: string } {
+  for (const { provider, pattern } of GENERATED) {
+    const { cluster, place = '', owner = '' } = pattern.exec(context)?.groups ?? {};
+    if (cluster === undefined) continue;
+    return {
+      labels: [cluster, `${cluster} (${place})`, `${cluster} (${owner})`],
+      detail: `${provider} · ${place} · ${owner}`,
+    };
+  }
+  return { labels: [context], detail: 'kubeconfig context' };
+}
+
+/** Gives each context the user's name for it, else the shortest label that no other could have. */
+export function labelContexts(
+  contexts: readonly string[],
+  chosen: Readonly<Partial<Record<string, string>>>,
+): KnownSource[] {
+  const described = contexts.map((id) => {
+    const own = Object.hasOwn(chosen, id) ? chosen[id] : undefined;
+    return own === undefined ? { id, ...describe(id) } : { id, own, labels: [own], detail: id };
+  });
+  const uses = new Map<string, number>();
+  for (const label of described.flatMap(({ labels }) => labels)) {
+    uses.set(label, (uses.get(label) ?? 0) + 1);
+  }
+  return described.map(({ id, own, labels, detail }) => ({
+    source: { kind: 'context', id },
+    name: own ?? labels.find((label) => uses.get(label) === 1) ?? id,
+    detail,
+  }));
+}
