@@ -3,6 +3,7 @@ import type { CostFigure, CostRow, ListEstimate } from '../server/protocol/expla
 import { listCost } from '../server/protocol/listCost';
 import type { ListQuery, TotalEntry } from '../server/protocol/model';
 import { sameQuery } from '../server/protocol/sameQuery';
+import { isServed } from '../server/protocol/served';
 import { progressOf, type Run } from './run';
 
 export interface ComparedFigure {
@@ -27,7 +28,8 @@ export function compareWithEstimate(
   if (!estimate || !query || !run?.total || !isOneList(run) || !sameQuery(query, run.query)) {
     return undefined;
   }
-  const row = rowOf(estimate, run);
+  if (isServed(run.total)) return undefined;
+  const row = rowOf(estimate, run, run.total);
   return row && { row, figures: figuresOf(row, run, run.total) };
 }
 
@@ -56,13 +58,13 @@ function figuresOf(row: CostRow, run: Run, total: TotalEntry): ComparedFigure[] 
   ];
 }
 
-function rowOf({ rows }: ListEstimate, { follow, total }: Run): CostRow | undefined {
+function rowOf({ rows }: ListEstimate, { follow }: Run, total: TotalEntry): CostRow | undefined {
   const named = (name: string) => rows.find((row) => row.name === name);
   // No estimate covers a list served partly from the cache and partly from etcd.
-  if (total?.servedBy === 'mixed') return undefined;
-  if (total?.servedBy === 'watchcache') return follow ? undefined : ofCache(named('asked'));
+  if (total.servedBy === 'mixed') return undefined;
+  if (total.servedBy === 'watchcache') return follow ? undefined : ofCache(named('asked'));
   if (follow) return named('toEnd');
-  const way = total?.streamed === true ? ['etcdStream'] : ['etcdPages', 'etcdKey'];
+  const way = total.streamed ? ['etcdStream'] : ['etcdPages', 'etcdKey'];
   return ['asked', 'atEtcd', 'otherGate'].map(named).find((row) => row && way.includes(row.way));
 }
 

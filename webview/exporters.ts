@@ -1,6 +1,7 @@
 /** Rows and receipts as files. Text in, text out. */
 import type { MetricsTable } from '../server/protocol/metrics';
-import type { RequestEntry, Row, TotalEntry } from '../server/protocol/model';
+import type { ListTotal, RequestEntry, Row } from '../server/protocol/model';
+import { isServed, type ServedPage } from '../server/protocol/served';
 import { labelsText } from '../server/protocol/format';
 import { inertText } from './tableText';
 
@@ -56,13 +57,19 @@ export function toNdjson(rows: Iterable<Row>): string {
   return Array.from(rows, (row) => `${JSON.stringify(plainRow(row))}\n`).join('');
 }
 
-/** The receipt as JSON lines, as the command line prints it: requests, then the totals. */
-export function toReceipt(requests: readonly RequestEntry[], total: TotalEntry | null): string {
+/**
+ * The receipt as JSON lines, as the command line prints it: requests, then the totals.
+ * A list through an API server has other fields, and so other types of lines.
+ */
+export function toReceipt(
+  requests: readonly (RequestEntry | ServedPage)[],
+  total: ListTotal | null,
+): string {
   const pageOnly = { ended: undefined, chunkSizes: undefined, keysInRange: undefined };
   const lines = requests.map((request) =>
-    JSON.stringify({ type: 'request', ...request, ...pageOnly }),
+    JSON.stringify({ type: 'operation' in request ? 'request' : 'page', ...request, ...pageOnly }),
   );
-  if (total) lines.push(JSON.stringify({ type: 'total', ...total }));
+  if (total) lines.push(JSON.stringify({ type: isServed(total) ? 'served' : 'total', ...total }));
   return lines.map((line) => `${line}\n`).join('');
 }
 

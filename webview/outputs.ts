@@ -33,7 +33,7 @@ export class Outputs {
 
   async copyCommandOf(query: ListQuery, which: keyof QueryCommands, what: string): Promise<void> {
     const commands = await attempt(this.store, () => this.rpc.call('commands', query));
-    if (commands) this.copy(commands[which], what);
+    if (commands) this.copyOneOf(commands, which, what);
   }
 
   async copyCommand(which: keyof QueryCommands, what: string): Promise<void> {
@@ -43,8 +43,12 @@ export class Outputs {
     const asked = run ? { ...run.query, follow: run.follow } : query;
     const commands =
       run?.commands ?? (await attempt(this.store, () => this.rpc.call('commands', asked)));
-    if (!commands) return;
-    if (commands[which] !== '') this.copy(commands[which], what);
+    if (commands) this.copyOneOf(commands, which, what);
+  }
+
+  private copyOneOf(commands: QueryCommands, which: keyof QueryCommands, what: string): void {
+    const text = commands[which] ?? '';
+    if (text !== '') this.copy(text, what);
     else this.store.dispatch({ type: 'trouble', failure: noCommand(what) });
   }
 
@@ -55,7 +59,8 @@ export class Outputs {
       csv: () => toCsv(rows),
       json: () => toJson(rows),
       ndjson: () => toNdjson(rows),
-      receipt: () => toReceipt(run.requests, run.total),
+      receipt: () =>
+        toReceipt(run.served ? run.pages.filter(({ ended }) => ended) : run.requests, run.total),
     };
     const ending = format === 'receipt' ? 'receipt.jsonl' : format;
     const { resource, namespace } = run.query;

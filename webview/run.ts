@@ -1,17 +1,19 @@
 /** One run: a list and what was appended to it by Next page. */
 import type { Failure } from '../server/protocol/errors';
-import { addSamples, isOwnRead, type OwnReads } from '../server/protocol/listCost';
+import { addSamples, isOwnRead, ownReadsIn, type OwnReads } from '../server/protocol/listCost';
+import { isServed, type ServedPage } from '../server/protocol/served';
+import { sameSource, type SourceId } from '../server/protocol/sources';
 import type { ConnectionStatus } from '../server/protocol/status';
 import type {
   HistoryEntry,
   KindNames,
   ListColumns,
   ListQuery,
+  ListTotal,
   QueryCommands,
   RequestDetails,
   RequestEntry,
   Row,
-  TotalEntry,
   UnreadableEntry,
 } from '../server/protocol/model';
 
@@ -21,6 +23,11 @@ export type Phase = 'running' | 'stopping' | 'done' | 'stopped' | 'failed';
 export type Cause = 'fresh' | 'nextPage' | 'laterSnapshot' | 'resume';
 
 export interface RunRequest extends RequestEntry, RequestDetails {
+  /** False while its reply is still coming. */
+  readonly ended: boolean;
+}
+
+export interface RunPage extends ServedPage {
   /** False while its reply is still coming. */
   readonly ended: boolean;
 }
@@ -48,6 +55,10 @@ export interface Run {
   readonly connection: string;
   /** Its number: rows of two connections are never one list. Null for a run of the history. */
   readonly connectionNumber: number | null;
+  /** Null if unknown, as for an older entry of the history. */
+  readonly source: SourceId | null;
+  /** The list goes through an API server: it has `pages` and no `requests`. */
+  readonly served: boolean;
   /** As the user wrote it. The next page's token is in `total.continue`. */
   readonly query: ListQuery;
   readonly follow: boolean;
@@ -56,6 +67,7 @@ export interface Run {
   /** Events that never came. */
   readonly lost: number;
   readonly requests: readonly RunRequest[];
+  readonly pages: readonly RunPage[];
   /** Added to a request's own number: requests of the lists before this one. */
   readonly requestOffset: number;
   /** Grows by appending; no chunk is ever changed. */
@@ -65,9 +77,9 @@ export interface Run {
   /** Rows of the lists before this one. */
   readonly rowsBefore: number;
   /** Sum of the lists before this one. */
-  readonly before: TotalEntry | null;
+  readonly before: ListTotal | null;
   /** Totals of all lists of the run; null until the first totals arrive. */
-  readonly total: TotalEntry | null;
+  readonly total: ListTotal | null;
   /** Of the list that is running or ran last; null before its first whole page. */
   readonly resume: Resume | null;
   readonly notices: readonly string[];
@@ -97,12 +109,15 @@ export function freshRun(
     listId,
     connection,
     connectionNumber,
+    source: null,
+    served: false,
     query,
     follow,
     phase: 'running',
     nextSeq: 0,
     lost: 0,
     requests: [],
+    pages: [],
     requestOffset: 0,
     rowChunks: [],
     rowCount: 0,
@@ -122,6 +137,10 @@ export function freshRun(
     pastBytes: null,
   };
 }
+
+/** The requests that the run sent, to etcd or to an API server. */
+export const requestsOf = (run: Run): readonly (RunRequest | RunPage)[] =>
+  run.served ? run.pages : run.requests;
 
 /** A list that continues a run with the same query. */
 export interface Continuation {
@@ -145,7 +164,7 @@ export function continuedRun(
     follow,
     phase: 'running',
     nextSeq: 0,
-    requestOffset: run.requests.length,
+    requestOffset: requestsOf(run).length,
     rowsBefore: at,
     before: run.total,
     resume: { token: continueToken, rows: at },
@@ -222,14 +241,17 @@ export function pastRun(entry: HistoryEntry): Run {
   const isStopped = failure?.code === 'cancelled';
   return {
     ...freshRun('', entry.query, entry.follow ?? false, entry.connection),
+    source: entry.source ?? null,
+    served: isServed(total),
     phase: isStopped ? 'stopped' : failure ? 'failed' : 'done',
     requests: entry.requests.map((request) => ({ ...request, ended: true })),
+    pages: entry.pages?.map((page) => ({ ...page, ended: true })) ?? [],
     before: entry.isContinued ? total : null,
     total,
     failure: isStopped ? null : failure,
     kind: entry.kind ?? null,
     past: true,
-    pastBytes: bytes === undefined ? null : bytes - (total.samples?.bytes ?? 0),
+    pastBytes: bytes === undefined ? null : bytes - (ownReadsIn(total).samples?.bytes ?? 0),
   };
 }
 
@@ -237,14 +259,13 @@ export type RunningRun = Run & { readonly phase: 'running' | 'stopping' };
 
 /**
  * Whether another connection is open than the one that this run asked: behind the same name there may
- * be another etcd by now. A run of the history knows the name only.
+ * be another etcd by now. A run of the history knows only its source, and an older one only the name.
  */
 export function isElsewhere(run: Run, status: ConnectionStatus): boolean {
   if (status.state !== 'connected') return false;
-  const { connection, connectionNumber } = run;
-  return connectionNumber === null
-    ? status.name !== connection
-    : status.connectionNumber !== connectionNumber;
+  const { connection, connectionNumber, source } = run;
+  if (connectionNumber !== null) return status.connectionNumber !== connectionNumber;
+  return source ? !sameSource(source, status.source) : status.name !== connection;
 }
 
 export const isRunning = (run: Run | null): run is RunningRun =>
@@ -267,6 +288,7 @@ const countingOperations: ReadonlySet<string> = new Set([
 /** What the list has cost, without our own reads. */
 export interface Progress {
   readonly requests: number;
+  /** Keys read from etcd. It means nothing for a list through an API server. */
   readonly fetched: number;
   readonly returned: number;
   readonly bytes: number;
@@ -278,9 +300,10 @@ export function progressOf(run: Run): Progress {
   let fetched = 0;
   let size = 0;
   let durationMs = 0;
-  const requests = run.requests.filter((request) => !isOwnRead(request));
+  const requests = run.served ? run.pages : run.requests.filter((request) => !isOwnRead(request));
   for (const request of requests) {
-    if (!countingOperations.has(request.operation)) fetched += request.keys;
+    if ('operation' in request && !countingOperations.has(request.operation))
+      fetched += request.keys;
     size += request.bytes;
     durationMs += request.durationMs;
   }
@@ -295,7 +318,7 @@ export function progressOf(run: Run): Progress {
 
 /** The totals have them once the list has ended; history may have dropped their requests. */
 export function ownReadsOf(run: Run): OwnReads {
-  if (run.total && !isRunning(run)) return run.total;
+  if (run.total && !isRunning(run)) return ownReadsIn(run.total);
   const samples = run.requests
     .filter(({ sample }) => sample)
     .map(({ keys, bytes, durationMs }) => ({ requests: 1, keys, bytes, durationMs }))

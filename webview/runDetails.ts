@@ -1,5 +1,6 @@
 /** The figures of a run that its sentence does not have. */
 import { amplification, bytes, counted } from '../server/protocol/format';
+import { isServed, type ServedTotal } from '../server/protocol/served';
 import { isRunning, type Run } from './run';
 import { ownReadsText } from './totalsText';
 
@@ -8,6 +9,7 @@ export type Detail = readonly [name: string, value: string];
 export function runDetails(run: Run): Detail[] {
   const { total } = run;
   if (isRunning(run) || !total) return [['Evaluated', isRunning(run) ? '…' : 'unknown']];
+  if (isServed(total)) return servedDetails(total);
   const { naiveRequests, servedBy } = total;
   const evaluated: Detail = ['Evaluated', counted(total.evaluated, 'object')];
   // A watch cache scans objects in memory, not in etcd.
@@ -23,6 +25,20 @@ export function runDetails(run: Run): Detail[] {
     ['Source', servedBy === 'mixed' ? 'watch cache and etcd' : ''],
     ['Revision', total.resourceVersion ?? ''],
     ['Our own reads', ownReadsText(run)],
+  ];
+  return details.filter(([, value]) => value !== '');
+}
+
+function servedDetails({ counts, resourceVersion }: ServedTotal): Detail[] {
+  const parts = [counts?.watchCache, counts?.etcd].filter((part) => part !== undefined);
+  const isKnown = parts.length > 0 && parts.every(({ evaluated }) => evaluated !== undefined);
+  const evaluated = parts.reduce((sum, part) => sum + (part.evaluated ?? 0), 0);
+  const from = [counts?.watchCache && 'watch cache', counts?.etcd && 'etcd'].filter(Boolean);
+  const details: Detail[] = [
+    ['Evaluated', isKnown ? counted(evaluated, 'object') : 'unknown'],
+    ['Served from', from.length > 0 ? from.join(' and ') : 'unknown'],
+    ['resourceVersion', resourceVersion ?? ''],
+    ['Sizes', 'of the JSON, not of the stored values'],
   ];
   return details.filter(([, value]) => value !== '');
 }

@@ -1,8 +1,10 @@
 /** How the events of a list, and its end, change the run. */
 import { addTotals } from '../server/protocol/addTotals';
 import type { Failure } from '../server/protocol/errors';
-import type { ListDone, ListEvent, TotalEntry } from '../server/protocol/model';
-import { isRunning, type Resume, type Run, type RunRequest, type Snapshot } from './run';
+import type { ListDone, ListEvent, ListTotal } from '../server/protocol/model';
+import { isServed } from '../server/protocol/served';
+import { isRunning } from './run';
+import type { Resume, Run, RunPage, RunRequest, Snapshot } from './run';
 
 type Draft = { -readonly [K in keyof Run]: Run[K] };
 
@@ -14,6 +16,7 @@ export function afterEvents(run: Run, events: readonly ListEvent[]): Run {
   if (!isRunning(run)) return run;
   const draft: Draft = { ...run };
   const requests: RunRequest[] = [];
+  const pages: RunPage[] = [];
   for (const { listId, seq, body } of events) {
     if (listId !== run.listId || seq < draft.nextSeq) continue;
     draft.lost += seq - draft.nextSeq;
@@ -21,14 +24,19 @@ export function afterEvents(run: Run, events: readonly ListEvent[]): Run {
     if (body.kind === 'request') {
       const { request, details, done } = body;
       requests.push({ ...request, ...details, n: request.n + run.requestOffset, ended: done });
+    } else if (body.kind === 'page') {
+      pages.push({ ...body.page, n: body.page.n + run.requestOffset, ended: body.done });
     } else take(draft, body);
   }
   if (draft.nextSeq === run.nextSeq) return run;
-  if (requests.length > 0) draft.requests = withRequests(run.requests, requests);
+  if (requests.length > 0) {
+    return { ...draft, served: false, requests: withRequests(run.requests, requests) };
+  }
+  if (pages.length > 0) return { ...draft, served: true, pages: withRequests(run.pages, pages) };
   return draft;
 }
 
-function take(draft: Draft, body: Exclude<ListEvent['body'], { readonly kind: 'request' }>): void {
+function take(draft: Draft, body: Exclude<ListEvent['body'], { kind: 'request' | 'page' }>): void {
   switch (body.kind) {
     case 'rows':
       draft.rowChunks = [...draft.rowChunks, body.rows];
@@ -48,10 +56,13 @@ function take(draft: Draft, body: Exclude<ListEvent['body'], { readonly kind: 'r
   }
 }
 
-const resumeOf = ({ continue: token, returned }: TotalEntry, before: number): Resume | null =>
+const resumeOf = ({ continue: token, returned }: ListTotal, before: number): Resume | null =>
   token === '' ? null : { token, rows: before + returned };
 
-function withRequests(before: readonly RunRequest[], changed: readonly RunRequest[]) {
+function withRequests<R extends { readonly n: number }>(
+  before: readonly R[],
+  changed: readonly R[],
+): R[] {
   const requests = [...before];
   for (const request of changed) {
     // Numbers only grow: what is updated is near the end.
@@ -67,6 +78,7 @@ export function afterDone(run: Run, listId: string, done: ListDone): Run {
   if (listId !== run.listId) return run;
   return {
     ...ended(run, done.failure),
+    served: isServed(done.total),
     total: addTotals(run.before, done.total, run.query.limit),
     unreadable: [...run.unreadable, ...done.unreadable],
     commands: done.commands,

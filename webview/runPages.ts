@@ -1,7 +1,7 @@
 /** The pages of a run, as the chart and Why? show them. */
 import { isOwnRead } from '../server/protocol/listCost';
 import type { Page } from './chartLayout';
-import type { Run, RunRequest } from './run';
+import { requestsOf, type Run, type RunRequest } from './run';
 
 const READS: ReadonlySet<string> = new Set(['list', 'listStream', 'get']);
 
@@ -28,8 +28,9 @@ export function pagesOf(run: Pick<Run, 'requests'>): RunPages {
 }
 
 /** The number of requests that the run made, if the history kept only some of them. */
-export function requestsMade({ past, total, requests }: Run): number | null {
-  return past && total && total.requests > requests.length ? total.requests : null;
+export function requestsMade(run: Run): number | null {
+  const { past, total } = run;
+  return past && total && total.requests > requestsOf(run).length ? total.requests : null;
 }
 
 export const selectorsOf = ({ query }: Pick<Run, 'query'>): string[] =>

@@ -312,8 +312,10 @@ function begun(state: PanelState, message: Begin): PanelState {
 
 function started({ run, status }: PanelState, message: Begin): Run {
   if (message.cause === 'fresh' || !run) {
-    const number = status.state === 'connected' ? status.connectionNumber : null;
-    return freshRun(message.listId, message.query, message.follow, nameOf(status), number);
+    const fresh = freshRun(message.listId, message.query, message.follow, nameOf(status));
+    if (status.state !== 'connected') return fresh;
+    const { connectionNumber, source, cannot } = status;
+    return { ...fresh, connectionNumber, source, served: cannot.receipt !== undefined };
   }
   return continuedRun(run, message);
 }

@@ -8,6 +8,8 @@ import {
   visible,
 } from '../server/protocol/format';
 import { listCost, notCountedText } from '../server/protocol/listCost';
+import { isServed } from '../server/protocol/served';
+import { measuredText } from '../server/protocol/servedText';
 import { isRunning, ownReadsOf, progressOf, type Progress, type Run } from './run';
 
 const phases: Readonly<Record<Run['phase'], string>> = {
@@ -24,22 +26,19 @@ const joined = (parts: readonly string[]): string =>
   parts.filter((part) => part !== '').join(' · ');
 
 /** While a list runs its requests are the source; its totals once they are known. */
-function countsOf(run: Run): Omit<Progress, 'bytes'> {
+function countsOf(run: Run): Progress {
   const { total } = run;
-  if (isRunning(run) || !total) return progressOf(run);
-  return { ...listCost(total), fetched: total.fetched, returned: total.returned };
+  const progress = progressOf(run);
+  if (isRunning(run) || !total) return progress;
+  const read = isServed(total) ? { bytes: total.bytes } : { fetched: total.fetched };
+  return { ...progress, ...listCost(total), ...read, returned: total.returned };
 }
 
 /** What a run cost before it failed. */
 export function costText(run: Run): string {
-  const { requests, durationMs } = countsOf(run);
   const revision = run.total?.resourceVersion ?? null;
-  return joined([
-    counted(requests, 'request'),
-    bytes(progressOf(run).bytes),
-    duration(durationMs),
-    revision === null ? '' : `revision ${revision}`,
-  ]);
+  const name = run.served ? 'resourceVersion' : 'revision';
+  return joined([measuredText(countsOf(run)), revision === null ? '' : `${name} ${revision}`]);
 }
 
 /** Our size samples and refused streams, which the sentence leaves out; empty if none. */
@@ -55,17 +54,21 @@ export function objectsText(count: number, { columns, kind, query }: Run): strin
     : `${thousands(count)} ${resource}`;
 }
 
-/** `100 Pods took 7 requests · 12,700 keys read · 24.8 MB · 312 ms`; it grows while the list runs. */
-export function sentenceOf(run: Run): string {
-  const { requests, fetched, returned, durationMs } = countsOf(run);
+/**
+ * `100 Pods took 7 requests · 12,700 keys read · 24.8 MB · 312 ms`; it grows while the list runs.
+ * @param waitedMs Time spent on a request that is not answered yet.
+ */
+export function sentenceOf(run: Run, waitedMs = 0): string {
+  const { requests, fetched, returned, bytes: size, durationMs } = countsOf(run);
   const what = objectsText(returned, run);
   const made = counted(requests, 'request');
   const isCached = run.total?.servedBy === 'watchcache';
+  const read = isCached ? 'served from the watch cache' : `${counted(fetched, 'key')} read`;
   return joined([
-    isRunning(run) ? `${what} so far · ${made}` : `${what} took ${made}`,
-    isCached ? 'served from the watch cache' : `${counted(fetched, 'key')} read`,
-    bytes(progressOf(run).bytes),
-    duration(durationMs),
+    isRunning(run) ? `${what} so far · ${made}` : `${what} ${run.served ? 'in' : 'took'} ${made}`,
+    run.served ? '' : read,
+    bytes(size),
+    duration(durationMs + waitedMs),
     run.phase === 'running' ? '' : phases[run.phase],
   ]);
 }

@@ -3,10 +3,12 @@ import type { GivenCost } from '../server/protocol/explain';
 import { bytes, counted, thousands } from '../server/protocol/format';
 import { listCost } from '../server/protocol/listCost';
 import type { TotalEntry } from '../server/protocol/model';
+import { isServed } from '../server/protocol/served';
 import { MAX_PAGE_SIZE } from './chartLayout';
 import { isRunning, type Run, type RunRequest } from './run';
 import { listReads, selectorsOf } from './runPages';
 import { objectsText } from './totalsText';
+import { whyServed } from './whyServed';
 
 /** `1 %`, `0.05 %`. Never 100 % unless all match. */
 function percent(part: number, whole: number): string {
@@ -102,6 +104,7 @@ function readingText(run: Run, total: TotalEntry, reads: readonly RunRequest[]):
 export function whyRun(run: Run): string {
   const { total } = run;
   if (isRunning(run) || !total) return '';
+  if (isServed(total)) return whyServed(run, total);
   if (total.servedBy === 'watchcache') {
     return `The watch cache answered this run: it checked ${objectsText(total.evaluated, run)} in memory. The cache read them from etcd when it started.`;
   }

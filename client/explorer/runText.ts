@@ -1,27 +1,41 @@
 /** The texts of a run in the Recent view. */
-import { counted, thousands, timeOfDay } from '../../server/protocol/format';
+import { bytes, counted, thousands, timeOfDay } from '../../server/protocol/format';
 import { listCost, notCountedText } from '../../server/protocol/listCost';
-import type { HistoryEntry } from '../../server/protocol/model';
+import type { HistoryEntry, ListTotal } from '../../server/protocol/model';
 import { plainText } from '../../server/protocol/plainText';
 import { selectionText } from '../../server/protocol/queryText';
+import { isServed } from '../../server/protocol/served';
+import { measuredText, serverCountsText } from '../../server/protocol/servedText';
 
 export function runEnding({ failure }: HistoryEntry): 'done' | 'stopped' | 'failed' {
   if (failure === undefined) return 'done';
   return failure.code === 'cancelled' ? 'stopped' : 'failed';
 }
 
-/** `12,700 → 100 · 18:31`: keys read and rows returned. */
+function figuresText(total: ListTotal): string {
+  return isServed(total)
+    ? `${counted(total.returned, 'row')}, ${bytes(total.bytes)}`
+    : `${thousands(total.fetched)} → ${thousands(total.returned)}`;
+}
+
+function costText(total: ListTotal): string {
+  const rows = counted(total.returned, 'row');
+  if (isServed(total)) return `${rows} in ${measuredText(total)}.`;
+  const requests = counted(listCost(total).requests, 'request');
+  return `${rows} from ${counted(total.fetched, 'key')} in ${requests}.`;
+}
+
+/** `12,700 → 100 · 18:31`: keys read and rows returned. Through an API server, rows and bytes. */
 export function runText(entry: HistoryEntry): string {
   const { at, total } = entry;
-  const figures = `${thousands(total.fetched)} → ${thousands(total.returned)}`;
+  const figures = figuresText(total);
   const result = { done: figures, stopped: `stopped · ${figures}`, failed: 'failed' };
   return `${result[runEnding(entry)]} · ${timeOfDay(at)}`;
 }
 
 export function runTooltip(entry: HistoryEntry): string {
   const { at, connection, query, total, failure } = entry;
-  const requests = counted(listCost(total).requests, 'request');
-  const cost = `${counted(total.returned, 'row')} from ${counted(total.fetched, 'key')} in ${requests}.`;
+  const cost = costText(total);
   const result = {
     done: cost,
     stopped: `Stopped after ${cost}`,
@@ -31,7 +45,7 @@ export function runTooltip(entry: HistoryEntry): string {
     selectionText(query),
     `${plainText(connection)} · ${timeOfDay(at)}`,
     result[runEnding(entry)],
-    notCountedText(total),
+    isServed(total) ? serverCountsText(total) : notCountedText(total),
   ]
     .filter((line) => line !== '')
     .join('\n');

@@ -92,7 +92,7 @@ export class Bridge {
     this.columnChoices = new ColumnChoices(setup.everywhere);
     this.runs = new Runs(
       lsp,
-      { connection: () => this.connectionName(), record: (entry) => void this.record(entry) },
+      { connection: () => this.openConnection(), record: (entry) => void this.record(entry) },
       Date.now,
     );
     this.subscriptions = [
@@ -280,9 +280,10 @@ export class Bridge {
     }
   }
 
-  private connectionName(): string {
+  private openConnection(): Pick<HistoryEntry, 'connection' | 'source'> {
     const { status } = this.setup.status;
-    return status.state === 'disconnected' ? '' : status.name;
+    if (status.state === 'connected') return { connection: status.name, source: status.source };
+    return { connection: status.state === 'connecting' ? status.name : '' };
   }
 
   private async record(entry: HistoryEntry): Promise<void> {

@@ -1,5 +1,5 @@
 /** The last runs of a workspace with their receipts, never with the values read. */
-import { HistoryEntry, type RequestEntry } from '../../server/protocol/model';
+import { HistoryEntry } from '../../server/protocol/model';
 import { fits } from '../../server/protocol/schema';
 import type { Memory } from '../common/memory';
 
@@ -42,16 +42,21 @@ export class History {
 export function bounded(entries: readonly HistoryEntry[]): readonly HistoryEntry[] {
   let size = 0;
   return entries.slice(0, maxRuns).map((entry) => {
-    const kept = { ...entry, requests: headAndTail(entry.requests) };
+    const kept = withRequests(entry, headAndTail);
     const length = JSON.stringify(kept).length;
     const fits = size + length <= maxSize;
-    const smaller = fits ? kept : { ...kept, requests: [] };
+    const smaller = fits ? kept : withRequests(kept, () => []);
     size += fits ? length : JSON.stringify(smaller).length;
     return smaller;
   });
 }
 
-function headAndTail(requests: readonly RequestEntry[]): readonly RequestEntry[] {
+function withRequests(entry: HistoryEntry, keep: typeof headAndTail): HistoryEntry {
+  const { requests, pages } = entry;
+  return { ...entry, requests: keep(requests), ...(pages && { pages: keep(pages) }) };
+}
+
+function headAndTail<T>(requests: readonly T[]): readonly T[] {
   if (requests.length <= maxRequests) return requests;
   const half = maxRequests / 2;
   return [...requests.slice(0, half), ...requests.slice(-half)];

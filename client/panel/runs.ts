@@ -9,6 +9,7 @@ import type {
   RequestEntry,
 } from '../../server/protocol/model';
 import { addTotals } from '../../server/protocol/addTotals';
+import type { ServedPage } from '../../server/protocol/served';
 import { refused } from '../lsp/failure';
 import type { LspCaller } from '../lsp/lspClient';
 import { maxRequests } from './history';
@@ -18,6 +19,7 @@ interface Run {
   readonly before: HistoryEntry | undefined;
   /** Only as many as a history entry keeps. */
   readonly requests: RequestEntry[];
+  readonly pages: ServedPage[];
   /** Of all replies so far. */
   bytes: number;
   kind?: KindNames | undefined;
@@ -32,7 +34,7 @@ export class Runs {
     private readonly lsp: LspCaller,
     /** `connection` is called at the start of a list, `record` at the end. */
     private readonly history: {
-      readonly connection: () => string;
+      readonly connection: () => Pick<HistoryEntry, 'connection' | 'source'>;
       readonly record: (entry: HistoryEntry) => void;
     },
     private readonly now: () => number,
@@ -48,7 +50,7 @@ export class Runs {
     const connection = this.history.connection();
     try {
       const done = await this.lsp.request('etcdList/list', params, token);
-      const entry = { at, connection, ...entryOf(params, run, done) };
+      const entry = { at, ...connection, ...entryOf(params, run, done) };
       this.last = { listId, entry };
       this.history.record(entry);
       return done;
@@ -64,21 +66,19 @@ export class Runs {
   private begin({ position }: ListParams): Run {
     const { last } = this;
     if (last?.listId !== position?.listId || !last)
-      return { before: undefined, requests: [], bytes: 0 };
-    const { requests, bytes = 0 } = last.entry;
-    return { before: last.entry, requests: [...requests], bytes };
+      return { before: undefined, requests: [], pages: [], bytes: 0 };
+    const { requests, pages = [], bytes = 0 } = last.entry;
+    return { before: last.entry, requests: [...requests], pages: [...pages], bytes };
   }
 
   /** Records finished requests. Returns whether the event belongs to one of these lists. */
   take({ listId, body }: ListEvent): boolean {
     const run = this.running.get(listId);
-    if (run && body.kind === 'request' && body.done) {
-      const { request } = body;
-      keep(run.requests, { ...request, n: request.n + (run.before?.total.requests ?? 0) });
-      run.bytes += body.request.bytes;
-    }
-    if (run && body.kind === 'columns') run.kind = body.columns.kind;
-    return run !== undefined;
+    if (!run) return false;
+    if (body.kind === 'request' && body.done) keep(run, run.requests, body.request);
+    if (body.kind === 'page' && body.done) keep(run, run.pages, body.page);
+    if (body.kind === 'columns') run.kind = body.columns.kind;
+    return true;
   }
 
   get size(): number {
@@ -89,13 +89,14 @@ export class Runs {
 /** One entry for all that is on the screen, however many lists brought it. */
 function entryOf(
   { query, follow, position }: ListParams,
-  { before, requests, bytes, kind }: Run,
+  { before, requests, pages, bytes, kind }: Run,
   { total, failure }: ListDone,
 ): Omit<HistoryEntry, 'at' | 'connection'> {
   const kept = before && position ? { ...before.total, returned: position.rows } : null;
   return {
     query,
     requests,
+    ...(pages.length > 0 && { pages }),
     total: addTotals(kept, total, query.limit),
     bytes,
     ...(kind && { kind }),
@@ -105,7 +106,9 @@ function entryOf(
   };
 }
 
-function keep(requests: RequestEntry[], request: RequestEntry): void {
+function keep<R extends RequestEntry | ServedPage>(run: Run, requests: R[], ended: R): void {
+  const request = { ...ended, n: ended.n + (run.before?.total.requests ?? 0) };
+  run.bytes += request.bytes;
   if (requests.length >= maxRequests) requests.splice(maxRequests / 2, 1);
   requests.push(request);
 }

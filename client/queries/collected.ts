@@ -2,9 +2,9 @@
 import type {
   ListDone,
   ListEvent,
+  ListTotal,
   RequestEntry,
   Row,
-  TotalEntry,
 } from '../../server/protocol/model';
 import { counted } from '../../server/protocol/format';
 import { isOwnRead } from '../../server/protocol/listCost';
@@ -21,7 +21,7 @@ export class Collected {
   private readonly bytesOf = new Map<number, number>();
   private bytes = 0;
   private readonly notices: string[] = [];
-  private total: TotalEntry | undefined;
+  private total: ListTotal | undefined;
   private unreadable: ListDone['unreadable'] = [];
   private ending = '';
   private isRunning = true;
@@ -41,6 +41,9 @@ export class Collected {
       case 'request':
         this.count(body.request);
         return;
+      case 'page':
+        this.addBytes(body.page);
+        return;
       case 'totals':
         this.total = body.total;
         return;
@@ -53,12 +56,13 @@ export class Collected {
 
   private count(request: RequestEntry): void {
     // A stream is known to be refused only after it has started.
-    if (isOwnRead(request)) {
-      this.bytesOf.delete(request.n);
-      return;
-    }
-    this.bytes += request.bytes - (this.bytesOf.get(request.n) ?? 0);
-    this.bytesOf.set(request.n, request.bytes);
+    if (isOwnRead(request)) this.bytesOf.delete(request.n);
+    else this.addBytes(request);
+  }
+
+  private addBytes({ n, bytes }: Pick<RequestEntry, 'n' | 'bytes'>): void {
+    this.bytes += bytes - (this.bytesOf.get(n) ?? 0);
+    this.bytesOf.set(n, bytes);
   }
 
   done({ total, unreadable, failure }: ListDone): void {

@@ -23,6 +23,7 @@ export async function copyText(
   form: CopyForm,
 ): Promise<string> {
   const commands = await lsp.request('etcdList/commands', { ...query, follow });
-  if (commands[form] !== '') return commands[form];
+  const text = commands[form] ?? '';
+  if (text !== '') return text;
   throw refused(`This query has no ${copyForms[form]} equivalent. Copy it as etcd-list instead.`);
 }

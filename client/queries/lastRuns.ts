@@ -1,6 +1,6 @@
 /** What the last run of each query cost, as long as the window is open. */
 import type { Failure } from '../../server/protocol/errors';
-import type { TotalEntry } from '../../server/protocol/model';
+import type { ListTotal } from '../../server/protocol/model';
 import type { FileRequest } from '../../server/protocol/queryFiles';
 import { Emitter } from '../common/emitter';
 
@@ -10,7 +10,7 @@ export interface LastRun {
   /** Number of the connection that it ran over; null without one. */
   readonly connection: number | null;
   /** Absent when it failed before anything was read. */
-  readonly total?: TotalEntry;
+  readonly total?: ListTotal;
   readonly failure?: Failure;
 }
 

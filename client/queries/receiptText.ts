@@ -1,8 +1,10 @@
 /** What a run cost, in one line. */
-import type { TotalEntry } from '../../server/protocol/model';
+import type { ListTotal, TotalEntry } from '../../server/protocol/model';
 import { counted, duration, thousands, timeOfDay } from '../../server/protocol/format';
 import { listCost } from '../../server/protocol/listCost';
 import { plainText } from '../../server/protocol/plainText';
+import { isServed } from '../../server/protocol/served';
+import { measuredText } from '../../server/protocol/servedText';
 import type { LastRun } from './lastRuns';
 
 /** `now` tells whether the day has to be named; both in milliseconds since 1970. */
@@ -14,7 +16,8 @@ export function receiptText({ at, total, failure }: LastRun, now: number): strin
   return joined([`Failed: ${plainText(failure.sentence)}`, when]);
 }
 
-function lastCostText(total: TotalEntry): string {
+function lastCostText(total: ListTotal): string {
+  if (isServed(total)) return `${counted(total.returned, 'row')} in ${measuredText(total)}`;
   const { fetched, returned } = total;
   const { requests, durationMs } = listCost(total);
   const keys = `${counted(fetched, 'key')} → ${thousands(returned)}`;

@@ -9,7 +9,9 @@ import {
   visible,
 } from '../../server/protocol/format';
 import { notCountedText } from '../../server/protocol/listCost';
-import type { Row, TotalEntry, UnreadableEntry } from '../../server/protocol/model';
+import type { ListTotal, Row, TotalEntry, UnreadableEntry } from '../../server/protocol/model';
+import { isServed, type ServedTotal } from '../../server/protocol/served';
+import { measuredText, serverCountsText, uncountedText } from '../../server/protocol/servedText';
 import { costText, countsText, joined } from './receiptText';
 
 /** Maximum number of rows in one results document. */
@@ -30,7 +32,7 @@ export interface Result {
   readonly bytes: number;
   readonly notices: readonly string[];
   readonly unreadable: readonly UnreadableEntry[];
-  readonly total: TotalEntry | undefined;
+  readonly total: ListTotal | undefined;
   /** A sentence about what ended it early, or kept it from being run; empty for none. */
   readonly ending: string;
   readonly isRunning: boolean;
@@ -86,6 +88,23 @@ function unreadableLines(unreadable: readonly UnreadableEntry[]): string[] {
 
 function totalLines({ total, bytes: received }: Result): string[] {
   if (total === undefined) return [];
+  const lines = isServed(total) ? servedLines(total) : receiptLines(total, received);
+  const token = total.continue === '' ? '' : `continue: ${total.continue}`;
+  return [...lines, token].filter((line) => line !== '').map(visible);
+}
+
+function servedLines(total: ServedTotal): string[] {
+  const { resourceVersion, returned } = total;
+  const version = resourceVersion === null ? '' : `resourceVersion ${resourceVersion}`;
+  return [
+    joined([measuredText(total), version]),
+    serverCountsText(total),
+    uncountedText(total),
+    returned > 0 ? "SIZE is that of the object's JSON, not of the stored value." : '',
+  ];
+}
+
+function receiptLines(total: TotalEntry, received: number): string[] {
   const { resourceVersion, streamed, naiveRequests } = total;
   const cost = joined([
     costText(total),
@@ -94,9 +113,7 @@ function totalLines({ total, bytes: received }: Result): string[] {
     streamed ? 'streamed' : '',
     naiveRequests === null ? '' : `With a fixed page size: ${counted(naiveRequests, 'request')}`,
   ]);
-  const token = total.continue === '' ? [] : [`continue: ${total.continue}`];
-  const notCounted = notCountedText(total);
-  return [countsText(total), cost, ...(notCounted === '' ? [] : [notCounted]), ...token];
+  return [countsText(total), cost, notCountedText(total)];
 }
 
 interface Column {

@@ -7,10 +7,10 @@ import { FailureError } from '../protocol/errors';
 import type {
   ListColumns,
   ListEvent,
+  ListTotal,
   RequestDetails,
   RequestEntry,
   Row,
-  TotalEntry,
 } from '../protocol/model';
 import { plainText } from './failures';
 
@@ -75,7 +75,7 @@ export class ListEventSender {
     });
   }
 
-  totals(total: TotalEntry): void {
+  totals(total: ListTotal): void {
     this.replace({ kind: 'totals', total }, ({ kind }) => kind === 'totals');
   }
 

@@ -1,5 +1,6 @@
 import { addSamples } from './listCost';
-import type { TotalEntry } from './model';
+import type { ListTotal, TotalEntry } from './model';
+import { isServed, type ServedTotal, type ServerCounts } from './served';
 
 /** Requests needed for that many objects with fixed-size pages; null without a limit. */
 function naiveRequests(limit: string, examined: number): number | null {
@@ -8,8 +9,12 @@ function naiveRequests(limit: string, examined: number): number | null {
 }
 
 /** Sums two lists' totals as the receipt of a followed list does. */
-export function addTotals(before: TotalEntry | null, last: TotalEntry, limit: string): TotalEntry {
-  if (!before) return last;
+export function addTotals(before: ListTotal | null, last: ListTotal, limit: string): ListTotal {
+  if (isServed(last)) return isServed(before) ? addServed(before, last) : last;
+  return before && !isServed(before) ? addReceipts(before, last, limit) : last;
+}
+
+function addReceipts(before: TotalEntry, last: TotalEntry, limit: string): TotalEntry {
   const examined = before.examined + last.examined;
   const servedBy = before.servedBy === last.servedBy ? last.servedBy : 'mixed';
   const refusedStreams = (before.refusedStreams ?? 0) + (last.refusedStreams ?? 0);
@@ -31,4 +36,41 @@ export function addTotals(before: TotalEntry | null, last: TotalEntry, limit: st
     largestReplyBytes: Math.max(before.largestReplyBytes, last.largestReplyBytes),
     durationMs: before.durationMs + last.durationMs,
   };
+}
+
+function addServed(before: ServedTotal, { counts, ...last }: ServedTotal): ServedTotal {
+  const sum = {
+    ...last,
+    resourceVersion: last.resourceVersion ?? before.resourceVersion,
+    requests: before.requests + last.requests,
+    returned: before.returned + last.returned,
+    bytes: before.bytes + last.bytes,
+    durationMs: before.durationMs + last.durationMs,
+  };
+  if (!counts) return sum;
+  if (before.counts) return { ...sum, counts: addCounts(before.counts, counts) };
+  // The counts of some pages would pass for those of all.
+  return { ...sum, whyUncounted: before.whyUncounted ?? 'they were not read for every page' };
+}
+
+function addCounts(a: ServerCounts, b: ServerCounts): ServerCounts {
+  const etcd = addFigures(a.etcd, b.etcd);
+  const watchCache = addFigures(a.watchCache, b.watchCache);
+  return {
+    ...(etcd && { etcd }),
+    ...(watchCache && { watchCache }),
+    otherLists: a.otherLists + b.otherLists,
+  };
+}
+
+type Figures = Readonly<Partial<Record<string, number>>>;
+
+/** A figure that only one side reports is unknown. */
+function addFigures<F extends Figures>(a: F | undefined, b: F | undefined): F | undefined {
+  if (!a || !b) return a ?? b;
+  const sums = Object.entries(a).flatMap(([name, value]) => {
+    const other = b[name];
+    return value === undefined || other === undefined ? [] : [[name, value + other]];
+  });
+  return Object.fromEntries(sums) as F;
 }

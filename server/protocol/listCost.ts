@@ -1,15 +1,19 @@
 /** Separates what a list cost from our own reads: size samples, and streams that etcd refused. */
 import { bytes, counted, duration, thousands } from './format';
-import type { RequestEntry, SampleCost, TotalEntry } from './model';
+import type { ListTotal, RequestEntry, SampleCost, TotalEntry } from './model';
+import { isServed } from './served';
 
 export type OwnReads = Pick<TotalEntry, 'samples' | 'refusedStreams'>;
 
 export const isOwnRead = ({ sample, refused }: RequestEntry): boolean =>
   sample === true || refused === true;
 
+export const ownReadsIn = (total: ListTotal): OwnReads => (isServed(total) ? {} : total);
+
 /** The list's requests and time. The fields of the totals include our own reads. */
-export function listCost(total: TotalEntry): Pick<TotalEntry, 'requests' | 'durationMs'> {
-  const { requests, durationMs, samples, refusedStreams = 0 } = total;
+export function listCost(total: ListTotal): Pick<ListTotal, 'requests' | 'durationMs'> {
+  const { requests, durationMs } = total;
+  const { samples, refusedStreams = 0 } = ownReadsIn(total);
   return {
     requests: requests - refusedStreams - (samples?.requests ?? 0),
     durationMs: Math.max(0, durationMs - (samples?.durationMs ?? 0)),

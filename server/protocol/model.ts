@@ -4,6 +4,7 @@
  */
 import { Failure } from './failure';
 import {
+  anyOf,
   flag,
   listOf,
   LONGEST_NAME,
@@ -20,7 +21,9 @@ import {
   yes,
   type TypeOf,
 } from './schema';
+import { ServedPage, ServedTotal } from './served';
 import { ConnectionSetting } from './settings';
+import { SourceId } from './sources';
 
 export type { HoverPlace, HoverText, TextPosition, TextRange } from './hover';
 
@@ -147,7 +150,7 @@ export interface Row {
   readonly created: string;
   /** The object's resourceVersion. */
   readonly version: string;
-  /** Bytes of the stored value. */
+  /** Bytes of the stored value; through an API server, of the object's JSON. */
   readonly size: number;
   /** Where asked for: a text for each header of the list. */
   readonly cells?: readonly string[];
@@ -241,6 +244,10 @@ export const TotalEntry = record({
 });
 export type TotalEntry = TypeOf<typeof TotalEntry>;
 
+/** The totals of a receipt, or what we measured through an API server. */
+export const ListTotal = anyOf([TotalEntry, ServedTotal]);
+export type ListTotal = TotalEntry | ServedTotal;
+
 /** Pushed while a list runs. `seq` counts from 0 without gaps within one `listId`. */
 export interface ListEvent {
   readonly listId: string;
@@ -253,11 +260,13 @@ export interface ListEvent {
         /** Only with `cells`. */
         readonly details?: RequestDetails;
       }
+    /** A request to an API server: with zeros when it starts, and again when it ends. */
+    | { readonly kind: 'page'; readonly page: ServedPage; readonly done: boolean }
     /** Before the first rows, where their cells were asked for. */
     | { readonly kind: 'columns'; readonly columns: ListColumns }
     | { readonly kind: 'rows'; readonly rows: readonly Row[] }
     /** The totals so far of a list that follows its tokens, after each page of the client's. */
-    | { readonly kind: 'totals'; readonly total: TotalEntry }
+    | { readonly kind: 'totals'; readonly total: ListTotal }
     | { readonly kind: 'notice'; readonly text: string };
 }
 
@@ -271,7 +280,7 @@ export interface UnreadableEntry {
 }
 
 export interface ListDone {
-  readonly total: TotalEntry;
+  readonly total: ListTotal;
   readonly unreadable: readonly UnreadableEntry[];
   /** Present when the list failed; rows already sent stay valid. */
   readonly failure?: Failure;
@@ -287,7 +296,8 @@ export interface QueryCommands {
   /** The exact request, with its limit. */
   readonly kubectlRaw: string;
   readonly apiPath: string;
-  readonly etcdctl: string;
+  /** Absent if the source is not a running etcd. */
+  readonly etcdctl?: string;
   readonly etcdList: string;
 }
 
@@ -338,6 +348,8 @@ export interface OpenedObject {
 export const HistoryEntry = record({
   at: number,
   connection: text(),
+  /** Older entries lack it. */
+  source: optional(SourceId),
   query: ListQuery,
   /** All tokens were followed to the end. */
   follow: optional(flag),
@@ -345,7 +357,9 @@ export const HistoryEntry = record({
   isContinued: optional(flag),
   /** A long run keeps only its first and last requests. */
   requests: listOf(RequestEntry, 10_000),
-  total: TotalEntry,
+  /** The requests to an API server, shortened in the same way. */
+  pages: optional(listOf(ServedPage, 10_000)),
+  total: ListTotal,
   /** Bytes of all replies, including samples and requests that are not kept. Older entries lack it. */
   bytes: optional(number),
   kind: optional(KindNames),

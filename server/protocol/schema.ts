@@ -22,6 +22,8 @@ export const nullable = v.nullable;
 
 export const orElse = v.fallback;
 
+export const anyOf = v.union;
+
 export const yes = v.literal(true, 'must be true or absent');
 
 type Immutable<T> = T extends object ? { readonly [K in keyof T]: Immutable<T[K]> } : T;

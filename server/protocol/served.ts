@@ -51,3 +51,7 @@ export const ServedTotal = record({
   error: optional(record({ code: text(), message: text() })),
 });
 export type ServedTotal = TypeOf<typeof ServedTotal>;
+
+export const isServed = (
+  total: { readonly servedBy?: string } | null | undefined,
+): total is ServedTotal => total?.servedBy === 'apiServer';

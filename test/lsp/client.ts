@@ -17,9 +17,16 @@ import { workerStarter } from '../../server/features/language/workerThread';
 import type { Failure } from '../../server/protocol/errors';
 import type { InitializationOptions, LspRequest, LspRequests } from '../../server/protocol/lsp';
 import type { ConnectionStatus } from '../../server/protocol/status';
-import type { ListEvent, ListParams, ListQuery } from '../../server/protocol/model';
+import type {
+  ListDone,
+  ListEvent,
+  ListParams,
+  ListQuery,
+  TotalEntry,
+} from '../../server/protocol/model';
 import { startServer } from '../../server/server';
 import { programs } from '../support/programs';
+import { receiptTotal } from '../support/receiptTotal';
 import { waitFor } from '../support/waitFor';
 
 export interface StartOptions extends Partial<InitializationOptions> {
@@ -178,7 +185,7 @@ export function useServer(): TestServer {
 }
 
 /** One list, not confirmed and not followed unless told. */
-export const list = (
+export const listOnAnySource = (
   client: Client,
   extra: Partial<ListQuery> = {},
   how: Partial<ListParams> = {},
@@ -189,6 +196,14 @@ export const list = (
     { listId: 'list', query: query(extra), follow: false, confirmed: false, ...how },
     token,
   );
+
+/** The same on etcd, where the totals are those of a receipt. */
+export async function list(
+  ...given: Parameters<typeof listOnAnySource>
+): Promise<ListDone & { readonly total: TotalEntry }> {
+  const done = await listOnAnySource(...given);
+  return { ...done, total: receiptTotal(done.total) };
+}
 
 export const rowsOf = (client: Client, listId = 'list') =>
   client.events.flatMap(({ listId: id, body }) =>

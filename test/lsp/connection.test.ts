@@ -18,6 +18,7 @@ import {
   type Client,
   type StartOptions,
 } from './client';
+import { receiptTotal } from '../support/receiptTotal';
 
 const clients: Client[] = [];
 
@@ -172,10 +173,10 @@ describe('a connection', () => {
     const off = connected(await connectTo(client, etcd.endpoint));
     expect(off?.rangeStream).toEqual({ answer: 'gateOff' });
     const list = { listId: 'l', query: query(), follow: false, confirmed: false };
-    expect((await client.request('etcdList/list', list)).total.streamed).toBe(false);
+    expect(receiptTotal((await client.request('etcdList/list', list)).total).streamed).toBe(false);
     const on = connected(await client.request('etcdList/setRangeStreamGate', { on: true }));
     expect(on?.rangeStream).toEqual({ answer: 'supported' });
-    expect((await client.request('etcdList/list', list)).total.streamed).toBe(true);
+    expect(receiptTotal((await client.request('etcdList/list', list)).total).streamed).toBe(true);
     client.statuses.splice(0);
     await client.notify('etcdList/settings', { rangeStream: false, byteBudgetMiB: 'x' });
     await statusWhere(client, (each) => connected(each)?.rangeStream.answer === 'gateOff');

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { startDemoEtcd } from '../../server/demo/demoEtcd';
 import { startRecordingProxy } from '../support/recordingProxy';
 import { connectTo, query, refusalOf, useServer } from './client';
+import { receiptTotal } from '../support/receiptTotal';
 
 const server = useServer();
 
@@ -62,7 +63,11 @@ it('the read that measured a list is the first of its receipt, and of no other l
   ]);
   expect(proxy.calls.map(({ method }) => method)).toEqual(['Range', 'Range']);
   expect(done.total).toMatchObject({ requests: 2, fetched: 300, returned: 300 });
-  expect(done.total.samples).toMatchObject({ requests: 1, keys: 100, bytes: requests[0]?.bytes });
+  expect(receiptTotal(done.total).samples).toMatchObject({
+    requests: 1,
+    keys: 100,
+    bytes: requests[0]?.bytes,
+  });
   const again = await client.request('etcdList/list', { ...measured, listId: 'again' });
   expect(again.total.requests).toBe(1);
   // Measured, not wished for, and another list in its place.
@@ -84,7 +89,10 @@ async function overBudget() {
     const limits = client.events.flatMap(({ listId: id, body }) =>
       id === listId && body.kind === 'request' && body.done ? [body.request.limit] : [],
     );
-    expect([total.requests, total.samples?.requests]).toEqual([limits.length, limits.length]);
+    expect([total.requests, receiptTotal(total).samples?.requests]).toEqual([
+      limits.length,
+      limits.length,
+    ]);
     return { limits, sentence: failure?.sentence };
   };
   return { client, proxy, list };

@@ -18,6 +18,7 @@ import { Store } from '../../webview/store';
 import { ownReadsText, sentenceOf } from '../../webview/totalsText';
 import { runCommand } from '../cli/inProcess';
 import { connectTo, query, useServer, type Client } from './client';
+import { receiptTotal } from '../support/receiptTotal';
 
 const server = useServer();
 
@@ -138,6 +139,6 @@ describe.each([true, false])('RangeStream: %s', (rangeStream) => {
     expect(sampled.test(ownReadsText(run))).toBe(isUnlimited);
     expect(sampled.test(file.results)).toBe(isUnlimited);
     // The command line asks nobody, so it takes no sample before a stream.
-    expect(sampled.test(line)).toBe(isUnlimited && run.total?.streamed === false);
+    expect(sampled.test(line)).toBe(isUnlimited && !receiptTotal(run.total).streamed);
   });
 });

@@ -1,9 +1,10 @@
 /** The last runs as a menu; choosing one shows its receipt and fills the query bar. */
-import type { HistoryEntry } from '../../server/protocol/model';
+import type { HistoryEntry, ListTotal } from '../../server/protocol/model';
 import type { Controller } from '../controller';
-import { counted, timeOfDay } from '../../server/protocol/format';
+import { bytes, counted, timeOfDay } from '../../server/protocol/format';
 import { listCost } from '../../server/protocol/listCost';
 import { queryText } from '../../server/protocol/queryText';
+import { isServed } from '../../server/protocol/served';
 import { menuButton, type MenuButton } from './menu';
 
 const most = 50;
@@ -15,14 +16,19 @@ function whenOf(at: number, now: number): string {
   return `${date.toLocaleDateString([], { month: 'short', day: 'numeric' })}, ${timeOfDay(at)}`;
 }
 
+function costText(total: ListTotal): string {
+  const rows = counted(total.returned, 'row');
+  const read = isServed(total)
+    ? `, ${bytes(total.bytes)}`
+    : ` from ${counted(total.fetched, 'key')}`;
+  return `${rows}${read}, ${counted(listCost(total).requests, 'request')}`;
+}
+
 export function outcome(entry: HistoryEntry, now: number): string {
   const { total, at, connection, failure } = entry;
   const when = whenOf(at, now);
   const ended = failure?.code === 'cancelled' ? 'stopped, ' : '';
-  const what =
-    failure && ended === ''
-      ? 'failed'
-      : `${ended}${counted(total.returned, 'row')} from ${counted(total.fetched, 'key')}, ${counted(listCost(total).requests, 'request')}`;
+  const what = failure && ended === '' ? 'failed' : `${ended}${costText(total)}`;
   return `${connection} · ${when} · ${what}`;
 }
 

@@ -3,6 +3,7 @@ import type { ConnectionStatus } from '../../server/protocol/status';
 import { h } from '../dom';
 import { counted, thousands } from '../../server/protocol/format';
 import { listCost } from '../../server/protocol/listCost';
+import { isServed } from '../../server/protocol/served';
 import { hasEnded, isOtherList, isRunning, progressOf, type Run } from '../run';
 import type { PanelState } from '../state';
 import type { View } from './view';
@@ -15,12 +16,14 @@ export function announcement(run: Run): string {
   if (isRunning(run) || !total) {
     const { requests, fetched } = progressOf(run);
     const state = run.phase === 'stopped' ? 'Stopped. ' : '';
-    return `${state}${counted(requests, 'request')}, ${counted(fetched, 'key')} fetched, ${counted(run.rowCount, 'row')} so far.`;
+    const keys = run.served ? '' : `${counted(fetched, 'key')} fetched, `;
+    return `${state}${counted(requests, 'request')}, ${keys}${counted(run.rowCount, 'row')} so far.`;
   }
   const what = run.phase === 'stopped' ? 'Stopped. ' : '';
   const later = run.snapshots.length > 0 ? ' Some rows were read at a later revision.' : '';
   const more = total.continue === '' ? '' : ' More rows are available.';
-  return `${what}${counted(total.returned, 'row')} from ${thousands(total.fetched)} keys in ${counted(listCost(total).requests, 'request')}.${later}${more}`;
+  const keys = isServed(total) ? '' : ` from ${thousands(total.fetched)} keys`;
+  return `${what}${counted(total.returned, 'row')}${keys} in ${counted(listCost(total).requests, 'request')}.${later}${more}`;
 }
 
 function connectionNews(status: ConnectionStatus): string {

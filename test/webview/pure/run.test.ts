@@ -22,6 +22,7 @@ import { initialState, reduce } from '../../../webview/state';
 import { emptyQuery, setOptions } from '../../../webview/query';
 import { ownReadsText, rowsText, sentenceOf } from '../../../webview/totalsText';
 import * as data from '../support/data';
+import { receiptTotal } from '../../support/receiptTotal';
 
 const fresh = (): Run => freshRun('a', emptyQuery, false);
 const event = (seq: number, body: ListEvent['body'], listId = 'a'): ListEvent => ({
@@ -206,8 +207,11 @@ describe('a sample before a list without a limit', () => {
   });
 
   it('is summed over the lists of a run', () => {
-    expect(addTotals(total, data.total(), '').samples).toEqual(samples);
-    expect(addTotals(total, total, '').samples).toMatchObject({ requests: 2, bytes: 4000 });
+    expect(receiptTotal(addTotals(total, data.total(), '')).samples).toEqual(samples);
+    expect(receiptTotal(addTotals(total, total, '')).samples).toMatchObject({
+      requests: 2,
+      bytes: 4000,
+    });
   });
 });
 
@@ -285,8 +289,8 @@ describe('the next page', () => {
 
   it('counts naive pages of all objects examined, as the receipt of a followed list does', () => {
     const half = data.total({ examined: 150, naiveRequests: 2 });
-    expect(addTotals(half, half, '100').naiveRequests).toBe(3);
-    expect(addTotals(half, half, '').naiveRequests).toBeNull();
+    expect(receiptTotal(addTotals(half, half, '100')).naiveRequests).toBe(3);
+    expect(receiptTotal(addTotals(half, half, '')).naiveRequests).toBeNull();
   });
 });
 

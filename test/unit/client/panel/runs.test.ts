@@ -39,7 +39,7 @@ it('the bytes of a run are those of all its replies, also of what is not kept', 
         return Promise.resolve({ total, unreadable: [], commands: {} });
       }) as never,
     },
-    { connection: () => 'prod', record: (entry) => recorded.push(entry) },
+    { connection: () => ({ connection: 'prod' }), record: (entry) => recorded.push(entry) },
     () => 1,
   );
   await runs.list({ listId: 'a', query, follow: true, confirmed: false }, token);
@@ -63,7 +63,7 @@ it('a list that goes on is one entry with the lists before it', async () => {
         return Promise.resolve({ total: totals.shift() ?? total, unreadable: [], commands: {} });
       }) as never,
     },
-    { connection: () => 'prod', record: (entry) => recorded.push(entry) },
+    { connection: () => ({ connection: 'prod' }), record: (entry) => recorded.push(entry) },
     () => ++time,
   );
   const after = (listId: string) => ({ continueToken: 'T', listId, rows: 4 });
