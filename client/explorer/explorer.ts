@@ -134,7 +134,7 @@ export class Explorer {
     if (node === undefined) panel.explainQuery({ query: DEMO_LIST });
     else {
       const stored = storedNode(node);
-      panel.explainQuery({ query: listOf(stored), counts: { keys: String(stored.keys) } });
+      panel.explainQuery({ query: listOf(stored), counts: { keys: String(stored.keys ?? '') } });
     }
   }
 

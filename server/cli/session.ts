@@ -43,7 +43,7 @@ export async function withSession<T>(
 }
 
 export const listEngine = (
-  { metrics }: CommandSession,
+  { metrics }: Pick<CommandSession, 'metrics'>,
   gates: FeatureGates,
   { clock }: Context,
 ): ListEngine => ({ clock, log: silentLog, metrics, gates, guardUnlimitedReads: true });

@@ -2,9 +2,8 @@
 import type { Clock } from '../common/clock';
 import { decodedText } from '../common/decodedText';
 import { cellText } from '../kube/print/cellText';
-import { Programs, SharedWork, type Call, type CallOptions } from './call';
 import { Deadline } from './deadline';
-import { ClusterError, NeedsKubectlError, ProgramStartError, StatusError } from './errors';
+import { ClusterError, NeedsKubectlError, ProgramStartError } from './errors';
 import type { HttpTransport } from './httpTransport';
 import {
   getRaw,
@@ -27,41 +26,48 @@ export interface Limit {
   readonly advice: string;
 }
 
-/** Each request reads the two limits when it starts, so they may be getters. */
-export interface ClientOptions extends CallOptions {
+export interface ClientOptions extends Omit<KubectlOptions, 'onStderr'> {
   readonly clock: Clock;
   /** Standard input is a terminal. A login then has no timeout. */
   readonly canPrompt: boolean;
+  /** Shows what kubectl and login plugins print. Without it, errors end in their last lines. */
+  readonly onStderr?: (line: string) => void;
   /** Milliseconds that one request may wait for the server; 0 for no limit. */
   readonly timeout: Limit;
   /** Bytes of one reply, unpacked. */
   readonly byteBudget: Limit;
 }
 
-/** A call with a timeout. */
-class TimedCall implements Call {
-  readonly deadline: Deadline;
-  readonly programs: Programs;
-  private readonly timeout: Limit;
+/** A program prints its error last, after any log lines. */
+const KEPT_LINES = 2;
+const MAX_LINE_LENGTH = 500;
 
-  constructor(
-    options: ClientOptions,
-    private readonly signal: AbortSignal,
-  ) {
-    this.timeout = options.timeout;
-    this.deadline = new Deadline(this.timeout.value, signal, options.clock);
-    this.programs = new Programs(options, this.deadline.signal);
+/** The limits and the standard error of one request. */
+class Call {
+  readonly deadline: Deadline;
+  readonly options: KubectlOptions;
+  private stderr: string[] = [];
+
+  constructor(private readonly client: ClientOptions) {
+    this.deadline = new Deadline(client.timeout.value, client.signal, client.clock);
+    const keep = (line: string): void => {
+      this.stderr = [...this.stderr, line.slice(0, MAX_LINE_LENGTH)].slice(-KEPT_LINES);
+    };
+    this.options = { ...client, signal: this.deadline.signal, onStderr: client.onStderr ?? keep };
   }
 
   /** The error to throw in place of this one. */
   explain(error: unknown, what: string): unknown {
-    if (this.signal.aborted) return this.signal.reason;
-    if (!this.deadline.hasExpired) return this.programs.withDetails(error);
-    const { value, text, advice } = this.timeout;
-    return new ClusterError(
-      `reading ${what} did not finish in ${text}${this.programs.details}. ${advice}`,
-      { kind: 'timeout', timeoutMs: value },
-    );
+    const { signal, timeout } = this.client;
+    if (signal.aborted) return signal.reason;
+    const details = this.stderr.length === 0 ? '' : `: ${this.stderr.join(' ').replace(/\.$/, '')}`;
+    if (this.deadline.hasExpired) {
+      return new ClusterError(
+        `reading ${what} did not finish in ${timeout.text}${details}. ${timeout.advice}`,
+      );
+    }
+    if (error instanceof ClusterError) error.message += details;
+    return error;
   }
 }
 
@@ -70,10 +76,10 @@ export async function contextNames(options: ClientOptions): Promise<string[]> {
   const { loadKubeconfig } = await import('./kubeconfig');
   const config = await loadKubeconfig(options).catch(() => undefined);
   const names = [...(config?.contexts.keys() ?? [])];
-  const call = new TimedCall(options, options.signal);
+  const call = new Call(options);
   try {
     // A wrapper, such as that of k3s, has a kubeconfig of its own.
-    names.push(...(await kubectlContexts(call.programs.options)));
+    names.push(...(await kubectlContexts(call.options)));
   } catch (error) {
     if (names.length === 0 || options.signal.aborted) throw call.explain(error, 'the kubeconfig');
   } finally {
@@ -82,59 +88,43 @@ export async function contextNames(options: ClientOptions): Promise<string[]> {
   return [...new Set(names)].toSorted();
 }
 
-/** Reads nothing, and starts nothing, before the first `get`. Requests may overlap. */
+/** Reads nothing, and starts nothing, before the first `get`. Send one request at a time. */
 export class ContextClient {
-  private readonly closing = new AbortController();
-  private readonly opening = new SharedWork(({ options }) => this.open(options));
-  private readonly targeting = new SharedWork(({ options }) => this.findTarget(options));
+  private opened: Promise<void> | undefined;
   private http: HttpTransport | undefined;
   private target: KubectlTarget | undefined;
-  /** Until kubectl has reached the server, each request tries the direct way first. */
-  private kubectlWorks = false;
+  /** Undefined while only kubectl can name the current context. */
+  private name: string | undefined;
+  private whyKubectl = '';
   private keepsKuberc = false;
-  private contextName: string | undefined;
-  private serverUrl: string | undefined;
 
   constructor(
     context: string,
     private readonly options: ClientOptions,
   ) {
-    this.contextName = context === CURRENT_CONTEXT ? undefined : context;
-  }
-
-  /** For `CURRENT_CONTEXT`, the first request finds the name. It never changes after that. */
-  get name(): string | undefined {
-    return this.contextName;
-  }
-
-  /** The server's URL without user info, once a request has found it. */
-  get server(): string | undefined {
-    return this.serverUrl;
+    this.name = context === CURRENT_CONTEXT ? undefined : context;
   }
 
   /** A `GetPath`. */
-  readonly get = (path: string, options: GetOptions = {}): AsyncIterable<string> =>
-    decodedText(this.readWithinLimits(path, options));
+  readonly get = (path: string, options?: GetOptions): AsyncIterable<string> => {
+    if (options?.newConnection === true) this.http?.disconnect();
+    return decodedText(this.readWithinLimits(path));
+  };
 
-  /** Also cancels the requests that are running, and all later ones. */
   close(): void {
     this.http?.close();
-    this.closing.abort();
   }
 
-  private async *readWithinLimits(path: string, options: GetOptions): AsyncGenerator<Uint8Array> {
-    const { byteBudget, signal } = this.options;
-    const signals = [options.signal ?? [], signal, this.closing.signal].flat();
-    const call = new TimedCall(this.options, AbortSignal.any(signals));
+  private async *readWithinLimits(path: string): AsyncGenerator<Uint8Array> {
+    const { byteBudget } = this.options;
+    const call = new Call(this.options);
     let size = 0;
     try {
-      call.deadline.signal.throwIfAborted();
-      for await (const piece of this.read(path, options, call)) {
+      for await (const piece of this.read(path, call)) {
         size += piece.length;
         if (size > byteBudget.value) {
           throw new ClusterError(
             `the API server sent more than ${byteBudget.text}. ${byteBudget.advice}`,
-            { kind: 'overBudget', byteBudget: byteBudget.value },
           );
         }
         call.deadline.pause();
@@ -149,65 +139,55 @@ export class ContextClient {
     }
   }
 
-  private async *read(path: string, options: GetOptions, call: Call): AsyncGenerator<Uint8Array> {
-    if (this.kubectlWorks) return yield* this.readWithKubectl(path, call);
-    let direct: NeedsKubectlError;
+  private async *read(path: string, call: Call): AsyncGenerator<Uint8Array> {
+    const { options } = call;
     try {
-      const http = this.http ?? (await this.opening.join(call));
-      return yield* http.get(path, options, call);
+      await (this.opened ??= this.open());
+      if (this.http !== undefined) {
+        yield* this.http.get(path, call);
+        return;
+      }
     } catch (error) {
       if (!(error instanceof NeedsKubectlError)) throw error;
-      direct = error;
+      this.close();
+      this.http = undefined;
+      this.whyKubectl = error.message;
     }
-    try {
-      yield* this.readWithKubectl(path, call);
-    } catch (error) {
-      if (!(error instanceof ProgramStartError)) throw error;
-      const { message, kind } = direct;
-      throw new ClusterError(`${message}, and ${error.message}`, { kind, cause: error });
-    }
+    // A kuberc can set default flags that `get --raw` refuses.
+    const env = this.keepsKuberc ? options.env : { ...options.env, KUBERC: 'off' };
+    yield* this.readWithKubectl(path, { ...options, env });
   }
 
   /** Loads the parsers and the library only now, for a fast start. */
-  private async open(options: KubectlOptions): Promise<HttpTransport> {
+  private async open(): Promise<void> {
     const { loadKubeconfig, restrictsPlugins } = await import('./kubeconfig');
     const { contextSettings } = await import('./contextSettings');
-    this.keepsKuberc = await restrictsPlugins(options);
-    const config = await loadKubeconfig(options);
-    if (config.contexts.has(CURRENT_CONTEXT)) this.contextName ??= CURRENT_CONTEXT;
-    this.contextName ??= config.currentContext || undefined;
-    if (this.contextName === undefined) {
+    this.keepsKuberc = await restrictsPlugins(this.options);
+    const config = await loadKubeconfig(this.options);
+    if (config.contexts.has(CURRENT_CONTEXT)) this.name ??= CURRENT_CONTEXT;
+    this.name ??= config.currentContext || undefined;
+    if (this.name === undefined) {
       throw new NeedsKubectlError('the kubeconfig has no current context');
     }
-    const settings = contextSettings(config, this.contextName, options.env);
-    this.serverUrl = settings.cluster.server;
+    const settings = contextSettings(config, this.name, this.options.env);
     if (settings.user.exec && this.keepsKuberc) {
       throw new NeedsKubectlError('only kubectl can apply the credentialPluginPolicy of kuberc');
     }
     const { HttpTransport } = await import('./httpTransport');
-    return (this.http ??= new HttpTransport(settings, this.options));
+    this.http = new HttpTransport(settings, this.options);
   }
 
-  private async *readWithKubectl(path: string, call: Call): AsyncGenerator<Uint8Array> {
-    const target = this.target ?? (await this.targeting.join(call));
+  private async *readWithKubectl(
+    path: string,
+    options: KubectlOptions,
+  ): AsyncGenerator<Uint8Array> {
     try {
-      yield* getRaw(target, path, this.forKubectl(call.programs.options));
-      this.kubectlWorks = true;
+      this.name ??= await kubectlCurrentContext(options);
+      this.target ??= await kubectlTarget(this.name, options);
+      yield* getRaw(this.target, path, options);
     } catch (error) {
-      this.kubectlWorks ||= error instanceof StatusError;
-      throw error;
+      if (!(error instanceof ProgramStartError)) throw error;
+      throw new ClusterError(`${this.whyKubectl}, and ${error.message}`, { cause: error });
     }
-  }
-
-  private async findTarget(options: KubectlOptions): Promise<KubectlTarget> {
-    this.contextName ??= await kubectlCurrentContext(this.forKubectl(options));
-    this.target = await kubectlTarget(this.contextName, this.forKubectl(options));
-    this.serverUrl = this.target.server;
-    return this.target;
-  }
-
-  /** A kuberc can set default flags that `get --raw` refuses. */
-  private forKubectl(options: KubectlOptions): KubectlOptions {
-    return this.keepsKuberc ? options : { ...options, env: { ...options.env, KUBERC: 'off' } };
   }
 }

@@ -1,4 +1,4 @@
-/** Sends GET requests to the API server of a context. */
+/** Sends GET requests to the API server of a context, with one login and one connection. */
 import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
@@ -6,14 +6,13 @@ import { addAbortSignal, pipeline } from 'node:stream';
 import { setTimeout } from 'node:timers/promises';
 import { createGunzip } from 'node:zlib';
 import * as v from 'valibot';
+import type { Clock } from '../common/clock';
 import { cellText } from '../kube/print/cellText';
-import type { Call } from './call';
 import type { ContextSettings } from './contextSettings';
+import type { Deadline } from './deadline';
 import { ClusterError, NeedsKubectlError, StatusError } from './errors';
-import type { GetOptions } from './kubectl';
-import type { Login } from './login';
-import { shortOutput } from './runProgram';
-import { SharedLogin, type SharedLoginOptions } from './sharedLogin';
+import { logIn, type Login } from './login';
+import { shortOutput, type ProgramOptions } from './runProgram';
 
 /** As in client-go, for replies with `Retry-After`. */
 const MAX_RETRIES = 10;
@@ -42,72 +41,93 @@ const StatusBody = v.pipe(
   }),
 );
 
-interface Request {
-  readonly path: string;
-  readonly accept: string;
+export interface HttpCall {
+  readonly deadline: Deadline;
+  /** For a login plugin. */
+  readonly options: ProgramOptions;
 }
 
 export class HttpTransport {
   private readonly server: URL;
-  private readonly login: SharedLogin;
+  private login: Promise<Login> | undefined;
+  private agent: Login['agent'] | undefined;
+  /** The server has accepted the current login. */
+  private isAccepted = false;
   private hasAnswered = false;
 
   constructor(
     private readonly settings: ContextSettings,
-    options: SharedLoginOptions,
+    private readonly options: { readonly canPrompt: boolean; readonly clock: Clock },
   ) {
     this.server = new URL(settings.cluster.server);
-    this.login = new SharedLogin(settings, options);
   }
 
   /** Throws `ClusterError`. */
-  async *get(path: string, options: GetOptions, call: Call): AsyncGenerator<Uint8Array> {
-    const { signal } = call.deadline;
-    const { accept = 'application/json, */*', newConnection = false } = options;
-    if (newConnection) this.login.disconnect();
+  async *get(path: string, call: HttpCall): AsyncGenerator<Uint8Array> {
+    const { deadline } = call;
     try {
-      const response = await this.sendWithRetries({ path, accept }, call);
-      const body = readBody(response, signal);
+      const response = await this.sendWithRetries(path, call);
+      const body = readBody(response, deadline.signal);
       if (response.statusCode !== 200) {
         throw statusError(this.cannotRead(path), response, await shortOutput(body));
       }
+      this.isAccepted = true;
       yield* body;
     } catch (error) {
-      signal.throwIfAborted();
+      deadline.signal.throwIfAborted();
       throw error instanceof ClusterError ? error : this.connectionError(path, error as Error);
     }
   }
 
-  close(): void {
-    this.login.close();
+  /** The next request opens a new connection. */
+  disconnect(): void {
+    const idle = Object.values(this.agent?.freeSockets ?? {}).flatMap((sockets) => sockets ?? []);
+    for (const socket of idle) socket.destroy();
   }
 
-  private async sendWithRetries(request: Request, call: Call): Promise<IncomingMessage> {
+  close(): void {
+    this.agent?.destroy();
+  }
+
+  private async sendWithRetries(path: string, call: HttpCall): Promise<IncomingMessage> {
     const { signal } = call.deadline;
-    let hasRenewed = false;
     for (let retries = 0; ; retries++) {
-      const login = await this.login.current(call);
-      const response = await this.send(request, login, signal);
+      const response = await this.send(path, await this.currentLogin(call), signal);
       this.hasAnswered = true;
-      if (response.statusCode === 200) this.login.accepted(login);
-      const renews: boolean =
-        response.statusCode === 401 && !hasRenewed && this.login.refused(login);
-      hasRenewed ||= renews;
-      const seconds = renews ? 0 : retryAfterSeconds(response);
+      const isLoginStale = response.statusCode === 401 && this.isAccepted;
+      const seconds = isLoginStale ? 0 : retryAfterSeconds(response);
       if (seconds === undefined || retries === MAX_RETRIES) return response;
       await shortOutput(readBody(response, signal));
+      if (isLoginStale) this.login = undefined;
       await setTimeout(seconds * 1000, undefined, { signal });
     }
   }
 
-  private async send(sent: Request, login: Login, signal: AbortSignal): Promise<IncomingMessage> {
+  /** A login that failed is not repeated, so the user is asked once. */
+  private async currentLogin({ deadline, options }: HttpCall): Promise<Login> {
+    const login = await this.login;
+    if (login !== undefined && login.expiresAt > this.options.clock.now()) return login;
+    this.disconnect();
+    this.isAccepted = false;
+    if (this.options.canPrompt) deadline.pause();
+    this.login = logIn(this.settings, { ...options, canPrompt: this.options.canPrompt });
+    const renewed = await this.login.finally(() => {
+      // The next request has time of its own.
+      if (deadline.hasExpired) this.login = undefined;
+    });
+    deadline.resume();
+    this.agent = renewed.agent;
+    return renewed;
+  }
+
+  private async send(path: string, login: Login, signal: AbortSignal): Promise<IncomingMessage> {
     const { protocol, pathname } = this.server;
     const request = (protocol === 'https:' ? httpsRequest : httpRequest)(this.server, {
       ...login.options,
       method: 'GET',
-      path: pathname.replace(/\/$/, '') + sent.path,
+      path: pathname.replace(/\/$/, '') + path,
       headers: {
-        Accept: sent.accept,
+        Accept: 'application/json, */*',
         'User-Agent': 'etcd-list',
         ...(!this.settings.cluster['disable-compression'] && { 'Accept-Encoding': 'gzip' }),
         ...Object.fromEntries(Object.entries(login.options.headers ?? {})),
@@ -121,7 +141,7 @@ export class HttpTransport {
     } catch (error) {
       request.destroy();
       // The server may close an idle connection just as we use it.
-      if (request.reusedSocket && !signal.aborted) return this.send(sent, login, signal);
+      if (request.reusedSocket && !signal.aborted) return this.send(path, login, signal);
       throw error;
     }
   }
@@ -136,10 +156,7 @@ export class HttpTransport {
     const why = known ?? cellText(cause.message.trim());
     const message = `${this.cannotRead(path)} from ${this.server.host}${proxy}: ${why}`;
     const isFinal = this.hasAnswered || (known !== undefined && proxy === '');
-    return new (isFinal ? ClusterError : NeedsKubectlError)(message, {
-      kind: 'unreachable',
-      cause,
-    });
+    return new (isFinal ? ClusterError : NeedsKubectlError)(message, { cause });
   }
 }
 

@@ -43,7 +43,7 @@ async function storedResources(
     const some = prefixes.slice(i, i + AT_ONCE);
     stored.push(...(await Promise.all(some.map((each) => countOf(connection, each, signal)))));
   }
-  return stored.toSorted((a, b) => b.keys - a.keys);
+  return stored.toSorted((a, b) => (b.keys ?? 0) - (a.keys ?? 0));
 }
 
 async function countOf(

@@ -6,7 +6,10 @@ export interface StoredResource {
   readonly resource: string;
   /** Prefix of its keys, printable. */
   readonly prefix: string;
-  readonly keys: number;
+  /** Absent if an API server does not report it. */
+  readonly keys?: number;
+  /** An API server's estimate. For etcd, ask `etcdList/storedSize`. */
+  readonly bytes?: number;
   readonly namespaced: boolean;
 }
 

@@ -1,24 +1,129 @@
-/** Lists with our own engine. A snapshot and the demo are connections like any other. */
+/** Lists with our own engine. A snapshot and the demo are read like any other etcd. */
+import { concatBytes, prefixEnd, utf8, utf8Lossy, utf8Strict } from '../common/bytes';
+import { qualifiedName } from '../common/groupResource';
+import { isEtcdError } from '../etcd/errors';
 import {
-  prepareList,
-  storeConfig,
-  type ListConnection,
-  type ListEngine,
-  type NonObjectCounts,
-} from '../lists/prepare';
+  BUILT_IN,
+  resourceOfOwner,
+  resourceOfPrefix,
+  rootBytes,
+} from '../kube/resources/resources';
+import { findTarget, prepareList, storeConfig, type NonObjectCounts } from '../lists/prepare';
+import type { StoredResource } from '../protocol/explorer';
+import type { Cannot } from '../protocol/sources';
 import { createStore } from '../store/list';
-import type { Source } from './source';
+import { definitionNames, MOST_DEFINITIONS, type StorageRead } from '../targets/definitions';
+import { discoverPrefixes, rangeOfPrefix, type StoredPrefix } from '../targets/discover';
+import { discoveredResourceOf } from '../targets/storedKeys';
+import { checkTokenOnEtcd } from '../targets/tokenOnEtcd';
+import {
+  MAX_NAMESPACES,
+  type EtcdAccess,
+  type ListedObject,
+  type ReadObject,
+  type ResourceNames,
+  type Source,
+} from './source';
 
-export function etcdSource(connection: ListConnection, engine: ListEngine): Source {
+export interface EtcdSource extends Source {
+  readonly etcd: EtcdAccess;
+}
+
+const MAX_PARALLEL_COUNTS = 8;
+
+export function etcdSource(
+  parts: Omit<EtcdAccess, 'definitions' | 'servedBuiltIns'>,
+  cannot: Cannot = {},
+): EtcdSource {
+  const etcd: EtcdAccess = { definitions: new Map(), servedBuiltIns: new Set(), ...parts };
+  const { reader, root, definitions, servedBuiltIns } = etcd;
+  const from = (signal: AbortSignal): StorageRead => ({ etcd: reader, root, signal });
   return {
-    cannot: {},
-    prepare: (request, options) => prepareList(request, connection, options),
-    open: (list) => {
+    cannot,
+    etcd,
+    root,
+    definitions,
+    servedBuiltIns,
+    byteBudget: reader.byteBudget,
+    findTarget: (request, options) => findTarget(request, etcd, options),
+    prepare: (request, options) => prepareList(request, etcd, options),
+    open: (list, { engine }) => {
       const nonObjects: NonObjectCounts = { values: 0, encoded: 0 };
-      const config = storeConfig(list, connection, engine, nonObjects);
+      const config = storeConfig(list, etcd, engine, nonObjects);
       const store = createStore(config);
-      const etcd = connection.reader;
-      return Promise.resolve({ store, config, nonObjects, etcd, servedFrom: 'etcd' });
+      return Promise.resolve({ store, config, nonObjects, etcd: reader, servedFrom: 'etcd' });
+    },
+    readObject: (object, signal) => readObject(from(signal), object),
+    measureUsage: async (options) => {
+      const { measureUsage } = await import('../usage/measureUsage');
+      return measureUsage({ ...options, etcd: reader, root });
+    },
+    checkToken: (token, search, signal) => checkTokenOnEtcd(from(signal), token, search),
+    resources: (signal) => countResources(from(signal)),
+    resourceNames: (signal) => resourceNames(from(signal)),
+    definitionNames: (signal) => definitionNames(from(signal), MOST_DEFINITIONS),
+    namespaces: (signal) => namespaces(from(signal)),
+    close: () => {
+      reader.close();
     },
   };
+}
+
+/** Kubernetes has etcd compacted every five minutes, and a list stays open for longer. */
+async function readObject(
+  { etcd, signal }: StorageRead,
+  { key, revision }: ListedObject,
+): Promise<ReadObject> {
+  try {
+    const { kvs } = await etcd.range({ key, revision }, { signal });
+    return { stored: kvs[0], compacted: false };
+  } catch (error) {
+    if (!isEtcdError(error, 'compacted')) throw error;
+    const { kvs } = await etcd.range({ key }, { signal });
+    return { stored: kvs[0], compacted: true };
+  }
+}
+
+async function countResources(from: StorageRead): Promise<StoredResource[]> {
+  const { prefixes } = await discoverPrefixes(from.etcd, rootBytes(from.root), from.signal);
+  const stored: StoredResource[] = [];
+  for (let i = 0; i < prefixes.length; i += MAX_PARALLEL_COUNTS) {
+    const some = prefixes.slice(i, i + MAX_PARALLEL_COUNTS);
+    stored.push(...(await Promise.all(some.map((each) => countResource(from, each)))));
+  }
+  return stored.toSorted((a, b) => (b.keys ?? 0) - (a.keys ?? 0));
+}
+
+async function countResource(
+  { etcd, root, signal }: StorageRead,
+  found: StoredPrefix,
+): Promise<StoredResource> {
+  const range = rangeOfPrefix(rootBytes(root), found);
+  const { count } = await etcd.range({ ...range, countOnly: true }, { signal });
+  const prefix = utf8Lossy(range.key);
+  const resource = resourceOfOwner(resourceOfPrefix(utf8Lossy(found.prefix)));
+  return {
+    resource: resource === undefined || found.isKey ? prefix : qualifiedName(resource),
+    prefix,
+    keys: Number(count),
+    namespaced: resource !== undefined && (resource.namespaced ?? found.namespaced),
+  };
+}
+
+/** Reads one key of each prefix, without its value. */
+async function resourceNames({ etcd, root, signal }: StorageRead): Promise<ResourceNames> {
+  const { prefixes } = await discoverPrefixes(etcd, rootBytes(root), signal);
+  const found = new Set(prefixes.map(({ prefix }) => utf8Lossy(prefix)));
+  const others = prefixes.flatMap((prefix) => discoveredResourceOf(prefix) ?? []);
+  return {
+    stored: new Set(BUILT_IN.filter(({ prefix }) => found.has(prefix)).map(qualifiedName)),
+    others: new Map(others.map((resource) => [qualifiedName(resource), resource])),
+  };
+}
+
+async function namespaces({ etcd, root, signal }: StorageRead): Promise<string[]> {
+  const key = concatBytes(rootBytes(root), utf8('namespaces/'));
+  const range = { key, rangeEnd: prefixEnd(key), limit: BigInt(MAX_NAMESPACES), keysOnly: true };
+  const { kvs } = await etcd.range(range, { signal });
+  return kvs.flatMap((kv) => utf8Strict(kv.key.subarray(key.length)) ?? []);
 }

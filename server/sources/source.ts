@@ -1,21 +1,66 @@
-/** What a list reads from: etcd (live, a snapshot or the demo) or an API server. */
+/** What both front ends read from: etcd (live, a snapshot or the demo) or an API server. */
+import type { ClusterRow } from '../cluster/clusterRows';
 import type { ServerCost, UnknownCost } from '../cluster/serverCost';
-import type { PreparedList, PrepareOptions } from '../lists/prepare';
+import type { FeatureChecker } from '../etcd/features';
+import type { KeyValue } from '../etcd/interfaces';
+import type { ListConnection, ListEngine, PreparedList, PrepareOptions } from '../lists/prepare';
 import type { ListRequest } from '../lists/request';
 import type { RunOptions } from '../lists/run';
+import type { StoredResource } from '../protocol/explorer';
+import type { ServedPage } from '../protocol/served';
+import type { Cannot } from '../protocol/sources';
 import type { StoreConfig } from '../store/list';
-import type { StoredValue } from '../targets/target';
+import type { DiscoveredResource } from '../targets/storedKeys';
+import type { ListTarget, StoredValue } from '../targets/target';
+import type { TokenOnEtcd, TokenPosition, TokenSearch } from '../targets/tokenOnEtcd';
+import type { UsageOptions } from '../usage/measureUsage';
+import type { UsageReport } from '../usage/model';
 
-/** What only some sources can do. `keys` is to list by prefix, and to name an object's etcd key. */
-export type Ability = 'keys' | 'chooseStream' | 'skipUnreadable';
+export const MAX_NAMESPACES = 2000;
 
-export interface Source {
-  /** For each ability that it lacks, the reason. It starts in lower case. */
-  readonly cannot: Readonly<Partial<Record<Ability, string>>>;
+export interface EtcdAccess extends ListConnection {
+  readonly features: FeatureChecker;
+}
+
+export interface Source extends Pick<ListConnection, 'root' | 'definitions' | 'servedBuiltIns'> {
+  readonly cannot: Cannot;
+  /** For jobs that need etcd's keys. Undefined if `cannot.keys` is set. */
+  readonly etcd: EtcdAccess | undefined;
+  /** Maximum bytes of one reply. */
+  readonly byteBudget: number;
+  /** Resolves a resource name. Throws `RequestError` and `TargetError`. */
+  findTarget(
+    request: Pick<ListRequest, 'resource' | 'namespace'>,
+    options: Pick<PrepareOptions, 'signal' | 'notice'>,
+  ): Promise<ListTarget>;
   /** Checks a request and resolves its resource name. */
   prepare(request: ListRequest, options: PrepareOptions): Promise<PreparedList>;
   /** Call it right before `runList`, once for each run. */
-  open(list: PreparedList, signal: AbortSignal): Promise<OpenList>;
+  open(list: PreparedList, options: OpenOptions): Promise<OpenList>;
+  /** Reads one object of a list at the list's revision, or its latest state if that is compacted. */
+  readObject(object: ListedObject, signal: AbortSignal): Promise<ReadObject>;
+  measureUsage(options: Omit<UsageOptions, 'etcd' | 'root'>): Promise<UsageReport | ServerUsage>;
+  checkToken(token: TokenPosition, search: TokenSearch, signal: AbortSignal): Promise<TokenOnEtcd>;
+  /** With their counts, largest first. */
+  resources(signal: AbortSignal): Promise<StoredResource[]>;
+  /** The same without counts, which is cheaper. */
+  resourceNames(signal: AbortSignal): Promise<ResourceNames>;
+  /** `PLURAL.GROUP` of custom resources, at most `MOST_DEFINITIONS`. */
+  definitionNames(signal: AbortSignal): Promise<string[]>;
+  /** At most `MAX_NAMESPACES`. */
+  namespaces(signal: AbortSignal): Promise<string[]>;
+  close(): void;
+}
+
+export interface OpenOptions {
+  readonly signal: AbortSignal;
+  readonly engine: ListEngine;
+  /** Read an API server's counters before the list, so that `cost` can be called. */
+  readonly countsCost?: boolean;
+  /** Labels and names are enough. */
+  readonly metadataOnly?: boolean;
+  /** A request to an API server starts or ends. */
+  readonly onServedPage?: (page: ServedPage, done: boolean) => void;
 }
 
 /** The options for `runList`, and what only one kind of source has. */
@@ -31,4 +76,30 @@ export interface ServerCounters {
   requests(): number;
   /** Reads what the server has counted since the list was opened. */
   cost(): Promise<ServerCost | UnknownCost>;
+}
+
+export interface ListedObject {
+  /** As the list named it. */
+  readonly resource: string;
+  readonly key: Uint8Array;
+  /** 0 for the latest. */
+  readonly revision: bigint;
+}
+
+export interface ReadObject {
+  readonly stored: Pick<KeyValue, 'key' | 'value' | 'modRevision'> | undefined;
+  readonly compacted: boolean;
+}
+
+/** An API server's own estimates, from its metrics. */
+export interface ServerUsage {
+  /** Largest first, never empty. */
+  readonly rows: readonly ClusterRow[];
+}
+
+export interface ResourceNames {
+  /** Built-in resources that have objects, by `PLURAL.GROUP`. Empty if unknown. */
+  readonly stored: ReadonlySet<string>;
+  /** All other resources, by `PLURAL.GROUP`, with what their keys show. */
+  readonly others: ReadonlyMap<string, DiscoveredResource | undefined>;
 }

@@ -3,7 +3,7 @@
  * 500. The only evidence is the last key of the token's page, which existed at its revision.
  */
 import { concatBytes, equalBytes, utf8 } from '../common/bytes';
-import { isEtcdError, type EtcdError } from '../etcd/errors';
+import { isEtcdError, type EtcdErrorCode } from '../etcd/errors';
 import { keyText } from '../kube/print/keyText';
 import { BUILT_IN, rootBytes } from '../kube/resources/resources';
 import type { StorageRead } from './definitions';
@@ -28,8 +28,8 @@ export type TokenOnEtcd =
   | { readonly kind: 'unconfirmed' }
   /** The last key did not exist. `key` is undefined if only common resources were searched. */
   | { readonly kind: 'missing'; readonly key: Uint8Array | undefined }
-  | { readonly kind: 'compacted'; readonly error: EtcdError }
-  | { readonly kind: 'future'; readonly error: EtcdError };
+  | { readonly kind: 'compacted'; readonly error: Error }
+  | { readonly kind: 'future'; readonly error: Error };
 
 /** Resources whose lists often have several pages. Each costs one read of one key. */
 const COMMON_NAMESPACED = [
@@ -51,30 +51,58 @@ export function lastKeyOf(start: string): string | undefined {
   return start.slice(start.startsWith('/') ? 1 : 0, -1);
 }
 
-/**
- * Makes at most nine keys-only reads of one key. A token without a revision is read at the latest.
- * Rejects with etcd's error if the first read fails for another reason than the revision.
- */
-export async function checkTokenOnEtcd(
+/** How a source looks up one key at a revision. */
+export interface KeyLookup {
+  readonly root: string;
+  /** Revision 0 is the latest. */
+  readonly exists: (key: Uint8Array, revision: bigint) => Promise<boolean>;
+  /** What an error of `exists` means; undefined for any other failure. */
+  readonly refusal: (error: unknown) => Refusal | undefined;
+}
+
+type Refusal = 'compacted' | 'future' | 'denied';
+
+const ETCD_REFUSALS: Readonly<Partial<Record<EtcdErrorCode, Refusal>>> = {
+  compacted: 'compacted',
+  futureRevision: 'future',
+  permissionDenied: 'denied',
+};
+
+/** Reads keys only. */
+export function checkTokenOnEtcd(
   { etcd, root, signal }: StorageRead,
+  token: TokenPosition,
+  search: TokenSearch,
+): Promise<TokenOnEtcd> {
+  const exists = async (key: Uint8Array, revision: bigint): Promise<boolean> => {
+    const { kvs } = await etcd.range({ key, revision, limit: 1n, keysOnly: true }, { signal });
+    return kvs.length > 0;
+  };
+  const refusal = (error: unknown): Refusal | undefined =>
+    isEtcdError(error) ? ETCD_REFUSALS[error.code] : undefined;
+  return checkToken({ root, exists, refusal }, token, search);
+}
+
+/**
+ * Looks up at most nine keys. A token without a revision is read at the latest. Rejects with the
+ * source's error if the first read fails for another reason than the revision.
+ */
+export async function checkToken(
+  lookup: KeyLookup,
   { start, resourceVersion }: TokenPosition,
   search: TokenSearch,
 ): Promise<TokenOnEtcd> {
   const revision = resourceVersion > 0n ? resourceVersion : 0n;
-  const exists = async (key: Uint8Array): Promise<boolean> => {
-    const { kvs } = await etcd.range({ key, revision, limit: 1n, keysOnly: true }, { signal });
-    return kvs.length > 0;
-  };
   const lastKey = revision > 0n ? lastKeyOf(start) : undefined;
   try {
-    if (lastKey !== undefined) return await findLastKey(exists, root, lastKey, search);
-    await exists(concatBytes(search.prefix ?? rootBytes(root), utf8(start.replace(/^\//, ''))));
+    if (lastKey !== undefined) return await findLastKey(lookup, revision, lastKey, search);
+    const prefix = search.prefix ?? rootBytes(lookup.root);
+    await lookup.exists(concatBytes(prefix, utf8(start.replace(/^\//, ''))), revision);
     return { kind: 'unconfirmed' };
   } catch (error) {
-    if (!isEtcdError(error)) throw error;
-    if (error.code === 'compacted') return { kind: 'compacted', error };
-    if (error.code === 'futureRevision') return { kind: 'future', error };
-    throw error;
+    const kind = lookup.refusal(error);
+    if (kind === undefined || kind === 'denied' || !(error instanceof Error)) throw error;
+    return { kind, error };
   }
 }
 
@@ -85,8 +113,8 @@ interface Candidate {
 }
 
 async function findLastKey(
-  exists: (key: Uint8Array) => Promise<boolean>,
-  root: string,
+  { root, exists, refusal }: KeyLookup,
+  revision: bigint,
   lastKey: string,
   { prefix, guess }: TokenSearch,
 ): Promise<TokenOnEtcd> {
@@ -94,9 +122,9 @@ async function findLastKey(
   const candidates = candidateKeys(key, guess || !key ? commonKeys(root, lastKey) : []);
   for (const [index, { key: each, ...found }] of candidates.entries()) {
     try {
-      if (await exists(each)) return { kind: 'found', ...found };
+      if (await exists(each, revision)) return { kind: 'found', ...found };
     } catch (error) {
-      if (index === 0 || !isEtcdError(error, 'permissionDenied')) throw error;
+      if (index === 0 || refusal(error) !== 'denied') throw error;
       return key ? { kind: 'missing', key } : { kind: 'unconfirmed' };
     }
   }

@@ -136,6 +136,11 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'server/targets',
     'server/lists',
     'server/cluster',
+    'server/etcd',
+    'server/metrics',
+    'server/protocol',
+    'server/snapshot',
+    'server/usage',
   ],
   'server/audit': [
     'server/common',

@@ -1,5 +1,5 @@
 /** Opens the API server of a kubeconfig context as a source. */
-import { apiServerSource } from '../../sources/apiServer/apiServerSource';
+import { ApiServerSource } from '../../sources/apiServer/apiServerSource';
 import type { Source } from '../../sources/source';
 import { TargetError } from '../../targets/errors';
 import type { Context } from '../context';
@@ -12,7 +12,8 @@ export async function withContextSource<T>(
   work: (source: Source) => Promise<T>,
 ): Promise<T> {
   try {
-    return await work(apiServerSource(openContext(name, context), context.clock));
+    const client = { get: openContext(name, context), close: () => undefined };
+    return await work(new ApiServerSource(client, context.clock, Infinity));
   } catch (error) {
     if (error instanceof TargetError && error.kind === 'unknownResource') {
       const advice = '"kubectl api-resources" lists those that are served';

@@ -3,6 +3,7 @@ import { ClusterError } from '../../cluster/errors';
 import { TokenLoopError } from '../../lists/errors';
 import { checkRequest, type PreparedList } from '../../lists/prepare';
 import { runList, type ListHandlers, type ListOutcome, type Page } from '../../lists/run';
+import { createStoreMetrics } from '../../metrics/storeMetrics';
 import { etcdSource } from '../../sources/etcdSource';
 import type { OpenList, Source } from '../../sources/source';
 import { isStoreError } from '../../store/errors';
@@ -41,8 +42,7 @@ export async function runGet(plan: GetPlan, context: Context): Promise<void> {
 
 /** Resolves with the token that the list ended with, empty at its end. */
 export function getOn(session: CommandSession, plan: GetPlan, context: Context): Promise<string> {
-  const source = etcdSource(session, listEngine(session, plan.gates, context));
-  return getFrom(source, plan, context, session);
+  return getFrom(etcdSource(session), plan, context, session);
 }
 
 /** An estimate and a watch cache need the `session`, so the arguments refuse them with a context. */
@@ -66,8 +66,10 @@ async function getFrom(
   const estimate =
     plan.explain && session ? await estimateBefore(plan, session, context) : undefined;
   const ask = { plan, context, name: list.target.name, features: session?.features };
+  const engine = listEngine(session ?? { metrics: createStoreMetrics() }, plan.gates, context);
+  const opened = await source.open(list, { signal: context.signal, engine, countsCost: true });
   try {
-    return await withStore(ask, await source.open(list, context.signal), async (served) => {
+    return await withStore(ask, opened, async (served) => {
       const reporter = new Reporter(context, plan.receipt, list.options.predicate.limit);
       const listing = { source, served, list, plan, context, reporter };
       const outcome = await listFrom(listing);

@@ -67,7 +67,7 @@ async function checkOnEtcd(
     const result = await checkTokenOnEtcd(from, token, search);
     if (result.kind === 'compacted') {
       throw new CliError(
-        `410 Expired: ${result.error.endpoint} has compacted revision ${token.resourceVersion}, which this token needs: start the list again`,
+        `410 Expired: ${etcd.currentEndpoint} has compacted revision ${token.resourceVersion}, which this token needs: start the list again`,
         ExitCode.expired,
         { cause: result.error },
       );

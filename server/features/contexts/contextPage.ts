@@ -8,7 +8,7 @@ import type { ReadScrape } from '../../metrics/scrape/readScrape';
 import type { ContextPage, ContextQuery } from '../../protocol/contexts';
 import { age, counted, thousands, visible } from '../../protocol/format';
 import { defaultQuery, type Row } from '../../protocol/model';
-import { apiServerSource } from '../../sources/apiServer/apiServerSource';
+import { ApiServerSource } from '../../sources/apiServer/apiServerSource';
 import type { ListTarget } from '../../targets/target';
 import { requestOf } from '../query';
 import { cellsOf, rowOf } from '../rows';
@@ -19,7 +19,7 @@ export async function contextPage(
   { clock, signal }: ReadScrape,
 ): Promise<ContextPage> {
   const request = requestOf({ ...defaultQuery, ...query, limit: String(limit) });
-  const source = apiServerSource(get, clock);
+  const source = new ApiServerSource({ get, close: () => undefined }, clock, Infinity);
   const notice = (): void => undefined;
   const list = await source.prepare(request, { signal, notice, needsColumns: true });
   const now = clock.now();
@@ -34,7 +34,7 @@ export async function contextPage(
       return Promise.resolve();
     },
   };
-  const opened = await source.open(list, signal);
+  const opened = await source.open(list, { signal, countsCost: true });
   const { last, error } = await runList(list, handlers, { ...opened, signal });
   if (error !== undefined) throw error;
   const cost = await opened.counters?.cost();

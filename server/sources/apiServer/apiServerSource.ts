@@ -1,9 +1,12 @@
-/** Lists through an API server, and reads the cost from the server's counters. */
+/** Lists through an API server. Besides the errors of every source, it throws `ClusterError`. */
+import { clusterRows } from '../../cluster/clusterRows';
+import { ContextClient, type ClientOptions } from '../../cluster/contextClient';
 import { ClusterError } from '../../cluster/errors';
 import type { GetPath } from '../../cluster/kubectl';
-import { startCounting } from '../../cluster/serverCost';
+import { startCounting, type UnknownCost } from '../../cluster/serverCost';
 import type { Clock } from '../../common/clock';
-import { DEFAULT_ROOT } from '../../kube/resources/resources';
+import { qualifiedName } from '../../common/groupResource';
+import { DEFAULT_ROOT, findResource } from '../../kube/resources/resources';
 import {
   checkRequest,
   listForTarget,
@@ -12,69 +15,220 @@ import {
   type PrepareOptions,
 } from '../../lists/prepare';
 import { isPrefix, type ListRequest } from '../../lists/request';
+import type { Scrape } from '../../metrics/scrape/model';
+import { readScrape } from '../../metrics/scrape/readScrape';
+import type { StoredResource } from '../../protocol/explorer';
+import type { CustomDefinition } from '../../targets/customDefinition';
+import { MOST_DEFINITIONS } from '../../targets/definitions';
 import { customTarget, type ListTarget } from '../../targets/target';
-import type { Source } from '../source';
-import { ApiServerStore } from './apiServerStore';
+import type { TokenOnEtcd, TokenPosition, TokenSearch } from '../../targets/tokenOnEtcd';
+import type {
+  ListedObject,
+  OpenList,
+  OpenOptions,
+  ReadObject,
+  ResourceNames,
+  ServerUsage,
+  Source,
+} from '../source';
 import { Discovery } from './discovery';
+import { MeasuredStore } from './measuredStore';
+import { metadataOnly, readNamespaces, readServedObject } from './smallReads';
+import { checkTokenOnServer } from './tokenOnServer';
 
 const CANNOT = {
   keys: 'an API server has no etcd prefixes: name a resource, such as pods',
+  receipt: 'an API server does not report the etcd requests of a list',
   chooseStream: 'an API server decides by itself whether it streams from etcd',
   skipUnreadable: 'an API server cannot skip unreadable objects',
+  watchCache: 'an API server decides by itself whether it uses its watch cache',
+  compare: 'an API server decides by itself how it reads etcd, so there are no ways to compare',
+  exactUsage: 'an API server reports only estimates: connect to etcd or open a snapshot',
 } as const;
 
-/** Besides the errors of every list, it throws `ClusterError`. */
-export function apiServerSource(get: GetPath, clock: Clock): Source {
-  return {
-    cannot: CANNOT,
-    prepare: (request, options) => prepare(request, new Discovery(get), options),
-    open: async (list, signal) => {
-      const costOf = await startCounting(get, list.target, { clock, signal });
-      const store = new ApiServerStore(get, list);
-      const counters = { requests: () => store.requests, cost: () => costOf(store.lists) };
-      return { store, counters, servedFrom: 'apiServer' };
-    },
-  };
+const NOT_COUNTED: UnknownCost = { unknown: 'the counters were not read' };
+
+export type ServerClient = Pick<ContextClient, 'get' | 'close'> &
+  Partial<Pick<ContextClient, 'server'>>;
+
+export function openContextSource(name: string, options: ClientOptions): ApiServerSource {
+  return new ApiServerSource(
+    new ContextClient(name, options),
+    options.clock,
+    options.byteBudget.value,
+  );
 }
 
-async function prepare(
-  request: ListRequest,
-  discovery: Discovery,
-  options: PrepareOptions,
-): Promise<PreparedList> {
-  checkRequest(request);
-  if (isPrefix(request)) throw new ClusterError(CANNOT.keys);
-  if (request.stream !== 'auto') throw new ClusterError(CANNOT.chooseStream);
-  if (request.skipUnreadable) throw new ClusterError(CANNOT.skipUnreadable);
-  const found = await resolveTarget(request, {
-    catalog: discovery,
-    root: DEFAULT_ROOT,
-    notice: (notice) => {
-      // These announce large reads of etcd.
-      if (notice.kind !== 'searching' && notice.kind !== 'checkingShortName')
-        options.notice(notice);
-    },
-  });
-  const isCustom = found.objectKind !== undefined;
-  const needsDefinition = options.needsColumns === true || request.fieldSelector !== '';
-  const target =
-    isCustom && needsDefinition ? await withDefinition(found, discovery, options) : found;
-  // The server checks the fields: it may know more of them than we do.
-  return { ...listForTarget({ ...request, fieldSelector: '' }, target), request };
-}
+const resourceName = ({ group, plural }: CustomDefinition): string =>
+  qualifiedName({ group, resource: plural });
 
-/** Discovery has neither columns nor selectable fields, and not every user may read definitions. */
-async function withDefinition(
-  target: ListTarget,
-  discovery: Discovery,
-  { needsColumns, notice }: PrepareOptions,
-): Promise<ListTarget> {
-  try {
-    const definition = await discovery.readFullDefinition(target.name);
-    return definition ? customTarget(definition, target.version, target.root) : target;
-  } catch (error) {
-    if (!(error instanceof ClusterError)) throw error;
-    if (needsColumns === true) notice({ kind: 'noColumns', name: target.name, error });
-    return target;
+export class ApiServerSource implements Source {
+  readonly cannot = CANNOT;
+  readonly etcd = undefined;
+  readonly root = DEFAULT_ROOT;
+  /** Only whole definitions: discovery has neither columns nor selectable fields. */
+  readonly definitions = new Map<string, CustomDefinition>();
+  readonly servedBuiltIns = new Set<string>();
+  /** Called after each request that was not cancelled, with its error if it failed. */
+  onRequestEnded: (error?: unknown) => void = () => undefined;
+
+  constructor(
+    readonly client: ServerClient,
+    private readonly clock: Clock,
+    readonly byteBudget: number,
+  ) {}
+
+  /** Sends GET requests until the signal aborts. */
+  getter(signal: AbortSignal): GetPath {
+    return (path, options) => this.observed(this.client.get(path, { ...options, signal }), signal);
+  }
+
+  private async *observed(
+    reply: AsyncIterable<string>,
+    signal: AbortSignal,
+  ): AsyncGenerator<string> {
+    try {
+      yield* reply;
+      this.onRequestEnded();
+    } catch (error) {
+      if (!signal.aborted) this.onRequestEnded(error);
+      throw error;
+    }
+  }
+
+  /** Also throws `ScrapeError`. */
+  scrape(signal: AbortSignal): Promise<Scrape> {
+    return readScrape('/metrics', this.getter(signal)('/metrics'), { clock: this.clock, signal });
+  }
+
+  async findTarget(
+    request: Pick<ListRequest, 'resource' | 'namespace'>,
+    { signal, notice }: Pick<PrepareOptions, 'signal' | 'notice'>,
+  ): Promise<ListTarget> {
+    if (isPrefix(request)) throw new ClusterError(CANNOT.keys);
+    return resolveTarget(request, {
+      catalog: new Discovery(this.getter(signal)),
+      root: this.root,
+      servedBuiltIns: this.servedBuiltIns,
+      notice: (told) => {
+        // These announce large reads of etcd.
+        if (told.kind !== 'searching' && told.kind !== 'checkingShortName') notice(told);
+      },
+    });
+  }
+
+  async prepare(request: ListRequest, options: PrepareOptions): Promise<PreparedList> {
+    checkRequest(request);
+    if (request.stream !== 'auto') throw new ClusterError(CANNOT.chooseStream);
+    if (request.skipUnreadable) throw new ClusterError(CANNOT.skipUnreadable);
+    const found = await this.findTarget(request, options);
+    const isCustom = found.objectKind !== undefined;
+    const needsDefinition = options.needsColumns === true || request.fieldSelector !== '';
+    const target = isCustom && needsDefinition ? await this.withDefinition(found, options) : found;
+    // The server checks the fields: it may know more of them than we do.
+    return { ...listForTarget({ ...request, fieldSelector: '' }, target), request };
+  }
+
+  /** Not every user may read definitions. */
+  private async withDefinition(
+    target: ListTarget,
+    { needsColumns, notice, signal }: PrepareOptions,
+  ): Promise<ListTarget> {
+    try {
+      const definition = await new Discovery(this.getter(signal)).readFullDefinition(target.name);
+      if (definition === undefined) return target;
+      this.definitions.set(target.name, definition);
+      return customTarget(definition, target.version, target.root);
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error;
+      if (needsColumns === true) notice({ kind: 'noColumns', name: target.name, error });
+      return target;
+    }
+  }
+
+  async open(list: PreparedList, options: Omit<OpenOptions, 'engine'>): Promise<OpenList> {
+    const { signal, countsCost = false, onServedPage } = options;
+    const { clock } = this;
+    const get = this.getter(signal);
+    const costOf = countsCost
+      ? await startCounting(get, list.target, { clock, signal })
+      : undefined;
+    const getPage = options.metadataOnly === true ? metadataOnly(get) : get;
+    const store = new MeasuredStore(getPage, list, clock, onServedPage);
+    const counters = {
+      requests: () => store.served.requests,
+      cost: () => costOf?.(store.served.lists) ?? Promise.resolve(NOT_COUNTED),
+    };
+    return { store, counters, servedFrom: 'apiServer' };
+  }
+
+  async readObject(object: ListedObject, signal: AbortSignal): Promise<ReadObject> {
+    const request = { resource: object.resource, namespace: '' };
+    const target = await this.findTarget(request, { signal, notice: () => undefined });
+    return readServedObject(this.getter(signal), target, object);
+  }
+
+  async measureUsage({
+    signal,
+    isExact,
+  }: {
+    signal: AbortSignal;
+    isExact: boolean;
+  }): Promise<ServerUsage> {
+    if (isExact) throw new ClusterError(CANNOT.exactUsage);
+    const rows = clusterRows((await this.scrape(signal)).stored);
+    if (rows.length > 0) return { rows };
+    throw new ClusterError('the metrics of this API server do not say how many objects it stores');
+  }
+
+  checkToken(token: TokenPosition, search: TokenSearch, signal: AbortSignal): Promise<TokenOnEtcd> {
+    const findTarget = (resource: string): Promise<ListTarget> =>
+      this.findTarget({ resource, namespace: '' }, { signal, notice: () => undefined });
+    return checkTokenOnServer({ get: this.getter(signal), findTarget }, token, search);
+  }
+
+  /** Has counts only if the user may read the metrics. Then it leaves out empty resources, as etcd does. */
+  async resources(signal: AbortSignal): Promise<StoredResource[]> {
+    const [served, scrape] = await Promise.all([
+      new Discovery(this.getter(signal)).listableResources(),
+      this.scrape(signal).catch(() => undefined),
+    ]);
+    signal.throwIfAborted();
+    const all = served.map((definition): StoredResource => {
+      const resource = resourceName(definition);
+      const { keys, bytes } = scrape?.stored.get(resource) ?? {};
+      return {
+        resource,
+        prefix: `${this.root}/${findResource(resource)?.resource.prefix ?? resource}/`,
+        namespaced: definition.namespaced,
+        ...(keys !== undefined && { keys }),
+        ...(bytes !== undefined && { bytes }),
+      };
+    });
+    return all
+      .filter(({ keys }) => keys !== 0)
+      .sort((a, b) => (b.keys ?? 0) - (a.keys ?? 0) || (a.resource < b.resource ? -1 : 1));
+  }
+
+  async resourceNames(signal: AbortSignal): Promise<ResourceNames> {
+    const names = await this.definitionNames(signal);
+    return { stored: new Set(), others: new Map(names.map((name) => [name, undefined])) };
+  }
+
+  /** Includes the resources of Kubernetes' own groups that our table lacks, as they are not stored. */
+  async definitionNames(signal: AbortSignal): Promise<string[]> {
+    const served = await new Discovery(this.getter(signal)).listableResources();
+    return served
+      .map(resourceName)
+      .filter((name) => findResource(name)?.resource.custom !== false)
+      .slice(0, Number(MOST_DEFINITIONS));
+  }
+
+  namespaces(signal: AbortSignal): Promise<string[]> {
+    return readNamespaces(this.getter(signal));
+  }
+
+  close(): void {
+    this.client.close();
   }
 }

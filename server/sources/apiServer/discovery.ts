@@ -29,12 +29,22 @@ export class Discovery implements Catalog {
   private groups: ReadonlyMap<string, readonly string[]> | undefined;
   private readonly resources = new Map<string, Promise<CustomDefinition[]>>();
   private readonly failedGroups = new Set<string>();
+  /** Such as `tokenreviews`, which can only be created. */
+  private readonly unlistable = new Set<string>();
 
   constructor(private readonly get: GetPath) {}
 
   async definitionNames(): Promise<string[]> {
     const groups = (await this.groupNames()).filter(isCustomGroup);
     return (await this.readGroups(groups)).map(definitionName).sort(compareUtf8);
+  }
+
+  /** Of all groups, sorted by name. */
+  async listableResources(): Promise<CustomDefinition[]> {
+    const all = await this.readGroups(['', ...(await this.groupNames())]);
+    return all
+      .filter((each) => !this.unlistable.has(definitionName(each)))
+      .sort((a, b) => compareUtf8(definitionName(a), definitionName(b)));
   }
 
   async readDefinition(name: string): Promise<CustomDefinition | undefined> {
@@ -129,6 +139,9 @@ export class Discovery implements Catalog {
       for (const entry of requireList(await getJson(this.get, path), 'resources', path)) {
         const found = parseResource(entry, group, version);
         if (found === undefined) continue;
+        const verbs = valueAt(entry, 'verbs');
+        if (Array.isArray(verbs) && !verbs.includes('list'))
+          this.unlistable.add(definitionName(found));
         const before = byPlural.get(found.plural);
         const versions = [...(before?.versions ?? []), ...found.versions];
         byPlural.set(found.plural, { ...(before ?? found), versions });

@@ -6,7 +6,7 @@ import { systemClock } from '../../../server/common/clock';
 import type { ListRequest } from '../../../server/lists/request';
 import { runList } from '../../../server/lists/run';
 import { noticeText } from '../../../server/notices/noticeText';
-import { apiServerSource } from '../../../server/sources/apiServer/apiServerSource';
+import { ApiServerSource } from '../../../server/sources/apiServer/apiServerSource';
 
 const REQUEST: ListRequest = {
   resource: 'pods',
@@ -48,12 +48,13 @@ async function list(
   notices: string[] = [],
 ) {
   const [paths, names]: [string[], string[]] = [[], []];
-  const source = apiServerSource((path) => {
+  const get = (path: string) => {
     paths.push(path);
     const reply = replies[path] ?? status(404, 'the server could not find the requested resource');
     if (reply instanceof Error) throw reply;
     return Readable.from([JSON.stringify(reply)]);
-  }, systemClock);
+  };
+  const source = new ApiServerSource({ get, close: () => undefined }, systemClock, Infinity);
   const { signal } = new AbortController();
   const notice = (told: Parameters<typeof noticeText>[0]): void => {
     notices.push(noticeText(told, { addConfig: '', dropLimit: '' }));
@@ -73,7 +74,7 @@ async function list(
       request: () => expect.unreachable('an API server has no receipt'),
       page: () => Promise.resolve(),
     },
-    { ...(await source.open(prepared, signal)), signal },
+    { ...(await source.open(prepared, { signal, countsCost: true })), signal },
   );
   return { ...outcome, paths, names, notices };
 }

@@ -1,0 +1,86 @@
+/** Checks a continue token through an API server: with lists of one name at the token's revision. */
+import { StatusError } from '../../cluster/errors';
+import type { GetPath } from '../../cluster/kubectl';
+import { utf8Lossy } from '../../common/bytes';
+import { qualifiedName } from '../../common/groupResource';
+import { DEFAULT_ROOT, resourceOfPrefix } from '../../kube/resources/resources';
+import { RequestError } from '../../lists/errors';
+import { StoreError } from '../../store/errors';
+import { TargetError } from '../../targets/errors';
+import type { ListTarget } from '../../targets/target';
+import {
+  checkToken,
+  type KeyLookup,
+  type TokenOnEtcd,
+  type TokenPosition,
+  type TokenSearch,
+} from '../../targets/tokenOnEtcd';
+import { isExpired, metadataOnly, readAt } from './smallReads';
+
+export interface ServerLookup {
+  readonly get: GetPath;
+  readonly findTarget: (resource: string) => Promise<ListTarget>;
+}
+
+export async function checkTokenOnServer(
+  server: ServerLookup,
+  token: TokenPosition,
+  search: TokenSearch,
+): Promise<TokenOnEtcd> {
+  // A token without a revision cannot expire.
+  if (token.resourceVersion <= 0n) return { kind: 'unconfirmed' };
+  const isAboutSecrets = splitKey(search.prefix ?? new Uint8Array())?.resource === 'secrets';
+  const exists: KeyLookup['exists'] = async (key, revision) => {
+    const named = splitKey(key);
+    // A list of Secrets, even of their metadata, is not something to send on a guess.
+    if (named?.resource === 'secrets' && !isAboutSecrets) return false;
+    const found = named && (await objectExists(server, named, revision));
+    if (found !== undefined) return found;
+    // No object can have this key. Any list shows whether the revision is there.
+    await objectExists(server, { resource: 'namespaces', path: 'default' }, revision);
+    return false;
+  };
+  return checkToken({ root: DEFAULT_ROOT, exists, refusal }, token, search);
+}
+
+interface NamedObject {
+  readonly resource: string;
+  readonly path: string;
+}
+
+/** Undefined if the server has no such resource, or the name is not valid. */
+async function objectExists(
+  { get, findTarget }: ServerLookup,
+  { resource, path }: NamedObject,
+  revision: bigint,
+): Promise<boolean | undefined> {
+  try {
+    const target = await findTarget(resource);
+    return (await readAt(metadataOnly(get), target, path, revision)) !== undefined;
+  } catch (error) {
+    const isInvalidKey = error instanceof StoreError && error.code === 'invalidKey';
+    if (error instanceof TargetError || error instanceof RequestError || isInvalidKey) {
+      return undefined;
+    }
+    throw error;
+  }
+}
+
+/** The prefix of a resource has one or two parts. */
+function splitKey(key: Uint8Array): NamedObject | undefined {
+  const parts = utf8Lossy(key)
+    .slice(DEFAULT_ROOT.length + 1)
+    .split('/');
+  for (const length of [2, 1]) {
+    const owner = resourceOfPrefix(parts.slice(0, length).join('/'));
+    if (owner.type !== 'resource') continue;
+    return { resource: qualifiedName(owner.resource), path: parts.slice(length).join('/') };
+  }
+  return undefined;
+}
+
+const refusal: KeyLookup['refusal'] = (error) => {
+  if (isExpired(error)) return 'compacted';
+  if (error instanceof StoreError && error.code === 'tooLargeResourceVersion') return 'future';
+  return error instanceof StatusError && error.status === 403 ? 'denied' : undefined;
+};
