@@ -1,5 +1,6 @@
 /**
- * Validates an EncryptionConfiguration, in upstream's order and with its messages.
+ * Validates an EncryptionConfiguration, in upstream's order and with its messages. Unknown fields,
+ * such as `metadata`, are ignored: Kubernetes 1.30 runs with them, and only 1.31 and later refuse them.
  *
  * Upstream: `apiserver/pkg/apis/apiserver/validation/validation_encryption.go` and
  * `pkg/server/options/encryptionconfig/config.go`.
@@ -62,7 +63,6 @@ function* problemsOf(data: unknown): Problems {
   if (!isLegacy && apiVersion !== 'apiserver.config.k8s.io/v1') {
     yield problem(['apiVersion'], 'apiVersion must be apiserver.config.k8s.io/v1');
   }
-  yield* unknownFields(data, [], ['kind', 'apiVersion', 'resources']);
   yield* listProblems(resources, ['resources'], entryProblems);
   yield* maskedResources((data as unknown as EncryptionConfiguration).resources);
 }
@@ -72,7 +72,6 @@ function* entryProblems(entry: unknown, path: ConfigPath): Problems {
     yield problem(path, `${text(path)}: must be an object`);
     return;
   }
-  yield* unknownFields(entry, path, ['resources', 'providers']);
   yield* listProblems(entry['resources'], [...path, 'resources'], resourceProblems);
   yield* overlapProblems(entry['resources'] as readonly string[], [...path, 'resources']);
   yield* listProblems(entry['providers'], [...path, 'providers'], providerProblems);
@@ -134,7 +133,6 @@ function* providerProblems(provider: unknown, path: ConfigPath): Problems {
     yield problem(path, `${text(path)}: must be an object`);
     return;
   }
-  yield* unknownFields(provider, path, PROVIDERS);
   const given = PROVIDERS.filter((name) => isFields(provider[name]));
   if (given.length === 0) {
     yield problem(
@@ -151,7 +149,6 @@ function* providerProblems(provider: unknown, path: ConfigPath): Problems {
   for (const name of CIPHERS) {
     const cipher = provider[name];
     if (!isFields(cipher)) continue;
-    yield* unknownFields(cipher, [...path, name], ['keys']);
     yield* listProblems(cipher['keys'], [...path, name, 'keys'], (key, at) =>
       keyProblems(key, at, KEY_LENGTHS[name]),
     );
@@ -164,7 +161,6 @@ function* keyProblems(key: unknown, path: ConfigPath, lengths: readonly number[]
     yield problem(path, `${text(path)}: must be an object`);
     return;
   }
-  yield* unknownFields(key, path, ['name', 'secret']);
   for (const field of ['name', 'secret']) {
     const at = [...path, field];
     const value = key[field] ?? '';
@@ -228,16 +224,6 @@ function* listProblems(
     yield problem(path, `${text(path)}: at least one ${what} is required`);
   }
   for (const [i, item] of given.entries()) yield* itemProblems(item, [...path, i]);
-}
-
-function* unknownFields(object: Fields, path: ConfigPath, known: readonly string[]): Problems {
-  const name = Object.keys(object).find((each) => !known.includes(each));
-  if (name === undefined) return;
-  // The unknown name may be a misplaced secret.
-  yield problem(
-    [...path, name],
-    `${path.length === 0 ? '' : `${text(path)}: `}unknown field, expected ${known.join(', ')}`,
-  );
 }
 
 const problem = (path: ConfigPath, message: string): ConfigProblem => ({ path, message });

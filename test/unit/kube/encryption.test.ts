@@ -54,6 +54,22 @@ it('takes the type that old Kubernetes docs used', () => {
   expect(Buffer.from(value).toString('base64')).toBe(cbc?.plain);
 });
 
+it('ignores unknown fields, as Kubernetes 1.30 does', () => {
+  const secret = Buffer.alloc(16).toString('base64');
+  const config = `kind: EncryptionConfiguration
+apiVersion: apiserver.config.k8s.io/v1
+metadata: { name: at-rest }
+resources:
+  - resources: [secrets]
+    owner: ops
+    providers:
+      - { note: old, aescbc: { rotated: no, keys: [{ name: a, secret: "${secret}", year: 1 }] } }
+      - { note: new, identity: {} }`;
+  const transform = Encryption.parse(config).transformerFor({ group: '', resource: 'secrets' });
+  expect(Buffer.from(transform(utf8('plain'), utf8('/key')).value).toString()).toBe('plain');
+  expect(() => Encryption.parse(config.replace('keys:', 'keyz:'))).toThrow('at least one keys');
+});
+
 describe('an EncryptionConfiguration that the API server refuses', () => {
   it.each(vectors.refused)('$error', ({ config, error }) => {
     let message = '';
