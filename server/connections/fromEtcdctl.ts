@@ -21,6 +21,14 @@ const FLAGS = [
 type Flag = (typeof FLAGS)[number];
 type Values = ReadonlyMap<Flag, string>;
 
+interface Settings {
+  readonly values: Map<Flag, string>;
+  /** The name of every flag and variable that was given, with the flag of `FLAGS` that it sets. */
+  readonly written: Map<string, Flag | undefined>;
+}
+
+const TLS_FLAGS: readonly Flag[] = ['cacert', 'cert', 'key', 'insecure-skip-tls-verify'];
+
 export const variableOf = (flag: Flag): string =>
   `ETCDCTL_${flag.toUpperCase().replaceAll('-', '_')}`;
 
@@ -28,12 +36,11 @@ export const variableOf = (flag: Flag): string =>
 export function connectionFromEnvironment(
   env: Readonly<Record<string, string | undefined>>,
 ): ImportedConnection {
-  const values = new Map(
-    FLAGS.map((flag) => [flag, env[variableOf(flag)] ?? ''] as const).filter(
-      ([, value]) => value !== '',
-    ),
-  );
-  if (values.size > 0) return connectionOf(values);
+  const settings: Settings = { values: new Map(), written: new Map() };
+  for (const [name, value = ''] of Object.entries(env)) {
+    if (value !== '') takeVariable(settings, { text: `${name}=${value}`, isCertain: true });
+  }
+  if (settings.values.size > 0) return connectionOf(settings);
   throw new ImportError(
     'No ETCDCTL_ variable is set here. Set ETCDCTL_ENDPOINTS before you start this program.',
   );
@@ -45,17 +52,22 @@ export function connectionFromEnvironment(
  */
 export function connectionFromCommand(text: string): ImportedConnection {
   const commands = commandsOf(text);
-  const values = new Map<Flag, string>();
-  for (const word of commands.flat()) takeVariable(values, word);
+  const variables: Settings = { values: new Map(), written: new Map() };
+  for (const word of commands.flat()) takeVariable(variables, word);
   const calls = commands.map(etcdctlArguments).filter((words) => words !== undefined);
-  if (calls.length === 0 && values.size === 0) {
+  if (calls.length === 0 && variables.values.size === 0) {
     throw new ImportError('There is no etcdctl command in this text. Paste one with its flags.');
   }
+  let chosen: Settings | undefined;
   for (const words of calls) {
     const flags = flagsOf(words);
-    if (flags.size > 0) return connectionOf(new Map([...values, ...flags]));
+    if (flags.values.size > 0 || !chosen?.written.size) chosen = flags;
+    if (flags.values.size > 0) break;
   }
-  return connectionOf(values);
+  return connectionOf({
+    values: new Map([...variables.values, ...(chosen?.values ?? [])]),
+    written: new Map([...variables.written, ...(chosen?.written ?? [])]),
+  });
 }
 
 interface Word {
@@ -101,26 +113,33 @@ function commandsOf(text: string): Word[][] {
   return commands;
 }
 
-function takeVariable(values: Map<Flag, string>, { text, isCertain }: Word): void {
+function takeVariable({ values, written }: Settings, { text, isCertain }: Word): void {
   const [, name, value = ''] = /^(ETCDCTL_\w+)=(.*)$/s.exec(text) ?? [];
+  // ETCDCTL_API=3 asks for the only API that we speak.
+  if (name === undefined || text === 'ETCDCTL_API=3') return;
   const flag = FLAGS.find((each) => variableOf(each) === name);
-  if (flag !== undefined) values.set(flag, expanded(variableOf(flag), value, isCertain));
+  written.set(name, flag);
+  if (flag !== undefined) values.set(flag, expanded(name, value, isCertain));
 }
 
-function flagsOf(words: readonly Word[]): Values {
-  const values = new Map<Flag, string>();
-  words.forEach(({ text, isCertain }, i) => {
-    const [, name, value] = /^--([^=]+)(?:=(.*))?$/s.exec(text) ?? [];
-    const flag = FLAGS.find((each) => each === name);
-    if (flag === undefined) return;
-    if (value !== undefined) values.set(flag, expanded(`--${flag}`, value, isCertain));
-    else if (flag.startsWith('insecure-')) values.set(flag, 'true');
-    else {
-      const next = words[i + 1];
-      values.set(flag, expanded(`--${flag}`, next?.text ?? '', next?.isCertain ?? true));
-    }
-  });
-  return values;
+function flagsOf(words: readonly Word[]): Settings {
+  const settings: Settings = { values: new Map(), written: new Map() };
+  const rest = words.values();
+  for (const word of rest) {
+    if (word.text === '--') break;
+    // A short flag may have its value attached, which must not be repeated.
+    const [, name, value] = /^(--[\w-]+(?==|$)|-[a-z])(?:=(.*))?/is.exec(word.text) ?? [];
+    if (name === undefined) continue;
+    const flag = FLAGS.find((each) => `--${each}` === name);
+    settings.written.set(name, flag);
+    if (flag === undefined) continue;
+    const attached = value ?? (flag.startsWith('insecure-') ? 'true' : undefined);
+    const given = attached === undefined ? rest.next().value : { ...word, text: attached };
+    const text = expanded(name, given?.text ?? '', given?.isCertain ?? true);
+    const before = flag === 'endpoints' ? settings.values.get(flag) : undefined;
+    settings.values.set(flag, before === undefined ? text : `${before},${text}`);
+  }
+  return settings;
 }
 
 function expanded(name: string, value: string, isCertain: boolean): string {
@@ -130,7 +149,8 @@ function expanded(name: string, value: string, isCertain: boolean): string {
   );
 }
 
-function connectionOf(values: Values): ImportedConnection {
+function connectionOf(settings: Settings): ImportedConnection {
+  const { values } = settings;
   const scheme = /^(?:0|f|false)$/i.test(values.get('insecure-transport') ?? '') ? 'https://' : '';
   const endpoints = (values.get('endpoints') ?? '127.0.0.1:2379')
     .split(',')
@@ -143,8 +163,24 @@ function connectionOf(values: Values): ImportedConnection {
     // etcdctl ignores them when the endpoints say http://.
     ...(isPlainText(endpoints) ? {} : tlsOf(values)),
     ...userOf(values),
-    notes: [],
+    notes: droppedNotes(settings, isPlainText(endpoints)),
   };
+}
+
+/** Names only, since a value may be a secret. */
+function droppedNotes({ values, written }: Settings, isPlain: boolean): string[] {
+  const note = (why: string, isDropped: (flag: Flag | undefined) => boolean): string[] => {
+    const names = [...written].filter(([, flag]) => isDropped(flag)).map(([name]) => name);
+    return names.length === 0 ? [] : [`Not imported${why}: ${names.join(', ')}.`];
+  };
+  return [
+    ...note('', (flag) => flag === undefined),
+    ...note(
+      ', because http:// uses no TLS',
+      (flag) => isPlain && TLS_FLAGS.some((tls) => tls === flag),
+    ),
+    ...note(', because no user is given', (flag) => flag === 'password' && !values.get('user')),
+  ];
 }
 
 function tlsOf(values: Values): Pick<ImportedConnection, 'ca' | 'cert' | 'key' | 'skipVerify'> {

@@ -1,25 +1,67 @@
-/** Imports a connection from kubeadm's folder of etcd certificates, `/etc/kubernetes/pki/etcd`. */
-import { clientCertificateIn, fileIn } from './clientCertificate';
-import {
-  ImportError,
-  quoted,
-  type FileExists,
-  type ImportedConnection,
-} from './importedConnection';
+/** Imports a connection from the folder of etcd certificates of kubeadm, k3s, RKE2 or Kubespray. */
+import { fileIn, type CertificatePair } from './clientCertificate';
+import { ImportError, quoted, type ImportedConnection } from './importedConnection';
 
-/** Also takes the folder above it, and a copy elsewhere. Throws `ImportError`. */
+/** Returns the names in a folder; none if it does not exist. */
+export type ListFolder = (path: string) => Promise<readonly string[]>;
+
+/** The folder above has a CA of the same name, that of Kubernetes, so etcd's folder comes first. */
+const PLACES = ['etcd', 'tls/etcd', '.'];
+
+/** Of kubeadm, of k3s and RKE2, and of Kubespray and others that follow cfssl. */
+const CA_NAMES = ['ca.crt', 'server-ca.crt', 'ca.pem'];
+
+/** Best first. Any other certificate with a key comes after these. */
+const CLIENT_NAMES = [
+  /^healthcheck-client\./,
+  /^client\./,
+  /^apiserver-etcd-client\./,
+  /^(?:admin|node)-/,
+  /^server(?:-client)?\./,
+  /^(?:peer|member)[.-]/,
+];
+
+/** Also takes the folder above it, and a copy elsewhere. Throws `ImportError`, and what `list` does. */
 export async function connectionFromFolder(
   folder: string,
-  exists: FileExists,
+  list: ListFolder,
 ): Promise<ImportedConnection> {
-  for (const place of [fileIn(folder, 'etcd'), folder]) {
-    const ca = fileIn(place, 'ca.crt');
-    if (!(await exists(ca))) continue;
-    const pair = await clientCertificateIn(place, exists);
+  for (const place of PLACES.map((name) => fileIn(folder, name))) {
+    const names = await list(place);
+    const caName = CA_NAMES.find((name) => names.includes(name));
+    if (caName === undefined) continue;
+    const pair = bestPair(place, names) ?? (await pairOfApiServer(place, list));
     if (pair === undefined) continue;
+    const ca = fileIn(place, caName);
     return { name: '', endpoints: ['https://127.0.0.1:2379'], ca, ...pair, notes: [] };
   }
   throw new ImportError(
-    `The folder ${quoted(folder)} has no ca.crt with a client certificate such as healthcheck-client.crt. Choose /etc/kubernetes/pki/etcd or a copy of it.`,
+    `The folder ${quoted(folder)} has no CA certificate (${CA_NAMES.join(', ')}) with a client certificate and its key. Choose /etc/kubernetes/pki/etcd, server/tls/etcd of k3s or RKE2, or a copy.`,
   );
+}
+
+function bestPair(folder: string, names: readonly string[]): CertificatePair | undefined {
+  const present = new Set(names);
+  const certificates = names
+    .filter((name) => /\.(?:crt|pem)$/.test(name) && !/(?:^|[-_.])ca\.\w+$/.test(name))
+    .filter((name) => present.has(keyName(name)))
+    .sort();
+  const best =
+    CLIENT_NAMES.flatMap((pattern) => certificates.filter((name) => pattern.test(name)))[0] ??
+    certificates[0];
+  if (best === undefined) return undefined;
+  return { cert: fileIn(folder, best), key: fileIn(folder, keyName(best)) };
+}
+
+const keyName = (certificate: string): string =>
+  certificate.replace(/\.crt$/, '.key').replace(/\.pem$/, '-key.pem');
+
+/** With an external etcd, kubeadm's `pki/etcd` has only the CA, and the client certificate is in `pki`. */
+async function pairOfApiServer(
+  folder: string,
+  list: ListFolder,
+): Promise<CertificatePair | undefined> {
+  const above = fileIn(folder, '..');
+  const names = (await list(above)).filter((name) => name.startsWith('apiserver-etcd-client.'));
+  return bestPair(above, names);
 }

@@ -1,7 +1,8 @@
 /** Imports a connection from the static Pod manifest of etcd or of an API server. */
-import { posix } from 'node:path';
+import { dirname } from 'node:path';
 import { runDirectly, type RunStep } from '../common/turns';
 import { clientCertificateIn, type CertificatePair } from './clientCertificate';
+import { fileOrCopy } from './copiedFile';
 import {
   checkedEndpoints,
   ImportError,
@@ -9,22 +10,35 @@ import {
   quoted,
   type FileExists,
   type ImportedConnection,
+  type UnresolvedField,
 } from './importedConnection';
 import { podContainers, type PodContainer } from './podFlags';
 
 const WANTED = 'Choose the etcd.yaml or kube-apiserver.yaml of /etc/kubernetes/manifests.';
 
-/** Throws `ImportError`. */
+/** Turns a path of the container into one of this machine. */
+type FindFile = (path: string | undefined) => Promise<string | undefined>;
+
+/** Files that are not where the manifest says are looked for in its `folder`. Throws `ImportError`. */
 export async function connectionFromManifest(
   text: string,
   exists: FileExists,
   runStep: RunStep = runDirectly,
+  folder?: string,
 ): Promise<ImportedConnection> {
   const containers = await runStep(() => podContainers(text));
-  const apiServer = containers.find((container) => container.flag('etcd-servers') !== undefined);
-  if (apiServer !== undefined) return fromApiServer(apiServer, exists);
-  const etcd = containers.find((container) => clientUrls(container) !== undefined);
-  if (etcd !== undefined) return fromEtcd(etcd, exists);
+  const apiServer = containers.find((each) => each.listFlag('etcd-servers') !== undefined);
+  const container = apiServer ?? containers.find((each) => clientUrls(each) !== undefined);
+  if (container !== undefined) {
+    const find: FindFile = async (path) => {
+      if (path === undefined) return undefined;
+      const onNode = container.hostPath(path);
+      return folder === undefined ? onNode : fileOrCopy(onNode, folder, exists);
+    };
+    const connection = await (apiServer ? fromApiServer : fromEtcd)(container, find, exists);
+    const unresolved = unresolvedFields(connection, container);
+    return { ...connection, ...(unresolved.length > 0 && { unresolved }) };
+  }
   if (containers.some((container) => container.flag('config-file') !== undefined)) {
     throw new ImportError(
       `This etcd reads its settings from --config-file. Choose the kube-apiserver.yaml beside it.`,
@@ -37,22 +51,30 @@ export async function connectionFromManifest(
   );
 }
 
+function unresolvedFields(
+  connection: ImportedConnection,
+  container: PodContainer,
+): UnresolvedField[] {
+  return (['endpoints', 'root', 'ca', 'cert', 'key'] as const).flatMap((field) => {
+    const why = container.whyUnresolved(String(connection[field] ?? ''));
+    return why === undefined ? [] : [{ field, why }];
+  });
+}
+
 async function fromApiServer(
   container: PodContainer,
+  find: FindFile,
   exists: FileExists,
 ): Promise<ImportedConnection> {
-  const file = (name: string): string | undefined => {
-    const path = container.flag(name);
-    return path === undefined ? undefined : container.hostPath(path);
-  };
-  const endpoints = urls(container.flag('etcd-servers') ?? '');
-  const ca = file('etcd-cafile');
-  const [cert, key] = [file('etcd-certfile'), file('etcd-keyfile')];
+  const file = (name: string): Promise<string | undefined> => find(container.flag(name));
+  const endpoints = urls(container.listFlag('etcd-servers') ?? '');
+  const ca = await file('etcd-cafile');
+  const [cert, key] = [await file('etcd-certfile'), await file('etcd-keyfile')];
   const own = cert === undefined || key === undefined ? undefined : { cert, key };
-  const overrides = container.flag('etcd-servers-overrides');
+  const overrides = container.listFlag('etcd-servers-overrides');
   if (overrides !== undefined) checkedEndpoints([overrides]);
   const root = container.flag('etcd-prefix');
-  const encryption = file('encryption-provider-config');
+  const encryption = await file('encryption-provider-config');
   const hasEncryption = encryption !== undefined && (await exists(encryption));
   return {
     name: nameOf(container),
@@ -71,24 +93,29 @@ async function fromApiServer(
   };
 }
 
-async function fromEtcd(container: PodContainer, exists: FileExists): Promise<ImportedConnection> {
-  const file = (name: string): string | undefined => {
-    const path = setting(container, name);
-    return path === undefined ? undefined : container.hostPath(path);
-  };
+async function fromEtcd(
+  container: PodContainer,
+  find: FindFile,
+  exists: FileExists,
+): Promise<ImportedConnection> {
+  const file = (name: string): Promise<string | undefined> => find(setting(container, name));
   const endpoints = urls(clientUrls(container) ?? '');
-  const name = setting(container, 'name') ?? nameOf(container);
+  const member = setting(container, 'name');
+  const name = member === undefined || member.includes('$(') ? nameOf(container) : member;
   if (isPlainText(endpoints)) return { name, endpoints, notes: [] };
-  const [cert, key] = [file('cert-file'), file('key-file')];
+  const [cert, key] = [await file('cert-file'), await file('key-file')];
   // The CA that signs clients signs the server too, as kubeadm and most others do it.
-  const ca = file('trusted-ca-file');
+  const ca = await file('trusted-ca-file');
   const own = cert === undefined || key === undefined ? undefined : { cert, key };
   return { name, endpoints, ...(await certificates(ca, own, exists)), notes: [] };
 }
 
 /** Other machines reach the advertised addresses; those it listens at may be of this node alone. */
 function clientUrls(container: PodContainer): string | undefined {
-  return setting(container, 'advertise-client-urls') ?? setting(container, 'listen-client-urls');
+  const both = ['advertise-client-urls', 'listen-client-urls']
+    .map((flag) => setting(container, flag))
+    .filter((value) => value !== undefined);
+  return both.find((value) => !value.startsWith('$(')) ?? both[0];
 }
 
 /** etcd takes each flag as a variable, too. */
@@ -97,7 +124,7 @@ function setting(container: PodContainer, flag: string): string | undefined {
   return container.flag(flag) ?? container.variable(variable);
 }
 
-const ANY_ADDRESS = /^(https?:\/\/)(?:0\.0\.0\.0|\[::\])(?=:|$)/i;
+const ANY_ADDRESS = /^(https?:\/\/)(?:0\.0\.0\.0|\[0\.0\.0\.0\]|\[::\])(?=:|$)/i;
 
 const urls = (text: string): readonly string[] =>
   checkedEndpoints(
@@ -118,6 +145,6 @@ async function certificates(
   names?: readonly string[],
 ): Promise<Partial<CertificatePair> & { readonly ca?: string }> {
   if (ca === undefined) return { ...own };
-  const preferred = await clientCertificateIn(posix.dirname(ca), exists, names);
+  const preferred = await clientCertificateIn(dirname(ca), exists, names);
   return { ca, ...(preferred ?? own) };
 }

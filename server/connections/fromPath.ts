@@ -1,8 +1,9 @@
 /** Imports a connection from a file or folder that somebody chose. */
-import { stat } from 'node:fs/promises';
+import { readdir, stat } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
 import { decodeText, whyNotText } from '../common/decodedText';
 import type { RunStep } from '../common/turns';
-import { connectionFromFolder } from './fromFolder';
+import { connectionFromFolder, type ListFolder } from './fromFolder';
 import { connectionFromManifest } from './fromManifest';
 import { ImportError, type FileExists, type ImportedConnection } from './importedConnection';
 
@@ -14,6 +15,15 @@ export const fileExists: FileExists = async (path) => {
     return true;
   } catch (error) {
     return !MISSING.includes((error as NodeJS.ErrnoException).code);
+  }
+};
+
+const listFolder: ListFolder = async (path) => {
+  try {
+    return await readdir(path);
+  } catch (error) {
+    if (MISSING.includes((error as NodeJS.ErrnoException).code)) return [];
+    throw error;
   }
 };
 
@@ -32,10 +42,13 @@ export async function connectionFromPath(
     bytes = await readFile(path);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EISDIR') throw error;
-    return connectionFromFolder(path, exists);
+    return connectionFromFolder(path, listFolder);
   }
   const text = decodeText(bytes);
   const why = whyNotText(text);
   if (why !== undefined) throw new ImportError(`This ${why}.`);
-  return connectionFromManifest(text, exists, runStep);
+  if (text.startsWith('-----BEGIN ')) {
+    throw new ImportError('This is a single certificate or key. Choose its folder.');
+  }
+  return connectionFromManifest(text, exists, runStep, dirname(resolve(path)));
 }

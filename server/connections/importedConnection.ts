@@ -18,6 +18,14 @@ export interface ImportedConnection {
   readonly password?: string;
   /** What the import cannot take over, one sentence each. */
   readonly notes: readonly string[];
+  /** Fields that still have a `$(NAME)`, and why. They must be replaced before connecting. */
+  readonly unresolved?: readonly UnresolvedField[];
+}
+
+export interface UnresolvedField {
+  readonly field: 'endpoints' | 'root' | 'ca' | 'cert' | 'key';
+  /** Without a full stop. */
+  readonly why: string;
 }
 
 /** Says why nothing can be imported, and what to do. Never repeats a secret. */

@@ -2,14 +2,23 @@
 import { posix } from 'node:path';
 import { lineOfOffset, parseYamlData, YamlDataError } from '../kube/decode/yamlData';
 import { splitShell } from '../language/shell/splitCommand';
+import {
+  ContainerVariables,
+  MAX_EXPANDED_CHARACTERS,
+  type ExpansionBudget,
+} from './containerVariables';
 import { ImportError } from './importedConnection';
 
 export interface PodContainer {
   /** Of the node or else of the Pod. */
   readonly podName: string;
-  /** Value of a flag; undefined without it. */
+  /** Last value of a flag; undefined without it. */
   flag(name: string): string | undefined;
+  /** All values of a flag that adds up when it is repeated, joined by commas. */
+  listFlag(name: string): string | undefined;
   variable(name: string): string | undefined;
+  /** Says why a value still has a `$(NAME)`; undefined if it has none. */
+  whyUnresolved(value: string): string | undefined;
   /** The file of the node that is mounted at this path. */
   hostPath(path: string): string;
 }
@@ -28,7 +37,8 @@ const textOf = (value: unknown): string =>
 
 /** Takes YAML and JSON, also several documents and lists. Throws `ImportError`. */
 export function podContainers(text: string): PodContainer[] {
-  return documents(text).flatMap(containersOf);
+  const budget = { characters: MAX_EXPANDED_CHARACTERS };
+  return documents(text).flatMap((document) => containersOf(document, budget));
 }
 
 function documents(text: string): unknown[] {
@@ -44,31 +54,37 @@ function documents(text: string): unknown[] {
 }
 
 /** Of a Pod, of a template with one, and of a List. */
-function containersOf(value: unknown): PodContainer[] {
+function containersOf(value: unknown, budget: ExpansionBudget): PodContainer[] {
   const { metadata, spec, items } = fieldsOf(value);
-  if (Array.isArray(items)) return items.flatMap(containersOf);
+  if (Array.isArray(items)) return items.flatMap((item) => containersOf(item, budget));
   const outer = fieldsOf(spec);
   const pod = isFields(outer['template']) ? fieldsOf(outer['template']['spec']) : outer;
   const podName = textOf(pod['nodeName']) || textOf(fieldsOf(metadata)['name']);
   return listOf(pod['containers']).map((container) =>
-    containerOf(fieldsOf(container), pod, podName),
+    containerOf(fieldsOf(container), pod, podName, budget),
   );
 }
 
-function containerOf(container: Fields, pod: Fields, podName: string): PodContainer {
+function containerOf(
+  container: Fields,
+  pod: Fields,
+  podName: string,
+  budget: ExpansionBudget,
+): PodContainer {
+  const variables = new ContainerVariables(budget);
+  for (const { name, value, valueFrom } of listOf(container['env']).map(fieldsOf)) {
+    variables.define(textOf(name), textOf(value), isFields(valueFrom));
+  }
   const words = [...listOf(container['command']), ...listOf(container['args'])].flatMap((word) =>
-    commandWords(textOf(word)),
-  );
-  const variables = new Map(
-    listOf(container['env'])
-      .map(fieldsOf)
-      .map(({ name, value }) => [textOf(name), textOf(value)] as const),
+    commandWords(variables.expand(textOf(word))),
   );
   const mounts = listOf(container['volumeMounts']).map(fieldsOf);
   return {
     podName,
-    flag: (name) => flagValue(words, name),
+    flag: (name) => flagValues(words, name).at(-1) || undefined,
+    listFlag: (name) => flagValues(words, name).filter(Boolean).join(',') || undefined,
     variable: (name) => variables.get(name) || undefined,
+    whyUnresolved: (value) => variables.whyUnresolved(value),
     hostPath: (path) => hostPath(path, mounts, pod),
   };
 }
@@ -81,14 +97,12 @@ function commandWords(word: string): string[] {
     .flatMap((line) => splitShell(line, 0, line.length).words.map(({ text }) => text.text));
 }
 
-/** `--flag=value`, `--flag value`, and the same with one dash, as Go reads them. The last one counts. */
-export function flagValue(words: readonly string[], name: string): string | undefined {
-  let found: string | undefined;
-  words.forEach((word, i) => {
+/** `--flag=value`, `--flag value`, and the same with one dash, as Go reads them. */
+function flagValues(words: readonly string[], name: string): string[] {
+  return words.flatMap((word, i) => {
     const [, flag, value] = /^--?([^=]+)(?:=(.*))?$/s.exec(word) ?? [];
-    if (flag === name) found = value ?? words[i + 1];
+    return flag === name ? [value ?? words[i + 1] ?? ''] : [];
   });
-  return found === undefined || found === '' ? undefined : found;
 }
 
 function hostPath(path: string, mounts: readonly Fields[], pod: Fields): string {

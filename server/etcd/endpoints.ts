@@ -96,10 +96,11 @@ function parseAuthority(authority: string, text: string): Endpoint {
   const [, inBrackets, plain = '', portText] =
     /^(?:\[([^\]]*)\]|([^:[\]]*))(?::(.*))?$/s.exec(authority) ?? [];
   const host = (inBrackets ?? plain).toLowerCase();
-  const valid = inBrackets === undefined ? isHostName(host) : isIPv6(host);
+  // Go also takes an IPv4 address in brackets, and etcdctl commands in guides often have one.
+  const valid = inBrackets === undefined ? isHostName(host) : isIP(host) !== 0;
   if (!valid) throw refused(`The endpoint "${text}" has no valid host: write it as host:port.`);
   const port = portText === undefined ? defaultPort : parsePort(portText, text);
-  const name = `${inBrackets === undefined ? host : `[${host}]`}:${port}`;
+  const name = `${host.includes(':') ? `[${host}]` : host}:${port}`;
   return { name, target: `${targetScheme}${name}`, loopback: isLoopback(host) };
 }
 

@@ -78,7 +78,10 @@ async function importFrom(
 
 function resultOf(imported: ImportedConnection): ImportResult {
   const { name, endpoints, root, ca, cert, key, skipVerify, user, password } = imported;
-  const { encryptionConfig, notes } = imported;
+  const { encryptionConfig, notes, unresolved: [unknown] = [] } = imported;
+  if (unknown !== undefined) {
+    throw badRequest(`${unknown.why}. Replace it with its value in a copy of the manifest.`);
+  }
   const tls = {
     ...(ca !== undefined && { ca }),
     ...(cert !== undefined && { cert }),

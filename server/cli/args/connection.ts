@@ -89,10 +89,17 @@ export function addConnectionFlags(command: Command, isLive = false): void {
   command.optionsGroup('Connection (the ETCDCTL_… variables of etcdctl work too):');
   for (const [flag, description] of flags) {
     if (isLive && flag.startsWith('--snapshot')) continue;
-    command.addOption(new Option(flag, description));
+    const option = new Option(flag, description);
+    command.addOption(option.long === '--endpoints' ? option.argParser(addEndpoints) : option);
   }
   command.addOption(new Option('--no-insecure-transport').hideHelp());
   command.addOption(new Option('--password <text>').hideHelp());
+}
+
+/** Repeated flags add up, as in etcdctl. An empty one empties the list, so that it is refused. */
+function addEndpoints(list: string, before: string | undefined): string {
+  if (before === undefined) return list;
+  return before === '' || list === '' ? '' : `${before},${list}`;
 }
 
 /** Whether the user named an etcd, or a snapshot to read instead. */

@@ -9,6 +9,7 @@ import { keptContext } from './support';
 const files = new Map([
   ['kube-apiserver.yaml', apiServerManifest('--etcd-prefix=/prod')],
   ['etcd.yaml', etcdManifest()],
+  ['variable.yaml', apiServerManifest('--etcd-servers=https://$(HOST):2379')],
   ['other.yaml', 'kind: ConfigMap'],
 ]);
 
@@ -33,6 +34,12 @@ async function failure(line: string): Promise<{ code: number; text: string }> {
   const code = await runApp(line.split(' '), context, '');
   return { code, text: notes.join('\n') };
 }
+
+it('adds up repeated --endpoints, and refuses an empty one', async () => {
+  const plan = await connection('probe --endpoints a:1,b:2 --endpoints=c:3');
+  expect(plan.endpoints).toEqual(['a:1', 'b:2', 'c:3']);
+  await expect(connection('probe --endpoints= --endpoints=c:3')).rejects.toThrow('is empty');
+});
 
 describe('--from-manifest', () => {
   it.each(['get pods', 'probe', 'resources', 'compare pods --limit=1', 'explain pods', 'run x'])(
@@ -71,6 +78,15 @@ describe('--from-manifest', () => {
     expect(text).toContain(
       '--cacert (from etcd.yaml) /etc/kubernetes/pki/etcd/ca.crt cannot be read: there is no such file',
     );
+  });
+
+  it('asks for the flag that replaces a variable without a value', async () => {
+    expect(await failure('probe --from-manifest variable.yaml')).toEqual({
+      code: 2,
+      text: `error: --from-manifest variable.yaml: "$(HOST)" has no value in the container's env. Add --endpoints with the real value.`,
+    });
+    const plan = await connection('probe --from-manifest variable.yaml --endpoints a:1');
+    expect(plan.endpoints).toEqual(['a:1']);
   });
 
   it('refuses other manifests', async () => {

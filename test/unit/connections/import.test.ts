@@ -3,7 +3,6 @@ import {
   connectionFromCommand,
   connectionFromEnvironment,
 } from '../../../server/connections/fromEtcdctl';
-import { connectionFromFolder } from '../../../server/connections/fromFolder';
 import { connectionFromManifest } from '../../../server/connections/fromManifest';
 import { connectionFromPath } from '../../../server/connections/fromPath';
 import { ImportError } from '../../../server/connections/importedConnection';
@@ -111,6 +110,68 @@ spec:
   });
 });
 
+it('adds up repeated --etcd-servers, but takes the last of other flags', async () => {
+  const text = apiServerManifest(
+    '--etcd-servers=https://b:1',
+    '--etcd-prefix=/a',
+    '--etcd-prefix=/b',
+  );
+  const { endpoints, root } = await connectionFromManifest(text, all);
+  expect([endpoints, root]).toEqual([['https://127.0.0.1:2379', 'https://b:1'], '/b']);
+});
+
+describe('variables in a manifest', () => {
+  const pod = (env: readonly object[], ...args: string[]): string =>
+    JSON.stringify({ metadata: { name: 'etcd-0' }, spec: { containers: [{ env, args }] } });
+  const env = [
+    { name: 'EARLY', value: '$(A)' },
+    { name: 'A', value: 'a' },
+    { name: 'B', value: '$(A)b' },
+    { name: 'EMPTY' },
+    { name: 'IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } },
+    { name: 'URL', value: 'http://$(IP):2379' },
+  ];
+
+  it.each([
+    ['/$(A)/$(B)$(EMPTY)', '/a/ab'],
+    ['/$(EARLY)', '/$(A)'],
+    ['/$$(A)$$$(A)', '/$(A)$a'],
+    ['/$A$(A$$', '/$A$(A$'],
+  ])('expands %s to %s', async (written, root) => {
+    const text = pod(env, '--etcd-servers=http://$(B):1', `--etcd-prefix=${written}`);
+    const connection = await connectionFromManifest(text, all);
+    expect(connection).toMatchObject({ endpoints: ['http://ab:1'], root });
+  });
+
+  it.each([
+    ['$(URL)', '"$(IP)" comes from valueFrom, so only the running Pod knows its value'],
+    ['$(NONE):1', `"$(NONE)" has no value in the container's env`],
+  ])('says why %s has no value', async (url, why) => {
+    const { unresolved } = await connectionFromManifest(pod(env, `--etcd-servers=${url}`), all);
+    expect(unresolved).toEqual([{ field: 'endpoints', why }]);
+  });
+
+  it('needs no value for flags that the connection does not use', async () => {
+    const text = pod(
+      env,
+      '--name=$(IP)',
+      '--listen-peer-urls=$(URL)',
+      '--listen-client-urls=http://a:1',
+    );
+    expect(await connectionFromManifest(text, all)).toEqual({
+      name: '0',
+      endpoints: ['http://a:1'],
+      notes: [],
+    });
+  });
+
+  it('refuses variables that double without end', async () => {
+    const doubling = Array.from({ length: 60 }, () => ({ name: 'A', value: '$(A)$(A)' }));
+    const text = pod(doubling, '--etcd-servers=a:1');
+    await expect(connectionFromManifest(text, all)).rejects.toThrow('too much text');
+  });
+});
+
 describe('a manifest file', () => {
   const text = `# made by hand\r\n---\r\n${etcdManifest().replaceAll('\n', '\r\n')}`;
   it.each([
@@ -133,22 +194,6 @@ describe('a manifest file', () => {
   });
 });
 
-describe('a folder of certificates', () => {
-  it('gives the certificate for health checks', async () => {
-    const files = [healthcheck.ca, healthcheck.cert, `${PKI}/server.crt`];
-    const expected = { endpoints: ['https://127.0.0.1:2379'], ...healthcheck };
-    for (const folder of [PKI, '/etc/kubernetes/pki']) {
-      expect(await connectionFromFolder(folder, only(...files))).toMatchObject(expected);
-    }
-  });
-
-  it('without certificates is refused', async () => {
-    await expect(connectionFromFolder('/tmp', only('/tmp/ca.crt'))).rejects.toThrow(
-      'The folder "/tmp" has no ca.crt with a client certificate',
-    );
-  });
-});
-
 describe('an etcdctl command', () => {
   const expected = {
     endpoints: ['https://10.0.0.5:2379'],
@@ -157,13 +202,38 @@ describe('an etcdctl command', () => {
     key: 'c.key',
   };
   it.each([
-    'etcdctl --endpoints=https://10.0.0.5:2379 --cacert=ca.crt --cert=c.crt --key=c.key get / --prefix',
+    'etcdctl --endpoints=https://10.0.0.5:2379 --cacert=ca.crt --cert=c.crt --key=c.key get /',
     '$ sudo ETCDCTL_API=3 /usr/bin/etcdctl --endpoints https://10.0.0.5:2379 \\\r\n  --cacert ca.crt \\\r\n  --cert c.crt --key c.key endpoint health',
     'etcdctl --endpoints=https://10.0.0.5:2379 \\ --cacert=ca.crt \\  --cert=c.crt --key=c.key get /',
     'kubectl -n kube-system exec etcd-cp -- sh -c "ETCDCTL_API=3 etcdctl --endpoints https://10.0.0.5:2379 --cacert ca.crt --cert c.crt --key c.key member list"',
     "root@cp-1:~# export ETCDCTL_ENDPOINTS='https://10.0.0.5:2379'\nexport ETCDCTL_CACERT=ca.crt ETCDCTL_CERT=c.crt\nETCDCTL_KEY=c.key etcdctl get /",
   ])('gives its connection: %s', (text) => {
     expect(connectionFromCommand(text)).toEqual({ name: '', ...expected, notes: [] });
+  });
+
+  it('adds up repeated --endpoints, which replace the variable', () => {
+    const text = 'ETCDCTL_ENDPOINTS=z:9 etcdctl --endpoints a:1,b:2 get / --endpoints=c:3';
+    expect(connectionFromCommand(text).endpoints).toEqual(['a:1', 'b:2', 'c:3']);
+  });
+
+  it.each([
+    [
+      'etcdctl --dial-timeout 5s --auth-jwt-token=secret -usecret --ca-file x get / --prefix -- --key',
+      ['Not imported: --dial-timeout, --auth-jwt-token, -u, --ca-file, --prefix.'],
+    ],
+    [
+      'ETCDCTL_API=3 ETCDCTL_DISCOVERY_SRV=example.com etcdctl version; etcdctl -d example.com get /',
+      ['Not imported: ETCDCTL_DISCOVERY_SRV, -d.'],
+    ],
+    [
+      'ETCDCTL_CERT=c etcdctl --endpoints http://a:1 --cacert ca --password --secret',
+      [
+        'Not imported, because http:// uses no TLS: ETCDCTL_CERT, --cacert.',
+        'Not imported, because no user is given: --password.',
+      ],
+    ],
+  ])('names what it drops, without values: %s', (text, notes) => {
+    expect(connectionFromCommand(text).notes).toEqual(notes);
   });
 
   it('gives user and password apart', () => {
