@@ -1,5 +1,9 @@
 /** Asks for a connection until it connects. What fails is corrected in the field that caused it. */
-import type { ConnectionField, ImportParams } from '../../server/protocol/connections';
+import type {
+  ConnectionField,
+  DiagnosedEndpoint,
+  ImportParams,
+} from '../../server/protocol/connections';
 import type { Failure, FailureCode, FailureError } from '../../server/protocol/errors';
 import type { ConnectionStatus } from '../../server/protocol/status';
 import type { ConnectionSetting } from '../../server/protocol/settings';
@@ -28,6 +32,8 @@ export interface FormPrompts {
   ): Promise<string | undefined>;
   /** Asks the user to type or pick a path. `why` describes the problem, or is empty. */
   file(field: FileField, given: string, why: string): Promise<string | undefined>;
+  /** Asks for a folder of certificates; empty to choose each file. `why` describes the problem, or is empty. */
+  certificateFolder(given: string, why: string): Promise<string | undefined>;
   text(field: TextField, given: string, why: string): Promise<string | undefined>;
   /** Which field to change; `connect` when all are as they should be. */
   chooseField(connection: ConnectionSetting): Promise<ConnectionField | 'connect' | undefined>;
@@ -76,7 +82,10 @@ export class ConnectionForm {
 
   /** Saves the connection only if it connects. */
   async add(): Promise<ConnectionStatus> {
-    return this.addFrom(await this.askForConnection(undefined));
+    const typed = await this.askForConnection(undefined);
+    const connection = await this.withTls(typed);
+    if (connection === undefined) throw this.givenUp('no certificates were given', typed);
+    return this.addFrom(connection);
   }
 
   /** The same from a manifest, certificates or etcdctl; the name is asked for. */
@@ -142,18 +151,57 @@ export class ConnectionForm {
     return { name: name.trim(), endpoints: splitEndpoints(endpoints) };
   }
 
-  /** The step that failed says which field is wrong; without one the endpoints are asked for again. */
-  private async problemOf(connection: ConnectionSetting, failure: Failure): Promise<Problem> {
+  /** Finds out whether the first endpoint speaks TLS, and asks for certificates if it needs them. */
+  private async withTls(connection: ConnectionSetting): Promise<ConnectionSetting | undefined> {
+    const { name, endpoints, tls } = connection;
+    if (tls !== undefined || endpoints.some((each) => /^(?:http|unix):\/\//i.test(each))) {
+      return connection;
+    }
+    const secure = endpoints.map((each) => (each.includes('://') ? each : `https://${each}`));
+    const [found] = await this.diagnose({ name, endpoints: secure.slice(0, 1) });
+    const changed = { ...connection, endpoints: secure };
+    if (found?.field === 'ca' || found?.field === 'clientCertificate') {
+      return this.askFolder(changed, found.field);
+    }
+    const isTrusted = found?.checks.some((each) => each.name === 'TLS' && each.outcome === 'ok');
+    return isTrusted ? changed : connection;
+  }
+
+  private async askFolder(
+    connection: ConnectionSetting,
+    missing: ConnectionField,
+  ): Promise<ConnectionSetting | undefined> {
+    const { lsp, prompts } = this.setup;
+    let path = await prompts.certificateFolder('', '');
+    while (path) {
+      try {
+        const found = await lsp.request('etcdList/importConnection', { kind: 'path', path });
+        return { ...connection, tls: found.connection.tls ?? {} };
+      } catch (error) {
+        const { code, sentence } = failureOf(error);
+        if (code !== 'badRequest') throw error;
+        path = await prompts.certificateFolder(path, sentence);
+      }
+    }
+    return path === undefined ? undefined : this.ask(missing, connection, '');
+  }
+
+  /** Empty if the diagnosis itself fails: connecting then reports the reason. */
+  private async diagnose(connection: ConnectionSetting): Promise<readonly DiagnosedEndpoint[]> {
     const { lsp, expand } = this.setup;
     try {
-      const params = { connection: expand(connection) };
-      for (const { checks, fix, field } of await lsp.request('etcdList/diagnose', params)) {
-        const failed = checks.find(({ outcome }) => outcome === 'failed');
-        if (failed === undefined || fix === undefined || field === undefined) continue;
-        return { field, sentence: `${sentenceOf(failed.text)} ${fix}` };
-      }
+      return await lsp.request('etcdList/diagnose', { connection: expand(connection) });
     } catch {
-      // The failure itself says enough.
+      return [];
+    }
+  }
+
+  /** The step that failed says which field is wrong; without one the endpoints are asked for again. */
+  private async problemOf(connection: ConnectionSetting, failure: Failure): Promise<Problem> {
+    for (const { checks, fix, field } of await this.diagnose(connection)) {
+      const failed = checks.find(({ outcome }) => outcome === 'failed');
+      if (failed === undefined || fix === undefined || field === undefined) continue;
+      return { field, sentence: `${sentenceOf(failed.text)} ${fix}` };
     }
     return { field: 'endpoints', sentence: failure.sentence };
   }
@@ -191,7 +239,7 @@ export class ConnectionForm {
     // A saved connection keeps its name.
     if (names().includes(name)) return changed;
     const chosen = await prompts.name(endpoints, names(), before);
-    return chosen === undefined ? undefined : { ...changed, name: chosen.trim() };
+    return chosen === undefined ? undefined : this.withTls({ ...changed, name: chosen.trim() });
   }
 
   private async askFiles(
@@ -203,7 +251,9 @@ export class ConnectionForm {
     for (const field of fields) {
       // kubeadm and others name both files alike.
       const beside = field === 'key' ? (tls.cert ?? '').replace(/\.(?:crt|cert)$/, '.key') : '';
-      const path = await this.setup.prompts.file(field, tls[field] ?? beside, why);
+      // Nothing is wrong yet with a key that we only suggest.
+      const problem = field === 'key' && tls.key === undefined ? '' : why;
+      const path = await this.setup.prompts.file(field, tls[field] ?? beside, problem);
       if (path === undefined) return undefined;
       tls = withMember(tls, field, path.trim());
     }

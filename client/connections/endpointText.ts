@@ -35,7 +35,8 @@ export function suggestName(text: string, taken: readonly string[]): string {
   const [first = 'etcd'] = splitEndpoints(text);
   const socket = /^unixs?:.*?([^/]+)$/i.exec(first)?.[1];
   const host = first.replace(/^https?:\/\//i, '').replace(/(?::\d+)?\/?$/, '');
-  const base = socket ?? (host === '127.0.0.1' || host === '[::1]' ? 'localhost' : host);
+  const base =
+    socket ?? (['127.0.0.1', '[127.0.0.1]', '[::1]'].includes(host) ? 'localhost' : host);
   const isFree = (name: string): boolean => !taken.includes(name);
   if (isFree(base)) return base;
   const numbers = Array.from({ length: taken.length + 1 }, (_, index) => index + 2);

@@ -59,12 +59,17 @@ function fieldItems({ endpoints, tls, user = '', root = '' }: ConnectionSetting)
   ];
 }
 
+/** A file that was never given is a question, not an error. */
+const isFirstQuestion = (given: string, why: string): boolean => given === '' && why !== '';
+
 /** What was typed stays until another file is picked. */
 const askFile = (label: string, given: string, why: string): Promise<string | undefined> =>
   askPath({
     title: `${title}: ${label}`,
-    prompt: 'Type a path, or choose a file with the folder button.',
-    problem: why,
+    prompt: isFirstQuestion(given, why)
+      ? why
+      : 'Type a path, or choose a file with the folder button.',
+    problem: isFirstQuestion(given, why) ? '' : why,
     value: given,
     placeHolder: 'Path of a PEM file',
     pick: (path) => pickFile(label, path),

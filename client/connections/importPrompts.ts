@@ -1,21 +1,31 @@
 /** Where a connection is imported from. */
+import { homedir } from 'node:os';
 import { Uri, window, workspace } from 'vscode';
 import type { ImportParams } from '../../server/protocol/connections';
-import { askText, showInformation } from '../common/notices';
+import { askPath, askText, showInformation } from '../common/notices';
 import type { FormPrompts } from './connectionForm';
 
 const title = 'etcd LIST: Import connection';
+
+/** Where kubeadm, RKE2, k3s and Kubespray keep them on a node. */
+const MANIFEST_FOLDERS = ['/etc/kubernetes/manifests', '/var/lib/rancher/rke2/agent/pod-manifests'];
+const CERTIFICATE_FOLDERS = [
+  '/etc/kubernetes/pki/etcd',
+  '/var/lib/rancher/rke2/server/tls/etcd',
+  '/var/lib/rancher/k3s/server/tls/etcd',
+  '/etc/ssl/etcd/ssl',
+];
 
 const sources = [
   {
     label: '$(file-code) Static Pod manifest',
     detail: 'etcd.yaml or kube-apiserver.yaml of /etc/kubernetes/manifests',
-    ask: () => askPath('/etc/kubernetes/manifests', false),
+    ask: () => pickSource(MANIFEST_FOLDERS, false),
   },
   {
     label: '$(folder) Folder of certificates',
-    detail: '/etc/kubernetes/pki/etcd, or a copy of it',
-    ask: () => askPath('/etc/kubernetes/pki/etcd', true),
+    detail: '/etc/kubernetes/pki/etcd, server/tls/etcd of k3s or RKE2, or a copy',
+    ask: () => pickSource(CERTIFICATE_FOLDERS, true),
   },
   {
     label: '$(terminal) etcdctl command',
@@ -29,7 +39,10 @@ const sources = [
   },
 ];
 
-export const importPrompts: Pick<FormPrompts, 'importSource' | 'importNotes'> = {
+export const importPrompts: Pick<
+  FormPrompts,
+  'importSource' | 'importNotes' | 'certificateFolder'
+> = {
   importSource: async () => {
     const picked = await window.showQuickPick(sources, { title, placeHolder: 'Import from' });
     return picked?.ask();
@@ -37,10 +50,33 @@ export const importPrompts: Pick<FormPrompts, 'importSource' | 'importNotes'> = 
   importNotes: (notes) => {
     void showInformation(notes.join(' '));
   },
+  certificateFolder: async (given, why) => {
+    const typed = await askPath({
+      title: 'etcd LIST: Add connection: Folder of certificates',
+      prompt:
+        'This etcd uses TLS. Enter the folder with its CA and a client certificate, or nothing to choose each file.',
+      problem: why,
+      value: given || ((await existing(CERTIFICATE_FOLDERS))?.fsPath ?? ''),
+      placeHolder: '/etc/kubernetes/pki/etcd, or a copy of it',
+      pick: () => pickPath(CERTIFICATE_FOLDERS, true),
+    });
+    return typed?.trim().replace(/^~(?=$|[/\\])/, () => homedir());
+  },
 };
 
-async function askPath(folder: string, isFolder: boolean): Promise<ImportParams | undefined> {
-  const defaultUri = await existing(folder);
+async function pickSource(
+  folders: readonly string[],
+  isFolder: boolean,
+): Promise<ImportParams | undefined> {
+  const path = await pickPath(folders, isFolder);
+  return path === undefined ? undefined : { kind: 'path', path };
+}
+
+async function pickPath(
+  folders: readonly string[],
+  isFolder: boolean,
+): Promise<string | undefined> {
+  const defaultUri = await existing(folders);
   const picked = await window.showOpenDialog({
     title,
     openLabel: 'Import',
@@ -48,19 +84,14 @@ async function askPath(folder: string, isFolder: boolean): Promise<ImportParams 
     canSelectFiles: !isFolder,
     canSelectFolders: isFolder,
   });
-  const path = picked?.[0]?.fsPath;
-  return path === undefined ? undefined : { kind: 'path', path };
+  return picked?.[0]?.fsPath;
 }
 
 /** Undefined away from a control-plane node: VS Code would complain about the path. */
-async function existing(folder: string): Promise<Uri | undefined> {
-  const uri = Uri.file(folder);
-  try {
-    await workspace.fs.stat(uri);
-    return uri;
-  } catch {
-    return undefined;
-  }
+async function existing(folders: readonly string[]): Promise<Uri | undefined> {
+  const uris = folders.map((folder) => Uri.file(folder));
+  const found = await Promise.allSettled(uris.map(async (uri) => workspace.fs.stat(uri)));
+  return uris.find((_, i) => found[i]?.status === 'fulfilled');
 }
 
 /** May hold a password, which nobody should read from the screen. */

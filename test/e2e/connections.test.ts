@@ -1,4 +1,5 @@
 /** A TLS etcd through the form, where an error leads back to its field, and through an import. */
+import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { certificatesMissing, makeCertificates, type Certificates } from '../support/certificates';
@@ -63,6 +64,8 @@ describe.skipIf(certificatesMissing() || etcdMissing('3.7'))('a TLS etcd', () =>
       await code.answer(etcd.url);
       await code.quickInput.getByText(/name for this connection/).waitFor();
       await code.answer('secure');
+      await code.quickInput.getByText(/^This etcd uses TLS/).waitFor();
+      await code.answer('');
       await field(code, 'CA certificate', '');
       await code.answer(made.wrongCa);
       await field(code, 'CA certificate', made.wrongCa);
@@ -77,6 +80,25 @@ describe.skipIf(certificatesMissing() || etcdMissing('3.7'))('a TLS etcd', () =>
       await until('the last step of the walkthrough ticked off', async () =>
         (await stepsDone(code)).includes('Connect to your own etcd'),
       );
+    });
+
+    it('is added with an address, a name and one folder, and shows no error', async () => {
+      const code = workbench();
+      const { made, etcd } = running();
+      copyFileSync(made.ca, join(code.folder.path, 'ca.crt'));
+      copyFileSync(made.clientCert, join(code.folder.path, 'healthcheck-client.crt'));
+      copyFileSync(made.clientKey, join(code.folder.path, 'healthcheck-client.key'));
+      await code.palette('etcd LIST: Add connection…');
+      await code.choose(/etcd endpoints/);
+      await code.quickInput.getByText(/^Enter etcd endpoints/).waitFor();
+      await code.answer(etcd.endpoint);
+      await code.quickInput.getByText(/name for this connection/).waitFor();
+      await code.answer('kubeadm');
+      await code.quickInput.getByText(/^This etcd uses TLS/).waitFor();
+      expect(await code.quickInput.locator('.monaco-inputbox.error').count()).toBe(0);
+      await code.screenshot('folder of certificates');
+      await code.answer(code.folder.path);
+      await code.statusBarItem(/^etcd kubeadm · RangeStream ✓$/).waitFor();
     });
 
     it('is imported from the manifest of an API server', async () => {
@@ -114,7 +136,7 @@ describe.skipIf(certificatesMissing() || etcdMissing('3.7'))('a TLS etcd', () =>
 
     it('is removed in the view', async () => {
       const code = workbench();
-      for (const name of ['renamed', 'secure']) {
+      for (const name of ['renamed', 'secure', 'kubeadm']) {
         await code.palette('etcd LIST: Remove connection');
         await code.choose(new RegExp(`^${name}`));
         await dialog(code).getByRole('button', { name: 'Remove' }).click();

@@ -50,7 +50,9 @@ function setup(connect: (params: ConnectParams) => unknown, answers: (string | u
   const text = vi.fn<Prompts['text']>(() => Promise.resolve(undefined));
   const chooseField = vi.fn<Prompts['chooseField']>(() => Promise.resolve('connect'));
   const importSource = vi.fn<Prompts['importSource']>(() => Promise.resolve(undefined));
+  const certificateFolder = vi.fn<Prompts['certificateFolder']>(() => Promise.resolve(undefined));
   const prompts: Prompts = {
+    certificateFolder,
     file,
     text,
     chooseField,
@@ -117,6 +119,7 @@ function setup(connect: (params: ConnectParams) => unknown, answers: (string | u
     text,
     chooseField,
     importSource,
+    certificateFolder,
   };
 }
 
@@ -370,6 +373,39 @@ describe('Connections', () => {
     { endpoint: 'x:1', checks: [{ name: 'TLS', outcome: 'failed', text }], fix: 'Do it.', field },
   ];
 
+  it('finds out that an etcd speaks TLS, and takes one folder before it connects', async () => {
+    const { service, lsp, certificateFolder, file, sent } = setup(() => connected, ['phrase']);
+    const tls = { ca: '/pki/ca.crt', cert: '/pki/c.crt', key: '/pki/c.key' };
+    lsp.answers['etcdList/diagnose'] = () => diagnosed('ca', 'not trusted');
+    lsp.answers['etcdList/importConnection'] = () => {
+      if (certificateFolder.mock.calls.length === 1) throw refused('No CA.');
+      return { connection: { name: '', endpoints: ['https://127.0.0.1:2379'], tls }, notes: [] };
+    };
+    certificateFolder.mockResolvedValueOnce('/typo').mockResolvedValueOnce('/pki');
+    await service.add();
+    expect(certificateFolder.mock.calls).toEqual([
+      ['', ''],
+      ['/typo', 'No CA.'],
+    ]);
+    expect(file).not.toHaveBeenCalled();
+    expect(sent().map(({ connection }) => connection)).toEqual([
+      { name: 'new', endpoints: ['https://x:1', 'https://y:2'], tls },
+    ]);
+    await expect(service.add()).rejects.toMatchObject({ failure: { code: 'cancelled' } });
+  });
+
+  it.each([
+    ['x:1', 'ok', 'https://x:1'],
+    ['x:1', 'failed', 'x:1'],
+    ['http://x:1', 'ok', 'http://x:1'],
+  ])('asks for no certificates for %s with the TLS check %s', async (typed, outcome, used) => {
+    const { service, lsp, endpoints, connections } = setup(() => connected);
+    lsp.answers['etcdList/diagnose'] = () => [{ checks: [{ name: 'TLS', outcome }] }];
+    endpoints.mockResolvedValueOnce(typed);
+    await service.add();
+    expect(connections.at(-1)).toEqual({ name: 'new', endpoints: [used] });
+  });
+
   it('returns to the field that caused a failure, and keeps what was typed', async () => {
     const { service, lsp, connections, file, text, endpoints, ask } = setup(
       ({ connection }) => {
@@ -381,6 +417,7 @@ describe('Connections', () => {
       ['hunter2', 'hunter2', 'hunter2'],
     );
     const problems = [
+      [],
       diagnosed('ca', 'not trusted'),
       diagnosed('clientCertificate', 'required'),
       diagnosed('user', 'etcd requires a user'),
@@ -396,7 +433,7 @@ describe('Connections', () => {
     expect(file.mock.calls).toEqual([
       ['ca', '', 'Not trusted. Do it.'],
       ['cert', '', 'Required. Do it.'],
-      ['key', '/c.key', 'Required. Do it.'],
+      ['key', '/c.key', ''],
     ]);
     expect(text.mock.calls).toEqual([['user', '', 'Etcd requires a user. Do it.']]);
     expect(ask.mock.calls.map(([kind]) => kind)).toContain('password');
