@@ -24,13 +24,13 @@ async function completed(plan: ConnectionPlan, context: Context): Promise<Connec
   if (plan.manifest === undefined) return plan;
   const { file, given } = plan.manifest;
   const imported = await importFrom(file, context);
+  const flags = flagsOf(imported, given);
   for (const { field, why } of imported.unresolved ?? []) {
     const flag = field === 'ca' ? 'cacert' : field;
-    if (given[flag] !== undefined) continue;
+    if (given[flag] !== undefined || flags[flag] === undefined) continue;
     throw usageError(`--from-manifest ${cell(file)}: ${why}. Add --${flag} with the real value.`);
   }
   for (const text of imported.notes) note(context, text);
-  const flags = flagsOf(imported, given);
   const whole = connectionPlan({ ...flags, ...given }, context.env);
   return { ...whole, names: namesOf(whole, flags, file), manifest: undefined };
 }

@@ -27,6 +27,8 @@ interface Settings {
   readonly written: Map<string, Flag | undefined>;
 }
 
+const noSettings = (): Settings => ({ values: new Map(), written: new Map() });
+
 const TLS_FLAGS: readonly Flag[] = ['cacert', 'cert', 'key', 'insecure-skip-tls-verify'];
 
 export const variableOf = (flag: Flag): string =>
@@ -36,7 +38,7 @@ export const variableOf = (flag: Flag): string =>
 export function connectionFromEnvironment(
   env: Readonly<Record<string, string | undefined>>,
 ): ImportedConnection {
-  const settings: Settings = { values: new Map(), written: new Map() };
+  const settings = noSettings();
   for (const [name, value = ''] of Object.entries(env)) {
     if (value !== '') takeVariable(settings, { text: `${name}=${value}`, isCertain: true });
   }
@@ -52,22 +54,28 @@ export function connectionFromEnvironment(
  */
 export function connectionFromCommand(text: string): ImportedConnection {
   const commands = commandsOf(text);
-  const variables: Settings = { values: new Map(), written: new Map() };
+  const variables = noSettings();
   for (const word of commands.flat()) takeVariable(variables, word);
   const calls = commands.map(etcdctlArguments).filter((words) => words !== undefined);
   if (calls.length === 0 && variables.values.size === 0) {
     throw new ImportError('There is no etcdctl command in this text. Paste one with its flags.');
   }
-  let chosen: Settings | undefined;
+  const flags = chooseFlags(calls);
+  return connectionOf({
+    values: new Map([...variables.values, ...flags.values]),
+    written: new Map([...variables.written, ...flags.written]),
+  });
+}
+
+/** Of the first call with flags for a connection, or else of the first with any flag. */
+function chooseFlags(calls: readonly (readonly Word[])[]): Settings {
+  let chosen = noSettings();
   for (const words of calls) {
     const flags = flagsOf(words);
-    if (flags.values.size > 0 || !chosen?.written.size) chosen = flags;
-    if (flags.values.size > 0) break;
+    if (flags.values.size > 0) return flags;
+    if (chosen.written.size === 0) chosen = flags;
   }
-  return connectionOf({
-    values: new Map([...variables.values, ...(chosen?.values ?? [])]),
-    written: new Map([...variables.written, ...(chosen?.written ?? [])]),
-  });
+  return chosen;
 }
 
 interface Word {
@@ -76,6 +84,12 @@ interface Word {
 }
 
 function etcdctlArguments(words: readonly Word[]): readonly Word[] | undefined {
+  // In `oc exec -c etcdctl POD -- etcdctl`, the first one is a container.
+  const dashes = words.findIndex(({ text }) => text === '--');
+  return afterEtcdctl(words.slice(dashes + 1)) ?? afterEtcdctl(words);
+}
+
+function afterEtcdctl(words: readonly Word[]): readonly Word[] | undefined {
   const program = words.findIndex(({ text }) => /(?:^|[/\\])etcdctl(?:\.exe)?$/i.test(text));
   return program < 0 ? undefined : words.slice(program + 1);
 }
@@ -123,7 +137,7 @@ function takeVariable({ values, written }: Settings, { text, isCertain }: Word):
 }
 
 function flagsOf(words: readonly Word[]): Settings {
-  const settings: Settings = { values: new Map(), written: new Map() };
+  const settings = noSettings();
   const rest = words.values();
   for (const word of rest) {
     if (word.text === '--') break;
@@ -135,11 +149,16 @@ function flagsOf(words: readonly Word[]): Settings {
     if (flag === undefined) continue;
     const attached = value ?? (flag.startsWith('insecure-') ? 'true' : undefined);
     const given = attached === undefined ? rest.next().value : { ...word, text: attached };
-    const text = expanded(name, given?.text ?? '', given?.isCertain ?? true);
-    const before = flag === 'endpoints' ? settings.values.get(flag) : undefined;
-    settings.values.set(flag, before === undefined ? text : `${before},${text}`);
+    takeFlag(settings, flag, given ?? { text: '', isCertain: true });
   }
   return settings;
+}
+
+/** Repeated `--endpoints` add up. Of other flags the last one counts. */
+function takeFlag({ values }: Settings, flag: Flag, { text, isCertain }: Word): void {
+  const value = expanded(`--${flag}`, text, isCertain);
+  const before = flag === 'endpoints' ? values.get(flag) : undefined;
+  values.set(flag, before === undefined ? value : `${before},${value}`);
 }
 
 function expanded(name: string, value: string, isCertain: boolean): string {

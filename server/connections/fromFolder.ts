@@ -1,12 +1,17 @@
 /** Imports a connection from the folder of etcd certificates of kubeadm, k3s, RKE2 or Kubespray. */
-import { fileIn, type CertificatePair } from './clientCertificate';
-import { ImportError, quoted, type ImportedConnection } from './importedConnection';
+import { clientCertificateIn, fileIn, type CertificatePair } from './clientCertificate';
+import {
+  ImportError,
+  quoted,
+  type FileExists,
+  type ImportedConnection,
+} from './importedConnection';
 
-/** Returns the names in a folder; none if it does not exist. */
+/** Returns the names in a folder; none if it cannot be listed. */
 export type ListFolder = (path: string) => Promise<readonly string[]>;
 
 /** The folder above has a CA of the same name, that of Kubernetes, so etcd's folder comes first. */
-const PLACES = ['etcd', 'tls/etcd', '.'];
+const PLACES = ['etcd', '.', 'tls/etcd'];
 
 /** Of kubeadm, of k3s and RKE2, and of Kubespray and others that follow cfssl. */
 const CA_NAMES = ['ca.crt', 'server-ca.crt', 'ca.pem'];
@@ -21,23 +26,33 @@ const CLIENT_NAMES = [
   /^(?:peer|member)[.-]/,
 ];
 
-/** Also takes the folder above it, and a copy elsewhere. Throws `ImportError`, and what `list` does. */
+/** Also takes the folder above it, and a copy elsewhere. Throws `ImportError`. */
 export async function connectionFromFolder(
   folder: string,
   list: ListFolder,
+  exists: FileExists,
 ): Promise<ImportedConnection> {
   for (const place of PLACES.map((name) => fileIn(folder, name))) {
-    const names = await list(place);
-    const caName = CA_NAMES.find((name) => names.includes(name));
-    if (caName === undefined) continue;
-    const pair = bestPair(place, names) ?? (await pairOfApiServer(place, list));
+    const ca = await caIn(place, exists);
+    if (ca === undefined) continue;
+    const pair =
+      bestPair(place, await list(place)) ??
+      (await pairOfApiServer(place, list)) ??
+      // The user may give the key apart, or may read a folder's files but not list them.
+      (await clientCertificateIn(place, exists));
     if (pair === undefined) continue;
-    const ca = fileIn(place, caName);
     return { name: '', endpoints: ['https://127.0.0.1:2379'], ca, ...pair, notes: [] };
   }
   throw new ImportError(
     `The folder ${quoted(folder)} has no CA certificate (${CA_NAMES.join(', ')}) with a client certificate and its key. Choose /etc/kubernetes/pki/etcd, server/tls/etcd of k3s or RKE2, or a copy.`,
   );
+}
+
+async function caIn(folder: string, exists: FileExists): Promise<string | undefined> {
+  for (const path of CA_NAMES.map((name) => fileIn(folder, name))) {
+    if (await exists(path)) return path;
+  }
+  return undefined;
 }
 
 function bestPair(folder: string, names: readonly string[]): CertificatePair | undefined {

@@ -18,14 +18,7 @@ export const fileExists: FileExists = async (path) => {
   }
 };
 
-const listFolder: ListFolder = async (path) => {
-  try {
-    return await readdir(path);
-  } catch (error) {
-    if (MISSING.includes((error as NodeJS.ErrnoException).code)) return [];
-    throw error;
-  }
-};
+const listFolder: ListFolder = (path) => readdir(path).catch(() => []);
 
 /**
  * Takes a manifest in any Unicode encoding, or a folder of certificates. Throws `ImportError`, and what
@@ -42,7 +35,7 @@ export async function connectionFromPath(
     bytes = await readFile(path);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EISDIR') throw error;
-    return connectionFromFolder(path, listFolder);
+    return connectionFromFolder(path, listFolder, exists);
   }
   const text = decodeText(bytes);
   const why = whyNotText(text);

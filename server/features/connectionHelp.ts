@@ -78,10 +78,9 @@ async function importFrom(
 
 function resultOf(imported: ImportedConnection): ImportResult {
   const { name, endpoints, root, ca, cert, key, skipVerify, user, password } = imported;
-  const { encryptionConfig, notes, unresolved: [unknown] = [] } = imported;
-  if (unknown !== undefined) {
-    throw badRequest(`${unknown.why}. Replace it with its value in a copy of the manifest.`);
-  }
+  const { encryptionConfig, unresolved = [] } = imported;
+  const variables = unresolved.map(({ why }) => `${why}. Replace it with the real value.`);
+  const notes = [...imported.notes, ...new Set(variables)];
   const tls = {
     ...(ca !== undefined && { ca }),
     ...(cert !== undefined && { cert }),

@@ -1,4 +1,7 @@
 /** What the explorer view asks for, on an etcd whose calls are recorded. */
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { prefixEnd } from '../../server/common/bytes';
@@ -73,6 +76,18 @@ it('an etcdctl command is imported, and its etcd diagnosed', async () => {
     connection: { ...connection, tls },
   });
   expect(broken).toMatchObject({ field: 'ca', checks: [{ name: 'Files', outcome: 'failed' }] });
+});
+
+it('imports a manifest whose variable has no value, and says so', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'etcd-list-import-'));
+  server.after(() => rm(folder, { recursive: true }));
+  const path = join(folder, 'pod.yaml');
+  await writeFile(path, 'spec: { containers: [args: ["--etcd-servers=http://$(HOST):2379"]] }');
+  const client = await server.start();
+  expect(await client.request('etcdList/importConnection', { kind: 'path', path })).toEqual({
+    connection: { name: '', endpoints: ['http://$(HOST):2379'] },
+    notes: [`"$(HOST)" has no value in the container's env. Replace it with the real value.`],
+  });
 });
 
 it('measures what etcd-list usage measures, and can be cancelled at its first progress', async () => {

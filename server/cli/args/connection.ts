@@ -96,10 +96,9 @@ export function addConnectionFlags(command: Command, isLive = false): void {
   command.addOption(new Option('--password <text>').hideHelp());
 }
 
-/** Repeated flags add up, as in etcdctl. An empty one empties the list, so that it is refused. */
+/** Repeated flags add up, as in etcdctl. */
 function addEndpoints(list: string, before: string | undefined): string {
-  if (before === undefined) return list;
-  return before === '' || list === '' ? '' : `${before},${list}`;
+  return [before, list].filter(Boolean).join(',');
 }
 
 /** Whether the user named an etcd, or a snapshot to read instead. */

@@ -35,10 +35,11 @@ async function failure(line: string): Promise<{ code: number; text: string }> {
   return { code, text: notes.join('\n') };
 }
 
-it('adds up repeated --endpoints, and refuses an empty one', async () => {
+it('adds up repeated --endpoints, and refuses them only if all are empty', async () => {
   const plan = await connection('probe --endpoints a:1,b:2 --endpoints=c:3');
   expect(plan.endpoints).toEqual(['a:1', 'b:2', 'c:3']);
-  await expect(connection('probe --endpoints= --endpoints=c:3')).rejects.toThrow('is empty');
+  expect((await connection('probe --endpoints= --endpoints=c:3')).endpoints).toEqual(['c:3']);
+  await expect(connection('probe --endpoints= --endpoints=')).rejects.toThrow('is empty');
 });
 
 describe('--from-manifest', () => {

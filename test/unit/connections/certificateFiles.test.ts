@@ -2,6 +2,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { connectionFromFolder } from '../../../server/connections/fromFolder';
 import { connectionFromPath, fileExists } from '../../../server/connections/fromPath';
 import { apiServerManifest, etcdManifest } from './manifests';
 
@@ -52,13 +53,25 @@ describe('a folder of certificates', () => {
       ['.'],
       `ca.pem ${pem('node-a')}`,
     ],
+    [
+      'kubeadm without the key',
+      `${pair('pki/ca')} ${pair('pki/apiserver')} pki/etcd/ca.crt pki/etcd/healthcheck-client.crt`,
+      ['pki', 'pki/etcd'],
+      healthcheck,
+    ],
     ['another name', `${pair('ca')} alone.crt ${pair('mine')}`, ['.'], `ca.crt ${pair('mine')}`],
   ])('finds the files of %s', async (_, files, folders, expected) => {
     for (const folder of folders) expect(await imported(files, folder)).toBe(expected);
   });
 
+  it("finds kubeadm's files in a folder that cannot be listed", async () => {
+    const exists = (path: string) => Promise.resolve(/^\/pki\/(?:ca|server)\.crt$/.test(path));
+    const found = await connectionFromFolder('/pki', () => Promise.resolve([]), exists);
+    expect(found).toMatchObject({ ca: '/pki/ca.crt', key: '/pki/server.key' });
+  });
+
   it('never takes the key of a CA', async () => {
-    const files = `${pair('a/ca')} ${pair('a/peer-ca')} a/server.crt`;
+    const files = `${pair('a/ca')} ${pair('a/peer-ca')} a/other.crt`;
     await expect(imported(files, 'a')).rejects.toThrow('with a client certificate and its key');
   });
 

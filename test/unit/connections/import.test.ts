@@ -205,6 +205,7 @@ describe('an etcdctl command', () => {
     'etcdctl --endpoints=https://10.0.0.5:2379 --cacert=ca.crt --cert=c.crt --key=c.key get /',
     '$ sudo ETCDCTL_API=3 /usr/bin/etcdctl --endpoints https://10.0.0.5:2379 \\\r\n  --cacert ca.crt \\\r\n  --cert c.crt --key c.key endpoint health',
     'etcdctl --endpoints=https://10.0.0.5:2379 \\ --cacert=ca.crt \\  --cert=c.crt --key=c.key get /',
+    'oc exec -c etcdctl etcd-cp -- etcdctl --endpoints https://10.0.0.5:2379 --cacert ca.crt --cert c.crt --key c.key member list',
     'kubectl -n kube-system exec etcd-cp -- sh -c "ETCDCTL_API=3 etcdctl --endpoints https://10.0.0.5:2379 --cacert ca.crt --cert c.crt --key c.key member list"',
     "root@cp-1:~# export ETCDCTL_ENDPOINTS='https://10.0.0.5:2379'\nexport ETCDCTL_CACERT=ca.crt ETCDCTL_CERT=c.crt\nETCDCTL_KEY=c.key etcdctl get /",
   ])('gives its connection: %s', (text) => {
