@@ -171,7 +171,8 @@ function readBody(response: IncomingMessage, signal: AbortSignal): AsyncIterable
 
 function retryAfterSeconds({ statusCode = 0, headers }: IncomingMessage): number | undefined {
   const seconds = headers['retry-after'] ?? '';
-  const mayRetry = statusCode === 429 || statusCode >= 500;
+  // Before a 504 the server has waited already, as for a revision that it has not reached.
+  const mayRetry = statusCode === 429 || (statusCode >= 500 && statusCode !== 504);
   return mayRetry && /^\d{1,5}$/.test(seconds) ? Number(seconds) : undefined;
 }
 

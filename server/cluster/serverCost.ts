@@ -24,6 +24,11 @@ const SEVERAL_SERVERS: UnknownCost = {
   unknown: 'several API servers answered, and each has its own counters',
 };
 
+/** Such as a list of an aggregated API server, or of a resource that is not stored. */
+const NOT_COUNTED: UnknownCost = {
+  unknown: 'the API server did not count this list: another server may have answered it',
+};
+
 /**
  * Reads the counters now. The result reads them again, and takes the number of lists that were sent.
  * A user who may not read the metrics gets an unknown cost.
@@ -51,7 +56,7 @@ async function tryScrape(get: GetPath, options: ReadScrape): Promise<Scrape | Un
   }
 }
 
-/** `lists` is how many lists were sent. If fewer were counted, another server answered them. */
+/** `lists` is how many lists were sent. */
 function serverCost(
   before: Scrape,
   after: Scrape,
@@ -61,11 +66,10 @@ function serverCost(
   if (before.servers[0]?.startedAt !== after.servers[0]?.startedAt) return SEVERAL_SERVERS;
   const options = { sort: 'fetched', byServer: false, top: undefined, seconds: undefined } as const;
   const { etcd, cache } = metricsReport([after], [before], options);
-  const cost = {
-    etcd: etcd.find((row) => row.resource === name),
-    // Before Kubernetes 1.34, the prefix stands for the resource.
-    cache: cache.find((row) => row.resource === name || row.resource === path),
-  };
+  // Before Kubernetes 1.34, the cache names the prefix. Both groups of Events are counted as `events`.
+  const names = [name, path, path.slice(1)];
+  const isOurs = ({ resource }: { readonly resource: string }): boolean => names.includes(resource);
+  const cost = { etcd: etcd.find(isOurs), cache: cache.find(isOurs) };
   const counted = (cost.etcd?.lists ?? 0) + (cost.cache?.lists ?? 0);
-  return counted < lists ? SEVERAL_SERVERS : { ...cost, otherLists: counted - lists };
+  return counted < lists ? NOT_COUNTED : { ...cost, otherLists: counted - lists };
 }
