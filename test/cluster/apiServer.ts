@@ -30,6 +30,8 @@ export interface ApiServer extends ApiAddress {
 }
 
 const TOKEN = 'token-of-the-tests';
+/** May read every resource, but not `/metrics`. */
+const READER_TOKEN = 'token-of-a-reader';
 const logDir = resolve(import.meta.dirname, '../../build/etcd-logs');
 
 /** As kubeadm sets them, without a service account controller that pods would have to wait for. */
@@ -83,8 +85,14 @@ function writeKubeconfig(port: number, { ca, dir }: Certificates): string {
         cluster: { server: `https://127.0.0.1:${port}`, 'certificate-authority': ca },
       },
     ],
-    users: [{ name: 'admin', user: { token: TOKEN } }],
-    contexts: [{ name: 'test', context: { cluster: 'test', user: 'admin' } }],
+    users: [
+      { name: 'admin', user: { token: TOKEN } },
+      { name: 'reader', user: { token: READER_TOKEN } },
+    ],
+    contexts: [
+      { name: 'test', context: { cluster: 'test', user: 'admin' } },
+      { name: 'reader', context: { cluster: 'test', user: 'reader' } },
+    ],
     'current-context': 'test',
   };
   const file = join(dir, `kubeconfig-${port}`);
@@ -96,7 +104,8 @@ function writeKubeconfig(port: number, { ca, dir }: Certificates): string {
 export async function startApiServer(options: ApiServerOptions): Promise<ApiServer> {
   const { binary, certificates, flags = [] } = options;
   const [port] = (await freePorts(1)) as [number];
-  writeFileSync(join(certificates.dir, 'tokens.csv'), `${TOKEN},admin,admin,"system:masters"\n`);
+  const users = `${TOKEN},admin,admin,system:masters\n${READER_TOKEN},reader,reader\n`;
+  writeFileSync(join(certificates.dir, 'tokens.csv'), users);
   mkdirSync(logDir, { recursive: true });
   const logFile = join(logDir, `kube-apiserver-${port}.log`);
   const log = openSync(logFile, 'w');

@@ -1,10 +1,10 @@
 /** Commands that ask the API server of a kubectl context. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { runCommand } from '../cli/inProcess';
 import { startClient } from '../lsp/client';
+import { kubeconfigText, startFakeApiServer } from '../support/fakeApiServer';
 import { clusterUnderTest } from './cluster';
 import { etcdList } from './etcdList';
 import { kubectlOutput } from './kubectl';
@@ -13,16 +13,6 @@ const under = await clusterUnderTest();
 
 const ROLES =
   '/apis/rbac.authorization.k8s.io/v1/clusterroles?labelSelector=%21kubernetes.io%2Fbootstrapping';
-
-/** A script that runs this kubectl. From its second call on, it first lists the events four times. */
-const listingKubectl = (kubectl: string): string => `#!/bin/sh
-set -e
-if [ -e "$0.called" ]; then
-  for i in 1 2 3 4; do '${kubectl}' --context=test get --raw /api/v1/events > /dev/null; done
-fi
-: > "$0.called"
-exec '${kubectl}' "$@"
-`;
 
 describe.skipIf(under === undefined)('--context', () => {
   if (under === undefined) return;
@@ -34,16 +24,24 @@ describe.skipIf(under === undefined)('--context', () => {
   const env = { PATH, HOME: cluster.certificates.dir, KUBECONFIG: cluster.api.kubeconfig };
   const run = (...args: string[]) => runCommand(args, { env });
 
+  /** A proxy in front of the API server. Returns the flag that names it, and the paths that it got. */
+  async function startProxy(before: (path: string, count: number) => Promise<unknown> | undefined) {
+    const paths: string[] = [];
+    const { url } = await startFakeApiServer(({ url: path = '' }, response, count) => {
+      paths.push(path);
+      void Promise.resolve(before(path, count))
+        .then(() => api.get(path))
+        .then(({ status, text }) => response.writeHead(status).end(text));
+    });
+    const file = join(cluster.certificates.dir, `proxy-${new URL(url).port}`);
+    writeFileSync(file, kubeconfigText({ server: url }));
+    return { flag: `--kubeconfig=${file}`, paths };
+  }
+
   it('ranks the lists that came in between', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'etcd-list-kubectl-'));
-    onTestFinished(() => {
-      rmSync(folder, { recursive: true });
-    });
-    writeFileSync(join(folder, 'kubectl'), listingKubectl(cluster.kubectl), { mode: 0o755 });
-    const args = ['metrics', '--context', 'test', '--interval', '1ms', '-o', 'json'];
-    const { code, stdout } = await runCommand(args, {
-      env: { ...env, PATH: [folder, PATH].join(delimiter) },
-    });
+    const listEvents = () => Promise.all([1, 2, 3, 4].map(() => api.get('/api/v1/events')));
+    const { flag } = await startProxy((_, count) => (count === 2 ? listEvents() : undefined));
+    const { code, stdout } = await run('metrics', flag, '--interval', '1ms', '-o', 'json');
     expect(code).toBe(0);
     const { etcd } = JSON.parse(stdout) as { etcd: { resource: string; lists: number }[] };
     const events = etcd.find(({ resource }) => resource === 'events');
@@ -80,6 +78,40 @@ describe.skipIf(under === undefined)('--context', () => {
     expect(counts.exec(through.stderr)?.[0]).toBe(counts.exec(direct.stderr)?.[0]);
   });
 
+  it('finds the cost of events.k8s.io, which the server counts as events', async () => {
+    const { stderr } = await run('get', 'events.events.k8s.io', '--context=test');
+    expect(stderr).toMatch(/\d+ returned {3}from etcd/);
+  });
+
+  it('lists without a cost if the metrics are forbidden', async () => {
+    const { code, stdout, stderr } = await run('get', 'nodes', '-o', 'name', '--context=reader');
+    expect([code, stdout]).toEqual([0, 'node/rack-1\n']);
+    expect(stderr).toMatch(/cost unknown: .*403 Forbidden/);
+  });
+
+  it.each([
+    [['--context', '.'], env],
+    [['--kubeconfig', cluster.api.kubeconfig], {}],
+    [['--kubeconfig', cluster.api.kubeconfig, '--context', 'reader'], {}],
+  ])('finds the cluster with %j', async (flags, variables) => {
+    const args = ['get', 'node/rack-1', '-o', 'name', ...flags];
+    expect((await runCommand(args, { env: variables })).stdout).toBe('node/rack-1\n');
+  });
+
+  it('stops at --command-timeout', async () => {
+    const { flag } = await startProxy(() => new Promise(() => undefined));
+    const { code, stderr } = await run('get', 'pods', flag, '--command-timeout=50ms');
+    expect(code).toBe(1);
+    expect(stderr).toMatch(/^error: .*did not finish in .*--command-timeout/m);
+  });
+
+  it('applies --byte-budget to each page', async () => {
+    const args = ['get', 'pods', '-o', 'name', '--context=reader', '--byte-budget=30kB'];
+    const whole = await run(...args);
+    expect([whole.code, whole.stderr]).toEqual([1, expect.stringContaining('--byte-budget')]);
+    expect((await run(...args, '--chunk-size=5')).code).toBe(0);
+  });
+
   it('gives VS Code the contexts, a list with the cost of a direct read, and the metrics', async () => {
     for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
     onTestFinished(() => void vi.unstubAllEnvs());
@@ -110,6 +142,6 @@ describe.skipIf(under === undefined)('--context', () => {
   it('says what kubectl says when it fails', async () => {
     const { code, stderr } = await run('usage', '--context', 'nowhere');
     expect(code).toBe(1);
-    expect(stderr).toContain('context "nowhere" does not exist');
+    expect(stderr).toMatch(/^error: .*context "?nowhere/m);
   });
 });

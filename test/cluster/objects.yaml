@@ -1120,6 +1120,17 @@ metadata: { name: printers }
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: printers }
 subjects: [{ kind: Group, apiGroup: rbac.authorization.k8s.io, name: 'press:readers' }]
 ---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: { name: reader }
+rules: [{ apiGroups: ['*'], resources: ['*'], verbs: [get, list] }]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: { name: reader }
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: reader }
+subjects: [{ kind: User, apiGroup: rbac.authorization.k8s.io, name: reader }]
+---
 apiVersion: resource.k8s.io/v1
 kind: DeviceClass
 metadata: { name: ink }
