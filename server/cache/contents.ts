@@ -3,7 +3,8 @@
  * `watchCache` and `WatchCacheStorage`.
  */
 import type { Clock } from '../common/clock';
-import { StoreError } from '../store/errors';
+import { StoreError, type Oversize } from '../store/errors';
+import { oversizeSubject } from '../store/errorTexts';
 import type { CachedItem } from './cachedItem';
 import { EventWindow } from './eventWindow';
 import { Footprint } from './footprint';
@@ -156,18 +157,19 @@ export class Contents<T> {
   private checkLimit(): void {
     const { limitBytes } = this.options;
     if (this.bytes <= limitBytes) return;
-    const objects = counted(this.tree.size, 'object');
-    const earlier = this.snapshots.count - 1;
-    const what = earlier > 0 ? `${objects} and ${counted(earlier, 'earlier state')}` : objects;
-    throw cacheFull(`the watch cache stopped: ${what} take`, this.bytes, limitBytes);
+    throw cacheFull({
+      of: 'runningCache',
+      count: this.tree.size,
+      earlierStates: this.snapshots.count - 1,
+      bytes: this.bytes,
+      limitBytes,
+    });
   }
 }
 
-export const counted = (count: number | bigint, noun: string): string =>
-  `${count} ${noun}${count === 1 || count === 1n ? '' : 's'}`;
-
 /** The cache would be, or became, larger than its limit. */
-export function cacheFull(what: string, bytes: number, limitBytes: number): StoreError {
-  const message = `${what} about ${Math.round(bytes)} bytes, more than its limit of ${limitBytes}`;
-  return new StoreError({ code: 'cacheFull', message });
+export function cacheFull(oversize: Oversize): StoreError {
+  const { bytes, limitBytes } = oversize;
+  const message = `${oversizeSubject(oversize)} about ${Math.round(bytes)} bytes, more than its limit of ${limitBytes}`;
+  return new StoreError({ code: 'cacheFull', message, oversize });
 }

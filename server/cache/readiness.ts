@@ -3,7 +3,7 @@
  * has stopped (rule C5). Upstream: `pkg/storage/cacher/ready.go`.
  */
 import type { Clock } from '../common/clock';
-import type { StoreError } from '../store/errors';
+import { isStoreError, type StoreError } from '../store/errors';
 import { NOT_READY, notReadyError } from './serving';
 
 export type ReadyState = 'pending' | 'ready' | 'stopped';
@@ -37,7 +37,8 @@ export class Readiness {
     if (this.isReady) return undefined;
     const text = this.current === 'stopped' ? STOPPED : NOT_READY;
     const message = this.reason === undefined ? text : `${text}: ${this.reason.message}`;
-    return notReadyError((this.clock.monotonic() - this.changedAt) / 1000, message);
+    const oversize = isStoreError(this.reason) ? this.reason.oversize : undefined;
+    return notReadyError((this.clock.monotonic() - this.changedAt) / 1000, message, oversize);
   }
 
   ready(): void {

@@ -2,7 +2,7 @@
  * How a list or a get that came to the watch cache is served (rules C2, C4, C5): by the cache, by
  * etcd, or by etcd after the cache. Upstream: `pkg/storage/cacher/delegator.go`, `util.go`.
  */
-import { isStoreError, StoreError } from '../store/errors';
+import { isStoreError, StoreError, type Oversize, type StoreErrorDetail } from '../store/errors';
 import type { ListOptions } from '../store/interfaces';
 import { isUnfiltered } from '../store/predicate';
 import type { Delegation } from './delegation';
@@ -84,7 +84,7 @@ async function afterCache<T>(list: ServedList<T>, error: unknown): Promise<T> {
       return counted(list, fromEtcd);
     case 'tooManyRequests':
       count(list, { success: false, fallback: 'skipped' });
-      throw tooManyRequests((error as Error).message, TOO_HIGH_RETRY_SECONDS, error);
+      throw tooManyRequests((error as Error).message, TOO_HIGH_RETRY_SECONDS, { cause: error });
     case 'fail':
       count(list, { success: false, fallback: 'false' });
       throw error;
@@ -123,8 +123,12 @@ export const TOO_HIGH_RETRY_SECONDS = 1;
 export const NOT_READY = 'storage is (re)initializing';
 
 /** `downSeconds` is how long the cache has not been ready. */
-export function notReadyError(downSeconds: number, message = NOT_READY): StoreError {
-  return tooManyRequests(message, notReadyRetrySeconds(downSeconds));
+export function notReadyError(
+  downSeconds: number,
+  message = NOT_READY,
+  oversize?: Oversize,
+): StoreError {
+  return tooManyRequests(message, notReadyRetrySeconds(downSeconds), { oversize });
 }
 
 const LONGEST_RETRY_SECONDS = 30;
@@ -135,13 +139,17 @@ export function notReadyRetrySeconds(downSeconds: number): number {
   return Math.trunc(Math.min(LONGEST_RETRY_SECONDS, Math.max(1, seconds)));
 }
 
-function tooManyRequests(message: string, retryAfterSeconds: number, cause?: unknown): StoreError {
+function tooManyRequests(
+  message: string,
+  retryAfterSeconds: number,
+  more: Pick<StoreErrorDetail, 'cause' | 'oversize'>,
+): StoreError {
   return new StoreError({
     code: 'tooManyRequests',
     message,
     status: 429,
     reason: 'TooManyRequests',
     retryAfterSeconds,
-    cause,
+    ...more,
   });
 }

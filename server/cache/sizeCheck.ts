@@ -4,7 +4,7 @@ import { readSample } from '../store/guard';
 import { plainReadError } from '../store/readErrors';
 import { sizeOf } from '../store/receivedItem';
 import { recordedRange, type RangeContext } from '../store/recordedRange';
-import { cacheFull, counted } from './contents';
+import { cacheFull } from './contents';
 import { objectOverhead } from './footprint';
 import type { CacheEstimate } from './interfaces';
 
@@ -21,7 +21,7 @@ export async function checkSize(
   const estimate = { ...(await measure(context, range)), limitBytes };
   const { objects, bytes } = estimate;
   if (bytes <= limitBytes) return estimate;
-  throw cacheFull(`a watch cache of ${counted(objects, 'object')} would take`, bytes, limitBytes);
+  throw cacheFull({ of: 'newCache', count: Number(objects), bytes, limitBytes });
 }
 
 interface WholeRange {

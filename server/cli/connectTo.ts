@@ -12,7 +12,7 @@ import type { ConnectionPlan } from './args/plan';
 import { warn, type Context } from './context';
 import { usageError } from './exit';
 import { cell } from './output/text';
-import { whyUnreadable } from './unreadableFile';
+import { whyUnreadable } from '../notices/unreadableFile';
 
 type Tls = NonNullable<ConnectionConfig['tls']>;
 

@@ -8,7 +8,7 @@ import { note, type Context } from './context';
 import { StoppedError, usageError } from './exit';
 import { interruptibleSteps } from './interruptible';
 import { cell } from './output/text';
-import { whyUnreadable } from './unreadableFile';
+import { whyUnreadable } from '../notices/unreadableFile';
 
 /** The same plan without the flag. Throws `CliError`. */
 export async function withManifest(plan: Plan, context: Context): Promise<Plan> {

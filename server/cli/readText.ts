@@ -4,7 +4,7 @@ import { decodeText, encodingOf } from '../common/decodedText';
 import { readSmallFile, SmallFileError } from '../common/smallFile';
 import type { Context } from './context';
 import { cell } from './output/text';
-import { whyUnreadable } from './unreadableFile';
+import { whyUnreadable } from '../notices/unreadableFile';
 
 /** Largest file in bytes. */
 export const LARGEST_TEXT = 64 * 1024 * 1024;

@@ -5,6 +5,7 @@ import type { ReadMethod } from './allowList';
 import { isConnecting, type Lane } from './client';
 import { EtcdError, type EtcdErrorCode } from './errors';
 import type { ConnectionObserver } from './interfaces';
+import type { Where } from './translate';
 
 export interface Attempt {
   readonly lane: Lane;
@@ -18,6 +19,12 @@ export interface Attempt {
   /** Milliseconds to wait for a connection. */
   readonly connectTimeoutMs: number;
   readonly observer: ConnectionObserver | undefined;
+  /** The endpoint has answered an earlier call. */
+  readonly hasAnswered: boolean;
+}
+
+export function whereOf({ lane, method, hasAnswered }: Attempt): Where {
+  return { endpoint: lane.endpoint, method, usesTls: lane.usesTls, hasAnswered };
 }
 
 export function attemptError(

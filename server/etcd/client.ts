@@ -37,6 +37,7 @@ const defaultKeepalive: Keepalive = { intervalMs: 10_000, timeoutMs: 30_000 };
 /** One connection to one endpoint, made when the first call needs it. */
 export interface Lane {
   readonly endpoint: string;
+  readonly usesTls: boolean;
   /** Hands a client and fresh metadata to `begin`, which must not throw or wait. */
   start(begin: (client: Client, metadata: Metadata) => void): Promise<void>;
   /** Drops the connection that this client uses, so that the next call makes a new one. */
@@ -153,6 +154,7 @@ export function openLane(options: LaneOptions): Lane {
   };
   return {
     endpoint: options.endpoint.name,
+    usesTls: options.credentials._isSecure(),
     start: (begin) => {
       // A new channel reconnects at once instead of repeating the old failure. No call is lost:
       // calls do not wait for a connection, so they have already failed.

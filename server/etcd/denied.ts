@@ -1,5 +1,5 @@
 /** Adds the user and key range to a permission error. etcd's message names neither. */
-import { EtcdError, isEtcdError } from './errors';
+import { isEtcdError } from './errors';
 import type { RangeRequest } from './interfaces';
 
 /** Adds the denied read to a `permissionDenied` error. Returns other errors unchanged. */
@@ -9,14 +9,5 @@ export function withDeniedRead(
   user: string | undefined,
 ): unknown {
   if (!isEtcdError(error, 'permissionDenied')) return error;
-  const { code, message, endpoint, grpcCode, method, cause } = error;
-  return new EtcdError({
-    code,
-    message,
-    endpoint,
-    ...(grpcCode !== undefined && { grpcCode }),
-    ...(method !== undefined && { method }),
-    denied: { user, key, rangeEnd },
-    cause,
-  });
+  return error.with({ denied: { user, key, rangeEnd } });
 }

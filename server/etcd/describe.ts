@@ -1,61 +1,113 @@
 /** Transport failures in one sentence for a person: what happened, where, what to do. */
 import { ConnectionConfigError } from './configError';
 import { utf8Lossy } from '../common/bytes';
-import { EtcdError, isLearnerRefusal, type DeniedRead, type EtcdErrorCode } from './errors';
+import {
+  EtcdError,
+  isLearnerRefusal,
+  type ConnectionFault,
+  type DeniedRead,
+  type EtcdErrorCode,
+} from './errors';
 
-type Sentence = (error: EtcdError) => string;
+/** What happened, and what to do. The advice names no flag or setting. */
+export type EtcdErrorParts = readonly [problem: string, advice?: string];
 
-const sentences: Readonly<Record<EtcdErrorCode, Sentence>> = {
-  compacted: ({ endpoint }) =>
-    `etcd at ${endpoint} has compacted this revision: list again without it.`,
-  futureRevision: ({ endpoint }) =>
-    `etcd at ${endpoint} has not reached this revision yet: use an older one, or wait.`,
+type Wording = (error: EtcdError) => EtcdErrorParts;
+
+export const CHECK_TUNNEL = 'if it is a tunnel or proxy, check that etcd is running behind it';
+
+const UNREACHABLE_ADVICE: Partial<Record<ConnectionFault, string>> = {
+  closedOnPlainText: `if the port expects TLS, write https:// before the endpoint; ${CHECK_TUNNEL}`,
+  closedAtOnce: 'check that etcd is running, and any tunnel or proxy that leads to it',
+};
+
+const WORDINGS: Readonly<Record<EtcdErrorCode, Wording>> = {
+  compacted: ({ endpoint }) => [
+    `etcd at ${endpoint} has compacted this revision`,
+    'list again without it',
+  ],
+  futureRevision: ({ endpoint }) => [
+    `etcd at ${endpoint} has not reached this revision yet`,
+    'use an older one, or wait',
+  ],
   unimplemented: ({ endpoint, message, method }) => {
+    const why = clean(message);
     if (message.endsWith('by kine')) {
-      return `kine at ${endpoint} does not support this read (${clean(message)}): upgrade kine.`;
+      return [`kine at ${endpoint} does not support this read (${why})`, 'upgrade kine'];
     }
     return method === 'rangeStream'
-      ? `${endpoint} does not support this request (${clean(message)}): RangeStream needs etcd 3.7 or later.`
-      : `The server at ${endpoint} is not etcd, or older than 3.0 (${clean(message)}): check the address.`;
+      ? [
+          `${endpoint} does not support this request (${why})`,
+          'RangeStream needs etcd 3.7 or later',
+        ]
+      : [`The server at ${endpoint} is not etcd, or older than 3.0 (${why})`, 'check the address'];
   },
-  notEtcd: ({ endpoint, message }) =>
-    `The server at ${endpoint} is not an etcd client port (${clean(message)}): check the address and whether it needs https://.`,
+  notEtcd: ({ endpoint, message }) => [
+    `The server at ${endpoint} is not an etcd client port (${clean(message)})`,
+    'check the address and whether it needs https://',
+  ],
   unavailable: (error) => {
-    const { endpoint, message } = error;
-    if (isLearnerRefusal(error)) return learnerSentence(endpoint);
+    const { endpoint, message, fault } = error;
+    if (isLearnerRefusal(error)) return learnerParts(endpoint);
     const why = clean(message);
     // For example, the reply of a member without a leader.
-    return why.startsWith('etcdserver:')
-      ? `etcd at ${endpoint} cannot answer now (${why}): check the member's health.`
-      : `etcd at ${endpoint} cannot be reached (${why}): check the address and the member's health.`;
+    if (why.startsWith('etcdserver:')) {
+      return [`etcd at ${endpoint} cannot answer now (${why})`, "check the member's health"];
+    }
+    return [
+      `etcd at ${endpoint} cannot be reached (${why})`,
+      (fault && UNREACHABLE_ADVICE[fault]) ?? "check the address and the member's health",
+    ];
   },
-  deadline: ({ endpoint, message }) =>
-    `etcd at ${endpoint} timed out (${clean(message)}): try again, or raise the timeout.`,
-  cancelled: ({ endpoint }) => `The request to ${endpoint} was cancelled.`,
-  tls: ({ endpoint, message }) =>
-    `The TLS connection to ${endpoint} failed (${clean(message.replace(NODE_ADVICE, ''))}): check the certificates, the server name, and that the port uses TLS.`,
-  authentication: ({ endpoint }) => `etcd at ${endpoint} refused this user name and password.`,
-  permissionDenied: ({ endpoint, denied }) =>
-    `${whoOf(denied)} may not read ${denied === undefined ? 'this range' : placeOf(denied)} at ${endpoint}: this needs a role with read access.`,
-  userEmpty: ({ endpoint }) => `etcd at ${endpoint} requires a user: set a user name and password.`,
-  invalidAuthToken: ({ endpoint }) =>
-    `etcd at ${endpoint} accepted the password but refused the session twice: check the member's clock and auth settings.`,
-  replyTooLarge: ({ endpoint, message }) =>
-    `The reply from ${endpoint} is larger than the byte budget (${clean(message)}): use a smaller page, or raise the budget.`,
-  malformedReply: ({ endpoint, message }) =>
-    `The reply from ${endpoint} cannot be decoded (${clean(message)}): check for a proxy between you and etcd.`,
+  deadline: ({ endpoint, message }) => [
+    `etcd at ${endpoint} timed out (${clean(message)})`,
+    'try again, or raise the timeout',
+  ],
+  cancelled: ({ endpoint }) => [`The request to ${endpoint} was cancelled`],
+  tls: ({ endpoint, message, fault }) => [
+    `The TLS connection to ${endpoint} failed (${clean(message.replace(NODE_ADVICE, ''))})`,
+    fault === 'closedInHandshake'
+      ? `check that the port uses TLS; ${CHECK_TUNNEL}`
+      : 'check the certificates, the server name, and that the port uses TLS',
+  ],
+  authentication: ({ endpoint }) => [`etcd at ${endpoint} refused this user name and password`],
+  permissionDenied: ({ endpoint, denied }) => [
+    `${whoOf(denied)} may not read ${denied === undefined ? 'this range' : placeOf(denied)} at ${endpoint}`,
+    'this needs a role with read access',
+  ],
+  userEmpty: ({ endpoint }) => [
+    `etcd at ${endpoint} requires a user`,
+    'set a user name and password',
+  ],
+  invalidAuthToken: ({ endpoint }) => [
+    `etcd at ${endpoint} accepted the password but refused the session twice`,
+    "check the member's clock and auth settings",
+  ],
+  replyTooLarge: ({ endpoint, message }) => [
+    `The reply from ${endpoint} is larger than the byte budget (${clean(message)})`,
+    'use a smaller page, or raise the budget',
+  ],
+  malformedReply: ({ endpoint, message }) => [
+    `The reply from ${endpoint} cannot be decoded (${clean(message)})`,
+    'check for a proxy between you and etcd',
+  ],
   other: (error) => {
     const { endpoint, message } = error;
-    if (isLearnerRefusal(error)) return learnerSentence(endpoint);
+    const why = clean(message);
+    if (error.isSnapshot) return [`Cannot read ${clean(endpoint)}: ${why}`];
+    if (isLearnerRefusal(error)) return learnerParts(endpoint);
     return requestTooLarge.test(message)
-      ? `etcd at ${endpoint} refused the request as too large (${clean(message)}): use shorter keys.`
-      : `etcd at ${endpoint} refused the call: ${clean(message)}.`;
+      ? [`etcd at ${endpoint} refused the request as too large (${why})`, 'use shorter keys']
+      : [`etcd at ${endpoint} refused the call (${why})`, "see etcd's own log for more"];
   },
 };
 
-function learnerSentence(endpoint: string): string {
-  return `The member at ${endpoint} is a learner: connect to another member, or use serializable reads.`;
-}
+const learnerParts = (endpoint: string): EtcdErrorParts => [
+  `The member at ${endpoint} is a learner`,
+  'connect to another member, or use serializable reads',
+];
+
+export const etcdErrorParts = (error: EtcdError): EtcdErrorParts => WORDINGS[error.code](error);
 
 /** Node.js 24 suggests a flag that our users cannot pass. */
 const NODE_ADVICE = /; if the root CA is installed locally, .*--use-system-ca/;
@@ -80,7 +132,7 @@ function placeOf({ key, rangeEnd }: DeniedRead): string {
 /** Never holds a password or token; a server's own text is cut to one line of 300 characters. */
 export function describeEtcdError(error: unknown): string {
   if (error instanceof ConnectionConfigError) return error.message;
-  if (error instanceof EtcdError) return sentences[error.code](error);
+  if (error instanceof EtcdError) return `${etcdErrorParts(error).join(': ')}.`;
   return error instanceof Error ? error.message : String(error);
 }
 

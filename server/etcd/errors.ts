@@ -30,16 +30,45 @@ export type EtcdErrorCode =
   /** Any other status; `grpcCode` and `message` say which. */
   | 'other';
 
+export type TlsFault =
+  | 'untrustedServer'
+  | 'wrongServerName'
+  | 'clientCertificate'
+  /** The port answered the handshake with something else. */
+  | 'plainPort'
+  /** A port without TLS does this, and so does a tunnel with nothing behind it. */
+  | 'closedInHandshake';
+
+/** Why a connection failed, as far as the texts of gRPC and OpenSSL show it. */
+export type ConnectionFault =
+  | TlsFault
+  /** The connection was refused, or the host is unknown. */
+  | 'noListener'
+  /** A port with TLS does this to plain text, and so does a tunnel with nothing behind it. */
+  | 'closedOnPlainText'
+  /** The connection was accepted and closed, and TLS is not the reason. */
+  | 'closedAtOnce';
+
+export interface ReplySize {
+  /** Undefined if the read ended at the limit. */
+  readonly bytes?: number;
+  readonly limitBytes: number;
+}
+
 export interface EtcdErrorDetail {
   readonly code: EtcdErrorCode;
   /** etcd's or gRPC's own text, such as `etcdserver: mvcc: required revision has been compacted`. */
   readonly message: string;
   readonly endpoint: string;
   /** Numeric gRPC status, when the failure came from gRPC. */
-  readonly grpcCode?: number;
+  readonly grpcCode?: number | undefined;
   /** The RPC that failed: `authenticate` when a call could not be made without a token. */
-  readonly method?: MethodName;
-  readonly denied?: DeniedRead;
+  readonly method?: MethodName | undefined;
+  readonly denied?: DeniedRead | undefined;
+  readonly fault?: ConnectionFault | undefined;
+  readonly replySize?: ReplySize | undefined;
+  /** `endpoint` names a snapshot file, and `message` is our own text. */
+  readonly isSnapshot?: boolean;
   readonly cause?: unknown;
 }
 
@@ -60,6 +89,10 @@ export class EtcdError extends Error {
   readonly method: MethodName | undefined;
   /** Set only for `permissionDenied`. */
   readonly denied: DeniedRead | undefined;
+  readonly fault: ConnectionFault | undefined;
+  /** Set only for `replyTooLarge`. */
+  readonly replySize: ReplySize | undefined;
+  readonly isSnapshot: boolean;
 
   constructor(detail: EtcdErrorDetail) {
     super(detail.message, { cause: detail.cause });
@@ -68,6 +101,16 @@ export class EtcdError extends Error {
     this.grpcCode = detail.grpcCode;
     this.method = detail.method;
     this.denied = detail.denied;
+    this.fault = detail.fault;
+    this.replySize = detail.replySize;
+    this.isSnapshot = detail.isSnapshot ?? false;
+  }
+
+  with(changes: Partial<EtcdErrorDetail>): EtcdError {
+    const { code, message, endpoint, grpcCode, method, cause } = this;
+    const { denied, fault, replySize, isSnapshot } = this;
+    const data = { denied, fault, replySize, isSnapshot };
+    return new EtcdError({ code, message, endpoint, grpcCode, method, cause, ...data, ...changes });
   }
 }
 

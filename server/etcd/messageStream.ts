@@ -20,6 +20,7 @@ import {
   isStopped,
   sameBuffer,
   supervise,
+  whereOf,
   type Attempt,
   type GrpcOptions,
 } from './attempt';
@@ -150,8 +151,7 @@ function listen(
       contentType,
       cause: error,
     };
-    const where = { endpoint: attempt.lane.endpoint, method: attempt.method };
-    slot.end(translateFailure(failure, where));
+    slot.end(translateFailure(failure, whereOf(attempt)));
   });
   call.on('status', (received: StatusObject) => {
     release();

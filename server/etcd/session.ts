@@ -8,7 +8,7 @@ import type { ReadMethod } from './allowList';
 import { cancelledError, deadlineError, isStopped, type Attempt } from './attempt';
 import { createAuthenticator, type AuthConfig, type Authenticator } from './authenticator';
 import type { Lane } from './client';
-import { EtcdError, isEtcdError, isLearnerRefusal } from './errors';
+import { isEtcdError, isLearnerRefusal, type EtcdError } from './errors';
 import type { CallOptions, ConnectionObserver } from './interfaces';
 import { decodeReply } from './replies';
 import { authenticateRequest, authenticateResponse } from './rpc/codecs';
@@ -53,6 +53,7 @@ export class Session {
   readonly #options: SessionOptions;
   readonly #auth: Authenticator | undefined;
   #current = 0;
+  readonly #hasAnswered = new Set<EndpointLanes>();
   #observer: ConnectionObserver | undefined;
   readonly #closing = new AbortController();
 
@@ -163,10 +164,13 @@ export class Session {
     const attempt = this.#attempt(running, endpoint, token);
     try {
       const result = await work(attempt);
+      this.#hasAnswered.add(endpoint);
       if (!only) this.#current = this.#options.endpoints.indexOf(endpoint);
       return result;
     } catch (error) {
-      if (isEtcdError(error)) observer?.failed(error);
+      if (!isEtcdError(error)) throw error;
+      if (error.message.startsWith('etcdserver:')) this.#hasAnswered.add(endpoint);
+      observer?.failed(error);
       throw error;
     }
   }
@@ -187,6 +191,7 @@ export class Session {
       timeoutMs: endsAt - this.#options.clock.monotonic(),
       connectTimeoutMs: this.#options.connectTimeoutMs,
       observer: this.#observer,
+      hasAnswered: this.#hasAnswered.has(endpoint),
     };
     if (isStopped(attempt)) throw cancelledError(attempt);
     if (attempt.timeoutMs <= 0) throw deadlineError(attempt, totalMs);
@@ -256,15 +261,7 @@ function wantsRenewal(error: unknown, plan: CallPlan): boolean {
 }
 
 function asInvalidToken(error: EtcdError): EtcdError {
-  const { message, endpoint, grpcCode, method } = error;
-  return new EtcdError({
-    code: 'invalidAuthToken',
-    message,
-    endpoint,
-    ...(grpcCode !== undefined && { grpcCode }),
-    ...(method !== undefined && { method }),
-    cause: error,
-  });
+  return error.with({ code: 'invalidAuthToken', cause: error });
 }
 
 /** The most informative of the endpoints' failures, with all of them as its cause. */
@@ -272,13 +269,5 @@ function unitedFailure(failures: readonly EtcdError[]): EtcdError {
   const telling = failures.find((one) => one.code !== 'unavailable') ?? failures[0];
   if (telling === undefined) throw new Error('no endpoint was tried');
   if (failures.length === 1) return telling;
-  const { code, message, endpoint, grpcCode, method } = telling;
-  return new EtcdError({
-    code,
-    message,
-    endpoint,
-    ...(grpcCode !== undefined && { grpcCode }),
-    ...(method !== undefined && { method }),
-    cause: new AggregateError(failures, 'every endpoint failed'),
-  });
+  return telling.with({ cause: new AggregateError(failures, 'every endpoint failed') });
 }

@@ -4,7 +4,13 @@
  */
 import { status } from '@grpc/grpc-js';
 import type { ReadMethod } from './allowList';
-import { EtcdError, type EtcdErrorCode } from './errors';
+import {
+  EtcdError,
+  type ConnectionFault,
+  type EtcdErrorCode,
+  type ReplySize,
+  type TlsFault,
+} from './errors';
 
 /** As a plain number: a status from the network need not be one of the enum. */
 const UNAVAILABLE: number = status.UNAVAILABLE;
@@ -22,16 +28,53 @@ export interface Failure {
 export interface Where {
   readonly endpoint: string;
   readonly method: ReadMethod;
+  readonly usesTls?: boolean;
+  /** The endpoint has answered before, so `http://` or `https://` is right for it. */
+  readonly hasAnswered?: boolean;
 }
 
 export function translateFailure(failure: Failure, where: Where): EtcdError {
+  const code = codeOf(failure);
+  const fault = faultOf(code, tidyDetails(failure.details), where);
   return new EtcdError({
-    code: codeOf(failure),
+    code: fault === 'closedAtOnce' ? 'unavailable' : code,
     message: messageOf(failure),
-    ...where,
+    endpoint: where.endpoint,
+    method: where.method,
     grpcCode: failure.code,
+    fault,
+    replySize: code === 'replyTooLarge' ? replySizeOf(failure) : undefined,
     cause: failure.cause,
   });
+}
+
+/** The texts of OpenSSL and Node.js. */
+const TLS_FAULTS: readonly (readonly [RegExp, TlsFault])[] = [
+  [/self[- ]signed|unable to (?:get|verify)|issuer certificate/i, 'untrustedServer'],
+  [/altnames/i, 'wrongServerName'],
+  [/certificate required|bad certificate|unknown ca|handshake failure/i, 'clientCertificate'],
+  [/wrong version number|packet length too long|record layer|EPROTO/i, 'plainPort'],
+  [/before secure TLS/i, 'closedInHandshake'],
+];
+
+/** All that grpc-js says when the peer closes a connection before HTTP/2 begins. */
+const CLOSED_EARLY = 'Failed to connect';
+
+function faultOf(code: EtcdErrorCode, text: string, where: Where): ConnectionFault | undefined {
+  const { usesTls = false, hasAnswered = false } = where;
+  if (code === 'tls') {
+    const fault = TLS_FAULTS.find(([pattern]) => pattern.test(text))?.[1];
+    return fault === 'closedInHandshake' && hasAnswered ? 'closedAtOnce' : fault;
+  }
+  if (code !== 'unavailable') return undefined;
+  if (text === CLOSED_EARLY) return usesTls || hasAnswered ? 'closedAtOnce' : 'closedOnPlainText';
+  return /ECONNREFUSED|resolution failed/.test(text) ? 'noListener' : undefined;
+}
+
+function replySizeOf({ details }: Failure): ReplySize | undefined {
+  const [, bytes, limit] = /(?:\((\d+) vs\.? |larger than )(\d+)/.exec(details) ?? [];
+  if (limit === undefined) return undefined;
+  return { ...(bytes !== undefined && { bytes: Number(bytes) }), limitBytes: Number(limit) };
 }
 
 /** etcd's texts (`api/v3rpc/rpctypes/error.go`) that callers branch on. */
@@ -110,9 +153,7 @@ function messageOf({ code, details, contentType }: Failure): string {
   const waited = /^Deadline exceeded after ([\d.]+)s/.exec(details)?.[1];
   if (waited !== undefined) return `no answer within ${Math.round(Number(waited) * 1000)} ms`;
   const text = tidyDetails(details);
-  if (text === 'Failed to connect') {
-    return 'the server closed the connection before HTTP/2 began; perhaps it expects TLS, so https://';
-  }
+  if (text === CLOSED_EARLY) return 'the server closed the connection before HTTP/2 began';
   return text || `gRPC status ${code}`;
 }
 

@@ -6,6 +6,7 @@ import {
   isStopped,
   sameBuffer,
   supervise,
+  whereOf,
   type Attempt,
 } from './attempt';
 import type { EtcdError } from './errors';
@@ -42,7 +43,7 @@ function begin(
   const finish = (error: ServiceError | null, reply?: Buffer): void => {
     release();
     if (error === null && reply !== undefined) resolve(reply);
-    else reject(translateFailure(failureOf(error, contentType), where(attempt)));
+    else reject(translateFailure(failureOf(error, contentType), whereOf(attempt)));
   };
   const call: ClientUnaryCall = client.makeUnaryRequest(
     methods[attempt.method],
@@ -61,10 +62,6 @@ function begin(
   call.on('metadata', (received: Metadata) => {
     contentType = contentTypeOf(received);
   });
-}
-
-function where(attempt: Attempt) {
-  return { endpoint: attempt.lane.endpoint, method: attempt.method };
 }
 
 function failureOf(error: ServiceError | null, contentType: string | undefined) {

@@ -1,23 +1,18 @@
 /** What to do about certificates: the sentences name the file and the setting at fault. */
 import { ConnectionConfigError, type TlsPart } from '../etcd/configError';
-import { describeEtcdError } from '../etcd/describe';
 import { isEtcdError } from '../etcd/errors';
+import { messageText, plainText } from '../notices/failureText';
 import { FailureError } from '../protocol/errors';
-import type { ConnectionSetting } from '../protocol/settings';
-import { failureOf, plainText } from './failures';
-
-type Tls = NonNullable<ConnectionSetting['tls']>;
+import { failureOf } from './failures';
+import { remediesWithTls, type TlsSetting } from './remedies';
 
 /** Adds the file and setting to a TLS error. */
-export function withTlsAdvice(error: unknown, tls: Tls | undefined): unknown {
+export function withTlsAdvice(error: unknown, tls: TlsSetting = {}): unknown {
   if (error instanceof ConnectionConfigError && error.part !== undefined) {
-    return namingFile(error, error.part, tls ?? {});
+    return namingFile(error, error.part, tls);
   }
   if (!isEtcdError(error, 'tls')) return error;
-  const advice = ADVICE.find(([pattern]) => pattern.test(error.message))?.[1](tls ?? {});
-  if (advice === undefined) return error;
-  const what = describeEtcdError(error).replace(/: check the certificates, [^:]*$/, '');
-  return new FailureError({ ...failureOf(error), sentence: `${what}: ${advice}.` }, error);
+  return new FailureError(failureOf(error, remediesWithTls(tls)), error);
 }
 
 const REMEDY: Readonly<Record<TlsPart, string>> = {
@@ -27,39 +22,8 @@ const REMEDY: Readonly<Record<TlsPart, string>> = {
   passphrase: 'give the passphrase of tls.key',
 };
 
-function namingFile(error: ConnectionConfigError, part: TlsPart, tls: Tls): FailureError {
-  const { message } = error;
+function namingFile(error: ConnectionConfigError, part: TlsPart, tls: TlsSetting): FailureError {
   const file = tls[part === 'passphrase' ? 'key' : part] ?? '';
-  const what = plainText(message).replace(/\.$/, '');
-  const sentence = `${what} (${quoted(file)}): ${REMEDY[part]}.`;
+  const sentence = `${messageText(error)} ("${plainText(file)}"): ${REMEDY[part]}.`;
   return new FailureError({ ...failureOf(error), sentence }, error);
-}
-
-type Advice = readonly [RegExp, (tls: Tls) => string];
-
-/** Matched against the error texts of OpenSSL and Node. */
-const ADVICE: readonly Advice[] = [
-  [
-    /self[- ]signed|unable to (?:get|verify)|issuer certificate/i,
-    ({ ca }) =>
-      ca === undefined
-        ? 'set tls.ca to the CA that signed the server certificate'
-        : `the CA in ${quoted(ca)} did not sign the server certificate. Set tls.ca to the one that did`,
-  ],
-  [/altnames/i, () => 'set tls.serverName to a name in the certificate'],
-  [
-    /certificate required|bad certificate|unknown ca|handshake failure/i,
-    ({ cert }) =>
-      cert === undefined
-        ? 'the server requires a client certificate. Set tls.cert and tls.key'
-        : `the server rejected the client certificate ${quoted(cert)}. Set tls.cert to one that it trusts`,
-  ],
-  [
-    /wrong version number|packet length too long|record layer|EPROTO|before secure TLS/i,
-    () => 'if the port does not use TLS, write http:// and remove "tls" from the connection',
-  ],
-];
-
-function quoted(file: string): string {
-  return `"${plainText(file)}"`;
 }

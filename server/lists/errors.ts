@@ -1,4 +1,4 @@
-/** Errors of a list. Each front end words them itself. */
+/** Errors of a list. `describeFailure` words them. */
 import type { SelectorError } from '../kube/selectors';
 import type { RequestProblem } from '../store/requestOptions';
 import type { EmptyRoot } from '../targets/storedKeys';

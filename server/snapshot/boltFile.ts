@@ -1,10 +1,6 @@
 /** Reads a bbolt database, the format of etcd's data file and of its snapshots. Never writes to it. */
 import { readSync } from 'node:fs';
-
-/** The file is not a bbolt database, or it is damaged. The message says which. */
-export class BoltError extends Error {
-  override readonly name = 'BoltError';
-}
+import { BoltError } from './errors';
 
 /** Pages and their elements both begin with 16 bytes. */
 const HEADER = 16;

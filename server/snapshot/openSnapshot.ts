@@ -1,18 +1,24 @@
 /** Opens a snapshot or a copied data file of etcd. */
 import { closeSync, fstatSync, openSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
-import { BoltError, BoltFile } from './boltFile';
+import { BoltFile } from './boltFile';
+import { BoltError, SnapshotFileError } from './errors';
 import { SnapshotReader } from './snapshotReader';
 import { readState, type ReadState } from './storedState';
 
-/**
- * Reads the whole file once to index its keys. Throws `BoltError` if it is not etcd data, and
- * Node's errors if it is unreadable.
- */
-export async function openSnapshot(
-  path: string,
-  how: ReadState & { readonly byteBudget: number },
-): Promise<SnapshotReader> {
+type OpenSnapshot = ReadState & { readonly byteBudget: number };
+
+/** Reads the whole file once to index its keys. Throws `SnapshotFileError`. */
+export async function openSnapshot(path: string, how: OpenSnapshot): Promise<SnapshotReader> {
+  try {
+    return await indexFile(path, how);
+  } catch (error) {
+    const isOfFile = error instanceof BoltError || (error instanceof Error && 'syscall' in error);
+    throw isOfFile ? new SnapshotFileError(path, error) : error;
+  }
+}
+
+async function indexFile(path: string, how: OpenSnapshot): Promise<SnapshotReader> {
   // Opening a pipe would block until it has a writer.
   const found = statSync(path);
   if (!found.isFile() && !found.isDirectory()) {

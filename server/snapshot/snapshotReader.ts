@@ -190,11 +190,12 @@ export class SnapshotReader implements EtcdReader {
 
   private tooLarge(): EtcdError {
     const message = `the reply is larger than ${this.byteBudget} bytes`;
-    return new EtcdError({ code: 'replyTooLarge', message, endpoint: this.source.name });
+    const replySize = { limitBytes: this.byteBudget };
+    return this.error(message).with({ code: 'replyTooLarge', replySize });
   }
 
   private error(message: string): EtcdError {
-    return new EtcdError({ code: 'other', message, endpoint: this.source.name });
+    return new EtcdError({ code: 'other', message, endpoint: this.source.name, isSnapshot: true });
   }
 }
 

@@ -2,7 +2,8 @@
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
 import type { Clock } from '../common/clock';
 import { runDirectly, Turns, type RunStep } from '../common/turns';
-import { BoltError, elementOf, type BoltFile, type BoltTree, type LeafPage } from './boltFile';
+import { elementOf, type BoltFile, type BoltTree, type LeafPage } from './boltFile';
+import { BoltError } from './errors';
 
 /** Where the latest value of a key is: a `KeyValue` message of etcd. */
 export interface StoredPlace {

@@ -1,6 +1,6 @@
 /** Constructors for upstream's errors, text and status as the API server answers them. */
 import { goQuote } from '../common/goText';
-import { StoreError } from './errors';
+import { StoreError, type Oversize } from './errors';
 
 export function badRequest(message: string, cause?: unknown): StoreError {
   return new StoreError({ code: 'badRequest', message, status: 400, reason: 'BadRequest', cause });
@@ -130,4 +130,17 @@ export function untransformable(key: Uint8Array, cause: Error): StoreError {
     key,
     cause,
   });
+}
+
+/** What takes the bytes, up to the word "about". */
+export function oversizeSubject(
+  { of, count, earlierStates = 0 }: Oversize,
+  countText: (count: number) => string = String,
+): string {
+  const counted = (number: number, noun: string): string =>
+    `${countText(number)} ${noun}${number === 1 ? '' : 's'}`;
+  if (of === 'read') return `reading ${countText(count)} keys at once would be`;
+  if (of === 'newCache') return `a watch cache of ${counted(count, 'object')} would take`;
+  const states = earlierStates > 0 ? ` and ${counted(earlierStates, 'earlier state')}` : '';
+  return `the watch cache stopped: ${counted(count, 'object')}${states} take`;
 }

@@ -1,5 +1,5 @@
 /**
- * The engine's error catalogue. `message` is upstream's text, whole; `code` is what callers branch
+ * The engine's errors. `message` is upstream's text, whole; `code` is what callers branch
  * on; `status` and `reason` are those of the API server's answer where it has one.
  *
  * Upstream: `pkg/storage/errors.go`, `pkg/storage/etcd3/errors.go`,
@@ -49,6 +49,18 @@ export interface StatusCause {
   readonly field?: string;
 }
 
+/** The figures of something that is larger than its limit. */
+export interface Oversize {
+  /** A read and a `newCache` are estimates; a `runningCache` has grown too large. */
+  readonly of: 'read' | 'newCache' | 'runningCache';
+  /** Keys of a read, objects of a cache. */
+  readonly count: number;
+  /** Snapshots that a running cache keeps besides its current state. */
+  readonly earlierStates?: number;
+  readonly bytes: number;
+  readonly limitBytes: number;
+}
+
 export interface StoreErrorDetail {
   readonly code: StoreErrorCode;
   readonly message: string;
@@ -62,6 +74,8 @@ export interface StoreErrorDetail {
   readonly key?: Uint8Array;
   /** Objects that could not be read, where several were collected; keys as stored. */
   readonly objects?: readonly UnreadableObject[];
+  /** Also of a 429, if the watch cache stopped for its size. */
+  readonly oversize?: Oversize | undefined;
   readonly cause?: unknown;
 }
 
@@ -80,6 +94,7 @@ export class StoreError extends Error {
   readonly continueToken: string | undefined;
   readonly key: Uint8Array | undefined;
   readonly objects: readonly UnreadableObject[];
+  readonly oversize: Oversize | undefined;
 
   constructor(detail: StoreErrorDetail) {
     super(detail.message, { cause: detail.cause });
@@ -91,6 +106,7 @@ export class StoreError extends Error {
     this.continueToken = detail.continueToken;
     this.key = detail.key;
     this.objects = detail.objects ?? [];
+    this.oversize = detail.oversize;
   }
 }
 

@@ -84,5 +84,6 @@ export async function guardUnlimitedRead(
   const message =
     `reading ${String(count)} keys at once would be about ${bytes} bytes, ` +
     `more than the byte budget of ${budget}`;
-  throw new StoreError({ code: 'overBudget', message });
+  const oversize = { of: 'read', count: Number(count), bytes, limitBytes: budget } as const;
+  throw new StoreError({ code: 'overBudget', message, oversize });
 }

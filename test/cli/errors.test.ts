@@ -254,7 +254,7 @@ describe('what etcd cannot give exits with 1', () => {
     const arrived = await get('pods', '--limit=3', '--stream=off', '--byte-budget=100B');
     expect(arrived.code).toBe(1);
     expect(arrived.stderr).toMatch(
-      /an etcd response is larger than the byte budget \(.*\): raise --byte-budget, /m,
+      /a reply is larger than the byte budget \(.*\): raise --byte-budget, /m,
     );
   });
 

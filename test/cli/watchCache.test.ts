@@ -96,7 +96,7 @@ describe('a list from a watch cache', () => {
     expect(refused.code).toBe(1);
     expect(refused.stdout).toBe('');
     expect(refused.stderr).toMatch(
-      /^error: a watch cache of 1,000 objects would take about \d+\.\d MB, more than its limit of 1\.0 MB: raise --watch-cache-limit, or list from etcd\n$/,
+      /^error: a watch cache of 1,000 objects would take about \d+\.\d MB, more than its limit of 1\.0 MB: raise --watch-cache-limit, or list without the watch cache\n$/,
     );
     expectCalm(refused);
   });

@@ -88,7 +88,7 @@ for (const version of etcdVersions) {
       const { failure } = await refusalOf(connectAs(client, etcd));
       expect(failure).toEqual({
         code: 'etcd',
-        sentence: `etcd at ${etcd.endpoint} requires a user: set a user name and password ("user" of the connection in etcdList.connections; the password is asked for).`,
+        sentence: `etcd at ${etcd.endpoint} requires a user: set "user" of the connection in etcdList.connections; you are asked for the password.`,
       });
     });
 

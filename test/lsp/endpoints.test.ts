@@ -77,7 +77,7 @@ describe('what is no etcd', () => {
       const { failure } = await refusalOf(connect(client, { endpoints: [silent] }));
       expect(failure.code).toBe('timeout');
       expect(failure.sentence).toMatch(
-        /timed out \(no answer within \d+ ms\): try again, or raise the timeout \(the setting etcdList\.deadlineSeconds\)\.$/,
+        /timed out \(no answer within \d+ ms\): try again, or raise etcdList\.deadlineSeconds\.$/,
       );
     },
   );

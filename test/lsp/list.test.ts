@@ -229,7 +229,7 @@ describe('a list', () => {
     ['a limit', { limit: 'many' }, 'The limit "many" is not a whole number. Leave it empty'],
     ['a resource', { resource: 'podz' }, 'There is no resource "podz"'],
     ['no resource', { resource: ' ' }, 'Choose a resource, such as pods.'],
-    ['an empty prefix', { resource: '//' }, 'an empty one would read every key'],
+    ['an empty prefix', { resource: '//' }, 'An empty prefix would read every key'],
     [
       'a match without version',
       { resourceVersionMatch: 'Exact' },

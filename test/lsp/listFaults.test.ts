@@ -143,7 +143,7 @@ describe.skipIf(etcdMissing('3.7'))('a list', () => {
     const done = await list(client, { readMode: 'pages' });
     expect(done.failure).toMatchObject({ code: 'overBudget' });
     expect(done.failure?.sentence).toMatch(
-      /^Too large for one reply: reading 1,500 keys at once would be about [\d.]+ MB, more than the byte budget of 1 MiB\. Set a limit, or raise etcdList\.byteBudgetMiB and connect again\.$/,
+      /^Reading 1,500 keys at once would be about [\d.]+ MB, more than the byte budget of 1 MiB: use smaller pages, or raise etcdList\.byteBudgetMiB and connect again\.$/,
     );
     expect(rowsOf(client)).toEqual([]);
     // A count and a few keys, but never the read itself.
@@ -154,7 +154,7 @@ describe.skipIf(etcdMissing('3.7'))('a list', () => {
     const forced = await list(client, { readMode: 'pages' }, { confirmed: true });
     expect(forced.failure).toMatchObject({ code: 'overBudget' });
     expect(forced.failure?.sentence).toMatch(
-      /raise the setting etcdList.byteBudgetMiB|1 MiB are allowed/,
+      /1 MiB(?: are allowed\))?: .*raise etcdList\.byteBudgetMiB/,
     );
     await client.notify('etcdList/settings', { byteBudgetMiB: 64 });
     await connectBelow(client, proxy.endpoint, etcd.root);
@@ -312,7 +312,7 @@ describe.skipIf(etcdMissing('3.7'))('stored values', () => {
     expect(done.failure).toMatchObject({ code: 'unreadable', key: `${etcd.root}/pods/a/2` });
     expect(done.failure?.sentence).toMatch(
       new RegExp(
-        String.raw`^${etcd.root}/pods/a/2 cannot be read: .+\. Skip unreadable objects to list the others\.$`,
+        String.raw`^${etcd.root}/pods/a/2 cannot be read: .+; skip unreadable objects to list the others\.$`,
       ),
     );
     client.events.splice(0);
@@ -342,7 +342,7 @@ describe.skipIf(etcdMissing('3.7'))('stored values', () => {
     expect(notices).toEqual([`Pods are encrypted by aescbc (key1). ${advice} to read them.`]);
     const selected = await list(client, { labelSelector: 'app=web' });
     expect(selected.failure?.sentence).toContain(
-      `${etcd.root}/pods/a/1 cannot be read: encrypted by aescbc (key1). ${advice} to read it.`,
+      `${etcd.root}/pods/a/1 cannot be read: encrypted by aescbc (key1). ${advice} to read it;`,
     );
   });
 

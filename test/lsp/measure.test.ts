@@ -107,7 +107,7 @@ it('what was measured is not measured again to refuse it', async () => {
   const { limits, sentence } = await list('refused');
   expect(limits).toEqual([100]);
   expect(proxy.calls).toHaveLength(1);
-  expect([keys, sentence]).toEqual(['2000', expect.stringContaining('reading 2,000 keys')]);
+  expect([keys, sentence]).toEqual(['2000', expect.stringContaining('Reading 2,000 keys')]);
   // It was told: the next list finds out for itself.
   expect((await list('alone')).limits).toEqual([0, 100]);
 });

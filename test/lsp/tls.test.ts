@@ -158,10 +158,10 @@ describe.skipIf(certificatesMissing() || etcdMissing('3.7'))('TLS', () => {
       connect(client, { ca: made.ca }, undefined, `https://${plain.endpoint}`),
     );
     expect(spoken.failure.sentence).toMatch(
-      /: if the port does not use TLS, write http:\/\/ and remove "tls" from the connection\.$/,
+      /: if the port does not use TLS, write http:\/\/ and remove "tls" from the connection[.;]/,
     );
     const silent = await refusalOf(connect(client, undefined, undefined, etcd.endpoint));
-    expect(silent.failure.sentence).toContain('perhaps it expects TLS, so https://)');
+    expect(silent.failure.sentence).toContain('if the port expects TLS, write https://');
     const { failure } = await refusalOf(
       connect(client, tls, made.passphrase, `http://${etcd.endpoint}`),
     );

@@ -23,7 +23,7 @@ import { printSize, thousands } from '../quantities';
 import { plural } from '../receiptText';
 import { shownName, STDIN } from '../readText';
 import { streamText } from '../streamText';
-import { whyUnreadable } from '../unreadableFile';
+import { whyUnreadable } from '../../notices/unreadableFile';
 
 /** Returns what messages call a file. */
 type NameFile = (path: string) => string;

@@ -17,7 +17,7 @@ import { interruptible, interruptibleSteps } from '../interruptible';
 import { cell } from '../output/text';
 import { shownName, STDIN, UnreadableFileError } from '../readText';
 import { streamText } from '../streamText';
-import { whyUnreadable } from '../unreadableFile';
+import { whyUnreadable } from '../../notices/unreadableFile';
 
 export async function runMetrics(plan: MetricsPlan, context: Context): Promise<ExitCode> {
   const read =

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { manifestFiles, type UnreadableFolder } from '../../common/manifestFiles';
 import { usageError } from '../exit';
 import { LARGEST_TEXT, STDIN, UnreadableFileError } from '../readText';
-import { whyUnreadable } from '../unreadableFile';
+import { whyUnreadable } from '../../notices/unreadableFile';
 
 export interface FoundFile {
   readonly path: string;

@@ -2,6 +2,7 @@
  * Reads a text of metrics in pieces and keeps only those about lists, so memory does
  * not grow with the text. Invalid lines are reported by number and skipped.
  */
+import { ScrapeError } from './errors';
 import { counterKey, counterOf, dialectOf, ROLES, type Counter, type Role } from './families';
 import { LineSplitter, type Line } from './lineSplitter';
 import type { LineFault, Scrape, ServerScrape } from './model';
@@ -19,10 +20,7 @@ const MOST_SECTIONS = 1000;
 /** Whatever they are servers of. */
 const MOST_INSTANCES = 50_000;
 
-/** The text is not a scrape. The message is the end of a sentence. */
-export class ScrapeError extends Error {
-  override readonly name = 'ScrapeError';
-}
+export { ScrapeError };
 
 const unnamedText = (count: number): string =>
   `${count} series ${count === 1 ? 'has' : 'have'} no metric name: query the raw counters, without rate() or sum()`;

@@ -314,7 +314,7 @@ describe('words', () => {
     }
     for (const release of open) release();
     expect(sentences[0]).toBe(
-      `error: etcd at ${etcd.endpoint} timed out (no answer within N ms): try again, or raise the timeout. Set the timeout with --command-timeout.`,
+      `error: etcd at ${etcd.endpoint} timed out (no answer within N ms): try again, or raise --command-timeout.`,
     );
     expect(sentences[1]).toBe(sentences[0]);
   });

@@ -152,7 +152,7 @@ describe('on an etcd', () => {
     const dead = await deadEndpoint();
     const { code, said } = await run(['explain', 'pods', '--measure', `--endpoints=${dead}`]);
     expect(code).toBe(1);
-    expect(said).toMatch(/^error: etcd at .* Check --endpoints,/);
+    expect(said).toMatch(/^error: etcd at .* check --endpoints,/);
     expect(said.split('\n').filter((line) => line !== '')).toHaveLength(1);
   });
 

@@ -54,7 +54,7 @@ describe.skipIf(certificatesMissing())('a TLS failure', () => {
   it('of a server that cannot be verified names --cacert', async () => {
     const endpoint = await secure(false);
     for (const tls of [{}, { rootCertificate: read(files.wrongCa) }]) {
-      expect(await sentence({ endpoints: [endpoint], tls })).toContain('Use --cacert');
+      expect(await sentence({ endpoints: [endpoint], tls })).toContain('use --cacert');
     }
   });
 

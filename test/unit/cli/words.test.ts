@@ -1,3 +1,4 @@
+import { status } from '@grpc/grpc-js';
 import { describe, expect, it } from 'vitest';
 import { codeFrame, positionText } from '../../../server/cli/codeFrame';
 import { StoppedError } from '../../../server/cli/exit';
@@ -12,6 +13,9 @@ import { checkRequest } from '../../../server/lists/prepare';
 import { utf8 } from '../../../server/common/bytes';
 import { ConnectionConfigError } from '../../../server/etcd/configError';
 import { EtcdError } from '../../../server/etcd/errors';
+import { translateFailure } from '../../../server/etcd/translate';
+import { cacheFull } from '../../../server/cache/contents';
+import { Readiness } from '../../../server/cache/readiness';
 import { StoreError, type StoreErrorCode } from '../../../server/store/errors';
 import { noticePrinter } from '../../../server/cli/notices';
 import { keptContext } from './support';
@@ -226,14 +230,19 @@ describe('sentences', () => {
   });
 
   it('tells how large a watch cache would be, and became, as people read sizes', () => {
-    const message =
-      'the watch cache stopped: 12345 objects and 3 earlier states take about 1048576 bytes, more than its limit of 1000000';
+    const full = cacheFull({
+      of: 'runningCache',
+      count: 12_345,
+      earlierStates: 3,
+      bytes: 1_248_576,
+      limitBytes: 1_000_000,
+    });
     const sizes =
-      '12,345 objects and 3 earlier states take about 1.0 MB, more than its limit of 1.0 MB';
-    expect(describeError(new StoreError({ code: 'cacheFull', message })).text).toContain(sizes);
-    expect(describeError(new StoreError({ code: 'tooManyRequests', message })).text).toContain(
-      sizes,
-    );
+      '12,345 objects and 3 earlier states take about 1.2 MB, more than its limit of 1.0 MB';
+    expect(describeError(full).text).toContain(sizes);
+    const readiness = new Readiness({ monotonic: () => 0 });
+    readiness.stopped(full);
+    expect(describeError(readiness.refusal()).text).toContain(sizes);
   });
 
   it('offers the token of a 410 with the command', () => {
@@ -269,19 +278,19 @@ describe('sentences', () => {
     });
   });
 
+  const translated = (code: status, details: string): EtcdError =>
+    translateFailure({ code, details }, { endpoint: 'h:1', method: 'range' });
+
   it.each([
-    ['tls', 'self-signed certificate in certificate chain', '--cacert'],
-    ['tls', 'unable to verify the first certificate', '--cacert'],
-    ['tls', 'tlsv13 alert certificate required', '--cert and --key'],
-    ['tls', 'wrong version number', 'http:// instead of https://'],
-    ['tls', "Hostname/IP does not match certificate's altnames", 'name or address'],
-    [
-      'unavailable',
-      'closed before HTTP/2 began; perhaps it expects TLS, so https://',
-      'write https:// before',
-    ],
-  ] as const)('says what helps when %s is %s', (code, message, remedy) => {
-    expect(describeError(new EtcdError({ code, message, endpoint: 'h:1' })).text).toContain(remedy);
+    ['self-signed certificate in certificate chain', '--cacert'],
+    ['unable to verify the first certificate', '--cacert'],
+    ['tlsv13 alert certificate required', '--cert and --key'],
+    ['wrong version number', 'http:// instead of https://'],
+    ["Hostname/IP does not match certificate's altnames", 'name or address'],
+    ['Failed to connect', 'write https:// before'],
+    ['connect ECONNREFUSED', '"etcd-list doctor"'],
+  ])('says what helps when gRPC reports %s', (details, remedy) => {
+    expect(describeError(translated(status.UNAVAILABLE, details)).text).toContain(remedy);
   });
 
   it('knows no remedy for what it does not know', () => {
@@ -292,13 +301,13 @@ describe('sentences', () => {
   });
 
   it('gives sizes as people read them', () => {
-    const message =
-      'reading 30000 keys at once would be about 81234567 bytes, more than the byte budget of 20000000';
-    expect(describeError(new StoreError({ code: 'overBudget', message })).text).toContain(
+    const oversize = { of: 'read', count: 30_000, bytes: 81_234_567, limitBytes: 2e7 } as const;
+    const refused = new StoreError({ code: 'overBudget', message: 'm', oversize });
+    expect(describeError(refused).text).toContain(
       'reading 30,000 keys at once would be about 81.2 MB, more than the byte budget of 20.0 MB: ',
     );
     const came = 'Received message larger than max (81234567 vs. 20000000)';
-    const cause = new EtcdError({ code: 'replyTooLarge', message: came, endpoint: 'h:1' });
+    const cause = translated(status.RESOURCE_EXHAUSTED, came);
     expect(
       describeError(new StoreError({ code: 'overBudget', message: came, cause })).text,
     ).toContain('larger than the byte budget (81.2 MB, and 20.0 MB are allowed): ');

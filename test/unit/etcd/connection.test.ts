@@ -20,6 +20,7 @@ import {
   makeCertificates,
   type Certificates,
 } from '../../support/certificates';
+import { startFaultProxy } from '../../support/faultProxy';
 import { waitFor } from '../../support/waitFor';
 import {
   deadEndpoint,
@@ -309,11 +310,42 @@ describe.skipIf(certificatesMissing())('TLS', () => {
     expect(error.code).toBe('tls');
   });
 
+  it.each([false, true])(
+    'does not blame TLS when etcd dies behind a tunnel (TLS: %s)',
+    async (usesTls) => {
+      const plain = await startFakeEtcd({ range: () => ({}) });
+      const tunnel = await startFaultProxy(usesTls ? await secureEtcd(false) : plain.endpoint);
+      const config = {
+        endpoints: [tunnel.endpoint],
+        ...(usesTls && { tls: { rootCertificate: read(files.ca) } }),
+      };
+      const reader = connect({ connectTimeoutMs: 60_000, ...config });
+      closers.push(() => {
+        reader.close();
+        plain.stop();
+        void tunnel.close();
+      });
+      await reader.range({ key });
+      tunnel.pointAt(await deadEndpoint());
+      tunnel.cut();
+      // A stream opens a connection of its own, so it cannot meet the old one as it closes.
+      const error: unknown = await reader
+        .rangeStream({ key })
+        [Symbol.asyncIterator]()
+        .next()
+        .catch((thrown: unknown) => thrown);
+      expect(error).toMatchObject({ code: 'unavailable' });
+      expect(describeEtcdError(error)).toMatch(/: check that etcd is running, and any tunnel /);
+      const neverAnswered = describeEtcdError(await failure(config));
+      expect(neverAnswered).toMatch(/ TLS.*; if it is a tunnel or proxy, check that etcd is/);
+    },
+  );
+
   it('plain to a TLS port, TLS to a plain port: both say what is wrong', async () => {
     const secure = await secureEtcd(false);
     const error = await failure({ endpoints: [secure] });
     expect(error.code).toBe('unavailable');
-    expect(describeEtcdError(error)).toMatch(/perhaps it expects TLS/);
+    expect(describeEtcdError(error)).toMatch(/if the port expects TLS, .* if it is a tunnel/);
     const plain = await startFakeEtcd({ range: () => ({}) });
     closers.push(() => {
       plain.stop();

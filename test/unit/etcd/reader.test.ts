@@ -164,7 +164,14 @@ describe('the allow-list', () => {
       });
       await expect(started).rejects.toThrow(`${path} is refused`);
     }
-    expect(Object.keys(lane).sort()).toEqual(['close', 'drop', 'endpoint', 'observe', 'start']);
+    expect(Object.keys(lane).sort()).toEqual([
+      'close',
+      'drop',
+      'endpoint',
+      'observe',
+      'start',
+      'usesTls',
+    ]);
     expect(server.seen).toEqual([]);
   });
 });

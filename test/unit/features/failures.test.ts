@@ -1,6 +1,9 @@
+import { status } from '@grpc/grpc-js';
 import { describe, expect, it } from 'vitest';
+import { cacheFull } from '../../../server/cache/contents';
 import { EtcdError } from '../../../server/etcd/errors';
 import type { EtcdErrorCode } from '../../../server/etcd/errors';
+import { translateFailure } from '../../../server/etcd/translate';
 import { failureOf, isUnreachable } from '../../../server/features/failures';
 import { StoreError } from '../../../server/store/errors';
 import type { StoreErrorCode } from '../../../server/store/errors';
@@ -32,13 +35,13 @@ describe('failureOf', () => {
       );
     expect(of('a')).toMatchObject({
       sentence:
-        '/registry/pods/v/a cannot be read: bad a. Skip unreadable objects to list the others.',
+        '/registry/pods/v/a cannot be read: bad a; skip unreadable objects to list the others.',
       key: '/registry/pods/v/a',
       upstream: 'upstream',
     });
     const many = of('a', 'b', 'c', 'd', 'e');
     expect(many.sentence).toMatch(
-      /v\/b cannot be read: bad b; .*bad c; 2 more\. Skip unreadable objects .*$/,
+      /v\/b cannot be read: bad b; .*bad c; 2 more; skip unreadable objects .*$/,
     );
     expect(many).not.toHaveProperty('key');
   });
@@ -58,17 +61,19 @@ describe('what is beyond the byte budget', () => {
   const setting = /etcdList\.byteBudgetMiB/;
 
   it('is said in units, with the budget as the setting has it, in one sentence', () => {
-    const message =
-      'reading 20000 keys at once would be about 54782400 bytes, more than the byte budget of 1048576';
-    const { sentence } = failureOf(new StoreError({ code: 'overBudget', message }));
+    const oversize = { of: 'read', count: 20_000, bytes: 54_782_400, limitBytes: 2 ** 20 } as const;
+    const { sentence } = failureOf(new StoreError({ code: 'overBudget', message: 'm', oversize }));
     expect(sentence).toBe(
-      'Too large for one reply: reading 20,000 keys at once would be about 54.8 MB, more than the byte budget of 1 MiB. Set a limit, or raise etcdList.byteBudgetMiB and connect again.',
+      'Reading 20,000 keys at once would be about 54.8 MB, more than the byte budget of 1 MiB: use smaller pages, or raise etcdList.byteBudgetMiB and connect again.',
     );
   });
 
   it('is said so too where the transport refused the reply', () => {
     const message = 'Received message larger than max (81234567 vs. 20971520)';
-    const error = new EtcdError({ code: 'replyTooLarge', message, endpoint: 'a:1' });
+    const error = translateFailure(
+      { code: status.RESOURCE_EXHAUSTED, details: message },
+      { endpoint: 'a:1', method: 'range' },
+    );
     const stored = new StoreError({ code: 'overBudget', message, cause: error });
     for (const { sentence } of [failureOf(error), failureOf(stored)]) {
       expect(sentence).toContain('81.2 MB, and 20 MiB are allowed');
@@ -149,24 +154,21 @@ describe('the sentence of a failure', () => {
 
   it.each([
     [
-      'a watch cache of 3001 objects would take about 8807935 bytes, more than its limit of 1048576',
-      'a watch cache of 3,001 objects would take about 8.4 MiB, more than its limit of 1 MiB',
+      { of: 'newCache', count: 3001, bytes: 8_807_935, limitBytes: 2 ** 20 },
+      'A watch cache of 3,001 objects would take about 8.4 MiB, more than its limit of 1 MiB',
     ],
     [
-      'the watch cache stopped: 90000 objects take about 268435500 bytes, more than its limit of 268435456',
-      'the watch cache stopped: 90,000 objects take a little more than its limit of 256 MiB',
+      { of: 'runningCache', count: 90_000, bytes: 2 ** 28 + 44, limitBytes: 2 ** 28 },
+      'The watch cache stopped: 90,000 objects take a little more than its limit of 256 MiB',
     ],
-  ])('tells memory in the unit of the setting that limits it', (message, told) => {
-    const { sentence } = failureOf(new StoreError({ code: 'cacheFull', message }));
-    expect(sentence).toContain(`: ${told}. Raise the setting`);
+  ] as const)('gives memory in the unit of the setting that limits it', (oversize, expected) => {
+    expect(failureOf(cacheFull(oversize)).sentence).toContain(`${expected}: raise etcdList.`);
   });
 
   it('says where a limit is raised', () => {
     const said = (code: EtcdErrorCode): string =>
       failureOf(new EtcdError({ code, message: 'x', endpoint: 'a:1' })).sentence;
-    expect(said('deadline')).toMatch(/ \(the setting etcdList\.deadlineSeconds\)\.$/);
-    expect(said('replyTooLarge')).toMatch(
-      / \(the setting etcdList\.byteBudgetMiB, then connect again\)\.$/,
-    );
+    expect(said('deadline')).toMatch(/ raise etcdList\.deadlineSeconds\.$/);
+    expect(said('replyTooLarge')).toMatch(/ raise etcdList\.byteBudgetMiB and connect again\.$/);
   });
 });

@@ -8,7 +8,7 @@ import { runApp } from '../../../server/cli/app';
 import { prefixEnd, utf8, utf8Lossy } from '../../../server/common/bytes';
 import { systemClock } from '../../../server/common/clock';
 import { EtcdError } from '../../../server/etcd/errors';
-import { BoltError } from '../../../server/snapshot/boltFile';
+import { SnapshotFileError } from '../../../server/snapshot/errors';
 import { openSnapshot } from '../../../server/snapshot/openSnapshot';
 import { runs } from '../../support/testSize';
 import { keptContext } from '../cli/support';
@@ -78,7 +78,7 @@ describe('a snapshot', () => {
               reader.close();
             }
           } catch (error) {
-            expect(error instanceof BoltError || error instanceof EtcdError).toBe(true);
+            expect(error instanceof SnapshotFileError || error instanceof EtcdError).toBe(true);
           }
         },
       ),

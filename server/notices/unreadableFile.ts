@@ -1,6 +1,6 @@
 /** Explains why a file cannot be read. */
 import { GzipError } from '../common/unpackGzip';
-import { cell } from './output/text';
+import { cellText } from '../kube/print/cellText';
 
 const REASONS: ReadonlyMap<string, string> = new Map([
   ['ENOENT', 'there is no such file'],
@@ -20,5 +20,5 @@ export function whyUnreadable(error: unknown, largest: number): string {
   if (error instanceof GzipError) return error.message;
   const code = (error as NodeJS.ErrnoException | null)?.code ?? 'unreadable';
   if (code === 'TOO_LARGE') return `it is larger than ${largest / 1024 / 1024} MiB`;
-  return REASONS.get(code) ?? cell(code);
+  return REASONS.get(code) ?? cellText(code);
 }

@@ -1,0 +1,37 @@
+/** The flags that help against each error. */
+import type { Remedies } from '../notices/remedies';
+import { DEFAULT_ENDPOINT } from './args/connection';
+import { printSize } from './quantities';
+
+export const REMEDIES: Remedies = {
+  chooseResource: 'name a resource, such as pods, or a prefix, such as /registry/pods/',
+  findResource: '"etcd-list resources" lists those that are stored',
+  addNamespace: 'add -n with the namespace',
+  namespace: '--namespace',
+  resourceVersion: '--resource-version',
+  inspectToken: 'look at this one with "etcd-list token decode"',
+  startAgain: 'leave out --resource-version and --continue to list the current state',
+  readPages: 'use --stream=auto to read pages instead',
+  skipUnreadable: 'use --skip-unreadable to skip such objects',
+  addEncryptionConfig: 'Add --encryption-config FILE',
+  root: {
+    use: (root) => `--root ${root}`,
+    otherwise: 'Set the storage root of the API server with --root.',
+  },
+  raiseTimeout: 'raise --command-timeout',
+  raiseByteBudget: 'raise --byte-budget, or use smaller pages (--chunk-size or --limit)',
+  raiseCacheLimit: 'raise --watch-cache-limit, or list without the watch cache',
+  limitText: printSize,
+  setUser: 'use --user and --password-file',
+  tls: {
+    untrustedServer: 'use --cacert with the CA that signed the server certificate',
+    wrongServerName: 'use a host name or address that is in the server certificate',
+    clientCertificate: 'the server may require a client certificate. Use --cert and --key',
+    plainPort:
+      'if the port does not use TLS, write http:// instead of https:// and leave out the TLS flags',
+  },
+  checkEndpoint: (endpoint) =>
+    endpoint === DEFAULT_ENDPOINT
+      ? 'name your etcd with --endpoints, ask an API server with --context (get, usage and metrics), or start a demo here with "etcd-list demo --port 2379"'
+      : 'check --endpoints, or run "etcd-list doctor" to find the cause',
+};

@@ -1,0 +1,50 @@
+/** The settings and controls that help against each error. */
+import { plainText } from '../notices/failureText';
+import type { Remedies } from '../notices/remedies';
+import { mebibytes } from '../protocol/format';
+import type { ConnectionSetting } from '../protocol/settings';
+
+export type TlsSetting = NonNullable<ConnectionSetting['tls']>;
+
+export const REMEDIES: Remedies = {
+  chooseResource: 'choose a resource, such as pods',
+  findResource: 'choose one from the list',
+  addNamespace: 'write the namespace',
+  namespace: 'a namespace',
+  resourceVersion: 'resourceVersion',
+  inspectToken: 'look at this one in the token inspector',
+  startAgain: 'run the list again',
+  readPages: 'read in pages',
+  skipUnreadable: 'skip unreadable objects to list the others',
+  addEncryptionConfig: 'Add "encryptionConfig" to the connection in etcdList.connections',
+  root: {
+    use: (root) => `the storage root ${root}`,
+    otherwise: 'Set the "root" of this connection in the setting etcdList.connections.',
+  },
+  raiseTimeout: 'raise etcdList.deadlineSeconds',
+  raiseByteBudget: 'use smaller pages, or raise etcdList.byteBudgetMiB and connect again',
+  raiseCacheLimit:
+    'raise etcdList.watchCache.memoryLimitMiB, stop another watch cache, or list without the watch cache',
+  limitText: mebibytes,
+  setUser: 'set "user" of the connection in etcdList.connections; you are asked for the password',
+  tls: {
+    untrustedServer: 'set tls.ca to the CA that signed the server certificate',
+    wrongServerName: 'set tls.serverName to a name in the certificate',
+    clientCertificate: 'set tls.cert and tls.key to a client certificate that the server trusts',
+    plainPort: 'if the port does not use TLS, write http:// and remove "tls" from the connection',
+  },
+  seeLog: 'see the log',
+};
+
+/** Names the files of a connection. */
+export function remediesWithTls({ ca, cert }: TlsSetting): Remedies {
+  const untrustedServer =
+    ca === undefined
+      ? REMEDIES.tls.untrustedServer
+      : `the CA in "${plainText(ca)}" did not sign the server certificate. Set tls.ca to the one that did`;
+  const clientCertificate =
+    cert === undefined
+      ? 'the server requires a client certificate. Set tls.cert and tls.key'
+      : `the server rejected the client certificate "${plainText(cert)}". Set tls.cert to one that it trusts`;
+  return { ...REMEDIES, tls: { ...REMEDIES.tls, untrustedServer, clientCertificate } };
+}

@@ -1,0 +1,35 @@
+import type { TlsFault } from '../etcd/errors';
+import type { RootAdvice } from '../targets/emptyRootText';
+
+/**
+ * What to do about an error, in the flags or settings of one front end. Each text ends a sentence:
+ * it starts in lower case and has no period, unless its comment says otherwise.
+ */
+export interface Remedies {
+  readonly chooseResource: string;
+  readonly findResource: string;
+  readonly addNamespace: string;
+  /** The name of the namespace option. */
+  readonly namespace: string;
+  /** The name of the resourceVersion option. */
+  readonly resourceVersion: string;
+  readonly inspectToken: string;
+  /** After a 410. */
+  readonly startAgain: string;
+  readonly readPages: string;
+  readonly skipUnreadable: string;
+  /** The start of a sentence that ends in "to read it". */
+  readonly addEncryptionConfig: string;
+  readonly root: RootAdvice;
+  readonly raiseTimeout: string;
+  readonly raiseByteBudget: string;
+  readonly raiseCacheLimit: string;
+  /** Formats a limit, in the unit that it is set in. */
+  readonly limitText: (bytes: number) => string;
+  readonly setUser: string;
+  readonly tls: Readonly<Record<Exclude<TlsFault, 'closedInHandshake'>, string>>;
+  /** For an endpoint where nothing listens. */
+  readonly checkEndpoint?: (endpoint: string) => string;
+  /** For a bug in this program. */
+  readonly seeLog?: string;
+}

@@ -1,0 +1,86 @@
+/** The wording of requests that are wrong, or that name something that is not there. */
+import { keyText } from '../kube/print/keyText';
+import type { SelectorError } from '../kube/selectors/types';
+import type { NotFoundError, RequestFault, TokenLoopError } from '../lists/errors';
+import { emptyRootText } from '../targets/emptyRootText';
+import type { TargetError } from '../targets/errors';
+import type { EmptyRoot } from '../targets/storedKeys';
+import { messageText, plainText, type FailureText } from './failureText';
+import type { Remedies } from './remedies';
+
+const badRequest = (text: string): FailureText => ({ code: 'badRequest', text });
+
+export function requestFailure(fault: RequestFault, remedies: Remedies): FailureText {
+  switch (fault.kind) {
+    case 'noResource':
+      return badRequest(remedies.chooseResource);
+    case 'emptyPrefix':
+      return badRequest('an empty prefix would read every key: give one such as /registry/pods/');
+    case 'namespaceOfPrefix':
+      return badRequest(
+        `${remedies.namespace} cannot be used with a prefix: append the namespace to the prefix`,
+      );
+    case 'options': {
+      const problems = fault.problems.map(({ message }) => messageText(message)).join('; ');
+      const upstream = fault.problems[0]?.message;
+      return { ...badRequest(`invalid options: ${problems}`), ...(upstream && { upstream }) };
+    }
+    case 'invalidName':
+      return badRequest(`"${plainText(fault.name)}" is not a valid name: ${fault.reason}`);
+    case 'noNamespace': {
+      const text = `${plainText(fault.resource)} are namespaced: ${remedies.addNamespace} of "${plainText(fault.name)}"`;
+      return { ...badRequest(text), keepsCase: true };
+    }
+    case 'labelSelector':
+      return selectorFailure(fault.error, 'label selector');
+    case 'fieldSelector':
+      return selectorFailure(fault.error, 'field selector');
+  }
+}
+
+export function selectorFailure(
+  error: SelectorError,
+  what: 'selector' | 'label selector' | 'field selector',
+): FailureText {
+  const { advice, message: upstream } = error;
+  const syntax =
+    what === 'field selector'
+      ? 'use the syntax of kubectl and fields of this resource, such as metadata.name=x'
+      : 'use the syntax of kubectl, such as app=web,tier in (a,b)';
+  const text =
+    advice === undefined
+      ? `invalid ${what}: ${messageText(error)}; ${syntax}`
+      : plainText(`${advice} ${upstream}`);
+  return { ...badRequest(text), upstream };
+}
+
+export function emptyRootSentence(emptyRoot: EmptyRoot, { root }: Remedies): string {
+  return plainText(emptyRootText(emptyRoot, root));
+}
+
+export function targetFailure(error: TargetError, remedies: Remedies): FailureText {
+  const { kind, emptyRoot } = error;
+  const what = messageText(error);
+  if (emptyRoot !== undefined) {
+    const text = `${what}. ${emptyRootSentence(emptyRoot, remedies)}`;
+    return { ...badRequest(text), otherRoots: emptyRoot.others };
+  }
+  if (kind === 'unservedVersion') return { ...badRequest(what), keepsCase: true };
+  if (kind === 'unknownResource') return badRequest(`${what}; ${remedies.findResource}`);
+  const text = `${what}; list its prefix, such as /registry/GROUP/PLURAL/, instead`;
+  return { code: 'unreadable', text };
+}
+
+export function notFoundFailure(error: NotFoundError, remedies: Remedies): FailureText {
+  const { resource, object, namespace, emptyRoot } = error;
+  const where = namespace === '' ? '' : ` in namespace "${plainText(namespace)}"`;
+  const hint = emptyRoot === undefined ? '' : `. ${emptyRootSentence(emptyRoot, remedies)}`;
+  const text = `${plainText(resource)} "${plainText(object)}" not found${where}${hint}`;
+  return { code: 'notFound', text, keepsCase: true };
+}
+
+export function tokenLoopFailure({ key }: TokenLoopError): FailureText {
+  return badRequest(
+    `stopped: the continue token does not lead past the key ${keyText(key)}, because tokens can only hold UTF-8 keys without empty or dotted parts; list without a limit to get the rest`,
+  );
+}

@@ -1,0 +1,108 @@
+/** The wording of an etcd, an API server or a snapshot that cannot be read. */
+import { StatusError, type ClusterError, type ClusterErrorKind } from '../cluster/errors';
+import type { ConnectionConfigError } from '../etcd/configError';
+import { CHECK_TUNNEL, etcdErrorParts } from '../etcd/describe';
+import type { EtcdError, EtcdErrorCode, ReplySize } from '../etcd/errors';
+import type { FailureCode } from '../protocol/failure';
+import { bytes } from '../protocol/format';
+import { BoltError } from '../snapshot/errors';
+import { capitalized, plainText, type FailureText } from './failureText';
+import type { Remedies } from './remedies';
+import { whyUnreadable } from './unreadableFile';
+
+const ETCD_CODES: Partial<Record<EtcdErrorCode, FailureCode>> = {
+  cancelled: 'cancelled',
+  deadline: 'timeout',
+  compacted: 'expired',
+};
+
+export function etcdFailure(error: EtcdError, remedies: Remedies): FailureText {
+  if (error.code === 'replyTooLarge') {
+    const sizes = error.replySize ? ` (${replySizeText(error.replySize, remedies)})` : '';
+    const text = `a reply is larger than the byte budget${sizes}: ${remedies.raiseByteBudget}`;
+    return { code: 'overBudget', text };
+  }
+  const [problem, generalAdvice] = etcdErrorParts(error);
+  const advice = etcdRemedy(error, remedies) ?? generalAdvice;
+  return {
+    code: ETCD_CODES[error.code] ?? 'etcd',
+    text: advice === undefined ? `${problem}.` : `${problem}: ${advice}.`,
+    ...(error.code === 'authentication' && { needs: 'password' }),
+  };
+}
+
+function replySizeText(size: ReplySize, { limitText }: Remedies): string {
+  const allowed = `${limitText(size.limitBytes)} are allowed`;
+  return size.bytes === undefined ? allowed : `${bytes(size.bytes)}, and ${allowed}`;
+}
+
+function etcdRemedy({ code, fault, endpoint }: EtcdError, remedies: Remedies): string | undefined {
+  if (code === 'deadline') return `try again, or ${remedies.raiseTimeout}`;
+  if (code === 'userEmpty') return remedies.setUser;
+  switch (fault) {
+    case 'noListener':
+      return remedies.checkEndpoint?.(endpoint);
+    case 'closedInHandshake':
+      return `${remedies.tls.plainPort}; ${CHECK_TUNNEL}`;
+    case 'closedOnPlainText':
+    case 'closedAtOnce':
+    case undefined:
+      return undefined;
+    default:
+      return remedies.tls[fault];
+  }
+}
+
+export function configFailure({ message, part }: ConnectionConfigError): FailureText {
+  return {
+    code: 'badRequest',
+    text: plainText(message),
+    ...(part === 'passphrase' && { needs: 'passphrase' }),
+  };
+}
+
+/** The code `etcd` stands for any transport. */
+const CLUSTER_CODES: Readonly<Record<ClusterErrorKind, FailureCode>> = {
+  unreachable: 'etcd',
+  login: 'etcd',
+  timeout: 'timeout',
+  overBudget: 'overBudget',
+  config: 'badRequest',
+  other: 'badRequest',
+};
+
+const STATUS_CODES: ReadonlyMap<number, FailureCode> = new Map([
+  [400, 'badRequest'],
+  [422, 'badRequest'],
+  [429, 'timeout'],
+  [504, 'timeout'],
+]);
+
+const STATUS_ADVICE: ReadonlyMap<number, string> = new Map([
+  [401, 'log in to the cluster again, or renew the credentials in the kubeconfig'],
+  [403, 'ask for a role that allows this, or use another context'],
+  [429, 'the API server is busy: try again later'],
+]);
+
+/** The message of a timeout or of the byte budget already ends in the front end's advice. */
+export function clusterFailure(error: ClusterError): FailureText {
+  if (!(error instanceof StatusError)) {
+    return { code: CLUSTER_CODES[error.kind], text: error.message };
+  }
+  const { status, message } = error;
+  const advice = STATUS_ADVICE.get(status);
+  return {
+    code: STATUS_CODES.get(status) ?? 'etcd',
+    text: advice === undefined ? message : `${message.replace(/\.$/, '')}. ${capitalized(advice)}`,
+    status,
+  };
+}
+
+export function snapshotFailure(cause: unknown, path?: string): FailureText {
+  const file = path === undefined ? 'the snapshot' : `the snapshot ${plainText(path)}`;
+  const why =
+    cause instanceof BoltError
+      ? `${cause.message}; use a file of "etcdctl snapshot save", or member/snap/db of a stopped etcd`
+      : whyUnreadable(cause, Infinity);
+  return { code: 'badRequest', text: `${file} cannot be read: ${why}` };
+}
