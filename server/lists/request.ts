@@ -50,7 +50,17 @@ export const isPrefix = ({ resource }: Pick<ListRequest, 'resource'>): boolean =
 
 /** Converts a query of a file. `continueToken` is empty for the first page. */
 export function requestOfQuery(query: QueryRequest, continueToken: string): ListRequest {
-  const { continue: source, limit, paging, readMode, named, mayBeMissing, watch, ...same } = query;
+  const {
+    continue: source,
+    limit,
+    paging,
+    readMode,
+    named,
+    mayBeMissing,
+    cluster,
+    watch,
+    ...same
+  } = query;
   const request = {
     ...same,
     limit: pageSize(limit),

@@ -10,7 +10,15 @@ export interface FileRequest {
   readonly continueOf: number | null;
   /** It reads to the end, page by page. */
   readonly follow: boolean;
+  /** The value of `--context`. The query must not run on any other source. */
+  readonly context?: string;
+  /** The value of `--kubeconfig`, if it is given with `--context`. */
+  readonly kubeconfig?: string;
 }
+
+/** A context of another kubeconfig may be another cluster than ours of the same name. */
+export const OTHER_KUBECONFIG =
+  'The extension cannot use --kubeconfig. Remove the flag, and add the file to KUBECONFIG before you start VS Code.';
 
 export interface FileQuery {
   /** Empty where it has none. */
@@ -46,4 +54,5 @@ export type QueryPlace = TypeOf<typeof QueryPlace>;
 export const LONGEST_PASTE = 1024 * 1024;
 
 /** A problem is a result, not a failure: failures are logged, and it may quote the pasted text. */
-export type PastedRequest = { readonly query: ListQuery } | { readonly problem: string };
+export type PastedRequest =
+  { readonly query: ListQuery; readonly context?: string } | { readonly problem: string };

@@ -38,6 +38,16 @@ describe('a pasted request', () => {
   });
 
   it.each([
+    ['kubectl --context prod get pods -A', 'prod'],
+    ['kubectl get --raw /api/v1/pods --context=prod', 'prod'],
+    ['list pods --context prod', 'prod'],
+    ['kubectl get pods -A --context=""', undefined],
+  ])('keeps the context of %s', async (text, context) => {
+    expect(await paste(text)).toEqual({ query: expect.any(Object) as object, context });
+  });
+
+  it.each([
+    ['kubectl get pods --kubeconfig other.yaml --context prod', 'cannot use --kubeconfig'],
     ['curl -X DELETE -u me:s3cret https://cluster.test/api/v1/pods', 'DELETE'],
     ['kubectl --token=s3cret get pods -l "app in (a"', 'unable to parse requirement'],
     ['# only a comment', 'no list request'],

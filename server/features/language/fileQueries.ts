@@ -46,7 +46,16 @@ function fileQueryOf(
 }
 
 export function fileRequestOf(request: QueryRequest): FileRequest {
-  const { continue: from, paging, limit, named, mayBeMissing = false, watch, ...same } = request;
+  const {
+    continue: from,
+    paging,
+    limit,
+    named,
+    mayBeMissing = false,
+    cluster,
+    watch,
+    ...same
+  } = request;
   const query: ListQuery = {
     ...same,
     limit: hasLimit(limit) ? limit : '',
@@ -54,5 +63,5 @@ export function fileRequestOf(request: QueryRequest): FileRequest {
     ...(named && !mayBeMissing ? { named } : {}),
   };
   const continueOf = from.kind === 'query' ? from.index : null;
-  return { query, continueOf, follow: paging === 'toEnd' };
+  return { query, continueOf, follow: paging === 'toEnd', ...cluster };
 }

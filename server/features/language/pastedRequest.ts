@@ -1,7 +1,7 @@
 /** Finds the list in a text that the user pasted into the panel. */
 import { maskSecrets } from '../../common/maskSecrets';
 import { DIAGNOSTICS } from '../../language/diagnostics';
-import type { PastedRequest } from '../../protocol/queryFiles';
+import { OTHER_KUBECONFIG, type FileRequest, type PastedRequest } from '../../protocol/queryFiles';
 import type { Router } from '../router';
 import type { DocumentWorker, HeldDocument } from './documentWorker';
 import { fileRequestOf } from './fileQueries';
@@ -19,6 +19,11 @@ export function registerPastedRequest(router: Router, worker: DocumentWorker): v
   });
 }
 
+function pasted({ query, context, kubeconfig }: FileRequest): PastedRequest {
+  if (kubeconfig !== undefined) return { problem: OTHER_KUBECONFIG };
+  return { query, ...(context !== undefined && { context }) };
+}
+
 async function firstRequest(
   worker: DocumentWorker,
   document: HeldDocument,
@@ -26,7 +31,7 @@ async function firstRequest(
 ): Promise<PastedRequest> {
   const queries = await worker.request(document, 'queries', null, signal);
   const request = queries.answered ? queries.value[0]?.request : undefined;
-  if (request !== undefined) return { query: fileRequestOf(request).query };
+  if (request !== undefined) return pasted(fileRequestOf(request));
   const analysis = await worker.request(document, 'analyze', null, signal);
   const diagnostics = analysis.answered ? analysis.value.diagnostics : [];
   const reason = diagnostics.find(

@@ -245,7 +245,7 @@ function toQueryRequest(
   },
 ): QueryRequest {
   const { source, ...texts } = parts;
-  const { options, paging, readMode, skipUnreadable, mayBeMissing } = request;
+  const { options, paging, readMode, skipUnreadable, mayBeMissing, cluster } = request;
   const match = optionText(options, 'resourceVersionMatch');
   const resourceVersion = optionText(options, 'resourceVersion');
   const watch = isTrue(options.get('watch'));
@@ -262,6 +262,7 @@ function toQueryRequest(
     readMode,
     skipUnreadable,
     ...(mayBeMissing === true && parts.named ? { mayBeMissing } : {}),
+    ...(cluster && { cluster }),
     watch,
   };
 }

@@ -21,6 +21,7 @@ import { verbatimText, documentSpan } from '../text/mappedText';
 import { MATCH_CHOICES, STREAM_CHOICES } from './choices';
 import type { SemanticToken, SemanticTokenType } from './model';
 import type { RequestOptions, WordAtCursor, OptionValue } from './parsedRequest';
+import type { NamedCluster } from './model';
 import { referenceEncoding } from './references';
 
 /** A command of which the first words are known. */
@@ -189,6 +190,13 @@ export class FlagUses {
     const use = this.last.get(name);
     if (use?.value === undefined) return undefined;
     return { text: use.value, anchor: use.name };
+  }
+
+  /** kubectl takes an empty `--context` for none. */
+  cluster(): NamedCluster | undefined {
+    const context = this.last.get('context')?.value?.text;
+    const kubeconfig = this.last.get('kubeconfig')?.value?.text;
+    return context ? { context, ...(kubeconfig && { kubeconfig }) } : undefined;
   }
 
   /** Whether a switch is on. */

@@ -60,7 +60,7 @@ export function parseKubectlGet(text: string, start: number, limit: number): Par
   const parts = { command, uses, diagnostics, span, anchor, hasCleanWords };
   const raw = uses.get('raw')?.value;
   const request = raw === undefined ? listRequest(parts) : rawRequest(parts, raw);
-  return { request, end: shell.comment?.end ?? shell.end };
+  return { request: { ...request, cluster: uses.cluster() }, end: shell.comment?.end ?? shell.end };
 }
 
 interface CommandParts {

@@ -32,8 +32,15 @@ export interface QueryRequest extends Required<Filters> {
   readonly named: boolean;
   /** A missing object is not an error (`--ignore-not-found`). */
   readonly mayBeMissing?: boolean;
+  readonly cluster?: NamedCluster;
   /** It is written as a watch: what is run is its initial list. */
   readonly watch: boolean;
+}
+
+/** The values of `--context` and, if it is given with it, `--kubeconfig`. */
+export interface NamedCluster {
+  readonly context: string;
+  readonly kubeconfig?: string;
 }
 
 /** The request as it is sent, also where an API server refuses it. */

@@ -81,6 +81,7 @@ export interface ParsedRequest {
   readonly skipUnreadable: boolean;
   /** A missing object is not an error (`--ignore-not-found`). */
   readonly mayBeMissing?: boolean;
+  readonly cluster?: QueryRequest['cluster'];
   readonly diagnostics: readonly Diagnostic[];
   readonly semanticTokens: readonly SemanticToken[];
   wordAt(offset: number): WordAtCursor | undefined;

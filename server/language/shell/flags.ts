@@ -68,7 +68,7 @@ export function flagWithoutEffect(
 /** The message for output flags. */
 export const OUTPUT_HAS_NO_EFFECT = 'Has no effect: choose the output where the query runs.';
 /** The message for connection and login flags. */
-export const CONNECTION_HAS_NO_EFFECT = 'Has no effect: the query reads the connected etcd.';
+export const CONNECTION_HAS_NO_EFFECT = 'Has no effect: the query uses the open connection.';
 
 /** A connection flag that takes a value. */
 export function connectionFlag(name: string, about: string): Flag {

@@ -48,7 +48,7 @@ export const GET_FLAGS: readonly Flag[] = [
     'Subresource of the object',
     'A subresource is not stored by itself: leave it out to read the object.',
   ),
-  connectionFlag('context', 'Context in the kubeconfig file'),
+  requestFlag('--context', 'text', 'Run the query on this kubeconfig context'),
   connectionFlag('kubeconfig', 'Kubeconfig file'),
   connectionFlag('kuberc', 'Preferences file'),
   connectionFlag('cluster', 'Cluster in the kubeconfig file'),
