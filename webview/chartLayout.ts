@@ -1,5 +1,5 @@
 /** Where the bars of a page size chart go. The first pages and the last one always get a label. */
-import { thousands } from '../server/protocol/format';
+import { thousands } from '../server/common/text/numbers';
 
 /** A request, or a chunk of a stream. */
 export interface Page {

@@ -1,6 +1,9 @@
 /** The grid's columns: what each shows of a row, and which of them there is room for. */
+import { cellText } from '../server/common/text/escape';
+import { bytesText } from '../server/common/text/numbers';
+import { labelsText } from '../server/common/text/rows';
+import { age } from '../server/common/text/time';
 import type { ColumnChoice, ListColumns, Row } from '../server/protocol/model';
-import { age, bytes, labelsText, visible } from '../server/protocol/format';
 
 export interface GridColumn {
   /** The key under which its visibility and width are saved. */
@@ -20,8 +23,8 @@ export const columnClass = ({ id, cell }: GridColumn): string =>
   `cell ${cell === undefined ? id : 'own'}`;
 
 /** Escapes line breaks and direction marks, which could stretch a row or disguise a name. */
-export function cellText({ text, copy }: GridColumn, row: Row, now: number): string {
-  return text ? text(row, now) : visible(copy(row));
+export function columnText({ text, copy }: GridColumn, row: Row, now: number): string {
+  return text ? text(row, now) : cellText(copy(row));
 }
 
 const before: readonly GridColumn[] = [
@@ -40,7 +43,7 @@ const after: readonly GridColumn[] = [
     id: 'size',
     title: 'SIZE',
     copy: ({ size }) => String(size),
-    text: ({ size }) => bytes(size),
+    text: ({ size }) => bytesText(size),
   },
   { id: 'labels', title: 'LABELS', copy: ({ labels }) => labelsText(labels) },
   { id: 'version', title: 'REVISION', copy: ({ version }) => version },
@@ -53,7 +56,7 @@ export function allColumns(list: ListColumns | null): readonly GridColumn[] {
     // A definition may give two columns one name.
     const isAgain = headers.indexOf(header) < cell;
     const id = isAgain ? `=${header} ${cell}` : `=${header}`;
-    return { id, title: visible(header), cell, copy: ({ cells = [] }) => cells[cell] ?? '' };
+    return { id, title: cellText(header), cell, copy: ({ cells = [] }) => cells[cell] ?? '' };
   });
   return [...before, ...own, ...after];
 }

@@ -1,8 +1,8 @@
 /** Rows and receipts as files. Text in, text out. */
+import { labelsText } from '../server/common/text/rows';
 import type { MetricsTable } from '../server/protocol/metrics';
 import type { ListTotal, RequestEntry, Row } from '../server/protocol/model';
 import { isServed, type ServedPage } from '../server/protocol/served';
-import { labelsText } from '../server/protocol/format';
 import { inertText } from './tableText';
 
 function csvCell(text: string): string {

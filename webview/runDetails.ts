@@ -1,5 +1,5 @@
 /** The figures of a run that its sentence does not have. */
-import { amplification, bytes, counted } from '../server/protocol/format';
+import { amplification, bytesText, counted } from '../server/common/text/numbers';
 import { isServed, type ServedTotal } from '../server/protocol/served';
 import { isRunning, type Run } from './run';
 import { ownReadsText } from './totalsText';
@@ -15,7 +15,7 @@ export function runDetails(run: Run): Detail[] {
   // A watch cache scans objects in memory, not in etcd.
   const ofEtcd: Detail[] = [
     ['Keys read per object returned', amplification(total.fetched, total.returned) ?? ''],
-    ['Largest reply', bytes(total.largestReplyBytes)],
+    ['Largest reply', bytesText(total.largestReplyBytes)],
     ['With fixed pages', naiveRequests === null ? '' : counted(naiveRequests, 'request')],
     ['Read as', total.streamed ? 'stream' : 'pages'],
   ];

@@ -1,6 +1,6 @@
 /** Rows as a table that a user pastes elsewhere. */
+import { cellText } from '../server/common/text/escape';
 import type { Row } from '../server/protocol/model';
-import { visible } from '../server/protocol/format';
 import type { GridColumn } from './columns';
 
 export interface CopiedTable {
@@ -29,7 +29,7 @@ export function copiedTable(
   const titles = columns.map(({ id, title }) => (id === 'age' ? 'CREATED' : title));
   const lines = [
     ...(withHeaders ? [titles] : []),
-    ...Array.from(rows, (row) => columns.map(({ copy }) => inertText(visible(copy(row))))),
+    ...Array.from(rows, (row) => columns.map(({ copy }) => inertText(cellText(copy(row))))),
   ];
   const cells = (line: readonly string[]): string =>
     line.map((cell) => `<td ${asText}>${escaped(cell)}</td>`).join('');

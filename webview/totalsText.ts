@@ -1,12 +1,9 @@
 /** What a list cost, in the texts of the totals. */
-import {
-  bytes,
-  counted,
-  duration,
-  rowCountText,
-  thousands,
-  visible,
-} from '../server/protocol/format';
+import { cellText } from '../server/common/text/escape';
+import { bytesText, counted, thousands } from '../server/common/text/numbers';
+import { rowCountText } from '../server/common/text/rows';
+import { joined } from '../server/common/text/sentences';
+import { duration } from '../server/common/text/time';
 import { listCost, notCountedText } from '../server/protocol/listCost';
 import { isServed } from '../server/protocol/served';
 import { measuredText } from '../server/protocol/servedText';
@@ -21,9 +18,6 @@ const phases: Readonly<Record<Run['phase'], string>> = {
 };
 
 export const countingText = 'Counting keys…';
-
-const joined = (parts: readonly string[]): string =>
-  parts.filter((part) => part !== '').join(' · ');
 
 /** While a list runs its requests are the source; its totals once they are known. */
 function countsOf(run: Run): Progress {
@@ -46,7 +40,7 @@ export const ownReadsText = (run: Run): string => notCountedText(ownReadsOf(run)
 
 /** `100 Pods`, `1 Pod`. Without a kind, `100 widgets`, `1 object`; of a prefix, keys. */
 export function objectsText(count: number, { columns, kind, query }: Run): string {
-  if (kind) return visible(counted(count, kind.one, kind.many));
+  if (kind) return cellText(counted(count, kind.one, kind.many));
   if (query.resource.startsWith('/')) return counted(count, 'key');
   const [resource = ''] = (columns?.resource ?? query.resource).trim().split('.');
   return count === 1 || resource === ''
@@ -67,7 +61,7 @@ export function sentenceOf(run: Run, waitedMs = 0): string {
   return joined([
     isRunning(run) ? `${what} so far · ${made}` : `${what} ${run.served ? 'in' : 'took'} ${made}`,
     run.served ? '' : read,
-    bytes(size),
+    bytesText(size),
     duration(durationMs + waitedMs),
     run.phase === 'running' ? '' : phases[run.phase],
   ]);

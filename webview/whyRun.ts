@@ -1,6 +1,6 @@
 /** Explains the cost of a run from its own requests, and derives the inputs of an estimate. */
+import { bytesText, counted, thousands } from '../server/common/text/numbers';
 import type { GivenCost } from '../server/protocol/explain';
-import { bytes, counted, thousands } from '../server/protocol/format';
 import { listCost } from '../server/protocol/listCost';
 import type { TotalEntry } from '../server/protocol/model';
 import { isServed } from '../server/protocol/served';
@@ -78,7 +78,7 @@ function pagesText(run: Run, total: TotalEntry, reads: readonly RunRequest[]): s
 function streamText(total: TotalEntry, reads: readonly RunRequest[]): string {
   const chunks = reads[0]?.chunkSizes?.length ?? reads[0]?.chunks ?? 0;
   if (reads.length === 1 && chunks <= 1) return 'etcd sent the keys as a stream of one chunk.';
-  const largest = `no reply was larger than ${bytes(total.largestReplyBytes)}`;
+  const largest = `no reply was larger than ${bytesText(total.largestReplyBytes)}`;
   if (reads.length > 1) return `etcd answered with streams, so ${largest}.`;
   return `etcd sent the keys as one stream of ${counted(chunks, 'chunk')}, so ${largest}.`;
 }
@@ -87,7 +87,7 @@ function readingText(run: Run, total: TotalEntry, reads: readonly RunRequest[]):
   if (total.streamed) return [streamText(total, reads)];
   const noStream = total.refusedStreams ? 'This etcd has no RangeStream.' : '';
   if (!(Number(run.query.limit) > 0)) {
-    const size = bytes(total.largestReplyBytes);
+    const size = bytesText(total.largestReplyBytes);
     return [`Without a limit or a stream, etcd sent all keys in one reply of ${size}.`, noStream];
   }
   if (reads.some(({ error }) => error?.code === 'replyTooLarge')) {

@@ -1,5 +1,5 @@
 /** Explains a list through an API server, from what we measured and what the server counted. */
-import { bytes, counted, thousands } from '../server/protocol/format';
+import { bytesText, counted, thousands } from '../server/common/text/numbers';
 import type { ServedTotal, ServerCounts } from '../server/protocol/served';
 import type { Run } from './run';
 import { selectorsOf } from './runPages';
@@ -9,7 +9,7 @@ function sentText(run: Run, { requests, returned, bytes: size }: ServedTotal): s
   const limit = Number(run.query.limit);
   const pages = `${counted(requests, 'page')}${limit > 0 ? ` of at most ${thousands(limit)}` : ''}`;
   const how = requests === 1 ? 'one reply' : pages;
-  return `The API server sent ${objectsText(returned, run)} as ${bytes(size)} of JSON, in ${how}.`;
+  return `The API server sent ${objectsText(returned, run)} as ${bytesText(size)} of JSON, in ${how}.`;
 }
 
 /** `isExact`: the counters grew only by this list. */

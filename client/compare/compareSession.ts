@@ -1,5 +1,7 @@
 /** Estimates a comparison for its page, and runs it once the user agrees. */
 import { randomUUID } from 'node:crypto';
+import { plainText } from '../../server/common/text/escape';
+import { counted } from '../../server/common/text/numbers';
 import {
   CompareAction,
   wayTitles,
@@ -9,8 +11,6 @@ import {
   type WaysForecast,
 } from '../../server/protocol/compare';
 import { FailureError } from '../../server/protocol/errors';
-import { counted } from '../../server/protocol/format';
-import { plainText } from '../../server/protocol/plainText';
 import { queryText } from '../../server/protocol/queryText';
 import { fits } from '../../server/protocol/schema';
 import { refused } from '../lsp/failure';

@@ -1,4 +1,5 @@
 /** Asks for a connection until it connects. What fails is corrected in the field that caused it. */
+import { asSentence } from '../../server/common/text/sentences';
 import type {
   ConnectionField,
   DiagnosedEndpoint,
@@ -201,7 +202,7 @@ export class ConnectionForm {
     for (const { checks, fix, field } of await this.diagnose(connection)) {
       const failed = checks.find(({ outcome }) => outcome === 'failed');
       if (failed === undefined || fix === undefined || field === undefined) continue;
-      return { field, sentence: `${sentenceOf(failed.text)} ${fix}` };
+      return { field, sentence: `${asSentence(failed.text)} ${fix}` };
     }
     return { field: 'endpoints', sentence: failure.sentence };
   }
@@ -297,6 +298,3 @@ function withMember<T extends object>(from: T, name: string & keyof T, text: str
   const others = Object.entries(from).filter(([key]) => key !== name);
   return Object.fromEntries(text === '' ? others : [...others, [name, text]]) as T;
 }
-
-const sentenceOf = (text: string): string =>
-  `${text.charAt(0).toUpperCase()}${text.slice(1).replace(/\.$/, '')}.`;

@@ -1,5 +1,6 @@
 /** Connects, disconnects and remembers; the language server holds the connection itself. */
 import type { CancellationToken } from 'vscode';
+import { plainText } from '../../server/common/text/escape';
 import { FailureError, type Failure } from '../../server/protocol/errors';
 import type { DiagnosedEndpoint } from '../../server/protocol/connections';
 import type { ConnectionStatus } from '../../server/protocol/status';
@@ -11,7 +12,6 @@ import { cancelled, failureOf, refused } from '../lsp/failure';
 import { ConnectionForm, type ConnectionFormSetup, type FormPrompts } from './connectionForm';
 import { Emitter } from '../common/emitter';
 import type { Memory } from '../common/memory';
-import { plainText } from '../../server/protocol/plainText';
 import { DEMO, type KnownSource } from './knownSource';
 import { KubeContexts, type KubeContextsSetup } from './kubeContexts';
 import type { SecretKind, Secrets } from './secrets';

@@ -1,7 +1,7 @@
 /** The questions of `Connections`, asked in VS Code. */
+import { plainText } from '../../server/common/text/escape';
 import type { ConnectionSetting } from '../../server/protocol/settings';
 import { askText, confirmed, showError, showInformation, showWarning } from '../common/notices';
-import { plainText } from '../../server/protocol/plainText';
 import { importPrompts } from './importPrompts';
 import { fieldPrompts } from './fieldPrompts';
 import type { Refused } from './connectionForm';

@@ -1,7 +1,7 @@
 /** Quick picks and input boxes for kubeconfig contexts. */
+import { plainText } from '../../server/common/text/escape';
+import { thousands } from '../../server/common/text/numbers';
 import { MAX_CONTEXT_LIMIT, type ContextQuery } from '../../server/protocol/contexts';
-import { thousands } from '../../server/protocol/format';
-import { plainText } from '../../server/protocol/plainText';
 import { chooseValue, withoutIcons, type ValueItem } from '../commands/choices';
 import { askText } from '../common/notices';
 

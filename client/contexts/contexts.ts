@@ -1,7 +1,7 @@
 /** The commands for kubeconfig contexts. A context has no open connection: each command runs kubectl. */
+import { plainText } from '../../server/common/text/escape';
 import type { ContextQuery } from '../../server/protocol/contexts';
 import { FailureError } from '../../server/protocol/errors';
-import { plainText } from '../../server/protocol/plainText';
 import { confirmed, showProgress } from '../common/notices';
 import { untrusted } from '../connections/connections';
 import { contextOf } from '../explorer/nodes';

@@ -1,8 +1,8 @@
 /** Checks a connection for the diagnosis page. */
 import { commands as vscodeCommands } from 'vscode';
+import { plainText } from '../../server/common/text/escape';
 import { DiagnosisAction, type Diagnosis } from '../../server/protocol/connections';
 import { commands } from '../../server/protocol/names';
-import { plainText } from '../../server/protocol/plainText';
 import { fits } from '../../server/protocol/schema';
 import type { Connections } from '../connections/connections';
 import { ReportSession, type ReportTab } from '../reports/reportSession';

@@ -1,9 +1,9 @@
 /** The tree of connections. Nothing is sent before a person expands one. */
 import { EventEmitter, ThemeIcon, TreeItem, TreeItemCollapsibleState } from 'vscode';
 import type { TreeDataProvider } from 'vscode';
+import { plainText } from '../../server/common/text/escape';
 import { commands, settingIn } from '../../server/protocol/names';
 import { disposeAll, type Subscription } from '../common/emitter';
-import { plainText } from '../../server/protocol/plainText';
 import type { Connections } from '../connections/connections';
 import { ensureOpen } from '../connections/ensureOpen';
 import type { Contexts } from '../contexts/contexts';
@@ -146,7 +146,7 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
     } catch (error) {
       const { code, sentence } = failureOf(error);
       const text = code === 'cancelled' ? 'Not connected.' : sentence;
-      return [{ kind: 'message', text: plainMessage(text), failed: node }];
+      return [{ kind: 'message', text: oneLine(text), failed: node }];
     }
   }
 
@@ -163,7 +163,7 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
       if (resources.length > 0) return servedNodes(context, resources);
       return [{ kind: 'message', text: 'The API server has not counted its objects yet.' }];
     } catch (error) {
-      const text = plainMessage(failureOf(error).sentence);
+      const text = oneLine(failureOf(error).sentence);
       return [{ kind: 'message', text, failed: { kind: 'context', context } }];
     }
   }
@@ -219,7 +219,7 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
       if (!found.truncated) return nodes;
       return [...nodes, { kind: 'message', text: 'There are more namespaces.' }];
     } catch (error) {
-      return [{ kind: 'message', text: plainMessage(failureOf(error).sentence) }];
+      return [{ kind: 'message', text: oneLine(failureOf(error).sentence) }];
     }
   }
 }
@@ -233,7 +233,7 @@ function connectionIcon({ name, state, unreachable }: ConnectionNode): string {
   return state === 'open' ? 'vm-active' : 'vm';
 }
 
-const plainMessage = (text: string): string => text.replace(/\s+/g, ' ');
+const oneLine = (text: string): string => text.replace(/\s+/g, ' ');
 
 function contextItem({ context }: ContextNode): TreeItem {
   const item = new TreeItem(plainText(context), Collapsed);

@@ -1,6 +1,7 @@
 /** The explorer in the activity bar: its views, and what their menus do. */
 import { env, window } from 'vscode';
 import type { Uri } from 'vscode';
+import { plainText } from '../../server/common/text/escape';
 import type { Diagnosis } from '../../server/protocol/connections';
 import { FailureError } from '../../server/protocol/errors';
 import { HistoryEntry, type ListQuery } from '../../server/protocol/model';
@@ -8,7 +9,6 @@ import { SelectedObjects } from '../../server/protocol/explorer';
 import { commands, views } from '../../server/protocol/names';
 import { fits } from '../../server/protocol/schema';
 import { confirmed } from '../common/notices';
-import { plainText } from '../../server/protocol/plainText';
 import { untrusted, type Connections } from '../connections/connections';
 import { ensureOpen } from '../connections/ensureOpen';
 import type { Contexts } from '../contexts/contexts';

@@ -1,9 +1,9 @@
 /** What the explorer view shows, without a tie to VS Code. */
+import { plainText } from '../../server/common/text/escape';
+import { bytesText, thousands } from '../../server/common/text/numbers';
 import type { StoredResource } from '../../server/protocol/explorer';
-import { bytes, thousands } from '../../server/protocol/format';
 import { defaultQuery, type ListQuery } from '../../server/protocol/model';
 import type { ConnectionStatus } from '../../server/protocol/status';
-import { plainText } from '../../server/protocol/plainText';
 import type { UsageRow } from '../../server/protocol/usage';
 import type { NamedEndpoints } from '../connections/connections';
 
@@ -136,7 +136,7 @@ const WITHOUT_CACHE: ReadonlySet<string> = new Set(['events', 'events.events.k8s
 
 export function storedText({ kind, resource, keys, bytes: size }: StoredNode | ServedNode): string {
   const parts = [thousands(keys)];
-  if (size !== undefined) parts.push(bytes(size));
+  if (size !== undefined) parts.push(bytesText(size));
   if (kind !== 'namespace' && WITHOUT_CACHE.has(resource)) parts.push('no watch cache');
   return parts.join(' · ');
 }

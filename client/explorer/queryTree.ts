@@ -9,8 +9,8 @@ import {
   workspace,
 } from 'vscode';
 import type { TreeDataProvider } from 'vscode';
+import { plainText } from '../../server/common/text/escape';
 import type { FileQuery, QueryPlace } from '../../server/protocol/queryFiles';
-import { plainText } from '../../server/protocol/plainText';
 import type { LspClient } from '../lsp/lspClient';
 
 const FILES = '**/*.{etcdlist,etcdlist.yaml,etcdlist.yml}';

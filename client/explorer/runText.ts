@@ -1,8 +1,9 @@
 /** The texts of a run in the Recent view. */
-import { bytes, counted, thousands, timeOfDay } from '../../server/protocol/format';
+import { plainText } from '../../server/common/text/escape';
+import { bytesText, counted, thousands } from '../../server/common/text/numbers';
+import { timeOfDay } from '../../server/common/text/time';
 import { listCost, notCountedText } from '../../server/protocol/listCost';
 import type { HistoryEntry, ListTotal } from '../../server/protocol/model';
-import { plainText } from '../../server/protocol/plainText';
 import { selectionText } from '../../server/protocol/queryText';
 import { isServed } from '../../server/protocol/served';
 import { measuredText, serverCountsText } from '../../server/protocol/servedText';
@@ -14,7 +15,7 @@ export function runEnding({ failure }: HistoryEntry): 'done' | 'stopped' | 'fail
 
 function figuresText(total: ListTotal): string {
   return isServed(total)
-    ? `${counted(total.returned, 'row')}, ${bytes(total.bytes)}`
+    ? `${counted(total.returned, 'row')}, ${bytesText(total.bytes)}`
     : `${thousands(total.fetched)} → ${thousands(total.returned)}`;
 }
 

@@ -1,4 +1,6 @@
 /** Collects the events of a list for the results document. */
+import { counted } from '../../server/common/text/numbers';
+import { joined } from '../../server/common/text/sentences';
 import type {
   ListDone,
   ListEvent,
@@ -6,9 +8,7 @@ import type {
   RequestEntry,
   Row,
 } from '../../server/protocol/model';
-import { counted } from '../../server/protocol/format';
 import { isOwnRead } from '../../server/protocol/listCost';
-import { joined } from './receiptText';
 import type { Result } from './resultText';
 
 /** A list may send a notice for every page. */

@@ -1,8 +1,10 @@
 /** What a run cost, in one line. */
+import { plainText } from '../../server/common/text/escape';
+import { counted, thousands } from '../../server/common/text/numbers';
+import { joined } from '../../server/common/text/sentences';
+import { duration, timeText } from '../../server/common/text/time';
 import type { ListTotal, TotalEntry } from '../../server/protocol/model';
-import { counted, duration, thousands, timeOfDay } from '../../server/protocol/format';
 import { listCost } from '../../server/protocol/listCost';
-import { plainText } from '../../server/protocol/plainText';
 import { isServed } from '../../server/protocol/served';
 import { measuredText } from '../../server/protocol/servedText';
 import type { LastRun } from './lastRuns';
@@ -31,16 +33,4 @@ export function countsText({ fetched, evaluated, returned }: TotalEntry): string
 export function costText(total: TotalEntry): string {
   const { requests, durationMs } = listCost(total);
   return joined([counted(requests, 'request'), duration(durationMs)]);
-}
-
-export function timeText(at: number, now: number): string {
-  const date = new Date(at);
-  const two = (part: number): string => String(part).padStart(2, '0');
-  const time = timeOfDay(at);
-  if (date.toDateString() === new Date(now).toDateString()) return time;
-  return `${date.getFullYear()}-${two(date.getMonth() + 1)}-${two(date.getDate())} ${time}`;
-}
-
-export function joined(parts: readonly string[]): string {
-  return parts.filter((part) => part !== '').join(' · ');
 }

@@ -1,18 +1,14 @@
 /** Rows and receipt of lists as one plain text. */
-import {
-  age,
-  bytes,
-  counted,
-  labelsText,
-  rowCountText,
-  thousands,
-  visible,
-} from '../../server/protocol/format';
+import { cellText } from '../../server/common/text/escape';
+import { bytesText, counted, thousands } from '../../server/common/text/numbers';
+import { labelsText, rowCountText } from '../../server/common/text/rows';
+import { joined } from '../../server/common/text/sentences';
+import { age } from '../../server/common/text/time';
 import { notCountedText } from '../../server/protocol/listCost';
 import type { ListTotal, Row, TotalEntry, UnreadableEntry } from '../../server/protocol/model';
 import { isServed, type ServedTotal } from '../../server/protocol/served';
 import { measuredText, serverCountsText, uncountedText } from '../../server/protocol/servedText';
-import { costText, countsText, joined } from './receiptText';
+import { costText, countsText } from './receiptText';
 
 /** Maximum number of rows in one results document. */
 export const MOST_ROWS = 10_000;
@@ -47,14 +43,14 @@ export function resultsText(results: readonly Result[], now: number): string {
 
 function resultText(result: Result, now: number): string {
   return [
-    `### ${visible(result.title)}`,
+    `### ${cellText(result.title)}`,
     '',
     ...table(result.rows, now),
     ...(result.rows.length > 0 ? [''] : []),
     rowsLine(result),
-    ...result.notices.map((notice) => `Note: ${visible(notice)}`),
+    ...result.notices.map((notice) => `Note: ${cellText(notice)}`),
     ...unreadableLines(result.unreadable),
-    ...(result.ending === '' ? [] : [visible(result.ending)]),
+    ...(result.ending === '' ? [] : [cellText(result.ending)]),
     ...totalLines(result),
     '',
   ].join('\n');
@@ -81,7 +77,7 @@ function unreadableLines(unreadable: readonly UnreadableEntry[]): string[] {
   const rest = unreadable.length - named.length;
   return [
     `Skipped ${counted(unreadable.length, 'unreadable object')}:`,
-    ...named.map(({ key, reason }) => `  ${visible(key)}: ${visible(reason)}`),
+    ...named.map(({ key, reason }) => `  ${cellText(key)}: ${cellText(reason)}`),
     ...(rest > 0 ? [`  and ${thousands(rest)} more`] : []),
   ];
 }
@@ -90,7 +86,7 @@ function totalLines({ total, bytes: received }: Result): string[] {
   if (total === undefined) return [];
   const lines = isServed(total) ? servedLines(total) : receiptLines(total, received);
   const token = total.continue === '' ? '' : `continue: ${total.continue}`;
-  return [...lines, token].filter((line) => line !== '').map(visible);
+  return [...lines, token].filter((line) => line !== '').map(cellText);
 }
 
 function servedLines(total: ServedTotal): string[] {
@@ -108,7 +104,7 @@ function receiptLines(total: TotalEntry, received: number): string[] {
   const { resourceVersion, streamed, naiveRequests } = total;
   const cost = joined([
     costText(total),
-    bytes(received),
+    bytesText(received),
     resourceVersion === null ? '' : `revision ${resourceVersion}`,
     streamed ? 'streamed' : '',
     naiveRequests === null ? '' : `With a fixed page size: ${counted(naiveRequests, 'request')}`,
@@ -129,7 +125,7 @@ function columns(rows: readonly Row[], now: number): readonly Column[] {
     { title: 'LABELS', cell: ({ labels }) => labelsText(labels) },
     { title: 'AGE', cell: ({ created }) => age(created, now), isNumber: true },
     { title: 'REVISION', cell: ({ version }) => version, isNumber: true },
-    { title: 'SIZE', cell: ({ size }) => bytes(size), isNumber: true },
+    { title: 'SIZE', cell: ({ size }) => bytesText(size), isNumber: true },
   ];
   return rows.some(({ namespace }) => namespace !== '') ? all : all.slice(1);
 }
@@ -152,6 +148,6 @@ function padded({ title, cell, isNumber }: Column, rows: readonly Row[]): string
 }
 
 function shortened(text: string): string {
-  const shown = visible(text.length > LONGEST_CELL ? `${text.slice(0, LONGEST_CELL)}…` : text);
+  const shown = cellText(text.length > LONGEST_CELL ? `${text.slice(0, LONGEST_CELL)}…` : text);
   return shown.length > LONGEST_CELL * 2 ? `${shown.slice(0, LONGEST_CELL)}…` : shown;
 }

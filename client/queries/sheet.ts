@@ -1,4 +1,5 @@
 /** Runs the queries of one file and writes their results as they arrive. */
+import { joined } from '../../server/common/text/sentences';
 import type { ListDone } from '../../server/protocol/model';
 import { queryText } from '../../server/protocol/queryText';
 import type { Shown } from '../common/notices';
@@ -8,7 +9,6 @@ import { continued, type Outcome } from './continued';
 import type { LastRun, LastRuns } from './lastRuns';
 import type { Lists, ListOptions } from './lists';
 import { headOf, skippedText, runnable, type QueryFile } from './place';
-import { joined } from './receiptText';
 import { MOST_ROWS, resultsText } from './resultText';
 import type { RunMarks } from './runMarks';
 

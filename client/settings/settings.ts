@@ -1,8 +1,8 @@
 /** Typed access to VS Code's configuration. */
 import { ConfigurationTarget, workspace } from 'vscode';
+import { plainText } from '../../server/common/text/escape';
 import { settingsSection } from '../../server/protocol/names';
 import { showWarning } from '../common/notices';
-import { plainText } from '../../server/protocol/plainText';
 import {
   checkSettings,
   type ConnectionSetting,

@@ -1,5 +1,6 @@
 /** What the status bar item says. */
-import { timeOfDay } from '../../server/protocol/format';
+import { upperFirst } from '../../server/common/text/sentences';
+import { timeOfDay } from '../../server/common/text/time';
 import type {
   ConnectionStatus,
   Outage,
@@ -151,7 +152,7 @@ function stateSentences(status: Connected): readonly string[] {
   const { unreachable, replaced, probedAt, probeCause } = status;
   if (unreachable) return [outageSentence(unreachable)];
   return [
-    `${capital(tooltipAnswer(status))}.`,
+    `${upperFirst(tooltipAnswer(status))}.`,
     probeCause ? `Last checked at ${timeOfDay(probedAt)}, ${PROBE_CAUSES[probeCause]}.` : '',
     replaced ? `${replaced.sentence} Noticed at ${timeOfDay(replaced.at)}.` : '',
   ];
@@ -167,8 +168,6 @@ function tooltipAnswer({ rangeStream, members }: Connected): string {
   const isSaid = reason !== '' && members.some(({ problem }) => problem === reason);
   return isSaid ? 'RangeStream support is unknown' : longAnswer(rangeStream);
 }
-
-const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 /** A name as the status bar may show it: short, on one line, and never an icon. */
 function shown(name: string): string {

@@ -2,9 +2,9 @@
 import { randomUUID } from 'node:crypto';
 import { commands as vscodeCommands } from 'vscode';
 import type { CancellationToken } from 'vscode';
-import { bytes, counted } from '../../server/protocol/format';
+import { plainText } from '../../server/common/text/escape';
+import { bytesText, counted } from '../../server/common/text/numbers';
 import { commands } from '../../server/protocol/names';
-import { plainText } from '../../server/protocol/plainText';
 import { fits } from '../../server/protocol/schema';
 import { UsageAction, type RowList, type StorageUsage } from '../../server/protocol/usage';
 import { confirmed } from '../common/notices';
@@ -74,7 +74,7 @@ export class UsageSession extends ReportSession<StorageUsage> {
   private async readAll(): Promise<void> {
     if (this.report === null) return;
     const { keys, bytes: size = 0 } = this.report.total;
-    const question = `Read all values of ${sourceName(this.source)}? etcd will send ${counted(keys, 'object')}, about ${bytes(size)}.`;
+    const question = `Read all values of ${sourceName(this.source)}? etcd will send ${counted(keys, 'object')}, about ${bytesText(size)}.`;
     if (await confirmed(question, 'Read all')) await this.measure(true);
   }
 

@@ -1,8 +1,8 @@
 /** Shows where an error is in a text: the line, with carets below. */
 import { maskSecrets } from '../common/maskSecrets';
+import { cellText } from '../common/text/escape';
+import { textWidth } from '../common/text/width';
 import type { Span } from '../kube/selectors/types';
-import { cell } from './output/text';
-import { textWidth } from './output/width';
 
 /** Most characters shown before the error; twice as many after its start. */
 const REACH = 60;
@@ -24,9 +24,10 @@ export function codeFrame(text: string, span: Span): [string, string] {
   const from = start - lineStart > REACH ? start - REACH : lineStart;
   const shownEnd = lineEnd - start > REACH ? Math.max(end, start + REACH) : lineEnd;
   const to = Math.min(shownEnd, start + 2 * REACH);
-  const before = (from > lineStart ? '…' : '') + cell(slice(from, start).replace(/\r$/, ''));
-  const blamed = cell(slice(start, Math.min(end, to)));
-  const after = cell(slice(Math.min(end, to), to).replace(/\r$/, '')) + (to < lineEnd ? '…' : '');
+  const before = (from > lineStart ? '…' : '') + cellText(slice(from, start).replace(/\r$/, ''));
+  const blamed = cellText(slice(start, Math.min(end, to)));
+  const after =
+    cellText(slice(Math.min(end, to), to).replace(/\r$/, '')) + (to < lineEnd ? '…' : '');
   const carets = '^'.repeat(Math.max(1, Math.min(textWidth(blamed), REACH * 2)));
   return [`  ${before}${blamed}${after}`, `  ${' '.repeat(textWidth(before))}${carets}`];
 }

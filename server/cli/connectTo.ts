@@ -3,6 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { decodeText, encodingOf, toPlainUtf8 } from '../common/decodedText';
 import type { Log } from '../common/log';
 import { LARGEST_FILE } from '../common/smallFile';
+import { cellText } from '../common/text/escape';
 import { ConnectionConfigError } from '../etcd/configError';
 import type { ConnectionConfig } from '../etcd/connect';
 import { parseEndpoints } from '../etcd/endpoints';
@@ -11,7 +12,6 @@ import { longestTimerMs } from '../etcd/limits';
 import type { ConnectionPlan } from './args/plan';
 import { warn, type Context } from './context';
 import { usageError } from './exit';
-import { cell } from './output/text';
 import { whyUnreadable } from '../notices/unreadableFile';
 
 type Tls = NonNullable<ConnectionConfig['tls']>;
@@ -40,7 +40,7 @@ export async function connectionConfig(
     debug: () => undefined,
     info: () => undefined,
     warn: (text) => {
-      warn(context, cell(text));
+      warn(context, cellText(text));
     },
   };
   return {
@@ -122,9 +122,9 @@ async function tlsFiles({ cacert, cert, key, names }: ConnectionPlan, context: C
     tls.clientKey = await readPem(names.key, key);
     if (Buffer.from(tls.clientKey).includes('ENCRYPTED')) {
       tls.passphrase = await context.askSecret({
-        prompt: `Passphrase for ${cell(key)}: `,
+        prompt: `Passphrase for ${cellText(key)}: `,
         elsewhere: {
-          what: `the passphrase of ${cell(key)}`,
+          what: `the passphrase of ${cellText(key)}`,
           how: 'use an unencrypted --key file that only you can read',
         },
       });
@@ -157,12 +157,12 @@ async function passwordOf(plan: ConnectionPlan, user: string, context: Context):
     const password = passwordIn(bytes);
     if (password !== '') return password;
     throw usageError(
-      `--password-file ${cell(plan.passwordFile)} is empty: write the password into it`,
+      `--password-file ${cellText(plan.passwordFile)} is empty: write the password into it`,
     );
   }
   if (plan.password !== undefined) return plan.password;
   return context.askSecret({
-    prompt: `Password for etcd user ${cell(user)}: `,
+    prompt: `Password for etcd user ${cellText(user)}: `,
     elsewhere: {
       what: 'a password',
       how: 'set ETCDCTL_PASSWORD or give --password-file FILE',
@@ -177,6 +177,6 @@ export async function readNamed(flag: string, path: string, context: Context): P
   } catch (error) {
     if (context.signal.aborted) throw error;
     const why = whyUnreadable(error, LARGEST_FILE);
-    throw usageError(`${flag} ${cell(path)} cannot be read: ${why}`, { cause: error });
+    throw usageError(`${flag} ${cellText(path)} cannot be read: ${why}`, { cause: error });
   }
 }

@@ -1,5 +1,6 @@
 /** `--from-manifest`: reads the file and completes the connection of a command with it. */
 import { LARGEST_FILE } from '../common/smallFile';
+import { cellText } from '../common/text/escape';
 import { connectionFromPath, fileExists } from '../connections/fromPath';
 import { ImportError, type ImportedConnection } from '../connections/importedConnection';
 import { connectionPlan, type ConnectionFlags } from './args/connection';
@@ -7,7 +8,6 @@ import type { ConnectionPlan, ConnectionOption, Plan } from './args/plan';
 import { note, type Context } from './context';
 import { StoppedError, usageError } from './exit';
 import { interruptibleSteps } from './interruptible';
-import { cell } from './output/text';
 import { whyUnreadable } from '../notices/unreadableFile';
 
 /** The same plan without the flag. Throws `CliError`. */
@@ -28,7 +28,9 @@ async function completed(plan: ConnectionPlan, context: Context): Promise<Connec
   for (const { field, why } of imported.unresolved ?? []) {
     const flag = field === 'ca' ? 'cacert' : field;
     if (given[flag] !== undefined || flags[flag] === undefined) continue;
-    throw usageError(`--from-manifest ${cell(file)}: ${why}. Add --${flag} with the real value.`);
+    throw usageError(
+      `--from-manifest ${cellText(file)}: ${why}. Add --${flag} with the real value.`,
+    );
   }
   for (const text of imported.notes) note(context, text);
   const whole = connectionPlan({ ...flags, ...given }, context.env);
@@ -45,7 +47,7 @@ async function importFrom(file: string, context: Context): Promise<ImportedConne
       error instanceof ImportError
         ? error.message
         : `it cannot be read: ${whyUnreadable(error, LARGEST_FILE)}`;
-    throw usageError(`--from-manifest ${cell(file)}: ${why}`, { cause: error });
+    throw usageError(`--from-manifest ${cellText(file)}: ${why}`, { cause: error });
   }
 }
 
@@ -76,7 +78,7 @@ function namesOf(
   ] as const satisfies readonly ConnectionOption[];
   const changed: { [K in ConnectionOption]?: string } = {};
   for (const flag of flags) {
-    if (imported[flag] !== undefined) changed[flag] = `--${flag} (from ${cell(file)})`;
+    if (imported[flag] !== undefined) changed[flag] = `--${flag} (from ${cellText(file)})`;
   }
   return { ...names, ...changed };
 }

@@ -1,11 +1,11 @@
 /** The environment of a command: input, output and the signal that stops it. */
 import type { Readable } from 'node:stream';
 import type { Clock } from '../common/clock';
+import { cellText } from '../common/text/escape';
 import type { ContextAccess } from './args/plan';
 import { StoppedError } from './exit';
 import type { MessageOutput, RowOutput } from './outputStreams';
 import type { SecretQuestion } from './prompt';
-import { cell } from './output/text';
 import type { Invocation } from './shell';
 import type { Style } from './style';
 
@@ -38,12 +38,12 @@ export interface Context {
 
 /** Prints a warning. Stored text in it cannot move the cursor. */
 export function warn(context: Context, text: string): void {
-  context.notes.line(`${context.style.yellow('warning:')} ${cell(text)}`);
+  context.notes.line(`${context.style.yellow('warning:')} ${cellText(text)}`);
 }
 
 /** Prints a note. */
 export function note(context: Context, text: string): void {
-  context.notes.line(context.style.dim(`note: ${cell(text)}`));
+  context.notes.line(context.style.dim(`note: ${cellText(text)}`));
 }
 
 /** Whether the reader of standard output has closed it: then nothing more is printed. */

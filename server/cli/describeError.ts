@@ -1,5 +1,6 @@
 /** Lays out an error of the catalogue for a terminal, and picks the exit code. */
 import { ClusterError, KubeconfigFileError } from '../cluster/errors';
+import { cellText } from '../common/text/escape';
 import { EtcdError } from '../etcd/errors';
 import { RequestError, TokenLoopError } from '../lists/errors';
 import { ScrapeError } from '../metrics/scrape/errors';
@@ -10,7 +11,6 @@ import { ListFailedError } from '../store/interfaces';
 import type { EmptyRoot } from '../targets/storedKeys';
 import { codeFrame, positionText } from './codeFrame';
 import { CliError, ExitCode, StoppedError } from './exit';
-import { cell } from './output/text';
 import { REMEDIES } from './remedies';
 import { isUnreadable, unreadableText } from './unreadableObjects';
 import { whyUnwritable } from './unwritableFile';
@@ -74,7 +74,7 @@ function selectorText({ fault }: RequestError): string | undefined {
   const { message, span, advice } = fault.error;
   const refused = `${flag} is refused at ${positionText(fault.text, span)}: ${message}`;
   const frame = codeFrame(fault.text, span);
-  return [refused, ...frame, ...(advice === undefined ? [] : [cell(advice)])].join('\n');
+  return [refused, ...frame, ...(advice === undefined ? [] : [cellText(advice)])].join('\n');
 }
 
 function expiredText(failure: Failure, hint: ContinueHint | undefined): string | undefined {
@@ -94,7 +94,7 @@ function systemErrorText(error: unknown): string | undefined {
   if (syscall === 'write' && path === undefined) {
     return `cannot write to standard output: ${whyUnwritable(code)}`;
   }
-  return `cannot ${cell(syscall)}${path === undefined ? '' : ` ${cell(path)}`}: ${cell(code)}`;
+  return `cannot ${cellText(syscall)}${path === undefined ? '' : ` ${cellText(path)}`}: ${cellText(code)}`;
 }
 
 export const emptyRootSentence = (emptyRoot: EmptyRoot): string =>

@@ -1,5 +1,6 @@
 /** `--encryption-config`: the keys of encryption at rest. */
 import { decodeText, whyNotText } from '../common/decodedText';
+import { cellText } from '../common/text/escape';
 import { EncryptionConfigError } from '../kube/encryption/configFile';
 import { Encryption } from '../kube/encryption/encryption';
 import type { ConnectionPlan } from './args/plan';
@@ -7,7 +8,6 @@ import { readNamed } from './connectTo';
 import type { Context } from './context';
 import { usageError } from './exit';
 import { interruptible } from './interruptible';
-import { cell } from './output/text';
 
 /** Undefined without the flag. Throws `CliError`. */
 export async function encryptionOf(
@@ -17,7 +17,7 @@ export async function encryptionOf(
   if (encryptionConfig === undefined) return undefined;
   const bytes = await readNamed('--encryption-config', encryptionConfig, context);
   const text = decodeText(bytes);
-  const file = `--encryption-config ${cell(encryptionConfig)}`;
+  const file = `--encryption-config ${cellText(encryptionConfig)}`;
   const why = whyNotText(text);
   if (why !== undefined) throw usageError(`${file} ${why}`);
   try {
@@ -25,6 +25,6 @@ export async function encryptionOf(
     return await interruptible(parse, context.signal, bytes.length);
   } catch (error) {
     if (!(error instanceof EncryptionConfigError)) throw error;
-    throw usageError(`${file}, ${cell(error.message)}`, { cause: error });
+    throw usageError(`${file}, ${cellText(error.message)}`, { cause: error });
   }
 }

@@ -1,6 +1,6 @@
-/** Parses and formats numbers, sizes and durations. */
+/** Parses numbers, sizes and durations. */
 import { parseByteSize } from '../common/byteSize';
-import { cell } from './output/text';
+import { cellText } from '../common/text/escape';
 import { usageError } from './exit';
 
 const INT64_MAX = 9223372036854775807n;
@@ -15,7 +15,7 @@ export function parseCount(
     throw usageError(`${flag} ${text} must not be negative: ${what}`);
   }
   if (!/^\d+$/.test(text)) {
-    throw usageError(`${flag} "${cell(text)}" is not a whole number, such as 100`);
+    throw usageError(`${flag} "${cellText(text)}" is not a whole number, such as 100`);
   }
   const value = BigInt(text);
   if (value > INT64_MAX) {
@@ -29,7 +29,7 @@ export function parseTokenRevision(flag: string, text: string): bigint {
   const value = /^-?\d+$/.test(text) ? BigInt(text) : 0n;
   if (value === 0n || value > INT64_MAX || value < -INT64_MAX - 1n) {
     throw usageError(
-      `${flag} "${cell(text)}" is not a revision: use a number above 0, or -1 for the latest`,
+      `${flag} "${cellText(text)}" is not a revision: use a number above 0, or -1 for the latest`,
     );
   }
   return value;
@@ -51,7 +51,7 @@ export function parseDuration(flag: string, text: string): number {
   const part = /(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|μs|ms|s|m|h)/g;
   if (text === '0') return 0;
   if (text === '' || text.replace(part, '') !== '') {
-    throw usageError(`${flag} "${cell(text)}" is not a duration, such as 5s, 1m30s or 250ms`);
+    throw usageError(`${flag} "${cellText(text)}" is not a duration, such as 5s, 1m30s or 250ms`);
   }
   let total = 0;
   for (const [, amount, unit] of text.matchAll(part)) {
@@ -64,29 +64,5 @@ export function parseDuration(flag: string, text: string): number {
 export function parseSize(flag: string, text: string): number {
   const bytes = parseByteSize(text);
   if (bytes !== undefined) return bytes;
-  throw usageError(`${flag} "${cell(text)}" is not a size, such as 64MiB`);
-}
-
-/** Digits in groups of three. */
-export function thousands(value: number | bigint): string {
-  return value.toString().replace(/\B(?=(\d{3})+(?!\d))/g, ',');
-}
-
-/** Bytes in the largest decimal unit that keeps the number above one: `24.8 MB`. */
-export function printSize(bytes: number): string {
-  if (bytes < 1000) return `${bytes} B`;
-  const units = ['kB', 'MB', 'GB', 'TB'];
-  let value = bytes;
-  let unit = 'B';
-  for (const next of units) {
-    if (value < 999.95) break;
-    value /= 1000;
-    unit = next;
-  }
-  return `${value.toFixed(1)} ${unit}`;
-}
-
-/** Milliseconds with one decimal below 100, whole above: `2.1 ms`, `1,204 ms`. */
-export function printMs(ms: number): string {
-  return ms < 100 ? `${ms.toFixed(1)} ms` : `${thousands(Math.round(ms))} ms`;
+  throw usageError(`${flag} "${cellText(text)}" is not a size, such as 64MiB`);
 }

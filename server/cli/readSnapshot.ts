@@ -1,10 +1,10 @@
 /** `--snapshot`: reads a file as if it were an etcd. */
+import { cellText } from '../common/text/escape';
+import { bytesText } from '../common/text/numbers';
 import type { EtcdReader } from '../etcd/interfaces';
 import { openSnapshot } from '../snapshot/openSnapshot';
 import type { Context } from './context';
 import { interruptibleSteps } from './interruptible';
-import { cell } from './output/text';
-import { printSize } from './quantities';
 
 /** Throws `SnapshotFileError`. */
 export async function readSnapshot(
@@ -14,7 +14,7 @@ export async function readSnapshot(
 ): Promise<EtcdReader> {
   try {
     const onProgress = (bytes: number): void => {
-      notes.status(`reading ${cell(path)}: ${printSize(bytes)} …`);
+      notes.status(`reading ${cellText(path)}: ${bytesText(bytes)} …`);
     };
     const runStep = interruptibleSteps(signal);
     return await openSnapshot(path, { byteBudget, clock, signal, onProgress, runStep });

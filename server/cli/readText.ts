@@ -2,8 +2,8 @@
 import { addAbortSignal, type Readable } from 'node:stream';
 import { decodeText, encodingOf } from '../common/decodedText';
 import { readSmallFile, SmallFileError } from '../common/smallFile';
+import { cellText } from '../common/text/escape';
 import type { Context } from './context';
-import { cell } from './output/text';
 import { whyUnreadable } from '../notices/unreadableFile';
 
 /** Largest file in bytes. */
@@ -14,7 +14,7 @@ export const STDIN = '-';
 /** For messages. */
 export function shownName(path: string): string {
   if (path === '') return '""';
-  return path === STDIN ? 'standard input' : cell(path);
+  return path === STDIN ? 'standard input' : cellText(path);
 }
 
 export class UnreadableFileError extends Error {

@@ -1,9 +1,11 @@
 /** The receipt as text: a line for each request, then the totals. */
+import { bytesText, counted, thousands } from '../common/text/numbers';
+import { elideMiddle } from '../common/text/shorten';
+import { duration } from '../common/text/time';
+import { padEnd, padStart, textWidth } from '../common/text/width';
+import { keyText } from '../kube/print/keyText';
 import type { RequestRecord, SampleCost } from '../store/interfaces';
 import type { CommandTotal } from '../lists/totals';
-import { keyText } from './output/text';
-import { elideMiddle, padEnd, padStart, textWidth } from './output/width';
-import { printMs, printSize, thousands } from './quantities';
 import type { Style } from './style';
 
 /** Widths are fixed, since lines are printed one by one. */
@@ -64,8 +66,8 @@ export function roundTripLine(
       thousands(record.keys),
       thousands(record.matched),
       thousands(matchedSoFar),
-      printSize(record.bytes),
-      printMs(record.durationMs),
+      bytesText(record.bytes),
+      duration(record.durationMs),
       room === undefined ? key : elideMiddle(key, room),
     ],
     columns,
@@ -96,14 +98,14 @@ function outcome(record: RequestRecord): Outcome {
   }
   const tooLarge = /larger than max \((\d+) /.exec(record.error?.message ?? '')?.[1];
   if (tooLarge !== undefined && record.limit > 1n && record.chunks === undefined) {
-    const size = printSize(Number(tooLarge));
+    const size = bytesText(Number(tooLarge));
     return {
       text: `  an API server would read ${size} at once; smaller pages follow`,
       colour: 'yellow',
     };
   }
   if (record.error !== undefined) return { text: `  ${record.error.code}`, colour: 'red' };
-  return { text: record.chunks === undefined ? '' : `  ${plural(record.chunks, 'chunk')}` };
+  return { text: record.chunks === undefined ? '' : `  ${counted(record.chunks, 'chunk')}` };
 }
 
 /** The status line while a request runs. */
@@ -146,10 +148,10 @@ export function totalLines(
   ].join(' : ');
   const cost = [
     ...servedBy(total),
-    plural(total.requests - refusedStreams - (samples?.requests ?? 0), 'round trip'),
+    counted(total.requests - refusedStreams - (samples?.requests ?? 0), 'round trip'),
     ...(pages > 1 ? [`${thousands(pages)} LIST requests`] : []),
-    printSize(bytes - (samples?.bytes ?? 0)),
-    printMs(total.durationMs - (samples?.durationMs ?? 0)),
+    bytesText(bytes - (samples?.bytes ?? 0)),
+    duration(total.durationMs - (samples?.durationMs ?? 0)),
     revisionText(total),
   ];
   return [
@@ -165,15 +167,15 @@ export function totalLines(
 function notCountedLine({ samples, refusedStreams = 0 }: CommandTotal): string[] {
   const parts = samples === undefined ? [] : [samplesText(samples)];
   if (refusedStreams > 0) {
-    const count = samples ? thousands(refusedStreams) : plural(refusedStreams, 'request');
+    const count = samples ? thousands(refusedStreams) : counted(refusedStreams, 'request');
     parts.push(`${count} to check for RangeStream`);
   }
   return parts.length === 0 ? [] : [`not counted: ${parts.join(' and ')}`];
 }
 
 function samplesText({ requests, keys, bytes, durationMs }: SampleCost): string {
-  const cost = [plural(keys, 'key'), printSize(bytes), printMs(durationMs)].join(', ');
-  return `${plural(requests, 'request')} to estimate the size first (${cost})`;
+  const cost = [counted(keys, 'key'), bytesText(bytes), duration(durationMs)].join(', ');
+  return `${counted(requests, 'request')} to estimate the size first (${cost})`;
 }
 
 function servedBy({ servedBy: source }: CommandTotal): string[] {
@@ -199,7 +201,7 @@ function amplification(total: CommandTotal): string {
 function naiveLine(total: CommandTotal, limit: bigint): string[] {
   if (total.naiveRequests === null || limit <= 0n || total.error !== undefined) return [];
   if (total.servedBy === 'watchcache') return [];
-  const trips = plural(total.naiveRequests, 'round trip');
+  const trips = counted(total.naiveRequests, 'round trip');
   return [`fixed pages of ${thousands(limit)} would have needed ${trips}`];
 }
 
@@ -207,8 +209,4 @@ function remainingLine(total: CommandTotal): string[] {
   if (total.remainingItemCount === null) return [];
   const { remainingItemCount: count } = total;
   return [count === 1n ? '1 more object follows' : `${thousands(count)} more objects follow`];
-}
-
-export function plural(count: number, noun: string): string {
-  return `${thousands(count)} ${noun}${count === 1 ? '' : 's'}`;
 }

@@ -1,7 +1,7 @@
 /** The flags that help against each error. */
+import { bytesText } from '../common/text/numbers';
 import type { Remedies } from '../notices/remedies';
 import { DEFAULT_ENDPOINT } from './args/connection';
-import { printSize } from './quantities';
 
 export const REMEDIES: Remedies = {
   chooseResource: 'name a resource, such as pods, or a prefix, such as /registry/pods/',
@@ -21,7 +21,7 @@ export const REMEDIES: Remedies = {
   raiseTimeout: 'raise --command-timeout',
   raiseByteBudget: 'raise --byte-budget, or use smaller pages (--chunk-size or --limit)',
   raiseCacheLimit: 'raise --watch-cache-limit, or list without the watch cache',
-  limitText: printSize,
+  limitText: bytesText,
   setUser: 'use --user and --password-file',
   tls: {
     untrustedServer: 'use --cacert with the CA that signed the server certificate',

@@ -1,8 +1,9 @@
 /** Prints errors. */
+import { cellText } from '../common/text/escape';
+import { shortened } from '../common/text/shorten';
 import { withoutWebTokens } from '../common/webTokens';
 import type { Context } from './context';
 import { ExitCode, StoppedError } from './exit';
-import { cell, shortened } from './output/text';
 import { describeError } from './describeError';
 import { continueCommand } from './shell';
 
@@ -15,7 +16,7 @@ export function reportError(error: unknown, context: Context): ExitCode {
   notes.clearStatus();
   // Arguments are repeated in sentences, and may hold what a terminal obeys.
   const said = exitCode === ExitCode.expired ? text : shortened(withoutWebTokens(text));
-  const safe = said.split('\n').map(cell).join('\n');
+  const safe = said.split('\n').map(cellText).join('\n');
   if (actual instanceof StoppedError && safe !== '') notes.line(safe);
   else if (safe !== '') notes.line(`${style.red('error:')} ${safe}`);
   return exitCode;

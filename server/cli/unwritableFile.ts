@@ -1,5 +1,5 @@
 /** Why a file cannot be written, in plain words. */
-import { cell } from './output/text';
+import { cellText } from '../common/text/escape';
 
 const REASONS: ReadonlyMap<string, string> = new Map([
   ['ENOENT', 'there is no such folder'],
@@ -16,4 +16,4 @@ const REASONS: ReadonlyMap<string, string> = new Map([
   ['ENXIO', 'the pipe has no reader'],
 ]);
 
-export const whyUnwritable = (code: string): string => REASONS.get(code) ?? cell(code);
+export const whyUnwritable = (code: string): string => REASONS.get(code) ?? cellText(code);

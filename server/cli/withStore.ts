@@ -1,13 +1,13 @@
 /** Runs `get` on its source, or on a watch cache that is filled for it and stopped afterwards. */
 import type { CacheEstimate, CacheStatus, WatchCache } from '../cache/interfaces';
 import { createWatchCache } from '../cache/watchCache';
+import { bytesText, counted, thousands } from '../common/text/numbers';
+import { duration } from '../common/text/time';
 import type { FeatureChecker } from '../etcd/features';
 import { createCacheMetrics } from '../metrics/cacheMetrics';
 import type { OpenList } from '../sources/source';
 import type { GetPlan } from './args/plan';
 import { note, type Context } from './context';
-import { plural } from './receiptText';
-import { printMs, printSize, thousands } from './quantities';
 
 export interface ServingAsk {
   readonly plan: Pick<GetPlan, 'serveFrom' | 'request'>;
@@ -78,13 +78,13 @@ async function fill<T>(cache: WatchCache<T>, { context, name }: ServingAsk): Pro
 }
 
 function estimateText(name: string, { objects, bytes, limitBytes }: CacheEstimate): string {
-  const size = `about ${printSize(Math.round(bytes))}`;
-  return `filling a watch cache of ${name}: ${plural(Number(objects), 'object')}, ${size} of at most ${printSize(limitBytes)}`;
+  const size = `about ${bytesText(Math.round(bytes))}`;
+  return `filling a watch cache of ${name}: ${counted(Number(objects), 'object')}, ${size} of at most ${bytesText(limitBytes)}`;
 }
 
 function filledText(status: CacheStatus, ms: number): string {
   const { objects, bytes, revision, supportsProgress } = status;
-  const what = `it holds ${plural(objects, 'object')} (${printSize(bytes)}) as of revision ${revision}, after ${printMs(ms)}`;
+  const what = `it holds ${counted(objects, 'object')} (${bytesText(bytes)}) as of revision ${revision}, after ${duration(ms)}`;
   if (supportsProgress) return what;
   return `${what}; lists without a resource version go to etcd, because this etcd version does not report watch progress reliably`;
 }

@@ -1,7 +1,7 @@
 /** The paths under which an API server serves a resource, and its replies as JSON. */
 import { text } from 'node:stream/consumers';
+import { cellText } from '../common/text/escape';
 import { isObject, member, parseJsonValue, type JsonValue } from '../kube/decode/jsonText';
-import { cellText } from '../kube/print/cellText';
 import { escapeFieldValue } from '../kube/selectors';
 import type { ListRequest } from '../lists/request';
 import type { ListTarget } from '../targets/target';

@@ -1,7 +1,7 @@
 /** Reads the API server of a kubeconfig context: directly, or else through kubectl. */
 import type { Clock } from '../common/clock';
 import { decodedText } from '../common/decodedText';
-import { cellText } from '../kube/print/cellText';
+import { cellText } from '../common/text/escape';
 import { Deadline } from './deadline';
 import { ClusterError, NeedsKubectlError, ProgramStartError } from './errors';
 import type { HttpTransport } from './httpTransport';

@@ -7,7 +7,7 @@ import { setTimeout } from 'node:timers/promises';
 import { createGunzip } from 'node:zlib';
 import * as v from 'valibot';
 import type { Clock } from '../common/clock';
-import { cellText } from '../kube/print/cellText';
+import { cellText } from '../common/text/escape';
 import type { ContextSettings } from './contextSettings';
 import type { Deadline } from './deadline';
 import { ClusterError, NeedsKubectlError, StatusError } from './errors';

@@ -7,8 +7,8 @@ import { delimiter, dirname, join, resolve } from 'node:path';
 import * as v from 'valibot';
 import { decodeText } from '../common/decodedText';
 import { readSmallFile } from '../common/smallFile';
+import { cellText } from '../common/text/escape';
 import { parseYamlData } from '../kube/decode/yamlData';
-import { cellText } from '../kube/print/cellText';
 import { KubeconfigFileError, NeedsKubectlError } from './errors';
 import type { Environment } from './runProgram';
 

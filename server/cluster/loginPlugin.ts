@@ -4,7 +4,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import * as v from 'valibot';
-import { cellText } from '../kube/print/cellText';
+import { cellText } from '../common/text/escape';
 import type { ClusterSettings, PluginSettings } from './contextSettings';
 import { ClusterError, NeedsKubectlError, ProgramStartError } from './errors';
 import { runProgram, shortOutput, type ProgramOptions } from './runProgram';

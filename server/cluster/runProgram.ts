@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { addAbortSignal } from 'node:stream';
 import { finished } from 'node:stream/promises';
-import { cellText } from '../kube/print/cellText';
+import { cellText } from '../common/text/escape';
 import { ClusterError, ProgramStartError } from './errors';
 
 export type Environment = Readonly<Record<string, string | undefined>>;

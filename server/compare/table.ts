@@ -1,5 +1,6 @@
 /** A comparison and its forecast as text tables. */
-import { bytesText, grouped } from '../explain/estimateNumbers';
+import { bytesText, thousands } from '../common/text/numbers';
+import { duration } from '../common/text/time';
 import type { Forecast } from './forecast';
 import { overFetched, type ComparedWay, type Comparison, type RunFigures } from './model';
 
@@ -21,11 +22,6 @@ export function medianOf(values: readonly number[]): number {
   return (low + high) / 2;
 }
 
-/** `2.1 ms`, `1,204 ms`. */
-function msText(ms: number): string {
-  return `${ms < 100 ? ms.toFixed(1) : grouped(Math.round(ms))} ms`;
-}
-
 /** The first column is left-aligned, all others right. */
 function layOut(headers: readonly string[], lines: readonly Line[]): string[] {
   const rows = [headers, ...lines];
@@ -41,22 +37,22 @@ function layOut(headers: readonly string[], lines: readonly Line[]): string[] {
 }
 
 const figureColumns: readonly Column<RunFigures>[] = [
-  { header: 'REQUESTS', cell: ({ requests }) => grouped(requests) },
-  { header: 'FETCHED', cell: ({ fetched }) => grouped(fetched) },
-  { header: 'OVER-FETCHED', cell: (figures) => grouped(overFetched(figures)) },
-  { header: 'EVALUATED', cell: ({ evaluated }) => grouped(evaluated) },
-  { header: 'RETURNED', cell: ({ returned }) => grouped(returned) },
+  { header: 'REQUESTS', cell: ({ requests }) => thousands(requests) },
+  { header: 'FETCHED', cell: ({ fetched }) => thousands(fetched) },
+  { header: 'OVER-FETCHED', cell: (figures) => thousands(overFetched(figures)) },
+  { header: 'EVALUATED', cell: ({ evaluated }) => thousands(evaluated) },
+  { header: 'RETURNED', cell: ({ returned }) => thousands(returned) },
   { header: 'BYTES', cell: ({ bytes }) => bytesText(bytes) },
   { header: 'LARGEST REPLY', cell: ({ largestReplyBytes }) => bytesText(largestReplyBytes) },
 ];
-const listsColumn: Column<RunFigures> = { header: 'LISTS', cell: ({ lists }) => grouped(lists) };
+const listsColumn: Column<RunFigures> = { header: 'LISTS', cell: ({ lists }) => thousands(lists) };
 
 function lineOf(compared: ComparedWay, columns: readonly Column<RunFigures>[]): Line {
   const { way, figures, durationsMs, unsupported, broken } = compared;
   if (unsupported) return { name: way, why: NO_STREAM };
   const shown = figures ?? broken;
   if (shown === undefined) return { name: way, why: 'not run' };
-  const time = figures === undefined ? 'incomplete' : msText(medianOf(durationsMs));
+  const time = figures === undefined ? 'incomplete' : duration(medianOf(durationsMs));
   return [way, ...columns.map(({ cell }) => cell(shown)), time];
 }
 
@@ -76,7 +72,7 @@ export function forecastTable(forecasts: readonly Forecast[]): string[] {
   const lines = forecasts.map(({ way, requests, keys, bytes, atLeast, unsupported }): Line => {
     if (unsupported) return { name: way, why: NO_STREAM };
     const more = atLeast ? ' or more' : '';
-    return [way, grouped(requests) + more, grouped(keys) + more, bytesText(bytes) + more];
+    return [way, thousands(requests) + more, thousands(keys) + more, bytesText(bytes) + more];
   });
   return layOut(['WAY', 'REQUESTS', 'KEYS', 'BYTES'], lines);
 }

@@ -1,5 +1,5 @@
 /** A comparison in sentences. */
-import { countText, grouped } from '../explain/estimateNumbers';
+import { counted, thousands } from '../common/text/numbers';
 import { isStoreError } from '../store/errors';
 import { AnswersDifferError } from './difference';
 import type { ComparisonFailedError, Comparison, WayName } from './model';
@@ -17,10 +17,10 @@ export function samenessText(comparison: Comparison, toTheEnd: boolean): string 
   const { agreed, revision, ways } = comparison;
   const returned = ways.find(({ figures }) => figures !== undefined)?.figures?.returned ?? 0;
   const at = String(revision ?? 0n);
-  const objects = `${countText(returned, 'object')} at revision ${at}`;
+  const objects = `${counted(returned, 'object')} at revision ${at}`;
   if (agreed === 0) return `${objects}; only one way could run, so nothing was compared`;
   const what = toTheEnd ? 'keys, revisions and values' : 'keys, revisions, values and token';
-  return `all ${grouped(agreed + 1)} runs gave the same ${objects}: ${what}`;
+  return `all ${thousands(agreed + 1)} runs gave the same ${objects}: ${what}`;
 }
 
 export interface ComparisonFailure {

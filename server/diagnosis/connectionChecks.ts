@@ -1,10 +1,10 @@
 /** Checks one endpoint from its name to HTTP/2, before any etcd call. */
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
+import { cellText } from '../common/text/escape';
 import { ConnectionConfigError } from '../etcd/configError';
 import type { Endpoint } from '../etcd/endpoints';
 import { secureContext } from '../etcd/secureContext';
-import { cellText } from '../kube/print/cellText';
 import { clientCertificate, serverCertificate } from './certificateChecks';
 import type { CheckName, DiagnosedConnection, Finding } from './model';
 import {

@@ -1,11 +1,11 @@
 /** Checks by reads what an etcd is, and what this user may read there. */
 import { prefixEnd } from '../common/bytes';
 import { untrustedShellWord } from '../common/shellWord';
+import { cellText } from '../common/text/escape';
 import { describeEtcdError } from '../etcd/describe';
 import { isEtcdError, type EtcdErrorCode } from '../etcd/errors';
 import type { EtcdReader, MemberStatus, RangeReply } from '../etcd/interfaces';
 import { probeRangeStream } from '../etcd/probe';
-import { cellText } from '../kube/print/cellText';
 import { normalizeRoot, rootBytes } from '../kube/resources/resources';
 import { findEmptyRoot } from '../targets/storedKeys';
 import type { CheckName, DiagnosedConnection, Finding } from './model';

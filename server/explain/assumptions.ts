@@ -1,6 +1,7 @@
 /** The assumptions of an estimate, as sentences. */
+import { bytesText, counted, thousands } from '../common/text/numbers';
 import type { ListStart } from './explainRequest';
-import { bytesText, countText, grouped, rateText } from './estimateNumbers';
+import { rateText } from './estimateNumbers';
 import type { EstimateRow, Matches, StoredKeys } from './estimateModel';
 
 export function assumptionsOf(
@@ -97,7 +98,7 @@ function shareWords({ share, clustered, counted }: Share, source: StoredKeys['so
     return share.likely >= 1 || share.likely <= 0
       ? []
       : [
-          `Matching objects are assumed to be evenly spread: one in every ${grouped(Math.round(1 / share.likely))}. If they are adjacent, the list may cost far less or far more.`,
+          `Matching objects are assumed to be evenly spread: one in every ${thousands(Math.round(1 / share.likely))}. If they are adjacent, the list may cost far less or far more.`,
         ];
   }
   if (share.likely === 0) {
@@ -119,12 +120,12 @@ function sourceWords({ source, keys }: StoredKeys): string[] {
   const read = readWords(source, keys);
   if (source.kind === 'index') return [`${read} read before.`];
   const { cost, unreadable } = source;
-  const took = `${countText(cost.requests, 'request')}, ${countText(cost.keys, 'key')}, ${bytesText(cost.bytes)}`;
+  const took = `${counted(cost.requests, 'request')}, ${counted(cost.keys, 'key')}, ${bytesText(cost.bytes)}`;
   const left =
     unreadable === 0
       ? []
       : [
-          `${grouped(unreadable)} of them cannot be read. A list that meets one fails, unless it skips them.`,
+          `${thousands(unreadable)} of them cannot be read. A list that meets one fails, unless it skips them.`,
         ];
   return [`${read} read for this: ${took}.`, ...left];
 }
@@ -137,7 +138,7 @@ function readWords(
   if (keys === 0) return 'An empty range was';
   if (objects < keys) {
     const where = places === 1 ? 'from the first key on' : `at ${places} places`;
-    return `${grouped(objects)} of ${grouped(keys)} keys, ${where}, were`;
+    return `${thousands(objects)} of ${thousands(keys)} keys, ${where}, were`;
   }
-  return keys === 1 ? 'The one key was' : `All ${grouped(keys)} keys were`;
+  return keys === 1 ? 'The one key was' : `All ${thousands(keys)} keys were`;
 }

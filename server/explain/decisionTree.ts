@@ -1,4 +1,5 @@
 /** Explores all outcomes of a decision that depends on unknown facts. */
+import { upperFirst } from '../common/text/sentences';
 import type { Outcome, Step, Trail } from './model';
 
 /** A fact that a decision depends on. */
@@ -65,7 +66,7 @@ function attempt(
   const ask = (question: Question): boolean => {
     const { known, rule, source, yes, no, about } = question;
     if (known !== undefined) {
-      steps.push({ rule, source, text: `${sentence(known ? yes : no)} (${about}).` });
+      steps.push({ rule, source, text: `${upperFirst(known ? yes : no)} (${about}).` });
       return known;
     }
     const answer = answers[next++];
@@ -79,8 +80,4 @@ function attempt(
     if (error instanceof Unanswered) return error;
     throw error;
   }
-}
-
-function sentence(clause: string): string {
-  return clause.charAt(0).toUpperCase() + clause.slice(1);
 }

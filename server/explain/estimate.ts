@@ -1,5 +1,6 @@
 /** Estimates what a list costs, as it would be served and in the other ways. Reads nothing. */
 import { cacheLimit } from '../cache/serving';
+import { thousands } from '../common/text/numbers';
 import { isUnfiltered } from '../store/predicate';
 import { mayStream } from '../store/streamRule';
 import type { ExplainRequest } from './explainRequest';
@@ -12,7 +13,6 @@ import {
   toEndReading,
   type Reading,
 } from './estimateCost';
-import { grouped } from './estimateNumbers';
 import type { Estimate, EstimateRow, RowName, StoredKeys } from './estimateModel';
 import { doubling, naive } from './estimatePages';
 import { assumptionsOf } from './assumptions';
@@ -125,7 +125,7 @@ function otherGate({ way }: Outcome, { stored, limit, filtered, recursive }: Est
 }
 
 function withLimit({ way }: Outcome, { stored, limit, asked }: Estimating): EstimateRow[] {
-  const size = grouped(limit);
+  const size = thousands(limit);
   const served = way === 'watchCache' ? PAGES : { way };
   return [
     row('naive', `Naive pages of ${size}`, PAGES, pagesReading(stored, limit, naive)),

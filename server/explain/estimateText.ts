@@ -1,7 +1,8 @@
 /** An estimate as plain text: a table, a chart of page sizes, and the assumptions. */
-import { wrapText } from '../common/wrapText';
+import { bytesText, counted, thousands } from '../common/text/numbers';
+import { wrapText } from '../common/text/wrapText';
 import type { Cost, Estimate, EstimateRow, Figure, StoredKeys } from './estimateModel';
-import { bytesText, countText, grouped, rateText } from './estimateNumbers';
+import { rateText } from './estimateNumbers';
 import type { PageRead } from './estimatePages';
 import type { Comparison } from './compareWithReceipt';
 import { pageSizeChart, type ChartSeries } from './pageSizeChart';
@@ -31,14 +32,14 @@ export function estimateText(estimate: Estimate, width?: number): string {
 /** `50,000 keys of about 2.0 kB, of which 1 % match`. */
 export function storedText({ keys, bytesPerKey, matches }: StoredKeys): string {
   const size = bytesPerKey === undefined ? '' : ` of about ${bytesText(bytesPerKey.likely)}`;
-  const plain = `${countText(keys, 'key')}${size}`;
+  const plain = `${counted(keys, 'key')}${size}`;
   switch (matches.kind) {
     case 'all':
       return `${plain}, no selector`;
     case 'unknown':
       return `${plain}; how many match is not known`;
     case 'known':
-      return `${plain}, of which ${grouped(matches.at.length)} match`;
+      return `${plain}, of which ${thousands(matches.at.length)} match`;
     case 'share':
       return `${plain}, of which ${rateText(matches.share.likely)} match${matches.clustered === true ? ', side by side' : ''}`;
   }
@@ -56,10 +57,10 @@ export function costSummary({ rows }: Estimate): string {
 
 /** In one line: `5 to 7 etcd requests, 3,100 to 12,700 keys`. */
 export function costLine({ cost }: Pick<EstimateRow, 'cost'>): string {
-  const requests = spread(cost.requests, grouped);
+  const requests = spread(cost.requests, thousands);
   const one = requests === '1' ? 'request' : 'requests';
   const bytes = cost.bytes === undefined ? '' : `, ${bytesText(cost.bytes.likely)}`;
-  return `${requests} etcd ${one}, ${spread(cost.keys, grouped)} keys${bytes}`;
+  return `${requests} etcd ${one}, ${spread(cost.keys, thousands)} keys${bytes}`;
 }
 
 function spread({ low, high }: Figure, of: (value: number) => string): string {
@@ -73,9 +74,9 @@ interface Column {
 }
 
 const COLUMNS: readonly Column[] = [
-  { title: 'requests', of: ({ requests }) => requests, text: grouped },
-  { title: 'keys', of: ({ keys }) => keys, text: grouped },
-  { title: 'objects', of: ({ returned }) => returned, text: grouped },
+  { title: 'requests', of: ({ requests }) => requests, text: thousands },
+  { title: 'keys', of: ({ keys }) => keys, text: thousands },
+  { title: 'objects', of: ({ returned }) => returned, text: thousands },
   { title: 'bytes', of: ({ bytes }) => bytes, text: bytesText },
   { title: 'largest', of: ({ largestReply }) => largestReply, text: bytesText },
   { title: 'held', of: ({ held }) => held, text: bytesText },
@@ -144,17 +145,17 @@ function chartLines(series: readonly ChartSeries[]): string[] {
 
 function seriesLines({ name, title, pages, count, keys }: ChartSeries, most: number): string[] {
   const unit = name === 'stream' ? 'chunk' : 'round trip';
-  const head = `  ${title}: ${countText(count, unit)}${name === 'stream' ? ' in one round trip' : ''}, ${countText(keys, 'key')}`;
+  const head = `  ${title}: ${counted(count, unit)}${name === 'stream' ? ' in one round trip' : ''}, ${counted(keys, 'key')}`;
   const size = pages[0]?.keys;
   if (name === 'naive' && pages.length > 1 && pages.every(({ keys: each }) => each === size)) {
-    return [`${head}, ${grouped(size ?? 0)} each`];
+    return [`${head}, ${thousands(size ?? 0)} each`];
   }
   if (pages.length <= MOST_LINES) return [head, ...pages.map((page, i) => barLine(page, i, most))];
   const shown = pages.slice(0, MOST_LINES - 2);
   return [
     head,
     ...shown.map((page, i) => barLine(page, i, most)),
-    `${' '.repeat(6)}… ${grouped(count - shown.length - 1)} more`,
+    `${' '.repeat(6)}… ${thousands(count - shown.length - 1)} more`,
     ...(pages.length < count ? [] : pages.slice(-1).map((page) => barLine(page, count - 1, most))),
   ];
 }
@@ -164,7 +165,7 @@ const EIGHTHS = ['', '▏', '▎', '▍', '▌', '▋', '▊', '▉'];
 function barLine({ keys }: PageRead, index: number, most: number): string {
   const eighths = Math.max(keys > 0 ? 1 : 0, Math.round((keys / most) * BAR * 8));
   const bar = '█'.repeat(eighths >> 3) + (EIGHTHS[eighths & 7] ?? '');
-  return `  ${grouped(index + 1).padStart(7)}  ${grouped(keys).padStart(7)}  ${bar}`.trimEnd();
+  return `  ${thousands(index + 1).padStart(7)}  ${thousands(keys).padStart(7)}  ${bar}`.trimEnd();
 }
 
 /** `estimate against receipt`, one line for each number. */
@@ -173,7 +174,7 @@ export function comparisonLines(
   held: readonly Comparison[],
 ): string[] {
   const cells = held.map(({ name, title: figure, estimate, receipt, isWithin }) => {
-    const text = name === 'bytes' || name === 'largestReply' ? bytesText : grouped;
+    const text = name === 'bytes' || name === 'largestReply' ? bytesText : thousands;
     return [figure, spread(estimate, text), text(receipt), verdict(estimate, receipt, isWithin)];
   });
   const lines = [['', 'estimate', 'receipt', ''], ...cells];

@@ -1,4 +1,5 @@
 /** Answers one question from an explanation: would an API server read etcd for this list, and when? */
+import { lowerFirst } from '../common/text/sentences';
 import { endText } from './explanationText';
 import { isFork, likelyPath, waysOf, type Explanation, type Trail, type Way } from './model';
 
@@ -11,8 +12,6 @@ export interface EtcdVerdict {
 }
 
 const readsEtcd = (way: Way): boolean => way !== 'watchCache' && way !== 'refused';
-
-const lowerFirst = (text: string): string => text.charAt(0).toLowerCase() + text.slice(1);
 
 /** The unlikely conditions under which the list reads etcd. */
 function conditions({ end }: Trail): string[] {

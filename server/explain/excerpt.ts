@@ -1,4 +1,4 @@
-import { cellText } from '../kube/print/cellText';
+import { cellText } from '../common/text/escape';
 
 const LONGEST_VALUE = 120;
 

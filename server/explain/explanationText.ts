@@ -1,7 +1,7 @@
 /** An explanation as plain text, and as one line. */
 import { NEWEST_VERSION } from '../cache/versions/version';
-import { LINE_WIDTH, wrapText } from '../common/wrapText';
-import { cellText } from '../kube/print/cellText';
+import { cellText } from '../common/text/escape';
+import { LINE_WIDTH, wrapText } from '../common/text/wrapText';
 import type { Estimate } from './estimateModel';
 import { costSummary, estimateText } from './estimateText';
 import { isFork, likelyPath, type Alternative, type Explanation } from './model';

@@ -4,6 +4,7 @@ import { gatesOf } from '../cache/versions/gates';
 import { rulesOf } from '../cache/versions/rulesByVersion';
 import { isAtLeast, isEarlyPatch } from '../cache/versions/version';
 import type { Delegation } from '../cache/delegation';
+import { counted } from '../common/text/numbers';
 import type { ServerFacts } from './explainRequest';
 import { decideFromEtcd } from './fromEtcd';
 import type { DecisionContext } from './decisionTree';
@@ -11,7 +12,7 @@ import type { Outcome } from './model';
 import type { ParsedRequest } from './parseRequest';
 import { optionsOf } from './position';
 import { sourcesOf } from './upstreamSources';
-import { counted, isFiltered, selectorWords } from './requestText';
+import { isFiltered, selectorWords } from './requestText';
 import { excerpt } from './excerpt';
 
 export interface CacheRequest {

@@ -1,4 +1,5 @@
 /** How etcd serves a list (rules S1 to S3, P1 to P8, N2). */
+import { counted } from '../common/text/numbers';
 import { mayStream } from '../store/streamRule';
 import { etcdKeyText, storePathPrefix } from '../store/keys';
 import type { ServerFacts } from './explainRequest';
@@ -8,7 +9,7 @@ import { pinStep } from './position';
 import type { ParsedRequest } from './parseRequest';
 import { sourcesOf } from './upstreamSources';
 import { gatesOf } from '../cache/versions/gates';
-import { counted, isFiltered, selectorWords } from './requestText';
+import { isFiltered, selectorWords } from './requestText';
 import { excerpt } from './excerpt';
 
 /** The key of a single object, or the prefix of a list. */

@@ -1,5 +1,5 @@
 /** Explains a query file's query that the API server would refuse. */
-import { cellText } from '../kube/print/cellText';
+import { cellText } from '../common/text/escape';
 import type { Query } from '../language/query/model';
 import { explainRequestOfQuery, type ServerFacts } from './explainRequest';
 import { explain } from './explain';

@@ -42,7 +42,3 @@ export const isFiltered = ({ predicate }: ParsedRequest): boolean => !isUnfilter
 export function revisionWords({ from }: ExplainRequest, revision: bigint): string {
   return from.kind === 'tokenOf' ? `the revision of ${excerpt(from.list)}` : `revision ${revision}`;
 }
-
-/** `1 object`, `2 objects`. */
-export const counted = (count: bigint, noun: string): string =>
-  `${count} ${noun}${count === 1n ? '' : 's'}`;

@@ -1,9 +1,9 @@
 /** Checks a query while it is typed; nothing is sent. */
+import { cellText } from '../common/text/escape';
 import { pastedToken } from '../language/continueTokens';
 import { utf8 } from '../common/bytes';
 import { hasWebToken, WEB_TOKEN_WARNING } from '../common/webTokens';
 import type { CacheStatus } from '../cache/interfaces';
-import { cellText } from '../kube/print/cellText';
 import { nearestText } from '../kube/resources/suggest';
 import { namespaceNameErrors } from '../kube/selectors';
 import { RequestError } from '../lists/errors';

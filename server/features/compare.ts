@@ -2,6 +2,7 @@
 import { prefixEnd } from '../common/bytes';
 import type { Clock } from '../common/clock';
 import type { Log } from '../common/log';
+import { asSentence } from '../common/text/sentences';
 import { compareWays, type CompareHooks } from '../compare/compare';
 import { forecastOf } from '../compare/forecast';
 import { ComparisonFailedError, overFetched, wayNames, type ComparedWay } from '../compare/model';
@@ -154,7 +155,7 @@ async function compare(
       },
       hooks,
     );
-    const agreement = sentenceOf(samenessText(comparison, toTheEnd));
+    const agreement = asSentence(samenessText(comparison, toTheEnd));
     return { ways: comparison.ways.map(wayResult), agreement };
   } catch (error) {
     if (!(error instanceof ComparisonFailedError)) throw error;
@@ -166,10 +167,8 @@ function failureOfComparison(failed: ComparisonFailedError): Failure {
   const found = comparisonFailure(failed);
   if (found === undefined) return failureOf(failed.cause);
   const { kind, sentence } = found;
-  return { code: kind === 'expired' ? 'expired' : 'etcd', sentence: sentenceOf(sentence) };
+  return { code: kind === 'expired' ? 'expired' : 'etcd', sentence: asSentence(sentence) };
 }
-
-const sentenceOf = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 
 function wayResult({ way, figures, broken, unsupported }: ComparedWay): WayResult {
   if (unsupported) return { way, state: 'unsupported' };

@@ -3,12 +3,13 @@ import { homedir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
 import { decodeText, toPlainUtf8 } from '../common/decodedText';
 import type { Log } from '../common/log';
+import { plainMessage } from '../common/text/escape';
 import type { EtcdReader } from '../etcd/interfaces';
 import { EncryptionConfigError } from '../kube/encryption/configFile';
 import { Encryption } from '../kube/encryption/encryption';
 import { FailureError } from '../protocol/errors';
 import type { ConnectParams } from '../protocol/model';
-import { plainText, badRequest } from './failures';
+import { badRequest } from './failures';
 
 interface TlsFiles {
   rootCertificate?: Uint8Array;
@@ -75,7 +76,7 @@ export async function encryptionOf(
   } catch (error) {
     if (!(error instanceof EncryptionConfigError)) throw error;
     throw badRequest(
-      `The file "${plainText(encryptionConfig)}" of encryptionConfig is refused, ${plainText(error.message)}.`,
+      `The file "${plainMessage(encryptionConfig)}" of encryptionConfig is refused, ${plainMessage(error.message)}.`,
     );
   }
 }
@@ -120,7 +121,7 @@ export class ConnectionFileError extends FailureError {
 
 async function readNamed(name: string, written: string, read: Read): Promise<Uint8Array> {
   const path = /^~[/\\]/.test(written) ? join(homedir(), written.slice(2)) : written;
-  const shown = plainText(written);
+  const shown = plainMessage(written);
   if (!isAbsolute(path)) {
     throw new ConnectionFileError(
       name,

@@ -1,5 +1,6 @@
 /** Requests that help to describe a connection: imports, and the diagnosis of one that fails. */
 import type { Clock } from '../common/clock';
+import { plainMessage } from '../common/text/escape';
 import { connectionFromCommand, connectionFromEnvironment } from '../connections/fromEtcdctl';
 import { connectionFromPath } from '../connections/fromPath';
 import { ImportError, type ImportedConnection } from '../connections/importedConnection';
@@ -21,7 +22,7 @@ import {
   type ReadFile,
 } from './connectionConfig';
 import type { ConnectionHolder } from './connectionHolder';
-import { plainText, badRequest } from './failures';
+import { badRequest } from './failures';
 import type { Router } from './router';
 
 export interface ConnectionHelpParts {
@@ -72,7 +73,7 @@ async function importFrom(
     if (error instanceof ImportError) throw badRequest(error.message);
     const { code } = error as NodeJS.ErrnoException;
     if (typeof code !== 'string' || params.kind !== 'path') throw error;
-    throw badRequest(`"${plainText(params.path)}" cannot be read: ${whyUnreadable(code)}.`);
+    throw badRequest(`"${plainMessage(params.path)}" cannot be read: ${whyUnreadable(code)}.`);
   }
 }
 

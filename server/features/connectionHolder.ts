@@ -1,5 +1,6 @@
 /** The one connection that is used, its status, and the workspace's trust. */
-import { cancelled, failureOf, plainText } from './failures';
+import { plainMessage } from '../common/text/escape';
+import { cancelled, failureOf } from './failures';
 import { FailureError, type Failure } from '../protocol/errors';
 import type { ConnectionStatus } from '../protocol/status';
 import { onConnection } from './onConnection';
@@ -169,7 +170,7 @@ export class ConnectionHolder {
     this.rest = { state: 'disconnected', failure };
     this.announce();
     if (this.open === undefined) return failure;
-    const stays = `"${plainText(this.open.name)}" stays connected.`;
+    const stays = `"${plainMessage(this.open.name)}" stays connected.`;
     return { ...failure, sentence: `${failure.sentence} ${stays}` };
   }
 

@@ -1,7 +1,8 @@
 /** The demo cluster in a process of its own, so that its work does not stall the language server. */
 import { fork, type ChildProcess } from 'node:child_process';
+import { plainMessage } from '../common/text/escape';
 import { FailureError } from '../protocol/errors';
-import { cancelled, plainText } from './failures';
+import { cancelled } from './failures';
 
 /** What the demo's process sends. */
 export type DemoMessage =
@@ -65,7 +66,7 @@ function ready(child: ChildProcess, signal: AbortSignal): Promise<string> {
       if (message.kind === 'failed') fail(message.sentence);
     });
     child.once('error', (error) => {
-      fail(`The demo cluster could not be started (${plainText(error.message)}): try again.`);
+      fail(`The demo cluster could not be started (${plainMessage(error.message)}): try again.`);
     });
     child.once('exit', (code) => {
       fail(

@@ -3,10 +3,10 @@
  * connection stays open and its calls succeed.
  */
 import type { Clock } from '../common/clock';
+import { cellText } from '../common/text/escape';
 import { describeEtcdError } from '../etcd/describe';
 import { isEtcdError, type EtcdError } from '../etcd/errors';
 import type { CallOptions, EtcdReader, ReplyHeader } from '../etcd/interfaces';
-import { cellText } from '../kube/print/cellText';
 import type { MemberInfo, Outage, OutageCause } from '../protocol/status';
 import {
   findChange,

@@ -1,7 +1,7 @@
 /** Requests of the explorer view: what is stored, how many keys and how large. */
 import { concatBytes, prefixEnd, utf8, utf8Lossy } from '../common/bytes';
 import { qualifiedName } from '../common/groupResource';
-import { cellText } from '../kube/print/cellText';
+import { cellText } from '../common/text/escape';
 import { resourceOfOwner, resourceOfPrefix, rootBytes } from '../kube/resources/resources';
 import type { StoredNamespaces, StoredResource } from '../protocol/explorer';
 import { discoverPrefixes, rangeOfPrefix, type StoredPrefix } from '../targets/discover';

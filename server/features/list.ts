@@ -2,7 +2,7 @@
 import type { CacheStatus } from '../cache/interfaces';
 import type { Clock } from '../common/clock';
 import type { Log } from '../common/log';
-import { cellText } from '../kube/print/cellText';
+import { cellText } from '../common/text/escape';
 import { keyText } from '../kube/print/keyText';
 import type { ListNotice } from '../lists/notices';
 import { noticeText, type NoticeAdvice } from '../notices/noticeText';

@@ -3,6 +3,7 @@
  * round trips must not bury the client under messages, or a stop would wait behind them.
  */
 import type { Clock } from '../common/clock';
+import { plainMessage } from '../common/text/escape';
 import { FailureError } from '../protocol/errors';
 import type {
   ListColumns,
@@ -12,7 +13,6 @@ import type {
   RequestEntry,
   Row,
 } from '../protocol/model';
-import { plainText } from './failures';
 
 /** Rows in one batch at most. */
 export const ROWS_AT_ONCE = 500;
@@ -202,7 +202,7 @@ function textOf({ key, namespace, name, labels, cells = [] }: Row): number {
 }
 
 function notHandedOver(error: unknown): FailureError {
-  const why = plainText(error instanceof Error ? error.message : String(error));
+  const why = plainMessage(error instanceof Error ? error.message : String(error));
   const sentence = `The list stopped because its rows could not be sent to VS Code (${why.replace(/\.$/, '')}). Run it again with a smaller limit.`;
   return new FailureError({ code: 'internal', sentence }, error);
 }

@@ -1,5 +1,6 @@
 /** One stored object as a document: one read of its key. */
 import { utf8Strict } from '../common/bytes';
+import { cellText } from '../common/text/escape';
 import { isEtcdError } from '../etcd/errors';
 import type { EtcdReader, KeyValue } from '../etcd/interfaces';
 import { detectEncoding } from '../kube/decode/encoding';
@@ -7,7 +8,6 @@ import { DecodeError, TransformError } from '../kube/decode/errors';
 import { decodeObject } from '../kube/decode/object';
 import { readByKey } from '../kube/encryption/encryption';
 import { metadataFields } from '../kube/fields/selectableFields';
-import { cellText } from '../kube/print/cellText';
 import { yamlText } from '../kube/print/encode';
 import { keyText } from '../kube/print/keyText';
 import { withoutManagedFields } from '../kube/print/managedFields';

@@ -1,9 +1,10 @@
 /** The query bar's texts as a list request. */
+import { plainMessage } from '../common/text/escape';
 import { unescapeFieldValue } from '../kube/selectors';
 import { activeFilters, READ_MODES, withName, type ListRequest } from '../lists/request';
 import type { ListParams, ListQuery } from '../protocol/model';
 import type { ConnectionHolder } from './connectionHolder';
-import { plainText, badRequest } from './failures';
+import { badRequest } from './failures';
 
 /** Throws `FailureError` if the limit is not a number. */
 export function requestOf(query: ListQuery, toEnd = false): ListRequest {
@@ -48,7 +49,7 @@ function limitOf(text: string): bigint {
   const limit = parseLimit(text);
   if (limit !== undefined) return limit;
   throw badRequest(
-    `The limit "${plainText(text)}" is not a whole number. Leave it empty for no limit.`,
+    `The limit "${plainMessage(text)}" is not a whole number. Leave it empty for no limit.`,
   );
 }
 

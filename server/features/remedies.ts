@@ -1,7 +1,7 @@
 /** The settings and controls that help against each error. */
+import { mebibytes } from '../common/text/numbers';
 import { plainText } from '../notices/failureText';
 import type { Remedies } from '../notices/remedies';
-import { mebibytes } from '../protocol/format';
 import type { ConnectionSetting } from '../protocol/settings';
 
 export type TlsSetting = NonNullable<ConnectionSetting['tls']>;

@@ -1,9 +1,9 @@
 /** What settings and connection say about the API server. Sends nothing. */
 import { systemClock } from '../common/clock';
 import { gateProblem, gatesOf, setGates } from '../cache/versions/gates';
+import { cellText } from '../common/text/escape';
 import { createFeatureChecker } from '../etcd/features';
 import { UNKNOWN_SERVER, type Fact, type ServerFacts } from '../explain/explainRequest';
-import { cellText } from '../kube/print/cellText';
 import type { ConnectionStatus } from '../protocol/status';
 import type { Settings } from '../protocol/settings';
 import type { ConnectionHolder } from './connectionHolder';

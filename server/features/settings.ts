@@ -1,9 +1,9 @@
 /** The settings that the extension sends. Wrong ones have their defaults. */
 import { nearest } from '../common/nearest';
+import { plainMessage } from '../common/text/escape';
 import { DIAGNOSTICS } from '../language/diagnostics';
 import type { InitializationOptions } from '../protocol/lsp';
 import { checkSettings, defaultSettings, type Settings } from '../protocol/settings';
-import { plainText } from './failures';
 
 type Current = Omit<InitializationOptions, 'trusted'>;
 
@@ -44,7 +44,7 @@ export class ServerSettings {
 function unknownCode(code: string): string {
   const [near] = nearest(code, Object.keys(DIAGNOSTICS), 1);
   const instead = near === undefined ? 'remove it' : `change it to ${near}, or remove it`;
-  return `unknown code "${plainText(code)}": ${instead}. Each diagnostic shows its code after its text`;
+  return `unknown code "${plainMessage(code)}": ${instead}. Each diagnostic shows its code after its text`;
 }
 
 /** Whether the client says that its workspace is trusted; only a plain `true` counts. */

@@ -1,7 +1,7 @@
 /** Logs changes of the connection status. */
 import type { Log } from '../common/log';
+import { plainMessage } from '../common/text/escape';
 import type { ConnectionStatus, MemberInfo, RangeStreamAnswer } from '../protocol/status';
-import { plainText } from './failures';
 
 /** Call with every status. Skips repeated lines. */
 export function statusLogger(log: Pick<Log, 'info'>): (status: ConnectionStatus) => void {
@@ -24,13 +24,13 @@ export function statusLine(status: ConnectionStatus, afterLoss = false): string 
     const { failure } = status;
     return failure === undefined
       ? 'Not connected.'
-      : `Not connected: ${plainText(failure.sentence)}`;
+      : `Not connected: ${plainMessage(failure.sentence)}`;
   }
-  const name = JSON.stringify(plainText(status.name));
+  const name = JSON.stringify(plainMessage(status.name));
   if (status.state === 'connecting') return `Connecting to ${name}.`;
   if (status.probing) return undefined;
   const { rangeStream, unreachable } = status;
-  if (unreachable !== undefined) return `Lost ${name}: ${plainText(unreachable.reason)}`;
+  if (unreachable !== undefined) return `Lost ${name}: ${plainMessage(unreachable.reason)}`;
   const members = status.members.map(memberText).join('; ');
   const what = afterLoss ? 'Reached again:' : 'Connected to';
   return `${what} ${name} (${members}). ${answerText(rangeStream)}`;
@@ -42,7 +42,7 @@ function isLost(status: ConnectionStatus): boolean {
 }
 
 function memberText({ endpoint, version, problem }: MemberInfo): string {
-  return `${plainText(endpoint)}: ${problem === '' ? `etcd ${version}` : problem}`;
+  return `${plainMessage(endpoint)}: ${problem === '' ? `etcd ${version}` : problem}`;
 }
 
 function answerText(answer: RangeStreamAnswer): string {

@@ -1,5 +1,6 @@
 /** Requests about continue tokens: decode, encode, hover. */
 import { equalBytes } from '../common/bytes';
+import { plainMessage } from '../common/text/escape';
 import { hasWebToken } from '../common/webTokens';
 import {
   pastedToken,
@@ -10,7 +11,7 @@ import {
 import { encodeTokenFields, explainToken, unescapeText } from '../language/explainContinueToken';
 import type { DecodeTokenParams, EncodeTokenParams, TokenFacts } from '../protocol/token';
 import type { ConnectionHolder } from './connectionHolder';
-import { badRequest, plainText } from './failures';
+import { badRequest } from './failures';
 import type { OpenConnection } from './openConnection';
 import type { Router } from './router';
 import { hoverToken } from './tokenHover';
@@ -92,7 +93,7 @@ function encodeToken(
   const revision = params.resourceVersion.trim();
   if (!/^-?\d+$/.test(revision)) {
     throw badRequest(
-      `The resourceVersion "${plainText(revision)}" is not a whole number: write digits.`,
+      `The resourceVersion "${plainMessage(revision)}" is not a whole number: write digits.`,
     );
   }
   const token = encodeTokenFields(version, BigInt(revision), start);

@@ -1,12 +1,12 @@
 /** What fills the connected etcd, measured as `etcd-list usage` does. */
+import { plainMessage } from '../common/text/escape';
+import { bytesText, counted } from '../common/text/numbers';
 import { isPrefix } from '../lists/request';
-import { bytes, counted } from '../protocol/format';
 import type { DatabaseSize, StorageUsage, UsageProgress, UsageRow } from '../protocol/usage';
 import { measureUsage } from '../usage/measureUsage';
 import { totalOf, type DatabaseUsage, type ResourceUsage, type UsageReport } from '../usage/model';
 import { fragmentedBytes, hasOtherRoots, isMostlyHistory } from '../usage/reclaimable';
 import type { ConnectionHolder } from './connectionHolder';
-import { plainText } from './failures';
 import { onConnection } from './onConnection';
 import type { Router } from './router';
 
@@ -72,11 +72,11 @@ function databaseSize(database: DatabaseUsage, report: UsageReport): DatabaseSiz
   const { endpoint, sizeBytes, inUseBytes, quotaBytes } = database;
   const advice: string[] = [];
   const free = fragmentedBytes(database);
-  if (free !== undefined) advice.push(`Defragmentation frees about ${bytes(free)}.`);
+  if (free !== undefined) advice.push(`Defragmentation frees about ${bytesText(free)}.`);
   if (isMostlyHistory(database, report)) {
     const missed = report.isExact ? '' : ', or large objects that the sample missed';
     advice.push(
-      `Current objects take ${bytes(report.total.bytes)}. The rest is older revisions, which compaction frees${missed}.`,
+      `Current objects take ${bytesText(report.total.bytes)}. The rest is older revisions, which compaction frees${missed}.`,
     );
   }
   return {
@@ -91,10 +91,12 @@ function databaseSize(database: DatabaseUsage, report: UsageReport): DatabaseSiz
 function notesOf(report: UsageReport, root: string): string[] {
   const { isExact, cost, otherKeys, silent } = report;
   const method = isExact ? 'Sizes are exact.' : 'Sizes with ± are estimated from samples.';
-  const outside = `${counted(otherKeys, 'key')} are outside of ${plainText(root)}. To see them, edit the connection and change its storage root.`;
+  const outside = `${counted(otherKeys, 'key')} are outside of ${plainMessage(root)}. To see them, edit the connection and change its storage root.`;
   return [
-    `${method} Read ${counted(cost.keys, 'key')}, ${bytes(cost.bytes)}, in ${counted(cost.requests, 'request')}.`,
+    `${method} Read ${counted(cost.keys, 'key')}, ${bytesText(cost.bytes)}, in ${counted(cost.requests, 'request')}.`,
     ...(hasOtherRoots(report) ? [outside] : []),
-    ...silent.map((endpoint) => `${plainText(endpoint)} did not report the size of its database.`),
+    ...silent.map(
+      (endpoint) => `${plainMessage(endpoint)} did not report the size of its database.`,
+    ),
   ];
 }

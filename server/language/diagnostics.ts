@@ -1,6 +1,6 @@
 /** Diagnostics and code actions as plain data with offsets, and how many of them a document shows. */
+import { thousands } from '../common/text/numbers';
 import type { Span } from '../kube/selectors';
-import { formatNumber } from './stored/resourceNoun';
 
 export type Severity = 'error' | 'warning' | 'information' | 'hint';
 
@@ -201,6 +201,6 @@ export function totalCount(
 
 /** The message that replaces diagnostics over the limit. */
 export function omittedText(shown: number, omitted: number): string {
-  const all = formatNumber(shown + omitted);
-  return `Only ${formatNumber(shown)} of ${all} findings are shown, the most severe ones.`;
+  const all = thousands(shown + omitted);
+  return `Only ${thousands(shown)} of ${all} findings are shown, the most severe ones.`;
 }

@@ -1,8 +1,8 @@
 /** Decodes a continue token and says whether the API server accepts it (rules T1 to T3). */
 import { utf8, utf8Lossy } from '../common/bytes';
 import { goJsonString } from '../common/goText';
+import { cellText } from '../common/text/escape';
 import { hasWebToken, WEB_TOKEN_WARNING } from '../common/webTokens';
-import { cellText } from '../kube/print/cellText';
 import { decodeContinue, TokenError, type DecodedToken } from '../store/continueToken';
 import { decodeRawUrlBase64, encodeRawUrlBase64 } from '../store/goBase64';
 import { parseTokenJson, type TokenFields } from '../store/tokenJson';

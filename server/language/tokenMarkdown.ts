@@ -1,5 +1,5 @@
 /** Continue tokens and other untrusted text as Markdown. */
-import { cellText } from '../kube/print/cellText';
+import { cellText } from '../common/text/escape';
 import type { CutToken } from './cutTokens';
 import type { TokenExplanation } from './explainContinueToken';
 

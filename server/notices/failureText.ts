@@ -1,6 +1,6 @@
 /** What the parts of the error catalogue share. */
+import { cellText } from '../common/text/escape';
 import { withoutWebTokens } from '../common/webTokens';
-import { cellText } from '../kube/print/cellText';
 import type { Failure } from '../protocol/failure';
 
 export interface FailureText extends Omit<Failure, 'sentence'> {

@@ -1,10 +1,10 @@
 /** The wording of an etcd, an API server or a snapshot that cannot be read. */
 import { StatusError, type ClusterError, type ClusterErrorKind } from '../cluster/errors';
+import { bytesText } from '../common/text/numbers';
 import type { ConnectionConfigError } from '../etcd/configError';
 import { CHECK_TUNNEL, etcdErrorParts } from '../etcd/describe';
 import type { EtcdError, EtcdErrorCode, ReplySize } from '../etcd/errors';
 import type { FailureCode } from '../protocol/failure';
-import { bytes } from '../protocol/format';
 import { BoltError } from '../snapshot/errors';
 import { capitalized, plainText, type FailureText } from './failureText';
 import type { Remedies } from './remedies';
@@ -33,7 +33,7 @@ export function etcdFailure(error: EtcdError, remedies: Remedies): FailureText {
 
 function replySizeText(size: ReplySize, { limitText }: Remedies): string {
   const allowed = `${limitText(size.limitBytes)} are allowed`;
-  return size.bytes === undefined ? allowed : `${bytes(size.bytes)}, and ${allowed}`;
+  return size.bytes === undefined ? allowed : `${bytesText(size.bytes)}, and ${allowed}`;
 }
 
 function etcdRemedy({ code, fault, endpoint }: EtcdError, remedies: Remedies): string | undefined {

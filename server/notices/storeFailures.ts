@@ -2,11 +2,11 @@
  * The wording of the engine's errors. Lists on an API server or a snapshot fail with some of them
  * too, so only errors that need a running etcd may name it.
  */
+import { bytesText, thousands } from '../common/text/numbers';
 import { EtcdError } from '../etcd/errors';
 import { TransformError } from '../kube/decode/errors';
 import { keyText } from '../kube/print/keyText';
 import type { FailureCode } from '../protocol/failure';
-import { bytes, thousands } from '../protocol/format';
 import type { StoreError, StoreErrorCode } from '../store/errors';
 import { oversizeSubject } from '../store/errorTexts';
 import { capitalized, messageText, plainText, type FailureText } from './failureText';
@@ -114,7 +114,7 @@ function refusedText(message: string, { inspectToken, resourceVersion }: Remedie
 
 function overBudgetText(message: string, remedies: Remedies, { oversize }: StoreError): string {
   const what = oversize
-    ? `${oversizeSubject(oversize, thousands)} about ${bytes(oversize.bytes)}, more than the byte budget of ${remedies.limitText(oversize.limitBytes)}`
+    ? `${oversizeSubject(oversize, thousands)} about ${bytesText(oversize.bytes)}, more than the byte budget of ${remedies.limitText(oversize.limitBytes)}`
     : message;
   return `${what}: ${remedies.raiseByteBudget}`;
 }

@@ -1,6 +1,6 @@
 /** Explains why a file cannot be read. */
+import { cellText } from '../common/text/escape';
 import { GzipError } from '../common/unpackGzip';
-import { cellText } from '../kube/print/cellText';
 
 const REASONS: ReadonlyMap<string, string> = new Map([
   ['ENOENT', 'there is no such file'],

@@ -1,5 +1,6 @@
 /** Separates what a list cost from our own reads: size samples, and streams that etcd refused. */
-import { bytes, counted, duration, thousands } from './format';
+import { bytesText, counted, thousands } from '../common/text/numbers';
+import { duration } from '../common/text/time';
 import type { ListTotal, RequestEntry, SampleCost, TotalEntry } from './model';
 import { isServed } from './served';
 
@@ -41,6 +42,10 @@ export function notCountedText({ samples, refusedStreams = 0 }: OwnReads): strin
 }
 
 function samplesText(samples: SampleCost): string {
-  const cost = [counted(samples.keys, 'key'), bytes(samples.bytes), duration(samples.durationMs)];
+  const cost = [
+    counted(samples.keys, 'key'),
+    bytesText(samples.bytes),
+    duration(samples.durationMs),
+  ];
   return `${counted(samples.requests, 'request')} to estimate the size first (${cost.join(', ')})`;
 }

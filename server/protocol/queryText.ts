@@ -1,5 +1,5 @@
+import { plainText } from '../common/text/escape';
 import { queryFilters, type ListQuery } from './model';
-import { plainText } from './plainText';
 
 /** A query on one line: `pods in web -l app=nginx limit 500`. */
 export function queryText(query: ListQuery): string {

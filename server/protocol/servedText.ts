@@ -1,10 +1,11 @@
 /** The cost of a list through an API server, in the words of the panel, History and query files. */
-import { bytes, counted, duration } from './format';
+import { bytesText, counted } from '../common/text/numbers';
+import { duration } from '../common/text/time';
 import type { ServedTotal, ServerCounts } from './served';
 
 /** `1 request · 230.0 kB · 45 ms`. */
 export function measuredText(cost: Pick<ServedTotal, 'requests' | 'bytes' | 'durationMs'>): string {
-  return `${counted(cost.requests, 'request')} · ${bytes(cost.bytes)} · ${duration(cost.durationMs)}`;
+  return `${counted(cost.requests, 'request')} · ${bytesText(cost.bytes)} · ${duration(cost.durationMs)}`;
 }
 
 function cacheText({ evaluated }: NonNullable<ServerCounts['watchCache']>): string {

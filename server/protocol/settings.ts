@@ -1,8 +1,8 @@
 /** The settings below `etcdList`, each with its schema and default. `npm run docs` writes them to `package.json`. */
 import * as v from 'valibot';
+import { hasControls, plainText } from '../common/text/escape';
 import { ContextName } from './contexts';
 import { FEATURE_GATES, KUBERNETES_VERSIONS, type FeatureGate } from './kubernetes';
-import { hasControls, plainText } from './plainText';
 import {
   anObject,
   flag,

@@ -1,9 +1,9 @@
 /** Finds the resource for a word, as kubectl does, from stored definitions or from discovery. */
 import { qualifiedName } from '../common/groupResource';
 import { nearest } from '../common/nearest';
+import { cellText } from '../common/text/escape';
 import { isEtcdError } from '../etcd/errors';
 import { DecodeError, TransformError } from '../kube/decode/errors';
-import { cellText as cell } from '../kube/print/cellText';
 import { findResource, type FoundResource } from '../kube/resources/resources';
 import { nearestText, suggestResources } from '../kube/resources/suggest';
 import type { Catalog } from './catalog';
@@ -156,8 +156,8 @@ function matchOf(
 }
 
 function unservedVersion(name: string, version: string, served: readonly string[]): TargetError {
-  const advice = served.length === 0 ? '' : `: use ${served.map(cell).join(' or ')}`;
-  const message = `${cell(name)} is not served in version ${cell(version)}${advice}`;
+  const advice = served.length === 0 ? '' : `: use ${served.map(cellText).join(' or ')}`;
+  const message = `${cellText(name)} is not served in version ${cellText(version)}${advice}`;
   return new TargetError('unservedVersion', message);
 }
 
@@ -269,7 +269,7 @@ async function resolveUnreadable(
   error: DecodeError,
   lookup: Lookup,
 ): Promise<ListTarget> {
-  const message = `the definition of "${cell(word)}" cannot be read: ${cell(error.message)}`;
+  const message = `the definition of "${cellText(word)}" cannot be read: ${cellText(error.message)}`;
   const { cause } = error;
   const isLocked = cause instanceof TransformError && cause.lacksKey;
   const [name] = isLocked ? namesOfPlural(word, await lookup.catalog.definitionNames()).names : [];
@@ -288,9 +288,9 @@ function unknownResource(
   cause?: unknown,
   emptyRoot?: TargetError['emptyRoot'],
 ): TargetError {
-  const names = nearestResources(word, customNames).map(cell);
+  const names = nearestResources(word, customNames).map(cellText);
   const near = names.length === 0 ? '' : `: ${nearestText(names)}`;
-  const message = `there is no resource "${cell(word)}"${more}${near}`;
+  const message = `there is no resource "${cellText(word)}"${more}${near}`;
   return new TargetError('unknownResource', message, cause, emptyRoot);
 }
 

@@ -1,5 +1,5 @@
 /** Every YAML file of well-known modules, gone over; every report has to be explained. */
-import { cell } from '../../server/cli/output/text';
+import { cellText } from '../../server/common/text/escape';
 import { number, textTable } from '../bench/table';
 import explainedReports from './explained.json';
 import { judge, type Explained, type Judged, type ModuleReport } from './explained';
@@ -76,7 +76,7 @@ function checkSchemas(folders: readonly string[]): boolean {
   const { kinds, missing } = missingPlaces(folders);
   const unknown = missing.filter((place) => !leftOut.some((each) => isLeftOut(place, each)));
   for (const { group, kind, path } of unknown) {
-    print(`\n${cell(`${group} ${kind} ${path}`)}\n  NOT IN THE TABLE OF KINDS`);
+    print(`\n${cellText(`${group} ${kind} ${path}`)}\n  NOT IN THE TABLE OF KINDS`);
   }
   const out = missing.length - unknown.length;
   print(`${kinds} definitions of kinds: ${out} selectors left out, ${unknown.length} not known`);
@@ -87,7 +87,7 @@ function checkSchemas(folders: readonly string[]): boolean {
 function placed({ module, report }: ModuleReport): string {
   const { file, start, severity, message, code } = report;
   const text = `${module}/${file}:${start.line}:${start.column}: ${severity}: ${message} [${code}]`;
-  return cell(text);
+  return cellText(text);
 }
 
 function print(line: string): void {

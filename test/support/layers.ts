@@ -1,3 +1,4 @@
+import { isBuiltin } from 'node:module';
 import { posix } from 'node:path';
 import ts from 'typescript';
 
@@ -10,6 +11,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   webview: ['webview', 'server/protocol'],
   server: ['server'],
   'server/common': [],
+  'server/common/text': [],
   'server/launch': [],
   'server/protocol': [],
   'server/kube': ['server/common'],
@@ -17,13 +19,11 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   'server/connections': [
     'server/common',
     'server/kube/decode/yamlData',
-    'server/kube/print/cellText',
     'server/language/shell/splitCommand',
   ],
   'server/etcd': ['server/common'],
   'server/diagnosis': [
     'server/common',
-    'server/kube/print/cellText',
     'server/kube/resources/resources',
     'server/targets/storedKeys',
     'server/etcd/authenticator',
@@ -169,7 +169,6 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'server/lists/totals',
     'server/kube/print/keyText',
     'server/store',
-    'server/explain/estimateNumbers',
     'server/explain/estimatePages',
     'server/explain/estimatePlacement',
   ],
@@ -226,6 +225,9 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
+/** Formats text. Everybody may import it, so it imports nothing of ours or of Node.js. */
+const textFolder = 'server/common/text';
+
 /** Packages that only some folders may name; the first that fits decides. */
 const packageOwners: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^vscode$|^vscode-languageclient/, ['client']],
@@ -242,6 +244,7 @@ export const maxLines = 600;
 
 /** The key of `mayImport` that a source path belongs to. */
 function layerOf(path: string): string {
+  if (path.startsWith(`${textFolder}/`)) return textFolder;
   const [top = '', folder, ...below] = path.split('/');
   return top === 'server' && below.length > 0 ? `${top}/${folder ?? ''}` : top;
 }
@@ -271,6 +274,7 @@ function specifiersOf(file: ts.SourceFile): string[] {
 function importFault(path: string, specifier: string): string | undefined {
   const layer = layerOf(path);
   if (!specifier.startsWith('.')) {
+    if (layer === textFolder && isBuiltin(specifier)) return `${path}: ${specifier} needs Node.js`;
     const owners = packageOwners.find(([pattern]) => pattern.test(specifier))?.[1];
     return owners && !owners.includes(layer)
       ? `${path}: ${specifier} is not for ${layer}`
@@ -281,7 +285,9 @@ function importFault(path: string, specifier: string): string | undefined {
   if (!allowed) return `${path}: no rule says what ${layer} may import`;
   const covers = (folder: string): boolean => target === folder || target.startsWith(`${folder}/`);
   const inside = layer !== 'server' && covers(layer);
-  return inside || allowed.some(covers) ? undefined : `${path}: ${layer} may not import ${target}`;
+  return inside || [textFolder, ...allowed].some(covers)
+    ? undefined
+    : `${path}: ${layer} may not import ${target}`;
 }
 
 /** The name at the root of `a.b[c].d`, when it is a name. */

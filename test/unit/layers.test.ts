@@ -26,6 +26,8 @@ describe('the rules', () => {
   it.each([
     ['server/common/a.ts', "import { x } from '../kube/x';"],
     ['server/protocol/a.ts', "import type { x } from '../common/x';"],
+    ['server/common/text/a.ts', "import { x } from '../bytes';"],
+    ['server/common/text/a.ts', "import { x } from 'node:util';"],
     ['server/kube/a.ts', "export * from '../store/x';"],
     ['server/kube/sub/a.ts', "export { x } from '../../etcd/x';"],
     ['server/metrics/a.ts', "const x = await import('../kube/x');"],
@@ -86,6 +88,8 @@ describe('the rules', () => {
       'client/a.ts',
       "import { window } from 'vscode'; import { x } from '../server/protocol/names';",
     ],
+    ['webview/a.ts', "import '../server/common/text/numbers';"],
+    ['server/protocol/a.ts', "import '../common/text/numbers';"],
     ['webview/a.ts', "import '@vscode/webview-ui-toolkit'; import './b';"],
     ['server/kube/a.ts', 'declare const x: number; const all = new Set(["a"]); all.has("b");'],
     ['server/kube/a.ts', 'function f() { let i = 0; const seen = new Set(); seen.add(i); }'],

@@ -1,5 +1,5 @@
+import { bytesText, thousands } from '../../server/common/text/numbers';
 import { wayTitles, type WayEstimate, type WaysForecast } from '../../server/protocol/compare';
-import { bytes, thousands } from '../../server/protocol/format';
 import { h } from '../dom';
 import { sampleText, stateTexts, totalEstimate } from './texts';
 
@@ -21,6 +21,6 @@ function row(title: string, estimate: WayEstimate | null): HTMLElement {
   if (estimate === null)
     return h('tr', {}, header, h('td', { colspan: 3, class: 'muted' }, stateTexts.unsupported));
   const sign = estimate.atLeast ? '≥ ' : '';
-  const texts = [thousands(estimate.requests), thousands(estimate.keys), bytes(estimate.bytes)];
+  const texts = [thousands(estimate.requests), thousands(estimate.keys), bytesText(estimate.bytes)];
   return h('tr', {}, header, ...texts.map((text) => h('td', {}, `${sign}${text}`)));
 }

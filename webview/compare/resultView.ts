@@ -1,4 +1,7 @@
 /** What each strategy took: bars for the main figures, and all figures behind a fold. */
+import { bytesText, thousands } from '../../server/common/text/numbers';
+import { asSentence } from '../../server/common/text/sentences';
+import { duration } from '../../server/common/text/time';
 import {
   wayTitles,
   type WayFigures,
@@ -6,10 +9,9 @@ import {
   type WaysCompared,
   type WaysForecast,
 } from '../../server/protocol/compare';
-import { bytes, duration, thousands } from '../../server/protocol/format';
 import { h } from '../dom';
 import { bar } from '../report/bar';
-import { sentence, stateTexts } from './texts';
+import { stateTexts } from './texts';
 
 interface Measure {
   readonly title: string;
@@ -25,8 +27,8 @@ const measures: readonly Measure[] = [
   { title: 'Over-fetched', figure: 'overFetched', format: thousands },
   { title: 'Evaluated', figure: 'evaluated', format: thousands },
   { title: 'Returned', figure: 'returned', format: thousands },
-  { title: 'Bytes', figure: 'bytes', format: bytes, hasChart: true },
-  { title: 'Largest reply', figure: 'largestReplyBytes', format: bytes },
+  { title: 'Bytes', figure: 'bytes', format: bytesText, hasChart: true },
+  { title: 'Largest reply', figure: 'largestReplyBytes', format: bytesText },
   { title: 'Time', figure: 'durationMs', format: duration, hasChart: true },
 ];
 
@@ -36,7 +38,7 @@ export function resultView(result: WaysCompared, forecast: WaysForecast): HTMLEl
   const charts = measures.filter(({ hasChart }) => hasChart).map((each) => chart(each, ways));
   const descriptions = forecast.ways.flatMap(({ way, description }) => [
     h('dt', {}, wayTitles[way]),
-    h('dd', {}, sentence(description)),
+    h('dd', {}, asSentence(description)),
   ]);
   const details = h(
     'details',

@@ -1,4 +1,5 @@
 /** The sentences of the comparison page. */
+import { bytesText, counted, thousands } from '../../server/common/text/numbers';
 import {
   wayTitles,
   type WayEstimate,
@@ -6,7 +7,6 @@ import {
   type WaysCompared,
   type WaysForecast,
 } from '../../server/protocol/compare';
-import { bytes, counted, thousands } from '../../server/protocol/format';
 
 export const stateTexts: Readonly<Record<WayResult['state'], string>> = {
   done: '',
@@ -14,9 +14,6 @@ export const stateTexts: Readonly<Record<WayResult['state'], string>> = {
   unsupported: 'This etcd has no RangeStream',
   notRun: 'Not run',
 };
-
-export const sentence = (text: string): string =>
-  `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 
 export function totalEstimate({ ways }: WaysForecast): WayEstimate {
   const estimates = ways.flatMap(({ estimate }) => estimate ?? []);
@@ -29,7 +26,7 @@ export function totalEstimate({ ways }: WaysForecast): WayEstimate {
 export function questionText(connection: string, forecast: WaysForecast): string {
   const times = forecast.ways.filter(({ estimate }) => estimate !== null).length;
   const total = totalEstimate(forecast);
-  const size = `${total.atLeast ? 'at least' : 'about'} ${bytes(total.bytes)}`;
+  const size = `${total.atLeast ? 'at least' : 'about'} ${bytesText(total.bytes)}`;
   return `The comparison reads this list ${times} times from ${connection}, ${size} in all.`;
 }
 

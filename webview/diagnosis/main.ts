@@ -1,11 +1,11 @@
 /** The page that shows the checks of a connection, step by step. */
+import { cellText } from '../../server/common/text/escape';
 import type {
   DiagnosedEndpoint,
   Diagnosis,
   DiagnosisAction,
   DiagnosisCheck,
 } from '../../server/protocol/connections';
-import { visible } from '../../server/protocol/format';
 import { h, replaceChildren } from '../dom';
 import { button, startReportPage, type ReportView } from '../report/reportPage';
 import { failedCheck, verdictText } from './texts';
@@ -27,15 +27,15 @@ function step({ name, outcome, text }: DiagnosisCheck, fix: string | undefined):
     { class: outcome },
     mark(outcome),
     h('span', { class: 'name' }, name),
-    h('span', {}, visible(text)),
-    fix !== undefined && h('p', { class: 'fix' }, h('strong', {}, 'To fix it: '), visible(fix)),
+    h('span', {}, cellText(text)),
+    fix !== undefined && h('p', { class: 'fix' }, h('strong', {}, 'To fix it: '), cellText(fix)),
   );
 }
 
 function endpointView(found: DiagnosedEndpoint, open: boolean): HTMLElement {
   const failed = failedCheck(found);
   const steps = found.checks.map((check) => step(check, check === failed ? found.fix : undefined));
-  const title = h('summary', {}, mark(failed ? 'failed' : 'ok'), ' ', visible(found.endpoint));
+  const title = h('summary', {}, mark(failed ? 'failed' : 'ok'), ' ', cellText(found.endpoint));
   return h('details', { open }, title, h('ol', {}, ...steps));
 }
 
@@ -48,7 +48,7 @@ function diagnosisView(send: (action: DiagnosisAction) => void): ReportView<Diag
     buttons: [edit],
     elements: [content],
     refreshLabel: () => 'Check again',
-    answer: (diagnosis) => visible(verdictText(diagnosis)),
+    answer: (diagnosis) => cellText(verdictText(diagnosis)),
     show(diagnosis) {
       const endpoints = diagnosis?.endpoints ?? [];
       // Unfolds only the endpoint that the verdict is about.

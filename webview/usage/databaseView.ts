@@ -1,4 +1,4 @@
-import { visible } from '../../server/protocol/format';
+import { cellText } from '../../server/common/text/escape';
 import type { DatabaseSize } from '../../server/protocol/usage';
 import { h } from '../dom';
 import { bar } from '../report/bar';
@@ -11,7 +11,7 @@ export function databaseView(database: DatabaseSize): HTMLElement {
   return h(
     'section',
     {},
-    h('h2', {}, `Database of ${visible(endpoint)}`),
+    h('h2', {}, `Database of ${cellText(endpoint)}`),
     quotaBytes !== undefined && bar(quotaBytes, ['fill', 0, used], ['hatched', used, sizeBytes]),
     h('p', {}, databaseText(database)),
     ...advice.map((sentence) => h('p', {}, sentence)),

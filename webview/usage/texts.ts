@@ -1,5 +1,6 @@
 /** The figures and sentences of the usage page. */
-import { bytes, counted, thousands, visible } from '../../server/protocol/format';
+import { cellText } from '../../server/common/text/escape';
+import { bytesText, counted, thousands } from '../../server/common/text/numbers';
 import type { DatabaseSize, StorageUsage, UsageFigures } from '../../server/protocol/usage';
 
 const UNKNOWN = '–';
@@ -20,12 +21,12 @@ export function cellTexts(row: UsageFigures, total: UsageFigures) {
   // A sample may have missed a larger object.
   const atLeast = marginBytes === 0 ? '' : '≥ ';
   return {
-    size: size === undefined ? UNKNOWN : bytes(size),
+    size: size === undefined ? UNKNOWN : bytesText(size),
     margin: marginText(row),
     share: size === undefined ? UNKNOWN : percent(size, total.bytes ?? 0),
     objects: thousands(keys),
-    average: size === undefined || keys === 0 ? UNKNOWN : bytes(Math.round(size / keys)),
-    largest: largestBytes === undefined ? '' : `${atLeast}${bytes(largestBytes)}`,
+    average: size === undefined || keys === 0 ? UNKNOWN : bytesText(Math.round(size / keys)),
+    largest: largestBytes === undefined ? '' : `${atLeast}${bytesText(largestBytes)}`,
   };
 }
 
@@ -35,16 +36,16 @@ export function summaryText({ total, resources }: StorageUsage): string {
   const objects = counted(total.keys, 'object');
   if (total.bytes === undefined) return `${objects} of unknown size. The bars show counts.`;
   const atLeast = resources.some((row) => row.bytes === undefined) ? 'at least ' : '';
-  const size = `${atLeast}${bytes(total.bytes)} ${marginText(total)}`.trim();
-  return `${objects}, ${size}. Largest: ${visible(first.name)}, with ${percent(first.bytes ?? 0, total.bytes)}.`;
+  const size = `${atLeast}${bytesText(total.bytes)} ${marginText(total)}`.trim();
+  return `${objects}, ${size}. Largest: ${cellText(first.name)}, with ${percent(first.bytes ?? 0, total.bytes)}.`;
 }
 
 export function databaseText({ sizeBytes, inUseBytes, quotaBytes }: DatabaseSize): string {
   return [
-    `${bytes(sizeBytes)} on disk`,
-    ...(inUseBytes === 0 ? [] : [`${bytes(inUseBytes)} in use`]),
+    `${bytesText(sizeBytes)} on disk`,
+    ...(inUseBytes === 0 ? [] : [`${bytesText(inUseBytes)} in use`]),
     quotaBytes === undefined
       ? 'quota not reported'
-      : `${percent(sizeBytes, quotaBytes)} of the ${bytes(quotaBytes)} quota`,
+      : `${percent(sizeBytes, quotaBytes)} of the ${bytesText(quotaBytes)} quota`,
   ].join(' · ');
 }

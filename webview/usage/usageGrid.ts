@@ -1,5 +1,5 @@
 /** Resources and their namespaces as sorted bars, with the keys of a tree. */
-import { visible } from '../../server/protocol/format';
+import { cellText } from '../../server/common/text/escape';
 import type { RowList, StorageUsage, UsageRow } from '../../server/protocol/usage';
 import { h, replaceChildren, setHidden } from '../dom';
 import { bar } from '../report/bar';
@@ -80,7 +80,7 @@ export class UsageGrid {
     const { row, parent } = line;
     const [length, margin] = [this.lengthOf(row), row.marginBytes ?? 0];
     const texts = cellTexts(row, this.usage.total);
-    const name = visible(row.name);
+    const name = cellText(row.name);
     const twistie = h('span', { class: 'twistie' });
     const label = h('span', { class: 'label' }, twistie, h('span', { class: 'link' }, name));
     const chart = bar(scale, ['fill', 0, length], ['range', length - margin, length + margin]);

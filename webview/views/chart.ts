@@ -1,5 +1,6 @@
 /** The chart of a run: the size of each page and its matches. It grows while the list runs. */
-import { counted, duration, thousands } from '../../server/protocol/format';
+import { counted, thousands } from '../../server/common/text/numbers';
+import { duration } from '../../server/common/text/time';
 import { MAX_PAGE_SIZE, scaleFor, sizesText } from '../chartLayout';
 import type { Controller } from '../controller';
 import { h, setAttribute, setHidden, setText, svg } from '../dom';

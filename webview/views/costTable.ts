@@ -1,6 +1,6 @@
 /** Tables of the estimated cost of each strategy, and of estimated against actual cost. */
+import { bytesText, thousands } from '../../server/common/text/numbers';
 import type { CostFigure, CostRow, ListEstimate } from '../../server/protocol/explain';
-import { bytes, thousands } from '../../server/protocol/format';
 import { h } from '../dom';
 import type { ComparedRun } from '../compareWithEstimate';
 
@@ -14,9 +14,9 @@ const COLUMNS: readonly Column[] = [
   { title: 'Requests', of: ({ requests }) => requests, text: thousands },
   { title: 'Keys', of: ({ keys }) => keys, text: thousands },
   { title: 'Objects', of: ({ returned }) => returned, text: thousands },
-  { title: 'Bytes', of: (row) => row.bytes, text: bytes },
-  { title: 'Largest reply', of: ({ largestReply }) => largestReply, text: bytes },
-  { title: 'Memory', of: ({ held }) => held, text: bytes },
+  { title: 'Bytes', of: (row) => row.bytes, text: bytesText },
+  { title: 'Largest reply', of: ({ largestReply }) => largestReply, text: bytesText },
+  { title: 'Memory', of: ({ held }) => held, text: bytesText },
 ];
 
 export function costTable({ rows, stored }: ListEstimate): HTMLElement {
@@ -76,7 +76,7 @@ export function comparisonTable({ row, figures }: ComparedRun): HTMLElement {
         'tbody',
         {},
         ...figures.map(({ title, estimate, receipt, isSize, verdict }) => {
-          const text = isSize ? bytes : thousands;
+          const text = isSize ? bytesText : thousands;
           return h(
             'tr',
             {},

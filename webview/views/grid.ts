@@ -1,10 +1,10 @@
 /** The rows of a list in kubectl's columns, with sorting and filtering. */
+import { counted, thousands } from '../../server/common/text/numbers';
 import type { Row } from '../../server/protocol/model';
 import { arrange, type Sort } from '../arrange';
 import type { GridColumn } from '../columns';
 import { h, replaceChildren, setAttribute, setHidden, setText } from '../dom';
 import type { Controller } from '../controller';
-import { counted, thousands } from '../../server/protocol/format';
 import { RowModel, type Item } from '../rowModel';
 import { hasEnded, isRunning, type Run } from '../run';
 import type { PanelState } from '../state';

@@ -2,7 +2,7 @@
 import type { ColumnChoice, ListColumns, Row } from '../../server/protocol/model';
 import {
   allColumns,
-  cellText,
+  columnText,
   layoutColumns,
   wantedColumns,
   type ColumnsLayout,
@@ -162,7 +162,7 @@ export class GridColumns {
     const known = this.needs.get(column.id);
     if (known !== undefined) return known;
     const now = Date.now();
-    const texts = this.sample.map((row) => cellText(column, row, now));
+    const texts = this.sample.map((row) => columnText(column, row, now));
     const head = this.textWidth.of([column.title], true) + arrowPx;
     const need = Math.max(head, this.textWidth.of(texts)) + paddingPx;
     this.needs = new Map([...this.needs, [column.id, need]]);

@@ -1,5 +1,5 @@
 /** One row element of the grid. Elements are used again for other rows as the grid scrolls. */
-import { cellText, columnClass, type GridColumn } from '../columns';
+import { columnText, columnClass, type GridColumn } from '../columns';
 import { h, setAttribute, setText } from '../dom';
 import type { Item } from '../rowModel';
 import type { VirtualRow } from './virtualRows';
@@ -87,7 +87,7 @@ export class GridRow implements VirtualRow<Item> {
   private fillRow({ row, later, revision }: RowItem, now: number): void {
     this.columns.forEach((column, index) => {
       const cell = this.cells[index];
-      if (cell) setText(cell, cellText(column, row, now));
+      if (cell) setText(cell, columnText(column, row, now));
     });
     this.element.classList.toggle('later', later);
     this.setMark(later ? laterText([revision]) : undefined);

@@ -1,7 +1,8 @@
 /** The last runs as a menu; choosing one shows its receipt and fills the query bar. */
+import { bytesText, counted } from '../../server/common/text/numbers';
+import { timeOfDay } from '../../server/common/text/time';
 import type { HistoryEntry, ListTotal } from '../../server/protocol/model';
 import type { Controller } from '../controller';
-import { bytes, counted, timeOfDay } from '../../server/protocol/format';
 import { listCost } from '../../server/protocol/listCost';
 import { queryText } from '../../server/protocol/queryText';
 import { isServed } from '../../server/protocol/served';
@@ -19,7 +20,7 @@ function whenOf(at: number, now: number): string {
 function costText(total: ListTotal): string {
   const rows = counted(total.returned, 'row');
   const read = isServed(total)
-    ? `, ${bytes(total.bytes)}`
+    ? `, ${bytesText(total.bytes)}`
     : ` from ${counted(total.fetched, 'key')}`;
   return `${rows}${read}, ${counted(listCost(total).requests, 'request')}`;
 }

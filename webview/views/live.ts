@@ -1,7 +1,7 @@
 /** Announces progress and results to screen readers. */
+import { counted, thousands } from '../../server/common/text/numbers';
 import type { ConnectionStatus } from '../../server/protocol/status';
 import { h } from '../dom';
-import { counted, thousands } from '../../server/protocol/format';
 import { listCost } from '../../server/protocol/listCost';
 import { isServed } from '../../server/protocol/served';
 import { hasEnded, isOtherList, isRunning, progressOf, type Run } from '../run';

@@ -1,5 +1,5 @@
 /** The Metrics tab: expensive lists found in API server metrics, with advice. */
-import { thousands } from '../../server/protocol/format';
+import { thousands } from '../../server/common/text/numbers';
 import type { MetricsRead, MetricsRow, MetricsTable } from '../../server/protocol/metrics';
 import type { Controller } from '../controller';
 import { h, replaceChildren } from '../dom';

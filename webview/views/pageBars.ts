@@ -1,5 +1,5 @@
 /** Draws pages as bars, with their sizes and matches below. */
-import { thousands } from '../../server/protocol/format';
+import { thousands } from '../../server/common/text/numbers';
 import { BARS_HEIGHT, GAP, layoutChart, MAX_PAGE_SIZE, sizeOf } from '../chartLayout';
 import type { Bar, ChartLayout, Page, Scale } from '../chartLayout';
 import { replaceChildren, setAttribute, svg } from '../dom';

@@ -1,6 +1,6 @@
 /** Page sizes over round trips: doubling, naive and streamed, each in the style of the chart, on one scale. */
+import { counted, thousands } from '../../server/common/text/numbers';
 import type { PageSeries } from '../../server/protocol/explain';
-import { counted, thousands } from '../../server/protocol/format';
 import { scaleFor, type Scale } from '../chartLayout';
 import { h, replaceChildren, setHidden, svg } from '../dom';
 import { drawPages, watchWidth } from './pageBars';

@@ -1,4 +1,5 @@
 /** What is asked: connection, resource, namespace, selectors, limit, and how to read. */
+import { counted } from '../../server/common/text/numbers';
 import { queryFilters, type ListQuery, type ReadMode } from '../../server/protocol/model';
 import {
   selectorFields,
@@ -9,7 +10,6 @@ import {
 import { h, setAttribute, setHidden } from '../dom';
 import type { Controller } from '../controller';
 import type { FocusStops } from '../focus';
-import { counted } from '../../server/protocol/format';
 import { moreFilters } from '../query';
 import { isRunning } from '../run';
 import type { PanelState } from '../state';

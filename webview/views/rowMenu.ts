@@ -1,6 +1,7 @@
 /** The context menu of the selected rows. */
+import { cellText } from '../../server/common/text/escape';
+import { counted } from '../../server/common/text/numbers';
 import type { ListQuery, Row } from '../../server/protocol/model';
-import { counted, visible } from '../../server/protocol/format';
 import type { Controller } from '../controller';
 import { emptyQuery } from '../query';
 import { isRunning } from '../run';
@@ -107,7 +108,7 @@ export class RowMenu {
   private filtersFor({ labels }: Row): readonly MenuEntry[] {
     if (labels.length === 0 || isRunning(this.controller.store.state.run)) return [];
     const items = labels.slice(0, mostLabels).map(([key, value]) => ({
-      text: `Filter by ${visible(`${key}=${value}`)}`,
+      text: `Filter by ${cellText(`${key}=${value}`)}`,
       act: () => {
         this.controller.filterByLabel(`${key}=${value}`);
       },

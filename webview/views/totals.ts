@@ -1,7 +1,7 @@
 /** What the list cost, in one sentence, and its details; a failure takes their place. */
+import { counted } from '../../server/common/text/numbers';
 import { h, replaceChildren, setAttribute, setHidden, setText } from '../dom';
 import type { Controller } from '../controller';
-import { counted } from '../../server/protocol/format';
 import { isElsewhere, isRunning, progressOf, type Run } from '../run';
 import { queryText } from '../../server/protocol/queryText';
 import { costText, countingText, sentenceOf } from '../totalsText';

@@ -1,6 +1,8 @@
 /** The same numbers as the chart, as a table; of its rows only those in sight are in the document. */
+import { bytesText, counted, thousands } from '../../server/common/text/numbers';
+import { receiptKeyText } from '../../server/common/text/rows';
+import { duration } from '../../server/common/text/time';
 import { h, setAttribute, setHidden, setText } from '../dom';
-import { counted, thousands, bytes, duration, keyText } from '../../server/protocol/format';
 import { isOwnRead } from '../../server/protocol/listCost';
 import { requestsMade } from '../runPages';
 import type { Run, RunRequest } from '../run';
@@ -107,7 +109,7 @@ function outcome(request: RunRequest): string {
   if (request.refused) return `${request.operation} (not supported; reading pages instead)`;
   const tooLarge = /larger than max \((\d+) /.exec(request.error?.message ?? '')?.[1];
   if (tooLarge !== undefined && request.limit > 1 && request.chunks === undefined) {
-    const size = bytes(Number(tooLarge));
+    const size = bytesText(Number(tooLarge));
     return `${request.operation} (an API server would read ${size} at once; retrying with smaller pages)`;
   }
   if (request.error) return `${request.operation} (${request.error.message})`;
@@ -123,9 +125,9 @@ function cellTexts(request: RunRequest): readonly string[] {
     request.limit === 0 ? 'all' : thousands(request.limit),
     thousands(request.keys),
     request.sample ? '–' : thousands(request.matched),
-    bytes(request.bytes),
+    bytesText(request.bytes),
     request.ended ? duration(request.durationMs) : '…',
-    keyText(request.startKey),
+    receiptKeyText(request.startKey),
   ];
 }
 

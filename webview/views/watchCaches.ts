@@ -1,5 +1,5 @@
 /** A line for each watch cache of the connection, with what stops it. */
-import { counted, mebibytes } from '../../server/protocol/format';
+import { counted, mebibytes } from '../../server/common/text/numbers';
 import type { WatchCacheInfo } from '../../server/protocol/watchCache';
 import type { Controller } from '../controller';
 import { h, replaceChildren, setAttribute, setHidden, setText } from '../dom';

@@ -1,9 +1,9 @@
 /** The arguments of `audit`. */
 import { Option, type Command } from 'commander';
 import { KUBERNETES_VERSIONS, NEWEST_VERSION } from '../../cache/versions/version';
+import { cellText } from '../../common/text/escape';
 import type { Environment } from '../context';
 import { usageError } from '../exit';
-import { cell } from '../output/text';
 import { parseCount } from '../quantities';
 import { oneOf } from './choice';
 import { addConnectionFlags, connectionPlan, namesEtcd, type ConnectionFlags } from './connection';
@@ -78,5 +78,5 @@ export function auditPlan(
 function keysOf(text: string): readonly [string, number] {
   const [, resource, count] = /^([^=]+)=(\d{1,12})$/.exec(text.trim()) ?? [];
   if (resource !== undefined) return [resource.toLowerCase(), Number(count)];
-  throw usageError(`--keys "${cell(text)}": write a resource and a number, such as pods=20000`);
+  throw usageError(`--keys "${cellText(text)}": write a resource and a number, such as pods=20000`);
 }

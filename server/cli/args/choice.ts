@@ -1,7 +1,7 @@
 /** Values that more than one command takes. */
 import { nearest } from '../../common/nearest';
+import { cellText } from '../../common/text/escape';
 import { usageError } from '../exit';
-import { cell } from '../output/text';
 import { outputFormats, type OutputFormat } from './plan';
 
 export function oneOf<T extends string>(flag: string, text: string, allowed: readonly T[]): T {
@@ -9,7 +9,7 @@ export function oneOf<T extends string>(flag: string, text: string, allowed: rea
   if (found !== undefined) return found;
   const close = nearest(text, allowed, 1)[0];
   const hint = close === undefined ? '' : `; did you mean ${close}?`;
-  throw usageError(`${flag} "${cell(text)}" must be one of ${allowed.join(', ')}${hint}`);
+  throw usageError(`${flag} "${cellText(text)}" must be one of ${allowed.join(', ')}${hint}`);
 }
 
 /** Formats of kubectl that print parts of an object. */
@@ -23,7 +23,7 @@ export function outputFormatOf(text: string | undefined): OutputFormat {
 
 export function namespaceOf(text: string): string {
   if (text === '' || text === '.' || text === '..' || text.includes('/')) {
-    throw usageError(`--namespace "${cell(text)}" is not a valid namespace name`);
+    throw usageError(`--namespace "${cellText(text)}" is not a valid namespace name`);
   }
   return text;
 }

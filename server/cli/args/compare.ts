@@ -1,9 +1,9 @@
 /** The arguments of `compare`: what is listed, and in which ways. */
 import { Option, type Command } from 'commander';
+import { cellText } from '../../common/text/escape';
 import { wayNames, type WayName } from '../../compare/model';
 import type { Environment } from '../context';
 import { usageError } from '../exit';
-import { cell } from '../output/text';
 import { parseCount } from '../quantities';
 import { oneOf } from './choice';
 import { addConnectionFlags } from './connection';
@@ -51,7 +51,7 @@ export function comparePlan(
   refuseUnquoted(operands, given);
   if (operands[1] !== undefined) {
     throw usageError(
-      `compare takes one resource or prefix: "${cell(operands[1])}" is a second one`,
+      `compare takes one resource or prefix: "${cellText(operands[1])}" is a second one`,
     );
   }
   const limit = limitOf(given.limit);
@@ -96,6 +96,6 @@ function waysOf(text: string | undefined): readonly WayName[] {
   if (twice !== undefined) throw usageError(`--ways names ${twice} twice`);
   if (ways.length > 1) return ways;
   throw usageError(
-    `--ways "${cell(text)}" is only one: use at least two of ${wayNames.join(', ')}`,
+    `--ways "${cellText(text)}" is only one: use at least two of ${wayNames.join(', ')}`,
   );
 }

@@ -1,5 +1,5 @@
 /** The connection flags, their etcdctl variables and their defaults. */
-import { cell } from '../output/text';
+import { cellText } from '../../common/text/escape';
 import { Option, type Command } from 'commander';
 import { DEFAULT_ROOT } from '../../kube/resources/resources';
 import type { Environment } from '../context';
@@ -265,7 +265,7 @@ function splitEndpoints(name: string, text: string): string[] {
     .map((endpoint) => endpoint.trim())
     .filter((endpoint) => endpoint !== '');
   if (endpoints.length === 0) {
-    throw usageError(`${name} "${cell(text)}" has no endpoint, such as ${DEFAULT_ENDPOINT}`);
+    throw usageError(`${name} "${cellText(text)}" has no endpoint, such as ${DEFAULT_ENDPOINT}`);
   }
   return endpoints;
 }
@@ -274,7 +274,7 @@ function envBool(env: Environment, name: string): boolean | undefined {
   const text = nonEmpty(env[name]);
   if (text === undefined) return undefined;
   const truth = parseBool(text);
-  if (truth === undefined) throw usageError(`${name} is "${cell(text)}": write true or false`);
+  if (truth === undefined) throw usageError(`${name} is "${cellText(text)}": write true or false`);
   return truth;
 }
 

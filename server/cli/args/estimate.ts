@@ -1,11 +1,12 @@
 /** The arguments of an estimate: given numbers, or a measurement. */
 import { Option, type Command } from 'commander';
+import { cellText } from '../../common/text/escape';
+import { thousands } from '../../common/text/numbers';
 import { exactly } from '../../explain/estimateCost';
 import { MOST_KEYS, parseShare } from '../../explain/parseStoredKeys';
 import type { Matches, StoredKeys } from '../../explain/estimateModel';
 import { usageError } from '../exit';
-import { cell } from '../output/text';
-import { parseCount, parseSize, thousands } from '../quantities';
+import { parseCount, parseSize } from '../quantities';
 import type { CostPlan } from './plan';
 
 export interface EstimateFlags {
@@ -70,5 +71,5 @@ function storedBy(text: string, { matchRate, objectSize, clustered }: EstimateFl
 function shareOf(text: string): number {
   const share = parseShare(text);
   if (share !== undefined) return share;
-  throw usageError(`--match-rate "${cell(text)}" is not a share, such as 1% or 0.01`);
+  throw usageError(`--match-rate "${cellText(text)}" is not a share, such as 1% or 0.01`);
 }

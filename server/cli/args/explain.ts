@@ -3,9 +3,9 @@ import { Command, Option, type CommanderError } from 'commander';
 import { gatesOf } from '../../cache/versions/gates';
 import { KUBERNETES_VERSIONS, NEWEST_VERSION } from '../../cache/versions/version';
 import { shellWord } from '../../common/shellWord';
+import { cellText } from '../../common/text/escape';
 import type { Environment } from '../context';
 import { usageError } from '../exit';
-import { cell } from '../output/text';
 import { parseBool } from './argv';
 import { namespaceOf, oneOf } from './choice';
 import { addConnectionFlags, connectionPlan, namesEtcd } from './connection';
@@ -181,6 +181,7 @@ function withOwnFlags(command: Command): Command {
 function watchCacheOf(text: string | undefined): boolean | undefined {
   if (text === undefined) return undefined;
   const truth = parseBool(text);
-  if (truth === undefined) throw usageError(`--watch-cache "${cell(text)}": write true or false`);
+  if (truth === undefined)
+    throw usageError(`--watch-cache "${cellText(text)}": write true or false`);
   return truth;
 }

@@ -8,9 +8,9 @@ import {
   patchRelease,
   type KubernetesVersion,
 } from '../../cache/versions/version';
+import { cellText } from '../../common/text/escape';
 import type { FeatureGates } from '../../store/interfaces';
 import { usageError } from '../exit';
-import { cell } from '../output/text';
 import { parseBool } from './argv';
 
 export interface KubernetesRelease {
@@ -23,7 +23,7 @@ export function kubernetesReleaseOf(text: string | undefined): KubernetesRelease
   if (text === undefined) return { version: NEWEST_VERSION, patch: undefined };
   const version = kubernetesVersion(text);
   if (version !== undefined) return { version, patch: patchRelease(text) };
-  throw usageError(`--kubernetes-version "${cell(text)}" ${NOT_OFFERED}`);
+  throw usageError(`--kubernetes-version "${cellText(text)}" ${NOT_OFFERED}`);
 }
 
 /** All gates of a server of the version. */
@@ -54,7 +54,7 @@ function named(given: ReadonlyMap<string, boolean>, version: KubernetesVersion):
     return setGates(version, given);
   } catch (error) {
     if (!(error instanceof GateError)) throw error;
-    throw usageError(`--feature-gates ${cell(error.gate)}: ${cell(error.message)}`, {
+    throw usageError(`--feature-gates ${cellText(error.gate)}: ${cellText(error.message)}`, {
       cause: error,
     });
   }
@@ -71,5 +71,5 @@ function parsedOne(part: string): readonly [string, boolean] {
   const name = (at < 0 ? part : part.slice(0, at)).trim();
   const truth = parseBool(at < 0 ? '' : part.slice(at + 1).trim());
   if (truth !== undefined) return [name, truth];
-  throw usageError(`--feature-gates ${cell(name)}: write ${cell(name)}=true or =false`);
+  throw usageError(`--feature-gates ${cellText(name)}: write ${cellText(name)}=true or =false`);
 }

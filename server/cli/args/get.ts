@@ -1,6 +1,6 @@
 /** The arguments of `get`. */
 import { FILTERS, readFilters, type FilterName, type Filters } from '../../common/listFilters';
-import { cell } from '../output/text';
+import { cellText } from '../../common/text/escape';
 import { Option, type Command } from 'commander';
 import { hasWebToken, WEB_TOKEN_WARNING } from '../../common/webTokens';
 import type { Environment } from '../context';
@@ -178,11 +178,11 @@ function parseTarget(operands: readonly string[], given: GetFlags): Target {
   if (/^[/\s]*$/.test(first)) throw usageError(EMPTY_PREFIX);
   refuseUnquoted(operands, given);
   if (third !== undefined) {
-    throw usageError(`get shows one object at a time: "${cell(third)}" is a second name`);
+    throw usageError(`get shows one object at a time: "${cellText(third)}" is a second name`);
   }
   if (!first.startsWith('/')) return resourceTarget(first, second);
   if (second === undefined) return { resource: first };
-  throw usageError(`"${cell(first)}" is a prefix: append the name to it`);
+  throw usageError(`"${cellText(first)}" is a prefix: append the name to it`);
 }
 
 /** Such as `pods -l app in nginx`, where the shell has split the selector. */
@@ -191,22 +191,22 @@ export function refuseUnquoted(operands: readonly string[], { selector }: GetFla
   if (selector === undefined || !/^(?:in|notin|=|==|!=)$/.test(operator)) return;
   const text = values.join(' ').replace(/^\(|\)$/g, '') || 'VALUE';
   const behind = operator.endsWith('n') ? ` ${operator} (${text})` : `${operator}${text}`;
-  throw usageError(`put the selector in quotes: -l ${shellWord(cell(selector + behind))}`);
+  throw usageError(`put the selector in quotes: -l ${shellWord(cellText(selector + behind))}`);
 }
 
 /** `pods`, `pods web-1` or `pods/web-1`. */
 function resourceTarget(first: string, second: string | undefined): Target {
   if (first.includes(',')) {
-    throw usageError(`"${cell(first)}" names several resources: list one at a time`);
+    throw usageError(`"${cellText(first)}" names several resources: list one at a time`);
   }
   const [resource = '', joined, more] = first.split('/');
   const name = joined ?? second;
   if (resource === '' || more !== undefined || name === '') {
-    throw usageError(`"${cell(first)}" is not RESOURCE, RESOURCE NAME or RESOURCE/NAME`);
+    throw usageError(`"${cellText(first)}" is not RESOURCE, RESOURCE NAME or RESOURCE/NAME`);
   }
   if (joined !== undefined && second !== undefined) {
     throw usageError(
-      `"${cell(first)}" already names an object: "${cell(second)}" is a second name`,
+      `"${cellText(first)}" already names an object: "${cellText(second)}" is a second name`,
     );
   }
   return { resource, name };
@@ -225,7 +225,7 @@ function refuseWithName(target: Target, given: GetFlags): void {
   const found = refused.find(([, value]) => value !== undefined);
   if (found) {
     throw usageError(
-      `${found[0]} cannot be used with a name: "${cell(target.name)}" is one object`,
+      `${found[0]} cannot be used with a name: "${cellText(target.name)}" is one object`,
     );
   }
 }
@@ -235,7 +235,7 @@ function refuseWithContext({ resource }: Target, given: GetFlags): void {
   if (chosenContext(given) === undefined) return;
   if (resource.startsWith('/')) {
     throw usageError(
-      `an API server has no etcd prefixes: name a resource instead of ${cell(resource)}`,
+      `an API server has no etcd prefixes: name a resource instead of ${cellText(resource)}`,
     );
   }
   const refused: readonly (readonly [string, unknown])[] = [

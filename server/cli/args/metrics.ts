@@ -1,8 +1,8 @@
 /** The arguments of `metrics`, and the flag `--metrics`. */
 import type { Command } from 'commander';
+import { cellText } from '../../common/text/escape';
 import { SORTS } from '../../metrics/scrape/report';
 import { usageError } from '../exit';
-import { cell } from '../output/text';
 import { parseCount, parseDuration } from '../quantities';
 import { oneOf } from './choice';
 import { DEFAULT_BYTE_BUDGET, DEFAULT_COMMAND_TIMEOUT } from './connection';
@@ -91,7 +91,7 @@ function refuseFiles(files: readonly string[], since: readonly string[]): void {
   const all = [...files, ...since];
   const twice = all.find((file, i) => all.indexOf(file) !== i);
   if (twice === undefined) return;
-  const name = twice === '-' ? 'standard input' : `"${cell(twice)}"`;
+  const name = twice === '-' ? 'standard input' : `"${cellText(twice)}"`;
   throw usageError(`${name} is given twice`);
 }
 

@@ -1,5 +1,5 @@
 /** Arguments and environment in, a plan out. Nothing is read and nothing printed here. */
-import { cell } from '../output/text';
+import { cellText } from '../../common/text/escape';
 import { Command, Help, Option, type CommanderError } from 'commander';
 import type { Environment } from '../context';
 import { usageError } from '../exit';
@@ -172,7 +172,7 @@ function slashed(prefix: string | undefined): string {
   const text = prefix ?? '/';
   if (!text.startsWith('/'))
     throw usageError(
-      `--prefix "${cell(text)}" must be a full etcd prefix, such as /registry/pods/`,
+      `--prefix "${cellText(text)}" must be a full etcd prefix, such as /registry/pods/`,
     );
   return text.endsWith('/') ? text : `${text}/`;
 }
@@ -188,7 +188,7 @@ function encodePlan(given: TokenFlags): TokenPlan {
     if (given.start === '') throw usageError('--start must not be empty');
     if (given.start.startsWith('/'))
       throw usageError(
-        `--start "${cell(given.start)}" must not begin with a slash: use the key below the prefix, such as web/nginx-1`,
+        `--start "${cellText(given.start)}" must not begin with a slash: use the key below the prefix, such as web/nginx-1`,
       );
     const prefix = slashed(given.prefix);
     return { command: 'token encode', revision, key: prefix + given.start, prefix };
@@ -318,10 +318,11 @@ function demoPlan(run: readonly string[], given: DemoFlags): DemoPlan {
   const port = parseCount('--port', given.port, 'give a port up to 65535, or 0 for any');
   const seed = parseCount('--seed', given.seed, 'give a number from 0 to 4294967295');
   if (pods > 1_000_000n)
-    throw usageError(`--pods ${cell(given.pods)} is too large: at most 1000000`);
-  if (port > 65_535n) throw usageError(`--port ${cell(given.port)} is not a port: at most 65535`);
+    throw usageError(`--pods ${cellText(given.pods)} is too large: at most 1000000`);
+  if (port > 65_535n)
+    throw usageError(`--port ${cellText(given.port)} is not a port: at most 65535`);
   if (seed > 0xffff_ffffn)
-    throw usageError(`--seed ${cell(given.seed)} is too large: at most 4294967295`);
+    throw usageError(`--seed ${cellText(given.seed)} is too large: at most 4294967295`);
   if (run[0] === 'demo')
     throw usageError('demo cannot run demo: use get, run, compare, probe or resources');
   return {

@@ -1,5 +1,5 @@
 /** Rewords the parser's errors, with the nearest flag and the help command. */
-import { cell } from '../output/text';
+import { cellText } from '../../common/text/escape';
 import type { Command, CommanderError } from 'commander';
 import { ExitCode, usageError } from '../exit';
 import { nearest } from '../../common/nearest';
@@ -33,7 +33,7 @@ function adviceFor(command: Command, given: string): string | undefined {
   if (!longFlags(command).includes('--endpoints')) return undefined;
   const flag = given.split('=')[0] ?? given;
   const advice = kubectlFlagAdvice(flag);
-  return advice && `${command.name()} has no ${cell(flag)}: ${advice}`;
+  return advice && `${command.name()} has no ${cellText(flag)}: ${advice}`;
 }
 
 function wording(command: Command, error: CommanderError): string {
@@ -79,7 +79,7 @@ function longFlags(command: Command): string[] {
 function unknownCommand(command: Command, given: string): string {
   const names = command.commands.flatMap((each) => [each.name(), ...each.aliases()]);
   const close = nearest(given, names, 1);
-  return `unknown command "${cell(given)}"${didYouMean(close)}`;
+  return `unknown command "${cellText(given)}"${didYouMean(close)}`;
 }
 
 function didYouMean(names: readonly string[]): string {

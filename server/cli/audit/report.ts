@@ -1,12 +1,12 @@
 /** Whose requests cost etcd most, as a table, CSV or JSON. */
+import { cellText } from '../../common/text/escape';
+import { bytesText, counted, thousands } from '../../common/text/numbers';
+import { elideMiddle } from '../../common/text/shorten';
+import { padEnd, padStart, textWidth } from '../../common/text/width';
 import { indentedJson } from '../../kube/print/encode';
 import { MOST_NAMED, type CallerReport } from '../../audit/callers';
 import { readsEtcd, type ShownGroup } from '../../audit/rankCallers';
 import { csvText } from '../output/csv';
-import { cell } from '../output/text';
-import { elideMiddle, padEnd, padStart, textWidth } from '../output/width';
-import { printSize, thousands } from '../quantities';
-import { plural } from '../receiptText';
 
 export interface AuditReport extends Omit<CallerReport, 'groups'> {
   readonly groups: readonly ShownGroup[];
@@ -43,7 +43,7 @@ export function auditText(report: AuditReport, top: number): string {
     if (advice !== '') lines.push(`${indent}→ ${advice}`);
   }
   const rest = report.groups.length - shown.length;
-  if (rest > 0) lines.push(`${plural(rest, 'more row')} (--top=0 shows all)`);
+  if (rest > 0) lines.push(`${counted(rest, 'more row')} (--top=0 shows all)`);
   lines.push('', summary(report));
   return lines.map((each) => `${each}\n`).join('');
 }
@@ -51,21 +51,21 @@ export function auditText(report: AuditReport, top: number): string {
 function summary({ groups, requests, from, to }: AuditReport): string {
   const toEtcd = groups.filter(readsEtcd).reduce((sum, group) => sum + group.requests, 0);
   const minutes = from === undefined || to === undefined ? 0 : (to - from) / 60_000;
-  const time = minutes < 1 ? '' : ` in ${plural(Math.round(minutes), 'minute')}`;
+  const time = minutes < 1 ? '' : ` in ${counted(Math.round(minutes), 'minute')}`;
   const costs = groups.some(({ keys }) => keys !== undefined);
   const mark = costs ? ' Keys and bytes are estimates; with a selector, the worst case.' : '';
-  return `${plural(requests, 'request')}${time}, ${thousands(toEtcd)} of them to etcd.${mark}`;
+  return `${counted(requests, 'request')}${time}, ${thousands(toEtcd)} of them to etcd.${mark}`;
 }
 
 function cellsOf({ keys, bytes, requests, way, caller, shape, namespaces }: ShownGroup): string[] {
   const who = [caller.user || 'unknown user', caller.agent].filter((text) => text !== '');
   return [
     keys === undefined ? UNKNOWN : thousands(keys),
-    bytes === undefined ? UNKNOWN : printSize(bytes),
+    bytes === undefined ? UNKNOWN : bytesText(bytes),
     thousands(requests),
     SERVED[way],
-    elideMiddle(cell(who.join(' ')), CALLER_WIDTH),
-    cell(requestText({ shape, namespaces })),
+    elideMiddle(cellText(who.join(' ')), CALLER_WIDTH),
+    cellText(requestText({ shape, namespaces })),
   ];
 }
 
@@ -77,7 +77,9 @@ function requestText({ shape, namespaces }: Pick<ShownGroup, 'shape' | 'namespac
   if (scope === 'all') words.push('-A');
   if (scope === 'namespace') {
     const [name = ''] = namespaces.keys();
-    words.push(namespaces.size === 1 ? `-n ${name}` : `in ${plural(namespaces.size, 'namespace')}`);
+    words.push(
+      namespaces.size === 1 ? `-n ${name}` : `in ${counted(namespaces.size, 'namespace')}`,
+    );
     if (namespaces.size >= MOST_NAMED) words.push('or more');
   }
   if (labelSelector !== '') words.push(`-l ${labelSelector}`);

@@ -2,10 +2,10 @@
 import { ContextClient, CURRENT_CONTEXT } from '../../cluster/contextClient';
 import { ClusterError, KubeconfigFileError, ResourceNameError } from '../../cluster/errors';
 import type { GetPath } from '../../cluster/kubectl';
+import { bytesText } from '../../common/text/numbers';
 import { contextAccess } from '../args/contextFlags';
 import type { Context } from '../context';
 import { failure, usageError } from '../exit';
-import { printSize } from '../quantities';
 
 /** Call it once for a command. Its reads throw `ClusterError`. */
 export function openContext(name: string, context: Context): GetPath {
@@ -28,7 +28,7 @@ export function openContext(name: string, context: Context): GetPath {
     },
     byteBudget: {
       value: byteBudget,
-      text: `the byte budget of ${printSize(byteBudget)}`,
+      text: `the byte budget of ${bytesText(byteBudget)}`,
       advice: 'Raise --byte-budget, or list in smaller pages (--chunk-size or --limit)',
     },
   }).get;

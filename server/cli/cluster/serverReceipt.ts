@@ -1,12 +1,11 @@
 /** Prints the cost of a list through an API server, which has counters instead of a receipt. */
 import type { ServerCost, UnknownCost } from '../../cluster/serverCost';
+import { counted, thousands } from '../../common/text/numbers';
 import type { ListOutcome } from '../../lists/run';
 import type { CommandError } from '../../lists/totals';
 import type { ServerCounters } from '../../sources/source';
 import type { ReceiptForm } from '../args/plan';
 import { warn, type Context } from '../context';
-import { thousands } from '../quantities';
-import { plural } from '../receiptText';
 
 export async function printServerCost(
   counters: ServerCounters,
@@ -44,7 +43,7 @@ function costLines({ etcd, cache, otherLists }: ServerCost): string[] {
   const lines: string[] = [];
   if (etcd !== undefined) {
     lines.push(
-      `${count(etcd.fetched)} fetched : ${count(etcd.evaluated)} evaluated : ${count(etcd.returned)} returned   from etcd, in ${plural(etcd.requests ?? 0, 'request')}`,
+      `${count(etcd.fetched)} fetched : ${count(etcd.evaluated)} evaluated : ${count(etcd.returned)} returned   from etcd, in ${counted(etcd.requests ?? 0, 'request')}`,
     );
   }
   if (cache !== undefined) {
@@ -54,7 +53,7 @@ function costLines({ etcd, cache, otherLists }: ServerCost): string[] {
   }
   if (lines.length === 0) lines.push('nothing was counted for this resource');
   if (otherLists > 0) {
-    lines.push(`includes ${plural(otherLists, 'other list')} that ran at the same time`);
+    lines.push(`includes ${counted(otherLists, 'other list')} that ran at the same time`);
   }
   return lines;
 }

@@ -4,6 +4,7 @@ import { CallerTally } from '../../audit/callers';
 import { requestsOf } from '../../audit/loggedRequest';
 import { namespacesToCount, rankCallers } from '../../audit/rankCallers';
 import { kubernetesVersion, patchRelease } from '../../cache/versions/version';
+import { bytesText, counted, thousands } from '../../common/text/numbers';
 import { Turns } from '../../common/turns';
 import { GzipError } from '../../common/unpackGzip';
 import { UNKNOWN_SERVER, type ServerFacts } from '../../explain/explainRequest';
@@ -19,8 +20,6 @@ import { connectTo } from '../connectTo';
 import { note, warn, type Context } from '../context';
 import { failure, usageError, type CliError } from '../exit';
 import { interruptible } from '../interruptible';
-import { printSize, thousands } from '../quantities';
-import { plural } from '../receiptText';
 import { shownName, STDIN } from '../readText';
 import { streamText } from '../streamText';
 import { whyUnreadable } from '../../notices/unreadableFile';
@@ -137,13 +136,13 @@ async function readLog(
     lines.push(piece);
     characters += piece.length;
     if (!turns.due()) continue;
-    context.notes.status(`reading ${nameFile(file)}: ${printSize(characters)} …`);
+    context.notes.status(`reading ${nameFile(file)}: ${bytesText(characters)} …`);
     await turns.give();
     context.signal.throwIfAborted();
   }
   lines.end();
   if (unread > 0) {
-    warn(context, `${nameFile(file)}: skipped ${plural(unread, 'unreadable line')}`);
+    warn(context, `${nameFile(file)}: skipped ${counted(unread, 'unreadable line')}`);
   }
 }
 

@@ -1,4 +1,6 @@
 /** `compare`: one list in several ways at one revision, side by side. */
+import { cellText } from '../../common/text/escape';
+import { bytesText, counted, thousands } from '../../common/text/numbers';
 import { withoutWebTokens } from '../../common/webTokens';
 import { prefixEnd } from '../../common/bytes';
 import { compareWays } from '../../compare/compare';
@@ -20,9 +22,6 @@ import { closedByReader, note, type Context } from '../context';
 import { noticePrinter } from '../notices';
 import { noteEmptyRoot } from '../noteEmptyRoot';
 import { CliError, ExitCode, failure, usageError } from '../exit';
-import { cell } from '../output/text';
-import { printSize, thousands } from '../quantities';
-import { plural } from '../receiptText';
 import { isUnreadable, unreadableText } from '../unreadableObjects';
 import { listEngine, withSession, type CommandSession } from '../session';
 
@@ -78,7 +77,7 @@ async function agrees(compared: Compared): Promise<boolean> {
   if (plan.skipsQuestion || context.confirm === undefined) return true;
   const times = rounds === 1 ? '' : `, each ${rounds} times`;
   const possible = forecasts.filter(({ unsupported }) => !unsupported);
-  return context.confirm(`Read it in ${plural(possible.length, 'way')}${times}? [y/N] `);
+  return context.confirm(`Read it in ${counted(possible.length, 'way')}${times}? [y/N] `);
 }
 
 async function refusesStream({ session, prepared, context }: Compared): Promise<boolean> {
@@ -115,16 +114,16 @@ function question(
 ): string[] {
   const { namespace } = plan.list.request;
   const where = namespace === '' ? '' : ` in namespace ${namespace}`;
-  const size = keys === 0 ? '' : `, about ${printSize(Math.round(bytesPerKey))} each`;
+  const size = keys === 0 ? '' : `, about ${bytesText(Math.round(bytesPerKey))} each`;
   const share = filtered
     ? `; ${thousands(matched)} of ${thousands(looked)} sampled objects match`
     : '';
   const sum = forecasts.reduce((bytes, one) => bytes + one.bytes, 0) * plan.rounds;
   return [
-    cell(`${target.name}${where}: ${plural(keys, 'key')}${size}${share}`),
+    cellText(`${target.name}${where}: ${counted(keys, 'key')}${size}${share}`),
     'estimated reads, if matches are spread evenly:',
     ...forecastTable(forecasts).map((line) => `  ${line}`),
-    `about ${printSize(sum)} altogether`,
+    `about ${bytesText(sum)} altogether`,
   ];
 }
 

@@ -1,13 +1,12 @@
 /** `demo`: an etcd in this process with a seeded cluster, to try everything on. */
+import { cellText } from '../../common/text/escape';
+import { counted, thousands } from '../../common/text/numbers';
 import { startDemoEtcd, type DemoEtcd } from '../../demo/demoEtcd';
 import { seedCluster, type SeedSummary } from '../../demo/seed';
 import type { DemoPlan } from '../args/plan';
 import type { Context } from '../context';
 import { ExitCode, failure, usageError } from '../exit';
 import { interruptibleSteps } from '../interruptible';
-import { cell } from '../output/text';
-import { thousands } from '../quantities';
-import { plural } from '../receiptText';
 
 /** Runs another command line of this program in the same process. */
 export type RunInside = (argv: readonly string[], endpoint: string) => Promise<ExitCode>;
@@ -56,7 +55,9 @@ async function start(plan: DemoPlan, onCall: () => Promise<void>): Promise<DemoE
   } catch (error) {
     const text = error instanceof Error ? error.message : String(error);
     const taken = text.includes('EADDRINUSE');
-    const why = taken ? 'the port is taken; give another with --port, or 0 for any' : cell(text);
+    const why = taken
+      ? 'the port is taken; give another with --port, or 0 for any'
+      : cellText(text);
     throw failure(`the demo cannot listen on 127.0.0.1:${plan.port}: ${why}`, { cause: error });
   }
 }
@@ -69,7 +70,7 @@ function introduction(etcd: DemoEtcd, summary: SeedSummary, plan: DemoPlan): str
 function serving(etcd: DemoEtcd, summary: SeedSummary, plan: DemoPlan, program: string): string {
   const to = `--endpoints http://${etcd.endpoint}`;
   const tries = summary.selectors.flatMap(({ selector, matches, where }) => [
-    `  ${plural(matches, 'pod')} with ${selector}, ${where}:`,
+    `  ${counted(matches, 'pod')} with ${selector}, ${where}:`,
     `    ${program} get pods -l ${selector} --limit=100 ${to}`,
   ]);
   return [

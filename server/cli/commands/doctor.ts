@@ -1,5 +1,6 @@
 /** `doctor`: checks a connection step by step and says how to repair it. */
 import { shellWord } from '../../common/shellWord';
+import { padEnd, textWidth } from '../../common/text/width';
 import type {
   ConnectionWords,
   DiagnosedConnection,
@@ -11,7 +12,6 @@ import type { DoctorPlan } from '../args/plan';
 import { connectionConfig } from '../connectTo';
 import type { Context } from '../context';
 import { ExitCode } from '../exit';
-import { padEnd, textWidth } from '../output/width';
 
 const WORDS: ConnectionWords = {
   ca: '--cacert',

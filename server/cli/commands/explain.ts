@@ -1,5 +1,6 @@
 /** `explain`: which way an API server would serve a query, why, and at what cost. No list is run. */
 import { knownGates } from '../../cache/versions/gates';
+import { cellText } from '../../common/text/escape';
 import { mapInTurns } from '../../common/turns';
 import { withoutWebTokens } from '../../common/webTokens';
 import type { ExplainRequest } from '../../explain/explainRequest';
@@ -18,7 +19,6 @@ import { explainedQueries, type Explained } from '../explain/explainQueries';
 import { serverFactsOf } from '../explain/serverFacts';
 import { interruptible } from '../interruptible';
 import { noticePrinter } from '../notices';
-import { cell } from '../output/text';
 import { withSession } from '../session';
 
 interface Estimated extends Explained {
@@ -76,7 +76,7 @@ function estimated(one: Explained, stored: StoredKeys | undefined): Estimated {
 function textOf(all: readonly Estimated[]): string {
   if (all.length === 1) return all.map(oneText).join('');
   return all
-    .map((one) => `${one.name === '' ? '###' : `### ${cell(one.name)}`}\n${oneText(one)}`)
+    .map((one) => `${one.name === '' ? '###' : `### ${cellText(one.name)}`}\n${oneText(one)}`)
     .join('\n');
 }
 

@@ -1,5 +1,7 @@
 /** `get`: one page of a list, a list to its end, or one object. */
 import { ClusterError } from '../../cluster/errors';
+import { counted, thousands } from '../../common/text/numbers';
+import { keyText } from '../../kube/print/keyText';
 import { TokenLoopError } from '../../lists/errors';
 import { checkRequest, type PreparedList } from '../../lists/prepare';
 import { runList, type ListHandlers, type ListOutcome, type Page } from '../../lists/run';
@@ -17,11 +19,8 @@ import { CliError, failure } from '../exit';
 import { estimateBefore, sayAgainst } from '../explain/estimateGet';
 import { noticePrinter } from '../notices';
 import type { RowWriter } from '../output/rows';
-import { keyText } from '../output/text';
 import { SkippedObjects } from '../output/unreadable';
 import { rowWriter } from '../output/writers';
-import { thousands } from '../quantities';
-import { plural } from '../receiptText';
 import { Reporter } from '../reporter';
 import { withStore } from '../withStore';
 import { listEngine, withSession, type CommandSession } from '../session';
@@ -247,7 +246,7 @@ function resumeLine(
   written: number,
   { invocation, style }: Pick<Context, 'invocation' | 'style'>,
 ): string {
-  const again = written === 0 ? '' : `, which prints ${plural(written, 'row')} again`;
+  const again = written === 0 ? '' : `, which prints ${counted(written, 'row')} again`;
   const command = continueCommand(invocation, token);
   return `${style.bold(`to resume${again}:`)} ${command}`;
 }

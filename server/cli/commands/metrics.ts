@@ -1,6 +1,7 @@
 /** `metrics`: which lists cost most, from the metrics of API servers. */
 import type { GetOptions } from '../../cluster/kubectl';
 import { scrapeTwice } from '../../cluster/scrapeTwice';
+import { cellText } from '../../common/text/escape';
 import { grouped } from '../../metrics/scrape/formatNumber';
 import { reportJson } from '../../metrics/scrape/reportJson';
 import type { Scrape } from '../../metrics/scrape/model';
@@ -14,7 +15,6 @@ import { note, warn, type Context } from '../context';
 import { CliError, ExitCode, failure, StoppedError, usageError } from '../exit';
 import { contextLabel, openContext, throwAsCliError, withCliErrors } from '../cluster/kubectl';
 import { interruptible, interruptibleSteps } from '../interruptible';
-import { cell } from '../output/text';
 import { shownName, STDIN, UnreadableFileError } from '../readText';
 import { streamText } from '../streamText';
 import { whyUnreadable } from '../../notices/unreadableFile';
@@ -31,7 +31,7 @@ export async function runMetrics(plan: MetricsPlan, context: Context): Promise<E
   for (const text of report.notes) warn(context, text);
   const others = grouped(report.others);
   if (report.others > 0) note(context, `${others} other metrics were skipped`);
-  const style = { clean: cell, bold: (line: string) => context.rowStyle.bold(line) };
+  const style = { clean: cellText, bold: (line: string) => context.rowStyle.bold(line) };
   const print = (): string =>
     plan.output === 'json' ? reportJson(report) : reportText(report, style);
   await context.rows.write(await interruptible(print, context.signal));
@@ -75,7 +75,7 @@ async function scrapesOfCluster(
   const label = contextLabel(cluster);
   const read = (options?: GetOptions): Promise<Scrape> =>
     scrapeOf(label, context, withCliErrors(get('/metrics', options)));
-  context.notes.status(`reading the metrics of ${cell(label)} …`);
+  context.notes.status(`reading the metrics of ${cellText(label)} …`);
   if (seconds === undefined) return { older: [], newer: [await read()] };
   const scrapes = await scrapeTwice(read, seconds, {
     clock: context.clock,

@@ -1,4 +1,7 @@
 /** `probe`: which etcd this is, and whether it has RangeStream. */
+import { cellText } from '../../common/text/escape';
+import { bytesText } from '../../common/text/numbers';
+import { padEnd, padStart, textWidth } from '../../common/text/width';
 import type { EtcdReader, MemberStatus } from '../../etcd/interfaces';
 import { probeRangeStream, type RangeStreamProbe } from '../../etcd/probe';
 import { rootBytes } from '../../kube/resources/resources';
@@ -6,10 +9,7 @@ import type { ProbePlan } from '../args/plan';
 import { connectTo } from '../connectTo';
 import { warn, type Context } from '../context';
 import { ExitCode } from '../exit';
-import { cell } from '../output/text';
 import { describeError } from '../describeError';
-import { padEnd, padStart, textWidth } from '../output/width';
-import { printSize } from '../quantities';
 
 /** Fails when no endpoint answers at all. */
 export async function runProbe(plan: ProbePlan, context: Context): Promise<ExitCode> {
@@ -36,7 +36,7 @@ async function endpointRows(etcd: EtcdReader, context: Context) {
       const status = await etcd.status(endpoint, { signal: context.signal });
       answered = true;
       rows.push([endpoint, ...memberCells(status)]);
-      problems.push(...status.errors.map((text) => `${endpoint} reports: ${cell(text)}`));
+      problems.push(...status.errors.map((text) => `${endpoint} reports: ${cellText(text)}`));
     } catch (error) {
       if (context.signal.aborted) throw error;
       failures.push(error instanceof Error ? error : new Error(String(error)));
@@ -52,9 +52,9 @@ async function endpointRows(etcd: EtcdReader, context: Context) {
 function memberCells(status: MemberStatus): string[] {
   const { isKine, revision, memberId } = status;
   return [
-    cell(status.version) || '-',
+    cellText(status.version) || '-',
     isKine ? '-' : revision.toString(),
-    printSize(Number(status.dbSizeBytes)),
+    bytesText(Number(status.dbSizeBytes)),
     isKine ? '-' : memberId.toString(16),
     roleOf(status),
   ];

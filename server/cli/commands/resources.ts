@@ -1,6 +1,10 @@
 /** `resources`: what is stored, found by keys-only reads of one key each and counted one by one. */
 import { utf8Lossy } from '../../common/bytes';
 import { qualifiedName } from '../../common/groupResource';
+import { cellText } from '../../common/text/escape';
+import { counted, thousands } from '../../common/text/numbers';
+import { padEnd, padStart } from '../../common/text/width';
+import { keyText } from '../../kube/print/keyText';
 import {
   resourceOfOwner,
   resourceOfPrefix,
@@ -19,10 +23,6 @@ import { connectTo } from '../connectTo';
 import { warn, type Context } from '../context';
 import { encryptionOf } from '../encryptionConfig';
 import { noteEmptyRoot } from '../noteEmptyRoot';
-import { cell, keyText } from '../output/text';
-import { padEnd, padStart } from '../output/width';
-import { plural as countOf } from '../receiptText';
-import { thousands } from '../quantities';
 
 interface Stored extends StoredPrefix {
   readonly owner: PrefixOwner;
@@ -50,7 +50,7 @@ export async function runResources(plan: ResourcesPlan, context: Context): Promi
     await context.rows.write(table(stored, context.rows.isTTY));
     const gets = stored.filter(({ owner }) => owner.type === 'resource' && owner.resource.custom);
     context.notes.line(
-      `${countOf(prefixes.length + 1, 'keys-only read')} of one key, ${countOf(prefixes.length, 'count-only read')}, ${countOf(gets.length, 'read')} of a custom resource's definition`,
+      `${counted(prefixes.length + 1, 'keys-only read')} of one key, ${counted(prefixes.length, 'count-only read')}, ${counted(gets.length, 'read')} of a custom resource's definition`,
     );
   } finally {
     etcd.close();
@@ -122,5 +122,5 @@ function table(stored: readonly Stored[], grouped: boolean): string {
 
 function nameOf(owner: PrefixOwner): string {
   const resource = resourceOfOwner(owner);
-  return resource === undefined ? '-' : cell(qualifiedName(resource));
+  return resource === undefined ? '-' : cellText(qualifiedName(resource));
 }

@@ -1,4 +1,5 @@
 /** `run`: the queries of a file, one after another on one connection. */
+import { counted } from '../../common/text/numbers';
 import { openQueries } from '../../language/openDocument';
 import { DIAGNOSTICS, type Diagnostic } from '../../language/diagnostics';
 import { withoutIgnored } from '../../language/ignoreComments';
@@ -7,7 +8,6 @@ import type { RunPlan } from '../args/plan';
 import type { Context } from '../context';
 import { type ExitCode, usageError } from '../exit';
 import { interruptible } from '../interruptible';
-import { plural } from '../receiptText';
 import { selectQueries, type SelectedQuery } from '../run/selectQueries';
 import { QueryRun } from '../run/queryRun';
 import { readQueryFile } from '../run/readQueryFile';
@@ -51,7 +51,7 @@ function checkedQueries(
   const said = lintText({ name, text, diagnostics, omitted }, least, context.style);
   if (said !== '') context.notes.line(said.trimEnd());
   const file = shownName(plan.file);
-  if (errors > 0) throw usageError(`${file} has ${plural(errors, 'error')}: no query was run`);
+  if (errors > 0) throw usageError(`${file} has ${counted(errors, 'error')}: no query was run`);
   if (!isChecked) throw usageError(`${file} could not be checked completely: no query was run`);
   if (queries.length === 0) throw usageError(`${file} has no queries`);
   return runnable;

@@ -1,5 +1,8 @@
 /** `token decode`, `token check` and `token encode`: work on text; only `check` may read etcd. */
 import { compareBytes, equalBytes, utf8 } from '../../common/bytes';
+import { cellText } from '../../common/text/escape';
+import { lowerFirst } from '../../common/text/sentences';
+import { keyText } from '../../kube/print/keyText';
 import { hasWebToken, WEB_TOKEN_WARNING } from '../../common/webTokens';
 import {
   decodeContinue,
@@ -14,7 +17,6 @@ import type { ConnectionPlan, TokenPlan } from '../args/plan';
 import { connectTo } from '../connectTo';
 import { note, type Context } from '../context';
 import { CliError, ExitCode, usageError } from '../exit';
-import { cell, keyText } from '../output/text';
 
 export async function runToken(plan: TokenPlan, context: Context): Promise<ExitCode> {
   switch (plan.command) {
@@ -80,12 +82,10 @@ async function checkOnEtcd(
   }
 }
 
-const lowerFirst = (text: string): string => text.replace(/^./, (first) => first.toLowerCase());
-
 /** The likely cause, then the API server's own text. */
 function refusalText(token: string, { message }: TokenError): string {
   if (hasWebToken(token)) return WEB_TOKEN_WARNING;
-  const upstream = `invalid continue token: ${cell(message)}`;
+  const upstream = `invalid continue token: ${cellText(message)}`;
   const advice = tokenAdvice(token);
   if (advice === undefined) return upstream;
   const repaired = repairToken(token);
@@ -108,9 +108,9 @@ function decodeLines(token: string, prefix: string | undefined): string[] {
   const { key, resourceVersion, start } = decoded(token, prefix ?? '/');
   const json = Buffer.from(decodeRawUrlBase64(token)).toString('utf8');
   const lines = [
-    `json       ${cell(json)}`,
+    `json       ${cellText(json)}`,
     `revision   ${revisionText(resourceVersion)}`,
-    `start      ${cell(start)}`,
+    `start      ${cellText(start)}`,
     prefix === undefined ? RELATIVE : `start key  ${keyText(key)}`,
   ];
   if (start.includes('\ufffd')) {
@@ -141,5 +141,5 @@ function encode(plan: Extract<TokenPlan, { command: 'token encode' }>): string {
 }
 
 function outside(plan: { readonly key: string; readonly prefix: string }): string {
-  return `the key ${cell(plan.key.replace(/\0$/, ''))} does not start with the prefix ${cell(plan.prefix)}`;
+  return `the key ${cellText(plan.key.replace(/\0$/, ''))} does not start with the prefix ${cellText(plan.prefix)}`;
 }

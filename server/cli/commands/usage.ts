@@ -1,5 +1,7 @@
 /** `usage`: what takes the space in an etcd. */
 import { clusterRows } from '../../cluster/clusterRows';
+import { cellText } from '../../common/text/escape';
+import { bytesText, counted, thousands } from '../../common/text/numbers';
 import type { EtcdReader } from '../../etcd/interfaces';
 import { ScrapeError } from '../../metrics/scrape/scrapeReader';
 import { StoredObjectsReader } from '../../metrics/storedObjects';
@@ -11,9 +13,6 @@ import { note, type Context } from '../context';
 import { failure, usageError } from '../exit';
 import { contextLabel, openContext, withCliErrors } from '../cluster/kubectl';
 import { noteEmptyRoot } from '../noteEmptyRoot';
-import { cell } from '../output/text';
-import { printSize, thousands } from '../quantities';
-import { plural } from '../receiptText';
 import { clusterCsv, clusterJson, clusterText } from '../usage/clusterReport';
 import { usageCsv, usageJson, usageText } from '../usage/report';
 
@@ -33,7 +32,7 @@ export async function runUsage(plan: UsagePlan, context: Context): Promise<void>
     const { signal, notes } = context;
     const onProgress = (resource: string, keys: number): void => {
       const read = keys === 0 ? '' : `, ${thousands(keys)} objects so far`;
-      notes.status(`measuring ${cell(resource)}${read} …`);
+      notes.status(`measuring ${cellText(resource)}${read} …`);
     };
     const report = await measureUsage({ etcd, root, signal, isExact, onProgress });
     notes.clearStatus();
@@ -42,7 +41,7 @@ export async function runUsage(plan: UsagePlan, context: Context): Promise<void>
     const { requests, keys, bytes } = report.cost;
     note(
       context,
-      `read ${plural(keys, 'key')}, ${printSize(bytes)}, in ${plural(requests, 'request')}`,
+      `read ${counted(keys, 'key')}, ${bytesText(bytes)}, in ${counted(requests, 'request')}`,
     );
   } finally {
     etcd.close();
@@ -62,9 +61,12 @@ async function usageOfCluster(
     rows = clusterRows(reader.end());
   } catch (error) {
     if (!(error instanceof ScrapeError)) throw error;
-    throw failure(`the metrics of ${cell(contextLabel(cluster))} are not read: ${error.message}`, {
-      cause: error,
-    });
+    throw failure(
+      `the metrics of ${cellText(contextLabel(cluster))} are not read: ${error.message}`,
+      {
+        cause: error,
+      },
+    );
   }
   if (rows.length === 0) {
     throw failure('the metrics of this API server do not say how many objects it stores');
@@ -80,6 +82,6 @@ function printed(report: UsageReport, { output, top }: UsagePlan): string {
 
 async function agrees(etcd: EtcdReader, { signal, confirm }: Context): Promise<boolean> {
   const status = await etcd.status(etcd.currentEndpoint, { signal });
-  const size = printSize(Number(status.dbSizeInUseBytes || status.dbSizeBytes));
+  const size = bytesText(Number(status.dbSizeInUseBytes || status.dbSizeBytes));
   return (await confirm?.(`Read all values? The database has ${size} in use. [y/N] `)) ?? false;
 }

@@ -1,12 +1,11 @@
 /** Progress of a comparison: a status line, or each request of each run. */
+import { counted, thousands } from '../../common/text/numbers';
 import type { CompareHooks } from '../../compare/compare';
 import type { RunPlace } from '../../compare/model';
 import { compactJson } from '../../kube/print/encode';
 import type { ComparePlan, ReceiptForm } from '../args/plan';
 import { commandError } from '../commandError';
 import type { Context } from '../context';
-import { thousands } from '../quantities';
-import { plural } from '../receiptText';
 import { Reporter } from '../reporter';
 
 type Progress = Omit<CompareHooks, 'signal'>;
@@ -37,7 +36,7 @@ function passing({ notes, clock }: Context): Progress {
       next = now + STATUS_MS;
       const running = state === 'done' ? keys : keys + record.keys;
       notes.status(
-        `${nameOf(place)}: ${plural(requests, 'request')}, ${thousands(running)} keys …`,
+        `${nameOf(place)}: ${counted(requests, 'request')}, ${thousands(running)} keys …`,
       );
     },
   };

@@ -1,4 +1,5 @@
 /** `get --explain`: prints an estimate before the list, and compares it with the receipt after it. */
+import { counted } from '../../common/text/numbers';
 import { probeRangeStream } from '../../etcd/probe';
 import type { EtcdReader } from '../../etcd/interfaces';
 import {
@@ -17,7 +18,6 @@ import { rootBytes } from '../../kube/resources/resources';
 import type { TotalRecord } from '../../store/interfaces';
 import type { GetPlan } from '../args/plan';
 import { note, type Context } from '../context';
-import { plural } from '../receiptText';
 import type { CommandSession } from '../session';
 import type { CostCounter } from './costCounter';
 
@@ -97,7 +97,7 @@ export function sayAgainst(
   if (leftOut > 0) {
     note(
       context,
-      `not counted here: ${plural(leftOut, 'request')} that the API server would not make`,
+      `not counted here: ${counted(leftOut, 'request')} that the API server would not make`,
     );
   }
 }

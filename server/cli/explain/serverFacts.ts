@@ -1,4 +1,5 @@
 /** Facts about the server: the given gates and, with a connection, what its etcd supports. */
+import { cellText } from '../../common/text/escape';
 import { UNKNOWN_SERVER, type Fact, type ServerFacts } from '../../explain/explainRequest';
 import { createFeatureChecker } from '../../etcd/features';
 import { isEtcdError } from '../../etcd/errors';
@@ -8,7 +9,6 @@ import { rootBytes } from '../../kube/resources/resources';
 import type { ExplainPlan } from '../args/plan';
 import { connectTo } from '../connectTo';
 import { warn, type Context } from '../context';
-import { cell } from '../output/text';
 import { describeError as worded } from '../describeError';
 
 /** Asks each endpoint for its version, and once for RangeStream; what does not answer stays unknown. */
@@ -40,7 +40,7 @@ async function progressOf(etcd: EtcdReader, measures: boolean, context: Context)
     try {
       await checker.checkEndpoint(endpoint, async (name) => {
         const status = await etcd.status(name, { signal: context.signal });
-        versions.push(`${name} is ${cell(status.version)}`);
+        versions.push(`${name} is ${cellText(status.version)}`);
         return status;
       });
     } catch (error) {
@@ -72,11 +72,11 @@ async function rangeStreamOf(
     case 'supported':
       return { answer: true, because: `${found.endpoint} answered it` };
     case 'notSupported':
-      return { answer: false, because: cell(found.reason.replace(/\.$/, '')) };
+      return { answer: false, because: cellText(found.reason.replace(/\.$/, '')) };
     case 'unknown':
       return {
         answer: undefined,
-        because: `the check failed: ${cell(found.reason.replace(/\.$/, ''))}`,
+        because: `the check failed: ${cellText(found.reason.replace(/\.$/, ''))}`,
       };
   }
 }

@@ -1,10 +1,11 @@
 /** Prints diagnostics as `file:line:column: message`, which editors and CI systems recognize. */
+import { cellText } from '../../common/text/escape';
+import { counted } from '../../common/text/numbers';
+import { clipped } from '../../common/text/shorten';
 import type { Diagnostic, Severity } from '../../language/diagnostics';
 import { shownMessage } from '../../language/firstSentence';
 import { LineIndex } from '../../language/text/lines';
 import { codeFrame } from '../codeFrame';
-import { cell, clipped } from '../output/text';
-import { plural } from '../receiptText';
 import type { Style } from '../style';
 import {
   moreText,
@@ -23,9 +24,9 @@ export function lintText(file: CheckedFile, least: Severity, style: Style): stri
   const found = shown(file.diagnostics, least)
     .map((found) => {
       const { line, column } = lines.positionAt(found.span.start);
-      const place = style.bold(`${cell(file.name)}:${line}:${column}:`);
+      const place = style.bold(`${cellText(file.name)}:${line}:${column}:`);
       const severity = coloured(severityOf(found), style);
-      const message = cell(clipped(shownMessage(found, file.text)));
+      const message = cellText(clipped(shownMessage(found, file.text)));
       const code = style.dim(`[${found.code}]`);
       return `${place} ${severity}: ${message} ${code}\n${excerpt(lines, found, longLines)}`;
     })
@@ -37,7 +38,7 @@ export function lintText(file: CheckedFile, least: Severity, style: Style): stri
 function moreLine(file: CheckedFile, least: Severity, style: Style): string {
   const more = moreText(file, least);
   if (more === '') return '';
-  const place = style.bold(`${cell(file.name)}:1:1:`);
+  const place = style.bold(`${cellText(file.name)}:1:1:`);
   return `${place} information: ${more} ${style.dim('[more-findings]')}\n`;
 }
 
@@ -74,12 +75,12 @@ export function lintSummary({ files, unread }: LintReport): string {
   const selectors = selectorsOf(files);
   const unchecked = files.filter(({ isFullyChecked }) => !isFullyChecked).length;
   const found = [
-    plural(counts.error, 'error'),
-    plural(counts.warning, 'warning'),
-    ...(counts.information > 0 ? [plural(counts.information, 'remark')] : []),
-    ...(counts.hint > 0 ? [plural(counts.hint, 'hint')] : []),
-    ...(unchecked > 0 ? [`${plural(unchecked, 'file')} not fully checked`] : []),
-    ...(unread.length > 0 ? [`${plural(unread.length, 'file')} not read`] : []),
+    counted(counts.error, 'error'),
+    counted(counts.warning, 'warning'),
+    ...(counts.information > 0 ? [counted(counts.information, 'remark')] : []),
+    ...(counts.hint > 0 ? [counted(counts.hint, 'hint')] : []),
+    ...(unchecked > 0 ? [`${counted(unchecked, 'file')} not fully checked`] : []),
+    ...(unread.length > 0 ? [`${counted(unread.length, 'file')} not read`] : []),
   ];
-  return `${plural(files.length, 'file')}, ${plural(selectors, 'selector')}: ${found.join(', ')}`;
+  return `${counted(files.length, 'file')}, ${counted(selectors, 'selector')}: ${found.join(', ')}`;
 }

@@ -1,11 +1,12 @@
 /** The table's columns for objects and for values that are none. */
 import type { Clock } from '../../common/clock';
-import { printAge } from '../../kube/printing/age';
+import { cellText } from '../../common/text/escape';
+import { thousands } from '../../common/text/numbers';
+import { printAge } from '../../common/text/time';
+import { keyText } from '../../kube/print/keyText';
 import type { TableColumns } from '../../kube/printing/tableColumns';
 import { hasMaskedColumns, isMasked, MASK } from '../../kube/print/printable';
-import { thousands } from '../quantities';
 import { foreignEncoding } from './encoding';
-import { cell, keyText } from './text';
 import type { Item } from './rows';
 import type { Column } from './table';
 
@@ -38,7 +39,7 @@ export function columnsFor(choice: ColumnChoice, clock: Clock): Column[] {
   }
   return [
     ...(choice.namespaces ? [{ header: 'NAMESPACE', cell: namespace }] : []),
-    { header: 'NAME', cell: (item) => cell(item.object.object?.metadata.name ?? '') },
+    { header: 'NAME', cell: (item) => cellText(item.object.object?.metadata.name ?? '') },
     { header: 'AGE', cell: (item) => age(item, clock.now()) },
     ...shared,
     ...wideOnly(choice, labels(choice.showSecrets)),
@@ -63,8 +64,8 @@ function resourceColumns(
     return read.cells;
   };
   return headers.map((header, i) => ({
-    header: cell(header),
-    cell: (item) => cell(cellsOf(item)[i] ?? ''),
+    header: cellText(header),
+    cell: (item) => cellText(cellsOf(item)[i] ?? ''),
   }));
 }
 
@@ -72,7 +73,7 @@ const kind: Column = { header: 'KIND', cell: ({ object }) => kindText(object) };
 
 /** The kind of an object; for other values, their format in brackets, if known. */
 function kindText({ object, value }: Item['object']): string {
-  if (object !== undefined) return cell(object.kind);
+  if (object !== undefined) return cellText(object.kind);
   const foreign = foreignEncoding(value);
   return foreign === '' ? '' : `(${foreign})`;
 }
@@ -81,7 +82,7 @@ const labels = (showSecrets: boolean): Column => ({
   header: 'LABELS',
   cell: (item) => labelText(item, showSecrets),
 });
-const namespace = (item: Item): string => cell(item.object.object?.metadata.namespace ?? '');
+const namespace = (item: Item): string => cellText(item.object.object?.metadata.namespace ?? '');
 
 function wideOnly(choice: ColumnChoice, column: Column): Column[] {
   return choice.wide ? [column] : [];
@@ -97,5 +98,5 @@ function labelText({ key, object: { object } }: Item, showSecrets: boolean): str
   const pairs = [...(object?.metadata.labels ?? [])];
   if (pairs.length === 0) return '<none>';
   if (object !== undefined && !showSecrets && isMasked(object, key)) return MASK;
-  return cell(pairs.map(([key, value]) => `${key}=${value}`).join(','));
+  return cellText(pairs.map(([key, value]) => `${key}=${value}`).join(','));
 }

@@ -1,5 +1,5 @@
 /** Tables as CSV for spreadsheets (RFC 4180). */
-import { cell } from './text';
+import { cellText } from '../../common/text/escape';
 
 type Value = string | number | undefined;
 
@@ -11,7 +11,7 @@ export function csvText(columns: readonly string[], rows: readonly (readonly Val
 /** A text that a spreadsheet would take for a formula gets an apostrophe. */
 function csvCell(value: Value): string {
   if (typeof value !== 'string') return value?.toString() ?? '';
-  const plain = cell(value);
+  const plain = cellText(value);
   const safe = /^[=+\-@|%]/.test(plain) ? `'${plain}` : plain;
   return /[",\r\n]|^\s|\s$/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }

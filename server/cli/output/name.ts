@@ -1,5 +1,6 @@
 /** kubectl's `-o name`: `pod/web-1`, `deployment.apps/web`. */
-import { cell, keyText } from './text';
+import { cellText } from '../../common/text/escape';
+import { keyText } from '../../kube/print/keyText';
 import type { Item } from './rows';
 
 /** `asked` is the requested API group: the stored events of both groups look the same. */
@@ -10,5 +11,5 @@ export function nameLine(item: Item, asked = ''): string {
   const stored = slash < 0 ? '' : object.apiVersion.slice(0, slash);
   const name = object.kind === 'Event' && asked !== '' ? asked : stored;
   const group = name === '' ? '' : `.${name}`;
-  return cell(`${object.kind.toLowerCase()}${group}/${object.metadata.name}`);
+  return cellText(`${object.kind.toLowerCase()}${group}/${object.metadata.name}`);
 }

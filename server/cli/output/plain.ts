@@ -1,5 +1,7 @@
 /** An item as plain data, for the formats that show whole objects. */
 import { utf8Strict } from '../../common/bytes';
+import { cellText } from '../../common/text/escape';
+import { keyText } from '../../kube/print/keyText';
 import type { JsonObject } from '../../kube/decode/jsonText';
 import { DecodeError } from '../../kube/decode/errors';
 import type { StoredObject } from '../../kube/decode/object';
@@ -11,7 +13,6 @@ import { jsonKey } from '../receiptJson';
 import { type CliError, failure } from '../exit';
 import { foreignEncoding } from './encoding';
 import type { Item } from './rows';
-import { cell, keyText } from './text';
 
 export interface PlainChoice {
   /** The one object that was asked for is shown as far as it could be read. */
@@ -53,7 +54,7 @@ export function plainItem(choice: PlainChoice): ToPlain {
       return plainObject(object, item, choice, once);
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
-      const text = `${keyText(item.key)} cannot be shown: ${cell(error.message)}`;
+      const text = `${keyText(item.key)} cannot be shown: ${cellText(error.message)}`;
       if (!choice.skipUnreadable) throw failure(text, { cause: error });
       choice.notice(`${text}; it is left out`);
       return undefined;
@@ -76,7 +77,7 @@ function plainObject(
   const shown = choice.showManagedFields ? value : withoutManagedFields(value);
   const plain = { value: shown, order: 'kubectl' } as const;
   if (damage === undefined) return plain;
-  const text = `${keyText(key)} is damaged, and shown as far as it could be read: ${cell(damage)}`;
+  const text = `${keyText(key)} is damaged, and shown as far as it could be read: ${cellText(damage)}`;
   return { ...plain, fault: failure(text) };
 }
 

@@ -1,6 +1,6 @@
 /** Aligned columns. Widths come from the first page; later rows that are wider push their line. */
+import { padEnd, padStart, textWidth } from '../../common/text/width';
 import type { Style } from '../style';
-import { padEnd, padStart, textWidth } from './width';
 import type { Item, RowWriter, Write } from './rows';
 
 export interface Column {

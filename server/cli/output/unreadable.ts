@@ -1,7 +1,7 @@
+import { keyText } from '../../kube/print/keyText';
 import { TransformError } from '../../kube/decode/errors';
 import { unreadableReason } from '../../notices/storeFailures';
 import { REMEDIES } from '../remedies';
-import { keyText } from './text';
 
 /** Reports objects that a list skips: damaged ones by their keys, encrypted ones by their number. */
 export class SkippedObjects {

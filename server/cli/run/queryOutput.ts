@@ -1,9 +1,9 @@
 /** Combines the rows of several queries into one valid document or table. */
+import { cellText } from '../../common/text/escape';
 import type { JsonObject } from '../../kube/decode/jsonText';
 import { indentedJson } from '../../kube/print/encode';
 import type { OutputFormat } from '../args/plan';
 import type { Context } from '../context';
-import { cell } from '../output/text';
 import type { RowOutput } from '../outputStreams';
 import { headingText, titleOf, type Heading } from './heading';
 
@@ -55,7 +55,7 @@ function bareFrame(rows: RowOutput): QueryOutput {
 function tableFrame(rows: RowOutput): QueryOutput {
   let apart = '';
   const write = async (text: string): Promise<void> => {
-    await rows.write(`${apart}${cell(text)}\n`);
+    await rows.write(`${apart}${cellText(text)}\n`);
     apart = '\n';
   };
   return {
@@ -73,8 +73,9 @@ function yamlFrame(rows: RowOutput): QueryOutput {
   return {
     ...bareFrame(rows),
     begin: (heading) =>
-      Promise.resolve(beforeFirst(rows, `---\n# ${cell(headingText(heading).slice(4))}\n`)),
-    skipped: (heading, why) => rows.write(`# ${cell(titleOf(heading))} is skipped: ${cell(why)}\n`),
+      Promise.resolve(beforeFirst(rows, `---\n# ${cellText(headingText(heading).slice(4))}\n`)),
+    skipped: (heading, why) =>
+      rows.write(`# ${cellText(titleOf(heading))} is skipped: ${cellText(why)}\n`),
   };
 }
 

@@ -1,9 +1,9 @@
 /** Runs queries in order; a query can continue the list of an earlier one. */
+import { cellText } from '../../common/text/escape';
 import type { RunPlan } from '../args/plan';
 import { getOn } from '../commands/get';
 import { note, type Context } from '../context';
 import { ExitCode } from '../exit';
-import { cell } from '../output/text';
 import { compactJson } from '../../kube/print/encode';
 import { reportError } from '../reportError';
 import type { CommandSession } from '../session';
@@ -69,7 +69,7 @@ export class QueryRun {
       return;
     }
     if (this.outcomes.size > 0) context.notes.line('');
-    context.notes.line(context.style.bold(cell(headingText(heading))));
+    context.notes.line(context.style.bold(cellText(headingText(heading))));
   }
 
   /** Where a query begins, or why there is nothing to begin with. */

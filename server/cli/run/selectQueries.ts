@@ -1,8 +1,8 @@
 /** Selects the queries of a file to run. */
 import { nearest } from '../../common/nearest';
+import { cellText } from '../../common/text/escape';
 import type { Query, QueryRequest } from '../../language/query/model';
 import { usageError } from '../exit';
-import { cell } from '../output/text';
 import { shownName } from '../readText';
 
 /** A query without errors, with its place among those of its file. */
@@ -41,7 +41,7 @@ function indexOf(queries: readonly Query[], name: string, file: string): number 
   const known = queries.flatMap((query) => query.name ?? []);
   const [close] = nearest(name, known, 1);
   const hint = close === undefined ? namesText(known) : `did you mean ${close}?`;
-  throw usageError(`no query of ${file} is called "${cell(name)}": ${hint}`);
+  throw usageError(`no query of ${file} is called "${cellText(name)}": ${hint}`);
 }
 
 const MOST_NAMED = 10;

@@ -1,9 +1,8 @@
 /** What an API server says about the space that its resources take, as a table, CSV or JSON. */
 import type { ClusterRow } from '../../cluster/clusterRows';
+import { cellText } from '../../common/text/escape';
+import { bytesText, counted, thousands } from '../../common/text/numbers';
 import { csvText } from '../output/csv';
-import { cell } from '../output/text';
-import { printSize, thousands } from '../quantities';
-import { plural } from '../receiptText';
 import { layOut, partText } from './report';
 
 const UNKNOWN = '–';
@@ -15,20 +14,20 @@ export function clusterText(rows: readonly ClusterRow[], top: number): string {
   const events = unknown.filter(({ resource }) => resource === 'events');
   const lines = [...new Set([...rows.slice(0, top), ...events])].map(
     ({ resource, keys, bytes }) => [
-      cell(resource),
+      cellText(resource),
       thousands(keys),
       ...(bytes === undefined
         ? [UNKNOWN, UNKNOWN, UNKNOWN]
-        : [printSize(bytes), partText(bytes, total), printSize(averageOf(keys, bytes))]),
+        : [bytesText(bytes), partText(bytes, total), bytesText(averageOf(keys, bytes))]),
     ],
   );
   const rest = rows.length - lines.length;
   const objects = rows.reduce((sum, { keys }) => sum + keys, 0);
   const text = [
     ...layOut([['RESOURCE', 'OBJECTS', 'SIZE', 'SHARE', 'AVERAGE'], ...lines]),
-    ...(rest === 0 ? [] : [`${plural(rest, 'more resource')} (--top=0 shows them)`]),
+    ...(rest === 0 ? [] : [`${counted(rest, 'more resource')} (--top=0 shows them)`]),
     '',
-    `Total: ${plural(objects, 'object')}${total > 0 ? `, ${printSize(total)} where the size is known` : ''}.`,
+    `Total: ${counted(objects, 'object')}${total > 0 ? `, ${bytesText(total)} where the size is known` : ''}.`,
     ...(unknown.length === 0
       ? []
       : [

@@ -1,12 +1,11 @@
 /** What takes the space in an etcd, as a table, CSV or JSON. */
+import { cellText } from '../../common/text/escape';
+import { bytesText, counted, thousands } from '../../common/text/numbers';
+import { padEnd, padStart, textWidth } from '../../common/text/width';
 import { indentedJson } from '../../kube/print/encode';
 import type { DatabaseUsage, ResourceUsage, Usage, UsageReport } from '../../usage/model';
 import { fragmentedBytes, hasOtherRoots, isMostlyHistory } from '../../usage/reclaimable';
 import { csvText } from '../output/csv';
-import { cell } from '../output/text';
-import { padEnd, padStart, textWidth } from '../output/width';
-import { printSize, thousands } from '../quantities';
-import { plural } from '../receiptText';
 
 const HEADERS = ['RESOURCE', 'OBJECTS', 'SIZE', 'SHARE', 'AVERAGE', 'LARGEST'];
 /** Namespaces that the table shows of a resource. */
@@ -19,7 +18,7 @@ export function usageText(report: UsageReport, top: number): string {
   const { resources, total, databases, otherKeys, silent } = report;
   const shown = resources.slice(0, top);
   const rows = shown.flatMap((usage) => [
-    cellsOf(cell(usage.resource), usage, total),
+    cellsOf(cellText(usage.resource), usage, total),
     ...namespaceRows(usage, total),
   ]);
   const rest = resources.slice(top);
@@ -27,12 +26,12 @@ export function usageText(report: UsageReport, top: number): string {
     ...layOut([HEADERS, ...rows]),
     ...(rest.length === 0 ? [] : [restText(rest)]),
     '',
-    `${plural(total.keys, 'object')}, ${sizeText(total)} altogether.`,
+    `${counted(total.keys, 'object')}, ${sizeText(total)} altogether.`,
     ...(hasOtherRoots(report)
-      ? [`${plural(otherKeys, 'more key')} below other roots. To see them, use --root.`]
+      ? [`${counted(otherKeys, 'more key')} below other roots. To see them, use --root.`]
       : []),
     ...databases.flatMap((database) => databaseLines(database, report)),
-    ...silent.map((endpoint) => `Database of ${cell(endpoint)}: no answer.`),
+    ...silent.map((endpoint) => `Database of ${cellText(endpoint)}: no answer.`),
   ];
   return lines.map((line) => `${line}\n`).join('');
 }
@@ -41,28 +40,28 @@ function namespaceRows({ namespaces }: ResourceUsage, total: Usage): string[][] 
   return namespaces
     .filter(({ bytes }) => bytes >= SMALL_PART * total.bytes)
     .slice(0, SHOWN_NAMESPACES)
-    .map((usage) => cellsOf(`  ${cell(usage.namespace)}`, usage, total));
+    .map((usage) => cellsOf(`  ${cellText(usage.namespace)}`, usage, total));
 }
 
 function cellsOf(name: string, usage: Usage, total: Usage): string[] {
   const { keys, bytes, marginBytes, largestBytes } = usage;
   const average = keys === 0 ? 0 : Math.round(bytes / keys);
   // A sample may have missed a larger one.
-  const largest = `${marginBytes === 0 ? '' : '≥ '}${printSize(largestBytes)}`;
+  const largest = `${marginBytes === 0 ? '' : '≥ '}${bytesText(largestBytes)}`;
   return [
     name,
     thousands(keys),
     sizeText(usage),
     partText(bytes, total.bytes),
-    printSize(average),
+    bytesText(average),
     largest,
   ];
 }
 
 /** `2.1 MB`, or of an estimate `2.1 MB ± 4%`. */
 function sizeText({ bytes, marginBytes }: Usage): string {
-  if (marginBytes === 0) return printSize(bytes);
-  return `${printSize(bytes)} ± ${Math.max(1, Math.round((100 * marginBytes) / bytes))}%`;
+  if (marginBytes === 0) return bytesText(bytes);
+  return `${bytesText(bytes)} ± ${Math.max(1, Math.round((100 * marginBytes) / bytes))}%`;
 }
 
 export function partText(part: number, whole: number): string {
@@ -72,7 +71,7 @@ export function partText(part: number, whole: number): string {
 
 function restText(rest: readonly ResourceUsage[]): string {
   const bytes = rest.reduce((sum, usage) => sum + usage.bytes, 0);
-  return `${plural(rest.length, 'smaller resource')}: ${printSize(bytes)} (--top=0 shows them)`;
+  return `${counted(rest.length, 'smaller resource')}: ${bytesText(bytes)} (--top=0 shows them)`;
 }
 
 function databaseLines(database: DatabaseUsage, report: UsageReport): string[] {
@@ -81,20 +80,20 @@ function databaseLines(database: DatabaseUsage, report: UsageReport): string[] {
   const quota =
     quotaBytes === undefined
       ? ''
-      : ` of a quota of ${printSize(quotaBytes)} (${partText(sizeBytes, quotaBytes)})`;
-  const size = `Database of ${cell(endpoint)}: ${printSize(sizeBytes)}${quota}`;
+      : ` of a quota of ${bytesText(quotaBytes)} (${partText(sizeBytes, quotaBytes)})`;
+  const size = `Database of ${cellText(endpoint)}: ${bytesText(sizeBytes)}${quota}`;
   // kine does not say how much is in use.
   if (inUseBytes === 0) return [`${size}.`];
-  const lines = [`${size}, ${printSize(inUseBytes)} in use.`];
+  const lines = [`${size}, ${bytesText(inUseBytes)} in use.`];
   const free = fragmentedBytes(database);
-  if (free !== undefined) lines.push(`  Defragmentation frees about ${printSize(free)}.`);
+  if (free !== undefined) lines.push(`  Defragmentation frees about ${bytesText(free)}.`);
   if (oldBytes !== undefined && oldBytes > 0.01 * inUseBytes) {
     lines.push(
-      `  Replaced and deleted revisions take ${printSize(oldBytes)}. Compaction frees them.`,
+      `  Replaced and deleted revisions take ${bytesText(oldBytes)}. Compaction frees them.`,
     );
   } else if (oldBytes === undefined && isMostlyHistory(database, report)) {
     lines.push(
-      `  The objects explain ${printSize(total.bytes)} of it. The rest is older revisions, which compaction frees${total.marginBytes === 0 ? '' : ', or large objects that the sample missed (see --exact)'}.`,
+      `  The objects explain ${bytesText(total.bytes)} of it. The rest is older revisions, which compaction frees${total.marginBytes === 0 ? '' : ', or large objects that the sample missed (see --exact)'}.`,
     );
   }
   return lines;

@@ -3,10 +3,12 @@ import { requestPath } from '../../cluster/apiPath';
 import type { GetPath } from '../../cluster/kubectl';
 import type { ServerCost, UnknownCost } from '../../cluster/serverCost';
 import { untrustedShellWord as word } from '../../common/shellWord';
+import { cellText } from '../../common/text/escape';
+import { counted, thousands } from '../../common/text/numbers';
+import { age } from '../../common/text/time';
 import { runList, type ListHandlers } from '../../lists/run';
 import type { ReadScrape } from '../../metrics/scrape/readScrape';
 import type { ContextPage, ContextQuery } from '../../protocol/contexts';
-import { age, counted, thousands, visible } from '../../protocol/format';
 import { defaultQuery, type Row } from '../../protocol/model';
 import { ApiServerSource } from '../../sources/apiServer/apiServerSource';
 import type { ListTarget } from '../../targets/target';
@@ -53,7 +55,7 @@ export async function contextPage(
 }
 
 function costLines(cost: ServerCost | UnknownCost): string[] {
-  if ('unknown' in cost) return [`Cost unknown: ${visible(cost.unknown)}.`];
+  if ('unknown' in cost) return [`Cost unknown: ${cellText(cost.unknown)}.`];
   const { etcd, cache, otherLists } = cost;
   const count = (value: number | undefined): string => thousands(value ?? '?');
   const lines = ["Cost, from the API server's counters:"];
@@ -82,7 +84,7 @@ function table(
   const lines = [
     ['NAMESPACE', 'NAME', 'AGE', ...headers],
     ...rows.map(({ namespace, name, created, cells = [] }) =>
-      [namespace, name, age(created, now), ...cells].map(visible),
+      [namespace, name, age(created, now), ...cells].map(cellText),
     ),
   ].map((cells) => (namespaced ? cells : cells.slice(1)));
   const widths = (lines[0] ?? []).map((_, i) =>

@@ -4,14 +4,15 @@ import { ClusterError } from '../../cluster/errors';
 import type { GetOptions } from '../../cluster/kubectl';
 import { scrapeTwice } from '../../cluster/scrapeTwice';
 import type { Clock } from '../../common/clock';
+import { plainMessage } from '../../common/text/escape';
+import { counted } from '../../common/text/numbers';
 import type { Scrape } from '../../metrics/scrape/model';
 import { noListsText } from '../../metrics/scrape/noListsText';
 import { readScrape } from '../../metrics/scrape/readScrape';
 import { ScrapeError } from '../../metrics/scrape/scrapeReader';
-import { counted } from '../../protocol/format';
 import type { StorageUsage } from '../../protocol/usage';
 import type { ConnectionHolder } from '../connectionHolder';
-import { badRequest, cancelled, plainText } from '../failures';
+import { badRequest, cancelled } from '../failures';
 import { metricsRead } from '../metrics/readMetrics';
 import type { Call, Router } from '../router';
 import { KubectlRunner, type KubectlLimits } from './kubectlRunner';
@@ -65,7 +66,7 @@ export function registerContexts(router: Router, { holder, settings, clock }: Co
 
 function asFailure(error: unknown): unknown {
   if (error instanceof ScrapeError) {
-    return badRequest(`Cannot read the API server's metrics: ${plainText(error.message)}.`);
+    return badRequest(`Cannot read the API server's metrics: ${plainMessage(error.message)}.`);
   }
   if (!(error instanceof ClusterError)) return error;
   const sentence = error.message.replace(/^(?!kubectl)./, (first) => first.toUpperCase());
@@ -74,7 +75,7 @@ function asFailure(error: unknown): unknown {
 
 function requireLists(scrape: Scrape): Scrape {
   const problem = noListsText(scrape);
-  if (problem !== undefined) throw badRequest(`${plainText(scrape.source)} ${problem}.`);
+  if (problem !== undefined) throw badRequest(`${plainMessage(scrape.source)} ${problem}.`);
   return scrape;
 }
 

@@ -1,7 +1,7 @@
 /** The resource and namespace of a label index. */
+import { plainMessage } from '../../common/text/escape';
 import { nearestText } from '../../kube/resources/suggest';
 import { namespaceNameErrors } from '../../kube/selectors';
-import { plainText } from '../failures';
 import { knownTarget } from '../knownTargets';
 import type { OpenConnection } from '../openConnection';
 
@@ -46,13 +46,13 @@ export function indexTargetOf(
   const isNamespaced = known.kind === 'custom' || known.target.namespaced;
   const within = isNamespaced ? (namespace ?? '') : '';
   if (within !== '' && namespaceNameErrors(within).length > 0) {
-    return { sentence: () => `"${plainText(within)}" is not a valid namespace name.` };
+    return { sentence: () => `"${plainMessage(within)}" is not a valid namespace name.` };
   }
   const name = known.kind === 'custom' ? known.name : known.target.name;
   return { target: { id: JSON.stringify([name, within]), name, word, namespace: within } };
 }
 
 function unknownText(word: string, nearest: readonly string[]): string {
-  const near = nearest.length === 0 ? '' : `; ${nearestText(nearest.map(plainText))}`;
-  return `There is no resource "${plainText(word)}"${near}.`;
+  const near = nearest.length === 0 ? '' : `; ${nearestText(nearest.map(plainMessage))}`;
+  return `There is no resource "${plainMessage(word)}"${near}.`;
 }

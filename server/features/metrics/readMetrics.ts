@@ -1,6 +1,6 @@
 /** Scrapes of API servers as tables, text and hovers. */
 import type { Clock } from '../../common/clock';
-import { cellText } from '../../kube/print/cellText';
+import { cellText } from '../../common/text/escape';
 import { escapeMarkdown } from '../../language/tokenMarkdown';
 import { grouped } from '../../metrics/scrape/formatNumber';
 import { explainLine } from '../../metrics/scrape/explainLine';

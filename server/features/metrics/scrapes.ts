@@ -2,6 +2,7 @@
 import type { Clock } from '../../common/clock';
 import { decodedText } from '../../common/decodedText';
 import { readPieces, SmallFileError } from '../../common/smallFile';
+import { plainMessage } from '../../common/text/escape';
 import { GzipError, unpackGzip } from '../../common/unpackGzip';
 import type { Scrape } from '../../metrics/scrape/model';
 import { readScrape } from '../../metrics/scrape/readScrape';
@@ -9,7 +10,7 @@ import { ScrapeError, ScrapeReader } from '../../metrics/scrape/scrapeReader';
 import { noListsText } from '../../metrics/scrape/noListsText';
 import type { FailureError } from '../../protocol/errors';
 import type { ScrapePart, ScrapeSource } from '../../protocol/metrics';
-import { plainText, badRequest } from '../failures';
+import { badRequest } from '../failures';
 
 /** Maximum texts being received at once. The oldest is dropped. */
 const MOST_TEXTS = 16;
@@ -44,7 +45,7 @@ export class Scrapes {
         ? [source.path, await this.readFile(source.path, signal)]
         : this.ended(source.scrape);
     const nothing = noListsText(scrape);
-    if (nothing !== undefined) throw badRequest(`${plainText(name)} ${nothing}.`);
+    if (nothing !== undefined) throw badRequest(`${plainMessage(name)} ${nothing}.`);
     return scrape;
   }
 
@@ -83,11 +84,11 @@ const REASONS: ReadonlyMap<string, string> = new Map([
 ]);
 
 function unread(name: string, error: unknown): FailureError {
-  const shown = plainText(name);
+  const shown = plainMessage(name);
   if (error instanceof ScrapeError) return badRequest(`${shown} is not read: ${error.message}.`);
   if (error instanceof GzipError) return badRequest(`${shown} cannot be read: ${error.message}.`);
   const code = error instanceof SmallFileError ? error.code : codeOf(error);
-  return badRequest(`${shown} cannot be read: ${REASONS.get(code) ?? plainText(code)}.`);
+  return badRequest(`${shown} cannot be read: ${REASONS.get(code) ?? plainMessage(code)}.`);
 }
 
 const codeOf = (error: unknown): string =>

@@ -3,12 +3,13 @@ import { createWatchCache } from '../../cache/watchCache';
 import type { WatchCache } from '../../cache/interfaces';
 import type { Clock } from '../../common/clock';
 import type { Log } from '../../common/log';
+import { plainMessage } from '../../common/text/escape';
 import { createCacheMetrics, type CacheMetrics } from '../../metrics/cacheMetrics';
 import type { StoreMetrics } from '../../metrics/storeMetrics';
 import type { ListParams } from '../../protocol/model';
 import type { WatchCacheInfo } from '../../protocol/watchCache';
 import type { ListTarget, StoredValue } from '../../targets/target';
-import { cancelled, plainText, badRequest } from '../failures';
+import { cancelled, badRequest } from '../failures';
 import type { EngineGates } from '../engineGates';
 import type { OpenConnection } from '../openConnection';
 import type { Router } from '../router';
@@ -158,7 +159,7 @@ function cacheName({ name, groupResource, version, objectKind }: ListTarget): st
 
 export function registerWatchCaches(router: Router, desk: WatchCacheManager): void {
   router.handle('etcdList/stopWatchCache', async ({ resource }) => {
-    await desk.stop(plainText(resource));
+    await desk.stop(plainMessage(resource));
     return null;
   });
 }

@@ -4,10 +4,10 @@
  * Upstream: `apiextensions-apiserver/pkg/registry/customresource/tableconvertor`.
  */
 import { compareUtf8, goJsonString } from '../../common/goText';
+import { printAge } from '../../common/text/time';
 import { DecodeError } from '../decode/errors';
 import type { JsonObject, JsonValue } from '../decode/jsonText';
 import { storedMembers, type StoredObject } from '../decode/object';
-import { printAge } from './age';
 import { findValues, JsonPathError } from './jsonPath';
 import { parseJsonPath, type JsonPath } from './jsonPathParser';
 import type { TableColumns } from './tableColumns';

@@ -1,6 +1,6 @@
 /** The columns of pods. Upstream: `printPod` in `pkg/printers/internalversion/printers.go`. */
+import { printAge } from '../../common/text/time';
 import type { JsonObject, JsonValue } from '../decode/jsonText';
-import { printAge } from './age';
 import { columns } from './resourceColumns';
 import {
   conditionAt,

@@ -1,7 +1,7 @@
 /** The columns of access, admission and flow control. Upstream: `pkg/printers/internalversion/printers.go`. */
 import { compareUtf8 } from '../../common/goText';
+import { printAge } from '../../common/text/time';
 import type { JsonObject } from '../decode/jsonText';
-import { printAge } from './age';
 import { columns, type ColumnTable } from './resourceColumns';
 import {
   conditionAt,

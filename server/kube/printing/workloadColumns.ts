@@ -1,8 +1,8 @@
 /** The columns of workloads. Upstream: `pkg/printers/internalversion/printers.go`. */
+import { printAge } from '../../common/text/time';
 import type { JsonObject } from '../decode/jsonText';
 import { labelSelectorOfObject } from '../selectors/labelSelectorObject';
 import { SelectorError } from '../selectors/types';
-import { printAge } from './age';
 import { podColumns } from './podColumns';
 import { columns, type ColumnTable } from './resourceColumns';
 import { scalerColumns } from './scalerColumns';

@@ -1,11 +1,11 @@
 /** Checks a parsed request and makes the request that the engine runs. */
 import { readFilters } from '../../common/listFilters';
+import { cellText } from '../../common/text/escape';
 import { repairToken } from './repairToken';
 import { utf8 } from '../../common/bytes';
 import { hasWebToken, WEB_TOKEN_WARNING } from '../../common/webTokens';
 import { goQuote } from '../../common/goText';
 import { nearest } from '../../common/nearest';
-import { cellText } from '../../kube/print/cellText';
 import {
   type Span,
   escapeFieldValue,

@@ -3,7 +3,7 @@
  *
  * Upstream: `kubectl/pkg/cmd/get`, `cli-runtime/pkg/resource` (`Builder`, whose texts these errors are).
  */
-import { cellText } from '../../kube/print/cellText';
+import { cellText } from '../../common/text/escape';
 import type { Span } from '../../kube/selectors';
 import { diagnostic, type Diagnostic } from '../diagnostics';
 import { goParseIntLiteral } from '../goNumbers';

@@ -1,7 +1,7 @@
 /** Parses `list`: exactly one request, with the flags of `etcd-list get`. */
 import { FILTERS } from '../../common/listFilters';
 import { nearest } from '../../common/nearest';
-import { cellText } from '../../kube/print/cellText';
+import { cellText } from '../../common/text/escape';
 import { diagnostic, type Diagnostic } from '../diagnostics';
 import { CONNECTION_HAS_NO_EFFECT, OUTPUT_HAS_NO_EFFECT, type Flag } from '../shell/flags';
 import { splitShell } from '../shell/splitCommand';

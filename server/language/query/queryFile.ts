@@ -1,12 +1,12 @@
 /** A query file (`*.etcdlist`): blocks with one request each. */
 import { maskSecrets } from '../../common/maskSecrets';
+import { cellText } from '../../common/text/escape';
+import { thousands } from '../../common/text/numbers';
 import { typographic, TYPOGRAPHIC } from '../../common/typography';
 import { nearest } from '../../common/nearest';
-import { cellText } from '../../kube/print/cellText';
 import type { Span } from '../../kube/selectors';
 import { diagnostic, type Edit, type Diagnostic, type CodeAction } from '../diagnostics';
 import type { DocumentAnalysis, CompletionContext, SelectorInfo } from '../model';
-import { formatNumber } from '../stored/resourceNoun';
 import { isLineBreak, linesBetween, skipBlanks, trimEnd, trimSpanEnd } from '../text/lines';
 import { readBlocks, type Block, type Blocks } from './blocks';
 import { toAnalysis, CheckedQueries, type ParsedQuery } from './checkQueries';
@@ -109,7 +109,7 @@ export class QueryFile implements QueryDocument {
     }
     const { skippedFrom } = this.blocks;
     if (skippedFrom === undefined) return [];
-    const message = `Only the first ${formatNumber(MAX_BLOCKS)} blocks are checked.`;
+    const message = `Only the first ${thousands(MAX_BLOCKS)} blocks are checked.`;
     return [diagnostic('not-checked', message, { start: skippedFrom, end: skippedFrom + 3 })];
   }
 

@@ -1,6 +1,6 @@
 /** Names of queries, and `{{name.continue}}`, which uses the continue token of an earlier query. */
 import { nearest } from '../../common/nearest';
-import { cellText } from '../../kube/print/cellText';
+import { cellText } from '../../common/text/escape';
 import type { Span } from '../../kube/selectors';
 import { diagnostic, type Diagnostic, type CodeAction } from '../diagnostics';
 import type { SelectorTarget } from '../model';

@@ -2,7 +2,7 @@
 import { goQuote } from '../../common/goText';
 import { qualifiedName } from '../../common/groupResource';
 import { nearest } from '../../common/nearest';
-import { cellText } from '../../kube/print/cellText';
+import { cellText } from '../../common/text/escape';
 import { DOTTED_GROUPS } from '../../kube/resources/builtIn';
 import {
   findResource,

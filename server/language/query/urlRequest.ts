@@ -1,6 +1,6 @@
 /** Parses the request in an API server's URL. */
 import { nearest } from '../../common/nearest';
-import { cellText } from '../../kube/print/cellText';
+import { cellText } from '../../common/text/escape';
 import { BUILT_IN } from '../../kube/resources/resources';
 import type { Span } from '../../kube/selectors';
 import { diagnostic, type Diagnostic, type CodeAction } from '../diagnostics';

@@ -1,10 +1,10 @@
 /** A YAML query file (`*.etcdlist.yaml`): one query per YAML document. */
 import { Composer } from 'yaml';
+import { thousands } from '../../common/text/numbers';
 import { LINEAR_YAML } from '../../kube/decode/yamlData';
 import { yamlTokens } from '../../kube/decode/yamlDepth';
 import type { Span } from '../../kube/selectors';
 import { diagnostic, type Edit, type Diagnostic, type CodeAction } from '../diagnostics';
-import { formatNumber } from '../stored/resourceNoun';
 import type { DocumentAnalysis, CompletionContext, SelectorInfo } from '../model';
 import { toAnalysis, CheckedQueries, type ParsedQuery } from './checkQueries';
 import { documentSpan } from '../text/mappedText';
@@ -113,7 +113,7 @@ export class YamlQueryFile implements QueryDocument {
     const documents = this.parseYaml();
     const next = documents[MAX_BLOCKS];
     if (next === undefined) return documents;
-    this.addLimit(`Only the first ${formatNumber(MAX_BLOCKS)} queries are checked.`, next.range[0]);
+    this.addLimit(`Only the first ${thousands(MAX_BLOCKS)} queries are checked.`, next.range[0]);
     return documents.slice(0, MAX_BLOCKS);
   }
 

@@ -1,4 +1,5 @@
 /** Checks a label or field selector written as text. */
+import { thousands } from '../../common/text/numbers';
 import {
   parseLabelSelectorDetailed,
   type DetailedLabelSelector,
@@ -10,7 +11,6 @@ import {
 } from '../../kube/selectors';
 import { diagnostic, type Diagnostic, type CodeAction } from '../diagnostics';
 import type { TextLocation, SelectorInfo, SelectorRequirement } from '../model';
-import { formatNumber } from '../stored/resourceNoun';
 import { type MappedText, editsInDocument, wordEncoding } from '../text/mappedText';
 import {
   type PlacedRequirement,
@@ -167,7 +167,7 @@ export function tooManyRequirements(
 ): Diagnostic[] {
   const next = requirements[MAX_REQUIREMENTS];
   if (next === undefined) return [];
-  const message = `Checked only the first ${formatNumber(MAX_REQUIREMENTS)} requirements of this selector for conflicts.`;
+  const message = `Checked only the first ${thousands(MAX_REQUIREMENTS)} requirements of this selector for conflicts.`;
   return [diagnostic('not-checked', message, text.toDocument(next.span))];
 }
 

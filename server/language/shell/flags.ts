@@ -1,7 +1,7 @@
 /** Describes the flags of a command, and parses them as pflag does. */
 import { goQuote } from '../../common/goText';
 import { nearest } from '../../common/nearest';
-import { cellText } from '../../kube/print/cellText';
+import { cellText } from '../../common/text/escape';
 import type { Span } from '../../kube/selectors';
 import { diagnostic, type Diagnostic, type CodeAction } from '../diagnostics';
 import { goParseBool, goParseIntLiteral } from '../goNumbers';

@@ -1,6 +1,7 @@
 /** Makes completion items from a completion context and the stored labels. */
 import { qualifiedName } from '../../common/groupResource';
-import { cellText } from '../../kube/print/cellText';
+import { cellText } from '../../common/text/escape';
+import { thousands } from '../../common/text/numbers';
 import { BUILT_IN } from '../../kube/resources/resources';
 import { displayName } from '../../kube/resources/suggest';
 import {
@@ -18,7 +19,6 @@ import { shareText } from './countText';
 import type { CountedTexts } from './countedTexts';
 import { FuzzySearch } from './fuzzySearch';
 import type { LabelIndex } from './labelIndex';
-import { formatNumber } from './resourceNoun';
 
 export interface CompletionItem {
   /** As it is shown: one line, nothing hidden in it. */
@@ -268,7 +268,7 @@ function valuesText(values: CountedTexts): string {
   if (values.size === 1)
     return first.text === '' ? 'always empty' : `always ${shorten(first.text)}`;
   const often = first.count > 1 && first.text !== '' ? `, most often ${shorten(first.text)}` : '';
-  return `${formatNumber(values.size)} values${often}`;
+  return `${thousands(values.size)} values${often}`;
 }
 
 function shorten(text: string): string {

@@ -1,18 +1,19 @@
 /** Counts of a label index as text: exact, or as a share of a sample. */
-import { cellText } from '../../kube/print/cellText';
+import { cellText } from '../../common/text/escape';
+import { thousands } from '../../common/text/numbers';
 import type { LabelIndex } from './labelIndex';
-import { formatCount, formatNumber } from './resourceNoun';
+import { formatCount } from './resourceNoun';
 
 /** `1,204 of 4,210 Pods`, or `about 28 % of a sample of 500`. */
 export function shareText(count: number, index: LabelIndex): string {
   const { coverage, resource, isExact } = index;
-  if (isExact) return `${formatNumber(count)} of ${formatCount(coverage.total, resource.noun)}`;
-  return `${percentText(count, coverage.objects)} of a sample of ${formatNumber(coverage.objects)}`;
+  if (isExact) return `${thousands(count)} of ${formatCount(coverage.total, resource.noun)}`;
+  return `${percentText(count, coverage.objects)} of a sample of ${thousands(coverage.objects)}`;
 }
 
 /** `1,204`, or `about 28 %` of a sample: for places where there is room for no more. */
 export function shortShare(count: number, { coverage, isExact }: LabelIndex): string {
-  return isExact ? formatNumber(count) : percentText(count, coverage.objects);
+  return isExact ? thousands(count) : percentText(count, coverage.objects);
 }
 
 /** `(7 Pods)`, or `(about 28 % of sampled Pods)`. A bare number would look like part of the value before it. */
@@ -34,12 +35,12 @@ function matchedText(count: number, { coverage, resource, isExact }: LabelIndex)
     const all = formatCount(total, resource.noun);
     if (total === 0) return `nothing: there are no ${resource.noun.plural}`;
     if (count === 0) return `none of ${all}`;
-    return count === total && total > 1 ? `all ${all}` : `${formatNumber(count)} of ${all}`;
+    return count === total && total > 1 ? `all ${all}` : `${thousands(count)} of ${all}`;
   }
   const sample = `a sample of ${formatCount(objects, resource.noun)}`;
   if (count === 0) return `none of ${sample}`;
   if (count === objects) return `all of ${sample}`;
-  return `${percentText(count, objects)} (${formatNumber(count)} of ${sample})`;
+  return `${percentText(count, objects)} (${thousands(count)} of ${sample})`;
 }
 
 export function placeText({ resource: { namespace, namespaced } }: LabelIndex): string {
@@ -60,9 +61,9 @@ function percentText(count: number, objects: number): string {
 export function coverageText({ coverage, resource, isExact }: LabelIndex): string {
   const { objects, total, unreadable, startingPoints } = coverage;
   if (isExact) return `Counted over all ${formatCount(total, resource.noun)}.`;
-  const read = `From a sample: ${formatNumber(objects)} of ${formatCount(total, resource.noun)}`;
+  const read = `From a sample: ${thousands(objects)} of ${formatCount(total, resource.noun)}`;
   const where = startingPoints > 1 ? `read from ${startingPoints} places` : 'the first';
-  const left = unreadable === 0 ? '' : `; ${formatNumber(unreadable)} could not be read`;
+  const left = unreadable === 0 ? '' : `; ${thousands(unreadable)} could not be read`;
   return `${read}, ${where} in the order of their keys${left}.`;
 }
 

@@ -1,4 +1,5 @@
 /** Names and numbers of objects in messages: `4,210 Pods`. */
+import { thousands } from '../../common/text/numbers';
 
 export interface ResourceNoun {
   readonly singular: string;
@@ -21,9 +22,5 @@ export function resourceNoun(kind: string, plural: string): ResourceNoun {
 
 /** `1 Pod`, `4,210 Pods`. */
 export function formatCount(count: number, { singular, plural }: ResourceNoun): string {
-  return `${formatNumber(count)} ${count === 1 ? singular : plural}`;
-}
-
-export function formatNumber(count: number): string {
-  return count.toLocaleString('en-US');
+  return `${thousands(count)} ${count === 1 ? singular : plural}`;
 }

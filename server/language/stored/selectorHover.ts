@@ -1,4 +1,6 @@
 /** Hover, lens, inlay hints and diagnostic of a selector, with the counts of stored objects. */
+import { thousands } from '../../common/text/numbers';
+import { upperFirst } from '../../common/text/sentences';
 import { findResource } from '../../kube/resources/resources';
 import {
   parseFieldSelector,
@@ -13,7 +15,7 @@ import { escapeMarkdown } from '../tokenMarkdown';
 import { internalFieldName } from './completionItems';
 import { coverageText, inlayText, matchText, shortShare } from './countText';
 import type { LabelIndex, Selection } from './labelIndex';
-import { resourceNoun, OBJECTS, formatNumber, type ResourceNoun } from './resourceNoun';
+import { resourceNoun, OBJECTS, type ResourceNoun } from './resourceNoun';
 import { findMisspellings, type Misspelling } from './similarLabels';
 
 /** What a lens above the selector says; undefined where nothing is known. Plain text. */
@@ -25,7 +27,7 @@ export function selectorLensTitle(
   if (index === undefined || !selector.isComplete) return undefined;
   if (selector.requirements.length === 0) return emptyLens(selector.emptyMeaning, index);
   const count = counts(selector, index);
-  return count === undefined ? undefined : capitalized(matchText(count, index));
+  return count === undefined ? undefined : upperFirst(matchText(count, index));
 }
 
 function emptyLens(meaning: EmptyMeaning, index: LabelIndex): string | undefined {
@@ -42,8 +44,6 @@ function emptyLens(meaning: EmptyMeaning, index: LabelIndex): string | undefined
       return undefined;
   }
 }
-
-const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 /** The number of indexed objects that match; undefined if unknown. */
 export function countMatches(selector: SelectorInfo, index: LabelIndex): number | undefined {
@@ -100,7 +100,7 @@ export function selectorHover(selector: SelectorInfo, index: LabelIndex | undefi
       `- ${requirementText(requirement, selector, index)}`,
       ...(similar.get(requirement) ?? []),
     ]),
-    ...(hidden > 0 ? [`- and ${formatNumber(hidden)} more`] : []),
+    ...(hidden > 0 ? [`- and ${thousands(hidden)} more`] : []),
     ...(selector.isComplete ? [] : ['', LEFT_OUT]),
     ...(index === undefined || index.isExact ? [] : ['', escapeMarkdown(coverageText(index))]),
   ].join('\n');
@@ -198,7 +198,7 @@ function missingLabelText(
 ): string | undefined {
   if (kind === 'field' || (operator !== '!=' && operator !== 'notin')) return undefined;
   const absent = index.countLabelMatches({ key, operator: '!', values: [] });
-  return `${absent === 0 ? 'none' : formatNumber(absent)} without the label`;
+  return `${absent === 0 ? 'none' : thousands(absent)} without the label`;
 }
 
 const fieldRequirementOf = ({ key, operator, values }: SelectorRequirement): FieldRequirement => ({

@@ -1,6 +1,6 @@
 /** Suggests stored labels that are similar to misspelled ones. */
 import { nearest } from '../../common/nearest';
-import { cellText } from '../../kube/print/cellText';
+import { cellText } from '../../common/text/escape';
 import { escapeFieldValue } from '../../kube/selectors';
 import type { CodeAction } from '../diagnostics';
 import type { SelectorInfo, TextLocation, SelectorRequirement } from '../model';

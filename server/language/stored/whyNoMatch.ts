@@ -1,10 +1,10 @@
 /** Says why a selector matches no stored object. */
-import { cellText } from '../../kube/print/cellText';
+import { cellText } from '../../common/text/escape';
+import { thousands } from '../../common/text/numbers';
 import { diagnostic, type Diagnostic } from '../diagnostics';
 import type { SelectorInfo } from '../model';
 import { placeText } from './countText';
 import type { LabelIndex } from './labelIndex';
-import { formatNumber } from './resourceNoun';
 import { countMatches, countRequirement, matchesNothingDiagnostic } from './selectorHover';
 import { findMisspellings, misspellingFixes, type Misspelling } from './similarLabels';
 
@@ -45,7 +45,7 @@ function misspellingDiagnostic(
 /** `No Pod`, `No Pod in web`, or `No Pod in a sample of 500`. */
 function noObjectText(index: LabelIndex): string {
   const { resource, coverage, isExact } = index;
-  const sample = isExact ? '' : ` in a sample of ${formatNumber(coverage.objects)}`;
+  const sample = isExact ? '' : ` in a sample of ${thousands(coverage.objects)}`;
   const place = resource.namespace === undefined ? '' : placeText(index);
   return `No ${resource.noun.singular}${sample}${place}`;
 }

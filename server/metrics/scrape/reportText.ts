@@ -1,5 +1,5 @@
 /** A report as plain text, for a terminal and for a document. */
-import { wrapText } from '../../common/wrapText';
+import { wrapText } from '../../common/text/wrapText';
 import { grouped, secondsText, shareText } from './formatNumber';
 import type { MetricsReport } from './report';
 import { reportTables, type ReportTable, type TableRow } from './reportTables';

@@ -2,8 +2,8 @@
 import { getJson, isGet, listAt, requestPath, textAt, valueAt } from '../../cluster/apiPath';
 import { ClusterError, StatusError } from '../../cluster/errors';
 import type { GetPath } from '../../cluster/kubectl';
+import { cellText } from '../../common/text/escape';
 import { isInteger, isObject, type JsonObject, type JsonValue } from '../../kube/decode/jsonText';
-import { cellText } from '../../kube/print/cellText';
 import type { ListPage, PageStore } from '../../lists/pages';
 import type { PreparedList } from '../../lists/prepare';
 import type { ListHooks, ListOptions } from '../../store/interfaces';

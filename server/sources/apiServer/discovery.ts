@@ -3,8 +3,8 @@ import { getJson, listAt, textAt, valueAt, versionPath } from '../../cluster/api
 import { ClusterError, StatusError } from '../../cluster/errors';
 import type { GetPath } from '../../cluster/kubectl';
 import { compareUtf8 } from '../../common/goText';
+import { cellText } from '../../common/text/escape';
 import { isObject, type JsonValue } from '../../kube/decode/jsonText';
-import { cellText } from '../../kube/print/cellText';
 import { DOTTED_GROUPS } from '../../kube/resources/builtIn';
 import { DEFAULT_ROOT, type Resource } from '../../kube/resources/resources';
 import type { Catalog } from '../../targets/catalog';

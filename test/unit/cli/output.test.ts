@@ -8,13 +8,13 @@ import {
   singleWriter,
   yamlWriter,
 } from '../../../server/cli/output/documents';
+import { textWidth } from '../../../server/common/text/width';
+import { keyText } from '../../../server/kube/print/keyText';
 import { compactJson, indentedJson, yamlText } from '../../../server/kube/print/encode';
 import { nameLine } from '../../../server/cli/output/name';
 import { plainItem } from '../../../server/cli/output/plain';
 import type { Item } from '../../../server/cli/output/rows';
 import { tableWriter } from '../../../server/cli/output/table';
-import { keyText } from '../../../server/cli/output/text';
-import { textWidth } from '../../../server/cli/output/width';
 import { makeStyle } from '../../../server/cli/style';
 import { utf8 } from '../../../server/common/bytes';
 import { decodeObject } from '../../../server/kube/decode/object';

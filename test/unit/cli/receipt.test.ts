@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { jsonKey, requestJson, totalJson } from '../../../server/cli/receiptJson';
-import { textWidth } from '../../../server/cli/output/width';
 import { receiptHeader, roundTripLine } from '../../../server/cli/receiptText';
 import { Reporter } from '../../../server/cli/reporter';
+import { textWidth } from '../../../server/common/text/width';
 import { Totals } from '../../../server/lists/totals';
 import { makeStyle } from '../../../server/cli/style';
 import { StoppedError } from '../../../server/cli/exit';
@@ -231,7 +231,7 @@ describe('the text receipt', () => {
     expect(notes[0]).toMatch(/ {2}sample, not counted$/);
     expect(notes.slice(3)).toEqual([
       '1 round trip · 7.0 kB · 300 ms · revision 84213',
-      'not counted: 1 request to estimate the size first (100 keys, 2.0 kB, 12.0 ms) and 1 to check for RangeStream',
+      'not counted: 1 request to estimate the size first (100 keys, 2.0 kB, 12 ms) and 1 to check for RangeStream',
     ]);
   });
 

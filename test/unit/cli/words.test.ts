@@ -3,12 +3,12 @@ import { describe, expect, it } from 'vitest';
 import { codeFrame, positionText } from '../../../server/cli/codeFrame';
 import { StoppedError } from '../../../server/cli/exit';
 import { editDistance, nearest } from '../../../server/common/nearest';
-import { clipped, shortened } from '../../../server/cli/output/text';
-import { textWidth } from '../../../server/cli/output/width';
-import { parseDuration, parseSize, printSize, thousands } from '../../../server/cli/quantities';
+import { parseDuration, parseSize } from '../../../server/cli/quantities';
 import { describeError } from '../../../server/cli/describeError';
 import { continueCommand, shellWord } from '../../../server/cli/shell';
 import { parseArgs } from '../../../server/cli/args/parse';
+import { clipped, shortened } from '../../../server/common/text/shorten';
+import { textWidth } from '../../../server/common/text/width';
 import { checkRequest } from '../../../server/lists/prepare';
 import { utf8 } from '../../../server/common/bytes';
 import { ConnectionConfigError } from '../../../server/etcd/configError';
@@ -123,17 +123,6 @@ describe('nearest', () => {
 });
 
 describe('quantities', () => {
-  it('prints sizes and groups', () => {
-    expect([999, 1000, 24_800_000, 999_960_000].map(printSize)).toEqual([
-      '999 B',
-      '1.0 kB',
-      '24.8 MB',
-      '1.0 GB',
-    ]);
-    expect([0, 999, 1000, 1234567].map(thousands)).toEqual(['0', '999', '1,000', '1,234,567']);
-    expect(thousands(-1234n)).toBe('-1,234');
-  });
-
   it('reads durations and sizes', () => {
     expect(['5s', '1m30s', '250ms', '1.5s', '0'].map((text) => parseDuration('--x', text))).toEqual(
       [5000, 90_000, 250, 1500, 0],

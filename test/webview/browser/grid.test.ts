@@ -40,7 +40,7 @@ describe.skipIf(noBrowser)('the grid', () => {
     await panel.settled();
     expect(copied()).toEqual(['one\ttwo']);
     for (const key of ['ArrowLeft', 'ArrowLeft', 'Control+c']) await keyboard.press(key);
-    await expect.poll(() => copied()[1]?.split('\t')[1]).toBe('one\\x09two');
+    await expect.poll(() => copied()[1]?.split('\t')[1]).toBe('one\\ttwo');
   });
 
   it('copies a row also with Caps Lock on', async () => {

@@ -1,5 +1,6 @@
 /** What the Explain tab asks and shows, without a document. */
 import { describe, expect, it, vi } from 'vitest';
+import { bytesText, thousands } from '../../../server/common/text/numbers';
 import { FailureError } from '../../../server/protocol/errors';
 import { PanelClient, type PanelListeners } from '../../../server/protocol/panelRpc';
 import type { ExplainParams } from '../../../server/protocol/explain';
@@ -10,7 +11,6 @@ import { freshRun, type Run } from '../../../webview/run';
 import type { SavedState } from '../../../webview/savedState';
 import { initialState } from '../../../webview/state';
 import { rangeText } from '../../../webview/views/costTable';
-import { bytes, thousands } from '../../../server/protocol/format';
 import { emptyQuery } from '../../../webview/query';
 import { Store } from '../../../webview/store';
 import { waitFor } from '../../support/waitFor';
@@ -360,8 +360,8 @@ describe('a run', () => {
 describe('a range', () => {
   it('has a unit once where both ends have the same', () => {
     const range = (low: number, high: number) => ({ likely: low, low, high });
-    expect(rangeText(range(17_200_000, 54_900_000), bytes)).toBe('17.2 to 54.9 MB');
-    expect(rangeText(range(619_400, 1_900_000), bytes)).toBe('619.4 kB to 1.9 MB');
+    expect(rangeText(range(17_200_000, 54_900_000), bytesText)).toBe('17.2 to 54.9 MB');
+    expect(rangeText(range(619_400, 1_900_000), bytesText)).toBe('619.4 kB to 1.9 MB');
     expect(rangeText(range(6300, 20_000), thousands)).toBe('6,300 to 20,000');
     expect(rangeText(range(7, 7), thousands)).toBe('7');
   });

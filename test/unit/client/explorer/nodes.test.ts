@@ -41,7 +41,7 @@ describe('connections', () => {
     const [node] = connectionNodes([{ name: 'x', endpoints: ['a\u202eb\n'] }], {
       state: 'disconnected',
     });
-    expect(node).toMatchObject({ description: 'a\u{fffd}b\u{fffd}' });
+    expect(node).toMatchObject({ description: 'a\\u202eb\\n' });
   });
 });
 

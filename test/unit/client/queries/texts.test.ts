@@ -42,7 +42,7 @@ describe('the line above a query that was run', () => {
       { at, connection: 7, total, failure: { code: 'etcd', sentence } },
       later,
     );
-    expect(failed).toMatch(/^Failed: A\ufffd\ufffdb{97}… · 11:42$/);
+    expect(failed).toMatch(/^Failed: A\\u202e\\nb{97}… · 11:42$/);
     const stopped = { code: 'cancelled', sentence: 'Stopped.' } as const;
     expect(receiptText({ at, connection: 7, total, failure: stopped }, later)).toMatch(
       /^Stopped · 1 request · 2 keys /,
@@ -133,9 +133,9 @@ continue: eyJ2
     const lines = text().split('\n');
     expect(lines[0]).toBe('### Query 1 · a\\u202eb');
     expect(lines[2]).toMatch(/^NAME +LABELS/);
-    expect(lines[3]).toMatch(/^n\\u202e\\x0am /);
+    expect(lines[3]).toMatch(/^n\\u202e\\nm /);
     expect(lines[4]).toMatch(/^x{100}… +app/);
-    expect(text()).toContain('Note: read by pages\\x0a\nSkipped 1 unreadable object:\n');
+    expect(text()).toContain('Note: read by pages\\n\nSkipped 1 unreadable object:\n');
     expect(text()).toContain('\n  /registry/a\\x00: unknown\n');
     expect(text()).toContain('\n2 rows · complete\n');
   });

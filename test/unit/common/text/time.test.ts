@@ -1,6 +1,5 @@
-import { expect, it } from 'vitest';
-import { printAge } from '../../../../server/kube/printing/age';
-import { age } from '../../../../server/protocol/format';
+import { describe, expect, it } from 'vitest';
+import { age, duration, printAge } from '../../../../server/common/text/time';
 
 const SECOND = 1000;
 const MINUTE = 60 * SECOND;
@@ -34,8 +33,39 @@ it.each([
   [2 * YEAR + DAY, '2y1d'],
   [8 * YEAR - 1, '7y364d'],
   [8 * YEAR + 364 * DAY, '8y'],
-])('an age of %i ms is %s, in the terminal and in the panel', (ms, text) => {
+])('an age of %i ms is %s', (ms, text) => {
   expect(printAge(ms)).toBe(text);
   const now = Date.UTC(2026, 0, 1);
   expect(age(new Date(now - ms).toISOString(), now)).toBe(text);
+});
+
+describe('ages', () => {
+  const now = Date.parse('2026-06-01T12:00:00Z');
+  it.each([
+    ['2026-06-01T11:59:15Z', '45s'],
+    ['2026-06-01T11:54:30Z', '5m30s'],
+    ['2026-06-01T10:00:00Z', '120m'],
+    ['2026-06-01T06:55:00Z', '5h5m'],
+    ['2026-05-31T06:00:00Z', '30h'],
+    ['2026-05-28T08:00:00Z', '4d4h'],
+    ['2025-06-01T12:00:00Z', '365d'],
+    ['2023-05-01T12:00:00Z', '3y32d'],
+    ['2027-01-01T00:00:00Z', '<invalid>'],
+    ['', ''],
+    ['yesterday', ''],
+  ])('since %j', (created, text) => {
+    expect(age(created, now)).toBe(text);
+  });
+});
+
+it.each([
+  [0.04, '0.0 ms'],
+  [9.96, '10 ms'],
+  [312.4, '312 ms'],
+  [1260, '1,260 ms'],
+  [9999.6, '10.0 s'],
+  [59_960, '1 min 0 s'],
+  [125_000, '2 min 5 s'],
+])('writes %d ms as %s', (count, text) => {
+  expect(duration(count)).toBe(text);
 });

@@ -1,0 +1,41 @@
+/** Counts and sizes as people read them. */
+
+/** `12700` as `12,700`. Rounds a number, and keeps every digit of a bigint or a string. */
+export function thousands(value: number | bigint | string): string {
+  const whole = typeof value === 'number' ? Math.round(value) : value;
+  return String(whole).replace(/\B(?=(\d{3})+(?!\d))/g, ',');
+}
+
+/** `1 row`, `12,700 rows`. */
+export function counted(count: number | bigint, one: string, many = `${one}s`): string {
+  return `${thousands(count)} ${Number(count) === 1 ? one : many}`;
+}
+
+const BYTE_UNITS = ['kB', 'MB', 'GB', 'TB', 'PB'];
+
+/** `999 B`, `24.8 MB`: decimal units, as in etcd's own documentation and tools. */
+export function bytesText(bytes: number): string {
+  if (bytes < 999.5) return `${Math.round(bytes)} B`;
+  let value = bytes / 1000;
+  let unit = 0;
+  for (; value >= 999.95 && unit < BYTE_UNITS.length - 1; unit++) value /= 1000;
+  return `${value.toFixed(1)} ${BYTE_UNITS[unit] ?? ''}`;
+}
+
+/** Rounds an estimate to two digits: `52 MB`, `1.2 GB`. */
+export function roughBytes(bytes: number): string {
+  return bytesText(Number(bytes.toPrecision(2))).replace('.0 ', ' ');
+}
+
+/** Memory, in the unit of the setting that limits it: `0.4 MiB`, `51 MiB`. */
+export function mebibytes(bytes: number): string {
+  const value = bytes / 1024 ** 2;
+  return `${value < 10 ? value.toFixed(1).replace(/\.0$/, '') : thousands(value)} MiB`;
+}
+
+/** Keys read per key returned; undefined if none was returned. */
+export function amplification(fetched: number, returned: number): string | undefined {
+  if (returned === 0) return undefined;
+  const ratio = fetched / returned;
+  return ratio < 10 ? ratio.toFixed(1).replace(/\.0$/, '') : thousands(ratio);
+}

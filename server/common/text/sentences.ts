@@ -1,0 +1,13 @@
+/** Joins and capitalises parts of sentences. */
+
+export const upperFirst = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+export const lowerFirst = (text: string): string => text.charAt(0).toLowerCase() + text.slice(1);
+
+/** Starts with a capital and ends with one full stop. */
+export const asSentence = (text: string): string => `${upperFirst(text).replace(/\.$/, '')}.`;
+
+/** `3 requests · 12 ms`. Skips empty parts. */
+export function joined(parts: readonly string[]): string {
+  return parts.filter((part) => part !== '').join(' · ');
+}

@@ -1,0 +1,29 @@
+/** Width of text on a terminal. */
+import { eastAsianWidth } from 'get-east-asian-width';
+
+const COLOUR = /\p{Cc}\[[\d;]*m/gu;
+
+/** A character that is shown as an emoji, and the parts of one that take no columns of their own. */
+const EMOJI = /.\uFE0F\u20E3?/gu;
+const WITHOUT_WIDTH = /\u200D.|[\p{Mn}\p{Me}\p{Cc}\p{Cf}\p{Emoji_Modifier}]/gu;
+
+/** The package `string-width` does the same, and takes longer to load than most commands run. */
+export function textWidth(text: string): number {
+  if (/^[ -~]*$/.test(text)) return text.length;
+  const shown = text
+    .replace(COLOUR, '')
+    .normalize('NFC')
+    .replace(EMOJI, '👍')
+    .replace(WITHOUT_WIDTH, '');
+  let width = 0;
+  for (const character of shown) width += eastAsianWidth(character.codePointAt(0) ?? 0);
+  return width;
+}
+
+export function padEnd(text: string, width: number): string {
+  return text + ' '.repeat(Math.max(0, width - textWidth(text)));
+}
+
+export function padStart(text: string, width: number): string {
+  return ' '.repeat(Math.max(0, width - textWidth(text))) + text;
+}
