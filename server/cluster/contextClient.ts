@@ -2,8 +2,9 @@
 import type { Clock } from '../common/clock';
 import { decodedText } from '../common/decodedText';
 import { cellText } from '../common/text/escape';
+import { Programs, SharedWork, type Call, type CallOptions } from './call';
 import { Deadline } from './deadline';
-import { ClusterError, NeedsKubectlError, ProgramStartError } from './errors';
+import { ClusterError, NeedsKubectlError, ProgramStartError, StatusError } from './errors';
 import type { HttpTransport } from './httpTransport';
 import {
   getRaw,
@@ -26,48 +27,41 @@ export interface Limit {
   readonly advice: string;
 }
 
-export interface ClientOptions extends Omit<KubectlOptions, 'onStderr'> {
+/** Each request reads the two limits when it starts, so they may be getters. */
+export interface ClientOptions extends CallOptions {
   readonly clock: Clock;
   /** Standard input is a terminal. A login then has no timeout. */
   readonly canPrompt: boolean;
-  /** Shows what kubectl and login plugins print. Without it, errors end in their last lines. */
-  readonly onStderr?: (line: string) => void;
   /** Milliseconds that one request may wait for the server; 0 for no limit. */
   readonly timeout: Limit;
   /** Bytes of one reply, unpacked. */
   readonly byteBudget: Limit;
 }
 
-/** A program prints its error last, after any log lines. */
-const KEPT_LINES = 2;
-const MAX_LINE_LENGTH = 500;
-
-/** The limits and the standard error of one request. */
-class Call {
+/** A call with a timeout. */
+class TimedCall implements Call {
   readonly deadline: Deadline;
-  readonly options: KubectlOptions;
-  private stderr: string[] = [];
+  readonly programs: Programs;
+  private readonly timeout: Limit;
 
-  constructor(private readonly client: ClientOptions) {
-    this.deadline = new Deadline(client.timeout.value, client.signal, client.clock);
-    const keep = (line: string): void => {
-      this.stderr = [...this.stderr, line.slice(0, MAX_LINE_LENGTH)].slice(-KEPT_LINES);
-    };
-    this.options = { ...client, signal: this.deadline.signal, onStderr: client.onStderr ?? keep };
+  constructor(
+    options: ClientOptions,
+    private readonly signal: AbortSignal,
+  ) {
+    this.timeout = options.timeout;
+    this.deadline = new Deadline(this.timeout.value, signal, options.clock);
+    this.programs = new Programs(options, this.deadline.signal);
   }
 
   /** The error to throw in place of this one. */
   explain(error: unknown, what: string): unknown {
-    const { signal, timeout } = this.client;
-    if (signal.aborted) return signal.reason;
-    const details = this.stderr.length === 0 ? '' : `: ${this.stderr.join(' ').replace(/\.$/, '')}`;
-    if (this.deadline.hasExpired) {
-      return new ClusterError(
-        `reading ${what} did not finish in ${timeout.text}${details}. ${timeout.advice}`,
-      );
-    }
-    if (error instanceof ClusterError) error.message += details;
-    return error;
+    if (this.signal.aborted) return this.signal.reason;
+    if (!this.deadline.hasExpired) return this.programs.withDetails(error);
+    const { value, text, advice } = this.timeout;
+    return new ClusterError(
+      `reading ${what} did not finish in ${text}${this.programs.details}. ${advice}`,
+      { kind: 'timeout', timeoutMs: value },
+    );
   }
 }
 
@@ -76,10 +70,10 @@ export async function contextNames(options: ClientOptions): Promise<string[]> {
   const { loadKubeconfig } = await import('./kubeconfig');
   const config = await loadKubeconfig(options).catch(() => undefined);
   const names = [...(config?.contexts.keys() ?? [])];
-  const call = new Call(options);
+  const call = new TimedCall(options, options.signal);
   try {
     // A wrapper, such as that of k3s, has a kubeconfig of its own.
-    names.push(...(await kubectlContexts(call.options)));
+    names.push(...(await kubectlContexts(call.programs.options)));
   } catch (error) {
     if (names.length === 0 || options.signal.aborted) throw call.explain(error, 'the kubeconfig');
   } finally {
@@ -88,43 +82,59 @@ export async function contextNames(options: ClientOptions): Promise<string[]> {
   return [...new Set(names)].toSorted();
 }
 
-/** Reads nothing, and starts nothing, before the first `get`. Send one request at a time. */
+/** Reads nothing, and starts nothing, before the first `get`. Requests may overlap. */
 export class ContextClient {
-  private opened: Promise<void> | undefined;
+  private readonly closing = new AbortController();
+  private readonly opening = new SharedWork(({ options }) => this.open(options));
+  private readonly targeting = new SharedWork(({ options }) => this.findTarget(options));
   private http: HttpTransport | undefined;
   private target: KubectlTarget | undefined;
-  /** Undefined while only kubectl can name the current context. */
-  private name: string | undefined;
-  private whyKubectl = '';
+  /** Until kubectl has reached the server, each request tries the direct way first. */
+  private kubectlWorks = false;
   private keepsKuberc = false;
+  private contextName: string | undefined;
+  private serverUrl: string | undefined;
 
   constructor(
     context: string,
     private readonly options: ClientOptions,
   ) {
-    this.name = context === CURRENT_CONTEXT ? undefined : context;
+    this.contextName = context === CURRENT_CONTEXT ? undefined : context;
+  }
+
+  /** For `CURRENT_CONTEXT`, the first request finds the name. It never changes after that. */
+  get name(): string | undefined {
+    return this.contextName;
+  }
+
+  /** The server's URL without user info, once a request has found it. */
+  get server(): string | undefined {
+    return this.serverUrl;
   }
 
   /** A `GetPath`. */
-  readonly get = (path: string, options?: GetOptions): AsyncIterable<string> => {
-    if (options?.newConnection === true) this.http?.disconnect();
-    return decodedText(this.readWithinLimits(path));
-  };
+  readonly get = (path: string, options: GetOptions = {}): AsyncIterable<string> =>
+    decodedText(this.readWithinLimits(path, options));
 
+  /** Also cancels the requests that are running, and all later ones. */
   close(): void {
     this.http?.close();
+    this.closing.abort();
   }
 
-  private async *readWithinLimits(path: string): AsyncGenerator<Uint8Array> {
-    const { byteBudget } = this.options;
-    const call = new Call(this.options);
+  private async *readWithinLimits(path: string, options: GetOptions): AsyncGenerator<Uint8Array> {
+    const { byteBudget, signal } = this.options;
+    const signals = [options.signal ?? [], signal, this.closing.signal].flat();
+    const call = new TimedCall(this.options, AbortSignal.any(signals));
     let size = 0;
     try {
-      for await (const piece of this.read(path, call)) {
+      call.deadline.signal.throwIfAborted();
+      for await (const piece of this.read(path, options, call)) {
         size += piece.length;
         if (size > byteBudget.value) {
           throw new ClusterError(
             `the API server sent more than ${byteBudget.text}. ${byteBudget.advice}`,
+            { kind: 'overBudget', byteBudget: byteBudget.value },
           );
         }
         call.deadline.pause();
@@ -139,55 +149,65 @@ export class ContextClient {
     }
   }
 
-  private async *read(path: string, call: Call): AsyncGenerator<Uint8Array> {
-    const { options } = call;
+  private async *read(path: string, options: GetOptions, call: Call): AsyncGenerator<Uint8Array> {
+    if (this.kubectlWorks) return yield* this.readWithKubectl(path, call);
+    let direct: NeedsKubectlError;
     try {
-      await (this.opened ??= this.open());
-      if (this.http !== undefined) {
-        yield* this.http.get(path, call);
-        return;
-      }
+      const http = this.http ?? (await this.opening.join(call));
+      return yield* http.get(path, options, call);
     } catch (error) {
       if (!(error instanceof NeedsKubectlError)) throw error;
-      this.close();
-      this.http = undefined;
-      this.whyKubectl = error.message;
+      direct = error;
     }
-    // A kuberc can set default flags that `get --raw` refuses.
-    const env = this.keepsKuberc ? options.env : { ...options.env, KUBERC: 'off' };
-    yield* this.readWithKubectl(path, { ...options, env });
+    try {
+      yield* this.readWithKubectl(path, call);
+    } catch (error) {
+      if (!(error instanceof ProgramStartError)) throw error;
+      const { message, kind } = direct;
+      throw new ClusterError(`${message}, and ${error.message}`, { kind, cause: error });
+    }
   }
 
   /** Loads the parsers and the library only now, for a fast start. */
-  private async open(): Promise<void> {
+  private async open(options: KubectlOptions): Promise<HttpTransport> {
     const { loadKubeconfig, restrictsPlugins } = await import('./kubeconfig');
     const { contextSettings } = await import('./contextSettings');
-    this.keepsKuberc = await restrictsPlugins(this.options);
-    const config = await loadKubeconfig(this.options);
-    if (config.contexts.has(CURRENT_CONTEXT)) this.name ??= CURRENT_CONTEXT;
-    this.name ??= config.currentContext || undefined;
-    if (this.name === undefined) {
+    this.keepsKuberc = await restrictsPlugins(options);
+    const config = await loadKubeconfig(options);
+    if (config.contexts.has(CURRENT_CONTEXT)) this.contextName ??= CURRENT_CONTEXT;
+    this.contextName ??= config.currentContext || undefined;
+    if (this.contextName === undefined) {
       throw new NeedsKubectlError('the kubeconfig has no current context');
     }
-    const settings = contextSettings(config, this.name, this.options.env);
+    const settings = contextSettings(config, this.contextName, options.env);
+    this.serverUrl = settings.cluster.server;
     if (settings.user.exec && this.keepsKuberc) {
       throw new NeedsKubectlError('only kubectl can apply the credentialPluginPolicy of kuberc');
     }
     const { HttpTransport } = await import('./httpTransport');
-    this.http = new HttpTransport(settings, this.options);
+    return (this.http ??= new HttpTransport(settings, this.options));
   }
 
-  private async *readWithKubectl(
-    path: string,
-    options: KubectlOptions,
-  ): AsyncGenerator<Uint8Array> {
+  private async *readWithKubectl(path: string, call: Call): AsyncGenerator<Uint8Array> {
+    const target = this.target ?? (await this.targeting.join(call));
     try {
-      this.name ??= await kubectlCurrentContext(options);
-      this.target ??= await kubectlTarget(this.name, options);
-      yield* getRaw(this.target, path, options);
+      yield* getRaw(target, path, this.forKubectl(call.programs.options));
+      this.kubectlWorks = true;
     } catch (error) {
-      if (!(error instanceof ProgramStartError)) throw error;
-      throw new ClusterError(`${this.whyKubectl}, and ${error.message}`, { cause: error });
+      this.kubectlWorks ||= error instanceof StatusError;
+      throw error;
     }
+  }
+
+  private async findTarget(options: KubectlOptions): Promise<KubectlTarget> {
+    this.contextName ??= await kubectlCurrentContext(this.forKubectl(options));
+    this.target = await kubectlTarget(this.contextName, this.forKubectl(options));
+    this.serverUrl = this.target.server;
+    return this.target;
+  }
+
+  /** A kuberc can set default flags that `get --raw` refuses. */
+  private forKubectl(options: KubectlOptions): KubectlOptions {
+    return this.keepsKuberc ? options : { ...options, env: { ...options.env, KUBERC: 'off' } };
   }
 }

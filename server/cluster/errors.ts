@@ -1,6 +1,32 @@
+/**
+ * - `unreachable`: no connection, a TLS error, or a connection that broke
+ * - `login`: a login plugin failed, credentials cannot be read, or the server answered 401
+ * - `config`: the kubeconfig lacks the context or cannot be used
+ */
+export type ClusterErrorKind =
+  'unreachable' | 'timeout' | 'overBudget' | 'login' | 'config' | 'other';
+
+export interface ClusterErrorOptions extends ErrorOptions {
+  readonly kind?: ClusterErrorKind;
+  readonly timeoutMs?: number;
+  readonly byteBudget?: number;
+}
+
 /** An API server could not be read. The message starts in lower case and is safe to print. */
 export class ClusterError extends Error {
   override readonly name = 'ClusterError';
+  readonly kind: ClusterErrorKind;
+  /** Set for the kind `timeout`. */
+  readonly timeoutMs: number | undefined;
+  /** In bytes. Set for the kind `overBudget`. */
+  readonly byteBudget: number | undefined;
+
+  constructor(message: string, options: ClusterErrorOptions = {}) {
+    super(message, options);
+    this.kind = options.kind ?? 'other';
+    this.timeoutMs = options.timeoutMs;
+    this.byteBudget = options.byteBudget;
+  }
 }
 
 /** The user's word cannot be the name of a resource. */
@@ -25,7 +51,7 @@ export class StatusError extends ClusterError implements StatusFields {
   readonly continueToken: string;
 
   constructor(message: string, fields: StatusFields) {
-    super(message);
+    super(message, { kind: fields.status === 401 ? 'login' : 'other' });
     this.status = fields.status;
     this.reason = fields.reason;
     this.upstream = fields.upstream;
@@ -34,10 +60,16 @@ export class StatusError extends ClusterError implements StatusFields {
 }
 
 /** The file of `--kubeconfig` cannot be read. */
-export class KubeconfigFileError extends ClusterError {}
+export class KubeconfigFileError extends ClusterError {
+  override readonly kind = 'config';
+}
 
 /** kubectl or a login plugin is missing, or did not start. */
 export class ProgramStartError extends ClusterError {}
 
 /** The context cannot be read directly, but kubectl may be able to read it. */
-export class NeedsKubectlError extends ClusterError {}
+export class NeedsKubectlError extends ClusterError {
+  constructor(message: string, options?: ClusterErrorOptions) {
+    super(message, { kind: 'config', ...options });
+  }
+}

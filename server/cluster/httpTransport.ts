@@ -1,4 +1,4 @@
-/** Sends GET requests to the API server of a context, with one login and one connection. */
+/** Sends GET requests to the API server of a context. */
 import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
@@ -6,13 +6,14 @@ import { addAbortSignal, pipeline } from 'node:stream';
 import { setTimeout } from 'node:timers/promises';
 import { createGunzip } from 'node:zlib';
 import * as v from 'valibot';
-import type { Clock } from '../common/clock';
 import { cellText } from '../common/text/escape';
+import type { Call } from './call';
 import type { ContextSettings } from './contextSettings';
-import type { Deadline } from './deadline';
 import { ClusterError, NeedsKubectlError, StatusError } from './errors';
-import { logIn, type Login } from './login';
-import { shortOutput, type ProgramOptions } from './runProgram';
+import type { GetOptions } from './kubectl';
+import type { Login } from './login';
+import { shortOutput } from './runProgram';
+import { SharedLogin, type SharedLoginOptions } from './sharedLogin';
 
 /** As in client-go, for replies with `Retry-After`. */
 const MAX_RETRIES = 10;
@@ -41,93 +42,72 @@ const StatusBody = v.pipe(
   }),
 );
 
-export interface HttpCall {
-  readonly deadline: Deadline;
-  /** For a login plugin. */
-  readonly options: ProgramOptions;
+interface Request {
+  readonly path: string;
+  readonly accept: string;
 }
 
 export class HttpTransport {
   private readonly server: URL;
-  private login: Promise<Login> | undefined;
-  private agent: Login['agent'] | undefined;
-  /** The server has accepted the current login. */
-  private isAccepted = false;
+  private readonly login: SharedLogin;
   private hasAnswered = false;
 
   constructor(
     private readonly settings: ContextSettings,
-    private readonly options: { readonly canPrompt: boolean; readonly clock: Clock },
+    options: SharedLoginOptions,
   ) {
     this.server = new URL(settings.cluster.server);
+    this.login = new SharedLogin(settings, options);
   }
 
   /** Throws `ClusterError`. */
-  async *get(path: string, call: HttpCall): AsyncGenerator<Uint8Array> {
-    const { deadline } = call;
+  async *get(path: string, options: GetOptions, call: Call): AsyncGenerator<Uint8Array> {
+    const { signal } = call.deadline;
+    const { accept = 'application/json, */*', newConnection = false } = options;
+    if (newConnection) this.login.disconnect();
     try {
-      const response = await this.sendWithRetries(path, call);
-      const body = readBody(response, deadline.signal);
+      const response = await this.sendWithRetries({ path, accept }, call);
+      const body = readBody(response, signal);
       if (response.statusCode !== 200) {
         throw statusError(this.cannotRead(path), response, await shortOutput(body));
       }
-      this.isAccepted = true;
       yield* body;
     } catch (error) {
-      deadline.signal.throwIfAborted();
+      signal.throwIfAborted();
       throw error instanceof ClusterError ? error : this.connectionError(path, error as Error);
     }
   }
 
-  /** The next request opens a new connection. */
-  disconnect(): void {
-    const idle = Object.values(this.agent?.freeSockets ?? {}).flatMap((sockets) => sockets ?? []);
-    for (const socket of idle) socket.destroy();
-  }
-
   close(): void {
-    this.agent?.destroy();
+    this.login.close();
   }
 
-  private async sendWithRetries(path: string, call: HttpCall): Promise<IncomingMessage> {
+  private async sendWithRetries(request: Request, call: Call): Promise<IncomingMessage> {
     const { signal } = call.deadline;
+    let hasRenewed = false;
     for (let retries = 0; ; retries++) {
-      const response = await this.send(path, await this.currentLogin(call), signal);
+      const login = await this.login.current(call);
+      const response = await this.send(request, login, signal);
       this.hasAnswered = true;
-      const isLoginStale = response.statusCode === 401 && this.isAccepted;
-      const seconds = isLoginStale ? 0 : retryAfterSeconds(response);
+      if (response.statusCode === 200) this.login.accepted(login);
+      const renews: boolean =
+        response.statusCode === 401 && !hasRenewed && this.login.refused(login);
+      hasRenewed ||= renews;
+      const seconds = renews ? 0 : retryAfterSeconds(response);
       if (seconds === undefined || retries === MAX_RETRIES) return response;
       await shortOutput(readBody(response, signal));
-      if (isLoginStale) this.login = undefined;
       await setTimeout(seconds * 1000, undefined, { signal });
     }
   }
 
-  /** A login that failed is not repeated, so the user is asked once. */
-  private async currentLogin({ deadline, options }: HttpCall): Promise<Login> {
-    const login = await this.login;
-    if (login !== undefined && login.expiresAt > this.options.clock.now()) return login;
-    this.disconnect();
-    this.isAccepted = false;
-    if (this.options.canPrompt) deadline.pause();
-    this.login = logIn(this.settings, { ...options, canPrompt: this.options.canPrompt });
-    const renewed = await this.login.finally(() => {
-      // The next request has time of its own.
-      if (deadline.hasExpired) this.login = undefined;
-    });
-    deadline.resume();
-    this.agent = renewed.agent;
-    return renewed;
-  }
-
-  private async send(path: string, login: Login, signal: AbortSignal): Promise<IncomingMessage> {
+  private async send(sent: Request, login: Login, signal: AbortSignal): Promise<IncomingMessage> {
     const { protocol, pathname } = this.server;
     const request = (protocol === 'https:' ? httpsRequest : httpRequest)(this.server, {
       ...login.options,
       method: 'GET',
-      path: pathname.replace(/\/$/, '') + path,
+      path: pathname.replace(/\/$/, '') + sent.path,
       headers: {
-        Accept: 'application/json, */*',
+        Accept: sent.accept,
         'User-Agent': 'etcd-list',
         ...(!this.settings.cluster['disable-compression'] && { 'Accept-Encoding': 'gzip' }),
         ...Object.fromEntries(Object.entries(login.options.headers ?? {})),
@@ -141,7 +121,7 @@ export class HttpTransport {
     } catch (error) {
       request.destroy();
       // The server may close an idle connection just as we use it.
-      if (request.reusedSocket && !signal.aborted) return this.send(path, login, signal);
+      if (request.reusedSocket && !signal.aborted) return this.send(sent, login, signal);
       throw error;
     }
   }
@@ -156,7 +136,10 @@ export class HttpTransport {
     const why = known ?? cellText(cause.message.trim());
     const message = `${this.cannotRead(path)} from ${this.server.host}${proxy}: ${why}`;
     const isFinal = this.hasAnswered || (known !== undefined && proxy === '');
-    return new (isFinal ? ClusterError : NeedsKubectlError)(message, { cause });
+    return new (isFinal ? ClusterError : NeedsKubectlError)(message, {
+      kind: 'unreachable',
+      cause,
+    });
   }
 }
 

@@ -1,9 +1,19 @@
 /** The fallback transport: the user's own kubectl. `kubectl get --raw` only sends GET requests. */
 import { cellText } from '../common/text/escape';
-import { ClusterError, ProgramStartError, StatusError, type StatusFields } from './errors';
+import {
+  ClusterError,
+  ProgramStartError,
+  StatusError,
+  type ClusterErrorKind,
+  type StatusFields,
+} from './errors';
 import { runProgram, shortOutput, type ProgramOptions } from './runProgram';
 
 export interface GetOptions {
+  /** Cancels this request alone, which then throws the signal's reason. */
+  readonly signal?: AbortSignal;
+  /** The Accept header. kubectl cannot send it, so expect plain JSON too. */
+  readonly accept?: string;
   /** Lets a load balancer choose an API server again. */
   readonly newConnection?: boolean;
 }
@@ -18,9 +28,21 @@ export interface KubectlOptions extends ProgramOptions {
 
 export interface KubectlTarget {
   readonly context: string;
+  /** Without user info. Undefined if `kubectl` is a wrapper that does not tell. */
+  readonly server: string | undefined;
   /** The path of the server's URL, if this kubectl would drop it. */
   readonly prefix: string;
 }
+
+/** The first pattern that matches a line of kubectl's errors tells their kind. */
+const KIND_BY_LINE: readonly (readonly [RegExp, ClusterErrorKind])[] = [
+  [/getting credentials: |You must be logged in/, 'login'],
+  [/^(?:Unable to connect|The connection) to the server/, 'unreachable'],
+  [
+    /^(?:Error in configuration|error: invalid configuration|error: error loading config)/,
+    'config',
+  ],
+];
 
 function runKubectl(
   args: readonly string[],
@@ -28,7 +50,13 @@ function runKubectl(
   options: KubectlOptions,
 ): AsyncGenerator<Uint8Array> {
   const file = options.kubeconfig === undefined ? [] : [`--kubeconfig=${options.kubeconfig}`];
-  return runProgram(['kubectl', ...args, ...file], `kubectl could not read ${what}`, options);
+  let kind: ClusterErrorKind = args[0] === 'config' ? 'config' : 'other';
+  const onStderr = (line: string): void => {
+    kind = KIND_BY_LINE.find(([pattern]) => pattern.test(line))?.[1] ?? kind;
+    options.onStderr(line);
+  };
+  const failure = (): ClusterError => new ClusterError(`kubectl could not read ${what}`, { kind });
+  return runProgram(['kubectl', ...args, ...file], failure, { ...options, onStderr });
 }
 
 export async function* getRaw(
@@ -62,7 +90,8 @@ export async function kubectlContexts(options: KubectlOptions): Promise<string[]
 export async function kubectlCurrentContext(options: KubectlOptions): Promise<string> {
   const args = ['config', 'current-context'];
   const name = (await shortOutput(runKubectl(args, 'the current context', options))).trim();
-  if (name === '') throw new ClusterError('the kubeconfig has no current context');
+  if (name === '')
+    throw new ClusterError('the kubeconfig has no current context', { kind: 'config' });
   return name;
 }
 
@@ -74,19 +103,21 @@ export async function kubectlTarget(
   context: string,
   options: KubectlOptions,
 ): Promise<KubectlTarget> {
-  const server = await serverUrl(context, options);
-  if (server === '') throw new ClusterError(`context ${cellText(context)} names no server`);
+  const server = (await serverUrl(context, options))?.replace(/(?<=^|\/\/)[^/]*@/, '');
+  if (server === '')
+    throw new ClusterError(`context ${cellText(context)} names no server`, { kind: 'config' });
   const path = /^(?:\w+:\/\/)?[^/]*([^?#]*)/.exec(server ?? '')?.[1]?.replace(/\/$/, '') ?? '';
-  if (path === '') return { context, prefix: '' };
+  if (path === '') return { context, server, prefix: '' };
   const args = ['version', '--client', '--output=json'];
   const version = await shortOutput(runKubectl(args, 'its version', options));
   const minor = /"gitVersion":\s*"v1\.(\d+)/.exec(version)?.[1];
   if (minor === undefined) {
     throw new ClusterError(
       `the server URL of context ${cellText(context)} has a path, and a kubectl of unknown version may drop it and read another cluster: use kubectl 1.34 or later`,
+      { kind: 'config' },
     );
   }
-  return { context, prefix: Number(minor) < KEEPS_PATH_SINCE ? path : '' };
+  return { context, server, prefix: Number(minor) < KEEPS_PATH_SINCE ? path : '' };
 }
 
 /** Undefined if `kubectl` is a wrapper that has no `config view`. */

@@ -16,6 +16,9 @@ export interface Login {
   readonly expiresAt: number;
 }
 
+/** As in client-go. */
+const TOKEN_FILE_LIFETIME_MS = 60_000;
+
 export async function logIn(settings: ContextSettings, options: LoginOptions): Promise<Login> {
   try {
     return await createLogin(settings, options);
@@ -24,7 +27,7 @@ export async function logIn(settings: ContextSettings, options: LoginOptions): P
     if (error instanceof ClusterError) throw error;
     const { path } = error as NodeJS.ErrnoException;
     const what = path ?? `the credentials of context ${settings.name}`;
-    throw new NeedsKubectlError(`cannot read ${cellText(what)}`, { cause: error });
+    throw new NeedsKubectlError(`cannot read ${cellText(what)}`, { kind: 'login', cause: error });
   }
 }
 
@@ -40,7 +43,10 @@ async function createLogin(
     user['client-key-data'] = base64(credential.clientKeyData);
     expiresAt = Date.parse(credential.expirationTimestamp) || Infinity;
   }
-  if (user.tokenFile !== '') user.token = (await readFile(user.tokenFile, 'utf8')).trim();
+  if (user.tokenFile !== '') {
+    user.token = (await readFile(user.tokenFile, 'utf8')).trim();
+    expiresAt = loginOptions.clock.now() + TOKEN_FILE_LIFETIME_MS;
+  }
   const forLibrary = {
     ...cluster,
     // The library accepts http:// only with this flag.

@@ -4,6 +4,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import * as v from 'valibot';
+import type { Clock } from '../common/clock';
 import { cellText } from '../common/text/escape';
 import type { ClusterSettings, PluginSettings } from './contextSettings';
 import { ClusterError, NeedsKubectlError, ProgramStartError } from './errors';
@@ -12,6 +13,7 @@ import { runProgram, shortOutput, type ProgramOptions } from './runProgram';
 export interface LoginOptions extends ProgramOptions {
   /** Standard input is a terminal. */
   readonly canPrompt: boolean;
+  readonly clock: Clock;
 }
 
 const text = v.nullish(v.string(), '');
@@ -35,8 +37,10 @@ export async function runLoginPlugin(
 ): Promise<Credential> {
   const { apiVersion, command, args, interactiveMode } = plugin;
   const name = `the login plugin ${cellText(command)}`;
+  const failure = (what: string): ClusterError =>
+    new ClusterError(`${name} ${what}`, { kind: 'login' });
   if (interactiveMode === 'Always' && !options.canPrompt) {
-    throw new ClusterError(`${name} needs a terminal: its interactiveMode is Always`);
+    throw failure('needs a terminal: its interactiveMode is Always');
   }
   const interactive = options.canPrompt && interactiveMode !== 'Never';
   const spec = { interactive, ...(plugin.provideClusterInfo && (await clusterInfo(cluster))) };
@@ -46,14 +50,18 @@ export async function runLoginPlugin(
     KUBERNETES_EXEC_INFO: JSON.stringify({ kind: 'ExecCredential', apiVersion, spec }),
   };
   const stdin = interactive ? 'inherit' : 'ignore';
-  const running = runProgram([command, ...args], `${name} failed`, { ...options, env, stdin });
+  const running = runProgram([command, ...args], () => failure('failed'), {
+    ...options,
+    env,
+    stdin,
+  });
   const output = await shortOutput(running).catch((error: unknown) => {
     // kubectl also starts Windows' .cmd files, and prints the plugin's installHint.
     if (!(error instanceof ProgramStartError)) throw error;
-    throw new NeedsKubectlError(`${name} did not start`, { cause: error });
+    throw new NeedsKubectlError(`${name} did not start`, { kind: 'login', cause: error });
   });
   const result = v.safeParse(PluginOutput, output);
-  if (!result.success) throw new ClusterError(`${name} printed no token and no certificate`);
+  if (!result.success) throw failure('printed no token and no certificate');
   return result.output.status;
 }
 

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { addAbortSignal } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { cellText } from '../common/text/escape';
-import { ClusterError, ProgramStartError } from './errors';
+import { ProgramStartError, type ClusterError } from './errors';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -21,10 +21,10 @@ export interface ProgramOptions {
 /** A login may leave a program behind that keeps standard error open. */
 const STDERR_WAIT_MS = 200;
 
-/** Yields standard output. Throws `ProgramStartError`, or `ClusterError` with `failure` as its message. */
+/** Yields standard output. Throws `ProgramStartError`, or the error of `failure`. */
 export async function* runProgram(
   [command, ...args]: readonly [string, ...string[]],
-  failure: string,
+  failure: () => ClusterError,
   { env, signal, stdin, onStderr }: ProgramOptions,
 ): AsyncGenerator<Uint8Array> {
   signal.throwIfAborted();
@@ -59,7 +59,7 @@ export async function* runProgram(
     // The caller may stop reading early.
     kill?.();
   }
-  throw new ClusterError(failure);
+  throw failure();
 }
 
 const MAX_OUTPUT_BYTES = 1024 ** 2;

@@ -1,0 +1,88 @@
+/** One request to an API server, and the work that several requests share. */
+import { once } from 'node:events';
+import type { Deadline } from './deadline';
+import { ClusterError } from './errors';
+import type { KubectlOptions } from './kubectl';
+
+export interface CallOptions extends Omit<KubectlOptions, 'onStderr'> {
+  /** Shows what kubectl and login plugins print. Without it, errors end in their last lines. */
+  readonly onStderr?: (line: string) => void;
+}
+
+/** A program prints its error last, after any log lines. */
+const KEPT_LINES = 2;
+const MAX_LINE_LENGTH = 500;
+
+/** The programs of one piece of work, and the end of what they printed. */
+export class Programs {
+  readonly options: KubectlOptions;
+  lastLines: readonly string[] = [];
+
+  constructor(
+    readonly shared: CallOptions,
+    signal: AbortSignal,
+  ) {
+    const { env, stdin, kubeconfig, onStderr } = shared;
+    const keep = (line: string): void => {
+      this.lastLines = [...this.lastLines, line.slice(0, MAX_LINE_LENGTH)].slice(-KEPT_LINES);
+    };
+    this.options = { env, stdin, kubeconfig, signal, onStderr: onStderr ?? keep };
+  }
+
+  /** Empty, or starts with a colon. */
+  get details(): string {
+    return this.lastLines.length === 0 ? '' : `: ${this.lastLines.join(' ').replace(/\.$/, '')}`;
+  }
+
+  withDetails(error: unknown): unknown {
+    if (error instanceof ClusterError) error.message += this.details;
+    return error;
+  }
+}
+
+export interface Call {
+  readonly deadline: Deadline;
+  readonly programs: Programs;
+}
+
+interface Run<T> {
+  readonly result: Promise<T>;
+  readonly programs: Programs;
+  readonly stop: AbortController;
+  waiting: number;
+}
+
+/** Runs once for all calls that wait at the same time, and stops when the last one gives up. */
+export class SharedWork<T> {
+  private run: Run<T> | undefined;
+
+  constructor(private readonly work: (programs: Programs) => Promise<T>) {}
+
+  async join({ deadline: { signal }, programs }: Call): Promise<T> {
+    signal.throwIfAborted();
+    const run = (this.run ??= this.start(programs.shared));
+    const left = new AbortController();
+    run.waiting++;
+    try {
+      await Promise.race([run.result, once(signal, 'abort', { signal: left.signal })]);
+      if (signal.aborted) programs.lastLines = run.programs.lastLines;
+      signal.throwIfAborted();
+      return await run.result;
+    } finally {
+      left.abort();
+      if (--run.waiting === 0) {
+        this.run = undefined;
+        run.stop.abort();
+      }
+    }
+  }
+
+  private start(options: CallOptions): Run<T> {
+    const stop = new AbortController();
+    const programs = new Programs(options, stop.signal);
+    const result = this.work(programs).catch((error: unknown) => {
+      throw programs.withDetails(error);
+    });
+    return { result, programs, stop, waiting: 0 };
+  }
+}
