@@ -1,4 +1,5 @@
 /** How a command failed, for the receipt's totals. */
+import { ClusterError } from '../cluster/errors';
 import { isStoreError } from '../store/errors';
 import { ListFailedError } from '../store/interfaces';
 import { recordedError } from '../store/receipt';
@@ -11,6 +12,7 @@ import { describeError } from './describeError';
 export function commandError(error: unknown): CommandError {
   if (error instanceof ListFailedError) return commandError(error.cause);
   if (error instanceof CliError) return { code: error.code, message: error.message };
+  if (error instanceof ClusterError) return { code: 'failed', message: error.message };
   if (error instanceof NotFoundError)
     return { code: 'notFound', message: describeError(error).text };
   if (error instanceof TokenLoopError) {

@@ -4,7 +4,7 @@ import type { Source } from '../../sources/source';
 import { TargetError } from '../../targets/errors';
 import type { Context } from '../context';
 import { usageError } from '../exit';
-import { openContext, throwAsCliError } from './kubectl';
+import { openContext } from './kubectl';
 
 export async function withContextSource<T>(
   name: string,
@@ -19,6 +19,6 @@ export async function withContextSource<T>(
       const advice = '"kubectl api-resources" lists those that are served';
       throw usageError(`${error.message}; ${advice}`, { cause: error });
     }
-    return throwAsCliError(error);
+    throw error;
   }
 }

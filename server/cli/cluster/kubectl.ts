@@ -1,11 +1,9 @@
-/** Opens a kubeconfig context for a command: logins share the terminal, and failures become `CliError`. */
+/** Opens a kubeconfig context for a command. Logins share the terminal. */
 import { ContextClient, CURRENT_CONTEXT } from '../../cluster/contextClient';
-import { ClusterError, KubeconfigFileError, ResourceNameError } from '../../cluster/errors';
 import type { GetPath } from '../../cluster/kubectl';
 import { bytesText } from '../../common/text/numbers';
 import { contextAccess } from '../args/contextFlags';
 import type { Context } from '../context';
-import { failure, usageError } from '../exit';
 
 /** Call it once for a command. Its reads throw `ClusterError`. */
 export function openContext(name: string, context: Context): GetPath {
@@ -37,17 +35,3 @@ export function openContext(name: string, context: Context): GetPath {
 /** The name of a context in messages. */
 export const contextLabel = (name: string): string =>
   name === CURRENT_CONTEXT ? 'the current context' : name;
-
-export function throwAsCliError(error: unknown): never {
-  if (!(error instanceof ClusterError)) throw error;
-  const isUsage = error instanceof ResourceNameError || error instanceof KubeconfigFileError;
-  throw (isUsage ? usageError : failure)(error.message, { cause: error });
-}
-
-export async function* withCliErrors(reply: AsyncIterable<string>): AsyncGenerator<string> {
-  try {
-    yield* reply;
-  } catch (error) {
-    throwAsCliError(error);
-  }
-}

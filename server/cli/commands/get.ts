@@ -177,7 +177,7 @@ function sayFailure(
   { served: { counters }, plan: { receipt }, context, reporter }: Listing,
 ): void {
   const token = mayGoOn(error) ? page.token : '';
-  const failed = commandError(error instanceof ClusterError ? failure(error.message) : error);
+  const failed = commandError(error);
   totals.failed(failed, token);
   reporter.finish(totals);
   if (counters && receipt === 'json')

@@ -1,4 +1,5 @@
 /** `metrics`: which lists cost most, from the metrics of API servers. */
+import { ClusterError } from '../../cluster/errors';
 import type { GetOptions } from '../../cluster/kubectl';
 import { scrapeTwice } from '../../cluster/scrapeTwice';
 import { cellText } from '../../common/text/escape';
@@ -13,7 +14,7 @@ import { reportText } from '../../metrics/scrape/reportText';
 import type { MetricsPlan } from '../args/plan';
 import { note, warn, type Context } from '../context';
 import { CliError, ExitCode, failure, StoppedError, usageError } from '../exit';
-import { contextLabel, openContext, throwAsCliError, withCliErrors } from '../cluster/kubectl';
+import { contextLabel, openContext } from '../cluster/kubectl';
 import { interruptible, interruptibleSteps } from '../interruptible';
 import { shownName, STDIN, UnreadableFileError } from '../readText';
 import { streamText } from '../streamText';
@@ -74,7 +75,7 @@ async function scrapesOfCluster(
   const get = openContext(cluster, context);
   const label = contextLabel(cluster);
   const read = (options?: GetOptions): Promise<Scrape> =>
-    scrapeOf(label, context, withCliErrors(get('/metrics', options)));
+    scrapeOf(label, context, get('/metrics', options));
   context.notes.status(`reading the metrics of ${cellText(label)} …`);
   if (seconds === undefined) return { older: [], newer: [await read()] };
   const scrapes = await scrapeTwice(read, seconds, {
@@ -86,7 +87,7 @@ async function scrapesOfCluster(
     onOtherServer: () => {
       note(context, 'a load balancer answers from several API servers: trying again');
     },
-  }).catch(throwAsCliError);
+  });
   context.notes.clearStatus();
   return scrapes;
 }
@@ -116,7 +117,7 @@ async function parsed(
     });
   } catch (error) {
     signal.throwIfAborted();
-    if (error instanceof CliError || error instanceof StoppedError) throw error;
+    if ([CliError, StoppedError, ClusterError].some((known) => error instanceof known)) throw error;
     if (error instanceof ScrapeError) {
       throw failure(`${shownName(file)} cannot be read: ${error.message}`, { cause: error });
     }

@@ -11,7 +11,7 @@ import type { UsagePlan } from '../args/plan';
 import { connectTo } from '../connectTo';
 import { note, type Context } from '../context';
 import { failure, usageError } from '../exit';
-import { contextLabel, openContext, withCliErrors } from '../cluster/kubectl';
+import { contextLabel, openContext } from '../cluster/kubectl';
 import { noteEmptyRoot } from '../noteEmptyRoot';
 import { clusterCsv, clusterJson, clusterText } from '../usage/clusterReport';
 import { usageCsv, usageJson, usageText } from '../usage/report';
@@ -57,7 +57,7 @@ async function usageOfCluster(
   let rows: ReturnType<typeof clusterRows>;
   try {
     const get = openContext(cluster, context);
-    for await (const piece of withCliErrors(get('/metrics'))) reader.push(piece);
+    for await (const piece of get('/metrics')) reader.push(piece);
     rows = clusterRows(reader.end());
   } catch (error) {
     if (!(error instanceof ScrapeError)) throw error;

@@ -1,6 +1,5 @@
 /** Requests for kubeconfig contexts. A kubeconfig can start programs, so all of them need trust. */
 import { clusterRows } from '../../cluster/clusterRows';
-import { ClusterError } from '../../cluster/errors';
 import type { GetOptions } from '../../cluster/kubectl';
 import { scrapeTwice } from '../../cluster/scrapeTwice';
 import type { Clock } from '../../common/clock';
@@ -9,7 +8,6 @@ import { counted } from '../../common/text/numbers';
 import type { Scrape } from '../../metrics/scrape/model';
 import { noListsText } from '../../metrics/scrape/noListsText';
 import { readScrape } from '../../metrics/scrape/readScrape';
-import { ScrapeError } from '../../metrics/scrape/scrapeReader';
 import type { StorageUsage } from '../../protocol/usage';
 import type { ConnectionHolder } from '../connectionHolder';
 import { badRequest, cancelled } from '../failures';
@@ -31,7 +29,7 @@ export function registerContexts(router: Router, { holder, settings, clock }: Co
     try {
       return await work(runner);
     } catch (error) {
-      throw signal.aborted ? cancelled() : asFailure(error);
+      throw signal.aborted ? cancelled() : error;
     } finally {
       runner.close();
     }
@@ -62,15 +60,6 @@ export function registerContexts(router: Router, { holder, settings, clock }: Co
       return contextPage(query, kubectl.getter(query.context), { clock, signal: kubectl.signal });
     }),
   );
-}
-
-function asFailure(error: unknown): unknown {
-  if (error instanceof ScrapeError) {
-    return badRequest(`Cannot read the API server's metrics: ${plainMessage(error.message)}.`);
-  }
-  if (!(error instanceof ClusterError)) return error;
-  const sentence = error.message.replace(/^(?!kubectl)./, (first) => first.toUpperCase());
-  return badRequest(/[.?]$/.test(sentence) ? sentence : `${sentence}.`);
 }
 
 function requireLists(scrape: Scrape): Scrape {
