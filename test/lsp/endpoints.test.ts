@@ -56,7 +56,7 @@ describe('what is no etcd', () => {
       [noHost, /cannot be reached .*Name resolution failed.*: check the address/],
       [web, /is not an etcd client port \(.*\): check the address and whether it needs https/],
       [ssh, /is not an etcd client port \(.*\): check the address and whether it needs https/],
-      [closing, /cannot be reached \(.+\): check the address/],
+      [closing, /cannot be reached \(.+\): if the port expects TLS, .* if it is a tunnel/],
       [`https://${web}`, /TLS connection .* failed \(.*\): if the port does not use TLS, write/],
     ];
     for (const [endpoint, sentence] of cases) {
