@@ -1,38 +1,32 @@
 /** Rows and receipts as files. Text in, text out. */
+import { csvText } from '../server/common/text/csv';
 import { labelsText } from '../server/common/text/rows';
 import type { MetricsTable } from '../server/protocol/metrics';
 import type { ListTotal, RequestEntry, Row } from '../server/protocol/model';
 import { isServed, type ServedPage } from '../server/protocol/served';
-import { inertText } from './tableText';
-
-function csvCell(text: string): string {
-  const safe = inertText(text);
-  return /[",\r\n]|^\s|\s$/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
-}
 
 const csvColumns = ['namespace', 'name', 'labels', 'created', 'resourceVersion', 'size'] as const;
 
-/** RFC 4180, with its CRLF. */
 export function toCsv(rows: Iterable<Row>): string {
-  const lines = [csvColumns.join(',')];
-  for (const row of rows) {
-    const { namespace, name, labels, created, version, size } = row;
-    lines.push(
-      [namespace, name, labelsText(labels), created, version, String(size)].map(csvCell).join(','),
-    );
-  }
-  return `${lines.join('\r\n')}\r\n`;
+  const values = Array.from(rows, ({ namespace, name, labels, created, version, size }) => [
+    namespace,
+    name,
+    labelsText(labels),
+    created,
+    version,
+    size,
+  ]);
+  return csvText(csvColumns, values, { keepControls: true });
 }
 
 /** Unknown values become empty cells. */
 export function tableToCsv({ columns, rows }: MetricsTable): string {
-  const cell = (value: string | number | null): string =>
-    typeof value === 'number' ? String(value) : csvCell(value ?? '');
-  const lines = [
-    columns.map(({ header }) => header).join(','),
-    ...rows.map(({ values }) => values.map(cell).join(',')),
-  ];
-  return `${lines.join('\r\n')}\r\n`;
+  const headers = columns.map(({ header }) => header);
+  return csvText(
+    headers,
+    rows.map(({ values }) => values),
+    { keepControls: true },
+  );
 }
 
 /** A label may be named `__proto__`: `fromEntries` defines it as any other. */

@@ -1,4 +1,5 @@
 /** Rows as a table that a user pastes elsewhere. */
+import { inertText } from '../server/common/text/csv';
 import { cellText } from '../server/common/text/escape';
 import type { Row } from '../server/protocol/model';
 import type { GridColumn } from './columns';
@@ -9,10 +10,6 @@ export interface CopiedTable {
   /** What a spreadsheet takes in place of the text: nothing in it becomes a date or a formula. */
   readonly html: string;
 }
-
-/** What a spreadsheet would read as a formula begins with an apostrophe. */
-export const inertText = (text: string): string =>
-  /^[=+\-@\t\r\n|%]/.test(text) ? `'${text}` : text;
 
 const escaped = (text: string): string =>
   text.replace(/[&<>"]/g, (sign) => `&#${sign.charCodeAt(0)};`);

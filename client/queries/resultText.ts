@@ -1,8 +1,9 @@
 /** Rows and receipt of lists as one plain text. */
-import { cellText } from '../../server/common/text/escape';
+import { cellText, truncate } from '../../server/common/text/escape';
 import { bytesText, counted, thousands } from '../../server/common/text/numbers';
 import { labelsText, rowCountText } from '../../server/common/text/rows';
 import { joined } from '../../server/common/text/sentences';
+import { alignTable } from '../../server/common/text/table';
 import { age } from '../../server/common/text/time';
 import { notCountedText } from '../../server/protocol/listCost';
 import type { ListTotal, Row, TotalEntry, UnreadableEntry } from '../../server/protocol/model';
@@ -13,7 +14,7 @@ import { costText, countsText } from './receiptText';
 /** Maximum number of rows in one results document. */
 export const MOST_ROWS = 10_000;
 /** UTF-16 units of one cell. */
-const LONGEST_CELL = 100;
+const MAX_CELL_LENGTH = 100;
 /** Unreadable objects that are named. */
 const MOST_UNREADABLE = 100;
 
@@ -132,22 +133,13 @@ function columns(rows: readonly Row[], now: number): readonly Column[] {
 
 function table(rows: readonly Row[], now: number): string[] {
   if (rows.length === 0) return [];
-  const shown = columns(rows, now).map((column) => padded(column, rows));
-  return Array.from({ length: rows.length + 1 }, (_, line) =>
-    shown
-      .map((cells) => cells[line] ?? '')
-      .join('  ')
-      .trimEnd(),
-  );
-}
-
-function padded({ title, cell, isNumber }: Column, rows: readonly Row[]): string[] {
-  const cells = [title, ...rows.map((row) => shortened(cell(row)))];
-  const width = cells.reduce((widest, text) => Math.max(widest, text.length), 0);
-  return cells.map((text) => (isNumber ? text.padStart(width) : text.padEnd(width)));
+  const shown = columns(rows, now);
+  const cells = rows.map((row) => shown.map(({ cell }) => shortened(cell(row))));
+  const isRight = (i: number): boolean => shown[i]?.isNumber === true;
+  return alignTable([shown.map(({ title }) => title), ...cells], { isRight, gap: 2 });
 }
 
 function shortened(text: string): string {
-  const shown = cellText(text.length > LONGEST_CELL ? `${text.slice(0, LONGEST_CELL)}…` : text);
-  return shown.length > LONGEST_CELL * 2 ? `${shown.slice(0, LONGEST_CELL)}…` : shown;
+  const shown = cellText(truncate(text, MAX_CELL_LENGTH));
+  return shown.length > MAX_CELL_LENGTH * 2 ? truncate(shown, MAX_CELL_LENGTH) : shown;
 }

@@ -1,8 +1,9 @@
 /** The receipt as text: a line for each request, then the totals. */
 import { bytesText, counted, thousands } from '../common/text/numbers';
 import { elideMiddle } from '../common/text/shorten';
+import { alignRow } from '../common/text/table';
 import { duration } from '../common/text/time';
-import { padEnd, padStart, textWidth } from '../common/text/width';
+import { textWidth } from '../common/text/width';
 import { keyText } from '../kube/print/keyText';
 import type { RequestRecord, SampleCost } from '../store/interfaces';
 import type { CommandTotal } from '../lists/totals';
@@ -117,14 +118,14 @@ export function runningText(record: RequestRecord): string {
 }
 
 function layOut(cells: readonly string[], columns: number | undefined): string {
-  return shown(columns)
-    .map((i) => {
-      const text = cells[i] ?? '';
-      const width = WIDTHS[i];
-      if (width === undefined) return text;
-      return i === 1 ? padEnd(text, width) : padStart(text, width);
-    })
-    .join('  ');
+  const places = shown(columns);
+  const isRight = (i: number): boolean => places[i] !== 1 && i < places.length - 1;
+  const widths = places.map((i) => WIDTHS[i] ?? 0);
+  return alignRow(
+    places.map((i) => cells[i] ?? ''),
+    widths,
+    { isRight, gap: 2 },
+  );
 }
 
 export function totalLines(

@@ -1,5 +1,6 @@
 /** A comparison and its forecast as text tables. */
 import { bytesText, thousands } from '../common/text/numbers';
+import { alignRow, columnWidths } from '../common/text/table';
 import { duration } from '../common/text/time';
 import type { Forecast } from './forecast';
 import { overFetched, type ComparedWay, type Comparison, type RunFigures } from './model';
@@ -25,15 +26,12 @@ export function medianOf(values: readonly number[]): number {
 /** The first column is left-aligned, all others right. */
 function layOut(headers: readonly string[], lines: readonly Line[]): string[] {
   const rows = [headers, ...lines];
-  const widths = headers.map((_, i) =>
-    Math.max(...rows.map((row) => ('why' in row ? [row.name] : row)[i]?.length ?? 0)),
+  const widths = columnWidths(rows.map((row) => ('why' in row ? [row.name] : row)));
+  return rows.map((row) =>
+    'why' in row
+      ? alignRow([row.name, row.why], widths, { gap: 2 })
+      : alignRow(row, widths, { isRight: (i) => i > 0, gap: 2 }),
   );
-  return rows.map((row) => {
-    if ('why' in row) return `${row.name.padEnd(widths[0] ?? 0)}  ${row.why}`;
-    return row
-      .map((cell, i) => (i === 0 ? cell.padEnd(widths[0] ?? 0) : cell.padStart(widths[i] ?? 0)))
-      .join('  ');
-  });
 }
 
 const figureColumns: readonly Column<RunFigures>[] = [

@@ -1,5 +1,7 @@
 /** An estimate as plain text: a table, a chart of page sizes, and the assumptions. */
 import { bytesText, counted, thousands } from '../common/text/numbers';
+import { lowerFirst } from '../common/text/sentences';
+import { alignTable } from '../common/text/table';
 import { wrapText } from '../common/text/wrapText';
 import type { Cost, Estimate, EstimateRow, Figure, StoredKeys } from './estimateModel';
 import { rateText } from './estimateNumbers';
@@ -88,16 +90,7 @@ function tableLines(rows: readonly EstimateRow[]): string[] {
     ['', 'served by', ...columns.map(({ title }) => title)],
     ...rows.flatMap((row) => rowCells(row, columns)),
   ];
-  const widths = (cells[0] ?? []).map((_, i) =>
-    Math.max(...cells.map((line) => (line[i] ?? '').length)),
-  );
-  return cells.map((line) =>
-    line
-      .map((cell, i) => (i < 2 ? cell.padEnd(widths[i] ?? 0) : cell.padStart(widths[i] ?? 0)))
-      .join('  ')
-      .replace(/^/, '  ')
-      .trimEnd(),
-  );
+  return alignTable(cells, { isRight: (i) => i >= 2, gap: 2 }).map((line) => `  ${line}`);
 }
 
 /** One line, or two for the least and the most. */
@@ -178,20 +171,8 @@ export function comparisonLines(
     return [figure, spread(estimate, text), text(receipt), verdict(estimate, receipt, isWithin)];
   });
   const lines = [['', 'estimate', 'receipt', ''], ...cells];
-  const widths = [0, 1, 2].map((i) => Math.max(...lines.map((line) => (line[i] ?? '').length)));
-  return [
-    `Estimate and actual cost: ${title.charAt(0).toLowerCase()}${title.slice(1)}`,
-    ...lines.map(([first = '', second = '', third = '', last = '']) =>
-      [
-        `  ${first.padEnd(widths[0] ?? 0)}`,
-        second.padStart(widths[1] ?? 0),
-        third.padStart(widths[2] ?? 0),
-        last,
-      ]
-        .join('  ')
-        .trimEnd(),
-    ),
-  ];
+  const table = alignTable(lines, { isRight: (i) => i === 1 || i === 2, gap: 2 });
+  return [`Estimate and actual cost: ${lowerFirst(title)}`, ...table.map((line) => `  ${line}`)];
 }
 
 function verdict({ low, high }: Figure, receipt: number, isWithin: boolean): string {

@@ -2,11 +2,11 @@
 import { cellText } from '../../common/text/escape';
 import { bytesText, counted, thousands } from '../../common/text/numbers';
 import { elideMiddle } from '../../common/text/shorten';
-import { padEnd, padStart, textWidth } from '../../common/text/width';
+import { alignRow, columnWidths } from '../../common/text/table';
+import { csvText } from '../../common/text/csv';
 import { indentedJson } from '../../kube/print/encode';
 import { MOST_NAMED, type CallerReport } from '../../audit/callers';
 import { readsEtcd, type ShownGroup } from '../../audit/rankCallers';
-import { csvText } from '../output/csv';
 
 export interface AuditReport extends Omit<CallerReport, 'groups'> {
   readonly groups: readonly ShownGroup[];
@@ -28,14 +28,9 @@ const SERVED: Readonly<Record<ShownGroup['way'], string>> = {
 export function auditText(report: AuditReport, top: number): string {
   const shown = report.groups.slice(0, top);
   const rows = shown.map(cellsOf);
-  const widths = HEADERS.map((header, i) =>
-    rows.reduce((most, cells) => Math.max(most, textWidth(cells[i] ?? '')), header.length),
-  );
+  const widths = columnWidths([HEADERS, ...rows]);
   const line = (cells: readonly string[]): string =>
-    cells
-      .map((text, i) => (i < NUMBERS ? padStart : padEnd)(text, widths[i] ?? 0))
-      .join('   ')
-      .trimEnd();
+    alignRow(cells, widths, { isRight: (i) => i < NUMBERS });
   const indent = ' '.repeat(widths.slice(0, NUMBERS).reduce((sum, width) => sum + width + 3, 0));
   const lines = [line(HEADERS)];
   for (const [i, { advice }] of shown.entries()) {

@@ -1,6 +1,6 @@
 /** `doctor`: checks a connection step by step and says how to repair it. */
 import { shellWord } from '../../common/shellWord';
-import { padEnd, textWidth } from '../../common/text/width';
+import { alignRow, columnWidths } from '../../common/text/table';
 import type {
   ConnectionWords,
   DiagnosedConnection,
@@ -46,10 +46,9 @@ export async function runDoctor({ connection }: DoctorPlan, context: Context): P
 const OUTCOMES = { ok: 'ok', failed: 'failed', skipped: '-' } as const;
 
 function textOf({ endpoint, checks, fix }: EndpointDiagnosis): string {
-  const width = Math.max(...checks.map(({ name }) => textWidth(name)));
-  const lines = checks.map(
-    ({ name, outcome, text }) =>
-      `  ${padEnd(OUTCOMES[outcome], 6)}  ${padEnd(name, width)}  ${text}`,
-  );
+  const rows = checks.map(({ name, outcome, text }) => [OUTCOMES[outcome], name, text]);
+  // The outcome's column has the same width for every endpoint.
+  const widths = columnWidths([[OUTCOMES.failed], ...rows]);
+  const lines = rows.map((cells) => `  ${alignRow(cells, widths, { gap: 2 })}`);
   return [endpoint, ...lines, ...(fix === undefined ? [] : [`To fix it: ${fix}`]), ''].join('\n');
 }

@@ -1,7 +1,7 @@
 /** `probe`: which etcd this is, and whether it has RangeStream. */
 import { cellText } from '../../common/text/escape';
 import { bytesText } from '../../common/text/numbers';
-import { padEnd, padStart, textWidth } from '../../common/text/width';
+import { alignTable } from '../../common/text/table';
 import type { EtcdReader, MemberStatus } from '../../etcd/interfaces';
 import { probeRangeStream, type RangeStreamProbe } from '../../etcd/probe';
 import { rootBytes } from '../../kube/resources/resources';
@@ -18,7 +18,11 @@ export async function runProbe(plan: ProbePlan, context: Context): Promise<ExitC
     const members = await endpointRows(etcd, context);
     const prefix = rootBytes(plan.connection.root);
     const answer = await probeRangeStream(etcd, prefix, { signal: context.signal });
-    const lines = [layOut(members.rows), ...members.problems, ...rangeStreamLines(answer)];
+    const lines = [
+      ...alignTable(members.rows, { isRight }),
+      ...members.problems,
+      ...rangeStreamLines(answer),
+    ];
     await context.rows.write(`${lines.join('\n')}\n`);
     return members.answered ? ExitCode.done : ExitCode.failed;
   } finally {
@@ -82,17 +86,5 @@ function rangeStreamLines(probe: RangeStreamProbe): string[] {
   }
 }
 
-/** REVISION and DB SIZE are right-aligned. */
-function layOut(rows: readonly (readonly string[])[]): string {
-  const widths = (rows[0] ?? []).map((_, i) =>
-    rows.reduce((most, cells) => Math.max(most, textWidth(cells[i] ?? '')), 0),
-  );
-  return rows
-    .map((cells) =>
-      cells
-        .map((text, i) => (i === 2 || i === 3 ? padStart : padEnd)(text, widths[i] ?? 0))
-        .join('   ')
-        .trimEnd(),
-    )
-    .join('\n');
-}
+/** The columns REVISION and DB SIZE. */
+const isRight = (column: number): boolean => column === 2 || column === 3;

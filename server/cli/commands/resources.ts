@@ -3,7 +3,7 @@ import { utf8Lossy } from '../../common/bytes';
 import { qualifiedName } from '../../common/groupResource';
 import { cellText } from '../../common/text/escape';
 import { counted, thousands } from '../../common/text/numbers';
-import { padEnd, padStart } from '../../common/text/width';
+import { alignTable } from '../../common/text/table';
 import { keyText } from '../../kube/print/keyText';
 import {
   resourceOfOwner,
@@ -109,15 +109,7 @@ function table(stored: readonly Stored[], grouped: boolean): string {
     keyText(prefix),
   ]);
   const lines = [['RESOURCE', 'OBJECTS', 'SCOPE', 'PREFIX'], ...rows];
-  const width = (column: number): number =>
-    lines.reduce((most, cells) => Math.max(most, (cells[column] ?? '').length), 0);
-  const [name, count, scope] = [width(0), width(1), width(2)];
-  return lines
-    .map(
-      ([a = '', b = '', c = '', d = '']) =>
-        `${padEnd(a, name)}   ${padStart(b, count)}   ${padEnd(c, scope)}   ${d}\n`,
-    )
-    .join('');
+  return `${alignTable(lines, { isRight: (i) => i === 1 }).join('\n')}\n`;
 }
 
 function nameOf(owner: PrefixOwner): string {

@@ -1,2 +1,2 @@
 export { elideMiddle } from '../../common/text/shorten';
-export { padEnd, padStart, textWidth } from '../../common/text/width';
+export { textWidth } from '../../common/text/width';

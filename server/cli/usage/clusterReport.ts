@@ -2,7 +2,7 @@
 import type { ClusterRow } from '../../cluster/clusterRows';
 import { cellText } from '../../common/text/escape';
 import { bytesText, counted, thousands } from '../../common/text/numbers';
-import { csvText } from '../output/csv';
+import { csvText } from '../../common/text/csv';
 import { layOut, partText } from './report';
 
 const UNKNOWN = '–';

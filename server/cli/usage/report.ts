@@ -1,11 +1,11 @@
 /** What takes the space in an etcd, as a table, CSV or JSON. */
 import { cellText } from '../../common/text/escape';
 import { bytesText, counted, thousands } from '../../common/text/numbers';
-import { padEnd, padStart, textWidth } from '../../common/text/width';
+import { alignTable } from '../../common/text/table';
+import { csvText } from '../../common/text/csv';
 import { indentedJson } from '../../kube/print/encode';
 import type { DatabaseUsage, ResourceUsage, Usage, UsageReport } from '../../usage/model';
 import { fragmentedBytes, hasOtherRoots, isMostlyHistory } from '../../usage/reclaimable';
-import { csvText } from '../output/csv';
 
 const HEADERS = ['RESOURCE', 'OBJECTS', 'SIZE', 'SHARE', 'AVERAGE', 'LARGEST'];
 /** Namespaces that the table shows of a resource. */
@@ -101,12 +101,7 @@ function databaseLines(database: DatabaseUsage, report: UsageReport): string[] {
 
 /** Aligned lines. The first column is text, the others are numbers. */
 export function layOut(rows: readonly (readonly string[])[]): string[] {
-  const widths = (rows[0] ?? []).map((_, i) =>
-    rows.reduce((most, cells) => Math.max(most, textWidth(cells[i] ?? '')), 0),
-  );
-  return rows.map((cells) =>
-    cells.map((text, i) => (i === 0 ? padEnd : padStart)(text, widths[i] ?? 0)).join('   '),
-  );
+  return alignTable(rows, { isRight: (i) => i > 0 });
 }
 
 const CSV_COLUMNS = [

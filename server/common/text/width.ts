@@ -19,11 +19,3 @@ export function textWidth(text: string): number {
   for (const character of shown) width += eastAsianWidth(character.codePointAt(0) ?? 0);
   return width;
 }
-
-export function padEnd(text: string, width: number): string {
-  return text + ' '.repeat(Math.max(0, width - textWidth(text)));
-}
-
-export function padStart(text: string, width: number): string {
-  return ' '.repeat(Math.max(0, width - textWidth(text))) + text;
-}

@@ -5,6 +5,7 @@ import type { ServerCost, UnknownCost } from '../../cluster/serverCost';
 import { untrustedShellWord as word } from '../../common/shellWord';
 import { cellText } from '../../common/text/escape';
 import { counted, thousands } from '../../common/text/numbers';
+import { alignTable } from '../../common/text/table';
 import { age } from '../../common/text/time';
 import { runList, type ListHandlers } from '../../lists/run';
 import type { ReadScrape } from '../../metrics/scrape/readScrape';
@@ -87,13 +88,5 @@ function table(
       [namespace, name, age(created, now), ...cells].map(cellText),
     ),
   ].map((cells) => (namespaced ? cells : cells.slice(1)));
-  const widths = (lines[0] ?? []).map((_, i) =>
-    lines.reduce((widest, cells) => Math.max(widest, cells[i]?.length ?? 0), 0),
-  );
-  return lines.map((cells) =>
-    cells
-      .map((cell, i) => cell.padEnd(widths[i] ?? 0))
-      .join('   ')
-      .trimEnd(),
-  );
+  return alignTable(lines);
 }

@@ -1,4 +1,5 @@
 /** A report as plain text, for a terminal and for a document. */
+import { alignTable } from '../../common/text/table';
 import { wrapText } from '../../common/text/wrapText';
 import { grouped, secondsText, shareText } from './formatNumber';
 import type { MetricsReport } from './report';
@@ -9,8 +10,6 @@ export interface TextStyle {
   readonly clean: (text: string) => string;
   readonly bold: (text: string) => string;
 }
-
-const GAP = '   ';
 
 export function reportText(report: MetricsReport, style: TextStyle): string {
   const tables = reportTables(report, style.clean);
@@ -61,18 +60,11 @@ function tableLines(table: ReportTable, { bold }: TextStyle): string[] {
 }
 
 function laidOut({ columns, rows }: ReportTable, bold: TextStyle['bold']): string[] {
-  const widths = columns.map(({ header }, i) =>
-    rows.reduce((widest, { cells }) => Math.max(widest, cells[i]?.length ?? 0), header.length),
+  const [head = '', ...lines] = alignTable(
+    [columns.map(({ header }) => header), ...rows.map(({ cells }) => cells)],
+    { isRight: (i) => columns[i]?.right === true },
   );
-  const line = (texts: readonly string[]): string =>
-    texts
-      .map((text, i) => {
-        const width = widths[i] ?? 0;
-        return columns[i]?.right === true ? text.padStart(width) : text.padEnd(width);
-      })
-      .join(GAP)
-      .trimEnd();
-  return [bold(line(columns.map(({ header }) => header))), ...rows.map(({ cells }) => line(cells))];
+  return [bold(head), ...lines];
 }
 
 /** Each advice appears once, below its resources. */

@@ -1,0 +1,43 @@
+/** Aligns text in columns. Cells must be free of control characters: see `cellText`. */
+import { textWidth } from './width';
+
+type Cells = readonly string[];
+
+export interface TableLayout {
+  /** Whether a column, counted from 0, is right-aligned. None is by default. */
+  readonly isRight?: (column: number) => boolean;
+  /** Spaces between columns; 3 by default, as in kubectl's tables. */
+  readonly gap?: number;
+}
+
+/** One line for each row, without spaces at its end. */
+export function alignTable(rows: readonly Cells[], layout?: TableLayout): string[] {
+  const widths = columnWidths(rows);
+  return rows.map((cells) => alignRow(cells, widths, layout).trimEnd());
+}
+
+export function columnWidths(rows: readonly Cells[]): number[] {
+  const widths: number[] = [];
+  for (const cells of rows) {
+    for (const [i, cell] of cells.entries()) widths[i] = Math.max(widths[i] ?? 0, textWidth(cell));
+  }
+  return widths;
+}
+
+/**
+ * For rows that are printed as they arrive. A cell that is wider than its column pushes the rest of
+ * the line. A left-aligned last cell is not padded.
+ */
+export function alignRow(
+  cells: Cells,
+  widths: readonly number[],
+  { isRight, gap = 3 }: TableLayout = {},
+): string {
+  const padded = cells.map((cell, i) => {
+    const right = isRight?.(i) === true;
+    if (!right && i === cells.length - 1) return cell;
+    const padding = ' '.repeat(Math.max(0, (widths[i] ?? 0) - textWidth(cell)));
+    return right ? padding + cell : cell + padding;
+  });
+  return padded.join(' '.repeat(gap));
+}
