@@ -54,6 +54,7 @@ import { createStoreMetrics, type StoreMetrics } from './metrics/storeMetrics';
 import type { LspNotification, LspNotifications } from './protocol/lsp';
 import { Taken } from './protocol/model';
 import { fits } from './protocol/schema';
+import { etcdOpener } from './sources/openSource';
 
 export interface ServerParts {
   readonly connection: Connection;
@@ -91,7 +92,7 @@ export function startServer({ connection, startDemo, startWorker, version }: Ser
   const shared = { holder, settings, startProgress, clock: systemClock, log, metrics, caches };
   const readFile = readSmallFile;
   const loadReader = async () => (await import('./etcd/connect')).connect;
-  registerConnection(router, { ...shared, loadReader, readFile, startDemo });
+  registerConnection(router, { ...shared, etcdOpener, readFile, startDemo });
   registerConnectionHelp(router, { ...shared, loadReader, readFile });
   registerList(router, {
     ...shared,

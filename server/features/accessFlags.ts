@@ -13,6 +13,17 @@ export interface NamedConnection {
   readonly access: Access;
 }
 
+export interface ContextAccess {
+  readonly context: string;
+}
+
+export interface SnapshotAccess {
+  readonly snapshot: string;
+  readonly encryptionConfig?: string | undefined;
+}
+
+export type SourceAccess = NamedConnection | ContextAccess | SnapshotAccess;
+
 /** Never includes a password: with `--user` alone, both commands prompt for it. */
 export function accessFlags(connection: NamedConnection): string[] {
   const { tls, user = '' } = connection.access;

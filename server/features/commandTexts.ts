@@ -10,28 +10,41 @@ import type { ListOptions } from '../store/interfaces';
 import { etcdKey, prepareKey, storePathPrefix } from '../store/keys';
 import { validateListOptions } from '../store/listOptions';
 import type { ListTarget } from '../targets/target';
-import { accessFlags, accessNote, type NamedConnection } from './accessFlags';
+import {
+  accessFlags,
+  accessNote,
+  type ContextAccess,
+  type NamedConnection,
+  type SnapshotAccess,
+  type SourceAccess,
+} from './accessFlags';
 import { nameOf, parseLimit, requestOf } from './query';
 
 export interface CommandParts {
   readonly query: ListQuery;
   readonly target: ListTarget;
   readonly options: ListOptions;
-  readonly connection: NamedConnection | undefined;
+  readonly connection: SourceAccess | undefined;
   /** All tokens are followed to the end. */
   readonly follow: boolean;
 }
 
 export function commandTexts(parts: CommandParts): QueryCommands {
   const apiPath = apiPathOf(parts.query, parts.target);
+  const { connection } = parts;
+  const context = connection && 'context' in connection ? ` ${contextFlag(connection)}` : '';
+  const inContext = (command: string): string => command && command + context;
+  const isEtcd = connection === undefined || 'reader' in connection;
   return {
-    kubectl: kubectlOf(parts, apiPath),
-    kubectlRaw: rawOf(apiPath),
+    kubectl: inContext(kubectlOf(parts, apiPath)),
+    kubectlRaw: inContext(rawOf(apiPath)),
     apiPath,
-    etcdctl: orNothing(() => etcdctlOf(parts)),
+    ...(isEtcd && { etcdctl: orNothing(() => etcdctlOf(parts, connection)) }),
     etcdList: etcdListOf(parts),
   };
 }
+
+const contextFlag = ({ context }: ContextAccess): string => `--context=${word(context)}`;
 
 /** A request that the engine refuses has no read. */
 function orNothing(text: () => string): string {
@@ -123,17 +136,25 @@ function etcdListOf({ query, target, connection, follow }: CommandParts): string
   if (target.kind === 'objects' && target.root !== DEFAULT_ROOT) {
     flags.push(`--root=${word(target.root)}`);
   }
-  flags.push(...connectionFlags(connection));
-  return commandLine(['etcd-list get', word(target.name), ...flags], connection, '');
+  const words = ['etcd-list get', word(target.name), ...flags];
+  if (connection === undefined) return words.join(' ');
+  if ('context' in connection) return [...words, contextFlag(connection)].join(' ');
+  if ('snapshot' in connection) {
+    const snapshot = `--snapshot=${word(connection.snapshot)}`;
+    return [...words, ...encryptionFlag(connection), snapshot].join(' ');
+  }
+  const serializable = connection.reader.serializable ? ['--serializable'] : [];
+  return commandLine(
+    [...words, ...encryptionFlag(connection.access), ...serializable],
+    connection,
+    '',
+  );
 }
 
-/** What etcdctl has no flag for. */
-function connectionFlags(connection: NamedConnection | undefined): string[] {
-  const { encryptionConfig = '' } = connection?.access ?? {};
-  return [
-    ...(encryptionConfig === '' ? [] : [`--encryption-config=${word(encryptionConfig)}`]),
-    ...(connection?.reader.serializable ? ['--serializable'] : []),
-  ];
+function encryptionFlag({
+  encryptionConfig = '',
+}: Pick<SnapshotAccess, 'encryptionConfig'>): string[] {
+  return encryptionConfig === '' ? [] : [`--encryption-config=${word(encryptionConfig)}`];
 }
 
 function positionFlags(query: ListQuery): string[] {
@@ -155,7 +176,10 @@ function commandLine(
 }
 
 /** The first page's read. */
-function etcdctlOf({ target, options, connection }: CommandParts): string {
+function etcdctlOf(
+  { target, options }: CommandParts,
+  connection: NamedConnection | undefined,
+): string {
   const { range, limit, revision, note } = firstRead(target, options);
   const flags = [
     ...(limit > 0n ? [`--limit=${limit.toString()}`] : []),

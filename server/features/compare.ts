@@ -84,7 +84,10 @@ async function prepared(
   signal: AbortSignal,
 ): Promise<PreparedList> {
   const request = requestOf(query, toTheEnd);
-  const list = await prepareList(request, connection, { signal, notice: () => undefined });
+  const list = await prepareList(request, connection.requireEtcd('compare'), {
+    signal,
+    notice: () => undefined,
+  });
   const { limit, continueToken } = list.options.predicate;
   if (limit <= 0n) {
     throw badRequest('Set a limit to compare page sizes.');
@@ -104,8 +107,9 @@ async function forecast(
   signal: AbortSignal,
 ): Promise<WaysForecast> {
   const { target, options, keyPrefix } = await prepared(params, connection, signal);
+  const { reader } = connection.requireEtcd('compare');
   const sample = await sampleList({
-    etcd: connection.reader,
+    etcd: reader,
     decoder: target.decoder({ readsFields: true, onNonObject: () => undefined }),
     predicate: options.predicate,
     start: keyPrefix,
@@ -113,7 +117,7 @@ async function forecast(
     signal,
   });
   const limit = Number(options.predicate.limit);
-  const { answer } = await probeRangeStream(connection.reader, keyPrefix, { signal });
+  const { answer } = await probeRangeStream(reader, keyPrefix, { signal });
   const lacksStream = answer === 'notSupported';
   const ways = forecastOf(sample, {
     ways: wayNames,
@@ -144,7 +148,7 @@ async function compare(
   const { holder, settings, clock, log } = deps;
   const gates = engineGates(holder, settings);
   const engine = { clock, log, gates, metrics: createStoreMetrics(), guardUnlimitedReads: true };
-  const store = createStore(storeConfig(list, connection, engine));
+  const store = createStore(storeConfig(list, connection.requireEtcd('compare'), engine));
   try {
     const comparison = await compareWays(
       {

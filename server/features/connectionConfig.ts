@@ -64,7 +64,7 @@ export async function readerConfig(
 
 /** Reads the keys of encryption at rest. Throws `FailureError`, and what the signal aborts with. */
 export async function encryptionOf(
-  { encryptionConfig = '' }: ConnectParams['connection'],
+  { encryptionConfig = '' }: { readonly encryptionConfig?: string | undefined },
   readFile: ReadFile,
   signal: AbortSignal,
 ): Promise<Encryption | undefined> {

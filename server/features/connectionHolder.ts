@@ -3,6 +3,7 @@ import { plainMessage } from '../common/text/escape';
 import { cancelled, failureOf } from './failures';
 import { FailureError, type Failure } from '../protocol/errors';
 import type { ConnectionStatus } from '../protocol/status';
+import type { EtcdConnection } from './etcdConnection';
 import { onConnection } from './onConnection';
 import type { OpenConnection } from './openConnection';
 
@@ -17,12 +18,12 @@ const STOPPED = 'Connecting was stopped.';
 
 const UNTRUSTED: Failure = {
   code: 'untrusted',
-  sentence: 'Trust this workspace to connect to etcd.',
+  sentence: 'Trust this workspace to connect to a cluster.',
 };
 
 const NOT_CONNECTED: Failure = {
   code: 'notConnected',
-  sentence: 'Not connected. Connect to etcd first.',
+  sentence: 'Not connected. Choose a connection first.',
 };
 
 const SEVERAL_ETCDS: Failure = {
@@ -189,7 +190,7 @@ export class ConnectionHolder {
    * Another etcd answered, which closed `former`. What we remember about an etcd belongs to a connection
    * or its number, so a new connection forgets it all.
    */
-  takeOver(former: OpenConnection, reopen: (onChange: () => void) => OpenConnection): void {
+  takeOver(former: EtcdConnection, reopen: (onChange: () => void) => OpenConnection): void {
     if (this.open !== former) return;
     // Reopening would never end if each new connection reached another cluster.
     if (!former.wasProbed) {

@@ -83,7 +83,10 @@ async function measured(
   connection: OpenConnection,
   signal: AbortSignal,
 ): Promise<StoredKeys | undefined> {
-  const list = await measureList(asked, connection, { signal, notice: () => undefined });
+  const list = await measureList(asked, connection.requireEtcd('sampleKeys'), {
+    signal,
+    notice: () => undefined,
+  });
   return list?.stored;
 }
 

@@ -1,19 +1,13 @@
 /** Requests of the explorer view: what is stored, how many keys and how large. */
-import { concatBytes, prefixEnd, utf8, utf8Lossy } from '../common/bytes';
-import { qualifiedName } from '../common/groupResource';
+import { concatBytes, prefixEnd, utf8 } from '../common/bytes';
 import { cellText } from '../common/text/escape';
-import { resourceOfOwner, resourceOfPrefix, rootBytes } from '../kube/resources/resources';
-import type { StoredNamespaces, StoredResource } from '../protocol/explorer';
-import { discoverPrefixes, rangeOfPrefix, type StoredPrefix } from '../targets/discover';
+import type { StoredNamespaces } from '../protocol/explorer';
 import { countNamespaces } from '../usage/namespaces';
 import { sampleSize } from '../usage/sampleSize';
 import type { ConnectionHolder } from './connectionHolder';
 import { onConnection } from './onConnection';
 import type { OpenConnection } from './openConnection';
 import type { Router } from './router';
-
-/** Counts that run at a time. */
-const AT_ONCE = 8;
 
 export function registerExplorer(router: Router, holder: ConnectionHolder): void {
   const read = <T>(
@@ -23,7 +17,9 @@ export function registerExplorer(router: Router, holder: ConnectionHolder): void
     const connection = holder.required();
     return onConnection(connection, signal, (both) => work(connection, both));
   };
-  router.handle('etcdList/storedResources', (_, { signal }) => read(signal, storedResources));
+  router.handle('etcdList/storedResources', (_, { signal }) =>
+    read(signal, ({ source }, both) => source.resources(both)),
+  );
   router.handle('etcdList/storedNamespaces', ({ prefix }, { signal }) =>
     read(signal, (connection, both) => storedNamespaces(connection, prefix, both)),
   );
@@ -32,42 +28,12 @@ export function registerExplorer(router: Router, holder: ConnectionHolder): void
   );
 }
 
-async function storedResources(
-  connection: OpenConnection,
-  signal: AbortSignal,
-): Promise<StoredResource[]> {
-  const { reader, root } = connection;
-  const { prefixes } = await discoverPrefixes(reader, rootBytes(root), signal);
-  const stored: StoredResource[] = [];
-  for (let i = 0; i < prefixes.length; i += AT_ONCE) {
-    const some = prefixes.slice(i, i + AT_ONCE);
-    stored.push(...(await Promise.all(some.map((each) => countOf(connection, each, signal)))));
-  }
-  return stored.toSorted((a, b) => (b.keys ?? 0) - (a.keys ?? 0));
-}
-
-async function countOf(
-  { reader, root }: OpenConnection,
-  found: StoredPrefix,
-  signal: AbortSignal,
-): Promise<StoredResource> {
-  const range = rangeOfPrefix(rootBytes(root), found);
-  const { count } = await reader.range({ ...range, countOnly: true }, { signal });
-  const prefix = utf8Lossy(range.key);
-  const resource = resourceOfOwner(resourceOfPrefix(utf8Lossy(found.prefix)));
-  return {
-    resource: resource === undefined || found.isKey ? prefix : qualifiedName(resource),
-    prefix,
-    keys: Number(count),
-    namespaced: resource !== undefined && (resource.namespaced ?? found.namespaced),
-  };
-}
-
 async function storedNamespaces(
-  { reader }: OpenConnection,
+  connection: OpenConnection,
   prefix: string,
   signal: AbortSignal,
 ): Promise<StoredNamespaces> {
+  const { reader } = connection.requireEtcd('keys');
   const { namespaces, truncated } = await countNamespaces(reader, utf8(prefix), signal);
   return {
     namespaces: namespaces.map(({ namespace, keys }) => ({ namespace: cellText(namespace), keys })),
@@ -76,10 +42,11 @@ async function storedNamespaces(
 }
 
 async function storedSize(
-  { reader: etcd }: OpenConnection,
+  connection: OpenConnection,
   prefix: string,
   signal: AbortSignal,
 ): Promise<{ readonly bytes: number }> {
+  const { reader: etcd } = connection.requireEtcd('keys');
   const start = utf8(prefix);
   const end = prefix.endsWith('/') ? prefixEnd(start) : concatBytes(start, utf8('\0'));
   return sampleSize({ etcd, start, end, namespaced: false, signal });

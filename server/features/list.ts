@@ -3,26 +3,20 @@ import type { CacheStatus } from '../cache/interfaces';
 import type { Clock } from '../common/clock';
 import type { Log } from '../common/log';
 import { cellText } from '../common/text/escape';
+import { thousands } from '../common/text/numbers';
 import { keyText } from '../kube/print/keyText';
 import type { ListNotice } from '../lists/notices';
 import { noticeText, type NoticeAdvice } from '../notices/noticeText';
-import {
-  listForTarget,
-  prepareList,
-  storeConfig,
-  type PreparedList,
-  type NonObjectCounts,
-} from '../lists/prepare';
-import { runList, type ListHandlers, type ListOutcome } from '../lists/run';
+import type { PreparedList } from '../lists/prepare';
+import { runList, type ListHandlers } from '../lists/run';
 import type { TableColumns } from '../kube/printing/tableColumns';
 import type { StoreMetrics } from '../metrics/storeMetrics';
 import type { Failure } from '../protocol/errors';
 import type { ListDone, ListParams, Taken, UnreadableEntry } from '../protocol/model';
+import type { OpenList } from '../sources/source';
 import type { ListOptions, RequestRecord, TotalRecord } from '../store/interfaces';
-import { createStore } from '../store/list';
 import { requestForm, totalForm } from '../store/receiptForm';
 import type { ListTarget } from '../targets/target';
-import { commandTexts } from './commandTexts';
 import type { ConnectionHolder } from './connectionHolder';
 import { engineGates } from './engineGates';
 import {
@@ -39,9 +33,11 @@ import { onConnection } from './onConnection';
 import type { MeasuredList, OpenConnection } from './openConnection';
 import type { Progress, StartProgress } from './progress';
 import { pageQuery, requestOf } from './query';
+import { commandsFor } from './queryCommands';
 import { followRequests } from './requestDetails';
 import type { Router } from './router';
 import { cellsOf, rowOf, type CellsOf } from './rows';
+import { ServedTotals } from './servedTotals';
 import type { ServerSettings } from './settings';
 import type { WatchCacheManager } from './watchCaches/watchCacheManager';
 
@@ -80,7 +76,12 @@ export function registerList(router: Router, deps: ListDeps): void {
     running.set(params.listId, events);
     try {
       return await onConnection(connection, asked, () =>
-        list(params, connection, deps, { events, progress, signal: stop }),
+        list(params, connection, deps, {
+          events,
+          progress,
+          served: new ServedTotals(),
+          signal: stop,
+        }),
       );
     } finally {
       events.dispose();
@@ -93,6 +94,8 @@ export function registerList(router: Router, deps: ListDeps): void {
 interface Running {
   readonly events: ListEventSender;
   readonly progress: Progress | undefined;
+  /** Stays empty unless an API server serves the list. */
+  readonly served: ServedTotals;
   readonly signal: AbortSignal;
 }
 
@@ -114,33 +117,36 @@ async function list(
     events.notice(cellText(noticeText(told, ADVICE)));
   };
   const request = requestOf(pageQuery(params), follow);
-  const prepared = await prepareList(request, connection, { signal, notice });
-  const served = await storeFor(params, prepared, connection, deps, signal);
+  const needsColumns = params.cells === true;
+  const prepared = await connection.source.prepare(request, { signal, notice, needsColumns });
+  const opened = await openList(params, prepared, connection, deps, running);
   const unreadable: UnreadableEntry[] = [];
   const cells = tellColumns(params, prepared.target, events);
   const told = { notice, cells: () => cells && cellsOf(cells, deps.clock.now()) };
   const run = await runList(prepared, eventsOf(told, unreadable, connection, running, params), {
-    ...served,
+    ...opened,
     signal,
-    etcd: connection.reader,
     measured: takeMeasured(params, prepared, connection),
   });
-  const { total } = run.totals;
+  const failure = failureOfList(events.failure ?? run.error, connection);
+  const { total: receipt } = run.totals;
+  const total = opened.counters
+    ? await running.served.end(opened.counters, failure)
+    : receipt && totalForm(receipt, Number);
   if (total === undefined) throw run.error ?? new Error('a list without totals');
-  if (run.error === undefined) {
-    for (const text of served.notes(total)) events.notice(text);
+  if (failure && isEtcdFailure(failure)) deps.log.warn(`etcdList/list: ${failure.sentence}`);
+  if (receipt && run.error === undefined) {
+    for (const text of opened.notes?.(receipt) ?? []) events.notice(text);
   }
   const { emptyRoot } = run;
   if (emptyRoot !== undefined) events.notice(emptyRootSentence(emptyRoot));
   await events.sent();
-  const { target } = prepared;
-  const { options } = listForTarget(requestOf(query, follow), target);
   return {
-    total: totalForm(total, Number),
+    total,
     unreadable,
-    ...failureOfRun(run, events, connection, deps.log),
+    ...(failure && { failure }),
     ...(emptyRoot === undefined ? {} : { otherRoots: emptyRoot.others }),
-    commands: commandTexts({ query, target, options, connection, follow }),
+    commands: commandsFor(query, prepared.target, connection, follow),
   };
 }
 
@@ -162,36 +168,31 @@ interface Told {
   readonly cells: () => CellsOf | undefined;
 }
 
-/** Etcd, or a watch cache that is filled first where none runs. */
-async function storeFor(
+/** The source, or a watch cache that is filled first where none runs. */
+async function openList(
   params: ListParams,
   list: PreparedList,
   connection: OpenConnection,
   { holder, settings, clock, log, metrics, caches }: ListDeps,
-  signal: AbortSignal,
-) {
-  const nonObjects: NonObjectCounts = { values: 0, encoded: 0 };
-  if (params.query.serveFrom === undefined) {
-    const gates = engineGates(holder, settings);
-    const engine = { clock, log, metrics, gates, guardUnlimitedReads: !params.confirmed };
-    const store = createStore(storeConfig(list, connection, engine, nonObjects));
-    return { store, nonObjects, servedFrom: 'etcd' as const, notes: () => [] };
+  { events, served, signal }: Running,
+): Promise<OpenList & { readonly notes?: (total: TotalRecord) => string[] }> {
+  if (params.query.serveFrom !== undefined) {
+    const store = await caches.storeFor(connection, list.target, params, signal);
+    const notes = (total: TotalRecord): string[] =>
+      servedNotes(list.options, total, store.status());
+    const etcd = connection.requireEtcd('watchCache').reader;
+    return { store, etcd, servedFrom: 'watchCache', notes };
   }
-  const store = await caches.storeFor(connection, list.target, params, signal);
-  const notes = (total: TotalRecord): string[] => servedNotes(list.options, total, store.status());
-  return { store, nonObjects, servedFrom: 'watchCache' as const, notes };
-}
-
-function failureOfRun(
-  { error }: ListOutcome,
-  events: ListEventSender,
-  connection: OpenConnection,
-  log: Log,
-): { failure?: Failure } {
-  const failure = failureOfList(events.failure ?? error, connection);
-  if (failure === undefined) return {};
-  if (isEtcdFailure(failure)) log.warn(`etcdList/list: ${failure.sentence}`);
-  return { failure };
+  const gates = engineGates(holder, settings);
+  return connection.source.open(list, {
+    signal,
+    engine: { clock, log, metrics, gates, guardUnlimitedReads: !params.confirmed },
+    countsCost: true,
+    onServedPage: (page, done) => {
+      if (done) served.addRequest(page);
+      events.page(page, done);
+    },
+  });
 }
 
 /** A list uses the measurement only if it was asked to; otherwise the measurement is dropped. */
@@ -211,7 +212,7 @@ function eventsOf(
   { notice, cells }: Told,
   unreadable: UnreadableEntry[],
   connection: OpenConnection,
-  { events, progress }: Running,
+  { events, progress, served }: Running,
   { follow, cells: isPanel }: ListParams,
 ): ListHandlers {
   const detailsOf = isPanel ? followRequests() : undefined;
@@ -223,20 +224,22 @@ function eventsOf(
     },
     request: (record, state) => {
       events.request(requestForm(record, Number), state, detailsOf?.(record));
-      if (state === 'done' && isProof(record)) connection.noteStreamed();
+      if (state === 'done' && isProof(record)) connection.noteStream?.('streamed');
     },
     fallback: () => {
-      connection.noteFallback();
+      connection.noteStream?.('refused');
     },
-    page: async (page, { total, pages }) => {
+    page: async (page, totals) => {
       const room = MOST_UNREADABLE - unreadable.length;
       for (const { key, error } of page.unreadable.slice(0, room)) {
         unreadable.push({ key: keyText(key), reason: unreadableText(error) });
       }
+      served.addPage(page);
+      const total = totals.total ? totalForm(totals.total, Number) : served.total;
       if (follow && total !== undefined) {
-        events.totals(totalForm(total, Number));
-        const counted = (count: number): string => count.toLocaleString('en-US');
-        progress?.report(`${counted(total.returned)} rows, ${counted(pages)} pages`);
+        events.totals(total);
+        const pages = served.total?.requests ?? totals.pages;
+        progress?.report(`${thousands(total.returned)} rows, ${thousands(pages)} pages`);
       }
       await events.taken();
     },

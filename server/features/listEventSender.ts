@@ -13,6 +13,7 @@ import type {
   RequestEntry,
   Row,
 } from '../protocol/model';
+import type { ServedPage } from '../protocol/served';
 
 /** Rows in one batch at most. */
 export const ROWS_AT_ONCE = 500;
@@ -73,6 +74,14 @@ export class ListEventSender {
     this.replace({ kind: 'request', request, done, ...(details && { details }) }, (body) => {
       return body.kind === 'request' && body.request.n === request.n;
     });
+  }
+
+  /** Replaces the start of the same request. */
+  page(page: ServedPage, done: boolean): void {
+    this.replace(
+      { kind: 'page', page, done },
+      (body) => body.kind === 'page' && body.page.n === page.n,
+    );
   }
 
   totals(total: ListTotal): void {

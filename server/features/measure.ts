@@ -2,9 +2,11 @@
 import { meanWeightOf } from '../cache/sizeCheck';
 import { prefixEnd } from '../common/bytes';
 import type { Clock } from '../common/clock';
-import { keyPrefixOf, prepareList } from '../lists/prepare';
+import { keyPrefixOf, listForTarget, type PreparedList } from '../lists/prepare';
+import { activeFilters, plainRequest } from '../lists/request';
 import type { StoreMetrics } from '../metrics/storeMetrics';
 import type { ListQuery, Measure } from '../protocol/model';
+import type { Source } from '../sources/source';
 import { estimatedBytes, readSample } from '../store/guard';
 import type { RequestRecord } from '../store/interfaces';
 import { ReceiptBuilder } from '../store/receipt';
@@ -42,11 +44,14 @@ async function measure(
   signal: AbortSignal,
 ): Promise<Measure> {
   const notice = (): undefined => undefined;
-  const list = await prepareList(requestOf(query), connection, { signal, notice });
+  const { source } = connection;
+  if (query.serveFrom !== undefined) connection.requireEtcd('watchCache');
+  const list = await source.prepare(requestOf(query), { signal, notice });
+  if (source.etcd === undefined) return measureServed(list, source, signal);
   const { target } = list;
   const fills = query.serveFrom !== undefined && !caches.running(connection, target);
   const key = fills ? keyPrefixOf(target) : list.keyPrefix;
-  const { reader } = connection;
+  const { reader } = source.etcd;
   const records: RequestRecord[] = [];
   const receipt = new ReceiptBuilder(clock, (record, state) => {
     if (state === 'done') records.push(record);
@@ -73,4 +78,22 @@ async function measure(
   // A stream comes in parts, each of which the budget bounds.
   const budget = streams ? -1 : reader.byteBudget;
   return { keys: String(count), bytes, budget, streams };
+}
+
+/** Objects that are read to estimate the size of a list through an API server. */
+const SAMPLE_OBJECTS = 10n;
+
+/** The server counts only lists without selectors, so with one this is an upper bound. */
+async function measureServed(
+  { request, target }: PreparedList,
+  source: Source,
+  signal: AbortSignal,
+): Promise<Measure> {
+  const all = listForTarget(plainRequest(target.name, request.namespace, SAMPLE_OBJECTS), target);
+  const { store } = await source.open(all, { signal });
+  const { items, remainingItemCount } = await store.getList(all.options);
+  const keys = BigInt(items.length) + (remainingItemCount ?? 0n);
+  const mean = items.reduce((sum, { size }) => sum + size, 0) / Math.max(1, items.length);
+  const budget = activeFilters(request).length > 0 ? -1 : source.byteBudget;
+  return { keys: String(keys), bytes: Math.round(mean * Number(keys)), budget, streams: false };
 }

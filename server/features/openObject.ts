@@ -1,8 +1,6 @@
 /** One stored object as a document: one read of its key. */
 import { utf8Strict } from '../common/bytes';
 import { cellText } from '../common/text/escape';
-import { isEtcdError } from '../etcd/errors';
-import type { EtcdReader, KeyValue } from '../etcd/interfaces';
 import { detectEncoding } from '../kube/decode/encoding';
 import { DecodeError, TransformError } from '../kube/decode/errors';
 import { decodeObject } from '../kube/decode/object';
@@ -14,6 +12,7 @@ import { withoutManagedFields } from '../kube/print/managedFields';
 import { isMasked, toPrintable } from '../kube/print/printable';
 import { isSecret, mayBeSecret } from '../kube/print/secrets';
 import type { OpenedObject, OpenObjectParams } from '../protocol/model';
+import type { StoredEntry } from '../sources/source';
 import type { ConnectionHolder } from './connectionHolder';
 import { InvalidParamsError, badRequest, unreadableText } from './failures';
 import { listedTarget } from './knownTargets';
@@ -41,29 +40,12 @@ export function registerOpenObject(
     const key = keyOf(params.key);
     const revision = revisionOf(params.revision);
     const { stored, compacted } = await onConnection(connection, signal, (both) =>
-      read(connection.reader, key, revision, both),
+      connection.source.readObject({ resource: params.resource, key, revision }, both),
     );
     if (stored === undefined) throw badRequest(missing(key, revision, compacted));
     const object = { ...opened(stored, params, connection), connectionNumber };
     return compacted ? { ...object, warning: latestWarning(revision, object.warning) } : object;
   });
-}
-
-/** Kubernetes has etcd compacted every five minutes, and a list stays open for longer. */
-async function read(
-  reader: EtcdReader,
-  key: Uint8Array,
-  revision: bigint,
-  signal: AbortSignal,
-): Promise<{ readonly stored: KeyValue | undefined; readonly compacted: boolean }> {
-  try {
-    const { kvs } = await reader.range({ key, revision }, { signal });
-    return { stored: kvs[0], compacted: false };
-  } catch (error) {
-    if (!isEtcdError(error, 'compacted')) throw error;
-    const { kvs } = await reader.range({ key }, { signal });
-    return { stored: kvs[0], compacted: true };
-  }
 }
 
 function missing(key: Uint8Array, revision: bigint, compacted: boolean): string {
@@ -95,7 +77,7 @@ function revisionOf(text: string): bigint {
 
 /** In the version that `etcd-list get` prints. */
 function opened(
-  stored: KeyValue,
+  stored: StoredEntry,
   params: OpenObjectParams,
   connection: OpenConnection,
 ): ReadObject {
@@ -103,8 +85,9 @@ function opened(
   const target = listedTarget(params.resource, connection);
   try {
     const { key, modRevision, value: bytes } = stored;
+    const { etcd } = connection.source;
     const decoded = decodeObject(
-      readByKey(connection, bytes, key),
+      etcd ? readByKey(etcd, bytes, key) : bytes,
       metadataFields(true),
       undefined,
       'metadata',
@@ -143,7 +126,7 @@ function titleOf(key: Uint8Array): string {
 
 /** A damaged Secret is still a Secret, so its whole value is masked. */
 function openedBytes(
-  { key, value }: KeyValue,
+  { key, value }: StoredEntry,
   { reveal }: OpenObjectParams,
   title: string,
   error: DecodeError | TransformError,

@@ -1,13 +1,12 @@
 /** Asks the open connection about a continue token, for the hover and the inspector. */
-import { isEtcdError, type EtcdErrorCode } from '../etcd/errors';
 import type { RevisionCheck } from '../protocol/token';
 import {
-  checkTokenOnEtcd,
   describeTokenOnEtcd,
   type TokenOnEtcd,
   type TokenPosition,
   type TokenSearch,
 } from '../targets/tokenOnEtcd';
+import { failureOf } from './failures';
 import type { OpenConnection } from './openConnection';
 
 export interface CheckedRevision {
@@ -24,13 +23,6 @@ const KINDS: Readonly<Record<TokenOnEtcd['kind'], RevisionCheck['kind']>> = {
   future: 'elsewhere',
 };
 
-const REASONS: Readonly<Partial<Record<EtcdErrorCode, string>>> = {
-  permissionDenied: 'This user may not read the key.',
-  authentication: 'etcd refused the user.',
-  userEmpty: 'etcd requires a user.',
-  invalidAuthToken: 'etcd refused the user.',
-};
-
 /** Gives up after `maxWaitMs`. */
 export async function checkRevision(
   connection: OpenConnection,
@@ -39,7 +31,7 @@ export async function checkRevision(
   cancelled: AbortSignal,
   maxWaitMs: number,
 ): Promise<CheckedRevision> {
-  const { name, reader: etcd, root, closed } = connection;
+  const { name, source, closed } = connection;
   // Node.js 20 may collect an `AbortSignal.timeout` that only `AbortSignal.any` holds.
   const late = new AbortController();
   const timer = setTimeout(() => {
@@ -47,12 +39,13 @@ export async function checkRevision(
   }, maxWaitMs);
   const signal = AbortSignal.any([cancelled, closed, late.signal]);
   try {
-    const result = await checkTokenOnEtcd({ etcd, root, signal }, token, search);
+    const result = await source.checkToken(token, search, signal);
     const check = { kind: KINDS[result.kind], ...describeTokenOnEtcd(result, name) };
     return { check, guessed: result.kind === 'found' ? result.guessed : undefined };
   } catch (error) {
-    if (!isEtcdError(error)) throw error;
-    const detail = REASONS[error.code] ?? 'etcd did not answer.';
+    const { code, sentence } = failureOf(error);
+    if (code === 'internal' && !signal.aborted) throw error;
+    const detail = signal.aborted ? `It did not answer within ${maxWaitMs / 1000} s.` : sentence;
     return { check: { kind: 'failed', title: `Not checked on ${name}`, detail } };
   } finally {
     clearTimeout(timer);

@@ -3,7 +3,7 @@ import { plainMessage } from '../common/text/escape';
 import { bytesText, counted } from '../common/text/numbers';
 import { isPrefix } from '../lists/request';
 import type { DatabaseSize, StorageUsage, UsageProgress, UsageRow } from '../protocol/usage';
-import { measureUsage } from '../usage/measureUsage';
+import type { ServerUsage } from '../sources/source';
 import { totalOf, type DatabaseUsage, type ResourceUsage, type UsageReport } from '../usage/model';
 import { fragmentedBytes, hasOtherRoots, isMostlyHistory } from '../usage/reclaimable';
 import type { ConnectionHolder } from './connectionHolder';
@@ -17,15 +17,15 @@ export function registerUsage(
 ): void {
   router.handle('etcdList/usage', async ({ runId, isExact }, call) => {
     const connection = holder.required();
-    const { reader: etcd, root } = connection;
+    const { source, root } = connection;
     const onProgress = (resource: string, keys: number): void => {
       // Fails only if the client is gone.
       sendProgress({ runId, resource, keys }).catch(() => undefined);
     };
     const report = await onConnection(connection, call.signal, (signal) =>
-      measureUsage({ etcd, root, signal, isExact, onProgress }),
+      source.measureUsage({ signal, isExact, onProgress }),
     );
-    return storageUsage(report, root);
+    return 'rows' in report ? serverUsage(report) : storageUsage(report, root);
   });
 }
 
@@ -35,6 +35,32 @@ export function storageUsage(report: UsageReport, root: string): StorageUsage {
     resources: report.resources.map(resourceRow),
     databases: report.databases.map((database) => databaseSize(database, report)),
     notes: notesOf(report, root),
+  };
+}
+
+function serverUsage({ rows }: ServerUsage): StorageUsage {
+  const filled = rows.filter(({ keys }) => keys > 0);
+  const unknown = filled.filter(({ bytes }) => bytes === undefined).length;
+  const noSize = `The API server reports no size for ${counted(unknown, 'resource')}. Kubernetes 1.34 and later report most sizes, but not that of events.`;
+  return {
+    total: {
+      keys: filled.reduce((sum, { keys }) => sum + keys, 0),
+      ...(unknown < filled.length && {
+        bytes: filled.reduce((sum, { bytes = 0 }) => sum + bytes, 0),
+      }),
+    },
+    resources: filled.map(({ resource, keys, bytes }) => ({
+      name: resource,
+      list: { resource, namespace: '' },
+      keys,
+      ...(bytes !== undefined && { bytes }),
+      namespaces: [],
+    })),
+    databases: [],
+    notes: [
+      'Estimated by the API server, about once a minute. For namespaces, exact sizes and the quota, connect to etcd.',
+      ...(unknown === 0 ? [] : [noSize]),
+    ],
   };
 }
 

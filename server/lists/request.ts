@@ -125,3 +125,20 @@ export const optionProblems = (
     sendInitialEvents: undefined,
     watchListEnabled: true,
   });
+
+/** One page without selectors, at the latest revision. */
+export function plainRequest(resource: string, namespace: string, limit: bigint): ListRequest {
+  return {
+    resource,
+    namespace,
+    labelSelector: '',
+    fieldSelector: '',
+    limit,
+    continueToken: '',
+    resourceVersion: '',
+    resourceVersionMatch: '',
+    toEnd: false,
+    stream: 'auto',
+    skipUnreadable: false,
+  };
+}

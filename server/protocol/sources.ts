@@ -22,6 +22,8 @@ export type Ability =
   /** Fill our own watch cache. */
   | 'watchCache'
   | 'compare'
+  /** Sample the stored keys for an estimate. */
+  | 'sampleKeys'
   /** Read every value to measure usage. */
   | 'exactUsage';
 

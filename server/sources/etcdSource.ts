@@ -1,6 +1,8 @@
 /** Lists with our own engine. A snapshot and the demo are read like any other etcd. */
 import { concatBytes, prefixEnd, utf8, utf8Lossy, utf8Strict } from '../common/bytes';
+import { systemClock } from '../common/clock';
 import { qualifiedName } from '../common/groupResource';
+import { silentLog } from '../common/log';
 import { isEtcdError } from '../etcd/errors';
 import {
   BUILT_IN,
@@ -8,7 +10,14 @@ import {
   resourceOfPrefix,
   rootBytes,
 } from '../kube/resources/resources';
-import { findTarget, prepareList, storeConfig, type NonObjectCounts } from '../lists/prepare';
+import {
+  findTarget,
+  prepareList,
+  storeConfig,
+  type ListEngine,
+  type NonObjectCounts,
+} from '../lists/prepare';
+import { createStoreMetrics } from '../metrics/storeMetrics';
 import type { StoredResource } from '../protocol/explorer';
 import type { Cannot } from '../protocol/sources';
 import { createStore } from '../store/list';
@@ -47,7 +56,7 @@ export function etcdSource(
     byteBudget: reader.byteBudget,
     findTarget: (request, options) => findTarget(request, etcd, options),
     prepare: (request, options) => prepareList(request, etcd, options),
-    open: (list, { engine }) => {
+    open: (list, { engine = plainEngine() }) => {
       const nonObjects: NonObjectCounts = { values: 0, encoded: 0 };
       const config = storeConfig(list, etcd, engine, nonObjects);
       const store = createStore(config);
@@ -67,6 +76,12 @@ export function etcdSource(
       reader.close();
     },
   };
+}
+
+function plainEngine(): ListEngine {
+  const gates = { etcdRangeStream: false, allowUnsafeMalformedObjectDeletion: false };
+  const metrics = createStoreMetrics();
+  return { clock: systemClock, log: silentLog, metrics, gates, guardUnlimitedReads: true };
 }
 
 /** Kubernetes has etcd compacted every five minutes, and a list stays open for longer. */

@@ -54,7 +54,8 @@ export interface Source extends Pick<ListConnection, 'root' | 'definitions' | 's
 
 export interface OpenOptions {
   readonly signal: AbortSignal;
-  readonly engine: ListEngine;
+  /** Without it, the list counts in no metrics and uses no feature gate. */
+  readonly engine?: ListEngine;
   /** Read an API server's counters before the list, so that `cost` can be called. */
   readonly countsCost?: boolean;
   /** Labels and names are enough. */
@@ -86,8 +87,10 @@ export interface ListedObject {
   readonly revision: bigint;
 }
 
+export type StoredEntry = Pick<KeyValue, 'key' | 'value' | 'modRevision'>;
+
 export interface ReadObject {
-  readonly stored: Pick<KeyValue, 'key' | 'value' | 'modRevision'> | undefined;
+  readonly stored: StoredEntry | undefined;
   readonly compacted: boolean;
 }
 

@@ -303,6 +303,8 @@ describe('an untrusted workspace', () => {
   const requests: Readonly<Record<LspRequest, unknown>> = {
     'etcdList/connect': undefined,
     'etcdList/connectDemo': { pods: 10 },
+    'etcdList/connectContext': { context: 'no-such-context' },
+    'etcdList/connectSnapshot': { path: '/no/such/snapshot.db' },
     'etcdList/importConnection': { kind: 'etcdctl', command: 'etcdctl get /' },
     'etcdList/diagnose': undefined,
     'etcdList/disconnect': null,
@@ -373,6 +375,8 @@ describe('an untrusted workspace', () => {
   };
   const networked: readonly LspRequest[] = [
     'etcdList/connect',
+    'etcdList/connectContext',
+    'etcdList/connectSnapshot',
     'etcdList/importConnection',
     'etcdList/diagnose',
     'etcdList/probe',

@@ -7,7 +7,8 @@ import { seedCluster, type SeedSummary } from '../../server/demo/seed';
 import { connect } from '../../server/etcd/connect';
 import { createFeatureChecker } from '../../server/etcd/features';
 import { ConnectionHolder } from '../../server/features/connectionHolder';
-import { OpenConnection } from '../../server/features/openConnection';
+import { EtcdConnection } from '../../server/features/etcdConnection';
+import { etcdSource } from '../../server/sources/etcdSource';
 import { ServerSettings } from '../../server/features/settings';
 import { LabelStore } from '../../server/features/labelIndexes/labelStore';
 import { parseLabelSelector } from '../../server/kube/selectors';
@@ -33,15 +34,18 @@ describe('labels that are stored', () => {
     metrics: createStoreMetrics(),
   });
 
-  const open = (_: AbortSignal, onChange: () => void): Promise<OpenConnection> =>
+  const open = (_: AbortSignal, onChange: () => void): Promise<EtcdConnection> =>
     Promise.resolve(
-      new OpenConnection({
+      new EtcdConnection({
         name: 'x',
-        reader: connect({ endpoints: [proxy.endpoint] }),
-        root: '/registry',
+        id: { kind: 'etcd', id: 'x' },
+        source: etcdSource({
+          reader: connect({ endpoints: [proxy.endpoint] }),
+          root: '/registry',
+          encryption: undefined,
+          features: createFeatureChecker(systemClock),
+        }),
         access: { endpoints: [proxy.endpoint] },
-        isDemo: false,
-        features: createFeatureChecker(systemClock),
         clock: systemClock,
         onChange,
       }),

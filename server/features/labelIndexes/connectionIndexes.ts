@@ -1,8 +1,8 @@
 /** Label indexes of one connection, and the reads that fill them. */
 import type { Clock } from '../../common/clock';
 import type { Log } from '../../common/log';
-import { findTarget } from '../../lists/prepare';
 import type { StoreMetrics } from '../../metrics/storeMetrics';
+import { customFieldTransform } from '../../kube/fields/fieldLabels';
 import { findResource } from '../../kube/resources/resources';
 import { namespaceNameErrors } from '../../kube/selectors';
 import type { IndexedResource, LabelIndex } from '../../language/stored/labelIndex';
@@ -14,7 +14,7 @@ import type { ListTarget } from '../../targets/target';
 import { isEtcdFailure, failureOf } from '../failures';
 import { knownTarget } from '../knownTargets';
 import type { OpenConnection } from '../openConnection';
-import { readDefinitionNames, storedNamespaces } from '../resources';
+import { readDefinitionNames } from '../resources';
 import { CustomResources } from './customResources';
 import { IndexCache } from './indexCache';
 import type { IndexTarget } from './indexTarget';
@@ -201,7 +201,7 @@ export class ConnectionIndexes {
       this.keys += keys;
     };
     const { namespace } = wanted;
-    const pages = new SamplePages({
+    const pages = await SamplePages.open({
       connection,
       target,
       namespace,
@@ -216,7 +216,7 @@ export class ConnectionIndexes {
     const size = {
       sampleObjects: Math.min(current['completion.sampleObjects'], maxKeys),
       exactUpTo: Math.min(current['completion.exactUpTo'], maxKeys),
-      byteBudget: connection.reader.byteBudget,
+      byteBudget: connection.source.byteBudget,
     };
     const beginnings = (): Promise<readonly string[]> => this.beginnings(target, namespace, signal);
     const resource = indexedResource(target, namespace, connection);
@@ -235,7 +235,7 @@ export class ConnectionIndexes {
     if (known.kind === 'target') return known.target;
     this.keys += 1;
     const notice = (): undefined => undefined;
-    return findTarget({ resource: word, namespace }, connection, { signal, notice });
+    return connection.source.findTarget({ resource: word, namespace }, { signal, notice });
   }
 
   private async beginnings(
@@ -255,22 +255,23 @@ export class ConnectionIndexes {
 
   private async readNamespaces(signal: AbortSignal): Promise<void> {
     const { connection, clock } = this.parts;
-    const all = await storedNamespaces(connection, signal);
+    const all = await connection.source.namespaces(signal);
     this.keys += all.length;
     if (!signal.aborted) this.names = { all, readAt: clock.monotonic() };
   }
 }
 
 function indexedResource(
-  { name, groupResource, namespaced, fieldTransform }: ListTarget,
+  { name, groupResource, namespaced, fieldTransform, objectKind }: ListTarget,
   namespace: string,
-  { definitions }: OpenConnection,
+  { source }: OpenConnection,
 ): IndexedResource {
-  const kind = definitions.get(name)?.kind ?? findResource(name)?.resource.kind ?? '';
+  const kind = objectKind ?? findResource(name)?.resource.kind ?? '';
   return {
     noun: resourceNoun(kind, groupResource.resource),
     namespace: namespace === '' ? undefined : namespace,
     namespaced,
-    fieldTransform,
+    // An API server's sample has only metadata, so other fields get no counts.
+    fieldTransform: source.etcd ? fieldTransform : customFieldTransform(namespaced, []),
   };
 }

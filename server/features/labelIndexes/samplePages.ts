@@ -3,19 +3,20 @@ import type { Clock } from '../../common/clock';
 import type { Log } from '../../common/log';
 import { DecodeError, TransformError } from '../../kube/decode/errors';
 import type { StoreMetrics } from '../../metrics/storeMetrics';
-import { tokenEffect } from '../../lists/pages';
-import { listForTarget, storeConfig, type PreparedList } from '../../lists/prepare';
-import type { ListRequest } from '../../lists/request';
-import { encodeContinue } from '../../store/continueToken';
+import { tokenEffect, type PageStore } from '../../lists/pages';
 import {
-  ListFailedError,
-  type ItemDecoder,
-  type ListStore,
-  type ObjectAttributes,
-} from '../../store/interfaces';
+  listForTarget,
+  storeConfig,
+  type ListConnection,
+  type PreparedList,
+} from '../../lists/prepare';
+import { plainRequest } from '../../lists/request';
+import { encodeContinue } from '../../store/continueToken';
+import { ListFailedError, type ItemDecoder, type ObjectAttributes } from '../../store/interfaces';
 import { createStore } from '../../store/list';
 import { decryptedTarget } from '../../targets/decryptedTarget';
 import type { ListTarget, StoredValue } from '../../targets/target';
+import { badRequest } from '../failures';
 import type { OpenConnection } from '../openConnection';
 
 export interface PageParts {
@@ -50,44 +51,44 @@ export interface Page {
   readonly resourceVersion: bigint;
 }
 
-const EVERYTHING: Omit<ListRequest, 'namespace' | 'limit' | 'continueToken'> = {
-  resource: '',
-  labelSelector: '',
-  fieldSelector: '',
-  toEnd: false,
-  resourceVersion: '',
-  resourceVersionMatch: '',
-  stream: 'off',
-  skipUnreadable: false,
-};
-
 export class SamplePages {
   /** The prefix of all keys in the range. */
   readonly keyPrefix: Uint8Array;
-  private readonly store: ListStore<SampledItem['object']>;
+
+  private constructor(
+    private readonly parts: PageParts,
+    private readonly store: PageStore<SampledItem['object']>,
+  ) {
+    this.keyPrefix = listOf(parts, 1, '').keyPrefix;
+  }
 
   /** Throws `FailureError` and `StoreError` for what the API server would refuse. */
-  constructor(private readonly parts: PageParts) {
-    const list = this.list(1, '');
-    this.keyPrefix = list.keyPrefix;
-    this.store = storeOf(list, parts);
+  static async open(parts: PageParts): Promise<SamplePages> {
+    const { source } = parts.connection;
+    const list = listOf(parts, 1, '');
+    if (source.etcd) return new SamplePages(parts, storeOf(list, source.etcd, parts));
+    const { store } = await source.open(list, { signal: parts.signal, metadataOnly: true });
+    return new SamplePages(parts, metadataStore(store));
   }
 
   /** One list of at most `limit` keys: from the beginning, or from where a token says. */
   async page(limit: number, token: string): Promise<Page> {
     const { signal, onExamined } = this.parts;
     try {
-      const result = await this.store.getList(this.list(limit, token).options, {
+      const result = await this.store.getList(listOf(this.parts, limit, token).options, {
         signal,
         stream: 'off',
       });
-      const { receipt, continueToken, lastKey, remainingItemCount, resourceVersion } = result;
-      onExamined(receipt.total.examined);
+      const { items, receipt, continueToken, lastKey, remainingItemCount, resourceVersion } =
+        result;
+      onExamined(receipt?.total.examined ?? items.length);
       const leads = tokenEffect(continueToken, this.keyPrefix, lastKey) === 'exact';
       return {
-        items: result.items,
+        items,
         remaining: Number(remainingItemCount ?? 0n),
-        bytes: receipt.requests.reduce((sum, { bytes }) => sum + bytes, 0),
+        bytes: receipt
+          ? sum(receipt.requests.map(({ bytes }) => bytes))
+          : sum(items.map(({ size }) => size)),
         lastKey,
         next: leads ? continueToken : '',
         resourceVersion,
@@ -102,17 +103,43 @@ export class SamplePages {
   tokenAt(key: Uint8Array, resourceVersion: bigint): string {
     return encodeContinue(key, this.keyPrefix, resourceVersion);
   }
+}
 
-  private list(limit: number, continueToken: string): PreparedList {
-    const { target, namespace } = this.parts;
-    return listForTarget({ ...EVERYTHING, namespace, limit: BigInt(limit), continueToken }, target);
-  }
+const sum = (sizes: readonly number[]): number => sizes.reduce((all, size) => all + size, 0);
+
+function listOf(
+  { target, namespace }: PageParts,
+  limit: number,
+  continueToken: string,
+): PreparedList {
+  const request = plainRequest(target.name, namespace, BigInt(limit));
+  return listForTarget({ ...request, continueToken }, target);
+}
+
+/** Of an API server's lists of metadata. */
+function metadataStore(store: PageStore<StoredValue>): PageStore<SampledItem['object']> {
+  return {
+    getList: async (options) => {
+      const page = await store.getList(options);
+      if (page.continueToken !== '' && page.remainingItemCount === null) {
+        throw badRequest('The API server does not say how many objects there are.');
+      }
+      const items = page.items.map(({ key, modRevision, size, object: { object } }) => {
+        const { name = '', namespace = '', labels = [] } = object?.metadata ?? {};
+        const fields = new Map([['metadata.name', name]]);
+        if (namespace !== '') fields.set('metadata.namespace', namespace);
+        return { key, modRevision, size, object: { labels: new Map(labels), fields } };
+      });
+      return { ...page, items, lastKey: items.at(-1)?.key };
+    },
+  };
 }
 
 function storeOf(
   list: PreparedList,
-  { connection, target, clock, log, metrics }: PageParts,
-): ListStore<SampledItem['object']> {
+  connection: ListConnection,
+  { target, clock, log, metrics }: PageParts,
+): PageStore<SampledItem['object']> {
   const { decoder: decoderFor } = decryptedTarget(target, connection);
   const decoder = decoderFor({ readsFields: true, onNonObject: () => undefined });
   // These gates have no effect here.

@@ -61,6 +61,7 @@ export class WatchCacheManager {
     { query, confirmed }: Pick<ListParams, 'query' | 'confirmed'>,
     signal: AbortSignal,
   ): Promise<WatchCache<StoredValue>> {
+    connection.requireEtcd('watchCache');
     if (target.kind === 'values') {
       throw badRequest(
         'A watch cache holds a resource, such as pods: choose one, or serve the prefix from etcd.',
@@ -103,14 +104,15 @@ export class WatchCacheManager {
     limitBytes: () => number,
   ): WatchCache<StoredValue> {
     const { clock, log, metrics, gates } = this.parts;
+    const { reader, features } = connection.requireEtcd('watchCache');
     return createWatchCache({
       store: {
-        etcd: connection.reader,
+        etcd: reader,
         root: target.root,
         resourcePrefix: target.path,
         groupResource: target.groupResource,
         decoder: target.decoder({ readsFields: true, onNonObject: () => undefined }),
-        streamSupport: connection.features,
+        streamSupport: features,
         ...{ metrics, clock, log },
         gates: {
           get etcdRangeStream() {
@@ -122,7 +124,7 @@ export class WatchCacheManager {
         },
         guardUnlimitedReads: true,
       },
-      progress: connection.features,
+      progress: features,
       metrics: this.metrics,
       gates: gates(),
       get limitBytes() {

@@ -25,6 +25,7 @@ export type Role =
   /** How many objects are stored, and their size. */
   | 'stored'
   | 'start'
+  | 'gate'
   | 'build';
 
 const STORAGE = 'apiserver_storage_list_';
@@ -57,6 +58,7 @@ export const ROLES: ReadonlyMap<string, Role> = new Map<string, Role>([
   ...STORED_METRICS.map((name): [string, Role] => [name, 'stored']),
   ['process_start_time_seconds', 'start'],
   ['kubernetes_build_info', 'build'],
+  ['kubernetes_feature_enabled', 'gate'],
 ]);
 
 /** Which labels an API server gives its lists, and so which releases it may be of. */

@@ -17,6 +17,8 @@ export interface ServerScrape {
   readonly dialect: Dialect | undefined;
   /** Such as `v1.37.2`; empty where the scrape does not say. */
   readonly version: string;
+  /** Feature gates by name; empty where the scrape does not say. */
+  readonly gates: ReadonlyMap<string, boolean>;
   /** Seconds since 1970 at which the process started. */
   readonly startedAt: number | undefined;
   /** Milliseconds since 1970 of its latest sample with a time. */

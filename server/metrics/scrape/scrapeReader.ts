@@ -30,12 +30,13 @@ const tooMany = (): ScrapeError =>
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
-type Kept = 'counters' | 'stored' | 'lines' | 'name' | 'isInstance';
+type Kept = 'counters' | 'gates' | 'stored' | 'lines' | 'name' | 'isInstance';
 
 interface Server extends Omit<Mutable<ServerScrape>, Kept> {
   readonly section: number;
   readonly instance: string;
   readonly counters: Map<string, Counter>;
+  readonly gates: Map<string, boolean>;
   readonly stored: StoredCounts;
   lines: [number, number];
 }
@@ -298,7 +299,8 @@ export class ScrapeReader {
       server.stored.add(sample);
       this.stored.add(sample);
     } else if (role === 'start') server.startedAt = value;
-    else if (role === 'build') server.version = this.word(sample.labels.get('git_version') ?? '');
+    else if (role === 'build') server.version = this.label(sample, 'git_version');
+    else if (role === 'gate') server.gates.set(this.label(sample, 'name'), value === 1);
     else this.keep(server, role, sample, before);
   }
 
@@ -333,6 +335,7 @@ export class ScrapeReader {
       instance: this.word(instance),
       lines: [line, line],
       counters: new Map(),
+      gates: new Map(),
       stored: new StoredCounts(),
       dialect: undefined,
       version: '',
@@ -352,6 +355,10 @@ export class ScrapeReader {
     const key = counterKey(counter);
     const sum = (server.counters.get(key)?.value ?? 0) + value - before;
     server.counters.set(key, { ...counter, value: sum });
+  }
+
+  private label({ labels }: Sample, name: string): string {
+    return this.word(labels.get(name) ?? '');
   }
 
   private fault(line: number, why: string): void {

@@ -43,6 +43,7 @@ const CANNOT = {
   skipUnreadable: 'an API server cannot skip unreadable objects',
   watchCache: 'an API server decides by itself whether it uses its watch cache',
   compare: 'an API server decides by itself how it reads etcd, so there are no ways to compare',
+  sampleKeys: 'an API server does not show its etcd keys: enter their number instead',
   exactUsage: 'an API server reports only estimates: connect to etcd or open a snapshot',
 } as const;
 
@@ -146,7 +147,7 @@ export class ApiServerSource implements Source {
     }
   }
 
-  async open(list: PreparedList, options: Omit<OpenOptions, 'engine'>): Promise<OpenList> {
+  async open(list: PreparedList, options: OpenOptions): Promise<OpenList> {
     const { signal, countsCost = false, onServedPage } = options;
     const { clock } = this;
     const get = this.getter(signal);

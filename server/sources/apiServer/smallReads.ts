@@ -4,7 +4,7 @@ import { StatusError } from '../../cluster/errors';
 import type { GetPath } from '../../cluster/kubectl';
 import { utf8Lossy } from '../../common/bytes';
 import { keyPrefixOf, listForTarget } from '../../lists/prepare';
-import type { ListRequest } from '../../lists/request';
+import { plainRequest, type ListRequest } from '../../lists/request';
 import { StoreError } from '../../store/errors';
 import type { ListItem } from '../../store/interfaces';
 import type { ListTarget, StoredValue } from '../../targets/target';
@@ -40,18 +40,9 @@ export async function readAt(
 ): Promise<ListItem<StoredValue> | undefined> {
   const slash = target.namespaced ? path.indexOf('/') : -1;
   const request: ListRequest = {
-    resource: target.name,
-    namespace: path.slice(0, Math.max(0, slash)),
+    ...plainRequest(target.name, path.slice(0, Math.max(0, slash)), 0n),
     name: path.slice(slash + 1),
-    labelSelector: '',
-    fieldSelector: '',
-    limit: 0n,
-    continueToken: '',
-    resourceVersion: revision > 0n ? revision.toString() : '',
-    resourceVersionMatch: revision > 0n ? 'Exact' : '',
-    toEnd: false,
-    stream: 'auto',
-    skipUnreadable: false,
+    ...(revision > 0n && { resourceVersion: revision.toString(), resourceVersionMatch: 'Exact' }),
   };
   const list = listForTarget(request, target);
   return (await new ApiServerStore(get, list).getList(list.options)).items[0];

@@ -2,8 +2,8 @@ import { expect, it, vi } from 'vitest';
 import { CancellationToken } from 'vscode-languageserver/node';
 import { systemClock } from '../../../server/common/clock';
 import { silentLog } from '../../../server/common/log';
+import type { ConnectionConfig } from '../../../server/etcd/connect';
 import { registerConnection, type ConnectionDeps } from '../../../server/features/connection';
-import type { ReaderConfig } from '../../../server/features/connectionConfig';
 import { ConnectionHolder } from '../../../server/features/connectionHolder';
 import { createRouter } from '../../../server/features/router';
 import { ServerSettings } from '../../../server/features/settings';
@@ -18,7 +18,7 @@ function registered(parts: Partial<ConnectionDeps>) {
   holder.trust();
   registerConnection(router, {
     holder,
-    loadReader: () =>
+    etcdOpener: () =>
       Promise.resolve(() => {
         throw new Error('no reader');
       }),
@@ -39,11 +39,11 @@ function registered(parts: Partial<ConnectionDeps>) {
 
 it('a deadline that is changed holds for the connection that is open', async () => {
   const settings = new ServerSettings(() => undefined);
-  const opened: ReaderConfig[] = [];
+  const opened: ConnectionConfig[] = [];
   const handlers = registered({
     settings,
-    loadReader: () =>
-      Promise.resolve((config) => {
+    etcdOpener: ({ config }) =>
+      Promise.resolve(() => {
         opened.push(config);
         throw new Error('no reader');
       }),

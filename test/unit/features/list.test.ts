@@ -11,7 +11,8 @@ import { ConnectionHolder } from '../../../server/features/connectionHolder';
 import { engineGates } from '../../../server/features/engineGates';
 import { registerList } from '../../../server/features/list';
 import type { SendEvents } from '../../../server/features/listEventSender';
-import { OpenConnection } from '../../../server/features/openConnection';
+import { EtcdConnection } from '../../../server/features/etcdConnection';
+import { etcdSource } from '../../../server/sources/etcdSource';
 import { WatchCacheManager } from '../../../server/features/watchCaches/watchCacheManager';
 import { createRouter } from '../../../server/features/router';
 import { ServerSettings } from '../../../server/features/settings';
@@ -38,13 +39,16 @@ async function listing(sendEvents: SendEvents, resource = query.resource, given:
   holder.trust();
   const opening = (_: AbortSignal, onChange: () => void) =>
     Promise.resolve(
-      new OpenConnection({
+      new EtcdConnection({
         name: 'x',
-        reader: connect({ endpoints: [etcd.endpoint] }),
-        root: '/registry',
+        id: { kind: 'etcd', id: 'x' },
+        source: etcdSource({
+          reader: connect({ endpoints: [etcd.endpoint] }),
+          root: '/registry',
+          encryption: undefined,
+          features: createFeatureChecker(systemClock),
+        }),
         access: { endpoints: [etcd.endpoint] },
-        isDemo: false,
-        features: createFeatureChecker(systemClock),
         clock: systemClock,
         onChange,
       }),

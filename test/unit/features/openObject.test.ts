@@ -5,7 +5,8 @@ import { CancellationToken } from 'vscode-languageserver/node';
 import { toHex, utf8 } from '../../../server/common/bytes';
 import { systemClock } from '../../../server/common/clock';
 import { createFeatureChecker } from '../../../server/etcd/features';
-import { OpenConnection } from '../../../server/features/openConnection';
+import { EtcdConnection } from '../../../server/features/etcdConnection';
+import { etcdSource } from '../../../server/sources/etcdSource';
 import { registerOpenObject } from '../../../server/features/openObject';
 import { createRouter } from '../../../server/features/router';
 import type { OpenedObject } from '../../../server/protocol/model';
@@ -25,13 +26,16 @@ const opened = async (resource: string, key: string, object: object): Promise<st
 
 async function openedObject(resource: string, key: string, object: object): Promise<OpenedObject> {
   const { range } = fakeEtcd(new Map([[key, utf8(JSON.stringify(object))]]));
-  const connection = new OpenConnection({
+  const connection = new EtcdConnection({
     name: 'x',
-    reader: { ...scriptedEtcd({}).reader, range },
-    root: '/registry',
+    id: { kind: 'etcd', id: 'x' },
+    source: etcdSource({
+      reader: { ...scriptedEtcd({}).reader, range },
+      root: '/registry',
+      encryption: undefined,
+      features: createFeatureChecker(systemClock),
+    }),
     access: { endpoints: [] },
-    isDemo: false,
-    features: createFeatureChecker(systemClock),
     clock: systemClock,
     onChange: () => undefined,
   });

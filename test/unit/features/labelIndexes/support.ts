@@ -12,7 +12,8 @@ import type {
   RangeRequest,
 } from '../../../../server/etcd/interfaces';
 import { ConnectionHolder } from '../../../../server/features/connectionHolder';
-import { OpenConnection } from '../../../../server/features/openConnection';
+import { EtcdConnection } from '../../../../server/features/etcdConnection';
+import { etcdSource } from '../../../../server/sources/etcdSource';
 import { ServerSettings } from '../../../../server/features/settings';
 import { LabelStore } from '../../../../server/features/labelIndexes/labelStore';
 import { createStoreMetrics } from '../../../../server/metrics/storeMetrics';
@@ -226,15 +227,18 @@ async function connectTo(etcd: FakeEtcd, holder: ConnectionHolder, clock: Clock)
     range: (request, options) => etcd.range(request, options),
     status: (endpoint) => Promise.resolve({ endpoint, version: '3.7.0' } as MemberStatus),
   };
-  const opening = (_: AbortSignal, onChange: () => void): Promise<OpenConnection> =>
+  const opening = (_: AbortSignal, onChange: () => void): Promise<EtcdConnection> =>
     Promise.resolve(
-      new OpenConnection({
+      new EtcdConnection({
         name: 'x',
-        reader,
-        root: '/registry',
+        id: { kind: 'etcd', id: 'x' },
+        source: etcdSource({
+          reader,
+          root: '/registry',
+          encryption: undefined,
+          features: createFeatureChecker(clock),
+        }),
         access: { endpoints: [] },
-        isDemo: false,
-        features: createFeatureChecker(clock),
         clock,
         onChange,
       }),

@@ -3,7 +3,8 @@ import type { Clock } from '../../../server/common/clock';
 import { EtcdError } from '../../../server/etcd/errors';
 import { createFeatureChecker } from '../../../server/etcd/features';
 import type { EtcdReader, MemberStatus } from '../../../server/etcd/interfaces';
-import { OpenConnection } from '../../../server/features/openConnection';
+import { EtcdConnection } from '../../../server/features/etcdConnection';
+import { etcdSource } from '../../../server/sources/etcdSource';
 import { scriptedError, scriptedEtcd, type ScriptStep } from '../../support/scriptedEtcd';
 
 const minute = 60_000;
@@ -20,20 +21,23 @@ function connection(streams: readonly (readonly ScriptStep[])[]) {
         ? Promise.reject(scriptedError('cancelled'))
         : Promise.resolve({ endpoint, version: '3.7.0' } as MemberStatus),
   };
-  const open = new OpenConnection({
+  const open = new EtcdConnection({
     name: 'x',
-    reader,
-    root: '/registry',
+    id: { kind: 'etcd', id: 'x' },
+    source: etcdSource({
+      reader,
+      root: '/registry',
+      encryption: undefined,
+      features: createFeatureChecker(clock),
+    }),
     access: { endpoints: [] },
-    isDemo: false,
-    features: createFeatureChecker(clock),
     clock,
     onChange,
   });
   /** What the engine does when a list is refused its stream. */
   const fallBack = (): void => {
-    open.features.markUnsupported('RangeStream');
-    open.noteFallback();
+    open.requireEtcd('keys').features.markUnsupported('RangeStream');
+    open.noteStream('refused');
   };
   const probe = () => open.probe(new AbortController().signal, 'connect');
   return { open, onChange, fallBack, probe, reader };
@@ -86,7 +90,7 @@ describe('the mark of an etcd without RangeStream', () => {
       retryAt: Date.now() + 10 * minute,
     });
     await vi.advanceTimersByTimeAsync(10 * minute + 1);
-    open.noteStreamed();
+    open.noteStream('streamed');
     expect(open.rangeStream()).toEqual({ answer: 'supported' });
   });
 

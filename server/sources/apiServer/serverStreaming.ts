@@ -1,0 +1,44 @@
+/** Whether an API server reads etcd with RangeStream, from its metrics. */
+import type { Role } from '../../metrics/scrape/families';
+import type { Scrape, ServerScrape } from '../../metrics/scrape/model';
+import type { RangeStreamAnswer } from '../../protocol/status';
+
+export interface ServerStreaming {
+  readonly rangeStream: RangeStreamAnswer;
+  /** A sentence that says how we know. */
+  readonly evidence: string;
+}
+
+const GATE = 'EtcdRangeStream';
+/** Kubernetes 1.37 brought the gate. A much later one will have dropped it. */
+const FIRST_MINOR = 37;
+
+export function rangeStreamFrom({ servers: [server] }: Scrape): ServerStreaming {
+  // Upstream does not count a stream that etcd refuses as unimplemented.
+  if (server && streams(server, 'requestCount') > streams(server, 'requestErrors')) {
+    const evidence = "The API server's metrics count lists that it streamed from etcd.";
+    return { rangeStream: { answer: 'supported' }, evidence };
+  }
+  const gate = server?.gates.get(GATE);
+  const minor = Number(/^v?1\.(\d+)/.exec(server?.version ?? '')?.[1]);
+  if (gate === false || (gate === undefined && minor < FIRST_MINOR)) {
+    const why =
+      gate === false
+        ? `The feature gate ${GATE} is off`
+        : `Kubernetes 1.${minor} has no feature gate ${GATE}`;
+    return {
+      rangeStream: { answer: 'gateOff' },
+      evidence: `${why}, so this API server reads etcd in pages.`,
+    };
+  }
+  const reason = gate
+    ? `The feature gate ${GATE} is on, but the API server has streamed no list. Its etcd may be older than 3.7.`
+    : `The API server's metrics show neither a streamed list nor the feature gate ${GATE}.`;
+  return { rangeStream: { answer: 'unknown', reason }, evidence: reason };
+}
+
+function streams({ counters }: ServerScrape, role: Role): number {
+  return [...counters.values()]
+    .filter((counter) => counter.role === role && counter.operation === 'listStream')
+    .reduce((sum, { value }) => sum + value, 0);
+}
