@@ -1,5 +1,6 @@
 /** The figures of a run that its sentence does not have. */
-import { amplification, bytesText, counted } from '../server/common/text/numbers';
+import { ratioText } from '../server/common/text/figures';
+import { bytesText, counted } from '../server/common/text/numbers';
 import { isServed, type ServedTotal } from '../server/protocol/served';
 import { isRunning, type Run } from './run';
 import { ownReadsText } from './totalsText';
@@ -14,7 +15,10 @@ export function runDetails(run: Run): Detail[] {
   const evaluated: Detail = ['Evaluated', counted(total.evaluated, 'object')];
   // A watch cache scans objects in memory, not in etcd.
   const ofEtcd: Detail[] = [
-    ['Keys read per object returned', amplification(total.fetched, total.returned) ?? ''],
+    [
+      'Keys read per object returned',
+      total.returned === 0 ? '' : ratioText(total.fetched / total.returned),
+    ],
     ['Largest reply', bytesText(total.largestReplyBytes)],
     ['With fixed pages', naiveRequests === null ? '' : counted(naiveRequests, 'request')],
     ['Read as', total.streamed ? 'stream' : 'pages'],

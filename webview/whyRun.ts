@@ -1,4 +1,5 @@
 /** Explains the cost of a run from its own requests, and derives the inputs of an estimate. */
+import { rateText } from '../server/common/text/figures';
 import { bytesText, counted, thousands } from '../server/common/text/numbers';
 import type { GivenCost } from '../server/protocol/explain';
 import { listCost } from '../server/protocol/listCost';
@@ -10,12 +11,7 @@ import { listReads, selectorsOf } from './runPages';
 import { objectsText } from './totalsText';
 import { whyServed } from './whyServed';
 
-/** `1 %`, `0.05 %`. Never 100 % unless all match. */
-function percent(part: number, whole: number): string {
-  const value = Number(((100 * part) / whole).toPrecision(2));
-  const rounded = part < whole ? Math.min(value, 99) : value;
-  return `${rounded.toLocaleString('en-US', { maximumSignificantDigits: 2 })} %`;
-}
+const percent = (part: number, whole: number): string => rateText(part / whole, 2);
 
 /** After Resume some keys were checked twice, and skipped objects were never compared. */
 const hasExactRate = (run: Run, { returned }: TotalEntry): boolean =>

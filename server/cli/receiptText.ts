@@ -1,11 +1,13 @@
 /** The receipt as text: a line for each request, then the totals. */
+import { ratioText } from '../common/text/figures';
 import { bytesText, counted, thousands } from '../common/text/numbers';
+import { describeOwnReads } from '../common/text/ownReads';
 import { elideMiddle } from '../common/text/shorten';
 import { alignRow } from '../common/text/table';
 import { duration } from '../common/text/time';
 import { textWidth } from '../common/text/width';
 import { keyText } from '../kube/print/keyText';
-import type { RequestRecord, SampleCost } from '../store/interfaces';
+import type { RequestRecord } from '../store/interfaces';
 import type { CommandTotal } from '../lists/totals';
 import type { Style } from './style';
 
@@ -165,18 +167,9 @@ export function totalLines(
 }
 
 /** An API server takes no samples, and checks for RangeStream only once in ten minutes. */
-function notCountedLine({ samples, refusedStreams = 0 }: CommandTotal): string[] {
-  const parts = samples === undefined ? [] : [samplesText(samples)];
-  if (refusedStreams > 0) {
-    const count = samples ? thousands(refusedStreams) : counted(refusedStreams, 'request');
-    parts.push(`${count} to check for RangeStream`);
-  }
-  return parts.length === 0 ? [] : [`not counted: ${parts.join(' and ')}`];
-}
-
-function samplesText({ requests, keys, bytes, durationMs }: SampleCost): string {
-  const cost = [counted(keys, 'key'), bytesText(bytes), duration(durationMs)].join(', ');
-  return `${counted(requests, 'request')} to estimate the size first (${cost})`;
+function notCountedLine(total: CommandTotal): string[] {
+  const reads = describeOwnReads(total);
+  return reads === '' ? [] : [`not counted: ${reads}`];
 }
 
 function servedBy({ servedBy: source }: CommandTotal): string[] {
@@ -195,8 +188,7 @@ function amplification(total: CommandTotal): string {
   if (total.returned === 0) {
     return total.fetched === 0 || total.error !== undefined ? '' : '   nothing matched';
   }
-  const factor = total.fetched / total.returned;
-  return `   ${factor < 10 ? factor.toFixed(1) : thousands(Math.round(factor))} keys read per object returned`;
+  return `   ${ratioText(total.fetched / total.returned)} keys read per object returned`;
 }
 
 function naiveLine(total: CommandTotal, limit: bigint): string[] {

@@ -2,6 +2,7 @@
 import { prefixEnd } from '../common/bytes';
 import { untrustedShellWord } from '../common/shellWord';
 import { cellText } from '../common/text/escape';
+import { counted } from '../common/text/numbers';
 import { describeEtcdError } from '../etcd/describe';
 import { isEtcdError, type EtcdErrorCode } from '../etcd/errors';
 import type { EtcdReader, MemberStatus, RangeReply } from '../etcd/interfaces';
@@ -150,7 +151,7 @@ async function permission(
     return { text: sentence(read), fix: 'Check the health of the etcd cluster.' };
   }
   if (read.count > 0n) {
-    const keys = `${read.count.toLocaleString('en-US')} ${read.count === 1n ? 'key' : 'keys'}`;
+    const keys = counted(read.count, 'key');
     return { text: `may read ${prefix} (${keys})` };
   }
   const others = await findEmptyRoot({ etcd, root, signal }).catch(() => undefined);

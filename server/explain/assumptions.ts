@@ -1,7 +1,7 @@
 /** The assumptions of an estimate, as sentences. */
 import { bytesText, counted, thousands } from '../common/text/numbers';
+import { rateText } from '../common/text/figures';
 import type { ListStart } from './explainRequest';
-import { rateText } from './estimateNumbers';
 import type { EstimateRow, Matches, StoredKeys } from './estimateModel';
 
 export function assumptionsOf(

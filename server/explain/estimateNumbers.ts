@@ -2,12 +2,6 @@
 import { thousands } from '../common/text/numbers';
 import type { Figure } from './estimateModel';
 
-/** `1 %`, `0.05 %`: three digits that matter. */
-export function rateText(share: number): string {
-  const percent = Number((share * 100).toPrecision(3));
-  return `${percent} %`;
-}
-
 /** `7`, or `5 to 9` where it is not certain. */
 export function spanText({ low, high }: Figure, of: (value: number) => string = thousands): string {
   const [from, to] = [of(low), of(high)];

@@ -1,5 +1,5 @@
 /** Answers one question from an explanation: would an API server read etcd for this list, and when? */
-import { lowerFirst } from '../common/text/sentences';
+import { lowerFirst, upperFirst } from '../common/text/sentences';
 import { endText } from './explanationText';
 import { isFork, likelyPath, waysOf, type Explanation, type Trail, type Way } from './model';
 
@@ -29,7 +29,7 @@ function whyNotCached({ steps, end }: Trail): string | undefined {
   if (later !== undefined) return later;
   if (isFork(end) && end.rule.startsWith('C')) return `Most likely, ${end.likely.when}.`;
   const text = steps.findLast(({ rule }) => rule.startsWith('C'))?.text;
-  return text && text.charAt(0).toUpperCase() + text.slice(1);
+  return text && upperFirst(text);
 }
 
 export function etcdVerdict({ server, trail, following }: Explanation): EtcdVerdict {

@@ -1,6 +1,7 @@
 /** An explanation as plain text, and as one line. */
 import { NEWEST_VERSION } from '../cache/versions/version';
 import { cellText } from '../common/text/escape';
+import { lowerFirst } from '../common/text/sentences';
 import { LINE_WIDTH, wrapText } from '../common/text/wrapText';
 import type { Estimate } from './estimateModel';
 import { costSummary, estimateText } from './estimateText';
@@ -103,7 +104,7 @@ export function branchText(trail: Trail): string {
   const rules = rulesOf(trail);
   const by = rules.length === 0 ? '' : ` (${rules.join(', ')})`;
   const output = endText(likelyPath(trail).end).replace(/\.$/, '');
-  return `${isFork(trail.end) ? 'most likely ' : ''}${output.charAt(0).toLowerCase()}${output.slice(1)}${by}.`;
+  return `${isFork(trail.end) ? 'most likely ' : ''}${lowerFirst(output)}${by}.`;
 }
 
 export function endText({ text, refusal }: Outcome): string {

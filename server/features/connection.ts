@@ -2,7 +2,7 @@
 import { basename } from 'node:path';
 import type { Clock } from '../common/clock';
 import type { Log } from '../common/log';
-import { bytesText } from '../common/text/numbers';
+import { bytesText, thousands } from '../common/text/numbers';
 import { DEFAULT_ROOT } from '../kube/resources/resources';
 import type { ConnectParams } from '../protocol/model';
 import type { ConnectContextParams, ConnectSnapshotParams } from '../protocol/sources';
@@ -38,7 +38,7 @@ export function registerConnection(router: Router, deps: ConnectionDeps): void {
   );
   router.handle('etcdList/connectDemo', ({ pods }, { signal }) =>
     withProgress(deps.startProgress('Starting the demo cluster'), signal, (both, progress) => {
-      progress.report(`${pods.toLocaleString('en-US')} pods`);
+      progress.report(`${thousands(pods)} pods`);
       return holder.replaceByDemo(openDemo(pods, deps), both);
     }),
   );

@@ -272,9 +272,9 @@ export function servedNotes(
   if (error !== undefined) return [];
   if (servedBy === 'watchcache') {
     if (resourceVersion !== '0' || limit <= 0n) return [];
-    const all = returned.toLocaleString('en-US');
+    const all = thousands(returned);
     return [
-      `With resourceVersion=0 the watch cache ignores the limit of ${limit.toLocaleString('en-US')}, as an API server's does: ${all} returned in one answer.`,
+      `With resourceVersion=0 the watch cache ignores the limit of ${thousands(limit)}, as an API server's does: ${all} returned in one answer.`,
     ];
   }
   const isConsistent = resourceVersion === '' && continueToken === '';

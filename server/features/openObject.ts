@@ -1,6 +1,7 @@
 /** One stored object as a document: one read of its key. */
 import { utf8Strict } from '../common/bytes';
 import { cellText } from '../common/text/escape';
+import { thousands } from '../common/text/numbers';
 import { detectEncoding } from '../kube/decode/encoding';
 import { DecodeError, TransformError } from '../kube/decode/errors';
 import { decodeObject } from '../kube/decode/object';
@@ -149,6 +150,6 @@ function hexDump(value: Uint8Array): string {
   const shown = Buffer.from(value.subarray(0, MOST_HEX)).toString('hex');
   const lines = shown.match(/.{1,64}/g) ?? [];
   const rest = value.length - MOST_HEX;
-  const more = rest > 0 ? [`… ${rest.toLocaleString('en-US')} bytes more`] : [];
+  const more = rest > 0 ? [`… ${thousands(rest)} bytes more`] : [];
   return [...lines, ...more, ''].join('\n');
 }

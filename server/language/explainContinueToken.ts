@@ -2,20 +2,12 @@
 import { utf8, utf8Lossy } from '../common/bytes';
 import { goJsonString } from '../common/goText';
 import { cellText } from '../common/text/escape';
+import type { TokenVerdict } from '../common/text/tokenVerdict';
 import { hasWebToken, WEB_TOKEN_WARNING } from '../common/webTokens';
 import { decodeContinue, TokenError, type DecodedToken } from '../store/continueToken';
 import { decodeRawUrlBase64, encodeRawUrlBase64 } from '../store/goBase64';
 import { parseTokenJson, type TokenFields } from '../store/tokenJson';
 import { repairToken, tokenAdvice } from './query/repairToken';
-
-export type TokenVerdict =
-  | 'ok'
-  | 'credential'
-  | 'notAToken'
-  | 'unrecognizedVersion'
-  | 'zeroRevision'
-  | 'emptyStart'
-  | 'uncleanStart';
 
 export interface TokenExplanation {
   /** The JSON inside, printable; empty when there is none. */

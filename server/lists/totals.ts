@@ -1,6 +1,7 @@
 /** Sums the receipts of a list that is followed through its continue tokens. */
+import { addSamples } from '../common/text/ownReads';
 import type { RequestRecord, TotalRecord } from '../store/interfaces';
-import { addSamples, sampleCost } from '../store/sampleCost';
+import { sampleCost } from '../store/sampleCost';
 
 export interface CommandError {
   readonly code: string;

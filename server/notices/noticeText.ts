@@ -1,5 +1,7 @@
 /** The wording of a list's notices, shared by the command line and the editor. */
 import { utf8Lossy } from '../common/bytes';
+import { thousands } from '../common/text/numbers';
+import { upperFirst } from '../common/text/sentences';
 import { keyText } from '../kube/print/keyText';
 import type { ListNotice } from '../lists/notices';
 import type { EncryptedNote } from '../targets/itemNotes';
@@ -45,15 +47,12 @@ export function noticeText(notice: ListNotice, advice: NoticeAdvice): string {
 const EFFECTS = { skipsKeys: 'may skip keys', repeatsKeys: 'repeats keys' } as const;
 
 function nonObjectsText(values: number, encoded: number): string {
-  const count = (number: number): string => number.toLocaleString('en-US');
-  const some = encoded > 0 ? `, ${count(encoded)} of them encrypted or CBOR` : '';
-  return `no selector selects ${count(values)} of the values read, because they are not objects that can be decoded${some}`;
+  const some = encoded > 0 ? `, ${thousands(encoded)} of them encrypted or CBOR` : '';
+  return `no selector selects ${thousands(values)} of the values read, because they are not objects that can be decoded${some}`;
 }
 
 function encryptedText({ resource, error }: EncryptedNote, advice: NoticeAdvice): string {
-  const title = resource.includes('.')
-    ? resource
-    : resource.charAt(0).toUpperCase() + resource.slice(1);
+  const title = resource.includes('.') ? resource : upperFirst(resource);
   const text = `${title} are ${error.sentence}.`;
   return error.reason === 'noConfig' ? `${text} ${advice.addConfig}` : text;
 }

@@ -1,4 +1,4 @@
-import { addSamples } from './listCost';
+import { addSamples } from '../common/text/ownReads';
 import type { ListTotal, TotalEntry } from './model';
 import { isServed, type ServedTotal, type ServerCounts } from './served';
 

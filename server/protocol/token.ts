@@ -1,14 +1,6 @@
 /** Requests and answers about continue tokens. */
+import type { TokenVerdict } from '../common/text/tokenVerdict';
 import { flag, LONGEST_NAME, record, text, whole, type TypeOf } from './schema';
-
-export type TokenVerdictKind =
-  | 'ok'
-  | 'credential'
-  | 'notAToken'
-  | 'unrecognizedVersion'
-  | 'zeroRevision'
-  | 'emptyStart'
-  | 'uncleanStart';
 
 /** What a token says and whether the API server would take it. */
 export interface TokenFacts {
@@ -24,7 +16,7 @@ export interface TokenFacts {
   readonly start: string;
   /** Absolute key it resumes at for the chosen resource; empty when refused. */
   readonly resumesAt: string;
-  readonly verdict: TokenVerdictKind;
+  readonly verdict: TokenVerdict;
   /** Upstream's whole error text; empty when accepted. */
   readonly upstreamError: string;
   /** Why the rule exists, one or two sentences. */

@@ -3,6 +3,7 @@
  * bytes, times milliseconds, revisions and counts int64 as bigint.
  */
 import type { GroupResource } from '../common/groupResource';
+import type { SampleCost } from '../common/text/ownReads';
 import type { FieldSelector, LabelSelector, StringSet } from '../kube/selectors/types';
 import type { StoreError } from './errors';
 
@@ -116,14 +117,6 @@ export interface RequestRecord {
   /** Our own count or size sample before a list without a limit. */
   readonly sample?: true;
   readonly error?: { readonly code: string; readonly message: string };
-}
-
-/** The sum of the requests that have `sample`. */
-export interface SampleCost {
-  readonly requests: number;
-  readonly keys: number;
-  readonly bytes: number;
-  readonly durationMs: number;
 }
 
 export interface TotalRecord {

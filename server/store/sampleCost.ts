@@ -1,5 +1,6 @@
 /** Sums our own reads before a list without a limit. An API server does not make them. */
-import type { RequestRecord, SampleCost } from './interfaces';
+import { addSamples, type SampleCost } from '../common/text/ownReads';
+import type { RequestRecord } from './interfaces';
 
 /** Undefined if no request is a sample. */
 export function sampleCost(records: readonly RequestRecord[]): SampleCost | undefined {
@@ -7,14 +8,4 @@ export function sampleCost(records: readonly RequestRecord[]): SampleCost | unde
     .filter(({ sample }) => sample)
     .map(({ keys, bytes, durationMs }): SampleCost => ({ requests: 1, keys, bytes, durationMs }))
     .reduce<SampleCost | undefined>(addSamples, undefined);
-}
-
-export function addSamples(a?: SampleCost, b?: SampleCost): SampleCost | undefined {
-  if (a === undefined || b === undefined) return a ?? b;
-  return {
-    requests: a.requests + b.requests,
-    keys: a.keys + b.keys,
-    bytes: a.bytes + b.bytes,
-    durationMs: a.durationMs + b.durationMs,
-  };
 }

@@ -8,7 +8,7 @@ import { isEtcdError } from '../etcd/errors';
 import { DecodeError, TransformError } from '../kube/decode/errors';
 import type { ItemDecoder, Selectors } from './interfaces';
 import { isUnfiltered, selects } from './predicate';
-import { FIRST_PAGE, LARGEST_PAGE, MOST_BYTES, MOST_PLACES, PAGE_BYTES } from './sampleLimits';
+import { FIRST_PAGE, MAX_PLACES, SampleBudget } from './sampleBudget';
 import { evenPlaces, type RankedKey } from './samplePlaces';
 
 export interface SampledRange<T> {
@@ -35,7 +35,7 @@ export interface SampleShape {
 export const SAMPLED_OBJECTS = 500;
 const USUAL_SAMPLE: SampleShape = {
   objects: SAMPLED_OBJECTS,
-  places: MOST_PLACES + 1,
+  places: MAX_PLACES + 1,
   probes: 24,
 };
 
@@ -65,21 +65,17 @@ export async function spreadSample<T>(range: SampledRange<T>): Promise<SpreadSam
 class Sampler<T> {
   private requests = 0;
   private keys = 0;
-  private bytes = 0;
-  /** Excludes keys-only reads. */
-  private readonly values = { keys: 0, bytes: 0 };
   private unreadable = 0;
   private total = 0;
   private revision = 0n;
   /** The first reply's revision was compacted, so later reads used newer ones. */
   private moved = false;
-  private readonly mostBytes: number;
+  private readonly budget: SampleBudget;
   private readonly selectsAll: boolean;
   private readonly shape: SampleShape;
 
   constructor(private readonly range: SampledRange<T>) {
-    const { byteBudget } = range.etcd;
-    this.mostBytes = byteBudget < 0 ? MOST_BYTES : Math.min(MOST_BYTES, byteBudget);
+    this.budget = new SampleBudget(range.etcd.byteBudget);
     this.selectsAll = isUnfiltered(range.predicate);
     this.shape = range.sample ?? USUAL_SAMPLE;
   }
@@ -90,8 +86,7 @@ class Sampler<T> {
     const reply = await this.page(start, Math.min(FIRST_PAGE, this.shape.objects));
     this.total = Number(reply.count);
     this.revision = reply.revision;
-    const fitting = Math.floor(this.mostBytes / Math.max(1, this.mean));
-    const goal = Math.min(this.total, this.shape.objects, fitting);
+    const goal = Math.min(this.total, this.shape.objects, this.budget.capacity);
     const isWhole = goal >= this.total;
     const firstKey = reply.kvs[0]?.key ?? start;
     const stretches = isWhole ? [first] : await this.stretches(first, firstKey);
@@ -101,18 +96,14 @@ class Sampler<T> {
       if (stretch === first) this.take(reply, first, share);
       await this.readOn(stretch, share);
     }
-    const { keys, bytes, requests, unreadable, total } = this;
+    const { keys, budget, requests, unreadable, total } = this;
     return {
       keys: total,
       places: stretches.filter(({ objects }) => objects > 0).map((each) => each.summary()),
       ...(first.objects >= total && !this.moved ? { at: first.at } : {}),
       unreadable,
-      cost: { requests, keys, bytes },
+      cost: { requests, keys, bytes: budget.spentBytes },
     };
-  }
-
-  private get mean(): number {
-    return this.values.bytes / Math.max(1, this.values.keys);
   }
 
   private async stretches(first: Stretch, firstKey: Uint8Array): Promise<Stretch[]> {
@@ -136,28 +127,22 @@ class Sampler<T> {
 
   private async readOn(stretch: Stretch, goal: number): Promise<void> {
     const most = Math.min(goal, stretch.keys);
-    while (stretch.objects < most && this.bytes + this.mean <= this.mostBytes) {
-      const bytes = Math.min(PAGE_BYTES, this.mostBytes - this.bytes);
-      const fitting = Math.max(1, Math.floor(bytes / Math.max(1, this.mean)));
-      const size = Math.min(most - stretch.objects, fitting, LARGEST_PAGE);
-      const reply = await this.page(stretch.next, size);
+    while (stretch.objects < most && !this.budget.isUsedUp) {
+      const reply = await this.page(stretch.next, this.budget.pageSize(most - stretch.objects));
       if (reply.kvs.length === 0) return;
       this.take(reply, stretch);
     }
   }
 
-  private async page(key: Uint8Array, limit: number): Promise<RangeReply> {
-    const reply = await this.ask({ key, limit: BigInt(limit) });
-    this.values.keys += reply.kvs.length;
-    this.values.bytes += reply.bytes;
-    return reply;
+  private page(key: Uint8Array, limit: number): Promise<RangeReply> {
+    return this.ask({ key, limit: BigInt(limit) });
   }
 
   private async ask(request: Omit<RangeRequest, 'rangeEnd' | 'revision'>): Promise<RangeReply> {
     const reply = await this.reply(request);
     this.requests++;
     this.keys += reply.kvs.length;
-    this.bytes += reply.bytes;
+    this.budget.spend(reply.bytes, request.keysOnly === true ? 0 : reply.kvs.length);
     return reply;
   }
 

@@ -1,20 +1,11 @@
 /** The figures and sentences of the usage page. */
 import { cellText } from '../../server/common/text/escape';
 import { bytesText, counted, thousands } from '../../server/common/text/numbers';
+import { marginText, percentText, UNKNOWN } from '../../server/common/text/figures';
 import type { DatabaseSize, StorageUsage, UsageFigures } from '../../server/protocol/usage';
 
-const UNKNOWN = '–';
-
-function percent(part: number, whole: number): string {
-  const value = whole === 0 ? 0 : (100 * part) / whole;
-  return value > 0 && value < 1 ? '<1%' : `${Math.round(value)}%`;
-}
-
-/** Empty for an exact size. */
-function marginText({ bytes: size = 0, marginBytes = 0 }: UsageFigures): string {
-  if (marginBytes === 0 || size === 0) return '';
-  return `± ${Math.max(1, Math.round((100 * marginBytes) / size))}%`;
-}
+const margin = ({ bytes = 0, marginBytes = 0 }: UsageFigures): string =>
+  marginText(marginBytes, bytes);
 
 export function cellTexts(row: UsageFigures, total: UsageFigures) {
   const { keys, bytes: size, marginBytes, largestBytes } = row;
@@ -22,8 +13,8 @@ export function cellTexts(row: UsageFigures, total: UsageFigures) {
   const atLeast = marginBytes === 0 ? '' : '≥ ';
   return {
     size: size === undefined ? UNKNOWN : bytesText(size),
-    margin: marginText(row),
-    share: size === undefined ? UNKNOWN : percent(size, total.bytes ?? 0),
+    margin: margin(row),
+    share: size === undefined ? UNKNOWN : percentText(size, total.bytes ?? 0),
     objects: thousands(keys),
     average: size === undefined || keys === 0 ? UNKNOWN : bytesText(Math.round(size / keys)),
     largest: largestBytes === undefined ? '' : `${atLeast}${bytesText(largestBytes)}`,
@@ -36,8 +27,8 @@ export function summaryText({ total, resources }: StorageUsage): string {
   const objects = counted(total.keys, 'object');
   if (total.bytes === undefined) return `${objects} of unknown size. The bars show counts.`;
   const atLeast = resources.some((row) => row.bytes === undefined) ? 'at least ' : '';
-  const size = `${atLeast}${bytesText(total.bytes)} ${marginText(total)}`.trim();
-  return `${objects}, ${size}. Largest: ${cellText(first.name)}, with ${percent(first.bytes ?? 0, total.bytes)}.`;
+  const size = `${atLeast}${bytesText(total.bytes)} ${margin(total)}`.trim();
+  return `${objects}, ${size}. Largest: ${cellText(first.name)}, with ${percentText(first.bytes ?? 0, total.bytes)}.`;
 }
 
 export function databaseText({ sizeBytes, inUseBytes, quotaBytes }: DatabaseSize): string {
@@ -46,6 +37,6 @@ export function databaseText({ sizeBytes, inUseBytes, quotaBytes }: DatabaseSize
     ...(inUseBytes === 0 ? [] : [`${bytesText(inUseBytes)} in use`]),
     quotaBytes === undefined
       ? 'quota not reported'
-      : `${percent(sizeBytes, quotaBytes)} of the ${bytesText(quotaBytes)} quota`,
+      : `${percentText(sizeBytes, quotaBytes)} of the ${bytesText(quotaBytes)} quota`,
   ].join(' · ');
 }

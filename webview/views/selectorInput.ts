@@ -1,4 +1,5 @@
 /** The Labels or Fields input, with completion and a key for the quick fix. */
+import { upperFirst } from '../../server/common/text/sentences';
 import type { SelectorCompletion, SelectorField } from '../../server/protocol/check';
 import type { Controller } from '../controller';
 import { Combobox, type Suggestion } from './combobox';
@@ -17,7 +18,7 @@ export function selectorInput(
   const box: Combobox = new Combobox({
     id: label,
     label,
-    shownLabel: label.charAt(0).toUpperCase() + label.slice(1),
+    shownLabel: upperFirst(label),
     placeholder,
     completesWord: true,
     onInput: (text) => {

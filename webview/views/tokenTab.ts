@@ -1,12 +1,13 @@
 /** The token inspector: paste anything, see what it says and whether the API server would take it. */
-import type { RevisionCheck, TokenFacts, TokenVerdictKind } from '../../server/protocol/token';
+import type { TokenVerdict } from '../../server/common/text/tokenVerdict';
+import type { RevisionCheck, TokenFacts } from '../../server/protocol/token';
 import { h, replaceChildren, setHidden, setText } from '../dom';
 import type { Controller } from '../controller';
 import type { TokenFields, TokenState } from '../tokenState';
 import { button, textArea, textField } from '../toolkit';
 import type { View } from './view';
 
-const refusals: Readonly<Record<Exclude<TokenVerdictKind, 'ok'>, string>> = {
+const refusals: Readonly<Record<Exclude<TokenVerdict, 'ok'>, string>> = {
   credential: 'Invalid: this is a credential',
   notAToken: 'Invalid: not a continue token',
   unrecognizedVersion: 'Invalid: unknown version',

@@ -4,6 +4,7 @@ import { bytesText, counted, thousands } from '../../common/text/numbers';
 import { elideMiddle } from '../../common/text/shorten';
 import { alignRow, columnWidths } from '../../common/text/table';
 import { csvText } from '../../common/text/csv';
+import { UNKNOWN } from '../../common/text/figures';
 import { indentedJson } from '../../kube/print/encode';
 import { MOST_NAMED, type CallerReport } from '../../audit/callers';
 import { readsEtcd, type ShownGroup } from '../../audit/rankCallers';
@@ -15,7 +16,6 @@ export interface AuditReport extends Omit<CallerReport, 'groups'> {
 const HEADERS = ['ETCD KEYS', 'BYTES', 'REQUESTS', 'SERVED BY', 'CALLER', 'REQUEST'];
 const NUMBERS = 3;
 const CALLER_WIDTH = 40;
-const UNKNOWN = '–';
 
 const SERVED: Readonly<Record<ShownGroup['way'], string>> = {
   watchCache: 'watch cache',

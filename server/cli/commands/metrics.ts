@@ -3,7 +3,7 @@ import { ClusterError } from '../../cluster/errors';
 import type { GetOptions } from '../../cluster/kubectl';
 import { scrapeTwice } from '../../cluster/scrapeTwice';
 import { cellText } from '../../common/text/escape';
-import { grouped } from '../../metrics/scrape/formatNumber';
+import { thousands } from '../../common/text/numbers';
 import { reportJson } from '../../metrics/scrape/reportJson';
 import type { Scrape } from '../../metrics/scrape/model';
 import { readScrape } from '../../metrics/scrape/readScrape';
@@ -30,7 +30,7 @@ export async function runMetrics(plan: MetricsPlan, context: Context): Promise<E
     context.signal,
   );
   for (const text of report.notes) warn(context, text);
-  const others = grouped(report.others);
+  const others = thousands(report.others);
   if (report.others > 0) note(context, `${others} other metrics were skipped`);
   const style = { clean: cellText, bold: (line: string) => context.rowStyle.bold(line) };
   const print = (): string =>
@@ -136,7 +136,7 @@ function sayFaults({ source, faults, faultCount, openEnd }: Scrape, context: Con
     warn(context, `${source}:${line}: skipped: ${why}`);
   }
   const more = faultCount - Math.min(faults.length, TOLD_FAULTS);
-  if (more > 0) warn(context, `${source}: ${grouped(more)} more lines were skipped`);
+  if (more > 0) warn(context, `${source}: ${thousands(more)} more lines were skipped`);
   const isTold = faults.some(({ line }) => line === openEnd);
   if (openEnd !== undefined && !isTold) {
     warn(

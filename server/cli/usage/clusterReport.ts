@@ -3,9 +3,8 @@ import type { ClusterRow } from '../../cluster/clusterRows';
 import { cellText } from '../../common/text/escape';
 import { bytesText, counted, thousands } from '../../common/text/numbers';
 import { csvText } from '../../common/text/csv';
-import { layOut, partText } from './report';
-
-const UNKNOWN = '–';
+import { UNKNOWN, percentText } from '../../common/text/figures';
+import { layOut } from './report';
 
 export function clusterText(rows: readonly ClusterRow[], top: number): string {
   const total = rows.reduce((sum, { bytes = 0 }) => sum + bytes, 0);
@@ -18,7 +17,7 @@ export function clusterText(rows: readonly ClusterRow[], top: number): string {
       thousands(keys),
       ...(bytes === undefined
         ? [UNKNOWN, UNKNOWN, UNKNOWN]
-        : [bytesText(bytes), partText(bytes, total), bytesText(averageOf(keys, bytes))]),
+        : [bytesText(bytes), percentText(bytes, total), bytesText(averageOf(keys, bytes))]),
     ],
   );
   const rest = rows.length - lines.length;

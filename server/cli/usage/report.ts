@@ -3,6 +3,7 @@ import { cellText } from '../../common/text/escape';
 import { bytesText, counted, thousands } from '../../common/text/numbers';
 import { alignTable } from '../../common/text/table';
 import { csvText } from '../../common/text/csv';
+import { marginText, percentText } from '../../common/text/figures';
 import { indentedJson } from '../../kube/print/encode';
 import type { DatabaseUsage, ResourceUsage, Usage, UsageReport } from '../../usage/model';
 import { fragmentedBytes, hasOtherRoots, isMostlyHistory } from '../../usage/reclaimable';
@@ -52,7 +53,7 @@ function cellsOf(name: string, usage: Usage, total: Usage): string[] {
     name,
     thousands(keys),
     sizeText(usage),
-    partText(bytes, total.bytes),
+    percentText(bytes, total.bytes),
     bytesText(average),
     largest,
   ];
@@ -60,13 +61,7 @@ function cellsOf(name: string, usage: Usage, total: Usage): string[] {
 
 /** `2.1 MB`, or of an estimate `2.1 MB ± 4%`. */
 function sizeText({ bytes, marginBytes }: Usage): string {
-  if (marginBytes === 0) return bytesText(bytes);
-  return `${bytesText(bytes)} ± ${Math.max(1, Math.round((100 * marginBytes) / bytes))}%`;
-}
-
-export function partText(part: number, whole: number): string {
-  const percent = whole === 0 ? 0 : (100 * part) / whole;
-  return percent > 0 && percent < 1 ? '<1%' : `${Math.round(percent)}%`;
+  return `${bytesText(bytes)} ${marginText(marginBytes, bytes)}`.trimEnd();
 }
 
 function restText(rest: readonly ResourceUsage[]): string {
@@ -80,7 +75,7 @@ function databaseLines(database: DatabaseUsage, report: UsageReport): string[] {
   const quota =
     quotaBytes === undefined
       ? ''
-      : ` of a quota of ${bytesText(quotaBytes)} (${partText(sizeBytes, quotaBytes)})`;
+      : ` of a quota of ${bytesText(quotaBytes)} (${percentText(sizeBytes, quotaBytes)})`;
   const size = `Database of ${cellText(endpoint)}: ${bytesText(sizeBytes)}${quota}`;
   // kine does not say how much is in use.
   if (inUseBytes === 0) return [`${size}.`];

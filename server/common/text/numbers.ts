@@ -24,18 +24,11 @@ export function bytesText(bytes: number): string {
 
 /** Rounds an estimate to two digits: `52 MB`, `1.2 GB`. */
 export function roughBytes(bytes: number): string {
-  return bytesText(Number(bytes.toPrecision(2))).replace('.0 ', ' ');
+  return bytesText(Number(bytes.toPrecision(2))).replace(/(\d\d)\.0 /, '$1 ');
 }
 
 /** Memory, in the unit of the setting that limits it: `0.4 MiB`, `51 MiB`. */
 export function mebibytes(bytes: number): string {
   const value = bytes / 1024 ** 2;
   return `${value < 10 ? value.toFixed(1).replace(/\.0$/, '') : thousands(value)} MiB`;
-}
-
-/** Keys read per key returned; undefined if none was returned. */
-export function amplification(fetched: number, returned: number): string | undefined {
-  if (returned === 0) return undefined;
-  const ratio = fetched / returned;
-  return ratio < 10 ? ratio.toFixed(1).replace(/\.0$/, '') : thousands(ratio);
 }

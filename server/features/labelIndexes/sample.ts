@@ -1,6 +1,7 @@
 /**
  * Reads one label index: all objects if few, else samples spread over the keys, since neighbours
- * have similar labels.
+ * have similar labels. Unlike `spreadSample`, it starts at known namespaces and needs no probes, each
+ * of which makes etcd count the rest of the range.
  */
 import { compareBytes, concatBytes, utf8 } from '../../common/bytes';
 import {
@@ -8,13 +9,7 @@ import {
   type LabelIndex,
   LabelIndexBuilder,
 } from '../../language/stored/labelIndex';
-import {
-  FIRST_PAGE,
-  LARGEST_PAGE,
-  MOST_BYTES,
-  MOST_PLACES,
-  PAGE_BYTES,
-} from '../../store/sampleLimits';
+import { FIRST_PAGE, MAX_PLACES, SampleBudget } from '../../store/sampleBudget';
 import type { Page, Problem, SamplePages } from './samplePages';
 
 export interface SampleSize {
@@ -53,13 +48,11 @@ class Sampler {
   private readonly builder = new LabelIndexBuilder();
   private unreadable = 0;
   private problem: Problem | undefined;
-  private bytes = 0;
-  private readonly mostBytes: number;
+  private readonly budget: SampleBudget;
   private startingPoints = 1;
 
   constructor(private readonly parts: SampleParts) {
-    const { byteBudget } = parts.size;
-    this.mostBytes = byteBudget < 0 ? MOST_BYTES : Math.min(MOST_BYTES, byteBudget);
+    this.budget = new SampleBudget(parts.size.byteBudget);
   }
 
   async read(): Promise<LabelIndex> {
@@ -69,12 +62,11 @@ class Sampler {
     this.take(first, undefined);
     if (this.builder.objects === 0 && this.problem !== undefined) throw this.problem;
     const total = this.taken + first.remaining;
-    if (total <= fewest && total * this.mean <= this.mostBytes) {
+    if (total <= fewest && total <= this.budget.capacity) {
       await this.readOn(rangeFrom(first.next, undefined), total);
     } else {
       // Divide the byte limit, or the last ranges get nothing.
-      const fitting = Math.floor(this.mostBytes / Math.max(1, this.mean));
-      await this.readSpread(first, Math.min(size.sampleObjects, total, fitting));
+      await this.readSpread(first, Math.min(size.sampleObjects, total, this.budget.capacity));
     }
     const { unreadable, startingPoints } = this;
     return this.builder.build(resource, { total, unreadable, startingPoints });
@@ -86,7 +78,7 @@ class Sampler {
 
   /** Adds the items before `end`. Returns whether the page had more. */
   private take({ items, bytes }: Page, end: Uint8Array | undefined): boolean {
-    this.bytes += bytes;
+    this.budget.spend(bytes, items.length);
     for (const { key, object } of items) {
       if (end !== undefined && compareBytes(key, end) >= 0) return true;
       if (object instanceof Error) {
@@ -99,8 +91,8 @@ class Sampler {
 
   /** Page after page until so many keys are taken, the range ends, or the bytes are used up. */
   private async readOn(range: KeyRange, goal: number): Promise<void> {
-    while (range.state === 'open' && this.taken < goal && !this.isUsedUp) {
-      const page = await this.parts.pages.page(this.pageSize(goal - this.taken), range.next);
+    while (range.state === 'open' && this.taken < goal && !this.budget.isUsedUp) {
+      const page = await this.parts.pages.page(this.budget.pageSize(goal - this.taken), range.next);
       const isBehind = this.take(page, range.end);
       range.next = page.next;
       if (isBehind) range.state = 'done';
@@ -134,24 +126,10 @@ class Sampler {
     const keys = beginnings
       .map((beginning) => concatBytes(keyPrefix, utf8(beginning)))
       .filter((key) => lastKey === undefined || compareBytes(key, lastKey) > 0);
-    const count = Math.min(MOST_PLACES, keys.length);
+    const count = Math.min(MAX_PLACES, keys.length);
     return Array.from({ length: count }).flatMap(
       (_, i) => keys[Math.floor(((i + 0.5) * keys.length) / count)] ?? [],
     );
-  }
-
-  private get mean(): number {
-    return this.bytes / Math.max(1, this.taken);
-  }
-
-  private pageSize(wanted: number): number {
-    const bytes = Math.min(PAGE_BYTES, this.mostBytes - this.bytes);
-    const fitting = Math.floor(bytes / Math.max(1, this.mean));
-    return Math.max(1, Math.min(wanted, fitting, LARGEST_PAGE));
-  }
-
-  private get isUsedUp(): boolean {
-    return this.bytes + this.mean > this.mostBytes;
   }
 }
 

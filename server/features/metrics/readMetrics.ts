@@ -1,8 +1,9 @@
 /** Scrapes of API servers as tables, text and hovers. */
 import type { Clock } from '../../common/clock';
 import { cellText } from '../../common/text/escape';
+import { thousands } from '../../common/text/numbers';
+import { asSentence } from '../../common/text/sentences';
 import { escapeMarkdown } from '../../language/tokenMarkdown';
-import { grouped } from '../../metrics/scrape/formatNumber';
 import { explainLine } from '../../metrics/scrape/explainLine';
 import type { Scrape } from '../../metrics/scrape/model';
 import { ScrapeError } from '../../metrics/scrape/scrapeReader';
@@ -87,7 +88,7 @@ function reportOf(
   } catch (error) {
     if (!(error instanceof ScrapeError)) throw error;
     const sentence = cellText(error.message);
-    throw badRequest(`${sentence.charAt(0).toUpperCase()}${sentence.slice(1)}.`);
+    throw badRequest(asSentence(sentence));
   }
 }
 
@@ -111,7 +112,7 @@ function faultNotes({ source, faults, faultCount, openEnd }: Scrape): string[] {
   const isTold = faults.some(({ line }) => line === openEnd);
   return [
     ...told.map(({ line, why }) => `${source}:${line}: skipped: ${why}.`),
-    ...(more > 0 ? [`${source}: ${grouped(more)} more lines were skipped.`] : []),
+    ...(more > 0 ? [`${source}: ${thousands(more)} more lines were skipped.`] : []),
     ...(openEnd === undefined || isTold
       ? []
       : [

@@ -1,5 +1,6 @@
 /** Explains why a YAML document cannot be parsed: what to do first, then what the parser found. */
 import { isCollection, isMap, isScalar, visit, type Document, type YAMLError } from 'yaml';
+import { lowerFirst } from '../../common/text/sentences';
 import { typographic, TYPOGRAPHIC } from '../../common/typography';
 import type { Span } from '../../kube/selectors';
 import type { CodeAction } from '../diagnostics';
@@ -184,10 +185,6 @@ function lineEnd(text: string, position: number): number {
 /** The parser quotes the text that it does not understand, which may be a password. */
 function withoutSource(message: string): string {
   return message.replace(/: .*|(?<=^Invalid escape sequence) .*/s, '');
-}
-
-function lowerFirst(message: string): string {
-  return message.charAt(0).toLowerCase() + message.slice(1);
 }
 
 /**

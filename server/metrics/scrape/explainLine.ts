@@ -1,7 +1,7 @@
 /** Explains one line of a scrape, with related numbers of the same scrape. */
 import { qualifiedName } from '../../common/groupResource';
+import { figureText, ratioText, secondsText } from '../../common/text/figures';
 import { resourceOf } from './families';
-import { grouped, ratioText, secondsText } from './formatNumber';
 import type { ServerScrape } from './model';
 import { ScrapeReader } from './scrapeReader';
 import { countFault, SampleError, SampleParser, type Sample } from './sampleParser';
@@ -30,7 +30,7 @@ const isCached = ({ label }: MetricLine): boolean => label('storage') === 'watch
 
 const lists: About = (line) => {
   const { value, resource, label } = line;
-  const what = `${grouped(value)} LISTs of ${resource}`;
+  const what = `${figureText(value)} LISTs of ${resource}`;
   if (isCached(line)) return `${what} were served by the watch cache${indexText(line)}.`;
   const isOld = label('storage') === '';
   return `${what} were read from etcd.${isOld ? REVISION_READS : ''}`;
@@ -41,16 +41,16 @@ const REVISION_READS =
 
 const fetched: About = (line) =>
   isCached(line)
-    ? `${grouped(line.value)} objects in the watch cache were scanned for LISTs of ${line.resource}${indexText(line)}. etcd read nothing for them.`
-    : `${grouped(line.value)} objects were read from etcd and sent to the API server for LISTs of ${line.resource}.`;
+    ? `${figureText(line.value)} objects in the watch cache were scanned for LISTs of ${line.resource}${indexText(line)}. etcd read nothing for them.`
+    : `${figureText(line.value)} objects were read from etcd and sent to the API server for LISTs of ${line.resource}.`;
 
 const evaluated: About = (line) =>
   isCached(line)
     ? 'The watch cache does not count what it tests: this is always 0.'
-    : `${grouped(line.value)} fetched objects of ${line.resource} were decoded and tested against the selector.`;
+    : `${figureText(line.value)} fetched objects of ${line.resource} were decoded and tested against the selector.`;
 
 const returned: About = ({ value, resource }) =>
-  `${grouped(value)} objects of ${resource} were returned to the clients of these LISTs.`;
+  `${figureText(value)} objects of ${resource} were returned to the clients of these LISTs.`;
 
 function indexText({ label }: MetricLine): string {
   return label('index') === '' ? '' : ` using the index ${label('index')}`;
@@ -83,14 +83,15 @@ const OPERATIONS: ReadonlyMap<string, string> = new Map([
 const operationText = ({ label, resource }: MetricLine): string =>
   `operation ${label('operation')}, ${resource}. ${OPERATIONS.get(label('operation')) ?? ''}`.trimEnd();
 
-const requests: About = (line) => `${grouped(line.value)} requests to etcd: ${operationText(line)}`;
+const requests: About = (line) =>
+  `${figureText(line.value)} requests to etcd: ${operationText(line)}`;
 const failedRequests: About = (line) =>
-  `${grouped(line.value)} requests to etcd failed: ${operationText(line)}`;
+  `${figureText(line.value)} requests to etcd failed: ${operationText(line)}`;
 const requestSeconds: About = (line) => `How long requests to etcd took: ${operationText(line)}`;
 
 const consistent: About = ({ value, resource, label }) => {
   const end = label('success') === 'false' ? 'failed in' : 'were answered by';
-  const reads = `${grouped(value)} consistent reads of ${resource}`;
+  const reads = `${figureText(value)} consistent reads of ${resource}`;
   switch (label('fallback')) {
     case 'true':
       return `${reads} ${end} etcd: the watch cache did not catch up within 3 s.`;
@@ -114,7 +115,7 @@ const ABOUT: ReadonlyMap<string, About> = new Map([
   [
     'apiserver_storage_decode_errors_total',
     ({ value, resource }) =>
-      `${grouped(value)} stored objects of ${resource} could not be decoded.`,
+      `${figureText(value)} stored objects of ${resource} could not be decoded.`,
   ],
   ['apiserver_cache_list_total', ofCache(lists)],
   ['apiserver_cache_list_fetched_objects_total', ofCache(fetched)],
@@ -154,12 +155,12 @@ function sampleOf(line: string): Sample | undefined {
 /** The part of a histogram that the line holds. */
 function partText({ name, labels, value }: Sample): string {
   if (name.endsWith('_sum')) return ` Total: ${secondsText(value)}.`;
-  if (name.endsWith('_count')) return ` Count: ${grouped(value)}.`;
+  if (name.endsWith('_count')) return ` Count: ${figureText(value)}.`;
   const most = labels.get('le') ?? '';
   if (!name.endsWith('_bucket') || most === '') return '';
   return most === '+Inf'
-    ? ` Count: ${grouped(value)}.`
-    : ` ${grouped(value)} took ${most} s at most.`;
+    ? ` Count: ${figureText(value)}.`
+    : ` ${figureText(value)} took ${most} s at most.`;
 }
 
 /** The server that the line belongs to. */
@@ -195,18 +196,18 @@ function besideOf(
 function etcdText(row: EtcdLists): string {
   const { fetched: read, evaluated: tested, returned: sent, requests: asked } = row;
   return [
-    `${grouped(read)} fetched : ${grouped(tested)} tested : ${grouped(sent)} returned`,
+    `${figureText(read)} fetched : ${figureText(tested)} tested : ${figureText(sent)} returned`,
     `${ratioText(ratio(read, sent))} fetched for each one returned`,
-    `${grouped(row.lists)} lists, ${grouped(asked)} requests to etcd in ${secondsText(row.requestSeconds)}`,
+    `${figureText(row.lists)} lists, ${figureText(asked)} requests to etcd in ${secondsText(row.requestSeconds)}`,
   ].join('; ');
 }
 
 function cacheText(row: CacheLists): string {
   const { fetched: read, returned: sent, consistent: asked } = row;
   return [
-    `${grouped(row.lists)} lists, ${grouped(read)} scanned : ${grouped(sent)} returned`,
+    `${figureText(row.lists)} lists, ${figureText(read)} scanned : ${figureText(sent)} returned`,
     ...(asked === undefined
       ? []
-      : [`${grouped(asked)} consistent reads, ${grouped(row.fellBack)} fell back to etcd`]),
+      : [`${figureText(asked)} consistent reads, ${figureText(row.fellBack)} fell back to etcd`]),
   ].join('; ');
 }

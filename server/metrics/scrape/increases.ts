@@ -1,4 +1,5 @@
 /** The increase of counters between two scrapes of the same API servers. */
+import { counted } from '../../common/text/numbers';
 import type { Counter } from './families';
 import type { Note, ServerScrape } from './model';
 import { ScrapeError } from './scrapeReader';
@@ -74,7 +75,7 @@ function pairsOf(
   return pairs;
 }
 
-const count = (servers: number): string => `${servers} server${servers === 1 ? '' : 's'}`;
+const count = (servers: number): string => counted(servers, 'server');
 
 /** The same server in both scrapes. */
 type Match = readonly [ServerScrape, ServerScrape];

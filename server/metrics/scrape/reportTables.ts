@@ -1,13 +1,13 @@
 /** The two tables of a report as cells, for the terminal and the editor. */
 import {
-  bytesText,
-  grouped,
-  NONE,
-  rateText,
+  UNKNOWN,
+  figureText,
+  perSecondText,
   ratioText,
   secondsText,
   shareText,
-} from './formatNumber';
+} from '../../common/text/figures';
+import { roughBytes } from '../../common/text/numbers';
 import type { CacheRow, EtcdRow, MetricsReport } from './report';
 import { ratio } from './verdict';
 import { CACHE_VERDICTS, ETCD_VERDICTS, type VerdictText } from './verdictText';
@@ -61,7 +61,7 @@ function figure<R>(
 }
 
 const count = <R>(header: string, value: (row: R) => number | undefined) =>
-  figure(header, value, grouped);
+  figure(header, value, figureText);
 const ratios = <R>(header: string, value: (row: R) => number | undefined) =>
   figure(header, value, ratioText);
 const share = <R>(header: string, value: (row: R) => number | undefined) =>
@@ -109,7 +109,11 @@ function etcdColumns({ etcd, seconds }: MetricsReport): Column<EtcdRow>[] {
     ratios('PER LIST', ({ requests, lists }) => ratio(requests, lists)),
     figure('TIME', ({ requestSeconds }) => requestSeconds, secondsText),
     share('OF TIME', ({ costs }) => costs.time.share),
-    figure('BYTES', ({ fetchedBytes }) => fetchedBytes, bytesText),
+    figure(
+      'BYTES',
+      ({ fetchedBytes }) => fetchedBytes,
+      (bytes) => figureText(bytes, roughBytes),
+    ),
     share('STREAMED', ({ streamed, timedLists }) => partOf(streamed, timedLists)),
     named('VERDICT', verdictCell),
   ];
@@ -156,7 +160,7 @@ function rateColumn<R>(
     const counted = of(row);
     return counted === undefined ? undefined : counted / seconds;
   };
-  return [figure(header, rate, rateText)];
+  return [figure(header, rate, perSecondText)];
 }
 
 type Told = (EtcdRow | CacheRow) & { readonly verdict: string };
@@ -167,7 +171,9 @@ function tableOf<R extends Told>(
   clean: (text: string) => string,
 ): Pick<ReportTable, 'columns' | 'rows'> {
   // Drops columns without any value.
-  const told = columns.filter(({ value, text }) => rows.some((row) => text(value(row)) !== NONE));
+  const told = columns.filter(({ value, text }) =>
+    rows.some((row) => text(value(row)) !== UNKNOWN),
+  );
   return {
     columns: told.map(({ header, value }) => ({
       header,

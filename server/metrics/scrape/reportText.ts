@@ -1,7 +1,8 @@
 /** A report as plain text, for a terminal and for a document. */
+import { counted } from '../../common/text/numbers';
 import { alignTable } from '../../common/text/table';
 import { wrapText } from '../../common/text/wrapText';
-import { grouped, secondsText, shareText } from './formatNumber';
+import { figureText, secondsText, shareText } from '../../common/text/figures';
 import type { MetricsReport } from './report';
 import { reportTables, type ReportTable, type TableRow } from './reportTables';
 
@@ -31,7 +32,7 @@ export function headLines(
     const said = version === '' && dialect !== undefined ? DIALECTS[dialect] : version;
     return said === '' ? clean(name) : `${clean(name)} (${clean(said)})`;
   });
-  const count = servers.length === 1 ? '1 API server' : `${grouped(servers.length)} API servers`;
+  const count = counted(servers.length, 'API server');
   const between =
     seconds === undefined
       ? 'Counted between the two scrapes (interval unknown)'
@@ -54,7 +55,7 @@ function tableLines(table: ReportTable, { bold }: TextStyle): string[] {
   return [
     bold(title),
     ...(rows.length === 0 ? ['none'] : laidOut(table, bold)),
-    ...(left === 0 ? [] : [`… ${grouped(left)} more`]),
+    ...(left === 0 ? [] : [`… ${figureText(left)} more`]),
     ...meanings(rows.filter(({ isTold }) => isTold)),
   ];
 }

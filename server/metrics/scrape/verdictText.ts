@@ -1,6 +1,7 @@
 /** Verdicts as sentences: what the numbers mean and what to try. */
+import { figureText, ratioText, secondsText, shareText } from '../../common/text/figures';
+import { roughBytes } from '../../common/text/numbers';
 import type { Costs } from './costs';
-import { bytesText, grouped, ratioText, secondsText, shareText } from './formatNumber';
 import type { CacheLists, EtcdLists } from './listCounts';
 import {
   cacheVerdict,
@@ -66,14 +67,16 @@ function expensiveText(of: EtcdLists, { time, bytes }: Costs): string {
         ]),
     ...(bytes.share === undefined
       ? []
-      : [`${shareText(bytes.share, 1)} of all bytes listed (about ${bytesText(fetchedBytes)})`]),
+      : [
+          `${shareText(bytes.share, 1)} of all bytes listed (about ${figureText(fetchedBytes, roughBytes)})`,
+        ]),
   ];
   return `Expensive: ${parts.join(' and ')}.`;
 }
 
 /** How much an expensive resource also wastes. */
 function wasteText(verdict: EtcdVerdict, of: EtcdLists): string {
-  if (verdict === 'little') return `Only ${grouped(of.fetched)} objects were fetched.`;
+  if (verdict === 'little') return `Only ${figureText(of.fetched)} objects were fetched.`;
   if (verdict !== 'fine') return ETCD_MEANINGS[verdict](of);
   return `Little is wasted: ${ratioText(ratio(of.fetched, of.returned))} objects fetched for each one returned.`;
 }
@@ -89,7 +92,7 @@ const ETCD_MEANINGS: Readonly<Record<EtcdVerdict, (of: EtcdLists) => string>> = 
     `Pages are larger than needed: ${ratioText(ratio(of.fetched, of.evaluated))} objects fetched for each one tested. Lists reached their limit, or failed, in the middle of a large page.`,
   fine: (of) =>
     `Fine: ${ratioText(ratio(of.fetched, of.returned))} objects fetched for each one returned.`,
-  little: (of) => `Only ${grouped(of.fetched)} objects were fetched: too few to judge.`,
+  little: (of) => `Only ${figureText(of.fetched)} objects were fetched: too few to judge.`,
   unknown: (of) =>
     of.requests !== undefined && of.lists === undefined && of.fetched === undefined
       ? `No verdict: the scrape counts etcd requests for this resource, but no lists.`
@@ -97,9 +100,10 @@ const ETCD_MEANINGS: Readonly<Record<EtcdVerdict, (of: EtcdLists) => string>> = 
 };
 
 function lostText({ fetched, evaluated, returned }: EtcdLists): string {
-  const looked = evaluated === undefined ? '' : `, ${grouped(evaluated)} tested`;
-  if (returned === 0) return `${grouped(fetched)} objects were fetched${looked}, and none returned`;
-  return `${ratioText(ratio(fetched, returned))} objects fetched for each one returned (${grouped(fetched)} fetched${looked}, ${grouped(returned)} returned)`;
+  const looked = evaluated === undefined ? '' : `, ${figureText(evaluated)} tested`;
+  if (returned === 0)
+    return `${figureText(fetched)} objects were fetched${looked}, and none returned`;
+  return `${ratioText(ratio(fetched, returned))} objects fetched for each one returned (${figureText(fetched)} fetched${looked}, ${figureText(returned)} returned)`;
 }
 
 const perList = ({ requests, lists }: EtcdLists): number | undefined => ratio(requests, lists);
@@ -117,7 +121,7 @@ function failedText({ failedRequests, requests }: EtcdLists): string {
 }
 
 function decodeText({ decodeErrors = 0 }: EtcdLists): string {
-  return decodeErrors > 0 ? `${grouped(decodeErrors)} objects could not be decoded.` : '';
+  return decodeErrors > 0 ? `${figureText(decodeErrors)} objects could not be decoded.` : '';
 }
 
 function adviceOf(verdict: EtcdVerdict, of: EtcdLists): string[] {
@@ -152,9 +156,9 @@ export function cacheVerdictText(of: CacheLists): VerdictText {
 
 const CACHE_MEANINGS: Readonly<Record<CacheVerdict, (of: CacheLists) => string>> = {
   fallbacks: ({ fellBack, consistent }) =>
-    `${shareText(fellBack, consistent)} of the consistent reads (${grouped(fellBack)} of ${grouped(consistent)}) fell back to etcd, because the cache did not catch up within 3 s. They also count as lists from etcd.`,
+    `${shareText(fellBack, consistent)} of the consistent reads (${figureText(fellBack)} of ${figureText(consistent)}) fell back to etcd, because the cache did not catch up within 3 s. They also count as lists from etcd.`,
   filtered: (of) =>
-    `The cache scanned ${grouped(of.fetched)} objects to return ${grouped(of.returned)}; ${shareText(of.indexed, of.lists)} of the lists used an index. This costs CPU time in the API server, but nothing in etcd.`,
+    `The cache scanned ${figureText(of.fetched)} objects to return ${figureText(of.returned)}; ${shareText(of.indexed, of.lists)} of the lists used an index. This costs CPU time in the API server, but nothing in etcd.`,
   fine: () => 'Fine: served from memory, without reading objects from etcd.',
   unknown: () => 'No verdict: the scrape has no count of fetched or returned objects.',
 };

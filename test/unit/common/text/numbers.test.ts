@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import {
-  amplification,
   bytesText,
   counted,
   mebibytes,
@@ -36,12 +35,6 @@ describe('numbers', () => {
   ])('%d bytes', (count, text) => {
     expect(bytesText(count)).toBe(text);
   });
-
-  it('the ratio of keys to rows', () => {
-    expect(amplification(12_700, 100)).toBe('127');
-    expect(amplification(3, 2)).toBe('1.5');
-    expect(amplification(100, 0)).toBeUndefined();
-  });
 });
 
 it('writes memory in the unit of its limit', () => {
@@ -65,6 +58,6 @@ it('rounds an estimated size to two digits', () => {
     '510 B',
     '52 MB',
     '1.2 GB',
-    '1 MB',
+    '1.0 MB',
   ]);
 });

@@ -1,0 +1,55 @@
+/** How much a sample of stored objects may read. */
+
+/** Keys read first to learn the value size. At etcd's limit of 1.5 MiB each, that is 12 MiB. */
+export const FIRST_PAGE = 8;
+/** Maximum number of positions to sample, besides the first. */
+export const MAX_PLACES = 8;
+const MAX_PAGE_SIZE = 1000;
+/** Target size of one reply, in bytes. */
+const PAGE_BYTES = 4 * 1024 * 1024;
+/** Samples of large objects have fewer of them. */
+const MAX_BYTES = 16 * 1024 * 1024;
+
+/** Counts a sample's bytes, and sizes its pages by the objects read so far. */
+export class SampleBudget {
+  private readonly maxBytes: number;
+  private spent = 0;
+  private objects = 0;
+  private objectBytes = 0;
+
+  /** @param byteBudget The connection's limit for one reply; below zero for none. */
+  constructor(byteBudget: number) {
+    this.maxBytes = byteBudget < 0 ? MAX_BYTES : Math.min(MAX_BYTES, byteBudget);
+  }
+
+  /** A reply without objects, such as one with keys only, does not change the mean size. */
+  spend(bytes: number, objects: number): void {
+    this.spent += bytes;
+    if (objects === 0) return;
+    this.objects += objects;
+    this.objectBytes += bytes;
+  }
+
+  get spentBytes(): number {
+    return this.spent;
+  }
+
+  /** How many objects of the mean size fit into the whole budget. */
+  get capacity(): number {
+    return Math.floor(this.maxBytes / this.mean);
+  }
+
+  get isUsedUp(): boolean {
+    return this.spent + this.mean > this.maxBytes;
+  }
+
+  /** At least 1. */
+  pageSize(wanted: number): number {
+    const fitting = Math.floor(Math.min(PAGE_BYTES, this.maxBytes - this.spent) / this.mean);
+    return Math.max(1, Math.min(wanted, fitting, MAX_PAGE_SIZE));
+  }
+
+  private get mean(): number {
+    return Math.max(1, this.objectBytes / Math.max(1, this.objects));
+  }
+}
