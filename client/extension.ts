@@ -134,6 +134,7 @@ function makeLsp(
   const options = (): InitializationOptions => ({
     ...settings.read(),
     schemaCompletion: completesBySchema(),
+    isVersionSet: settings.isSet('kubernetesVersion'),
     trusted: workspace.isTrusted,
   });
   return new LspClient(
@@ -202,7 +203,11 @@ function followVSCode(
     });
   };
   const sendSettings = (): void => {
-    const options = { ...settings.read(), schemaCompletion: completesBySchema() };
+    const options = {
+      ...settings.read(),
+      schemaCompletion: completesBySchema(),
+      isVersionSet: settings.isSet('kubernetesVersion'),
+    };
     logged(lsp.notify('etcdList/settings', options));
   };
   return [

@@ -34,7 +34,7 @@ export function compareWithEstimate(
 }
 
 /** After Next page, the totals cover several lists. */
-function isOneList({ phase, before, failure }: Run): boolean {
+export function isOneList({ phase, before, failure }: Run): boolean {
   return phase === 'done' && before === null && failure === null;
 }
 
@@ -58,7 +58,12 @@ function figuresOf(row: CostRow, run: Run, total: TotalEntry): ComparedFigure[] 
   ];
 }
 
-function rowOf({ rows }: ListEstimate, { follow }: Run, total: TotalEntry): CostRow | undefined {
+/** The row for the way that the run read. */
+export function rowOf(
+  { rows }: ListEstimate,
+  { follow }: Pick<Run, 'follow'>,
+  total: TotalEntry,
+): CostRow | undefined {
   const named = (name: string) => rows.find((row) => row.name === name);
   // No estimate covers a list served partly from the cache and partly from etcd.
   if (total.servedBy === 'mixed') return undefined;

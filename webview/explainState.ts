@@ -41,8 +41,11 @@ export const nothingExplained: ExplainState = {
 
 export function reduceExplain(explain: ExplainState, message: ExplainMessage): ExplainState {
   switch (message.type) {
-    case 'givenCost':
-      return { ...explain, given: { ...explain.given, ...message.patch }, givenBy: 'user' };
+    case 'givenCost': {
+      // The run's checkpoints fit only its own figures.
+      const { keys, matchRate, objectSize, clustered } = { ...explain.given, ...message.patch };
+      return { ...explain, given: { keys, matchRate, objectSize, clustered }, givenBy: 'user' };
+    }
     case 'givenByRun': {
       const { given } = message;
       return {

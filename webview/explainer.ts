@@ -11,7 +11,7 @@ import { Latest } from './latest';
 import type { PanelState } from './state';
 import type { Run } from './run';
 import type { Store } from './store';
-import { givenByRun } from './whyRun';
+import { givenByRun } from './estimateFromRun';
 
 /** The inputs of an answer. */
 interface Subject {
@@ -146,8 +146,10 @@ const isMeasured = ({ answer, given }: ExplainState): boolean =>
 /** The properties of the connected etcd that affect the explanation. */
 function etcdFacts(status: ConnectionStatus): string {
   if (status.state !== 'connected') return '';
-  const { members, rangeStream } = status;
-  return [rangeStream.answer, ...members.map(({ version }) => version)].join(' ');
+  const { members, rangeStream, kubernetesVersion } = status;
+  return [rangeStream.answer, kubernetesVersion, ...members.map(({ version }) => version)].join(
+    ' ',
+  );
 }
 
 function subjectOf(

@@ -4,6 +4,7 @@ import { bytesText, counted } from '../server/common/text/numbers';
 import { isServed, type ServedTotal } from '../server/protocol/served';
 import { isRunning, type Run } from './run';
 import { ownReadsText } from './totalsText';
+import { fixedPagesText } from './whyRun';
 
 export type Detail = readonly [name: string, value: string];
 
@@ -11,7 +12,7 @@ export function runDetails(run: Run): Detail[] {
   const { total } = run;
   if (isRunning(run) || !total) return [['Evaluated', isRunning(run) ? '…' : 'unknown']];
   if (isServed(total)) return servedDetails(total);
-  const { naiveRequests, servedBy } = total;
+  const { servedBy } = total;
   const evaluated: Detail = ['Evaluated', counted(total.evaluated, 'object')];
   // A watch cache scans objects in memory, not in etcd.
   const ofEtcd: Detail[] = [
@@ -20,7 +21,7 @@ export function runDetails(run: Run): Detail[] {
       total.returned === 0 ? '' : ratioText(total.fetched / total.returned),
     ],
     ['Largest reply', bytesText(total.largestReplyBytes)],
-    ['With fixed pages', naiveRequests === null ? '' : counted(naiveRequests, 'request')],
+    ['With fixed pages', fixedPagesText(run)],
     ['Read as', total.streamed ? 'stream' : 'pages'],
   ];
   const details: Detail[] = [

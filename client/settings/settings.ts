@@ -37,6 +37,12 @@ export class SettingsReader {
     return settings;
   }
 
+  /** Whether the user or the workspace gives the setting a value. */
+  isSet(name: keyof Settings): boolean {
+    const inspected = workspace.getConfiguration(settingsSection).inspect(name);
+    return (inspected?.workspaceValue ?? inspected?.globalValue) !== undefined;
+  }
+
   addConnection(connection: ConnectionSetting): Promise<void> {
     return this.changeList('connections', (entries) => [...entries, connection]);
   }

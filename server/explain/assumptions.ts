@@ -3,6 +3,7 @@ import { bytesText, counted, thousands } from '../common/text/numbers';
 import { rateText } from '../common/text/figures';
 import type { ListStart } from './explainRequest';
 import type { EstimateRow, Matches, StoredKeys } from './estimateModel';
+import { START } from './estimatePlacement';
 
 export function assumptionsOf(
   stored: StoredKeys,
@@ -58,11 +59,11 @@ function tooLargeWords(rows: readonly EstimateRow[]): string[] {
 function startWords(from: ListStart): string[] {
   if (from.kind !== 'tokenOf') return [];
   return [
-    `The continue token of ${from.list} is known only after that query has run, so this estimate starts at the first key. The real list reads fewer keys.`,
+    `The continue token of ${from.list} is known only after that query has run, so this estimate starts at the first key. The real list starts later.`,
   ];
 }
 
-function matchWords({ matches, source }: StoredKeys): string[] {
+function matchWords({ matches, source, keys }: StoredKeys): string[] {
   switch (matches.kind) {
     case 'all':
       return [];
@@ -74,9 +75,26 @@ function matchWords({ matches, source }: StoredKeys): string[] {
       return [
         'How many objects match is not known: the estimate covers everything from all to none.',
       ];
+    case 'run':
+      return uncheckedWords(keys - (matches.checkpoints.at(-1) ?? START).keys);
     case 'share':
       return shareWords(matches, source);
   }
+}
+
+function uncheckedWords(unchecked: number): string[] {
+  if (unchecked === 0) return ['The run checked every key, so only the sizes are estimated.'];
+  return [
+    `The run did not check the last ${counted(unchecked, 'key')}. The estimate assumes the same match rate there, evenly spread. Its ranges cover everything from no match to all.`,
+  ];
+}
+
+/** `: one in every 100`. Empty where rounding would change the rate, as for 70 %. */
+function spacingWords(share: number): string {
+  const spacing = Math.round(1 / share);
+  return Math.abs(spacing * share - 1) < 0.01 && spacing > 1
+    ? `: one in every ${thousands(spacing)}`
+    : '';
 }
 
 type Share = Extract<Matches, { kind: 'share' }>;
@@ -98,7 +116,7 @@ function shareWords({ share, clustered, counted }: Share, source: StoredKeys['so
     return share.likely >= 1 || share.likely <= 0
       ? []
       : [
-          `Matching objects are assumed to be evenly spread: one in every ${thousands(Math.round(1 / share.likely))}. If they are adjacent, the list may cost far less or far more.`,
+          `Matching objects are assumed to be evenly spread${spacingWords(share.likely)}. If they are adjacent, the list may cost far less or far more.`,
         ];
   }
   if (share.likely === 0) {

@@ -128,13 +128,13 @@ function withLimit({ way }: Outcome, { stored, limit, asked }: Estimating): Esti
   const size = thousands(limit);
   const served = way === 'watchCache' ? PAGES : { way };
   return [
-    row('naive', `Naive pages of ${size}`, PAGES, pagesReading(stored, limit, naive)),
+    row('naive', `Fixed pages of ${size}`, PAGES, pagesReading(stored, limit, naive)),
     ...(asked.toEnd
       ? [
           row('toEnd', 'From etcd, to the end', served, toEndReading(stored, limit, doubling)),
           row(
             'naiveToEnd',
-            `Naive pages of ${size}, to the end`,
+            `Fixed pages of ${size}, to the end`,
             PAGES,
             toEndReading(stored, limit, naive),
           ),

@@ -8,7 +8,7 @@ import {
   type Pager,
   type PagesRead,
 } from './estimatePages';
-import { ALL, at, even, NONE, together, type Placement } from './estimatePlacement';
+import { ALL, at, even, NONE, START, through, together, type Placement } from './estimatePlacement';
 import { countedAmong, shareAmong } from './estimateShare';
 import { readStream, type StreamRead } from './estimateStream';
 
@@ -42,14 +42,22 @@ const BETWEEN = 24;
  * extremes.
  */
 function placementsBetween({ matches, keys }: StoredKeys, limit: number): Placement[] {
+  if (matches.kind === 'run') {
+    const unchecked = keys - (matches.checkpoints.at(-1) ?? START).keys;
+    if (unchecked === 0) return [];
+    // Just below all, each list needs a second page for its last match.
+    const rates = [...ratesBetween(1 / unchecked, 1), 1 - 1 / (limit + 1)];
+    return rates.map((rate) => through(matches.checkpoints, even(rate)));
+  }
   if (matches.kind !== 'share' || matches.clustered === true) return [];
   const { low, high } = rangeOf(matches, keys, limit);
   if (low === high) return [];
   const least = Math.max(low, 1 / keys);
-  return Array.from({ length: BETWEEN }, (_, i) =>
-    even(least * (Math.max(high, least) / least) ** (i / (BETWEEN - 1))),
-  );
+  return ratesBetween(least, Math.max(high, least)).map((rate) => even(rate));
 }
+
+const ratesBetween = (low: number, high: number): number[] =>
+  Array.from({ length: BETWEEN }, (_, i) => low * (high / low) ** (i / (BETWEEN - 1)));
 
 export function streamReading(stored: StoredKeys, limit: number): Reading {
   const sizes = stored.bytesPerKey;
@@ -163,6 +171,12 @@ function placementsOf(matches: Matches, keys: number, limit: number): Placements
     case 'known': {
       const known = at(matches.at);
       return { likely: known, best: known, worst: known };
+    }
+    case 'run': {
+      const { checkpoints } = matches;
+      const last = checkpoints.at(-1) ?? START;
+      const likely = through(checkpoints, even(last.matched / Math.max(1, last.keys)));
+      return { likely, best: through(checkpoints, ALL), worst: through(checkpoints, NONE) };
     }
     case 'share':
       return shared(matches, keys, limit);

@@ -1,5 +1,6 @@
 /** The cost estimate of a list and its inputs, as plain data. */
 import type { PageRead } from './estimatePages';
+import type { Checkpoint } from './estimatePlacement';
 import type { Way } from './model';
 
 /** `low` to `high`, and the likely one between them; all equal where the arithmetic leaves no doubt. */
@@ -26,6 +27,8 @@ export type Matches =
       /** The number of matches is exact, but their positions are unknown. */
       readonly counted?: boolean;
     }
+  /** What a list found, page by page. The keys after the last checkpoint are unknown. */
+  | { readonly kind: 'run'; readonly checkpoints: readonly Checkpoint[] }
   /** Every object was read: the positions of the matches, from 1. */
   | { readonly kind: 'known'; readonly at: readonly number[] };
 

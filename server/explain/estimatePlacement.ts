@@ -45,6 +45,37 @@ export function at(keys: readonly number[]): Placement {
   };
 }
 
+/** The number of matches among the first `keys`. */
+export interface Checkpoint {
+  readonly keys: number;
+  readonly matched: number;
+}
+
+export const START: Checkpoint = { keys: 0, matched: 0 };
+
+/**
+ * Even between checkpoints, and as `rest` after the last. The last match before a checkpoint is
+ * right at it, because a full list stops at its last match.
+ */
+export function through(checkpoints: readonly Checkpoint[], rest: Placement): Placement {
+  const keys = checkpoints.map((each) => each.keys);
+  const matches = checkpoints.map((each) => each.matched);
+  const section = (index: number): [Checkpoint, Placement] => {
+    const [from = START, to] = [checkpoints[index - 1], checkpoints[index]];
+    return [from, to ? even((to.matched - from.matched) / (to.keys - from.keys)) : rest];
+  };
+  return {
+    nth: (n) => {
+      const [from, placement] = section(countUpTo(matches, n - 1));
+      return from.keys + placement.nth(n - from.matched);
+    },
+    among: (last) => {
+      const [from, placement] = section(countUpTo(keys, last));
+      return from.matched + placement.among(last - from.keys);
+    },
+  };
+}
+
 /** How many of ascending numbers are at most `most`. */
 function countUpTo(ascending: readonly number[], most: number): number {
   let [low, high] = [0, ascending.length];

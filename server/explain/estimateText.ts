@@ -1,4 +1,4 @@
-/** An estimate as plain text: a table, a chart of page sizes, and the assumptions. */
+/** An estimate as plain text: a table, its assumptions, and a chart of page sizes. */
 import { bytesText, counted, thousands } from '../common/text/numbers';
 import { lowerFirst } from '../common/text/sentences';
 import { alignTable } from '../common/text/table';
@@ -6,6 +6,7 @@ import { wrapText } from '../common/text/wrapText';
 import { rateText } from '../common/text/figures';
 import type { Cost, Estimate, EstimateRow, Figure, StoredKeys } from './estimateModel';
 import type { PageRead } from './estimatePages';
+import { START } from './estimatePlacement';
 import type { Comparison } from './compareWithReceipt';
 import { pageSizeChart, type ChartSeries } from './pageSizeChart';
 import type { Way } from './model';
@@ -24,9 +25,9 @@ export function estimateText(estimate: Estimate, width?: number): string {
     `Estimate: ${storedText(stored)}`,
     '',
     ...tableLines(rows),
-    ...chartLines(pageSizeChart(estimate)),
     '',
     ...assumptions.flatMap((text) => wrapText(text, '  ', '  ', width)),
+    ...chartLines(pageSizeChart(estimate)),
     '',
   ].join('\n');
 }
@@ -42,6 +43,11 @@ export function storedText({ keys, bytesPerKey, matches }: StoredKeys): string {
       return `${plain}; how many match is not known`;
     case 'known':
       return `${plain}, of which ${thousands(matches.at.length)} match`;
+    case 'run': {
+      const { keys: checked, matched } = matches.checkpoints.at(-1) ?? START;
+      const among = checked < keys ? ` in the first ${thousands(checked)}` : '';
+      return `${plain}, with ${thousands(matched)} ${matched === 1 ? 'match' : 'matches'}${among}`;
+    }
     case 'share':
       return `${plain}, of which ${rateText(matches.share.likely)} match${matches.clustered === true ? ', side by side' : ''}`;
   }

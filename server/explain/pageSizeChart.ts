@@ -13,22 +13,23 @@ export interface ChartSeries {
   readonly keys: number;
 }
 
-/**
- * What is read from etcd by this list; none where it reads one key. Chunks are sized by their bytes, so that
- * without the size of objects there are none to show.
- */
+/** One read needs no chart. Chunks are sized by their bytes, so a stream needs the object size. */
 export function pageSizeChart({ rows, stored }: Estimate): ChartSeries[] {
   const own = rows.filter(({ name }) => OWN.has(name));
-  const doubling = own.find(({ way }) => way === 'etcdPages');
-  const naive = rows.find(({ name }) => name === 'naive');
+  const paged = own.find(({ way }) => way === 'etcdPages');
+  const fixed = rows.find(({ name }) => name === 'naive');
   const stream = own.find(({ way }) => way === 'etcdStream') ?? rows.find(isStream);
   const size = stored.bytesPerKey?.likely;
   return [
-    ...(doubling === undefined ? [] : [pagesSeries('doubling', 'doubling', doubling)]),
-    ...(naive === undefined ? [] : [pagesSeries('naive', 'naive', naive)]),
+    // Pages that do not grow are the fixed pages.
+    ...(paged && grows(paged) ? [pagesSeries('doubling', 'doubling pages', paged)] : []),
+    ...(fixed === undefined ? [] : [pagesSeries('naive', 'fixed pages', fixed)]),
     ...(stream === undefined || size === undefined ? [] : [streamSeries(stream, size)]),
-  ];
+  ].filter(({ count }) => count > 1);
 }
+
+const grows = ({ pages: [first, second] }: EstimateRow): boolean =>
+  first !== undefined && second !== undefined && second.asked > first.asked;
 
 /** The rows that show this list, not an alternative. */
 const OWN: ReadonlySet<EstimateRow['name']> = new Set(['asked', 'atEtcd', 'otherGate']);

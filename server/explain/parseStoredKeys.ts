@@ -2,6 +2,7 @@
 import { parseByteSize } from '../common/byteSize';
 import { exactly } from './estimateCost';
 import type { Matches, StoredKeys } from './estimateModel';
+import { START, type Checkpoint } from './estimatePlacement';
 import { excerpt } from './excerpt';
 
 export interface StoredKeysTexts {
@@ -9,6 +10,8 @@ export interface StoredKeysTexts {
   readonly matchRate: string;
   readonly objectSize: string;
   readonly clustered: boolean;
+  /** Used instead of the match rate. */
+  readonly checkpoints?: readonly Checkpoint[];
 }
 
 /** Larger numbers are refused. */
@@ -30,7 +33,13 @@ export function parseStoredKeys(given: StoredKeysTexts): StoredKeys | string | u
   }
   const keys = /^\d{1,15}$/.test(count) ? Number(count) : Infinity;
   if (keys > MOST_KEYS) return `"${excerpt(given.keys)}" is not a number of keys: use digits only.`;
-  const matches = matchesOf(rate, given.clustered);
+  const { checkpoints } = given;
+  if (checkpoints && !isAscending(checkpoints, keys)) {
+    return 'The pages of the run do not fit the number of keys.';
+  }
+  const matches: Matches | undefined = checkpoints
+    ? { kind: 'run', checkpoints }
+    : matchesOf(rate, given.clustered);
   if (matches === undefined) {
     return `"${excerpt(given.matchRate)}" is not a match rate, such as 1% or 0.01.`;
   }
@@ -40,6 +49,13 @@ export function parseStoredKeys(given: StoredKeysTexts): StoredKeys | string | u
   }
   const sizes = bytes === undefined ? {} : { bytesPerKey: exactly(bytes) };
   return { keys, ...sizes, matches, source: { kind: 'given' } };
+}
+
+function isAscending(checkpoints: readonly Checkpoint[], maxKeys: number): boolean {
+  return checkpoints.every(({ keys, matched }, i) => {
+    const before = checkpoints[i - 1] ?? START;
+    return keys > before.keys && keys <= maxKeys && matched >= before.matched;
+  });
 }
 
 type Three = [string, string, string];

@@ -1,5 +1,5 @@
 /** Explains a list for the panel. The cost is estimated from given numbers, or from a sample on request. */
-import { explainRequestOf, type ExplainRequest, type ServerFacts } from '../explain/explainRequest';
+import { explainRequestOf, type ExplainRequest } from '../explain/explainRequest';
 import { estimateOf } from '../explain/estimate';
 import { parseStoredKeys } from '../explain/parseStoredKeys';
 import type { Estimate, EstimateRow, StoredKeys } from '../explain/estimateModel';
@@ -33,11 +33,12 @@ import { onConnection } from './onConnection';
 import type { OpenConnection } from './openConnection';
 import { requestOf } from './query';
 import type { Router } from './router';
+import type { KnownServer } from './serverFacts';
 
 export interface ExplainListParts {
   readonly holder: Pick<ConnectionHolder, 'required' | 'current'>;
   /** What is known of the API server; sends no request. */
-  readonly facts: () => Promise<ServerFacts>;
+  readonly facts: () => Promise<KnownServer>;
 }
 
 export function registerExplainList(router: Router, { holder, facts }: ExplainListParts): void {
@@ -52,7 +53,8 @@ export function registerExplainList(router: Router, { holder, facts }: ExplainLi
     const asked = askedBy(params, holder.current);
     const explanation = explain(asked, known);
     const estimate = stored && estimateOf(asked, explanation, stored);
-    return result(explanation, estimate);
+    const { versionFrom } = known;
+    return { ...result(explanation, estimate), ...(explanation.server && { versionFrom }) };
   });
 }
 

@@ -2,47 +2,90 @@
 import { systemClock } from '../common/clock';
 import { gateProblem, gatesOf, setGates } from '../cache/versions/gates';
 import { cellText } from '../common/text/escape';
+import {
+  KUBERNETES_VERSIONS,
+  kubernetesVersion,
+  NEWEST_VERSION,
+  patchRelease,
+} from '../cache/versions/version';
 import { createFeatureChecker } from '../etcd/features';
 import { UNKNOWN_SERVER, type Fact, type ServerFacts } from '../explain/explainRequest';
+import type { VersionSource } from '../protocol/explain';
+import type { InitializationOptions } from '../protocol/lsp';
 import type { ConnectionStatus } from '../protocol/status';
-import type { Settings } from '../protocol/settings';
+import { defaultSettings } from '../protocol/settings';
 import type { ConnectionHolder } from './connectionHolder';
 
 type Connected = Extract<ConnectionStatus, { state: 'connected' }>;
 
 /** The settings that describe the assumed API server. */
-type Supposed = Pick<Settings, 'kubernetesVersion' | 'featureGates'>;
+type Supposed = Pick<InitializationOptions, 'kubernetesVersion' | 'isVersionSet' | 'featureGates'>;
+
+export interface KnownServer extends ServerFacts {
+  readonly versionFrom: VersionSource;
+}
+
+type ChosenVersion = Pick<KnownServer, 'version' | 'patch' | 'versionFrom' | 'notes'>;
 
 export async function serverFacts(
   holder: Pick<ConnectionHolder, 'status' | 'rangeStreamGate'>,
   supposed: Supposed,
-): Promise<ServerFacts> {
-  const server: ServerFacts = { ...UNKNOWN_SERVER, ...supposedServer(supposed, holder) };
+): Promise<KnownServer> {
   const { status } = holder;
+  const chosen = chooseVersion(supposed, status);
+  const server = { ...UNKNOWN_SERVER, ...chosen, ...supposedGates(chosen, supposed, holder) };
   if (status.state !== 'connected') return server;
   const { root } = status;
   return {
     ...server,
     root,
-    progress: await progressOf(status),
+    // Snapshots and API servers have no members to ask.
+    ...(status.members.length > 0 && { progress: await progressOf(status) }),
     rangeStream: rangeStreamOf(status),
   };
 }
 
+/** The setting comes first, then the version of the open context, then the default. */
+function chooseVersion(supposed: Supposed, status: ConnectionStatus): ChosenVersion {
+  const { kubernetesVersion: version, isVersionSet } = supposed;
+  const isSet = isVersionSet === true || version !== defaultSettings.kubernetesVersion;
+  const bySettings = { version, versionFrom: { kind: isSet ? 'setting' : 'assumed' } } as const;
+  if (status.state !== 'connected' || status.kubernetesVersion === undefined) return bySettings;
+  const reported = status.kubernetesVersion;
+  const context = cellText(status.name);
+  const runs = `Context ${context} runs Kubernetes ${cellText(reported)}`;
+  const checked = kubernetesVersion(reported);
+  if (isSet) {
+    const note = `${runs}, but etcdList.kubernetesVersion is set to ${version}.`;
+    return checked === version
+      ? { ...bySettings, patch: patchRelease(reported) }
+      : { ...bySettings, notes: [note] };
+  }
+  const versionFrom = { kind: 'context', context } as const;
+  if (checked) return { version: checked, patch: patchRelease(reported), versionFrom };
+  const minor = /^v?1\.(\d+)/.exec(reported)?.[1];
+  if (minor === undefined) return bySettings;
+  const nearest =
+    KUBERNETES_VERSIONS.find((each) => Number(each.slice(2)) >= Number(minor)) ?? NEWEST_VERSION;
+  const note = `${runs}. This explains ${nearest}, the nearest supported version.`;
+  return { version: nearest, versionFrom, notes: [note] };
+}
+
 /** Drops and reports gates that the version refuses. The engine's gates follow the newest one. */
-function supposedServer(
-  { kubernetesVersion: version, featureGates }: Supposed,
+function supposedGates(
+  { version, notes: versionNotes = [] }: ChosenVersion,
+  { featureGates }: Supposed,
   { rangeStreamGate }: Pick<ConnectionHolder, 'rangeStreamGate'>,
-): Pick<ServerFacts, 'version' | 'gates' | 'notes'> {
+): Pick<ServerFacts, 'gates' | 'notes'> {
   const taken = new Map<string, boolean>();
-  const notes: string[] = [];
+  const notes = [...versionNotes];
   for (const [name, on] of Object.entries(featureGates)) {
     const problem = gateProblem(version, name, on);
     if (problem === undefined) taken.set(name, on);
     else notes.push(`etcdList.featureGates: ${name} is ignored: ${problem}.`);
   }
   if (gatesOf(version).has('EtcdRangeStream')) taken.set('EtcdRangeStream', rangeStreamGate);
-  return { version, gates: setGates(version, taken), notes };
+  return { gates: setGates(version, taken), notes };
 }
 
 async function progressOf({ members }: Connected): Promise<Fact> {

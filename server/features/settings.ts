@@ -26,6 +26,7 @@ export class ServerSettings {
       ...settings,
       'diagnostics.severity': this.knownSeverities(settings['diagnostics.severity']),
       schemaCompletion: given['schemaCompletion'] === true,
+      ...(given['isVersionSet'] === true && { isVersionSet: true }),
     };
   }
 

@@ -1,7 +1,11 @@
 /** Explain, as the panel shows it: the decision as a chain of rules, and what the list would cost. */
 import { ListQuery } from './model';
 import { FileContext } from './queryToExplain';
-import { flag, optional, record, text, type TypeOf } from './schema';
+import { flag, listOf, optional, record, text, whole, type TypeOf } from './schema';
+
+export const MAX_CHECKPOINTS = 50_000;
+
+const count = whole(0, Number.MAX_SAFE_INTEGER);
 
 /** Inputs for the estimate, as typed; all empty for none. */
 export const GivenCost = record({
@@ -9,6 +13,8 @@ export const GivenCost = record({
   matchRate: text(1000),
   objectSize: text(1000),
   clustered: flag,
+  /** From a run: the matches among the first `keys`, at the end of each page. Replaces `matchRate`. */
+  checkpoints: optional(listOf(record({ keys: count, matched: count }), MAX_CHECKPOINTS)),
 });
 export type GivenCost = TypeOf<typeof GivenCost>;
 
@@ -88,8 +94,14 @@ export interface ListEstimate {
   readonly series: readonly PageSeries[];
 }
 
+/** Where the Kubernetes version of an explanation came from. */
+export type VersionSource =
+  { readonly kind: 'assumed' | 'setting' } | { readonly kind: 'context'; readonly context: string };
+
 export interface ExplainedList {
   readonly request: string;
+  /** Absent for a key prefix, which no version lists. */
+  readonly versionFrom?: VersionSource;
   readonly way: ServedBy;
   /** Whether an API server would read etcd for the list, and when. */
   readonly verdict: {

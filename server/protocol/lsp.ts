@@ -209,6 +209,8 @@ export interface InitializationOptions extends Settings {
    * of query documents are left to it.
    */
   readonly schemaCompletion: boolean;
+  /** The user has set `kubernetesVersion`, perhaps to its default. */
+  readonly isVersionSet?: boolean;
 }
 
 /** Client to server: the workspace became trusted, settings changed, a batch of events was taken. */

@@ -128,3 +128,33 @@ it('names the cases in which a list that the cache serves reaches etcd', async (
     'on a later page, the cache no longer has a snapshot of the revision of the first request',
   ]);
 });
+
+it.each([
+  [{}, 'pods', { kind: 'assumed' }],
+  [{ kubernetesVersion: '1.33' }, 'pods', { kind: 'setting' }],
+  [{ kubernetesVersion: '1.37', isVersionSet: true }, 'pods', { kind: 'setting' }],
+  [{}, '/registry/pods/', undefined],
+] as const)('says where the version came from with %j for %s', async (settings, resource, from) => {
+  const client = await server.start(settings);
+  const answer = await client.request(
+    'etcdList/explainList',
+    params({ query: query({ resource }) }),
+  );
+  expect(answer.versionFrom).toEqual(from);
+});
+
+it.each([
+  ['', '100', []],
+  ['app=nginx', '', []],
+  ['app=nginx', '10000', ['fixed pages']],
+  ['app=nginx', '100', ['doubling pages', 'fixed pages']],
+])(
+  'charts only several reads for selector "%s" and limit "%s"',
+  async (labelSelector, limit, titles) => {
+    const client = await server.start();
+    const given = { keys: '50000', matchRate: '1%', objectSize: '', clustered: false };
+    const asked = params({ given, query: query({ labelSelector, limit }) });
+    const { estimate } = await client.request('etcdList/explainList', asked);
+    expect(estimate?.series.map(({ title }) => title)).toEqual(titles);
+  },
+);

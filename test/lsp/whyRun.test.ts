@@ -1,10 +1,12 @@
 /** The panel's chart and Why?, from the events of real lists on the demo cluster. */
 import { expect, it } from 'vitest';
 import type { ListQuery } from '../../server/protocol/model';
+import { givenByRun } from '../../webview/estimateFromRun';
 import { freshRun, type Run } from '../../webview/run';
+import { runDetails } from '../../webview/runDetails';
 import { afterDone, afterEvents } from '../../webview/runEvents';
 import { pagesOf } from '../../webview/runPages';
-import { givenByRun, whyRun } from '../../webview/whyRun';
+import { whyRun } from '../../webview/whyRun';
 import { query, useServer } from './client';
 
 const server = useServer();
@@ -25,24 +27,31 @@ it('explains the doubling, the cap and the stream of a run', async () => {
   const list = await demo(20_000);
   const first = await list({ labelSelector: 'app=nginx', limit: '100' });
   expect(whyRun(first)).toBe(
-    'Only 1 % of the 9,901 Pods checked match app=nginx, and etcd cannot filter by label. So each page was twice as large as the one before, until 100 had matched. Fixed pages of 100 would have taken 100 requests. In return, doubling read 2,799 keys more than needed. A list with both a limit and a selector is never streamed.',
+    'Only 1 % of the 9,901 Pods checked match app=nginx, and etcd cannot filter by label. So each page was twice as large as the one before, until 100 had matched. Fixed pages of 100 would have taken 100 requests. In return, doubling read 2,799 keys more than needed. Kubernetes never streams a list with both a limit and a selector.',
   );
   expect(givenByRun(first)).toMatchObject({ keys: '20000', matchRate: '1%' });
   expect(givenByRun(first)?.objectSize).toMatch(/^27\d\dB$/);
 
   expect(whyRun(await list({ fieldSelector: 'spec.nodeName=none', limit: '100' }))).toContain(
-    'None of the 20,000 Pods checked match spec.nodeName=none, and etcd cannot filter by field. So each page was twice as large as the one before, until no keys were left. Pages stop growing at 10,000 keys.',
+    'None of the 20,000 Pods checked match spec.nodeName=none, and etcd cannot filter by field. So the pages doubled up to the cap of 10,000 keys, and the list read on until no keys were left.',
   );
   expect(whyRun(await list({ labelSelector: 'app=none', limit: '10000' }))).toContain(
     'Each request asked for 10,000 keys. Pages of 10,000 keys or more do not grow.',
   );
 
   expect(whyRun(await list({ labelSelector: 'app=nginx', limit: '6000' }))).toContain(
-    'So the pages grew, until no keys were left. Pages stop growing at 10,000 keys.',
+    'So the pages grew up to the cap of 10,000 keys, and the list read on until no keys were left.',
   );
   expect(whyRun(await list({ labelSelector: 'app=nginx', limit: '150' }, true))).toContain(
-    'After every 150 matches, the sizes started again at 150.',
+    'With each continue token, the sizes started again at 150. Fixed pages of 150 would have taken at least 134 requests.',
   );
+  expect(whyRun(await list({ labelSelector: 'app=nginx', limit: '5', readMode: 'stream' }))).toMatch(
+    / stream of .* Kubernetes never streams a list with both a limit and a selector\.$/,
+  );
+  const stopped: Run = { ...first, phase: 'stopped' };
+  expect(whyRun(stopped)).toContain('until the run was interrupted. Kubernetes never');
+  expect(new Map(runDetails(first)).get('With fixed pages')).toBe('100 requests');
+  expect(new Map(runDetails(stopped)).has('With fixed pages')).toBe(false);
   const resumed = { ...first, total: { ...first.total!, returned: 90 } };
   expect(whyRun(resumed)).toMatch(/^etcd cannot filter by app=nginx\. /);
   expect(givenByRun(resumed)).toBeUndefined();
@@ -58,10 +67,11 @@ it('explains the doubling, the cap and the stream of a run', async () => {
 it('claims no doubling where there was none', async () => {
   const list = await demo(1000);
   const page = await list({ limit: '100', readMode: 'pages' });
-  expect(whyRun(page)).toBe(
-    'Without a selector, no key is read and then dropped. The list ended after one page.',
-  );
+  expect(whyRun(page)).toBe('Without a selector, every object matches. One page filled the limit.');
   expect(givenByRun(page)).toMatchObject({ keys: '1000', matchRate: '' });
+  expect(whyRun(await list({ limit: '5000', readMode: 'pages' }))).toContain(
+    'One page reached the last key.',
+  );
   expect(whyRun(await list({ limit: '100' }, true))).toContain('etcd answered with streams');
   expect(whyRun(await list({ limit: '', readMode: 'pages' }))).toMatch(
     /etcd sent all keys in one reply of 2\.\d MB\.$/,

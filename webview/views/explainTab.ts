@@ -5,10 +5,12 @@ import type {
   Chain,
   ChainStep,
   ExplainedList,
+  VersionSource,
 } from '../../server/protocol/explain';
 import type { Controller } from '../controller';
 import { h, replaceChildren, setHidden, setText, type Child } from '../dom';
 import { compareWithEstimate } from '../compareWithEstimate';
+import { withMeasuredRun } from '../estimateFromRun';
 import type { ExplainState } from '../explainState';
 import { hidesRun, type PanelState } from '../state';
 import { whyRun } from '../whyRun';
@@ -89,9 +91,9 @@ export class ExplainTab implements View {
       ),
       this.status,
       this.table,
+      this.assumptions,
       this.held,
       this.picture.element,
-      this.assumptions,
     );
   }
 
@@ -101,6 +103,7 @@ export class ExplainTab implements View {
     if (explain === previous?.explain && run === previous.run && status === previous.status) return;
     this.showGiven(explain, status.state === 'connected');
     this.showChanges(explain, previous?.explain);
+    if (explain !== previous?.explain) this.showEstimate(shownEstimate(state));
     // An estimate from the run's own figures would only be compared with itself.
     const measured = explain.givenBy === 'run' ? undefined : explain.answer?.estimate;
     const held = compareWithEstimate(measured, explain.query, run);
@@ -149,7 +152,6 @@ export class ExplainTab implements View {
       ...notes.map((note) => h('p', {}, `Note: ${note}`)),
       ...settingButtons(this.controller, notes.join(' ')),
     );
-    this.showEstimate(answer?.estimate);
     replaceChildren(this.chains, ...(answer ? chainsView(answer) : []));
   }
 
@@ -164,10 +166,15 @@ export class ExplainTab implements View {
 
 const NO_SERIES = [] as const;
 
+function shownEstimate({ explain, run }: PanelState): ListEstimate | undefined {
+  const estimate = explain.answer?.estimate;
+  return estimate && run && explain.givenBy === 'run' ? withMeasuredRun(estimate, run) : estimate;
+}
+
 function statusText({ givenBy, measuring, answer }: ExplainState, connected: boolean): string {
   if (measuring) return 'Measuring…';
   if (givenBy === 'run') {
-    return 'Filled in from this run. Change a figure to see what another cluster would pay.';
+    return 'Filled in from this run. Change a figure to estimate another cluster.';
   }
   if (answer?.estimate !== undefined || answer?.way === 'refused') return '';
   return connected
@@ -178,19 +185,32 @@ function statusText({ givenBy, measuring, answer }: ExplainState, connected: boo
 const fold = (title: string, ...content: readonly HTMLElement[]): HTMLDetailsElement =>
   h('details', { class: 'explain-fold' }, h('summary', {}, title), ...content);
 
-function verdictView({ verdict }: ExplainedList, controller: Controller): Child[] {
+function verdictView({ verdict, versionFrom }: ExplainedList, controller: Controller): Child[] {
   const { answer, reason, exceptions } = verdict;
   const hasExceptions = exceptions.length > 0;
-  const version = h('button', { type: 'button', class: 'link' }, 'Choose your Kubernetes version');
-  version.addEventListener('click', () => {
-    controller.openSetting('etcdList.kubernetesVersion');
-  });
   return [
     h('h2', {}, `Would an API server read etcd for this list? ${answer}`),
     h('p', {}, reason, hasExceptions && ' It reads etcd if:'),
     hasExceptions && h('ul', {}, ...exceptions.map((text) => h('li', {}, text))),
-    h('p', { class: 'quiet' }, 'The version is assumed, since etcd does not show it. ', version),
+    versionFrom ? versionView(versionFrom, controller) : null,
   ];
+}
+
+function versionText(from: VersionSource): string {
+  if (from.kind === 'context') return `The version comes from context ${from.context}.`;
+  return from.kind === 'setting'
+    ? 'The version comes from your settings.'
+    : 'The version is assumed.';
+}
+
+function versionView(from: VersionSource, controller: Controller): HTMLElement {
+  const title =
+    from.kind === 'assumed' ? 'Choose your Kubernetes version' : 'Choose another version';
+  const link = h('button', { type: 'button', class: 'link' }, title);
+  link.addEventListener('click', () => {
+    controller.openSetting('etcdList.kubernetesVersion');
+  });
+  return h('p', { class: 'quiet' }, `${versionText(from)} `, link);
 }
 
 /** The steps in order, each with its rule and upstream's file, and what else could be asked. */

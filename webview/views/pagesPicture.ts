@@ -1,4 +1,4 @@
-/** Page sizes over round trips: doubling, naive and streamed, each in the style of the chart, on one scale. */
+/** Page sizes over round trips: doubling, fixed and streamed, each in the style of the chart, on one scale. */
 import { counted, thousands } from '../../server/common/text/numbers';
 import type { PageSeries } from '../../server/protocol/explain';
 import { scaleFor, type Scale } from '../chartLayout';
@@ -49,7 +49,7 @@ function unitOf({ name }: PageSeries): string {
   return name === 'stream' ? 'chunk' : 'request';
 }
 
-/** `doubling: 7 round trips, 12,700 keys`. */
+/** `doubling pages: 7 requests, 12,700 keys`. */
 function titleOf(series: PageSeries): string {
   const { name, title, count, keys } = series;
   const trips = counted(count, unitOf(series));

@@ -29,13 +29,20 @@ it('is a table of the ways, a picture of the pages, and what is taken for grante
 
                              served by      requests    keys  objects     bytes   largest      held
   This query                 etcd, pages           7  12,700      100   26.0 MB   13.1 MB   13.3 MB
-  Naive pages of 100         etcd, pages         100  10,000      100   20.5 MB  204.8 kB  409.6 kB
+  Fixed pages of 100         etcd, pages         100  10,000      100   20.5 MB  204.8 kB  409.6 kB
   Without a limit, one read  etcd, pages           1  50,000      500  102.4 MB  102.4 MB  103.4 MB
   Without a limit, streamed  etcd, stream          1  50,000      500  102.4 MB    1.3 MB    2.3 MB
   Get by name                etcd, one key         1       1        1    2.0 kB    2.0 kB    4.1 kB
 
+  Matching objects are assumed to be evenly spread: one in every 100. If they are adjacent, the list
+  may cost far less or far more.
+  The chunks of a stream are sized as in etcd 3.7 with --max-request-bytes of 1.5 MiB, for objects
+  of average size.
+  Memory is the largest reply and the selected objects, in their stored size. Decoded objects need
+  more.
+
   Page sizes over round trips, in keys
-  doubling: 7 round trips, 12,700 keys
+  doubling pages: 7 round trips, 12,700 keys
         1      100  ▋
         2      200  █▎
         3      400  ██▌
@@ -43,7 +50,7 @@ it('is a table of the ways, a picture of the pages, and what is taken for grante
         5    1,600  ██████████
         6    3,200  ████████████████████
         7    6,400  ████████████████████████████████████████
-  naive: 100 round trips, 10,000 keys, 100 each
+  fixed pages: 100 round trips, 10,000 keys, 100 each
   stream without a limit: 84 chunks in one round trip, 50,000 keys
         1       10  ▏
         2       20  ▏
@@ -53,13 +60,6 @@ it('is a table of the ways, a picture of the pages, and what is taken for grante
         6      320  ██
       … 77 more
        84       90  ▋
-
-  Matching objects are assumed to be evenly spread: one in every 100. If they are adjacent, the list
-  may cost far less or far more.
-  The chunks of a stream are sized as in etcd 3.7 with --max-request-bytes of 1.5 MiB, for objects
-  of average size.
-  Memory is the largest reply and the selected objects, in their stored size. Decoded objects need
-  more.
 `,
   );
 });

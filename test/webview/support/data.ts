@@ -385,19 +385,19 @@ const ESTIMATE: NonNullable<ExplainedList['estimate']> = {
       examined: about(10_000, 5200, 21_000),
       bytes: about(26_009_600, 12_000_000, 47_000_000),
     }),
-    costRow({ name: 'naive', title: 'Naive pages of 100', requests: exactly(100) }),
+    costRow({ name: 'naive', title: 'Fixed pages of 100', requests: exactly(100) }),
   ],
   series: [
     {
       name: 'doubling',
-      title: 'doubling',
+      title: 'doubling pages',
       pages: DOUBLING.map((keys) => ({ asked: keys, keys, matched: keys / 100 })),
       count: 7,
       keys: 12_700,
     },
     {
       name: 'naive',
-      title: 'naive',
+      title: 'fixed pages',
       pages: Array.from({ length: 100 }, () => ({ asked: 100, keys: 100, matched: 1 })),
       count: 100,
       keys: 10_000,
@@ -422,6 +422,7 @@ export function explained({ query, measure, given }: ExplainParams): ExplainedLi
   return {
     request: `LIST ${query.resource} in all namespaces, limit ${query.limit}`,
     way: 'watchCache',
+    versionFrom: { kind: 'assumed' },
     verdict: {
       answer: 'Rarely.',
       reason: 'Kubernetes 1.37 answers this list from its watch cache.',

@@ -189,6 +189,45 @@ describe('what a connection tells', () => {
     expect([notes, server?.release]).toEqual([found.notes, 'v0.33.13']);
   });
 
+  it.each([
+    ['v1.34.3-eks-abc', '1.34', 3, []],
+    [
+      'v1.28.9',
+      '1.30',
+      undefined,
+      ['Context prod runs Kubernetes v1.28.9. This explains 1.30, the nearest supported version.'],
+    ],
+    [
+      'v1.40.0',
+      '1.37',
+      undefined,
+      ['Context prod runs Kubernetes v1.40.0. This explains 1.37, the nearest supported version.'],
+    ],
+  ])(
+    'takes the version of a context that runs %s',
+    async (kubernetesVersion, version, patch, notes) => {
+      const found = await known(connected({ kubernetesVersion, members: [] }));
+      expect([found.version, found.patch, found.notes]).toEqual([version, patch, notes]);
+      expect(found.versionFrom).toEqual({ kind: 'context', context: 'prod' });
+    },
+  );
+
+  it('prefers the setting to the version of a context, and says so', async () => {
+    const status = connected({ kubernetesVersion: 'v1.34.3', members: [] });
+    expect(await known(status, true, { ...newest, isVersionSet: true })).toMatchObject({
+      version: '1.37',
+      versionFrom: { kind: 'setting' },
+      notes: [
+        'Context prod runs Kubernetes v1.34.3, but etcdList.kubernetesVersion is set to 1.37.',
+      ],
+    });
+  });
+
+  it('assumes a version if that of the context makes no sense', async () => {
+    const { versionFrom } = await known(connected({ kubernetesVersion: 'v0.0.0-master' }));
+    expect(versionFrom).toEqual({ kind: 'assumed' });
+  });
+
   it('is what its members and its probe have answered', async () => {
     const found = await known(connected({}));
     expect(found.root).toBe('/k8s');

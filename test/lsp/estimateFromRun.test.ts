@@ -1,0 +1,111 @@
+/** The estimate that is filled in from a run must agree with the run, wherever the matches are. */
+import { expect, it } from 'vitest';
+import { startDemoEtcd } from '../../server/demo/demoEtcd';
+import type { CostRow, ListEstimate } from '../../server/protocol/explain';
+import type { ListQuery } from '../../server/protocol/model';
+import { givenByRun, withMeasuredRun } from '../../webview/estimateFromRun';
+import { freshRun, progressOf } from '../../webview/run';
+import { afterDone, afterEvents } from '../../webview/runEvents';
+import { whyRun } from '../../webview/whyRun';
+import { connectTo, query, refusalOf, useServer } from './client';
+
+const server = useServer();
+
+/** 1,300 Pods; the matches are number 1,201 to 1,230. */
+async function clusteredPods() {
+  const etcd = await startDemoEtcd();
+  server.after(() => etcd.stop());
+  for (let i = 1; i <= 1300; i++) {
+    const name = `p-${String(i).padStart(5, '0')}`;
+    const app = i > 1200 && i <= 1230 ? 'rare' : 'common';
+    const object = {
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { namespace: 'a', name, labels: { app } },
+    };
+    etcd.store.put(Buffer.from(`/registry/pods/a/${name}`), Buffer.from(JSON.stringify(object)));
+  }
+  const client = await server.start();
+  await connectTo(client, etcd.endpoint);
+  let lists = 0;
+  return async (over: Partial<ListQuery>, follow = false) => {
+    const listId = String(++lists);
+    const asked = query({ readMode: 'auto', labelSelector: 'app=rare', ...over });
+    const params = { listId, query: asked, follow, confirmed: true, cells: true };
+    const done = await client.request('etcdList/list', params);
+    const run = afterDone(
+      afterEvents(freshRun(listId, asked, follow), client.events),
+      listId,
+      done,
+    );
+    const question = { query: asked, follow: true, measure: false, given: givenByRun(run)! };
+    const { estimate } = await client.request('etcdList/explainList', question);
+    return { run, total: run.total!, estimate: estimate! };
+  };
+}
+
+const row = ({ rows }: ListEstimate, name: string): CostRow =>
+  rows.find((each) => each.name === name)!;
+const exactly = (value: number) => ({ likely: value, low: value, high: value });
+
+it('agrees with one page of clustered matches, and covers the list to its end', async () => {
+  const list = await clusteredPods();
+  const { run, estimate } = await list({ limit: '7' });
+  expect(whyRun(run)).toContain('Fixed pages of 7 would have taken 173 requests.');
+  expect(row(estimate, 'naive')).toMatchObject({
+    title: 'Fixed pages of 7',
+    requests: exactly(173),
+  });
+  expect(row(estimate, 'atEtcd')).toMatchObject({ requests: exactly(8), examined: exactly(1207) });
+  expect(estimate.series[0]?.pages.map(({ matched }) => matched)).toEqual([0, 0, 0, 0, 0, 0, 0, 7]);
+  expect(estimate.stored).toMatch(/^1,300 keys .*, with 7 matches in the first 1,207$/);
+  expect(estimate.assumptions[0]).toMatch(/^The run did not check the last 93 keys\. /);
+
+  const { total } = await list({ limit: '7' }, true);
+  const toEnd = row(estimate, 'toEnd');
+  expect(toEnd.returned).toEqual({ likely: 7, low: 7, high: 100 });
+  expect(toEnd.requests.low).toBeLessThanOrEqual(total.requests);
+  expect(toEnd.requests.high).toBeGreaterThanOrEqual(total.requests);
+});
+
+it.each(['7', '10', '30', '500'])('is exact after all pages with a limit of %s', async (limit) => {
+  const list = await clusteredPods();
+  const { total, estimate } = await list({ limit }, true);
+  expect(row(estimate, 'toEnd')).toMatchObject({
+    requests: exactly(total.requests),
+    keys: exactly(total.fetched),
+    returned: exactly(30),
+  });
+  expect(row(estimate, 'naiveToEnd').requests.low).toBeGreaterThanOrEqual(total.naiveRequests!);
+});
+
+it.each([
+  [{ limit: '7' }, false, 'The same from etcd (measured)'],
+  [{ limit: '7' }, true, 'From etcd, to the end (measured)'],
+  [{ limit: '' }, false, 'The same from etcd (measured)'],
+  [{ limit: '', readMode: 'pages' }, true, 'The same from etcd, without RangeStream (measured)'],
+] as const)('shows the measured sizes for %j, all pages: %s', async (over, follow, title) => {
+  const list = await clusteredPods();
+  const { run, total, estimate } = await list(over, follow);
+  const { rows, series } = withMeasuredRun(estimate, run);
+  expect(rows.filter((each) => each.title.includes('measured'))).toMatchObject([
+    {
+      title,
+      bytes: exactly(progressOf(run).bytes),
+      largestReply: exactly(total.largestReplyBytes),
+    },
+  ]);
+  expect(series.some(({ name }) => name === 'stream')).toBe(!total.streamed);
+});
+
+it('refuses checkpoints that go backwards', async () => {
+  const client = await server.start();
+  const checkpoints = [
+    { keys: 5, matched: 1 },
+    { keys: 5, matched: 2 },
+  ];
+  const given = { keys: '9', matchRate: '', objectSize: '', clustered: false, checkpoints };
+  const params = { query: query({}), follow: true, measure: false, given };
+  const { failure } = await refusalOf(client.request('etcdList/explainList', params));
+  expect(failure.sentence).toBe('The pages of the run do not fit the number of keys.');
+});

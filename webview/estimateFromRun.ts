@@ -1,0 +1,93 @@
+/** Fills in the estimate from a run, so that the two agree. */
+import { MAX_CHECKPOINTS } from '../server/protocol/explain';
+import type { CostFigure, CostRow, GivenCost, ListEstimate } from '../server/protocol/explain';
+import { listCost } from '../server/protocol/listCost';
+import type { TotalEntry } from '../server/protocol/model';
+import { isOneList, rowOf } from './compareWithEstimate';
+import { progressOf, type Run } from './run';
+import { listReads, requestsMade, selectorsOf } from './runPages';
+import { hasExactRate, hasSeveralLists, percent } from './whyRun';
+
+/** How many keys the list ranges over; undefined if the run does not show it. */
+function keysInRange(run: Run, total: TotalEntry): number | undefined {
+  const count = listReads(run)[0]?.keysInRange;
+  if (count !== undefined) return count;
+  // A resumed run has examined some keys twice.
+  if (run.before !== null && total.examined !== total.returned) return undefined;
+  if (total.continue === '') return total.examined;
+  return total.remainingItemCount === null ? undefined : total.examined + total.remainingItemCount;
+}
+
+/** The matches up to the end of each page; undefined if the run does not show where its lists ended. */
+function findCheckpoints(run: Run, total: TotalEntry, keys: number): GivenCost['checkpoints'] {
+  const last = { keys: total.examined, matched: total.returned };
+  const reads = listReads(run).filter(({ error }) => error === undefined);
+  const isKept = requestsMade(run) === null && reads.length <= MAX_CHECKPOINTS;
+  if (!isKept || reads.some((read) => read.keysInRange === undefined)) {
+    return hasSeveralLists(run, total) ? undefined : [last];
+  }
+  let matched = 0;
+  // A page was checked up to where the next one starts.
+  const checkpoints = reads.map((read, i) => {
+    const left = reads[i + 1]?.keysInRange;
+    matched += read.matched;
+    return left === undefined ? last : { keys: keys - left, matched };
+  });
+  const isAscending = checkpoints.every((each, i) => each.keys > (checkpoints[i - 1]?.keys ?? 0));
+  return isAscending && last.keys <= keys ? checkpoints : undefined;
+}
+
+/** The inputs of an estimate; undefined unless etcd served the run from its start at one revision. */
+export function givenByRun(run: Run): GivenCost | undefined {
+  const { total } = run;
+  const isWhole = run.phase === 'done' && run.query.continueToken === '';
+  if (!total || !isWhole || total.servedBy !== undefined || run.snapshots.length > 0) {
+    return undefined;
+  }
+  const keys = keysInRange(run, total);
+  const reads = listReads(run);
+  const fetched = reads.reduce((sum, read) => sum + read.keys, 0);
+  if (keys === undefined || fetched === 0 || !hasExactRate(run, total)) return undefined;
+  const size = reads.reduce((sum, read) => sum + read.bytes, 0) / fetched;
+  const given = { keys: String(keys), objectSize: `${Math.round(size)}B`, clustered: false };
+  if (selectorsOf(run).length === 0) return { ...given, matchRate: '' };
+  const checkpoints = findCheckpoints(run, total, keys);
+  const matchRate = percent(total.returned, total.examined).replace(' ', '');
+  return checkpoints && { ...given, matchRate, checkpoints };
+}
+
+const exactly = (value: number): CostFigure => ({ likely: value, low: value, high: value });
+
+function measuredRow(row: CostRow, run: Run, total: TotalEntry): CostRow {
+  const objects = (row.held?.likely ?? 0) - (row.largestReply?.likely ?? 0);
+  return {
+    ...row,
+    title: `${row.title} (measured)`,
+    requests: exactly(listCost(total).requests),
+    keys: exactly(total.fetched),
+    examined: exactly(total.examined),
+    returned: exactly(total.returned),
+    bytes: exactly(progressOf(run).bytes),
+    largestReply: exactly(total.largestReplyBytes),
+    held: exactly(total.largestReplyBytes + objects),
+    isPartial: false,
+  };
+}
+
+/** Replaces the row that the run has measured. */
+export function withMeasuredRun(estimate: ListEstimate, run: Run): ListEstimate {
+  const { total } = run;
+  if (!total || total.servedBy !== undefined || run.phase !== 'done') return estimate;
+  // After a failed request, the run has read otherwise than an API server would.
+  if (listReads(run).some(({ error }) => error !== undefined)) return estimate;
+  const isToEnd = hasSeveralLists(run, total) && total.continue === '';
+  if (!isToEnd && !isOneList(run)) return estimate;
+  const ran = rowOf(estimate, { follow: isToEnd }, total);
+  if (!ran || (ran.way === 'etcdStream') !== total.streamed) return estimate;
+  return {
+    ...estimate,
+    rows: estimate.rows.map((row) => (row === ran ? measuredRow(row, run, total) : row)),
+    // The run's own chart has the real chunks.
+    series: estimate.series.filter(({ name }) => name !== 'stream' || !total.streamed),
+  };
+}
