@@ -31,7 +31,7 @@ const RULES: readonly Rule[] = [
     new RegExp(
       `Invalid value: ${VALUE}: (?:name part|prefix part|a valid label key|a qualified name)`,
     ),
-    (key) => (key === '' ? 'Add a label key.' : labelKeySentence(key)),
+    (key) => (key === '' ? 'The label key is missing.' : labelKeySentence(key)),
   ],
   [new RegExp(`Invalid value: ${VALUE}: not a valid selector operator`), operatorSentence],
   [
@@ -66,31 +66,40 @@ const RULES: readonly Rule[] = [
   [/deprecated since v[\d.]+; use "([^"]+)" instead$/, (key) => `Use ${key}.`],
   [/Required value: must be specified single value/, () => 'Give exactly one value for Gt and Lt.'],
   [new RegExp(`^(?:.*: )?strconv\\.Parse\\w+: parsing ${VALUE}`), notANumber],
-  [/, the value must be an integer$/, () => 'Compare with a whole number.'],
+  [/, the value must be an integer$/, () => '">" and "<" compare only with whole numbers.'],
   [
     /^found '(?:or|\|\|?)', expected: /i,
     () => 'Selectors have no OR: write key in (a,b), or run two lists.',
   ],
-  [/^field label not supported: metadata\.labels\b/, () => 'Use a label selector (-l) for labels.'],
-  [/^field label not supported: (?:\s.*|.*\s)$/, () => 'Remove the spaces around the field.'],
+  [
+    /^field label not supported: metadata\.labels\b/,
+    () => 'Labels are not fields: use a label selector (-l).',
+  ],
+  [
+    /^field label not supported: (?:\s.*|.*\s)$/,
+    () => 'Spaces count as part of the field or value.',
+  ],
   [/(?:^|: )found '',? expected: /, () => 'The selector is not complete.'],
   [/(?:^|: )found '([^']+)',? expected: /, (found) => `Unexpected ${quoted(found)}.`],
   [
     /^invalid field selector: unescaped character in value: (\d+)$/,
     (code) => escapeSentence(String.fromCodePoint(Number(code))),
   ],
-  [/invalid escape sequence: /, () => String.raw`Only \\, \, and \= are escapes.`],
+  [
+    /invalid escape sequence: /,
+    () => String.raw`The backslash starts no escape: only \\, \, and \= exist.`,
+  ],
   [
     /^invalid selector: .*; can't understand '(.*)'$/s,
-    (term) => `Write ${quoted(term)} as field=value or field!=value.`,
+    (term) => `${quoted(term)} has no "=" or "!=": write field=value or field!=value.`,
   ],
   [
     new RegExp(`^field label not supported: involvedObject\\.(${OF_EVENTS})$`),
-    (name) => `Use regarding.${name}.`,
+    (name) => `In events.k8s.io, this field is regarding.${name}.`,
   ],
   [
     new RegExp(`^field label not supported: regarding\\.(${OF_EVENTS})$`),
-    (name) => `Use involvedObject.${name}.`,
+    (name) => `In core Events, this field is involvedObject.${name}.`,
   ],
   [
     /^field label not supported: (.*)$/s,
@@ -100,7 +109,7 @@ const RULES: readonly Rule[] = [
 
 function firstSentence(shown: Diagnostic, document: string): string | undefined {
   const isSelector = shown.code === 'label-selector' || shown.code === 'field-selector';
-  const ofSelector = isSelector ? selectorSentence(shown, document) : undefined;
+  const ofSelector = isSelector ? variableSentence(shown, document) : undefined;
   if (ofSelector !== undefined) return ofSelector;
   const { start, end } = shown.span;
   const covered = document.slice(start, Math.min(end, start + MAX_COVERED));
@@ -114,15 +123,8 @@ function firstSentence(shown: Diagnostic, document: string): string | undefined 
   return undefined;
 }
 
-/** The fix that most people want, or the name of a variable that was left in the selector. */
-function selectorSentence({ fixes, span }: Diagnostic, document: string): string | undefined {
-  const [fix] = fixes;
-  const { start, end } = span;
-  if (fix?.isPreferred === true) {
-    const near = document.slice(Math.max(0, start - 100), end + 100);
-    const isCurly = fix.title === 'Remove quotes' && /[\u2018-\u201e]/.test(near);
-    return isCurly ? 'Remove the curly quotes.' : `${fix.title}.`;
-  }
+/** Names a variable that was left in the selector. */
+function variableSentence({ span: { start } }: Diagnostic, document: string): string | undefined {
   const variable = /^\$\([A-Za-z_]\w*\)/.exec(document.slice(start, start + MAX_SHOWN_VALUE))?.[0];
   return variable && `\`${variable}\` was not replaced before this selector was used.`;
 }
@@ -186,7 +188,7 @@ function operatorSentence(operator: string, _: string, message: string): string 
 }
 
 function escapeSentence(character: string): string {
-  return `${character.charCodeAt(0)} is the character ${quoted(character)}. Write \\${character}.`;
+  return `A value cannot contain a plain ${quoted(character)}: write \\${character}.`;
 }
 
 function notANumber(text: string, _: string, message: string): string {

@@ -22,6 +22,7 @@ import { impossibleValues } from './impossibleValues';
 import { proposeFieldRepairs } from './fieldSelectorFixes';
 import type { Repair } from './findRepairs';
 import { proposeRepairs } from './labelSelectorFixes';
+import { flagMistake } from './mistakes';
 import type { SelectableFields } from './selectableFields';
 
 export interface CheckedSelector extends Pick<SelectorInfo, 'requirements' | 'alternatives'> {
@@ -66,9 +67,12 @@ export function checkLabelText(text: MappedText): CheckedLabelText {
       ],
     };
   }
-  const fixes = proposeRepairs(text.text).flatMap((repair, i) => fixOf(repair, text, i === 0));
+  const repairs = proposeRepairs(text.text);
+  const fixes = repairs.flatMap((repair, i) => fixOf(repair, text, i === 0));
   const span = text.toDocument(visibleSpan(error.span, text.text));
-  return { parsed, diagnostics: [diagnostic('label-selector', error.message, span, fixes)] };
+  const found = diagnostic('label-selector', error.message, span, fixes);
+  const advice = flagMistake(text.text) ?? repairs[0]?.mistake;
+  return { parsed, diagnostics: [advice === undefined ? found : { ...found, advice }] };
 }
 
 /** An error at the end, or at a missing part, is shown on the last character of the token before it. */
@@ -116,11 +120,14 @@ export function checkFieldText(text: MappedText, fields?: SelectableFields): Che
     };
   }
   const code = error.cause instanceof SelectorError ? 'unsupported-field' : 'field-selector';
-  const fixes = proposeFieldRepairs(text.text, fields).flatMap((repair, i) =>
-    fixOf(repair, text, i === 0),
-  );
+  const repairs = proposeFieldRepairs(text.text, fields);
+  const fixes = repairs.flatMap((repair, i) => fixOf(repair, text, i === 0));
   const found = diagnostic(code, error.message, text.toDocument(error.span), fixes);
-  const advice = error.advice ?? eventFieldAdvice(error.message, fields);
+  const advice =
+    flagMistake(text.text) ??
+    error.advice ??
+    eventFieldAdvice(error.message, fields) ??
+    repairs[0]?.mistake;
   return { parsed, diagnostics: [advice === undefined ? found : { ...found, advice }] };
 }
 

@@ -1,10 +1,13 @@
 /** Searches for edits that make a selector valid without changing what it is about. */
 import type { Edit } from '../diagnostics';
 import { applyEdits } from '../text/mappedText';
+import { COPIED_FLAG, describeFix, type FixTitle } from './mistakes';
 
 /** Edits of the selector's own text, in order. */
 export interface Repair {
   readonly title: string;
+  /** What is wrong, as a sentence. Of several mistakes, the one that is fixed first. */
+  readonly mistake?: string | undefined;
   readonly edits: readonly Edit[];
   /** It replaces or removes a word. */
   readonly isRenaming?: boolean;
@@ -30,26 +33,30 @@ export function findRepairs(
   if (text.length > MAX_REPAIRED_LENGTH) return [];
   const seen = new Set([text]);
   const steps = text.length > MAX_LENGTH_OF_SEARCH ? 1 : MAX_STEPS;
-  let current = [text];
+  let current: readonly Attempt[] = [{ repaired: text, mistake: undefined }];
   for (let step = 0; step < steps; step++) {
     const tried = current.flatMap((from) => tryRepairs(from, propose, seen));
     const found = tried.filter(({ repaired }) => propose(repaired) === 'valid');
     if (found.length > 0) {
-      return found.map(({ repair, repaired }) =>
-        step === 0 ? repair : replaceWhole(text, repaired),
+      return found.map(({ repair, repaired, mistake }) =>
+        step === 0 ? repair : { ...replaceWhole(text, repaired), mistake },
       );
     }
-    current = tried.map(({ repaired }) => repaired);
+    current = tried;
   }
   return [];
 }
 
+interface Attempt extends Pick<Repair, 'mistake'> {
+  readonly repaired: string;
+}
+
 /** Each repair with the text after it, unless that was seen before or is about something else. */
 function tryRepairs(
-  text: string,
+  { repaired: text, mistake }: Attempt,
   propose: (text: string) => readonly Repair[] | 'valid',
   seen: Set<string>,
-): { readonly repair: Repair; readonly repaired: string }[] {
+): (Attempt & { readonly repair: Repair })[] {
   const proposals = propose(text);
   if (proposals === 'valid') return [];
   return proposals.flatMap((repair) => {
@@ -57,7 +64,7 @@ function tryRepairs(
     const isSame = repair.isRenaming === true || wordsOf(repaired) === wordsOf(text);
     if (!isSame || seen.has(repaired)) return [];
     seen.add(repaired);
-    return [{ repair, repaired }];
+    return [{ repair, repaired, mistake: mistake ?? repair.mistake }];
   });
 }
 
@@ -80,16 +87,17 @@ function wordsOf(text: string): string {
 
 /** Removes the kubectl flag that was copied along with the selector. */
 export function removeFlag(text: string): Repair[] {
-  const [found, flag = ''] = /^\s*(-l|--selector|--field-selector)[\s=]+/.exec(text) ?? [];
+  const [found, flag = ''] = COPIED_FLAG.exec(text) ?? [];
   if (found === undefined) return [];
   const edits = [{ span: { start: 0, end: found.length }, text: '' }];
   return [{ title: `Remove ${flag}`, edits, isRenaming: true }];
 }
 
-export function replaceAll(title: string, text: string, pattern: RegExp, by: string): Repair[] {
+export function replaceAll(title: FixTitle, text: string, pattern: RegExp, by: string): Repair[] {
   const edits = [...text.matchAll(pattern)].map((match) => ({
     span: { start: match.index, end: match.index + match[0].length },
     text: by.replace('$1', match[1] ?? ''),
   }));
-  return edits.length === 0 ? [] : [{ title, edits }];
+  const span = edits[0]?.span;
+  return span ? [{ ...describeFix(title, text.slice(span.start, span.end)), edits }] : [];
 }

@@ -5,6 +5,7 @@ import {
   parseLabelSelectorDetailed,
 } from '../../kube/selectors';
 import { findRepairs, INVISIBLE, removeFlag, replaceAll, type Repair } from './findRepairs';
+import { describeFix, type FixTitle } from './mistakes';
 
 type Propose = (text: string, error: SelectorError, parsed: DetailedLabelSelector) => Repair[];
 
@@ -23,7 +24,7 @@ export function proposeRepairs(text: string): Repair[] {
 
 /** One replacement at the place of the error, of what the pattern finds around it. */
 function replaceAt(
-  title: string,
+  title: FixTitle,
   text: string,
   { span }: SelectorError,
   pattern: RegExp,
@@ -32,7 +33,9 @@ function replaceAt(
   for (const match of text.matchAll(pattern)) {
     const end = match.index + match[0].length;
     if (match.index <= span.end && end >= span.start) {
-      return [{ title, edits: [{ span: { start: match.index, end }, text: by(match) }] }];
+      return [
+        { ...describeFix(title), edits: [{ span: { start: match.index, end }, text: by(match) }] },
+      ];
     }
   }
   return [];
@@ -89,7 +92,7 @@ const lists: Propose = (text, error) => [
   ),
   ...replaceAll('Change to parentheses', text, /[[{]([^\]})]*)[\]}]/g, '($1)'),
   ...(error.span.start >= text.trimEnd().length
-    ? [{ title: 'Add closing parenthesis', edits: [{ span: error.span, text: ')' }] }]
+    ? [{ ...describeFix('Add closing parenthesis'), edits: [{ span: error.span, text: ')' }] }]
     : []),
 ];
 
@@ -131,7 +134,7 @@ const missingComma: Propose = (_text, { span, message }) =>
   message.includes("expected: ','")
     ? [
         {
-          title: 'Add a comma',
+          ...describeFix('Add a comma'),
           edits: [{ span: { start: span.start, end: span.start }, text: ',' }],
         },
       ]

@@ -211,7 +211,7 @@ describe('a file', () => {
     expect([ran.code, ran.calls, ran.printed]).toEqual([2, 0, '']);
     expect(ran.said).toBe(
       [
-        "stdin:4:20: error: Add closing parenthesis. unable to parse requirement: found '', expected: ',', ')' or identifier [label-selector]",
+        "stdin:4:20: error: The list of values has no closing parenthesis. unable to parse requirement: found '', expected: ',', ')' or identifier [label-selector]",
         "  list pods -l 'a in ('",
         `${' '.repeat(21)}^`,
         'error: standard input has 1 error: no query was run',

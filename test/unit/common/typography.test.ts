@@ -49,7 +49,7 @@ describe('text copied from a web page', () => {
     ['kubectl\u00a0get\u00a0pods', 'Replace a no-break space: a request needs plain characters.'],
     ['\u001b[32mkubectl get pods\u001b[0m', 'Replace a colour code'],
     ['kubectl get pods \u2013A', 'Replace the dash'],
-    ['kubectl get pods -A -l \u201capp=web\u201d', 'Remove the curly quotes.'],
+    ['kubectl get pods -A -l \u201capp=web\u201d', 'Curly quotes are not allowed in a selector.'],
     ["kubectl get pods -A -l 'app=$(APP)'", '`$(APP)` was not replaced before this selector'],
     ['kubectl get events -A --field-selector type=warning', 'Use Warning: values are compared'],
   ])('in a command: %j', (text, sentence) => {

@@ -18,25 +18,33 @@ function said(diagnostics: readonly Diagnostic[], text: string): string[] {
 describe('the first sentence', () => {
   it.each([
     ['app=a=b', 'Unexpected "=".'],
-    ['app in (a', 'Add closing parenthesis.'],
+    ['app in (a', 'The list of values has no closing parenthesis.'],
+    ['app: rare', 'A selector compares with "=", not ":".'],
+    ['app: rare; tier: web', 'A selector compares with "=", not ":".'],
+    ['-l app=x', '"-l" is a kubectl flag, not part of the selector.'],
+    ['-l app=x=y', '"-l" is a kubectl flag, not part of the selector.'],
+    ['a=b and c=d', 'Requirements are separated by commas, not "and".'],
+    ['app=*', 'Selectors have no wildcards: the key alone matches any value.'],
     ['app=${APP}', '"${APP}" was not replaced before this label was used.'],
     ['app=.a', '".a" is not a valid label value: it must start and end with a letter or digit.'],
     ['a/b/c=d', '"a/b/c" is not a valid label key: it has more than one "/".'],
-    ['A.com/b=d', 'Convert prefix to lowercase.'],
+    ['A.com/b=d', 'The prefix of a label key must be lowercase.'],
     ['app=a,!', 'The selector is not complete.'],
-    ['app in b', 'Add parentheses.'],
+    ['app in b', 'The values after "in" or "notin" need parentheses.'],
     ['/x=a', '"/x" is not a valid label key: it begins with a "/".'],
-    ['app>x', 'Compare with a whole number.'],
+    ['app>x', '">" and "<" compare only with whole numbers.'],
   ])('on the label selector %s', (selector, sentence) => {
     const text = `list pods -l '${selector}'\n`;
     expect(said(open(text).analyze().diagnostics, text)).toEqual([sentence]);
   });
 
   it.each([
-    ['metadata.name=a=b', String.raw`61 is the character "=". Write \=.`],
-    ['metadata.name=a\\b', String.raw`Only \\, \, and \= are escapes.`],
-    ['metadata.name=a && status.phase=Running', 'Separate with commas.'],
-    ['foo', 'Write "foo" as field=value or field!=value.'],
+    ['metadata.name=a=b', String.raw`A value cannot contain a plain "=": write \=.`],
+    ['metadata.name=a\\b', String.raw`The backslash starts no escape: only \\, \, and \= exist.`],
+    ['metadata.name=a && status.phase=Running', 'Requirements are separated by commas, not "&&".'],
+    ['status.phase: Running', 'A selector compares with "=", not ":".'],
+    ['-l app=x', '"-l" is a kubectl flag, not part of the selector.'],
+    ['foo', '"foo" has no "=" or "!=": write field=value or field!=value.'],
     ['spec.foo=1', 'The API server cannot select these objects by "spec.foo".'],
   ])('on the field selector %s', (selector, sentence) => {
     const text = `list pods --field-selector '${selector}'\n`;
@@ -49,8 +57,8 @@ describe('the first sentence', () => {
 list events --field-selector regarding.name=a
 `;
     expect(said(open(text).analyze().diagnostics, text)).toEqual([
-      'Use regarding.name.',
-      'Use involvedObject.name.',
+      'In events.k8s.io, this field is regarding.name.',
+      'In core Events, this field is involvedObject.name.',
     ]);
   });
 
@@ -65,7 +73,7 @@ list events --field-selector regarding.name=a
     ],
     ['{key: a, operator: In}', 'Add a value: In and NotIn need at least one.'],
     ['{key: a b, operator: Exists}', '"a b" is not a valid label key: it contains a space.'],
-    ['{operator: Exists}', 'Add a label key.'],
+    ['{operator: Exists}', 'The label key is missing.'],
   ])('on the requirement %s', (requirement, sentence) => {
     const text = `apiVersion: apps/v1\nkind: Deployment\nspec:\n  selector:\n    matchExpressions:\n      - ${requirement}\n`;
     expect(said(analyseYaml(text).diagnostics, text)).toEqual([sentence]);
