@@ -9,6 +9,7 @@ import type { TokenFields } from './tokenState';
 
 export class Inspector {
   private readonly questions: Latest<TokenFields | string, TokenFacts>;
+  private wantsFocus = false;
 
   constructor(
     private readonly store: Store,
@@ -33,8 +34,16 @@ export class Inspector {
 
   /** Brings the inspector to the front, with this text. */
   inspect(text: string): void {
+    this.wantsFocus = true;
     this.store.dispatch({ type: 'tab', tab: 'token' });
     this.paste(text);
+  }
+
+  /** True once after each `inspect()`. */
+  takeFocusRequest(): boolean {
+    const { wantsFocus } = this;
+    this.wantsFocus = false;
+    return wantsFocus;
   }
 
   paste(text: string): void {

@@ -6,11 +6,12 @@ export const longestLine = 10_000;
 /**
  * Where the language server may find a token: base64 of `{` and a quote or white space, of either
  * alphabet, at least as long as the shortest JSON with two of a token's fields. Before it stands
- * nothing of the alphabet, or an escape that ends with a letter or digit of it. A match starts the
- * language server, so names in source code, such as `eyebrowTextColor`, must not match.
+ * nothing of the alphabet, Markdown's emphasis, or an escape. `ZXlK` and `WlhsS` start a JSON Web Token
+ * that was encoded again. A match starts the language server, so names in source code, such as
+ * `eyebrowTextColor`, must not match.
  */
 const tokenPattern =
-  /(?:(?<![\w-])|(?<=%(?:25){0,3}[\da-fA-F]{2}|\\(?:[bfnrt]|u[\da-fA-F]{4}|x[\da-fA-F]{2})))e(?:y[AI-L]|w[ko0])[\w+/-]{13,}(?:={1,2}|(?:%(?:25){0,3}3[dD]){1,2}|(?:\\u003[dD]){1,2}|(?:\\x3[dD]){1,2})?/g;
+  /(?:(?<![\w-])|(?<=(?<![\w-])_{1,3})|(?<=%(?:25){0,3}[\da-fA-F]{2}|\\(?:[bfnrt]|u[\da-fA-F]{4}|x[\da-fA-F]{2})))(?:e(?:y[AI-L]|w[ko0])|ZXlK|WlhsS)[\w+/-]{13,}(?:={1,2}|(?:%(?:25){0,3}3[dD]){1,2}|(?:\\u003[dD]){1,2}|(?:\\x3[dD]){1,2})?/g;
 
 export interface Candidate {
   /** The line, or its part around the pointer. */

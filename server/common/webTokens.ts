@@ -5,9 +5,12 @@ export const WEB_TOKEN_WARNING =
 
 /** A JSON object in base64url, then the other segments of a signed or encrypted token. */
 const TOKEN = /(?:eyJ[\w-]|eyA[giK]|ewo[giJ]|ew0K)[\w-]{11}[\w-]*(?:={0,2}\.{1,2}[\w-]+){0,4}/;
-/** `eyJ` in base64, which is how a token starts in a Secret's `data`. */
-const ENCODED_START = 'ZXlK';
-const CANDIDATE = new RegExp(`${TOKEN.source}|${ENCODED_START}[\\w+/-]{16}[\\w+/-]*={0,2}`, 'g');
+/** `eyJ` in base64, which is how a token starts in a Secret's `data`, and that in base64 again. */
+const ENCODED_STARTS = ['ZXlK', 'WlhsS'];
+const CANDIDATE = new RegExp(
+  `${TOKEN.source}|(?:${ENCODED_STARTS.join('|')})[\\w+/-]{16}[\\w+/-]*={0,2}`,
+  'g',
+);
 
 const OBJECT_START = /^\{\s*"/;
 /** Header parameters (RFC 7515), registered claims (RFC 7519) and a service account's claims. */
@@ -16,8 +19,9 @@ const CONTINUE_VERSION = /"v"\s*:\s*"meta\.k8s\.io/i;
 
 /** Does not parse the JSON, so that a token that was cut off counts too. */
 function isWebToken(candidate: string): boolean {
-  const token = candidate.startsWith(ENCODED_START) ? decode(candidate) : candidate;
-  const json = decode(token.split('.', 1)[0] ?? '');
+  if (ENCODED_STARTS.some((start) => candidate.startsWith(start)))
+    return isWebToken(decode(candidate));
+  const json = decode(candidate.split('.', 1)[0] ?? '');
   return OBJECT_START.test(json) && MEMBER.test(json) && !CONTINUE_VERSION.test(json);
 }
 

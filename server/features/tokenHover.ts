@@ -36,11 +36,11 @@ export async function hoverToken(
   connection: OpenConnection | undefined,
   signal: AbortSignal,
 ): Promise<HoverToken | null> {
-  if (!mayContainToken(line)) return null;
   const isHovered = ({ start, end }: Pick<FoundToken, 'start' | 'end'>): boolean =>
     start <= character && character <= end;
   const credential = findWebTokens(line).find(isHovered);
   if (credential !== undefined) return { ...credential, markdown: WEB_TOKEN_WARNING, token: '' };
+  if (!mayContainToken(line)) return null;
   const found = tokenAt(line, character);
   if (found !== undefined) {
     const { token, start, end } = found;

@@ -25,11 +25,11 @@ const MAX_CANDIDATES = 20_000;
 
 /**
  * A JSON object in base64 starts with `e` and a letter from `w` to `z`. It must follow a non-base64
- * character or an escape (JSON, C, or a URL's, encoded up to four times). Also matches padding and
- * the standard alphabet, so that these mistakes can be explained.
+ * character, Markdown's emphasis or an escape (JSON, C, or a URL's, encoded up to four times). Also
+ * matches padding and the standard alphabet, so that these mistakes can be explained.
  */
 const CANDIDATE =
-  /(?:(?<![A-Za-z0-9_-])|(?<=%(?:25){0,3}[0-9A-Fa-f]{2}|\\(?:[bfnrt]|u[0-9A-Fa-f]{4}|x[0-9A-Fa-f]{2})))e[w-z][A-Za-z0-9_+/-]{14,}(?:={1,2}|(?:%(?:25){0,3}3[dD]){1,2}|(?:\\u003[dD]){1,2}|(?:\\x3[dD]){1,2})?/g;
+  /(?:(?<![A-Za-z0-9_-])|(?<=(?<![A-Za-z0-9_-])_{1,3})|(?<=%(?:25){0,3}[0-9A-Fa-f]{2}|\\(?:[bfnrt]|u[0-9A-Fa-f]{4}|x[0-9A-Fa-f]{2})))e[w-z][A-Za-z0-9_+/-]{14,}(?:={1,2}|(?:%(?:25){0,3}3[dD]){1,2}|(?:\\u003[dD]){1,2}|(?:\\x3[dD]){1,2})?/g;
 
 /** Padding that is escaped. */
 const ESCAPED_PADDING = /%(?:25){0,3}3d|\\u003d|\\x3d/gi;
@@ -46,7 +46,7 @@ export function mayContainToken(text: string): boolean {
 export function* findTokens(text: string): Generator<FoundToken, void, undefined> {
   let read = 0;
   for (const { 0: candidate, index } of text.matchAll(CANDIDATE)) {
-    for (const written of candidateParts(candidate)) {
+    for (const written of candidateParts(withoutEmphasis(text, index, candidate))) {
       const json = decodeJsonObject(written);
       if (json === undefined) continue;
       read += 1;
@@ -56,6 +56,13 @@ export function* findTokens(text: string): Generator<FoundToken, void, undefined
       break;
     }
   }
+}
+
+/** Of `_TOKEN_`, the last underscore is Markdown's, although base64url has it too. */
+function withoutEmphasis(text: string, start: number, candidate: string): string {
+  return /_\*{0,2}$/.test(text.slice(Math.max(0, start - 3), start))
+    ? candidate.replace(/_{1,3}$/, '')
+    : candidate;
 }
 
 function foundAt(text: string, start: number, written: string): FoundToken {
@@ -84,7 +91,7 @@ export interface FoundCutToken extends FoundToken {
 /** The tokens of a text that lack their end. */
 export function findCutTokens(text: string): FoundCutToken[] {
   return [...text.matchAll(CANDIDATE)].flatMap(({ 0: candidate, index }) => {
-    const [written = ''] = candidate.split(/[^\w-]/, 1);
+    const [written = ''] = withoutEmphasis(text, index, candidate).split(/[^\w-]/, 1);
     const cut = readCutToken(written);
     return cut === undefined ? [] : [{ ...foundAt(text, index, written), cut }];
   });

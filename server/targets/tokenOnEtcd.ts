@@ -25,11 +25,17 @@ export type TokenOnEtcd =
   /** The last key existed at the revision. `guessed` is its resource, if it was not below the prefix. */
   | { readonly kind: 'found'; readonly guessed?: string }
   /** etcd has the revision, but the last key cannot be looked up. */
-  | { readonly kind: 'unconfirmed' }
+  | { readonly kind: 'unconfirmed'; readonly because: keyof typeof NOT_LOOKED_UP }
   /** The last key did not exist. `key` is undefined if only common resources were searched. */
   | { readonly kind: 'missing'; readonly key: Uint8Array | undefined }
   | { readonly kind: 'compacted'; readonly error: Error }
   | { readonly kind: 'future'; readonly error: Error };
+
+const NOT_LOOKED_UP = {
+  noLastKey: 'Only the revision was checked: the token names no object.',
+  noNamespace: 'Only the revision was checked: the token does not name its namespace or resource.',
+  denied: 'Only the revision was checked: this user may not read all resources.',
+} as const;
 
 /** Resources whose lists often have several pages. Each costs one read of one key. */
 const COMMON_NAMESPACED = [
@@ -98,7 +104,7 @@ export async function checkToken(
     if (lastKey !== undefined) return await findLastKey(lookup, revision, lastKey, search);
     const prefix = search.prefix ?? rootBytes(lookup.root);
     await lookup.exists(concatBytes(prefix, utf8(start.replace(/^\//, ''))), revision);
-    return { kind: 'unconfirmed' };
+    return { kind: 'unconfirmed', because: 'noLastKey' };
   } catch (error) {
     const kind = lookup.refusal(error);
     if (kind === undefined || kind === 'denied' || !(error instanceof Error)) throw error;
@@ -125,11 +131,13 @@ async function findLastKey(
       if (await exists(each, revision)) return { kind: 'found', ...found };
     } catch (error) {
       if (index === 0 || refusal(error) !== 'denied') throw error;
-      return key ? { kind: 'missing', key } : { kind: 'unconfirmed' };
+      return key ? { kind: 'missing', key } : { kind: 'unconfirmed', because: 'denied' };
     }
   }
   // A name alone may be in any namespace.
-  return key || lastKey.includes('/') ? { kind: 'missing', key } : { kind: 'unconfirmed' };
+  return key || lastKey.includes('/')
+    ? { kind: 'missing', key }
+    : { kind: 'unconfirmed', because: 'noNamespace' };
 }
 
 function candidateKeys(key: Uint8Array | undefined, guesses: Candidate[]): Candidate[] {
@@ -158,7 +166,7 @@ export function describeTokenOnEtcd(result: TokenOnEtcd, name: string): TokenOnE
     case 'found':
       return { title: notCompacted, detail: '' };
     case 'unconfirmed':
-      return { title: notCompacted, detail: 'The token may be from another cluster.' };
+      return { title: notCompacted, detail: NOT_LOOKED_UP[result.because] };
     case 'compacted':
       return {
         title: `Compacted on ${name}`,
@@ -174,7 +182,7 @@ export function describeTokenOnEtcd(result: TokenOnEtcd, name: string): TokenOnE
         title: noVerdict,
         detail: result.key
           ? `It had no key ${keyText(result.key)} at that revision, so the token is probably from another cluster or list.`
-          : 'Its common resources had no such object at that revision, so the token may be from another cluster.',
+          : 'Its common resources had no such object at that revision, so the token may be from another resource or cluster.',
       };
   }
 }

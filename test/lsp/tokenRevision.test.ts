@@ -58,12 +58,17 @@ describe('the hover', () => {
     [webPods, 4n, 'a', /Pod web\/a at revision 4\. Not compacted on staging\.$/],
     ['', 4n, 'web/tls', /4\. Not compacted on staging\.$/],
     ['', 4n, 'node-1', /4\. Not compacted on staging\.$/],
-    ['', 4n, 'a', /Not compacted on staging\. The token may be from another cluster\.$/],
+    [
+      '',
+      4n,
+      'a',
+      /Not compacted on staging\. Only the revision was checked: the token does not name its namespace or resource\.$/,
+    ],
     [
       '{"kind":"PodList","continue":"',
       4n,
       'a',
-      /Pod a at revision 4\. Not compacted on staging\. The/,
+      /Pod a at revision 4\. Not compacted on staging\. Only/,
     ],
     [
       allPods,

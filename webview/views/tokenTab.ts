@@ -223,9 +223,10 @@ export class TokenTab implements View {
   }
 
   update(
-    { token }: { readonly token: TokenState },
+    { token, ready }: { readonly token: TokenState; readonly ready: boolean },
     previous: { readonly token: TokenState } | null,
   ): void {
+    if (ready && this.controller.inspector.takeFocusRequest()) this.paste.element.focus();
     if (token === previous?.token) return;
     const { facts, failure } = token;
     this.paste.set(token.text);

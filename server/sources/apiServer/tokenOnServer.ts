@@ -28,7 +28,7 @@ export async function checkTokenOnServer(
   search: TokenSearch,
 ): Promise<TokenOnEtcd> {
   // A token without a revision cannot expire.
-  if (token.resourceVersion <= 0n) return { kind: 'unconfirmed' };
+  if (token.resourceVersion <= 0n) return { kind: 'unconfirmed', because: 'noLastKey' };
   const isAboutSecrets = splitKey(search.prefix ?? new Uint8Array())?.resource === 'secrets';
   const exists: KeyLookup['exists'] = async (key, revision) => {
     const named = splitKey(key);

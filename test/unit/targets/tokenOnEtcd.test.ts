@@ -35,6 +35,7 @@ it.each([
 it('does not call a key missing if it may not be read', async () => {
   expect(await check('web/a\0', undefined, '/registry/secrets/').result).toEqual({
     kind: 'unconfirmed',
+    because: 'denied',
   });
   await expect(check('web/a\0', undefined, '/registry/').result).rejects.toThrow('denied');
 });

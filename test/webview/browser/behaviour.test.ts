@@ -466,6 +466,9 @@ describe.skipIf(noBrowser)('the panel', () => {
     await open();
     panel.host.notify('inspectToken', { text: 'eyJ2' });
     await says(/✓ Not compacted on prod/);
+    expect(await panel.textbox('Continue token').evaluate((box) => box.matches(':focus'))).toBe(
+      true,
+    );
     expect(panel.host.called('decodeToken').at(-1)).toMatchObject({ text: 'eyJ2', askEtcd: true });
     await panel.textbox('start').fill('../secrets/');
     await says('Invalid: the start key could point outside the listed resource');
@@ -618,6 +621,9 @@ describe.skipIf(noBrowser)('the panel', () => {
     });
     panel.host.notify('inspectToken', { text: 'eyJ2' });
     await says(/✓ Not compacted on prod/);
+    expect(await panel.textbox('Continue token').evaluate((box) => box.matches(':focus'))).toBe(
+      true,
+    );
     expect(
       (panel.host.called('decodeToken') as DecodeTokenParams[]).map(({ askEtcd }) => askEtcd),
     ).toEqual([false]);

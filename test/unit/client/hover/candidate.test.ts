@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { candidateAt, longestLine, tokenIn } from '../../../../client/hover/candidate';
-import { inspectLink } from '../../../../server/features/tokenHover';
+import { WEB_TOKEN_WARNING } from '../../../../server/common/webTokens';
+import { hoverToken, inspectLink } from '../../../../server/features/tokenHover';
 import { tokenAt } from '../../../../server/language/continueTokens';
 import { bySize, runs } from '../../../support/testSize';
 
@@ -9,6 +10,38 @@ const encode = (json: string): string => Buffer.from(json).toString('base64url')
 const fields = '"v":"meta.k8s.io/v1","rv":7,"start":"a/b\\u0000"}';
 const token = encode(`{${fields}`);
 const at = (line: string, piece = token) => candidateAt(line, line.indexOf(piece) + 5);
+
+/** Through the extension's filter and the language server's hover. */
+async function hover(line: string, piece: string) {
+  const candidate = at(line, piece);
+  return (
+    candidate && hoverToken({ ...candidate, before: '' }, undefined, new AbortController().signal)
+  );
+}
+
+describe('the hover', () => {
+  it.each(['_', '__', '___', '*', '**', '**_', '_**'])('finds a token within %s', async (mark) => {
+    // Each length ends base64 in another way.
+    for (const name of ['b', 'bb', 'bbb']) {
+      const each = encode(`{${fields.replace('a/b', `a/${name}`)}`);
+      const line = `See ${mark}${each}${Array.from(mark).reverse().join('')} here`;
+      expect(await hover(line, each)).toMatchObject({ token: each, start: 4 + mark.length });
+    }
+  });
+
+  it('ignores a token at the end of a name', async () => {
+    expect(await hover(`name_${token}`, token)).toBeUndefined();
+  });
+
+  it.each([0, 1, 2])('names a JSON Web Token that is encoded %i more times', async (times) => {
+    let text = `${encode('{"alg":"RS256","kid":"k"}')}.${encode('{"sub":"me"}')}.c2lnbmF0dXJl`;
+    for (let i = 0; i < times; i++) text = Buffer.from(text).toString('base64');
+    expect(await hover(`token: ${text}`, text)).toMatchObject({
+      markdown: WEB_TOKEN_WARNING,
+      token: '',
+    });
+  });
+});
 
 describe('candidateAt', () => {
   it.each(['{', '{ ', '{\n', '{\r\n', '{\t'])('sees a token whose JSON begins with %j', (begin) => {
