@@ -5,12 +5,29 @@ import { AnswersDifferError } from './difference';
 import type { ComparisonFailedError, Comparison, WayName } from './model';
 import { TokenLeadError } from './runWay';
 
-export const wayTexts: Readonly<Record<WayName, string>> = {
+const WAY_TEXTS: Readonly<Record<WayName, string>> = {
   pages: 'as the API server reads: pages start at the limit and double, up to 10,000 keys',
   stream: 'one RangeStream, closed when the list is complete',
   naive: 'every page as large as the limit',
-  adaptive: 'not in Kubernetes: pages sized by the match rate so far',
+  adaptive: 'pages sized by the match rate so far',
 };
+
+interface ComparedList {
+  readonly filtered: boolean;
+  readonly toTheEnd: boolean;
+}
+
+/** Whether no API server reads the list in this way. To the end, the stream has no limit. */
+export function isOurWay(way: WayName, { filtered, toTheEnd }: ComparedList): boolean {
+  return way === 'stream' ? filtered && !toTheEnd : way !== 'pages';
+}
+
+export function describeWay(way: WayName, list: ComparedList): string {
+  if (way === 'stream' && list.toTheEnd) return 'one RangeStream of the list without its limit';
+  if (!isOurWay(way, list)) return WAY_TEXTS[way];
+  const why = way === 'stream' ? ', which never streams with both a limit and a selector' : '';
+  return `not in Kubernetes${why}: ${WAY_TEXTS[way]}`;
+}
 
 /** Says what all runs agreed on. */
 export function samenessText(comparison: Comparison, toTheEnd: boolean): string {

@@ -7,7 +7,7 @@ import { compareWays, type CompareHooks } from '../compare/compare';
 import { forecastOf } from '../compare/forecast';
 import { ComparisonFailedError, overFetched, wayNames, type ComparedWay } from '../compare/model';
 import { sampleList } from '../compare/sample';
-import { comparisonFailure, samenessText, wayTexts } from '../compare/words';
+import { comparisonFailure, describeWay, isOurWay, samenessText } from '../compare/words';
 import { probeRangeStream } from '../etcd/probe';
 import { prepareList, storeConfig, type PreparedList } from '../lists/prepare';
 import { createStoreMetrics } from '../metrics/storeMetrics';
@@ -125,13 +125,15 @@ async function forecast(
     toTheEnd: params.toTheEnd,
     lacksStream,
   });
+  const list = { filtered: sample.filtered, toTheEnd: params.toTheEnd };
   return {
     keys: sample.keys,
     sampled: sample.looked,
     matched: sample.filtered ? sample.matched : null,
     ways: ways.map(({ way, unsupported, ...estimate }) => ({
       way,
-      description: wayTexts[way],
+      description: describeWay(way, list),
+      isOurs: isOurWay(way, list),
       estimate: unsupported ? null : estimate,
     })),
   };

@@ -34,6 +34,8 @@ export interface WaysForecast {
 export interface WayForecast {
   readonly way: Way;
   readonly description: string;
+  /** No API server reads the list in this way. */
+  readonly isOurs: boolean;
   /** Null for a stream on an etcd without RangeStream. */
   readonly estimate: WayEstimate | null;
 }

@@ -16,6 +16,7 @@ export const forecast: WaysForecast = {
   ways: costs.map(([way, requests, keys]) => ({
     way,
     description: 'a description of the strategy that needs two lines on a narrow page',
+    isOurs: way !== 'pages',
     estimate: { requests, keys, bytes: keys * 2000, atLeast: false },
   })),
 };

@@ -23,7 +23,7 @@ function compareView(send: (action: CompareAction) => void): ReportView<CompareR
     elements: [content, actions],
     refreshLabel: (report) => (isQuestion(report) ? undefined : 'Compare again…'),
     answer: ({ connection, forecast, result }) =>
-      result ? verdictText(connection, result) : questionText(connection, forecast),
+      result ? verdictText(connection, result, forecast) : questionText(connection, forecast),
     show(report) {
       if (report === null) replaceChildren(content);
       else if (report.result === undefined) replaceChildren(content, forecastView(report.forecast));

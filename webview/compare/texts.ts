@@ -38,7 +38,11 @@ export function sampleText({ keys, sampled, matched }: WaysForecast): string {
 }
 
 /** Names a winner only if every strategy finished. */
-export function verdictText(connection: string, { ways, failure }: WaysCompared): string {
+export function verdictText(
+  connection: string,
+  { ways, failure }: WaysCompared,
+  forecast: WaysForecast,
+): string {
   const done = ways.flatMap((way) => (way.state === 'done' ? [way] : []));
   const doubling = done.find(({ way }) => way === 'pages')?.figures;
   if (failure !== undefined || doubling === undefined) {
@@ -52,7 +56,11 @@ export function verdictText(connection: string, { ways, failure }: WaysCompared)
     return `${same}, and none beat the ${requests} of doubling pages.`;
   const winners = done
     .filter(({ figures }) => figures.requests === fewest)
-    .map(({ way }) => (way === 'stream' ? 'the stream' : wayTitles[way].toLowerCase()));
+    .map(({ way }) => {
+      const name = way === 'stream' ? 'the stream' : wayTitles[way].toLowerCase();
+      const isOurs = forecast.ways.some((each) => each.way === way && each.isOurs);
+      return isOurs ? `${name} (not in Kubernetes)` : name;
+    });
   const names = new Intl.ListFormat('en').format(winners);
   return `${same}, and ${names} took the fewest requests: ${thousands(fewest)}, against ${thousands(doubling.requests)} with doubling pages.`;
 }

@@ -221,9 +221,9 @@ export const compareHelp: HelpText = {
   notes: `
 Reads a list in several ways at one revision and checks that all return the same objects:
   pages     as the API server does: pages that double in size, up to 10,000 keys
-  stream    one RangeStream
-  naive     pages as large as the limit
-  adaptive  pages sized by the share of keys that matched so far
+  stream    one RangeStream; not in Kubernetes with both a limit and a selector
+  naive     fixed pages as large as the limit; not in Kubernetes
+  adaptive  pages sized by the share of keys that matched so far; not in Kubernetes
 
 It first counts the keys, samples up to 500 objects, shows what each way would read, and asks
 before it goes on. Use --yes where there is no terminal.`,

@@ -23,11 +23,15 @@ it('says when the estimate is a lower bound, and what it rests on', () => {
 });
 
 it.each([
-  [1, 3, 'the stream took the fewest requests: 1, against 7 with doubling pages.'],
+  [
+    1,
+    3,
+    'the stream (not in Kubernetes) took the fewest requests: 1, against 7 with doubling pages.',
+  ],
   [
     2,
     2,
-    'the stream and adaptive pages took the fewest requests: 2, against 7 with doubling pages.',
+    'the stream (not in Kubernetes) and adaptive pages (not in Kubernetes) took the fewest requests: 2, against 7 with doubling pages.',
   ],
   [7, 9, 'none beat the 7 requests of doubling pages.'],
 ])('names the strategies with the fewest requests: %i and %i', (stream, adaptive, end) => {
@@ -36,13 +40,15 @@ it.each([
     wayResult('stream', stream),
     wayResult('adaptive', adaptive),
   ];
-  expect(verdictText('prod', { ways })).toBe(
+  expect(verdictText('prod', { ways }, forecast)).toBe(
     `All 3 strategies returned the same 100 objects on prod, and ${end}`,
   );
 });
 
 it('names no winner of an unfinished comparison', () => {
-  expect(verdictText('prod', reports.stopped)).toBe('1 of 3 strategies finished on prod.');
+  expect(verdictText('prod', reports.stopped, forecast)).toBe(
+    '1 of 3 strategies finished on prod.',
+  );
 });
 
 it.each([
