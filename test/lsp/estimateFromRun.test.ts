@@ -83,7 +83,7 @@ it.each([
   [{ limit: '7' }, false, 'The same from etcd (measured)'],
   [{ limit: '7' }, true, 'From etcd, to the end (measured)'],
   [{ limit: '' }, false, 'The same from etcd (measured)'],
-  [{ limit: '', readMode: 'pages' }, true, 'The same from etcd, without RangeStream (measured)'],
+  [{ limit: '', readMode: 'pages' }, true, 'The same from etcd (measured)'],
 ] as const)('shows the measured sizes for %j, all pages: %s', async (over, follow, title) => {
   const list = await clusteredPods();
   const { run, total, estimate } = await list(over, follow);

@@ -71,9 +71,21 @@ describe('completion', () => {
 
 describe('a problem in the text', () => {
   it.each([
-    ['labelSelector', 'app in (web', 'error', 'Add closing parenthesis. ', 'app in (web)'],
-    ['labelSelector', 'app:web', 'error', 'Write =. ', 'app=web'],
-    ['labelSelector', '-l app=web', 'error', 'Remove -l. ', 'app=web'],
+    [
+      'labelSelector',
+      'app in (web',
+      'error',
+      'The list of values has no closing parenthesis. ',
+      'app in (web)',
+    ],
+    ['labelSelector', 'app:web', 'error', 'A selector compares with "=", not ":". ', 'app=web'],
+    [
+      'labelSelector',
+      '-l app=web',
+      'error',
+      '"-l" is a kubectl flag, not part of the selector. ',
+      'app=web',
+    ],
     [
       'fieldSelector',
       '--field-selector spec.nodeName=a',
@@ -111,7 +123,7 @@ describe('a selector that matches nothing', () => {
         message: 'No Pod has app=ngnix. Did you mean nginx?',
         start: 4,
         end: 9,
-        fixes: [{ title: 'Change to nginx, which 6 Pods have', text: 'app=nginx' }],
+        fixes: [{ title: 'Change to nginx (6 Pods)', text: 'app=nginx' }],
       },
     ]);
     const sound = query({ labelSelector: 'app=nginx' });

@@ -6,7 +6,7 @@ import type { CodeAction } from '../diagnostics';
 import type { SelectorInfo, TextLocation, SelectorRequirement } from '../model';
 import { encodeText } from '../text/encodeText';
 import { internalFieldName } from './completionItems';
-import { objectsWithText } from './countText';
+import { inlayText } from './countText';
 import type { CountedText, CountedTexts } from './countedTexts';
 import type { LabelIndex } from './labelIndex';
 
@@ -53,8 +53,7 @@ export function misspellingFixes(
     const put = isEscaped ? escapeFieldValue(each.text) : each.text;
     const text = place && encodeText(put, place.encoding);
     if (text === undefined || text === '') return [];
-    const verb = part === 'key' ? 'carry' : 'have';
-    const title = `Change to ${cellText(each.text)}, which ${objectsWithText(each.count, index, verb)}`;
+    const title = `Change to ${cellText(each.text)} ${inlayText(each.count, index)}`;
     return [{ title, edits: [{ span: place?.span ?? selector.span, text }], isPreferred: i === 0 }];
   });
 }

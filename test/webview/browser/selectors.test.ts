@@ -92,7 +92,7 @@ describe.skipIf(noBrowser)('a selector input', () => {
     await labels.fill('app=ngnix');
     await warning().waitFor();
     if (how === 'key') await keyboard.press('Control+.');
-    else await panel.button('Change to nginx, which 200 Pods have').click();
+    else await panel.button('Change to nginx (200 Pods)').click();
     await warning().waitFor({ state: 'detached' });
     expect(await labels.inputValue()).toBe('app=nginx');
     expect(await focused()).toBe('labels');

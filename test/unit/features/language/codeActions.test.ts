@@ -172,7 +172,7 @@ describe('fixes', () => {
         wide,
         diagnostics: [none],
       });
-      expect(titles[0]).toBe('Change to app, which 3 Pods carry');
+      expect(titles[0]).toBe('Change to app (3 Pods)');
       expect(titles.slice(1)).toEqual(wide ? ['Ignore selects-nothing here'] : []);
       // The finding stands at the key that begins the selector, which only the wide range touches.
       if (wide) expect(actions[0]).toMatchObject({ isPreferred: true, diagnostics: [none] });

@@ -57,11 +57,11 @@ describe('offers of labels', () => {
     expect(items[1]).toMatchObject({ edit: { span, text: 'app' }, filterText: 'app' });
   });
 
-  it('are shares where they come from a sample', () => {
+  it('have counts and no percentage if they come from a sample', () => {
     expect(offered({}, known({ index: sample }))).toEqual([
-      ['tier', 'more than 99 % of a sample of 1,300'],
-      ['app', 'about 93 % of a sample of 1,300'],
-      ['example.com/x', 'less than 1 % of a sample of 1,300'],
+      ['tier', '1,299 of 1,300 sampled'],
+      ['app', '1,204 of 1,300 sampled'],
+      ['example.com/x', '1 of 1,300 sampled'],
     ]);
   });
 

@@ -38,7 +38,7 @@ describe('a hint behind a requirement', () => {
 
   it('says when the count is of a sample', () => {
     const sample = indexOf(objects, { total: 500 });
-    expect(hint(['tier', 'exists'], sample)).toBe('(about 25 % of sampled Pods)');
+    expect(hint(['tier', 'exists'], sample)).toBe('(5 of 20 sampled Pods)');
     expect(hint(['zone', 'exists'], sample)).toBe('(no sampled Pods)');
     expect(hint(['zone', '!'], sample)).toBe('(all sampled Pods)');
   });
@@ -77,12 +77,12 @@ describe('a lens', () => {
   });
 
   it.each([
-    [16, 484, 'About 3 % (16 of a sample of 500 Pods)'],
-    [1, 499, 'Less than 1 % (1 of a sample of 500 Pods)'],
-    [499, 1, 'More than 99 % (499 of a sample of 500 Pods)'],
+    [16, 484, '16 of a sample of 500 Pods'],
+    [1, 499, '1 of a sample of 500 Pods'],
+    [499, 1, '499 of a sample of 500 Pods'],
     [0, 500, 'None of a sample of 500 Pods'],
     [500, 0, 'All of a sample of 500 Pods'],
-  ])('estimates from a sample: %i and %i others', (matching, rest, text) => {
+  ])('gives no percentage for a sample: %i and %i others', (matching, rest, text) => {
     const seen = [...times(matching, { labels: { app: 'nginx' } }), ...times(rest, {})];
     expect(selectorLensTitle(nginx, indexOf(seen, { total: 4210 }))).toBe(`${text} in web`);
   });
@@ -247,8 +247,8 @@ describe('what is not stored', () => {
   it('gets the nearest stored key or value in its place, with how many have it', () => {
     const fixes = similarLabelFixes(selector, index);
     expect(fixes.map(({ title, isPreferred }) => [title, isPreferred])).toEqual([
-      ['Change to app, which 15 Pods carry', true],
-      ['Change to nginx, which 12 Pods have', true],
+      ['Change to app (15 Pods)', true],
+      ['Change to nginx (12 Pods)', true],
     ]);
     expect(fixes.map(({ edits }) => applyEdits(text, edits))).toEqual([
       'app=nginx,app in (ngimx,api),tier=db',
@@ -258,10 +258,10 @@ describe('what is not stored', () => {
 
   it('says shares where only a sample is known, and one object in the singular', () => {
     expect(similarLabelFixes(selector, indexOf(objects, { total: 900 }))[0]?.title).toBe(
-      'Change to app, which about 75 % of a sample of 20 Pods carry',
+      'Change to app (15 of 20 sampled Pods)',
     );
     expect(similarLabelFixes(selector, indexOf([{ labels: { app: 'x' } }]))[0]?.title).toBe(
-      'Change to app, which 1 Pod carries',
+      'Change to app (1 Pod)',
     );
   });
 
@@ -280,7 +280,7 @@ describe('what is not stored', () => {
       kind: 'field' as const,
     };
     expect(similarLabelFixes(site('', [host]), index).map(({ title }) => title)).toEqual([
-      'Change to node-1, which 12 Pods have',
+      'Change to node-1 (12 Pods)',
     ]);
   });
 
@@ -293,9 +293,7 @@ describe('what is not stored', () => {
       span: none.anchor,
       fixes: [],
     });
-    expect(similarLabelFixes(none, index)).toMatchObject([
-      { title: 'Change to app, which 15 Pods carry' },
-    ]);
+    expect(similarLabelFixes(none, index)).toMatchObject([{ title: 'Change to app (15 Pods)' }]);
     expect(matchesNothingDiagnostic(none, indexOf(objects, { total: 21 }), 0)).toBeUndefined();
     expect(matchesNothingDiagnostic(none, index, undefined)).toBeUndefined();
     expect(
