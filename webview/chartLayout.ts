@@ -53,6 +53,19 @@ const MAX_FIRST_LABELS = 8;
 export const sizeOf = ({ asked, keys }: Page): number => (asked > 0 ? asked : keys);
 
 /**
+ * For each page, whether it may hold more matches than it shows: a list that is full does not check
+ * the rest of its page. The first page has the size of the limit.
+ */
+export function findCutPages(pages: readonly Page[]): boolean[] {
+  const limit = pages[0]?.asked ?? 0;
+  let sum = 0;
+  return pages.map(({ keys, matched }) => {
+    sum += matched;
+    return limit > 0 && matched > 0 && matched < keys && sum % limit === 0;
+  });
+}
+
+/**
  * Linear where that leaves the smallest page visible. Otherwise a power scale that does, because a
  * page of 100 beside one of 6,400 would be a single pixel.
  */

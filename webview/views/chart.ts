@@ -34,17 +34,18 @@ function summaryOf(run: Run, { pages, unit }: RunPages): string {
   const matched = pages.reduce((sum, page) => sum + page.matched, 0);
   const made = requestsMade(run);
   const kept = made === null ? '' : `${thousands(pages.length)} of `;
-  const totals = `${counted(keys, 'key')} read, ${thousands(matched)} matched`;
+  const totals = `${counted(keys, 'key')} read, ${thousands(matched)} returned`;
   const what = `${kept}${counted(made ?? pages.length, unit)}`;
   return `Chart of ${what}: ${totals}. Sizes: ${sizesText(pages)}. The Requests tab lists each request.`;
 }
 
-function barTitle({ unit, pages, reads }: RunPages, index: number): string {
+function barTitle({ unit, pages, reads }: RunPages, index: number, isCut: boolean): string {
   const { keys = 0, matched = 0 } = pages[index] ?? {};
   const counts = `${counted(keys, 'key')}, ${thousands(matched)} matched`;
   const request = unit === 'request' ? reads[index] : undefined;
   if (!request) return `Chunk ${thousands(index + 1)}: ${counts}`;
-  return `Request ${thousands(request.n)}: ${counts}, ${duration(request.durationMs)}`;
+  const rest = isCut ? '. Then the list was full, so later keys were not checked.' : '';
+  return `Request ${thousands(request.n)}: ${counts}, ${duration(request.durationMs)}${rest}`;
 }
 
 const legendItem = (name: string, text: string): HTMLElement =>
@@ -122,7 +123,7 @@ export class Chart implements View {
       sizeTitle: unit === 'chunk' ? 'keys sent' : 'keys asked for',
       hasMatches: true,
       omitted: (requestsMade(run) ?? run.requests.length) - run.requests.length,
-      titleOf: (index) => barTitle(shown, index),
+      titleOf: (index, isCut) => barTitle(shown, index, isCut),
     });
   }
 }

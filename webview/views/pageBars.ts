@@ -1,6 +1,6 @@
 /** Draws pages as bars, with their sizes and matches below. */
 import { thousands } from '../../server/common/text/numbers';
-import { BARS_HEIGHT, GAP, layoutChart, MAX_PAGE_SIZE, sizeOf } from '../chartLayout';
+import { BARS_HEIGHT, findCutPages, GAP, layoutChart, MAX_PAGE_SIZE, sizeOf } from '../chartLayout';
 import type { Bar, ChartLayout, Page, Scale } from '../chartLayout';
 import { replaceChildren, setAttribute, svg } from '../dom';
 
@@ -14,7 +14,7 @@ export interface Drawing {
   readonly hasMatches: boolean;
   /** Pages that were not kept; they count among those without a label. */
   readonly omitted?: number;
-  readonly titleOf?: (index: number) => string;
+  readonly titleOf?: (index: number, isCut: boolean) => string;
 }
 
 const ROW_HEIGHT = 16;
@@ -25,7 +25,7 @@ const LEFT = 96;
 const label = (name: string, x: number, row: number, text: string): SVGElement =>
   svg('text', { class: name, x: LEFT + x, y: BASE + row * ROW_HEIGHT - 3 }, text);
 
-function drawBar(bar: Bar, { pages, hasMatches, titleOf }: Drawing): SVGElement {
+function drawBar(bar: Bar, { pages, hasMatches, titleOf }: Drawing, isCut: boolean): SVGElement {
   const { index, x, width, isLabelled } = bar;
   const page = pages[index];
   const rectangle = (name: string, height: number): SVGElement =>
@@ -33,13 +33,14 @@ function drawBar(bar: Bar, { pages, hasMatches, titleOf }: Drawing): SVGElement 
   const labels = isLabelled &&
     page && [
       label('size', x + width / 2, 1, thousands(sizeOf(page))),
-      hasMatches && label('matches', x + width / 2, 2, thousands(page.matched)),
+      hasMatches &&
+        label('matches', x + width / 2, 2, `${thousands(page.matched)}${isCut ? '+' : ''}`),
       index < pages.length - 1 && label('arrow', x + width + GAP / 2, 1, '→'),
     ];
   return svg(
     'g',
     { class: 'bar', 'data-index': index },
-    titleOf ? svg('title', {}, titleOf(index)) : null,
+    titleOf ? svg('title', {}, titleOf(index, isCut)) : null,
     rectangle('reach', BARS_HEIGHT),
     bar.askedHeight > bar.keysHeight && rectangle('asked', bar.askedHeight),
     rectangle('fetched', bar.keysHeight),
@@ -63,13 +64,14 @@ export function drawPages(picture: SVGElement, drawing: Drawing): void {
   const { pages, scale, width, sizeTitle, hasMatches, omitted = 0 } = drawing;
   const layout = layoutChart(pages, width - LEFT, scale);
   const { middle, extent } = layout;
+  const isCut = findCutPages(pages);
   setAttribute(picture, 'width', width);
   setAttribute(picture, 'height', BASE + (hasMatches ? 2 : 1) * ROW_HEIGHT + 1);
   replaceChildren(
     picture,
     label('row-title', -LEFT, 1, sizeTitle),
     hasMatches && label('row-title', -LEFT, 2, 'matched'),
-    ...layout.bars.map((bar) => drawBar(bar, drawing)),
+    ...layout.bars.map((bar) => drawBar(bar, drawing, isCut[bar.index] === true)),
     middle
       ? label('more', middle.x + middle.width / 2, 1, `${thousands(middle.count + omitted)} more`)
       : null,

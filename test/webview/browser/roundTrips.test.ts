@@ -81,6 +81,9 @@ describe.skipIf(noBrowser)('round trips', () => {
     await bar.click();
     expect(await bar.locator('title').textContent()).toBe('Request 3: 400 keys, 4 matched, 17 ms');
     expect(await table().locator('.row.selected .cell').first().innerText()).toBe('3');
+    const last = panel.page.locator('.chart-box .bar').nth(6);
+    expect(await last.locator('.matches').textContent()).toBe('37+');
+    expect(await last.locator('title').textContent()).toContain('later keys were not checked');
   });
 
   it('need no chart if there is only one', async () => {
@@ -150,7 +153,7 @@ describe.skipIf(noBrowser)('round trips', () => {
     await panel.run();
     await panel.button('Size of each chunk of the stream').waitFor();
     expect(await chartLabel()).toMatch(
-      /^Chart of 3 chunks: 70 keys read, 3 matched. Sizes: 10 → 20 → 40\./,
+      /^Chart of 3 chunks: 70 keys read, 3 returned. Sizes: 10 → 20 → 40\./,
     );
   });
 

@@ -1,7 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { maxPageSize } from '../../../server/store/doublingPages';
-import { BARS_HEIGHT, layoutChart, MAX_PAGE_SIZE } from '../../../webview/chartLayout';
+import {
+  BARS_HEIGHT,
+  findCutPages,
+  layoutChart,
+  MAX_PAGE_SIZE,
+} from '../../../webview/chartLayout';
 import { scaleFor, sizesText, type Page } from '../../../webview/chartLayout';
 
 const page = (asked: number, over: Partial<Page> = {}): Page => ({
@@ -43,6 +48,19 @@ describe('the chart', () => {
     const { bars } = layout([page(10_000, { keys: 0, matched: 0 }), page(10_000, { keys: 1 })]);
     expect(bars[0]).toMatchObject({ askedHeight: BARS_HEIGHT, keysHeight: 0, matchedHeight: 0 });
     expect(bars[1]?.keysHeight).toBe(4);
+  });
+
+  it('marks the pages at which a filtered list got full', () => {
+    const cut = (...pages: (readonly [number, number])[]) =>
+      findCutPages(pages.map(([keys, matched]) => ({ asked: keys, keys, matched })));
+    expect(cut([10, 0], [20, 10], [10, 4], [20, 6], [10, 3])).toEqual([
+      false,
+      true,
+      false,
+      true,
+      false,
+    ]);
+    expect(cut([10, 10], [10, 10])).toEqual([false, false]);
   });
 
   it('fills a bar only if every key matched, and leaves it empty only if none did', () => {
