@@ -109,8 +109,7 @@ const NEVER_STREAMS = 'Kubernetes never streams a list with both a limit and a s
 
 function readingText(run: Run, total: TotalEntry, reads: readonly RunRequest[]): string[] {
   const hasLimit = Number(run.query.limit) > 0;
-  const mayStream = !hasLimit || selectorsOf(run).length === 0;
-  if (total.streamed) return [streamText(total, reads), mayStream ? '' : NEVER_STREAMS];
+  if (total.streamed) return [streamText(total, reads)];
   if (reads.some(({ error }) => error?.code === 'replyTooLarge')) {
     const next = total.error ? '' : ', so this tool read smaller ones';
     return [`A page was larger than the byte budget${next}. An API server has no such budget.`];
@@ -122,7 +121,7 @@ function readingText(run: Run, total: TotalEntry, reads: readonly RunRequest[]):
     const text = `Without a limit or a stream, etcd sent all keys in one reply of ${size}.`;
     return [isOneReply ? text : '', noStream];
   }
-  const why = !mayStream && reads.length > 1 ? NEVER_STREAMS : noStream;
+  const why = selectorsOf(run).length > 0 && reads.length > 1 ? NEVER_STREAMS : noStream;
   return [...pagesText(run, total, reads), why];
 }
 

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { startDemoEtcd } from '../../server/demo/demoEtcd';
 import type { CostRow, ListEstimate } from '../../server/protocol/explain';
-import type { ListQuery } from '../../server/protocol/model';
+import type { ListQuery, TotalEntry } from '../../server/protocol/model';
 import { givenByRun, withMeasuredRun } from '../../webview/estimateFromRun';
 import { freshRun, progressOf } from '../../webview/run';
 import { afterDone, afterEvents } from '../../webview/runEvents';
@@ -40,7 +40,7 @@ async function clusteredPods() {
     );
     const question = { query: asked, follow: true, measure: false, given: givenByRun(run)! };
     const { estimate } = await client.request('etcdList/explainList', question);
-    return { run, total: run.total!, estimate: estimate! };
+    return { run, total: run.total as TotalEntry, estimate: estimate! };
   };
 }
 

@@ -90,7 +90,7 @@ describe('a problem in the text', () => {
       'fieldSelector',
       '--field-selector spec.nodeName=a',
       'error',
-      'The API server cannot select ',
+      '"--field-selector" is a kubectl flag',
       'spec.nodeName=a',
     ],
     [

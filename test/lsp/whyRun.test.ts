@@ -45,9 +45,6 @@ it('explains the doubling, the cap and the stream of a run', async () => {
   expect(whyRun(await list({ labelSelector: 'app=nginx', limit: '150' }, true))).toContain(
     'With each continue token, the sizes started again at 150. Fixed pages of 150 would have taken at least 134 requests.',
   );
-  expect(whyRun(await list({ labelSelector: 'app=nginx', limit: '5', readMode: 'stream' }))).toMatch(
-    / stream of .* Kubernetes never streams a list with both a limit and a selector\.$/,
-  );
   const stopped: Run = { ...first, phase: 'stopped' };
   expect(whyRun(stopped)).toContain('until the run was interrupted. Kubernetes never');
   expect(new Map(runDetails(first)).get('With fixed pages')).toBe('100 requests');

@@ -9,7 +9,7 @@ import { ComparisonFailedError, type Comparison } from '../../compare/model';
 import type { ComparedList } from '../../compare/runWay';
 import { sampleList, type Sample } from '../../compare/sample';
 import { comparisonTable, forecastTable } from '../../compare/table';
-import { comparisonFailure, hasFigures, samenessText } from '../../compare/words';
+import { comparisonFailure, hasFigures, samenessText, isOurWay } from '../../compare/words';
 import { probeRangeStream } from '../../etcd/probe';
 import { checkRequest, prepareList, storeConfig, type PreparedList } from '../../lists/prepare';
 import { isPrefix } from '../../lists/request';
@@ -118,11 +118,13 @@ function question(
   const share = filtered
     ? `; ${thousands(matched)} of ${thousands(looked)} sampled objects match`
     : '';
+  const ours = plan.ways.filter((way) => isOurWay(way, { filtered, toTheEnd: plan.toTheEnd }));
   const sum = forecasts.reduce((bytes, one) => bytes + one.bytes, 0) * plan.rounds;
   return [
     cellText(`${target.name}${where}: ${counted(keys, 'key')}${size}${share}`),
     'estimated reads, if matches are spread evenly:',
     ...forecastTable(forecasts).map((line) => `  ${line}`),
+    ...(ours.length === 0 ? [] : [`not in Kubernetes: ${ours.join(', ')}`]),
     `about ${bytesText(sum)} altogether`,
   ];
 }

@@ -106,7 +106,7 @@ it('shows no part of a JSON Web Token in a hover, wherever it is cut off', async
   for (let length = 1; length <= jwt.length; length++) {
     const hovered = { line: `${jwt.slice(0, length)}...`, character: 0, before: '' };
     const hover = await hoverToken(hovered, undefined, new AbortController().signal);
-    expect(hover?.markdown).toBe(length < 16 ? undefined : WEB_TOKEN_WARNING);
+    expect(hover?.markdown).toBe(length < 15 ? undefined : WEB_TOKEN_WARNING);
   }
 });
 

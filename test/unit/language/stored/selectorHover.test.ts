@@ -147,10 +147,10 @@ describe('a hover', () => {
   it('says how a sample was taken', () => {
     const from = { total: 4210, startingPoints: 9, unreadable: 2 };
     expect(read(selectorHover(nginx, indexOf(objects, from)))).toMatch(
-      /From a sample: 20 of 4,210 Pods, read from 9 places in the order of their keys; 2 could not be read\.$/,
+      /From a sample: 20 of 4,210 Pods, read from 9 places in the order of their keys; 2 could not be read\. Adjacent objects are often alike/,
     );
     expect(read(selectorHover(nginx, indexOf(objects, { total: 4210 })))).toMatch(
-      /From a sample: 20 of 4,210 Pods, the first in the order of their keys\.$/,
+      /From a sample: 20 of 4,210 Pods, the first in the order of their keys\. /,
     );
   });
 
