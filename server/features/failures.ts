@@ -4,11 +4,8 @@ import { ClusterError } from '../cluster/errors';
 import { EtcdError, type EtcdErrorCode } from '../etcd/errors';
 import { describeFailure } from '../notices/describeFailure';
 import type { Remedies } from '../notices/remedies';
-import { emptyRootSentence as rootSentence } from '../notices/requestFailures';
-import { unreadableReason } from '../notices/storeFailures';
 import { FailureError, type Failure, type FailureCode } from '../protocol/errors';
 import { ListFailedError } from '../store/interfaces';
-import type { EmptyRoot } from '../targets/storedKeys';
 import { REMEDIES } from './remedies';
 
 export { plainText } from '../notices/failureText';
@@ -66,9 +63,3 @@ function rpcCode(error: unknown, { code }: Failure): number {
   if (code === 'cancelled') return LSPErrorCodes.RequestCancelled;
   return code === 'internal' ? ErrorCodes.InternalError : LSPErrorCodes.RequestFailed;
 }
-
-export const emptyRootSentence = (emptyRoot: EmptyRoot): string =>
-  rootSentence(emptyRoot, REMEDIES);
-
-/** Why an object cannot be read, without a period at the end. */
-export const unreadableText = (error: Error): string => unreadableReason(error, REMEDIES);

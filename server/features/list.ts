@@ -11,6 +11,8 @@ import type { PreparedList } from '../lists/prepare';
 import { runList, type ListHandlers } from '../lists/run';
 import type { TableColumns } from '../kube/printing/tableColumns';
 import type { StoreMetrics } from '../metrics/storeMetrics';
+import { emptyRootSentence } from '../notices/requestFailures';
+import { unreadableReason } from '../notices/storeFailures';
 import type { Failure } from '../protocol/errors';
 import type { ListDone, ListParams, Taken, UnreadableEntry } from '../protocol/model';
 import type { OpenList } from '../sources/source';
@@ -19,14 +21,7 @@ import { requestForm, totalForm } from '../store/receiptForm';
 import type { ListTarget } from '../targets/target';
 import type { ConnectionHolder } from './connectionHolder';
 import { engineGates } from './engineGates';
-import {
-  cancelled,
-  emptyRootSentence,
-  failureOf,
-  isEtcdFailure,
-  badRequest,
-  unreadableText,
-} from './failures';
+import { cancelled, failureOf, isEtcdFailure, badRequest } from './failures';
 import { kindNames } from './kindNames';
 import { ListEventSender, type SendEvents } from './listEventSender';
 import { onConnection } from './onConnection';
@@ -99,10 +94,10 @@ interface Running {
   readonly signal: AbortSignal;
 }
 
-const ADVICE: NoticeAdvice = {
-  addConfig: 'Add "encryptionConfig" to the connection in etcdList.connections to read them.',
+const noticeAdvice = ({ remedies }: OpenConnection): NoticeAdvice => ({
+  addConfig: `${remedies.addEncryptionConfig} to read them.`,
   dropLimit: 'leave out the limit',
-};
+});
 
 /** Rejects only if nothing was read. Later failures are in the result. */
 async function list(
@@ -114,7 +109,7 @@ async function list(
   const { events, signal } = running;
   const { query, follow } = params;
   const notice = (told: ListNotice): void => {
-    events.notice(cellText(noticeText(told, ADVICE)));
+    events.notice(cellText(noticeText(told, noticeAdvice(connection))));
   };
   const request = requestOf(pageQuery(params), follow);
   const needsColumns = params.cells === true;
@@ -139,7 +134,7 @@ async function list(
     for (const text of opened.notes?.(receipt) ?? []) events.notice(text);
   }
   const { emptyRoot } = run;
-  if (emptyRoot !== undefined) events.notice(emptyRootSentence(emptyRoot));
+  if (emptyRoot !== undefined) events.notice(emptyRootSentence(emptyRoot, connection.remedies));
   await events.sent();
   return {
     total,
@@ -232,7 +227,10 @@ function eventsOf(
     page: async (page, totals) => {
       const room = MOST_UNREADABLE - unreadable.length;
       for (const { key, error } of page.unreadable.slice(0, room)) {
-        unreadable.push({ key: keyText(key), reason: unreadableText(error) });
+        unreadable.push({
+          key: keyText(key),
+          reason: unreadableReason(error, connection.remedies),
+        });
       }
       served.addPage(page);
       const total = totals.total ? totalForm(totals.total, Number) : served.total;
@@ -252,7 +250,7 @@ const isProof = ({ operation, refused, error, chunks = 0 }: RequestRecord): bool
 
 function failureOfList(error: unknown, connection: OpenConnection): Failure | undefined {
   if (error === undefined) return undefined;
-  const failure = failureOf(error);
+  const failure = failureOf(error, connection.remedies);
   if (failure.code !== 'cancelled' || !connection.closed.aborted) return failure;
   const { closedBy } = connection;
   if (closedBy) return { code: 'etcd', sentence: `${closedBy.sentence} Run the list again.` };

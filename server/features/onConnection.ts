@@ -1,5 +1,6 @@
 /** A request that reads over the open connection, and ends with it. */
 import { FailureError } from '../protocol/errors';
+import { TargetError } from '../targets/errors';
 import { failureOf } from './failures';
 import type { OpenConnection } from './openConnection';
 
@@ -12,6 +13,9 @@ export async function onConnection<T>(
   try {
     return await read(AbortSignal.any([signal, connection.closed]));
   } catch (error) {
+    if (error instanceof TargetError) {
+      throw new FailureError(failureOf(error, connection.remedies), error);
+    }
     const isClosed = connection.closed.aborted && !signal.aborted;
     if (!isClosed || failureOf(error).code !== 'cancelled') throw error;
     const sentence = connection.closedBy?.sentence ?? 'The connection was closed.';

@@ -3,6 +3,7 @@ import { equalBytes } from '../common/bytes';
 import type { Clock } from '../common/clock';
 import { plainMessage } from '../common/text/escape';
 import { normalizeRoot } from '../kube/resources/resources';
+import type { Remedies } from '../notices/remedies';
 import type { Ability, SourceId } from '../protocol/sources';
 import type {
   ConnectionStatus,
@@ -15,6 +16,7 @@ import type { RangeMeasure, RequestRecord } from '../store/interfaces';
 import type { DiscoveredResource } from '../targets/storedKeys';
 import type { SourceAccess } from './accessFlags';
 import { badRequest } from './failures';
+import { remediesFor } from './remedies';
 
 export interface ConnectionParts<S extends Source = Source> {
   readonly name: string;
@@ -48,6 +50,8 @@ export abstract class OpenConnection {
   readonly name: string;
   readonly source: Source;
   readonly root: string;
+  /** What its errors advise. */
+  readonly remedies: Remedies;
   /** Resources that have keys and no definition, by `PLURAL.GROUP`. */
   discoveredResources: ReadonlyMap<string, DiscoveredResource> = new Map();
   /** Set if the connection was closed because another etcd answered. */
@@ -64,6 +68,7 @@ export abstract class OpenConnection {
     this.name = name;
     this.id = id;
     this.source = source;
+    this.remedies = remediesFor(id);
     this.root = normalizeRoot(source.root).replace(/(?<=.)\/$/, '');
     this.clock = clock;
     this.onChange = onChange;

@@ -12,10 +12,12 @@ import { keyText } from '../kube/print/keyText';
 import { withoutManagedFields } from '../kube/print/managedFields';
 import { isMasked, toPrintable } from '../kube/print/printable';
 import { isSecret, mayBeSecret } from '../kube/print/secrets';
+import type { Remedies } from '../notices/remedies';
+import { unreadableReason } from '../notices/storeFailures';
 import type { OpenedObject, OpenObjectParams } from '../protocol/model';
 import type { StoredEntry } from '../sources/source';
 import type { ConnectionHolder } from './connectionHolder';
-import { InvalidParamsError, badRequest, unreadableText } from './failures';
+import { InvalidParamsError, badRequest } from './failures';
 import { listedTarget } from './knownTargets';
 import { onConnection } from './onConnection';
 import type { OpenConnection } from './openConnection';
@@ -108,7 +110,7 @@ function opened(
     };
   } catch (error) {
     if (!(error instanceof DecodeError || error instanceof TransformError)) throw error;
-    return openedBytes(stored, params, title, error);
+    return openedBytes(stored, params, title, error, connection.remedies);
   }
 }
 
@@ -131,9 +133,10 @@ function openedBytes(
   { reveal }: OpenObjectParams,
   title: string,
   error: DecodeError | TransformError,
+  remedies: Remedies,
 ): ReadObject {
   const masked = !reveal && mayBeSecret(key, value);
-  const reason = unreadableText(error);
+  const reason = unreadableReason(error, remedies);
   const encrypted = detectEncoding(value).kind === 'encrypted';
   const readable = encrypted ? undefined : utf8Strict(value);
   const text = readable ?? hexDump(value);

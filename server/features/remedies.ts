@@ -3,6 +3,7 @@ import { mebibytes } from '../common/text/numbers';
 import { plainText } from '../notices/failureText';
 import type { Remedies } from '../notices/remedies';
 import type { ConnectionSetting } from '../protocol/settings';
+import type { SourceId } from '../protocol/sources';
 
 export type TlsSetting = NonNullable<ConnectionSetting['tls']>;
 
@@ -35,6 +36,16 @@ export const REMEDIES: Remedies = {
   },
   seeLog: 'see the log',
 };
+
+/** A snapshot has no entry in etcdList.connections. */
+const SNAPSHOT_REMEDIES: Remedies = {
+  ...REMEDIES,
+  addEncryptionConfig: 'Run etcd-list with --snapshot and --encryption-config',
+  root: { ...REMEDIES.root, otherwise: 'Check that this is the snapshot of a Kubernetes cluster.' },
+};
+
+export const remediesFor = ({ kind }: Pick<SourceId, 'kind'>): Remedies =>
+  kind === 'snapshot' ? SNAPSHOT_REMEDIES : REMEDIES;
 
 /** Names the files of a connection. */
 export function remediesWithTls({ ca, cert }: TlsSetting): Remedies {
