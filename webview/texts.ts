@@ -1,4 +1,5 @@
 /** Messages that depend on the state. */
+import { truncate } from '../server/common/text/escape';
 import type { Failure } from '../server/protocol/errors';
 import type { ListQuery } from '../server/protocol/model';
 import type { Run } from './run';
@@ -20,7 +21,7 @@ export function excerpt(
   return [
     before.length > around ? `…${before.slice(-around)}` : before,
     text.slice(from, to),
-    after.length > around ? `${after.slice(0, around)}…` : after,
+    truncate(after, around),
   ];
 }
 

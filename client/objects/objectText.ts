@@ -1,7 +1,8 @@
 /** The document that shows one stored object. */
+import { truncate } from '../../server/common/text/escape';
 import type { OpenedObject } from '../../server/protocol/model';
 
-const longestTitle = 120;
+const MAX_TITLE_LENGTH = 120;
 
 /** The warning, as comments above the text, and whether values are masked or were revealed. */
 export function objectText(
@@ -22,7 +23,7 @@ export function objectPath(title: string): string {
   const name = objectName(title)
     .replace(/[\p{C}\p{Z}\\:?*"<>|#%]+/gu, ' ')
     .trim();
-  const short = name.length > longestTitle ? `${name.slice(0, longestTitle)}…` : name;
+  const short = truncate(name, MAX_TITLE_LENGTH);
   return `/${short.replace(/^\/+/, '') || 'object'}.yaml`;
 }
 

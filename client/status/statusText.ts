@@ -1,4 +1,5 @@
 /** What the status bar item says. */
+import { truncate } from '../../server/common/text/escape';
 import { upperFirst } from '../../server/common/text/sentences';
 import { timeOfDay } from '../../server/common/text/time';
 import type {
@@ -24,7 +25,7 @@ export interface StatusView {
   readonly label: string;
 }
 
-const longestName = 40;
+const MAX_NAME_LENGTH = 40;
 const prompt = 'Click for actions.';
 const serverEnded = 'The language server stopped. Your next action restarts it.';
 
@@ -172,7 +173,7 @@ function tooltipAnswer({ rangeStream, members }: Connected): string {
 /** A name as the status bar may show it: short, on one line, and never an icon. */
 function shown(name: string): string {
   const line = name.replace(/[\p{C}\p{Z}]+/gu, ' ').replaceAll('$(', '$ (');
-  return line.length > longestName ? `${line.slice(0, longestName)}…` : line;
+  return truncate(line, MAX_NAME_LENGTH);
 }
 
 /** Text that Markdown shows as it is. */

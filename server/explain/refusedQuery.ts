@@ -1,5 +1,6 @@
 /** Explains a query file's query that the API server would refuse. */
 import { cellText } from '../common/text/escape';
+import { counted } from '../common/text/numbers';
 import type { Query } from '../language/query/model';
 import { explainRequestOfQuery, type ServerFacts } from './explainRequest';
 import { explain } from './explain';
@@ -27,8 +28,7 @@ export function refusedQuery(
   const [first] = refusals;
   if (first === undefined || refusals.length < errors.length) return undefined;
   const more = refusals.length - 1;
-  const notes =
-    more === 0 ? [] : [`${more} more ${more === 1 ? 'error' : 'errors'} in this query.`];
+  const notes = more === 0 ? [] : [`${counted(more, 'more error')} in this query.`];
   const explained = sent && explain(explainRequestOfQuery(sent), facts);
   if (explained !== undefined && likelyPath(explained.trail).end.way === 'refused') {
     return { ...explained, notes: [...explained.notes, ...notes] };

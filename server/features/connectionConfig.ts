@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
 import { decodeText, toPlainUtf8 } from '../common/decodedText';
 import type { Log } from '../common/log';
-import { plainMessage } from '../common/text/escape';
+import { plainMessage } from '../notices/failureText';
 import type { EtcdReader } from '../etcd/interfaces';
 import { EncryptionConfigError } from '../kube/encryption/configFile';
 import { Encryption } from '../kube/encryption/encryption';

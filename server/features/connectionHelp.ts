@@ -1,6 +1,6 @@
 /** Requests that help to describe a connection: imports, and the diagnosis of one that fails. */
 import type { Clock } from '../common/clock';
-import { plainMessage } from '../common/text/escape';
+import { plainMessage } from '../notices/failureText';
 import { connectionFromCommand, connectionFromEnvironment } from '../connections/fromEtcdctl';
 import { connectionFromPath } from '../connections/fromPath';
 import { ImportError, type ImportedConnection } from '../connections/importedConnection';

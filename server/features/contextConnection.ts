@@ -1,7 +1,7 @@
 /** An open kubeconfig context: whether its API server answers, its version, and whether it streams. */
 import { getJson, textAt } from '../cluster/apiPath';
 import { StatusError } from '../cluster/errors';
-import { plainMessage } from '../common/text/escape';
+import { plainMessage } from '../notices/failureText';
 import type { Outage, OutageCause, ProbeCause, RangeStreamAnswer } from '../protocol/status';
 import type { ApiServerSource } from '../sources/apiServer/apiServerSource';
 import { rangeStreamFrom, type ServerStreaming } from '../sources/apiServer/serverStreaming';

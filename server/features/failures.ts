@@ -8,8 +8,6 @@ import { FailureError, type Failure, type FailureCode } from '../protocol/errors
 import { ListFailedError } from '../store/interfaces';
 import { REMEDIES } from './remedies';
 
-export { plainText } from '../notices/failureText';
-
 /** The parameters of a request are not what the protocol says. */
 export class InvalidParamsError extends FailureError {
   constructor(sentence: string) {

@@ -3,7 +3,7 @@
  * round trips must not bury the client under messages, or a stop would wait behind them.
  */
 import type { Clock } from '../common/clock';
-import { plainMessage } from '../common/text/escape';
+import { plainMessage } from '../notices/failureText';
 import { FailureError } from '../protocol/errors';
 import type {
   ListColumns,

@@ -1,7 +1,7 @@
 /** One open source, what we have learned about it, and its end. Each kind reports its own status. */
 import { equalBytes } from '../common/bytes';
 import type { Clock } from '../common/clock';
-import { plainMessage } from '../common/text/escape';
+import { plainMessage } from '../notices/failureText';
 import { normalizeRoot } from '../kube/resources/resources';
 import type { Remedies } from '../notices/remedies';
 import type { Ability, SourceId } from '../protocol/sources';

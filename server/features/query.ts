@@ -1,5 +1,5 @@
 /** The query bar's texts as a list request. */
-import { plainMessage } from '../common/text/escape';
+import { plainMessage } from '../notices/failureText';
 import { unescapeFieldValue } from '../kube/selectors';
 import { activeFilters, READ_MODES, withName, type ListRequest } from '../lists/request';
 import type { ListParams, ListQuery } from '../protocol/model';

@@ -1,6 +1,6 @@
 /** The settings and controls that help against each error. */
 import { mebibytes } from '../common/text/numbers';
-import { plainText } from '../notices/failureText';
+import { plainMessage } from '../notices/failureText';
 import type { Remedies } from '../notices/remedies';
 import type { ConnectionSetting } from '../protocol/settings';
 import type { SourceId } from '../protocol/sources';
@@ -52,10 +52,10 @@ export function remediesWithTls({ ca, cert }: TlsSetting): Remedies {
   const untrustedServer =
     ca === undefined
       ? REMEDIES.tls.untrustedServer
-      : `the CA in "${plainText(ca)}" did not sign the server certificate. Set tls.ca to the one that did`;
+      : `the CA in "${plainMessage(ca)}" did not sign the server certificate. Set tls.ca to the one that did`;
   const clientCertificate =
     cert === undefined
       ? 'the server requires a client certificate. Set tls.cert and tls.key'
-      : `the server rejected the client certificate "${plainText(cert)}". Set tls.cert to one that it trusts`;
+      : `the server rejected the client certificate "${plainMessage(cert)}". Set tls.cert to one that it trusts`;
   return { ...REMEDIES, tls: { ...REMEDIES.tls, untrustedServer, clientCertificate } };
 }

@@ -1,5 +1,6 @@
 /** Items of the engine as rows of the grid. */
 import { toHex } from '../common/bytes';
+import { truncate } from '../common/text/escape';
 import { keyText } from '../kube/print/keyText';
 import { hasMaskedColumns, isMasked, MASK } from '../kube/print/printable';
 import type { StoredObject } from '../kube/decode/object';
@@ -12,11 +13,10 @@ import type { StoredValue } from '../targets/target';
 export type CellsOf = (object: StoredObject) => readonly string[];
 
 /** What is longer than a screen is cut. */
-const LONGEST_CELL = 1000;
+const MAX_CELL_LENGTH = 1000;
 
 export function cellsOf({ cells }: TableColumns, now: number): CellsOf {
-  const short = (text: string): string =>
-    text.length > LONGEST_CELL ? `${text.slice(0, LONGEST_CELL)}…` : text;
+  const short = (text: string): string => truncate(text, MAX_CELL_LENGTH);
   return (object) => cells(object, now).map(short);
 }
 

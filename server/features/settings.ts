@@ -1,6 +1,6 @@
 /** The settings that the extension sends. Wrong ones have their defaults. */
 import { nearest } from '../common/nearest';
-import { plainMessage } from '../common/text/escape';
+import { plainMessage } from '../notices/failureText';
 import { DIAGNOSTICS } from '../language/diagnostics';
 import type { InitializationOptions } from '../protocol/lsp';
 import { checkSettings, defaultSettings, type Settings } from '../protocol/settings';

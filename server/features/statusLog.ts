@@ -1,6 +1,6 @@
 /** Logs changes of the connection status. */
 import type { Log } from '../common/log';
-import { plainMessage } from '../common/text/escape';
+import { plainMessage } from '../notices/failureText';
 import type { ConnectionStatus, MemberInfo, RangeStreamAnswer } from '../protocol/status';
 
 /** Call with every status. Skips repeated lines. */

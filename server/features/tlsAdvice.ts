@@ -1,7 +1,7 @@
 /** What to do about certificates: the sentences name the file and the setting at fault. */
 import { ConnectionConfigError, type TlsPart } from '../etcd/configError';
 import { isEtcdError } from '../etcd/errors';
-import { messageText, plainText } from '../notices/failureText';
+import { messageText, plainMessage } from '../notices/failureText';
 import { FailureError } from '../protocol/errors';
 import { failureOf } from './failures';
 import { remediesWithTls, type TlsSetting } from './remedies';
@@ -24,6 +24,6 @@ const REMEDY: Readonly<Record<TlsPart, string>> = {
 
 function namingFile(error: ConnectionConfigError, part: TlsPart, tls: TlsSetting): FailureError {
   const file = tls[part === 'passphrase' ? 'key' : part] ?? '';
-  const sentence = `${messageText(error)} ("${plainText(file)}"): ${REMEDY[part]}.`;
+  const sentence = `${messageText(error)} ("${plainMessage(file)}"): ${REMEDY[part]}.`;
   return new FailureError({ ...failureOf(error), sentence }, error);
 }

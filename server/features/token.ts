@@ -1,6 +1,6 @@
 /** Requests about continue tokens: decode, encode, hover. */
 import { equalBytes } from '../common/bytes';
-import { plainMessage } from '../common/text/escape';
+import { plainMessage } from '../notices/failureText';
 import { hasWebToken } from '../common/webTokens';
 import {
   pastedToken,

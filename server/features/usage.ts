@@ -1,6 +1,6 @@
 /** What fills the connected etcd, measured as `etcd-list usage` does. */
-import { plainMessage } from '../common/text/escape';
 import { bytesText, counted } from '../common/text/numbers';
+import { plainMessage } from '../notices/failureText';
 import { isPrefix } from '../lists/request';
 import type { DatabaseSize, StorageUsage, UsageProgress, UsageRow } from '../protocol/usage';
 import type { ServerUsage } from '../sources/source';

@@ -1,4 +1,5 @@
 /** Puts a sentence that people can act on in front of Kubernetes' own error text. */
+import { truncate } from '../common/text/escape';
 import { typographic } from '../common/typography';
 import { withoutWebTokens } from '../common/webTokens';
 import type { Diagnostic } from './diagnostics';
@@ -139,7 +140,7 @@ function unquoted(text: string): string {
 }
 
 function quoted(text: string): string {
-  return `"${text.length > MAX_SHOWN_VALUE ? `${text.slice(0, MAX_SHOWN_VALUE)}…` : text}"`;
+  return `"${truncate(text, MAX_SHOWN_VALUE)}"`;
 }
 
 function labelValueSentence(value: string): string {

@@ -1,14 +1,14 @@
 /** Continue tokens and other untrusted text as Markdown. */
-import { cellText } from '../common/text/escape';
+import { cellText, truncate } from '../common/text/escape';
 import type { CutToken } from './cutTokens';
 import type { TokenExplanation } from './explainContinueToken';
 
 /** Longest text of one field; hovers are read, not scrolled. */
-const LONGEST = 400;
+const MAX_SHOWN_LENGTH = 400;
 
 /** Untrusted text: no Markdown, no HTML, no links out of bare addresses, nothing hidden, one line. */
 export function escapeMarkdown(text: string): string {
-  const short = text.length > LONGEST ? `${text.slice(0, LONGEST)}…` : text;
+  const short = truncate(text, MAX_SHOWN_LENGTH);
   return cellText(short.replace(/\s+/g, ' ')).replace(
     /[&<>\\`*_{}[\]()#+\-.!|~@:/"'$]/g,
     (character) => `&#${character.charCodeAt(0)};`,

@@ -1,5 +1,6 @@
 /** The error catalogue of both front ends: a code, a sentence and data for any error. */
 import { ClusterError } from '../cluster/errors';
+import { upperFirst } from '../common/text/sentences';
 import { ConnectionConfigError } from '../etcd/configError';
 import { EtcdError } from '../etcd/errors';
 import { DecodeError, TransformError } from '../kube/decode/errors';
@@ -11,7 +12,7 @@ import { BoltError, SnapshotFileError } from '../snapshot/errors';
 import { StoreError } from '../store/errors';
 import { ListFailedError } from '../store/interfaces';
 import { TargetError } from '../targets/errors';
-import { capitalized, messageText, type FailureText } from './failureText';
+import { messageText, type FailureText } from './failureText';
 import type { Remedies } from './remedies';
 import {
   notFoundFailure,
@@ -31,7 +32,7 @@ export interface DescribedFailure {
 
 export function describeFailure(error: unknown, remedies: Remedies): DescribedFailure {
   const { text, keepsCase, ...data } = failureText(error, remedies);
-  const start = keepsCase ? text : capitalized(text);
+  const start = keepsCase ? text : upperFirst(text);
   return { failure: { ...data, sentence: /[.?]$/.test(start) ? start : `${start}.` }, text };
 }
 
@@ -73,6 +74,6 @@ function readFailure(error: unknown, remedies: Remedies): FailureText | undefine
 }
 
 function unexpected(error: unknown, { seeLog }: Remedies): FailureText {
-  const advice = seeLog === undefined ? '' : `. ${capitalized(seeLog)}`;
+  const advice = seeLog === undefined ? '' : `. ${upperFirst(seeLog)}`;
   return { code: 'internal', text: `unexpected error: ${messageText(error)}${advice}` };
 }

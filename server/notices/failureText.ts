@@ -24,15 +24,10 @@ function shortened(text: string, keptEnd: number): string {
 }
 
 /** Makes untrusted text safe for a message. */
-export const plainText = (text: string): string => shortened(text, 0);
+export const plainMessage = (text: string): string => shortened(text, 0);
 
 /** Another error's message, without a period. A long one keeps its end, which has the reason. */
 export function messageText(error: unknown): string {
   const message = error instanceof Error ? error.message : String(error);
   return shortened(message, MAX_KEPT_END).replace(/\.$/, '');
-}
-
-/** Leaves the names of programs in lower case. */
-export function capitalized(text: string): string {
-  return text.replace(/^(?!(?:etcd|kine|kubectl)\b)./, (first) => first.toUpperCase());
 }

@@ -1,4 +1,5 @@
 import { cellText } from '../common/text/escape';
+import { counted } from '../common/text/numbers';
 import type { LookupNotice, SomeDefinitions } from '../targets/lookupNotice';
 
 export function lookupText(notice: LookupNotice): string {
@@ -32,7 +33,7 @@ export function lookupText(notice: LookupNotice): string {
 }
 
 const reading = (count: number): string =>
-  `reading ${count} ${count === 1 ? 'definition' : 'definitions'} of custom resources`;
+  `reading ${counted(count, 'definition')} of custom resources`;
 
 const share = ({ count, total }: SomeDefinitions): string => `${count} of ${total} definitions`;
 

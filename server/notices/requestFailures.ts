@@ -5,7 +5,7 @@ import type { NotFoundError, RequestFault, TokenLoopError } from '../lists/error
 import { emptyRootText } from '../targets/emptyRootText';
 import type { TargetError } from '../targets/errors';
 import type { EmptyRoot } from '../targets/storedKeys';
-import { messageText, plainText, type FailureText } from './failureText';
+import { messageText, plainMessage, type FailureText } from './failureText';
 import type { Remedies } from './remedies';
 
 const badRequest = (text: string): FailureText => ({ code: 'badRequest', text });
@@ -26,9 +26,9 @@ export function requestFailure(fault: RequestFault, remedies: Remedies): Failure
       return { ...badRequest(`invalid options: ${problems}`), ...(upstream && { upstream }) };
     }
     case 'invalidName':
-      return badRequest(`"${plainText(fault.name)}" is not a valid name: ${fault.reason}`);
+      return badRequest(`"${plainMessage(fault.name)}" is not a valid name: ${fault.reason}`);
     case 'noNamespace': {
-      const text = `${plainText(fault.resource)} are namespaced: ${remedies.addNamespace} of "${plainText(fault.name)}"`;
+      const text = `${plainMessage(fault.resource)} are namespaced: ${remedies.addNamespace} of "${plainMessage(fault.name)}"`;
       return { ...badRequest(text), keepsCase: true };
     }
     case 'labelSelector':
@@ -50,12 +50,12 @@ export function selectorFailure(
   const text =
     advice === undefined
       ? `invalid ${what}: ${messageText(error)}; ${syntax}`
-      : plainText(`${advice} ${upstream}`);
+      : plainMessage(`${advice} ${upstream}`);
   return { ...badRequest(text), upstream };
 }
 
 export function emptyRootSentence(emptyRoot: EmptyRoot, { root }: Remedies): string {
-  return plainText(emptyRootText(emptyRoot, root));
+  return plainMessage(emptyRootText(emptyRoot, root));
 }
 
 export function targetFailure(error: TargetError, remedies: Remedies): FailureText {
@@ -73,9 +73,9 @@ export function targetFailure(error: TargetError, remedies: Remedies): FailureTe
 
 export function notFoundFailure(error: NotFoundError, remedies: Remedies): FailureText {
   const { resource, object, namespace, emptyRoot } = error;
-  const where = namespace === '' ? '' : ` in namespace "${plainText(namespace)}"`;
+  const where = namespace === '' ? '' : ` in namespace "${plainMessage(namespace)}"`;
   const hint = emptyRoot === undefined ? '' : `. ${emptyRootSentence(emptyRoot, remedies)}`;
-  const text = `${plainText(resource)} "${plainText(object)}" not found${where}${hint}`;
+  const text = `${plainMessage(resource)} "${plainMessage(object)}" not found${where}${hint}`;
   return { code: 'notFound', text, keepsCase: true };
 }
 

@@ -1,12 +1,13 @@
 /** The wording of an etcd, an API server or a snapshot that cannot be read. */
 import { StatusError, type ClusterError, type ClusterErrorKind } from '../cluster/errors';
 import { bytesText } from '../common/text/numbers';
+import { upperFirst } from '../common/text/sentences';
 import type { ConnectionConfigError } from '../etcd/configError';
 import { CHECK_TUNNEL, etcdErrorParts } from '../etcd/describe';
 import type { EtcdError, EtcdErrorCode, ReplySize } from '../etcd/errors';
 import type { FailureCode } from '../protocol/failure';
 import { BoltError } from '../snapshot/errors';
-import { capitalized, plainText, type FailureText } from './failureText';
+import { plainMessage, type FailureText } from './failureText';
 import type { Remedies } from './remedies';
 import { whyUnreadable } from './unreadableFile';
 
@@ -56,7 +57,7 @@ function etcdRemedy({ code, fault, endpoint }: EtcdError, remedies: Remedies): s
 export function configFailure({ message, part }: ConnectionConfigError): FailureText {
   return {
     code: 'badRequest',
-    text: plainText(message),
+    text: plainMessage(message),
     ...(part === 'passphrase' && { needs: 'passphrase' }),
   };
 }
@@ -93,13 +94,13 @@ export function clusterFailure(error: ClusterError): FailureText {
   const advice = STATUS_ADVICE.get(status);
   return {
     code: STATUS_CODES.get(status) ?? 'etcd',
-    text: advice === undefined ? message : `${message.replace(/\.$/, '')}. ${capitalized(advice)}`,
+    text: advice === undefined ? message : `${message.replace(/\.$/, '')}. ${upperFirst(advice)}`,
     status,
   };
 }
 
 export function snapshotFailure(cause: unknown, path?: string): FailureText {
-  const file = path === undefined ? 'the snapshot' : `the snapshot ${plainText(path)}`;
+  const file = path === undefined ? 'the snapshot' : `the snapshot ${plainMessage(path)}`;
   const why =
     cause instanceof BoltError
       ? `${cause.message}; use a file of "etcdctl snapshot save", or member/snap/db of a stopped etcd`

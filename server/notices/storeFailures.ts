@@ -3,13 +3,14 @@
  * too, so only errors that need a running etcd may name it.
  */
 import { bytesText, thousands } from '../common/text/numbers';
+import { upperFirst } from '../common/text/sentences';
 import { EtcdError } from '../etcd/errors';
 import { TransformError } from '../kube/decode/errors';
 import { keyText } from '../kube/print/keyText';
 import type { FailureCode } from '../protocol/failure';
 import type { StoreError, StoreErrorCode } from '../store/errors';
 import { oversizeSubject } from '../store/errorTexts';
-import { capitalized, messageText, plainText, type FailureText } from './failureText';
+import { messageText, plainMessage, type FailureText } from './failureText';
 import type { Remedies } from './remedies';
 import { etcdFailure } from './sourceFailures';
 
@@ -45,7 +46,7 @@ const WORDINGS: Readonly<Record<StoreErrorCode, Wording>> = {
   expired: {
     code: 'expired',
     text: (_, { startAgain }) =>
-      `this revision is compacted (410 Expired). ${capitalized(startAgain)}`,
+      `this revision is compacted (410 Expired). ${upperFirst(startAgain)}`,
   },
   expiredWithContinue: {
     code: 'expiredWithContinue',
@@ -152,5 +153,5 @@ export function unreadableReason(error: unknown, remedies: Remedies, what = 'it'
   if (!(error instanceof TransformError)) return messageText(error);
   const hint =
     error.reason === 'noConfig' ? `. ${remedies.addEncryptionConfig} to read ${what}` : '';
-  return `${plainText(error.sentence)}${hint}`;
+  return `${plainMessage(error.sentence)}${hint}`;
 }

@@ -1,5 +1,6 @@
 /** Explains why a file cannot be read. */
 import { cellText } from '../common/text/escape';
+import { mebibytes } from '../common/text/numbers';
 import { GzipError } from '../common/unpackGzip';
 
 const REASONS: ReadonlyMap<string, string> = new Map([
@@ -19,6 +20,6 @@ const REASONS: ReadonlyMap<string, string> = new Map([
 export function whyUnreadable(error: unknown, largest: number): string {
   if (error instanceof GzipError) return error.message;
   const code = (error as NodeJS.ErrnoException | null)?.code ?? 'unreadable';
-  if (code === 'TOO_LARGE') return `it is larger than ${largest / 1024 / 1024} MiB`;
+  if (code === 'TOO_LARGE') return `it is larger than ${mebibytes(largest)}`;
   return REASONS.get(code) ?? cellText(code);
 }

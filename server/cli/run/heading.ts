@@ -1,6 +1,7 @@
 /** The heading of a query in the output of `run`. */
 import { maskSecrets } from '../../common/maskSecrets';
 import { shellWord } from '../../common/shellWord';
+import { truncate } from '../../common/text/escape';
 import type { QueryRequest } from '../../language/query/model';
 import { referenceTo } from '../../language/query/references';
 import type { RunPlan } from '../args/plan';
@@ -16,14 +17,14 @@ export interface Heading {
   readonly line: number;
 }
 
-const LONGEST = 200;
+const MAX_HEADING_LENGTH = 200;
 
 export function headingOf(query: SelectedQuery, text: string, plan: RunPlan): Heading {
   const request =
     query.form === 'yaml'
       ? asCommand(query, plan)
       : firstLine(text, query.anchor.start, query.span.end);
-  const shown = shortened(maskSecrets(request));
+  const shown = truncate(maskSecrets(request), MAX_HEADING_LENGTH);
   return { name: query.name ?? '', request: shown, line: query.line + 1 };
 }
 
@@ -38,15 +39,11 @@ function continueFlag({ continue: source }: QueryRequest): string[] {
 }
 
 function firstLine(text: string, start: number, limit: number): string {
-  const shown = text.slice(start, Math.min(limit, start + LONGEST + 1));
+  const shown = text.slice(start, Math.min(limit, start + MAX_HEADING_LENGTH + 1));
   const end = shown.search(/[\r\n]/);
   const line = (end < 0 ? shown : shown.slice(0, end)).trimEnd();
   // The request goes on in the next line.
   return line.endsWith('\\') ? `${line.slice(0, -1)}…` : line;
-}
-
-function shortened(text: string): string {
-  return text.length > LONGEST ? `${text.slice(0, LONGEST)}…` : text;
 }
 
 /** The name, or without one the request. */

@@ -31,16 +31,10 @@ export function hasControls(text: string): boolean {
 
 /** In UTF-16 units. */
 const MAX_NAME_LENGTH = 100;
-const MAX_MESSAGE_LENGTH = 500;
 
 /** `cellText` of a name or a value that a message quotes, cut to one short line. */
 export function plainText(text: string): string {
   return cellText(truncate(text, MAX_NAME_LENGTH));
-}
-
-/** `cellText` with room for another program's error message. */
-export function plainMessage(text: string): string {
-  return cellText(truncate(text, MAX_MESSAGE_LENGTH));
 }
 
 /** The first `maxLength` UTF-16 units and `…`. Never splits a surrogate pair. */

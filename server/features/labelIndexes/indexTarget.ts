@@ -1,5 +1,5 @@
 /** The resource and namespace of a label index. */
-import { plainMessage } from '../../common/text/escape';
+import { plainMessage } from '../../notices/failureText';
 import { nearestText } from '../../kube/resources/suggest';
 import { namespaceNameErrors } from '../../kube/selectors';
 import { knownTarget } from '../knownTargets';

@@ -2,7 +2,7 @@
 import type { Clock } from '../../common/clock';
 import { decodedText } from '../../common/decodedText';
 import { readPieces, SmallFileError } from '../../common/smallFile';
-import { plainMessage } from '../../common/text/escape';
+import { plainMessage } from '../../notices/failureText';
 import { GzipError, unpackGzip } from '../../common/unpackGzip';
 import type { Scrape } from '../../metrics/scrape/model';
 import { readScrape } from '../../metrics/scrape/readScrape';

@@ -3,7 +3,7 @@ import { createWatchCache } from '../../cache/watchCache';
 import type { WatchCache } from '../../cache/interfaces';
 import type { Clock } from '../../common/clock';
 import type { Log } from '../../common/log';
-import { plainMessage } from '../../common/text/escape';
+import { plainMessage } from '../../notices/failureText';
 import { createCacheMetrics, type CacheMetrics } from '../../metrics/cacheMetrics';
 import type { StoreMetrics } from '../../metrics/storeMetrics';
 import type { ListParams } from '../../protocol/model';

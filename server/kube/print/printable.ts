@@ -23,7 +23,6 @@ import { toServedVersion } from './servedVersion';
 import { addField, type FieldPrinter, joinFields, printField } from './undecoded';
 
 export { printJson } from './json';
-export { cellText } from './cellText';
 export { MASK } from './secrets';
 
 export interface PrintOptions {

@@ -1,6 +1,6 @@
 /** A query file (`*.etcdlist`): blocks with one request each. */
 import { maskSecrets } from '../../common/maskSecrets';
-import { cellText } from '../../common/text/escape';
+import { cellText, truncate } from '../../common/text/escape';
 import { thousands } from '../../common/text/numbers';
 import { typographic, TYPOGRAPHIC } from '../../common/typography';
 import { nearest } from '../../common/nearest';
@@ -197,7 +197,7 @@ function parseRequest(
 }
 
 /** Of a word that begins no request. */
-const LONGEST_SHOWN = 60;
+const MAX_SHOWN_LENGTH = 60;
 
 /** Other verbs of HTTP and other commands, and what to write for them. */
 const MEANT_STARTS: ReadonlyMap<string, string> = new Map([
@@ -226,7 +226,7 @@ function unknownStart(
     edits: [{ span: anchor, text: put }],
     isPreferred: true,
   }));
-  const shown = word.length > LONGEST_SHOWN ? `${word.slice(0, LONGEST_SHOWN)}…` : word;
+  const shown = truncate(word, MAX_SHOWN_LENGTH);
   const message = `"${cellText(shown)}" is not a request: start with kubectl get, GET or list.`;
   return { anchor, request: undefined, diagnostics: [diagnostic('query', message, anchor, fixes)] };
 }

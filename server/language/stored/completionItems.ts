@@ -1,6 +1,6 @@
 /** Makes completion items from a completion context and the stored labels. */
 import { qualifiedName } from '../../common/groupResource';
-import { cellText } from '../../common/text/escape';
+import { cellText, truncate } from '../../common/text/escape';
 import { thousands } from '../../common/text/numbers';
 import { BUILT_IN } from '../../kube/resources/resources';
 import { displayName } from '../../kube/resources/suggest';
@@ -272,7 +272,7 @@ function valuesText(values: CountedTexts): string {
 }
 
 function shorten(text: string): string {
-  return cellText(text.length > 60 ? `${text.slice(0, 60)}…` : text);
+  return cellText(truncate(text, 60));
 }
 
 /** Stored values of a field as it is written; undefined where none are known. */

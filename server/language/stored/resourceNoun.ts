@@ -1,5 +1,5 @@
 /** Names and numbers of objects in messages: `4,210 Pods`. */
-import { thousands } from '../../common/text/numbers';
+import { counted } from '../../common/text/numbers';
 
 export interface ResourceNoun {
   readonly singular: string;
@@ -22,5 +22,5 @@ export function resourceNoun(kind: string, plural: string): ResourceNoun {
 
 /** `1 Pod`, `4,210 Pods`. */
 export function formatCount(count: number, { singular, plural }: ResourceNoun): string {
-  return `${thousands(count)} ${count === 1 ? singular : plural}`;
+  return counted(count, singular, plural);
 }

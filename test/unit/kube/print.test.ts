@@ -3,17 +3,13 @@ import { describe, expect, it } from 'vitest';
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import { parse, stringify } from 'yaml';
 import { concatBytes, utf8 } from '../../../server/common/bytes';
+import { cellText } from '../../../server/common/text/escape';
 import { DecodeError } from '../../../server/kube/decode/errors';
 import { type JsonObject, parseJsonObject } from '../../../server/kube/decode/jsonText';
 import { decodeObject, type StoredObject } from '../../../server/kube/decode/object';
 import { encodeEnvelope, encodeObjectMeta } from '../../../server/kube/encode';
 import { metadataFields } from '../../../server/kube/fields/selectableFields';
-import {
-  cellText,
-  printJson,
-  toPrintable,
-  UNDECODED_WARNING,
-} from '../../../server/kube/print/printable';
+import { printJson, toPrintable, UNDECODED_WARNING } from '../../../server/kube/print/printable';
 import { MASK } from '../../../server/kube/print/secrets';
 import { runs } from '../../support/testSize';
 import { jsonOf, objects, protobufOf } from './fixtures';

@@ -1,10 +1,5 @@
 import { expect, it } from 'vitest';
-import {
-  cellText,
-  hasControls,
-  plainMessage,
-  plainText,
-} from '../../../../server/common/text/escape';
+import { cellText, hasControls, plainText } from '../../../../server/common/text/escape';
 
 it.each([
   ['a\u202egpj.exe', 'a\\u202egpj.exe'],
@@ -22,5 +17,4 @@ it.each([
 it('cuts quoted text, but not inside a surrogate pair', () => {
   expect(plainText(`\n${'a'.repeat(99)}`)).toBe(`\\n${'a'.repeat(99)}`);
   expect(plainText(`${'a'.repeat(99)}😀`)).toBe(`${'a'.repeat(99)}…`);
-  expect(plainMessage('a'.repeat(501))).toBe(`${'a'.repeat(500)}…`);
 });

@@ -1,2 +1,0 @@
-export { elideMiddle } from '../../common/text/shorten';
-export { textWidth } from '../../common/text/width';

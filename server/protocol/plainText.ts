@@ -1,1 +1,0 @@
-export { hasControls, plainText } from '../common/text/escape';
