@@ -1,6 +1,9 @@
 /** Joins and capitalises parts of sentences. */
 
-export const upperFirst = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+/** Leaves the names of programs in lower case. */
+export function upperFirst(text: string): string {
+  return text.replace(/^(?!(?:etcd|kine|kubectl)\b)./, (first) => first.toUpperCase());
+}
 
 export const lowerFirst = (text: string): string => text.charAt(0).toLowerCase() + text.slice(1);
 
