@@ -1,7 +1,7 @@
 /** Turns a connection setting into a reader's configuration. */
 import { homedir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
-import { decodeText, toPlainUtf8 } from '../common/decodedText';
+import { decodeText, toPlainUtf8, whyNotText } from '../common/decodedText';
 import type { Log } from '../common/log';
 import { plainMessage } from '../notices/failureText';
 import type { EtcdReader } from '../etcd/interfaces';
@@ -70,14 +70,15 @@ export async function encryptionOf(
 ): Promise<Encryption | undefined> {
   if (encryptionConfig === '') return undefined;
   const read: Read = (path) => readFile(path, { signal });
-  const bytes = await readNamed('encryptionConfig', encryptionConfig, read);
+  const text = decodeText(await readNamed('encryptionConfig', encryptionConfig, read));
+  const file = `The file "${plainMessage(encryptionConfig)}" of encryptionConfig`;
+  const why = whyNotText(text);
+  if (why !== undefined) throw badRequest(`${file} ${why}.`);
   try {
-    return Encryption.parse(decodeText(bytes));
+    return Encryption.parse(text);
   } catch (error) {
     if (!(error instanceof EncryptionConfigError)) throw error;
-    throw badRequest(
-      `The file "${plainMessage(encryptionConfig)}" of encryptionConfig is refused, ${plainMessage(error.message)}.`,
-    );
+    throw badRequest(`${file} is refused, ${plainMessage(error.message)}.`);
   }
 }
 

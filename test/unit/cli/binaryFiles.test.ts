@@ -7,6 +7,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import { runApp } from '../../../server/cli/app';
 import { whyNotText } from '../../../server/common/decodedText';
+import { encryptionOf } from '../../../server/features/connectionConfig';
 import { keptContext } from './support';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcd-list-binary-'));
@@ -29,6 +30,14 @@ describe.each([
     const { context, notes } = keptContext({ readFile: (path) => readFile(path) });
     expect(await runApp([...command.split(' '), file], context, '1')).toBe(2);
     expect(notes).toEqual([expect.stringContaining(`is a ${kind} file`)]);
+  });
+
+  it("is called that as the extension's encryptionConfig", async () => {
+    const setting = { name: 'a', endpoints: ['a:1'], encryptionConfig: '/a' };
+    const { signal } = new AbortController();
+    await expect(encryptionOf(setting, () => Promise.resolve(bytes), signal)).rejects.toThrow(
+      `The file "/a" of encryptionConfig is a ${kind} file`,
+    );
   });
 });
 
