@@ -58,6 +58,7 @@ class ConnectionChecks {
   readonly findings = new Map<CheckName, Finding>();
   private readonly address: Address;
   private socket: Socket | undefined;
+  private readonly timers: NodeJS.Timeout[] = [];
 
   constructor(
     private readonly endpoint: Endpoint,
@@ -85,6 +86,7 @@ class ConnectionChecks {
 
   close(): void {
     this.socket?.destroy();
+    for (const timer of this.timers) clearTimeout(timer);
   }
 
   private async found(find: () => Promise<Finding>): Promise<Finding> {
@@ -97,8 +99,14 @@ class ConnectionChecks {
     }
   }
 
+  /** Node.js 20 may collect an `AbortSignal.timeout` that only `AbortSignal.any` holds. */
   private limited(): AbortSignal {
-    return AbortSignal.any([this.signal, AbortSignal.timeout(this.subject.timeoutMs)]);
+    const late = new AbortController();
+    const abort = (): void => {
+      late.abort();
+    };
+    this.timers.push(setTimeout(abort, this.subject.timeoutMs));
+    return AbortSignal.any([this.signal, late.signal]);
   }
 
   private async findName(): Promise<Finding> {

@@ -174,8 +174,8 @@ async function rangeStream(
   const probe = await probeRangeStream(reader, rootBytes(root), { signal });
   signal.throwIfAborted();
   if (probe.answer === 'supported') return { text: 'supported' };
-  const what = probe.answer === 'notSupported' ? 'lists are read in pages' : 'not known';
-  return { text: `${what}: ${cellText(probe.reason).replace(/\.$/, '')}`, skipped: true };
+  const result = probe.answer === 'notSupported' ? 'Lists are read in pages' : 'Support is unknown';
+  return { text: `${cellText(probe.reason).replace(/\.$/, '')}. ${result}.`, skipped: true };
 }
 
 const sentence = (error: unknown): string => cellText(describeEtcdError(error)).replace(/\.$/, '');

@@ -3,6 +3,8 @@ import { readFileSync } from 'node:fs';
 import { createServer as createHttpsServer } from 'node:https';
 import { createServer, type AddressInfo, type Server } from 'node:net';
 import { createServer as createTlsServer, type TlsOptions } from 'node:tls';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { ServerCredentials } from '@grpc/grpc-js';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { utf8 } from '../../../server/common/bytes';
@@ -92,7 +94,22 @@ describe('a diagnosis without TLS', () => {
     ]);
     expect(textOf(found, 'Permission')).toBe('may read /registry/ (1,234 keys)');
     expect(textOf(found, 'Version')).toBe('etcd 3.6.4');
-    expect(textOf(found, 'RangeStream')).toContain('lists are read in pages');
+    expect(textOf(found, 'RangeStream')).toBe(
+      `The etcd at ${found.endpoint} has no RangeStream (etcd 3.7 and later have it). Lists are read in pages.`,
+    );
+  });
+
+  it('gives up on a silent server, also after a garbage collection', async () => {
+    setFlagsFromString('--expose-gc');
+    const collect = runInNewContext('gc') as () => void;
+    const server = createServer((socket) => {
+      socket.on('error', () => undefined);
+      socket.once('data', () => {
+        collect();
+      });
+    });
+    const found = await diagnosed(`https://${await listening(server)}`, { timeoutMs: 300 });
+    expect(failure(found)).toMatch(/^(?:TCP|TLS): no answer\./);
   });
 
   it('finds a port where nothing listens, and checks no further', async () => {
