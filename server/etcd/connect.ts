@@ -63,6 +63,7 @@ export function connect(config: ConnectionConfig): EtcdReader {
     calls: lane(endpoint),
     streams: lane(endpoint),
     watches: lane(endpoint),
+    pings: lane(endpoint),
   }));
   const session = new Session({ endpoints, auth, clock, log, ...limits });
   return new Reader({

@@ -78,6 +78,12 @@ export interface CallOptions {
   readonly endpoint?: string;
 }
 
+export interface PingOptions {
+  readonly deadlineMs: number;
+  /** Opens a connection for this ping alone. Only one such ping may run per endpoint. */
+  readonly newConnection?: boolean;
+}
+
 export interface WatchRequest {
   readonly key: Uint8Array;
   readonly rangeEnd?: Uint8Array;
@@ -168,6 +174,8 @@ export interface ConnectionObserver {
   answered(endpoint: string, header: ReplyHeader | undefined): void;
   /** A call failed at `error.endpoint`. It may still succeed at another one. */
   failed(error: EtcdError): void;
+  /** A call waits for a message until it calls the result. An idle watch does not count. */
+  waiting(endpoint: string): () => void;
   /** A read waits for the promise, if any, and treats its rejection as the endpoint's failure. */
   beforeCall(endpoint: string): Promise<void> | undefined;
 }
@@ -193,6 +201,8 @@ export interface EtcdReader {
   watch(request: WatchRequest, options?: CallOptions): WatchStream;
   status(endpoint: string, options?: CallOptions): Promise<MemberStatus>;
   members(options?: CallOptions): Promise<readonly Member[]>;
+  /** A call that costs etcd nothing. It needs no login, and the observer does not see it. */
+  ping?(endpoint: string, options: PingOptions): Promise<void>;
   /**
    * Call it before the first read. An observed reader no longer reconnects between calls: the observer
    * decides when to try again.

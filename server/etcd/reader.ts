@@ -8,6 +8,7 @@ import type {
   EtcdReader,
   Member,
   MemberStatus,
+  PingOptions,
   RangeReply,
   RangeRequest,
   RangeStreamChunk,
@@ -124,7 +125,7 @@ export class Reader implements EtcdReader {
       let message = opened.first;
       while (message !== undefined) {
         yield { ...chunkOf(message, opened.source.attempt), ...this.#linearized(options) };
-        message = await opened.source.next(idleMs);
+        message = await nextOf(opened.source, idleMs);
       }
     } catch (error) {
       if (isEtcdError(error)) opened.source.attempt.observer?.failed(error);
@@ -172,6 +173,10 @@ export class Reader implements EtcdReader {
       name,
       clientUrls: clientURLs,
     }));
+  }
+
+  ping(endpoint: string, options: PingOptions): Promise<void> {
+    return this.#session.ping(this.#lanesOf(endpoint), options);
   }
 
   observe(observer: ConnectionObserver): void {
@@ -235,6 +240,12 @@ interface Opened {
 async function firstOf(attempt: Attempt, request: Uint8Array): Promise<Opened> {
   const source = openServerStream(attempt, request);
   return { source, first: await source.next(attempt.timeoutMs) };
+}
+
+function nextOf(source: MessageSource, timeoutMs: number): Promise<Buffer | undefined> {
+  const { observer, lane } = source.attempt;
+  const endWait = observer?.waiting(lane.endpoint);
+  return source.next(timeoutMs).finally(endWait);
 }
 
 const emptyRange = (): RangeResponse => ({ header: undefined, kvs: [], more: false, count: 0n });

@@ -5,13 +5,13 @@ import type { Clock } from '../common/clock';
 import type { Log } from '../common/log';
 import { longestTimerMs } from './limits';
 import type { ReadMethod } from './allowList';
-import { cancelledError, deadlineError, isStopped, type Attempt } from './attempt';
+import { attemptError, cancelledError, deadlineError, isStopped, type Attempt } from './attempt';
 import { createAuthenticator, type AuthConfig, type Authenticator } from './authenticator';
 import type { Lane } from './client';
 import { isEtcdError, isLearnerRefusal, type EtcdError } from './errors';
-import type { CallOptions, ConnectionObserver } from './interfaces';
+import type { CallOptions, ConnectionObserver, PingOptions } from './interfaces';
 import { decodeReply } from './replies';
-import { authenticateRequest, authenticateResponse } from './rpc/codecs';
+import { authenticateRequest, authenticateResponse, memberListRequest } from './rpc/codecs';
 import { unaryCall } from './unaryCall';
 
 /** The connections to one endpoint; streams have their own, since a stalled one fills its window. */
@@ -20,6 +20,8 @@ export interface EndpointLanes {
   readonly calls: Lane;
   readonly streams: Lane;
   readonly watches: Lane;
+  /** Open only during a ping. */
+  readonly pings: Lane;
 }
 
 export interface SessionOptions {
@@ -34,7 +36,7 @@ export interface SessionOptions {
 
 export interface CallPlan {
   readonly method: ReadMethod;
-  readonly lane: 'calls' | 'streams' | 'watches';
+  readonly lane: 'calls' | 'streams' | 'watches' | 'pings';
   readonly options: CallOptions | undefined;
   /** Asks this endpoint alone. */
   readonly only?: EndpointLanes;
@@ -102,6 +104,23 @@ export class Session {
     }
   }
 
+  /** etcd and kine list their members from memory, whereas Status may wait for the database. */
+  async ping(endpoint: EndpointLanes, { deadlineMs, newConnection }: PingOptions): Promise<void> {
+    const lane = newConnection ? 'pings' : 'calls';
+    const plan: CallPlan = { method: 'memberList', lane, options: undefined };
+    const endsAt = this.#options.clock.monotonic() + deadlineMs;
+    const attempt = this.#attempt({ plan, endsAt, totalMs: deadlineMs }, endpoint, undefined);
+    try {
+      await unaryCall(attempt, memberListRequest.encode({ linearizable: false }));
+    } catch (error) {
+      if (!isEtcdError(error, 'deadline')) throw error;
+      // No setting raises this timeout.
+      throw attemptError(attempt, 'unavailable', 'it stopped answering', { cause: error });
+    } finally {
+      if (newConnection) endpoint.pings.close();
+    }
+  }
+
   /** Runs `work` on one endpoint after another, and once more when the token is refused. */
   async run<T>(plan: CallPlan, work: Work<T>): Promise<T> {
     const totalMs = this.totalMs(plan.options);
@@ -162,6 +181,7 @@ export class Session {
       await this.#await(running, endpoint, () => check);
     }
     const attempt = this.#attempt(running, endpoint, token);
+    const endWait = observer?.waiting(endpoint.name);
     try {
       const result = await work(attempt);
       this.#hasAnswered.add(endpoint);
@@ -172,6 +192,8 @@ export class Session {
       if (error.message.startsWith('etcdserver:')) this.#hasAnswered.add(endpoint);
       observer?.failed(error);
       throw error;
+    } finally {
+      endWait?.();
     }
   }
 

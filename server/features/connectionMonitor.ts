@@ -6,7 +6,7 @@ import { cancelled } from './failures';
 
 export interface ConnectionMonitorParts extends Pick<
   EndpointMonitorParts,
-  'namespaceKey' | 'clock' | 'closed' | 'onServerChanged'
+  'namespaceKey' | 'clock' | 'closed' | 'onServerChanged' | 'onRecovered'
 > {
   readonly reader: EtcdReader;
   /** `members` or `outage` changed. */
@@ -29,6 +29,7 @@ export class ConnectionMonitor {
       closed: (name) => endpoints.get(name)?.noteClosed(),
       answered: (name, header) => endpoints.get(name)?.noteAnswer(header),
       failed: (error) => endpoints.get(error.endpoint)?.noteFailure(error),
+      waiting: (name) => endpoints.get(name)?.hangs.noteWaiting() ?? (() => undefined),
       beforeCall: (name) => endpoints.get(name)?.beforeCall(),
     });
   }
@@ -76,6 +77,10 @@ export class ConnectionMonitor {
         if (state === this.reported) return;
         this.reported = state;
         this.parts.onChange();
+      },
+      // No call waits for the other endpoints, but they may be behind the same dead link.
+      onHang: () => {
+        for (const { hangs } of this.all) void hangs.check();
       },
       onReplaced: (evidence) => {
         this.parts.onReplaced(endpoint, evidence);

@@ -104,6 +104,7 @@ export class ContextConnection extends OpenConnection {
       this.retryTimer = setTimeout(() => void this.check('probe'), RETRY_MS).unref();
     } else {
       this.outage = undefined;
+      if (before) this.recoveries += 1;
       // It may have restarted with other gates.
       if (before) void this.readStreaming(this.closed, 'reconnect');
     }

@@ -1,12 +1,12 @@
 /**
  * Whether one endpoint answers, and whether it is still the same etcd. Sends nothing while its
- * connection stays open and its calls succeed.
+ * connection stays open and its calls succeed without a long wait.
  */
 import type { Clock } from '../common/clock';
 import { cellText } from '../common/text/escape';
 import { describeEtcdError } from '../etcd/describe';
 import { isEtcdError, type EtcdError } from '../etcd/errors';
-import type { CallOptions, EtcdReader, ReplyHeader } from '../etcd/interfaces';
+import type { CallOptions, EtcdReader, PingOptions, ReplyHeader } from '../etcd/interfaces';
 import type { MemberInfo, Outage, OutageCause } from '../protocol/status';
 import {
   findChange,
@@ -17,10 +17,11 @@ import {
   type SystemNamespace,
 } from './etcdIdentity';
 import { isUnreachable } from './failures';
+import { HangDetector } from './hangDetector';
 
 export interface EndpointMonitorParts {
   readonly endpoint: string;
-  readonly reader: Pick<EtcdReader, 'status' | 'range'>;
+  readonly reader: Pick<EtcdReader, 'status' | 'range' | 'ping'>;
   readonly namespaceKey: Uint8Array;
   readonly clock: Clock;
   readonly closed: AbortSignal;
@@ -30,6 +31,10 @@ export interface EndpointMonitorParts {
   readonly onChange: () => void;
   /** The next call may reach another server: after a reconnect, or because this one went down. */
   readonly onServerChanged: () => void;
+  /** It answered a check after an outage or a lost connection. */
+  readonly onRecovered: () => void;
+  /** It went silent while a call waited. */
+  readonly onHang: () => void;
   readonly onReplaced: (evidence: string) => void;
 }
 
@@ -52,6 +57,13 @@ const FAILURES_FOR_OUTAGE = 2;
 export class EndpointMonitor {
   identity: EtcdIdentity | undefined;
   outage: Outage | undefined;
+  readonly hangs = new HangDetector({
+    ping: (options) => this.ping(options),
+    seemsUp: () => this.identity !== undefined && this.outage === undefined,
+    onHang: (failure) => {
+      this.noteHang(failure);
+    },
+  });
   /** Why a member that answers refused the last check. */
   private refusal = '';
   /** The highest revision that the member in `identity` has reported. */
@@ -101,10 +113,15 @@ export class EndpointMonitor {
       if (isNewer) this.revision = header.revision;
     }
     this.answers += 1;
+    this.hangs.noteAnswer();
     this.failures = 0;
     if (this.outage === undefined) return;
     this.outage = undefined;
     this.parts.onChange();
+    // The status stays "checking" until the next check, so do not wait for the backoff.
+    this.stop();
+    this.attempts = 0;
+    this.schedule();
   }
 
   noteFailure(error: EtcdError): void {
@@ -194,6 +211,23 @@ export class EndpointMonitor {
     }
   }
 
+  private async ping(options: PingOptions): Promise<EtcdError | undefined> {
+    try {
+      await this.parts.reader.ping?.(this.parts.endpoint, options);
+      return undefined;
+    } catch (error) {
+      return isSilence(error) ? error : undefined;
+    }
+  }
+
+  private noteHang(error: EtcdError): void {
+    this.answeredAt = undefined;
+    this.failures = FAILURES_FOR_OUTAGE;
+    this.noteOutage(error, 'request');
+    this.schedule();
+    this.parts.onHang();
+  }
+
   /** A running list can get answers while a check fails, as when etcd shuts down gracefully. */
   private noteSilence(error: EtcdError, othersAnswered: boolean): void {
     this.answeredAt = undefined;
@@ -223,7 +257,10 @@ export class EndpointMonitor {
     this.failures = 0;
     this.outage = undefined;
     this.hadOutage = false;
-    if (isReconnect || hadOutage) this.parts.onServerChanged();
+    if (isReconnect || hadOutage) {
+      this.parts.onRecovered();
+      this.parts.onServerChanged();
+    }
     this.parts.onChange();
     if (closedAgain && failure === undefined) this.schedule();
   }

@@ -56,6 +56,9 @@ export class EtcdConnection extends OpenConnection {
         this.isStale ||= this.monitor.outage !== undefined;
         parts.onChange();
       },
+      onRecovered: () => {
+        this.recoveries += 1;
+      },
       onServerChanged: () => void this.reprobe(),
       onReplaced: (endpoint, evidence) => {
         this.noteReplaced(`Another etcd now answers at ${endpoint} (${evidence}).`);

@@ -56,6 +56,8 @@ export abstract class OpenConnection {
   discoveredResources: ReadonlyMap<string, DiscoveredResource> = new Map();
   /** Set if the connection was closed because another etcd answered. */
   closedBy: Replacement | undefined;
+  /** Grows whenever the source answers again after an outage or a lost connection. */
+  recoveries = 0;
   protected readonly clock: Clock;
   protected readonly onChange: () => void;
   private readonly id: SourceId;

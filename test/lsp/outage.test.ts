@@ -92,6 +92,26 @@ describe.skipIf(etcdMissing('3.7'))('etcd 3.7', () => {
     expect((await until(client, isBack)).rangeStream).toEqual({ answer: 'supported' });
   });
 
+  it('is unreachable while a list waits for a hung etcd, and the list goes on afterwards', async () => {
+    // Own etcd: the test stops it.
+    const etcd = await startEtcd('3.7');
+    server.after(() => etcd.stop());
+    await etcd.writer.put('/k/1', 'a');
+    const { client } = await connected([etcd.endpoint]);
+    await client.notify('etcdList/settings', { deadlineSeconds: 600 });
+    await etcd.pause();
+    const waiting = list(client, { resource: '/k/' });
+    const down = await until(client, isDown).finally(() => {
+      etcd.resume();
+    });
+    expect(down).toMatchObject({
+      unreachable: { cause: 'request' },
+      rangeStream: { answer: 'unknown' },
+    });
+    expect((await waiting).total.returned).toBe(1);
+    expect((await until(client, isBack)).rangeStream).toEqual({ answer: 'supported' });
+  });
+
   describe.each(['3.6', '3.4'] as const)('replaced by etcd %s', (version) => {
     it.skipIf(etcdMissing(version))('loses RangeStream, and gets it back with 3.7', async () => {
       const [newer, older] = [shared('3.7'), shared(version)];
@@ -166,6 +186,40 @@ it('ends an outage before the first row of a list arrives', async () => {
   await list(client, { resource: '/k/', limit: '1' }, { follow: true });
   expect(atEvents.length).toBeGreaterThan(0);
   for (const status of atEvents) expect(status).not.toHaveProperty('unreachable');
+});
+
+it('is not unreachable while a large reply fills a slow link', async () => {
+  // Pages share their connection with the first ping; streams do not.
+  const etcd = await startDemoEtcd({ rangeStream: false });
+  server.after(() => etcd.stop());
+  etcd.store.put(Buffer.from('/k/large'), Buffer.alloc(1_000_000));
+  const proxy = await proxyTo(etcd.endpoint);
+  const { client } = await connected([proxy.endpoint]);
+  await client.notify('etcdList/settings', { deadlineSeconds: 600 });
+  proxy.slow(10_000);
+  const { accepted } = proxy;
+  const waiting = list(client, { resource: '/k/', limit: '1' });
+  // Each round of pings opens a connection, so the first round is over.
+  await waitFor(() => proxy.accepted >= accepted + 2);
+  await proxy.heal();
+  expect((await waiting).total.returned).toBe(1);
+  expect(wasDown(client)).toBe(false);
+});
+
+it('is unreachable when all endpoints go silent in the middle of a stream', async () => {
+  const etcd = await demo('a', 0);
+  for (let n = 0; n < 40; n++) etcd.store.put(Buffer.from(`/k/${n}`), Buffer.alloc(100_000));
+  const [one, two] = [await proxyTo(etcd.endpoint), await proxyTo(etcd.endpoint)];
+  const { client } = await connected([one.endpoint, two.endpoint]);
+  await client.notify('etcdList/settings', { deadlineSeconds: 600 });
+  one.slow(500_000);
+  const waiting = list(client, { resource: '/k/', limit: '' }, { confirmed: true });
+  await waitFor(() => rowsOf(client).length > 0);
+  for (const proxy of [one, two]) proxy.stall();
+  await until(client, isDown);
+  for (const proxy of [one, two]) await proxy.heal();
+  expect((await waiting).total).toMatchObject({ returned: 40, streamed: true });
+  await until(client, isBack);
 });
 
 it('is unreachable only when the last of several endpoints is down', async () => {

@@ -71,7 +71,7 @@ export class ConnectionIndexes {
 
   constructor(private readonly parts: ConnectionIndexesParts) {
     this.cache = new IndexCache(parts.clock);
-    this.failures = new RecentFailures(parts.clock);
+    this.failures = new RecentFailures(parts.clock, parts.connection);
     this.custom = new CustomResources(parts.connection);
   }
 

@@ -2,12 +2,13 @@
 import type { Clock } from '../../common/clock';
 import { failureOf, isUnreachable } from '../failures';
 
-/** How long a failure is remembered. */
+/** How long a failure is remembered, unless the connection recovers first. */
 const REMEMBERED_MS = 30_000;
 
 interface Remembered {
   readonly sentence: string;
   readonly until: number;
+  readonly recoveries: number;
 }
 
 export class RecentFailures {
@@ -15,19 +16,25 @@ export class RecentFailures {
   /** An etcd that cannot be reached fails everything. */
   private forAll: Remembered | undefined;
 
-  constructor(private readonly clock: Pick<Clock, 'monotonic'>) {}
+  constructor(
+    private readonly clock: Pick<Clock, 'monotonic'>,
+    private readonly connection: { readonly recoveries: number },
+  ) {}
 
   /** What to say of it, in one sentence; undefined when it may be tried. */
   sentence(id: string): string | undefined {
     const now = this.clock.monotonic();
-    return [this.forAll, this.byId.get(id)].find((each) => each !== undefined && now < each.until)
-      ?.sentence;
+    const { recoveries } = this.connection;
+    return [this.forAll, this.byId.get(id)].find(
+      (each) => each?.recoveries === recoveries && now < each.until,
+    )?.sentence;
   }
 
   note(id: string, error: unknown): void {
     const now = this.clock.monotonic();
     for (const [other, { until }] of [...this.byId]) if (now >= until) this.byId.delete(other);
-    const failure = { sentence: failureOf(error).sentence, until: now + REMEMBERED_MS };
+    const { recoveries } = this.connection;
+    const failure = { sentence: failureOf(error).sentence, until: now + REMEMBERED_MS, recoveries };
     if (isUnreachable(error)) this.forAll = failure;
     else this.byId.set(id, failure);
   }

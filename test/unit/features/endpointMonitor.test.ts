@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { EtcdError } from '../../../server/etcd/errors';
-import type { MemberStatus, RangeReply } from '../../../server/etcd/interfaces';
+import type { MemberStatus, PingOptions, RangeReply } from '../../../server/etcd/interfaces';
 import { EndpointMonitor } from '../../../server/features/endpointMonitor';
 import { findChange, type EtcdIdentity } from '../../../server/features/etcdIdentity';
 import { scriptedError } from '../../support/scriptedEtcd';
@@ -11,7 +11,10 @@ const HOUR = 3_600_000;
 async function monitored() {
   const etcd: { failure?: EtcdError | undefined } = {};
   const checks: number[] = [];
-  const [onServerChanged, onReplaced] = [vi.fn(), vi.fn()];
+  const ping = vi.fn<(endpoint: string, options: PingOptions) => Promise<void>>(() =>
+    etcd.failure ? Promise.reject(etcd.failure) : Promise.resolve(),
+  );
+  const [onServerChanged, onReplaced, onRecovered] = [vi.fn(), vi.fn(), vi.fn()];
   const monitor = new EndpointMonitor({
     endpoint: 'a:1',
     reader: {
@@ -20,6 +23,7 @@ async function monitored() {
         if (etcd.failure) return Promise.reject(etcd.failure);
         return Promise.resolve({ version: '3.7.0', ...header } as MemberStatus);
       },
+      ping,
       range: () => Promise.resolve({ kvs: [], revision: 10n } as unknown as RangeReply),
     },
     namespaceKey: Uint8Array.of(1),
@@ -27,12 +31,14 @@ async function monitored() {
     closed: new AbortController().signal,
     peerIdentity: () => undefined,
     onChange: () => undefined,
+    onHang: () => undefined,
+    onRecovered,
     onServerChanged,
     onReplaced,
   });
   await monitor.checkNow('probe');
   checks.splice(0);
-  return { monitor, etcd, checks, onServerChanged, onReplaced };
+  return { monitor, etcd, checks, ping, onServerChanged, onReplaced, onRecovered };
 }
 
 beforeEach(() => {
@@ -106,6 +112,59 @@ describe('EndpointMonitor', () => {
     monitor.noteClosed();
     await monitor.beforeCall();
     expect(onReplaced).toHaveBeenCalledWith('revision 10, was 50');
+  });
+});
+
+describe('while a call waits', () => {
+  const silence = scriptedError('unavailable', 'it stopped answering');
+
+  it('sends no ping as long as messages arrive, and none after the wait', async () => {
+    const { monitor, ping } = await monitored();
+    const endWait = monitor.hangs.noteWaiting();
+    for (let chunk = 0; chunk < 100; chunk++) {
+      await vi.advanceTimersByTimeAsync(1000);
+      monitor.noteAnswer();
+    }
+    endWait();
+    await vi.advanceTimersByTimeAsync(HOUR);
+    expect(ping).not.toHaveBeenCalled();
+  });
+
+  it('reports no outage if only a new connection answers, or if etcd refuses the ping', async () => {
+    const { monitor, ping, onServerChanged } = await monitored();
+    const refusal = scriptedError('userEmpty', 'etcdserver: user name is empty');
+    ping.mockImplementation((_, { newConnection }) =>
+      Promise.reject(newConnection ? refusal : silence),
+    );
+    monitor.hangs.noteWaiting();
+    await vi.advanceTimersByTimeAsync(3000);
+    expect(ping).toHaveBeenCalledTimes(4);
+    expect(onServerChanged).not.toHaveBeenCalled();
+  });
+
+  it('reports no outage if the reply arrives during the pings', async () => {
+    const { monitor, ping, onServerChanged } = await monitored();
+    ping.mockImplementation((_, { newConnection }) => {
+      if (newConnection) monitor.noteAnswer();
+      return Promise.reject(silence);
+    });
+    await monitor.hangs.check();
+    expect(ping).toHaveBeenCalledTimes(2);
+    expect(onServerChanged).not.toHaveBeenCalled();
+  });
+
+  it('reports an outage after two pings, and checks at once when the reply arrives', async () => {
+    const { monitor, etcd, ping, onRecovered } = await monitored();
+    etcd.failure = silence;
+    monitor.hangs.noteWaiting();
+    await vi.advanceTimersByTimeAsync(25_000);
+    expect(monitor.outage).toMatchObject({ since: 1500, cause: 'request' });
+    expect(ping).toHaveBeenCalledTimes(2);
+    etcd.failure = undefined;
+    monitor.noteAnswer();
+    await vi.advanceTimersByTimeAsync(0);
+    expect(monitor.outage).toBeUndefined();
+    expect(onRecovered).toHaveBeenCalledTimes(1);
   });
 });
 

@@ -459,6 +459,25 @@ describe('a failure', () => {
     expect(store.state('pods', 'a').state).toBe('idle');
   });
 
+  it('to reach etcd is forgotten when the connection recovers, and not before', async () => {
+    const made = await rig();
+    const { store, etcd, holder } = made;
+    const connection = holder.required();
+    const refresh = () => connection.probe(never, 'refresh');
+    etcd.failure = scriptedError('unavailable');
+    const { etcd: access } = connection.source;
+    if (access === undefined) throw new Error('not an etcd');
+    const status = vi.spyOn(access.reader, 'status').mockRejectedValue(etcd.failure);
+    await ready(made, 'pods', 'a');
+    await refresh();
+    expect(store.state('pods', 'a').state).toBe('failed');
+    etcd.failure = undefined;
+    status.mockRestore();
+    await refresh();
+    expect(store.state('pods', 'a').state).toBe('idle');
+    expect(await ready(made, 'pods', 'a')).toBeDefined();
+  });
+
   it('keeps what was known before', async () => {
     const made = await rig();
     const { store, etcd, clock } = made;

@@ -1,0 +1,56 @@
+/** Tells a hung etcd from a slow one. Sends something only while a call waits in silence. */
+import type { EtcdError } from '../etcd/errors';
+import type { PingOptions } from '../etcd/interfaces';
+
+export interface HangDetectorParts {
+  /** Resolves to undefined if the endpoint answered in any way, or else to the failure. */
+  readonly ping: (options: PingOptions) => Promise<EtcdError | undefined>;
+  /** False while the endpoint is known to be down, or has never answered. */
+  readonly seemsUp: () => boolean;
+  readonly onHang: (failure: EtcdError) => void;
+}
+
+/** How long calls may wait without any answer before a ping. */
+const MAX_QUIET_MS = 1500;
+const FIRST_PING: PingOptions = { deadlineMs: 1000 };
+/** On a slow link, the answer to the first ping queues behind the large reply that we wait for. */
+const SECOND_PING: PingOptions = { deadlineMs: 3000, newConnection: true };
+
+export class HangDetector {
+  private waitingCalls = 0;
+  private answers = 0;
+  private isPinging = false;
+  private timer: NodeJS.Timeout | undefined;
+
+  constructor(private readonly parts: HangDetectorParts) {}
+
+  /** Call the result once, when the wait is over. */
+  noteWaiting(): () => void {
+    this.waitingCalls += 1;
+    this.timer ??= setInterval(() => void this.check(), MAX_QUIET_MS).unref();
+    return () => {
+      this.waitingCalls -= 1;
+      if (this.waitingCalls > 0) return;
+      clearInterval(this.timer);
+      this.timer = undefined;
+    };
+  }
+
+  noteAnswer(): void {
+    this.answers += 1;
+    this.timer?.refresh();
+  }
+
+  async check(): Promise<void> {
+    const { ping, seemsUp, onHang } = this.parts;
+    if (this.isPinging || !seemsUp()) return;
+    const { answers } = this;
+    const isSilent = (): boolean => answers === this.answers && seemsUp();
+    this.isPinging = true;
+    let failure = await ping(FIRST_PING);
+    if (failure !== undefined && isSilent()) failure = await ping(SECOND_PING);
+    this.isPinging = false;
+    this.timer?.refresh();
+    if (failure !== undefined && isSilent()) onHang(failure);
+  }
+}
