@@ -15,9 +15,7 @@ export async function runApp(
     const width = Math.min(context.rows.columns ?? HELP_WIDTH, HELP_WIDTH);
     const parsed = parseArgs(argv, { env: context.env, version, width });
     if (parsed.kind === 'plan') {
-      const plan = await completedPlan(parsed.plan, context);
-      const access = 'access' in plan ? plan.access : undefined;
-      return await runCommand(plan, access ? { ...context, access } : context, version);
+      return await runCommand(await completedPlan(parsed.plan, context), context, version);
     }
     await context.rows.write(parsed.text);
     return ExitCode.done;
@@ -42,8 +40,7 @@ async function runCommand(plan: Plan, context: Context, version: string): Promis
   switch (plan.command) {
     case 'get': {
       const { runGet } = await import('./commands/get');
-      const readsEtcd = plan.context === undefined;
-      await runGet(plan, readsEtcd ? await withPlainText(plan.connection, context) : context);
+      await runGet(plan, await withPlainText(plan.connection, context));
       return ExitCode.done;
     }
     case 'demo': {
@@ -115,7 +112,7 @@ async function runReport(
 
 /** Makes printed commands use http:// endpoints, even if TLS variables are set. */
 async function withPlainText(connection: ConnectionPlan, context: Context): Promise<Context> {
-  const { usesPlainText } = await import('./connectTo');
+  const { usesPlainText } = await import('./connectionConfig');
   return {
     ...context,
     invocation: { ...context.invocation, usesPlainText: usesPlainText(connection) },

@@ -2,7 +2,6 @@
 import type { Readable } from 'node:stream';
 import type { Clock } from '../common/clock';
 import { cellText } from '../common/text/escape';
-import type { ContextAccess } from './args/plan';
 import { StoppedError } from './exit';
 import type { MessageOutput, RowOutput } from './outputStreams';
 import type { SecretQuestion } from './prompt';
@@ -32,8 +31,6 @@ export interface Context {
   readonly stdin: Readable;
   /** Style of standard output. */
   readonly rowStyle: Style;
-  /** Set if the command reads a kubeconfig context. */
-  readonly access?: ContextAccess;
 }
 
 /** Prints a warning. Stored text in it cannot move the cursor. */

@@ -4,7 +4,7 @@ import { cellText } from '../common/text/escape';
 import { EncryptionConfigError } from '../kube/encryption/configFile';
 import { Encryption } from '../kube/encryption/encryption';
 import type { ConnectionPlan } from './args/plan';
-import { readNamed } from './connectTo';
+import { readNamed } from './connectionConfig';
 import type { Context } from './context';
 import { usageError } from './exit';
 import { interruptible } from './interruptible';

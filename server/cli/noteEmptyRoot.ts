@@ -1,13 +1,14 @@
 /** Tells the user when the storage root is empty. */
-import type { StorageRead } from '../targets/definitions';
+import type { Source } from '../sources/source';
 import { findEmptyRoot } from '../targets/storedKeys';
 import type { Context } from './context';
 import { emptyRootSentence } from './describeError';
 
-/** Reads one key, or more if there is none. Returns whether the root is empty. */
-export async function noteEmptyRoot(from: StorageRead, { notes }: Context): Promise<boolean> {
-  const emptyRoot = await findEmptyRoot(from);
-  if (emptyRoot === undefined) return false;
-  notes.line(emptyRootSentence(emptyRoot));
-  return true;
+/** Reads one key, or more if there is none. */
+export async function noteEmptyRoot(
+  { etcd, root }: Source,
+  { notes, signal }: Context,
+): Promise<void> {
+  const emptyRoot = etcd && (await findEmptyRoot({ etcd: etcd.reader, root, signal }));
+  if (emptyRoot !== undefined) notes.line(emptyRootSentence(emptyRoot));
 }

@@ -198,7 +198,7 @@ function naiveLine(total: CommandTotal, limit: bigint): string[] {
   return [`fixed pages of ${thousands(limit)} would have needed ${trips}`];
 }
 
-function remainingLine(total: CommandTotal): string[] {
+export function remainingLine(total: Pick<CommandTotal, 'remainingItemCount'>): string[] {
   if (total.remainingItemCount === null) return [];
   const { remainingItemCount: count } = total;
   return [count === 1n ? '1 more object follows' : `${thousands(count)} more objects follow`];

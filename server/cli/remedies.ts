@@ -32,6 +32,6 @@ export const REMEDIES: Remedies = {
   },
   checkEndpoint: (endpoint) =>
     endpoint === DEFAULT_ENDPOINT
-      ? 'name your etcd with --endpoints, ask an API server with --context (get, usage and metrics), or start a demo here with "etcd-list demo --port 2379"'
+      ? 'name your etcd with --endpoints, ask an API server with --context, or start a demo here with "etcd-list demo --port 2379"'
       : 'check --endpoints, or run "etcd-list doctor" to find the cause',
 };

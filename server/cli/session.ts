@@ -1,21 +1,54 @@
-/** The connection of a command, with the metrics and knowledge that its lists share. */
+/** Opens the source of a command: etcd, a snapshot or a kubeconfig context. */
 import { silentLog } from '../common/log';
-import { createFeatureChecker, type FeatureChecker } from '../etcd/features';
-import type { ListConnection, ListEngine } from '../lists/prepare';
+import type { Encryption } from '../kube/encryption/encryption';
+import type { ListEngine } from '../lists/prepare';
 import { createStoreMetrics, type StoreMetrics } from '../metrics/storeMetrics';
+import { openSource } from '../sources/openSource';
+import type { EtcdAccess, Source } from '../sources/source';
 import type { FeatureGates } from '../store/interfaces';
+import { contextLabel } from './args/contextFlags';
 import type { ConnectionPlan } from './args/plan';
-import { connectTo } from './connectTo';
 import type { Context } from './context';
 import { encryptionOf } from './encryptionConfig';
+import { usageError } from './exit';
 import { withMetricsFile } from './metricsFile';
+import { sourceAddress } from './sourceAddress';
 
-export interface CommandSession extends ListConnection {
-  readonly features: FeatureChecker;
+/** Closes the source after `work`, even if it fails. Without `encryption`, nothing is decrypted. */
+export async function withSource<T>(
+  connection: ConnectionPlan,
+  context: Context,
+  work: (source: Source) => Promise<T>,
+  encryption?: Encryption,
+): Promise<T> {
+  const address = await sourceAddress(connection, encryption, context);
+  const source = await openSource(address, { clock: context.clock }).finally(() => {
+    context.notes.clearStatus();
+  });
+  try {
+    return await work(source);
+  } finally {
+    source.close();
+  }
+}
+
+/** The endpoints, the file or the context, for messages. */
+export const sourceName = ({ etcd }: Source, { context }: ConnectionPlan): string =>
+  context === undefined ? (etcd?.reader.endpoints ?? []).join(', ') : contextLabel(context);
+
+/** For jobs that need etcd's keys. */
+export function requireEtcd({ etcd, cannot }: Source): EtcdAccess {
+  if (etcd !== undefined) return etcd;
+  throw usageError(cannot.keys ?? 'this needs etcd or a snapshot');
+}
+
+/** A source that decrypts, and the metrics that its lists share. */
+export interface CommandSession {
+  readonly source: Source;
   readonly metrics: StoreMetrics;
 }
 
-/** Closes the connection and writes the metrics after `work`, even if it fails. */
+/** Writes the metrics after `work`, even if it fails. */
 export async function withSession<T>(
   plan: { readonly connection: ConnectionPlan; readonly metricsFile?: string | undefined },
   context: Context,
@@ -25,20 +58,7 @@ export async function withSession<T>(
   const metrics = createStoreMetrics();
   return withMetricsFile(metricsFile, metrics, async () => {
     const encryption = await encryptionOf(connection, context);
-    const reader = await connectTo(connection, context);
-    try {
-      return await work({
-        reader,
-        root: connection.root,
-        encryption,
-        features: createFeatureChecker(context.clock),
-        definitions: new Map(),
-        servedBuiltIns: new Set(),
-        metrics,
-      });
-    } finally {
-      reader.close();
-    }
+    return withSource(connection, context, (source) => work({ source, metrics }), encryption);
   });
 }
 

@@ -4,12 +4,7 @@ import { systemClock } from '../common/clock';
 import { qualifiedName } from '../common/groupResource';
 import { silentLog } from '../common/log';
 import { isEtcdError } from '../etcd/errors';
-import {
-  BUILT_IN,
-  resourceOfOwner,
-  resourceOfPrefix,
-  rootBytes,
-} from '../kube/resources/resources';
+import { BUILT_IN, rootBytes } from '../kube/resources/resources';
 import {
   findTarget,
   prepareList,
@@ -18,11 +13,10 @@ import {
   type NonObjectCounts,
 } from '../lists/prepare';
 import { createStoreMetrics } from '../metrics/storeMetrics';
-import type { StoredResource } from '../protocol/explorer';
 import type { Cannot } from '../protocol/sources';
 import { createStore } from '../store/list';
 import { definitionNames, MOST_DEFINITIONS, type StorageRead } from '../targets/definitions';
-import { discoverPrefixes, rangeOfPrefix, type StoredPrefix } from '../targets/discover';
+import { discoverPrefixes } from '../targets/discover';
 import { discoveredResourceOf } from '../targets/storedKeys';
 import { checkTokenOnEtcd } from '../targets/tokenOnEtcd';
 import {
@@ -33,12 +27,11 @@ import {
   type ResourceNames,
   type Source,
 } from './source';
+import { countResources } from './storedResources';
 
 export interface EtcdSource extends Source {
   readonly etcd: EtcdAccess;
 }
-
-const MAX_PARALLEL_COUNTS = 8;
 
 export function etcdSource(
   parts: Omit<EtcdAccess, 'definitions' | 'servedBuiltIns'>,
@@ -68,7 +61,8 @@ export function etcdSource(
       return measureUsage({ ...options, etcd: reader, root });
     },
     checkToken: (token, search, signal) => checkTokenOnEtcd(from(signal), token, search),
-    resources: (signal) => countResources(from(signal)),
+    resources: (signal, options) =>
+      countResources({ ...from(signal), encryption: etcd.encryption }, options),
     resourceNames: (signal) => resourceNames(from(signal)),
     definitionNames: (signal) => definitionNames(from(signal), MOST_DEFINITIONS),
     namespaces: (signal) => namespaces(from(signal)),
@@ -97,32 +91,6 @@ async function readObject(
     const { kvs } = await etcd.range({ key }, { signal });
     return { stored: kvs[0], compacted: true };
   }
-}
-
-async function countResources(from: StorageRead): Promise<StoredResource[]> {
-  const { prefixes } = await discoverPrefixes(from.etcd, rootBytes(from.root), from.signal);
-  const stored: StoredResource[] = [];
-  for (let i = 0; i < prefixes.length; i += MAX_PARALLEL_COUNTS) {
-    const some = prefixes.slice(i, i + MAX_PARALLEL_COUNTS);
-    stored.push(...(await Promise.all(some.map((each) => countResource(from, each)))));
-  }
-  return stored.toSorted((a, b) => (b.keys ?? 0) - (a.keys ?? 0));
-}
-
-async function countResource(
-  { etcd, root, signal }: StorageRead,
-  found: StoredPrefix,
-): Promise<StoredResource> {
-  const range = rangeOfPrefix(rootBytes(root), found);
-  const { count } = await etcd.range({ ...range, countOnly: true }, { signal });
-  const prefix = utf8Lossy(range.key);
-  const resource = resourceOfOwner(resourceOfPrefix(utf8Lossy(found.prefix)));
-  return {
-    resource: resource === undefined || found.isKey ? prefix : qualifiedName(resource),
-    prefix,
-    keys: Number(count),
-    namespaced: resource !== undefined && (resource.namespaced ?? found.namespaced),
-  };
 }
 
 /** Reads one key of each prefix, without its value. */

@@ -42,7 +42,7 @@ export interface Source extends Pick<ListConnection, 'root' | 'definitions' | 's
   measureUsage(options: Omit<UsageOptions, 'etcd' | 'root'>): Promise<UsageReport | ServerUsage>;
   checkToken(token: TokenPosition, search: TokenSearch, signal: AbortSignal): Promise<TokenOnEtcd>;
   /** With their counts, largest first. */
-  resources(signal: AbortSignal): Promise<StoredResource[]>;
+  resources(signal: AbortSignal, options?: ResourceOptions): Promise<CountedResource[]>;
   /** The same without counts, which is cheaper. */
   resourceNames(signal: AbortSignal): Promise<ResourceNames>;
   /** `PLURAL.GROUP` of custom resources, at most `MOST_DEFINITIONS`. */
@@ -98,6 +98,25 @@ export interface ReadObject {
 export interface ServerUsage {
   /** Largest first, never empty. */
   readonly rows: readonly ClusterRow[];
+}
+
+export interface ResourceOptions {
+  /** Add `details`. That reads the definition of each custom resource. */
+  readonly withDetails?: boolean;
+  readonly onProgress?: (prefixesFound: number) => void;
+}
+
+export interface CountedResource extends StoredResource {
+  /** Only if asked for, and if the source has keys. */
+  readonly details?: PrefixDetails;
+}
+
+export interface PrefixDetails {
+  /** The prefix below the root. */
+  readonly path: Uint8Array;
+  /** With `noDefinition`, only the first key tells whether the resource is namespaced. */
+  readonly scope: 'namespaced' | 'cluster' | 'noDefinition' | 'notObjects' | 'unknown';
+  readonly isCustom: boolean;
 }
 
 export interface ResourceNames {

@@ -98,6 +98,28 @@ describe.skipIf(under === undefined)('--context', () => {
     expect((await runCommand(args, { env: variables })).stdout).toBe('node/rack-1\n');
   });
 
+  it.each([
+    ['nodes', 2],
+    ['node/rack-1', 0],
+    ['nodes --continue=e30', 1],
+  ])('get %s reads the metrics %d times', async (args, times) => {
+    const { flag, paths } = await startProxy(() => undefined);
+    await run('get', ...args.split(' '), flag);
+    expect(paths.filter((path) => path === '/metrics')).toHaveLength(times);
+    expect(paths.filter((path) => path.startsWith('/api/v1/nodes'))).toHaveLength(1);
+  });
+
+  it('shows the size of the replies and what follows', async () => {
+    const args = ['get', 'pods', '--limit=2', '--context=reader'];
+    expect((await run(...args)).stderr).toMatch(
+      /^1 request to the API server · [\d.]+ kB · .* · revision \d+\n59 more objects follow$/m,
+    );
+    const line = (await run(...args, '--receipt=json')).stderr.trim().split('\n').at(-1);
+    const receipt = JSON.parse(line ?? '') as { bytes: number };
+    expect(receipt).toMatchObject({ requests: 1, rows: 2, etcd: null, remainingItemCount: 59 });
+    expect(receipt.bytes).toBeGreaterThan(1000);
+  });
+
   it('stops at --command-timeout', async () => {
     const { flag } = await startProxy(() => new Promise(() => undefined));
     const { code, stderr } = await run('get', 'pods', flag, '--command-timeout=50ms');

@@ -106,11 +106,11 @@ export const REQUESTS: readonly SourceRequest[] = [
   },
   {
     ...lists('nodes --stream=off -o name', 'rack-1'),
-    context: onlyEtcd('API server'),
+    context: onlyEtcd('decides by itself whether it streams'),
   },
   {
     ...lists('nodes --skip-unreadable -o name', 'rack-1'),
-    context: onlyEtcd('API server'),
+    context: onlyEtcd('cannot skip unreadable objects'),
   },
   {
     ...refuses('cs -o name', 'there is no resource "cs"'),

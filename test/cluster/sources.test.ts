@@ -1,4 +1,5 @@
 /** The same requests on etcd, on a snapshot of it, and through its API server. */
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runCommand } from '../cli/inProcess';
@@ -16,7 +17,6 @@ const DIFFERENCES: readonly (readonly [why: string, text: RegExp])[] = [
   ['each command names its own source', / --(?:context|snapshot)=\S+/g],
   ['only etcd gives a receipt for each request', /^ *(?:#|\d+) {2}.*\n/gm],
   ['each source has its own cost', /^.*(?:evaluated :| · |round trip|cost unknown).*\n/gm],
-  ['only etcd counts what follows', /^\d+ more objects follow\n/gm],
   ['only etcd is searched by reading definitions', /^note: reading .*definitions? of .*\n/gm],
   ['only etcd is read in place of a watch cache', /^note: with resourceVersion=.*\n/gm],
   ['an API server does not show its keys', /, starting right after .*/g],
@@ -84,6 +84,56 @@ describe.skipIf(under === undefined)('etcd, a snapshot and an API server', () =>
   it('shows Secrets from every source with --show-secrets', async () => {
     const results = await onAll('get secret/login -n press -o yaml --show-secrets');
     for (const { stdout } of results) expect(stdout).toMatch(PASSWORD);
+  });
+
+  it('runs a query file that passes a token on', async () => {
+    const file = join(cluster.certificates.dir, 'sources.etcdlist');
+    const queries = [
+      '# @name first\nlist pods --limit=2',
+      'list pods --limit=1 --continue={{first.continue}}',
+    ];
+    writeFileSync(
+      file,
+      [...queries, 'kubectl get books -A', 'GET /api/v1/nodes/gone'].join('\n###\n'),
+    );
+    const results = await onAll(`run ${file} -o name`);
+    const [etcd] = results;
+    expect(etcd.stdout.match(/^(?:pod|book\S+)\//gm)).toHaveLength(5);
+    for (const { code, stdout, stderr } of results) {
+      expect([code, stdout]).toEqual([1, etcd.stdout]);
+      expect(stderr).toContain('4 queries: 3 done, 1 failed');
+    }
+    expect(results[2].stderr).toMatch(
+      /next page: etcd-list get pods .* --context=reader --continue=/,
+    );
+  });
+
+  it('shows the same scope of each resource', async () => {
+    const results = await onAll('resources');
+    for (const { code, stdout } of results) {
+      expect(code).toBe(0);
+      expect(stdout).toMatch(/^pods +(?:61|–) +namespaced\b/m);
+      expect(stdout).toMatch(/^presses\.press\.example\.com +(?:1|–) +cluster\b/m);
+    }
+    expect(results[2].stderr).toContain('the counts are unknown');
+  });
+
+  it.each([
+    ['is current', 0, 'note: not compacted on', undefined],
+    ['is compacted', 3, 'has compacted revision 2', 2n],
+    ['is from another cluster', 1, 'note: no verdict from', 99_999_999n],
+  ])('checks a token that %s', async (_, code, text, revision) => {
+    const page = JSON.parse((await api.get('/api/v1/events?limit=1')).text) as {
+      metadata: { continue: string };
+    };
+    const token = revision ? tokenAfter('press/web.1', revision) : page.metadata.continue;
+    const args = `token check ${token} --prefix=/registry/events/`;
+    for (const result of await Promise.all([
+      onEtcd(`${args} --endpoints=${cluster.etcdUrl}`),
+      onContext(args),
+    ])) {
+      expect([result.code, result.stderr]).toEqual([code, expect.stringContaining(text)]);
+    }
   });
 
   it.each([

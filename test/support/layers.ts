@@ -203,6 +203,8 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   'server/cli': [
     'server/common',
     'server/protocol/failure',
+    'server/protocol/served',
+    'server/protocol/sources',
     'server/kube',
     'server/metrics',
     'server/etcd',

@@ -1,48 +1,84 @@
-/** The flags that choose a kubeconfig context. */
+/** The flags that choose a kubeconfig context in place of etcd. */
 import type { Command } from 'commander';
+import type { Environment } from '../context';
 import { usageError } from '../exit';
 import { parseDuration, parseSize } from '../quantities';
-import { DEFAULT_BYTE_BUDGET, DEFAULT_COMMAND_TIMEOUT } from './connection';
-import type { ContextAccess, UsagePlan } from './plan';
+import {
+  connectionPlan,
+  connectionWords,
+  DEFAULT_BYTE_BUDGET,
+  DEFAULT_COMMAND_TIMEOUT,
+  namesEtcd,
+  type ConnectionFlags,
+} from './connection';
+import type { ConnectionPlan, ContextPlan } from './plan';
 
-export interface ContextFlags {
+export interface SourceFlags extends ConnectionFlags {
   readonly context?: string;
   readonly kubeconfig?: string;
-  readonly commandTimeout?: string;
-  readonly byteBudget?: string;
 }
+
+const CURRENT = '.';
 
 export function addContextFlags(command: Command, description: string): void {
   command
-    .option('--context <name>', `${description}; . is the current context`)
+    .option('--context <name>', `${description}; ${CURRENT} is the current context`)
     .option('--kubeconfig <file>', 'Kubeconfig file; without --context, use its current context');
 }
 
-/** The context that the flags choose, if any. */
-export function chosenContext({ context, kubeconfig }: ContextFlags): string | undefined {
+/** Undefined if the flags choose no context. */
+export function contextPlan(given: SourceFlags): ContextPlan | undefined {
+  const { context, kubeconfig, commandTimeout, byteBudget, ...forEtcd } = given;
   if (context === '') {
     throw usageError('--context is empty: give the name of a context, or . for the current one');
   }
   if (kubeconfig === '') throw usageError('--kubeconfig is empty: give a file');
-  return context ?? (kubeconfig === undefined ? undefined : '.');
-}
-
-/** The flag that chose it, for errors. */
-export const contextFlag = ({ context }: ContextFlags): string =>
-  context === undefined ? '--kubeconfig' : '--context';
-
-/** etcdctl's variables do not apply to an API server. */
-export function contextAccess(given: ContextFlags): ContextAccess {
-  const { kubeconfig, commandTimeout = DEFAULT_COMMAND_TIMEOUT } = given;
+  if (context === undefined && kubeconfig === undefined) return undefined;
   return {
+    name: context ?? CURRENT,
     kubeconfig,
-    commandTimeoutMs: parseDuration('--command-timeout', commandTimeout),
-    byteBudget: parseSize('--byte-budget', given.byteBudget ?? DEFAULT_BYTE_BUDGET),
+    commandTimeoutMs: parseDuration('--command-timeout', commandTimeout ?? DEFAULT_COMMAND_TIMEOUT),
+    byteBudget: parseSize('--byte-budget', byteBudget ?? DEFAULT_BYTE_BUDGET),
+    unusedFlags: connectionWords(forEtcd).map((word) => word.replace(/=.*/s, '')),
   };
 }
 
-/** The part of a plan that names a context. */
-export function contextPlan(given: ContextFlags): Pick<UsagePlan, 'context' | 'access'> {
-  const context = chosenContext(given);
-  return context === undefined ? { context } : { context, access: contextAccess(given) };
+/** The flag that chose the context, for errors. */
+export const contextFlag = ({ context }: SourceFlags): string =>
+  context === undefined ? '--kubeconfig' : '--context';
+
+export const contextLabel = ({ name }: ContextPlan): string =>
+  name === CURRENT ? 'the current context' : name;
+
+/** etcd, a snapshot or a context. */
+export function sourcePlan(given: SourceFlags, env: Environment): ConnectionPlan {
+  const context = contextPlan(given);
+  if (context === undefined) return connectionPlan(given, env);
+  if (namesEtcd(given, {})) {
+    throw usageError(
+      `${contextFlag(given)} asks an API server: leave out the flags that name an etcd`,
+    );
+  }
+  // etcdctl's variables do not apply to an API server.
+  return { ...connectionPlan(given, {}), encryptionConfig: undefined, context };
+}
+
+/** These set up and measure our own engine, which does not run for a context. */
+export function refuseEngineFlags(
+  given: SourceFlags & { readonly featureGates?: string; readonly metrics?: string },
+): void {
+  const flags = { '--feature-gates': given.featureGates, '--metrics': given.metrics };
+  const [flag] = Object.entries(flags).find(([, value]) => value !== undefined) ?? [];
+  if (flag === undefined || contextPlan(given) === undefined) return;
+  throw usageError(`${contextFlag(given)} reads through an API server: leave out ${flag}`);
+}
+
+/** The given flags, to repeat in another command. */
+export function sourceWords(given: SourceFlags): string[] {
+  const { context, kubeconfig } = given;
+  return [
+    ...(context === undefined ? [] : [`--context=${context}`]),
+    ...(kubeconfig === undefined ? [] : [`--kubeconfig=${kubeconfig}`]),
+    ...connectionWords(given),
+  ];
 }

@@ -8,14 +8,8 @@ import { shellWord } from '../../common/shellWord';
 import { usageError } from '../exit';
 import { parseCount, parseSize } from '../quantities';
 import { namespaceOf, oneOf, outputFormatOf } from './choice';
-import { addConnectionFlags, connectionPlan, namesEtcd, type ConnectionFlags } from './connection';
-import {
-  addContextFlags,
-  chosenContext,
-  contextFlag,
-  contextPlan,
-  type ContextFlags,
-} from './contextFlags';
+import { addConnectionFlags } from './connection';
+import { addContextFlags, refuseEngineFlags, sourcePlan, type SourceFlags } from './contextFlags';
 import { cacheGates, engineGates } from './gates';
 import { metricsFileOf } from './metrics';
 import {
@@ -31,8 +25,7 @@ import type { ListRequest } from '../../lists/request';
 const DEFAULT_CHUNK = 500n;
 const DEFAULT_CACHE_LIMIT = '512MiB';
 
-export interface GetFlags
-  extends ConnectionFlags, ContextFlags, Partial<Omit<Filters, 'labelSelector'>> {
+export interface GetFlags extends SourceFlags, Partial<Omit<Filters, 'labelSelector'>> {
   readonly namespace?: string;
   readonly allNamespaces?: boolean;
   readonly selector?: string;
@@ -124,12 +117,11 @@ export function addListFlags(command: Command): void {
 export function getPlan(operands: readonly string[], given: GetFlags, env: Environment): GetPlan {
   const target = parseTarget(operands, given);
   refuseWithName(target, given);
-  refuseWithContext(target, given);
+  refuseEngineFlags(given);
   // With --context, it would reach the API server's logs as part of a URL.
   if (hasWebToken(given.continue ?? '')) throw usageError(`--continue: ${WEB_TOKEN_WARNING}`);
   return {
     command: 'get',
-    ...contextPlan(given),
     request: {
       ...target,
       namespace: oneNamespace(given),
@@ -147,7 +139,7 @@ export function getPlan(operands: readonly string[], given: GetFlags, env: Envir
     serveFrom: serveFromOf(given),
     metricsFile: metricsFileOf(given),
     explain: given.explain ?? false,
-    connection: connectionPlan(given, env),
+    connection: sourcePlan(given, env),
   };
 }
 
@@ -228,28 +220,6 @@ function refuseWithName(target: Target, given: GetFlags): void {
       `${found[0]} cannot be used with a name: "${cellText(target.name)}" is one object`,
     );
   }
-}
-
-/** What only a direct read of etcd has. */
-function refuseWithContext({ resource }: Target, given: GetFlags): void {
-  if (chosenContext(given) === undefined) return;
-  if (resource.startsWith('/')) {
-    throw usageError(
-      `an API server has no etcd prefixes: name a resource instead of ${cellText(resource)}`,
-    );
-  }
-  const refused: readonly (readonly [string, unknown])[] = [
-    ['--stream', given.stream],
-    ['--serve-from', given.serveFrom],
-    ['--feature-gates', given.featureGates],
-    ['--skip-unreadable', given.skipUnreadable],
-    ['--explain', given.explain],
-    ['--metrics', given.metrics],
-    ['a flag that names an etcd', namesEtcd(given, {}) || undefined],
-  ];
-  const found = refused.find(([, value]) => value !== undefined);
-  if (found === undefined) return;
-  throw usageError(`${contextFlag(given)} reads through an API server: leave out ${found[0]}`);
 }
 
 function pagingOf({ name }: Target, given: GetFlags): Pick<ListRequest, 'limit' | 'toEnd'> {

@@ -13,6 +13,9 @@ export const programHelp: HelpText = {
   # List pods from your etcd, and show every request
   etcd-list get pods -l app=nginx --limit=100 --endpoints 127.0.0.1:2379
 
+  # Without access to etcd: list through your current kubeconfig context
+  etcd-list get pods -l app=nginx --limit=100 --context .
+
   # Find out whether an API server would ask etcd for a list
   etcd-list explain pods -l app=nginx
 
@@ -43,6 +46,9 @@ export const getHelp: HelpText = {
   # List custom resources, or any etcd prefix
   etcd-list get widgets.example.com
   etcd-list get /registry/masterleases/
+
+  # List through the API server of a kubeconfig context
+  etcd-list get pods -l app=nginx --context prod
 
   # Estimate the cost first, and compare it with the real one
   etcd-list get pods -l app=nginx --limit=100 --explain`,
@@ -84,9 +90,12 @@ export const tokenCheckHelp: HelpText = {
   etcd-list token check TOKEN
 
   # Check that etcd still has the revision
-  etcd-list token check TOKEN --endpoints 127.0.0.1:2379 && echo usable`,
+  etcd-list token check TOKEN --endpoints 127.0.0.1:2379 && echo usable
+
+  # Ask an API server instead
+  etcd-list token check TOKEN --prefix /registry/pods/ --context prod`,
   notes: `
-Without --endpoints, nothing is read from etcd. With it, the last key of the token's
+Without --endpoints or --context, nothing is read. With either, the last key of the token's
 page is looked up at its revision. A note says if the token seems to be from another cluster.
 Exit codes: 0 valid, 1 invalid, 3 the revision has been compacted.`,
 };
@@ -122,10 +131,14 @@ repair the first one, and the exit code is 1.`,
 
 export const resourcesHelp: HelpText = {
   examples: `
-  etcd-list resources --endpoints 10.0.0.5:2379`,
+  etcd-list resources --endpoints 10.0.0.5:2379
+  etcd-list resources --context prod`,
   notes: `
 Finds resources with a few reads of single keys and counts each with one request. The only values
-that are read are definitions of custom resources.`,
+that are read are definitions of custom resources.
+
+With --context, the counts come from the API server's metrics, which it updates about once a minute.
+If you may not read them, all served resources are shown without counts.`,
 };
 
 export const usageHelp: HelpText = {
@@ -235,7 +248,7 @@ export const metricsHelp: HelpText = {
   kubectl get --raw /metrics > now.txt
   etcd-list metrics now.txt
 
-  # The same with your own kubectl, for the next 30 seconds
+  # Read them from a kubeconfig context, for the next 30 seconds
   etcd-list metrics --context prod --interval 30s
 
   # Rank the lists between two scrapes

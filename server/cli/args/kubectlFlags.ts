@@ -1,7 +1,7 @@
-/** kubectl's flags that `etcd-list` does not have, and what to do instead. */
+/** Flags of kubectl, or of our other commands, that a command does not have, and what to do instead. */
 
 const CONNECTS =
-  'connect to etcd with --endpoints or --from-manifest. Only get, usage and metrics can ask an API server, with --context';
+  'connect to etcd with --endpoints or --from-manifest, or put it in a kubeconfig and use --context';
 const ONCE = 'a list is read once. To see changes, run it again';
 const AS_JSON = 'use -o json and jq';
 const LABELS = 'use -o wide to see the labels';
@@ -13,8 +13,6 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
   ['--watch', ONCE],
   ['--watch-only', ONCE],
   ['--sort-by', 'rows come in the order of their keys. To sort them, use -o json and jq'],
-  ['--context', CONNECTS],
-  ['--kubeconfig', CONNECTS],
   ['--cluster', CONNECTS],
   ['--server', CONNECTS],
   ['-s', CONNECTS],
@@ -43,7 +41,33 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
   ['-v', NOT_NEEDED],
 ]);
 
+/** Why a command that connects to etcd cannot use a context. */
+const NO_CONTEXT: ReadonlyMap<string, string> = new Map([
+  [
+    'compare',
+    'an API server decides by itself how it reads etcd, so there are no ways to compare. Use --endpoints or --snapshot',
+  ],
+  [
+    'probe',
+    'an API server does not show the members of its etcd. Use --endpoints or --from-manifest',
+  ],
+  [
+    'doctor',
+    'it checks connections to etcd. To try a context, run "etcd-list resources --context NAME"',
+  ],
+  [
+    'explain',
+    'an API server does not show its etcd keys. Give their number with --keys, or use --endpoints',
+  ],
+  ['audit', 'save the output of "kubectl get --raw /metrics", and name the file with --metrics'],
+]);
+
+const NO_SNAPSHOT =
+  'it needs a running etcd. To look into a snapshot, use "etcd-list usage --snapshot FILE"';
+
 /** What to do instead of a flag, written as on the command line. */
-export function kubectlFlagAdvice(given: string): string | undefined {
+export function flagAdvice(command: string, given: string): string | undefined {
+  if (given === '--context' || given === '--kubeconfig') return NO_CONTEXT.get(command);
+  if (given === '--snapshot') return NO_SNAPSHOT;
   return ADVICE.get(given) ?? (/^-[^-]/.test(given) ? ADVICE.get(given.slice(0, 2)) : undefined);
 }

@@ -6,10 +6,10 @@ import { usageError } from '../exit';
 import { parseCount, parseDuration } from '../quantities';
 import { oneOf } from './choice';
 import { DEFAULT_BYTE_BUDGET, DEFAULT_COMMAND_TIMEOUT } from './connection';
-import { addContextFlags, contextFlag, contextPlan, type ContextFlags } from './contextFlags';
+import { addContextFlags, contextFlag, contextPlan, type SourceFlags } from './contextFlags';
 import { metricsFormats, type MetricsPlan } from './plan';
 
-export interface MetricsFlags extends ContextFlags {
+export interface MetricsFlags extends SourceFlags {
   readonly since?: readonly string[];
   readonly interval?: string;
   readonly output?: string;
@@ -56,8 +56,7 @@ export function addMetricsFlags(command: Command): void {
 
 export function metricsPlan(files: readonly string[], given: MetricsFlags): MetricsPlan {
   const { since = [], interval } = given;
-  const source = contextPlan(given);
-  const { context } = source;
+  const context = contextPlan(given);
   if (context === undefined) refuseFiles(files, since);
   else refuseFilesBeside(contextFlag(given), [...files, ...since]);
   if (interval !== undefined && context === undefined && since.length === 0) {
@@ -67,7 +66,7 @@ export function metricsPlan(files: readonly string[], given: MetricsFlags): Metr
   if (between === 0) throw usageError('--interval must be above 0');
   return {
     command: 'metrics',
-    ...source,
+    context,
     files,
     since,
     seconds: between,

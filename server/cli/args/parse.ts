@@ -13,6 +13,7 @@ import {
   connectionWords,
   type ConnectionFlags,
 } from './connection';
+import { addContextFlags, sourcePlan, type SourceFlags } from './contextFlags';
 import { addExplainFlags, explainPlan, type ExplainFlags } from './explain';
 import { addGetFlags, getPlan, type GetFlags } from './get';
 import * as help from './help';
@@ -144,8 +145,9 @@ function addTokens(token: Command, add: Add, { env }: ParseOptions, accept: Acce
   )
     .argument('<token>')
     .option('--prefix <prefix>', PREFIX_FLAG);
+  addContextFlags(check, 'Ask the API server of this context instead of etcd');
   addConnectionFlags(check, true);
-  check.action((value: string, given: TokenFlags & ConnectionFlags) => {
+  check.action((value: string, given: TokenFlags & SourceFlags) => {
     const prefix = slashed(given.prefix);
     accept({ command: 'token check', token: value, prefix, connection: checkedAt(given, env) });
   });
@@ -160,9 +162,12 @@ function addTokens(token: Command, add: Add, { env }: ParseOptions, accept: Acce
 }
 
 /** `ETCDCTL_ENDPOINTS` alone does not make `token check` read etcd: only the flag does. */
-function checkedAt(given: ConnectionFlags, env: Environment): ConnectionPlan | undefined {
-  const namesEtcd = given.endpoints !== undefined || given.fromManifest !== undefined;
-  if (namesEtcd) return connectionPlan(given, env);
+function checkedAt(given: SourceFlags, env: Environment): ConnectionPlan | undefined {
+  const { endpoints, fromManifest, context, kubeconfig } = given;
+  const namesSource = [endpoints, fromManifest, context, kubeconfig].some(
+    (flag) => flag !== undefined,
+  );
+  if (namesSource) return sourcePlan(given, env);
   const [first] = connectionWords(given);
   if (first === undefined) return undefined;
   throw usageError(`${first.replace(/=.*/s, '')} needs --endpoints`);
@@ -208,15 +213,25 @@ function addReads(program: Command, add: Add, options: ParseOptions, accept: Acc
   const reads = [
     ['probe', help.probeHelp, 'Show the version, health and RangeStream support of etcd'],
     ['doctor', help.doctorHelp, 'Find out why a connection fails'],
-    ['resources', help.resourcesHelp, 'Count the objects of each resource'],
   ] as const;
   for (const [name, text, description] of reads) {
     const command = add(program, name, text, description);
-    addConnectionFlags(command, name !== 'resources');
+    addConnectionFlags(command, true);
     command.action((given: ConnectionFlags) => {
       accept({ command: name, connection: connectionPlan(given, options.env) });
     });
   }
+  const resources = add(
+    program,
+    'resources',
+    help.resourcesHelp,
+    'Count the objects of each resource',
+  );
+  addContextFlags(resources, 'Ask the API server of this context instead of etcd');
+  addConnectionFlags(resources);
+  resources.action((given: SourceFlags) => {
+    accept({ command: 'resources', connection: sourcePlan(given, options.env) });
+  });
   const usage = add(program, 'usage', help.usageHelp, 'Show what takes up space in etcd');
   addUsageFlags(usage);
   usage.action((given: UsageFlags) => {

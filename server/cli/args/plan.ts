@@ -34,6 +34,8 @@ export type ConnectionOption =
   'endpoints' | 'cacert' | 'cert' | 'key' | 'skipVerify' | 'insecureTransport';
 
 export interface ConnectionPlan {
+  /** A context whose API server is read in place of an etcd. */
+  readonly context?: ContextPlan;
   /** A manifest that completes the flags before anything is read from etcd. */
   readonly manifest?: { readonly file: string; readonly given: ConnectionFlags } | undefined;
   /** The flag or variable that set each value, for errors. */
@@ -63,18 +65,19 @@ export interface ConnectionPlan {
 }
 
 /** How to read the API server of a context. */
-export interface ContextAccess {
+export interface ContextPlan {
+  /** `.` for the current context. */
+  readonly name: string;
   readonly kubeconfig: string | undefined;
   /** Deadline of one request in milliseconds; 0 is none. */
   readonly commandTimeoutMs: number;
   readonly byteBudget: number;
+  /** Given flags that apply only to etcd. */
+  readonly unusedFlags: readonly string[];
 }
 
 export interface GetPlan {
   readonly command: 'get';
-  /** A kubeconfig context whose API server is asked instead of etcd. */
-  readonly context?: string | undefined;
-  readonly access?: ContextAccess;
   readonly request: ListRequest;
   readonly output: OutputFormat;
   readonly showSecrets: boolean;
@@ -131,9 +134,6 @@ export const usageFormats = ['table', 'csv', 'json'] as const;
 
 export interface UsagePlan {
   readonly command: 'usage';
-  /** A kubeconfig context whose API server is asked instead of etcd. */
-  readonly context: string | undefined;
-  readonly access?: ContextAccess;
   /** Read all values instead of a sample. */
   readonly isExact: boolean;
   /** Do not ask before that. */
@@ -269,8 +269,7 @@ export const metricsFormats = ['table', 'json'] as const;
 export interface MetricsPlan {
   readonly command: 'metrics';
   /** A kubeconfig context that is read instead of files. */
-  readonly context: string | undefined;
-  readonly access?: ContextAccess;
+  readonly context: ContextPlan | undefined;
   /** Scrapes; `-` is standard input. */
   readonly files: readonly string[];
   /** Older scrapes to subtract. */

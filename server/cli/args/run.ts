@@ -3,17 +3,19 @@ import { Option, type Command } from 'commander';
 import type { Environment } from '../context';
 import { usageError } from '../exit';
 import { namespaceOf, oneOf, outputFormatOf } from './choice';
+import { addConnectionFlags } from './connection';
 import {
-  addConnectionFlags,
-  connectionPlan,
-  connectionWords,
-  type ConnectionFlags,
-} from './connection';
+  addContextFlags,
+  refuseEngineFlags,
+  sourcePlan,
+  sourceWords,
+  type SourceFlags,
+} from './contextFlags';
 import { engineGates } from './gates';
 import { addMetricsFlag, metricsFileOf } from './metrics';
 import { outputFormats, receiptForms, type RunPlan } from './plan';
 
-export interface RunFlags extends ConnectionFlags {
+export interface RunFlags extends SourceFlags {
   readonly namespace?: string;
   readonly output?: string;
   readonly keepGoing?: boolean;
@@ -42,6 +44,7 @@ export function addRunFlags(command: Command): void {
   command.argument('[names...]', 'Names of the queries to run (default: all)');
   command.optionsGroup('What to run:');
   for (const [flag, description] of flags) command.addOption(new Option(flag, description));
+  addContextFlags(command, 'Run the queries through the API server of this context');
   addConnectionFlags(command);
   addMetricsFlag(command);
 }
@@ -54,6 +57,7 @@ export function runPlan(
   if (file === undefined || file === '') {
     throw usageError('FILE is missing: name a query file, or - for standard input');
   }
+  refuseEngineFlags(given);
   return {
     command: 'run',
     file,
@@ -67,7 +71,7 @@ export function runPlan(
     featureGates: given.featureGates ?? '',
     keepGoing: given.keepGoing ?? false,
     metricsFile: metricsFileOf(given),
-    connection: connectionPlan(given, env),
-    connectionWords: connectionWords(given),
+    connection: sourcePlan(given, env),
+    connectionWords: sourceWords(given),
   };
 }

@@ -5,7 +5,7 @@ import { ExitCode, usageError } from '../exit';
 import { nearest } from '../../common/nearest';
 import { hasWebToken, WEB_TOKEN_WARNING } from '../../common/webTokens';
 import { PASSWORD_REFUSED } from './connection';
-import { kubectlFlagAdvice } from './kubectlFlags';
+import { flagAdvice } from './kubectlFlags';
 
 /** Thrown after the parser printed help or the version. */
 export class HelpShown extends Error {
@@ -28,11 +28,11 @@ export function translateParserError(command: Command, error: CommanderError): E
 const quotedIn = ({ message }: CommanderError): string =>
   /'(.*)'/s.exec(message.split('\n(Did you mean')[0] ?? '')?.[1] ?? '';
 
-/** For flags of kubectl, on commands that read etcd. */
+/** For commands that read etcd. */
 function adviceFor(command: Command, given: string): string | undefined {
   if (!longFlags(command).includes('--endpoints')) return undefined;
   const flag = given.split('=')[0] ?? given;
-  const advice = kubectlFlagAdvice(flag);
+  const advice = flagAdvice(command.name(), flag);
   return advice && `${command.name()} has no ${cellText(flag)}: ${advice}`;
 }
 

@@ -1,20 +1,13 @@
 /** The arguments of `usage`. */
 import { Option, type Command } from 'commander';
 import type { Environment } from '../context';
-import { usageError } from '../exit';
 import { parseCount } from '../quantities';
 import { oneOf } from './choice';
-import { addConnectionFlags, connectionPlan, namesEtcd, type ConnectionFlags } from './connection';
-import {
-  addContextFlags,
-  chosenContext,
-  contextFlag,
-  contextPlan,
-  type ContextFlags,
-} from './contextFlags';
+import { addConnectionFlags } from './connection';
+import { addContextFlags, sourcePlan, type SourceFlags } from './contextFlags';
 import { usageFormats, type UsagePlan } from './plan';
 
-export interface UsageFlags extends ConnectionFlags, ContextFlags {
+export interface UsageFlags extends SourceFlags {
   readonly exact?: boolean;
   readonly yes?: boolean;
   readonly top?: string;
@@ -41,20 +34,14 @@ export function addUsageFlags(command: Command): void {
 }
 
 export function usagePlan(given: UsageFlags, env: Environment): UsagePlan {
-  if (chosenContext(given) !== undefined && namesEtcd(given, {})) {
-    throw usageError(
-      `${contextFlag(given)} asks an API server: leave out the flags that name an etcd`,
-    );
-  }
   const top = Number(parseCount('--top', given.top ?? DEFAULT_TOP, 'give 0 for all resources'));
   return {
     command: 'usage',
-    ...contextPlan(given),
     // A file can be read whole without loading an etcd.
     isExact: given.exact === true || given.snapshot !== undefined,
     skipsQuestion: given.yes === true || given.snapshot !== undefined,
     top: top === 0 ? Infinity : top,
     output: oneOf('--output', given.output ?? 'table', usageFormats),
-    connection: connectionPlan(given, env),
+    connection: sourcePlan(given, env),
   };
 }

@@ -16,7 +16,6 @@ import { countStored } from '../../usage/countStored';
 import { gatesFrom } from '../args/gates';
 import type { AuditPlan } from '../args/plan';
 import { auditCsv, auditJson, auditText, type AuditReport } from '../audit/report';
-import { connectTo } from '../connectTo';
 import { note, warn, type Context } from '../context';
 import { failure, usageError, type CliError } from '../exit';
 import { interruptible } from '../interruptible';
@@ -179,15 +178,13 @@ async function storedOf(
     for (const [name, objects] of more) stored.set(name, objects);
   };
   if (asksEtcd) {
-    const etcd = await connectTo(connection, context);
-    try {
+    const { requireEtcd, withSource } = await import('../session');
+    await withSource(connection, context, async (source) => {
       context.notes.status('counting the objects …');
       const wanted = names.filter((name) => !keys.has(name.split('/', 1)[0] ?? ''));
-      add(await countStored(etcd, connection.root, wanted, context.signal));
-    } finally {
+      add(await countStored(requireEtcd(source).reader, source.root, wanted, context.signal));
       context.notes.clearStatus();
-      etcd.close();
-    }
+    });
   }
   add([...keys].map(([name, count]) => [name, { keys: count, bytes: undefined }]));
   return stored;

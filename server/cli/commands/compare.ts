@@ -11,8 +11,9 @@ import { sampleList, type Sample } from '../../compare/sample';
 import { comparisonTable, forecastTable } from '../../compare/table';
 import { comparisonFailure, hasFigures, samenessText, isOurWay } from '../../compare/words';
 import { probeRangeStream } from '../../etcd/probe';
-import { checkRequest, prepareList, storeConfig, type PreparedList } from '../../lists/prepare';
+import { checkRequest, storeConfig, type PreparedList } from '../../lists/prepare';
 import { isPrefix } from '../../lists/request';
+import type { EtcdAccess } from '../../sources/source';
 import { createStore } from '../../store/list';
 import type { StoredValue } from '../../targets/target';
 import type { ComparePlan } from '../args/plan';
@@ -23,13 +24,14 @@ import { noticePrinter } from '../notices';
 import { noteEmptyRoot } from '../noteEmptyRoot';
 import { CliError, ExitCode, failure, usageError } from '../exit';
 import { isUnreadable, unreadableText } from '../unreadableObjects';
-import { listEngine, withSession, type CommandSession } from '../session';
+import { listEngine, requireEtcd, withSession, type CommandSession } from '../session';
 
 /** The list to compare, once its resource is resolved. */
 interface Compared {
   readonly plan: ComparePlan;
   readonly context: Context;
   readonly session: CommandSession;
+  readonly access: EtcdAccess;
   readonly prepared: PreparedList;
 }
 
@@ -52,11 +54,12 @@ async function comparedOf(
   session: CommandSession,
 ): Promise<Compared> {
   const options = { signal: context.signal, notice: noticePrinter(context) };
-  const prepared = await prepareList(plan.list.request, session, options);
+  const access = requireEtcd(session.source);
+  const prepared = await session.source.prepare(plan.list.request, options);
   if (!prepared.options.recursive) {
     throw usageError('this field selector names one object: there is only one way to read it');
   }
-  return { plan, context, session, prepared };
+  return { plan, context, session, access, prepared };
 }
 
 /** Counts the keys, prints what each way would read, and asks for confirmation. */
@@ -70,19 +73,16 @@ async function agrees(compared: Compared): Promise<boolean> {
   const forecasts = forecastOf(sample, { ways, limit: Number(limit), toTheEnd, lacksStream });
   for (const line of question(compared, sample, forecasts)) context.notes.line(line);
   if (sample.keys === 0 && mayBeKey(plan)) note(context, MAYBE_KEY);
-  if (sample.keys === 0 && target.kind === 'objects') {
-    const { reader: etcd } = session;
-    await noteEmptyRoot({ etcd, root: target.root, signal: context.signal }, context);
-  }
+  if (sample.keys === 0 && target.kind === 'objects') await noteEmptyRoot(session.source, context);
   if (plan.skipsQuestion || context.confirm === undefined) return true;
   const times = rounds === 1 ? '' : `, each ${rounds} times`;
   const possible = forecasts.filter(({ unsupported }) => !unsupported);
   return context.confirm(`Read it in ${counted(possible.length, 'way')}${times}? [y/N] `);
 }
 
-async function refusesStream({ session, prepared, context }: Compared): Promise<boolean> {
+async function refusesStream({ access, prepared, context }: Compared): Promise<boolean> {
   const { signal } = context;
-  const { answer } = await probeRangeStream(session.reader, prepared.keyPrefix, { signal });
+  const { answer } = await probeRangeStream(access.reader, prepared.keyPrefix, { signal });
   return answer === 'notSupported';
 }
 
@@ -93,12 +93,12 @@ function mayBeKey({ list: { request } }: ComparePlan): boolean {
 
 const MAYBE_KEY = 'no keys have this prefix; to read a single key, use "etcd-list get"';
 
-function sampleOf({ context, session, prepared }: Compared): Promise<Sample> {
+function sampleOf({ context, access, prepared }: Compared): Promise<Sample> {
   const { target, options, keyPrefix } = prepared;
   const { predicate } = options;
   const readsFields = !(predicate.field?.empty() ?? true);
   return sampleList({
-    etcd: session.reader,
+    etcd: access.reader,
     decoder: target.decoder({ readsFields, onNonObject: () => undefined }),
     predicate,
     start: keyPrefix,
@@ -146,9 +146,9 @@ async function compare(compared: Compared): Promise<void> {
   }
 }
 
-function listOf({ plan, context, session, prepared }: Compared): ComparedList<StoredValue> {
+function listOf({ plan, context, session, access, prepared }: Compared): ComparedList<StoredValue> {
   const engine = listEngine(session, plan.list.gates, context);
-  const store = createStore(storeConfig(prepared, session, engine));
+  const store = createStore(storeConfig(prepared, access, engine));
   return { ...prepared, store, toEnd: plan.toTheEnd };
 }
 

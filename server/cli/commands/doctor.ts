@@ -9,7 +9,7 @@ import type {
 } from '../../diagnosis/model';
 import { diagnose } from '../../diagnosis/diagnose';
 import type { DoctorPlan } from '../args/plan';
-import { connectionConfig } from '../connectTo';
+import { connectionConfig } from '../connectionConfig';
 import type { Context } from '../context';
 import { ExitCode } from '../exit';
 

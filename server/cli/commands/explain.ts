@@ -19,7 +19,7 @@ import { explainedQueries, type Explained } from '../explain/explainQueries';
 import { serverFactsOf } from '../explain/serverFacts';
 import { interruptible } from '../interruptible';
 import { noticePrinter } from '../notices';
-import { withSession } from '../session';
+import { requireEtcd, withSession } from '../session';
 
 interface Estimated extends Explained {
   readonly estimate: Estimate | undefined;
@@ -46,14 +46,14 @@ async function estimates(
     return mapInTurns(explained, (one) => estimated(one, cost.stored), context);
   }
   const options = { signal: context.signal, notice: noticePrinter(context) };
-  return withSession({ connection }, context, async (session) => {
+  return withSession({ connection }, context, async ({ source }) => {
+    const access = requireEtcd(source);
     const all: Estimated[] = [];
     for (const one of explained) {
       const { asked } = one;
-      const list = asked && (await measureList(asked, session, options));
+      const list = asked && (await measureList(asked, access, options));
       if (list?.stored.keys === 0 && !asked?.resource.startsWith('/')) {
-        const { reader: etcd, root } = session;
-        await noteEmptyRoot({ etcd, root, signal: context.signal }, context);
+        await noteEmptyRoot(source, context);
       }
       all.push(estimated(withAsked(one, list?.asked), list?.stored));
     }

@@ -4,18 +4,17 @@ import { counted, thousands } from '../../common/text/numbers';
 import { keyText } from '../../kube/print/keyText';
 import { TokenLoopError } from '../../lists/errors';
 import { checkRequest, type PreparedList } from '../../lists/prepare';
+import { isPrefix } from '../../lists/request';
 import { runList, type ListHandlers, type ListOutcome, type Page } from '../../lists/run';
-import { createStoreMetrics } from '../../metrics/storeMetrics';
-import { etcdSource } from '../../sources/etcdSource';
+import type { Ability } from '../../protocol/sources';
 import type { OpenList, Source } from '../../sources/source';
 import { isStoreError } from '../../store/errors';
 import { ListFailedError } from '../../store/interfaces';
 import type { GetPlan } from '../args/plan';
-import { failedReceiptLine, printServerCost } from '../cluster/serverReceipt';
 import { commandError } from '../commandError';
 import { closedByReader, warn, type Context } from '../context';
 import { emptyRootSentence } from '../describeError';
-import { CliError, failure } from '../exit';
+import { CliError, failure, usageError } from '../exit';
 import { estimateBefore, sayAgainst } from '../explain/estimateGet';
 import { noticePrinter } from '../notices';
 import type { RowWriter } from '../output/rows';
@@ -23,7 +22,8 @@ import { SkippedObjects } from '../output/unreadable';
 import { rowWriter } from '../output/writers';
 import { Reporter } from '../reporter';
 import { withStore } from '../withStore';
-import { listEngine, withSession, type CommandSession } from '../session';
+import { ServerReceipt } from '../serverReceipt';
+import { listEngine, requireEtcd, withSession, type CommandSession } from '../session';
 import { continueCommand } from '../shell';
 import { makeStyle, wantsColour } from '../style';
 import { isUnreadable, unreadableText } from '../unreadableObjects';
@@ -31,26 +31,17 @@ import { isUnreadable, unreadableText } from '../unreadableObjects';
 export async function runGet(plan: GetPlan, context: Context): Promise<void> {
   // A bad request needs no password and no connection.
   checkRequest(plan.request);
-  if (plan.context === undefined) {
-    await withSession(plan, context, (session) => getOn(session, plan, context));
-    return;
-  }
-  const { withContextSource } = await import('../cluster/contextSource');
-  await withContextSource(plan.context, context, (source) => getFrom(source, plan, context));
+  await withSession(plan, context, (session) => getOn(session, plan, context));
 }
 
 /** Resolves with the token that the list ended with, empty at its end. */
-export function getOn(session: CommandSession, plan: GetPlan, context: Context): Promise<string> {
-  return getFrom(etcdSource(session), plan, context, session);
-}
-
-/** An estimate and a watch cache need the `session`, so the arguments refuse them with a context. */
-async function getFrom(
-  source: Source,
+export async function getOn(
+  session: CommandSession,
   plan: GetPlan,
   context: Context,
-  session?: CommandSession,
 ): Promise<string> {
+  const { source } = session;
+  refuseUnable(source, plan);
   const { request, output } = plan;
   const showsKeysOnly = output === 'table' || output === 'name';
   const showsWholeObject = ['json', 'yaml', 'ndjson'].includes(output);
@@ -62,15 +53,23 @@ async function getFrom(
     // One object is shown as far as it can be read.
     allowDamaged: request.name !== undefined && showsWholeObject,
   });
-  const estimate =
-    plan.explain && session ? await estimateBefore(plan, session, context) : undefined;
-  const ask = { plan, context, name: list.target.name, features: session?.features };
-  const engine = listEngine(session ?? { metrics: createStoreMetrics() }, plan.gates, context);
-  const opened = await source.open(list, { signal: context.signal, engine, countsCost: true });
+  const estimate = plan.explain
+    ? await estimateBefore(plan, requireEtcd(source), context)
+    : undefined;
+  const ask = { plan, context, name: list.target.name, features: source.etcd?.features };
+  // A server does not count a get as a list, so its metrics would show nothing.
+  const countsCost = request.name === undefined;
+  const serverReceipt = new ServerReceipt(plan.receipt, countsCost, context);
+  const opened = await source.open(list, {
+    signal: context.signal,
+    engine: listEngine(session, plan.gates, context),
+    countsCost,
+    onServedPage: serverReceipt.onPage,
+  });
   try {
     return await withStore(ask, opened, async (served) => {
       const reporter = new Reporter(context, plan.receipt, list.options.predicate.limit);
-      const listing = { source, served, list, plan, context, reporter };
+      const listing = { source, served, list, plan, context, reporter, serverReceipt };
       const outcome = await listFrom(listing);
       const { total } = outcome.totals;
       if (estimate !== undefined && total !== undefined) {
@@ -84,6 +83,22 @@ async function getFrom(
   }
 }
 
+/** Throws `CliError` if the plan needs something that the source cannot do. */
+function refuseUnable({ cannot, etcd }: Source, { request, serveFrom, explain }: GetPlan): void {
+  if (isPrefix(request) && cannot.keys !== undefined) throw usageError(cannot.keys);
+  const needs: readonly (readonly [string, boolean, Ability])[] = [
+    ['--stream', request.stream !== 'auto', 'chooseStream'],
+    ['--skip-unreadable', request.skipUnreadable, 'skipUnreadable'],
+    ['--explain', explain, 'receipt'],
+    // A cache that serves one command needs no watch, so a snapshot will do.
+    ['--serve-from', serveFrom.kind === 'watch-cache' && etcd === undefined, 'watchCache'],
+  ];
+  for (const [flag, isUsed, ability] of needs) {
+    const reason = cannot[ability];
+    if (isUsed && reason !== undefined) throw usageError(`${reason}: leave out ${flag}`);
+  }
+}
+
 interface Listing {
   readonly source: Source;
   readonly served: OpenList;
@@ -91,11 +106,12 @@ interface Listing {
   readonly plan: GetPlan;
   readonly context: Context;
   readonly reporter: Reporter;
+  readonly serverReceipt: ServerReceipt;
 }
 
 /** Writes the rows and the receipt. Throws what the list failed with. */
 async function listFrom(listing: Listing): Promise<ListOutcome> {
-  const { served, list, plan, context, reporter } = listing;
+  const { served, list, context, reporter, serverReceipt } = listing;
   const { signal } = context;
   const writer = writerOf(listing);
   const skipped = new SkippedObjects((text) => {
@@ -117,7 +133,7 @@ async function listFrom(listing: Listing): Promise<ListOutcome> {
   }
   if (closedByReader(signal)) return outcome;
   reporter.finish(outcome.totals);
-  if (served.counters) await printServerCost(served.counters, outcome, plan.receipt, context);
+  if (served.counters) await serverReceipt.finish(served.counters, outcome);
   return outcome;
 }
 
@@ -174,14 +190,13 @@ function writerOf({ served, list: { target }, plan, context }: Listing): RowWrit
 function sayFailure(
   error: unknown,
   { totals, page, rows }: ListOutcome,
-  { served: { counters }, plan: { receipt }, context, reporter }: Listing,
+  { served: { counters }, plan: { receipt }, context, reporter, serverReceipt }: Listing,
 ): void {
   const token = mayGoOn(error) ? page.token : '';
   const failed = commandError(error);
   totals.failed(failed, token);
   reporter.finish(totals);
-  if (counters && receipt === 'json')
-    context.notes.line(failedReceiptLine(counters, rows, failed, token));
+  if (counters) serverReceipt.fail(counters, rows, failed, token);
   if (token !== '' && receipt === 'text') {
     context.notes.line(resumeLine(token, page.rows, context));
   }

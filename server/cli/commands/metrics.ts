@@ -1,6 +1,6 @@
 /** `metrics`: which lists cost most, from the metrics of API servers. */
 import { ClusterError } from '../../cluster/errors';
-import type { GetOptions } from '../../cluster/kubectl';
+import type { GetOptions, GetPath } from '../../cluster/kubectl';
 import { scrapeTwice } from '../../cluster/scrapeTwice';
 import { cellText } from '../../common/text/escape';
 import { thousands } from '../../common/text/numbers';
@@ -11,10 +11,10 @@ import { ScrapeError } from '../../metrics/scrape/scrapeReader';
 import { metricsReport, type MetricsReport } from '../../metrics/scrape/report';
 import { noListsText } from '../../metrics/scrape/noListsText';
 import { reportText } from '../../metrics/scrape/reportText';
-import type { MetricsPlan } from '../args/plan';
+import { contextLabel } from '../args/contextFlags';
+import type { ContextPlan, MetricsPlan } from '../args/plan';
 import { note, warn, type Context } from '../context';
 import { CliError, ExitCode, failure, StoppedError, usageError } from '../exit';
-import { contextLabel, openContext } from '../cluster/kubectl';
 import { interruptible, interruptibleSteps } from '../interruptible';
 import { shownName, STDIN, UnreadableFileError } from '../readText';
 import { streamText } from '../streamText';
@@ -68,12 +68,26 @@ interface ClusterScrapes {
 }
 
 async function scrapesOfCluster(
-  cluster: string,
+  plan: ContextPlan,
   seconds: number | undefined,
   context: Context,
 ): Promise<ClusterScrapes> {
-  const get = openContext(cluster, context);
-  const label = contextLabel(cluster);
+  const { openSource } = await import('../../sources/openSource');
+  const { contextAddress } = await import('../sourceAddress');
+  const source = await openSource(contextAddress(plan, context), context);
+  try {
+    return await scrapesFrom(source.getter(context.signal), contextLabel(plan), seconds, context);
+  } finally {
+    source.close();
+  }
+}
+
+async function scrapesFrom(
+  get: GetPath,
+  label: string,
+  seconds: number | undefined,
+  context: Context,
+): Promise<ClusterScrapes> {
   const read = (options?: GetOptions): Promise<Scrape> =>
     scrapeOf(label, context, get('/metrics', options));
   context.notes.status(`reading the metrics of ${cellText(label)} …`);
@@ -117,7 +131,8 @@ async function parsed(
     });
   } catch (error) {
     signal.throwIfAborted();
-    if ([CliError, StoppedError, ClusterError].some((known) => error instanceof known)) throw error;
+    const isWorded = [CliError, StoppedError, ClusterError].some((kind) => error instanceof kind);
+    if (isWorded) throw error;
     if (error instanceof ScrapeError) {
       throw failure(`${shownName(file)} cannot be read: ${error.message}`, { cause: error });
     }

@@ -6,15 +6,15 @@ import type { EtcdReader, MemberStatus } from '../../etcd/interfaces';
 import { probeRangeStream, type RangeStreamProbe } from '../../etcd/probe';
 import { rootBytes } from '../../kube/resources/resources';
 import type { ProbePlan } from '../args/plan';
-import { connectTo } from '../connectTo';
 import { warn, type Context } from '../context';
 import { ExitCode } from '../exit';
 import { describeError } from '../describeError';
+import { requireEtcd, withSource } from '../session';
 
 /** Fails when no endpoint answers at all. */
-export async function runProbe(plan: ProbePlan, context: Context): Promise<ExitCode> {
-  const etcd = await connectTo(plan.connection, context);
-  try {
+export function runProbe(plan: ProbePlan, context: Context): Promise<ExitCode> {
+  return withSource(plan.connection, context, async (source) => {
+    const etcd = requireEtcd(source).reader;
     const members = await endpointRows(etcd, context);
     const prefix = rootBytes(plan.connection.root);
     const answer = await probeRangeStream(etcd, prefix, { signal: context.signal });
@@ -25,9 +25,7 @@ export async function runProbe(plan: ProbePlan, context: Context): Promise<ExitC
     ];
     await context.rows.write(`${lines.join('\n')}\n`);
     return members.answered ? ExitCode.done : ExitCode.failed;
-  } finally {
-    etcd.close();
-  }
+  });
 }
 
 async function endpointRows(etcd: EtcdReader, context: Context) {

@@ -1,4 +1,4 @@
-/** `token decode`, `token check` and `token encode`: work on text; only `check` may read etcd. */
+/** `token decode`, `token check` and `token encode`: work on text; only `check` may read a source. */
 import { compareBytes, equalBytes, utf8 } from '../../common/bytes';
 import { cellText } from '../../common/text/escape';
 import { lowerFirst } from '../../common/text/sentences';
@@ -12,9 +12,8 @@ import {
 } from '../../store/continueToken';
 import { decodeRawUrlBase64 } from '../../store/goBase64';
 import { repairToken, tokenAdvice } from '../../language/query/repairToken';
-import { checkTokenOnEtcd, describeTokenOnEtcd } from '../../targets/tokenOnEtcd';
+import { describeTokenOnEtcd } from '../../targets/tokenOnEtcd';
 import type { ConnectionPlan, TokenPlan } from '../args/plan';
-import { connectTo } from '../connectTo';
 import { note, type Context } from '../context';
 import { CliError, ExitCode, usageError } from '../exit';
 
@@ -46,40 +45,39 @@ async function check(plan: CheckPlan, context: Context): Promise<ExitCode> {
   if (plan.connection === undefined) {
     note(
       context,
-      "checked only the token's form; give --endpoints to check that etcd still has its revision",
+      "checked only the token's form; give --endpoints or --context to check that etcd still has its revision",
     );
   } else {
-    await checkOnEtcd(token, plan.prefix, plan.connection, context);
+    await checkOnSource(token, plan.prefix, plan.connection, context);
   }
   await context.rows.write('ok\n');
   return ExitCode.done;
 }
 
 /** Rejects when etcd has compacted the revision, or has not reached it. */
-async function checkOnEtcd(
+async function checkOnSource(
   token: DecodedToken,
   prefix: string,
   connection: ConnectionPlan,
   context: Context,
 ): Promise<void> {
-  const etcd = await connectTo(connection, context);
-  try {
-    const from = { etcd, root: connection.root, signal: context.signal };
+  // The other token commands start faster without it.
+  const { sourceName, withSource } = await import('../session');
+  await withSource(connection, context, async (source) => {
     const search = { prefix: prefix === '/' ? undefined : utf8(prefix), guess: false };
-    const result = await checkTokenOnEtcd(from, token, search);
+    const result = await source.checkToken(token, search, context.signal);
+    const name = sourceName(source, connection);
     if (result.kind === 'compacted') {
       throw new CliError(
-        `410 Expired: ${etcd.currentEndpoint} has compacted revision ${token.resourceVersion}, which this token needs: start the list again`,
+        `410 Expired: ${name} has compacted revision ${token.resourceVersion}, which this token needs: start the list again`,
         ExitCode.expired,
         { cause: result.error },
       );
     }
-    const { title, detail } = describeTokenOnEtcd(result, etcd.endpoints.join(', '));
+    const { title, detail } = describeTokenOnEtcd(result, name);
     if (token.resourceVersion > 0n) note(context, lowerFirst(`${title}. ${detail}`.trim()));
     if (result.kind === 'future') throw result.error;
-  } finally {
-    etcd.close();
-  }
+  });
 }
 
 /** The likely cause, then the API server's own text. */

@@ -15,16 +15,16 @@ import { estimateText, comparisonLines } from '../../explain/estimateText';
 import { explain } from '../../explain/explain';
 import { measureList } from '../../explain/measure';
 import { rootBytes } from '../../kube/resources/resources';
+import type { EtcdAccess } from '../../sources/source';
 import type { TotalRecord } from '../../store/interfaces';
 import type { GetPlan } from '../args/plan';
 import { note, type Context } from '../context';
-import type { CommandSession } from '../session';
 import type { CostCounter } from './costCounter';
 
 /** The estimate of the list that will run; undefined without one. */
 export async function estimateBefore(
   plan: GetPlan,
-  session: CommandSession,
+  etcd: EtcdAccess,
   context: Context,
 ): Promise<EstimateRow | undefined> {
   if (plan.request.name !== undefined) {
@@ -33,8 +33,8 @@ export async function estimateBefore(
   }
   // The list itself was prepared before, and its notices printed.
   const options = { signal: context.signal, notice: () => undefined };
-  const list = await measureList(explainRequestOf(plan.request), session, options);
-  const facts = await factsOf(session.reader, plan, context);
+  const list = await measureList(explainRequestOf(plan.request), etcd, options);
+  const facts = await factsOf(etcd.reader, plan, context);
   const estimate = list && estimateOf(list.asked, explain(list.asked, facts), list.stored);
   if (estimate === undefined) return undefined;
   say(estimate, plan, context);

@@ -7,9 +7,9 @@ import type { EtcdReader } from '../../etcd/interfaces';
 import { probeRangeStream } from '../../etcd/probe';
 import { rootBytes } from '../../kube/resources/resources';
 import type { ExplainPlan } from '../args/plan';
-import { connectTo } from '../connectTo';
 import { warn, type Context } from '../context';
 import { describeError as worded } from '../describeError';
+import { requireEtcd, withSource } from '../session';
 
 /** Asks each endpoint for its version, and once for RangeStream; what does not answer stays unknown. */
 export async function serverFactsOf(plan: ExplainPlan, context: Context): Promise<ServerFacts> {
@@ -23,13 +23,11 @@ export async function serverFactsOf(plan: ExplainPlan, context: Context): Promis
     root: connection.root,
   };
   if (!plan.asksEtcd) return supposed;
-  const etcd = await connectTo(connection, context);
-  try {
+  return withSource(connection, context, async (source) => {
+    const etcd = requireEtcd(source).reader;
     const progress = await progressOf(etcd, plan.cost.kind === 'measure', context);
     return { ...supposed, progress, rangeStream: await rangeStreamOf(etcd, plan, context) };
-  } finally {
-    etcd.close();
-  }
+  });
 }
 
 async function progressOf(etcd: EtcdReader, measures: boolean, context: Context): Promise<Fact> {

@@ -3,8 +3,9 @@ import { cellText } from '../../common/text/escape';
 import { bytesText, counted, thousands } from '../../common/text/numbers';
 import { alignTable } from '../../common/text/table';
 import { csvText } from '../../common/text/csv';
-import { marginText, percentText } from '../../common/text/figures';
+import { marginText, percentText, UNKNOWN } from '../../common/text/figures';
 import { indentedJson } from '../../kube/print/encode';
+import type { ServerUsage } from '../../sources/source';
 import type { DatabaseUsage, ResourceUsage, Usage, UsageReport } from '../../usage/model';
 import { fragmentedBytes, hasOtherRoots, isMostlyHistory } from '../../usage/reclaimable';
 
@@ -14,8 +15,41 @@ const SHOWN_NAMESPACES = 3;
 /** Of all bytes. Smaller namespaces are left out. */
 const SMALL_PART = 0.05;
 
-/** Lines of the table, with at most `top` resources, and sentences about the whole. */
-export function usageText(report: UsageReport, top: number): string {
+/** A table of at most `top` resources, and sentences about the whole. */
+export function usageText(report: UsageReport | ServerUsage, top: number): string {
+  const lines = 'rows' in report ? reportedLines(report, top) : measuredLines(report, top);
+  return lines.map((line) => `${line}\n`).join('');
+}
+
+/** An API server reports neither namespaces, nor the largest object, nor the database. */
+function reportedLines({ rows }: ServerUsage, top: number): string[] {
+  const total = rows.reduce((sum, { bytes = 0 }) => sum + bytes, 0);
+  const unknown = rows.filter(({ keys, bytes }) => bytes === undefined && keys > 0);
+  // Events have no size, but are often what fills etcd.
+  const shown = [
+    ...new Set([...rows.slice(0, top), ...unknown.filter(({ resource }) => resource === 'events')]),
+  ];
+  const cells = shown.map(({ resource, keys, bytes }) =>
+    bytes === undefined
+      ? [cellText(resource), thousands(keys), UNKNOWN, UNKNOWN, UNKNOWN]
+      : sizeCells(cellText(resource), { keys, bytes, marginBytes: 0 }, total),
+  );
+  const rest = rows.length - shown.length;
+  const objects = rows.reduce((sum, { keys }) => sum + keys, 0);
+  return [
+    ...layOut([HEADERS.slice(0, -1), ...cells]),
+    ...(rest === 0 ? [] : [`${counted(rest, 'more resource')} (--top=0 shows them)`]),
+    '',
+    `Total: ${counted(objects, 'object')}${total > 0 ? `, ${bytesText(total)} where the size is known` : ''}.`,
+    ...(unknown.length === 0
+      ? []
+      : [
+          `${UNKNOWN} marks an unknown size. Kubernetes reports sizes since 1.34, but not for events.`,
+        ]),
+  ];
+}
+
+function measuredLines(report: UsageReport, top: number): string[] {
   const { resources, total, databases, otherKeys, silent } = report;
   const shown = resources.slice(0, top);
   const rows = shown.flatMap((usage) => [
@@ -23,7 +57,7 @@ export function usageText(report: UsageReport, top: number): string {
     ...namespaceRows(usage, total),
   ]);
   const rest = resources.slice(top);
-  const lines = [
+  return [
     ...layOut([HEADERS, ...rows]),
     ...(rest.length === 0 ? [] : [restText(rest)]),
     '',
@@ -34,7 +68,6 @@ export function usageText(report: UsageReport, top: number): string {
     ...databases.flatMap((database) => databaseLines(database, report)),
     ...silent.map((endpoint) => `Database of ${cellText(endpoint)}: no answer.`),
   ];
-  return lines.map((line) => `${line}\n`).join('');
 }
 
 function namespaceRows({ namespaces }: ResourceUsage, total: Usage): string[][] {
@@ -45,22 +78,23 @@ function namespaceRows({ namespaces }: ResourceUsage, total: Usage): string[][] 
 }
 
 function cellsOf(name: string, usage: Usage, total: Usage): string[] {
-  const { keys, bytes, marginBytes, largestBytes } = usage;
-  const average = keys === 0 ? 0 : Math.round(bytes / keys);
   // A sample may have missed a larger one.
-  const largest = `${marginBytes === 0 ? '' : '≥ '}${bytesText(largestBytes)}`;
-  return [
-    name,
-    thousands(keys),
-    sizeText(usage),
-    percentText(bytes, total.bytes),
-    bytesText(average),
-    largest,
-  ];
+  const largest = `${usage.marginBytes === 0 ? '' : '≥ '}${bytesText(usage.largestBytes)}`;
+  return [...sizeCells(name, usage, total.bytes), largest];
 }
 
+type Size = Omit<Usage, 'largestBytes'>;
+
+const sizeCells = (name: string, size: Size, totalBytes: number): string[] => [
+  name,
+  thousands(size.keys),
+  sizeText(size),
+  percentText(size.bytes, totalBytes),
+  bytesText(averageOf(size)),
+];
+
 /** `2.1 MB`, or of an estimate `2.1 MB ± 4%`. */
-function sizeText({ bytes, marginBytes }: Usage): string {
+function sizeText({ bytes, marginBytes }: Size): string {
   return `${bytesText(bytes)} ${marginText(marginBytes, bytes)}`.trimEnd();
 }
 
@@ -95,7 +129,7 @@ function databaseLines(database: DatabaseUsage, report: UsageReport): string[] {
 }
 
 /** Aligned lines. The first column is text, the others are numbers. */
-export function layOut(rows: readonly (readonly string[])[]): string[] {
+function layOut(rows: readonly (readonly string[])[]): string[] {
   return alignTable(rows, { isRight: (i) => i > 0 });
 }
 
@@ -104,21 +138,39 @@ const CSV_COLUMNS = [
 ];
 
 /** A row for each resource, and one for each of its namespaces that are known. */
-export function usageCsv({ resources }: UsageReport): string {
+export function usageCsv(report: UsageReport | ServerUsage): string {
+  if ('rows' in report) {
+    const cells = report.rows.map(({ resource, keys, bytes }) => [resource, keys, bytes]);
+    return csvText(['resource', 'objects', 'bytes'], cells);
+  }
   const row = (resource: string, namespace: string, usage: Usage) => {
     const { keys, bytes, marginBytes, largestBytes } = usage;
     return [resource, namespace, keys, bytes, marginBytes, averageOf(usage), largestBytes];
   };
-  const rows = resources.flatMap((usage) => [
+  const rows = report.resources.flatMap((usage) => [
     row(usage.resource, '', usage),
     ...usage.namespaces.map((each) => row(usage.resource, each.namespace, each)),
   ]);
   return csvText(CSV_COLUMNS, rows);
 }
 
-const averageOf = ({ keys, bytes }: Usage): number => (keys === 0 ? 0 : Math.round(bytes / keys));
+const averageOf = ({ keys, bytes }: Pick<Usage, 'keys' | 'bytes'>): number =>
+  keys === 0 ? 0 : Math.round(bytes / keys);
 
-export function usageJson({
+export const usageJson = (report: UsageReport | ServerUsage): string =>
+  'rows' in report ? reportedJson(report) : measuredJson(report);
+
+function reportedJson({ rows }: ServerUsage): string {
+  const resources = rows.map(({ resource, keys, bytes }) => ({
+    resource,
+    objects: keys,
+    bytes: bytes ?? null,
+    averageBytes: bytes === undefined ? null : averageOf({ keys, bytes }),
+  }));
+  return `${indentedJson({ exact: false, resources })}\n`;
+}
+
+function measuredJson({
   isExact,
   total,
   resources,

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { runApp } from '../../../server/cli/app';
 import { systemClock } from '../../../server/common/clock';
-import { clusterText } from '../../../server/cli/usage/clusterReport';
+import { usageText } from '../../../server/cli/usage/report';
 import { kubeconfigText, startFakeApiServer } from '../../support/fakeApiServer';
 import { CONFIG_VIEW } from '../../support/fakeKubectl';
 import { keptContext } from './support';
@@ -52,6 +52,34 @@ describe('--context', () => {
     ]);
   });
 
+  it('names the flags that it ignores', async () => {
+    const script = scrape(['apiserver_storage_objects{resource="pods"} 12']);
+    const flags = ['--exact', '--user=root', '--encryption-config=missing.yaml'];
+    const { code, printed, said } = await run(
+      script,
+      'usage',
+      '--context=a',
+      '--output=json',
+      ...flags,
+    );
+    expect([code, JSON.parse(printed)]).toEqual([
+      0,
+      {
+        exact: false,
+        resources: [{ resource: 'pods', objects: 12, bytes: null, averageBytes: null }],
+      },
+    ]);
+    expect(said).toContain('warning: ignoring --user and --encryption-config');
+    expect(said).toContain('warning: ignoring --exact: an API server reports only estimates');
+  });
+
+  it.each([{}, { kind: 'Status', status: 'Success' }])('fails on the reply %j', async (reply) => {
+    const { code, said } = await run(scrape([JSON.stringify(reply)]), 'get', 'pods', '--context=a');
+    expect(code).toBe(1);
+    expect(said).toContain('is not a list of Kubernetes objects');
+    expect(said).not.toContain('no pods found');
+  });
+
   it('asks for the metrics with GET only', async () => {
     const said = await run('echo "$@" >&2; exit 1', 'usage', '--context=-x');
     expect(said.said).toContain('--context=-x get --raw /metrics');
@@ -90,7 +118,18 @@ describe('--context', () => {
   it.each([
     [['usage', '--kubeconfig', join(folder, 'missing')], 'missing does not exist'],
     [['get', 'pods', '--kubeconfig', join(folder, 'missing')], 'missing does not exist'],
-    [['get', 'pods', '--kubeconfig=a', '--explain'], '--kubeconfig reads through an API server'],
+    [
+      ['get', 'pods', '--kubeconfig=a', '--explain'],
+      'etcd requests of a list: leave out --explain',
+    ],
+    [['get', 'pods', '--context=a', '--serve-from=watch-cache'], 'leave out --serve-from'],
+    [['get', 'pods', '--kubeconfig=a', '--metrics=m'], '--kubeconfig reads through an API server'],
+    [
+      ['run', '-', '--context=a', '--feature-gates=EtcdRangeStream=true'],
+      'leave out --feature-gates',
+    ],
+    [['resources', '--context=a', '--snapshot=b'], 'leave out the flags that name an etcd'],
+    [['token', 'check', 'e30', '--context=a', '--endpoints=b:1'], 'leave out the flags that name'],
     [['metrics', '--kubeconfig='], '--kubeconfig is empty'],
     [['usage', '--context', 'a', '--endpoints', 'b:1'], 'leave out the flags that name an etcd'],
     [['metrics', 'file', '--context', 'a'], 'leave out the files'],
@@ -109,5 +148,5 @@ it('shows Events below --top when no resource has a size', () => {
     keys: 9,
     bytes: undefined,
   }));
-  expect(clusterText(rows, 1)).toMatch(/^pods .*\nevents .*\n1 more resource/m);
+  expect(usageText({ rows }, 1)).toMatch(/^pods .*\nevents .*\n1 more resource/m);
 });

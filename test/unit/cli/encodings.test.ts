@@ -2,7 +2,7 @@
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { connectionPlan } from '../../../server/cli/args/connection';
-import { connectionConfig } from '../../../server/cli/connectTo';
+import { connectionConfig } from '../../../server/cli/connectionConfig';
 import { encryptionOf } from '../../../server/cli/encryptionConfig';
 import { readText } from '../../../server/cli/readText';
 import { streamText } from '../../../server/cli/streamText';

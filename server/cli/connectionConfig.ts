@@ -1,4 +1,4 @@
-/** Opens the connection that the flags describe: files are read, and secrets asked for, here. */
+/** The connection to etcd that the flags describe. */
 import { isUtf8 } from 'node:buffer';
 import { decodeText, encodingOf, toPlainUtf8 } from '../common/decodedText';
 import type { Log } from '../common/log';
@@ -7,7 +7,6 @@ import { cellText } from '../common/text/escape';
 import { ConnectionConfigError } from '../etcd/configError';
 import type { ConnectionConfig } from '../etcd/connect';
 import { parseEndpoints } from '../etcd/endpoints';
-import type { EtcdReader } from '../etcd/interfaces';
 import { longestTimerMs } from '../etcd/limits';
 import type { ConnectionPlan } from './args/plan';
 import { warn, type Context } from './context';
@@ -15,18 +14,6 @@ import { usageError } from './exit';
 import { whyUnreadable } from '../notices/unreadableFile';
 
 type Tls = NonNullable<ConnectionConfig['tls']>;
-
-/** Throws `CliError` or `ConnectionConfigError`; nothing is sent yet. A snapshot is read to its end. */
-export async function connectTo(plan: ConnectionPlan, context: Context): Promise<EtcdReader> {
-  if (plan.snapshot !== undefined) {
-    const { readSnapshot } = await import('./readSnapshot');
-    return readSnapshot(plan.snapshot, plan.byteBudget, context);
-  }
-  const config = await connectionConfig(plan, context);
-  // Loads gRPC, which takes longer than most commands.
-  const { connect } = await import('../etcd/connect');
-  return connect(config);
-}
 
 /** Reads the files and asks for the secrets. Throws `CliError`. */
 export async function connectionConfig(

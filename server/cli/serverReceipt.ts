@@ -1,0 +1,114 @@
+/** Prints the cost of a list through an API server, which has counters instead of a receipt. */
+import type { ServerCost, UnknownCost } from '../cluster/serverCost';
+import { bytesText, counted, thousands } from '../common/text/numbers';
+import { duration } from '../common/text/time';
+import type { ListOutcome } from '../lists/run';
+import type { CommandError } from '../lists/totals';
+import type { ServedPage } from '../protocol/served';
+import type { ServerCounters } from '../sources/source';
+import type { ReceiptForm } from './args/plan';
+import { warn, type Context } from './context';
+import { remainingLine } from './receiptText';
+
+export class ServerReceipt {
+  private bytes = 0;
+  private durationMs = 0;
+
+  constructor(
+    private readonly form: ReceiptForm,
+    private readonly countsCost: boolean,
+    private readonly context: Context,
+  ) {}
+
+  readonly onPage = ({ bytes, durationMs }: ServedPage, done: boolean): void => {
+    if (!done) return;
+    this.bytes += bytes;
+    this.durationMs += durationMs;
+  };
+
+  async finish(counters: ServerCounters, { rows, last }: ListOutcome): Promise<void> {
+    const cost = await counters.cost();
+    if ('unknown' in cost && this.countsCost) warn(this.context, `cost unknown: ${cost.unknown}`);
+    const { resourceVersion = 0n, remainingItemCount = null, continueToken = '' } = last ?? {};
+    if (this.form === 'json') {
+      this.printJson(counters, rows, {
+        ...costJson(cost),
+        resourceVersion: resourceVersion === 0n ? null : resourceVersion.toString(),
+        continue: continueToken,
+        remainingItemCount: remainingItemCount === null ? null : Number(remainingItemCount),
+      });
+      return;
+    }
+    const measured = [
+      `${counted(counters.requests(), 'request')} to the API server`,
+      bytesText(this.bytes),
+      duration(this.durationMs),
+      ...(resourceVersion === 0n ? [] : [`revision ${resourceVersion}`]),
+    ];
+    const lines = [
+      ...('unknown' in cost ? [] : costLines(cost)),
+      measured.join(' · '),
+      ...remainingLine({ remainingItemCount }),
+    ];
+    for (const line of lines) this.context.notes.line(line);
+  }
+
+  /** `resume` is the token to go on with, empty for none. */
+  fail(counters: ServerCounters, rows: number, error: CommandError, resume: string): void {
+    if (this.form !== 'json') return;
+    const end = { resourceVersion: null, continue: resume, remainingItemCount: null };
+    this.printJson(counters, rows, { ...UNKNOWN, ...end, error });
+  }
+
+  private printJson(counters: ServerCounters, rows: number, rest: object): void {
+    const measured = { bytes: this.bytes, durationMs: Number(this.durationMs.toFixed(3)) };
+    const line = { type: 'apiServer', requests: counters.requests(), rows, ...measured, ...rest };
+    this.context.notes.line(JSON.stringify(line));
+  }
+}
+
+const UNKNOWN = { etcd: null, watchCache: null } as const;
+
+function costLines({ etcd, cache, otherLists }: ServerCost): string[] {
+  const count = (value: number | undefined): string =>
+    value === undefined ? '?' : thousands(value);
+  const lines: string[] = [];
+  if (etcd !== undefined) {
+    lines.push(
+      `${count(etcd.fetched)} fetched : ${count(etcd.evaluated)} evaluated : ${count(etcd.returned)} returned   from etcd, in ${counted(etcd.requests ?? 0, 'request')}`,
+    );
+  }
+  if (cache !== undefined) {
+    lines.push(
+      `${count(cache.fetched)} evaluated : ${count(cache.returned)} returned   from the watch cache`,
+    );
+  }
+  if (otherLists > 0) {
+    lines.push(`includes ${counted(otherLists, 'other list')} that ran at the same time`);
+  }
+  return lines;
+}
+
+/** Null where a cost is unknown. */
+function costJson(cost: ServerCost | UnknownCost): object {
+  if ('unknown' in cost) return UNKNOWN;
+  const { etcd, cache } = cost;
+  return {
+    etcd: counts({
+      lists: etcd?.lists,
+      fetched: etcd?.fetched,
+      evaluated: etcd?.evaluated,
+      returned: etcd?.returned,
+      requests: etcd?.requests,
+    }),
+    watchCache: counts({
+      lists: cache?.lists,
+      evaluated: cache?.fetched,
+      returned: cache?.returned,
+    }),
+  };
+}
+
+/** What was not counted did not happen. */
+const counts = (given: Readonly<Record<string, number | undefined>>): Record<string, number> =>
+  Object.fromEntries(Object.entries(given).map(([name, count = 0]) => [name, count]));

@@ -1,0 +1,63 @@
+/** Turns the flags into the address of a source. Files are read, and secrets asked for, here. */
+import { cellText } from '../common/text/escape';
+import { bytesText } from '../common/text/numbers';
+import { joined } from '../common/text/sentences';
+import type { Encryption } from '../kube/encryption/encryption';
+import type { ContextAddress, SourceAddress } from '../sources/openSource';
+import type { ConnectionPlan, ContextPlan } from './args/plan';
+import { connectionConfig } from './connectionConfig';
+import { warn, type Context } from './context';
+import { interruptibleSteps } from './interruptible';
+
+/** Throws `CliError`. */
+export async function sourceAddress(
+  plan: ConnectionPlan,
+  encryption: Encryption | undefined,
+  context: Context,
+): Promise<SourceAddress> {
+  const { root, snapshot: path, byteBudget } = plan;
+  if (plan.context !== undefined) return contextAddress(plan.context, context);
+  if (path === undefined) {
+    return { kind: 'etcd', root, encryption, config: await connectionConfig(plan, context) };
+  }
+  const { signal, notes } = context;
+  const onProgress = (bytes: number): void => {
+    notes.status(`reading ${cellText(path)}: ${bytesText(bytes)} …`);
+  };
+  const runStep = interruptibleSteps(signal);
+  return { kind: 'snapshot', root, encryption, path, byteBudget, signal, onProgress, runStep };
+}
+
+/** Login plugins and kubectl share the terminal. */
+export function contextAddress(plan: ContextPlan, context: Context): ContextAddress {
+  const { name, kubeconfig, commandTimeoutMs, byteBudget, unusedFlags } = plan;
+  const { env, signal, clock, notes } = context;
+  if (unusedFlags.length > 0) {
+    warn(context, `ignoring ${joined(unusedFlags)}: an API server is read as the kubeconfig says`);
+  }
+  return {
+    kind: 'context',
+    name,
+    client: {
+      env,
+      signal,
+      clock,
+      kubeconfig,
+      stdin: 'inherit',
+      canPrompt: context.confirm !== undefined,
+      onStderr: (line) => {
+        notes.line(line);
+      },
+      timeout: {
+        value: commandTimeoutMs,
+        text: `${commandTimeoutMs / 1000} s`,
+        advice: 'Set the timeout with --command-timeout',
+      },
+      byteBudget: {
+        value: byteBudget,
+        text: `the byte budget of ${bytesText(byteBudget)}`,
+        advice: 'Raise --byte-budget, or list in smaller pages (--chunk-size or --limit)',
+      },
+    },
+  };
+}
