@@ -29,6 +29,9 @@ export const EXIT_CODES: Partial<Record<FailureCode, number>> = {
 /** Older than every object, so that no other test reads at a compacted revision. */
 export const COMPACTED_TO = 3;
 
+/** The password of the Secret, as it is stored and decoded. */
+export const PASSWORD = /bm90LXNlY3JldA|not-secret/;
+
 export const tokenAfter = (key: string, revision: bigint): string =>
   encodeContinue(utf8(`/${key}\0`), utf8('/'), revision);
 

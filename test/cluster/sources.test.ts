@@ -8,7 +8,14 @@ import { clusterUnderTest } from './cluster';
 import { etcdList } from './etcdList';
 import { kubectlOutput } from './kubectl';
 import { compactAndSave } from './snapshot';
-import { COMPACTED_TO, EXIT_CODES, REQUESTS, tokenAfter, type Expected } from './sourceRequests';
+import {
+  COMPACTED_TO,
+  EXIT_CODES,
+  PASSWORD,
+  REQUESTS,
+  tokenAfter,
+  type Expected,
+} from './sourceRequests';
 
 const under = await clusterUnderTest();
 
@@ -46,9 +53,6 @@ function expectResult({ code, stdout, stderr }: CliResult, { failure, text }: Ex
   expect.soft(stdout + stderr).toContain(text);
   expect.soft(code).toBe(failure === undefined ? 0 : (EXIT_CODES[failure] ?? 1));
 }
-
-/** The password of the Secret, as it is stored and decoded. */
-const PASSWORD = /bm90LXNlY3JldA|not-secret/;
 
 describe.skipIf(under === undefined)('etcd, a snapshot and an API server', () => {
   if (under === undefined) return;

@@ -1,0 +1,114 @@
+/** The requests of `sources.test.ts`, through the language server. */
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { parseArgs } from '../../server/cli/args/parse';
+import type { Failure } from '../../server/protocol/failure';
+import type { ListColumns, ListParams, ListQuery, Row } from '../../server/protocol/model';
+import { query, refusalOf, rowsOf, startClient, type Client } from '../lsp/client';
+import { clusterUnderTest } from './cluster';
+import { compactAndSave } from './snapshot';
+import { COMPACTED_TO, PASSWORD, REQUESTS } from './sourceRequests';
+
+const under = await clusterUnderTest();
+
+/** What is not compared in notices and failures, and why. */
+const DIFFERENCES: readonly (readonly [why: string, text: RegExp])[] = [
+  ['only etcd is searched by reading definitions', /^reading .*definitions? of .*/i],
+  ['only etcd is read in place of a watch cache', /^with resourceVersion=.*/i],
+  ['the cluster keeps writing', /(?<=current: )\d+/],
+];
+
+const comparable = (text: string): string =>
+  DIFFERENCES.reduce((rest, [, pattern]) => rest.replace(pattern, ''), text);
+
+interface Answer {
+  /** An API server sends JSON, and etcd has protobuf, so sizes differ. */
+  readonly rows: readonly Omit<Row, 'size'>[];
+  readonly columns: readonly ListColumns[];
+  readonly notices: readonly string[];
+  readonly failure: Pick<Failure, 'code' | 'sentence' | 'continueToken'> | undefined;
+  readonly hasToken: boolean;
+  readonly remaining: number | null;
+  /** The YAML of the first row. */
+  readonly opened: string;
+}
+
+function paramsOf(args: string): ListParams {
+  const parsed = parseArgs(['get', ...args.split(' ')], { env: {}, version: '', width: 80 });
+  if (parsed.kind !== 'plan' || parsed.plan.command !== 'get') throw new Error(args);
+  const { name, limit, toEnd, stream, resourceVersionMatch, ...same } = parsed.plan.request;
+  const asked = query({
+    ...same,
+    ...(name !== undefined && { fieldSelector: `metadata.name=${name}`, named: true }),
+    limit: String(limit),
+    resourceVersionMatch: resourceVersionMatch as ListQuery['resourceVersionMatch'],
+    readMode: stream === 'off' ? 'pages' : 'auto',
+  });
+  return { listId: args, query: asked, follow: toEnd, confirmed: true, cells: true };
+}
+
+async function answerOf(client: Client, params: ListParams): Promise<Answer> {
+  const running = client.request('etcdList/list', params);
+  const { failure } = await running.catch(() => refusalOf(running));
+  const total = failure ? undefined : (await running).total;
+  const events = client.events.filter(({ listId }) => listId === params.listId);
+  const rows = rowsOf(client, params.listId).map(({ size, ...row }) => row);
+  const object = { resource: params.query.resource, revision: '', reveal: false };
+  const opened =
+    rows[0] && (await client.request('etcdList/openObject', { ...object, key: rows[0].key }));
+  return {
+    rows,
+    // An API server checks a field selector itself, so it refuses one after the columns were sent.
+    columns: failure
+      ? []
+      : events.flatMap(({ body }) => (body.kind === 'columns' ? body.columns : [])),
+    notices: events.flatMap(({ body }) => (body.kind === 'notice' && comparable(body.text)) || []),
+    failure: failure && {
+      code: failure.code,
+      sentence: comparable(failure.sentence),
+      continueToken: failure.continueToken ?? '',
+    },
+    hasToken: total !== undefined && total.continue !== '',
+    remaining: total?.remainingItemCount ?? null,
+    opened: opened?.text ?? '',
+  };
+}
+
+describe.skipIf(under === undefined)('etcd, a snapshot and an API server in the editor', () => {
+  if (under === undefined) return;
+  const { cluster, api } = under;
+  let clients: readonly [etcd: Client, snapshot: Client, context: Client];
+
+  beforeAll(async () => {
+    const { dir, ca, clientCert: cert, clientKey: key } = cluster.certificates;
+    const path = join(dir, 'editor.db');
+    await compactAndSave(cluster, COMPACTED_TO, path);
+    vi.stubEnv('KUBECONFIG', cluster.api.kubeconfig);
+    clients = await Promise.all([startClient(), startClient(), startClient()]);
+    const connection = { name: 'etcd', endpoints: [cluster.etcdUrl], tls: { ca, cert, key } };
+    await clients[0].request('etcdList/connect', { connection });
+    await clients[1].request('etcdList/connectSnapshot', { path });
+    await clients[2].request('etcdList/connectContext', { context: 'reader' });
+  });
+
+  afterAll(async () => {
+    vi.unstubAllEnvs();
+    api.close();
+    await Promise.all(clients.map((client) => client.stop()));
+  });
+
+  it.each(REQUESTS.map((each) => [each.args, each] as const))('%s', async (args, request) => {
+    const params = paramsOf(args);
+    const [etcd, snapshot, context] = await Promise.all(
+      clients.map((client) => answerOf(client, params)),
+    );
+    expect(etcd?.failure?.code).toBe(request.failure);
+    expect(etcd?.opened === '').toBe(request.failure !== undefined || args.includes('app=none'));
+    expect(etcd?.opened).not.toMatch(PASSWORD);
+    for (const [source, answer] of Object.entries({ snapshot, context })) {
+      const exception = request[source as 'snapshot' | 'context'];
+      if (exception) expect.soft(answer?.failure?.code, exception.why).toBe(exception.failure);
+      else expect.soft(answer, source).toEqual(etcd);
+    }
+  });
+});
