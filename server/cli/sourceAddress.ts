@@ -1,7 +1,6 @@
 /** Turns the flags into the address of a source. Files are read, and secrets asked for, here. */
 import { cellText } from '../common/text/escape';
 import { bytesText } from '../common/text/numbers';
-import { joined } from '../common/text/sentences';
 import type { Encryption } from '../kube/encryption/encryption';
 import type { ContextAddress, SourceAddress } from '../sources/openSource';
 import type { ConnectionPlan, ContextPlan } from './args/plan';
@@ -33,8 +32,12 @@ export function contextAddress(plan: ContextPlan, context: Context): ContextAddr
   const { name, kubeconfig, commandTimeoutMs, byteBudget, unusedFlags } = plan;
   const { env, signal, clock, notes } = context;
   if (unusedFlags.length > 0) {
-    warn(context, `ignoring ${joined(unusedFlags)}: an API server is read as the kubeconfig says`);
+    warn(
+      context,
+      `ignoring ${unusedFlags.join(', ')}: an API server is read as the kubeconfig says`,
+    );
   }
+  let lastLine: string | undefined;
   return {
     kind: 'context',
     name,
@@ -46,7 +49,9 @@ export function contextAddress(plan: ContextPlan, context: Context): ContextAddr
       stdin: 'inherit',
       canPrompt: context.confirm !== undefined,
       onStderr: (line) => {
-        notes.line(line);
+        // kubectl fails the same way for the metrics and then for the list.
+        if (line !== lastLine) notes.line(line);
+        lastLine = line;
       },
       timeout: {
         value: commandTimeoutMs,

@@ -122,12 +122,24 @@ export class ApiServerSource implements Source {
     checkRequest(request);
     if (request.stream !== 'auto') throw new ClusterError(CANNOT.chooseStream);
     if (request.skipUnreadable) throw new ClusterError(CANNOT.skipUnreadable);
-    const found = await this.findTarget(request, options);
+    const found = await this.findListed(request, options);
     const isCustom = found.objectKind !== undefined;
     const needsDefinition = options.needsColumns === true || request.fieldSelector !== '';
     const target = isCustom && needsDefinition ? await this.withDefinition(found, options) : found;
     // The server checks the fields: it may know more of them than we do.
     return { ...listForTarget({ ...request, fieldSelector: '' }, target), request };
+  }
+
+  /** Our columns of a built-in resource read its preferred version, and a table shows no version. */
+  private async findListed(request: ListRequest, options: PrepareOptions): Promise<ListTarget> {
+    const found = await this.findTarget(request, options);
+    const namesVersion = request.resource.includes(`.${found.version}.`);
+    if (!namesVersion || found.objectKind !== undefined || options.needsColumns !== true)
+      return found;
+    return this.findTarget(
+      { resource: found.name, namespace: '' },
+      { ...options, notice: () => undefined },
+    );
   }
 
   /** Not every user may read definitions. */

@@ -134,7 +134,10 @@ describe('get', () => {
       'lint --kubeconfig x',
       'unknown flag --kubeconfig: it belongs to get, resources, usage, run and metrics',
     ],
-    ['lint --context x', 'unknown flag --context: it belongs to get, usage and metrics; see'],
+    [
+      'lint --context x',
+      'unknown flag --context: it belongs to get, resources, usage, run and metrics; see',
+    ],
     ['get pods -l app in nginx', "put the selector in quotes: -l 'app in (nginx)'"],
     ['get pods -l app notin (a,b)', "-l 'app notin (a,b)'"],
     ['get pods -l app = nginx', '-l app=nginx'],

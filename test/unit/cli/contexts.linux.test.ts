@@ -69,7 +69,7 @@ describe('--context', () => {
         resources: [{ resource: 'pods', objects: 12, bytes: null, averageBytes: null }],
       },
     ]);
-    expect(said).toContain('warning: ignoring --user and --encryption-config');
+    expect(said).toContain('warning: ignoring --user, --encryption-config');
     expect(said).toContain('warning: ignoring --exact: an API server reports only estimates');
   });
 
@@ -78,6 +78,11 @@ describe('--context', () => {
     expect(code).toBe(1);
     expect(said).toContain('is not a list of Kubernetes objects');
     expect(said).not.toContain('no pods found');
+  });
+
+  it("prints kubectl's error once", async () => {
+    const { code, said } = await run('echo "no luck" >&2; exit 1', 'get', 'pods', '--context=a');
+    expect([code, said.match(/^no luck$/gm)]).toEqual([1, ['no luck']]);
   });
 
   it('asks for the metrics with GET only', async () => {
