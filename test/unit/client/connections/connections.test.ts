@@ -435,7 +435,7 @@ describe('Connections', () => {
       ['cert', '', 'Required. Do it.'],
       ['key', '/c.key', ''],
     ]);
-    expect(text.mock.calls).toEqual([['user', '', 'Etcd requires a user. Do it.']]);
+    expect(text.mock.calls).toEqual([['user', '', 'etcd requires a user. Do it.']]);
     expect(ask.mock.calls.map(([kind]) => kind)).toContain('password');
     const tls = { ca: '/ca', cert: '/c.crt', key: '/c.key' };
     expect(connections.at(-1)).toEqual({
