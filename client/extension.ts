@@ -9,15 +9,15 @@ import { WaysComparison } from './compare/comparison';
 import { isConnectedContext, ownConnectedContext } from './commands/contextKeys';
 import type { Subscription } from './common/emitter';
 import { showWarning } from './common/notices';
-import { commandHandlers, type Services } from './commands/handlers';
+import { commandHandlers } from './commands/handlers';
+import type { Services } from './commands/services';
 import { registerCommands } from './commands/register';
 import { Connections } from './connections/connections';
-import { ensureOpen } from './connections/ensureOpen';
 import { isEncryptedKey } from './connections/keyFile';
-import { kubeconfigStamp } from './connections/kubeconfigStamp';
+import { KubeconfigFiles } from './connections/kubeconfigFiles';
 import { prompts } from './connections/prompts';
 import { Secrets } from './connections/secrets';
-import { contextPages, Contexts } from './contexts/contexts';
+import { DiagnosisSession } from './diagnosis/diagnosisSession';
 import { Explorer } from './explorer/explorer';
 import { RecentTree } from './explorer/recentTree';
 import { TokenHovers } from './hover/hoverProvider';
@@ -35,6 +35,7 @@ import { createWorkbench } from './panel/workbench';
 import { editorAccess } from './queries/editorAccess';
 import { Queries } from './queries/queries';
 import { ResultDocuments } from './queries/resultDocuments';
+import { ReportPages } from './reports/reportPages';
 import { expandConnection } from './settings/expand';
 import { SettingsReader } from './settings/settings';
 import { StatusItem } from './status/statusItem';
@@ -65,22 +66,21 @@ export function activate(context: ExtensionContext): void {
     log.info(text);
   };
   const hovers = new TokenHovers(lsp, inform);
-  const queries = new Queries(lsp, status, panel, comparison);
+  const queries = new Queries({ lsp, status, connections, panel, comparison });
   const metrics = new Metrics(lsp, panel, inform);
   const own = { context, log, lsp, settings, secrets };
-  const documents = new ResultDocuments(contextPages);
-  const contexts = new Contexts({ lsp, settings, panel, documents, isTrusted });
-  const usage = new UsagePanels(extension, {
-    lsp,
-    ensureOpen: (name, token) => ensureOpen(name, status.status, connections, token),
-  });
-  const explorer = new Explorer({ extension, lsp, status, connections, contexts, panel, recent });
-  const services: Services = {
-    ...{ ...own, connections, status, panel, queries, metrics, objects, explorer, contexts, usage },
-    history: recent.history,
-  };
+  const usage = new UsagePanels(extension, { lsp, connections });
+  const diagnoses: Services['diagnoses'] = new ReportPages(
+    extension,
+    'diagnosis',
+    (name, tab) => new DiagnosisSession(name, connections, tab),
+  );
+  const explorer = new Explorer({ lsp, status, connections, panel, recent });
+  const parts = { panel, queries, metrics, objects, explorer, usage, diagnoses };
+  const services: Services = { ...own, ...parts, connections, status, history: recent.history };
   context.subscriptions.push(
-    ...[panel, queries, metrics, hovers, objects, comparison, texts, explorer, contexts, usage],
+    ...Object.values(parts),
+    ...[hovers, comparison, texts, connections.contexts],
     new StatusItem(status),
     ...[status, trace],
     // What the language server says while it ends still goes into the log.
@@ -172,7 +172,7 @@ function makeConnections(
     prompts,
     memory: context.workspaceState,
     everywhere: context.globalState,
-    kubeconfigStamp: () => kubeconfigStamp(process.env),
+    kubeconfig: new KubeconfigFiles(process.env),
     isTrusted,
     expand: (connection) => {
       const folder = workspace.workspaceFolders?.find(({ uri }) => uri.scheme === 'file');
@@ -234,7 +234,9 @@ function followVSCode(
     extensions.onDidChange(sendSettings),
     workspace.onDidGrantWorkspaceTrust(() => {
       status.set({ trusted: true });
-      logged(lsp.notify('etcdList/trustGranted', null));
+      const told = lsp.notify('etcdList/trustGranted', null);
+      // An open panel offers the contexts.
+      logged(told.then(() => (lsp.isStarted ? connections.contexts.find() : undefined)));
     }),
   ];
 }

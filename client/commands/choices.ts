@@ -1,51 +1,65 @@
 /** Quick picks of the commands. */
-import { commands, QuickPickItemKind, window } from 'vscode';
+import { commands, QuickPickItemKind, ThemeIcon, window } from 'vscode';
 import type { QuickPickItem } from 'vscode';
+import { plainText } from '../../server/common/text/escape';
+import type { SourceId } from '../../server/protocol/sources';
 import { menuItems } from '../status/menu';
 import { copyForms, type CopyForm } from '../queries/copies';
-import type { NamedEndpoints } from '../connections/connections';
+import { DEMO, sourceIcon, type KnownSource } from '../connections/knownSource';
 import type { StatusFacts } from '../status/statusText';
 
-type Choice =
-  | { readonly kind: 'named'; readonly name: string }
-  | { readonly kind: 'demo' }
-  | { readonly kind: 'add' };
+type Choice = SourceId | 'add' | 'snapshot';
+type Sources = readonly KnownSource[] | Promise<readonly KnownSource[]>;
 
-export async function chooseConnection(
-  connections: readonly NamedEndpoints[],
-): Promise<Choice | undefined> {
-  const items: (QuickPickItem & { choice?: Choice })[] = [
-    ...connections.map(({ name, endpoints }) => ({
-      label: `$(plug) ${withoutIcons(name)}`,
-      description: withoutIcons(endpoints.join(', ')),
-      choice: { kind: 'named', name } as const,
-    })),
+const sourceItem = ({ source, name, detail }: KnownSource): ValueItem<SourceId> => ({
+  iconPath: new ThemeIcon(sourceIcon(source)),
+  label: withoutIcons(plainText(name)),
+  description: withoutIcons(plainText(detail)),
+  value: source,
+});
+
+const OTHER_CHOICES = [
+  {
+    icon: 'beaker',
+    label: 'Connect to demo cluster',
+    description: 'nothing to install or configure',
+    value: DEMO.source,
+  },
+  { icon: 'add', label: 'Add connection…', description: 'read etcd directly', value: 'add' },
+  {
+    icon: 'archive',
+    label: 'Open etcd snapshot…',
+    description: 'read a backup file',
+    value: 'snapshot',
+  },
+] as const;
+
+export async function chooseConnection(sources: Sources): Promise<Choice | undefined> {
+  const items = Promise.resolve(sources).then((all): (QuickPickItem & { value?: Choice })[] => [
+    ...all.map(sourceItem),
     { label: '', kind: QuickPickItemKind.Separator },
-    {
-      label: '$(beaker) Connect to demo cluster',
-      detail: 'Nothing to install or configure',
-      choice: { kind: 'demo' },
-    },
-    {
-      label: '$(add) Add connection…',
-      detail: 'Nothing is read before you connect',
-      choice: { kind: 'add' },
-    },
-  ];
+    ...OTHER_CHOICES.map(({ icon, ...item }) => ({ ...item, iconPath: new ThemeIcon(icon) })),
+  ]);
   const picked = await window.showQuickPick(items, {
     title: 'etcd LIST: Connect',
-    placeHolder: 'Connection',
+    placeHolder: 'Nothing is read before you connect',
     matchOnDescription: true,
   });
-  return picked?.choice;
+  return picked?.value;
+}
+
+export async function chooseSource(title: string, sources: Sources): Promise<SourceId | undefined> {
+  const items = Promise.resolve(sources).then((all) => all.map(sourceItem));
+  const options = { title: `etcd LIST: ${title}`, matchOnDescription: true, ignoreFocusOut: true };
+  return (await window.showQuickPick(items, options))?.value;
 }
 
 /** VS Code would draw an icon for `$(x)`. */
-export function withoutIcons(text: string): string {
+function withoutIcons(text: string): string {
   return text.replaceAll('$(', '$ (');
 }
 
-export interface ValueItem<T> extends QuickPickItem {
+interface ValueItem<T> extends QuickPickItem {
   readonly value: T;
 }
 
@@ -56,20 +70,6 @@ export async function chooseValue<T>(
 ): Promise<T | undefined> {
   return (await window.showQuickPick(items, { title, ignoreFocusOut: true }))?.value;
 }
-
-export const chooseConnectionKind = (): Promise<'etcd' | 'context' | undefined> =>
-  chooseValue('etcd LIST: Add connection', [
-    {
-      label: '$(vm) etcd endpoints',
-      detail: 'Read etcd directly, and see every request of a list',
-      value: 'etcd',
-    },
-    {
-      label: '$(cloud) Kubeconfig context',
-      detail: 'No access to etcd needed: get sizes, metrics and lists through your kubectl',
-      value: 'context',
-    },
-  ]);
 
 export async function runFromMenu(facts: StatusFacts, gateOn: boolean): Promise<void> {
   const items = menuItems(facts, gateOn);

@@ -2,6 +2,7 @@
 import type { Uri } from 'vscode';
 import type { CompareParams, CompareReport } from '../../server/protocol/compare';
 import type { ListQuery } from '../../server/protocol/model';
+import { refused } from '../lsp/failure';
 import { canRun } from '../queries/access';
 import { ReportPages } from '../reports/reportPages';
 import { CompareSession, type CompareSetup } from './compareSession';
@@ -16,6 +17,11 @@ export class WaysComparison extends ReportPages<CompareParams, CompareReport> {
 
   /** Opens the page with its estimate. The user starts the comparison there. */
   async run(query: ListQuery, toTheEnd: boolean): Promise<void> {
-    if (await canRun(this.setup.access)) await this.show({ query, toTheEnd });
+    const { access } = this.setup;
+    if (!(await canRun(access))) return;
+    const { status } = access.facts();
+    const why = status.state === 'connected' ? status.cannot.compare : undefined;
+    if (why !== undefined) throw refused(`Cannot compare read strategies here: ${why}.`);
+    await this.show({ query, toTheEnd });
   }
 }

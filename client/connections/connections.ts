@@ -21,6 +21,9 @@ import { describeSnapshot, Snapshots } from './snapshots';
 export interface Prompts extends FormPrompts {
   /** Asks for an existing connection's new name. */
   newName(name: string, taken: readonly string[]): Promise<string | undefined>;
+  /** Asks for a context's display name. An empty one means the default. */
+  contextName(name: string, taken: readonly string[]): Promise<string | undefined>;
+  snapshotOptions(before: ConnectSnapshotParams): Promise<ConnectSnapshotParams | undefined>;
   /** Asks before an action leaves the open connection. */
   confirmSwitch(from: string, to: string): Promise<boolean>;
   secret(
@@ -34,12 +37,10 @@ export interface Prompts extends FormPrompts {
   notRemembered(error: unknown): void;
 }
 
-/** As it is written in the settings. */
-export type NamedEndpoints = Pick<ConnectionSetting, 'name' | 'endpoints'>;
-
 export interface ConnectionsSetup extends KubeContextsSetup {
   readonly settings: {
     read(): Settings;
+    setContextName(context: string, name: string | undefined): Promise<void>;
   } & ConnectionFormSetup['settings'];
   readonly secrets: Secrets;
   readonly prompts: Prompts;
@@ -60,7 +61,7 @@ const lastKey = 'etcdList.lastConnection';
 
 export const untrusted: Failure = {
   code: 'untrusted',
-  sentence: 'Trust this workspace to connect to etcd.',
+  sentence: 'Trust this workspace to connect to your own clusters.',
 };
 
 export class Connections {
@@ -83,7 +84,7 @@ export class Connections {
     this.snapshots = new Snapshots(setup.memory);
     this.form = new ConnectionForm({
       ...setup,
-      names: () => this.names(),
+      names: () => setup.settings.read().connections.map(({ name }) => name),
       open: (connection) => this.openEtcd(connection),
       usePassword: (connection, password) => {
         setup.secrets.useInSession(connection, 'password', password);
@@ -113,6 +114,11 @@ export class Connections {
     const rank = ({ source }: KnownSource): number =>
       fits(SourceId, last) && sameSource(source, last) ? 0 : 1;
     return this.all().toSorted((a, b) => rank(a) - rank(b));
+  }
+
+  async findSources(): Promise<readonly KnownSource[]> {
+    await this.contexts.find();
+    return this.sources();
   }
 
   /** The name that the user sees, also for a source that is not listed. */
@@ -148,11 +154,10 @@ export class Connections {
    * does not connect, with the code `cancelled` if the user declines.
    */
   async ensureOpen(source: SourceId, token?: CancellationToken): Promise<void> {
-    const { status } = this;
     if (this.isOpen(source)) return;
-    if (source.kind !== 'demo') this.requireTrust();
-    const current = status.state === 'connected' ? status.source : this.requested;
-    if (status.state !== 'disconnected' && !(current && sameSource(current, source))) {
+    await this.requireKnown(source);
+    const { status } = this;
+    if (status.state !== 'disconnected' && !this.isInUse(source)) {
       const agreed = await this.setup.prompts.confirmSwitch(status.name, this.nameOf(source));
       if (!agreed) throw cancelled(`Still connected to "${plainText(status.name)}".`);
     }
@@ -166,17 +171,17 @@ export class Connections {
     return this.status.state === 'connected' && sameSource(this.status.source, source);
   }
 
-  /** Names in the settings, the one used last in this workspace first. */
-  names(): readonly string[] {
-    return this.listed().map(({ name }) => name);
+  /** Fails before the open connection is given up for a source that does not exist. */
+  private async requireKnown({ kind, id }: SourceId): Promise<void> {
+    if (kind !== 'demo') this.requireTrust();
+    if (kind === 'etcd') this.written(id);
+    if (kind === 'context' && !(await this.contexts.has(id))) {
+      throw refused(`Your kubeconfig has no context "${plainText(id)}".`);
+    }
   }
 
-  /** The same with their endpoints. */
-  listed(): readonly NamedEndpoints[] {
-    const last = this.setup.memory.get(lastKey);
-    return this.setup.settings
-      .read()
-      .connections.toSorted((a, b) => Number(b.name === last) - Number(a.name === last));
+  names(): readonly string[] {
+    return this.sources().flatMap(({ source }) => (source.kind === 'etcd' ? [source.id] : []));
   }
 
   connect(name: string, root?: string, token?: CancellationToken): Promise<ConnectionStatus> {
@@ -202,24 +207,40 @@ export class Connections {
     return this.form.import();
   }
 
-  async edit(name: string): Promise<ConnectionStatus> {
+  /** Changes an etcd connection or a snapshot, and connects to it. */
+  async edit({ kind, id }: SourceId): Promise<ConnectionStatus> {
     this.requireTrust();
-    return this.form.edit(this.written(name));
+    if (kind === 'etcd') return this.form.edit(this.written(id));
+    const params = await this.setup.prompts.snapshotOptions(this.snapshots.params(id));
+    if (params === undefined) throw cancelled('Not changed.');
+    return this.openSnapshot(params);
   }
 
-  /** Asks for a new name. Saved secrets do not depend on the name. */
-  async rename(name: string): Promise<void> {
+  /** Asks for a new name of an etcd connection or a context. Saved secrets do not depend on it. */
+  async rename(source: SourceId): Promise<void> {
     const { prompts, settings } = this.setup;
-    const others = this.names().filter((each) => each !== name);
-    const next = await prompts.newName(name, others);
-    if (next === undefined || next.trim() === name) return;
-    await settings.changeConnection(name, { ...this.written(name), name: next.trim() });
-    await this.closeIfOpen(name);
+    const name = this.nameOf(source);
+    const taken = this.all().flatMap((each) =>
+      sameSource(each.source, source) ? [] : [each.name],
+    );
+    const isContext = source.kind === 'context';
+    const next = (await prompts[isContext ? 'contextName' : 'newName'](name, taken))?.trim();
+    if (next === undefined || next === name) return;
+    if (isContext) {
+      await settings.setContextName(source.id, next || undefined);
+      // The language server learns the name when it connects.
+      if (this.isOpen(source)) await this.open(source);
+    } else {
+      await settings.changeConnection(name, { ...this.written(name), name: next });
+      await this.closeIfOpen(source);
+    }
   }
 
-  async remove(name: string): Promise<void> {
-    await this.setup.settings.changeConnection(name);
-    await this.closeIfOpen(name);
+  /** Removes an etcd connection from the settings, or a snapshot from the view. */
+  async remove(source: SourceId): Promise<void> {
+    if (source.kind === 'snapshot') await this.snapshots.remove(source.id);
+    else await this.setup.settings.changeConnection(source.id);
+    await this.closeIfOpen(source);
   }
 
   /** Checks a connection step by step, without affecting the open one. */
@@ -230,12 +251,16 @@ export class Connections {
     return this.setup.lsp.request('etcdList/diagnose', { connection, ...given.secrets }, token);
   }
 
-  /** The open connection is known by its name. */
-  private async closeIfOpen(name: string): Promise<void> {
+  private async closeIfOpen(source: SourceId): Promise<void> {
     this.noteSettings();
-    const status = await this.setup.lsp.request('etcdList/status', null);
-    const isOpen = status.state !== 'disconnected' && status.name === name;
-    if (isOpen && !(status.state === 'connected' && status.isDemo)) await this.disconnect();
+    if (this.isInUse(source)) await this.disconnect();
+  }
+
+  /** Open, or being opened. */
+  private isInUse(source: SourceId): boolean {
+    const { status, requested } = this;
+    if (status.state !== 'connecting') return this.isOpen(source);
+    return requested !== undefined && sameSource(requested, source);
   }
 
   private written(name: string): ConnectionSetting {
@@ -270,7 +295,7 @@ export class Connections {
     await this.again?.();
   }
 
-  private requireTrust(): void {
+  requireTrust(): void {
     if (!this.setup.isTrusted()) throw new FailureError(untrusted);
   }
 

@@ -1,4 +1,6 @@
-import type { SourceId } from '../../server/protocol/sources';
+import type { HistoryEntry } from '../../server/protocol/model';
+import { fits } from '../../server/protocol/schema';
+import { sameSource, SourceId } from '../../server/protocol/sources';
 
 /** A source as menus and the view offer it. Its texts are untrusted. */
 export interface KnownSource {
@@ -17,5 +19,24 @@ export const DEMO: KnownSource = {
 const ICONS = { etcd: 'vm', demo: 'beaker', snapshot: 'archive', context: 'cloud' } as const;
 
 export const sourceIcon = ({ kind }: SourceId): string => ICONS[kind];
+
+/** The source that a command's argument names: a row of the view, `{ context }` or `{ name }`. */
+export function sourceIn(argument: unknown): SourceId | undefined {
+  const { source, context, name } = (argument ?? {}) as Partial<Record<string, unknown>>;
+  if (fits(SourceId, source)) return { kind: source.kind, id: source.id };
+  if (typeof context === 'string') return { kind: 'context', id: context };
+  return typeof name === 'string' ? { kind: 'etcd', id: name } : undefined;
+}
+
+/** Earlier versions recorded only the name of an etcd connection, or `demo`. */
+export function recordedSource(
+  { source, connection }: Pick<HistoryEntry, 'source' | 'connection'>,
+  known: readonly KnownSource[],
+): SourceId | undefined {
+  if (source !== undefined || connection === '') return source;
+  const etcd: SourceId = { kind: 'etcd', id: connection };
+  const isSaved = known.some((each) => sameSource(each.source, etcd));
+  return connection === DEMO.source.id && !isSaved ? DEMO.source : etcd;
+}
 
 export const sourceKey = ({ kind, id }: SourceId): string => `${kind}:${id}`;

@@ -2,10 +2,13 @@
 import { ContextName } from '../../server/protocol/contexts';
 import { fits, listOf, record, text } from '../../server/protocol/schema';
 import type { Settings } from '../../server/protocol/settings';
+import type { SourceId } from '../../server/protocol/sources';
+import type { Subscription } from '../common/emitter';
 import type { Memory } from '../common/memory';
 import { failureOf } from '../lsp/failure';
 import type { LspCaller } from '../lsp/lspClient';
 import type { KnownSource } from './knownSource';
+import type { KubeconfigFiles } from './kubeconfigFiles';
 import { labelContexts } from './labelContexts';
 
 export interface KubeContextsSetup {
@@ -14,9 +17,11 @@ export interface KubeContextsSetup {
   /** Global state. */
   readonly everywhere: Memory;
   readonly isTrusted: () => boolean;
-  /** See `kubeconfigStamp`. */
-  readonly kubeconfigStamp: () => Promise<string>;
+  readonly kubeconfig: Pick<KubeconfigFiles, 'stamp' | 'watch'>;
 }
+
+/** As in `etcd-list get --context .`. */
+const CURRENT_CONTEXT = '.';
 
 const FOUND_KEY = 'etcdList.foundContexts';
 const MAX_KEPT_NAMES = 10_000;
@@ -25,6 +30,7 @@ const Found = record({ stamp: text(), names: listOf(ContextName, MAX_KEPT_NAMES)
 export class KubeContexts {
   private found: readonly string[] = [];
   private finding: Promise<void> = Promise.resolve();
+  private watching: Subscription | undefined;
   /** Why the last read of the kubeconfig failed. */
   problem: string | undefined;
 
@@ -39,13 +45,25 @@ export class KubeContexts {
     return labelContexts([...new Set([...contexts, ...this.found])], contextNames);
   }
 
-  isInKubeconfig(context: string): boolean {
-    return this.found.includes(context);
+  isPinned({ kind, id }: SourceId): boolean {
+    return kind === 'context' && this.setup.settings.read().contexts.includes(id);
+  }
+
+  /** Reads the kubeconfig again before it says no. */
+  async has(context: string): Promise<boolean> {
+    const isKnown = (): boolean => this.all().some(({ source }) => source.id === context);
+    if (!isKnown() && context !== CURRENT_CONTEXT) await this.find(true);
+    return isKnown() || context === CURRENT_CONTEXT;
+  }
+
+  dispose(): void {
+    this.watching?.dispose();
   }
 
   /**
    * Never rejects. Unless `force` is set, it reuses the names from an earlier session while the
-   * kubeconfig is unchanged, so that showing the view starts no language server.
+   * kubeconfig is unchanged, so that showing the view starts no language server. From the first
+   * call on, it follows changes of the kubeconfig.
    */
   find(force = false): Promise<void> {
     this.finding = this.finding
@@ -57,9 +75,10 @@ export class KubeContexts {
   }
 
   private async update(force: boolean): Promise<void> {
-    const { everywhere, isTrusted, kubeconfigStamp } = this.setup;
+    const { everywhere, isTrusted, kubeconfig } = this.setup;
     if (!isTrusted()) return;
-    const stamp = await kubeconfigStamp();
+    this.watching ??= kubeconfig.watch(() => void this.find());
+    const stamp = await kubeconfig.stamp();
     const kept = everywhere.get(FOUND_KEY);
     if (!force && fits(Found, kept) && kept.stamp === stamp) {
       this.show(kept.names);
@@ -78,7 +97,7 @@ export class KubeContexts {
       return names.filter((name) => fits(ContextName, name));
     } catch (error) {
       const { code, sentence } = failureOf(error);
-      if (code !== 'badRequest') throw error;
+      if (code === 'internal' || code === 'timeout' || code === 'untrusted') throw error;
       this.problem = sentence;
       return [];
     }

@@ -1,6 +1,8 @@
 /** The questions of `Connections`, asked in VS Code. */
+import { isAbsolute } from 'node:path';
 import { plainText } from '../../server/common/text/escape';
 import type { ConnectionSetting } from '../../server/protocol/settings';
+import type { ConnectSnapshotParams } from '../../server/protocol/sources';
 import { askText, confirmed, showError, showInformation, showWarning } from '../common/notices';
 import { importPrompts } from './importPrompts';
 import { fieldPrompts } from './fieldPrompts';
@@ -20,6 +22,31 @@ const labels: Record<SecretKind, (connection: ConnectionSetting) => string> = {
 function nameFor(endpoints: string, taken: readonly string[], refused?: Refused): string {
   const chosen = refused && refused.name !== suggestName(refused.endpoints, taken);
   return chosen ? refused.name : suggestName(endpoints, taken);
+}
+
+async function snapshotOptions(
+  before: ConnectSnapshotParams,
+): Promise<ConnectSnapshotParams | undefined> {
+  const root = await askText({
+    title: 'etcd LIST: Edit snapshot (1/2)',
+    prompt: 'Storage prefix of the API server (--etcd-prefix). Leave it empty for /registry.',
+    value: before.root ?? '',
+  });
+  if (root === undefined) return undefined;
+  const file = await askText({
+    title: 'etcd LIST: Edit snapshot (2/2)',
+    prompt:
+      "Path of the API server's EncryptionConfiguration. Leave it empty if nothing is encrypted.",
+    value: before.encryptionConfig ?? '',
+    problem: (text) =>
+      text.trim() === '' || isAbsolute(text.trim()) ? undefined : 'Enter an absolute path.',
+  });
+  if (file === undefined) return undefined;
+  return {
+    path: before.path,
+    ...(root.trim() !== '' && { root: root.trim() }),
+    ...(file.trim() !== '' && { encryptionConfig: file.trim() }),
+  };
 }
 
 export const prompts: Prompts = {
@@ -47,6 +74,14 @@ export const prompts: Prompts = {
       value: name,
       problem: (text) => nameProblem(text, taken),
     }),
+  contextName: async (name, taken) =>
+    askText({
+      title: 'etcd LIST: Rename context',
+      prompt: 'Name to show. Leave it empty for the default. Your kubeconfig does not change.',
+      value: name,
+      problem: (text) => (text.trim() === '' ? undefined : nameProblem(text, taken)),
+    }),
+  snapshotOptions,
   confirmSwitch: (from, to) =>
     confirmed(
       `Switch from "${plainText(from)}" to "${plainText(to)}"? This stops any running list.`,

@@ -26,7 +26,7 @@ export class DiagnosisSession extends ReportSession<Diagnosis> {
 
   protected async act(message: unknown): Promise<void> {
     if (!fits(DiagnosisAction, message)) return;
-    const node = { kind: 'connection', name: this.name };
+    const node = { source: { kind: 'etcd', id: this.name } };
     await vscodeCommands.executeCommand(commands.editConnection, node);
   }
 }

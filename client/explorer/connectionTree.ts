@@ -1,47 +1,34 @@
-/** The tree of connections. Nothing is sent before a person expands one. */
-import { EventEmitter, ThemeIcon, TreeItem, TreeItemCollapsibleState } from 'vscode';
-import type { TreeDataProvider } from 'vscode';
-import { plainText } from '../../server/common/text/escape';
-import { commands, settingIn } from '../../server/protocol/names';
+/** The tree of connections. It never connects, and reads only an open source that is expanded. */
+import { EventEmitter } from 'vscode';
+import type { TreeDataProvider, TreeItem } from 'vscode';
+import { sameSource, type SourceId } from '../../server/protocol/sources';
 import { disposeAll, type Subscription } from '../common/emitter';
 import type { Connections } from '../connections/connections';
-import { ensureOpen } from '../connections/ensureOpen';
-import type { Contexts } from '../contexts/contexts';
+import type { KubeContexts } from '../connections/kubeContexts';
 import { failureOf } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
 import type { StatusStore } from '../status/statusStore';
-import {
-  connectionNodes,
-  resourceNodes,
-  servedNodes,
-  storedText,
-  type ConnectionNode,
-  type ContextNode,
-  type ExplorerNode,
-  type ServedNode,
-  type StoredNode,
-} from './nodes';
+import { connectionNodes, resourceNodes } from './nodes';
+import type { ConnectionNode, ExplorerNode, StoredNode } from './nodes';
+import { connectionItem, connectItem, messageItem, moreItem, storedItem } from './treeItems';
 
 export interface ConnectionTreeSetup {
   readonly lsp: Pick<LspClient, 'request'>;
   readonly status: StatusStore;
-  readonly connections: Pick<Connections, 'listed' | 'connect' | 'connectDemo' | 'changed'>;
-  readonly contexts: Pick<Contexts, 'names'>;
+  readonly connections: Pick<Connections, 'all' | 'requested' | 'changed'> & {
+    readonly contexts: Pick<KubeContexts, 'find' | 'isPinned'>;
+  };
 }
-
-const { Collapsed, Expanded, None } = TreeItemCollapsibleState;
 
 export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
   private readonly changed = new EventEmitter<ExplorerNode | undefined>();
   readonly onDidChangeTreeData = this.changed.event;
   private readonly subscriptions: readonly Subscription[];
-  /** Of the connection that a person expanded; its resources are read once it is open. */
-  private expanded: string | undefined;
+  /** The source whose resources are shown as soon as it is open. */
+  private expanded: SourceId | undefined;
   /** What the open connection stores, as it was read last. */
   private stored: Promise<ExplorerNode[]> | undefined;
   private storedOf: number | undefined;
-  /** The resources of each context that was expanded. */
-  private readonly served = new Map<string, Promise<ExplorerNode[]>>();
   private roots = '';
 
   constructor(private readonly setup: ConnectionTreeSetup) {
@@ -56,23 +43,28 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
     ];
   }
 
-  /** Reads everything again that is expanded. */
-  refresh(): void {
+  /** Reads the kubeconfig again, and everything that is expanded. */
+  async refresh(): Promise<void> {
     this.stored = undefined;
-    this.served.clear();
     this.changed.fire(undefined);
+    await this.setup.connections.contexts.find(true);
+  }
+
+  expandWhenOpen(source: SourceId): void {
+    this.expanded = source;
   }
 
   getTreeItem(node: ExplorerNode): TreeItem {
     switch (node.kind) {
       case 'connection':
-        return this.connectionItem(node);
-      case 'context':
-        return contextItem(node);
-      case 'served':
-        return servedItem(node);
+        return connectionItem(node, {
+          isExpanded: this.expanded !== undefined && sameSource(this.expanded, node.source),
+          isPinned: this.setup.connections.contexts.isPinned(node.source),
+        });
+      case 'connect':
+        return connectItem(node);
       case 'more':
-        return new TreeItem(`More (${node.nodes.length})`, Collapsed);
+        return moreItem(node);
       case 'message':
         return messageItem(node);
       default:
@@ -81,14 +73,12 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
   }
 
   async getChildren(node?: ExplorerNode): Promise<ExplorerNode[]> {
-    if (node === undefined) return this.connectionNodes();
+    if (node === undefined) return this.rootNodes();
     switch (node.kind) {
       case 'connection':
         return this.resourcesOf(node);
-      case 'context':
-        return this.servedOf(node);
       case 'more':
-        this.measure(node.nodes.filter((each) => each.kind !== 'served'));
+        this.measure(node.nodes);
         return [...node.nodes];
       case 'resource':
         return this.namespacesOf(node);
@@ -106,73 +96,59 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
     return status.state === 'connected' ? status.connectionNumber : undefined;
   }
 
-  private connectionNodes(): ExplorerNode[] {
-    const { connections, contexts, status } = this.setup;
-    return connectionNodes(connections.listed(), status.status, contexts.names());
+  /** Waits for the contexts only where the welcome view would flash. */
+  private async rootNodes(): Promise<ExplorerNode[]> {
+    const finding = this.setup.connections.contexts.find();
+    if (this.connectionNodes().length === 0) await finding;
+    return this.connectionNodes();
   }
 
-  /** A probe changes the status often: the tree is drawn again only when its text or etcd differs. */
+  private connectionNodes(): ConnectionNode[] {
+    const { connections, status } = this.setup;
+    return connectionNodes(connections.all(), status.status, connections.requested);
+  }
+
+  /** A probe changes the status often: the tree is drawn again only when its rows differ. */
   private showConnections(): void {
-    const roots = JSON.stringify([this.connectionNodes(), this.connectionNumber]);
+    const { status, connections } = this.setup;
+    const nodes = this.connectionNodes();
+    const pinned = nodes.map(({ source }) => connections.contexts.isPinned(source));
+    const state = [this.connectionNumber, this.failure, status.current.trusted];
+    const roots = JSON.stringify([nodes, pinned, state]);
     if (roots === this.roots) return;
     this.roots = roots;
-    const saved = this.setup.contexts.names();
-    for (const context of this.served.keys()) {
-      if (!saved.includes(context)) this.served.delete(context);
-    }
     this.changed.fire(undefined);
   }
 
-  private connectionItem(node: ConnectionNode): TreeItem {
-    const { name, state, description } = node;
-    const isOpen = state === 'open';
-    const item = new TreeItem(
-      name === undefined ? 'Demo cluster' : plainText(name),
-      isOpen && this.expanded === idOf(node) ? Expanded : Collapsed,
-    );
-    // Another item once it is open or closed: a closed connection is not expanded.
-    item.id = `${isOpen ? 'open' : 'closed'}:${idOf(node)}`;
-    item.description = description;
-    item.iconPath = new ThemeIcon(connectionIcon(node));
-    item.contextValue = `${name === undefined ? 'demo' : 'connection'}.${state}`;
-    return item;
+  /** Why the source that was asked for last is not open. */
+  private get failure(): string | undefined {
+    const { status } = this.setup.status;
+    const failure = status.state === 'disconnected' ? status.failure : undefined;
+    return failure?.code === 'cancelled' ? undefined : failure?.sentence;
   }
 
-  private async resourcesOf(node: ConnectionNode): Promise<ExplorerNode[]> {
-    this.expanded = idOf(node);
-    try {
-      await ensureOpen(node.name, this.setup.status.status, this.setup.connections);
-      return await this.readStored();
-    } catch (error) {
-      const { code, sentence } = failureOf(error);
-      const text = code === 'cancelled' ? 'Not connected.' : sentence;
-      return [{ kind: 'message', text: oneLine(text), failed: node }];
+  private async resourcesOf({ source, state }: ConnectionNode): Promise<ExplorerNode[]> {
+    const { status } = this.setup.status;
+    if (status.state !== 'connected' || !sameSource(status.source, source)) {
+      if (state === 'opening') return [{ kind: 'message', text: 'Connecting…' }];
+      const { requested } = this.setup.connections;
+      const text = requested && sameSource(requested, source) ? this.failure : undefined;
+      const connect = { kind: 'connect', source } as const;
+      return text === undefined ? [connect] : [{ kind: 'message', text, failed: source }, connect];
     }
-  }
-
-  /** Keeps failures too: the tree is redrawn often, and kubectl may open a login each time. */
-  private servedOf({ context }: ContextNode): Promise<ExplorerNode[]> {
-    const nodes = this.served.get(context) ?? this.requestServed(context);
-    this.served.set(context, nodes);
-    return nodes;
-  }
-
-  private async requestServed(context: string): Promise<ExplorerNode[]> {
+    this.expanded = source;
     try {
-      const { resources } = await this.setup.lsp.request('etcdList/contextUsage', { context });
-      if (resources.length > 0) return servedNodes(context, resources);
-      return [{ kind: 'message', text: 'The API server has not counted its objects yet.' }];
+      return await this.readStored(status.cannot.keys === undefined);
     } catch (error) {
-      const text = oneLine(failureOf(error).sentence);
-      return [{ kind: 'message', text, failed: { kind: 'context', context } }];
+      return [{ kind: 'message', text: failureOf(error).sentence, failed: source }];
     }
   }
 
   /** Once for each connection, until it is refreshed. */
-  private readStored(): Promise<ExplorerNode[]> {
+  private readStored(hasKeys: boolean): Promise<ExplorerNode[]> {
     const number = this.connectionNumber;
     if (this.stored !== undefined && this.storedOf === number) return this.stored;
-    const stored = this.requestStored();
+    const stored = this.requestStored(hasKeys);
     this.stored = stored;
     this.storedOf = number;
     // What failed is read again when it is expanded again.
@@ -182,12 +158,9 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
     return stored;
   }
 
-  private async requestStored(): Promise<ExplorerNode[]> {
+  private async requestStored(hasKeys: boolean): Promise<ExplorerNode[]> {
     const stored = await this.setup.lsp.request('etcdList/storedResources', null);
-    if (stored.length === 0) {
-      return [{ kind: 'message', text: 'Nothing is stored below the storage root.' }];
-    }
-    const nodes = resourceNodes(stored);
+    const nodes = resourceNodes(stored, hasKeys);
     this.measure(nodes.filter((each): each is StoredNode => each.kind === 'resource'));
     return nodes;
   }
@@ -197,10 +170,10 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
     const next = async (): Promise<void> => {
       const number = this.storedOf;
       for (const node of nodes) {
-        if (node.bytes !== undefined) continue;
+        if (node.bytes !== undefined || node.prefix === '') continue;
         const { prefix } = node;
         const { bytes } = await this.setup.lsp.request('etcdList/storedSize', { prefix });
-        if (this.storedOf !== number) return;
+        if (this.connectionNumber !== number) return;
         node.bytes = bytes;
         this.changed.fire(node);
       }
@@ -213,69 +186,17 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
     try {
       const found = await this.setup.lsp.request('etcdList/storedNamespaces', { prefix });
       const nodes = found.namespaces.map(({ namespace, keys }): StoredNode => ({
-        ...{ kind: 'namespace', resource, namespace, keys, namespaced: true },
+        kind: 'namespace',
+        resource,
+        namespace,
+        keys,
+        namespaced: true,
         prefix: `${prefix}${namespace}/`,
       }));
       if (!found.truncated) return nodes;
       return [...nodes, { kind: 'message', text: 'There are more namespaces.' }];
     } catch (error) {
-      return [{ kind: 'message', text: oneLine(failureOf(error).sentence) }];
+      return [{ kind: 'message', text: failureOf(error).sentence }];
     }
   }
-}
-
-const idOf = ({ name }: ConnectionNode): string => (name === undefined ? 'demo' : `name:${name}`);
-
-function connectionIcon({ name, state, unreachable }: ConnectionNode): string {
-  if (state === 'opening') return 'loading~spin';
-  if (unreachable) return 'warning';
-  if (name === undefined) return 'beaker';
-  return state === 'open' ? 'vm-active' : 'vm';
-}
-
-const oneLine = (text: string): string => text.replace(/\s+/g, ' ');
-
-function contextItem({ context }: ContextNode): TreeItem {
-  const item = new TreeItem(plainText(context), Collapsed);
-  item.id = `context:${context}`;
-  item.description = 'kubeconfig context';
-  item.iconPath = new ThemeIcon('cloud');
-  item.contextValue = 'context';
-  return item;
-}
-
-function servedItem(node: ServedNode): TreeItem {
-  const item = new TreeItem(plainText(node.resource), None);
-  item.description = storedText(node);
-  item.tooltip = `${plainText(node.resource)} ${item.description}\nEstimated by the API server`;
-  item.contextValue = 'served';
-  return item;
-}
-
-function storedItem(node: StoredNode): TreeItem {
-  const { kind, resource, namespace, namespaced, prefix } = node;
-  const label = kind === 'namespace' ? namespace : resource;
-  const item = new TreeItem(plainText(label), kind === 'resource' && namespaced ? Collapsed : None);
-  item.description = storedText(node);
-  // Screen readers read it in place of the label.
-  item.tooltip = `${plainText(label)} ${item.description}\n${plainText(prefix)}`;
-  item.contextValue = 'stored';
-  return item;
-}
-
-function messageItem({ text, failed }: Extract<ExplorerNode, { kind: 'message' }>): TreeItem {
-  const item = new TreeItem(text, None);
-  item.tooltip = text;
-  item.iconPath = new ThemeIcon(failed === undefined ? 'info' : 'warning');
-  const setting = settingIn(text);
-  if (failed?.kind === 'connection' && failed.name !== undefined) {
-    const title = 'Diagnose connection';
-    item.command = { command: commands.diagnoseConnection, title, arguments: [failed] };
-  } else if (setting !== undefined) {
-    const command = 'workbench.action.openSettings';
-    item.command = { command, title: 'Open setting', arguments: [`@id:${setting}`] };
-  } else if (failed !== undefined) {
-    item.command = { command: commands.refreshExplorer, title: 'Try again' };
-  }
-  return item;
 }

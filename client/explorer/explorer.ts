@@ -1,37 +1,28 @@
 /** The explorer in the activity bar: its views, and what their menus do. */
 import { env, window } from 'vscode';
-import type { Uri } from 'vscode';
-import { plainText } from '../../server/common/text/escape';
-import type { Diagnosis } from '../../server/protocol/connections';
-import { FailureError } from '../../server/protocol/errors';
-import { HistoryEntry, type ListQuery } from '../../server/protocol/model';
 import { SelectedObjects } from '../../server/protocol/explorer';
+import { HistoryEntry, type ListQuery } from '../../server/protocol/model';
 import { commands, views } from '../../server/protocol/names';
 import { fits } from '../../server/protocol/schema';
-import { confirmed } from '../common/notices';
-import { untrusted, type Connections } from '../connections/connections';
-import { ensureOpen } from '../connections/ensureOpen';
-import type { Contexts } from '../contexts/contexts';
-import { DiagnosisSession } from '../diagnosis/diagnosisSession';
+import type { SourceId } from '../../server/protocol/sources';
+import type { Connections } from '../connections/connections';
+import { DEMO, recordedSource } from '../connections/knownSource';
 import { refused } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
 import type { ListPanel } from '../panel/listPanel';
 import { canRun, type Access } from '../queries/access';
 import { copyText } from '../queries/copies';
 import { editorAccess } from '../queries/editorAccess';
-import { ReportPages } from '../reports/reportPages';
 import type { StatusStore } from '../status/statusStore';
 import { ConnectionTree } from './connectionTree';
-import { listOf, type ConnectionNode, type StoredNode } from './nodes';
+import { explanationOf, listOf, type StoredNode } from './nodes';
 import { QueryTree } from './queryTree';
 import type { RecentTree } from './recentTree';
 
 export interface ExplorerSetup {
-  readonly extension: Uri;
   readonly lsp: LspClient;
   readonly status: StatusStore;
   readonly connections: Connections;
-  readonly contexts: Pick<Contexts, 'names'>;
   readonly panel: Pick<ListPanel, 'runQuery' | 'explainQuery'>;
   readonly recent: RecentTree;
 }
@@ -46,22 +37,18 @@ const messageMs = 3000;
 
 export class Explorer {
   private readonly tree: ConnectionTree;
-  private readonly diagnoses: ReportPages<string, Diagnosis>;
   private readonly subscriptions: readonly { dispose(): unknown }[];
   private readonly access: Access;
 
   constructor(private readonly setup: ExplorerSetup) {
-    const { extension, lsp, status, connections, contexts, recent } = setup;
+    const { lsp, status, connections, recent } = setup;
     this.access = editorAccess(status);
-    this.tree = new ConnectionTree({ lsp, status, connections, contexts });
-    this.diagnoses = new ReportPages(
-      extension,
-      'diagnosis',
-      (name, tab) => new DiagnosisSession(name, connections, tab),
-    );
+    this.tree = new ConnectionTree({ lsp, status, connections });
     const queries = new QueryTree(lsp);
     this.subscriptions = [
-      ...[this.tree, queries, recent, this.diagnoses],
+      this.tree,
+      queries,
+      recent,
       window.registerTreeDataProvider(views.connections, this.tree),
       window.registerTreeDataProvider(views.queries, queries),
       window.registerTreeDataProvider(views.recent, recent),
@@ -72,19 +59,27 @@ export class Explorer {
     for (const each of this.subscriptions) each.dispose();
   }
 
+  expandWhenOpen(source: SourceId): void {
+    this.tree.expandWhenOpen(source);
+  }
+
+  /** Lists a resource of the open connection in the panel. */
+  list(objects: Pick<StoredNode, 'resource' | 'namespace'>): Promise<void> {
+    return this.run(listOf(objects));
+  }
+
   /** Arguments are nodes of the view, or anything, since keybindings hand them over too. */
   handlers() {
     return {
-      [commands.refreshExplorer]: () => {
-        this.tree.refresh();
-      },
-      [commands.listStored]: (node: unknown) => this.run(listOf(storedNode(node))),
+      [commands.refreshExplorer]: () => this.tree.refresh(),
+      [commands.listStored]: (node: unknown) => this.list(storedNode(node)),
       [commands.listSelected]: async (objects: unknown) => {
         if (fits(SelectedObjects, objects)) await this.run({ ...listOf(objects), ...objects });
       },
       [commands.listManifest]: () => this.listManifest(),
       [commands.explainStored]: (node: unknown) => {
-        this.explain(node);
+        const given = node === undefined ? { query: DEMO_LIST } : explanationOf(storedNode(node));
+        this.setup.panel.explainQuery(given);
       },
       [commands.copyStoredAsKubectl]: async (node: unknown) => {
         const request = { query: listOf(storedNode(node)), continueOf: null, follow: true };
@@ -92,24 +87,9 @@ export class Explorer {
       },
       [commands.copyKeyPrefix]: (node: unknown) => copy(storedNode(node).prefix, 'the key prefix'),
       [commands.runAgain]: async (entry: unknown) => {
-        if (fits(HistoryEntry, entry)) await this.run(entry.query, entry.follow);
+        if (fits(HistoryEntry, entry)) await this.runAgain(entry);
       },
       [commands.runDemoList]: () => this.runDemoList(),
-      [commands.editConnection]: async (node: unknown) => {
-        const name = await this.connectionName(node);
-        if (name !== undefined) await this.setup.connections.edit(name);
-      },
-      [commands.renameConnection]: async (node: unknown) => {
-        const name = await this.connectionName(node);
-        if (name !== undefined) await this.setup.connections.rename(name);
-      },
-      [commands.removeConnection]: async (node: unknown) => {
-        const name = await this.connectionName(node);
-        if (name === undefined) return;
-        const question = `Remove the connection "${plainText(name)}" from the settings?`;
-        if (await confirmed(question, 'Remove')) await this.setup.connections.remove(name);
-      },
-      [commands.diagnoseConnection]: (node: unknown) => this.diagnose(node),
     };
   }
 
@@ -129,38 +109,16 @@ export class Explorer {
     await this.run(listOf(objects));
   }
 
-  private explain(node: unknown): void {
-    const { panel } = this.setup;
-    if (node === undefined) panel.explainQuery({ query: DEMO_LIST });
-    else {
-      const stored = storedNode(node);
-      panel.explainQuery({ query: listOf(stored), counts: { keys: String(stored.keys ?? '') } });
-    }
+  private async runAgain(entry: HistoryEntry): Promise<void> {
+    const { connections } = this.setup;
+    const source = recordedSource(entry, connections.all());
+    if (source) await connections.ensureOpen(source);
+    await this.run(entry.query, entry.follow);
   }
 
-  /** Connects to the demo cluster when another etcd is open, or none. */
   private async runDemoList(): Promise<void> {
-    await ensureOpen(undefined, this.setup.status.status, this.setup.connections);
-    this.setup.panel.runQuery({ query: DEMO_LIST, follow: false, onEnd: () => undefined });
-  }
-
-  private async diagnose(node: unknown): Promise<void> {
-    const name = await this.connectionName(node);
-    if (name === undefined) return;
-    if (!this.setup.status.current.trusted) throw new FailureError(untrusted);
-    await this.diagnoses.show(name);
-  }
-
-  /** Of the node, else the person is asked. */
-  private async connectionName(node: unknown): Promise<string | undefined> {
-    const { kind, name } = (node ?? {}) as Partial<ConnectionNode>;
-    if (kind === 'connection' && typeof name === 'string') return name;
-    // VS Code would draw an icon for `$(x)`.
-    const items = this.setup.connections
-      .names()
-      .map((each) => ({ label: each.replaceAll('$(', '$ ('), name: each }));
-    const picked = await window.showQuickPick(items, { title: 'etcd LIST: Connection' });
-    return picked?.name;
+    await this.setup.connections.ensureOpen(DEMO.source);
+    await this.run(DEMO_LIST);
   }
 }
 
@@ -168,10 +126,7 @@ function storedNode(node: unknown): StoredNode {
   const { kind, prefix } = (node ?? {}) as Partial<StoredNode>;
   const isStored = (kind === 'resource' || kind === 'namespace') && typeof prefix === 'string';
   if (isStored) return node as StoredNode;
-  throw new FailureError({
-    code: 'badRequest',
-    sentence: 'Choose a resource in the etcd LIST view first.',
-  });
+  throw refused('Choose a resource in the Connections view first.');
 }
 
 async function copy(text: string, what: string): Promise<void> {

@@ -3,16 +3,15 @@ import { plainText } from '../../server/common/text/escape';
 import { bytesText, thousands } from '../../server/common/text/numbers';
 import type { StoredResource } from '../../server/protocol/explorer';
 import { defaultQuery, type ListQuery } from '../../server/protocol/model';
+import type { QueryToExplain } from '../../server/protocol/queryToExplain';
+import { sameSource, type SourceId } from '../../server/protocol/sources';
 import type { ConnectionStatus } from '../../server/protocol/status';
-import type { UsageRow } from '../../server/protocol/usage';
-import type { NamedEndpoints } from '../connections/connections';
+import { DEMO, type KnownSource } from '../connections/knownSource';
 
-export interface ConnectionNode {
+export interface ConnectionNode extends KnownSource {
   readonly kind: 'connection';
-  /** Undefined for the demo cluster. */
-  readonly name: string | undefined;
   readonly state: 'open' | 'opening' | 'closed';
-  /** Open, but etcd does not answer. */
+  /** Open, but the server does not answer. */
   readonly unreachable?: true;
   readonly description: string;
 }
@@ -22,92 +21,75 @@ export interface StoredNode {
   readonly resource: string;
   /** Empty for all. */
   readonly namespace: string;
-  /** Of its keys. */
+  /** Of its keys. Empty if the source does not show keys. */
   readonly prefix: string;
-  readonly keys: number;
+  /** Undefined if the source does not know. */
+  readonly keys?: number;
   /** Undefined until it was estimated. */
   bytes?: number;
   readonly namespaced: boolean;
 }
 
-export interface ContextNode {
-  readonly kind: 'context';
-  /** Its name in the kubeconfig. */
-  readonly context: string;
-}
-
-/** A resource as the API server of a context counts it. */
-export interface ServedNode extends Pick<StoredNode, 'resource' | 'keys' | 'bytes'> {
-  readonly kind: 'served';
-  readonly context: string;
-}
-
 export interface MoreNode {
   readonly kind: 'more';
-  readonly nodes: readonly (StoredNode | ServedNode)[];
+  readonly nodes: readonly StoredNode[];
+}
+
+/** Stands in for the resources of a source that is not open. */
+export interface ConnectNode {
+  readonly kind: 'connect';
+  readonly source: SourceId;
 }
 
 /** Something that a person should know, with a command that helps. */
 export interface MessageNode {
   readonly kind: 'message';
   readonly text: string;
-  /** Of the connection that failed. */
-  readonly failed?: ConnectionNode | ContextNode;
+  /** The source that failed. */
+  readonly failed?: SourceId;
 }
 
-export type ExplorerNode =
-  ConnectionNode | ContextNode | StoredNode | ServedNode | MoreNode | MessageNode;
-
-/** The context that a command's argument names, if any. */
-export function contextOf(node: unknown): string | undefined {
-  const { context } = (node ?? {}) as Partial<ContextNode>;
-  return typeof context === 'string' ? context : undefined;
-}
+export type ExplorerNode = ConnectionNode | StoredNode | MoreNode | ConnectNode | MessageNode;
 
 /** Resources shown before the rest is folded. */
-const MOST_SHOWN = 12;
-
-export const DEMO_NAME = 'demo';
+const MAX_SHOWN = 12;
 
 /** None without a connection, so that VS Code shows the welcome view. */
 export function connectionNodes(
-  listed: readonly NamedEndpoints[],
+  sources: readonly KnownSource[],
   status: ConnectionStatus,
-  contexts: readonly string[] = [],
-): (ConnectionNode | ContextNode)[] {
-  const isDemoOpen = status.state === 'connected' && status.isDemo;
-  const isOpen = status.state !== 'disconnected';
-  if (listed.length + contexts.length === 0 && !isOpen) return [];
-  const nodes = listed.map(({ name, endpoints }): ConnectionNode => {
-    const state = isDemoOpen ? 'closed' : stateOf(name, status);
-    const shown =
-      state === 'open' ? openState(status) : { description: plainText(endpoints.join(', ')) };
-    return { kind: 'connection', name, state, ...shown };
+  requested?: SourceId,
+): ConnectionNode[] {
+  if (sources.length === 0 && status.state === 'disconnected') return [];
+  return [...sources, ...unlisted(sources, status), DEMO].map((known): ConnectionNode => {
+    const node = { kind: 'connection', ...known, description: plainText(known.detail) } as const;
+    if (status.state === 'connected' && sameSource(status.source, known.source)) {
+      return { ...node, state: 'open', ...openState(status) };
+    }
+    const isOpening =
+      status.state === 'connecting' && requested && sameSource(requested, known.source);
+    return { ...node, state: isOpening ? 'opening' : 'closed' };
   });
-  const isOpeningDemo = status.state === 'connecting' && status.name === DEMO_NAME;
-  const isNamedDemo = listed.some(({ name }) => name === DEMO_NAME);
-  const demo: ConnectionNode = {
-    kind: 'connection',
-    name: undefined,
-    state: isDemoOpen ? 'open' : isOpeningDemo && !isNamedDemo ? 'opening' : 'closed',
-    ...(isDemoOpen ? openState(status) : { description: 'an etcd inside this extension' }),
-  };
-  return [
-    ...nodes,
-    ...contexts.map((context): ContextNode => ({ kind: 'context', context })),
-    demo,
-  ];
 }
 
-function stateOf(name: string, status: ConnectionStatus): ConnectionNode['state'] {
-  if (status.state === 'disconnected' || status.name !== name) return 'closed';
-  return status.state === 'connected' ? 'open' : 'opening';
+/** The open source keeps its row when it leaves the kubeconfig or the settings. */
+function unlisted(sources: readonly KnownSource[], status: ConnectionStatus): KnownSource[] {
+  if (status.state !== 'connected') return [];
+  const { source, name } = status;
+  const isListed = [...sources, DEMO].some((each) => sameSource(each.source, source));
+  return isListed ? [] : [{ source, name, detail: status.endpoints.join(', ') }];
 }
 
-function openState(status: ConnectionStatus): Pick<ConnectionNode, 'description' | 'unreachable'> {
-  if (status.state !== 'connected') return { description: '' };
-  const { members, unreachable } = status;
+function openState({
+  members,
+  unreachable,
+  kubernetesVersion,
+}: Extract<ConnectionStatus, { state: 'connected' }>): Pick<
+  ConnectionNode,
+  'description' | 'unreachable'
+> {
   if (unreachable) return { description: 'unreachable', unreachable: true };
+  if (kubernetesVersion) return { description: `Kubernetes ${plainText(kubernetesVersion)}` };
   const version = members.find((member) => member.version !== '')?.version;
   if (version === undefined) return { description: 'connected' };
   const up = members.filter(({ problem }) => problem === '').length;
@@ -116,29 +98,37 @@ function openState(status: ConnectionStatus): Pick<ConnectionNode, 'description'
   return { description: `etcd ${plainText(version)}${ofMembers}` };
 }
 
-export function resourceNodes(stored: readonly StoredResource[]): (StoredNode | MoreNode)[] {
-  return folded(stored.map((each): StoredNode => ({ kind: 'resource', namespace: '', ...each })));
-}
-
-export function servedNodes(context: string, rows: readonly UsageRow[]): (ServedNode | MoreNode)[] {
-  return folded(
-    rows.map((row): ServedNode => ({ ...row, kind: 'served', context, resource: row.name })),
-  );
-}
-
-function folded<N extends StoredNode | ServedNode>(nodes: N[]): (N | MoreNode)[] {
-  if (nodes.length <= MOST_SHOWN + 1) return nodes;
-  return [...nodes.slice(0, MOST_SHOWN), { kind: 'more', nodes: nodes.slice(MOST_SHOWN) }];
+export function resourceNodes(stored: readonly StoredResource[], hasKeys: boolean): ExplorerNode[] {
+  if (stored.length === 0) return [{ kind: 'message', text: 'No objects were found.' }];
+  const nodes = stored.map((each): StoredNode => ({
+    kind: 'resource',
+    namespace: '',
+    ...each,
+    ...(!hasKeys && { prefix: '' }),
+  }));
+  const isCounted = stored.some(({ keys }) => keys !== undefined);
+  const note: MessageNode = { kind: 'message', text: 'No counts: they come from /metrics.' };
+  const rows: ExplorerNode[] =
+    nodes.length <= MAX_SHOWN + 1
+      ? nodes
+      : [...nodes.slice(0, MAX_SHOWN), { kind: 'more', nodes: nodes.slice(MAX_SHOWN) }];
+  return isCounted ? rows : [note, ...rows];
 }
 
 /** Resources that API servers keep out of their watch caches by default. */
 const WITHOUT_CACHE: ReadonlySet<string> = new Set(['events', 'events.events.k8s.io']);
 
-export function storedText({ kind, resource, keys, bytes: size }: StoredNode | ServedNode): string {
-  const parts = [thousands(keys)];
-  if (size !== undefined) parts.push(bytesText(size));
-  if (kind !== 'namespace' && WITHOUT_CACHE.has(resource)) parts.push('no watch cache');
-  return parts.join(' · ');
+/** The group comes last, so that a narrow view cuts it and not the figures. */
+export function storedTexts(node: StoredNode): { label: string; description: string } {
+  const { kind, resource, namespace, keys, bytes } = node;
+  const figures = [keys === undefined ? '?' : thousands(keys)];
+  if (bytes !== undefined) figures.push(bytesText(bytes));
+  if (kind === 'namespace')
+    return { label: plainText(namespace), description: figures.join(' · ') };
+  if (WITHOUT_CACHE.has(resource)) figures.push('no watch cache');
+  const [, name = resource, group] = /^([^./]+)\.(.+)$/.exec(resource) ?? [];
+  if (group !== undefined) figures.push(plainText(group));
+  return { label: plainText(name), description: figures.join(' · ') };
 }
 
 export const listOf = ({
@@ -149,3 +139,12 @@ export const listOf = ({
   resource,
   namespace,
 });
+
+/** With the count and the average size that the row shows. */
+export function explanationOf(node: StoredNode): QueryToExplain {
+  const { keys, bytes } = node;
+  const query = listOf(node);
+  if (keys === undefined) return { query };
+  const size = bytes && keys > 0 ? { objectSize: `${Math.ceil(bytes / keys)}B` } : {};
+  return { query, counts: { keys: String(keys), ...size } };
+}

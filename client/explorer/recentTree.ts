@@ -1,6 +1,7 @@
 /** The last runs of the workspace. */
 import { EventEmitter, ThemeIcon, TreeItem, TreeItemCollapsibleState } from 'vscode';
 import type { TreeDataProvider } from 'vscode';
+import { plainText } from '../../server/common/text/escape';
 import type { HistoryEntry } from '../../server/protocol/model';
 import { commands } from '../../server/protocol/names';
 import type { Memory } from '../common/memory';
@@ -37,7 +38,7 @@ export class RecentTree implements TreeDataProvider<HistoryEntry> {
 
   getTreeItem(entry: HistoryEntry): TreeItem {
     const item = new TreeItem(selectionText(entry.query), TreeItemCollapsibleState.None);
-    item.description = runText(entry);
+    item.description = [runText(entry), plainText(entry.connection)].filter(Boolean).join(' · ');
     item.tooltip = runTooltip(entry);
     item.iconPath = new ThemeIcon(ICONS[runEnding(entry)]);
     item.contextValue = 'run';

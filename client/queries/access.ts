@@ -30,7 +30,7 @@ export async function canRun(access: Access): Promise<boolean> {
     );
   }
   const ways: readonly ConnectWay[] = trusted ? ['choose'] : ['demo', 'trust'];
-  const text = trusted ? 'Not connected to etcd.' : untrusted.sentence;
+  const text = trusted ? 'Not connected to a cluster.' : untrusted.sentence;
   const choice = await access.ask(text, ...ways.map((way) => buttons[way]));
   const chosen = ways.find((way) => buttons[way] === choice);
   if (chosen === undefined) return false;

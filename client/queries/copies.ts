@@ -1,4 +1,5 @@
 /** A query of a file as the command of another tool. */
+import { untrustedShellWord } from '../../server/common/shellWord';
 import type { ListQuery, QueryCommands } from '../../server/protocol/model';
 import type { FileRequest } from '../../server/protocol/queryFiles';
 import { refused } from '../lsp/failure';
@@ -15,15 +16,23 @@ export const copyForms: Readonly<Record<CopyForm, string>> = {
   etcdList: 'etcd-list',
 };
 
+/** kubectl uses the last of repeated flags. */
+function withContext(command: string, { context, kubeconfig }: FileRequest): string {
+  const flags = Object.entries({ kubeconfig, context }).flatMap(([name, value]) =>
+    value === undefined ? [] : [` --${name} ${untrustedShellWord(value)}`],
+  );
+  return command + flags.filter((flag) => !`${command} `.includes(`${flag} `)).join('');
+}
+
 /** Throws a sentence for a list that cannot be made that way. */
 export async function copyText(
   lsp: LspCaller,
   query: ListQuery,
-  { follow }: FileRequest,
+  request: FileRequest,
   form: CopyForm,
 ): Promise<string> {
-  const commands = await lsp.request('etcdList/commands', { ...query, follow });
+  const commands = await lsp.request('etcdList/commands', { ...query, follow: request.follow });
   const text = commands[form] ?? '';
-  if (text !== '') return text;
+  if (text !== '') return form.startsWith('kubectl') ? withContext(text, request) : text;
   throw refused(`This query has no ${copyForms[form]} equivalent. Copy it as etcd-list instead.`);
 }

@@ -3,6 +3,7 @@ import { CancellationTokenSource, env, window } from 'vscode';
 import { chooseForm } from '../commands/choices';
 import { confirmed, showError, showProgress } from '../common/notices';
 import type { WaysComparison } from '../compare/comparison';
+import type { Connections } from '../connections/connections';
 import type { LspClient } from '../lsp/lspClient';
 import type { ListPanel } from '../panel/listPanel';
 import type { StatusStore } from '../status/statusStore';
@@ -12,6 +13,7 @@ import { editorAccess } from './editorAccess';
 import { LastRuns } from './lastRuns';
 import { Lists } from './lists';
 import { refused } from '../lsp/failure';
+import { NamedContexts } from './namedContexts';
 import { CHANGED, QueryFiles, runnable, type Cursor } from './place';
 import { ReceiptLenses } from './receiptLenses';
 import { ResultDocuments, resultPages } from './resultDocuments';
@@ -20,6 +22,14 @@ import { QueryRunner } from './runner';
 
 const messageMs = 3000;
 
+export interface QueriesSetup {
+  readonly lsp: LspClient;
+  readonly status: StatusStore;
+  readonly connections: Pick<Connections, 'ensureOpen' | 'isOpen'>;
+  readonly panel: Pick<ListPanel, 'runQuery' | 'explainQuery'>;
+  readonly comparison: Pick<WaysComparison, 'run'>;
+}
+
 /** What the commands of query files do. */
 export class Queries {
   private readonly runs = new LastRuns();
@@ -27,18 +37,18 @@ export class Queries {
   private readonly runner: QueryRunner;
   private readonly subscriptions: readonly { dispose(): unknown }[];
 
-  constructor(
-    private readonly lsp: LspClient,
-    status: StatusStore,
-    private readonly panel: Pick<ListPanel, 'runQuery' | 'explainQuery'>,
-    private readonly comparison: Pick<WaysComparison, 'run'>,
-  ) {
+  private readonly contexts: NamedContexts;
+
+  constructor(private readonly setup: QueriesSetup) {
+    const { lsp, status, connections, panel } = setup;
+    this.contexts = new NamedContexts(connections);
     const [documents, marks] = [new ResultDocuments(resultPages), new RunMarks()];
     const lenses = new ReceiptLenses(lsp, this.runs);
     this.files = new QueryFiles(lsp, cursor);
     this.runner = new QueryRunner({
       lists: new Lists(lsp, (text) => confirmed(text, 'Read everything')),
       runs: this.runs,
+      contexts: this.contexts,
       documents,
       marks,
       panel,
@@ -75,15 +85,18 @@ export class Queries {
   async explain(argument: unknown): Promise<void> {
     const { file, index } = await this.files.chosen(argument);
     const { uri, version } = file;
-    const explained = await this.lsp.request('etcdList/explain', { uri, version, index });
+    const explained = await this.setup.lsp.request('etcdList/explain', { uri, version, index });
     if (explained === null) throw refused(CHANGED);
-    this.panel.explainQuery(explained);
+    this.setup.panel.explainQuery(explained);
   }
 
   async compare(argument: unknown): Promise<void> {
     const one = runnable(await this.files.chosen(argument));
+    if (one.request.context !== undefined) {
+      throw refused('Compare reads etcd, but this query names a context. Remove --context.');
+    }
     const query = continuedAlone(one, this.runner.lastOf(one.file));
-    await this.comparison.run(query, one.request.follow);
+    await this.setup.comparison.run(query, one.request.follow);
   }
 
   /** Without a form the user is asked for it. */
@@ -92,7 +105,9 @@ export class Queries {
     const query = continuedAlone(one, this.runner.lastOf(one.file));
     const chosen = form ?? (await chooseForm());
     if (chosen === undefined) return;
-    await env.clipboard.writeText(await copyText(this.lsp, query, one.request, chosen));
+    // These commands address the open connection.
+    if (chosen === 'etcdctl' || chosen === 'etcdList') this.contexts.require(one.request);
+    await env.clipboard.writeText(await copyText(this.setup.lsp, query, one.request, chosen));
     window.setStatusBarMessage(`Copied query as ${copyForms[chosen]}`, messageMs);
   }
 

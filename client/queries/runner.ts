@@ -7,6 +7,7 @@ import { canRun, type Access } from './access';
 import { continuedAlone, type Outcome } from './continued';
 import type { LastRuns } from './lastRuns';
 import type { Lists } from './lists';
+import type { NamedContexts } from './namedContexts';
 import { runnable, type ChosenQuery, type QueryFile } from './place';
 import type { ResultDocuments } from './resultDocuments';
 import type { RunMarks } from './runMarks';
@@ -14,6 +15,7 @@ import { Sheet, type OpenConnection } from './sheet';
 
 export interface RunnerParts {
   readonly access: Access;
+  readonly contexts: Pick<NamedContexts, 'open' | 'require'>;
   readonly lists: Lists;
   readonly runs: LastRuns;
   readonly documents: Pick<ResultDocuments, 'open'>;
@@ -39,6 +41,7 @@ export class QueryRunner {
     const { runs, panel, now, access } = this.parts;
     const one = runnable(chosen);
     const { file, request } = one;
+    await this.parts.contexts.open([request]);
     const query = continuedAlone(one, this.lastOf(file));
     if (!(await canRun(access))) return;
     // The connection may change before the list ends.
@@ -54,6 +57,7 @@ export class QueryRunner {
 
   async beside(chosen: ChosenQuery): Promise<void> {
     const { file, request, ...one } = runnable(chosen);
+    await this.parts.contexts.open([request]);
     const outcomeOf = this.lastOf(file);
     // What can be refused is refused before a document opens.
     continuedAlone({ file, request, ...one }, outcomeOf);
@@ -65,6 +69,7 @@ export class QueryRunner {
 
   /** Tokens are taken from the results of this run. Stops at the first query that fails. */
   async all(file: QueryFile): Promise<void> {
+    await this.parts.contexts.open(file.queries.flatMap(({ request }) => request ?? []));
     if (!(await canRun(this.parts.access))) return;
     await this.onSheet(file, `${file.queries.length} queries`, async (sheet) => {
       const outcomes = new Map<number, Outcome>();

@@ -8,6 +8,7 @@ import { Collected } from './collected';
 import { continued, type Outcome } from './continued';
 import type { LastRun, LastRuns } from './lastRuns';
 import type { Lists, ListOptions } from './lists';
+import type { NamedContexts } from './namedContexts';
 import { headOf, skippedText, runnable, type QueryFile } from './place';
 import { MOST_ROWS, resultsText } from './resultText';
 import type { RunMarks } from './runMarks';
@@ -23,6 +24,7 @@ export interface OpenConnection {
 
 export interface SheetParts extends Shown {
   readonly file: QueryFile;
+  readonly contexts: Pick<NamedContexts, 'require'>;
   readonly lists: Pick<Lists, 'run'>;
   readonly runs: Pick<LastRuns, 'put'>;
   readonly marks: Pick<RunMarks, 'mark'>;
@@ -53,6 +55,7 @@ export class Sheet {
     this.results.push(collected);
     try {
       const one = runnable({ file, index });
+      this.parts.contexts.require(one.request);
       const next = continued(one, outcomeOf);
       if (next.kind === 'query') {
         const { follow } = one.request;

@@ -47,8 +47,16 @@ export class SettingsReader {
     return this.changeList('connections', (entries) => [...entries, connection]);
   }
 
-  addContext(context: string): Promise<void> {
-    return this.changeList('contexts', (entries) => [...entries, context]);
+  /** Without a name, the context gets its default label again. */
+  async setContextName(context: string, name: string | undefined): Promise<void> {
+    const inspected = workspace.getConfiguration(settingsSection).inspect<unknown>('contextNames');
+    const inWorkspace = workspace.isTrusted && hasMember(inspected?.workspaceValue, context);
+    const before = (inWorkspace ? inspected?.workspaceValue : inspected?.globalValue) ?? {};
+    const others = Object.entries(before).filter(([key]) => key !== context);
+    const names = Object.fromEntries(
+      name === undefined ? others : [...others, [context, name]],
+    ) as object;
+    await this.write('contextNames', names, inWorkspace);
   }
 
   removeContext(context: string): Promise<void> {
@@ -132,10 +140,12 @@ function isNamed(entry: unknown, name: string): boolean {
   return typeof entry === 'object' && entry !== null && 'name' in entry && entry.name === name;
 }
 
-function namesStream(gates: unknown): boolean {
-  const name = 'EtcdRangeStream' satisfies FeatureGate;
-  return typeof gates === 'object' && gates !== null && Object.hasOwn(gates, name);
+function hasMember(value: unknown, name: string): boolean {
+  return typeof value === 'object' && value !== null && Object.hasOwn(value, name);
 }
+
+const namesStream = (gates: unknown): boolean =>
+  hasMember(gates, 'EtcdRangeStream' satisfies FeatureGate);
 
 /** The notification text: the first problem, and how many more there are. */
 function summary(problems: readonly string[]): string {

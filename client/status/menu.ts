@@ -1,7 +1,7 @@
 /** What the status bar item's menu offers. */
 import type { Command } from '../../server/protocol/names';
 import * as names from '../../server/protocol/names';
-import type { StatusFacts } from './statusText';
+import { isServer, type StatusFacts } from './statusText';
 
 export interface MenuItem {
   readonly label: string;
@@ -12,22 +12,23 @@ export interface MenuItem {
 export function menuItems({ status }: StatusFacts, gateOn: boolean): readonly MenuItem[] {
   const { commands } = names;
   const isConnected = status.state === 'connected';
+  const toggle = {
+    label: `$(${gateOn ? 'circle-slash' : 'check'}) Turn RangeStream ${gateOn ? 'off' : 'on'}`,
+    detail: `The EtcdRangeStream feature gate is ${gateOn ? 'on' : 'off'}`,
+    command: commands.toggleRangeStream,
+  };
   return [
     { label: '$(list-tree) List resources', command: commands.listResources },
-    ...(isConnected
+    ...(isConnected && isServer(status)
       ? [
           {
             label: '$(refresh) Refresh connection status',
-            detail: 'Check the version and RangeStream support of every member',
+            detail: 'Check the version and RangeStream support',
             command: commands.probe,
           },
         ]
       : []),
-    {
-      label: `$(${gateOn ? 'circle-slash' : 'check'}) Turn RangeStream ${gateOn ? 'off' : 'on'}`,
-      detail: `The EtcdRangeStream feature gate is ${gateOn ? 'on' : 'off'}`,
-      command: commands.toggleRangeStream,
-    },
+    ...(isConnected && status.cannot.chooseStream !== undefined ? [] : [toggle]),
     {
       label: `$(plug) ${isConnected ? 'Switch connection…' : 'Connect…'}`,
       command: commands.connect,

@@ -38,11 +38,7 @@ export function statusView({ status, trusted, serverGone }: StatusFacts): Status
     case 'disconnected':
       return disconnected(status.failure?.sentence, trusted);
     case 'connecting':
-      return plain(
-        `etcd ${shown(status.name)} · connecting`,
-        'Connecting to etcd.',
-        '$(loading~spin) ',
-      );
+      return plain(`${shown(status.name)} · connecting`, 'Connecting.', '$(loading~spin) ');
     case 'connected':
       return connected(status);
   }
@@ -57,13 +53,10 @@ function plain(text: string, sentence: string, icon = ''): StatusView {
 }
 
 function disconnected(failure: string | undefined, trusted: boolean): StatusView {
-  if (!trusted) {
-    return plain(
-      'etcd: not connected',
-      'Restricted Mode: use the demo cluster, or trust this workspace to connect to etcd.',
-    );
-  }
-  return plain('etcd: not connected', failure ?? 'Not connected to etcd.');
+  const sentence = trusted
+    ? (failure ?? 'Connect to a kubeconfig context, an etcd, a snapshot or the demo cluster.')
+    : 'Restricted Mode: use the demo cluster, or trust this workspace to connect to your own.';
+  return plain('etcd LIST: choose a cluster', sentence);
 }
 
 type Connected = Extract<ConnectionStatus, { state: 'connected' }>;
@@ -75,13 +68,26 @@ interface StateText {
   readonly long: string;
 }
 
+/** The word before a source's name, and what the tooltip calls it. */
+const WORDS = {
+  etcd: { before: 'etcd ', kind: '' },
+  demo: { before: 'etcd ', kind: ' (demo cluster)' },
+  snapshot: { before: '', kind: ' (snapshot)' },
+  context: { before: '', kind: ' (kubeconfig context)' },
+} as const;
+
+/** A file has no state to check, and no RangeStream. */
+export const isServer = ({ source }: Connected): boolean => source.kind !== 'snapshot';
+
 function connected(status: Connected): StatusView {
-  const name = `etcd ${shown(status.name)}`;
+  const name = WORDS[status.source.kind].before + shown(status.name);
   const { icon, short, long } = stateText(status);
   return { text: `${icon}${name} · ${short}`, tooltip: tooltip(status), label: `${name}: ${long}` };
 }
 
-function stateText({ unreachable, probing, rangeStream }: Connected): StateText {
+function stateText(status: Connected): StateText {
+  const { unreachable, probing, rangeStream } = status;
+  if (!isServer(status)) return { icon: '', short: 'snapshot', long: 'snapshot' };
   if (probing) return { icon: '$(loading~spin) ', short: 'checking', long: 'checking' };
   if (unreachable) return { icon: '$(warning) ', short: 'unreachable', long: 'unreachable' };
   return { icon: '', short: shortAnswer(rangeStream), long: longAnswer(rangeStream) };
@@ -125,8 +131,14 @@ function tooltip(status: Connected): string {
       `- ${escapeMarkdown(endpoint)}: ${escapeMarkdown(problem === '' ? `etcd ${version}` : problem)}`,
   );
   const endpoints = status.endpoints.map((endpoint) => `- ${escapeMarkdown(endpoint)}`);
+  const { source, name, root, cannot, kubernetesVersion } = status;
+  const facts = [
+    ...(source.kind === 'context' && source.id !== name ? [source.id] : []),
+    ...(kubernetesVersion === undefined ? [] : [`Kubernetes ${kubernetesVersion}`]),
+    ...(cannot.keys === undefined ? [`root ${root}`] : []),
+  ];
   return [
-    `**${escapeMarkdown(status.name)}**${status.isDemo ? ' (demo cluster)' : ''}, root ${escapeMarkdown(status.root)}`,
+    `**${escapeMarkdown(status.name)}**${WORDS[status.source.kind].kind}${facts.map((fact) => `, ${escapeMarkdown(fact)}`).join('')}`,
     (members.length > 0 ? members : endpoints).join('\n'),
     ...stateSentences(status).map(escapeMarkdown),
     prompt,
@@ -151,9 +163,10 @@ const PROBE_CAUSES: Readonly<Record<ProbeCause, string>> = {
 /** The state, and how and when we learned it. */
 function stateSentences(status: Connected): readonly string[] {
   const { unreachable, replaced, probedAt, probeCause } = status;
+  if (!isServer(status)) return [];
   if (unreachable) return [outageSentence(unreachable)];
   return [
-    `${upperFirst(tooltipAnswer(status))}.`,
+    answerSentences(status),
     probeCause ? `Last checked at ${timeOfDay(probedAt)}, ${PROBE_CAUSES[probeCause]}.` : '',
     replaced ? `${replaced.sentence} Noticed at ${timeOfDay(replaced.at)}.` : '',
   ];
@@ -162,6 +175,20 @@ function stateSentences(status: Connected): readonly string[] {
 function outageSentence({ since, cause }: Outage): string {
   return `Unreachable since ${timeOfDay(since)}: ${OUTAGE_CAUSES[cause]}. Retrying in the background.`;
 }
+
+function answerSentences(status: Connected): string {
+  const { rangeStream, rangeStreamEvidence: evidence } = status;
+  if (evidence === undefined) return `${upperFirst(tooltipAnswer(status))}.`;
+  return `RangeStream ${SERVER_ANSWERS[rangeStream.answer]}. ${evidence}`;
+}
+
+/** What an API server does, as far as its metrics show. */
+const SERVER_ANSWERS = {
+  supported: 'is in use',
+  notSupported: 'is not supported',
+  unknown: 'support is unknown',
+  gateOff: 'is off',
+} as const;
 
 /** Omits a reason that the list of members already shows. */
 function tooltipAnswer({ rangeStream, members }: Connected): string {

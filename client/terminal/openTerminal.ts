@@ -2,16 +2,25 @@ import { chmod, mkdir, writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { window } from 'vscode';
 import type { ExtensionContext } from 'vscode';
+import { untrustedShellWord } from '../../server/common/shellWord';
+import type { ConnectionStatus } from '../../server/protocol/status';
 import type { LspCaller, LspClient } from '../lsp/lspClient';
 import { makeShim } from './shim';
 
+/** No environment variable names these sources. */
+const SOURCE_FLAGS: Readonly<Partial<Record<string, string>>> = {
+  context: '--context',
+  snapshot: '--snapshot',
+};
+
 /**
- * Opens a terminal in which `etcd-list` is a command that reads the etcd of the open connection, and
- * asks it for its help. The extension host itself loads none of it.
+ * Opens a terminal in which `etcd-list` is a command that reads the open connection. The extension
+ * host itself loads none of it.
  */
 export async function openTerminal(
   context: ExtensionContext,
   lsp: LspCaller & Pick<LspClient, 'isStarted'>,
+  status: ConnectionStatus,
 ): Promise<void> {
   const folder = join(context.globalStorageUri.fsPath, 'bin');
   const main = context.asAbsolutePath(join('dist', 'cli', 'main.js'));
@@ -28,5 +37,16 @@ export async function openTerminal(
   const env = { ...access, ...shim.env, PATH: path };
   const terminal = window.createTerminal({ name: 'etcd-list', env });
   terminal.show();
-  terminal.sendText('etcd-list --help');
+  const command = firstCommand(status);
+  // A command that reads a cluster waits for the user's Enter.
+  terminal.sendText(command ?? 'etcd-list --help', command === undefined);
+}
+
+function firstCommand(status: ConnectionStatus): string | undefined {
+  if (status.state !== 'connected') return undefined;
+  const flag = SOURCE_FLAGS[status.source.kind];
+  if (flag === undefined) return undefined;
+  const hasOwnRoot = status.cannot.keys === undefined && status.root !== '/registry';
+  const words = [flag, status.source.id, ...(hasOwnRoot ? ['--root', status.root] : [])];
+  return `etcd-list get pods -A --limit 100 ${words.map(untrustedShellWord).join(' ')}`;
 }

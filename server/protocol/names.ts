@@ -48,6 +48,8 @@ export const commands = {
   listContext: 'etcdList.listContext',
   analyzeContext: 'etcdList.analyzeContext',
   removeContext: 'etcdList.removeContext',
+  connectTo: 'etcdList.connectTo',
+  openSnapshot: 'etcdList.openSnapshot',
 } as const;
 
 export type Command = (typeof commands)[keyof typeof commands];

@@ -13,6 +13,10 @@ export type FileContext = TypeOf<typeof FileContext>;
 export interface QueryToExplain {
   readonly query: ListQuery;
   /** Known inputs of the estimate, as the user would type them. */
-  readonly counts?: { readonly keys: string; readonly matchRate?: string };
+  readonly counts?: {
+    readonly keys: string;
+    readonly matchRate?: string;
+    readonly objectSize?: string;
+  };
   readonly inFile?: FileContext;
 }

@@ -192,7 +192,12 @@ describe('what VS Code stores', () => {
       settings: { read: () => settings },
     };
     const connections = new Connections(parts as unknown as ConnectionsSetup);
-    expect(connections.names()).toEqual(['staging', 'local', 'prod', 'vault']);
+    expect(connections.sources().map(({ name }) => name)).toEqual([
+      'staging',
+      'local',
+      'prod',
+      'vault',
+    ]);
   });
 
   it('has the columns chosen for each resource', () => {

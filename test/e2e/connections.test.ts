@@ -56,10 +56,9 @@ describe.skipIf(certificatesMissing() || etcdMissing('3.7'))('a TLS etcd', () =>
       const code = workbench();
       const { made, etcd } = running();
       await openWalkthrough(code);
-      expect(await stepsDone(code)).not.toContain('Connect to your own etcd');
-      await code.palette('View: Show etcd LIST');
+      expect(await stepsDone(code)).not.toContain('Connect to your own cluster');
+      await code.palette('View: Show LIST Explorer');
       await code.palette('etcd LIST: Add connection…');
-      await code.choose(/etcd endpoints/);
       await code.quickInput.getByText(/^Enter etcd endpoints/).waitFor();
       await code.answer(etcd.url);
       await code.quickInput.getByText(/name for this connection/).waitFor();
@@ -78,7 +77,7 @@ describe.skipIf(certificatesMissing() || etcdMissing('3.7'))('a TLS etcd', () =>
       await code.statusBarItem(/^etcd secure · RangeStream ✓$/).waitFor();
       await treeRow(code, /^secure etcd 3\.7/).waitFor();
       await until('the last step of the walkthrough ticked off', async () =>
-        (await stepsDone(code)).includes('Connect to your own etcd'),
+        (await stepsDone(code)).includes('Connect to your own cluster'),
       );
     });
 
@@ -89,7 +88,6 @@ describe.skipIf(certificatesMissing() || etcdMissing('3.7'))('a TLS etcd', () =>
       copyFileSync(made.clientCert, join(code.folder.path, 'healthcheck-client.crt'));
       copyFileSync(made.clientKey, join(code.folder.path, 'healthcheck-client.key'));
       await code.palette('etcd LIST: Add connection…');
-      await code.choose(/etcd endpoints/);
       await code.quickInput.getByText(/^Enter etcd endpoints/).waitFor();
       await code.answer(etcd.endpoint);
       await code.quickInput.getByText(/name for this connection/).waitFor();
@@ -142,7 +140,7 @@ describe.skipIf(certificatesMissing() || etcdMissing('3.7'))('a TLS etcd', () =>
         await dialog(code).getByRole('button', { name: 'Remove' }).click();
         await treeRow(code, new RegExp(`^${name}`)).waitFor({ state: 'hidden' });
       }
-      await code.statusBarItem(/^etcd: not connected$/).waitFor();
+      await code.statusBarItem(/^etcd LIST: choose a cluster$/).waitFor();
       expect(code.panelErrors).toEqual([]);
     });
   });

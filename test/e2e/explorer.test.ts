@@ -21,7 +21,7 @@ describeVSCode([newestVSCode], { name: 'explorer', files, newWindow: false }, (w
     const code = workbench();
     // VS Code follows the steps of a walkthrough from its first look at it on.
     await openWalkthrough(code);
-    await code.palette('View: Show etcd LIST');
+    await code.palette('View: Show LIST Explorer');
     const welcome = view(code, 'Connections').locator('.welcome-view-content');
     await welcome.getByRole('button', { name: 'Add connection' }).waitFor();
     await pictures(code, 'welcome view');

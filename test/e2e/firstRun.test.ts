@@ -12,7 +12,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
   it('offers the demo cluster, and connects to it with one click', async () => {
     const code = workbench();
     const panel = await ListPanel.open(code);
-    await code.statusBarItem(/^etcd: not connected$/).waitFor();
+    await code.statusBarItem(/^etcd LIST: choose a cluster$/).waitFor();
     await panel.frame.getByText('See what a LIST costs').waitFor();
     await panel.field('labels').and(panel.frame.locator(':focus')).waitFor();
     await code.screenshot('empty');

@@ -59,7 +59,7 @@ describeVSCode(
         .first()
         .waitFor();
       expect(await tab.textContent()).toContain('From the watch cache, at most 3 objects');
-      await code.statusBarItem(/^etcd: not connected$/).waitFor();
+      await code.statusBarItem(/^etcd LIST: choose a cluster$/).waitFor();
       await code.screenshot('explained');
     });
 

@@ -30,7 +30,7 @@ describeVSCode([newestVSCode], { name: 'recent', settings, newWindow: false }, (
 
   it('counts one request for a list without a limit, and marks the sample', async () => {
     const code = workbench();
-    await code.palette('View: Show etcd LIST');
+    await code.palette('View: Show LIST Explorer');
     const panel = await ListPanel.open(code);
     await panel.connect('Demo cluster');
     await panel.ask({ resource: 'pods', labels: '!unlimited', limit: '' });

@@ -56,7 +56,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
       async () => (await panel.field('labels').inputValue()) === 'app=nginx',
     );
     expect(await panel.totals.isVisible()).toBe(false);
-    await code.statusBarItem(/^etcd: not connected$/).waitFor();
+    await code.statusBarItem(/^etcd LIST: choose a cluster$/).waitFor();
     expect(code.server.processes(demo)).toEqual([]);
     await code.screenshot('after a reload');
     await panel.more();

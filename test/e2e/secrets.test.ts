@@ -54,7 +54,7 @@ describe.skipIf(etcdMissing('3.7'))('on an etcd with authentication', () => {
       const question = await code.notification(/Save the password for "guarded"/);
       await question.getByRole('button', { name: 'Save' }).click();
       await panel.menu(/^Connection/, 'Disconnect');
-      await code.statusBarItem(/^etcd: not connected$/).waitFor();
+      await code.statusBarItem(/^etcd LIST: choose a cluster$/).waitFor();
       await panel.connect('guarded');
       expect(await code.quickInput.isVisible()).toBe(false);
     });

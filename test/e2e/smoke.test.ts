@@ -46,7 +46,7 @@ describeVSCode(vscodeVersions, { name: 'smoke', files, newWindow: false }, (work
     const code = workbench();
     await code.openFile('pods.etcdlist');
     await code.page.locator('.codelens-decoration a').filter({ hasText: /^Run$/ }).click();
-    const offer = await code.notification(/Not connected to etcd/);
+    const offer = await code.notification(/Not connected to a cluster/);
     await offer.getByRole('button', { name: 'Connect…' }).click();
     await code.choose(/demo cluster/);
     const panel = await ListPanel.find(code);

@@ -52,12 +52,12 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
     it('says at first that no etcd is connected, and has a menu without etcd', async () => {
       const code = workbench();
       await ListPanel.open(code);
-      await code.statusBarItem(/^etcd: not connected$/).waitFor();
-      expect(await statusTooltip(code, /^etcd: not connected$/, /Not connected to/)).toEqual([
-        'Not connected to etcd.',
+      await code.statusBarItem(/^etcd LIST: choose a cluster$/).waitFor();
+      expect(await statusTooltip(code, /^etcd LIST: choose a cluster$/, /Connect to a/)).toEqual([
+        'Connect to a kubeconfig context, an etcd, a snapshot or the demo cluster.',
         'Click for actions.',
       ]);
-      await code.statusBarItem(/^etcd: not connected$/).click();
+      await code.statusBarItem(/^etcd LIST: choose a cluster$/).click();
       await code.quickRows.first().waitFor();
       await code.screenshot('menu not connected');
       await until('the menu', async () => {
@@ -78,8 +78,8 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
       const code = workbench();
       const { proxy } = running();
       proxy.stall();
-      await connectByPalette(code, /^plug new|^new/);
-      await code.statusBarItem(/etcd new · connecting$/).waitFor();
+      await connectByPalette(code, /^new/);
+      await code.statusBarItem(/new · connecting$/).waitFor();
       await code.screenshot('connecting');
       await proxy.heal();
       await code.statusBarItem(/^etcd new · RangeStream ✓$/).waitFor();
@@ -115,7 +115,7 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
     it('shows “unreachable” in status bar, tree and panel as soon as etcd is down', async () => {
       const code = workbench();
       const { proxy } = running();
-      await code.palette('View: Show etcd LIST');
+      await code.palette('View: Show LIST Explorer');
       await treeRow(code, /^new/).filter({ hasText: 'etcd 3.7.' }).waitFor();
       await proxy.refuse();
       proxy.cut();
@@ -179,7 +179,7 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
     it('says of an etcd that it has no RangeStream, and when that is tried again', async () => {
       const code = workbench();
       const panel = await ListPanel.find(code);
-      await connectByPalette(code, /^plug old|^old/);
+      await connectByPalette(code, /^old/);
       await code.statusBarItem(/^etcd old · no RangeStream$/).waitFor();
       expect(await statusTooltip(code, /^etcd old ·/, /in pages\./)).toContain(
         'RangeStream is not supported: lists are read in pages.',
@@ -222,7 +222,7 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
     it('says that it is not connected any more after “Disconnect”', async () => {
       const code = workbench();
       await statusMenu(code, /^etcd old ·/, /Disconnect/);
-      await code.statusBarItem(/^etcd: not connected$/).waitFor();
+      await code.statusBarItem(/^etcd LIST: choose a cluster$/).waitFor();
       const panel = await ListPanel.find(code);
       await panel.frame.getByRole('button', { name: 'Connection: not connected' }).waitFor();
       await code.screenshot('disconnected');

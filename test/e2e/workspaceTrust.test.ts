@@ -55,13 +55,15 @@ describe.skipIf(etcdMissing('3.7'))('with a real etcd that nothing may reach', (
       await code.statusBarItem(/Restricted Mode/).waitFor();
       const panel = await ListPanel.open(code);
       await panel.frame.getByText('Restricted Mode', { exact: true }).waitFor();
-      await code.statusBarItem(/^etcd: not connected$/).waitFor();
+      await code.statusBarItem(/^etcd LIST: choose a cluster$/).waitFor();
       await code.screenshot('panel');
       expect(await panel.button('Run').isDisabled()).toBe(true);
-      expect(await statusTooltip(code, /^etcd: not connected$/, /Restricted Mode/)).toEqual([
-        'Restricted Mode: use the demo cluster, or trust this workspace to connect to etcd.',
-        'Click for actions.',
-      ]);
+      expect(await statusTooltip(code, /^etcd LIST: choose a cluster$/, /Restricted Mode/)).toEqual(
+        [
+          'Restricted Mode: use the demo cluster, or trust this workspace to connect to your own.',
+          'Click for actions.',
+        ],
+      );
     });
 
     it('offers the demo cluster and to manage trust, and no etcd of the settings', async () => {
@@ -93,7 +95,7 @@ describe.skipIf(etcdMissing('3.7'))('with a real etcd that nothing may reach', (
       await code.openFile('pods.etcdlist');
       const lenses = code.page.locator('.codelens-decoration a');
       await lenses.filter({ hasText: /^Run$/ }).click();
-      await code.notification(/Trust this workspace to connect to etcd/);
+      await code.notification(/Trust this workspace to connect to/);
       await lenses.filter({ hasText: /^Explain$/ }).click();
       const { frame } = await ListPanel.find(code);
       await frame

@@ -7,7 +7,13 @@ import ts from 'typescript';
  * The root of `server/` is the composition root.
  */
 export const mayImport: Readonly<Record<string, readonly string[]>> = {
-  client: ['client', 'server/protocol', 'server/common/decodedText', 'server/common/maskSecrets'],
+  client: [
+    'client',
+    'server/protocol',
+    'server/common/decodedText',
+    'server/common/maskSecrets',
+    'server/common/shellWord',
+  ],
   webview: ['webview', 'server/protocol'],
   server: ['server'],
   'server/common': [],

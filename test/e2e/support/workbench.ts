@@ -26,7 +26,7 @@ const noise: readonly RegExp[] = [
 
 const escaped = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, String.raw`\$&`);
 
-const notConnected = /^etcd: not connected$/;
+const notConnected = /^etcd LIST: choose a cluster$/;
 
 /** What a person does in one window of VS Code. Every method resolves when its effect is seen. */
 export class Workbench {
@@ -64,7 +64,10 @@ export class Workbench {
 
   /** Whether our extension runs in it, in a folder that was always trusted. */
   async isReusable(): Promise<boolean> {
-    return this.folder.isTrusted && (await this.statusBarItem(/^etcd\b/).isVisible());
+    return (
+      this.folder.isTrusted &&
+      (await this.statusBarItem(/^etcd\b| · (RangeStream|snapshot)/).isVisible())
+    );
   }
 
   /**

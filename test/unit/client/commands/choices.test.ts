@@ -3,26 +3,32 @@ import type { QuickPickItem } from 'vscode';
 import { chooseConnection } from '../../../../client/commands/choices';
 
 const showQuickPick = vi.hoisted(() =>
-  vi.fn<(items: readonly QuickPickItem[], options: object) => Promise<unknown>>(),
+  vi.fn<(items: Promise<readonly QuickPickItem[]>, options: object) => Promise<unknown>>(),
 );
 
 vi.mock('vscode', () => ({
   QuickPickItemKind: { Separator: -1 },
   commands: {},
+  ThemeIcon: vi.fn(),
   window: { showQuickPick },
 }));
 
-it('shows the endpoints of each connection, in which no icon is drawn', async () => {
-  showQuickPick.mockImplementation(([, second]) => Promise.resolve(second));
+it('shows the detail of each source, in which no icon is drawn', async () => {
+  showQuickPick.mockImplementation(async (items) => (await items)[1]);
   const choice = await chooseConnection([
-    { name: 'prod', endpoints: ['https://10.0.0.1:2379', '10.0.0.2:2379'] },
-    { name: '$(x)', endpoints: ['$(y):1'] },
+    {
+      source: { kind: 'etcd', id: 'prod' },
+      name: 'prod',
+      detail: 'https://10.0.0.1:2379, 10.0.0.2:2379',
+    },
+    { source: { kind: 'context', id: 'c' }, name: '$(x)', detail: '$(y):1' },
   ]);
-  expect(choice).toEqual({ kind: 'named', name: '$(x)' });
-  const [items = [], options] = showQuickPick.mock.calls[0] ?? [];
+  expect(choice).toEqual({ kind: 'context', id: 'c' });
+  const [offered, options] = showQuickPick.mock.calls[0] ?? [];
+  const items = (await offered) ?? [];
   expect(items.slice(0, 2).map(({ label, description }) => [label, description])).toEqual([
-    ['$(plug) prod', 'https://10.0.0.1:2379, 10.0.0.2:2379'],
-    ['$(plug) $ (x)', '$ (y):1'],
+    ['prod', 'https://10.0.0.1:2379, 10.0.0.2:2379'],
+    ['$ (x)', '$ (y):1'],
   ]);
   expect(options).toMatchObject({ matchOnDescription: true });
 });

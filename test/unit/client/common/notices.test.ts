@@ -112,7 +112,6 @@ it('nothing in the extension host shows a text past them', () => {
     'commands/choices.ts',
     'connections/fieldPrompts.ts',
     'connections/importPrompts.ts',
-    'explorer/explorer.ts',
     'metrics/choice.ts',
   ]);
 });

@@ -1,5 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { Connections, type Prompts } from '../../../../client/connections/connections';
+import { KubeconfigFiles } from '../../../../client/connections/kubeconfigFiles';
 import { Secrets } from '../../../../client/connections/secrets';
 import { refused } from '../../../../client/lsp/failure';
 import { FailureError, type Failure } from '../../../../server/protocol/errors';
@@ -11,6 +12,9 @@ import { connected, FakeMemory, FakeServer } from '../support';
 const plain = { name: 'dev', endpoints: ['a:1'] };
 const withUser = { name: 'prod', endpoints: ['b:1'], user: 'reader' };
 const withKey = { name: 'tls', endpoints: ['c:1'], tls: { key: '/k.pem' } };
+
+const etcd = (id: string) => ({ kind: 'etcd', id }) as const;
+const names = (service: Connections) => service.sources().map(({ name }) => name);
 
 const wrong: Failure = { code: 'etcd', sentence: 'Check both.', needs: 'password' };
 
@@ -59,6 +63,8 @@ function setup(connect: (params: ConnectParams) => unknown, answers: (string | u
     importSource,
     importNotes: () => undefined,
     newName,
+    contextName: vi.fn(),
+    snapshotOptions: vi.fn(),
     confirmSwitch: () => Promise.resolve(true),
     endpoints,
     name,
@@ -72,6 +78,7 @@ function setup(connect: (params: ConnectParams) => unknown, answers: (string | u
   const trust = { on: true };
   const settings = {
     read: () => ({ ...defaultSettings, connections }),
+    setContextName: vi.fn(),
     addConnection: (connection: ConnectionSetting) =>
       Promise.resolve(void connections.push(connection)),
     changeConnection: (named: string, next?: ConnectionSetting) => {
@@ -87,7 +94,7 @@ function setup(connect: (params: ConnectParams) => unknown, answers: (string | u
     prompts,
     memory,
     everywhere: global,
-    kubeconfigStamp: () => Promise.resolve(''),
+    kubeconfig: new KubeconfigFiles({}),
     isTrusted: () => trust.on,
     expand: (connection) => connection,
     isEncrypted: () => Promise.resolve(true),
@@ -126,27 +133,27 @@ function setup(connect: (params: ConnectParams) => unknown, answers: (string | u
 describe('Connections', () => {
   it('connects without a question where no secret is needed, and remembers the name', async () => {
     const { service, ask, sent } = setup(() => connected);
-    expect(service.names()).toEqual(['dev', 'prod', 'tls']);
-    expect(await service.connect('dev')).toEqual(connected);
+    expect(names(service)).toEqual(['dev', 'prod', 'tls']);
+    expect(await service.open(etcd('dev'))).toEqual(connected);
     expect(sent()).toEqual([{ connection: plain }]);
     expect(ask).not.toHaveBeenCalled();
-    await service.connect('dev');
-    expect(service.names()[0]).toBe('dev');
+    await service.open(etcd('dev'));
+    expect(names(service)[0]).toBe('dev');
   });
 
   it('connects with another storage root', async () => {
     const { service, sent } = setup(() => connected);
-    await service.connect('dev', '/kubernetes.io');
+    await service.open(etcd('dev'), '/kubernetes.io');
     expect(sent()).toEqual([{ connection: { ...plain, root: '/kubernetes.io' } }]);
   });
 
   it('asks for a password once, and keeps it when the person agrees', async () => {
     const { service, ask, sent, kept, remember } = setup(() => connected, ['hunter2']);
-    await service.connect('prod');
+    await service.open(etcd('prod'));
     await eventually(() => {
       expect([...kept.values()]).toEqual(['hunter2']);
     });
-    await service.connect('prod');
+    await service.open(etcd('prod'));
     expect(ask).toHaveBeenCalledTimes(1);
     expect(remember).toHaveBeenCalledTimes(1);
     expect(sent().map(({ password }) => password)).toEqual(['hunter2', 'hunter2']);
@@ -160,7 +167,7 @@ describe('Connections', () => {
       if (calls === 1) throw new FailureError(wrong);
       return answers.shift();
     }, ['one', 'two', 'three']);
-    expect(await service.connect('prod')).toEqual(connected);
+    expect(await service.open(etcd('prod'))).toEqual(connected);
     expect(sent().map(({ password }) => password)).toEqual(['one', 'two', 'three']);
     expect(ask.mock.calls.map(([, , again]) => again)).toEqual([false, true, true]);
   });
@@ -168,8 +175,8 @@ describe('Connections', () => {
   it('keeps nothing when told not to, and asks no more in this session', async () => {
     const { service, ask, kept, global, memory, remember } = setup(() => connected, ['hunter2']);
     remember.mockResolvedValue(false);
-    await service.connect('prod');
-    await service.connect('prod');
+    await service.open(etcd('prod'));
+    await service.open(etcd('prod'));
     expect(ask).toHaveBeenCalledTimes(1);
     expect(remember).toHaveBeenCalledTimes(1);
     expect([...kept.keys(), ...global.values.keys()]).toEqual([]);
@@ -184,11 +191,11 @@ describe('Connections', () => {
       return answer;
     }, ['one', 'two']);
     storage.broken = true;
-    await service.connect('prod');
+    await service.open(etcd('prod'));
     await eventually(() => {
       expect(notRemembered).toHaveBeenCalledTimes(1);
     });
-    await service.connect('prod');
+    await service.open(etcd('prod'));
     expect(ask).toHaveBeenCalledTimes(2);
     expect(sent().map(({ password }) => password)).toEqual(['one', 'two', 'two']);
   });
@@ -202,12 +209,12 @@ describe('Connections', () => {
       },
       ['first', 'second'],
     );
-    await service.connect('prod');
+    await service.open(etcd('prod'));
     await eventually(() => {
       expect([...kept.values()]).toEqual(['first']);
     });
     right = 'second';
-    await service.connect('prod');
+    await service.open(etcd('prod'));
     expect(ask.mock.calls.map(([, , again]) => again)).toEqual([false, true]);
     expect(sent().map(({ password }) => password)).toEqual(['first', 'first', 'second']);
     await eventually(() => {
@@ -227,7 +234,7 @@ describe('Connections', () => {
       ['bad', 'no', 'good', 'right'],
     );
     connections.push(both);
-    await service.connect('both');
+    await service.open(etcd('both'));
     expect(ask.mock.calls.map(([kind, , again]) => [kind, again])).toEqual([
       ['password', false],
       ['passphrase', false],
@@ -239,7 +246,9 @@ describe('Connections', () => {
 
   it('stops when the person closes the question', async () => {
     const { service, sent } = setup(() => ({ state: 'disconnected', failure: wrong }), ['one']);
-    await expect(service.connect('prod')).rejects.toMatchObject({ failure: { code: 'cancelled' } });
+    await expect(service.open(etcd('prod'))).rejects.toMatchObject({
+      failure: { code: 'cancelled' },
+    });
     expect(sent()).toHaveLength(1);
   });
 
@@ -250,7 +259,7 @@ describe('Connections', () => {
       ['new'],
     );
     await secrets.remember(withUser, 'password', 'old');
-    await service.connect('prod');
+    await service.open(etcd('prod'));
     expect(sent().map(({ password }) => password)).toEqual(['old', 'new']);
     await eventually(() => {
       expect([...kept.values()]).toEqual(['new']);
@@ -259,7 +268,7 @@ describe('Connections', () => {
 
   it('asks for the passphrase of an encrypted key', async () => {
     const { service, ask, sent } = setup(() => connected, ['secret']);
-    await service.connect('tls');
+    await service.open(etcd('tls'));
     expect(ask.mock.calls.map(([kind]) => kind)).toEqual(['passphrase']);
     expect(sent()).toEqual([{ connection: withKey, passphrase: 'secret' }]);
   });
@@ -267,18 +276,18 @@ describe('Connections', () => {
   it('gives a failure that no secret would mend to the caller', async () => {
     const failure: Failure = { code: 'etcd', sentence: 'Not reached.' };
     const down = setup(() => ({ state: 'disconnected', failure }));
-    expect(await down.service.connect('dev')).toEqual({ state: 'disconnected', failure });
+    expect(await down.service.open(etcd('dev'))).toEqual({ state: 'disconnected', failure });
     const broken = setup(() => {
       throw refused('No.');
     });
-    await expect(broken.service.connect('dev')).rejects.toThrow('No.');
-    await expect(broken.service.connect('nobody')).rejects.toThrow('has no connection "nobody"');
+    await expect(broken.service.open(etcd('dev'))).rejects.toThrow('No.');
+    await expect(broken.service.open(etcd('nobody'))).rejects.toThrow('has no connection "nobody"');
   });
 
   it('connects only to the demo cluster in an untrusted workspace', async () => {
     const { service, trust, lsp, ask } = setup(() => connected);
     trust.on = false;
-    const tries = [() => service.connect('prod'), () => service.add()];
+    const tries = [() => service.open(etcd('prod')), () => service.add()];
     for (const attempt of tries) {
       await expect(attempt()).rejects.toMatchObject({ failure: { code: 'untrusted' } });
     }
@@ -348,13 +357,13 @@ describe('Connections', () => {
 
   it('renames and removes a connection, and closes it only if it is open', async () => {
     const { service, connections, lsp } = setup(() => connected);
-    lsp.answers['etcdList/status'] = () => connected;
+    service.noteStatus(connected);
     lsp.answers['etcdList/disconnect'] = () => ({ state: 'disconnected' });
-    await service.rename('dev');
+    await service.rename(etcd('dev'));
     expect(connections[0]).toEqual({ ...plain, name: 'other' });
-    await service.remove('other');
+    await service.remove(etcd('other'));
     expect(lsp.asked.map(({ method }) => method)).not.toContain('etcdList/disconnect');
-    await service.remove('prod');
+    await service.remove(etcd('prod'));
     expect(connections).toEqual([withKey]);
     expect(lsp.asked.at(-1)?.method).toBe('etcdList/disconnect');
   });
@@ -467,11 +476,13 @@ describe('Connections', () => {
     lsp.answers['etcdList/diagnose'] = () => diagnosed('root', 'nothing is stored');
     chooseField.mockResolvedValueOnce('root').mockResolvedValueOnce('connect');
     text.mockResolvedValueOnce('/typo').mockResolvedValueOnce('/prod');
-    await service.edit('dev');
+    await service.edit(etcd('dev'));
     expect(text.mock.calls.at(-1)).toEqual(['root', '/typo', 'Nothing is stored. Do it.']);
     expect(connections[0]).toEqual({ ...plain, root: '/prod' });
     chooseField.mockResolvedValueOnce(undefined);
-    await expect(service.edit('dev')).rejects.toMatchObject({ failure: { code: 'cancelled' } });
+    await expect(service.edit(etcd('dev'))).rejects.toMatchObject({
+      failure: { code: 'cancelled' },
+    });
   });
 
   it('restores what stayed after another failed, and nothing after the demo ended by itself', async () => {
@@ -483,8 +494,8 @@ describe('Connections', () => {
       },
       ['secret'],
     );
-    await service.connect('dev');
-    await expect(service.connect('tls')).rejects.toThrow('Not reached.');
+    await service.open(etcd('dev'));
+    await expect(service.open(etcd('tls'))).rejects.toThrow('Not reached.');
     await service.restore();
     expect(sent().map(({ connection }) => connection.name)).toEqual(['dev', 'tls', 'dev']);
     await service.connectDemo();
@@ -493,7 +504,7 @@ describe('Connections', () => {
     await service.restore();
     expect(lsp.asked).toHaveLength(length);
 
-    await service.connect('dev');
+    await service.open(etcd('dev'));
     lsp.answers['etcdList/connectDemo'] = () => {
       throw new FailureError(failure);
     };
@@ -504,8 +515,10 @@ describe('Connections', () => {
 
   it('keeps a connection that another only asked a password for', async () => {
     const { service, lsp } = setup(() => connected, []);
-    await service.connect('dev');
-    await expect(service.connect('prod')).rejects.toMatchObject({ failure: { code: 'cancelled' } });
+    await service.open(etcd('dev'));
+    await expect(service.open(etcd('prod'))).rejects.toMatchObject({
+      failure: { code: 'cancelled' },
+    });
     await service.restore();
     expect(lsp.asked).toHaveLength(2);
   });
@@ -514,7 +527,7 @@ describe('Connections', () => {
     const { service, lsp, sent } = setup(() => connected, ['hunter2']);
     await service.restore();
     expect(lsp.asked).toEqual([]);
-    await service.connect('prod');
+    await service.open(etcd('prod'));
     await service.restore();
     expect(sent()).toEqual([
       { connection: withUser, password: 'hunter2' },

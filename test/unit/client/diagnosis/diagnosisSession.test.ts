@@ -38,6 +38,6 @@ it('edits its own connection, and ignores unknown messages', async () => {
   for (const message of [null, { kind: 'remove' }, { kind: 'edit', name: 'other' }])
     await session.receive(message);
   expect(vscode.executeCommand.mock.calls).toEqual([
-    ['etcdList.editConnection', { kind: 'connection', name: 'prod' }],
+    ['etcdList.editConnection', { source: { kind: 'etcd', id: 'prod' } }],
   ]);
 });

@@ -21,6 +21,9 @@ vi.mock('vscode', () => ({
   ThemeIcon: class {
     constructor(readonly id: string) {}
   },
+  ThemeColor: class {
+    constructor(readonly id: string) {}
+  },
   TreeItem: class {
     constructor(
       readonly label: string,
@@ -32,7 +35,10 @@ vi.mock('vscode', () => ({
 
 const pods = { resource: 'pods', prefix: '/registry/pods/', keys: 7, namespaced: true };
 
-function setup(connect: () => ConnectionStatus, saved: readonly string[] = []) {
+const eks = { kind: 'context', id: 'eks' } as const;
+const off = { state: 'disconnected' } as const;
+
+function setup(now: ConnectionStatus) {
   const lsp = new FakeServer({
     'etcdList/storedResources': () => [pods],
     'etcdList/storedSize': () => ({ bytes: 2_000_000 }),
@@ -42,18 +48,21 @@ function setup(connect: () => ConnectionStatus, saved: readonly string[] = []) {
     }),
   });
   const changed = new Emitter<StatusFacts>();
-  const status = { status: { state: 'disconnected' } as ConnectionStatus, changed };
+  const status = { status: now, current: { trusted: true }, changed };
   const connections = {
-    listed: () => [{ name: 'prod', endpoints: ['a:1'] }],
-    changed: new Emitter<readonly string[]>(),
-    connect: vi.fn(() => {
-      status.status = connect();
-      return Promise.resolve(status.status);
-    }),
-    connectDemo: vi.fn(() => Promise.resolve(connected)),
+    all: () => [
+      { source: connected.source, name: 'prod', detail: 'a:1' },
+      { source: eks, name: 'shop', detail: 'EKS' },
+    ],
+    requested: connected.source,
+    changed: new Emitter<never>(),
+    contexts: { find: vi.fn(() => Promise.resolve()), isPinned: () => false },
   };
-  const contexts = { names: () => saved };
-  const tree = new ConnectionTree({ lsp, status: status as never, connections, contexts });
+  const tree = new ConnectionTree({
+    lsp,
+    status: status as never,
+    connections: connections as never,
+  });
   const shown: unknown[] = [];
   tree.onDidChangeTreeData((node) => shown.push(node));
   return { tree, lsp, connections, shown, status };
@@ -65,14 +74,27 @@ const first = async (tree: ConnectionTree, node?: ExplorerNode): Promise<Explore
   return found;
 };
 
-it('reads nothing before a connection is expanded, then counts, sizes and namespaces', async () => {
-  const { tree, lsp, connections, shown } = setup(() => connected);
+it.each([off, connected])(
+  'offers Connect below a closed row, and sends nothing: $state',
+  async (now) => {
+    const { tree, lsp } = setup(now);
+    const [, closed] = await tree.getChildren();
+    expect(tree.getTreeItem(closed!).tooltip).toBe('shop\neks\nEKS\nNot connected');
+    expect(tree.getTreeItem(await first(tree, closed)).command).toMatchObject({
+      command: 'etcdList.connectTo',
+      arguments: [{ source: eks }],
+    });
+    expect(lsp.asked).toEqual([]);
+  },
+);
+
+it('reads nothing before the open connection is expanded, then counts, sizes and namespaces', async () => {
+  const { tree, lsp, shown } = setup(connected);
   const prod = await first(tree);
   expect(tree.getTreeItem(prod)).toMatchObject({ label: 'prod', collapsibleState: 1 });
-  expect([lsp.asked, connections.connect.mock.calls]).toEqual([[], []]);
+  expect(lsp.asked).toEqual([]);
 
   const resource = await first(tree, prod);
-  expect(connections.connect).toHaveBeenCalledWith('prod', undefined, undefined);
   await eventually(() => {
     expect(shown).toContain(resource);
   });
@@ -89,36 +111,36 @@ it('reads nothing before a connection is expanded, then counts, sizes and namesp
 
 it('shows why a connection failed, with its diagnosis one click away', async () => {
   const failure = { code: 'etcd', sentence: 'The certificate expired.' } as const;
-  const { tree } = setup(() => ({ state: 'disconnected', failure }));
+  const { tree } = setup({ ...off, failure });
   const message = await first(tree, await first(tree));
   expect(tree.getTreeItem(message)).toMatchObject({
     label: 'The certificate expired.',
-    command: { command: 'etcdList.diagnoseConnection', arguments: [{ name: 'prod' }] },
+    command: { command: 'etcdList.diagnoseConnection', arguments: [{ source: connected.source }] },
   });
 });
 
-it('runs kubectl once when a context is expanded, and again only after a refresh', async () => {
-  const { tree, lsp, connections } = setup(() => connected, ['eks']);
-  const [, eks] = await tree.getChildren();
-  expect([eks, lsp.asked]).toEqual([{ kind: 'context', context: 'eks' }, []]);
-  lsp.answers['etcdList/contextUsage'] = () => Promise.reject(new Error('Forbidden'));
-  const message = await first(tree, eks);
-  expect(tree.getTreeItem(message).command?.title).toBe('Try again');
-  lsp.answers['etcdList/contextUsage'] = () => ({
-    resources: [{ name: 'pods', keys: 7, bytes: 9 }],
+it('shows the counts of a source without keys, and asks for no sizes or namespaces', async () => {
+  const { tree, lsp, connections } = setup({
+    ...connected,
+    source: eks,
+    cannot: { keys: 'no keys' },
   });
-  expect(await first(tree, eks)).toBe(message);
-  tree.refresh();
-  expect(tree.getTreeItem(await first(tree, eks))).toMatchObject({
+  const [, open] = await tree.getChildren();
+  expect(tree.getTreeItem(await first(tree, open))).toMatchObject({
     label: 'pods',
-    description: '7 · 9 B',
-    contextValue: 'served',
+    description: '7',
+    collapsibleState: 0,
+    contextValue: 'stored',
+    command: { command: 'etcdList.listStored' },
   });
-  expect(connections.connect).not.toHaveBeenCalled();
+  await tree.refresh();
+  await first(tree, open);
+  expect(lsp.asked).toMatchObject([1, 2].map(() => ({ method: 'etcdList/storedResources' })));
+  expect(connections.contexts.find).toHaveBeenLastCalledWith(true);
 });
 
 it('shows an outage, and reads the counts again when another etcd takes over', async () => {
-  const { tree, lsp, status, shown } = setup(() => connected);
+  const { tree, lsp, status, shown } = setup(connected);
   const show = (next: ConnectionStatus): void => {
     status.status = next;
     status.changed.fire({ status: next, trusted: true, serverGone: false });

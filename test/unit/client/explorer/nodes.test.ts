@@ -2,17 +2,20 @@ import { describe, expect, it } from 'vitest';
 import {
   connectionNodes,
   resourceNodes,
-  storedText,
+  explanationOf,
+  storedTexts,
   type StoredNode,
 } from '../../../../client/explorer/nodes';
 import type { StoredResource } from '../../../../server/protocol/explorer';
 import { selectionText } from '../../../../server/protocol/queryText';
 import { connected, query } from '../support';
 
-const listed = [
-  { name: 'prod', endpoints: ['10.0.0.1:2379', '10.0.0.2:2379'] },
-  { name: 'dev', endpoints: ['127.0.0.1:2379'] },
-];
+const known = (name: string, detail: string) => ({
+  source: { kind: 'etcd', id: name } as const,
+  name,
+  detail,
+});
+const listed = [known('prod', '10.0.0.1:2379'), known('dev', '127.0.0.1:2379')];
 
 const pods: StoredResource = {
   resource: 'pods',
@@ -30,15 +33,25 @@ describe('connections', () => {
     expect(connectionNodes(listed, connected)).toMatchObject([
       { name: 'prod', state: 'open', description: 'etcd 3.7.3' },
       { name: 'dev', state: 'closed', description: '127.0.0.1:2379' },
-      { name: undefined, state: 'closed' },
+      { name: 'Demo cluster', state: 'closed' },
     ]);
-    const demo = { ...connected, name: 'demo', isDemo: true };
-    const own = [{ name: 'demo', endpoints: ['a:1'] }];
-    expect(connectionNodes(own, demo)).toMatchObject([{ state: 'closed' }, { state: 'open' }]);
+  });
+
+  it('tell a context from an etcd of the same name, and keep a row for the open one', () => {
+    const source = { kind: 'context', id: 'prod' } as const;
+    const status = { ...connected, source, kubernetesVersion: 'v1.34.3' };
+    expect(connectionNodes(listed, status)).toMatchObject([
+      { state: 'closed' },
+      { state: 'closed' },
+      { source, state: 'open', description: 'Kubernetes v1.34.3' },
+      { state: 'closed' },
+    ]);
+    const [prod] = connectionNodes(listed, { state: 'connecting', name: 'prod' }, source);
+    expect(prod?.state).toBe('closed');
   });
 
   it('show text of others without control characters', () => {
-    const [node] = connectionNodes([{ name: 'x', endpoints: ['a\u202eb\n'] }], {
+    const [node] = connectionNodes([known('x', 'a\u202eb\n')], {
       state: 'disconnected',
     });
     expect(node).toMatchObject({ description: 'a\\u202eb\\n' });
@@ -48,18 +61,38 @@ describe('connections', () => {
 describe('resources', () => {
   it('are folded after the twelve largest', () => {
     const many = Array.from({ length: 20 }, () => pods);
-    const nodes = resourceNodes(many);
+    const nodes = resourceNodes(many, true);
     expect(nodes).toHaveLength(13);
     expect(nodes.at(-1)).toMatchObject({ kind: 'more', nodes: { length: 8 } });
-    expect(resourceNodes(many.slice(0, 13)).every(({ kind }) => kind === 'resource')).toBe(true);
+    expect(resourceNodes(many.slice(0, 13), true).every(({ kind }) => kind === 'resource')).toBe(
+      true,
+    );
   });
 
   it('show counts, then sizes', () => {
     const node: StoredNode = { kind: 'resource', namespace: '', ...pods };
-    expect(storedText(node)).toBe('20,000');
-    expect(storedText({ ...node, resource: 'events', bytes: 54_000_000 })).toBe(
-      '20,000 · 54.0 MB · no watch cache',
-    );
+    expect(storedTexts(node)).toEqual({ label: 'pods', description: '20,000' });
+    expect(storedTexts({ ...node, resource: 'events.events.k8s.io', bytes: 54_000_000 })).toEqual({
+      label: 'events',
+      description: '20,000 · 54.0 MB · no watch cache · events.k8s.io',
+    });
+    expect(storedTexts({ ...node, resource: '/other.io/x/' }).label).toBe('/other.io/x/');
+  });
+
+  it('never show an unknown count as 0', () => {
+    const [note, node] = resourceNodes([{ resource: 'pods', prefix: '', namespaced: true }], false);
+    expect(note).toMatchObject({ text: expect.stringContaining('/metrics') as string });
+    expect(storedTexts(node as StoredNode).description).toBe('?');
+    expect(explanationOf(node as StoredNode).counts).toBeUndefined();
+  });
+
+  it('pass their count and average size to Explain', () => {
+    const node: StoredNode = { kind: 'resource', namespace: '', ...pods };
+    expect(explanationOf(node).counts).toEqual({ keys: '20000' });
+    expect(explanationOf({ ...node, bytes: 54e6 }).counts).toEqual({
+      keys: '20000',
+      objectSize: '2700B',
+    });
   });
 });
 

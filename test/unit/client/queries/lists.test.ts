@@ -154,7 +154,7 @@ describe('a run without a connection', () => {
     const { access: given, connect, ask } = access(off, 'Connect…');
     expect(await canRun(given)).toBe(true);
     expect(connect).toHaveBeenCalledOnce();
-    expect(ask.mock.calls).toEqual([['Not connected to etcd.', 'Connect…']]);
+    expect(ask.mock.calls).toEqual([['Not connected to a cluster.', 'Connect…']]);
   });
 
   it('never connects by itself', async () => {

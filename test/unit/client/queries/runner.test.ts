@@ -1,10 +1,13 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { GivenQuery } from '../../../../client/panel/bridge';
+import { copyText } from '../../../../client/queries/copies';
 import { LastRuns } from '../../../../client/queries/lastRuns';
 import { Lists } from '../../../../client/queries/lists';
+import { NamedContexts } from '../../../../client/queries/namedContexts';
 import { QueryRunner } from '../../../../client/queries/runner';
 import { MOST_ROWS } from '../../../../client/queries/resultText';
 import type { Shown } from '../../../../client/common/notices';
+import type { SourceId } from '../../../../server/protocol/sources';
 import type { ConnectionStatus } from '../../../../server/protocol/status';
 import type { ListEvent, ListParams } from '../../../../server/protocol/model';
 import { FailureError } from '../../../../server/protocol/errors';
@@ -37,7 +40,10 @@ function setup(answer: Answer = () => done(), status: ConnectionStatus = connect
   );
   const ask = vi.fn(() => Promise.resolve(undefined));
   const connection: { name: string; number: number | null } = { name: 'prod', number: 7 };
+  const open = { context: '' };
+  const ensureOpen = vi.fn(({ id }: SourceId) => Promise.resolve(void (open.context = id)));
   const runner = new QueryRunner({
+    contexts: new NamedContexts({ ensureOpen, isOpen: ({ id }) => id === open.context }),
     access: {
       facts: () => ({ status, trusted: true, serverGone: false }),
       ask,
@@ -60,10 +66,67 @@ function setup(answer: Answer = () => done(), status: ConnectionStatus = connect
     makeSource: () => new FakeSource(),
     now: () => clock.now,
   });
-  return { runner, server, runs, pages, given, bar, marks, tell, progress, ask, connection, clock };
+  return {
+    runner,
+    server,
+    runs,
+    pages,
+    given,
+    bar,
+    marks,
+    tell,
+    progress,
+    ask,
+    connection,
+    clock,
+    ensureOpen,
+  };
 }
 
 const off = { state: 'disconnected' } as const;
+
+describe('a query with --context', () => {
+  const named = request({ context: 'eks' });
+
+  it('runs only after its context was opened', async () => {
+    const { runner, ensureOpen, given, server } = setup();
+    const file = fileOf(named, named);
+    const runs = [
+      () => runner.inPanel({ file, index: 0 }),
+      () => runner.beside({ file, index: 0 }),
+      () => runner.all(file),
+    ];
+    for (const run of runs) {
+      ensureOpen.mockRejectedValueOnce(new Error('Declined.'));
+      await expect(run()).rejects.toThrow('Declined.');
+    }
+    expect([given, server.lists]).toEqual([[], []]);
+    for (const run of runs) await run();
+    expect(ensureOpen).toHaveBeenLastCalledWith({ kind: 'context', id: 'eks' });
+    expect([given.length, server.lists.length]).toEqual([1, 3]);
+  });
+
+  it('stops Run all, instead of moving the other queries to its context', async () => {
+    const { runner, ensureOpen, server, tell } = setup();
+    await runner.all(fileOf(request(), named, request()));
+    expect(ensureOpen).not.toHaveBeenCalled();
+    expect(server.lists).toHaveLength(1);
+    expect(tell.mock.lastCall?.[0]).toContain('for the context "eks", which is not connected');
+  });
+
+  it('is refused if it names another kubeconfig', async () => {
+    const file = fileOf({ ...named, kubeconfig: 'other.yaml' });
+    await expect(setup().runner.inPanel({ file, index: 0 })).rejects.toThrow(/--kubeconfig/);
+  });
+
+  it('keeps its context when it is copied as kubectl', async () => {
+    const { server } = setup();
+    server.answers['etcdList/commands'] = () => ({ kubectl: 'kubectl get pods' });
+    expect(await copyText(server, query, request({ context: 'a; b' }), 'kubectl')).toBe(
+      "kubectl get pods --context 'a; b'",
+    );
+  });
+});
 
 describe('a query in the panel', () => {
   it('is handed to it with its token, and its receipt is kept as the panel tells of it', async () => {

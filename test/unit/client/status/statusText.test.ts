@@ -23,10 +23,40 @@ describe('statusView', () => {
     expect(answered(answer).text).toBe(text);
   });
 
+  it('says of a context how and when we know about RangeStream', () => {
+    const status: ConnectionStatus = {
+      ...connected,
+      source: { kind: 'context', id: 'cluster/prod' },
+      cannot: { keys: 'no keys', chooseStream: 'the server decides' },
+      members: [],
+      kubernetesVersion: 'v1.37.0',
+      rangeStream: { answer: 'unknown', reason: 'No metrics.' },
+      rangeStreamEvidence: 'No metrics.',
+      probeCause: 'connect',
+    };
+    const { text, tooltip } = view(status);
+    expect(text).toBe('prod · RangeStream ?');
+    expect(tooltip.replaceAll('\\', '').split('\n\n')).toEqual([
+      '**prod** (kubeconfig context), cluster/prod, Kubernetes v1.37.0',
+      '- 10.0.0.1&#58;2379',
+      'RangeStream support is unknown. No metrics.',
+      expect.stringMatching(/^Last checked at .*, when you connected/),
+      'Click for actions.',
+    ]);
+    const menu = menuItems({ status, trusted: true, serverGone: false }, true);
+    expect(menu.map(({ command }) => command)).not.toContain(names.commands.toggleRangeStream);
+  });
+
+  it('claims nothing about RangeStream for a snapshot', () => {
+    const shown = view({ ...connected, name: 'a.db', source: { kind: 'snapshot', id: '/a.db' } });
+    expect(shown.text).toBe('a.db · snapshot');
+    expect(JSON.stringify(shown)).not.toContain('RangeStream');
+  });
+
   it('says the other states', () => {
-    expect(view({ state: 'disconnected' }).text).toBe('etcd: not connected');
+    expect(view({ state: 'disconnected' }).text).toBe('etcd LIST: choose a cluster');
     expect(view({ state: 'connecting', name: 'prod' }).text).toBe(
-      '$(loading~spin) etcd prod · connecting',
+      '$(loading~spin) prod · connecting',
     );
     expect(view({ ...connected, probing: true })).toMatchObject({
       text: '$(loading~spin) etcd prod · checking',

@@ -4,18 +4,25 @@ import { join } from 'node:path';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import type { ExtensionContext, TerminalOptions } from 'vscode';
 import { openTerminal } from '../../../../client/terminal/openTerminal';
-import { FakeServer } from '../support';
+import { connected, FakeServer } from '../support';
 
 const createTerminal = vi.hoisted(() => vi.fn<(options: TerminalOptions) => object>());
+
+const sendText = vi.fn();
 
 vi.mock('vscode', () => ({ window: { createTerminal } }));
 
 beforeEach(() => {
   createTerminal.mockReset();
-  createTerminal.mockReturnValue({ show: () => undefined, sendText: () => undefined });
+  createTerminal.mockReturnValue({ show: () => undefined, sendText });
 });
 
-async function opened(isStarted: boolean, variables: object | null, extension = '') {
+async function opened(
+  isStarted: boolean,
+  variables: object | null,
+  extension = '',
+  status = connected,
+) {
   const folder = mkdtempSync(join(tmpdir(), 'etcd-list-terminal-'));
   onTestFinished(() => {
     rmSync(folder, { recursive: true });
@@ -26,7 +33,7 @@ async function opened(isStarted: boolean, variables: object | null, extension = 
   };
   const server = new FakeServer({ 'etcdList/accessVariables': () => variables });
   const lsp = { isStarted, request: server.request.bind(server) };
-  await openTerminal(context as unknown as ExtensionContext, lsp);
+  await openTerminal(context as unknown as ExtensionContext, lsp, status);
   expect(existsSync(join(folder, 'bin'))).toBe(true);
   return { env: createTerminal.mock.calls[0]?.[0].env ?? {}, asked: server.asked };
 }
@@ -36,6 +43,17 @@ it('hands over how the open connection is reached', async () => {
   expect(env).toMatchObject({ ETCDCTL_ENDPOINTS: '10.0.0.1:2379', ETCDCTL_USER: null });
   expect(env['PATH']).toContain('etcd-list-terminal-');
 });
+
+it.each([
+  ['context', 'a; rm b', '/registry', "--context 'a; rm b'"],
+  ['snapshot', '/x/a.db', '/kubernetes.io', '--snapshot /x/a.db --root /kubernetes.io'],
+] as const)(
+  'types a command for an open %s, and does not run it',
+  async (kind, id, root, flags) => {
+    await opened(true, null, '', { ...connected, source: { kind, id }, root });
+    expect(sendText).toHaveBeenLastCalledWith(`etcd-list get pods -A --limit 100 ${flags}`, false);
+  },
+);
 
 it('leaves the environment as it is without a connection, and starts nothing for it', async () => {
   expect(Object.keys((await opened(true, null)).env)).toEqual(['PATH']);

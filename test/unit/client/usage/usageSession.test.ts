@@ -16,6 +16,8 @@ vi.mock('vscode', async () => ({
 
 const usage = { total: { keys: 2000, bytes: 5e6 }, resources: [], databases: [], notes: [] };
 
+const source = { kind: 'etcd', id: 'prod' } as const;
+
 function setup(during?: (runId: string, token: CancellationToken) => unknown) {
   const server = new FakeServer({
     'etcdList/usage': async ({ runId }: UsageProgress, token: CancellationToken) => {
@@ -26,10 +28,9 @@ function setup(during?: (runId: string, token: CancellationToken) => unknown) {
   const lsp = Object.assign(server, { usageProgress: new Emitter<UsageProgress>() });
   const ensureOpen = vi.fn(() => Promise.resolve());
   const posted: ReportMessage<StorageUsage>[] = [];
-  const source = { kind: 'connection', name: 'prod' } as const;
   const session = new UsageSession(
     source,
-    { lsp, ensureOpen },
+    { lsp, connections: { ensureOpen, nameOf: () => 'prod' } },
     { post: (message) => posted.push(message), close: vi.fn() },
   );
   const press = (kind: string) => session.receive({ kind });
@@ -59,7 +60,7 @@ it.each(['cancel', 'close'])('stops reading on %s, and drops a late report', asy
   const { session, press, shown, ensureOpen } = setup(async (_, token): Promise<void> => {
     if (how === 'cancel') await press('cancel');
     else session.dispose();
-    expect(ensureOpen).toHaveBeenCalledWith('prod', token);
+    expect(ensureOpen).toHaveBeenCalledWith(source, token);
     isCancelled = token.isCancellationRequested;
   });
   await session.refresh();
@@ -84,6 +85,6 @@ it('lists only in the etcd that it measured', async () => {
   await session.receive({ kind: 'list', list });
   expect(shown()).toEqual(['No answer.']);
   await session.receive({ kind: 'list', list });
-  expect(ensureOpen).toHaveBeenLastCalledWith('prod');
+  expect(ensureOpen).toHaveBeenLastCalledWith(source);
   expect(vscode.executeCommand.mock.calls).toMatchObject([['etcdList.listSelected', list]]);
 });

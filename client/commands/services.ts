@@ -1,0 +1,35 @@
+import type { ExtensionContext, LogOutputChannel } from 'vscode';
+import type { Diagnosis } from '../../server/protocol/connections';
+import type { Connections } from '../connections/connections';
+import type { Secrets } from '../connections/secrets';
+import type { Explorer } from '../explorer/explorer';
+import type { LspClient } from '../lsp/lspClient';
+import type { Metrics } from '../metrics/metrics';
+import type { ObjectDocuments } from '../objects/objectDocuments';
+import type { History } from '../panel/history';
+import type { ListPanel } from '../panel/listPanel';
+import type { Queries } from '../queries/queries';
+import type { ReportPages } from '../reports/reportPages';
+import type { SettingsReader } from '../settings/settings';
+import type { StatusStore } from '../status/statusStore';
+import type { UsagePanels } from '../usage/usagePanels';
+
+/** The parts of the extension that commands use. */
+export interface Services {
+  readonly context: ExtensionContext;
+  readonly log: LogOutputChannel;
+  readonly lsp: LspClient;
+  readonly settings: SettingsReader;
+  readonly secrets: Secrets;
+  readonly connections: Connections;
+  readonly status: StatusStore;
+  readonly panel: ListPanel;
+  readonly history: History;
+  readonly queries: Queries;
+  readonly metrics: Metrics;
+  readonly objects: Pick<ObjectDocuments, 'reveal' | 'toggleManagedFields'>;
+  readonly explorer: Pick<Explorer, 'handlers' | 'list' | 'expandWhenOpen'>;
+  readonly usage: UsagePanels;
+  /** By the name of the connection. */
+  readonly diagnoses: ReportPages<string, Diagnosis>;
+}

@@ -1,0 +1,179 @@
+/** The commands that open, change or measure a source. */
+import { commands as vscodeCommands, Uri, window } from 'vscode';
+import { plainText } from '../../server/common/text/escape';
+import { FailureError } from '../../server/protocol/errors';
+import { commands, views } from '../../server/protocol/names';
+import type { SourceId } from '../../server/protocol/sources';
+import type { ConnectionStatus } from '../../server/protocol/status';
+import { confirmed, showProgress } from '../common/notices';
+import { DEMO, sourceIn } from '../connections/knownSource';
+import { refused } from '../lsp/failure';
+import { chooseConnection, chooseSource, chooseValue } from './choices';
+import type { Services } from './services';
+
+type Kind = SourceId['kind'];
+
+export class SourceCommands {
+  constructor(private readonly services: Services) {}
+
+  /** An argument is a row of the view, or anything, since keybindings hand them over too. */
+  handlers() {
+    const { connections } = this.services;
+    return {
+      [commands.connect]: () => this.connect(),
+      [commands.connectTo]: async (row: unknown) => {
+        const source = sourceIn(row);
+        await (source ? this.openAndExpand(source) : this.connect());
+      },
+      [commands.connectDemo]: () => settled(connections.open(DEMO.source)),
+      [commands.addConnection]: () => settled(connections.add()),
+      [commands.importConnection]: () => settled(connections.import()),
+      [commands.openSnapshot]: (file: unknown) => this.openSnapshot(file),
+      [commands.editConnection]: async (row: unknown) => {
+        const source = await this.choose(row, 'Edit connection', ['etcd', 'snapshot']);
+        if (source) await connections.edit(source);
+      },
+      [commands.renameConnection]: async (row: unknown) => {
+        const source = await this.choose(row, 'Rename connection', ['etcd', 'context']);
+        if (source) await connections.rename(source);
+      },
+      [commands.removeConnection]: (row: unknown) => this.remove(row),
+      [commands.diagnoseConnection]: async (row: unknown) => {
+        connections.requireTrust();
+        const source = await this.choose(row, 'Diagnose connection', ['etcd']);
+        if (source) await this.services.diagnoses.show(source.id);
+      },
+      [commands.showUsage]: (row: unknown) => this.showUsage(row),
+      [commands.listContext]: (row: unknown) => this.listContext(row),
+      [commands.analyzeContext]: (row: unknown) => this.analyzeContext(row),
+      [commands.removeContext]: (row: unknown) => this.unpinContext(row),
+    };
+  }
+
+  private async connect(): Promise<void> {
+    const { connections } = this.services;
+    const choice = await chooseConnection(connections.findSources());
+    if (choice === 'add') await settled(connections.add());
+    else if (choice === 'snapshot') await this.openSnapshot(undefined);
+    else if (choice !== undefined) await settled(connections.open(choice));
+  }
+
+  private async openAndExpand(source: SourceId): Promise<void> {
+    const { connections, explorer } = this.services;
+    explorer.expandWhenOpen(source);
+    await settled(connections.open(source));
+  }
+
+  private async openSnapshot(given: unknown): Promise<void> {
+    this.services.connections.requireTrust();
+    const options = { title: 'Open etcd snapshot', openLabel: 'Open snapshot' };
+    const [file] = given instanceof Uri ? [given] : ((await window.showOpenDialog(options)) ?? []);
+    if (file === undefined) return;
+    if (file.scheme !== 'file') throw refused('Save the snapshot to a disk, then open that file.');
+    await this.openAndExpand({ kind: 'snapshot', id: file.fsPath });
+    await vscodeCommands.executeCommand(`${views.connections}.focus`);
+  }
+
+  private async remove(row: unknown): Promise<void> {
+    const source = await this.choose(row, 'Remove connection', ['etcd', 'snapshot']);
+    if (source === undefined) return;
+    const { connections } = this.services;
+    const name = plainText(connections.nameOf(source));
+    const question =
+      source.kind === 'snapshot'
+        ? `Remove "${name}" from the view? The file is not deleted.`
+        : `Remove the connection "${name}" from the settings?`;
+    if (await confirmed(question, 'Remove')) await connections.remove(source);
+  }
+
+  private async showUsage(row: unknown): Promise<void> {
+    const { connections, usage } = this.services;
+    const { status } = this.services.status;
+    const all = () => connections.findSources().then((sources) => [...sources, DEMO]);
+    const source =
+      sourceIn(row) ??
+      (status.state === 'connected'
+        ? status.source
+        : await chooseSource('Show what fills etcd', all()));
+    if (source === undefined) return;
+    await connections.ensureOpen(source);
+    await usage.show(source);
+  }
+
+  private async listContext(row: unknown): Promise<void> {
+    const { connections, panel, explorer } = this.services;
+    const source = await this.chooseContext(row, 'List resources of a context');
+    if (source === undefined) return;
+    await connections.ensureOpen(source);
+    const { resource } = (row ?? {}) as { readonly resource?: unknown };
+    if (typeof resource === 'string') await explorer.list({ resource, namespace: '' });
+    else panel.show();
+  }
+
+  /** Reads the metrics beside the open connection, which stays as it is. */
+  private async analyzeContext(row: unknown): Promise<void> {
+    const { connections, lsp, panel } = this.services;
+    const source = await this.chooseContext(row, 'Analyze metrics of context');
+    if (source === undefined) return;
+    const seconds = await chooseValue('etcd LIST: Which lists to analyze', [
+      { label: 'Since the API server started', value: 0 },
+      { label: 'The next 10 seconds', value: 10 },
+      { label: 'The next minute', value: 60 },
+    ]);
+    if (seconds === undefined) return;
+    const twice = seconds === 0 ? '' : ` twice, ${seconds} s apart`;
+    const title = `etcd LIST: Reading the metrics of ${plainText(connections.nameOf(source))}${twice}`;
+    await showProgress(title, async ({ token }) => {
+      const params = { context: source.id, seconds };
+      panel.showMetrics(await lsp.request('etcdList/contextMetrics', params, token));
+    });
+  }
+
+  private async unpinContext(row: unknown): Promise<void> {
+    const { connections, settings } = this.services;
+    const pinned = connections.all().filter(({ source }) => connections.contexts.isPinned(source));
+    const source = sourceIn(row) ?? (await chooseSource('Unpin context', pinned));
+    if (source?.kind === 'context') await settings.removeContext(source.id);
+  }
+
+  private async chooseContext(row: unknown, title: string): Promise<SourceId | undefined> {
+    const { connections } = this.services;
+    const { contexts } = connections;
+    connections.requireTrust();
+    await contexts.find();
+    if (contexts.all().length === 0) await contexts.find(true);
+    if (contexts.all().length > 0 || sourceIn(row)) return this.choose(row, title, ['context']);
+    const advice = 'Check ~/.kube/config, or KUBECONFIG as VS Code sees it.';
+    throw refused(
+      ['Found no kubeconfig contexts.', contexts.problem, advice].filter(Boolean).join(' '),
+    );
+  }
+
+  /** The source of the row, or else the one that the user picks. */
+  private async choose(
+    row: unknown,
+    title: string,
+    kinds: readonly Kind[],
+  ): Promise<SourceId | undefined> {
+    const { connections } = this.services;
+    const given = sourceIn(row);
+    if (given && kinds.includes(given.kind)) return given;
+    const all = kinds.includes('context') ? await connections.findSources() : connections.sources();
+    const sources = all.filter(({ source }) => kinds.includes(source.kind));
+    if (!given && sources.length > 0) return chooseSource(title, sources);
+    throw refused(`"${title}" needs ${kinds.map((kind) => KIND_NAMES[kind]).join(' or ')}.`);
+  }
+}
+
+const KIND_NAMES: Readonly<Record<Kind, string>> = {
+  etcd: 'a saved etcd connection',
+  demo: 'the demo cluster',
+  snapshot: 'an opened snapshot',
+  context: 'a kubeconfig context',
+};
+
+/** Throws if the connection failed, so that the command shows a notification. */
+async function settled(opening: Promise<ConnectionStatus>): Promise<void> {
+  const status = await opening;
+  if (status.state === 'disconnected' && status.failure) throw new FailureError(status.failure);
+}

@@ -1,0 +1,37 @@
+/** Notices changes of the kubeconfig without opening it. */
+import { unwatchFile, watchFile } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import type { Subscription } from '../common/emitter';
+
+const POLL_MS = 3000;
+
+export class KubeconfigFiles {
+  private readonly paths: readonly string[];
+
+  constructor(env: NodeJS.ProcessEnv) {
+    const listed = (env['KUBECONFIG'] ?? '').split(delimiter).filter((path) => path !== '');
+    this.paths = listed.length > 0 ? listed : [join(env['HOME'] ?? homedir(), '.kube', 'config')];
+  }
+
+  /** A text that changes when one of the files does. */
+  async stamp(): Promise<string> {
+    const stamps = this.paths.map(async (path) => {
+      const file = await stat(path).catch(() => undefined);
+      return [path, file?.mtimeMs, file?.size];
+    });
+    return JSON.stringify(await Promise.all(stamps));
+  }
+
+  /** Polls, because tools replace the file, and its folder may not exist yet. */
+  watch(onChange: () => void): Subscription {
+    const options = { interval: POLL_MS, persistent: false };
+    for (const path of this.paths) watchFile(path, options, onChange);
+    return {
+      dispose: () => {
+        for (const path of this.paths) unwatchFile(path, onChange);
+      },
+    };
+  }
+}

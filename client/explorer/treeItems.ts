@@ -1,0 +1,86 @@
+/** How each row of the Connections view looks, and what a click on it does. */
+import { ThemeColor, ThemeIcon, TreeItem, TreeItemCollapsibleState } from 'vscode';
+import { plainMessage, plainText } from '../../server/common/text/escape';
+import { commands, settingIn } from '../../server/protocol/names';
+import { sourceIcon, sourceKey } from '../connections/knownSource';
+import { storedTexts } from './nodes';
+import type { ConnectionNode, ConnectNode, MessageNode, MoreNode, StoredNode } from './nodes';
+
+const { Collapsed, Expanded, None } = TreeItemCollapsibleState;
+
+export function connectionItem(
+  node: ConnectionNode,
+  { isExpanded, isPinned }: { readonly isExpanded: boolean; readonly isPinned: boolean },
+): TreeItem {
+  const { source, name, detail, state, description } = node;
+  const isOpen = state === 'open';
+  const item = new TreeItem(plainText(name), isOpen && isExpanded ? Expanded : Collapsed);
+  // VS Code keeps a row expanded by its id, and an expanded open row reads the source.
+  item.id = `${isOpen ? 'open' : 'closed'}:${sourceKey(source)}`;
+  item.description = description;
+  const id = source.kind === 'demo' ? name : source.id;
+  item.tooltip = [
+    ...new Set([name, id, detail].map(plainMessage)),
+    isOpen ? 'Connected' : 'Not connected',
+  ].join('\n');
+  item.accessibilityInformation = { label: `${plainText(name)} ${description}` };
+  item.iconPath = connectionIcon(node);
+  item.contextValue = `${source.kind}.${isPinned ? 'pinned.' : ''}${state}`;
+  return item;
+}
+
+function connectionIcon({ source, state, unreachable }: ConnectionNode): ThemeIcon {
+  if (state === 'opening') return new ThemeIcon('loading~spin');
+  if (unreachable) return new ThemeIcon('warning');
+  const colour = state === 'open' ? new ThemeColor('charts.green') : undefined;
+  return new ThemeIcon(sourceIcon(source), colour);
+}
+
+export function connectItem(node: ConnectNode): TreeItem {
+  const item = new TreeItem('Connect', None);
+  item.description = 'to see its resources';
+  item.iconPath = new ThemeIcon('plug');
+  item.command = { command: commands.connectTo, title: 'Connect', arguments: [node] };
+  return item;
+}
+
+export function moreItem({ nodes }: MoreNode): TreeItem {
+  const item = new TreeItem(`More (${nodes.length})`, Collapsed);
+  item.iconPath = new ThemeIcon('ellipsis');
+  return item;
+}
+
+export function storedItem(node: StoredNode): TreeItem {
+  const { kind, resource, namespaced, prefix, keys } = node;
+  const { label, description } = storedTexts(node);
+  const hasChildren = kind === 'resource' && namespaced && prefix !== '';
+  const item = new TreeItem(label, hasChildren ? Collapsed : None);
+  item.description = description;
+  const counter = keys === undefined ? 'The count is unknown' : 'Estimated by the API server';
+  // Screen readers read it in place of the label.
+  item.tooltip = `${label} ${description}\n${plainText(prefix) || counter}`;
+  const icon = resource.startsWith('/') ? 'key' : 'package';
+  item.iconPath = new ThemeIcon(kind === 'namespace' ? 'symbol-namespace' : icon);
+  item.contextValue = prefix === '' ? 'stored' : 'stored.keys';
+  if (!hasChildren)
+    item.command = { command: commands.listStored, title: 'List', arguments: [node] };
+  return item;
+}
+
+export function messageItem({ text: sentence, failed }: MessageNode): TreeItem {
+  const text = sentence.replace(/\s+/g, ' ');
+  const item = new TreeItem(text, None);
+  item.tooltip = text;
+  item.iconPath = new ThemeIcon(failed === undefined ? 'info' : 'warning');
+  const setting = settingIn(text);
+  if (failed?.kind === 'etcd') {
+    const title = 'Diagnose connection';
+    item.command = { command: commands.diagnoseConnection, title, arguments: [{ source: failed }] };
+  } else if (setting !== undefined) {
+    const command = 'workbench.action.openSettings';
+    item.command = { command, title: 'Open setting', arguments: [`@id:${setting}`] };
+  } else if (failed !== undefined) {
+    item.command = { command: commands.showLog, title: 'Show log' };
+  }
+  return item;
+}

@@ -1,0 +1,31 @@
+/** Keeps a query with `--context` from running on any other source. */
+import { plainText } from '../../server/common/text/escape';
+import { OTHER_KUBECONFIG, type FileRequest } from '../../server/protocol/queryFiles';
+import type { Connections } from '../connections/connections';
+import { refused } from '../lsp/failure';
+
+export class NamedContexts {
+  constructor(private readonly connections: Pick<Connections, 'ensureOpen' | 'isOpen'>) {}
+
+  /**
+   * Opens the context if all requests name the same one. With a mix it opens nothing, since that
+   * would move the queries without `--context` to another cluster.
+   */
+  async open(requests: readonly FileRequest[]): Promise<void> {
+    const [first] = requests;
+    if (first?.context === undefined) return;
+    if (requests.some(({ context }) => context !== first.context)) return;
+    if (first.kubeconfig !== undefined) throw refused(OTHER_KUBECONFIG);
+    await this.connections.ensureOpen({ kind: 'context', id: first.context });
+  }
+
+  /** Throws a sentence if the request names a context that is not open. */
+  require({ context, kubeconfig }: FileRequest): void {
+    if (context === undefined) return;
+    if (kubeconfig !== undefined) throw refused(OTHER_KUBECONFIG);
+    if (this.connections.isOpen({ kind: 'context', id: context })) return;
+    throw refused(
+      `This query is for the context "${plainText(context)}", which is not connected. Run it on its own, or connect to that context.`,
+    );
+  }
+}

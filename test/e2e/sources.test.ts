@@ -1,0 +1,137 @@
+/** Kubeconfig contexts and snapshots as connections. */
+import { once } from 'node:events';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { dirname, join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { afterAll, expect, it } from 'vitest';
+import { describeVSCode, newestVSCode } from './support/describeVSCode';
+import { expand, pictures, treeRow } from './support/explorer';
+import { ListPanel } from './support/panel';
+import { dialog, statusTooltip } from './support/parts';
+import { until } from './support/waiting';
+
+const ARN = 'arn:aws:eks:eu-west-1:111122223333:cluster/shop';
+const REPLIES: Readonly<Record<string, string>> = {
+  '/version': JSON.stringify({ gitVersion: 'v1.37.0' }),
+  '/metrics': [
+    'apiserver_resource_objects{group="",resource="pods"} 1200',
+    'apiserver_resource_size_estimate_bytes{group="",resource="pods"} 5000',
+    'apiserver_resource_objects{group="apps",resource="deployments"} 40',
+    '',
+  ].join('\n'),
+  '/api/v1/pods': JSON.stringify({
+    kind: 'PodList',
+    apiVersion: 'v1',
+    metadata: { resourceVersion: '7' },
+    items: [{ metadata: { name: 'checkout-1', namespace: 'web', resourceVersion: '5' } }],
+  }),
+};
+
+const requests: string[] = [];
+const apiServer = createServer(({ url = '' }, response) => {
+  requests.push(url);
+  const reply = REPLIES[url.replace(/\?.*/, '')];
+  response.writeHead(reply === undefined ? 404 : 200).end(reply);
+});
+const podLists = (): number => requests.filter((url) => url.startsWith('/api/v1/pods')).length;
+
+async function prepare() {
+  await once(apiServer.listen(0, '127.0.0.1'), 'listening');
+  const saved = readFileSync(join(import.meta.dirname, '../compat/samples/snapshot.db.gz'));
+  const files = {
+    'backup.db': gunzipSync(saved),
+    'shop.etcdlist': `kubectl get pods -A --context ${ARN}\n`,
+  };
+  return { files, settings: { 'etcdList.demoPods': 200 } };
+}
+
+describeVSCode([newestVSCode], { name: 'sources', prepare, newWindow: false }, (workbench) => {
+  const kubeconfig = (): string => join(workbench().server.address.home, '.kube', 'config');
+  const onContext = /^shop · RangeStream \?$/;
+  const onSnapshot = /^backup\.db · snapshot$/;
+
+  async function press(row: RegExp, button: string): Promise<void> {
+    await treeRow(workbench(), row).hover();
+    await treeRow(workbench(), row).getByRole('button', { name: button, exact: true }).click();
+  }
+
+  async function answerSwitch(button: 'Switch' | 'Cancel'): Promise<void> {
+    const question = dialog(workbench());
+    await question.getByText('Switch from "backup.db" to "shop"?').waitFor();
+    await question.getByRole('button', { name: button }).click();
+    await question.waitFor({ state: 'hidden' });
+  }
+
+  afterAll(() => {
+    rmSync(kubeconfig(), { force: true });
+    apiServer.close().closeAllConnections();
+  });
+
+  it('shows the contexts of a new kubeconfig, and sends them nothing', async () => {
+    const code = workbench();
+    await code.palette('View: Show LIST Explorer');
+    const server = `http://127.0.0.1:${(apiServer.address() as AddressInfo).port}`;
+    const contexts = [ARN, 'kind-dev'].map((name) => ({ name, context: { cluster: 'c' } }));
+    mkdirSync(dirname(kubeconfig()), { recursive: true });
+    writeFileSync(
+      kubeconfig(),
+      JSON.stringify({ contexts, clusters: [{ name: 'c', cluster: { server } }] }),
+    );
+    await expand(code, /^shop EKS · eu-west-1/);
+    await treeRow(code, /^Connect/).waitFor();
+    await code.screenshot('contexts');
+    expect(requests).toEqual([]);
+  });
+
+  it('connects to a context, and lists its Pods in the panel', async () => {
+    const code = workbench();
+    await treeRow(code, /^Connect/).click();
+    await treeRow(code, /^pods 1,200 · 6\.0 MB/).click();
+    await (await ListPanel.find(code)).frame.getByText('checkout-1').waitFor();
+    const tooltip = await statusTooltip(code, onContext, /Last checked at/);
+    expect(tooltip[0]).toBe(`shop (kubeconfig context), ${ARN}, Kubernetes v1.37.0`);
+    await pictures(code, 'context');
+  });
+
+  it('opens a snapshot from the menu of its file', async () => {
+    const code = workbench();
+    await code.palette('View: Show Explorer');
+    await treeRow(code, /^backup\.db/).click({ button: 'right' });
+    // The menu ignores a click that comes right after it opens.
+    await code.page.getByRole('menuitem', { name: 'Open etcd snapshot' }).hover();
+    await code.page.keyboard.press('Enter');
+    await code.statusBarItem(onSnapshot).waitFor();
+    await treeRow(code, /^configmaps \d/).waitFor();
+    await code.screenshot('snapshot');
+  });
+
+  it('stays on the snapshot until the user agrees to switch', async () => {
+    const code = workbench();
+    const before = podLists();
+    await expand(code, /^kind-dev/);
+    await treeRow(code, /^Connect/).waitFor();
+    await press(/^pods\b.*\sshop · /s, 'Run again');
+    await answerSwitch('Cancel');
+    await code.openFile('shop.etcdlist');
+    await code.palette('etcd LIST: Run query');
+    await answerSwitch('Cancel');
+    await code.statusBarItem(onSnapshot).waitFor();
+    expect(podLists()).toBe(before);
+    await code.palette('etcd LIST: Run query');
+    await answerSwitch('Switch');
+    await code.statusBarItem(onContext).waitFor();
+    await until('the list on the context', () => podLists() > before);
+  });
+
+  it('removes the row of the snapshot', async () => {
+    const code = workbench();
+    await code.palette('etcd LIST: Remove connection');
+    await code.choose(/^backup\.db/);
+    await dialog(code).getByRole('button', { name: 'Remove' }).click();
+    await treeRow(code, /^backup\.db/).waitFor({ state: 'hidden' });
+    await code.palette('etcd LIST: Disconnect');
+    expect(code.panelErrors).toEqual([]);
+  });
+});

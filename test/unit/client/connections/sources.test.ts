@@ -1,0 +1,220 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { Connections, type ConnectionsSetup } from '../../../../client/connections/connections';
+import { DEMO, recordedSource, sourceIn } from '../../../../client/connections/knownSource';
+import { KubeconfigFiles } from '../../../../client/connections/kubeconfigFiles';
+import { labelContexts } from '../../../../client/connections/labelContexts';
+import { refused } from '../../../../client/lsp/failure';
+import { defaultSettings, type Settings } from '../../../../server/protocol/settings';
+import type { SourceId } from '../../../../server/protocol/sources';
+import { connected, FakeMemory, FakeServer } from '../support';
+
+const etcd = { kind: 'etcd', id: 'prod' } as const;
+const context = { kind: 'context', id: 'prod' } as const;
+const snapshot = { kind: 'snapshot', id: join('backups', 'a.db') } as const;
+
+function setup(changes: Partial<Settings> = {}, everywhere = new FakeMemory()) {
+  const opened = (source: SourceId) => {
+    const status = { ...connected, source };
+    connections.noteStatus(status);
+    return status;
+  };
+  const lsp = new FakeServer({
+    'etcdList/contexts': () => ['dev', 'prod'],
+    'etcdList/connect': () => opened(etcd),
+    'etcdList/connectDemo': () => opened(DEMO.source),
+    'etcdList/connectContext': (params: { context: string }) =>
+      opened({ kind: 'context', id: params.context }),
+    'etcdList/connectSnapshot': () => opened(snapshot),
+    'etcdList/disconnect': () => ({ state: 'disconnected' }),
+  });
+  const state = { isTrusted: true, stamp: 'first', onChange: (): void => undefined };
+  const settings = {
+    ...defaultSettings,
+    connections: [{ name: 'prod', endpoints: ['a:1'] }],
+    ...changes,
+  };
+  const prompts = { confirmSwitch: vi.fn(() => false), contextName: vi.fn(() => ' live ') };
+  const connections: Connections = new Connections({
+    lsp,
+    prompts,
+    everywhere,
+    memory: new FakeMemory(),
+    settings: {
+      read: () => settings,
+      setContextName: (id: string, name: string) => (settings.contextNames = { [id]: name }),
+    },
+    kubeconfig: {
+      stamp: () => state.stamp,
+      watch: (onChange: () => void) => (state.onChange = onChange),
+    },
+    isTrusted: () => state.isTrusted,
+    expand: (connection: unknown) => connection,
+  } as unknown as ConnectionsSetup);
+  const methods = () => lsp.asked.map(({ method }) => method.replace('etcdList/', ''));
+  const ids = () => connections.sources().map(({ source }) => `${source.kind} ${source.id}`);
+  return { connections, lsp, state, prompts, everywhere, methods, ids };
+}
+
+describe('kubeconfig contexts', () => {
+  it('are listed without connecting, with those of the settings first', async () => {
+    const { connections, methods, ids } = setup({ contexts: ['gone', 'prod'] });
+    await Promise.all([connections.findSources(), connections.findSources()]);
+    expect(ids()).toEqual(['etcd prod', 'context gone', 'context prod', 'context dev']);
+    expect(methods()).toEqual(['contexts']);
+  });
+
+  it('need no language server in a later session, until the kubeconfig changes', async () => {
+    const first = setup();
+    await first.connections.findSources();
+    const { connections, methods, ids, state, lsp } = setup({}, first.everywhere);
+    await connections.findSources();
+    expect([ids(), methods()]).toEqual([first.ids(), []]);
+    lsp.answers['etcdList/contexts'] = () => ['new'];
+    const changed = new Promise((resolve) => connections.changed.on(resolve));
+    state.stamp = 'second';
+    state.onChange();
+    await changed;
+    expect(ids()).toEqual(['etcd prod', 'context new']);
+  });
+
+  it('are neither read nor opened in an untrusted workspace', async () => {
+    const { connections, methods, state } = setup();
+    state.isTrusted = false;
+    await connections.findSources();
+    for (const source of [context, snapshot]) {
+      await expect(connections.open(source)).rejects.toThrow(/Trust this workspace/);
+    }
+    expect(methods()).toEqual([]);
+  });
+
+  it('keep the reason if the kubeconfig cannot be read', async () => {
+    const { connections, lsp, ids } = setup();
+    lsp.answers['etcdList/contexts'] = () => Promise.reject(refused('No kubectl.'));
+    await connections.findSources();
+    expect([ids(), connections.contexts.problem]).toEqual([['etcd prod'], 'No kubectl.']);
+  });
+
+  it('show a new name on the open connection', async () => {
+    const { connections, lsp } = setup({ contexts: ['prod'] });
+    await connections.open(context);
+    await connections.rename(context);
+    expect(lsp.asked.at(-1)?.params).toEqual({ context: 'prod', name: 'live' });
+    expect(connections.nameOf(etcd)).toBe('prod');
+  });
+
+  const arn = (region: string, account = '111122223333') =>
+    `arn:aws:eks:${region}:${account}:cluster/shop`;
+  it.each([
+    [
+      [arn('eu-west-1'), 'gke_acme_europe-west4_web', 'me@jobs.us-east-2.eksctl.io'],
+      ['shop', 'web', 'jobs'],
+    ],
+    [
+      [arn('eu-west-1'), arn('us-east-1')],
+      ['shop (eu-west-1)', 'shop (us-east-1)'],
+    ],
+    [
+      [arn('eu-west-1', '1'), arn('eu-west-1', '2')],
+      ['shop (1)', 'shop (2)'],
+    ],
+    [
+      [arn('eu-west-1'), 'shop', 'constructor'],
+      ['shop (eu-west-1)', 'shop', 'constructor'],
+    ],
+  ])('get short labels that differ: %j', (contexts, labels) => {
+    expect(labelContexts(contexts, {}).map(({ name }) => name)).toEqual(labels);
+  });
+
+  it('notices a change in any file of KUBECONFIG', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'etcd-list-kubeconfig-'));
+    onTestFinished(() => {
+      rmSync(folder, { recursive: true });
+    });
+    const files = new KubeconfigFiles({
+      KUBECONFIG: [join(folder, 'a'), join(folder, 'b')].join(delimiter),
+    });
+    const before = await files.stamp();
+    expect(await files.stamp()).toBe(before);
+    writeFileSync(join(folder, 'b'), 'contexts: []');
+    expect(await files.stamp()).not.toBe(before);
+  });
+});
+
+describe('any source', () => {
+  it.each([etcd, context, snapshot, DEMO.source])(
+    'is reopened after a restart: $kind',
+    async (source) => {
+      const { connections, lsp } = setup();
+      await connections.open(source, '/other');
+      await connections.restore();
+      expect(lsp.asked).toEqual([lsp.asked[0], lsp.asked[0]]);
+    },
+  );
+
+  it('comes first in menus once it was used, and keeps its place in the view', async () => {
+    const { connections, ids } = setup({ contexts: ['prod'] });
+    await connections.open(context);
+    expect(ids()).toEqual(['context prod', 'etcd prod']);
+    expect(connections.all().map(({ source }) => source)).toEqual([etcd, context]);
+  });
+
+  it('is left for another only if the user agrees', async () => {
+    const { connections, prompts, methods } = setup({ contexts: ['prod'] });
+    await connections.ensureOpen(etcd);
+    await connections.ensureOpen(etcd);
+    expect(prompts.confirmSwitch).not.toHaveBeenCalled();
+    await expect(connections.ensureOpen(context)).rejects.toMatchObject({
+      failure: { code: 'cancelled' },
+    });
+    expect(methods()).toEqual(['connect']);
+    prompts.confirmSwitch.mockReturnValue(true);
+    await connections.ensureOpen(context);
+    expect(methods()).toEqual(['connect', 'connectContext']);
+  });
+
+  it('is not left for one that does not exist', async () => {
+    const { connections, prompts } = setup();
+    await connections.open(DEMO.source);
+    await expect(connections.ensureOpen({ ...context, id: 'typo' })).rejects.toThrow(
+      /no context "typo"/,
+    );
+    await expect(connections.ensureOpen({ ...etcd, id: 'typo' })).rejects.toThrow(
+      /no connection "typo"/,
+    );
+    expect(prompts.confirmSwitch).not.toHaveBeenCalled();
+  });
+});
+
+it('keeps a snapshot with its root until it is removed', async () => {
+  const { connections, lsp, ids, methods } = setup({ connections: [] });
+  await connections.open(snapshot, '/kubernetes.io');
+  await connections.open(snapshot);
+  expect(lsp.asked.at(-1)?.params).toEqual({ path: snapshot.id, root: '/kubernetes.io' });
+  expect(connections.all()).toEqual([
+    { source: snapshot, name: 'a.db', detail: 'snapshot in backups' },
+  ]);
+  await connections.remove(snapshot);
+  expect([ids(), methods().at(-1)]).toEqual([[], 'disconnect']);
+});
+
+it('finds the source of a run that an earlier version recorded', () => {
+  const saved = { source: { kind: 'etcd', id: 'demo' }, name: 'demo', detail: '' } as const;
+  expect(recordedSource({ connection: 'prod', source: context }, [])).toEqual(context);
+  expect(recordedSource({ connection: 'prod' }, [])).toEqual(etcd);
+  expect(recordedSource({ connection: 'demo' }, [])).toEqual(DEMO.source);
+  expect(recordedSource({ connection: 'demo' }, [saved])).toEqual(saved.source);
+});
+
+it('reads the arguments that keybindings of earlier versions pass', () => {
+  const given = [
+    { context: 'prod' },
+    { kind: 'connection', name: 'prod' },
+    { source: snapshot },
+    7,
+    null,
+  ];
+  expect(given.map(sourceIn)).toEqual([context, etcd, snapshot, undefined, undefined]);
+});
