@@ -1,6 +1,6 @@
 /** How each row of the Connections view looks, and what a click on it does. */
 import { ThemeColor, ThemeIcon, TreeItem, TreeItemCollapsibleState } from 'vscode';
-import { plainMessage, plainText } from '../../server/common/text/escape';
+import { cellText, plainText } from '../../server/common/text/escape';
 import { commands, settingIn } from '../../server/protocol/names';
 import { sourceIcon, sourceKey } from '../connections/knownSource';
 import { storedTexts } from './nodes';
@@ -20,7 +20,7 @@ export function connectionItem(
   item.description = description;
   const id = source.kind === 'demo' ? name : source.id;
   item.tooltip = [
-    ...new Set([name, id, detail].map(plainMessage)),
+    ...new Set([name, id, detail].map(cellText)),
     isOpen ? 'Connected' : 'Not connected',
   ].join('\n');
   item.accessibilityInformation = { label: `${plainText(name)} ${description}` };
