@@ -329,11 +329,8 @@ describe.skipIf(certificatesMissing())('TLS', () => {
       tunnel.pointAt(await deadEndpoint());
       tunnel.cut();
       // A stream opens a connection of its own, so it cannot meet the old one as it closes.
-      const error: unknown = await reader
-        .rangeStream({ key })
-        [Symbol.asyncIterator]()
-        .next()
-        .catch((thrown: unknown) => thrown);
+      const stream = reader.rangeStream({ key })[Symbol.asyncIterator]();
+      const error: unknown = await stream.next().catch((thrown: unknown) => thrown);
       expect(error).toMatchObject({ code: 'unavailable' });
       expect(describeEtcdError(error)).toMatch(/: check that etcd is running, and any tunnel /);
       const neverAnswered = describeEtcdError(await failure(config));
