@@ -31,9 +31,10 @@ export function statusLine(status: ConnectionStatus, afterLoss = false): string 
   if (status.probing) return undefined;
   const { rangeStream, unreachable } = status;
   if (unreachable !== undefined) return `Lost ${name}: ${plainMessage(unreachable.reason)}`;
-  const members = status.members.map(memberText).join('; ');
+  const where =
+    status.members.map(memberText).join('; ') || plainMessage(status.endpoints.join(', '));
   const what = afterLoss ? 'Reached again:' : 'Connected to';
-  return `${what} ${name} (${members}). ${answerText(rangeStream)}`;
+  return `${what} ${name} (${where}). ${status.rangeStreamEvidence ?? answerText(rangeStream)}`;
 }
 
 /** Whether the connection is open but etcd does not answer. */

@@ -10,7 +10,7 @@ import {
   type WaysForecast,
 } from './compare';
 import { ImportParams, type DiagnosedEndpoint, type ImportResult } from './connections';
-import { ContextMetricsParams, ContextParams, ContextQuery, type ContextPage } from './contexts';
+import { ContextMetricsParams } from './contexts';
 import { ExplainParams, type ExplainedList } from './explain';
 import {
   StoredPrefix,
@@ -78,9 +78,7 @@ export const requestParams = {
   'etcdList/storedSize': StoredPrefix,
   'etcdList/usage': UsageParams,
   'etcdList/contexts': nothing,
-  'etcdList/contextUsage': ContextParams,
   'etcdList/contextMetrics': ContextMetricsParams,
-  'etcdList/contextList': ContextQuery,
   'etcdList/objectAt': HoverPlace,
   'etcdList/check': ListQuery,
   'etcdList/checkMatches': ListQuery,
@@ -139,11 +137,7 @@ interface Results {
   'etcdList/usage': StorageUsage;
   /** Names in the kubeconfig; contacts no server. */
   'etcdList/contexts': readonly string[];
-  /** Resources that have objects, from one read of `/metrics`. */
-  'etcdList/contextUsage': StorageUsage;
   'etcdList/contextMetrics': MetricsRead;
-  /** Reads `/metrics` before and after the page. */
-  'etcdList/contextList': ContextPage;
   /** The list that returns the object at a position; null where there is none. */
   'etcdList/objectAt': SelectedObjects | null;
   'etcdList/check': CheckResult;

@@ -134,29 +134,14 @@ describe.skipIf(under === undefined)('--context', () => {
     expect((await run(...args, '--chunk-size=5')).code).toBe(0);
   });
 
-  it('gives VS Code the contexts, a list with the cost of a direct read, and the metrics', async () => {
+  it('gives VS Code the contexts and the metrics', async () => {
     for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
     onTestFinished(() => void vi.unstubAllEnvs());
     const client = await startClient();
     onTestFinished(() => client.stop());
     const context = 'test';
     expect(await client.request('etcdList/contexts', null)).toContain(context);
-    const { text } = await client.request('etcdList/contextList', {
-      context,
-      resource: 'events',
-      namespace: '',
-      labelSelector: '',
-      fieldSelector: '',
-      limit: 1,
-      continueToken: '',
-    });
-    const direct = await etcdList(cluster, ['get', 'events', '-A', '--limit=1', '-o', 'name']);
-    expect(text).toContain(direct.stdout.trim().split('/')[1]);
-    const counts = /\d+ fetched : \d+ evaluated : \d+ returned/.exec(direct.stderr)?.[0];
-    // Other tests may list events at the same time; the text then says so.
-    expect(text).toMatch(
-      new RegExp(`etcd: ${counts?.replaceAll(' :', ',')}, in 1 request|Includes \\d+ other`),
-    );
+    await api.get('/api/v1/events');
     const { tables } = await client.request('etcdList/contextMetrics', { context, seconds: 0 });
     expect(tables[0]?.rows.map(({ resource }) => resource)).toContain('events');
   });

@@ -112,8 +112,10 @@ function fieldValueCandidates(
   const { key, typed, target } = context;
   const values = storedFieldValues(key, context, index);
   const known = storedCandidates(values, index, typed, most);
-  const field = internalFieldName(key, target.resource, index);
-  const detail = index === undefined ? '' : shareText(0, index);
+  // An index of metadata has no counts for other fields.
+  const indexed = internalFieldName(key, target.resource, index);
+  const field = indexed ?? internalFieldName(key, target.resource, undefined);
+  const detail = index === undefined || indexed === undefined ? '' : shareText(0, index);
   const fixed = fieldValues(target.resource ?? '', field ?? '')
     .filter((text) => (values?.indexOf(text) ?? -1) < 0)
     .map((text) => ({ text, detail }));

@@ -4,22 +4,15 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
-import { refusalOf, useServer } from '../../lsp/client';
+import { listOnAnySource, refusalOf, rowsOf, statusWhere, useServer } from '../../lsp/client';
 import { kubeconfigText, startFakeApiServer } from '../../support/fakeApiServer';
 import { writeFakeKubectl } from '../../support/fakeKubectl';
 import { hasEnded } from '../../support/processes';
 import { waitFor } from '../../support/waitFor';
 
 const prod = { context: 'prod' };
-const query = {
-  ...prod,
-  resource: 'secrets',
-  namespace: 'web',
-  labelSelector: 'a=b',
-  fieldSelector: '',
-  limit: 1,
-  continueToken: '',
-};
+const query = { resource: 'secrets', namespace: 'web', labelSelector: 'a=b', limit: '1' };
+const usage = { runId: 'u', isExact: false };
 const METRICS = '--context=prod get --raw /metrics';
 
 describe('a context', () => {
@@ -34,11 +27,26 @@ describe('a context', () => {
     rmSync(folder, { recursive: true });
   });
 
-  it('ranks resources by size from one read of the metrics', async () => {
+  /** Resolves once the metrics have been read for the status. */
+  async function connect(settings = {}) {
+    const client = await server.start(settings);
+    await client.request('etcdList/connectContext', prod);
+    await statusWhere(client, (status) => status.state === 'connected' && status.probedAt > 0);
+    return client;
+  }
+
+  it('names the contexts without asking a server', async () => {
     const calls = writeFakeKubectl(folder);
     const client = await server.start();
     expect(await client.request('etcdList/contexts', null)).toEqual(['prod', 'staging']);
-    const { total, resources, notes } = await client.request('etcdList/contextUsage', prod);
+    expect(calls()).toEqual(['config get-contexts --output=name']);
+  });
+
+  it('ranks resources by size from one read of the metrics', async () => {
+    const calls = writeFakeKubectl(folder);
+    const client = await connect();
+    const before = calls().length;
+    const { total, resources, notes } = await client.request('etcdList/usage', usage);
     expect(total).toEqual({ keys: 12_700, bytes: 36e6 });
     expect(resources.map(({ name, bytes }) => [name, bytes])).toEqual([
       ['secrets', 27e6],
@@ -46,32 +54,38 @@ describe('a context', () => {
       ['events', undefined],
     ]);
     expect(notes.at(-1)).toContain('no size for 1 resource');
-    expect(calls()).toEqual(['config get-contexts --output=name', METRICS]);
+    expect(calls().slice(before)).toEqual([METRICS]);
   });
 
   it('lists a page with its cost, and without the values of Secrets', async () => {
     const calls = writeFakeKubectl(folder);
-    const client = await server.start();
-    const { text, continueToken } = await client.request('etcdList/contextList', query);
+    const client = await connect();
+    const before = calls().length;
+    const { total } = await listOnAnySource(client, query, { cells: true });
     const path = '/api/v1/namespaces/web/secrets?labelSelector=a%3Db&limit=1';
-    expect(calls()).toEqual([METRICS, `--context=prod get --raw ${path}`, METRICS]);
-    expect(text).toContain('etcd: 700 fetched, 650 evaluated, 1 returned, in 3 requests');
-    expect(text).toMatch(/^web +first +Opaque +1$/m);
-    expect(text).not.toMatch(/aHVudGVyMg|hunter2|other list/);
-    const next = await client.request('etcdList/contextList', { ...query, continueToken });
-    expect(next.text).toMatch(/^web +second/m);
-    expect(next.continueToken).toBe('');
+    expect(calls().slice(before)).toEqual([METRICS, `--context=prod get --raw ${path}`, METRICS]);
+    const etcd = { fetched: 700, evaluated: 650, returned: 1, requests: 3 };
+    expect(total).toMatchObject({ requests: 1, continue: 'next', counts: { etcd, otherLists: 0 } });
+    expect(rowsOf(client)).toMatchObject([{ name: 'first', cells: ['Opaque', '1'] }]);
+    expect(JSON.stringify(client.events)).not.toMatch(/aHVudGVyMg|hunter2/);
+    const position = { continueToken: 'next', listId: 'list', rows: 1 };
+    const next = await listOnAnySource(client, query, { listId: 'next', position });
+    expect(rowsOf(client, 'next')).toMatchObject([{ name: 'second' }]);
+    expect(next.total.continue).toBe('');
   });
 
   it.each([
-    ['*/metrics) echo Forbidden >&2; exit 1', /Cost unknown: kubectl could not .*: Forbidden\./],
-    ['*/secrets*) echo /secrets >> "$0.log"', /Includes 1 other list /],
-    ['*/metrics) echo process_start_time_seconds $$; exit', /Cost unknown: several API servers/],
+    ['*/metrics) echo Forbidden >&2; exit 1', /"whyUncounted":"kubectl could not .*: Forbidden"/],
+    ['*/secrets*) echo /secrets >> "$0.log"', /"otherLists":1/],
+    [
+      '*/metrics) echo process_start_time_seconds $$; exit',
+      /"whyUncounted":"the API server did not count/,
+    ],
   ])('lists, and says why the cost is not exact: %s', async (arm, why) => {
     writeFakeKubectl(folder, `case "$*" in ${arm} ;; esac`);
-    const { text } = await (await server.start()).request('etcdList/contextList', query);
-    expect(text).toMatch(why);
-    expect(text).toMatch(/^web +first/m);
+    const client = await connect();
+    expect(JSON.stringify((await listOnAnySource(client, query)).total)).toMatch(why);
+    expect(rowsOf(client)).toMatchObject([{ name: 'first' }]);
   });
 
   it.each([
@@ -101,20 +115,22 @@ describe('a context', () => {
     const client = await server.start();
     await client.request('etcdList/contexts', null);
     expect(hasRun()).toBe(false);
-    const { failure } = await refusalOf(client.request('etcdList/contextUsage', prod));
+    const { failure } = await refusalOf(client.request('etcdList/connectContext', prod));
     expect(failure.sentence).toBe('The login plugin touch printed no token and no certificate.');
     expect(hasRun()).toBe(true);
   });
 
   it('reads an API server without kubectl, and closes the connection', async () => {
     const calls = writeFakeKubectl(folder);
-    const { url, sockets } = await startFakeApiServer((_, response) =>
-      response.end('apiserver_storage_objects{resource="pods"} 12\n'),
+    const { url, sockets } = await startFakeApiServer(({ url: path }, response) =>
+      response.end(path === '/version' ? '{}' : 'apiserver_storage_objects{resource="pods"} 12\n'),
     );
     writeFileSync(join(folder, 'kubeconfig'), kubeconfigText({ server: url }));
     vi.stubEnv('KUBECONFIG', join(folder, 'kubeconfig'));
-    const { total } = await (await server.start()).request('etcdList/contextUsage', prod);
+    const client = await connect();
+    const { total } = await client.request('etcdList/usage', usage);
     expect([total, calls()]).toEqual([{ keys: 12 }, []]);
+    await client.request('etcdList/disconnect', null);
     await waitFor(() => [...sockets].every(({ destroyed }) => destroyed));
   });
 
@@ -122,36 +138,44 @@ describe('a context', () => {
     const hasRun = await useLoginPlugin();
     const calls = writeFakeKubectl(folder);
     const client = await server.start({ trusted: false });
-    for (const name of ['contexts', 'contextUsage', 'contextMetrics', 'contextList'] as const) {
-      const request = client.rpc.sendRequest(`etcdList/${name}`, { ...query, seconds: 0 });
+    for (const name of ['contexts', 'connectContext', 'contextMetrics'] as const) {
+      const request = client.rpc.sendRequest(`etcdList/${name}`, { ...prod, seconds: 0 });
       expect((await refusalOf(request)).failure.code).toBe('untrusted');
     }
     expect(hasRun()).toBe(false);
     expect(calls()).toEqual([]);
   });
 
-  it.each([{ context: '' }, { limit: 0 }, { labelSelector: 'a in (' }, { resource: '/registry/' }])(
-    'refuses %j before it runs kubectl',
-    async (change) => {
-      const calls = writeFakeKubectl(folder);
-      const request = (await server.start()).request('etcdList/contextList', {
-        ...query,
-        ...change,
-      });
-      expect((await refusalOf(request)).failure.code).toBe('badRequest');
-      expect(calls()).toEqual([]);
-    },
-  );
+  it('refuses an empty context name, which kubectl would take for the current one', async () => {
+    const calls = writeFakeKubectl(folder);
+    const request = (await server.start()).request('etcdList/connectContext', { context: '' });
+    expect((await refusalOf(request)).failure.code).toBe('badRequest');
+    expect(calls()).toEqual([]);
+  });
+
+  it.each([
+    { labelSelector: 'a in (' },
+    { resource: '/registry/' },
+    { readMode: 'stream' },
+    { skipUnreadable: true },
+    { serveFrom: 'watchCache' },
+  ] as const)('refuses %j without a request', async (change) => {
+    const calls = writeFakeKubectl(folder);
+    const client = await connect();
+    const before = calls();
+    const { failure } = await refusalOf(listOnAnySource(client, { ...query, ...change }));
+    expect([failure.code, calls()]).toEqual(['badRequest', before]);
+  });
 
   it.each([
     ['echo "error: You must be logged in" >&2; exit 1', {}, /in context prod: error: You must be/],
-    ['echo "<html>"; exit', {}, /^The reply to \/apis\/apps\/v1\/\S+ is not JSON\.$/],
+    ['echo "<html>"; exit', {}, /^The reply to \/version is not JSON\.$/],
     ['exec yes', { byteBudgetMiB: 1 }, /more than 1 MiB.*etcdList\.byteBudgetMiB/],
     ['exec sleep 600', { deadlineSeconds: 1 }, /did not finish in 1 s.*etcdList\.deadlineSeconds/],
   ])('says why kubectl failed: %s', async (script, settings, why) => {
     writeFakeKubectl(folder, script);
     const client = await server.start(settings);
-    const request = client.request('etcdList/contextList', { ...query, resource: 'deployments' });
+    const request = client.request('etcdList/connectContext', prod);
     expect((await refusalOf(request)).failure.sentence).toMatch(why);
   });
 
@@ -165,7 +189,7 @@ describe('a context', () => {
     const calls = writeFakeKubectl(folder, 'echo $$ >> "$0.log"; exec sleep 600');
     const client = await server.start();
     const source = new CancellationTokenSource();
-    const refusal = refusalOf(client.request('etcdList/contextUsage', prod, source.token));
+    const refusal = refusalOf(client.request('etcdList/connectContext', prod, source.token));
     const pid = Number(await waitFor(() => calls()[1]));
     if (how === 'cancel') source.cancel();
     else await client.rpc.sendRequest('shutdown');

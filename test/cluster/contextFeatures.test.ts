@@ -1,0 +1,156 @@
+/** The editor's help on a kubeconfig context equals that on the etcd behind it. */
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import type { LspRequest, LspRequests } from '../../server/protocol/lsp';
+import type { ListQuery } from '../../server/protocol/model';
+import {
+  listOnAnySource,
+  query,
+  rowsOf,
+  startClient,
+  statusWhere,
+  type Client,
+} from '../lsp/client';
+import { waitFor } from '../support/waitFor';
+import { clusterUnderTest } from './cluster';
+import { tokenAfter } from './sourceRequests';
+
+const under = await clusterUnderTest();
+
+describe.skipIf(under === undefined)('a context in the language server', () => {
+  if (under === undefined) return;
+  const { cluster, api } = under;
+  let etcd: Client, admin: Client, reader: Client;
+  let lists = 0;
+
+  beforeAll(async () => {
+    vi.stubEnv('KUBECONFIG', cluster.api.kubeconfig);
+    [etcd, admin, reader] = await Promise.all([startClient(), startClient(), startClient()]);
+    const { ca, clientCert: cert, clientKey: key } = cluster.certificates;
+    const connection = { name: 'prod', endpoints: [cluster.etcdUrl], tls: { ca, cert, key } };
+    await etcd.request('etcdList/connect', { connection });
+    await admin.request('etcdList/connectContext', { context: 'test', name: 'prod' });
+    await reader.request('etcdList/connectContext', { context: 'reader', name: 'prod' });
+  });
+  afterAll(async () => {
+    await Promise.all([etcd, admin, reader].map((client) => client.stop()));
+    vi.unstubAllEnvs();
+    api.close();
+  });
+
+  async function run(client: Client, changes: Partial<ListQuery>, follow = false) {
+    const listId = String(++lists);
+    const done = await listOnAnySource(client, changes, { listId, follow, cells: true });
+    const events = client.events.filter((event) => event.listId === listId).map(({ body }) => body);
+    return { ...done, events, rows: rowsOf(client, listId) };
+  }
+
+  async function same<M extends LspRequest>(method: M, params: LspRequests[M]['params']) {
+    const expected = await etcd.request(method, params);
+    expect(await reader.request(method, params)).toEqual(expected);
+    return expected;
+  }
+
+  it('learns from the metrics that this version cannot stream, and nothing without them', async () => {
+    for (const [client, answer] of [
+      [admin, 'gateOff'],
+      [reader, 'unknown'],
+    ] as const) {
+      await statusWhere(client, (status) => status.state === 'connected' && status.probedAt > 0);
+      expect(await client.request('etcdList/status', null)).toMatchObject({
+        rangeStream: { answer },
+        kubernetesVersion: expect.stringMatching(/^v1\.\d+/) as string,
+      });
+    }
+  });
+
+  it('measures each page, and reports no etcd request', async () => {
+    const { total, events } = await run(reader, { limit: '25' }, true);
+    const pages = events.flatMap((body) => (body.kind === 'page' && body.done ? [body.page] : []));
+    expect(pages.map(({ rows }) => rows)).toEqual([25, 25, 11]);
+    const { text } = await api.get('/api/v1/pods?limit=25');
+    // The revision in the token may have gained a digit.
+    expect(Math.abs((pages[0]?.bytes ?? 0) - Buffer.byteLength(text))).toBeLessThan(8);
+    const bytes = pages.reduce((sum, page) => sum + page.bytes, 0);
+    expect(total).toMatchObject({ servedBy: 'apiServer', requests: 3, returned: 61, bytes });
+    expect(total).toHaveProperty('whyUncounted', expect.stringMatching(/forbidden/i));
+    expect(events.map(({ kind }) => kind)).not.toContain('request');
+  });
+
+  it("adds the server's counters, which equal the receipt of the same list on etcd", async () => {
+    const events = { resource: 'events', limit: '1', fieldSelector: 'metadata.name!=web.1' };
+    const { total: direct } = await run(etcd, events);
+    if (direct.servedBy === 'apiServer') throw new Error('etcd gives a receipt');
+    const { requests, fetched, evaluated, returned } = direct;
+    // Other tests may list Events at the same time.
+    const total = await waitFor(async () => {
+      const served = (await run(admin, events)).total;
+      return 'counts' in served && served.counts.otherLists === 0 && served;
+    });
+    expect(total).toMatchObject({ counts: { etcd: { requests, fetched, evaluated, returned } } });
+  });
+
+  it.each([
+    ['pods', 'web-0', 'kind: Pod'],
+    ['secrets', 'login', 'password: (masked)'],
+    ['books', 'almanac', 'kind: Book'],
+    ['nodes', 'rack-1', 'kind: Node'],
+  ])('opens one of %s as the same YAML', async (resource, name, text) => {
+    const named = { resource, fieldSelector: `metadata.name=${name}` };
+    const [stored, served] = [await run(etcd, named), await run(reader, named)];
+    const key = served.rows[0]?.key ?? '';
+    expect(key).toBe(stored.rows[0]?.key);
+    const params = { key, resource, reveal: false, revision: served.total.resourceVersion ?? '' };
+    const expected = await etcd.request('etcdList/openObject', params);
+    expect(expected.text).toContain(text);
+    const opened = await reader.request('etcdList/openObject', params);
+    expect(opened).toEqual({ ...expected, connectionNumber: opened.connectionNumber });
+  });
+
+  it('gives the same verdict on a token', async () => {
+    const { total } = await run(reader, { limit: '2' });
+    const revision = BigInt(total.resourceVersion ?? 0);
+    for (const [text, kind] of [
+      [total.continue, 'available'],
+      [tokenAfter('press/nobody', revision), 'elsewhere'],
+      [tokenAfter('press/web-0', 99_999_999n), 'elsewhere'],
+    ] as const) {
+      const params = { text, resource: 'pods', namespace: '', askEtcd: true };
+      expect((await same('etcdList/decodeToken', params)).onEtcd?.kind).toBe(kind);
+    }
+  });
+
+  it('completes labels with the same counts, and counts no field that metadata lacks', async () => {
+    const complete = (client: Client, field: 'labelSelector' | 'fieldSelector', text: string) =>
+      waitFor(async () => {
+        const position = { resource: 'pods', namespace: '', field, text, offset: text.length };
+        const { items, isReading } = await client.request('etcdList/completeSelector', position);
+        return !isReading && items;
+      });
+    const expected = await complete(etcd, 'labelSelector', 'app=');
+    expect(expected.map(({ label }) => label)).toContain('web');
+    expect(await complete(reader, 'labelSelector', 'app=')).toEqual(expected);
+    const phases = await complete(reader, 'fieldSelector', 'status.phase=');
+    expect(phases.map(({ label }) => label)).toContain('Pending');
+    expect(phases.filter(({ detail }) => /\d/.test(detail))).toEqual([]);
+    const onNode = query({ fieldSelector: 'spec.nodeName=rack-2' });
+    expect(await same('etcdList/checkMatches', onNode)).toEqual([]);
+    expect(await same('etcdList/checkMatches', query({ labelSelector: 'app=wbe' }))).toHaveLength(
+      1,
+    );
+  });
+
+  it('finds the same namespaces, resources and count', async () => {
+    expect(await same('etcdList/namespaces', null)).toContain('press');
+    const names = (await reader.request('etcdList/resources', null)).map(({ name }) => name);
+    expect(names).toContain('books.press.example.com');
+    expect(names).not.toContain('tokenreviews.authentication.k8s.io');
+    const { keys } = await reader.request('etcdList/measure', query({ limit: '' }));
+    expect(keys).toBe('61');
+    const stored = await reader.request('etcdList/storedResources', null);
+    expect(stored).toContainEqual({
+      resource: 'nodes',
+      prefix: '/registry/minions/',
+      namespaced: false,
+    });
+  });
+});

@@ -1,0 +1,93 @@
+/** The status of an open context, against a scripted API server. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { listOnAnySource, statusWhere, useServer } from '../../lsp/client';
+import { kubeconfigText, startFakeApiServer } from '../../support/fakeApiServer';
+
+const server = useServer();
+
+const EMPTY_LIST = { apiVersion: 'v1', kind: 'PodList', metadata: {}, items: [] };
+
+/** `metrics` is the text of /metrics, or the status that refuses it. */
+async function connect(metrics: string | number) {
+  const state = { isDown: false };
+  const { url, requests } = await startFakeApiServer((request, response) => {
+    if (state.isDown) request.socket.destroy();
+    else if (request.url === '/version') response.end('{"gitVersion":"v1.37.1"}');
+    else if (request.url !== '/metrics') response.end(JSON.stringify(EMPTY_LIST));
+    else if (typeof metrics === 'string') response.end(metrics);
+    else response.writeHead(metrics).end('{}');
+  });
+  const folder = mkdtempSync(join(tmpdir(), 'etcd-list-context-'));
+  writeFileSync(join(folder, 'config'), kubeconfigText({ server: url }));
+  vi.stubEnv('KUBECONFIG', join(folder, 'config'));
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    rmSync(folder, { recursive: true });
+  });
+  const client = await server.start();
+  await client.request('etcdList/connectContext', { context: 'prod', name: 'Production' });
+  await statusWhere(client, (status) => status.state === 'connected' && status.probedAt > 0);
+  return { client, state, url, requests, status: () => client.request('etcdList/status', null) };
+}
+
+const LISTS = 'apiserver_storage_list_total{resource="pods"} 1\n';
+const gate = (value: number) =>
+  `kubernetes_feature_enabled{name="EtcdRangeStream",stage="BETA"} ${value}\n`;
+const build = (version: string) => `kubernetes_build_info{git_version="${version}"} 1\n`;
+const STREAMS = 'etcd_request_duration_seconds_count{operation="listStream",resource="pods"} 2\n';
+const FAILED = 'etcd_request_errors_total{operation="listStream",resource="pods"} 2\n';
+
+it('names the context, its server and its version after two requests', async () => {
+  const { status, url, requests } = await connect(LISTS);
+  expect(await status()).toMatchObject({
+    name: 'Production',
+    source: { kind: 'context', id: 'prod' },
+    endpoints: [url],
+    kubernetesVersion: 'v1.37.1',
+  });
+  expect(requests.map(({ method, url: path }) => `${method} ${path}`)).toEqual([
+    'GET /version',
+    'GET /metrics',
+  ]);
+});
+
+it.each([
+  ['streamed lists', gate(1) + STREAMS, 'supported', 'that it streamed'],
+  ['only failed streams', gate(1) + STREAMS + FAILED, 'unknown', 'has streamed no list'],
+  ['the gate on and no stream', LISTS + gate(1), 'unknown', 'has streamed no list'],
+  ['the gate off', LISTS + gate(0), 'gateOff', 'EtcdRangeStream is off'],
+  ['a version before the gate', LISTS + build('v1.34.3-eks'), 'gateOff', 'Kubernetes 1.34 has no'],
+  ['a later version without the gate', LISTS + build('v1.45.0'), 'unknown', 'show neither'],
+  ['no access to the metrics', 403, 'unknown', 'may not read /metrics'],
+])('reports RangeStream for %s', async (_, metrics, answer, evidence) => {
+  expect(await (await connect(metrics)).status()).toMatchObject({
+    rangeStream: { answer },
+    rangeStreamEvidence: expect.stringContaining(evidence) as string,
+  });
+});
+
+it('drops its claims while the server is unreachable, and recovers with the next list', async () => {
+  const { client, state, status } = await connect(gate(1) + STREAMS);
+  state.isDown = true;
+  expect((await listOnAnySource(client)).failure?.code).toBe('etcd');
+  await statusWhere(client, (now) => now.state === 'connected' && now.unreachable !== undefined);
+  expect(await status()).toMatchObject({ rangeStream: { answer: 'unknown' } });
+  state.isDown = false;
+  expect((await listOnAnySource(client)).failure).toBeUndefined();
+  await statusWhere(client, (now) => now.state === 'connected' && now.probeCause === 'reconnect');
+  expect(await status()).not.toHaveProperty('unreachable');
+  expect(await status()).toMatchObject({ rangeStream: { answer: 'supported' } });
+});
+
+it('copies commands that name the context, and none for etcdctl', async () => {
+  const { commands } = await listOnAnySource((await connect(403)).client, { limit: '5' });
+  expect(commands).toEqual({
+    kubectl: 'kubectl get pods -A --context=prod',
+    kubectlRaw: "kubectl get --raw '/api/v1/pods?limit=5' --context=prod",
+    apiPath: '/api/v1/pods?limit=5',
+    etcdList: 'etcd-list get pods -A --limit=5 --context=prod',
+  });
+});
