@@ -7,7 +7,7 @@ import { closeSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { ensureInstalled, root } from '../setup.mjs';
-import { closingLine, reportTo } from './support/reports.mjs';
+import { closingLine, failureLines, reportTo } from './support/reports.mjs';
 import { startStopwatch, timeLine, totalLine } from './support/stopwatch.mjs';
 import { v8Flags } from './support/v8Flags.mjs';
 
@@ -117,12 +117,13 @@ for (const folder of [logs, reports]) mkdirSync(folder, { recursive: true });
 for (const { report } of chosen) if (report) rmSync(report, { force: true });
 
 const results = await runAll(chosen).finally(() => stopEtcds?.());
+const counted = chosen.flatMap(({ report }) => (report ? [report] : []));
+for (const line of failureLines(counted).slice(0, 60)) console.log(line);
 for (const { name, needs } of chosen) {
   const result = results.get(name);
   if (result) console.log(timeLine(name, result.time, result.passed ? 'passed' : 'FAILED'));
   else console.log(timeLine(name, { seconds: 0 }, `NOT RUN: needs ${needs.join(' and ')}`));
 }
 console.log(totalLine(stopwatch()));
-const counted = chosen.flatMap(({ report }) => (report ? [report] : []));
 if (counted.length > 0) console.log(closingLine(counted));
 if (chosen.some(({ name }) => !results.get(name)?.passed)) process.exitCode = 1;

@@ -16,6 +16,27 @@ const brokenFiles = ({ testResults }) =>
       status === 'failed' && !assertionResults.some((test) => test.status === 'failed'),
   ).length;
 
+/** The failed tests with the start of their errors, for a reader who sees only the end of the output. */
+export function failureLines(files) {
+  const results = files
+    .filter((file) => existsSync(file))
+    .flatMap((file) => JSON.parse(readFileSync(file, 'utf8')).testResults);
+  const start = (text) =>
+    text
+      .split('\n')
+      .slice(0, 6)
+      .map((line) => `    ${line.slice(0, 200)}`);
+  return results.flatMap(({ name, message, assertionResults }) => [
+    ...(message ? [`FAILED ${name}`, ...start(message)] : []),
+    ...assertionResults
+      .filter(({ status }) => status === 'failed')
+      .flatMap(({ fullName, failureMessages }) => [
+        `FAILED ${name}: ${fullName}`,
+        ...failureMessages.flatMap(start),
+      ]),
+  ]);
+}
+
 const outcomes = { passed: 'passed', skipped: 'skipped', todo: 'skipped' };
 
 /** `12 passed, 0 failed` over all these reports; one that is missing counts as a failure. */
