@@ -124,7 +124,7 @@ describe.skipIf(under === undefined)('a context in the language server', () => {
       waitFor(async () => {
         const position = { resource: 'pods', namespace: '', field, text, offset: text.length };
         const { items, isReading } = await client.request('etcdList/completeSelector', position);
-        return !isReading && items;
+        return isReading ? undefined : items;
       });
     const expected = await complete(etcd, 'labelSelector', 'app=');
     expect(expected.map(({ label }) => label)).toContain('web');

@@ -28,7 +28,7 @@ it('counts and sizes are those of what is stored, and counting reads no values',
   const stored = await client.request('etcdList/storedResources', null);
   expect(stored).toHaveLength(counts.size);
   expect(stored.map(({ keys }) => keys)).toEqual(
-    stored.map(({ keys }) => keys).toSorted((a, b) => b - a),
+    stored.map(({ keys }) => keys).toSorted((a = 0, b = 0) => b - a),
   );
   const pods = stored.find(({ resource }) => resource === 'pods');
   expect(pods).toEqual({

@@ -11,7 +11,7 @@ import {
   LONGEST_DELAY_MS,
   SHORTEST_DELAY_MS,
 } from '../../../server/features/language/diagnosticsPublisher';
-import { MOST_NAMESPACES } from '../../../server/features/resources';
+import { MAX_NAMESPACES } from '../../../server/sources/source';
 import { MOST_CACHES } from '../../../server/features/watchCaches/watchCaches';
 import {
   MAX_FILE_LENGTH,
@@ -107,7 +107,7 @@ const OF_FILES: readonly Row[] = [
 ];
 
 const OF_LISTS: readonly Row[] = [
-  ['namespaces suggested', `the first ${count(Number(MOST_NAMESPACES))}`, 'type the name'],
+  ['namespaces suggested', `the first ${count(MAX_NAMESPACES)}`, 'type the name'],
   ['rows in a document of **Run query to the side**', count(MOST_ROWS), 'use **Run** to see all'],
   ['watch caches at a time', count(MOST_CACHES), 'stop one first'],
   ['runs in **History**', count(maxRuns), 'the oldest is removed'],
