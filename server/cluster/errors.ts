@@ -29,9 +29,6 @@ export class ClusterError extends Error {
   }
 }
 
-/** The user's word cannot be the name of a resource. */
-export class ResourceNameError extends ClusterError {}
-
 export interface StatusFields {
   /** The HTTP status code. */
   readonly status: number;

@@ -8,13 +8,13 @@ import { keyText } from '../kube/print/keyText';
 import type { ListNotice } from '../lists/notices';
 import { noticeText, type NoticeAdvice } from '../notices/noticeText';
 import type { PreparedList } from '../lists/prepare';
-import { runList, type ListHandlers } from '../lists/run';
+import { runList, type ListHandlers, type ListOutcome } from '../lists/run';
 import type { TableColumns } from '../kube/printing/tableColumns';
 import type { StoreMetrics } from '../metrics/storeMetrics';
 import { emptyRootSentence } from '../notices/requestFailures';
 import { unreadableReason } from '../notices/storeFailures';
 import type { Failure } from '../protocol/errors';
-import type { ListDone, ListParams, Taken, UnreadableEntry } from '../protocol/model';
+import type { ListDone, ListParams, ListTotal, Taken, UnreadableEntry } from '../protocol/model';
 import type { OpenList } from '../sources/source';
 import type { ListOptions, RequestRecord, TotalRecord } from '../store/interfaces';
 import { requestForm, totalForm } from '../store/receiptForm';
@@ -124,15 +124,8 @@ async function list(
     measured: takeMeasured(params, prepared, connection),
   });
   const failure = failureOfList(events.failure ?? run.error, connection);
-  const { total: receipt } = run.totals;
-  const total = opened.counters
-    ? await running.served.end(opened.counters, failure)
-    : receipt && totalForm(receipt, Number);
-  if (total === undefined) throw run.error ?? new Error('a list without totals');
+  const total = await totalOf(run, opened, running, failure);
   if (failure && isEtcdFailure(failure)) deps.log.warn(`etcdList/list: ${failure.sentence}`);
-  if (receipt && run.error === undefined) {
-    for (const text of opened.notes?.(receipt) ?? []) events.notice(text);
-  }
   const { emptyRoot } = run;
   if (emptyRoot !== undefined) events.notice(emptyRootSentence(emptyRoot, connection.remedies));
   await events.sent();
@@ -143,6 +136,28 @@ async function list(
     ...(emptyRoot === undefined ? {} : { otherRoots: emptyRoot.others }),
     commands: commandsFor(query, prepared.target, connection, follow),
   };
+}
+
+interface Opened extends OpenList {
+  /** How a watch cache served the list. */
+  readonly notes?: (total: TotalRecord) => string[];
+}
+
+/** Throws the list's error if nothing was read. */
+async function totalOf(
+  { totals: { total: receipt }, error }: ListOutcome,
+  { counters, notes }: Opened,
+  { events, served }: Running,
+  failure: Failure | undefined,
+): Promise<ListTotal> {
+  const total = counters
+    ? await served.end(counters, failure)
+    : receipt && totalForm(receipt, Number);
+  if (total === undefined) throw error ?? new Error('a list without totals');
+  if (receipt && notes && error === undefined) {
+    for (const text of notes(receipt)) events.notice(text);
+  }
+  return total;
 }
 
 /** Undefined if cells were not requested, or kubectl shows only name and age. */
@@ -170,7 +185,7 @@ async function openList(
   connection: OpenConnection,
   { holder, settings, clock, log, metrics, caches }: ListDeps,
   { events, served, signal }: Running,
-): Promise<OpenList & { readonly notes?: (total: TotalRecord) => string[] }> {
+): Promise<Opened> {
   if (params.query.serveFrom !== undefined) {
     const store = await caches.storeFor(connection, list.target, params, signal);
     const notes = (total: TotalRecord): string[] =>

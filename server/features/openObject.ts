@@ -4,7 +4,7 @@ import { cellText } from '../common/text/escape';
 import { thousands } from '../common/text/numbers';
 import { detectEncoding } from '../kube/decode/encoding';
 import { DecodeError, TransformError } from '../kube/decode/errors';
-import { decodeObject } from '../kube/decode/object';
+import { decodeObject, type StoredObject } from '../kube/decode/object';
 import { readByKey } from '../kube/encryption/encryption';
 import { metadataFields } from '../kube/fields/selectableFields';
 import { yamlText } from '../kube/print/encode';
@@ -15,7 +15,7 @@ import { isSecret, mayBeSecret } from '../kube/print/secrets';
 import type { Remedies } from '../notices/remedies';
 import { unreadableReason } from '../notices/storeFailures';
 import type { OpenedObject, OpenObjectParams } from '../protocol/model';
-import type { StoredEntry } from '../sources/source';
+import type { Source, StoredEntry } from '../sources/source';
 import type { ConnectionHolder } from './connectionHolder';
 import { InvalidParamsError, badRequest } from './failures';
 import { listedTarget } from './knownTargets';
@@ -78,6 +78,11 @@ function revisionOf(text: string): bigint {
   throw new InvalidParamsError('"revision" of the parameters must be a revision in digits.');
 }
 
+function decode({ key, value }: StoredEntry, { etcd }: Source): StoredObject {
+  const plain = etcd ? readByKey(etcd, value, key) : value;
+  return decodeObject(plain, metadataFields(true), undefined, 'metadata');
+}
+
 /** In the version that `etcd-list get` prints. */
 function opened(
   stored: StoredEntry,
@@ -87,14 +92,8 @@ function opened(
   const title = titleOf(stored.key);
   const target = listedTarget(params.resource, connection);
   try {
-    const { key, modRevision, value: bytes } = stored;
-    const { etcd } = connection.source;
-    const decoded = decodeObject(
-      etcd ? readByKey(etcd, bytes, key) : bytes,
-      metadataFields(true),
-      undefined,
-      'metadata',
-    );
+    const { key, modRevision } = stored;
+    const decoded = decode(stored, connection.source);
     const object = target?.convert?.(decoded) ?? decoded;
     const group = target?.groupResource.group ?? '';
     const options = { key, modRevision, reveal: params.reveal, group };
