@@ -34,9 +34,9 @@ const command = (name: string): string[] =>
 
 it('etcd-list --version and errors load no package but the parser of arguments', () => {
   const few = ['commander', 'get-east-asian-width'];
-  expect(packagesOf('server/cli/main.ts')).toEqual(few);
+  expect(packagesOf('server/cli/main.ts')).toEqual(['commander']);
   expect(packagesOf('server/cli/main.ts', 'server/cli/reportError.ts')).toEqual(few);
-  expect(command('token')).toEqual(few);
+  expect(command('token')).toEqual(['commander']);
   expect(command('metrics')).toEqual(few);
 });
 
