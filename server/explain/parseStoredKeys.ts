@@ -33,16 +33,8 @@ export function parseStoredKeys(given: StoredKeysTexts): StoredKeys | string | u
   }
   const keys = /^\d{1,15}$/.test(count) ? Number(count) : Infinity;
   if (keys > MOST_KEYS) return `"${excerpt(given.keys)}" is not a number of keys: use digits only.`;
-  const { checkpoints } = given;
-  if (checkpoints && !isAscending(checkpoints, keys)) {
-    return 'The pages of the run do not fit the number of keys.';
-  }
-  const matches: Matches | undefined = checkpoints
-    ? { kind: 'run', checkpoints }
-    : matchesOf(rate, given.clustered);
-  if (matches === undefined) {
-    return `"${excerpt(given.matchRate)}" is not a match rate, such as 1% or 0.01.`;
-  }
+  const matches = given.checkpoints ? runMatches(given.checkpoints, keys) : matchesOf(rate, given);
+  if (typeof matches === 'string') return matches;
   const bytes = size === '' ? undefined : parseByteSize(size);
   if (size !== '' && bytes === undefined) {
     return `"${excerpt(given.objectSize)}" is not a size, such as 2KiB.`;
@@ -51,20 +43,24 @@ export function parseStoredKeys(given: StoredKeysTexts): StoredKeys | string | u
   return { keys, ...sizes, matches, source: { kind: 'given' } };
 }
 
-function isAscending(checkpoints: readonly Checkpoint[], maxKeys: number): boolean {
-  return checkpoints.every(({ keys, matched }, i) => {
+function runMatches(checkpoints: readonly Checkpoint[], maxKeys: number): Matches | string {
+  const isAscending = checkpoints.every(({ keys, matched }, i) => {
     const before = checkpoints[i - 1] ?? START;
     return keys > before.keys && keys <= maxKeys && matched >= before.matched;
   });
+  return isAscending
+    ? { kind: 'run', checkpoints }
+    : 'The pages of the run do not fit the number of keys.';
 }
 
 type Three = [string, string, string];
 
 const plain = (text: string): string => text.trim().replaceAll(',', '');
 
-/** Undefined for invalid text. */
-function matchesOf(rate: string, clustered: boolean): Matches | undefined {
+function matchesOf(rate: string, { matchRate, clustered }: StoredKeysTexts): Matches | string {
   if (rate === '') return { kind: 'unknown' };
   const share = parseShare(rate);
-  return share === undefined ? undefined : { kind: 'share', share: exactly(share), clustered };
+  if (share === undefined)
+    return `"${excerpt(matchRate)}" is not a match rate, such as 1% or 0.01.`;
+  return { kind: 'share', share: exactly(share), clustered };
 }

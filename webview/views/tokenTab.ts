@@ -227,7 +227,10 @@ export class TokenTab implements View {
     previous: { readonly token: TokenState } | null,
   ): void {
     if (ready && this.controller.inspector.takeFocusRequest()) this.paste.element.focus();
-    if (token === previous?.token) return;
+    if (token !== previous?.token) this.show(token);
+  }
+
+  private show(token: TokenState): void {
     const { facts, failure } = token;
     this.paste.set(token.text);
     setHidden(this.failure, failure === null);
