@@ -19,8 +19,9 @@ export type JsonObject = Readonly<Record<string, JsonValue>>;
 
 /** Matches a long integer value. A false match inside a string only costs time. */
 const LONG_INTEGER = /[:[,]\s*-?\d{16}/;
-/** Fewer digits and smaller exponents than these cannot leave the range of a double. */
-const PERHAPS_HUGE = /\d{200}|[eE]\+?\d{3}/;
+/** Fewer digits and smaller exponents cannot leave the range of a double. A UID does not match. */
+const PERHAPS_HUGE = /(?:^|[:[,])\s*-?(?:\d{200}|\d+(?:\.\d+)?[eE]\+?\d{3})/;
+
 /**
  * Parses a stored JSON object. Integers beyond 2^53 become bigint; no member name is special. The
  * last of repeated members wins. If `isStruct`, they are merged and `onReplaced` gets each replaced
@@ -57,14 +58,9 @@ export function isInteger(value: JsonValue, bits: 32 | 64): value is number | bi
 
 /** Whether arrays and objects are nested more than `levels` deep, whatever the depth. */
 export function isDeeper(value: JsonValue, levels: number): boolean {
-  let layer: readonly JsonValue[] = [value];
-  for (let level = 0; layer.length > 0; level++) {
-    if (level > levels) return true;
-    layer = layer.flatMap((one) =>
-      typeof one === 'object' && one !== null ? Object.values<JsonValue>(one) : [],
-    );
-  }
-  return false;
+  if (levels < 0) return true;
+  if (typeof value !== 'object' || value === null) return false;
+  return Object.values<JsonValue>(value).some((one) => isDeeper(one, levels - 1));
 }
 
 /** A member of its own, never one inherited from JavaScript's object prototype. */

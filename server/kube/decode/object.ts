@@ -36,6 +36,8 @@ export interface StoredObject {
   readonly fields: StringSet;
   /** The stored value, after encryption at rest is undone. */
   readonly value: Uint8Array;
+  /** The parsed `value`, if the object keeps it. */
+  readonly members?: JsonObject;
 }
 
 /** How much must be valid. `metadata` is for showing damaged objects. */
@@ -138,12 +140,16 @@ function decodeProtobuf(
 const MAX_DEPTH = 500;
 
 /** The members of an object stored as JSON or CBOR. Throws `DecodeError`. */
-export function storedMembers({ value, encoding }: StoredObject): JsonObject {
-  // An empty value is an empty object.
-  if (value.length === 0) return {};
-  const members = encoding === 'cbor' ? parseCborObject(value) : parseJsonObject(value);
+export function storedMembers(object: StoredObject): JsonObject {
+  const members = object.members ?? parseMembers(object);
   if (!isDeeper(members, MAX_DEPTH)) return members;
   throw new DecodeError('the object is nested too deeply to be shown');
+}
+
+function parseMembers({ value, encoding }: StoredObject): JsonObject {
+  // An empty value is an empty object.
+  if (value.length === 0) return {};
+  return encoding === 'cbor' ? parseCborObject(value) : parseJsonObject(value);
 }
 
 function decodeJson(

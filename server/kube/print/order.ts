@@ -19,10 +19,10 @@ export function orderWithin(order: MemberOrder, name: string, value: JsonValue):
 
 const isNumber = (name: string): boolean => /^\d+$/.test(name);
 
-/** The members as JSON has them. Upstream: maps in `encoding/json`. */
-export function jsonMembers(object: JsonObject, order: MemberOrder): [string, JsonValue][] {
-  const members = Object.entries(object);
-  return order === 'given' ? members : members.sort(([a], [b]) => compareUtf8(a, b));
+/** The names of the members, in the order of JSON. Upstream: maps in `encoding/json`. */
+export function jsonNames(object: JsonObject, order: MemberOrder): string[] {
+  const names = Object.keys(object);
+  return order === 'given' ? names : names.sort(compareUtf8);
 }
 
 /** Negative, zero or positive. Upstream: `keyList.Less` of `go.yaml.in/yaml/v2`. */

@@ -22,6 +22,7 @@ export function servedItem(members: JsonObject, target: ListTarget): ListItem<St
     metadata: jsonMetadata(members, 'drop'),
     // The server has applied the field selector.
     fields: new Map(),
+    members,
     get value() {
       return (bytes ??= utf8(compactJson(members)));
     },

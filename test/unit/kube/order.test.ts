@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { compareYamlKeys, jsonMembers } from '../../../server/kube/print/order';
+import { compareYamlKeys, jsonNames } from '../../../server/kube/print/order';
 import { printJson } from '../../../server/kube/print/printable';
 import { yamlText } from '../../../server/kube/print/encode';
 
@@ -14,7 +14,7 @@ describe("kubectl's order of members", () => {
 
   it('in JSON is that of the bytes', () => {
     const object = { b: 1, '10': 1, '9': 1, '\u{1f600}': 1, '\uffee': 1, B: 1 };
-    const names = jsonMembers(object, 'kubectl').map(([name]) => name);
+    const names = jsonNames(object, 'kubectl');
     expect(names).toEqual(['10', '9', 'B', 'b', '\uffee', '\u{1f600}']);
   });
 
