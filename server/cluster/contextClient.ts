@@ -65,22 +65,38 @@ class TimedCall implements Call {
   }
 }
 
-/** The names of all contexts. Runs no login plugin, and contacts no server. */
+/** A kubectl that only reads its kubeconfig needs far less. */
+const CONTEXT_NAMES_TIMEOUT_MS = 5000;
+
+/**
+ * The sorted names of all contexts. Runs no login plugin, and contacts no server. Throws only for a
+ * kubeconfig that exists and cannot be read, or was named and is missing.
+ */
 export async function contextNames(options: ClientOptions): Promise<string[]> {
   const { loadKubeconfig } = await import('./kubeconfig');
-  const config = await loadKubeconfig(options).catch(() => undefined);
-  const names = [...(config?.contexts.keys() ?? [])];
-  const call = new TimedCall(options, options.signal);
+  let unreadable: NeedsKubectlError | undefined;
   try {
-    // A wrapper, such as that of k3s, has a kubeconfig of its own.
-    names.push(...(await kubectlContexts(call.programs.options)));
+    const { contexts } = await loadKubeconfig(options);
+    if (contexts.size > 0) return [...contexts.keys()].toSorted();
   } catch (error) {
-    if (names.length === 0 || options.signal.aborted) throw call.explain(error, 'the kubeconfig');
-  } finally {
-    call.deadline.pause();
+    if (!(error instanceof NeedsKubectlError)) throw error;
+    unreadable = error;
   }
-  return [...new Set(names)].toSorted();
+  // A wrapper, such as that of k3s, has a kubeconfig of its own.
+  const deadline = new Deadline(CONTEXT_NAMES_TIMEOUT_MS, options.signal, options.clock);
+  try {
+    const quiet = { ...options, signal: deadline.signal, onStderr: () => undefined };
+    return (await kubectlContexts(quiet)).toSorted();
+  } catch {
+    options.signal.throwIfAborted();
+    if (unreadable !== undefined) throw unreadable;
+    return [];
+  } finally {
+    deadline.pause();
+  }
 }
+
+const KUBECTL_ERROR = /^(?:error: |Unable to connect |The connection to )/;
 
 /** Reads nothing, and starts nothing, before the first `get`. Requests may overlap. */
 export class ContextClient {
@@ -94,6 +110,7 @@ export class ContextClient {
   private keepsKuberc = false;
   private contextName: string | undefined;
   private serverUrl: string | undefined;
+  private lastLine = '';
 
   constructor(
     context: string,
@@ -206,8 +223,15 @@ export class ContextClient {
     return this.target;
   }
 
-  /** A kuberc can set default flags that `get --raw` refuses. */
   private forKubectl(options: KubectlOptions): KubectlOptions {
-    return this.keepsKuberc ? options : { ...options, env: { ...options.env, KUBERC: 'off' } };
+    // A kuberc can set default flags that `get --raw` refuses.
+    const env = this.keepsKuberc ? options.env : { ...options.env, KUBERC: 'off' };
+    if (this.options.onStderr === undefined) return { ...options, env };
+    // Each request of a command would show the same error.
+    const onStderr = (line: string): void => {
+      if (line !== this.lastLine || !KUBECTL_ERROR.test(line)) options.onStderr(line);
+      this.lastLine = line;
+    };
+    return { ...options, env, onStderr };
   }
 }

@@ -2,6 +2,7 @@
 import { isAbsolute, resolve, sep } from 'node:path';
 import * as v from 'valibot';
 import { cellText } from '../common/text/escape';
+import { environmentProxy } from './environmentProxy';
 import { NeedsKubectlError } from './errors';
 import type { Entry, Kubeconfig } from './kubeconfig';
 import type { Environment } from './runProgram';
@@ -62,6 +63,8 @@ export type UserSettings = v.InferOutput<typeof UserFields>;
 export interface ContextSettings {
   readonly name: string;
   readonly cluster: ClusterSettings;
+  /** From the cluster or the environment; empty for none. May hold a password. */
+  readonly proxyUrl: string;
   /** Has `exec` only if the plugin must run. */
   readonly user: UserSettings;
 }
@@ -80,11 +83,11 @@ export function contextSettings(
   );
   const ca = inFolder(folder, fields['certificate-authority']);
   const cluster = { ...fields, 'certificate-authority': ca };
-  requireKnownProxy(cluster, env);
+  const proxyUrl = findProxy(cluster, env);
   const user = userSettings(config, context.user);
   // Like kubectl, send no credentials in plain text.
   const isPlain = cluster.server.startsWith('http:');
-  return { name, cluster, user: isPlain ? v.parse(UserFields, { as: user.as }) : user };
+  return { name, cluster, proxyUrl, user: isPlain ? v.parse(UserFields, { as: user.as }) : user };
 }
 
 function userSettings({ users }: Kubeconfig, name: string): UserSettings {
@@ -122,16 +125,10 @@ function parseEntry<Schema extends v.GenericSchema>(
 }
 
 /** The library reads no proxy variables, and tunnels plain HTTP, which most proxies refuse. */
-function requireKnownProxy(cluster: ClusterSettings, env: Environment): void {
-  const { protocol, hostname } = new URL(cluster.server);
-  const proxy = cluster['proxy-url'];
-  if (proxy !== '') {
-    const known = protocol === 'https:' ? /^(?:https?|socks5):\/\// : /^socks5:\/\//;
-    if (known.test(proxy)) return;
-    throw new NeedsKubectlError('only kubectl can use the proxy-url of this context');
-  }
-  const variable = protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY';
-  const isSet = [variable, variable.toLowerCase()].some((each) => (env[each] ?? '') !== '');
-  const isLoopback = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/.test(hostname);
-  if (isSet && !isLoopback) throw new NeedsKubectlError(`only kubectl can use ${variable}`);
+function findProxy(cluster: ClusterSettings, env: Environment): string {
+  const server = new URL(cluster.server);
+  const proxy = cluster['proxy-url'] || environmentProxy(server, env);
+  const known = server.protocol === 'https:' ? /^(?:https?|socks5h?):\/\// : /^socks5h?:\/\//;
+  if (proxy === '' || (known.test(proxy) && URL.canParse(proxy))) return proxy;
+  throw new NeedsKubectlError('only kubectl can use the proxy of this context');
 }

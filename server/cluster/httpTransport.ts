@@ -18,6 +18,8 @@ import { SharedLogin, type SharedLoginOptions } from './sharedLogin';
 /** As in client-go, for replies with `Retry-After`. */
 const MAX_RETRIES = 10;
 const MAX_MESSAGE_LENGTH = 1000;
+/** A firewall or a laptop's sleep ends an idle connection without a word. */
+const MAX_IDLE_MS = 90_000;
 
 /** Errors of the network. After any other error, kubectl may still connect: it has other TLS rules and CAs. */
 const NETWORK_ERRORS: ReadonlyMap<string, string> = new Map([
@@ -29,6 +31,11 @@ const NETWORK_ERRORS: ReadonlyMap<string, string> = new Map([
   ['ENETUNREACH', 'no route to the host'],
   ['ENOTFOUND', 'unknown host'],
   ['EAI_AGAIN', 'unknown host'],
+]);
+
+const CREDENTIAL_ERRORS: ReadonlyMap<string, string> = new Map([
+  ['ERR_OSSL_X509_KEY_VALUES_MISMATCH', 'the client key does not belong to the client certificate'],
+  ['ERR_INVALID_CHAR', 'the token or user name has a line break or another invalid character'],
 ]);
 
 const text = v.fallback(v.string(), '');
@@ -51,10 +58,11 @@ export class HttpTransport {
   private readonly server: URL;
   private readonly login: SharedLogin;
   private hasAnswered = false;
+  private usedAt = 0;
 
   constructor(
     private readonly settings: ContextSettings,
-    options: SharedLoginOptions,
+    private readonly options: SharedLoginOptions,
   ) {
     this.server = new URL(settings.cluster.server);
     this.login = new SharedLogin(settings, options);
@@ -64,7 +72,9 @@ export class HttpTransport {
   async *get(path: string, options: GetOptions, call: Call): AsyncGenerator<Uint8Array> {
     const { signal } = call.deadline;
     const { accept = 'application/json, */*', newConnection = false } = options;
-    if (newConnection) this.login.disconnect();
+    const now = this.options.clock.now();
+    if (newConnection || now - this.usedAt > MAX_IDLE_MS) this.login.disconnect();
+    this.usedAt = now;
     try {
       const response = await this.sendWithRetries({ path, accept }, call);
       const body = readBody(response, signal);
@@ -131,8 +141,12 @@ export class HttpTransport {
   }
 
   private connectionError(path: string, cause: NodeJS.ErrnoException): ClusterError {
+    const fault = CREDENTIAL_ERRORS.get(cause.code ?? '');
+    if (fault !== undefined) {
+      return new ClusterError(`${this.cannotRead(path)}: ${fault}`, { kind: 'login', cause });
+    }
     const known = NETWORK_ERRORS.get(cause.code ?? '');
-    const proxy = this.settings.cluster['proxy-url'] === '' ? '' : ' through its proxy';
+    const proxy = this.settings.proxyUrl === '' ? '' : ' through its proxy';
     const why = known ?? cellText(cause.message.trim());
     const message = `${this.cannotRead(path)} from ${this.server.host}${proxy}: ${why}`;
     const isFinal = this.hasAnswered || (known !== undefined && proxy === '');
@@ -162,7 +176,10 @@ function retryAfterSeconds({ statusCode = 0, headers }: IncomingMessage): number
 function statusError(what: string, response: IncomingMessage, body: string): StatusError {
   const { statusCode: status = 0, statusMessage = '', headers } = response;
   const parsed = v.safeParse(StatusBody, body);
-  const plain = headers['content-type']?.startsWith('text/plain') === true ? body.trim() : '';
+  // Go sends no type when it refuses plain HTTP on a TLS port.
+  const plain = (headers['content-type'] ?? 'text/plain').startsWith('text/plain')
+    ? body.trim()
+    : '';
   const { reason, message, metadata } = parsed.success
     ? parsed.output
     : { reason: '', message: plain, metadata: { continue: '' } };

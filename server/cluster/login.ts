@@ -32,7 +32,7 @@ export async function logIn(settings: ContextSettings, options: LoginOptions): P
 }
 
 async function createLogin(
-  { name, cluster, user: { exec, ...user } }: ContextSettings,
+  { name, cluster, proxyUrl, user: { exec, ...user } }: ContextSettings,
   loginOptions: LoginOptions,
 ): Promise<Login> {
   let expiresAt = Infinity;
@@ -52,7 +52,7 @@ async function createLogin(
     // The library accepts http:// only with this flag.
     ...(cluster.server.startsWith('http:') && { 'insecure-skip-tls-verify': true }),
     // As with kubectl, the proxy resolves the server's name.
-    'proxy-url': cluster['proxy-url'].replace(/^socks5:/, 'socks5h:'),
+    'proxy-url': proxyUrl.replace(/^socks5:/, 'socks5h:'),
   };
   const config = new KubeConfig();
   config.loadFromOptions({

@@ -41,7 +41,7 @@ export async function* runProgram(
     // Awaited below, after the output.
     exited.catch(() => undefined);
     child.stderr.setEncoding('utf8').on('data', (lines: string) => {
-      for (const line of lines.trimEnd().split(/\r?\n/)) onStderr(cellText(line));
+      for (const line of lines.trimEnd().split(/\r?\n/)) onStderr(cellText(withoutPasswords(line)));
     });
     yield* addAbortSignal(signal, child.stdout) as AsyncIterable<Uint8Array>;
     const [code] = await exited;
@@ -61,6 +61,9 @@ export async function* runProgram(
   }
   throw failure();
 }
+
+/** kubectl quotes a proxy's URL that it refuses. */
+const withoutPasswords = (line: string): string => line.replace(/:\/\/[^\s/]*@/g, '://***@');
 
 const MAX_OUTPUT_BYTES = 1024 ** 2;
 

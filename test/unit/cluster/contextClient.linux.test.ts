@@ -1,6 +1,6 @@
 /** Both transports of a context, with a fake API server, login plugin and kubectl. */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
+import { createServer, type ServerResponse } from 'node:http';
 import { connect, createServer as createTcpServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
@@ -14,6 +14,7 @@ import {
   type ClientOptions,
 } from '../../../server/cluster/contextClient';
 import { Deadline } from '../../../server/cluster/deadline';
+import type { GetOptions } from '../../../server/cluster/kubectl';
 import { systemClock } from '../../../server/common/clock';
 import { certificatesMissing, makeCertificates } from '../../support/certificates';
 import {
@@ -22,6 +23,7 @@ import {
   startFakeApiServer,
   type Handler,
 } from '../../support/fakeApiServer';
+import { CONFIG_VIEW } from '../../support/fakeKubectl';
 import { waitFor } from '../../support/waitFor';
 
 let home = '';
@@ -62,7 +64,7 @@ esac`,
 
 const limit = (value: number) => ({ value, text: `${value}`, advice: 'Raise it' });
 const options = (change: Partial<ClientOptions> = {}): ClientOptions => ({
-  clock: systemClock,
+  clock: manualClock(),
   signal: new AbortController().signal,
   stdin: 'ignore',
   canPrompt: false,
@@ -72,12 +74,23 @@ const options = (change: Partial<ClientOptions> = {}): ClientOptions => ({
   env: { HOME: home, PATH: join(home, 'bin'), ...change.env },
 });
 
-function open(change?: Partial<ClientOptions>, context = 'prod') {
-  const client = new ContextClient(context, options(change));
+/** Stands still, so that a busy machine does not end a pause between logins. */
+function manualClock() {
+  const clock = { ms: Date.UTC(2020, 0), now: () => clock.ms, monotonic: () => clock.ms };
+  return clock;
+}
+
+function connectTo(context: string, all: ClientOptions): ContextClient {
+  const client = new ContextClient(context, all);
   onTestFinished(() => {
     client.close();
   });
-  return (path = '/api', newConnection = false) => text(client.get(path, { newConnection }));
+  return client;
+}
+
+function open(change?: Partial<ClientOptions>, context = 'prod') {
+  const client = connectTo(context, options(change));
+  return (path = '/api', how: GetOptions = {}) => text(client.get(path, how));
 }
 
 const echo: Handler = (request, response) => response.end(request.url);
@@ -97,7 +110,7 @@ describe('a direct read', () => {
     expect(await get('/metrics')).toBe('/clusters/prod/metrics');
     expect(requests.map(({ method }) => method)).toEqual(['GET', 'GET']);
     expect(sockets.size).toBe(1);
-    await get('/metrics', true);
+    await get('/metrics', { newConnection: true });
     expect(sockets.size).toBe(2);
   });
 
@@ -183,6 +196,71 @@ describe('a direct read', () => {
   });
 });
 
+describe('a long-lived client', () => {
+  it('cancels one request, and finishes the others', async () => {
+    const waiting: ServerResponse[] = [];
+    await serve((_, response, count) => (count > 2 ? response.end('c') : waiting.push(response)));
+    const get = open();
+    const stop = new AbortController();
+    const [first, second] = [get('/a', { signal: stop.signal }), get('/b')];
+    await waitFor(() => waiting.length === 2);
+    stop.abort(new Error('stopped'));
+    await expect(first).rejects.toThrow('stopped');
+    for (const response of waiting) response.end('b');
+    expect([await second, await get('/c')]).toEqual(['b', 'c']);
+  });
+
+  it('sends an Accept header for one request', async () => {
+    await serve(({ headers }, response) => response.end(headers.accept));
+    const get = open();
+    expect([await get('/a', { accept: 'a/b' }), await get()]).toEqual([
+      'a/b',
+      'application/json, */*',
+    ]);
+  });
+
+  it('reads its limits for each request', async () => {
+    await serve(({ url }, response) => url !== '/stall' && response.end('12345'));
+    const changing = { ...options(), byteBudget: limit(4) };
+    const { get } = connectTo('prod', changing);
+    await expect(text(get('/api'))).rejects.toMatchObject({ kind: 'overBudget', byteBudget: 4 });
+    changing.byteBudget = limit(5);
+    expect(await text(get('/api'))).toBe('12345');
+    changing.timeout = limit(20);
+    await expect(text(get('/stall'))).rejects.toMatchObject({ kind: 'timeout', timeoutMs: 20 });
+  });
+
+  it('reads again after the server was unreachable', async () => {
+    await serve(({ socket }, response, count) =>
+      count === 1 ? socket.destroy() : response.end('ok'),
+    );
+    const get = open();
+    await expect(get()).rejects.toMatchObject({ kind: 'unreachable' });
+    expect(await get()).toBe('ok');
+  });
+
+  it('does not reuse a connection that was idle for long', async () => {
+    const { sockets } = await serve();
+    const clock = manualClock();
+    const get = open({ clock });
+    await get();
+    clock.ms += 91_000;
+    await get();
+    expect(sockets.size).toBe(2);
+  });
+
+  it('ends its requests when it is closed', async () => {
+    const { requests } = await serve(() => undefined);
+    const client = connectTo('prod', options());
+    const reply = text(client.get('/api'));
+    await waitFor(() => requests[0]);
+    client.close();
+    await expect(reply).rejects.toMatchObject({ name: 'AbortError' });
+    await expect(text(client.get('/api'))).rejects.toMatchObject({ name: 'AbortError' });
+    expect(requests).toHaveLength(1);
+  });
+});
+
 it('does not count paused time against a deadline', () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
@@ -209,11 +287,44 @@ describe('the kubeconfig', () => {
     expect(await open({ env, kubeconfig: files[1] })()).toBe('/b/api');
   });
 
-  it('lists contexts without kubectl, and adds those that only kubectl knows', async () => {
+  it('asks kubectl for the contexts only if it has none', async () => {
+    const calls = kubectl();
+    expect(await contextNames(options())).toEqual(['k3s']);
     useConfig({ server: 'https://cluster.test' });
     expect(await contextNames(options())).toEqual(['prod']);
-    kubectl();
-    expect(await contextNames(options())).toEqual(['k3s', 'prod']);
+    expect(calls()).toHaveLength(1);
+  });
+
+  it('has no contexts and no error if it is missing, and kubectl is too or fails', async () => {
+    const onStderr = vi.fn();
+    expect(await contextNames(options())).toEqual([]);
+    script('bin/kubectl', 'echo "permission denied" >&2; exit 1');
+    expect(await contextNames(options({ onStderr }))).toEqual([]);
+    expect(onStderr).not.toHaveBeenCalled();
+  });
+
+  it('names a broken file instead of its contexts', async () => {
+    write('.kube/config', 'contexts: [');
+    await expect(contextNames(options())).rejects.toMatchObject({ kind: 'config' });
+  });
+
+  it('finds a context that was added after a request failed', async () => {
+    const get = open();
+    await expect(get()).rejects.toMatchObject({ kind: 'config' });
+    await serve();
+    expect(await get()).toBe('/api');
+  });
+
+  it('stays with the context that was current at first', async () => {
+    const { url } = await serve();
+    const client = connectTo('.', options());
+    await text(client.get('/api'));
+    useConfig({ server: `${url}/other` });
+    expect([await text(client.get('/api')), client.name, client.server]).toEqual([
+      '/api',
+      'prod',
+      url,
+    ]);
   });
 
   it.each([
@@ -252,6 +363,35 @@ describe('kubectl', () => {
     kubectl();
     const kubeconfig = write('empty', '');
     expect(await open({ kubeconfig })()).toContain(`--kubeconfig=${kubeconfig}`);
+  });
+
+  it('finds the name and the URL once for requests that overlap', async () => {
+    const calls = kubectl('https://ann:hunter2@cluster.test:6443');
+    const client = connectTo('.', options());
+    await Promise.all([text(client.get('/a')), text(client.get('/b'))]);
+    expect([client.name, client.server]).toEqual(['k3s', 'https://cluster.test:6443']);
+    expect(calls().filter((call) => call.startsWith('config'))).toHaveLength(2);
+  });
+
+  it.each([
+    ['The connection to the server a.test was refused', 'unreachable'],
+    ['Unable to connect to the server: getting credentials: exec: failed', 'login'],
+    ['Error in configuration: context was not found', 'config'],
+    ['something else', 'other'],
+  ])('gives "%s" the kind %s', async (line, kind) => {
+    script('bin/kubectl', `${CONFIG_VIEW}\necho "${line}" >&2; exit 1`);
+    const message = `kubectl could not read /api in context prod: ${line}`;
+    await expect(open()()).rejects.toMatchObject({ kind, message });
+  });
+
+  it('shows a repeated error once, without the password of a URL', async () => {
+    const line = 'error: invalid proxy-url ftp://ann:hunter2@proxy.test/a@b';
+    script('bin/kubectl', `${CONFIG_VIEW}\necho "${line}" >&2; exit 1`);
+    const lines: string[] = [];
+    const get = open({ onStderr: (each) => lines.push(each) });
+    await expect(get()).rejects.toThrow('kubectl could not read');
+    await expect(get()).rejects.toThrow('kubectl could not read');
+    expect(lines).toEqual(['error: invalid proxy-url ftp://***@proxy.test/a@b']);
   });
 
   it('throws the status that it prints', async () => {
@@ -317,6 +457,19 @@ describe.skipIf(certificatesMissing())('over TLS', () => {
     expect(requests[0]?.headers).not.toHaveProperty('impersonate-user');
   });
 
+  it.each([
+    ['has a line break', { token: 'abc\n' }],
+    [
+      'does not belong',
+      { 'client-certificate': certificates.clientCert, 'client-key': certificates.serverKey },
+    ],
+  ])('says that a credential %s', async (why, user) => {
+    await serveTls(user);
+    const reply = open()();
+    await expect(reply).rejects.toThrow(why);
+    await expect(reply).rejects.toMatchObject({ kind: 'login' });
+  });
+
   it('impersonates a user', async () => {
     const { requests } = await serveTls({ token: 'abc', as: 'ann' });
     await open()();
@@ -377,13 +530,85 @@ describe.skipIf(certificatesMissing())('over TLS', () => {
   it.each([
     ['echo "session expired" >&2; exit 1', /login failed: session expired$/],
     ['echo hunter2; exit', /login printed no token and no certificate$/],
-  ])('does not repeat a login that failed: %s', async (before, message) => {
+  ])('repeats a login that failed only after a pause: %s', async (before, message) => {
     const logins = plugin({}, before);
     await serveTls({ exec });
-    const get = open();
+    const clock = manualClock();
+    const get = open({ clock });
+    await Promise.all([get(), get()].map((reply) => expect(reply).rejects.toThrow(message)));
     await expect(get()).rejects.toThrow(message);
-    await expect(get()).rejects.toThrow(message);
+    await expect(get()).rejects.toMatchObject({ kind: 'login' });
     expect(logins()).toHaveLength(1);
+    plugin({ token: 'abc' });
+    clock.ms += 3000;
+    expect(await get()).toBe('Bearer abc');
+  });
+
+  it('goes on with a login when the request that began it is cancelled', async () => {
+    const logins = plugin({ token: 'abc' }, 'until [ -e "$HOME/go" ]; do /bin/sleep 0.01; done');
+    await serveTls({ exec });
+    const get = open();
+    const stop = new AbortController();
+    const [first, second] = [get('/a', { signal: stop.signal }), get('/b')];
+    await waitFor(() => logins().length === 1);
+    stop.abort(new Error('stopped'));
+    await expect(first).rejects.toThrow('stopped');
+    write('go', '');
+    expect([await second, logins().length]).toEqual(['Bearer abc', 1]);
+  });
+
+  it('stops a login that nobody waits for, and starts another for the next request', async () => {
+    const logins = plugin(
+      { token: 'abc' },
+      '[ -e "$HOME/go" ] || { echo waiting >&2; exec /bin/sleep 600; }',
+    );
+    await serveTls({ exec });
+    const stop = new AbortController();
+    const get = open({
+      onStderr: () => {
+        stop.abort(new Error('stopped'));
+      },
+    });
+    await expect(get('/a', { signal: stop.signal })).rejects.toThrow('stopped');
+    write('go', '');
+    expect([await get(), logins().length]).toEqual(['Bearer abc', 2]);
+  });
+
+  it('logs in once for all requests that get a 401 together', async () => {
+    const logins = plugin({ token: 'old' });
+    await serveTls({ exec }, ({ headers }, response, count) =>
+      response.writeHead(count === 1 || headers.authorization === 'Bearer new' ? 200 : 401).end(),
+    );
+    const get = open();
+    await get();
+    plugin({ token: 'new' });
+    await Promise.all([get(), get(), get()]);
+    expect(logins()).toHaveLength(2);
+  });
+
+  it('reads a token file again after a minute', async () => {
+    write('.kube/token', 'old');
+    await serveTls({ tokenFile: 'token' });
+    const clock = manualClock();
+    const get = open({ clock });
+    await get();
+    write('.kube/token', 'new');
+    expect(await get()).toBe('Bearer old');
+    clock.ms += 60_000;
+    expect(await get()).toBe('Bearer new');
+  });
+
+  it('replaces a token that the server never accepted, after a pause', async () => {
+    write('.kube/token', 'old');
+    await serveTls({ tokenFile: 'token' }, ({ headers }, response) =>
+      response.writeHead(headers.authorization === 'Bearer new' ? 200 : 401).end('ok'),
+    );
+    const clock = manualClock();
+    const get = open({ clock });
+    await expect(get()).rejects.toMatchObject({ status: 401, kind: 'login' });
+    write('.kube/token', 'new');
+    clock.ms += 3000;
+    expect(await get()).toBe('ok');
   });
 
   it('times out on a plugin that waits, without a terminal', async () => {
