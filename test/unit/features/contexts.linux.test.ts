@@ -179,10 +179,14 @@ describe('a context', () => {
     expect((await refusalOf(request)).failure.sentence).toMatch(why);
   });
 
-  it('says that kubectl is missing', async () => {
+  it('says that kubectl is missing only when a context is read', async () => {
     vi.stubEnv('PATH', folder);
-    const { failure } = await refusalOf((await server.start()).request('etcdList/contexts', null));
-    expect(failure.sentence).toBe('kubectl was not found: install it, or add its folder to PATH.');
+    const client = await server.start();
+    expect(await client.request('etcdList/contexts', null)).toEqual([]);
+    const { failure } = await refusalOf(client.request('etcdList/contextUsage', prod));
+    expect(failure.sentence).toMatch(
+      /kubectl was not found: install it, or add its folder to PATH/,
+    );
   });
 
   it.each(['cancel', 'shutdown'])('ends kubectl on %s', async (how) => {
