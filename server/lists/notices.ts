@@ -2,7 +2,7 @@
 import type { ListOptions } from '../store/interfaces';
 import { isUnfiltered } from '../store/predicate';
 import { mayStream } from '../store/streamRule';
-import type { EncryptedNote, MisplacedNote } from '../targets/itemNotes';
+import type { EncryptedNote, MisplacedNote, UnconvertedNote } from '../targets/itemNotes';
 import type { LookupNotice } from '../targets/lookupNotice';
 import type { ListRequest } from './request';
 
@@ -24,6 +24,7 @@ export type ListNotice =
   | { readonly kind: 'prefixIsKey' }
   | EncryptedNote
   | MisplacedNote
+  | UnconvertedNote
   | { readonly kind: 'nonObjects'; readonly values: number; readonly encoded: number };
 
 /** Notices that are known before anything is read. */

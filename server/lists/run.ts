@@ -1,7 +1,7 @@
 /** Runs a list, wherever it was asked for: on the command line, in the panel or in a query file. */
 import type { EtcdReader } from '../etcd/interfaces';
 import type { ListItem, RangeMeasure, RequestRecord } from '../store/interfaces';
-import { EncryptedNotes, MisplacedNotes } from '../targets/itemNotes';
+import { EncryptedNotes, MisplacedNotes, UnconvertedNotes } from '../targets/itemNotes';
 import { findEmptyRoot, type EmptyRoot } from '../targets/storedKeys';
 import type { StoredValue } from '../targets/target';
 import { NotFoundError } from './errors';
@@ -83,16 +83,18 @@ function hooksOf(
   { request, target }: PreparedList,
   events: ListHandlers,
 ): Omit<PageHooks<StoredValue>, 'signal'> {
-  const encrypted = new EncryptedNotes(target.name);
-  const misplaced = new MisplacedNotes(target);
+  const itemNotes = [
+    new EncryptedNotes(target.name),
+    new MisplacedNotes(target),
+    new UnconvertedNotes(request.resource, target),
+  ];
   let hasFallenBack = false;
   return {
     stream: request.stream,
     ...(request.skipUnreadable && request.name === undefined ? { unreadable: 'skip' } : {}),
     onRequest: events.request,
     onItems: (items) => {
-      for (const note of encrypted.of(items)) events.notice(note);
-      for (const note of misplaced.of(items)) events.notice(note);
+      for (const notes of itemNotes) for (const note of notes.of(items)) events.notice(note);
       return events.rows(items);
     },
     onFallback: (reason) => {

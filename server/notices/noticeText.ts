@@ -37,6 +37,8 @@ export function noticeText(notice: ListNotice, advice: NoticeAdvice): string {
       return `The object at ${utf8Lossy(notice.key)} is named ${JSON.stringify(notice.name)}.`;
     case 'moreMisplaced':
       return 'More objects have a name that differs from their key.';
+    case 'unconverted':
+      return `showing the stored version ${notice.shown}: only an API server converts it to ${notice.wanted}`;
     case 'nonObjects':
       return nonObjectsText(notice.values, notice.encoded);
     default:

@@ -1,8 +1,8 @@
-/** Notes about listed objects: which are encrypted, and with what key; which are named unlike their etcd key. */
+/** Notes about listed objects that are encrypted, named unlike their etcd key, or in another version. */
 import { utf8Lossy } from '../common/bytes';
 import { EncryptedObject } from '../kube/encryption/encryptedObject';
 import type { ListItem } from '../store/interfaces';
-import type { ListTarget, StoredValue } from './target';
+import { namesBuiltInVersion, type ListTarget, type StoredValue } from './target';
 
 /** A list could have a new key name for each object, and a damaged or copied store many objects misplaced. */
 const MOST_NOTES = 5;
@@ -17,6 +17,35 @@ export type MisplacedNote =
   /** `name` includes the namespace, if there is one. */
   | { readonly kind: 'misplaced'; readonly key: Uint8Array; readonly name: string }
   | { readonly kind: 'moreMisplaced' };
+
+export interface UnconvertedNote {
+  readonly kind: 'unconverted';
+  /** With their group, as in `apiVersion`. */
+  readonly shown: string;
+  readonly wanted: string;
+}
+
+/** Only an API server converts built-in objects to the version that the user named. */
+export class UnconvertedNotes {
+  private wanted: string | undefined;
+
+  constructor(word: string, target: ListTarget) {
+    const { groupResource, version } = target;
+    if (!namesBuiltInVersion(word, target)) return;
+    this.wanted = groupResource.group === '' ? version : `${groupResource.group}/${version}`;
+  }
+
+  /** At most one note for a list. */
+  of(items: readonly ListItem<StoredValue>[]): UnconvertedNote[] {
+    const { wanted } = this;
+    if (wanted === undefined) return [];
+    const versions = items.map(({ object }) => object.object?.apiVersion ?? '');
+    const shown = versions.find((each) => each !== '' && each !== wanted);
+    if (shown === undefined) return [];
+    this.wanted = undefined;
+    return [{ kind: 'unconverted', shown, wanted }];
+  }
+}
 
 export class EncryptedNotes {
   private readonly seen = new Set<string>();

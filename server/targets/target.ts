@@ -58,6 +58,12 @@ export interface ListTarget {
   readonly columns?: TableColumns;
 }
 
+/** Whether the user's word has a version, as `deployments.v1.apps` does, and the target is built in. */
+export const namesBuiltInVersion = (word: string, target: ListTarget): boolean =>
+  target.kind === 'objects' &&
+  target.objectKind === undefined &&
+  word.includes(`.${target.version}.`);
+
 export interface DecoderOptions {
   /** A field selector will ask for the selectable fields. */
   readonly readsFields: boolean;

@@ -80,7 +80,7 @@ export const REQUESTS: readonly SourceRequest[] = [
   refuses('pods --field-selector=spec.color=red', 'field label not supported: spec.color'),
   refuses('books --field-selector=spec.price=1', 'selectableFields'),
   refuses('books.v9.press.example.com', 'is not served in version v9: use v1'),
-  refuses('horizontalpodautoscalers.v9.autoscaling', 'v9'),
+  refuses('horizontalpodautoscalers.v9.autoscaling', 'there is no resource'),
   refuses('boks.press.example.com', 'there is no resource "boks.press.example.com"'),
   refuses('pods --resource-version-match=Exact', 'invalid options'),
   refuses('pods --continue=e30', 'invalid continue token'),

@@ -26,6 +26,7 @@ const DIFFERENCES: readonly (readonly [why: string, text: RegExp])[] = [
   ['each source has its own cost', /^.*(?:evaluated :| · |round trip|cost unknown).*\n/gm],
   ['only etcd is searched by reading definitions', /^note: reading .*definitions? of .*\n/gm],
   ['only etcd is read in place of a watch cache', /^note: with resourceVersion=.*\n/gm],
+  ['only an API server converts built-in objects', /^note: showing the stored version .*\n/gm],
   ['an API server does not show its keys', /, starting right after .*/g],
   ['the command that lists resources differs', /; "[\w -]+resources" lists .*/g],
   ['the cluster keeps writing', /(?<=^ {2}revision |compacts revision |current: )\d+/gm],
@@ -138,6 +139,17 @@ describe.skipIf(under === undefined)('etcd, a snapshot and an API server', () =>
     ])) {
       expect([result.code, result.stderr]).toEqual([code, expect.stringContaining(text)]);
     }
+  });
+
+  it('says so if it shows another version than the one that was named', async () => {
+    const [etcd, saved, served] = await onAll('get horizontalpodautoscalers.v1.autoscaling');
+    const note = 'stored version autoscaling/v2: only an API server converts it to autoscaling/v1';
+    expect([etcd, saved, served].map(({ stderr }) => stderr.includes(note))).toEqual([
+      true,
+      true,
+      false,
+    ]);
+    expect((await onEtcd('get deployments.v1.apps')).stderr).not.toContain('stored version');
   });
 
   it.each([

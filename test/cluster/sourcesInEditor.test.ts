@@ -15,6 +15,7 @@ const under = await clusterUnderTest();
 const DIFFERENCES: readonly (readonly [why: string, text: RegExp])[] = [
   ['only etcd is searched by reading definitions', /^reading .*definitions? of .*/i],
   ['only etcd is read in place of a watch cache', /^with resourceVersion=.*/i],
+  ['only an API server converts built-in objects', /^showing the stored version .*/i],
   ['the cluster keeps writing', /(?<=current: )\d+/],
 ];
 

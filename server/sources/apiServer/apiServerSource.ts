@@ -20,7 +20,7 @@ import { readScrape } from '../../metrics/scrape/readScrape';
 import type { StoredResource } from '../../protocol/explorer';
 import type { CustomDefinition } from '../../targets/customDefinition';
 import { MOST_DEFINITIONS } from '../../targets/definitions';
-import { customTarget, type ListTarget } from '../../targets/target';
+import { customTarget, namesBuiltInVersion, type ListTarget } from '../../targets/target';
 import type { TokenOnEtcd, TokenPosition, TokenSearch } from '../../targets/tokenOnEtcd';
 import type {
   ListedObject,
@@ -133,8 +133,7 @@ export class ApiServerSource implements Source {
   /** Our columns of a built-in resource read its preferred version, and a table shows no version. */
   private async findListed(request: ListRequest, options: PrepareOptions): Promise<ListTarget> {
     const found = await this.findTarget(request, options);
-    const namesVersion = request.resource.includes(`.${found.version}.`);
-    if (!namesVersion || found.objectKind !== undefined || options.needsColumns !== true)
+    if (options.needsColumns !== true || !namesBuiltInVersion(request.resource, found))
       return found;
     return this.findTarget(
       { resource: found.name, namespace: '' },
