@@ -1,5 +1,5 @@
 /** The request to explain, and what is known of the API server. */
-import type { SentRequest } from '../language/query/model';
+import type { QueryRequest } from '../language/query/model';
 import { RequestError } from '../lists/errors';
 import { READ_MODES, type ListRequest } from '../lists/request';
 import { findResource } from '../kube/resources/resources';
@@ -92,7 +92,7 @@ const isNamespaced = (resource: string): boolean =>
   findResource(resource)?.resource.namespaced === true;
 
 /** For a query of a query file. */
-export function explainRequestOfQuery(request: SentRequest): ExplainRequest {
+export function explainRequestOfQuery(request: QueryRequest): ExplainRequest {
   const { continue: source, limit, paging, readMode, ...same } = request;
   return {
     ...same,
@@ -103,7 +103,7 @@ export function explainRequestOfQuery(request: SentRequest): ExplainRequest {
   };
 }
 
-function startOf(source: SentRequest['continue']): ListStart {
+function startOf(source: QueryRequest['continue']): ListStart {
   switch (source.kind) {
     case 'none':
       return { kind: 'beginning' };

@@ -26,7 +26,7 @@ import type { OpenDocuments, HoverOther } from '../hover';
 import type { Router } from '../router';
 import type { DocumentWorker } from './documentWorker';
 import { fileContextOf } from './fileContext';
-import { fileRequestOf } from './fileQueries';
+import { fileRequestOf, knownMatch } from './fileQueries';
 import { currentResult, rangeOf } from './queryFeatures';
 
 export interface ExplainParts {
@@ -65,13 +65,9 @@ async function refusedToExplain(
   const refusal = await refusalOf(parts, document, query);
   if (refusal === undefined) return null;
   const { sent } = query;
-  const match = (['', 'Exact', 'NotOlderThan'] as const).find(
-    (known) => known === sent?.resourceVersionMatch,
-  );
-  if (sent !== undefined && match !== undefined) {
+  if (sent !== undefined && knownMatch(sent) !== undefined) {
     const { trail } = explain(explainRequestOfQuery(sent), await parts.facts());
-    if (likelyPath(trail).end.way === 'refused')
-      return toExplain({ ...sent, resourceVersionMatch: match });
+    if (likelyPath(trail).end.way === 'refused') return toExplain(sent);
   }
   throw badRequest(mostLikelyText(refusal));
 }

@@ -1,9 +1,9 @@
 /** Carries a query file's `{{name.continue}}` and watch through the panel to the explanation. */
 import type { ExplainRequest } from '../../explain/explainRequest';
-import type { SentRequest } from '../../language/query/model';
+import type { QueryRequest } from '../../language/query/model';
 import type { FileContext } from '../../protocol/queryToExplain';
 
-export function fileContextOf({ continue: from, watch }: SentRequest): FileContext {
+export function fileContextOf({ continue: from, watch }: QueryRequest): FileContext {
   return { continues: from.kind === 'query' ? from.name : null, isWatch: watch };
 }
 

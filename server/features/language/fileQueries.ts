@@ -45,6 +45,10 @@ function fileQueryOf(
   };
 }
 
+/** Undefined for a match that an API server refuses, and that the panel cannot show. */
+export const knownMatch = (request: QueryRequest): ListQuery['resourceVersionMatch'] | undefined =>
+  (['', 'Exact', 'NotOlderThan'] as const).find((known) => known === request.resourceVersionMatch);
+
 export function fileRequestOf(request: QueryRequest): FileRequest {
   const {
     continue: from,
@@ -58,6 +62,7 @@ export function fileRequestOf(request: QueryRequest): FileRequest {
   } = request;
   const query: ListQuery = {
     ...same,
+    resourceVersionMatch: knownMatch(request) ?? '',
     limit: hasLimit(limit) ? limit : '',
     continueToken: from.kind === 'token' ? from.token : '',
     ...(named && !mayBeMissing ? { named } : {}),

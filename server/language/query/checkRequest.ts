@@ -28,7 +28,7 @@ import {
 import { documentSpan, editsInDocument } from '../text/mappedText';
 import { append } from './append';
 import { MATCH_CHOICES } from './choices';
-import type { ContinueSource, SemanticToken, QueryRequest, SentRequest } from './model';
+import type { ContinueSource, SemanticToken, QueryRequest } from './model';
 import type { QueryFileOptions } from './options';
 import {
   isTrue,
@@ -58,7 +58,7 @@ export interface CheckContext {
 export interface CheckedRequest {
   readonly diagnostics: readonly Diagnostic[];
   readonly request: QueryRequest | undefined;
-  readonly sent?: SentRequest;
+  readonly sent?: QueryRequest;
   readonly selector: SelectorInfo;
   /** Where the texts of the selectors stand. */
   readonly selectorSpans: readonly Span[];
@@ -98,7 +98,7 @@ export function checkRequest(parsed: ParsedRequest, context: CheckContext): Chec
   return {
     diagnostics,
     request,
-    ...(written && { sent: sentRequest(parsed, written) }),
+    ...(written && { sent: written }),
     selector: selectorInfo(parsed, request, from, selectors.requirements),
     selectorSpans: selectors.spans,
     target: from,
@@ -109,12 +109,6 @@ export function checkRequest(parsed: ParsedRequest, context: CheckContext): Chec
       ...continueSemanticTokens(parsed),
     ],
   };
-}
-
-/** The API server refuses other matches than `QueryRequest` can have. */
-function sentRequest({ options }: ParsedRequest, written: QueryRequest): SentRequest {
-  const match = optionText(options, 'resourceVersionMatch');
-  return written.watch ? written : { ...written, resourceVersionMatch: match };
 }
 
 function selectorInfo(
@@ -256,7 +250,7 @@ function toQueryRequest(
     ...readFilters((name) => optionText(options, name)),
     ...texts,
     resourceVersion,
-    resourceVersionMatch: hasMatch ? match : '',
+    resourceVersionMatch: hasMatch || !watch ? match : '',
     continue: source,
     paging,
     readMode,

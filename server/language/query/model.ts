@@ -13,7 +13,7 @@ export type ContinueSource =
   /** The token that the last list of an earlier query ended with; `index` counts the queries. */
   | { readonly kind: 'query'; readonly name: string; readonly index: number };
 
-/** One request, without errors, as the engine takes it. Texts are decoded. */
+/** One request of a query file. Texts are decoded. */
 export interface QueryRequest extends Required<Filters> {
   /** As kubectl names it, such as `pods` or `deployments.apps`; a prefix of keys begins with a slash. */
   readonly resource: string;
@@ -22,7 +22,7 @@ export interface QueryRequest extends Required<Filters> {
   /** A decimal int64; empty or 0 for no limit, negative ones mean none as well. */
   readonly limit: string;
   readonly resourceVersion: string;
-  readonly resourceVersionMatch: '' | 'Exact' | 'NotOlderThan';
+  readonly resourceVersionMatch: string;
   readonly continue: ContinueSource;
   /** Exactly one request, or pages of `limit` that are followed to the end, as kubectl does. */
   readonly paging: 'one' | 'toEnd';
@@ -43,11 +43,6 @@ export interface NamedCluster {
   readonly kubeconfig?: string;
 }
 
-/** The request as it is sent, also where an API server refuses it. */
-export interface SentRequest extends Omit<QueryRequest, 'resourceVersionMatch'> {
-  readonly resourceVersionMatch: string;
-}
-
 /** One block of a query file, or one document of a YAML one. */
 export interface Query {
   /** From `# @name x` or the member `name`. */
@@ -64,8 +59,8 @@ export interface Query {
   readonly line: number;
   /** Undefined while it has errors. */
   readonly request: QueryRequest | undefined;
-  /** Absent where nothing can be sent. */
-  readonly sent?: SentRequest;
+  /** The same, also where an API server would refuse it. Absent where nothing can be sent. */
+  readonly sent?: QueryRequest;
 }
 
 /** Kinds of words, for colours. */
