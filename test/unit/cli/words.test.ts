@@ -334,3 +334,11 @@ it('names the flags that make a list without a limit', () => {
   noticePrinter(context)({ kind: 'notStreamed', because: 'limitAndSelector' });
   expect(notes).toEqual([expect.stringContaining('use --chunk-size=0 without --limit')]);
 });
+
+it.each([
+  ['127.0.0.1:2379', true],
+  ['10.0.0.5:2379', false],
+])('suggests --context if nothing listens at %s: %s', (endpoint, suggests) => {
+  const error = new EtcdError({ code: 'unavailable', fault: 'noListener', message: '', endpoint });
+  expect(describeError(error).text.includes('--context')).toBe(suggests);
+});
