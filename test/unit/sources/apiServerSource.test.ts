@@ -46,6 +46,7 @@ async function list(
   replies: Readonly<Record<string, object>>,
   changed: Partial<ListRequest> = {},
   notices: string[] = [],
+  needsColumns = true,
 ) {
   const [paths, names]: [string[], string[]] = [[], []];
   const get = (path: string) => {
@@ -61,7 +62,7 @@ async function list(
   };
   const prepared = await source.prepare(
     { ...REQUEST, ...changed },
-    { signal, notice, needsColumns: true },
+    { signal, notice, needsColumns },
   );
   const outcome = await runList(
     prepared,
@@ -95,7 +96,9 @@ describe('names', () => {
   ])('resolves %s when discovery fails', async (resource, path) => {
     const paths = ['', '/apps', '/autoscaling', '/networking.k8s.io'];
     const refused = Object.fromEntries(paths.map((each) => [`/apis${each}`, status(403, 'no')]));
-    expect((await list({ ...refused, [path]: page('a') }, { resource })).names).toEqual(['a']);
+    expect((await list({ ...refused, [path]: page('a') }, { resource }, [], false)).names).toEqual([
+      'a',
+    ]);
   });
 
   it('reports why discovery failed for a custom resource', async () => {
