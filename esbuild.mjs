@@ -3,7 +3,7 @@ import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { build, context, transform } from 'esbuild';
 import { thirdPartyNotices } from './generate/notices.mjs';
-import { slimClientNode } from './server/cluster/clientNodePlugin.mjs';
+import { slimClientNode } from './server/sources/apiServer/client/clientNodePlugin.mjs';
 import { decodedDescriptors } from './server/etcd/rpc/descriptorPlugin.mjs';
 import { ownStreamDecoder } from './server/etcd/streamDecoderPlugin.mjs';
 import { buildRecord, root } from './setup.mjs';
@@ -86,9 +86,9 @@ const bundles = [
   {
     ...split,
     entryPoints: {
-      'server/languageServer': 'server/main.ts',
-      'server/documentWorker': 'server/worker/main.ts',
-      'demo/main': 'server/demo/main.ts',
+      'server/languageServer': 'server/lsp/main.ts',
+      'server/documentWorker': 'server/language/worker/main.ts',
+      'demo/main': 'server/sources/demo/main.ts',
     },
     outdir: 'dist',
     chunkNames: 'server/[name]-[hash]',

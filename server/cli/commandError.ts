@@ -1,5 +1,5 @@
 /** How a command failed, for the receipt's totals. */
-import { ClusterError } from '../cluster/errors';
+import { ClusterError } from '../sources/apiServer/client/errors';
 import { isStoreError } from '../store/errors';
 import { ListFailedError } from '../store/interfaces';
 import { recordedError } from '../store/receipt';

@@ -1,8 +1,8 @@
 /** `--from-manifest`: reads the file and completes the connection of a command with it. */
 import { LARGEST_FILE } from '../common/smallFile';
 import { cellText } from '../common/text/escape';
-import { connectionFromPath, fileExists } from '../connections/fromPath';
-import { ImportError, type ImportedConnection } from '../connections/importedConnection';
+import { connectionFromPath, fileExists } from '../sources/import/fromPath';
+import { ImportError, type ImportedConnection } from '../sources/import/importedConnection';
 import { connectionPlan, type ConnectionFlags } from './args/connection';
 import type { ConnectionPlan, ConnectionOption, Plan } from './args/plan';
 import { note, type Context } from './context';

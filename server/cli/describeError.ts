@@ -1,5 +1,5 @@
 /** Lays out an error of the catalogue for a terminal, and picks the exit code. */
-import { ClusterError, KubeconfigFileError } from '../cluster/errors';
+import { ClusterError, KubeconfigFileError } from '../sources/apiServer/client/errors';
 import { cellText } from '../common/text/escape';
 import { EtcdError } from '../etcd/errors';
 import { RequestError, TokenLoopError } from '../lists/errors';
@@ -8,7 +8,7 @@ import { describeFailure } from '../notices/describeFailure';
 import { emptyRootSentence as rootSentence } from '../notices/requestFailures';
 import type { Failure, FailureCode } from '../protocol/failure';
 import { ListFailedError } from '../store/interfaces';
-import type { EmptyRoot } from '../targets/storedKeys';
+import type { EmptyRoot } from '../lists/targets/storedKeys';
 import { codeFrame, positionText } from './codeFrame';
 import { CliError, ExitCode, StoppedError } from './exit';
 import { REMEDIES } from './remedies';

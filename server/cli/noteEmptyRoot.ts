@@ -1,6 +1,6 @@
 /** Tells the user when the storage root is empty. */
 import type { Source } from '../sources/source';
-import { findEmptyRoot } from '../targets/storedKeys';
+import { findEmptyRoot } from '../lists/targets/storedKeys';
 import type { Context } from './context';
 import { emptyRootSentence } from './describeError';
 

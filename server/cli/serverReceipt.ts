@@ -1,5 +1,5 @@
 /** Prints the cost of a list through an API server, which has counters instead of a receipt. */
-import type { ServerCost, UnknownCost } from '../cluster/serverCost';
+import type { ServerCost, UnknownCost } from '../sources/apiServer/serverCost';
 import { bytesText, counted, thousands } from '../common/text/numbers';
 import { duration } from '../common/text/time';
 import type { ListOutcome } from '../lists/run';

@@ -1,6 +1,6 @@
 /** Runs `get` on its source, or on a watch cache that is filled for it and stopped afterwards. */
-import type { CacheEstimate, CacheStatus, WatchCache } from '../cache/interfaces';
-import { createWatchCache } from '../cache/watchCache';
+import type { CacheEstimate, CacheStatus, WatchCache } from '../store/cache/interfaces';
+import { createWatchCache } from '../store/cache/watchCache';
 import { bytesText, counted, thousands } from '../common/text/numbers';
 import { duration } from '../common/text/time';
 import type { FeatureChecker } from '../etcd/features';

@@ -1,7 +1,7 @@
 /** Errors of a list. `describeFailure` words them. */
 import type { SelectorError } from '../kube/selectors';
 import type { RequestProblem } from '../store/requestOptions';
-import type { EmptyRoot } from '../targets/storedKeys';
+import type { EmptyRoot } from './targets/storedKeys';
 
 export type RequestFault =
   | { readonly kind: 'noResource' }

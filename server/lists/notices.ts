@@ -2,8 +2,8 @@
 import type { ListOptions } from '../store/interfaces';
 import { isUnfiltered } from '../store/predicate';
 import { mayStream } from '../store/streamRule';
-import type { EncryptedNote, MisplacedNote, UnconvertedNote } from '../targets/itemNotes';
-import type { LookupNotice } from '../targets/lookupNotice';
+import type { EncryptedNote, MisplacedNote, UnconvertedNote } from './targets/itemNotes';
+import type { LookupNotice } from './targets/lookupNotice';
 import type { ListRequest } from './request';
 
 export type ListNotice =

@@ -11,11 +11,11 @@ import type { FeatureGates, ListOptions, StreamSupport } from '../store/interfac
 import { etcdKey, prepareKey, storePathPrefix } from '../store/keys';
 import type { StoreConfig } from '../store/list';
 import { narrowedOptions } from '../store/narrow';
-import { storedCatalog } from '../targets/catalog';
-import type { CustomDefinition } from '../targets/customDefinition';
-import { decryptedTarget } from '../targets/decryptedTarget';
-import { resolveResource, type Lookup } from '../targets/resolveResource';
-import { prefixTarget, allowingDamage, type ListTarget, type StoredValue } from '../targets/target';
+import { storedCatalog } from './targets/catalog';
+import type { CustomDefinition } from './targets/customDefinition';
+import { decryptedTarget } from './targets/decryptedTarget';
+import { resolveResource, type Lookup } from './targets/resolveResource';
+import { prefixTarget, allowingDamage, type ListTarget, type StoredValue } from './targets/target';
 import { RequestError } from './errors';
 import type { ListNotice } from './notices';
 import { isPrefix, optionProblems, parseFilters, type ListRequest } from './request';

@@ -1,9 +1,9 @@
 /** Runs a list, wherever it was asked for: on the command line, in the panel or in a query file. */
 import type { EtcdReader } from '../etcd/interfaces';
 import type { ListItem, RangeMeasure, RequestRecord } from '../store/interfaces';
-import { EncryptedNotes, MisplacedNotes, UnconvertedNotes } from '../targets/itemNotes';
-import { findEmptyRoot, type EmptyRoot } from '../targets/storedKeys';
-import type { StoredValue } from '../targets/target';
+import { EncryptedNotes, MisplacedNotes, UnconvertedNotes } from './targets/itemNotes';
+import { findEmptyRoot, type EmptyRoot } from './targets/storedKeys';
+import type { StoredValue } from './targets/target';
 import { NotFoundError } from './errors';
 import { readingNotices, type ListNotice } from './notices';
 import {

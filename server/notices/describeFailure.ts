@@ -1,5 +1,5 @@
 /** The error catalogue of both front ends: a code, a sentence and data for any error. */
-import { ClusterError } from '../cluster/errors';
+import { ClusterError } from '../sources/apiServer/client/errors';
 import { upperFirst } from '../common/text/sentences';
 import { ConnectionConfigError } from '../etcd/configError';
 import { EtcdError } from '../etcd/errors';
@@ -8,10 +8,10 @@ import { SelectorError } from '../kube/selectors/types';
 import { NotFoundError, RequestError, TokenLoopError } from '../lists/errors';
 import { ScrapeError } from '../metrics/scrape/errors';
 import type { Failure } from '../protocol/failure';
-import { BoltError, SnapshotFileError } from '../snapshot/errors';
+import { BoltError, SnapshotFileError } from '../sources/snapshot/errors';
 import { StoreError } from '../store/errors';
 import { ListFailedError } from '../store/interfaces';
-import { TargetError } from '../targets/errors';
+import { TargetError } from '../lists/targets/errors';
 import { messageText, type FailureText } from './failureText';
 import type { Remedies } from './remedies';
 import {

@@ -1,6 +1,6 @@
 import { cellText } from '../common/text/escape';
 import { counted } from '../common/text/numbers';
-import type { LookupNotice, SomeDefinitions } from '../targets/lookupNotice';
+import type { LookupNotice, SomeDefinitions } from '../lists/targets/lookupNotice';
 
 export function lookupText(notice: LookupNotice): string {
   switch (notice.kind) {

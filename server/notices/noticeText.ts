@@ -4,7 +4,7 @@ import { thousands } from '../common/text/numbers';
 import { upperFirst } from '../common/text/sentences';
 import { keyText } from '../kube/print/keyText';
 import type { ListNotice } from '../lists/notices';
-import type { EncryptedNote } from '../targets/itemNotes';
+import type { EncryptedNote } from '../lists/targets/itemNotes';
 import { lookupText } from './lookupText';
 
 /** What to do, in the words of the front end. */

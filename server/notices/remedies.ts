@@ -1,5 +1,5 @@
 import type { TlsFault } from '../etcd/errors';
-import type { RootAdvice } from '../targets/emptyRootText';
+import type { RootAdvice } from '../lists/targets/emptyRootText';
 
 /**
  * What to do about an error, in the flags or settings of one front end. Each text ends a sentence:

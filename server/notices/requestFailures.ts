@@ -2,9 +2,9 @@
 import { keyText } from '../kube/print/keyText';
 import type { SelectorError } from '../kube/selectors/types';
 import type { NotFoundError, RequestFault, TokenLoopError } from '../lists/errors';
-import { emptyRootText } from '../targets/emptyRootText';
-import type { TargetError } from '../targets/errors';
-import type { EmptyRoot } from '../targets/storedKeys';
+import { emptyRootText } from '../lists/targets/emptyRootText';
+import type { TargetError } from '../lists/targets/errors';
+import type { EmptyRoot } from '../lists/targets/storedKeys';
 import { messageText, plainMessage, type FailureText } from './failureText';
 import type { Remedies } from './remedies';
 

@@ -1,12 +1,16 @@
 /** The wording of an etcd, an API server or a snapshot that cannot be read. */
-import { StatusError, type ClusterError, type ClusterErrorKind } from '../cluster/errors';
+import {
+  StatusError,
+  type ClusterError,
+  type ClusterErrorKind,
+} from '../sources/apiServer/client/errors';
 import { bytesText } from '../common/text/numbers';
 import { upperFirst } from '../common/text/sentences';
 import type { ConnectionConfigError } from '../etcd/configError';
 import { CHECK_TUNNEL, etcdErrorParts } from '../etcd/describe';
 import type { EtcdError, EtcdErrorCode, ReplySize } from '../etcd/errors';
 import type { FailureCode } from '../protocol/failure';
-import { BoltError } from '../snapshot/errors';
+import { BoltError } from '../sources/snapshot/errors';
 import { plainMessage, type FailureText } from './failureText';
 import type { Remedies } from './remedies';
 import { whyUnreadable } from './unreadableFile';

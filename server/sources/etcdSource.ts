@@ -15,10 +15,10 @@ import {
 import { createStoreMetrics } from '../metrics/storeMetrics';
 import type { Cannot } from '../protocol/sources';
 import { createStore } from '../store/list';
-import { definitionNames, MOST_DEFINITIONS, type StorageRead } from '../targets/definitions';
-import { discoverPrefixes } from '../targets/discover';
-import { discoveredResourceOf } from '../targets/storedKeys';
-import { checkTokenOnEtcd } from '../targets/tokenOnEtcd';
+import { definitionNames, MOST_DEFINITIONS, type StorageRead } from '../lists/targets/definitions';
+import { discoverPrefixes } from '../lists/targets/discover';
+import { discoveredResourceOf } from '../lists/targets/storedKeys';
+import { checkTokenOnEtcd } from '../lists/targets/tokenOnEtcd';
 import {
   MAX_NAMESPACES,
   type EtcdAccess,
@@ -57,7 +57,7 @@ export function etcdSource(
     },
     readObject: (object, signal) => readObject(from(signal), object),
     measureUsage: async (options) => {
-      const { measureUsage } = await import('../usage/measureUsage');
+      const { measureUsage } = await import('./usage/measureUsage');
       return measureUsage({ ...options, etcd: reader, root });
     },
     checkToken: (token, search, signal) => checkTokenOnEtcd(from(signal), token, search),

@@ -1,10 +1,10 @@
 /** Opens a source. Each kind loads its code only then: gRPC alone takes longer than most commands. */
-import type { ClientOptions } from '../cluster/contextClient';
+import type { ClientOptions } from './apiServer/client/contextClient';
 import type { Clock } from '../common/clock';
 import type { Log } from '../common/log';
 import type { ConnectionConfig } from '../etcd/connect';
 import { createFeatureChecker } from '../etcd/features';
-import type { ReadState } from '../snapshot/storedState';
+import type { ReadState } from './snapshot/storedState';
 import type { ApiServerSource } from './apiServer/apiServerSource';
 import { etcdSource, type EtcdSource } from './etcdSource';
 import type { EtcdAccess, Source } from './source';
@@ -71,7 +71,7 @@ async function openSnapshotSource(
   { path, root, encryption, ...how }: SnapshotAddress,
   { clock, log }: SourceServices,
 ): Promise<EtcdSource> {
-  const { openSnapshot } = await import('../snapshot/openSnapshot');
+  const { openSnapshot } = await import('./snapshot/openSnapshot');
   const reader = await openSnapshot(path, { ...how, clock });
   return etcdSource(
     { reader, root, encryption, features: createFeatureChecker(clock, log) },

@@ -1,6 +1,6 @@
 /** What both front ends read from: etcd (live, a snapshot or the demo) or an API server. */
-import type { ClusterRow } from '../cluster/clusterRows';
-import type { ServerCost, UnknownCost } from '../cluster/serverCost';
+import type { ClusterRow } from './apiServer/clusterRows';
+import type { ServerCost, UnknownCost } from './apiServer/serverCost';
 import type { FeatureChecker } from '../etcd/features';
 import type { KeyValue } from '../etcd/interfaces';
 import type { ListConnection, ListEngine, PreparedList, PrepareOptions } from '../lists/prepare';
@@ -10,11 +10,11 @@ import type { StoredResource } from '../protocol/explorer';
 import type { ServedPage } from '../protocol/served';
 import type { Cannot } from '../protocol/sources';
 import type { StoreConfig } from '../store/list';
-import type { DiscoveredResource } from '../targets/storedKeys';
-import type { ListTarget, StoredValue } from '../targets/target';
-import type { TokenOnEtcd, TokenPosition, TokenSearch } from '../targets/tokenOnEtcd';
-import type { UsageOptions } from '../usage/measureUsage';
-import type { UsageReport } from '../usage/model';
+import type { DiscoveredResource } from '../lists/targets/storedKeys';
+import type { ListTarget, StoredValue } from '../lists/targets/target';
+import type { TokenOnEtcd, TokenPosition, TokenSearch } from '../lists/targets/tokenOnEtcd';
+import type { UsageOptions } from './usage/measureUsage';
+import type { UsageReport } from './usage/model';
 
 export const MAX_NAMESPACES = 2000;
 

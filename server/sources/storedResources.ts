@@ -2,8 +2,8 @@
 import { utf8Lossy } from '../common/bytes';
 import { qualifiedName } from '../common/groupResource';
 import { resourceOfOwner, resourceOfPrefix, rootBytes } from '../kube/resources/resources';
-import { readDefinition, type StorageRead } from '../targets/definitions';
-import { discoverPrefixes, rangeOfPrefix, type StoredPrefix } from '../targets/discover';
+import { readDefinition, type StorageRead } from '../lists/targets/definitions';
+import { discoverPrefixes, rangeOfPrefix, type StoredPrefix } from '../lists/targets/discover';
 import type { CountedResource, PrefixDetails, ResourceOptions } from './source';
 
 const MAX_PARALLEL_COUNTS = 8;

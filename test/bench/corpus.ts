@@ -1,9 +1,9 @@
 /** The objects that are listed: Pods as a cluster stores them, the same for the same count. */
 import { concatBytes } from '../../server/common/bytes';
-import { encodePod, podTemplate, type PodTemplate } from '../../server/demo/seedPods';
-import type { SeedPod, Workload } from '../../server/demo/seedPlan';
-import { Random } from '../../server/demo/seedRandom';
-import { encoded, Fields, type Seeding } from '../../server/demo/seedWriter';
+import { encodePod, podTemplate, type PodTemplate } from '../../server/sources/demo/seedPods';
+import type { SeedPod, Workload } from '../../server/sources/demo/seedPlan';
+import { Random } from '../../server/sources/demo/seedRandom';
+import { encoded, Fields, type Seeding } from '../../server/sources/demo/seedWriter';
 
 export interface Corpus {
   /** Storage root; each corpus has its own. */

@@ -12,7 +12,7 @@ import { nextOptions } from '../../server/lists/pages';
 import type { ListOptions, Predicate } from '../../server/store/interfaces';
 import { createStore } from '../../server/store/list';
 import { isUnfiltered, matches } from '../../server/store/predicate';
-import { builtInTarget } from '../../server/targets/target';
+import { builtInTarget } from '../../server/lists/targets/target';
 import type { ListWork, Outcome, Sent } from './work';
 
 function optionsOf(list: ListWork): ListOptions {

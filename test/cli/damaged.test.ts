@@ -1,7 +1,7 @@
 /** Objects that the API server's decoder refuses, wherever the damage is, and objects under another's key. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { concatBytes, utf8 } from '../../server/common/bytes';
-import { startDemoEtcd, type DemoEtcd } from '../../server/demo/demoEtcd';
+import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd';
 import { encodeEnvelope, encodeObjectMeta } from '../../server/kube/encode';
 import { messageField } from '../unit/kube/decode/wire';
 import { runCommand } from './inProcess';

@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { concatBytes, utf8 } from '../../server/common/bytes';
-import { startDemoEtcd, type DemoEtcd } from '../../server/demo/demoEtcd';
+import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd';
 import { encodeContinue } from '../../server/store/continueToken';
 import { deadEndpoint } from '../unit/etcd/fakeEtcd';
 import { runCommand } from './inProcess';

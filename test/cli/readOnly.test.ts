@@ -1,8 +1,8 @@
 /** What the commands send to an etcd: nothing but reads, whatever is asked and whichever etcd it is. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { startDemoEtcd, type DemoEtcd } from '../../server/demo/demoEtcd';
-import { seedCluster } from '../../server/demo/seed';
+import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd';
+import { seedCluster } from '../../server/sources/demo/seed';
 import { etcdMissing, startEtcd, type EtcdOptions, type EtcdVersion } from '../support/etcdServer';
 import { RawEtcd } from '../support/rawEtcd';
 import { notReadOnly } from '../support/readOnly';

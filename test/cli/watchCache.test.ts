@@ -1,7 +1,7 @@
 /** `get` from a watch cache: filled, listed from, stopped. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { startDemoEtcd, type DemoEtcd } from '../../server/demo/demoEtcd';
-import { seedCluster } from '../../server/demo/seed';
+import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd';
+import { seedCluster } from '../../server/sources/demo/seed';
 import { utf8 } from '../../server/common/bytes';
 import type { RangeRequest } from '../../server/etcd/rpc/messages';
 import { etcdBinary, startEtcd } from '../support/etcdServer';

@@ -4,8 +4,8 @@ import { decodeObject } from '../../server/kube/decode/object';
 import { metadataFields } from '../../server/kube/fields/selectableFields';
 import { builtInColumns } from '../../server/kube/printing/builtInColumns';
 import type { TableColumns } from '../../server/kube/printing/tableColumns';
-import { parseDefinition } from '../../server/targets/customDefinition';
-import { customTarget } from '../../server/targets/target';
+import { parseDefinition } from '../../server/lists/targets/customDefinition';
+import { customTarget } from '../../server/lists/targets/target';
 import type { ApiClient } from './apiServer';
 import { qualified, resourcePath, type ServedResource } from './discovery';
 

@@ -1,6 +1,6 @@
 /** The pages of Compare read strategies and Diagnose connection. */
 import { afterAll, expect, it } from 'vitest';
-import { startDemoEtcd, type DemoEtcd } from '../../server/demo/demoEtcd';
+import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd';
 import { accessibilityFaults } from './support/axe';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { pictures } from './support/explorer';

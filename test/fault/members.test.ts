@@ -2,7 +2,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { utf8 } from '../../server/common/bytes';
 import { silentLog } from '../../server/common/log';
-import { startDemoEtcd, type DemoEtcd } from '../../server/demo/demoEtcd';
+import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd';
 import { connect, type ConnectionConfig } from '../../server/etcd/connect';
 import type { EtcdReader } from '../../server/etcd/interfaces';
 import { startFaultProxy, type FaultProxy } from '../support/faultProxy';

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { utf8, utf8Lossy } from '../../server/common/bytes';
-import { startDemoEtcd, type DemoEtcd } from '../../server/demo/demoEtcd';
+import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd';
 import { connect, type ConnectionConfig } from '../../server/etcd/connect';
 import { EtcdError } from '../../server/etcd/errors';
 import type { EtcdReader } from '../../server/etcd/interfaces';

@@ -12,8 +12,8 @@ import {
   type MessageConnection,
 } from 'vscode-jsonrpc/node';
 import { createConnection, ProposedFeatures } from 'vscode-languageserver/node';
-import { demoStarter } from '../../server/features/demoProcess';
-import { workerStarter } from '../../server/features/language/workerThread';
+import { demoStarter } from '../../server/lsp/connections/demoProcess';
+import { workerStarter } from '../../server/lsp/language/workerThread';
 import type { Failure } from '../../server/protocol/errors';
 import type { InitializationOptions, LspRequest, LspRequests } from '../../server/protocol/lsp';
 import type { ConnectionStatus } from '../../server/protocol/status';
@@ -24,7 +24,7 @@ import type {
   ListQuery,
   TotalEntry,
 } from '../../server/protocol/model';
-import { startServer } from '../../server/server';
+import { startServer } from '../../server/lsp/server';
 import { programs } from '../support/programs';
 import { receiptTotal } from '../support/receiptTotal';
 import { waitFor } from '../support/waitFor';

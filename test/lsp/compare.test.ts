@@ -1,7 +1,7 @@
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { expect, it } from 'vitest';
 import { utf8 } from '../../server/common/bytes';
-import { startDemoEtcd, type DemoEtcd } from '../../server/demo/demoEtcd';
+import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd';
 import type { CompareProgress } from '../../server/protocol/compare';
 import { waitFor } from '../support/waitFor';
 import { connectTo, query, refusalOf, useServer } from './client';

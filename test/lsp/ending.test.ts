@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { CancellationTokenSource, ErrorCodes } from 'vscode-jsonrpc/node';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { startDemoEtcd, type DemoEtcd } from '../../server/demo/demoEtcd';
-import { seedCluster } from '../../server/demo/seed';
+import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd';
+import { seedCluster } from '../../server/sources/demo/seed';
 import type { LspRequest } from '../../server/protocol/lsp';
 import { childrenOf, hasEnded } from '../support/processes';
 import { waitFor } from '../support/waitFor';

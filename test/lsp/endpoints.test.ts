@@ -3,7 +3,7 @@ import { createServer as createHttpServer } from 'node:http';
 import { createServer, type Server, type Socket } from 'node:net';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { describe, expect, it } from 'vitest';
-import { startDemoEtcd } from '../../server/demo/demoEtcd';
+import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
 import type { ConnectionStatus } from '../../server/protocol/status';
 import type { ConnectionSetting } from '../../server/protocol/settings';
 import { etcdMissing, etcdVersions } from '../support/etcdServer';

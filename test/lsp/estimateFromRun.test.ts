@@ -1,6 +1,6 @@
 /** The estimate that is filled in from a run must agree with the run, wherever the matches are. */
 import { expect, it } from 'vitest';
-import { startDemoEtcd } from '../../server/demo/demoEtcd';
+import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
 import type { CostRow, ListEstimate } from '../../server/protocol/explain';
 import type { ListQuery, TotalEntry } from '../../server/protocol/model';
 import { givenByRun, withMeasuredRun } from '../../webview/estimateFromRun';

@@ -1,6 +1,6 @@
 /** Explain of the panel, over the language server as a process of its own. */
 import { expect, it } from 'vitest';
-import { startDemoEtcd } from '../../server/demo/demoEtcd';
+import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
 import type { ExplainParams } from '../../server/protocol/explain';
 import { startRecordingProxy } from '../support/recordingProxy';
 import { connectTo, query, refusalOf, useServer } from './client';

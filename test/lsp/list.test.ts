@@ -1,7 +1,7 @@
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { startDemoEtcd, type DemoEtcd } from '../../server/demo/demoEtcd';
-import { seedCluster } from '../../server/demo/seed';
+import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd';
+import { seedCluster } from '../../server/sources/demo/seed';
 import { waitFor } from '../support/waitFor';
 import {
   connectTo,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { startDemoEtcd } from '../../server/demo/demoEtcd';
+import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
 import { etcdMissing, etcdVersions, startEtcd } from '../support/etcdServer';
 import { connectTo, list, refusalOf, rowsOf, useServer } from './client';
 

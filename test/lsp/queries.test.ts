@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { startDemoEtcd, type DemoEtcd } from '../../server/demo/demoEtcd';
-import { seedCluster, type SeedSummary } from '../../server/demo/seed';
+import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd';
+import { seedCluster, type SeedSummary } from '../../server/sources/demo/seed';
 import { encodeEnvelope } from '../../server/kube/encode';
 import type { ListQuery } from '../../server/protocol/model';
 import { encodeContinue } from '../../server/store/continueToken';

@@ -1,6 +1,6 @@
 /** What the hover and the inspector say about a token's cluster, revision and scope. */
 import { describe, expect, it, vi } from 'vitest';
-import { startDemoEtcd } from '../../server/demo/demoEtcd';
+import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
 import { encodeTokenFields } from '../../server/language/explainContinueToken';
 import { connectTo, useServer, type Client } from './client';
 

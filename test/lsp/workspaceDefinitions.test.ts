@@ -8,7 +8,7 @@ import type { PublishDiagnosticsParams } from 'vscode-languageserver/node';
 import {
   WorkspaceDefinitions,
   type WorkspaceDefinitionsParts,
-} from '../../server/features/language/workspaceDefinitions';
+} from '../../server/lsp/language/workspaceDefinitions';
 import { customDefinitions } from '../../server/language/manifest/customDefinitions';
 import { waitFor } from '../support/waitFor';
 import { useServer } from './client';

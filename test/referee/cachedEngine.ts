@@ -1,6 +1,6 @@
 /** Our watch cache's side of a comparison: the product's own over the wire, its reads recorded there. */
-import { createWatchCache } from '../../server/cache/watchCache';
-import type { WatchCache } from '../../server/cache/interfaces';
+import { createWatchCache } from '../../server/store/cache/watchCache';
+import type { WatchCache } from '../../server/store/cache/interfaces';
 import { systemClock } from '../../server/common/clock';
 import { silentLog } from '../../server/common/log';
 import { connect } from '../../server/etcd/connect';

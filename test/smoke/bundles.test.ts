@@ -52,14 +52,14 @@ it.each(['get', 'probe', 'resources', 'explain', 'compare', 'run'])(
 );
 
 it('the language server and its thread load gRPC only when it connects', () => {
-  expect(packagesOf('server/main.ts')).not.toContain('@grpc/grpc-js');
-  expect(packagesOf('server/worker/main.ts')).toEqual(['yaml']);
+  expect(packagesOf('server/lsp/main.ts')).not.toContain('@grpc/grpc-js');
+  expect(packagesOf('server/language/worker/main.ts')).toEqual(['yaml']);
 });
 
 it('loads the Kubernetes client only when a context is read, and without its unused parts', () => {
   const library = '@kubernetes/client-node';
   expect(command('usage')).not.toContain(library);
-  expect(packagesOf('server/main.ts')).not.toContain(library);
+  expect(packagesOf('server/lsp/main.ts')).not.toContain(library);
   const bundled = Object.values(outputs).flatMap(({ inputs }) => Object.keys(inputs));
   expect(bundled).toContain(`node_modules/${library}/dist/config.js`);
   const unused = /client-node\/dist\/gen\/|node_modules\/(?:openid-client|jsonpath-plus|js-yaml)\//;
@@ -72,7 +72,7 @@ it('the extension host loads neither gRPC nor anything of the engine', () => {
   const inputs = inputsOf('client/extension.ts');
   expect(inputs).toContain('client/lsp/languageServer.ts');
   expect(inputs.filter(isEngine)).toEqual([]);
-  expect(inputsOf('server/main.ts').some(isEngine)).toBe(true);
+  expect(inputsOf('server/lsp/main.ts').some(isEngine)).toBe(true);
 });
 
 it('has a licence notice for every bundled package', () => {

@@ -1,8 +1,8 @@
 /** One list in several ways, with and without RangeStream: the requests of each on the wire, and the same answer by all. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { utf8 } from '../../server/common/bytes';
-import { compareWays, type CompareHooks } from '../../server/compare/compare';
-import { wayNames, type Comparison, type WayName } from '../../server/compare/model';
+import { compareWays, type CompareHooks } from '../../server/reports/compare/compare';
+import { wayNames, type Comparison, type WayName } from '../../server/reports/compare/model';
 import { connect } from '../../server/etcd/connect';
 import type { EtcdReader } from '../../server/etcd/interfaces';
 import { rangeRequest } from '../../server/etcd/rpc/codecs';

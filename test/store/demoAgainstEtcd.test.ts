@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { utf8 } from '../../server/common/bytes';
-import { startDemoEtcd } from '../../server/demo/demoEtcd';
-import type { DemoEtcd } from '../../server/demo/demoEtcd';
+import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
+import type { DemoEtcd } from '../../server/sources/demo/demoEtcd';
 import type * as m from '../../server/etcd/rpc/messages';
 import { rangeRequest } from '../../server/etcd/rpc/codecs';
 import {

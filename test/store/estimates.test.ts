@@ -11,17 +11,17 @@ import {
   UNKNOWN_SERVER,
   type ExplainRequest,
   type ServerFacts,
-} from '../../server/explain/explainRequest';
-import { estimateOf } from '../../server/explain/estimate';
-import { exactly } from '../../server/explain/estimateCost';
-import type { EstimateRow, Figure, StoredKeys } from '../../server/explain/estimateModel';
+} from '../../server/reports/explain/explainRequest';
+import { estimateOf } from '../../server/reports/explain/estimate';
+import { exactly } from '../../server/reports/explain/estimateCost';
+import type { EstimateRow, Figure, StoredKeys } from '../../server/reports/explain/estimateModel';
 import {
   compareWithReceipt,
   type Comparison,
   type ActualCost,
-} from '../../server/explain/compareWithReceipt';
-import { measuredKeys } from '../../server/explain/estimateSample';
-import { explain } from '../../server/explain/explain';
+} from '../../server/reports/explain/compareWithReceipt';
+import { measuredKeys } from '../../server/reports/explain/estimateSample';
+import { explain } from '../../server/reports/explain/explain';
 import { decodeContinue } from '../../server/store/continueToken';
 import { nextOptions } from '../../server/lists/pages';
 import type { TotalRecord } from '../../server/store/interfaces';

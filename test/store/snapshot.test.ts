@@ -7,7 +7,7 @@ import { prefixEnd, utf8 } from '../../server/common/bytes';
 import { systemClock } from '../../server/common/clock';
 import { connect } from '../../server/etcd/connect';
 import type { EtcdReader, RangeRequest } from '../../server/etcd/interfaces';
-import { openSnapshot } from '../../server/snapshot/openSnapshot';
+import { openSnapshot } from '../../server/sources/snapshot/openSnapshot';
 import { allEtcdVersions, etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
 import { plainKeyValue } from '../support/plainKeyValue';
 import { saveSnapshot } from '../support/saveSnapshot';

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { utf8, utf8Lossy } from '../../server/common/bytes';
 import { connect } from '../../server/etcd/connect';
-import { startDemoEtcd } from '../../server/demo/demoEtcd';
+import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
 import type { EtcdReader } from '../../server/etcd/interfaces';
 import { nextOptions } from '../../server/lists/pages';
 import type { ListResult, ListStore } from '../../server/store/interfaces';

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { connect } from '../../server/etcd/connect';
 import type { EtcdReader } from '../../server/etcd/interfaces';
-import type { WatchCache } from '../../server/cache/interfaces';
+import type { WatchCache } from '../../server/store/cache/interfaces';
 import { cacheRig, longBlockMs, shortBlockMs } from '../support/cacheRig';
 import { allEtcdVersions } from '../support/etcdServer';
 import { startSubject, subjectNames, type StoreSubject } from '../support/storeSubjects';

@@ -2,236 +2,32 @@ import { isBuiltin } from 'node:module';
 import { posix } from 'node:path';
 import ts from 'typescript';
 
-/**
- * Who may import whom. A folder covers what lies below it; a file is named without extension.
- * The root of `server/` is the composition root.
- */
+const server = (folders: string): string[] => folders.split(' ').map((name) => `server/${name}`);
+
+const LISTS = 'lists language store kube etcd metrics';
+
+/** Who may import whom. A folder may also import itself and `server/common`. */
 export const mayImport: Readonly<Record<string, readonly string[]>> = {
-  client: [
-    'client',
-    'server/protocol',
-    'server/common/decodedText',
-    'server/common/maskSecrets',
-    'server/common/shellWord',
-  ],
-  webview: ['webview', 'server/protocol'],
-  server: ['server'],
-  'server/common': [],
-  'server/common/text': [],
-  'server/launch': [],
+  client: server('protocol'),
+  webview: server('protocol'),
+  'server/cli': server(`reports notices sources ${LISTS} protocol`),
+  'server/lsp': server(`reports notices sources ${LISTS} protocol`),
+  'server/reports': server('lists language store kube metrics'),
+  'server/notices': server('sources lists store kube etcd metrics protocol'),
+  'server/sources': server(`${LISTS} protocol`),
+  'server/lists': server('language store kube etcd metrics'),
+  'server/language': server('store kube'),
+  'server/store': server('kube etcd metrics protocol'),
+  'server/kube': [],
+  'server/etcd': [],
+  'server/metrics': [],
   'server/protocol': [],
-  'server/kube': ['server/common'],
-  'server/metrics': ['server/common'],
-  'server/connections': [
-    'server/common',
-    'server/kube/decode/yamlData',
-    'server/language/shell/splitCommand',
-  ],
-  'server/etcd': ['server/common'],
-  'server/diagnosis': [
-    'server/common',
-    'server/kube/resources/resources',
-    'server/targets/storedKeys',
-    'server/etcd/authenticator',
-    'server/etcd/configError',
-    'server/etcd/describe',
-    'server/etcd/endpoints',
-    'server/etcd/errors',
-    'server/etcd/interfaces',
-    'server/etcd/probe',
-    'server/etcd/secureContext',
-  ],
-  'server/snapshot': [
-    'server/common',
-    'server/etcd/interfaces',
-    'server/etcd/errors',
-    'server/etcd/rpc/codecs',
-  ],
-  'server/store': [
-    'server/common',
-    'server/kube',
-    'server/metrics',
-    'server/etcd/interfaces',
-    'server/etcd/features',
-    'server/etcd/errors',
-  ],
-  'server/cache': [
-    'server/common',
-    'server/protocol/kubernetes',
-    'server/kube',
-    'server/metrics',
-    'server/store',
-  ],
-  'server/targets': [
-    'server/common',
-    'server/kube',
-    'server/store/interfaces',
-    'server/store/objectDecoder',
-    'server/etcd/interfaces',
-    'server/etcd/errors',
-  ],
-  'server/language': [
-    'server/common',
-    'server/kube',
-    'server/store/interfaces',
-    'server/store/continueToken',
-    'server/store/goBase64',
-    'server/store/tokenJson',
-    'server/store/requestOptions',
-    'server/store/resourceVersion',
-    'server/store/errors',
-  ],
-  'server/lists': [
-    'server/common',
-    'server/kube',
-    'server/metrics',
-    'server/store',
-    'server/targets',
-    'server/etcd/interfaces',
-    'server/language/query/model',
-    'server/language/query/paging',
-  ],
-  'server/notices': [
-    'server/common',
-    'server/protocol',
-    'server/kube',
-    'server/lists',
-    'server/targets',
-    'server/store',
-    'server/cluster/errors',
-    'server/snapshot/errors',
-    'server/metrics/scrape/errors',
-    'server/etcd/configError',
-    'server/etcd/describe',
-    'server/etcd/errors',
-  ],
-  'server/explain': [
-    'server/common',
-    'server/lists',
-    'server/targets',
-    'server/kube',
-    'server/cache',
-    'server/store/interfaces',
-    'server/store/errors',
-    'server/store/continueToken',
-    'server/store/keys',
-    'server/store/listOptions',
-    'server/store/narrow',
-    'server/store/doublingPages',
-    'server/store/predicate',
-    'server/store/requestOptions',
-    'server/store/resourceVersion',
-    'server/store/streamRule',
-    'server/store/spreadSample',
-    'server/language/query/model',
-  ],
-  'server/usage': [
-    'server/common',
-    'server/metrics/storedObjects',
-    'server/kube/resources/resources',
-    'server/store/interfaces',
-    'server/store/spreadSample',
-    'server/targets/discover',
-    'server/etcd/interfaces',
-    'server/etcd/errors',
-  ],
-  'server/cluster': [
-    'server/common',
-    'server/kube',
-    'server/metrics',
-    'server/lists/request',
-    'server/targets/target',
-  ],
-  'server/sources': [
-    'server/common',
-    'server/kube',
-    'server/store',
-    'server/targets',
-    'server/lists',
-    'server/cluster',
-    'server/etcd',
-    'server/metrics',
-    'server/protocol',
-    'server/snapshot',
-    'server/usage',
-  ],
-  'server/audit': [
-    'server/common',
-    'server/kube/fields/fieldLabels',
-    'server/kube/resources/resources',
-    'server/kube/selectors',
-    'server/language/selectors/selectableFields',
-    'server/metrics/storedObjects',
-    'server/explain/estimate',
-    'server/explain/estimateCost',
-    'server/explain/estimateModel',
-    'server/explain/explain',
-    'server/explain/explainRequest',
-    'server/explain/model',
-  ],
-  'server/compare': [
-    'server/common',
-    'server/lists/pages',
-    'server/lists/totals',
-    'server/kube/print/keyText',
-    'server/store',
-    'server/explain/estimatePages',
-    'server/explain/estimatePlacement',
-  ],
-  'server/worker': ['server/common', 'server/kube', 'server/language'],
-  'server/features': [
-    'server/common',
-    'server/protocol',
-    'server/kube',
-    'server/metrics',
-    'server/store',
-    'server/targets',
-    'server/lists',
-    'server/notices',
-    'server/language',
-    'server/worker/messages',
-    'server/cache',
-    'server/explain',
-    'server/compare',
-    'server/connections',
-    'server/diagnosis',
-    'server/usage',
-    'server/cluster',
-    'server/sources',
-    'server/etcd/interfaces',
-    'server/etcd/features',
-    'server/etcd/errors',
-    'server/etcd/configError',
-    'server/etcd/describe',
-    'server/etcd/probe',
-  ],
-  'server/demo': ['server/common', 'server/kube', 'server/etcd/rpc'],
-  'server/cli': [
-    'server/common',
-    'server/protocol/failure',
-    'server/protocol/served',
-    'server/protocol/sources',
-    'server/kube',
-    'server/metrics',
-    'server/etcd',
-    'server/store',
-    'server/cache',
-    'server/targets',
-    'server/lists',
-    'server/notices',
-    'server/language',
-    'server/explain',
-    'server/compare',
-    'server/connections',
-    'server/diagnosis',
-    'server/demo',
-    'server/snapshot',
-    'server/usage',
-    'server/cluster',
-    'server/sources',
-    'server/audit',
-  ],
+  'server/common': [],
+  'server/launch': [],
 };
+
+/** They run in a browser too, so of `server/common` they may import only `text`. */
+const inBrowser = ['webview', 'server/protocol'];
 
 /** Formats text. Everybody may import it, so it imports nothing of ours or of Node.js. */
 const textFolder = 'server/common/text';
@@ -240,9 +36,9 @@ const textFolder = 'server/common/text';
 const packageOwners: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^vscode$|^vscode-languageclient/, ['client']],
   [/^vscode-jsonrpc/, ['client', 'webview', 'server/protocol']],
-  [/^vscode-/, ['server', 'server/features']],
+  [/^vscode-/, ['server/lsp']],
   [/^@vscode\/webview-ui-toolkit/, ['webview']],
-  [/^@grpc\/|^etcd3(\/|$)/, ['server/etcd', 'server/demo']],
+  [/^@grpc\/|^etcd3(\/|$)/, ['server/etcd', 'server/sources/demo']],
 ];
 
 const mutators = new Set(
@@ -284,16 +80,16 @@ function importFault(path: string, specifier: string): string | undefined {
   if (!specifier.startsWith('.')) {
     if (layer === textFolder && isBuiltin(specifier)) return `${path}: ${specifier} needs Node.js`;
     const owners = packageOwners.find(([pattern]) => pattern.test(specifier))?.[1];
-    return owners && !owners.includes(layer)
+    return owners && !owners.some((owner) => path.startsWith(`${owner}/`))
       ? `${path}: ${specifier} is not for ${layer}`
       : undefined;
   }
   const target = posix.join(posix.dirname(path), specifier);
-  const allowed = mayImport[layer];
+  const allowed = layer === textFolder ? [] : mayImport[layer];
   if (!allowed) return `${path}: no rule says what ${layer} may import`;
   const covers = (folder: string): boolean => target === folder || target.startsWith(`${folder}/`);
-  const inside = layer !== 'server' && covers(layer);
-  return inside || [textFolder, ...allowed].some(covers)
+  const common = [...inBrowser, textFolder].includes(layer) ? textFolder : 'server/common';
+  return [layer, common, ...allowed].some(covers)
     ? undefined
     : `${path}: ${layer} may not import ${target}`;
 }

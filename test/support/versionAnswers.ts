@@ -1,7 +1,7 @@
 /** What the watch caches of Kubernetes' releases answered (`npm run test:versions`), request by request. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { KubernetesVersion } from '../../server/cache/versions/version';
+import type { KubernetesVersion } from '../../server/store/cache/versions/version';
 
 export interface Axes {
   readonly resourceVersion: readonly string[];

@@ -1,6 +1,6 @@
 /** Four times the input takes about four times the steps, in every reader. */
 import { describe, expect, it } from 'vitest';
-import type * as Pods from '../../server/connections/podFlags';
+import type * as Pods from '../../server/sources/import/podFlags';
 import type * as Encryption from '../../server/kube/encryption/encryption';
 import type * as Ignore from '../../server/language/ignoreComments';
 import type * as Definitions from '../../server/language/manifest/customDefinitions';
@@ -19,7 +19,7 @@ const growth = (steps: (count: number) => number): number => steps(600) / steps(
 const MAX_GROWTH = 4.6;
 
 const inEncryption = stepCounter<typeof Encryption>('server/kube/encryption/encryption.ts');
-const inPods = stepCounter<typeof Pods>('server/connections/podFlags.ts');
+const inPods = stepCounter<typeof Pods>('server/sources/import/podFlags.ts');
 const inQueries = stepCounter<typeof Queries>('server/language/query/yamlQueryFile.ts');
 const inDefinitions = stepCounter<typeof Definitions>(
   'server/language/manifest/customDefinitions.ts',

@@ -27,7 +27,7 @@ const noticesOf = (...inputs: string[]): string =>
 it('has the licence and notice files of each bundled package, and of no other', () => {
   install('unused', { name: 'unused', license: 'MIT' }, { LICENSE: 'Unused text' });
   const notices = noticesOf(
-    'server/main.ts',
+    'server/lsp/main.ts',
     install(
       '@team/outer',
       { name: '@team/outer', license: '(MIT AND ISC)' },

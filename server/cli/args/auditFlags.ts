@@ -1,6 +1,6 @@
 /** The arguments of `audit`. */
 import { Option, type Command } from 'commander';
-import { KUBERNETES_VERSIONS, NEWEST_VERSION } from '../../cache/versions/version';
+import { KUBERNETES_VERSIONS, NEWEST_VERSION } from '../../store/cache/versions/version';
 import { cellText } from '../../common/text/escape';
 import type { Environment } from '../context';
 import { usageError } from '../exit';

@@ -1,7 +1,7 @@
 /** The arguments of `compare`: what is listed, and in which ways. */
 import { Option, type Command } from 'commander';
 import { cellText } from '../../common/text/escape';
-import { wayNames, type WayName } from '../../compare/model';
+import { wayNames, type WayName } from '../../reports/compare/model';
 import type { Environment } from '../context';
 import { usageError } from '../exit';
 import { parseCount } from '../quantities';

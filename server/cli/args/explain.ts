@@ -1,7 +1,7 @@
 /** The arguments of `explain`: a query in any of its forms, or a file of them. */
 import { Command, Option, type CommanderError } from 'commander';
-import { gatesOf } from '../../cache/versions/gates';
-import { KUBERNETES_VERSIONS, NEWEST_VERSION } from '../../cache/versions/version';
+import { gatesOf } from '../../store/cache/versions/gates';
+import { KUBERNETES_VERSIONS, NEWEST_VERSION } from '../../store/cache/versions/version';
 import { shellWord } from '../../common/shellWord';
 import { cellText } from '../../common/text/escape';
 import type { Environment } from '../context';

@@ -1,13 +1,13 @@
 /** Versions of Kubernetes and their feature gates, as kube-apiserver takes them: `A=true,B=false`. */
-import type { CacheGates } from '../../cache/serving';
-import { GateError, setGates, type Gates } from '../../cache/versions/gates';
+import type { CacheGates } from '../../store/cache/serving';
+import { GateError, setGates, type Gates } from '../../store/cache/versions/gates';
 import {
   kubernetesVersion,
   NEWEST_VERSION,
   NOT_OFFERED,
   patchRelease,
   type KubernetesVersion,
-} from '../../cache/versions/version';
+} from '../../store/cache/versions/version';
 import { cellText } from '../../common/text/escape';
 import type { FeatureGates } from '../../store/interfaces';
 import { usageError } from '../exit';

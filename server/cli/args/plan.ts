@@ -1,9 +1,9 @@
 /** The parsed arguments of each command. Commands read nothing else. */
-import type { CacheGates } from '../../cache/serving';
-import type { Gates } from '../../cache/versions/gates';
-import type { KubernetesVersion } from '../../cache/versions/version';
-import type { WayName } from '../../compare/model';
-import type { StoredKeys } from '../../explain/estimateModel';
+import type { CacheGates } from '../../store/cache/serving';
+import type { Gates } from '../../store/cache/versions/gates';
+import type { KubernetesVersion } from '../../store/cache/versions/version';
+import type { WayName } from '../../reports/compare/model';
+import type { StoredKeys } from '../../reports/explain/estimateModel';
 import type { DiagnosticCode, Severity } from '../../language/diagnostics';
 import type { Sort } from '../../metrics/scrape/report';
 import type { ListRequest } from '../../lists/request';

@@ -6,8 +6,8 @@ import { alignRow, columnWidths } from '../../common/text/table';
 import { csvText } from '../../common/text/csv';
 import { UNKNOWN } from '../../common/text/figures';
 import { indentedJson } from '../../kube/print/encode';
-import { MOST_NAMED, type CallerReport } from '../../audit/callers';
-import { readsEtcd, type ShownGroup } from '../../audit/rankCallers';
+import { MOST_NAMED, type CallerReport } from '../../reports/audit/callers';
+import { readsEtcd, type ShownGroup } from '../../reports/audit/rankCallers';
 
 export interface AuditReport extends Omit<CallerReport, 'groups'> {
   readonly groups: readonly ShownGroup[];

@@ -1,18 +1,18 @@
 /** `audit`: whose lists load the API server, and what they cost etcd. */
-import { ANONYMIZED_NOTE, anonymizeGroup, Anonymizer } from '../../audit/anonymize';
-import { CallerTally } from '../../audit/callers';
-import { requestsOf } from '../../audit/loggedRequest';
-import { namespacesToCount, rankCallers } from '../../audit/rankCallers';
-import { kubernetesVersion, patchRelease } from '../../cache/versions/version';
+import { ANONYMIZED_NOTE, anonymizeGroup, Anonymizer } from '../../reports/audit/anonymize';
+import { CallerTally } from '../../reports/audit/callers';
+import { requestsOf } from '../../reports/audit/loggedRequest';
+import { namespacesToCount, rankCallers } from '../../reports/audit/rankCallers';
+import { kubernetesVersion, patchRelease } from '../../store/cache/versions/version';
 import { bytesText, counted, thousands } from '../../common/text/numbers';
 import { Turns } from '../../common/turns';
 import { GzipError } from '../../common/unpackGzip';
-import { UNKNOWN_SERVER, type ServerFacts } from '../../explain/explainRequest';
+import { UNKNOWN_SERVER, type ServerFacts } from '../../reports/explain/explainRequest';
 import { LineSplitter } from '../../metrics/scrape/lineSplitter';
 import type { Scrape } from '../../metrics/scrape/model';
 import { ScrapeError, ScrapeReader } from '../../metrics/scrape/scrapeReader';
 import type { StoredObjects } from '../../metrics/storedObjects';
-import { countStored } from '../../usage/countStored';
+import { countStored } from '../../sources/usage/countStored';
 import { gatesFrom } from '../args/gates';
 import type { AuditPlan } from '../args/plan';
 import { auditCsv, auditJson, auditText, type AuditReport } from '../audit/report';

@@ -1,8 +1,8 @@
 /** `demo`: an etcd in this process with a seeded cluster, to try everything on. */
 import { cellText } from '../../common/text/escape';
 import { counted, thousands } from '../../common/text/numbers';
-import { startDemoEtcd, type DemoEtcd } from '../../demo/demoEtcd';
-import { seedCluster, type SeedSummary } from '../../demo/seed';
+import { startDemoEtcd, type DemoEtcd } from '../../sources/demo/demoEtcd';
+import { seedCluster, type SeedSummary } from '../../sources/demo/seed';
 import type { DemoPlan } from '../args/plan';
 import type { Context } from '../context';
 import { ExitCode, failure, usageError } from '../exit';

@@ -6,8 +6,8 @@ import type {
   DiagnosedConnection,
   EndpointDiagnosis,
   OwnConfig,
-} from '../../diagnosis/model';
-import { diagnose } from '../../diagnosis/diagnose';
+} from '../../sources/diagnosis/model';
+import { diagnose } from '../../sources/diagnosis/diagnose';
 import type { DoctorPlan } from '../args/plan';
 import { connectionConfig } from '../connectionConfig';
 import type { Context } from '../context';

@@ -1,14 +1,14 @@
 /** `explain`: which way an API server would serve a query, why, and at what cost. No list is run. */
-import { knownGates } from '../../cache/versions/gates';
+import { knownGates } from '../../store/cache/versions/gates';
 import { cellText } from '../../common/text/escape';
 import { mapInTurns } from '../../common/turns';
 import { withoutWebTokens } from '../../common/webTokens';
-import type { ExplainRequest } from '../../explain/explainRequest';
-import { estimateOf } from '../../explain/estimate';
-import type { Estimate, StoredKeys } from '../../explain/estimateModel';
-import { measureList } from '../../explain/measure';
-import { likelyPath } from '../../explain/model';
-import { explanationText } from '../../explain/explanationText';
+import type { ExplainRequest } from '../../reports/explain/explainRequest';
+import { estimateOf } from '../../reports/explain/estimate';
+import type { Estimate, StoredKeys } from '../../reports/explain/estimateModel';
+import { measureList } from '../../reports/explain/measure';
+import { likelyPath } from '../../reports/explain/model';
+import { explanationText } from '../../reports/explain/explanationText';
 import type { JsonValue } from '../../kube/decode/jsonText';
 import { indentedJson } from '../../kube/print/encode';
 import type { ExplainPlan } from '../args/plan';

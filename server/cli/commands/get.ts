@@ -1,5 +1,5 @@
 /** `get`: one page of a list, a list to its end, or one object. */
-import { ClusterError } from '../../cluster/errors';
+import { ClusterError } from '../../sources/apiServer/client/errors';
 import { counted, thousands } from '../../common/text/numbers';
 import { keyText } from '../../kube/print/keyText';
 import { TokenLoopError } from '../../lists/errors';

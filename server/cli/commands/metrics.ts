@@ -1,7 +1,7 @@
 /** `metrics`: which lists cost most, from the metrics of API servers. */
-import { ClusterError } from '../../cluster/errors';
-import type { GetOptions, GetPath } from '../../cluster/kubectl';
-import { scrapeTwice } from '../../cluster/scrapeTwice';
+import { ClusterError } from '../../sources/apiServer/client/errors';
+import type { GetOptions, GetPath } from '../../sources/apiServer/client/kubectl';
+import { scrapeTwice } from '../../sources/apiServer/scrapeTwice';
 import { cellText } from '../../common/text/escape';
 import { thousands } from '../../common/text/numbers';
 import { reportJson } from '../../metrics/scrape/reportJson';

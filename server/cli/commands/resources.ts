@@ -6,7 +6,7 @@ import { counted, thousands } from '../../common/text/numbers';
 import { alignTable } from '../../common/text/table';
 import { keyText } from '../../kube/print/keyText';
 import type { CountedResource } from '../../sources/source';
-import { MOST_PREFIXES } from '../../targets/discover';
+import { MOST_PREFIXES } from '../../lists/targets/discover';
 import type { ResourcesPlan } from '../args/plan';
 import { note, warn, type Context } from '../context';
 import { noteEmptyRoot } from '../noteEmptyRoot';

@@ -12,7 +12,7 @@ import {
 } from '../../store/continueToken';
 import { decodeRawUrlBase64 } from '../../store/goBase64';
 import { repairToken, tokenAdvice } from '../../language/query/repairToken';
-import { describeTokenOnEtcd } from '../../targets/tokenOnEtcd';
+import { describeTokenOnEtcd } from '../../lists/targets/tokenOnEtcd';
 import type { ConnectionPlan, TokenPlan } from '../args/plan';
 import { note, type Context } from '../context';
 import { CliError, ExitCode, usageError } from '../exit';

@@ -4,8 +4,8 @@ import {
   type ComparedWay,
   type Comparison,
   type RunFigures,
-} from '../../compare/model';
-import { medianOf } from '../../compare/table';
+} from '../../reports/compare/model';
+import { medianOf } from '../../reports/compare/table';
 import { indentedJson } from '../../kube/print/encode';
 import type { ComparePlan } from '../args/plan';
 

@@ -1,7 +1,7 @@
 /** Progress of a comparison: a status line, or each request of each run. */
 import { counted, thousands } from '../../common/text/numbers';
-import type { CompareHooks } from '../../compare/compare';
-import type { RunPlace } from '../../compare/model';
+import type { CompareHooks } from '../../reports/compare/compare';
+import type { RunPlace } from '../../reports/compare/model';
 import { compactJson } from '../../kube/print/encode';
 import type { ComparePlan, ReceiptForm } from '../args/plan';
 import { commandError } from '../commandError';

@@ -1,5 +1,5 @@
 /** Counts what a list costs etcd, without the reads that an API server would not make. */
-import type { ActualCost } from '../../explain/compareWithReceipt';
+import type { ActualCost } from '../../reports/explain/compareWithReceipt';
 import type { RequestRecord, TotalRecord } from '../../store/interfaces';
 
 export class CostCounter {

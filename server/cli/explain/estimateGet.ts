@@ -7,13 +7,13 @@ import {
   DEFAULT_GATES,
   UNKNOWN_SERVER,
   type ServerFacts,
-} from '../../explain/explainRequest';
-import { estimateOf } from '../../explain/estimate';
-import type { Estimate, EstimateRow, RowName } from '../../explain/estimateModel';
-import { compareWithReceipt } from '../../explain/compareWithReceipt';
-import { estimateText, comparisonLines } from '../../explain/estimateText';
-import { explain } from '../../explain/explain';
-import { measureList } from '../../explain/measure';
+} from '../../reports/explain/explainRequest';
+import { estimateOf } from '../../reports/explain/estimate';
+import type { Estimate, EstimateRow, RowName } from '../../reports/explain/estimateModel';
+import { compareWithReceipt } from '../../reports/explain/compareWithReceipt';
+import { estimateText, comparisonLines } from '../../reports/explain/estimateText';
+import { explain } from '../../reports/explain/explain';
+import { measureList } from '../../reports/explain/measure';
 import { rootBytes } from '../../kube/resources/resources';
 import type { EtcdAccess } from '../../sources/source';
 import type { TotalRecord } from '../../store/interfaces';

@@ -7,10 +7,10 @@ import {
   UNKNOWN_SERVER,
   type ExplainRequest,
   type ServerFacts,
-} from '../../explain/explainRequest';
-import { explain } from '../../explain/explain';
-import type { Explanation } from '../../explain/model';
-import { refusedQuery } from '../../explain/refusedQuery';
+} from '../../reports/explain/explainRequest';
+import { explain } from '../../reports/explain/explain';
+import type { Explanation } from '../../reports/explain/model';
+import { refusedQuery } from '../../reports/explain/refusedQuery';
 import { openQueries } from '../../language/openDocument';
 import { DIAGNOSTICS, type Diagnostic } from '../../language/diagnostics';
 import type { Query, QueryDocument } from '../../language/query/model';

@@ -1,6 +1,6 @@
 /** Facts about the server: the given gates and, with a connection, what its etcd supports. */
 import { cellText } from '../../common/text/escape';
-import { UNKNOWN_SERVER, type Fact, type ServerFacts } from '../../explain/explainRequest';
+import { UNKNOWN_SERVER, type Fact, type ServerFacts } from '../../reports/explain/explainRequest';
 import { createFeatureChecker } from '../../etcd/features';
 import { isEtcdError } from '../../etcd/errors';
 import type { EtcdReader } from '../../etcd/interfaces';

@@ -1,6 +1,6 @@
 /** The interface of output formats. */
 import type { ListItem } from '../../store/interfaces';
-import type { StoredValue } from '../../targets/target';
+import type { StoredValue } from '../../lists/targets/target';
 
 export type { StoredValue };
 

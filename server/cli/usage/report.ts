@@ -6,8 +6,8 @@ import { csvText } from '../../common/text/csv';
 import { marginText, percentText, UNKNOWN } from '../../common/text/figures';
 import { indentedJson } from '../../kube/print/encode';
 import type { ServerUsage } from '../../sources/source';
-import type { DatabaseUsage, ResourceUsage, Usage, UsageReport } from '../../usage/model';
-import { fragmentedBytes, hasOtherRoots, isMostlyHistory } from '../../usage/reclaimable';
+import type { DatabaseUsage, ResourceUsage, Usage, UsageReport } from '../../sources/usage/model';
+import { fragmentedBytes, hasOtherRoots, isMostlyHistory } from '../../sources/usage/reclaimable';
 
 const HEADERS = ['RESOURCE', 'OBJECTS', 'SIZE', 'SHARE', 'AVERAGE', 'LARGEST'];
 /** Namespaces that the table shows of a resource. */

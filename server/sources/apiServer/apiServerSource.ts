@@ -1,9 +1,9 @@
 /** Lists through an API server. Besides the errors of every source, it throws `ClusterError`. */
-import { clusterRows } from '../../cluster/clusterRows';
-import { ContextClient, type ClientOptions } from '../../cluster/contextClient';
-import { ClusterError } from '../../cluster/errors';
-import type { GetPath } from '../../cluster/kubectl';
-import { startCounting, type UnknownCost } from '../../cluster/serverCost';
+import { clusterRows } from './clusterRows';
+import { ContextClient, type ClientOptions } from './client/contextClient';
+import { ClusterError } from './client/errors';
+import type { GetPath } from './client/kubectl';
+import { startCounting, type UnknownCost } from './serverCost';
 import type { Clock } from '../../common/clock';
 import { qualifiedName } from '../../common/groupResource';
 import { DEFAULT_ROOT, findResource } from '../../kube/resources/resources';
@@ -18,10 +18,10 @@ import { isPrefix, type ListRequest } from '../../lists/request';
 import type { Scrape } from '../../metrics/scrape/model';
 import { readScrape } from '../../metrics/scrape/readScrape';
 import type { StoredResource } from '../../protocol/explorer';
-import type { CustomDefinition } from '../../targets/customDefinition';
-import { MOST_DEFINITIONS } from '../../targets/definitions';
-import { customTarget, namesBuiltInVersion, type ListTarget } from '../../targets/target';
-import type { TokenOnEtcd, TokenPosition, TokenSearch } from '../../targets/tokenOnEtcd';
+import type { CustomDefinition } from '../../lists/targets/customDefinition';
+import { MOST_DEFINITIONS } from '../../lists/targets/definitions';
+import { customTarget, namesBuiltInVersion, type ListTarget } from '../../lists/targets/target';
+import type { TokenOnEtcd, TokenPosition, TokenSearch } from '../../lists/targets/tokenOnEtcd';
 import type {
   ListedObject,
   OpenList,

@@ -1,13 +1,13 @@
 /** Reads the pages of one list from an API server. */
-import { getJson, isGet, listAt, requestPath, textAt, valueAt } from '../../cluster/apiPath';
-import { ClusterError, StatusError } from '../../cluster/errors';
-import type { GetPath } from '../../cluster/kubectl';
+import { getJson, isGet, listAt, requestPath, textAt, valueAt } from './apiPath';
+import { ClusterError, StatusError } from './client/errors';
+import type { GetPath } from './client/kubectl';
 import { cellText } from '../../common/text/escape';
 import { isInteger, isObject, type JsonObject, type JsonValue } from '../../kube/decode/jsonText';
 import type { ListPage, PageStore } from '../../lists/pages';
 import type { PreparedList } from '../../lists/prepare';
 import type { ListHooks, ListOptions } from '../../store/interfaces';
-import type { StoredValue } from '../../targets/target';
+import type { StoredValue } from '../../lists/targets/target';
 import { listError } from './listError';
 import { resourceVersionOf, servedItem } from './servedItem';
 

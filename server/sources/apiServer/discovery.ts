@@ -1,23 +1,23 @@
 /** An API server's discovery, as the catalog that resource names are resolved from. */
-import { getJson, listAt, textAt, valueAt, versionPath } from '../../cluster/apiPath';
-import { ClusterError, StatusError } from '../../cluster/errors';
-import type { GetPath } from '../../cluster/kubectl';
+import { getJson, listAt, textAt, valueAt, versionPath } from './apiPath';
+import { ClusterError, StatusError } from './client/errors';
+import type { GetPath } from './client/kubectl';
 import { compareUtf8 } from '../../common/goText';
 import { cellText } from '../../common/text/escape';
 import { isObject, type JsonValue } from '../../kube/decode/jsonText';
 import { DOTTED_GROUPS } from '../../kube/resources/builtIn';
 import { DEFAULT_ROOT, type Resource } from '../../kube/resources/resources';
-import type { Catalog } from '../../targets/catalog';
-import { definitionOf, type CustomDefinition } from '../../targets/customDefinition';
-import type { DefinitionsRead } from '../../targets/definitions';
-import type { LookupNotice } from '../../targets/lookupNotice';
+import type { Catalog } from '../../lists/targets/catalog';
+import { definitionOf, type CustomDefinition } from '../../lists/targets/customDefinition';
+import type { DefinitionsRead } from '../../lists/targets/definitions';
+import type { LookupNotice } from '../../lists/targets/lookupNotice';
 import {
   definitionName,
   matchDefinitions,
   mayMatch,
   splitDefinitionName,
-} from '../../targets/matchDefinitions';
-import { customTarget, type ListTarget } from '../../targets/target';
+} from '../../lists/targets/matchDefinitions';
+import { customTarget, type ListTarget } from '../../lists/targets/target';
 
 const MAX_PARALLEL_GROUPS = 8;
 

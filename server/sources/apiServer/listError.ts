@@ -1,5 +1,5 @@
 /** Turns an API server's refusal into the error that the same list on etcd fails with. */
-import type { StatusError } from '../../cluster/errors';
+import type { StatusError } from './client/errors';
 import { RequestError } from '../../lists/errors';
 import type { PreparedList } from '../../lists/prepare';
 import { parseFilters } from '../../lists/request';

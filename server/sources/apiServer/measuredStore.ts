@@ -1,11 +1,11 @@
 /** Measures the time and bytes of each request of a list through an API server. */
-import type { GetOptions, GetPath } from '../../cluster/kubectl';
+import type { GetOptions, GetPath } from './client/kubectl';
 import type { Clock } from '../../common/clock';
 import type { ListPage, PageStore } from '../../lists/pages';
 import type { PreparedList } from '../../lists/prepare';
 import type { ServedPage } from '../../protocol/served';
 import type { ListHooks, ListOptions } from '../../store/interfaces';
-import type { StoredValue } from '../../targets/target';
+import type { StoredValue } from '../../lists/targets/target';
 import { ApiServerStore } from './apiServerStore';
 
 export class MeasuredStore implements PageStore<StoredValue> {

@@ -1,12 +1,12 @@
 /** An object from an API server's reply, as a row of a list. */
-import { textAt } from '../../cluster/apiPath';
+import { textAt } from './apiPath';
 import { utf8 } from '../../common/bytes';
 import { jsonMetadata } from '../../kube/decode/jsonMetadata';
 import type { JsonObject, JsonValue } from '../../kube/decode/jsonText';
 import type { StoredObject } from '../../kube/decode/object';
 import { compactJson } from '../../kube/print/encode';
 import type { ListItem } from '../../store/interfaces';
-import type { ListTarget, StoredValue } from '../../targets/target';
+import type { ListTarget, StoredValue } from '../../lists/targets/target';
 
 /** Zero where an aggregated API server has none, or one that is not a number. */
 export const resourceVersionOf = (object: JsonValue): bigint =>

@@ -1,13 +1,13 @@
 /** Our own small reads from an API server: one object, or the names of the namespaces. */
-import { getJson, listAt, textAt } from '../../cluster/apiPath';
-import { StatusError } from '../../cluster/errors';
-import type { GetPath } from '../../cluster/kubectl';
+import { getJson, listAt, textAt } from './apiPath';
+import { StatusError } from './client/errors';
+import type { GetPath } from './client/kubectl';
 import { utf8Lossy } from '../../common/bytes';
 import { keyPrefixOf, listForTarget } from '../../lists/prepare';
 import { plainRequest, type ListRequest } from '../../lists/request';
 import { StoreError } from '../../store/errors';
 import type { ListItem } from '../../store/interfaces';
-import type { ListTarget, StoredValue } from '../../targets/target';
+import type { ListTarget, StoredValue } from '../../lists/targets/target';
 import { MAX_NAMESPACES, type ListedObject, type ReadObject } from '../source';
 import { ApiServerStore } from './apiServerStore';
 

@@ -1,20 +1,20 @@
 /** Checks a continue token through an API server: with lists of one name at the token's revision. */
-import { StatusError } from '../../cluster/errors';
-import type { GetPath } from '../../cluster/kubectl';
+import { StatusError } from './client/errors';
+import type { GetPath } from './client/kubectl';
 import { utf8Lossy } from '../../common/bytes';
 import { qualifiedName } from '../../common/groupResource';
 import { DEFAULT_ROOT, resourceOfPrefix } from '../../kube/resources/resources';
 import { RequestError } from '../../lists/errors';
 import { StoreError } from '../../store/errors';
-import { TargetError } from '../../targets/errors';
-import type { ListTarget } from '../../targets/target';
+import { TargetError } from '../../lists/targets/errors';
+import type { ListTarget } from '../../lists/targets/target';
 import {
   checkToken,
   type KeyLookup,
   type TokenOnEtcd,
   type TokenPosition,
   type TokenSearch,
-} from '../../targets/tokenOnEtcd';
+} from '../../lists/targets/tokenOnEtcd';
 import { isExpired, metadataOnly, readAt } from './smallReads';
 
 export interface ServerLookup {

@@ -1,5 +1,5 @@
 /** Objects with many different labels, and words that are typed to find them. */
-import { Random } from '../../../server/demo/seedRandom';
+import { Random } from '../../../server/sources/demo/seedRandom';
 import {
   LabelIndexBuilder,
   type IndexedResource,

@@ -2,7 +2,7 @@
 import {
   LONGEST_DELAY_MS,
   SHORTEST_DELAY_MS,
-} from '../../../server/features/language/diagnosticsPublisher';
+} from '../../../server/lsp/language/diagnosticsPublisher';
 import { number, type Table } from '../table';
 import { besideMs, foundBy, workMs, type Beside, type Request } from './beside';
 import { msOf, type FileResult } from './files';

@@ -38,9 +38,9 @@ async function bundles() {
   const [bench, side, main] = await Promise.all([
     bundle(`${own}/main.ts`, 'bench/main.cjs'),
     bundle(`${own}/side.ts`, 'bench/side.cjs'),
-    bundle('server/main.ts', 'server/main.js'),
-    bundle('server/worker/main.ts', 'server/worker.js'),
-    bundle('server/demo/main.ts', 'demo/main.js'),
+    bundle('server/lsp/main.ts', 'server/main.js'),
+    bundle('server/language/worker/main.ts', 'server/worker.js'),
+    bundle('server/sources/demo/main.ts', 'demo/main.js'),
   ]);
   return { bench, side, main };
 }

@@ -1,7 +1,7 @@
 /** The two language servers, each as its extension starts it, on the same Node.js. */
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { SHORTEST_DELAY_MS } from '../../../server/features/language/diagnosticsPublisher';
+import { SHORTEST_DELAY_MS } from '../../../server/lsp/language/diagnosticsPublisher';
 import type { FoundYamlServer } from '../../yamlServer/find.mjs';
 import { LspProcess, type ServerProgram } from './lspProcess';
 import type { Surroundings } from './sideProcess';

@@ -1,8 +1,8 @@
 /** Pods whose names are in the order of their numbers, marked by the layouts that select them. */
-import { encodePod, podTemplate } from '../../../server/demo/seedPods';
-import type { Workload } from '../../../server/demo/seedPlan';
-import { Random } from '../../../server/demo/seedRandom';
-import { Fields } from '../../../server/demo/seedWriter';
+import { encodePod, podTemplate } from '../../../server/sources/demo/seedPods';
+import type { Workload } from '../../../server/sources/demo/seedPlan';
+import { Random } from '../../../server/sources/demo/seedRandom';
+import { Fields } from '../../../server/sources/demo/seedWriter';
 import type { Marking } from './layouts';
 
 export const root = '/registry';

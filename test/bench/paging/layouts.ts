@@ -1,5 +1,5 @@
 /** Which keys match, in their order: the same for the same number of keys. */
-import { Random } from '../../../server/demo/seedRandom';
+import { Random } from '../../../server/sources/demo/seedRandom';
 
 /** One in each block; by chance; side by side in runs that stand anywhere. */
 export const layouts = ['even', 'chance', 'runs'] as const;

@@ -1,12 +1,12 @@
 /** Compares the ways of reading one marking, and holds them to what was written and to the bound. */
-import { compareWays } from '../../../server/compare/compare';
+import { compareWays } from '../../../server/reports/compare/compare';
 import {
   ComparisonFailedError,
   overFetched,
   wayNames,
   type ComparedWay,
   type WayName,
-} from '../../../server/compare/model';
+} from '../../../server/reports/compare/model';
 import { systemClock } from '../../../server/common/clock';
 import { silentLog } from '../../../server/common/log';
 import { createFeatureChecker } from '../../../server/etcd/features';
@@ -16,7 +16,7 @@ import { findResource } from '../../../server/kube/resources/resources';
 import { parseFieldSelector, parseLabelSelector } from '../../../server/kube/selectors';
 import { createStoreMetrics } from '../../../server/metrics/storeMetrics';
 import { createStore } from '../../../server/store/list';
-import { builtInTarget } from '../../../server/targets/target';
+import { builtInTarget } from '../../../server/lists/targets/target';
 import { median } from '../statistics';
 import { root } from './corpus';
 import type { Layout, Marking } from './layouts';

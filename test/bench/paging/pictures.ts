@@ -1,5 +1,5 @@
 /** Pictures of requests, over-fetched keys and time by match rate, a panel for each layout. */
-import type { WayName } from '../../../server/compare/model';
+import type { WayName } from '../../../server/reports/compare/model';
 import { draw, logAxis, type Axis, type Look, type Panel } from '../svg';
 import { layouts, type Layout } from './layouts';
 import type { Point, WayPoint } from './measure';

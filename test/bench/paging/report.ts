@@ -1,6 +1,6 @@
 /** What a run found, as tables. */
 import { number, type Table } from '../table';
-import type { WayName } from '../../../server/compare/model';
+import type { WayName } from '../../../server/reports/compare/model';
 import type { Layout } from './layouts';
 import type { Point, WayPoint } from './measure';
 

@@ -5,8 +5,8 @@ import { inPlaceOf } from '../../../server/kube/decode/wireObject';
 import { decodeObject, type StoredObject } from '../../../server/kube/decode/object';
 import { metadataFields } from '../../../server/kube/fields/selectableFields';
 import { printJson, toPrintable } from '../../../server/kube/print/printable';
-import type { CustomDefinition } from '../../../server/targets/customDefinition';
-import { customTarget } from '../../../server/targets/target';
+import type { CustomDefinition } from '../../../server/lists/targets/customDefinition';
+import { customTarget } from '../../../server/lists/targets/target';
 import type { StoredSample } from './samples';
 
 const widgets: CustomDefinition = {

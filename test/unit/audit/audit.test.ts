@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
-import { CallerTally } from '../../../server/audit/callers';
-import { requestsOf } from '../../../server/audit/loggedRequest';
-import { shapeOf } from '../../../server/audit/requestShape';
+import { CallerTally } from '../../../server/reports/audit/callers';
+import { requestsOf } from '../../../server/reports/audit/loggedRequest';
+import { shapeOf } from '../../../server/reports/audit/requestShape';
 import { runApp } from '../../../server/cli/app';
 import { systemClock } from '../../../server/common/clock';
-import { startDemoEtcd } from '../../../server/demo/demoEtcd';
+import { startDemoEtcd } from '../../../server/sources/demo/demoEtcd';
 import { keptContext } from '../cli/support';
 
 const event = (more: object = {}) => ({

@@ -4,10 +4,10 @@ import { runInNewContext } from 'node:vm';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { utf8, utf8Lossy } from '../../../server/common/bytes';
-import { CachedItem } from '../../../server/cache/cachedItem';
-import { Contents, type CacheView } from '../../../server/cache/contents';
-import { objectOverhead, stateOverhead } from '../../../server/cache/footprint';
-import { keyOf, sortKeyAfterPrefix, sortKey } from '../../../server/cache/sortKey';
+import { CachedItem } from '../../../server/store/cache/cachedItem';
+import { Contents, type CacheView } from '../../../server/store/cache/contents';
+import { objectOverhead, stateOverhead } from '../../../server/store/cache/footprint';
+import { keyOf, sortKeyAfterPrefix, sortKey } from '../../../server/store/cache/sortKey';
 import { StoreError } from '../../../server/store/errors';
 import { runs } from '../../support/testSize';
 

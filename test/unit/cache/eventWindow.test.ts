@@ -4,7 +4,7 @@ import {
   freshMs,
   leastCapacity,
   mostCapacity,
-} from '../../../server/cache/eventWindow';
+} from '../../../server/store/cache/eventWindow';
 
 /** Adds events `stepMs` apart, from revision `from` on; resolves to the time of the last one. */
 function addEvery(window: EventWindow, stepMs: number, count: number, from = 1, start = 0): number {

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { Freshness } from '../../../server/cache/freshness';
-import { ProgressRequester } from '../../../server/cache/progressRequester';
-import { notReadyError } from '../../../server/cache/serving';
+import { Freshness } from '../../../server/store/cache/freshness';
+import { ProgressRequester } from '../../../server/store/cache/progressRequester';
+import { notReadyError } from '../../../server/store/cache/serving';
 import { StoreError } from '../../../server/store/errors';
 
 beforeEach(() => {

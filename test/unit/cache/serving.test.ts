@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { firstSource, notReadyError } from '../../../server/cache/serving';
+import { firstSource, notReadyError } from '../../../server/store/cache/serving';
 
 const left = { toEtcd: false, consistentRead: false };
 

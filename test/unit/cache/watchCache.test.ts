@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { utf8, utf8Lossy } from '../../../server/common/bytes';
 import type { RangeReply, RangeRequest } from '../../../server/etcd/interfaces';
-import type { CacheEstimate } from '../../../server/cache/interfaces';
-import { objectOverhead, stateOverhead } from '../../../server/cache/footprint';
+import type { CacheEstimate } from '../../../server/store/cache/interfaces';
+import { objectOverhead, stateOverhead } from '../../../server/store/cache/footprint';
 import { expired } from '../../../server/store/errorTexts';
 import { StoreError } from '../../../server/store/errors';
 import { ListFailedError, type ListItem } from '../../../server/store/interfaces';

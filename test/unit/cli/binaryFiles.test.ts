@@ -7,7 +7,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import { runApp } from '../../../server/cli/app';
 import { whyNotText } from '../../../server/common/decodedText';
-import { encryptionOf } from '../../../server/features/connectionConfig';
+import { encryptionOf } from '../../../server/lsp/connections/connectionConfig';
 import { keptContext } from './support';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcd-list-binary-'));

@@ -7,8 +7,8 @@ import { encryptionOf } from '../../../server/cli/encryptionConfig';
 import { readText } from '../../../server/cli/readText';
 import { streamText } from '../../../server/cli/streamText';
 import { utf8 } from '../../../server/common/bytes';
-import { connectionFromPath } from '../../../server/connections/fromPath';
-import * as languageServer from '../../../server/features/connectionConfig';
+import { connectionFromPath } from '../../../server/sources/import/fromPath';
+import * as languageServer from '../../../server/lsp/connections/connectionConfig';
 import { etcdManifest } from '../connections/manifests';
 import { keptContext } from './support';
 

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runApp } from '../../../server/cli/app';
 import { systemClock } from '../../../server/common/clock';
-import { startDemoEtcd, type DemoEtcd } from '../../../server/demo/demoEtcd';
+import { startDemoEtcd, type DemoEtcd } from '../../../server/sources/demo/demoEtcd';
 import { deadEndpoint } from '../etcd/fakeEtcd';
 import { pod } from '../features/labelIndexes/support';
 import { utf8 } from '../../../server/common/bytes';

@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { runApp } from '../../../server/cli/app';
 import type { Context } from '../../../server/cli/context';
 import { systemClock } from '../../../server/common/clock';
-import { startDemoEtcd } from '../../../server/demo/demoEtcd';
-import { likelyPath, type Explanation } from '../../../server/explain/model';
+import { startDemoEtcd } from '../../../server/sources/demo/demoEtcd';
+import { likelyPath, type Explanation } from '../../../server/reports/explain/model';
 import { deadEndpoint } from '../etcd/fakeEtcd';
 import { keptContext } from './support';
 

@@ -13,8 +13,8 @@ import { planForQuery, continueArgs } from '../../../server/cli/run/planForQuery
 import { headingOf } from '../../../server/cli/run/heading';
 import { systemClock } from '../../../server/common/clock';
 import { utf8 } from '../../../server/common/bytes';
-import type { CallRecord } from '../../../server/demo/callLog';
-import { startDemoEtcd, type DemoEtcd } from '../../../server/demo/demoEtcd';
+import type { CallRecord } from '../../../server/sources/demo/callLog';
+import { startDemoEtcd, type DemoEtcd } from '../../../server/sources/demo/demoEtcd';
 import { openQueries } from '../../../server/language/openDocument';
 import type { RangeRequest } from '../../../server/etcd/rpc/messages';
 import { keptContext, type KeptContext } from './support';

@@ -7,7 +7,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { runApp } from '../../../server/cli/app';
 import { messageOutput } from '../../../server/cli/outputStreams';
 import { hasWebToken, replaceWebTokens, WEB_TOKEN_WARNING } from '../../../server/common/webTokens';
-import { hoverToken } from '../../../server/features/tokenHover';
+import { hoverToken } from '../../../server/lsp/tokens/tokenHover';
 import { pastedToken } from '../../../server/language/continueTokens';
 import { explainToken } from '../../../server/language/explainContinueToken';
 import { emptyToken, reduceToken } from '../../../webview/tokenState';

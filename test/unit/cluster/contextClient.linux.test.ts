@@ -12,9 +12,9 @@ import {
   ContextClient,
   contextNames,
   type ClientOptions,
-} from '../../../server/cluster/contextClient';
-import { Deadline } from '../../../server/cluster/deadline';
-import type { GetOptions } from '../../../server/cluster/kubectl';
+} from '../../../server/sources/apiServer/client/contextClient';
+import { Deadline } from '../../../server/sources/apiServer/client/deadline';
+import type { GetOptions } from '../../../server/sources/apiServer/client/kubectl';
 import { systemClock } from '../../../server/common/clock';
 import { certificatesMissing, makeCertificates } from '../../support/certificates';
 import {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { contextSettings } from '../../../server/cluster/contextSettings';
-import type { Environment } from '../../../server/cluster/runProgram';
+import { contextSettings } from '../../../server/sources/apiServer/client/contextSettings';
+import type { Environment } from '../../../server/sources/apiServer/client/runProgram';
 
 function settings(cluster: object, env: Environment) {
   const only = (name: string, fields: object) => new Map([[name, { fields, folder: '' }]]);

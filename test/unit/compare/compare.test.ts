@@ -1,10 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { utf8, utf8Lossy } from '../../../server/common/bytes';
-import { AnswerCheck, FirstAnswer } from '../../../server/compare/answers';
-import { compareWays, type CompareHooks } from '../../../server/compare/compare';
-import { AnswersDifferError } from '../../../server/compare/difference';
-import { ComparisonFailedError, wayNames, type WayName } from '../../../server/compare/model';
-import { comparisonTable } from '../../../server/compare/table';
+import { AnswerCheck, FirstAnswer } from '../../../server/reports/compare/answers';
+import { compareWays, type CompareHooks } from '../../../server/reports/compare/compare';
+import { AnswersDifferError } from '../../../server/reports/compare/difference';
+import {
+  ComparisonFailedError,
+  wayNames,
+  type WayName,
+} from '../../../server/reports/compare/model';
+import { comparisonTable } from '../../../server/reports/compare/table';
 import type { ListHooks, ListItem, ListStore } from '../../../server/store/interfaces';
 import {
   scriptedError,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { forecastOf } from '../../../server/compare/forecast';
-import { wayNames } from '../../../server/compare/model';
-import type { Sample } from '../../../server/compare/sample';
-import { forecastTable, medianOf } from '../../../server/compare/table';
+import { forecastOf } from '../../../server/reports/compare/forecast';
+import { wayNames } from '../../../server/reports/compare/model';
+import type { Sample } from '../../../server/reports/compare/sample';
+import { forecastTable, medianOf } from '../../../server/reports/compare/table';
 
 const sample: Sample = {
   keys: 20_000,

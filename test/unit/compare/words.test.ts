@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { wayNames } from '../../../server/compare/model';
-import { describeWay } from '../../../server/compare/words';
+import { wayNames } from '../../../server/reports/compare/model';
+import { describeWay } from '../../../server/reports/compare/words';
 
 it.each([
   [true, false, ['stream', 'naive', 'adaptive']],

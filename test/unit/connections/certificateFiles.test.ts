@@ -2,8 +2,8 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { connectionFromFolder } from '../../../server/connections/fromFolder';
-import { connectionFromPath, fileExists } from '../../../server/connections/fromPath';
+import { connectionFromFolder } from '../../../server/sources/import/fromFolder';
+import { connectionFromPath, fileExists } from '../../../server/sources/import/fromPath';
 import { apiServerManifest, etcdManifest } from './manifests';
 
 const pair = (name: string): string => `${name}.crt ${name}.key`;

@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import {
   connectionFromCommand,
   connectionFromEnvironment,
-} from '../../../server/connections/fromEtcdctl';
-import { connectionFromManifest } from '../../../server/connections/fromManifest';
-import { connectionFromPath } from '../../../server/connections/fromPath';
-import { ImportError } from '../../../server/connections/importedConnection';
+} from '../../../server/sources/import/fromEtcdctl';
+import { connectionFromManifest } from '../../../server/sources/import/fromManifest';
+import { connectionFromPath } from '../../../server/sources/import/fromPath';
+import { ImportError } from '../../../server/sources/import/importedConnection';
 import { apiServerManifest, etcdManifest } from './manifests';
 
 const PKI = '/etc/kubernetes/pki/etcd';

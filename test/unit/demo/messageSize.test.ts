@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { rangeResponseSize } from '../../../server/demo/messageSize';
+import { rangeResponseSize } from '../../../server/sources/demo/messageSize';
 import { rangeResponse } from '../../../server/etcd/rpc/codecs';
 import { runs } from '../../support/testSize';
 import { arbitraryRangeResponse } from './rangeResponses';

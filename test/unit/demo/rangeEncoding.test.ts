@@ -1,6 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { encodeRangeResponse, encodeRangeStreamResponse } from '../../../server/demo/rangeEncoding';
+import {
+  encodeRangeResponse,
+  encodeRangeStreamResponse,
+} from '../../../server/sources/demo/rangeEncoding';
 import { rangeResponse, rangeStreamResponse } from '../../../server/etcd/rpc/codecs';
 import { runs } from '../../support/testSize';
 import { arbitraryRangeResponse } from './rangeResponses';

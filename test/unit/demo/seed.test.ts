@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { prefixEnd, utf8 } from '../../../server/common/bytes';
-import { MvccStore } from '../../../server/demo/mvcc';
-import { seedCluster } from '../../../server/demo/seed';
+import { MvccStore } from '../../../server/sources/demo/mvcc';
+import { seedCluster } from '../../../server/sources/demo/seed';
 import { bySize } from '../../support/testSize';
 
 function rows(store: MvccStore, prefix: string) {

@@ -1,8 +1,8 @@
 import { status } from '@grpc/grpc-js';
 import { afterEach, describe, expect, it } from 'vitest';
 import { utf8 } from '../../../server/common/bytes';
-import { startDemoEtcd } from '../../../server/demo/demoEtcd';
-import type { DemoEtcd, DemoEtcdOptions } from '../../../server/demo/demoEtcd';
+import { startDemoEtcd } from '../../../server/sources/demo/demoEtcd';
+import type { DemoEtcd, DemoEtcdOptions } from '../../../server/sources/demo/demoEtcd';
 import * as kv from '../../../server/etcd/rpc/codecs';
 import { methods } from '../../../server/etcd/rpc/methods';
 import { RangeRequest_SortOrder as SortOrder } from '../../../server/etcd/rpc/generated/rpc_pb';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { utf8 } from '../../../server/common/bytes';
-import { startDemoEtcd } from '../../../server/demo/demoEtcd';
-import type { DemoEtcd } from '../../../server/demo/demoEtcd';
+import { startDemoEtcd } from '../../../server/sources/demo/demoEtcd';
+import type { DemoEtcd } from '../../../server/sources/demo/demoEtcd';
 import type { WatchResponse } from '../../../server/etcd/rpc/messages';
 import { methods } from '../../../server/etcd/rpc/methods';
 import { Event_EventType as EventType } from '../../../server/etcd/rpc/generated/kv_pb';

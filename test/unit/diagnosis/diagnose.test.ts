@@ -8,8 +8,11 @@ import { runInNewContext } from 'node:vm';
 import { ServerCredentials } from '@grpc/grpc-js';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { utf8 } from '../../../server/common/bytes';
-import { diagnose } from '../../../server/diagnosis/diagnose';
-import type { DiagnosedConnection, EndpointDiagnosis } from '../../../server/diagnosis/model';
+import { diagnose } from '../../../server/sources/diagnosis/diagnose';
+import type {
+  DiagnosedConnection,
+  EndpointDiagnosis,
+} from '../../../server/sources/diagnosis/model';
 import { connect } from '../../../server/etcd/connect';
 import {
   certificatesMissing,

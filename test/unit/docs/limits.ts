@@ -1,18 +1,18 @@
 /** What docs/settings.md says of the limits, from the code that keeps them. */
 import { maxRequests, maxRuns, maxSize } from '../../../client/panel/history';
 import { MOST_ROWS } from '../../../client/queries/resultText';
-import { MEMORY_MIB } from '../../../server/features/language/workerThread';
-import { TIMEOUT_MS } from '../../../server/features/language/documentWorker';
-import { MOST_DIAGNOSTICS } from '../../../server/features/language/diagnosticsPublisher';
-import { MOST_COMPARED } from '../../../server/features/language/documentDiagnostics';
-import { MOST_WITH_LENSES as MOST_QUERIES } from '../../../server/features/language/queryLenses';
-import { MOST_WITH_LENSES as MOST_SELECTORS } from '../../../server/features/language/selectorFeatures';
+import { MEMORY_MIB } from '../../../server/lsp/language/workerThread';
+import { TIMEOUT_MS } from '../../../server/lsp/language/documentWorker';
+import { MOST_DIAGNOSTICS } from '../../../server/lsp/language/diagnosticsPublisher';
+import { MOST_COMPARED } from '../../../server/lsp/language/documentDiagnostics';
+import { MOST_WITH_LENSES as MOST_QUERIES } from '../../../server/lsp/language/queryLenses';
+import { MOST_WITH_LENSES as MOST_SELECTORS } from '../../../server/lsp/language/selectorFeatures';
 import {
   LONGEST_DELAY_MS,
   SHORTEST_DELAY_MS,
-} from '../../../server/features/language/diagnosticsPublisher';
+} from '../../../server/lsp/language/diagnosticsPublisher';
 import { MAX_NAMESPACES } from '../../../server/sources/source';
-import { MOST_CACHES } from '../../../server/features/watchCaches/watchCaches';
+import { MOST_CACHES } from '../../../server/lsp/watchCaches/watchCaches';
 import {
   MAX_FILE_LENGTH,
   MAX_REQUEST_LENGTH,

@@ -1,13 +1,13 @@
 /** What docs/explain.md says of the Kubernetes versions, as `etcd-list explain` decides for each. */
 import { utf8 } from '../../../server/common/bytes';
-import { defaultGates, gatesOf } from '../../../server/cache/versions/gates';
+import { defaultGates, gatesOf } from '../../../server/store/cache/versions/gates';
 import {
   CHECKED_RELEASES,
   KUBERNETES_VERSIONS,
   type KubernetesVersion,
-} from '../../../server/cache/versions/version';
+} from '../../../server/store/cache/versions/version';
 import type { FeatureGate } from '../../../server/protocol/kubernetes';
-import type { Outcome } from '../../../server/explain/model';
+import type { Outcome } from '../../../server/reports/explain/model';
 import { encodeContinue } from '../../../server/store/continueToken';
 import { ending, explained } from '../explain/support';
 import { table, type Row } from './markdown';

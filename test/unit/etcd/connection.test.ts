@@ -8,7 +8,7 @@ import { ServerCredentials, status } from '@grpc/grpc-js';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { utf8 } from '../../../server/common/bytes';
 import { ConnectionConfigError } from '../../../server/etcd/configError';
-import { startDemoEtcd } from '../../../server/demo/demoEtcd';
+import { startDemoEtcd } from '../../../server/sources/demo/demoEtcd';
 import { connect, type ConnectionConfig } from '../../../server/etcd/connect';
 import { describeEtcdError } from '../../../server/etcd/describe';
 import { EtcdError } from '../../../server/etcd/errors';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Random } from '../../../server/demo/seedRandom';
+import { Random } from '../../../server/sources/demo/seedRandom';
 import { codecOf } from '../../../server/etcd/rpc/codec';
 import { rangeResponse } from '../../../server/etcd/rpc/codecs';
 import { RangeResponseSchema } from '../../../server/etcd/rpc/generated/rpc_pb';

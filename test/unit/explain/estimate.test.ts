@@ -3,11 +3,16 @@ import {
   explainRequestOfQuery,
   UNKNOWN_SERVER,
   type ServerFacts,
-} from '../../../server/explain/explainRequest';
-import { estimateOf } from '../../../server/explain/estimate';
-import { exactly } from '../../../server/explain/estimateCost';
-import type { Estimate, Matches, RowName, StoredKeys } from '../../../server/explain/estimateModel';
-import { explain } from '../../../server/explain/explain';
+} from '../../../server/reports/explain/explainRequest';
+import { estimateOf } from '../../../server/reports/explain/estimate';
+import { exactly } from '../../../server/reports/explain/estimateCost';
+import type {
+  Estimate,
+  Matches,
+  RowName,
+  StoredKeys,
+} from '../../../server/reports/explain/estimateModel';
+import { explain } from '../../../server/reports/explain/explain';
 import { nothing, request } from '../language/query/support';
 
 const share = (likely: number, low = likely, high = likely): Matches => ({

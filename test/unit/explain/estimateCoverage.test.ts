@@ -1,9 +1,9 @@
 /** Ranges told from a sample hold what a list takes: about 95 of 100, on thousands of clusters made by chance. */
 import { expect, it } from 'vitest';
-import { pagesReading } from '../../../server/explain/estimateCost';
-import { doubling, readPages } from '../../../server/explain/estimatePages';
-import { at } from '../../../server/explain/estimatePlacement';
-import { measuredKeys } from '../../../server/explain/estimateSample';
+import { pagesReading } from '../../../server/reports/explain/estimateCost';
+import { doubling, readPages } from '../../../server/reports/explain/estimatePages';
+import { at } from '../../../server/reports/explain/estimatePlacement';
+import { measuredKeys } from '../../../server/reports/explain/estimateSample';
 import { bySize } from '../../support/testSize';
 
 const KEYS = 20_000;

@@ -8,9 +8,9 @@ import {
   MOST_PAGES,
   type KeyRange,
   type Pager,
-} from '../../../server/explain/estimatePages';
-import { ALL, at, even, NONE, together } from '../../../server/explain/estimatePlacement';
-import { chunksOf, readStream } from '../../../server/explain/estimateStream';
+} from '../../../server/reports/explain/estimatePages';
+import { ALL, at, even, NONE, together } from '../../../server/reports/explain/estimatePlacement';
+import { chunksOf, readStream } from '../../../server/reports/explain/estimateStream';
 
 const range = (share: number, limit: number, keys = 1_000_000): KeyRange => ({
   keys,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { meanOf, shareOf, wilson, worthOf } from '../../../server/explain/estimateShare';
+import { meanOf, shareOf, wilson, worthOf } from '../../../server/reports/explain/estimateShare';
 
 describe("Wilson's interval", () => {
   // Newcombe (1998), Statistics in Medicine 17, Table I, method 3.

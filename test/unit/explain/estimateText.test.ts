@@ -1,12 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { explainRequestOfQuery, UNKNOWN_SERVER } from '../../../server/explain/explainRequest';
-import { estimateOf } from '../../../server/explain/estimate';
-import { exactly } from '../../../server/explain/estimateCost';
-import type { Matches, StoredKeys } from '../../../server/explain/estimateModel';
-import { compareWithReceipt } from '../../../server/explain/compareWithReceipt';
-import { estimateText, comparisonLines } from '../../../server/explain/estimateText';
-import { indexedKeys, measuredKeys } from '../../../server/explain/estimateSample';
-import { explain } from '../../../server/explain/explain';
+import {
+  explainRequestOfQuery,
+  UNKNOWN_SERVER,
+} from '../../../server/reports/explain/explainRequest';
+import { estimateOf } from '../../../server/reports/explain/estimate';
+import { exactly } from '../../../server/reports/explain/estimateCost';
+import type { Matches, StoredKeys } from '../../../server/reports/explain/estimateModel';
+import { compareWithReceipt } from '../../../server/reports/explain/compareWithReceipt';
+import { estimateText, comparisonLines } from '../../../server/reports/explain/estimateText';
+import { indexedKeys, measuredKeys } from '../../../server/reports/explain/estimateSample';
+import { explain } from '../../../server/reports/explain/explain';
 import { open, request } from '../language/query/support';
 
 function textOf(query: string, stored: StoredKeys): string {

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { defaultGates } from '../../../server/cache/versions/gates';
-import type { KubernetesVersion } from '../../../server/cache/versions/version';
+import { defaultGates } from '../../../server/store/cache/versions/gates';
+import type { KubernetesVersion } from '../../../server/store/cache/versions/version';
 import {
   explainRequestOfQuery,
   DEFAULT_GATES,
   UNKNOWN_SERVER,
   type ServerFacts,
-} from '../../../server/explain/explainRequest';
-import { explain } from '../../../server/explain/explain';
-import { likelyPath } from '../../../server/explain/model';
+} from '../../../server/reports/explain/explainRequest';
+import { explain } from '../../../server/reports/explain/explain';
+import { likelyPath } from '../../../server/reports/explain/model';
 import { encodeContinue } from '../../../server/store/continueToken';
 import { utf8 } from '../../../server/common/bytes';
 import { nothing } from '../language/query/support';

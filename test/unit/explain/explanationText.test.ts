@@ -1,8 +1,11 @@
 import { expect, it } from 'vitest';
-import { explainRequestOfQuery, UNKNOWN_SERVER } from '../../../server/explain/explainRequest';
-import { explain } from '../../../server/explain/explain';
-import { explore } from '../../../server/explain/decisionTree';
-import { explanationText, servedLine } from '../../../server/explain/explanationText';
+import {
+  explainRequestOfQuery,
+  UNKNOWN_SERVER,
+} from '../../../server/reports/explain/explainRequest';
+import { explain } from '../../../server/reports/explain/explain';
+import { explore } from '../../../server/reports/explain/decisionTree';
+import { explanationText, servedLine } from '../../../server/reports/explain/explanationText';
 import { nothing } from '../language/query/support';
 import { explained } from './support';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseStoredKeys } from '../../../server/explain/parseStoredKeys';
+import { parseStoredKeys } from '../../../server/reports/explain/parseStoredKeys';
 
 const texts = { keys: '', matchRate: '', objectSize: '', clustered: false };
 

@@ -1,18 +1,18 @@
 /** Explain's own steps beside what Kubernetes' watch cache of each release did, request by request. */
 import { describe, expect, it } from 'vitest';
-import { setGates } from '../../../server/cache/versions/gates';
+import { setGates } from '../../../server/store/cache/versions/gates';
 import {
   KUBERNETES_VERSIONS,
   type KubernetesVersion,
-} from '../../../server/cache/versions/version';
+} from '../../../server/store/cache/versions/version';
 import {
   UNKNOWN_SERVER,
   type ExplainRequest,
   type ServerFacts,
-} from '../../../server/explain/explainRequest';
-import { decide } from '../../../server/explain/decide';
-import type { Question } from '../../../server/explain/decisionTree';
-import { parseRequest } from '../../../server/explain/parseRequest';
+} from '../../../server/reports/explain/explainRequest';
+import { decide } from '../../../server/reports/explain/decide';
+import type { Question } from '../../../server/reports/explain/decisionTree';
+import { parseRequest } from '../../../server/reports/explain/parseRequest';
 import {
   CACHED,
   requestsOf,

@@ -2,9 +2,9 @@ import {
   explainRequestOfQuery,
   UNKNOWN_SERVER,
   type ServerFacts,
-} from '../../../server/explain/explainRequest';
-import { explain } from '../../../server/explain/explain';
-import { isFork, type Explanation, type Trail } from '../../../server/explain/model';
+} from '../../../server/reports/explain/explainRequest';
+import { explain } from '../../../server/reports/explain/explain';
+import { isFork, type Explanation, type Trail } from '../../../server/reports/explain/model';
 import { request } from '../language/query/support';
 
 export const knownServer: ServerFacts = {

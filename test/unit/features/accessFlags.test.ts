@@ -5,7 +5,7 @@ import {
   accessNote,
   accessVariables,
   type Access,
-} from '../../../server/features/accessFlags';
+} from '../../../server/lsp/connections/accessFlags';
 
 const connection = (access: Partial<Access>, endpoints = ['10.0.0.1:2379', '10.0.0.2:2379']) => ({
   reader: { endpoints, serializable: false },

@@ -3,10 +3,13 @@ import { CancellationToken } from 'vscode-languageserver/node';
 import { systemClock } from '../../../server/common/clock';
 import { silentLog } from '../../../server/common/log';
 import type { ConnectionConfig } from '../../../server/etcd/connect';
-import { registerConnection, type ConnectionDeps } from '../../../server/features/connection';
-import { ConnectionHolder } from '../../../server/features/connectionHolder';
-import { createRouter } from '../../../server/features/router';
-import { ServerSettings } from '../../../server/features/settings';
+import {
+  registerConnection,
+  type ConnectionDeps,
+} from '../../../server/lsp/connections/connection';
+import { ConnectionHolder } from '../../../server/lsp/connections/connectionHolder';
+import { createRouter } from '../../../server/lsp/router';
+import { ServerSettings } from '../../../server/lsp/settings';
 
 function registered(parts: Partial<ConnectionDeps>) {
   const handlers = new Map<string, (...given: unknown[]) => Promise<unknown>>();

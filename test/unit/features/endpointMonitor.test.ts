@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { EtcdError } from '../../../server/etcd/errors';
 import type { MemberStatus, PingOptions, RangeReply } from '../../../server/etcd/interfaces';
-import { EndpointMonitor } from '../../../server/features/endpointMonitor';
-import { findChange, type EtcdIdentity } from '../../../server/features/etcdIdentity';
+import { EndpointMonitor } from '../../../server/lsp/connections/endpointMonitor';
+import { findChange, type EtcdIdentity } from '../../../server/lsp/connections/etcdIdentity';
 import { scriptedError } from '../../support/scriptedEtcd';
 
 const header = { clusterId: 1n, memberId: 2n, revision: 10n };

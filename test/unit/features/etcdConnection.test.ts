@@ -3,7 +3,7 @@ import type { Clock } from '../../../server/common/clock';
 import { EtcdError } from '../../../server/etcd/errors';
 import { createFeatureChecker } from '../../../server/etcd/features';
 import type { EtcdReader, MemberStatus } from '../../../server/etcd/interfaces';
-import { EtcdConnection } from '../../../server/features/etcdConnection';
+import { EtcdConnection } from '../../../server/lsp/connections/etcdConnection';
 import { etcdSource } from '../../../server/sources/etcdSource';
 import { scriptedError, scriptedEtcd, type ScriptStep } from '../../support/scriptedEtcd';
 

@@ -1,10 +1,10 @@
 import { status } from '@grpc/grpc-js';
 import { describe, expect, it } from 'vitest';
-import { cacheFull } from '../../../server/cache/contents';
+import { cacheFull } from '../../../server/store/cache/contents';
 import { EtcdError } from '../../../server/etcd/errors';
 import type { EtcdErrorCode } from '../../../server/etcd/errors';
 import { translateFailure } from '../../../server/etcd/translate';
-import { failureOf, isUnreachable } from '../../../server/features/failures';
+import { failureOf, isUnreachable } from '../../../server/lsp/failures';
 import { StoreError } from '../../../server/store/errors';
 import type { StoreErrorCode } from '../../../server/store/errors';
 

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { ListEventSender } from '../../../server/features/listEventSender';
+import { ListEventSender } from '../../../server/lsp/lists/listEventSender';
 import type { ListEvent, RequestEntry, Row } from '../../../server/protocol/model';
 import { eventually } from '../../support/eventually';
 

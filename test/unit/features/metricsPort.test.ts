@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { setImmediate as turn } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { MetricsPort } from '../../../server/features/metrics/metricsPort';
+import { MetricsPort } from '../../../server/lsp/metrics/metricsPort';
 import { createStoreMetrics } from '../../../server/metrics/storeMetrics';
 import { waitFor } from '../../support/waitFor';
 

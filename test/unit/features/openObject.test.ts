@@ -5,13 +5,13 @@ import { CancellationToken } from 'vscode-languageserver/node';
 import { toHex, utf8 } from '../../../server/common/bytes';
 import { systemClock } from '../../../server/common/clock';
 import { createFeatureChecker } from '../../../server/etcd/features';
-import { EtcdConnection } from '../../../server/features/etcdConnection';
+import { EtcdConnection } from '../../../server/lsp/connections/etcdConnection';
 import { etcdSource } from '../../../server/sources/etcdSource';
-import { registerOpenObject } from '../../../server/features/openObject';
-import { createRouter } from '../../../server/features/router';
+import { registerOpenObject } from '../../../server/lsp/lists/openObject';
+import { createRouter } from '../../../server/lsp/router';
 import type { OpenedObject } from '../../../server/protocol/model';
-import { parseDefinition } from '../../../server/targets/customDefinition';
-import { definitionName } from '../../../server/targets/matchDefinitions';
+import { parseDefinition } from '../../../server/lists/targets/customDefinition';
+import { definitionName } from '../../../server/lists/targets/matchDefinitions';
 import { scriptedEtcd } from '../../support/scriptedEtcd';
 import { fakeEtcd } from '../targets/fakeEtcd';
 

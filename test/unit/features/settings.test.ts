@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isTrusted, ServerSettings } from '../../../server/features/settings';
+import { isTrusted, ServerSettings } from '../../../server/lsp/settings';
 import { defaultSettings, settings } from '../../../server/protocol/settings';
 
 function taken(value: unknown) {

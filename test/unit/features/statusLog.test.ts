@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { statusLine, statusLogger } from '../../../server/features/statusLog';
+import { statusLine, statusLogger } from '../../../server/lsp/connections/statusLog';
 import type { ConnectionStatus } from '../../../server/protocol/status';
 
 const connected = {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { storageUsage } from '../../../server/features/usage';
-import { totalOf, type UsageReport } from '../../../server/usage/model';
+import { storageUsage } from '../../../server/lsp/usage';
+import { totalOf, type UsageReport } from '../../../server/sources/usage/model';
 
 const namespaces = Array.from({ length: 103 }, (_, i) => ({
   namespace: `n${i}`,

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { systemClock } from '../../../server/common/clock';
 import { silentLog } from '../../../server/common/log';
-import { OpenConnection } from '../../../server/features/openConnection';
-import { WatchCacheManager } from '../../../server/features/watchCaches/watchCacheManager';
+import { OpenConnection } from '../../../server/lsp/connections/openConnection';
+import { WatchCacheManager } from '../../../server/lsp/watchCaches/watchCacheManager';
 import { findResource } from '../../../server/kube/resources/resources';
 import { createStoreMetrics } from '../../../server/metrics/storeMetrics';
-import { builtInTarget } from '../../../server/targets/target';
+import { builtInTarget } from '../../../server/lists/targets/target';
 
 it('a connection that is closed has no room, and leaves the place to the one that is open', () => {
   const desk = new WatchCacheManager({

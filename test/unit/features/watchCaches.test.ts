@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import type { WatchCache } from '../../../server/cache/interfaces';
-import { MOST_CACHES, WatchCaches } from '../../../server/features/watchCaches/watchCaches';
-import { failureOf } from '../../../server/features/failures';
-import { servedNotes } from '../../../server/features/list';
+import type { WatchCache } from '../../../server/store/cache/interfaces';
+import { MOST_CACHES, WatchCaches } from '../../../server/lsp/watchCaches/watchCaches';
+import { failureOf } from '../../../server/lsp/failures';
+import { servedNotes } from '../../../server/lsp/lists/list';
 import { waitFor } from '../../support/waitFor';
 import { cacheRig, knownProgress } from '../../support/cacheRig';
 import { fakeFeeds, synced, type FakeFeeds } from '../../support/fakeFeed';

@@ -5,7 +5,7 @@ import { plainItem } from '../../../server/cli/output/plain';
 import type { Item } from '../../../server/cli/output/rows';
 import { concatBytes, utf8 } from '../../../server/common/bytes';
 import { systemClock } from '../../../server/common/clock';
-import { cellsOf, rowOf } from '../../../server/features/rows';
+import { cellsOf, rowOf } from '../../../server/lsp/lists/rows';
 import { DecodeError } from '../../../server/kube/decode/errors';
 import { decodeObject } from '../../../server/kube/decode/object';
 import { encodeEnvelope, encodeObjectMeta } from '../../../server/kube/encode';

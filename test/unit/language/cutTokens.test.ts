@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { hoverToken } from '../../../server/features/tokenHover';
+import { hoverToken } from '../../../server/lsp/tokens/tokenHover';
 import { pastedToken } from '../../../server/language/continueTokens';
 import { explainToken } from '../../../server/language/explainContinueToken';
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { inspectLink } from '../../../server/features/tokenHover';
+import { inspectLink } from '../../../server/lsp/tokens/tokenHover';
 import { encodeTokenFields, explainToken } from '../../../server/language/explainContinueToken';
 import { tokenMarkdown } from '../../../server/language/tokenMarkdown';
 

@@ -13,7 +13,7 @@ import {
   type TotalRecord,
 } from '../../../server/store/interfaces';
 import { findResource } from '../../../server/kube/resources/resources';
-import { builtInTarget, prefixTarget } from '../../../server/targets/target';
+import { builtInTarget, prefixTarget } from '../../../server/lists/targets/target';
 import type { EtcdReader } from '../../../server/etcd/interfaces';
 import { fakeEtcd } from '../targets/fakeEtcd';
 

@@ -7,15 +7,15 @@ import {
   KubeconfigFileError,
   StatusError,
   type ClusterErrorKind,
-} from '../../../server/cluster/errors';
+} from '../../../server/sources/apiServer/client/errors';
 import { systemClock } from '../../../server/common/clock';
 import { EtcdError } from '../../../server/etcd/errors';
-import { failureOf, isUnreachable } from '../../../server/features/failures';
+import { failureOf, isUnreachable } from '../../../server/lsp/failures';
 import { TokenLoopError } from '../../../server/lists/errors';
 import { ScrapeError } from '../../../server/metrics/scrape/errors';
-import { openSnapshot } from '../../../server/snapshot/openSnapshot';
+import { openSnapshot } from '../../../server/sources/snapshot/openSnapshot';
 import { StoreError } from '../../../server/store/errors';
-import { TargetError } from '../../../server/targets/errors';
+import { TargetError } from '../../../server/lists/targets/errors';
 
 const bothTexts = (error: unknown): string[] => [
   failureOf(error).sentence,

@@ -8,8 +8,8 @@ import { runApp } from '../../../server/cli/app';
 import { prefixEnd, utf8, utf8Lossy } from '../../../server/common/bytes';
 import { systemClock } from '../../../server/common/clock';
 import { EtcdError } from '../../../server/etcd/errors';
-import { SnapshotFileError } from '../../../server/snapshot/errors';
-import { openSnapshot } from '../../../server/snapshot/openSnapshot';
+import { SnapshotFileError } from '../../../server/sources/snapshot/errors';
+import { openSnapshot } from '../../../server/sources/snapshot/openSnapshot';
 import { runs } from '../../support/testSize';
 import { keptContext } from '../cli/support';
 

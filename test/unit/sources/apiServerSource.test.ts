@@ -1,7 +1,7 @@
 /** The API server source, on scripted replies. */
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import { ClusterError, StatusError } from '../../../server/cluster/errors';
+import { ClusterError, StatusError } from '../../../server/sources/apiServer/client/errors';
 import { systemClock } from '../../../server/common/clock';
 import type { ListRequest } from '../../../server/lists/request';
 import { runList } from '../../../server/lists/run';

@@ -2,8 +2,8 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../../server/common/clock';
 import { utf8 } from '../../../server/common/bytes';
-import { startDemoEtcd } from '../../../server/demo/demoEtcd';
-import { Random } from '../../../server/demo/seedRandom';
+import { startDemoEtcd } from '../../../server/sources/demo/demoEtcd';
+import { Random } from '../../../server/sources/demo/seedRandom';
 import { connect } from '../../../server/etcd/connect';
 import { createStoreMetrics } from '../../../server/metrics/storeMetrics';
 import { ReceiptBuilder } from '../../../server/store/receipt';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { parseDefinition } from '../../../server/targets/customDefinition';
+import { parseDefinition } from '../../../server/lists/targets/customDefinition';
 import { parseFieldSelector } from '../../../server/kube/selectors';
-import { resolveResource } from '../../../server/targets/resolveResource';
-import { decryptedTarget } from '../../../server/targets/decryptedTarget';
-import { customTarget, prefixTarget } from '../../../server/targets/target';
+import { resolveResource } from '../../../server/lists/targets/resolveResource';
+import { decryptedTarget } from '../../../server/lists/targets/decryptedTarget';
+import { customTarget, prefixTarget } from '../../../server/lists/targets/target';
 import { utf8, utf8Lossy } from '../../../server/common/bytes';
 import { EtcdError } from '../../../server/etcd/errors';
 import { fakeEtcd, lookup } from './fakeEtcd';

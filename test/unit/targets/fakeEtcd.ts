@@ -2,9 +2,9 @@
 import { compareBytes, utf8 } from '../../../server/common/bytes';
 import type { EtcdReader, RangeRequest } from '../../../server/etcd/interfaces';
 import { lookupText } from '../../../server/notices/lookupText';
-import { storedCatalog } from '../../../server/targets/catalog';
-import type { StorageRead } from '../../../server/targets/definitions';
-import type { Lookup } from '../../../server/targets/resolveResource';
+import { storedCatalog } from '../../../server/lists/targets/catalog';
+import type { StorageRead } from '../../../server/lists/targets/definitions';
+import type { Lookup } from '../../../server/lists/targets/resolveResource';
 
 /** Answers ranges from a map, and keeps what was asked. */
 export function fakeEtcd(stored: ReadonlyMap<string, Uint8Array>) {

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { hasDefaultLabels } from '../../../server/kube/decode/defaults';
 import { BUILT_IN, findResource, itemTypeOf } from '../../../server/kube/resources/resources';
-import { builtInTarget } from '../../../server/targets/target';
+import { builtInTarget } from '../../../server/lists/targets/target';
 import { corpusEntries } from '../../bench/corpus';
 
 const decoderOf = (name: string, readsFields = false) => {

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { utf8, utf8Lossy } from '../../../server/common/bytes';
-import { resolveResource } from '../../../server/targets/resolveResource';
+import { resolveResource } from '../../../server/lists/targets/resolveResource';
 import { fakeEtcd, lookup } from './fakeEtcd';
 
 const lines = readFileSync(new URL('definitions.jsonl', import.meta.url), 'utf8')

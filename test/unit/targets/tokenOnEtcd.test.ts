@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { utf8, utf8Lossy } from '../../../server/common/bytes';
 import { EtcdError } from '../../../server/etcd/errors';
 import type { RangeRequest } from '../../../server/etcd/interfaces';
-import { checkTokenOnEtcd } from '../../../server/targets/tokenOnEtcd';
+import { checkTokenOnEtcd } from '../../../server/lists/targets/tokenOnEtcd';
 
 /** An empty etcd that refuses reads below `denied`. */
 function check(start: string, prefix?: string, denied = '/none/') {

@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { utf8 } from '../../../server/common/bytes';
 import { systemClock } from '../../../server/common/clock';
-import { startDemoEtcd, type DemoEtcd } from '../../../server/demo/demoEtcd';
+import { startDemoEtcd, type DemoEtcd } from '../../../server/sources/demo/demoEtcd';
 import { connect } from '../../../server/etcd/connect';
 import type { EtcdReader } from '../../../server/etcd/interfaces';
-import { countStored } from '../../../server/usage/countStored';
-import { measureUsage } from '../../../server/usage/measureUsage';
-import { sampleSize } from '../../../server/usage/sampleSize';
+import { countStored } from '../../../server/sources/usage/countStored';
+import { measureUsage } from '../../../server/sources/usage/measureUsage';
+import { sampleSize } from '../../../server/sources/usage/sampleSize';
 
 let etcd: DemoEtcd;
 let reader: EtcdReader;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { compareBytes, concatBytes, utf8 } from '../../../server/common/bytes';
 import type { EtcdReader, RangeRequest } from '../../../server/etcd/interfaces';
-import { countNamespaces } from '../../../server/usage/namespaces';
+import { countNamespaces } from '../../../server/sources/usage/namespaces';
 
 /** Answers from these keys as etcd does: the first key, and how many there are. */
 function readerOf(keys: readonly Uint8Array[]): EtcdReader {

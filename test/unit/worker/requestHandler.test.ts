@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { RequestHandler } from '../../../server/worker/requestHandler';
+import { RequestHandler } from '../../../server/language/worker/requestHandler';
 import { EMPTY_ANALYSIS, type LanguageDocument } from '../../../server/language/model';
 import { openDocument } from '../../../server/language/openDocument';
 

@@ -4,7 +4,7 @@ import {
   withoutSnapshots,
   type CacheFacts,
   type DelegationHelper,
-} from '../../../server/cache/delegation';
+} from '../../../server/store/cache/delegation';
 import {
   cacheLimit,
   passesNotReady,
@@ -12,12 +12,15 @@ import {
   notReadyError,
   notReadyRetrySeconds,
   type ConsistentReadOutcome,
-} from '../../../server/cache/serving';
+} from '../../../server/store/cache/serving';
 import { connect } from '../../../server/etcd/connect';
-import { UNKNOWN_SERVER, type ExplainRequest } from '../../../server/explain/explainRequest';
-import { decide } from '../../../server/explain/decide';
-import type { Question } from '../../../server/explain/decisionTree';
-import type { Way } from '../../../server/explain/model';
+import {
+  UNKNOWN_SERVER,
+  type ExplainRequest,
+} from '../../../server/reports/explain/explainRequest';
+import { decide } from '../../../server/reports/explain/decide';
+import type { Question } from '../../../server/reports/explain/decisionTree';
+import type { Way } from '../../../server/reports/explain/model';
 import { parseFieldSelector, parseLabelSelector } from '../../../server/kube/selectors';
 import { encodeContinue, TokenError } from '../../../server/store/continueToken';
 import { expired, tooLargeResourceVersion } from '../../../server/store/errorTexts';

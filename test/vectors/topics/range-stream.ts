@@ -1,5 +1,5 @@
 import { prefixEnd, utf8Lossy } from '../../../server/common/bytes';
-import { startDemoEtcd } from '../../../server/demo/demoEtcd';
+import { startDemoEtcd } from '../../../server/sources/demo/demoEtcd';
 import { connect } from '../../../server/etcd/connect';
 import { EtcdError, type EtcdErrorCode } from '../../../server/etcd/errors';
 import type { RangeReply } from '../../../server/etcd/interfaces';

@@ -1,14 +1,14 @@
 /** Our functions beside Kubernetes' own of each release, over a grid of requests. */
 import { describe, expect, it } from 'vitest';
 import { utf8 } from '../../../../server/common/bytes';
-import { setGates } from '../../../../server/cache/versions/gates';
-import { rulesOf } from '../../../../server/cache/versions/rulesByVersion';
-import type { VersionFacts } from '../../../../server/cache/versions/rules';
+import { setGates } from '../../../../server/store/cache/versions/gates';
+import { rulesOf } from '../../../../server/store/cache/versions/rulesByVersion';
+import type { VersionFacts } from '../../../../server/store/cache/versions/rules';
 import {
   CHECKED_RELEASES,
   KUBERNETES_VERSIONS,
   type KubernetesVersion,
-} from '../../../../server/cache/versions/version';
+} from '../../../../server/store/cache/versions/version';
 import { listOptions } from '../../../support/testStore';
 import {
   CACHED,

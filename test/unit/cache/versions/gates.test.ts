@@ -4,12 +4,12 @@ import {
   gatesOf,
   knownGates,
   setGates,
-} from '../../../../server/cache/versions/gates';
+} from '../../../../server/store/cache/versions/gates';
 import {
   KUBERNETES_VERSIONS,
   kubernetesVersion,
   type KubernetesVersion,
-} from '../../../../server/cache/versions/version';
+} from '../../../../server/store/cache/versions/version';
 import { versionAnswers } from '../../../support/versionAnswers';
 
 const set = (version: KubernetesVersion, given: Record<string, boolean>) =>

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { candidateAt, longestLine, tokenIn } from '../../../../client/hover/candidate';
 import { WEB_TOKEN_WARNING } from '../../../../server/common/webTokens';
-import { hoverToken, inspectLink } from '../../../../server/features/tokenHover';
+import { hoverToken, inspectLink } from '../../../../server/lsp/tokens/tokenHover';
 import { tokenAt } from '../../../../server/language/continueTokens';
 import { bySize, runs } from '../../../support/testSize';
 

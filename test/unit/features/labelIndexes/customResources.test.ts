@@ -2,7 +2,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { utf8 } from '../../../../server/common/bytes';
 import { EtcdError } from '../../../../server/etcd/errors';
-import { readDefinitionNames } from '../../../../server/features/resources';
+import { readDefinitionNames } from '../../../../server/lsp/resources';
 import { waitFor } from '../../../support/waitFor';
 import { never, ready, rig, type FakeEtcd } from './support';
 

@@ -11,11 +11,11 @@ import type {
   RangeReply,
   RangeRequest,
 } from '../../../../server/etcd/interfaces';
-import { ConnectionHolder } from '../../../../server/features/connectionHolder';
-import { EtcdConnection } from '../../../../server/features/etcdConnection';
+import { ConnectionHolder } from '../../../../server/lsp/connections/connectionHolder';
+import { EtcdConnection } from '../../../../server/lsp/connections/etcdConnection';
 import { etcdSource } from '../../../../server/sources/etcdSource';
-import { ServerSettings } from '../../../../server/features/settings';
-import { LabelStore } from '../../../../server/features/labelIndexes/labelStore';
+import { ServerSettings } from '../../../../server/lsp/settings';
+import { LabelStore } from '../../../../server/lsp/labelIndexes/labelStore';
 import { createStoreMetrics } from '../../../../server/metrics/storeMetrics';
 import { scriptedError, scriptedEtcd } from '../../../support/scriptedEtcd';
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { CodeActionKind, type CodeAction, type Diagnostic } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { AnalysisCache } from '../../../../server/features/language/analysisCache';
-import { MatchCounts } from '../../../../server/features/language/matchCounts';
-import { ACTION_KINDS, codeActions } from '../../../../server/features/language/codeActions';
+import { AnalysisCache } from '../../../../server/lsp/language/analysisCache';
+import { MatchCounts } from '../../../../server/lsp/language/matchCounts';
+import { ACTION_KINDS, codeActions } from '../../../../server/lsp/language/codeActions';
 import type { LabelIndex } from '../../../../server/language/stored/labelIndex';
 import { shownMessage } from '../../../../server/language/firstSentence';
 import { openDocument } from '../../../../server/language/openDocument';

@@ -1,15 +1,12 @@
 /** When documents are looked at: latest wins, and nobody who types is disturbed. */
 import { describe, expect, it } from 'vitest';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import type {
-  AnalysisCache,
-  AnalysisResult,
-} from '../../../../server/features/language/analysisCache';
+import type { AnalysisCache, AnalysisResult } from '../../../../server/lsp/language/analysisCache';
 import {
   LONGEST_DELAY_MS,
   diagnosticsDelay,
   SHORTEST_DELAY_MS,
-} from '../../../../server/features/language/diagnosticsPublisher';
+} from '../../../../server/lsp/language/diagnosticsPublisher';
 import { diagnostic } from '../../../../server/language/diagnostics';
 import { EMPTY_ANALYSIS } from '../../../../server/language/model';
 import { change, diagnosticsOf, documentOf, Timers } from './support';

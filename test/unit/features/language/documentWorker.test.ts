@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import type { ToWorker } from '../../../../server/worker/messages';
+import type { ToWorker } from '../../../../server/language/worker/messages';
 import {
   DocumentWorker,
   GRACE_MS,
   TIMEOUT_MS,
   type HeldDocument,
   type ThreadHooks,
-} from '../../../../server/features/language/documentWorker';
+} from '../../../../server/lsp/language/documentWorker';
 import { EMPTY_ANALYSIS } from '../../../../server/language/model';
 import { Timers } from './support';
 

@@ -1,14 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { explainRequestOfQuery, UNKNOWN_SERVER } from '../../../../server/explain/explainRequest';
-import { explain } from '../../../../server/explain/explain';
+import {
+  explainRequestOfQuery,
+  UNKNOWN_SERVER,
+} from '../../../../server/reports/explain/explainRequest';
+import { explain } from '../../../../server/reports/explain/explain';
 import {
   hoverQuery,
   registerExplain,
   type ExplainParts,
-} from '../../../../server/features/language/explainQuery';
-import { serverFacts } from '../../../../server/features/serverFacts';
-import type { Router } from '../../../../server/features/router';
+} from '../../../../server/lsp/language/explainQuery';
+import { serverFacts } from '../../../../server/lsp/serverFacts';
+import type { Router } from '../../../../server/lsp/router';
 import type { ConnectionStatus } from '../../../../server/protocol/status';
 import { nothing } from '../../language/query/support';
 import { LabelIndexBuilder } from '../../../../server/language/stored/labelIndex';

@@ -2,15 +2,12 @@
 import { describe, expect, it } from 'vitest';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import type { Diagnostic as LspDiagnostic } from 'vscode-languageserver/node';
-import type {
-  AnalysisCache,
-  AnalysisResult,
-} from '../../../../server/features/language/analysisCache';
-import { MatchCounts } from '../../../../server/features/language/matchCounts';
+import type { AnalysisCache, AnalysisResult } from '../../../../server/lsp/language/analysisCache';
+import { MatchCounts } from '../../../../server/lsp/language/matchCounts';
 import {
   DiagnosticsPublisher,
   MOST_DIAGNOSTICS,
-} from '../../../../server/features/language/diagnosticsPublisher';
+} from '../../../../server/lsp/language/diagnosticsPublisher';
 import {
   documentDiagnostics,
   diagnosticsAt,
@@ -18,12 +15,9 @@ import {
   NO_MORE_HOVERS,
   type Severities,
   NOT_COMPARED,
-} from '../../../../server/features/language/documentDiagnostics';
-import type { DocumentWorker } from '../../../../server/features/language/documentWorker';
-import {
-  MOST_WITH_LENSES,
-  selectorLenses,
-} from '../../../../server/features/language/selectorFeatures';
+} from '../../../../server/lsp/language/documentDiagnostics';
+import type { DocumentWorker } from '../../../../server/lsp/language/documentWorker';
+import { MOST_WITH_LENSES, selectorLenses } from '../../../../server/lsp/language/selectorFeatures';
 import { diagnostic, type Diagnostic } from '../../../../server/language/diagnostics';
 import type { LabelIndex } from '../../../../server/language/stored/labelIndex';
 import type { StoredLabels } from '../../../../server/language/stored/storedLabels';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { fileQueries, fileRequestOf } from '../../../../server/features/language/fileQueries';
-import { MOST_WITH_LENSES, queryLenses } from '../../../../server/features/language/queryLenses';
+import { fileQueries, fileRequestOf } from '../../../../server/lsp/language/fileQueries';
+import { MOST_WITH_LENSES, queryLenses } from '../../../../server/lsp/language/queryLenses';
 import { query } from '../../client/support';
 import { inProcessWorker } from './support';
 

@@ -1,7 +1,7 @@
 /** Counts behind the requirements of a selector. */
 import { expect, it } from 'vitest';
-import { MatchCounts } from '../../../../server/features/language/matchCounts';
-import { selectorInlayHints } from '../../../../server/features/language/selectorFeatures';
+import { MatchCounts } from '../../../../server/lsp/language/matchCounts';
+import { selectorInlayHints } from '../../../../server/lsp/language/selectorFeatures';
 import { indexOf } from '../../language/stored/support';
 import { inProcessWorker, documentOf, storedIn } from './support';
 

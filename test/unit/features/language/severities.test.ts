@@ -1,14 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { AnalysisCache } from '../../../../server/features/language/analysisCache';
-import { MatchCounts } from '../../../../server/features/language/matchCounts';
-import { codeActions } from '../../../../server/features/language/codeActions';
-import { MOST_DIAGNOSTICS } from '../../../../server/features/language/diagnosticsPublisher';
-import {
-  severityOf,
-  type Severities,
-} from '../../../../server/features/language/documentDiagnostics';
-import { DocumentWorker } from '../../../../server/features/language/documentWorker';
-import { LONGEST_DELAY_MS } from '../../../../server/features/language/diagnosticsPublisher';
+import { AnalysisCache } from '../../../../server/lsp/language/analysisCache';
+import { MatchCounts } from '../../../../server/lsp/language/matchCounts';
+import { codeActions } from '../../../../server/lsp/language/codeActions';
+import { MOST_DIAGNOSTICS } from '../../../../server/lsp/language/diagnosticsPublisher';
+import { severityOf, type Severities } from '../../../../server/lsp/language/documentDiagnostics';
+import { DocumentWorker } from '../../../../server/lsp/language/documentWorker';
+import { LONGEST_DELAY_MS } from '../../../../server/lsp/language/diagnosticsPublisher';
 import { inProcessWorker, diagnosticsOf, documentOf, nothingStored, Timers } from './support';
 
 const pod = (value: string) =>

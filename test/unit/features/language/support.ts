@@ -1,13 +1,13 @@
 /** A clock that tests move, and documents as an editor holds them. */
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import type { PublishDiagnosticsParams } from 'vscode-languageserver/node';
-import { DiagnosticsPublisher } from '../../../../server/features/language/diagnosticsPublisher';
-import type { Severities } from '../../../../server/features/language/documentDiagnostics';
-import { MatchCounts } from '../../../../server/features/language/matchCounts';
-import { AnalysisCache } from '../../../../server/features/language/analysisCache';
-import { DocumentWorker } from '../../../../server/features/language/documentWorker';
-import { RequestHandler } from '../../../../server/worker/requestHandler';
-import type { ToWorker } from '../../../../server/worker/messages';
+import { DiagnosticsPublisher } from '../../../../server/lsp/language/diagnosticsPublisher';
+import type { Severities } from '../../../../server/lsp/language/documentDiagnostics';
+import { MatchCounts } from '../../../../server/lsp/language/matchCounts';
+import { AnalysisCache } from '../../../../server/lsp/language/analysisCache';
+import { DocumentWorker } from '../../../../server/lsp/language/documentWorker';
+import { RequestHandler } from '../../../../server/language/worker/requestHandler';
+import type { ToWorker } from '../../../../server/language/worker/messages';
 import { openDocument } from '../../../../server/language/openDocument';
 import type { LabelIndex } from '../../../../server/language/stored/labelIndex';
 import type { StoredLabels } from '../../../../server/language/stored/storedLabels';

@@ -1,14 +1,14 @@
 /** What is asked of a document that changes, and of labels that are read, while an answer is waited for. */
 import { describe, expect, it, vi } from 'vitest';
-import { complete } from '../../../../server/features/language/completion';
-import { MatchCounts } from '../../../../server/features/language/matchCounts';
-import { hoverSelector } from '../../../../server/features/language/selectorFeatures';
+import { complete } from '../../../../server/lsp/language/completion';
+import { MatchCounts } from '../../../../server/lsp/language/matchCounts';
+import { hoverSelector } from '../../../../server/lsp/language/selectorFeatures';
 import {
   documentSymbols,
   foldingRanges,
   formatting,
   semanticTokens,
-} from '../../../../server/features/language/queryFeatures';
+} from '../../../../server/lsp/language/queryFeatures';
 import type { StoredLabels } from '../../../../server/language/stored/storedLabels';
 import { indexOf } from '../../language/stored/support';
 import { inProcessWorker, change, documentOf, nothingStored } from './support';

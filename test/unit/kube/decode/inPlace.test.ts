@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Random } from '../../../../server/demo/seedRandom';
+import { Random } from '../../../../server/sources/demo/seedRandom';
 import { inPlaceOf } from '../../../../server/kube/decode/wireObject';
 import { decodeObject, type StoredObject } from '../../../../server/kube/decode/object';
 import { selectableFieldsOf } from '../../../../server/kube/fields/selectableFields';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { utf8 } from '../../../../server/common/bytes';
-import { Random } from '../../../../server/demo/seedRandom';
+import { Random } from '../../../../server/sources/demo/seedRandom';
 import { attributesOf, decodeObject, readFields } from '../../../../server/kube/decode/object';
 import { prefilterFor } from '../../../../server/kube/decode/prefilterPlan';
 import { selectableFieldsOf } from '../../../../server/kube/fields/selectableFields';

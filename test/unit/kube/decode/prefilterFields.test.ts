@@ -1,7 +1,7 @@
 /** The prefilter beside the decoder, over every resource with fields of its own. */
 import { describe, expect, it } from 'vitest';
 import { concatBytes, utf8 } from '../../../../server/common/bytes';
-import { Random } from '../../../../server/demo/seedRandom';
+import { Random } from '../../../../server/sources/demo/seedRandom';
 import { attributesOf, decodeObject, readFields } from '../../../../server/kube/decode/object';
 import { hasFastPath } from '../../../../server/kube/decode/plainEnvelope';
 import { prefilterFor } from '../../../../server/kube/decode/prefilterPlan';

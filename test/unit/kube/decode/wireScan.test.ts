@@ -10,7 +10,7 @@ import { markingScanner, scannerOf } from '../../../../server/kube/kinds/wireSca
 import { checkedShape } from '../../../../server/kube/kinds/wireTable';
 import { corpusEntries } from '../../../bench/corpus';
 import { openEnvelope } from '../../../../server/kube/decode/envelope';
-import { Random } from '../../../../server/demo/seedRandom';
+import { Random } from '../../../../server/sources/demo/seedRandom';
 import { bySize } from '../../../support/testSize';
 import { messageField } from './wire';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { podContainers } from '../../../../server/connections/podFlags';
+import { podContainers } from '../../../../server/sources/import/podFlags';
 import { MAX_YAML_DEPTH } from '../../../../server/kube/decode/yamlDepth';
 import { parseEncryptionConfig } from '../../../../server/kube/encryption/configFile';
 import { YamlQueryFile } from '../../../../server/language/query/yamlQueryFile';

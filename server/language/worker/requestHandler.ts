@@ -1,0 +1,127 @@
+/** Holds the documents in the worker thread and answers requests about them. */
+import { EMPTY_ANALYSIS, type ThrowIfCancelled, type LanguageDocument } from '../model';
+import type { KnownCustomResource } from '../query/options';
+import type { DocumentText, FromWorker, ToWorker, WorkerMethod } from './messages';
+
+/** Undefined for languages that are not supported. */
+export type OpenDocument = (
+  document: DocumentText,
+  throwIfCancelled: ThrowIfCancelled,
+  customResources: () => readonly KnownCustomResource[],
+  workspaceResources: () => readonly KnownCustomResource[],
+) => LanguageDocument | undefined;
+
+class CancelledError extends Error {
+  override readonly name = 'CancelledError';
+}
+
+export class RequestHandler {
+  private readonly documents = new Map<string, LanguageDocument>();
+  /** Errors of documents that could not be opened or updated: the reply to requests about them. */
+  private readonly faults = new Map<string, string>();
+
+  private resources: readonly KnownCustomResource[] = [];
+  private workspaceResources: readonly KnownCustomResource[] = [];
+
+  /** Id of the request that is being answered. */
+  private current: number | undefined;
+
+  constructor(
+    private readonly openDocument: OpenDocument,
+    private readonly isCancelled: (id: number) => boolean = () => false,
+  ) {}
+
+  /** The reply to a request; undefined for other messages. Never throws. */
+  handle(message: ToWorker): FromWorker | undefined {
+    switch (message.kind) {
+      case 'text':
+        this.open(message.document);
+        return undefined;
+      case 'forget':
+        this.close(message.uri);
+        return undefined;
+      case 'resources':
+      case 'workspaceResources':
+        this[message.kind] = message.customResources;
+        for (const file of this.documents.values()) file.invalidate?.();
+        return undefined;
+      case 'request':
+        return this.answer(message);
+    }
+  }
+
+  private open(document: DocumentText): void {
+    const known = this.documents.get(document.uri);
+    this.close(document.uri);
+    try {
+      known?.update(document.text);
+      const file =
+        known ??
+        this.openDocument(
+          document,
+          this.throwIfCancelled,
+          () => this.resources,
+          () => this.workspaceResources,
+        );
+      if (file !== undefined) this.documents.set(document.uri, file);
+    } catch (error) {
+      this.faults.set(document.uri, textOf(error));
+    }
+  }
+
+  private close(uri: string): void {
+    this.documents.delete(uri);
+    this.faults.delete(uri);
+  }
+
+  private answer({ id, uri, method, params }: Extract<ToWorker, { kind: 'request' }>): FromWorker {
+    const fault = this.faults.get(uri);
+    if (fault !== undefined) return { id, fault };
+    this.current = id;
+    try {
+      this.throwIfCancelled();
+      return { id, result: handlers[method](this.documents.get(uri) ?? unsupported, params) };
+    } catch (error) {
+      if (error instanceof CancelledError) return { id, cancelled: true };
+      return { id, fault: textOf(error) };
+    } finally {
+      this.current = undefined;
+    }
+  }
+
+  private readonly throwIfCancelled: ThrowIfCancelled = () => {
+    const { current } = this;
+    if (current !== undefined && this.isCancelled(current)) throw new CancelledError();
+  };
+}
+
+type Handlers = {
+  readonly [M in WorkerMethod]: (document: LanguageDocument, params: unknown) => unknown;
+};
+
+const offsetOf = (params: unknown): number => (typeof params === 'number' ? params : 0);
+
+const handlers: Handlers = {
+  analyze: (document) => document.analyze(),
+  completionContextAt: (document, params) => document.completionContextAt(offsetOf(params)),
+  selectorAt: (document, params) => document.selectorAt(offsetOf(params)),
+  codeActionsAt: (document, params) => document.codeActionsAt(offsetOf(params)),
+  definitions: (document) => document.definitions?.() ?? [],
+  queries: ({ queryDocument }) => queryDocument?.queries() ?? [],
+  symbols: ({ queryDocument }) => queryDocument?.symbols() ?? [],
+  foldingRanges: ({ queryDocument }) => queryDocument?.folds() ?? [],
+  semanticTokens: ({ queryDocument }) => queryDocument?.semanticTokens() ?? [],
+  format: ({ queryDocument }) => queryDocument?.format() ?? [],
+};
+
+const unsupported: LanguageDocument = {
+  update: () => undefined,
+  analyze: () => EMPTY_ANALYSIS,
+  completionContextAt: () => undefined,
+  selectorAt: () => undefined,
+  codeActionsAt: () => [],
+};
+
+function textOf(error: unknown): string {
+  return error instanceof Error ? (error.stack ?? error.message) : String(error);
+}

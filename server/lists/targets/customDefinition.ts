@@ -1,0 +1,126 @@
+/** What a stored CustomResourceDefinition says. API servers store it as JSON in `v1beta1`. */
+import { isObject, member, parseJsonObject, type JsonObject } from '../../kube/decode/jsonText';
+import { DecodeError } from '../../kube/decode/errors';
+import { toServedVersion } from '../../kube/print/servedVersion';
+import type { ColumnDefinition } from '../../kube/printing/customColumns';
+import { compareVersions } from '../../kube/resources/versionPriority';
+
+export interface CustomDefinition {
+  readonly group: string;
+  readonly plural: string;
+  readonly singular: string;
+  readonly kind: string;
+  readonly shortNames: readonly string[];
+  readonly namespaced: boolean;
+  /** In the definition's order. */
+  readonly versions: readonly CustomVersion[];
+  /** A webhook converts objects from one version to another. */
+  readonly hasWebhook: boolean;
+}
+
+export interface CustomVersion {
+  readonly name: string;
+  readonly served: boolean;
+  readonly storage: boolean;
+  /** JSON paths of the fields that a field selector may use. */
+  readonly selectablePaths: readonly string[];
+  readonly columns: readonly ColumnDefinition[];
+}
+
+/** Below the root, without slashes at its ends. */
+export const DEFINITIONS_PREFIX = 'apiextensions.k8s.io/customresourcedefinitions';
+
+/** Throws `DecodeError` when the value is not a definition. */
+export function parseDefinition(value: Uint8Array): CustomDefinition {
+  const definition = definitionOf(toServedVersion(parseJsonObject(value)));
+  if (definition !== undefined) return definition;
+  throw new DecodeError('the definition of a custom resource lacks its group or plural name');
+}
+
+/** Takes a definition in `v1`. Undefined if it lacks its group or plural name. */
+export function definitionOf(definition: JsonObject): CustomDefinition | undefined {
+  const spec = objectAt(definition, 'spec');
+  const group = textAt(spec, 'group');
+  const plural = textAt(objectAt(spec, 'names'), 'plural');
+  if (group === '' || plural === '') return undefined;
+  const names = servedNames(definition, spec);
+  const kind = textAt(names, 'kind');
+  return {
+    group,
+    plural,
+    singular: textAt(names, 'singular') || kind.toLowerCase(),
+    kind,
+    shortNames: textsOf(member(names, 'shortNames')),
+    namespaced: textAt(spec, 'scope') !== 'Cluster',
+    versions: objectsOf(member(spec, 'versions')).map(versionOf),
+    hasWebhook: textAt(objectAt(spec, 'conversion'), 'strategy') === 'Webhook',
+  };
+}
+
+/**
+ * The names that discovery gives to kubectl: those the API server accepted, without short names that
+ * another resource of the group already has.
+ */
+function servedNames(definition: JsonObject, spec: JsonObject): JsonObject {
+  const accepted = objectAt(objectAt(definition, 'status'), 'acceptedNames');
+  return textAt(accepted, 'plural') === '' ? objectAt(spec, 'names') : accepted;
+}
+
+/** The versions that the API server serves, kubectl's preferred one first. */
+export function servedVersions({ versions }: CustomDefinition): CustomVersion[] {
+  return versions.filter(({ served }) => served).sort((a, b) => compareVersions(a.name, b.name));
+}
+
+/**
+ * The version to show objects in: the one asked for, else the one kubectl prefers. Where a webhook
+ * converts, only the stored version can be shown.
+ */
+export function shownVersion(definition: CustomDefinition, asked = ''): CustomVersion | undefined {
+  const stored = definition.versions.find(({ storage }) => storage);
+  return (
+    (definition.hasWebhook ? stored : undefined) ?? kubectlVersion(definition, asked) ?? stored
+  );
+}
+
+/** The version that kubectl shows objects in. */
+export function kubectlVersion(
+  definition: CustomDefinition,
+  asked = '',
+): CustomVersion | undefined {
+  const served = servedVersions(definition);
+  return served.find(({ name }) => name === asked) ?? served[0];
+}
+
+function versionOf(version: JsonObject): CustomVersion {
+  return {
+    name: textAt(version, 'name'),
+    served: member(version, 'served') !== false,
+    storage: member(version, 'storage') === true,
+    selectablePaths: objectsOf(member(version, 'selectableFields')).map(pathOf),
+    columns: objectsOf(member(version, 'additionalPrinterColumns')).map((column) => ({
+      name: textAt(column, 'name'),
+      type: textAt(column, 'type'),
+      jsonPath: pathOf(column),
+    })),
+  };
+}
+
+const pathOf = (object: JsonObject): string => textAt(object, 'jsonPath');
+
+function objectAt(object: JsonObject, name: string): JsonObject {
+  const value = member(object, name);
+  return isObject(value) ? value : {};
+}
+
+function textAt(object: JsonObject, name: string): string {
+  const value = member(object, name);
+  return typeof value === 'string' ? value : '';
+}
+
+function textsOf(value: unknown): string[] {
+  return Array.isArray(value) ? value.filter((each) => typeof each === 'string') : [];
+}
+
+function objectsOf(value: ReturnType<typeof member>): JsonObject[] {
+  return Array.isArray(value) ? value.filter(isObject) : [];
+}

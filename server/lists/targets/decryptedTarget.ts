@@ -1,0 +1,121 @@
+/** Lists over values that are encrypted at rest. */
+import { copyBytes } from '../../common/bytes';
+import { TransformError } from '../../kube/decode/errors';
+import { refuseEncrypted } from '../../kube/decode/refuseEncrypted';
+import { EncryptedObject, type KeyOwner } from '../../kube/encryption/encryptedObject';
+import {
+  readByKey,
+  type EncryptedStorage,
+  type ValueReader,
+} from '../../kube/encryption/encryption';
+import { isEncrypted } from '../../kube/encryption/transformer';
+import {
+  BUILT_IN,
+  itemTypeOf,
+  resourceOfOwner,
+  resourceOfPrefix,
+} from '../../kube/resources/resources';
+import type { ItemContext, ItemDecoder } from '../../store/interfaces';
+import type { ListTarget, StoredValue } from './target';
+
+type Decoder = ItemDecoder<StoredValue>;
+
+const withoutConfig: ValueReader = { read: refuseEncrypted, takesPlain: true };
+
+/**
+ * The same target with a decoder that decrypts values. An object without a key becomes an
+ * `EncryptedObject`, or an error if the output `needsContent`.
+ */
+export function decryptedTarget(
+  target: ListTarget,
+  storage: EncryptedStorage,
+  needsContent = false,
+): ListTarget {
+  if (target.kind === 'values') {
+    return { ...target, decoder: (options) => decryptedValues(target.decoder(options), storage) };
+  }
+  // Events of both groups are stored, and encrypted, as those of the core group.
+  const stored = resourceOfOwner(resourceOfPrefix(target.path)) ?? target.groupResource;
+  const reader = storage.encryption?.readerFor(stored) ?? withoutConfig;
+  const owner = ownerOf(target);
+  return {
+    ...target,
+    decoder: (options) => {
+      const decoder = decryptedObjects(target.decoder(options), reader);
+      return needsContent ? decoder : withEncryptedObjects(decoder, owner);
+    },
+  };
+}
+
+/** Values listed by a prefix stay encrypted when there is no key for them. */
+function decryptedValues(decoder: Decoder, storage: EncryptedStorage): Decoder {
+  if (storage.encryption === undefined) return decoder;
+  return {
+    ...decoder,
+    transform: (value, { key }) => {
+      try {
+        return readByKey(storage, value, key);
+      } catch (error) {
+        if (error instanceof TransformError) return value;
+        throw error;
+      }
+    },
+  };
+}
+
+function decryptedObjects(decoder: Decoder, { read, takesPlain }: ValueReader): Decoder {
+  // The shortcuts would accept a value that is not encrypted.
+  const base = takesPlain ? decoder : withoutShortcuts(decoder);
+  return { ...base, transform: (value, { key }) => read(value, key) };
+}
+
+const withoutShortcuts = (decoder: Decoder): Decoder => ({
+  transform: (value, context) => decoder.transform(value, context),
+  decode: (value, context) => decoder.decode(value, context),
+  attributes: (object) => decoder.attributes(object),
+  detach: (object) => decoder.detach?.(object) ?? object,
+});
+
+/** Turns objects without a key into an `EncryptedObject`. */
+function withEncryptedObjects(decoder: Decoder, owner: KeyOwner): Decoder {
+  const lockedBy = (value: Uint8Array, context: ItemContext): TransformError | undefined => {
+    try {
+      decoder.transform(value, context);
+      return undefined;
+    } catch (error) {
+      if (error instanceof TransformError && error.lacksKey) return error;
+      throw error;
+    }
+  };
+  return {
+    ...decoder,
+    transform: (value, context) => {
+      try {
+        return decoder.transform(value, context);
+      } catch (error) {
+        if (error instanceof TransformError && error.lacksKey) return value;
+        throw error;
+      }
+    },
+    decode: (value, context) => {
+      const error = isEncrypted(value) ? lockedBy(value, context) : undefined;
+      if (error === undefined) return decoder.decode(value, context);
+      return { object: new EncryptedObject(owner, context.key, error), value };
+    },
+    attributes: (stored) =>
+      stored.object instanceof EncryptedObject ? stored.object : decoder.attributes(stored),
+    detach: (stored) => {
+      const { object, value } = stored;
+      if (object instanceof EncryptedObject) return { object, value: copyBytes(value) };
+      return decoder.detach?.(stored) ?? stored;
+    },
+  };
+}
+
+/** Without a definition, the plural stands for the kind. */
+function ownerOf({ groupResource, version, namespaced, objectKind }: ListTarget): KeyOwner {
+  const { group, resource } = groupResource;
+  const builtIn = BUILT_IN.find((each) => each.group === group && each.resource === resource);
+  if (builtIn !== undefined) return { ...itemTypeOf(builtIn), namespaced };
+  return { apiVersion: `${group}/${version}`, kind: objectKind ?? resource, namespaced };
+}

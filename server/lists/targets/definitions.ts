@@ -1,0 +1,122 @@
+/** Reads CustomResourceDefinitions out of etcd. */
+import { concatBytes, nextKey, prefixEnd, utf8, utf8Lossy } from '../../common/bytes';
+import type { EtcdReader, KeyValue } from '../../etcd/interfaces';
+import { DecodeError, TransformError } from '../../kube/decode/errors';
+import { readByKey, type Encryption } from '../../kube/encryption/encryption';
+import { rootBytes } from '../../kube/resources/resources';
+import { DEFINITIONS_PREFIX, parseDefinition, type CustomDefinition } from './customDefinition';
+
+/** What a read below the storage root needs. */
+export interface StorageRead {
+  readonly etcd: Pick<EtcdReader, 'range'>;
+  /** Storage root, such as `/registry`. */
+  readonly root: string;
+  readonly signal: AbortSignal;
+  /** Decrypts definitions. */
+  readonly encryption?: Encryption | undefined;
+}
+
+/** Names of definitions that completion works with. */
+export const MOST_DEFINITIONS = 2000n;
+/** Keys in one reply of names. */
+const MOST_NAMES = 20_000n;
+/** Definitions in one reply: each may have 100 kB and more. */
+const PAGE = 25;
+
+/** Reads one key; undefined when the definition does not exist. Throws `DecodeError` or `EtcdError`. */
+export async function readDefinition(
+  from: StorageRead,
+  name: string,
+): Promise<CustomDefinition | undefined> {
+  const { etcd, root, signal } = from;
+  const { kvs } = await etcd.range({ key: definitionKey(root, name) }, { signal });
+  return kvs[0] && definitionIn(kvs[0], from);
+}
+
+function definitionIn(
+  { key, value }: KeyValue,
+  { root, encryption }: StorageRead,
+): CustomDefinition {
+  try {
+    return parseDefinition(readByKey({ root, encryption }, value, key));
+  } catch (error) {
+    if (error instanceof TransformError) {
+      throw new DecodeError(`it is ${error.sentence}`, { cause: error });
+    }
+    throw error;
+  }
+}
+
+/** Names of the definitions, `PLURAL.GROUP`, in order: one keys-only read. */
+export function definitionNames(from: StorageRead, most = MOST_NAMES): Promise<string[]> {
+  return namesBelow(from, `${DEFINITIONS_PREFIX}/`, most);
+}
+
+/** The keys below a path of the root, without that path: one keys-only read. */
+export async function namesBelow(
+  { etcd, root, signal }: StorageRead,
+  path: string,
+  most = MOST_NAMES,
+): Promise<string[]> {
+  const prefix = concatBytes(rootBytes(root), utf8(path));
+  const range = { key: prefix, rangeEnd: prefixEnd(prefix), keysOnly: true, limit: most };
+  const { kvs } = await etcd.range(range, { signal });
+  return kvs.map(({ key }) => utf8Lossy(key.subarray(prefix.length)));
+}
+
+export interface DefinitionsRead {
+  /** Without those that cannot be read. */
+  readonly definitions: readonly CustomDefinition[];
+  /** Names that were not read because of the byte limit. */
+  readonly left: number;
+}
+
+/**
+ * Reads these definitions. Neighbours in `all`, the sorted stored names, are read together. Stops
+ * after the page that reaches `mostBytes`.
+ */
+export async function readDefinitions(
+  from: StorageRead,
+  names: readonly string[],
+  all: readonly string[],
+  mostBytes: number,
+): Promise<DefinitionsRead> {
+  const { etcd, root, signal } = from;
+  const definitions: CustomDefinition[] = [];
+  let [left, bytesRead] = [names.length, 0];
+  for (const page of pagesOf(names, all)) {
+    if (bytesRead >= mostBytes) break;
+    const [first = '', last = first] = [page[0], page.at(-1)];
+    const rangeEnd = nextKey(definitionKey(root, last));
+    const range = { key: definitionKey(root, first), rangeEnd };
+    const { kvs, bytes } = await etcd.range(range, { signal });
+    definitions.push(...kvs.flatMap((kv) => readable(kv, from)));
+    left -= page.length;
+    bytesRead += bytes;
+  }
+  return { definitions, left };
+}
+
+function pagesOf(names: readonly string[], all: readonly string[]): string[][] {
+  const wanted = new Set(names);
+  const pages: string[][] = [[]];
+  for (const name of all) {
+    const page = pages.at(-1) ?? [];
+    if (!wanted.has(name)) pages.push([]);
+    else if (page.length < PAGE) page.push(name);
+    else pages.push([name]);
+  }
+  return pages.filter((page) => page.length > 0);
+}
+
+function definitionKey(root: string, name: string): Uint8Array {
+  return concatBytes(rootBytes(root), utf8(`${DEFINITIONS_PREFIX}/${name}`));
+}
+
+function readable(kv: KeyValue, from: StorageRead): CustomDefinition[] {
+  try {
+    return [definitionIn(kv, from)];
+  } catch {
+    return [];
+  }
+}

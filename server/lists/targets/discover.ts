@@ -1,0 +1,60 @@
+/** What is stored, found by keys-only reads of one key each. */
+import { concatBytes, nextKey, prefixEnd, utf8, utf8Lossy } from '../../common/bytes';
+import type { EtcdReader } from '../../etcd/interfaces';
+import { discoverNextProbe } from '../../kube/resources/resources';
+
+/** Prefixes looked for at most; a cluster has a few hundred. */
+export const MOST_PREFIXES = 5000;
+
+export interface StoredPrefix {
+  /** Below the root, such as `minions`. */
+  readonly prefix: Uint8Array;
+  /** A single key, not a prefix. */
+  readonly isKey: boolean;
+  /** After the prefix, the first key has a namespace and a name. */
+  readonly namespaced: boolean;
+}
+
+/**
+ * One read for each prefix found and one more. `onFound` is told how many there are before each
+ * read. `truncated` when there are `most` or more.
+ */
+export async function discoverPrefixes(
+  etcd: Pick<EtcdReader, 'range'>,
+  root: Uint8Array,
+  signal: AbortSignal,
+  onFound: (found: number) => void = () => undefined,
+  most = MOST_PREFIXES,
+): Promise<{ readonly prefixes: StoredPrefix[]; readonly truncated: boolean }> {
+  const prefixes: StoredPrefix[] = [];
+  let key = root;
+  while (prefixes.length < most) {
+    onFound(prefixes.length);
+    const range = { key, rangeEnd: prefixEnd(root), limit: 1n, keysOnly: true };
+    const { kvs } = await etcd.range(range, { signal });
+    const first = kvs[0];
+    if (first?.key.length === root.length && key === root) {
+      // The root itself may be a key: start after it.
+      key = nextKey(root);
+      continue;
+    }
+    const probe = first && discoverNextProbe(root, first.key);
+    if (first === undefined || probe === undefined) return { prefixes, truncated: false };
+    const isKey = first.key.length === root.length + probe.prefix.length;
+    const rest = utf8Lossy(first.key.subarray(root.length + probe.prefix.length + 1));
+    prefixes.push({ prefix: probe.prefix, isKey, namespaced: rest.includes('/') });
+    key = probe.next;
+  }
+  return { prefixes, truncated: true };
+}
+
+/** All keys of a prefix that was found below the root, or the one key of this name. */
+export function rangeOfPrefix(
+  root: Uint8Array,
+  { prefix, isKey }: StoredPrefix,
+): { readonly key: Uint8Array; readonly rangeEnd?: Uint8Array } {
+  const key = concatBytes(root, prefix);
+  if (isKey) return { key };
+  const below = concatBytes(key, utf8('/'));
+  return { key: below, rangeEnd: prefixEnd(below) };
+}

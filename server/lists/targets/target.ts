@@ -1,0 +1,231 @@
+/** What a list reads: prefix, scope, fields and decoder. */
+import { copyBytes } from '../../common/bytes';
+import { qualifiedName } from '../../common/groupResource';
+import type { ItemType } from '../../kube/decode/envelope';
+import {
+  attributesOf as objectAttributes,
+  type CheckScope,
+  decodeObject,
+  inVersion,
+  type StoredObject,
+} from '../../kube/decode/object';
+import { DecodeError } from '../../kube/decode/errors';
+import { customFieldTransform, fieldTransformFor } from '../../kube/fields/fieldLabels';
+import {
+  customSelectableFields,
+  isPlainPath,
+  metadataFields,
+  selectableFieldsOf,
+  type SelectableFields,
+} from '../../kube/fields/selectableFields';
+import { builtInColumns } from '../../kube/printing/builtInColumns';
+import { customColumns } from '../../kube/printing/customColumns';
+import type { TableColumns } from '../../kube/printing/tableColumns';
+import { itemTypeOf, type FoundResource } from '../../kube/resources/resources';
+import type { FieldTransform } from '../../kube/selectors/types';
+import type { GroupResource, InPlaceDecoder, ItemDecoder } from '../../store/interfaces';
+import { objectDecoder } from '../../store/objectDecoder';
+import { shownVersion, type CustomDefinition } from './customDefinition';
+import type { DiscoveredResource } from './storedKeys';
+
+/**
+ * A stored value. `object` is undefined if it is not a Kubernetes object, which only lists by
+ * prefix return.
+ */
+export interface StoredValue {
+  readonly object: StoredObject | undefined;
+  readonly value: Uint8Array;
+}
+
+export interface ListTarget {
+  readonly kind: 'objects' | 'values';
+  /** As messages name it: `pods`, `deployments.apps` or the prefix. */
+  readonly name: string;
+  readonly groupResource: GroupResource;
+  /** The API version asked for or preferred; empty for a prefix. */
+  readonly version: string;
+  readonly root: string;
+  /** Path below the root, with a leading slash and none at its end. */
+  readonly path: string;
+  readonly namespaced: boolean;
+  readonly fieldTransform: FieldTransform;
+  readonly decoder: (options: DecoderOptions) => ItemDecoder<StoredValue>;
+  /** Converts a stored custom resource to `version`; the decoder does it too. */
+  readonly convert?: (object: StoredObject) => StoredObject;
+  /** Such as `Widget`, if a definition names it. */
+  readonly objectKind?: string;
+  /** What kubectl's table shows of these objects, where that is known. */
+  readonly columns?: TableColumns;
+}
+
+/** Whether the user's word has a version, as `deployments.v1.apps` does, and the target is built in. */
+export const namesBuiltInVersion = (word: string, target: ListTarget): boolean =>
+  target.kind === 'objects' &&
+  target.objectKind === undefined &&
+  word.includes(`.${target.version}.`);
+
+export interface DecoderOptions {
+  /** A field selector will ask for the selectable fields. */
+  readonly readsFields: boolean;
+  /** How much of an object must be valid (default: all). */
+  readonly checked?: CheckScope;
+  /** Called for values that are not objects, if there are selectors. */
+  readonly onNonObject: (value: StoredValue) => void;
+}
+
+/** A list by etcd prefix. Includes values that are not objects. */
+export function prefixTarget(prefix: string): ListTarget {
+  const fields = metadataFields(true);
+  return {
+    kind: 'values',
+    name: prefix,
+    groupResource: { group: '', resource: prefix },
+    version: '',
+    root: '/',
+    path: prefix,
+    namespaced: false,
+    fieldTransform: fieldTransformFor({ group: '', resource: '' }, ''),
+    decoder: ({ onNonObject }) => ({
+      transform: (value) => value,
+      decode: (value) => storedValue(value, fields),
+      attributes: (stored) => {
+        if (stored.object === undefined) onNonObject(stored);
+        return attributesOf(stored);
+      },
+      detach: ({ value }) => storedValue(copyBytes(value), fields),
+    }),
+  };
+}
+
+const storedValue = (value: Uint8Array, fields: SelectableFields): StoredValue => ({
+  object: decodeIfObject(value, fields),
+  value,
+});
+
+function decodeIfObject(value: Uint8Array, fields: SelectableFields): StoredValue['object'] {
+  try {
+    return decodeObject(value, fields);
+  } catch (error) {
+    if (error instanceof DecodeError) return undefined;
+    throw error;
+  }
+}
+
+function attributesOf({ object }: StoredValue) {
+  if (object === undefined) throw new DecodeError('the value is not a Kubernetes object');
+  return objectAttributes(object);
+}
+
+function inPlaceAs<A, B>(objects: InPlaceDecoder<A>, as: (made: A) => B): InPlaceDecoder<B> {
+  return {
+    isSurelyValid: (bytes, start, end) => objects.isSurelyValid(bytes, start, end),
+    make: (bytes, start, end) => as(objects.make(bytes, start, end)),
+  };
+}
+
+function decoderOf(
+  fields: SelectableFields,
+  item?: ItemType,
+  convert: ListTarget['convert'] = (object) => object,
+): ListTarget['decoder'] {
+  return ({ readsFields, checked }) => {
+    const objects = objectDecoder(fields, readsFields, item, checked);
+    const valueOf = (object: StoredObject): StoredValue => ({
+      object: convert(object),
+      value: object.value,
+    });
+    return {
+      transform: (value, item) => objects.transform(value, item),
+      decode: (value, item) => valueOf(objects.decode(value, item)),
+      attributes: attributesOf,
+      ...(objects.rejecter && { rejecter: objects.rejecter }),
+      ...(objects.inPlace && { inPlace: inPlaceAs(objects.inPlace, valueOf) }),
+      detach: ({ value }) => valueOf(decodeObject(copyBytes(value), fields, item, 'metadata')),
+    };
+  };
+}
+
+/** The same target with a decoder that refuses an object only when its metadata is damaged. */
+export function allowingDamage(target: ListTarget): ListTarget {
+  return {
+    ...target,
+    decoder: (options) => target.decoder({ ...options, checked: 'metadata' }),
+  };
+}
+
+export function builtInTarget({ resource, version }: FoundResource, root: string): ListTarget {
+  const namespaced = resource.namespaced ?? true;
+  const name = { group: resource.group, resource: resource.resource };
+  const columns = builtInColumns(name);
+  return {
+    kind: 'objects',
+    name: qualifiedName(name),
+    groupResource: name,
+    version,
+    root,
+    path: `/${resource.prefix}`,
+    namespaced,
+    fieldTransform: fieldTransformFor(name, version),
+    decoder: decoderOf(selectableFieldsOf(name, namespaced), itemTypeOf(resource)),
+    ...(columns && { columns }),
+  };
+}
+
+/** `asked` is a version, empty for the one that kubectl prefers. */
+export function customTarget(
+  definition: CustomDefinition,
+  asked: string,
+  root: string,
+): ListTarget {
+  const { group, plural, namespaced, hasWebhook } = definition;
+  const version = shownVersion(definition, asked);
+  const paths = (version?.selectablePaths ?? []).filter(isPlainPath);
+  const name = { group, resource: plural };
+  const apiVersion = `${group}/${version?.name ?? ''}`;
+  const stored = new Set(definition.versions.map(({ name }) => `${group}/${name}`));
+  // Without a webhook, versions differ only in their names.
+  const convert =
+    version === undefined || hasWebhook
+      ? undefined
+      : (object: StoredObject): StoredObject => inVersion(object, apiVersion);
+  return {
+    kind: 'objects',
+    name: qualifiedName(name),
+    groupResource: name,
+    version: version?.name ?? '',
+    root,
+    path: group === '' ? `/${plural}` : `/${group}/${plural}`,
+    namespaced,
+    fieldTransform: customFieldTransform(namespaced, paths, plural),
+    decoder: decoderOf(customSelectableFields(namespaced, paths), undefined, (object) => {
+      requireVersion(object, stored);
+      return convert?.(object) ?? object;
+    }),
+    ...(convert && { convert }),
+    objectKind: definition.kind,
+    columns: customColumns(version?.columns ?? []),
+  };
+}
+
+/** Throws `DecodeError` for what the API server cannot convert, with its text. */
+function requireVersion({ apiVersion }: StoredObject, stored: ReadonlySet<string>): void {
+  if (stored.size === 0 || stored.has(apiVersion)) return;
+  throw new DecodeError(`request to convert CR from an invalid group/version: ${apiVersion}`);
+}
+
+/** Objects without a definition, such as those of an aggregated API server. */
+export function discoveredTarget(kind: DiscoveredResource, root: string): ListTarget {
+  const { group, resource, prefix, namespaced } = kind;
+  const name = { group, resource };
+  return {
+    kind: 'objects',
+    name: qualifiedName(name),
+    groupResource: name,
+    version: '',
+    root,
+    path: `/${prefix}`,
+    namespaced,
+    fieldTransform: customFieldTransform(namespaced, [], resource),
+    decoder: decoderOf(metadataFields(namespaced)),
+  };
+}

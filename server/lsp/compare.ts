@@ -1,0 +1,190 @@
+/** Requests that compare ways to read a list. */
+import { prefixEnd } from '../common/bytes';
+import type { Clock } from '../common/clock';
+import type { Log } from '../common/log';
+import { asSentence } from '../common/text/sentences';
+import { compareWays, type CompareHooks } from '../reports/compare/compare';
+import { forecastOf } from '../reports/compare/forecast';
+import {
+  ComparisonFailedError,
+  overFetched,
+  wayNames,
+  type ComparedWay,
+} from '../reports/compare/model';
+import { sampleList } from '../reports/compare/sample';
+import { comparisonFailure, describeWay, isOurWay, samenessText } from '../reports/compare/words';
+import { probeRangeStream } from '../etcd/probe';
+import { prepareList, storeConfig, type PreparedList } from '../lists/prepare';
+import { createStoreMetrics } from '../metrics/storeMetrics';
+import type {
+  CompareParams,
+  CompareProgress,
+  WayResult,
+  WaysCompared,
+  WaysForecast,
+} from '../protocol/compare';
+import type { Failure } from '../protocol/errors';
+import { createStore } from '../store/list';
+import type { ConnectionHolder } from './connections/connectionHolder';
+import { engineGates } from './engineGates';
+import { failureOf, badRequest } from './failures';
+import { onConnection } from './connections/onConnection';
+import type { OpenConnection } from './connections/openConnection';
+import { requestOf } from './lists/query';
+import type { Router } from './router';
+import type { ServerSettings } from './settings';
+
+export interface CompareDeps {
+  readonly holder: ConnectionHolder;
+  readonly settings: Pick<ServerSettings, 'current'>;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+type SendProgress = (progress: CompareProgress) => Promise<void>;
+
+export function registerCompare(router: Router, deps: CompareDeps, send: SendProgress): void {
+  router.handle('etcdList/forecastWays', (params, call) => {
+    const connection = deps.holder.required();
+    return onConnection(connection, call.signal, (signal) => forecast(params, connection, signal));
+  });
+  router.handle('etcdList/compareWays', (params, call) => {
+    const connection = deps.holder.required();
+    return onConnection(connection, call.signal, (signal) =>
+      compare(params, connection, deps, { signal, ...progressHooks(params, deps.clock, send) }),
+    );
+  });
+}
+
+const PROGRESS_INTERVAL_MS = 100;
+
+function progressHooks(
+  { runId }: CompareParams,
+  clock: Clock,
+  send: SendProgress,
+): Omit<CompareHooks, 'signal'> {
+  if (runId === undefined) return {};
+  let [fetched, nextAt] = [0, 0];
+  const report = (way: CompareProgress['way'], keys: number): void => {
+    nextAt = clock.monotonic() + PROGRESS_INTERVAL_MS;
+    // A client that is gone needs no progress.
+    send({ runId, way, keys }).catch(() => undefined);
+  };
+  return {
+    onRunStarted: ({ way }) => {
+      fetched = 0;
+      report(way, 0);
+    },
+    onRequest: ({ way }, { keys }, state) => {
+      if (clock.monotonic() >= nextAt) report(way, fetched + keys);
+      if (state === 'done') fetched += keys;
+    },
+  };
+}
+
+/** Throws `FailureError` for what has no pages to compare. */
+async function prepared(
+  { query, toTheEnd }: CompareParams,
+  connection: OpenConnection,
+  signal: AbortSignal,
+): Promise<PreparedList> {
+  const request = requestOf(query, toTheEnd);
+  const list = await prepareList(request, connection.requireEtcd('compare'), {
+    signal,
+    notice: () => undefined,
+  });
+  const { limit, continueToken } = list.options.predicate;
+  if (limit <= 0n) {
+    throw badRequest('Set a limit to compare page sizes.');
+  }
+  if (continueToken !== '') {
+    throw badRequest('Remove the continue token to compare.');
+  }
+  if (!list.options.recursive) {
+    throw badRequest('This query reads one object: there is only one way to read it.');
+  }
+  return list;
+}
+
+async function forecast(
+  params: CompareParams,
+  connection: OpenConnection,
+  signal: AbortSignal,
+): Promise<WaysForecast> {
+  const { target, options, keyPrefix } = await prepared(params, connection, signal);
+  const { reader } = connection.requireEtcd('compare');
+  const sample = await sampleList({
+    etcd: reader,
+    decoder: target.decoder({ readsFields: true, onNonObject: () => undefined }),
+    predicate: options.predicate,
+    start: keyPrefix,
+    end: prefixEnd(keyPrefix),
+    signal,
+  });
+  const limit = Number(options.predicate.limit);
+  const { answer } = await probeRangeStream(reader, keyPrefix, { signal });
+  const lacksStream = answer === 'notSupported';
+  const ways = forecastOf(sample, {
+    ways: wayNames,
+    limit,
+    toTheEnd: params.toTheEnd,
+    lacksStream,
+  });
+  const list = { filtered: sample.filtered, toTheEnd: params.toTheEnd };
+  return {
+    keys: sample.keys,
+    sampled: sample.looked,
+    matched: sample.filtered ? sample.matched : null,
+    ways: ways.map(({ way, unsupported, ...estimate }) => ({
+      way,
+      description: describeWay(way, list),
+      isOurs: isOurWay(way, list),
+      estimate: unsupported ? null : estimate,
+    })),
+  };
+}
+
+async function compare(
+  params: CompareParams,
+  connection: OpenConnection,
+  deps: CompareDeps,
+  hooks: CompareHooks,
+): Promise<WaysCompared> {
+  const list = await prepared(params, connection, hooks.signal);
+  const { toTheEnd } = params;
+  const { holder, settings, clock, log } = deps;
+  const gates = engineGates(holder, settings);
+  const engine = { clock, log, gates, metrics: createStoreMetrics(), guardUnlimitedReads: true };
+  const store = createStore(storeConfig(list, connection.requireEtcd('compare'), engine));
+  try {
+    const comparison = await compareWays(
+      {
+        list: { ...list, store, toEnd: toTheEnd },
+        ways: wayNames,
+        rounds: 1,
+        valueOf: ({ value }) => value,
+      },
+      hooks,
+    );
+    const agreement = asSentence(samenessText(comparison, toTheEnd));
+    return { ways: comparison.ways.map(wayResult), agreement };
+  } catch (error) {
+    if (!(error instanceof ComparisonFailedError)) throw error;
+    return { ways: error.comparison.ways.map(wayResult), failure: failureOfComparison(error) };
+  }
+}
+
+function failureOfComparison(failed: ComparisonFailedError): Failure {
+  const found = comparisonFailure(failed);
+  if (found === undefined) return failureOf(failed.cause);
+  const { kind, sentence } = found;
+  return { code: kind === 'expired' ? 'expired' : 'etcd', sentence: asSentence(sentence) };
+}
+
+function wayResult({ way, figures, broken, unsupported }: ComparedWay): WayResult {
+  if (unsupported) return { way, state: 'unsupported' };
+  const run = figures ?? broken;
+  if (run === undefined) return { way, state: 'notRun' };
+  const state = figures === undefined ? 'incomplete' : 'done';
+  return { way, state, figures: { ...run, overFetched: overFetched(run) } };
+}

@@ -1,0 +1,84 @@
+/** Flags and variables that connect etcdctl and etcd-list to the same etcd. */
+import { untrustedShellWord as word } from '../../common/shellWord';
+import type { EtcdReader } from '../../etcd/interfaces';
+import type { AccessVariables } from '../../protocol/model';
+import type { ConnectionSetting } from '../../protocol/settings';
+
+/** The connection settings needed to reach etcd. Holds no password. */
+export type Access = Pick<ConnectionSetting, 'endpoints' | 'tls' | 'user' | 'encryptionConfig'>;
+
+/** The parts of a connection that appear in commands. */
+export interface NamedConnection {
+  readonly reader: Pick<EtcdReader, 'endpoints' | 'serializable'>;
+  readonly access: Access;
+}
+
+export interface ContextAccess {
+  readonly context: string;
+}
+
+export interface SnapshotAccess {
+  readonly snapshot: string;
+  readonly encryptionConfig?: string | undefined;
+}
+
+export type SourceAccess = NamedConnection | ContextAccess | SnapshotAccess;
+
+/** Never includes a password: with `--user` alone, both commands prompt for it. */
+export function accessFlags(connection: NamedConnection): string[] {
+  const { tls, user = '' } = connection.access;
+  const files = [
+    ['--cacert', tls?.ca],
+    ['--cert', tls?.cert],
+    ['--key', tls?.key],
+    ['--user', user],
+  ] as const;
+  return [
+    `--endpoints=${word(endpointsOf(connection))}`,
+    ...files.flatMap(([flag, text = '']) => (text === '' ? [] : [`${flag}=${word(text)}`])),
+    ...(tls?.skipVerify === true ? ['--insecure-skip-tls-verify'] : []),
+  ];
+}
+
+function endpointsOf({ reader, access }: NamedConnection): string {
+  const secure =
+    access.tls !== undefined ||
+    access.endpoints.some((each) => /^(?:https|unixs):/i.test(each.trim()));
+  // Without a scheme a variable such as ETCDCTL_CACERT would have both commands use TLS.
+  const [scheme, socket] = secure ? ['https', 'unixs'] : ['http', 'unix'];
+  return reader.endpoints
+    .map((each) =>
+      each.startsWith('unix://') ? each.replace('unix', socket) : `${scheme}://${each}`,
+    )
+    .join(',');
+}
+
+/**
+ * The connection as etcdctl variables. Null unsets one. Leaves out a user with a colon: the rest
+ * would be read as a password.
+ */
+export function accessVariables(connection: NamedConnection): AccessVariables {
+  const { tls, user = '' } = connection.access;
+  const text = (value = ''): string | null => (value === '' ? null : value);
+  return {
+    ETCDCTL_ENDPOINTS: endpointsOf(connection),
+    ETCDCTL_CACERT: text(tls?.ca),
+    ETCDCTL_CERT: text(tls?.cert),
+    ETCDCTL_KEY: text(tls?.key),
+    ETCDCTL_USER: user.includes(':') ? null : text(user),
+    ETCDCTL_INSECURE_SKIP_TLS_VERIFY: tls?.skipVerify === true ? 'true' : null,
+    ETCDCTL_INSECURE_TRANSPORT: null,
+    // The commands ask for the password, and would send this etcd one that was meant for another.
+    ETCDCTL_PASSWORD: null,
+    ETCDCTL_AUTH_JWT_TOKEN: null,
+    // etcdctl prefers it to the endpoints.
+    ETCDCTL_DISCOVERY_SRV: null,
+  };
+}
+
+/** A comment on settings without a flag, on its own line for zsh. */
+export function accessNote({ access: { tls } }: NamedConnection): string {
+  const { serverName = '', skipVerify = false } = tls ?? {};
+  if (serverName === '' || skipVerify) return '';
+  return '\n# There is no flag for tls.serverName.';
+}

@@ -1,0 +1,37 @@
+/** How the extension reads a context: without a terminal, and within the settings' limits. */
+import type { ClientOptions } from '../../sources/apiServer/client/contextClient';
+import type { Clock } from '../../common/clock';
+import type { Settings } from '../../protocol/settings';
+
+export interface ContextSettings {
+  readonly current: Pick<Settings, 'deadlineSeconds' | 'byteBudgetMiB'>;
+}
+
+export function clientOptions(
+  settings: ContextSettings,
+  signal: AbortSignal,
+  clock: Clock,
+): ClientOptions {
+  const { byteBudgetMiB } = settings.current;
+  return {
+    env: process.env,
+    signal,
+    clock,
+    // Standard input may carry the messages of the language server.
+    stdin: 'ignore',
+    canPrompt: false,
+    get timeout() {
+      const { deadlineSeconds } = settings.current;
+      return {
+        value: deadlineSeconds * 1000,
+        text: `${deadlineSeconds} s`,
+        advice: 'Log in from a terminal first, or raise etcdList.deadlineSeconds',
+      };
+    },
+    byteBudget: {
+      value: byteBudgetMiB * 1024 ** 2,
+      text: `${byteBudgetMiB} MiB`,
+      advice: 'Read fewer objects, or raise etcdList.byteBudgetMiB and connect again',
+    },
+  };
+}

@@ -1,0 +1,188 @@
+/** Requests about the connection: connect, demo, disconnect, status, probe, gate. */
+import { basename } from 'node:path';
+import type { Clock } from '../../common/clock';
+import type { Log } from '../../common/log';
+import { bytesText, thousands } from '../../common/text/numbers';
+import { DEFAULT_ROOT } from '../../kube/resources/resources';
+import type { ConnectParams } from '../../protocol/model';
+import type { ConnectContextParams, ConnectSnapshotParams } from '../../protocol/sources';
+import type { Replacement } from '../../protocol/status';
+import { openSource, type EtcdAddress, type etcdOpener } from '../../sources/openSource';
+import { accessVariables } from './accessFlags';
+import { encryptionOf, readerConfig, type ReaderConfig, type ReadFile } from './connectionConfig';
+import type { ConnectionHolder, Opening } from './connectionHolder';
+import { clientOptions } from './clientOptions';
+import type { StartDemo } from './demoProcess';
+import { EtcdConnection } from './etcdConnection';
+import type { Progress, StartProgress } from '../progress';
+import type { Router } from '../router';
+import type { ServerSettings } from '../settings';
+import { SnapshotConnection } from './snapshotConnection';
+import { withTlsAdvice } from './tlsAdvice';
+
+export interface ConnectionDeps {
+  readonly holder: ConnectionHolder;
+  readonly etcdOpener: typeof etcdOpener;
+  readonly readFile: ReadFile;
+  readonly startDemo: StartDemo;
+  readonly startProgress: StartProgress;
+  readonly settings: ServerSettings;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+export function registerConnection(router: Router, deps: ConnectionDeps): void {
+  const { holder } = deps;
+  router.handle('etcdList/connect', (params, { signal }) =>
+    holder.replace(params.connection.name, openConfigured(params, deps), signal),
+  );
+  router.handle('etcdList/connectDemo', ({ pods }, { signal }) =>
+    withProgress(deps.startProgress('Starting the demo cluster'), signal, (both, progress) => {
+      progress.report(`${thousands(pods)} pods`);
+      return holder.replaceByDemo(openDemo(pods, deps), both);
+    }),
+  );
+  router.handle('etcdList/connectContext', ({ context, name = context }, { signal }) =>
+    holder.replace(name, openContext({ context, name }, deps), signal),
+  );
+  router.handle('etcdList/connectSnapshot', (params, { signal }) =>
+    withProgress(deps.startProgress('Reading the snapshot'), signal, (both, progress) =>
+      holder.replace(basename(params.path), openSnapshot(params, progress, deps), both),
+    ),
+  );
+  router.handle('etcdList/disconnect', () => holder.disconnect());
+  router.handle('etcdList/status', () => holder.status);
+  router.handle('etcdList/accessVariables', () => {
+    const access = holder.current?.access;
+    return access && 'reader' in access ? accessVariables(access) : null;
+  });
+  router.handle('etcdList/probe', (_, { signal }) => holder.probe(signal));
+  router.handle('etcdList/setRangeStreamGate', ({ on }) => {
+    holder.setGate(on);
+    return holder.status;
+  });
+}
+
+async function withProgress<T>(
+  progress: Progress,
+  signal: AbortSignal,
+  work: (signal: AbortSignal, progress: Progress) => Promise<T>,
+): Promise<T> {
+  try {
+    return await work(AbortSignal.any([signal, progress.signal]), progress);
+  } finally {
+    progress.end();
+  }
+}
+
+function openConfigured(params: ConnectParams, deps: ConnectionDeps): Opening {
+  return async (signal, onChange) => {
+    const { connection: access } = params;
+    const { name, root = DEFAULT_ROOT, tls } = access;
+    const config = await readerConfig(params, deps.readFile, signal);
+    const encryption = await encryptionOf(access, deps.readFile, signal);
+    const openEtcd = await deps.etcdOpener(
+      { ...etcdAddress(config, deps), root, encryption },
+      deps,
+    );
+    const explain = (error: unknown): unknown => withTlsAdvice(error, tls);
+    const open = (changed: () => void, replaced?: Replacement): EtcdConnection => {
+      const opened: EtcdConnection = new EtcdConnection({
+        name,
+        id: { kind: 'etcd', id: name },
+        source: openEtcd(),
+        access,
+        clock: deps.clock,
+        onChange: changed,
+        onReplaced: (replacement) => {
+          deps.log.info(replacement.sentence);
+          deps.holder.takeOver(opened, (next) => open(next, replacement));
+        },
+        replaced,
+        explain,
+      });
+      return opened;
+    };
+    try {
+      return open(onChange);
+    } catch (error) {
+      throw explain(error);
+    }
+  };
+}
+
+function openDemo(pods: number, deps: ConnectionDeps): Opening {
+  return async (signal, onChange) => {
+    const demo = await deps.startDemo(pods, signal);
+    const access = { endpoints: [demo.endpoint] };
+    const stop = (): void => {
+      demo.stop();
+    };
+    try {
+      const source = (await deps.etcdOpener(etcdAddress(access, deps), deps))();
+      const named = { name: 'demo', id: { kind: 'demo', id: 'demo' } } as const;
+      const opened = new EtcdConnection({
+        ...named,
+        source,
+        access,
+        clock: deps.clock,
+        onChange,
+        stop,
+      });
+      demo.onEnded(() => {
+        const sentence = 'The demo cluster stopped unexpectedly. Start it again.';
+        deps.holder.lost(opened, { code: 'etcd', sentence });
+      });
+      return opened;
+    } catch (error) {
+      stop();
+      throw error;
+    }
+  };
+}
+
+function openContext(
+  { context, name }: Required<ConnectContextParams>,
+  deps: ConnectionDeps,
+): Opening {
+  return async (_, onChange) => {
+    const { settings, holder, clock } = deps;
+    const { ContextConnection } = await import('./contextConnection');
+    const client = clientOptions(settings, holder.shutdown, clock);
+    const source = await openSource({ kind: 'context', name: context, client }, deps);
+    const id = { kind: 'context', id: context } as const;
+    return new ContextConnection({ name, id, source, clock, onChange }, { context });
+  };
+}
+
+function openSnapshot(
+  { path, root = DEFAULT_ROOT, encryptionConfig }: ConnectSnapshotParams,
+  progress: Progress,
+  deps: ConnectionDeps,
+): Opening {
+  return async (signal, onChange) => {
+    const encryption = await encryptionOf({ encryptionConfig }, deps.readFile, signal);
+    const onProgress = (read: number): void => {
+      progress.report(bytesText(read));
+    };
+    const how = { byteBudget: byteBudget(deps), signal, onProgress };
+    const source = await openSource({ kind: 'snapshot', path, root, encryption, ...how }, deps);
+    const id = { kind: 'snapshot', id: path } as const;
+    const parts = { name: basename(path), id, source, clock: deps.clock, onChange };
+    return new SnapshotConnection(parts, { snapshot: path, encryptionConfig });
+  };
+}
+
+const byteBudget = ({ settings }: ConnectionDeps): number =>
+  settings.current.byteBudgetMiB * 1024 ** 2;
+
+function etcdAddress(config: ReaderConfig, deps: ConnectionDeps): EtcdAddress {
+  const { settings, log } = deps;
+  const deadlineMs = (): number => settings.current.deadlineSeconds * 1000;
+  return {
+    kind: 'etcd',
+    config: { ...config, byteBudget: byteBudget(deps), deadlineMs, log },
+    root: DEFAULT_ROOT,
+    encryption: undefined,
+  };
+}

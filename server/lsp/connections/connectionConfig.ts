@@ -1,0 +1,144 @@
+/** Turns a connection setting into a reader's configuration. */
+import { homedir } from 'node:os';
+import { isAbsolute, join } from 'node:path';
+import { decodeText, toPlainUtf8, whyNotText } from '../../common/decodedText';
+import type { Log } from '../../common/log';
+import { plainMessage } from '../../notices/failureText';
+import type { EtcdReader } from '../../etcd/interfaces';
+import { EncryptionConfigError } from '../../kube/encryption/configFile';
+import { Encryption } from '../../kube/encryption/encryption';
+import { FailureError } from '../../protocol/errors';
+import type { ConnectParams } from '../../protocol/model';
+import { badRequest } from '../failures';
+
+interface TlsFiles {
+  rootCertificate?: Uint8Array;
+  clientCertificate?: Uint8Array;
+  clientKey?: Uint8Array;
+  passphrase?: string;
+  serverName?: string;
+  skipVerify?: boolean;
+}
+
+/** What the transport's `connect` takes. */
+export interface ReaderConfig {
+  readonly endpoints: readonly string[];
+  readonly tls?: Readonly<TlsFiles>;
+  readonly auth?: { readonly username: string; readonly password: string };
+  readonly serializable?: boolean;
+  readonly deadlineMs?: number | (() => number);
+  readonly byteBudget?: number;
+  readonly log?: Log;
+}
+
+/** Sends nothing yet. Throws `ConnectionConfigError`. */
+export type OpenReader = (config: ReaderConfig) => EtcdReader;
+
+export type ReadFile = (path: string, how: { signal: AbortSignal }) => Promise<Uint8Array>;
+
+/**
+ * Reads the files that the settings name. Throws `FailureError` with one sentence, and what the
+ * signal aborts with.
+ */
+export async function readerConfig(
+  { connection, password, passphrase }: ConnectParams,
+  readFile: ReadFile,
+  signal: AbortSignal,
+): Promise<ReaderConfig> {
+  const { endpoints, tls, user, serializable = false } = connection;
+  if (endpoints.every((endpoint) => endpoint.trim() === '')) {
+    throw badRequest('The connection has no endpoint, such as 127.0.0.1:2379.');
+  }
+  const readPem: Read = async (path) => toPlainUtf8(await readFile(path, { signal }));
+  const files = tls === undefined ? undefined : await tlsFiles(tls, readPem);
+  if (files !== undefined && passphrase !== undefined) files.passphrase = passphrase;
+  return {
+    endpoints,
+    serializable,
+    ...(files === undefined ? {} : { tls: files }),
+    ...(user === undefined || user === ''
+      ? {}
+      : { auth: { username: user, password: password ?? '' } }),
+  };
+}
+
+/** Reads the keys of encryption at rest. Throws `FailureError`, and what the signal aborts with. */
+export async function encryptionOf(
+  { encryptionConfig = '' }: { readonly encryptionConfig?: string | undefined },
+  readFile: ReadFile,
+  signal: AbortSignal,
+): Promise<Encryption | undefined> {
+  if (encryptionConfig === '') return undefined;
+  const read: Read = (path) => readFile(path, { signal });
+  const text = decodeText(await readNamed('encryptionConfig', encryptionConfig, read));
+  const file = `The file "${plainMessage(encryptionConfig)}" of encryptionConfig`;
+  const why = whyNotText(text);
+  if (why !== undefined) throw badRequest(`${file} ${why}.`);
+  try {
+    return Encryption.parse(text);
+  } catch (error) {
+    if (!(error instanceof EncryptionConfigError)) throw error;
+    throw badRequest(`${file} is refused, ${plainMessage(error.message)}.`);
+  }
+}
+
+type TlsSetting = NonNullable<ConnectParams['connection']['tls']>;
+
+type Read = (path: string) => Promise<Uint8Array>;
+
+async function tlsFiles(tls: TlsSetting, read: Read): Promise<TlsFiles> {
+  const files: TlsFiles = { skipVerify: tls.skipVerify ?? false };
+  if (tls.serverName !== undefined) files.serverName = tls.serverName;
+  if (tls.ca !== undefined) files.rootCertificate = await readNamed('tls.ca', tls.ca, read);
+  if (tls.cert !== undefined) files.clientCertificate = await readNamed('tls.cert', tls.cert, read);
+  if (tls.key !== undefined) files.clientKey = await readNamed('tls.key', tls.key, read);
+  return files;
+}
+
+const UNREADABLE: ReadonlyMap<string, string> = new Map([
+  ['ENOENT', 'there is no such file'],
+  ['ENOTDIR', 'there is no such file'],
+  ['EISDIR', 'it is a folder'],
+  ['EACCES', 'this user may not read it'],
+  ['ENAMETOOLONG', 'its name is too long'],
+  ['NOT_A_FILE', 'it is not a regular file'],
+  ['TOO_LARGE', 'it is larger than 1 MiB'],
+]);
+
+/** Takes a Node.js or `SmallFileError` code. */
+export const whyUnreadable = (code: string): string =>
+  UNREADABLE.get(code) ?? `it is not readable (${code})`;
+
+/** A file that a connection names cannot be used. */
+export class ConnectionFileError extends FailureError {
+  constructor(
+    /** The member of the connection, such as `tls.ca`. */
+    readonly setting: string,
+    sentence: string,
+  ) {
+    super({ code: 'badRequest', sentence });
+  }
+}
+
+async function readNamed(name: string, written: string, read: Read): Promise<Uint8Array> {
+  const path = /^~[/\\]/.test(written) ? join(homedir(), written.slice(2)) : written;
+  const shown = plainMessage(written);
+  if (!isAbsolute(path)) {
+    throw new ConnectionFileError(
+      name,
+      `The file "${shown}" of ${name} must be an absolute path, or start with ~/.`,
+    );
+  }
+  const kind = name.startsWith('tls.') ? 'PEM file' : 'file';
+  try {
+    return await read(path);
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (typeof code !== 'string') throw error;
+    const why = whyUnreadable(code);
+    throw new ConnectionFileError(
+      name,
+      `The file "${shown}" of ${name} cannot be read: ${why}; choose a readable ${kind}.`,
+    );
+  }
+}

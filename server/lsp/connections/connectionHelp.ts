@@ -1,0 +1,129 @@
+/** Requests that help to describe a connection: imports, and the diagnosis of one that fails. */
+import type { Clock } from '../../common/clock';
+import { plainMessage } from '../../notices/failureText';
+import { connectionFromCommand, connectionFromEnvironment } from '../../sources/import/fromEtcdctl';
+import { connectionFromPath } from '../../sources/import/fromPath';
+import { ImportError, type ImportedConnection } from '../../sources/import/importedConnection';
+import { diagnose } from '../../sources/diagnosis/diagnose';
+import type { ConnectionWords } from '../../sources/diagnosis/model';
+import { DEFAULT_ROOT } from '../../kube/resources/resources';
+import type {
+  ConnectionField,
+  DiagnosedEndpoint,
+  ImportParams,
+  ImportResult,
+} from '../../protocol/connections';
+import type { ConnectParams } from '../../protocol/model';
+import {
+  ConnectionFileError,
+  readerConfig,
+  whyUnreadable,
+  type OpenReader,
+  type ReadFile,
+} from './connectionConfig';
+import type { ConnectionHolder } from './connectionHolder';
+import { badRequest } from '../failures';
+import type { Router } from '../router';
+
+export interface ConnectionHelpParts {
+  readonly holder: Pick<ConnectionHolder, 'requireTrust'>;
+  readonly loadReader: () => Promise<OpenReader>;
+  readonly readFile: ReadFile;
+  readonly clock: Clock;
+}
+
+export function registerConnectionHelp(router: Router, parts: ConnectionHelpParts): void {
+  router.handle('etcdList/importConnection', async (params, { signal }) => {
+    parts.holder.requireTrust();
+    return resultOf(await importFrom(params, parts.readFile, signal));
+  });
+  router.handle('etcdList/diagnose', (params, { signal }) => {
+    parts.holder.requireTrust();
+    return diagnosis(params, parts, signal).catch(fileProblem);
+  });
+}
+
+const FIELDS: ReadonlyMap<string, ConnectionField> = new Map([
+  ['tls.ca', 'ca'],
+  ['tls.cert', 'clientCertificate'],
+  ['tls.key', 'clientCertificate'],
+]);
+
+/** Reports an unreadable file as the first failed check. */
+function fileProblem(error: unknown): DiagnosedEndpoint[] {
+  const field = error instanceof ConnectionFileError ? FIELDS.get(error.setting) : undefined;
+  if (!(error instanceof ConnectionFileError) || field === undefined) throw error;
+  const { sentence } = error.failure;
+  const checks = [{ name: 'Files', outcome: 'failed', text: sentence } as const];
+  return [{ endpoint: 'Not checked', checks, fix: 'Choose another file.', field }];
+}
+
+async function importFrom(
+  params: ImportParams,
+  readFile: ReadFile,
+  signal: AbortSignal,
+): Promise<ImportedConnection> {
+  try {
+    if (params.kind === 'path') {
+      return await connectionFromPath(params.path, (path) => readFile(path, { signal }));
+    }
+    const { command } = params;
+    return command === '' ? connectionFromEnvironment(process.env) : connectionFromCommand(command);
+  } catch (error) {
+    if (error instanceof ImportError) throw badRequest(error.message);
+    const { code } = error as NodeJS.ErrnoException;
+    if (typeof code !== 'string' || params.kind !== 'path') throw error;
+    throw badRequest(`"${plainMessage(params.path)}" cannot be read: ${whyUnreadable(code)}.`);
+  }
+}
+
+function resultOf(imported: ImportedConnection): ImportResult {
+  const { name, endpoints, root, ca, cert, key, skipVerify, user, password } = imported;
+  const { encryptionConfig, unresolved = [] } = imported;
+  const variables = unresolved.map(({ why }) => `${why}. Replace it with the real value.`);
+  const notes = [...imported.notes, ...new Set(variables)];
+  const tls = {
+    ...(ca !== undefined && { ca }),
+    ...(cert !== undefined && { cert }),
+    ...(key !== undefined && { key }),
+    ...(skipVerify !== undefined && { skipVerify }),
+  };
+  const connection = {
+    ...{ name, endpoints },
+    ...(root !== undefined && { root }),
+    ...(Object.keys(tls).length > 0 && { tls }),
+    ...(user !== undefined && { user }),
+    ...(encryptionConfig !== undefined && { encryptionConfig }),
+  };
+  return { connection, ...(password !== undefined && { password }), notes };
+}
+
+/** The field names that the connection form uses. */
+const WORDS: ConnectionWords = {
+  ca: 'CA certificate',
+  clientCertificate: 'Client certificate and key',
+  serverName: '"tls.serverName" in the settings',
+  tls: 'the certificates',
+  user: 'User',
+  password: 'the password',
+  root: (root) => `the storage root ${root}`,
+};
+
+/** For each step. */
+const TIMEOUT_MS = 5000;
+
+async function diagnosis(
+  params: ConnectParams,
+  { readFile, loadReader, clock }: ConnectionHelpParts,
+  signal: AbortSignal,
+): Promise<DiagnosedEndpoint[]> {
+  const { endpoints, tls, auth } = await readerConfig(params, readFile, signal);
+  const open = await loadReader();
+  const subject = {
+    ...{ endpoints, tls, auth, open, words: WORDS, timeoutMs: TIMEOUT_MS },
+    root: params.connection.root ?? DEFAULT_ROOT,
+  };
+  const found: DiagnosedEndpoint[] = [];
+  for await (const each of diagnose(subject, signal, clock.now())) found.push(each);
+  return found;
+}

@@ -1,0 +1,251 @@
+/** The one connection that is used, its status, and the workspace's trust. */
+import { plainMessage } from '../../notices/failureText';
+import { cancelled, failureOf } from '../failures';
+import { FailureError, type Failure } from '../../protocol/errors';
+import type { ConnectionStatus } from '../../protocol/status';
+import type { EtcdConnection } from './etcdConnection';
+import { onConnection } from './onConnection';
+import type { OpenConnection } from './openConnection';
+
+/** Opens a connection. Must call `onChange` when its status changes. */
+export type Opening = (signal: AbortSignal, onChange: () => void) => Promise<OpenConnection>;
+
+export type UsableConnection =
+  | { readonly connection: OpenConnection; readonly failure?: never }
+  | { readonly connection?: never; readonly failure: Failure };
+
+const STOPPED = 'Connecting was stopped.';
+
+const UNTRUSTED: Failure = {
+  code: 'untrusted',
+  sentence: 'Trust this workspace to connect to a cluster.',
+};
+
+const NOT_CONNECTED: Failure = {
+  code: 'notConnected',
+  sentence: 'Not connected. Choose a connection first.',
+};
+
+const SEVERAL_ETCDS: Failure = {
+  code: 'etcd',
+  sentence: 'More than one etcd cluster answers at this address: check the proxy or load balancer.',
+};
+
+export class ConnectionHolder {
+  /** Stays in use until a new connection answers. */
+  private open: OpenConnection | undefined;
+  private openNumber = 0;
+  /** The first probe of the connection that `takeOver` opened last. */
+  private takingOver: Promise<void> | undefined;
+  private attempt: AbortController | undefined;
+  private rest: ConnectionStatus = { state: 'disconnected' };
+  private gate = true;
+  private trusted = false;
+  private readonly ending = new AbortController();
+  /** Aborts when the language server ends. */
+  readonly shutdown: AbortSignal = this.ending.signal;
+
+  /** Numbers connections from `number`. A restarted server must start from another one. */
+  constructor(
+    private readonly publish: (status: ConnectionStatus) => void,
+    private number = 0,
+  ) {}
+
+  get status(): ConnectionStatus {
+    const { open, openNumber } = this;
+    if (open === undefined || this.attempt !== undefined) return this.rest;
+    return { ...open.status(this.gate), connectionNumber: openNumber };
+  }
+
+  /** The number of the open connection, or else of the latest one. */
+  get connectionNumber(): number {
+    return this.open === undefined ? this.number : this.openNumber;
+  }
+
+  get rangeStreamGate(): boolean {
+    return this.gate;
+  }
+
+  /** The open connection, without asking for one. */
+  get current(): OpenConnection | undefined {
+    return this.open;
+  }
+
+  trust(): void {
+    this.trusted = true;
+  }
+
+  /** Throws if the workspace is not trusted. */
+  requireTrust(sentence = UNTRUSTED.sentence): void {
+    if (!this.trusted) throw new FailureError({ ...UNTRUSTED, sentence });
+  }
+
+  /** The open connection, or why there is none that may be used. */
+  usable(): UsableConnection {
+    // Without trust, only the demo cluster can be open.
+    if (this.open !== undefined) return { connection: this.open };
+    return { failure: this.trusted ? NOT_CONNECTED : UNTRUSTED };
+  }
+
+  /** The open connection. Throws `untrusted` or `notConnected`. */
+  required(): OpenConnection {
+    const { connection, failure } = this.usable();
+    if (connection === undefined) throw new FailureError(failure);
+    return connection;
+  }
+
+  setGate(on: boolean): void {
+    if (this.gate === on) return;
+    this.gate = on;
+    this.announce();
+  }
+
+  /**
+   * Opens a connection, and closes the old one once the new one answers. A later call cancels an
+   * earlier one. Needs the workspace's trust.
+   */
+  async replace(name: string, opening: Opening, signal: AbortSignal): Promise<ConnectionStatus> {
+    this.requireTrust();
+    return this.openNext(name, opening, signal);
+  }
+
+  /** The same for the demo cluster, which takes nothing from the workspace and needs no trust. */
+  replaceByDemo(opening: Opening, signal: AbortSignal): Promise<ConnectionStatus> {
+    return this.openNext('demo', opening, signal);
+  }
+
+  private async openNext(
+    name: string,
+    opening: Opening,
+    signal: AbortSignal,
+  ): Promise<ConnectionStatus> {
+    if (this.shutdown.aborted) throw cancelled(STOPPED);
+    this.attempt?.abort();
+    this.number += 1;
+    const { number } = this;
+    const attempt = new AbortController();
+    this.attempt = attempt;
+    this.rest = { state: 'connecting', name };
+    this.announce();
+    const both = AbortSignal.any([signal, attempt.signal]);
+    let opened: OpenConnection | undefined;
+    try {
+      opened = await opening(both, () => {
+        if (opened !== undefined) this.changed(opened);
+      });
+      await opened.requireAnswer(both);
+      if (both.aborted) throw cancelled(STOPPED);
+    } catch (error) {
+      opened?.close();
+      const failure = both.aborted ? cancelled(STOPPED).failure : failureOf(error);
+      throw new FailureError(this.gaveUp(attempt, failure), error);
+    }
+    const former = this.open;
+    this.attempt = undefined;
+    this.open = opened;
+    this.openNumber = number;
+    former?.close();
+    await this.firstProbe(opened, signal);
+    // Even if a newer connection is opening: this one stays open until then.
+    return { ...opened.status(this.gate), connectionNumber: number };
+  }
+
+  private async firstProbe(opened: OpenConnection, signal: AbortSignal): Promise<void> {
+    try {
+      await opened.probe(signal, 'connect');
+    } catch (error) {
+      const stopped = signal.aborted || opened.closed.aborted;
+      const ended = stopped ? cancelled(STOPPED).failure : failureOf(error);
+      const failure = opened.closedBy === undefined ? ended : SEVERAL_ETCDS;
+      this.lost(opened, failure);
+      throw new FailureError(failure, error);
+    }
+    // Another connection may have taken its place meanwhile.
+    if (this.open !== opened) throw cancelled(STOPPED);
+  }
+
+  /** Returns the failure to report for an attempt, and goes back to the previous connection. */
+  private gaveUp(attempt: AbortController, failure: Failure): Failure {
+    if (this.attempt !== attempt) return failure;
+    this.attempt = undefined;
+    this.rest = { state: 'disconnected', failure };
+    this.announce();
+    if (this.open === undefined) return failure;
+    const stays = `"${plainMessage(this.open.name)}" stays connected.`;
+    return { ...failure, sentence: `${failure.sentence} ${stays}` };
+  }
+
+  async probe(signal: AbortSignal): Promise<ConnectionStatus> {
+    const connection = this.required();
+    try {
+      await onConnection(connection, signal, (both) => connection.probe(both, 'refresh'));
+    } catch (error) {
+      if (connection.closedBy === undefined) throw error;
+      await this.takingOver;
+    }
+    return this.status;
+  }
+
+  /**
+   * Another etcd answered, which closed `former`. What we remember about an etcd belongs to a connection
+   * or its number, so a new connection forgets it all.
+   */
+  takeOver(former: EtcdConnection, reopen: (onChange: () => void) => OpenConnection): void {
+    if (this.open !== former) return;
+    // Reopening would never end if each new connection reached another cluster.
+    if (!former.wasProbed) {
+      this.lost(former, SEVERAL_ETCDS);
+      return;
+    }
+    const next = reopen(() => {
+      this.changed(next);
+    });
+    this.number += 1;
+    this.open = next;
+    this.openNumber = this.number;
+    this.takingOver = next.probe(this.shutdown, 'reconnect').catch((error: unknown) => {
+      this.lost(next, failureOf(error));
+    });
+  }
+
+  private changed(connection: OpenConnection): void {
+    if (this.open === connection && this.attempt === undefined) this.announce();
+  }
+
+  /** `failure`: why, unless the user asked for it. */
+  disconnect(failure?: Failure): ConnectionStatus {
+    this.letGo();
+    this.rest = { state: 'disconnected', ...(failure === undefined ? {} : { failure }) };
+    this.announce();
+    return this.status;
+  }
+
+  /** Handles a connection that ended by itself. One that is still opening is unaffected. */
+  lost(connection: OpenConnection, failure: Failure): void {
+    if (this.open !== connection) return;
+    if (this.attempt === undefined) {
+      this.disconnect(failure);
+      return;
+    }
+    this.open = undefined;
+    connection.close();
+  }
+
+  /** Closes everything and stops sending status updates. */
+  end(): void {
+    this.ending.abort();
+    this.letGo();
+  }
+
+  private letGo(): void {
+    this.attempt?.abort();
+    this.attempt = undefined;
+    const closing = this.open;
+    this.open = undefined;
+    closing?.close();
+  }
+
+  private announce(): void {
+    if (!this.shutdown.aborted) this.publish(this.status);
+  }
+}

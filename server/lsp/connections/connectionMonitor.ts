@@ -1,0 +1,90 @@
+/** The state of all endpoints of a connection. Nothing else decides that etcd is unreachable. */
+import type { EtcdReader } from '../../etcd/interfaces';
+import type { MemberInfo, Outage, OutageCause } from '../../protocol/status';
+import { EndpointMonitor, type CheckResult, type EndpointMonitorParts } from './endpointMonitor';
+import { cancelled } from '../failures';
+
+export interface ConnectionMonitorParts extends Pick<
+  EndpointMonitorParts,
+  'namespaceKey' | 'clock' | 'closed' | 'onServerChanged' | 'onRecovered'
+> {
+  readonly reader: EtcdReader;
+  /** `members` or `outage` changed. */
+  readonly onChange: () => void;
+  /** Must close the connection before it returns, so that no reply of the other etcd is used. */
+  readonly onReplaced: (endpoint: string, evidence: string) => void;
+}
+
+export class ConnectionMonitor {
+  private readonly endpoints = new Map<string, EndpointMonitor>();
+  private reported = '';
+
+  constructor(private readonly parts: ConnectionMonitorParts) {
+    const { endpoints } = this;
+    for (const name of parts.reader.endpoints) endpoints.set(name, this.monitor(name));
+    parts.closed.addEventListener('abort', () => {
+      for (const endpoint of endpoints.values()) endpoint.stop();
+    });
+    parts.reader.observe?.({
+      closed: (name) => endpoints.get(name)?.noteClosed(),
+      answered: (name, header) => endpoints.get(name)?.noteAnswer(header),
+      failed: (error) => endpoints.get(error.endpoint)?.noteFailure(error),
+      waiting: (name) => endpoints.get(name)?.hangs.noteWaiting() ?? (() => undefined),
+      beforeCall: (name) => endpoints.get(name)?.beforeCall(),
+    });
+  }
+
+  /** Empty until one of them was checked. */
+  get members(): readonly MemberInfo[] {
+    const isKnown = this.all.some(({ identity, member }) => identity ?? member.problem !== '');
+    return isKnown ? this.all.map(({ member }) => member) : [];
+  }
+
+  /** That of the last endpoint to go down; undefined while any is up. */
+  get outage(): Outage | undefined {
+    const outages = this.all.flatMap(({ outage }) => outage ?? []);
+    if (outages.length < this.endpoints.size) return undefined;
+    return outages.toSorted((a, b) => b.since - a.since)[0];
+  }
+
+  /** Checks every endpoint. The signal ends only the wait, since calls may share the checks. */
+  checkAll(cause: OutageCause, signal: AbortSignal): Promise<readonly CheckResult[]> {
+    if (signal.aborted) return Promise.reject(cancelled());
+    return new Promise((resolve, reject) => {
+      const onAbort = (): void => {
+        reject(cancelled());
+      };
+      signal.addEventListener('abort', onAbort, { once: true });
+      Promise.all(this.all.map((endpoint) => endpoint.checkNow(cause)))
+        .finally(() => {
+          signal.removeEventListener('abort', onAbort);
+        })
+        .then(resolve, reject);
+    });
+  }
+
+  private get all(): readonly EndpointMonitor[] {
+    return [...this.endpoints.values()];
+  }
+
+  private monitor(endpoint: string): EndpointMonitor {
+    return new EndpointMonitor({
+      ...this.parts,
+      endpoint,
+      peerIdentity: () => this.all.find(({ identity }) => identity !== undefined)?.identity,
+      onChange: () => {
+        const state = JSON.stringify([this.members, this.outage]);
+        if (state === this.reported) return;
+        this.reported = state;
+        this.parts.onChange();
+      },
+      // No call waits for the other endpoints, but they may be behind the same dead link.
+      onHang: () => {
+        for (const { hangs } of this.all) void hangs.check();
+      },
+      onReplaced: (evidence) => {
+        this.parts.onReplaced(endpoint, evidence);
+      },
+    });
+  }
+}

@@ -1,0 +1,134 @@
+/** An open kubeconfig context: whether its API server answers, its version, and whether it streams. */
+import { getJson, textAt } from '../../sources/apiServer/apiPath';
+import { StatusError } from '../../sources/apiServer/client/errors';
+import { plainMessage } from '../../notices/failureText';
+import type { Outage, OutageCause, ProbeCause, RangeStreamAnswer } from '../../protocol/status';
+import type { ApiServerSource } from '../../sources/apiServer/apiServerSource';
+import { rangeStreamFrom, type ServerStreaming } from '../../sources/apiServer/serverStreaming';
+import type { ContextAccess } from './accessFlags';
+import { cancelled, failureOf, isUnreachable } from '../failures';
+import { OpenConnection, type ConnectionParts, type Health } from './openConnection';
+
+/** Between two tries to reach a server that is down. */
+const RETRY_MS = 10_000;
+
+const unknown = (reason: string): ServerStreaming => ({
+  rangeStream: { answer: 'unknown', reason },
+  evidence: reason,
+});
+
+export class ContextConnection extends OpenConnection {
+  private readonly server: ApiServerSource;
+  private version = '';
+  private streaming = unknown('Not checked yet.');
+  private outage: Outage | undefined;
+  private probes = 0;
+  private isChecking = false;
+  private probed: Pick<Health, 'probedAt' | 'probeCause'> = { probedAt: 0 };
+  private retryTimer: NodeJS.Timeout | undefined;
+
+  constructor(
+    parts: ConnectionParts<ApiServerSource>,
+    readonly access: ContextAccess,
+  ) {
+    super(parts);
+    this.server = parts.source;
+  }
+
+  async requireAnswer(signal: AbortSignal): Promise<void> {
+    await this.readVersion(signal);
+    this.server.onRequestEnded = (error) => {
+      // One failed request proves nothing: a large list may just have taken too long.
+      if (isUnreachable(error) !== (this.outage !== undefined)) void this.check('request');
+    };
+  }
+
+  /** Connecting does not wait for the metrics, which can take seconds. */
+  async probe(signal: AbortSignal, cause: Exclude<ProbeCause, 'list'>): Promise<void> {
+    if (cause !== 'refresh') {
+      void this.readStreaming(this.closed, cause);
+      return;
+    }
+    await this.check('probe');
+    await this.readStreaming(signal, cause);
+    if (signal.aborted) throw cancelled();
+  }
+
+  rangeStream(): RangeStreamAnswer {
+    return this.streaming.rangeStream;
+  }
+
+  protected health(): Health {
+    const { outage, version } = this;
+    const { rangeStream, evidence } = outage ? unknown(outage.reason) : this.streaming;
+    const { server } = this.server.client;
+    return {
+      endpoints: server === undefined ? [] : [server],
+      probing: this.probes > 0,
+      members: [],
+      rangeStream,
+      rangeStreamEvidence: evidence,
+      ...(version !== '' && { kubernetesVersion: version }),
+      ...(outage && { unreachable: outage }),
+      ...this.probed,
+    };
+  }
+
+  override close(): void {
+    clearTimeout(this.retryTimer);
+    super.close();
+  }
+
+  /** A server that hides its version has still answered. */
+  private async readVersion(signal: AbortSignal): Promise<void> {
+    try {
+      const reply = await getJson(this.server.getter(signal), '/version');
+      this.version = plainMessage(textAt(reply, 'gitVersion'));
+    } catch (error) {
+      if (!(error instanceof StatusError && [403, 404].includes(error.status))) throw error;
+    }
+  }
+
+  /** Nothing else decides that the server is unreachable. */
+  private async check(cause: OutageCause): Promise<void> {
+    if (this.isChecking) return;
+    this.isChecking = true;
+    clearTimeout(this.retryTimer);
+    const error = await this.readVersion(this.closed).catch((failed: unknown) => failed);
+    this.isChecking = false;
+    if (this.closed.aborted) return;
+    const before = this.outage;
+    if (isUnreachable(error)) {
+      const reason = failureOf(error).sentence;
+      this.outage = { since: this.clock.now(), cause, ...before, reason };
+      this.retryTimer = setTimeout(() => void this.check('probe'), RETRY_MS).unref();
+    } else {
+      this.outage = undefined;
+      if (before) this.recoveries += 1;
+      // It may have restarted with other gates.
+      if (before) void this.readStreaming(this.closed, 'reconnect');
+    }
+    this.onChange();
+  }
+
+  private async readStreaming(signal: AbortSignal, cause: ProbeCause): Promise<void> {
+    if (this.outage !== undefined) return;
+    this.probes += 1;
+    this.onChange();
+    const found = await this.server
+      .scrape(signal)
+      .then(rangeStreamFrom, (error: unknown) =>
+        unknown(
+          error instanceof StatusError && error.status === 403
+            ? "Only the API server's metrics tell, and this user may not read /metrics."
+            : failureOf(error).sentence,
+        ),
+      );
+    this.probes -= 1;
+    if (!signal.aborted) {
+      this.streaming = found;
+      this.probed = { probedAt: this.clock.now(), probeCause: cause };
+    }
+    this.onChange();
+  }
+}

@@ -1,0 +1,276 @@
+/**
+ * Whether one endpoint answers, and whether it is still the same etcd. Sends nothing while its
+ * connection stays open and its calls succeed without a long wait.
+ */
+import type { Clock } from '../../common/clock';
+import { cellText } from '../../common/text/escape';
+import { describeEtcdError } from '../../etcd/describe';
+import { isEtcdError, type EtcdError } from '../../etcd/errors';
+import type { CallOptions, EtcdReader, PingOptions, ReplyHeader } from '../../etcd/interfaces';
+import type { MemberInfo, Outage, OutageCause } from '../../protocol/status';
+import {
+  findChange,
+  findOtherCluster,
+  OTHER_CLUSTER_ID,
+  systemNamespace,
+  type EtcdIdentity,
+  type SystemNamespace,
+} from './etcdIdentity';
+import { isUnreachable } from '../failures';
+import { HangDetector } from '../hangDetector';
+
+export interface EndpointMonitorParts {
+  readonly endpoint: string;
+  readonly reader: Pick<EtcdReader, 'status' | 'range' | 'ping'>;
+  readonly namespaceKey: Uint8Array;
+  readonly clock: Clock;
+  readonly closed: AbortSignal;
+  /** What another endpoint of the connection has answered. */
+  readonly peerIdentity: () => EtcdIdentity | undefined;
+  /** `member` or `outage` changed. */
+  readonly onChange: () => void;
+  /** The next call may reach another server: after a reconnect, or because this one went down. */
+  readonly onServerChanged: () => void;
+  /** It answered a check after an outage or a lost connection. */
+  readonly onRecovered: () => void;
+  /** It went silent while a call waited. */
+  readonly onHang: () => void;
+  readonly onReplaced: (evidence: string) => void;
+}
+
+export interface CheckResult {
+  /** Why the member did not return its version. */
+  readonly failure?: unknown;
+  /** Why it did not return a key. */
+  readonly readFailure?: unknown;
+}
+
+const FIRST_DELAY_MS = 250;
+const MAX_DELAY_MS = 10_000;
+/** Trouble this soon after a check delays the next one. */
+const STABLE_MS = 5000;
+/** For a check over a connection that stayed open: a call has already waited in vain. */
+const MAX_SILENCE_MS = 5000;
+/** One failure may be a tunnel that restarts, or a proxy that cut one connection. */
+const FAILURES_FOR_OUTAGE = 2;
+
+export class EndpointMonitor {
+  identity: EtcdIdentity | undefined;
+  outage: Outage | undefined;
+  readonly hangs = new HangDetector({
+    ping: (options) => this.ping(options),
+    seemsUp: () => this.identity !== undefined && this.outage === undefined,
+    onHang: (failure) => {
+      this.noteHang(failure);
+    },
+  });
+  /** Why a member that answers refused the last check. */
+  private refusal = '';
+  /** The highest revision that the member in `identity` has reported. */
+  private revision = 0n;
+  /** False once the next call may reach another etcd. */
+  private isVerified = false;
+  private closings = 0;
+  private answers = 0;
+  private hadOutage = false;
+  private cause: OutageCause = 'closed';
+  /** Since the last answer. */
+  private failures = 0;
+  /** Background checks since the connection was last stable. */
+  private attempts = 0;
+  /** Monotonic time of the last check that got an answer; undefined if the last one got none. */
+  private answeredAt: number | undefined;
+  private checking: Promise<CheckResult> | undefined;
+  private timer: NodeJS.Timeout | undefined;
+
+  constructor(private readonly parts: EndpointMonitorParts) {}
+
+  get member(): MemberInfo {
+    const problem = this.outage?.reason ?? this.refusal;
+    const version = problem === '' ? (this.identity?.version ?? '') : '';
+    return { endpoint: this.parts.endpoint, version, problem };
+  }
+
+  /** Not an outage yet: proxies and tunnels close idle connections. */
+  noteClosed(): void {
+    this.closings += 1;
+    this.isVerified = false;
+    if (this.failures === 0) this.cause = 'closed';
+    this.schedule();
+  }
+
+  noteAnswer(header?: ReplyHeader): void {
+    const { identity } = this;
+    // kine and etcd's gRPC proxy send headers without IDs.
+    if (identity !== undefined && header !== undefined && header.clusterId !== 0n) {
+      // Calls wait for such a check, and it finds better evidence.
+      const isVerifying = this.checking !== undefined && !this.isVerified;
+      if (header.clusterId !== identity.clusterId && !isVerifying) {
+        this.parts.onReplaced(OTHER_CLUSTER_ID);
+        return;
+      }
+      const isNewer = header.memberId === identity.memberId && header.revision > this.revision;
+      if (isNewer) this.revision = header.revision;
+    }
+    this.answers += 1;
+    this.hangs.noteAnswer();
+    this.failures = 0;
+    if (this.outage === undefined) return;
+    this.outage = undefined;
+    this.parts.onChange();
+    // The status stays "checking" until the next check, so do not wait for the backoff.
+    this.stop();
+    this.attempts = 0;
+    this.schedule();
+  }
+
+  noteFailure(error: EtcdError): void {
+    if (isRefusal(error)) this.noteAnswer();
+    else if (isSilence(error) && this.checking === undefined) {
+      this.failures += 1;
+      this.cause = 'request';
+      this.schedule();
+    }
+  }
+
+  /** Undefined if a call may start now. Otherwise checks first, and rejects if nothing answers. */
+  beforeCall(): Promise<void> | undefined {
+    if (this.isVerified) return undefined;
+    return this.checkNow('request').then(({ failure }) => {
+      if (isSilence(failure)) throw failure;
+    });
+  }
+
+  /** For a user who waits: one failure is an outage. */
+  async checkNow(cause: OutageCause): Promise<CheckResult> {
+    const result = await this.check();
+    if (isSilence(result.failure) && this.failures > 0) this.noteOutage(result.failure, cause);
+    return result;
+  }
+
+  stop(): void {
+    clearTimeout(this.timer);
+    this.timer = undefined;
+  }
+
+  private schedule(): void {
+    const { clock, closed } = this.parts;
+    if (closed.aborted || this.timer !== undefined || this.checking !== undefined) return;
+    const { answeredAt } = this;
+    if (answeredAt !== undefined && clock.monotonic() - answeredAt >= STABLE_MS) this.attempts = 0;
+    const backoff = Math.min(FIRST_DELAY_MS * 2 ** (this.attempts - 1), MAX_DELAY_MS);
+    const check = (): void =>
+      void this.check(this.isVerified ? { deadlineMs: MAX_SILENCE_MS } : {});
+    this.timer = setTimeout(check, this.attempts === 0 ? 0 : backoff).unref();
+    this.attempts += 1;
+  }
+
+  /** Never rejects. Callers share a check that is running. */
+  private check(options: CallOptions = {}): Promise<CheckResult> {
+    this.stop();
+    const { closings, answers, isVerified } = this;
+    const isReconnect = !isVerified && this.identity !== undefined;
+    this.checking ??= this.identify({ ...options, signal: this.parts.closed })
+      .catch((failure: unknown): CheckResult => ({ failure }))
+      .then((result) => {
+        this.checking = undefined;
+        if (this.parts.closed.aborted) return result;
+        if (isSilence(result.failure)) this.noteSilence(result.failure, answers !== this.answers);
+        else this.noteChecked(result, isReconnect, closings !== this.closings);
+        return result;
+      });
+    return this.checking;
+  }
+
+  private async identify(options: CallOptions): Promise<CheckResult> {
+    const { reader, endpoint } = this.parts;
+    const before = this.identity && { ...this.identity, revision: this.revision };
+    const { version, clusterId = 0n, memberId, revision } = await reader.status(endpoint, options);
+    const { namespace, readFailure } = await this.readNamespace(options);
+    if (isSilence(readFailure) && before?.namespace !== undefined) throw readFailure;
+    const shown = cellText(version).slice(0, 100);
+    const now = { version: shown, clusterId, memberId, revision, namespace };
+    const peer = this.hadOutage ? this.parts.peerIdentity() : undefined;
+    const change = before ? findChange(before, now) : peer && findOtherCluster(peer, now);
+    if (change !== undefined) this.parts.onReplaced(change);
+    this.identity = { ...now, namespace: namespace ?? before?.namespace };
+    this.revision = revision;
+    return { readFailure };
+  }
+
+  private async readNamespace(
+    options: CallOptions,
+  ): Promise<{ readonly namespace?: SystemNamespace; readonly readFailure?: unknown }> {
+    const { reader, endpoint, namespaceKey: key } = this.parts;
+    try {
+      // Serializable, so that a member without a leader answers too.
+      const reply = await reader.range({ key }, { ...options, endpoint, serializable: true });
+      return { namespace: systemNamespace(reply) };
+    } catch (readFailure) {
+      return { readFailure };
+    }
+  }
+
+  private async ping(options: PingOptions): Promise<EtcdError | undefined> {
+    try {
+      await this.parts.reader.ping?.(this.parts.endpoint, options);
+      return undefined;
+    } catch (error) {
+      return isSilence(error) ? error : undefined;
+    }
+  }
+
+  private noteHang(error: EtcdError): void {
+    this.answeredAt = undefined;
+    this.failures = FAILURES_FOR_OUTAGE;
+    this.noteOutage(error, 'request');
+    this.schedule();
+    this.parts.onHang();
+  }
+
+  /** A running list can get answers while a check fails, as when etcd shuts down gracefully. */
+  private noteSilence(error: EtcdError, othersAnswered: boolean): void {
+    this.answeredAt = undefined;
+    if (!othersAnswered) this.failures += 1;
+    if (this.failures >= FAILURES_FOR_OUTAGE) this.noteOutage(error, this.cause);
+    this.schedule();
+  }
+
+  private noteOutage(error: EtcdError, cause: OutageCause): void {
+    const reason = describeEtcdError(error);
+    if (this.parts.closed.aborted || reason === this.outage?.reason) return;
+    const isNew = this.outage === undefined;
+    this.outage = { since: this.parts.clock.now(), cause, ...this.outage, reason };
+    this.hadOutage = true;
+    this.parts.onChange();
+    if (isNew) this.parts.onServerChanged();
+  }
+
+  /** A refusal is not retried in the background: it may be a wrong password. */
+  private noteChecked({ failure }: CheckResult, isReconnect: boolean, closedAgain: boolean): void {
+    const { hadOutage } = this;
+    // Otherwise the long delay of the last outage would hide the next one.
+    if (this.answeredAt === undefined) this.attempts = 0;
+    this.answeredAt = this.parts.clock.monotonic();
+    this.refusal = failure === undefined ? '' : describeEtcdError(failure);
+    this.isVerified = failure === undefined && !closedAgain;
+    this.failures = 0;
+    this.outage = undefined;
+    this.hadOutage = false;
+    if (isReconnect || hadOutage) {
+      this.parts.onRecovered();
+      this.parts.onServerChanged();
+    }
+    this.parts.onChange();
+    if (closedAgain && failure === undefined) this.schedule();
+  }
+}
+
+/** etcd itself said no, so it is there. */
+function isRefusal({ code, message }: EtcdError): boolean {
+  return message.startsWith('etcdserver:') || code === 'unimplemented' || code === 'replyTooLarge';
+}
+
+function isSilence(error: unknown): error is EtcdError {
+  return isEtcdError(error) && isUnreachable(error) && !isRefusal(error);
+}

@@ -1,0 +1,218 @@
+/** An open etcd: whether it answers, is still the same one, and has RangeStream. */
+import { utf8 } from '../../common/bytes';
+import { isEtcdError } from '../../etcd/errors';
+import { probeRangeStream, type RangeStreamProbe } from '../../etcd/probe';
+import { normalizeRoot, rootBytes } from '../../kube/resources/resources';
+import type { ProbeCause, RangeStreamAnswer, Replacement } from '../../protocol/status';
+import type { EtcdSource } from '../../sources/etcdSource';
+import type { EtcdAccess } from '../../sources/source';
+import type { Access, NamedConnection } from './accessFlags';
+import { ConnectionMonitor } from './connectionMonitor';
+import { cancelled } from '../failures';
+import { OpenConnection, type ConnectionParts, type Health } from './openConnection';
+
+export interface EtcdConnectionParts extends ConnectionParts<EtcdSource> {
+  readonly access: Access;
+  /** Called when another etcd answers, after this connection was closed. */
+  readonly onReplaced?: (replacement: Replacement) => void;
+  /** Why this connection took the place of an earlier one. */
+  readonly replaced?: Replacement | undefined;
+  /** Adds detail to the transport's error when etcd cannot be reached. */
+  readonly explain?: (error: unknown) => unknown;
+  /** Ends what was started for this connection alone. */
+  readonly stop?: () => void;
+}
+
+const notAsked: RangeStreamAnswer = { answer: 'unknown', reason: 'Not checked yet.' };
+const triedAgain: RangeStreamAnswer = {
+  answer: 'unknown',
+  reason: 'The next list tries it again.',
+};
+
+export class EtcdConnection extends OpenConnection {
+  private readonly etcd: EtcdAccess;
+  private readonly monitor: ConnectionMonitor;
+  private answer = notAsked;
+  private byProxy = false;
+  private retryAt: number | undefined;
+  /** Running probes that the user sees. */
+  private probes = 0;
+  private isReprobing = false;
+  /** etcd was unreachable since the last probe, so `answer` may be about another one. */
+  private isStale = false;
+  private probedAt = 0;
+  private probeCause: ProbeCause | undefined;
+  private retryTimer: NodeJS.Timeout | undefined;
+
+  constructor(private readonly parts: EtcdConnectionParts) {
+    super(parts);
+    this.etcd = parts.source.etcd;
+    this.monitor = new ConnectionMonitor({
+      reader: this.etcd.reader,
+      namespaceKey: utf8(`${normalizeRoot(this.root)}namespaces/kube-system`),
+      clock: parts.clock,
+      closed: this.closed,
+      onChange: () => {
+        this.isStale ||= this.monitor.outage !== undefined;
+        parts.onChange();
+      },
+      onRecovered: () => {
+        this.recoveries += 1;
+      },
+      onServerChanged: () => void this.reprobe(),
+      onReplaced: (endpoint, evidence) => {
+        this.noteReplaced(`Another etcd now answers at ${endpoint} (${evidence}).`);
+      },
+    });
+  }
+
+  get access(): NamedConnection {
+    return { reader: this.etcd.reader, access: this.parts.access };
+  }
+
+  get wasProbed(): boolean {
+    return this.probeCause !== undefined;
+  }
+
+  protected health(gate: boolean): Health {
+    const { members, outage } = this.monitor;
+    const { replaced } = this.parts;
+    const { probeCause } = this;
+    return {
+      endpoints: this.etcd.reader.endpoints,
+      probing: this.probes > 0 || (this.isStale && outage === undefined),
+      members,
+      ...(outage && { unreachable: outage }),
+      ...(replaced && { replaced }),
+      rangeStream: gate ? this.shownRangeStream() : { answer: 'gateOff' },
+      probedAt: this.probedAt,
+      ...(probeCause && { probeCause }),
+    };
+  }
+
+  /** RangeStream support for the next list. A recent refusal overrides the probe. */
+  rangeStream(): RangeStreamAnswer {
+    if (this.etcd.features.supports('RangeStream')) return this.answer;
+    const { retryAt, byProxy } = this;
+    return {
+      answer: 'notSupported',
+      ...(retryAt === undefined ? {} : { retryAt }),
+      ...(byProxy ? { byProxy } : {}),
+    };
+  }
+
+  /** An etcd that cannot be reached supports nothing, whatever it answered before. */
+  private shownRangeStream(): RangeStreamAnswer {
+    const { outage } = this.monitor;
+    if (outage !== undefined) return { answer: 'unknown', reason: outage.reason };
+    return this.isStale ? notAsked : this.rangeStream();
+  }
+
+  /** Rejects if no endpoint answers, or if etcd requires a user and the connection has none. */
+  async requireAnswer(signal: AbortSignal): Promise<void> {
+    const results = await this.monitor.checkAll('probe', signal);
+    const first = results[0]?.failure;
+    if (results.every(({ failure }) => failure !== undefined)) {
+      throw this.parts.explain?.(first) ?? first;
+    }
+    // The first list reports any other failure to read.
+    for (const { readFailure } of results) {
+      if (isEtcdError(readFailure, 'userEmpty')) throw readFailure;
+    }
+  }
+
+  /**
+   * Asks for the versions, unless `requireAnswer` just did, and for RangeStream. A failure becomes part
+   * of the status. Rejects when it is cancelled or the connection closed.
+   */
+  async probe(signal: AbortSignal, cause: Exclude<ProbeCause, 'list'>): Promise<void> {
+    const both = AbortSignal.any([signal, this.closed]);
+    this.probes += 1;
+    this.onChange();
+    try {
+      if (cause !== 'connect') await this.monitor.checkAll('probe', both);
+      await this.probeStream(both, cause);
+    } finally {
+      this.probes -= 1;
+      this.onChange();
+    }
+  }
+
+  /** Shows no spinner: a proxy may close the idle connection every minute. */
+  private async reprobe(): Promise<void> {
+    if (this.isReprobing || !this.wasProbed || this.monitor.outage !== undefined) return;
+    this.isReprobing = true;
+    // It rejects once the connection is closed.
+    await this.probeStream(this.closed, 'reconnect').catch(() => undefined);
+    this.isReprobing = false;
+    this.onChange();
+  }
+
+  private async probeStream(signal: AbortSignal, cause: ProbeCause): Promise<void> {
+    if (this.monitor.outage === undefined) {
+      const answer = await probeRangeStream(this.etcd.reader, rootBytes(this.root), { signal });
+      if (signal.aborted) throw cancelled();
+      this.take(answer);
+    }
+    this.isStale = this.monitor.outage !== undefined;
+    this.noteProbed(cause);
+  }
+
+  private noteProbed(cause: ProbeCause): void {
+    this.probedAt = this.clock.now();
+    this.probeCause = cause;
+  }
+
+  private noteReplaced(sentence: string): void {
+    if (this.closed.aborted) return;
+    this.closedBy = { at: this.clock.now(), sentence };
+    this.close();
+    this.parts.onReplaced?.(this.closedBy);
+  }
+
+  private take(probe: RangeStreamProbe): void {
+    this.byProxy = probe.answer === 'notSupported' && probe.proxy;
+    if (probe.answer === 'supported') this.answer = { answer: 'supported' };
+    else if (probe.answer === 'unknown') this.answer = { answer: 'unknown', reason: probe.reason };
+    else this.answer = { answer: 'notSupported', ...(probe.proxy ? { byProxy: true } : {}) };
+  }
+
+  override noteStream(result: 'streamed' | 'refused'): void {
+    if (result === 'streamed') this.noteStreamed();
+    else this.noteFallback();
+  }
+
+  /** A list was refused the stream: the engine remembers it, and so does the status. */
+  private noteFallback(): void {
+    const wait = this.etcd.features.retryInMs();
+    this.retryAt = Math.round(this.clock.now() + wait);
+    clearTimeout(this.retryTimer);
+    this.retryTimer = setTimeout(() => {
+      this.noteRetry();
+    }, wait + 1);
+    this.retryTimer.unref();
+    this.noteProbed('list');
+    this.onChange();
+  }
+
+  private noteRetry(): void {
+    this.answer = triedAgain;
+    this.retryAt = undefined;
+    this.onChange();
+  }
+
+  /** A list was answered by a stream, which is the best proof. */
+  private noteStreamed(): void {
+    if (this.answer.answer === 'supported') return;
+    this.answer = { answer: 'supported' };
+    this.noteProbed('list');
+    this.onChange();
+  }
+
+  override close(): void {
+    if (this.closed.aborted) return;
+    clearTimeout(this.retryTimer);
+    super.close();
+    this.parts.stop?.();
+  }
+}

@@ -1,0 +1,54 @@
+/**
+ * Tells one etcd from another at the same address. The cluster ID is not enough: etcd derives it from
+ * the peer URLs, so all etcds with default flags share one, and kine has none.
+ */
+import { copyBytes, equalBytes } from '../../common/bytes';
+import type { KeyValue, RangeReply, ReplyHeader } from '../../etcd/interfaces';
+
+/** The Namespace `kube-system` as etcd stores it. It cannot be deleted, and its UID is unique. */
+export interface SystemNamespace {
+  /** Undefined if it did not exist at `revision`. */
+  readonly stored: Pick<KeyValue, 'createRevision' | 'modRevision' | 'value'> | undefined;
+  readonly revision: bigint;
+}
+
+export interface EtcdIdentity extends ReplyHeader {
+  readonly version: string;
+  /** Undefined if it could not be read. */
+  readonly namespace: SystemNamespace | undefined;
+}
+
+export function systemNamespace({ kvs: [kv], revision }: RangeReply): SystemNamespace {
+  if (kv === undefined) return { stored: undefined, revision };
+  const { createRevision, modRevision } = kv;
+  return { stored: { createRevision, modRevision, value: copyBytes(kv.value) }, revision };
+}
+
+/** Why another etcd answers at an endpoint than before; undefined if nothing shows that. */
+export function findChange(before: EtcdIdentity, now: EtcdIdentity): string | undefined {
+  if (before.version !== now.version) return `version ${now.version}, was ${before.version}`;
+  const otherCluster = findOtherCluster(before, now);
+  if (otherCluster !== undefined) return otherCluster;
+  // Behind a load balancer, another member may lag.
+  const wentBack = before.memberId === now.memberId && now.revision < before.revision;
+  return wentBack ? `revision ${now.revision}, was ${before.revision}` : undefined;
+}
+
+export const OTHER_CLUSTER_ID = 'another cluster ID';
+
+/** Why two members are not of one cluster; undefined if nothing shows that. */
+export function findOtherCluster(before: EtcdIdentity, now: EtcdIdentity): string | undefined {
+  if (before.clusterId !== now.clusterId) return OTHER_CLUSTER_ID;
+  if (before.namespace === undefined || now.namespace === undefined) return undefined;
+  return canFollow(before.namespace, now.namespace) ? undefined : 'another kube-system Namespace';
+}
+
+/** Whether one history can hold both, in this order. */
+function canFollow(before: SystemNamespace, { stored: now }: SystemNamespace): boolean {
+  const { stored: old } = before;
+  if (old === undefined) return now === undefined || now.createRevision > before.revision;
+  if (now?.createRevision !== old.createRevision) return false;
+  return now.modRevision === old.modRevision
+    ? equalBytes(now.value, old.value)
+    : now.modRevision > old.modRevision;
+}

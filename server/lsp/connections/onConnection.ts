@@ -1,0 +1,24 @@
+/** A request that reads over the open connection, and ends with it. */
+import { FailureError } from '../../protocol/errors';
+import { TargetError } from '../../lists/targets/errors';
+import { failureOf } from '../failures';
+import type { OpenConnection } from './openConnection';
+
+/** Aborts `read` if the request is cancelled or the connection closes. */
+export async function onConnection<T>(
+  connection: OpenConnection,
+  signal: AbortSignal,
+  read: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  try {
+    return await read(AbortSignal.any([signal, connection.closed]));
+  } catch (error) {
+    if (error instanceof TargetError) {
+      throw new FailureError(failureOf(error, connection.remedies), error);
+    }
+    const isClosed = connection.closed.aborted && !signal.aborted;
+    if (!isClosed || failureOf(error).code !== 'cancelled') throw error;
+    const sentence = connection.closedBy?.sentence ?? 'The connection was closed.';
+    throw new FailureError({ code: 'notConnected', sentence }, error);
+  }
+}

@@ -1,0 +1,163 @@
+/** One open source, what we have learned about it, and its end. Each kind reports its own status. */
+import { equalBytes } from '../../common/bytes';
+import type { Clock } from '../../common/clock';
+import { plainMessage } from '../../notices/failureText';
+import { normalizeRoot } from '../../kube/resources/resources';
+import type { Remedies } from '../../notices/remedies';
+import type { Ability, SourceId } from '../../protocol/sources';
+import type {
+  ConnectionStatus,
+  ProbeCause,
+  RangeStreamAnswer,
+  Replacement,
+} from '../../protocol/status';
+import type { EtcdAccess, Source } from '../../sources/source';
+import type { RangeMeasure, RequestRecord } from '../../store/interfaces';
+import type { DiscoveredResource } from '../../lists/targets/storedKeys';
+import type { SourceAccess } from './accessFlags';
+import { badRequest } from '../failures';
+import { remediesFor } from '../remedies';
+
+export interface ConnectionParts<S extends Source = Source> {
+  readonly name: string;
+  readonly id: SourceId;
+  readonly source: S;
+  readonly clock: Clock;
+  /** Called after every change of `status`. */
+  readonly onChange: () => void;
+}
+
+/** The count of a list that may run next: one without a limit, at the latest revision. */
+export interface MeasuredList extends RangeMeasure {
+  readonly keyPrefix: Uint8Array;
+  readonly requests: readonly RequestRecord[];
+}
+
+interface DefinitionsRead {
+  readonly names: ReadonlySet<string> | undefined;
+  readonly at: number;
+}
+
+/** Without the connection's number, which its holder knows. */
+export type OpenStatus = Omit<
+  Extract<ConnectionStatus, { state: 'connected' }>,
+  'connectionNumber'
+>;
+
+export type Health = Omit<OpenStatus, 'state' | 'name' | 'root' | 'isDemo' | 'source' | 'cannot'>;
+
+export abstract class OpenConnection {
+  readonly name: string;
+  readonly source: Source;
+  readonly root: string;
+  /** What its errors advise. */
+  readonly remedies: Remedies;
+  /** Resources that have keys and no definition, by `PLURAL.GROUP`. */
+  discoveredResources: ReadonlyMap<string, DiscoveredResource> = new Map();
+  /** Set if the connection was closed because another etcd answered. */
+  closedBy: Replacement | undefined;
+  /** Grows whenever the source answers again after an outage or a lost connection. */
+  recoveries = 0;
+  protected readonly clock: Clock;
+  protected readonly onChange: () => void;
+  private readonly id: SourceId;
+  /** No list has shown it yet. */
+  private measured: MeasuredList | undefined;
+  private definitionsRead: DefinitionsRead | undefined;
+  private readonly closing = new AbortController();
+
+  constructor({ name, id, source, clock, onChange }: ConnectionParts) {
+    this.name = name;
+    this.id = id;
+    this.source = source;
+    this.remedies = remediesFor(id);
+    this.root = normalizeRoot(source.root).replace(/(?<=.)\/$/, '');
+    this.clock = clock;
+    this.onChange = onChange;
+  }
+
+  /** How other commands reach the same source. */
+  abstract get access(): SourceAccess;
+
+  /** Rejects if the source does not answer, or refuses the user. */
+  abstract requireAnswer(signal: AbortSignal): Promise<void>;
+
+  /** A failure becomes part of the status. Rejects when it is cancelled or the connection closed. */
+  abstract probe(signal: AbortSignal, cause: Exclude<ProbeCause, 'list'>): Promise<void>;
+
+  /** `gate` is the user's setting for our own engine. */
+  protected abstract health(gate: boolean): Health;
+
+  status(gate: boolean): OpenStatus {
+    const { name, root, id, source } = this;
+    const isDemo = id.kind === 'demo';
+    const named = { name, root, isDemo, source: id, cannot: source.cannot };
+    return { state: 'connected', ...named, ...this.health(gate) };
+  }
+
+  /** Whether our engine can stream the next list. */
+  abstract rangeStream(): RangeStreamAnswer;
+
+  /** A list of our engine was streamed, or was refused the stream. */
+  noteStream?(result: 'streamed' | 'refused'): void;
+
+  /** Throws `FailureError` with the reason if the source lacks this ability. */
+  requireEtcd(ability: Ability): EtcdAccess {
+    const { etcd, cannot } = this.source;
+    const reason = cannot[ability];
+    if (reason === undefined && etcd !== undefined) return etcd;
+    throw badRequest(
+      `Not possible on ${plainMessage(this.name)}: ${reason ?? 'it is not an etcd'}.`,
+    );
+  }
+
+  /** Definitions of custom resources read so far, by `PLURAL.GROUP`. */
+  get definitions(): Source['definitions'] {
+    return this.source.definitions;
+  }
+
+  /** Optional built-in resources that this cluster serves. */
+  get servedBuiltIns(): ReadonlySet<string> {
+    return this.source.servedBuiltIns;
+  }
+
+  /** Names of the definitions that are stored; undefined before they were asked for, or when too many. */
+  get definitionNames(): ReadonlySet<string> | undefined {
+    return this.definitionsRead?.names;
+  }
+
+  /** Milliseconds since their names were read. */
+  get definitionNamesAge(): number {
+    const { definitionsRead, clock } = this;
+    return definitionsRead === undefined ? Infinity : clock.monotonic() - definitionsRead.at;
+  }
+
+  /** Records freshly read definition names; undefined if there are too many. */
+  noteDefinitionNames(names: ReadonlySet<string> | undefined): void {
+    this.definitionsRead = { names, at: this.clock.monotonic() };
+  }
+
+  noteMeasured(measured: MeasuredList | undefined): void {
+    this.measured = measured;
+  }
+
+  /** Returns the count for this prefix, once. */
+  takeMeasured(keyPrefix: Uint8Array): MeasuredList | undefined {
+    const { measured } = this;
+    if (measured === undefined || !equalBytes(measured.keyPrefix, keyPrefix)) return undefined;
+    this.measured = undefined;
+    return measured;
+  }
+
+  /** Aborts when the connection is closed. */
+  get closed(): AbortSignal {
+    return this.closing.signal;
+  }
+
+  /** Ends its lists and calls. */
+  close(): void {
+    if (this.closed.aborted) return;
+    this.closing.abort();
+    this.source.close();
+  }
+}

@@ -1,0 +1,66 @@
+/** Requests about contexts that are not open. A kubeconfig can start programs, so they need trust. */
+import type { ClientOptions } from '../../sources/apiServer/client/contextClient';
+import type { GetOptions } from '../../sources/apiServer/client/kubectl';
+import { scrapeTwice } from '../../sources/apiServer/scrapeTwice';
+import type { Clock } from '../../common/clock';
+import { plainMessage } from '../../notices/failureText';
+import type { Scrape } from '../../metrics/scrape/model';
+import { noListsText } from '../../metrics/scrape/noListsText';
+import { readScrape } from '../../metrics/scrape/readScrape';
+import type { MetricsRead } from '../../protocol/metrics';
+import { openSource } from '../../sources/openSource';
+import type { ConnectionHolder } from './connectionHolder';
+import { badRequest, cancelled } from '../failures';
+import { metricsRead } from '../metrics/readMetrics';
+import type { Call, Router } from '../router';
+import { clientOptions, type ContextSettings } from './clientOptions';
+
+export interface ContextParts {
+  readonly holder: Pick<ConnectionHolder, 'requireTrust' | 'shutdown'>;
+  readonly settings: ContextSettings;
+  readonly clock: Clock;
+}
+
+export function registerContexts(router: Router, { holder, settings, clock }: ContextParts): void {
+  async function run<T>(call: Call, work: (client: ClientOptions) => Promise<T>): Promise<T> {
+    holder.requireTrust('Trust this workspace to read your kubeconfig.');
+    const signal = AbortSignal.any([call.signal, holder.shutdown]);
+    try {
+      return await work(clientOptions(settings, signal, clock));
+    } catch (error) {
+      throw signal.aborted ? cancelled() : error;
+    }
+  }
+  router.handle('etcdList/contexts', (_, call) =>
+    run(call, async (client) =>
+      (await import('../../sources/apiServer/client/contextClient')).contextNames(client),
+    ),
+  );
+  router.handle('etcdList/contextMetrics', ({ context, seconds }, call) =>
+    run(call, (client) => readMetrics(context, seconds, client)),
+  );
+}
+
+async function readMetrics(
+  name: string,
+  seconds: number,
+  client: ClientOptions,
+): Promise<MetricsRead> {
+  const source = await openSource({ kind: 'context', name, client }, client);
+  const read = async (how?: GetOptions): Promise<Scrape> =>
+    requireLists(await readScrape(name, source.client.get('/metrics', how), client));
+  const options = { sort: 'fetched', byServer: false } as const;
+  try {
+    if (seconds === 0) return metricsRead([await read()], [], options);
+    const both = await scrapeTwice(read, seconds, client);
+    return metricsRead(both.newer, both.older, { ...options, seconds: both.seconds });
+  } finally {
+    source.close();
+  }
+}
+
+function requireLists(scrape: Scrape): Scrape {
+  const problem = noListsText(scrape);
+  if (problem !== undefined) throw badRequest(`${plainMessage(scrape.source)} ${problem}.`);
+  return scrape;
+}

@@ -1,0 +1,38 @@
+/** An open snapshot file. It has no server, so its status never changes. */
+import type { RangeStreamAnswer } from '../../protocol/status';
+import type { SnapshotAccess } from './accessFlags';
+import { OpenConnection, type ConnectionParts, type Health } from './openConnection';
+
+export class SnapshotConnection extends OpenConnection {
+  constructor(
+    parts: ConnectionParts,
+    readonly access: SnapshotAccess,
+  ) {
+    super(parts);
+  }
+
+  requireAnswer(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  probe(): Promise<void> {
+    this.onChange();
+    return Promise.resolve();
+  }
+
+  rangeStream(): RangeStreamAnswer {
+    return { answer: 'supported' };
+  }
+
+  protected health(): Health {
+    const reason = 'A snapshot does not show whether its etcd has RangeStream.';
+    return {
+      endpoints: [this.access.snapshot],
+      probing: false,
+      members: [],
+      rangeStream: { answer: 'unknown', reason },
+      rangeStreamEvidence: reason,
+      probedAt: 0,
+    };
+  }
+}

@@ -1,0 +1,60 @@
+/** Logs changes of the connection status. */
+import type { Log } from '../../common/log';
+import { plainMessage } from '../../notices/failureText';
+import type { ConnectionStatus, MemberInfo, RangeStreamAnswer } from '../../protocol/status';
+
+/** Call with every status. Skips repeated lines. */
+export function statusLogger(log: Pick<Log, 'info'>): (status: ConnectionStatus) => void {
+  let said = statusLine({ state: 'disconnected' });
+  let lost = false;
+  return (status) => {
+    const line = statusLine(status, lost);
+    if (line === undefined) return;
+    lost = isLost(status);
+    if (line === said) return;
+    // After a recovery, the next line would be the plain "connected" one.
+    said = statusLine(status);
+    log.info(line);
+  };
+}
+
+/** Undefined for transient states. `afterLoss`: the previous status was a lost connection. */
+export function statusLine(status: ConnectionStatus, afterLoss = false): string | undefined {
+  if (status.state === 'disconnected') {
+    const { failure } = status;
+    return failure === undefined
+      ? 'Not connected.'
+      : `Not connected: ${plainMessage(failure.sentence)}`;
+  }
+  const name = JSON.stringify(plainMessage(status.name));
+  if (status.state === 'connecting') return `Connecting to ${name}.`;
+  if (status.probing) return undefined;
+  const { rangeStream, unreachable } = status;
+  if (unreachable !== undefined) return `Lost ${name}: ${plainMessage(unreachable.reason)}`;
+  const where =
+    status.members.map(memberText).join('; ') || plainMessage(status.endpoints.join(', '));
+  const what = afterLoss ? 'Reached again:' : 'Connected to';
+  return `${what} ${name} (${where}). ${status.rangeStreamEvidence ?? answerText(rangeStream)}`;
+}
+
+/** Whether the connection is open but etcd does not answer. */
+function isLost(status: ConnectionStatus): boolean {
+  return status.state === 'connected' && status.unreachable !== undefined;
+}
+
+function memberText({ endpoint, version, problem }: MemberInfo): string {
+  return `${plainMessage(endpoint)}: ${problem === '' ? `etcd ${version}` : problem}`;
+}
+
+function answerText(answer: RangeStreamAnswer): string {
+  switch (answer.answer) {
+    case 'supported':
+      return 'RangeStream is supported.';
+    case 'notSupported':
+      return 'RangeStream is not supported: lists are read in pages.';
+    case 'unknown':
+      return `RangeStream is unknown: ${answer.reason}`;
+    case 'gateOff':
+      return 'The gate EtcdRangeStream is off: lists are read in pages.';
+  }
+}

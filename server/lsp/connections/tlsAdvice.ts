@@ -1,0 +1,29 @@
+/** What to do about certificates: the sentences name the file and the setting at fault. */
+import { ConnectionConfigError, type TlsPart } from '../../etcd/configError';
+import { isEtcdError } from '../../etcd/errors';
+import { messageText, plainMessage } from '../../notices/failureText';
+import { FailureError } from '../../protocol/errors';
+import { failureOf } from '../failures';
+import { remediesWithTls, type TlsSetting } from '../remedies';
+
+/** Adds the file and setting to a TLS error. */
+export function withTlsAdvice(error: unknown, tls: TlsSetting = {}): unknown {
+  if (error instanceof ConnectionConfigError && error.part !== undefined) {
+    return namingFile(error, error.part, tls);
+  }
+  if (!isEtcdError(error, 'tls')) return error;
+  return new FailureError(failureOf(error, remediesWithTls(tls)), error);
+}
+
+const REMEDY: Readonly<Record<TlsPart, string>> = {
+  ca: 'name a PEM file of certificates in tls.ca',
+  cert: 'name a PEM file of certificates in tls.cert',
+  key: 'name the PEM private key that belongs to tls.cert in tls.key',
+  passphrase: 'give the passphrase of tls.key',
+};
+
+function namingFile(error: ConnectionConfigError, part: TlsPart, tls: TlsSetting): FailureError {
+  const file = tls[part === 'passphrase' ? 'key' : part] ?? '';
+  const sentence = `${messageText(error)} ("${plainMessage(file)}"): ${REMEDY[part]}.`;
+  return new FailureError({ ...failureOf(error), sentence }, error);
+}

@@ -1,0 +1,23 @@
+/** Feature gates from the settings. */
+import type { CacheGates } from '../store/cache/serving';
+import { defaultGates } from '../store/cache/versions/gates';
+import { NEWEST_VERSION } from '../store/cache/versions/version';
+import type { FeatureGates } from '../store/interfaces';
+import type { ConnectionHolder } from './connections/connectionHolder';
+import type { ServerSettings } from './settings';
+
+export type EngineGates = FeatureGates & CacheGates;
+
+/** Gates missing from the settings get the newest version's defaults. */
+export function engineGates(
+  { rangeStreamGate }: Pick<ConnectionHolder, 'rangeStreamGate'>,
+  { current }: Pick<ServerSettings, 'current'>,
+): EngineGates {
+  const gates = { ...defaultGates(NEWEST_VERSION), ...current.featureGates };
+  return {
+    etcdRangeStream: rangeStreamGate,
+    allowUnsafeMalformedObjectDeletion: gates.AllowUnsafeMalformedObjectDeletion,
+    listFromCacheSnapshot: gates.ListFromCacheSnapshot,
+    consistentListFromCacheSkipTimeoutFallback: gates.ConsistentListFromCacheSkipTimeoutFallback,
+  };
+}

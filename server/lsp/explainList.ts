@@ -1,0 +1,165 @@
+/** Explains a list for the panel. The cost is estimated from given numbers, or from a sample on request. */
+import { explainRequestOf, type ExplainRequest } from '../reports/explain/explainRequest';
+import { estimateOf } from '../reports/explain/estimate';
+import { parseStoredKeys } from '../reports/explain/parseStoredKeys';
+import type { Estimate, EstimateRow, StoredKeys } from '../reports/explain/estimateModel';
+import { pageSizeChart } from '../reports/explain/pageSizeChart';
+import { storedText, WAY_NAMES } from '../reports/explain/estimateText';
+import { etcdVerdict } from '../reports/explain/etcdVerdict';
+import { explain } from '../reports/explain/explain';
+import { measureList } from '../reports/explain/measure';
+import { isFork, likelyPath, type Explanation, type Trail } from '../reports/explain/model';
+import { resourceOf, type RequestedResource } from '../reports/explain/parseRequest';
+import {
+  branchText,
+  endText,
+  mostLikelyText,
+  servedWords,
+  stepsTitle,
+} from '../reports/explain/explanationText';
+import { RequestError } from '../lists/errors';
+import type {
+  ChainStep,
+  CostRow,
+  ExplainedList,
+  ExplainParams,
+  ListEstimate,
+} from '../protocol/explain';
+import type { ConnectionHolder } from './connections/connectionHolder';
+import { badRequest } from './failures';
+import { listedTarget } from './knownTargets';
+import { withFileContext } from './language/fileContext';
+import { onConnection } from './connections/onConnection';
+import type { OpenConnection } from './connections/openConnection';
+import { requestOf } from './lists/query';
+import type { Router } from './router';
+import type { KnownServer } from './serverFacts';
+
+export interface ExplainListParts {
+  readonly holder: Pick<ConnectionHolder, 'required' | 'current'>;
+  /** What is known of the API server; sends no request. */
+  readonly facts: () => Promise<KnownServer>;
+}
+
+export function registerExplainList(router: Router, { holder, facts }: ExplainListParts): void {
+  router.handle('etcdList/explainList', async (params, call) => {
+    const known = await facts();
+    const stored = params.measure
+      ? await onConnection(holder.required(), call.signal, (signal) =>
+          measured(askedBy(params, holder.current), holder.required(), signal),
+        )
+      : given(params);
+    // Measuring looks up the resource.
+    const asked = askedBy(params, holder.current);
+    const explanation = explain(asked, known);
+    const estimate = stored && estimateOf(asked, explanation, stored);
+    const { versionFrom } = known;
+    return { ...result(explanation, estimate), ...(explanation.server && { versionFrom }) };
+  });
+}
+
+function askedBy(
+  { query, follow, inFile }: ExplainParams,
+  connection: OpenConnection | undefined,
+): ExplainRequest {
+  const request = requestOf(query, follow);
+  if (request.resource === '') throw new RequestError({ kind: 'noResource' });
+  const asked = withFileContext(explainRequestOf(request), inFile);
+  return { ...asked, ...knownResource(request.resource, connection) };
+}
+
+/** Adds the full name and scope if the connection knows the resource. */
+function knownResource(word: string, connection: OpenConnection | undefined): RequestedResource {
+  const { name, isCustom, mayBeCustom } = resourceOf({ resource: word });
+  if (connection === undefined || word.startsWith('/') || !(isCustom || mayBeCustom)) {
+    return { resource: word };
+  }
+  const target = listedTarget(word, connection);
+  const isAssumed = target?.name === name && mayBeCustom && !connection.servedBuiltIns.has(name);
+  if (target === undefined || isAssumed) return { resource: word };
+  return { resource: target.name, namespaced: target.namespaced, path: target.path };
+}
+
+async function measured(
+  asked: ExplainRequest,
+  connection: OpenConnection,
+  signal: AbortSignal,
+): Promise<StoredKeys | undefined> {
+  const list = await measureList(asked, connection.requireEtcd('sampleKeys'), {
+    signal,
+    notice: () => undefined,
+  });
+  return list?.stored;
+}
+
+function given({ given: texts }: ExplainParams): StoredKeys | undefined {
+  const stored = parseStoredKeys(texts);
+  if (typeof stored === 'string') throw badRequest(stored);
+  return stored;
+}
+
+function result(explanation: Explanation, estimate: Estimate | undefined): ExplainedList {
+  const { request, notes, trail, atEtcd, following, alternatives } = explanation;
+  const { end } = likelyPath(trail);
+  const chain = (title: string, of: Trail | undefined) =>
+    of === undefined ? [] : [{ title, steps: stepsOf(of), end: endText(likelyPath(of).end) }];
+  return {
+    request,
+    notes,
+    way: end.way,
+    verdict: etcdVerdict(explanation),
+    served: mostLikelyText(explanation),
+    chains: [
+      ...chain(stepsTitle(explanation), trail),
+      ...chain('Where it goes to etcd', atEtcd),
+      ...chain('The requests after it', following),
+    ],
+    alternatives: alternatives.map(({ title, meaning, trail: other }) => ({
+      title,
+      served: servedWords(other),
+      meaning,
+    })),
+    ...(estimate && { estimate: estimateResult(estimate) }),
+  };
+}
+
+/** The steps of the likely way, with what happens otherwise at each fork. */
+function stepsOf({ steps, end }: Trail): ChainStep[] {
+  if (!isFork(end)) return [...steps];
+  const { rule, source, about, likely, otherwise } = end;
+  const fork: ChainStep = {
+    rule,
+    source,
+    text: `Likely, ${likely.when} (${about}).`,
+    otherwise: `Otherwise ${otherwise.when}: ${branchText(otherwise.trail)}`,
+  };
+  return [...steps, fork, ...stepsOf(likely.trail)];
+}
+
+function estimateResult(estimate: Estimate): ListEstimate {
+  const { stored, assumptions, rows } = estimate;
+  return {
+    stored: storedText(stored),
+    assumptions,
+    rows: rows.map(costRow),
+    series: pageSizeChart(estimate),
+  };
+}
+
+function costRow({ name, title, way, cost, isPartial }: EstimateRow): CostRow {
+  const { requests, keys, examined, returned, bytes, largestReply, held } = cost;
+  return {
+    name,
+    title,
+    way,
+    served: WAY_NAMES[way],
+    requests,
+    keys,
+    examined,
+    returned,
+    ...(bytes && { bytes }),
+    ...(largestReply && { largestReply }),
+    ...(held && { held }),
+    isPartial,
+  };
+}

@@ -1,0 +1,63 @@
+/** Turns errors into the code and sentence that the client gets. */
+import { LSPErrorCodes, ErrorCodes, ResponseError } from 'vscode-languageserver/node';
+import { ClusterError } from '../sources/apiServer/client/errors';
+import { EtcdError, type EtcdErrorCode } from '../etcd/errors';
+import { describeFailure } from '../notices/describeFailure';
+import type { Remedies } from '../notices/remedies';
+import { FailureError, type Failure, type FailureCode } from '../protocol/errors';
+import { ListFailedError } from '../store/interfaces';
+import { REMEDIES } from './remedies';
+
+/** The parameters of a request are not what the protocol says. */
+export class InvalidParamsError extends FailureError {
+  constructor(sentence: string) {
+    super({ code: 'badRequest', sentence });
+  }
+}
+
+export const badRequest = (sentence: string, upstream?: string): FailureError =>
+  new FailureError({
+    code: 'badRequest',
+    sentence,
+    ...(upstream === undefined ? {} : { upstream }),
+  });
+
+const outside: ReadonlySet<FailureCode> = new Set(['etcd', 'timeout', 'overBudget', 'unreadable']);
+
+/** Whether the source or its data caused the failure. Its sentence may be logged. */
+export const isEtcdFailure = ({ code }: Failure): boolean => outside.has(code);
+
+const unreachable: ReadonlySet<EtcdErrorCode> = new Set([
+  'unavailable',
+  'deadline',
+  'notEtcd',
+  'tls',
+]);
+
+/** Whether any error in the cause chain shows that etcd or the API server did not answer. */
+export function isUnreachable(error: unknown): boolean {
+  if (error instanceof EtcdError) return unreachable.has(error.code);
+  if (error instanceof ClusterError) return ['unreachable', 'timeout'].includes(error.kind);
+  return error instanceof Error && error.cause !== undefined && isUnreachable(error.cause);
+}
+
+export const cancelled = (sentence = 'Stopped.'): FailureError =>
+  new FailureError({ code: 'cancelled', sentence });
+
+export function failureOf(error: unknown, remedies: Remedies = REMEDIES): Failure {
+  if (error instanceof FailureError) return error.failure;
+  if (error instanceof ListFailedError) return failureOf(error.cause, remedies);
+  return describeFailure(error, remedies).failure;
+}
+
+/** What a request is answered with when its handler threw. */
+export function responseError(error: unknown): ResponseError<Failure> {
+  const failure = failureOf(error);
+  return new ResponseError(rpcCode(error, failure), failure.sentence, failure);
+}
+
+function rpcCode(error: unknown, { code }: Failure): number {
+  if (error instanceof InvalidParamsError) return ErrorCodes.InvalidParams;
+  if (code === 'cancelled') return LSPErrorCodes.RequestCancelled;
+  return code === 'internal' ? ErrorCodes.InternalError : LSPErrorCodes.RequestFailed;
+}

@@ -1,0 +1,77 @@
+/** Hovers: continue tokens first, then selectors and queries. */
+import type { TextDocument } from 'vscode-languageserver-textdocument';
+import type { HoverText, TextPosition } from '../protocol/model';
+import type { ConnectionHolder } from './connections/connectionHolder';
+import type { Router } from './router';
+import { hoverToken } from './tokens/tokenHover';
+
+/** Documents by URI; undefined for one that was not handed over. */
+export interface OpenDocuments {
+  get(uri: string): TextDocument | undefined;
+}
+
+/** Beyond this, in UTF-16 units, a line is cut around the pointer. */
+const LONGEST_LINE = 10_000;
+
+/** The hover for anything but a token; null if there is none. */
+export type HoverOther = (
+  document: TextDocument,
+  position: TextPosition,
+  signal: AbortSignal,
+) => Promise<HoverText | null>;
+
+/** A token's hover takes priority over that of the selector around it. */
+export function registerHover(
+  router: Router,
+  documents: OpenDocuments,
+  holder: ConnectionHolder,
+  other: HoverOther,
+): void {
+  router.handle('textDocument/hover', async (params, { signal }) => {
+    const { textDocument, position } = params;
+    const document = documents.get(textDocument.uri);
+    if (document === undefined) return null;
+    return (
+      (await hoverOnToken(document, position, holder, signal)) ?? other(document, position, signal)
+    );
+  });
+}
+
+async function hoverOnToken(
+  document: TextDocument,
+  position: TextPosition,
+  holder: ConnectionHolder,
+  signal: AbortSignal,
+): Promise<HoverText | null> {
+  const { text, offset } = lineAround(document, position);
+  const character = position.character - offset;
+  const before = linesAbove(document, position);
+  const found = await hoverToken({ line: text, character, before }, holder.current, signal);
+  if (found === null) return null;
+  const at = (end: number): TextPosition => ({ line: position.line, character: offset + end });
+  const range = { start: at(found.start), end: at(found.end) };
+  return { contents: { kind: 'markdown', value: found.markdown }, range };
+}
+
+/** Lines above the pointer that may name the kind of a list. */
+const MOST_LINES = 20;
+
+function linesAbove(document: TextDocument, { line }: TextPosition): string {
+  const start = document.offsetAt({ line: Math.max(0, line - MOST_LINES), character: 0 });
+  const end = document.offsetAt({ line, character: 0 });
+  return document.getText().slice(Math.max(start, end - LONGEST_LINE), end);
+}
+
+/** The line under the pointer, or its part around it, and where that begins in the line. */
+function lineAround(
+  document: TextDocument,
+  { line, character }: TextPosition,
+): { readonly text: string; readonly offset: number } {
+  const longestSide = LONGEST_LINE / 2;
+  const offset = Math.max(0, character - longestSide);
+  const text = document.getText({
+    start: { line, character: offset },
+    end: { line, character: character + longestSide },
+  });
+  return { text, offset };
+}

@@ -1,0 +1,114 @@
+/** Resources as far as they are known without asking etcd. */
+import { qualifiedName } from '../common/groupResource';
+import {
+  customResource,
+  DEFAULT_ROOT,
+  findResource,
+  type Resource,
+} from '../kube/resources/resources';
+import type { CustomDefinition } from '../lists/targets/customDefinition';
+import { mayMatch, matchDefinitions, definitionName } from '../lists/targets/matchDefinitions';
+import { nearestResources } from '../lists/targets/resolveResource';
+import {
+  builtInTarget,
+  customTarget,
+  prefixTarget,
+  discoveredTarget,
+  type ListTarget,
+} from '../lists/targets/target';
+import type { OpenConnection } from './connections/openConnection';
+
+export type KnownTarget =
+  | { readonly kind: 'target'; readonly target: ListTarget }
+  /** Named like a custom resource, whose definition was not read: scope and fields are unknown. */
+  | { readonly kind: 'custom'; readonly path: string; readonly name: string }
+  /** `certain`: all stored names are known, and none fits. */
+  | {
+      readonly kind: 'unknown';
+      readonly nearest: () => readonly string[];
+      readonly certain: boolean;
+    };
+
+/** Sends nothing. */
+export function knownTarget(word: string, connection: OpenConnection | undefined): KnownTarget {
+  const root = connection?.root ?? DEFAULT_ROOT;
+  if (word.startsWith('/')) return { kind: 'target', target: prefixTarget(word) };
+  const found = findResource(word);
+  if (found !== undefined && !found.resource.custom) {
+    const rival = isUnsure(word, found.resource, connection) && rivalOf(word, connection);
+    return rival ? customOf(rival) : { kind: 'target', target: builtInTarget(found, root) };
+  }
+  const match = knownMatch(word, connection);
+  if (match !== undefined) {
+    return { kind: 'target', target: customTarget(match.definition, match.version, root) };
+  }
+  return withoutDefinition(word, found?.resource ?? namedByWord(word, connection), connection);
+}
+
+/** The target of a list that was run, which read the definition of a custom resource. */
+export function listedTarget(word: string, connection: OpenConnection): ListTarget | undefined {
+  const known = knownTarget(word, connection);
+  if (known.kind === 'target') return known.target;
+  const definition = known.kind === 'custom' ? connection.definitions.get(known.name) : undefined;
+  return definition && customTarget(definition, '', connection.root);
+}
+
+const knownMatch = (word: string, connection: OpenConnection | undefined) =>
+  connection && matchDefinitions(word, [...connection.definitions.values()]);
+
+/** The custom resource that a word means in a cluster without the built-in one. */
+function rivalOf(word: string, connection: OpenConnection | undefined): Resource | undefined {
+  const match = knownMatch(word, connection);
+  if (match === undefined) return namedByWord(word, connection);
+  return findResource(definitionName(match.definition))?.resource;
+}
+
+const customOf = (resource: Resource): KnownTarget => ({
+  kind: 'custom',
+  path: `/${resource.prefix}`,
+  name: qualifiedName(resource),
+});
+
+/** Not every cluster serves this built-in resource, and nothing says yet that this one does. */
+function isUnsure(
+  word: string,
+  resource: Resource,
+  connection: OpenConnection | undefined,
+): boolean {
+  const isServed = connection?.servedBuiltIns.has(qualifiedName(resource)) ?? true;
+  return resource.optional && !word.includes('.') && !isServed;
+}
+
+/** Finds a plural among the names of definitions and stored resources. */
+function namedByWord(word: string, connection: OpenConnection | undefined): Resource | undefined {
+  const lower = word.toLowerCase();
+  const stored = connection?.discoveredResources.keys() ?? [];
+  const name = [...(connection?.definitionNames ?? []), ...stored].find(
+    (each) => each === lower || each.startsWith(`${lower}.`),
+  );
+  if (name === undefined) return undefined;
+  return findResource(name)?.resource ?? customResource('', name);
+}
+
+function withoutDefinition(
+  word: string,
+  resource: Resource | undefined,
+  connection: OpenConnection | undefined,
+): KnownTarget {
+  const names = connection?.definitionNames;
+  if (resource !== undefined) {
+    const name = qualifiedName(resource);
+    const kind = connection?.discoveredResources.get(name);
+    if (connection !== undefined && kind !== undefined) {
+      return { kind: 'target', target: discoveredTarget(kind, connection.root) };
+    }
+    if (names?.has(name) ?? true) return customOf(resource);
+  }
+  const { definitions } = connection ?? { definitions: new Map<string, CustomDefinition>() };
+  const known = [...new Set([...(names ?? []), ...definitions.keys()])];
+  // It may be the singular or a short name of a definition that was not read.
+  const certain =
+    names !== undefined &&
+    [...names].every((name) => definitions.has(name) || !mayMatch(word, name));
+  return { kind: 'unknown', nearest: () => nearestResources(word, known), certain };
+}

@@ -1,0 +1,277 @@
+/** Label indexes of one connection, and the reads that fill them. */
+import type { Clock } from '../../common/clock';
+import type { Log } from '../../common/log';
+import type { StoreMetrics } from '../../metrics/storeMetrics';
+import { customFieldTransform } from '../../kube/fields/fieldLabels';
+import { findResource } from '../../kube/resources/resources';
+import { namespaceNameErrors } from '../../kube/selectors';
+import type { IndexedResource, LabelIndex } from '../../language/stored/labelIndex';
+import { resourceNoun } from '../../language/stored/resourceNoun';
+import type { DocumentVersion } from '../../language/stored/storedLabels';
+import type { KnownCustomResource } from '../../language/query/options';
+import type { Settings } from '../../protocol/settings';
+import type { ListTarget } from '../../lists/targets/target';
+import { isEtcdFailure, failureOf } from '../failures';
+import { knownTarget } from '../knownTargets';
+import type { OpenConnection } from '../connections/openConnection';
+import { readDefinitionNames } from '../resources';
+import { CustomResources } from './customResources';
+import { IndexCache } from './indexCache';
+import type { IndexTarget } from './indexTarget';
+import type { Job } from './readQueue';
+import { RecentFailures } from './recentFailures';
+import { readSample } from './sample';
+import { SamplePages } from './samplePages';
+
+export interface ConnectionIndexesParts {
+  readonly connection: OpenConnection;
+  readonly settings: () => Settings;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly metrics: StoreMetrics;
+  /** Called after a read succeeds or fails. */
+  readonly onChanged: () => void;
+}
+
+/** Where to look in one namespace, or in a resource without: names begin with a letter or digit. */
+const LETTERS = ['c', 'e', 'h', 'k', 'n', 'p', 's', 'v'];
+const NAMESPACES = 'namespaces';
+const DEFINITIONS = 'definitions';
+export const SECRETS = 'secrets';
+
+/** The label indexes that each open document has asked for, in its current version. */
+class RequestedIndexes {
+  private readonly asked = new Map<
+    string,
+    { readonly version: number; readonly ids: Set<string> }
+  >();
+
+  /** Whether this version of the document asks for the index for the first time. */
+  isNew({ uri, version }: DocumentVersion, id: string): boolean {
+    const known = this.asked.get(uri);
+    if (known !== undefined && version < known.version) return false;
+    const ids = known?.version === version ? known.ids : new Set<string>();
+    if (ids.has(id)) return false;
+    this.asked.set(uri, { version, ids: ids.add(id) });
+    return true;
+  }
+
+  forget(uri: string): void {
+    this.asked.delete(uri);
+  }
+}
+
+export class ConnectionIndexes {
+  private readonly cache: IndexCache;
+  private readonly failures: RecentFailures;
+  private readonly requested = new RequestedIndexes();
+  private readonly custom: CustomResources;
+  private names: { readonly all: readonly string[]; readonly readAt: number } | undefined;
+  private keys = 0;
+
+  constructor(private readonly parts: ConnectionIndexesParts) {
+    this.cache = new IndexCache(parts.clock);
+    this.failures = new RecentFailures(parts.clock, parts.connection);
+    this.custom = new CustomResources(parts.connection);
+  }
+
+  get connection(): OpenConnection {
+    return this.parts.connection;
+  }
+
+  /** Keys read so far. */
+  get examined(): number {
+    return this.keys;
+  }
+
+  index(id: string): LabelIndex | undefined {
+    return this.cache.get(id);
+  }
+
+  /** Undefined if it is older than the settings allow. */
+  recentIndex(id: string): LabelIndex | undefined {
+    return this.isYoung(id) ? this.cache.get(id) : undefined;
+  }
+
+  get namespaces(): readonly string[] | undefined {
+    return this.names?.all;
+  }
+
+  get customResources(): readonly KnownCustomResource[] {
+    return this.custom.known;
+  }
+
+  /** Why it is not retried yet. */
+  failure(id: string): string | undefined {
+    return this.failures.sentence(id);
+  }
+
+  /** The read that fills the index; undefined if it is recent or failed lately. */
+  indexJob(wanted: IndexTarget): Job | undefined {
+    const { id } = wanted;
+    if (this.isYoung(id) && this.cache.get(id) !== undefined) return undefined;
+    return this.job(id, (signal) => this.readIndex(wanted, signal));
+  }
+
+  /**
+   * As `indexJob`, once per document version. Never reads Secrets. An index dropped for lack of
+   * room is not read again at once, or two that do not fit together would replace each other.
+   */
+  backgroundJob(wanted: IndexTarget, document: DocumentVersion): Job | undefined {
+    const { id, name } = wanted;
+    if (name === SECRETS || this.isYoung(id)) return undefined;
+    const job = this.job(id, (signal) => this.readIndex(wanted, signal));
+    return job !== undefined && this.requested.isNew(document, id) ? job : undefined;
+  }
+
+  forget(uri: string): void {
+    this.requested.forget(uri);
+  }
+
+  /** Drops what is more than the setting allows now; answers whether that was anything. */
+  trim(): boolean {
+    return this.cache.trim(this.parts.settings()['completion.maxKeys']);
+  }
+
+  private isYoung(id: string): boolean {
+    return this.cache.wasReadWithin(id, this.maxAgeMs);
+  }
+
+  /** As `indexJob`. */
+  namespacesJob(): Job | undefined {
+    if (this.areNamesYoung) return undefined;
+    return this.job(NAMESPACES, (signal) => this.readNamespaces(signal));
+  }
+
+  /** As `indexJob`, of the names of definitions. */
+  definitionsJob(): Job | undefined {
+    if (this.connection.definitionNamesAge < this.maxAgeMs) return undefined;
+    return this.job(DEFINITIONS, (signal) => this.readDefinitions(signal));
+  }
+
+  /** As above, once for each version of a document. */
+  backgroundDefinitionsJob(document: DocumentVersion): Job | undefined {
+    const job = this.definitionsJob();
+    return job !== undefined && this.requested.isNew(document, DEFINITIONS) ? job : undefined;
+  }
+
+  private get maxAgeMs(): number {
+    return this.parts.settings()['completion.maxAgeSeconds'] * 1000;
+  }
+
+  private get areNamesYoung(): boolean {
+    const { clock } = this.parts;
+    return this.names !== undefined && clock.monotonic() - this.names.readAt < this.maxAgeMs;
+  }
+
+  private job(id: string, read: (signal: AbortSignal) => Promise<void>): Job | undefined {
+    if (this.failures.sentence(id) !== undefined) return undefined;
+    return { id, run: (signal) => this.run(id, read, signal) };
+  }
+
+  /**
+   * Records failures, but not cancellations. Skips a job that was marked as failed while it waited,
+   * which happens when etcd is unreachable.
+   */
+  private async run(
+    id: string,
+    read: (signal: AbortSignal) => Promise<void>,
+    stop: AbortSignal,
+  ): Promise<void> {
+    const { connection, log, onChanged } = this.parts;
+    const signal = AbortSignal.any([stop, connection.closed]);
+    const isStopped = (): boolean => signal.aborted;
+    if (isStopped() || this.failures.sentence(id) !== undefined) return;
+    try {
+      await read(signal);
+      this.failures.forget(id);
+    } catch (error) {
+      if (isStopped()) return;
+      this.failures.note(id, error);
+      const failure = failureOf(error);
+      if (isEtcdFailure(failure)) log.warn(`completion: ${failure.sentence}`);
+    }
+    onChanged();
+  }
+
+  private async readIndex(wanted: IndexTarget, signal: AbortSignal): Promise<void> {
+    const { connection, clock, log, settings, metrics } = this.parts;
+    const target = await this.listTarget(wanted, signal);
+    const onExamined = (keys: number): void => {
+      this.keys += keys;
+    };
+    const { namespace } = wanted;
+    const pages = await SamplePages.open({
+      connection,
+      target,
+      namespace,
+      clock,
+      log,
+      metrics,
+      signal,
+      onExamined,
+    });
+    const current = settings();
+    const maxKeys = current['completion.maxKeys'];
+    const size = {
+      sampleObjects: Math.min(current['completion.sampleObjects'], maxKeys),
+      exactUpTo: Math.min(current['completion.exactUpTo'], maxKeys),
+      byteBudget: connection.source.byteBudget,
+    };
+    const beginnings = (): Promise<readonly string[]> => this.beginnings(target, namespace, signal);
+    const resource = indexedResource(target, namespace, connection);
+    const index = await readSample({ pages, size, resource, beginnings });
+    if (signal.aborted) return;
+    this.cache.put(wanted.id, index, maxKeys, this.maxAgeMs);
+  }
+
+  /** A custom resource whose definition was not read yet costs a read of it. */
+  private async listTarget(
+    { word, namespace }: IndexTarget,
+    signal: AbortSignal,
+  ): Promise<ListTarget> {
+    const { connection } = this.parts;
+    const known = knownTarget(word, connection);
+    if (known.kind === 'target') return known.target;
+    this.keys += 1;
+    const notice = (): undefined => undefined;
+    return connection.source.findTarget({ resource: word, namespace }, { signal, notice });
+  }
+
+  private async beginnings(
+    { namespaced }: ListTarget,
+    namespace: string,
+    signal: AbortSignal,
+  ): Promise<readonly string[]> {
+    if (!namespaced || namespace !== '') return LETTERS;
+    if (!this.areNamesYoung) await this.readNamespaces(signal);
+    // Whatever else may be stored there would make a token that is refused.
+    return (this.names?.all ?? []).filter((name) => namespaceNameErrors(name).length === 0);
+  }
+
+  private async readDefinitions(signal: AbortSignal): Promise<void> {
+    this.keys += await readDefinitionNames(this.connection, signal);
+  }
+
+  private async readNamespaces(signal: AbortSignal): Promise<void> {
+    const { connection, clock } = this.parts;
+    const all = await connection.source.namespaces(signal);
+    this.keys += all.length;
+    if (!signal.aborted) this.names = { all, readAt: clock.monotonic() };
+  }
+}
+
+function indexedResource(
+  { name, groupResource, namespaced, fieldTransform, objectKind }: ListTarget,
+  namespace: string,
+  { source }: OpenConnection,
+): IndexedResource {
+  const kind = objectKind ?? findResource(name)?.resource.kind ?? '';
+  return {
+    noun: resourceNoun(kind, groupResource.resource),
+    namespace: namespace === '' ? undefined : namespace,
+    namespaced,
+    // An API server's sample has only metadata, so other fields get no counts.
+    fieldTransform: source.etcd ? fieldTransform : customFieldTransform(namespaced, []),
+  };
+}

@@ -1,0 +1,171 @@
+/** Pages of one resource for a sample: ordinary lists with a limit, whatever cannot be read passed over. */
+import type { Clock } from '../../common/clock';
+import type { Log } from '../../common/log';
+import { DecodeError, TransformError } from '../../kube/decode/errors';
+import type { StoreMetrics } from '../../metrics/storeMetrics';
+import { tokenEffect, type PageStore } from '../../lists/pages';
+import {
+  listForTarget,
+  storeConfig,
+  type ListConnection,
+  type PreparedList,
+} from '../../lists/prepare';
+import { plainRequest } from '../../lists/request';
+import { encodeContinue } from '../../store/continueToken';
+import { ListFailedError, type ItemDecoder, type ObjectAttributes } from '../../store/interfaces';
+import { createStore } from '../../store/list';
+import { decryptedTarget } from '../../lists/targets/decryptedTarget';
+import type { ListTarget, StoredValue } from '../../lists/targets/target';
+import { badRequest } from '../failures';
+import type { OpenConnection } from '../connections/openConnection';
+
+export interface PageParts {
+  readonly connection: OpenConnection;
+  readonly target: ListTarget;
+  /** Empty for all. */
+  readonly namespace: string;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly metrics: StoreMetrics;
+  readonly signal: AbortSignal;
+  /** Called with the number of keys read, even if the read fails later. */
+  readonly onExamined: (keys: number) => void;
+}
+
+export type Problem = DecodeError | TransformError;
+
+export interface SampledItem {
+  readonly key: Uint8Array;
+  /** The object's labels and fields, or why it cannot be read. */
+  readonly object: ObjectAttributes | Problem;
+}
+
+export interface Page {
+  readonly items: readonly SampledItem[];
+  /** Keys that follow. */
+  readonly remaining: number;
+  readonly bytes: number;
+  readonly lastKey: Uint8Array | undefined;
+  /** Where the next page begins; empty at the end, and where no token leads on. */
+  readonly next: string;
+  readonly resourceVersion: bigint;
+}
+
+export class SamplePages {
+  /** The prefix of all keys in the range. */
+  readonly keyPrefix: Uint8Array;
+
+  private constructor(
+    private readonly parts: PageParts,
+    private readonly store: PageStore<SampledItem['object']>,
+  ) {
+    this.keyPrefix = listOf(parts, 1, '').keyPrefix;
+  }
+
+  /** Throws `FailureError` and `StoreError` for what the API server would refuse. */
+  static async open(parts: PageParts): Promise<SamplePages> {
+    const { source } = parts.connection;
+    const list = listOf(parts, 1, '');
+    if (source.etcd) return new SamplePages(parts, storeOf(list, source.etcd, parts));
+    const { store } = await source.open(list, { signal: parts.signal, metadataOnly: true });
+    return new SamplePages(parts, metadataStore(store));
+  }
+
+  /** One list of at most `limit` keys: from the beginning, or from where a token says. */
+  async page(limit: number, token: string): Promise<Page> {
+    const { signal, onExamined } = this.parts;
+    try {
+      const result = await this.store.getList(listOf(this.parts, limit, token).options, {
+        signal,
+        stream: 'off',
+      });
+      const { items, receipt, continueToken, lastKey, remainingItemCount, resourceVersion } =
+        result;
+      onExamined(receipt?.total.examined ?? items.length);
+      const leads = tokenEffect(continueToken, this.keyPrefix, lastKey) === 'exact';
+      return {
+        items,
+        remaining: Number(remainingItemCount ?? 0n),
+        bytes: receipt
+          ? sum(receipt.requests.map(({ bytes }) => bytes))
+          : sum(items.map(({ size }) => size)),
+        lastKey,
+        next: leads ? continueToken : '',
+        resourceVersion,
+      };
+    } catch (error) {
+      if (error instanceof ListFailedError) onExamined(error.receipt.total.examined);
+      throw error;
+    }
+  }
+
+  /** A token for a list at this revision that begins at a key of the range. */
+  tokenAt(key: Uint8Array, resourceVersion: bigint): string {
+    return encodeContinue(key, this.keyPrefix, resourceVersion);
+  }
+}
+
+const sum = (sizes: readonly number[]): number => sizes.reduce((all, size) => all + size, 0);
+
+function listOf(
+  { target, namespace }: PageParts,
+  limit: number,
+  continueToken: string,
+): PreparedList {
+  const request = plainRequest(target.name, namespace, BigInt(limit));
+  return listForTarget({ ...request, continueToken }, target);
+}
+
+/** Of an API server's lists of metadata. */
+function metadataStore(store: PageStore<StoredValue>): PageStore<SampledItem['object']> {
+  return {
+    getList: async (options) => {
+      const page = await store.getList(options);
+      if (page.continueToken !== '' && page.remainingItemCount === null) {
+        throw badRequest('The API server does not say how many objects there are.');
+      }
+      const items = page.items.map(({ key, modRevision, size, object: { object } }) => {
+        const { name = '', namespace = '', labels = [] } = object?.metadata ?? {};
+        const fields = new Map([['metadata.name', name]]);
+        if (namespace !== '') fields.set('metadata.namespace', namespace);
+        return { key, modRevision, size, object: { labels: new Map(labels), fields } };
+      });
+      return { ...page, items, lastKey: items.at(-1)?.key };
+    },
+  };
+}
+
+function storeOf(
+  list: PreparedList,
+  connection: ListConnection,
+  { target, clock, log, metrics }: PageParts,
+): PageStore<SampledItem['object']> {
+  const { decoder: decoderFor } = decryptedTarget(target, connection);
+  const decoder = decoderFor({ readsFields: true, onNonObject: () => undefined });
+  // These gates have no effect here.
+  const gates = { etcdRangeStream: false, allowUnsafeMalformedObjectDeletion: false };
+  const engine = { clock, log, metrics, gates, guardUnlimitedReads: false };
+  return createStore({ ...storeConfig(list, connection, engine), decoder: tolerant(decoder) });
+}
+
+/**
+ * Returns unreadable objects as errors: skipping them could read the whole resource. Copies labels
+ * and fields, so that the reply can be freed.
+ */
+function tolerant(decoder: ItemDecoder<StoredValue>): ItemDecoder<SampledItem['object']> {
+  return {
+    transform: (value) => value,
+    decode: (value, item) => {
+      try {
+        const stored = decoder.decode(decoder.transform(value, item), item);
+        const { labels, fields } = decoder.attributes(stored);
+        return { labels: new Map(labels), fields: new Map(fields) };
+      } catch (error) {
+        if (error instanceof DecodeError || error instanceof TransformError) return error;
+        throw error;
+      }
+    },
+    attributes: (sampled) =>
+      sampled instanceof Error ? { labels: new Map(), fields: new Map() } : sampled,
+  };
+}

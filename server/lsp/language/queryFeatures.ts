@@ -1,0 +1,106 @@
+/** Document symbols, folding, semantic tokens and formatting of query files. */
+import {
+  SemanticTokensBuilder,
+  SemanticTokenTypes,
+  SymbolKind,
+  type DocumentSymbol,
+  type FoldingRange,
+  type Range,
+  type SemanticTokens,
+  type TextEdit,
+} from 'vscode-languageserver/node';
+import type { TextDocument } from 'vscode-languageserver-textdocument';
+import type { WorkerMethod, WorkerRequests } from '../../language/worker/messages';
+import type { Span } from '../../kube/selectors';
+import type { SemanticTokenType } from '../../language/query/model';
+import type { DocumentWorker } from './documentWorker';
+
+const tokenTypes: Readonly<Record<SemanticTokenType, SemanticTokenTypes>> = {
+  keyword: SemanticTokenTypes.keyword,
+  type: SemanticTokenTypes.type,
+  parameter: SemanticTokenTypes.parameter,
+  property: SemanticTokenTypes.property,
+  operator: SemanticTokenTypes.operator,
+  string: SemanticTokenTypes.string,
+  number: SemanticTokenTypes.number,
+  variable: SemanticTokenTypes.variable,
+  comment: SemanticTokenTypes.comment,
+};
+
+const legend: readonly SemanticTokenTypes[] = Object.values(tokenTypes);
+
+export const semanticTokensLegend = { tokenTypes: [...legend], tokenModifiers: [] };
+
+/** Undefined when there is no result, or the document has changed meanwhile. */
+export async function currentResult<Q extends WorkerMethod>(
+  worker: DocumentWorker,
+  document: TextDocument,
+  method: Q,
+  params: WorkerRequests[Q]['params'],
+  signal?: AbortSignal,
+): Promise<WorkerRequests[Q]['result'] | undefined> {
+  const { version } = document;
+  const answer = await worker.request(document, method, params, signal);
+  return answer.answered && document.version === version ? answer.value : undefined;
+}
+
+/** Null, here and below, makes the editor ask other providers or keep what it shows. */
+export async function documentSymbols(
+  worker: DocumentWorker,
+  document: TextDocument,
+  signal?: AbortSignal,
+): Promise<DocumentSymbol[] | null> {
+  const symbols = await currentResult(worker, document, 'symbols', null, signal);
+  if (symbols === undefined) return null;
+  return symbols.map(({ name, detail, span, selectionSpan }) => ({
+    // An editor refuses a symbol without a name.
+    name: name === '' ? 'query' : name,
+    detail,
+    kind: SymbolKind.Function,
+    range: rangeOf(document, span),
+    selectionRange: rangeOf(document, selectionSpan),
+  }));
+}
+
+export async function foldingRanges(
+  worker: DocumentWorker,
+  document: TextDocument,
+  signal?: AbortSignal,
+): Promise<FoldingRange[] | null> {
+  const folds = await currentResult(worker, document, 'foldingRanges', null, signal);
+  if (folds === undefined) return null;
+  return folds.flatMap((span) => {
+    const { start, end } = rangeOf(document, span);
+    return end.line > start.line ? [{ startLine: start.line, endLine: end.line }] : [];
+  });
+}
+
+export async function semanticTokens(
+  worker: DocumentWorker,
+  document: TextDocument,
+  signal?: AbortSignal,
+): Promise<SemanticTokens | null> {
+  const marks = await currentResult(worker, document, 'semanticTokens', null, signal);
+  if (marks === undefined) return null;
+  const builder = new SemanticTokensBuilder();
+  for (const { span, type } of marks) {
+    const { line, character } = document.positionAt(span.start);
+    builder.push(line, character, span.end - span.start, legend.indexOf(tokenTypes[type]), 0);
+  }
+  return builder.build();
+}
+
+export async function formatting(
+  worker: DocumentWorker,
+  document: TextDocument,
+  signal?: AbortSignal,
+): Promise<TextEdit[] | null> {
+  const edits = await currentResult(worker, document, 'format', null, signal);
+  return edits === undefined
+    ? null
+    : edits.map(({ span, text }) => ({ range: rangeOf(document, span), newText: text }));
+}
+
+export function rangeOf(document: TextDocument, { start, end }: Span): Range {
+  return { start: document.positionAt(start), end: document.positionAt(end) };
+}

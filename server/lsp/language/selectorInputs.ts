@@ -1,0 +1,157 @@
+/** The editor's checks and completion for the selector inputs of the panel. */
+import { DIAGNOSTICS, type Diagnostic } from '../../language/diagnostics';
+import { shownMessage } from '../../language/firstSentence';
+import type { SelectorInfo, SelectorTarget } from '../../language/model';
+import { completionContext } from '../../language/query/completion';
+import { checkSelectorText, type CheckedSelector } from '../../language/selectors/checkSelector';
+import {
+  builtInSelectableFields,
+  type SelectableFields,
+} from '../../language/selectors/selectableFields';
+import { completionItems } from '../../language/stored/completionItems';
+import { whyNoMatch } from '../../language/stored/whyNoMatch';
+import { applyEdits, verbatimText } from '../../language/text/mappedText';
+import {
+  selectorFields,
+  type QueryProblem,
+  type SelectorCompletions,
+  type SelectorField,
+  type SelectorPosition,
+} from '../../protocol/check';
+import type { ListQuery } from '../../protocol/model';
+import type { ConnectionHolder } from '../connections/connectionHolder';
+import { knownTarget, type KnownTarget } from '../knownTargets';
+import type { LabelStore } from '../labelIndexes/labelStore';
+import type { Router } from '../router';
+import { WAIT_MS } from './completion';
+
+/** For one input. Each fix holds a copy of the whole selector. */
+const MAX_PROBLEMS = 5;
+const MAX_FIXES = 3;
+
+/** Nothing waits for the warning, so it may come late. */
+const MAX_MATCH_WAIT_MS = 30_000;
+
+export function registerSelectorInputs(
+  router: Router,
+  holder: ConnectionHolder,
+  stored: LabelStore,
+): void {
+  router.handle('etcdList/completeSelector', (position, { signal }) =>
+    completeSelector(position, stored, signal),
+  );
+  router.handle('etcdList/checkMatches', (query, { signal }) =>
+    checkMatches(query, knownTarget(query.resource.trim(), holder.current), stored, signal),
+  );
+}
+
+export interface CheckedInput {
+  readonly problems: readonly QueryProblem[];
+  readonly requirements: number;
+}
+
+/** Checks the text alone, and reads nothing. */
+export function checkSelectorInput(
+  query: ListQuery,
+  field: SelectorField,
+  known: KnownTarget,
+): CheckedInput {
+  const { diagnostics, requirements, isSound } = checkText(query, field, known);
+  return {
+    problems: toProblems(diagnostics, field, query[field]),
+    requirements: isSound ? requirements.length : 0,
+  };
+}
+
+function checkText(query: ListQuery, field: SelectorField, known: KnownTarget): CheckedSelector {
+  const kind = field === 'labelSelector' ? 'label' : 'field';
+  return checkSelectorText(kind, verbatimText(query[field], 0), selectableFields(known));
+}
+
+/** Undefined where the fields are not known, so that any will do. */
+function selectableFields(known: KnownTarget): SelectableFields | undefined {
+  if (known.kind !== 'target') return undefined;
+  const { name, fieldTransform } = known.target;
+  return { names: [], ...builtInSelectableFields(name), transform: fieldTransform };
+}
+
+function toProblems(
+  diagnostics: readonly Diagnostic[],
+  field: SelectorField,
+  text: string,
+): QueryProblem[] {
+  return diagnostics.slice(0, MAX_PROBLEMS).map((found) => ({
+    field,
+    severity: DIAGNOSTICS[found.code].severity === 'error' ? 'error' : 'warning',
+    message: shownMessage(found, text),
+    start: found.span.start,
+    end: found.span.end,
+    fixes: found.fixes
+      .slice(0, MAX_FIXES)
+      .map(({ title, edits }) => ({ title, text: applyEdits(text, edits) })),
+  }));
+}
+
+/** Skips a selector that has a problem of its own already. */
+async function checkMatches(
+  query: ListQuery,
+  known: KnownTarget,
+  stored: LabelStore,
+  signal: AbortSignal,
+): Promise<QueryProblem[]> {
+  const inputs = selectorFields
+    .map((field) => ({ field, ...checkText(query, field, known) }))
+    .filter(({ diagnostics, requirements }) => diagnostics.length === 0 && requirements.length > 0);
+  if (inputs.length === 0) return [];
+  const index = await stored.whenRecent(query.resource, query.namespace, signal, MAX_MATCH_WAIT_MS);
+  if (index === undefined) return [];
+  return inputs.flatMap(({ field, requirements, alternatives }) => {
+    const span = { start: 0, end: query[field].length };
+    const selector: SelectorInfo = {
+      form: 'text',
+      span,
+      anchor: span,
+      target: selectorTarget(query),
+      requirements,
+      alternatives,
+      isComplete: true,
+      emptyMeaning: 'all',
+    };
+    return toProblems(whyNoMatch(selector, index), field, query[field]);
+  });
+}
+
+function selectorTarget(query: Pick<ListQuery, 'resource' | 'namespace'>): SelectorTarget {
+  const { resource, namespace } = query;
+  return { resource: resource.trim(), namespace: namespace === '' ? undefined : namespace };
+}
+
+async function completeSelector(
+  position: SelectorPosition,
+  stored: LabelStore,
+  signal: AbortSignal,
+): Promise<SelectorCompletions> {
+  const { resource, namespace, field, text, offset } = position;
+  const context = completionContext(
+    {
+      kind: field === 'labelSelector' ? 'labels' : 'fields',
+      text: verbatimText(text, 0),
+      encodingOf: () => 'plain',
+      choices: [],
+      alreadyUsed: [],
+    },
+    offset,
+    { target: selectorTarget(position), fieldNames: [], names: [] },
+  );
+  if (context === undefined) return { items: [], isReading: false };
+  const index = await stored.whenReady(resource, namespace, signal, WAIT_MS);
+  const names = { index, namespaces: [], customResources: [] };
+  const items = completionItems(context, names).items.map(({ label, detail, edit }) => ({
+    label,
+    detail,
+    text: edit.text,
+    ...edit.span,
+  }));
+  const isReading = stored.state(resource, namespace).state === 'reading';
+  return { items, isReading };
+}

@@ -1,0 +1,231 @@
+/** Writes a query as kubectl, API path, etcdctl and etcd-list commands. */
+import { prefixEnd, utf8Lossy, utf8Strict } from '../../common/bytes';
+import { untrustedShellWord as word } from '../../common/shellWord';
+import { DEFAULT_ROOT } from '../../kube/resources/resources';
+import { keyPrefixOf } from '../../lists/prepare';
+import { filterArgs, readingFlags } from '../../lists/request';
+import type { ListQuery, QueryCommands } from '../../protocol/model';
+import { StoreError } from '../../store/errors';
+import type { ListOptions } from '../../store/interfaces';
+import { etcdKey, prepareKey, storePathPrefix } from '../../store/keys';
+import { validateListOptions } from '../../store/listOptions';
+import type { ListTarget } from '../../lists/targets/target';
+import {
+  accessFlags,
+  accessNote,
+  type ContextAccess,
+  type NamedConnection,
+  type SnapshotAccess,
+  type SourceAccess,
+} from '../connections/accessFlags';
+import { nameOf, parseLimit, requestOf } from './query';
+
+export interface CommandParts {
+  readonly query: ListQuery;
+  readonly target: ListTarget;
+  readonly options: ListOptions;
+  readonly connection: SourceAccess | undefined;
+  /** All tokens are followed to the end. */
+  readonly follow: boolean;
+}
+
+export function commandTexts(parts: CommandParts): QueryCommands {
+  const apiPath = apiPathOf(parts.query, parts.target);
+  const { connection } = parts;
+  const context = connection && 'context' in connection ? ` ${contextFlag(connection)}` : '';
+  const inContext = (command: string): string => command && command + context;
+  const isEtcd = connection === undefined || 'reader' in connection;
+  return {
+    kubectl: inContext(kubectlOf(parts, apiPath)),
+    kubectlRaw: inContext(rawOf(apiPath)),
+    apiPath,
+    ...(isEtcd && { etcdctl: orNothing(() => etcdctlOf(parts, connection)) }),
+    etcdList: etcdListOf(parts),
+  };
+}
+
+const contextFlag = ({ context }: ContextAccess): string => `--context=${word(context)}`;
+
+/** A request that the engine refuses has no read. */
+function orNothing(text: () => string): string {
+  try {
+    return text();
+  } catch (error) {
+    if (error instanceof StoreError) return '';
+    throw error;
+  }
+}
+
+/** Percent-encoded as Go's `url.QueryEscape` would, with `%20` for a space. */
+function encoded(text: string): string {
+  // Lone surrogates, which cannot be encoded, become U+FFFD.
+  const whole = Buffer.from(text, 'utf8').toString('utf8');
+  return encodeURIComponent(whole).replace(
+    /[!'()*]/g,
+    (character) => `%${character.charCodeAt(0).toString(16).toUpperCase()}`,
+  );
+}
+
+function apiPathOf(query: ListQuery, target: ListTarget): string {
+  if (target.kind === 'values') return '';
+  const { group, resource } = target.groupResource;
+  const version = target.version === '' ? 'VERSION' : target.version;
+  const base = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
+  const scope =
+    target.namespaced && query.namespace !== '' ? `/namespaces/${encoded(query.namespace)}` : '';
+  const name = nameOf(query);
+  if (name !== undefined) return `${base}${scope}/${resource}/${encoded(name)}`;
+  const limit = parseLimit(query.limit) ?? 0n;
+  const parameters = [
+    ['labelSelector', query.labelSelector],
+    ['fieldSelector', query.fieldSelector],
+    ['limit', limit === 0n ? '' : limit.toString()],
+    ['resourceVersion', query.resourceVersion],
+    ['resourceVersionMatch', query.resourceVersionMatch],
+    ['continue', query.continueToken],
+  ] as const;
+  const pairs = parameters.flatMap(([name, text]) =>
+    text === '' ? [] : [`${name}=${encoded(text)}`],
+  );
+  return `${base}${scope}/${resource}${pairs.length > 0 ? `?${pairs.join('&')}` : ''}`;
+}
+
+const rawOf = (apiPath: string): string =>
+  apiPath === '' ? '' : `kubectl get --raw ${word(apiPath)}`;
+
+/** `kubectl get` has no flags for a version or token: such a request is made raw. */
+function kubectlOf({ query, target, follow }: CommandParts, apiPath: string): string {
+  if (target.kind === 'values') return '';
+  if (query.resourceVersion !== '' || query.continueToken !== '') return rawOf(apiPath);
+  const name = nameOf(query);
+  const start = ['kubectl get', word(target.name)];
+  if (name !== undefined) return [...start, word(name), ...namespaceFlag(query, target)].join(' ');
+  return [...start, ...selection(query, target), ...chunkSize(query, follow)].join(' ');
+}
+
+/**
+ * kubectl always reads all pages, so the flag is left out for a single page and for its default of
+ * 500.
+ */
+function chunkSize({ limit: text }: ListQuery, follow: boolean): string[] {
+  const limit = parseLimit(text) ?? 0n;
+  if (limit <= 0n) return ['--chunk-size=0'];
+  return follow && limit !== 500n ? [`--chunk-size=${limit.toString()}`] : [];
+}
+
+function namespaceFlag({ namespace }: ListQuery, { namespaced }: ListTarget): string[] {
+  if (!namespaced) return [];
+  return [namespace === '' ? '-A' : `-n ${word(namespace)}`];
+}
+
+/** The flags that kubectl and etcd-list share. */
+function selection(query: ListQuery, target: ListTarget): string[] {
+  return [...namespaceFlag(query, target), ...filterArgs(query, word)];
+}
+
+function etcdListOf({ query, target, connection, follow }: CommandParts): string {
+  const limit = parseLimit(query.limit) ?? 0n;
+  const flags: string[] = [
+    ...selection(query, target),
+    limit > 0n ? `--limit=${limit.toString()}` : '--chunk-size=0',
+  ];
+  if (limit > 0n && follow) flags.push('--follow');
+  flags.push(...positionFlags(query));
+  flags.push(...readingFlags(requestOf(query)));
+  if (query.serveFrom !== undefined) flags.push('--serve-from=watch-cache');
+  if (target.kind === 'objects' && target.root !== DEFAULT_ROOT) {
+    flags.push(`--root=${word(target.root)}`);
+  }
+  const words = ['etcd-list get', word(target.name), ...flags];
+  if (connection === undefined) return words.join(' ');
+  if ('context' in connection) return [...words, contextFlag(connection)].join(' ');
+  if ('snapshot' in connection) {
+    const snapshot = `--snapshot=${word(connection.snapshot)}`;
+    return [...words, ...encryptionFlag(connection), snapshot].join(' ');
+  }
+  const serializable = connection.reader.serializable ? ['--serializable'] : [];
+  return commandLine(
+    [...words, ...encryptionFlag(connection.access), ...serializable],
+    connection,
+    '',
+  );
+}
+
+function encryptionFlag({
+  encryptionConfig = '',
+}: Pick<SnapshotAccess, 'encryptionConfig'>): string[] {
+  return encryptionConfig === '' ? [] : [`--encryption-config=${word(encryptionConfig)}`];
+}
+
+function positionFlags(query: ListQuery): string[] {
+  const flags = [
+    ['--continue', query.continueToken],
+    ['--resource-version', query.resourceVersion],
+    ['--resource-version-match', query.resourceVersionMatch],
+  ] as const;
+  return flags.flatMap(([flag, text]) => (text === '' ? [] : [`${flag}=${word(text)}`]));
+}
+
+function commandLine(
+  words: readonly string[],
+  connection: NamedConnection | undefined,
+  note: string,
+): string {
+  if (connection === undefined) return words.join(' ') + note;
+  return [...words, ...accessFlags(connection)].join(' ') + (note || accessNote(connection));
+}
+
+/** The first page's read. */
+function etcdctlOf(
+  { target, options }: CommandParts,
+  connection: NamedConnection | undefined,
+): string {
+  const { range, limit, revision, note } = firstRead(target, options);
+  const flags = [
+    ...(limit > 0n ? [`--limit=${limit.toString()}`] : []),
+    ...(revision > 0n ? [`--rev=${revision.toString()}`] : []),
+    ...(connection?.reader.serializable ? ['--consistency=s'] : []),
+  ];
+  return commandLine(['etcdctl get', range, ...flags], connection, note);
+}
+
+interface FirstRead {
+  readonly range: string;
+  readonly limit: bigint;
+  readonly revision: bigint;
+  /** A comment below the command, or empty. */
+  readonly note: string;
+}
+
+function firstRead(target: ListTarget, options: ListOptions): FirstRead {
+  const { limit } = options.predicate;
+  if (!options.recursive) {
+    const root = storePathPrefix(target.root);
+    const key = utf8Lossy(etcdKey(root, prepareKey(target.path, options.key, false)));
+    return { range: word(key), limit: 0n, revision: revisionOf(target, options), note: '' };
+  }
+  const prefix = keyPrefixOf(target, options.key);
+  const { revision, continueKey } = validateListOptions(prefix, options);
+  if (continueKey === undefined) {
+    return { range: `--prefix ${word(utf8Lossy(prefix))}`, limit, revision, note: '' };
+  }
+  const start = utf8Lossy(continueKey);
+  const range = (from: string): string => `${word(from)} ${word(rangeEndText(prefix))}`;
+  if (!start.endsWith('\0')) return { range: range(start), limit, revision, note: '' };
+  return {
+    range: range(start.slice(0, -1)),
+    limit: limit > 0n ? limit + 1n : limit,
+    revision,
+    note: '\n# This also returns the key before the start key, because an argument cannot end in NUL.',
+  };
+}
+
+function revisionOf(target: ListTarget, options: ListOptions): bigint {
+  return validateListOptions(keyPrefixOf(target, options.key), options).revision;
+}
+
+/** A prefix ends in `/`, so its end is UTF-8 too. */
+function rangeEndText(prefix: Uint8Array): string {
+  const end = prefixEnd(prefix);
+  return utf8Strict(end) ?? utf8Lossy(end);
+}

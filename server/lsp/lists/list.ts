@@ -1,0 +1,301 @@
+/** The list request: events while it runs, totals and commands when it ends. */
+import type { CacheStatus } from '../../store/cache/interfaces';
+import type { Clock } from '../../common/clock';
+import type { Log } from '../../common/log';
+import { cellText } from '../../common/text/escape';
+import { thousands } from '../../common/text/numbers';
+import { keyText } from '../../kube/print/keyText';
+import type { ListNotice } from '../../lists/notices';
+import { noticeText, type NoticeAdvice } from '../../notices/noticeText';
+import type { PreparedList } from '../../lists/prepare';
+import { runList, type ListHandlers, type ListOutcome } from '../../lists/run';
+import type { TableColumns } from '../../kube/printing/tableColumns';
+import type { StoreMetrics } from '../../metrics/storeMetrics';
+import { emptyRootSentence } from '../../notices/requestFailures';
+import { unreadableReason } from '../../notices/storeFailures';
+import type { Failure } from '../../protocol/errors';
+import type { ListDone, ListParams, ListTotal, Taken, UnreadableEntry } from '../../protocol/model';
+import type { OpenList } from '../../sources/source';
+import type { ListOptions, RequestRecord, TotalRecord } from '../../store/interfaces';
+import { requestForm, totalForm } from '../../store/receiptForm';
+import type { ListTarget } from '../../lists/targets/target';
+import type { ConnectionHolder } from '../connections/connectionHolder';
+import { engineGates } from '../engineGates';
+import { cancelled, failureOf, isEtcdFailure, badRequest } from '../failures';
+import { kindNames } from './kindNames';
+import { ListEventSender, type SendEvents } from './listEventSender';
+import { onConnection } from '../connections/onConnection';
+import type { MeasuredList, OpenConnection } from '../connections/openConnection';
+import type { Progress, StartProgress } from '../progress';
+import { pageQuery, requestOf } from './query';
+import { commandsFor } from './queryCommands';
+import { followRequests } from './requestDetails';
+import type { Router } from '../router';
+import { cellsOf, rowOf, type CellsOf } from './rows';
+import { ServedTotals } from './servedTotals';
+import type { ServerSettings } from '../settings';
+import type { WatchCacheManager } from '../watchCaches/watchCacheManager';
+
+export interface ListDeps {
+  readonly holder: ConnectionHolder;
+  readonly settings: Pick<ServerSettings, 'current'>;
+  readonly sendEvents: SendEvents;
+  /** Registers the handler for `etcdList/taken`. */
+  readonly onTaken: (take: (taken: Taken) => void) => void;
+  readonly startProgress: StartProgress;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly metrics: StoreMetrics;
+  readonly caches: WatchCacheManager;
+}
+
+export function registerList(router: Router, deps: ListDeps): void {
+  const running = new Map<string, ListEventSender>();
+  deps.onTaken(({ listId, seq }) => running.get(listId)?.acknowledge(seq));
+  router.handle('etcdList/list', async (params, { signal }) => {
+    const connection = deps.holder.required();
+    const { connectionNumber } = deps.holder;
+    if ((params.connectionNumber ?? connectionNumber) !== connectionNumber) {
+      throw badRequest('These rows are from an earlier connection. Run the list again.');
+    }
+    if (running.has(params.listId)) {
+      throw badRequest('A list with this listId is already running: wait for its end, or stop it.');
+    }
+    const isShown = params.follow && params.silent !== true;
+    const progress = isShown ? deps.startProgress('Fetching all pages') : undefined;
+    const asked = progress ? AbortSignal.any([signal, progress.signal]) : signal;
+    // Also ends a list that waits for its client.
+    const stop = AbortSignal.any([asked, connection.closed]);
+    const answers = params.acknowledged === true ? stop : undefined;
+    const events = new ListEventSender(params.listId, deps.sendEvents, deps.clock, answers);
+    running.set(params.listId, events);
+    try {
+      return await onConnection(connection, asked, () =>
+        list(params, connection, deps, {
+          events,
+          progress,
+          served: new ServedTotals(),
+          signal: stop,
+        }),
+      );
+    } finally {
+      events.dispose();
+      running.delete(params.listId);
+      progress?.end();
+    }
+  });
+}
+
+interface Running {
+  readonly events: ListEventSender;
+  readonly progress: Progress | undefined;
+  /** Stays empty unless an API server serves the list. */
+  readonly served: ServedTotals;
+  readonly signal: AbortSignal;
+}
+
+const noticeAdvice = ({ remedies }: OpenConnection): NoticeAdvice => ({
+  addConfig: `${remedies.addEncryptionConfig} to read them.`,
+  dropLimit: 'leave out the limit',
+});
+
+/** Rejects only if nothing was read. Later failures are in the result. */
+async function list(
+  params: ListParams,
+  connection: OpenConnection,
+  deps: ListDeps,
+  running: Running,
+): Promise<ListDone> {
+  const { events, signal } = running;
+  const { query, follow } = params;
+  const notice = (told: ListNotice): void => {
+    events.notice(cellText(noticeText(told, noticeAdvice(connection))));
+  };
+  const request = requestOf(pageQuery(params), follow);
+  const needsColumns = params.cells === true;
+  const prepared = await connection.source.prepare(request, { signal, notice, needsColumns });
+  const opened = await openList(params, prepared, connection, deps, running);
+  const unreadable: UnreadableEntry[] = [];
+  const cells = tellColumns(params, prepared.target, events);
+  const told = { notice, cells: () => cells && cellsOf(cells, deps.clock.now()) };
+  const run = await runList(prepared, eventsOf(told, unreadable, connection, running, params), {
+    ...opened,
+    signal,
+    measured: takeMeasured(params, prepared, connection),
+  });
+  const failure = failureOfList(events.failure ?? run.error, connection);
+  const total = await totalOf(run, opened, running, failure);
+  if (failure && isEtcdFailure(failure)) deps.log.warn(`etcdList/list: ${failure.sentence}`);
+  const { emptyRoot } = run;
+  if (emptyRoot !== undefined) events.notice(emptyRootSentence(emptyRoot, connection.remedies));
+  await events.sent();
+  return {
+    total,
+    unreadable,
+    ...(failure && { failure }),
+    ...(emptyRoot === undefined ? {} : { otherRoots: emptyRoot.others }),
+    commands: commandsFor(query, prepared.target, connection, follow),
+  };
+}
+
+interface Opened extends OpenList {
+  /** How a watch cache served the list. */
+  readonly notes?: (total: TotalRecord) => string[];
+}
+
+/** Throws the list's error if nothing was read. */
+async function totalOf(
+  { totals: { total: receipt }, error }: ListOutcome,
+  { counters, notes }: Opened,
+  { events, served }: Running,
+  failure: Failure | undefined,
+): Promise<ListTotal> {
+  const total = counters
+    ? await served.end(counters, failure)
+    : receipt && totalForm(receipt, Number);
+  if (total === undefined) throw error ?? new Error('a list without totals');
+  if (receipt && notes && error === undefined) {
+    for (const text of notes(receipt)) events.notice(text);
+  }
+  return total;
+}
+
+/** Undefined if cells were not requested, or kubectl shows only name and age. */
+function tellColumns(
+  { cells = false }: ListParams,
+  target: ListTarget,
+  events: ListEventSender,
+): TableColumns | undefined {
+  if (!cells) return undefined;
+  const { name, columns } = target;
+  const kind = kindNames(target);
+  events.columns({ resource: name, headers: columns?.headers ?? [], ...(kind && { kind }) });
+  return columns;
+}
+
+interface Told {
+  readonly notice: (notice: ListNotice) => void;
+  readonly cells: () => CellsOf | undefined;
+}
+
+/** The source, or a watch cache that is filled first where none runs. */
+async function openList(
+  params: ListParams,
+  list: PreparedList,
+  connection: OpenConnection,
+  { holder, settings, clock, log, metrics, caches }: ListDeps,
+  { events, served, signal }: Running,
+): Promise<Opened> {
+  if (params.query.serveFrom !== undefined) {
+    const store = await caches.storeFor(connection, list.target, params, signal);
+    const notes = (total: TotalRecord): string[] =>
+      servedNotes(list.options, total, store.status());
+    const etcd = connection.requireEtcd('watchCache').reader;
+    return { store, etcd, servedFrom: 'watchCache', notes };
+  }
+  const gates = engineGates(holder, settings);
+  return connection.source.open(list, {
+    signal,
+    engine: { clock, log, metrics, gates, guardUnlimitedReads: !params.confirmed },
+    countsCost: true,
+    onServedPage: (page, done) => {
+      if (done) served.addRequest(page);
+      events.page(page, done);
+    },
+  });
+}
+
+/** A list uses the measurement only if it was asked to; otherwise the measurement is dropped. */
+function takeMeasured(
+  { measured }: ListParams,
+  { keyPrefix }: PreparedList,
+  connection: OpenConnection,
+): MeasuredList | undefined {
+  const taken = connection.takeMeasured(keyPrefix);
+  return measured === true ? taken : undefined;
+}
+
+/** Unreadable objects named at most; a page of the panel cannot show more. */
+const MOST_UNREADABLE = 1000;
+
+function eventsOf(
+  { notice, cells }: Told,
+  unreadable: UnreadableEntry[],
+  connection: OpenConnection,
+  { events, progress, served }: Running,
+  { follow, cells: isPanel }: ListParams,
+): ListHandlers {
+  const detailsOf = isPanel ? followRequests() : undefined;
+  return {
+    notice,
+    rows: (items) => {
+      const read = cells();
+      return events.rows(items.map((item) => rowOf(item, read)));
+    },
+    request: (record, state) => {
+      events.request(requestForm(record, Number), state, detailsOf?.(record));
+      if (state === 'done' && isProof(record)) connection.noteStream?.('streamed');
+    },
+    fallback: () => {
+      connection.noteStream?.('refused');
+    },
+    page: async (page, totals) => {
+      const room = MOST_UNREADABLE - unreadable.length;
+      for (const { key, error } of page.unreadable.slice(0, room)) {
+        unreadable.push({
+          key: keyText(key),
+          reason: unreadableReason(error, connection.remedies),
+        });
+      }
+      served.addPage(page);
+      const total = totals.total ? totalForm(totals.total, Number) : served.total;
+      if (follow && total !== undefined) {
+        events.totals(total);
+        const pages = served.total?.requests ?? totals.pages;
+        progress?.report(`${thousands(total.returned)} rows, ${thousands(pages)} pages`);
+      }
+      await events.taken();
+    },
+  };
+}
+
+/** A stream that brought something proves that this etcd has RangeStream. */
+const isProof = ({ operation, refused, error, chunks = 0 }: RequestRecord): boolean =>
+  operation === 'listStream' && chunks > 0 && !refused && !error;
+
+function failureOfList(error: unknown, connection: OpenConnection): Failure | undefined {
+  if (error === undefined) return undefined;
+  const failure = failureOf(error, connection.remedies);
+  if (failure.code !== 'cancelled' || !connection.closed.aborted) return failure;
+  const { closedBy } = connection;
+  if (closedBy) return { code: 'etcd', sentence: `${closedBy.sentence} Run the list again.` };
+  return cancelled('The connection was closed while the list ran: run it again.').failure;
+}
+
+/**
+ * How a list was served that asked for the watch cache, which ignores the limit if the version is
+ * exactly `0` (rule C2).
+ */
+export function servedNotes(
+  { resourceVersion, predicate }: ListOptions,
+  { servedBy, returned, error }: TotalRecord,
+  { supportsProgress }: Pick<CacheStatus, 'supportsProgress'>,
+): string[] {
+  const { limit, continueToken } = predicate;
+  if (error !== undefined) return [];
+  if (servedBy === 'watchcache') {
+    if (resourceVersion !== '0' || limit <= 0n) return [];
+    const all = thousands(returned);
+    return [
+      `With resourceVersion=0 the watch cache ignores the limit of ${thousands(limit)}, as an API server's does: ${all} returned in one answer.`,
+    ];
+  }
+  const isConsistent = resourceVersion === '' && continueToken === '';
+  const why =
+    isConsistent && !supportsProgress
+      ? ': this etcd version does not report watch progress reliably'
+      : '';
+  return [
+    `${servedBy === 'mixed' ? 'A part of this list' : 'This list'} was passed on to etcd, as an API server would do${why}.`,
+  ];
+}

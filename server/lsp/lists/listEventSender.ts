@@ -1,0 +1,217 @@
+/**
+ * Sends a list's events in order, numbered without gaps, in batches: a list of thousands of short
+ * round trips must not bury the client under messages, or a stop would wait behind them.
+ */
+import type { Clock } from '../../common/clock';
+import { plainMessage } from '../../notices/failureText';
+import { FailureError } from '../../protocol/errors';
+import type {
+  ListColumns,
+  ListEvent,
+  ListTotal,
+  RequestDetails,
+  RequestEntry,
+  Row,
+} from '../../protocol/model';
+import type { ServedPage } from '../../protocol/served';
+
+/** Rows in one batch at most. */
+export const ROWS_AT_ONCE = 500;
+/** Maximum row text per batch, in UTF-16 units. A longer row gets its own batch. */
+export const TEXT_AT_ONCE = 1024 * 1024;
+/** Unacknowledged batches before the list waits. */
+const BATCHES_AHEAD = 4;
+/** Milliseconds between two batches that are not full: about 30 a second. */
+const BATCH_MS = 1000 / 30;
+
+type Body = ListEvent['body'];
+
+/** Resolves when the message was handed to the pipe; rejects when the client is gone. */
+export type SendEvents = (events: readonly ListEvent[]) => Promise<void>;
+
+export class ListEventSender {
+  private seq = 0;
+  private waiting: Body[] = [];
+  private waitingRows = 0;
+  private waitingText = 0;
+  private sentAt = -Infinity;
+  private timer: NodeJS.Timeout | undefined;
+  private last: Promise<void> = Promise.resolve();
+  private failed: FailureError | undefined;
+  /** The last `seq` of each unacknowledged batch. */
+  private unanswered: number[] = [];
+  private answered: (() => void) | undefined;
+
+  /** With `signal`, batches wait for `acknowledge` until the signal aborts. */
+  constructor(
+    private readonly listId: string,
+    private readonly send: SendEvents,
+    private readonly clock: Clock,
+    private readonly signal?: AbortSignal,
+  ) {
+    signal?.addEventListener('abort', () => this.answered?.(), { once: true });
+  }
+
+  /** Why a batch could not be handed over; nothing is sent after it. */
+  get failure(): FailureError | undefined {
+    return this.failed;
+  }
+
+  /** The client has taken every event up to this number. */
+  acknowledge(seq: number): void {
+    this.unanswered = this.unanswered.filter((last) => last > seq);
+    this.answered?.();
+    if (this.waiting.length > 0) this.schedule();
+  }
+
+  /** Replaces an earlier update of the same request. */
+  request(
+    request: RequestEntry,
+    state: 'started' | 'progress' | 'done',
+    details?: RequestDetails,
+  ): void {
+    const done = state === 'done';
+    this.replace({ kind: 'request', request, done, ...(details && { details }) }, (body) => {
+      return body.kind === 'request' && body.request.n === request.n;
+    });
+  }
+
+  /** Replaces the start of the same request. */
+  page(page: ServedPage, done: boolean): void {
+    this.replace(
+      { kind: 'page', page, done },
+      (body) => body.kind === 'page' && body.page.n === page.n,
+    );
+  }
+
+  totals(total: ListTotal): void {
+    this.replace({ kind: 'totals', total }, ({ kind }) => kind === 'totals');
+  }
+
+  columns(columns: ListColumns): void {
+    this.push({ kind: 'columns', columns });
+  }
+
+  notice(text: string): void {
+    this.push({ kind: 'notice', text });
+  }
+
+  /** Resolves when the client can take more. Rejects with `failure`. */
+  async rows(rows: readonly Row[]): Promise<void> {
+    for (let at = 0; at < rows.length;) {
+      await this.taken();
+      const part = this.fitting(rows.slice(at, at + ROWS_AT_ONCE - this.waitingRows));
+      at += part.length;
+      if (part.length > 0) this.addRows(part);
+      else this.flush();
+    }
+    await this.taken();
+  }
+
+  /** Resolves when all is sent and the client is not too far behind. Rejects with `failure`. */
+  async taken(): Promise<void> {
+    await this.last;
+    if (this.failed !== undefined) throw this.failed;
+    while (this.isAhead) await new Promise<void>((resolve) => (this.answered = resolve));
+  }
+
+  /** Sends queued events once the client is ready. Resolves when they are written, or fail. */
+  async sent(): Promise<void> {
+    await this.taken().catch(() => undefined);
+    this.flush();
+    await this.last;
+  }
+
+  private get isAhead(): boolean {
+    const { signal, unanswered } = this;
+    return signal?.aborted === false && unanswered.length >= BATCHES_AHEAD;
+  }
+
+  /** Drops queued events and sends no more. */
+  dispose(): void {
+    clearTimeout(this.timer);
+    this.waiting = [];
+  }
+
+  /** The first rows that still fit. */
+  private fitting(rows: readonly Row[]): readonly Row[] {
+    let text = this.waitingText;
+    let count = 0;
+    for (const row of rows) {
+      text += textOf(row);
+      if (text > TEXT_AT_ONCE && this.waitingRows + count > 0) break;
+      count += 1;
+    }
+    return rows.slice(0, count);
+  }
+
+  private get isFull(): boolean {
+    return this.waitingRows >= ROWS_AT_ONCE || this.waitingText >= TEXT_AT_ONCE;
+  }
+
+  /** Each batch has a single rows event. */
+  private addRows(rows: readonly Row[]): void {
+    this.waitingRows += rows.length;
+    this.waitingText += rows.reduce((sum, row) => sum + textOf(row), 0);
+    const at = this.waiting.findIndex(({ kind }) => kind === 'rows');
+    const found = this.waiting[at];
+    if (found?.kind !== 'rows') {
+      this.push({ kind: 'rows', rows });
+      return;
+    }
+    this.waiting[at] = { kind: 'rows', rows: [...found.rows, ...rows] };
+    this.schedule();
+  }
+
+  private replace(body: Body, isSame: (body: Body) => boolean): void {
+    const at = this.waiting.findLastIndex(isSame);
+    if (at >= 0) this.waiting[at] = body;
+    else this.push(body);
+  }
+
+  private push(body: Body): void {
+    this.waiting.push(body);
+    this.schedule();
+  }
+
+  /** Sends queued events now or soon. If the client lags, its next acknowledgement retries. */
+  private schedule(): void {
+    if (this.isAhead) return;
+    const left = this.sentAt + BATCH_MS - this.clock.monotonic();
+    if (left <= 0 || this.isFull) this.flush();
+    else
+      this.timer ??= setTimeout(() => {
+        this.timer = undefined;
+        if (!this.isAhead) this.flush();
+      }, left);
+  }
+
+  private flush(): void {
+    clearTimeout(this.timer);
+    this.timer = undefined;
+    if (this.waiting.length === 0 || this.failed !== undefined) return;
+    const { listId } = this;
+    const events = this.waiting.map((body) => ({ listId, seq: this.seq++, body }));
+    this.waiting = [];
+    this.waitingRows = 0;
+    this.waitingText = 0;
+    this.sentAt = this.clock.monotonic();
+    if (this.signal !== undefined) this.unanswered.push(this.seq - 1);
+    const sending = this.send(events).catch((error: unknown) => {
+      this.failed ??= notHandedOver(error);
+    });
+    this.last = Promise.all([this.last, sending]).then(() => undefined);
+  }
+}
+
+function textOf({ key, namespace, name, labels, cells = [] }: Row): number {
+  const read = cells.reduce((sum, cell) => sum + cell.length, 0);
+  const own = key.length + namespace.length + name.length + read;
+  return labels.reduce((sum, [label, value]) => sum + label.length + value.length, own);
+}
+
+function notHandedOver(error: unknown): FailureError {
+  const why = plainMessage(error instanceof Error ? error.message : String(error));
+  const sentence = `The list stopped because its rows could not be sent to VS Code (${why.replace(/\.$/, '')}). Run it again with a smaller limit.`;
+  return new FailureError({ code: 'internal', sentence }, error);
+}

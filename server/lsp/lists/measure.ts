@@ -1,0 +1,99 @@
+/** Measures a list without a limit, paged or streamed, before the user confirms it. */
+import { meanWeightOf } from '../../store/cache/sizeCheck';
+import { prefixEnd } from '../../common/bytes';
+import type { Clock } from '../../common/clock';
+import { keyPrefixOf, listForTarget, type PreparedList } from '../../lists/prepare';
+import { activeFilters, plainRequest } from '../../lists/request';
+import type { StoreMetrics } from '../../metrics/storeMetrics';
+import type { ListQuery, Measure } from '../../protocol/model';
+import type { Source } from '../../sources/source';
+import { estimatedBytes, readSample } from '../../store/guard';
+import type { RequestRecord } from '../../store/interfaces';
+import { ReceiptBuilder } from '../../store/receipt';
+import type { ConnectionHolder } from '../connections/connectionHolder';
+import { onConnection } from '../connections/onConnection';
+import type { OpenConnection } from '../connections/openConnection';
+import { requestOf, willStream } from './query';
+import type { Router } from '../router';
+import type { WatchCacheManager } from '../watchCaches/watchCacheManager';
+
+export interface MeasureParts {
+  readonly holder: ConnectionHolder;
+  readonly clock: Clock;
+  readonly metrics: StoreMetrics;
+  readonly caches: WatchCacheManager;
+}
+
+export function registerMeasure(router: Router, parts: MeasureParts): void {
+  router.handle('etcdList/measure', async (query, call): Promise<Measure> => {
+    const connection = parts.holder.required();
+    return onConnection(connection, call.signal, (signal) =>
+      measure(query, connection, parts, signal),
+    );
+  });
+}
+
+/**
+ * A limited read returns the whole count. The next list shows it as a sample, unless it
+ * was for filling a watch cache.
+ */
+async function measure(
+  query: ListQuery,
+  connection: OpenConnection,
+  { clock, metrics, holder, caches }: MeasureParts,
+  signal: AbortSignal,
+): Promise<Measure> {
+  const notice = (): undefined => undefined;
+  const { source } = connection;
+  if (query.serveFrom !== undefined) connection.requireEtcd('watchCache');
+  const list = await source.prepare(requestOf(query), { signal, notice });
+  if (source.etcd === undefined) return measureServed(list, source, signal);
+  const { target } = list;
+  const fills = query.serveFrom !== undefined && !caches.running(connection, target);
+  const key = fills ? keyPrefixOf(target) : list.keyPrefix;
+  const { reader } = source.etcd;
+  const records: RequestRecord[] = [];
+  const receipt = new ReceiptBuilder(clock, (record, state) => {
+    if (state === 'done') records.push(record);
+  });
+  const { groupResource } = target;
+  const context = {
+    etcd: reader,
+    receipt,
+    metrics,
+    groupResource,
+    clock,
+    signal,
+  };
+  const reply = await readSample(context, { key, rangeEnd: prefixEnd(key) });
+  const { count } = reply;
+  const bytes = estimatedBytes(reply, count);
+  connection.noteMeasured(fills ? undefined : { keyPrefix: key, requests: records, count, bytes });
+  if (fills) {
+    const weight = Math.round(meanWeightOf(reply.kvs) * Number(count));
+    const budget = caches.room(connection, target);
+    return { keys: String(count), bytes: weight, budget, streams: false };
+  }
+  const streams = willStream(query, holder);
+  // A stream comes in parts, each of which the budget bounds.
+  const budget = streams ? -1 : reader.byteBudget;
+  return { keys: String(count), bytes, budget, streams };
+}
+
+/** Objects that are read to estimate the size of a list through an API server. */
+const SAMPLE_OBJECTS = 10n;
+
+/** The server counts only lists without selectors, so with one this is an upper bound. */
+async function measureServed(
+  { request, target }: PreparedList,
+  source: Source,
+  signal: AbortSignal,
+): Promise<Measure> {
+  const all = listForTarget(plainRequest(target.name, request.namespace, SAMPLE_OBJECTS), target);
+  const { store } = await source.open(all, { signal });
+  const { items, remainingItemCount } = await store.getList(all.options);
+  const keys = BigInt(items.length) + (remainingItemCount ?? 0n);
+  const mean = items.reduce((sum, { size }) => sum + size, 0) / Math.max(1, items.length);
+  const budget = activeFilters(request).length > 0 ? -1 : source.byteBudget;
+  return { keys: String(keys), bytes: Math.round(mean * Number(keys)), budget, streams: false };
+}

@@ -1,0 +1,157 @@
+/** One stored object as a document: one read of its key. */
+import { utf8Strict } from '../../common/bytes';
+import { cellText } from '../../common/text/escape';
+import { thousands } from '../../common/text/numbers';
+import { detectEncoding } from '../../kube/decode/encoding';
+import { DecodeError, TransformError } from '../../kube/decode/errors';
+import { decodeObject, type StoredObject } from '../../kube/decode/object';
+import { readByKey } from '../../kube/encryption/encryption';
+import { metadataFields } from '../../kube/fields/selectableFields';
+import { yamlText } from '../../kube/print/encode';
+import { keyText } from '../../kube/print/keyText';
+import { withoutManagedFields } from '../../kube/print/managedFields';
+import { isMasked, toPrintable } from '../../kube/print/printable';
+import { isSecret, mayBeSecret } from '../../kube/print/secrets';
+import type { Remedies } from '../../notices/remedies';
+import { unreadableReason } from '../../notices/storeFailures';
+import type { OpenedObject, OpenObjectParams } from '../../protocol/model';
+import type { Source, StoredEntry } from '../../sources/source';
+import type { ConnectionHolder } from '../connections/connectionHolder';
+import { InvalidParamsError, badRequest } from '../failures';
+import { listedTarget } from '../knownTargets';
+import { onConnection } from '../connections/onConnection';
+import type { OpenConnection } from '../connections/openConnection';
+import type { Router } from '../router';
+
+/** Bytes shown of a value that is neither an object nor text. */
+const MOST_HEX = 64 * 1024;
+const CHANGED =
+  'The connection has changed since this object was listed: list again, and open it from there.';
+const MASKED = '(masked)\n';
+
+type ReadObject = Omit<OpenedObject, 'connectionNumber'>;
+
+export function registerOpenObject(
+  router: Router,
+  holder: Pick<ConnectionHolder, 'required' | 'connectionNumber'>,
+): void {
+  router.handle('etcdList/openObject', async (params, { signal }) => {
+    const connection = holder.required();
+    const { connectionNumber } = holder;
+    if ((params.connectionNumber ?? connectionNumber) !== connectionNumber)
+      throw badRequest(CHANGED);
+    const key = keyOf(params.key);
+    const revision = revisionOf(params.revision);
+    const { stored, compacted } = await onConnection(connection, signal, (both) =>
+      connection.source.readObject({ resource: params.resource, key, revision }, both),
+    );
+    if (stored === undefined) throw badRequest(missing(key, revision, compacted));
+    const object = { ...opened(stored, params, connection), connectionNumber };
+    return compacted ? { ...object, warning: latestWarning(revision, object.warning) } : object;
+  });
+}
+
+function missing(key: Uint8Array, revision: bigint, compacted: boolean): string {
+  if (compacted) {
+    return `Revision ${String(revision)} is compacted, and there is no object ${keyText(key)} any more: it was deleted since; list again.`;
+  }
+  const when = revision === 0n ? 'now' : `at revision ${String(revision)}`;
+  return `There is no object ${keyText(key)} ${when}: it was deleted or never existed; list again.`;
+}
+
+function latestWarning(revision: bigint, warning: string): string {
+  const latest = `Revision ${String(revision)} is compacted: this is the latest state.`;
+  return warning === '' ? latest : `${latest}\n${warning}`;
+}
+
+function keyOf(hex: string): Uint8Array {
+  if (hex === '' || hex.length % 2 !== 0 || !/^[0-9a-f]*$/i.test(hex)) {
+    throw new InvalidParamsError('"key" of the parameters must be an etcd key in hex.');
+  }
+  return Buffer.from(hex, 'hex');
+}
+
+function revisionOf(text: string): bigint {
+  if (text === '') return 0n;
+  const revision = /^\d{1,19}$/.test(text) ? BigInt(text) : -1n;
+  if (revision >= 0n && revision < 2n ** 63n) return revision;
+  throw new InvalidParamsError('"revision" of the parameters must be a revision in digits.');
+}
+
+function decode({ key, value }: StoredEntry, { etcd }: Source): StoredObject {
+  const plain = etcd ? readByKey(etcd, value, key) : value;
+  return decodeObject(plain, metadataFields(true), undefined, 'metadata');
+}
+
+/** In the version that `etcd-list get` prints. */
+function opened(
+  stored: StoredEntry,
+  params: OpenObjectParams,
+  connection: OpenConnection,
+): ReadObject {
+  const title = titleOf(stored.key);
+  const target = listedTarget(params.resource, connection);
+  try {
+    const { key, modRevision } = stored;
+    const decoded = decode(stored, connection.source);
+    const object = target?.convert?.(decoded) ?? decoded;
+    const group = target?.groupResource.group ?? '';
+    const options = { key, modRevision, reveal: params.reveal, group };
+    const { value, warning, damage } = toPrintable(object, options);
+    const masked = (isSecret(object) || isMasked(object, key)) && !params.reveal;
+    const shown = withoutManagedFields(value);
+    return {
+      title: `${title}.yaml`,
+      text: yamlText(shown, 'kubectl'),
+      ...(shown !== value && { wholeText: yamlText(value, 'kubectl') }),
+      warning: warningOf(warning, damage),
+      masked,
+    };
+  } catch (error) {
+    if (!(error instanceof DecodeError || error instanceof TransformError)) throw error;
+    return openedBytes(stored, params, title, error, connection.remedies);
+  }
+}
+
+function warningOf(warning: string | undefined, damage: string | undefined): string {
+  const damaged =
+    damage === undefined
+      ? []
+      : [`This object is damaged and shown as far as it could be read (${cellText(damage)}).`];
+  return [...damaged, ...(warning === undefined ? [] : [warning])].join(' ');
+}
+
+/** The last parts of the key, such as `web/nginx-1`. */
+function titleOf(key: Uint8Array): string {
+  return keyText(key).split('/').filter(Boolean).slice(-2).join('/') || keyText(key);
+}
+
+/** A damaged Secret is still a Secret, so its whole value is masked. */
+function openedBytes(
+  { key, value }: StoredEntry,
+  { reveal }: OpenObjectParams,
+  title: string,
+  error: DecodeError | TransformError,
+  remedies: Remedies,
+): ReadObject {
+  const masked = !reveal && mayBeSecret(key, value);
+  const reason = unreadableReason(error, remedies);
+  const encrypted = detectEncoding(value).kind === 'encrypted';
+  const readable = encrypted ? undefined : utf8Strict(value);
+  const text = readable ?? hexDump(value);
+  const what = readable === undefined ? 'shown in hex' : 'shown as it is stored';
+  const problem =
+    error instanceof TransformError
+      ? `This object is ${reason}.`
+      : `This value is not a readable Kubernetes object (${reason}).`;
+  const warning = `${problem} Its value is ${masked ? 'masked' : what}.`;
+  return { title, text: masked ? MASKED : text, warning, masked };
+}
+
+function hexDump(value: Uint8Array): string {
+  const shown = Buffer.from(value.subarray(0, MOST_HEX)).toString('hex');
+  const lines = shown.match(/.{1,64}/g) ?? [];
+  const rest = value.length - MOST_HEX;
+  const more = rest > 0 ? [`… ${thousands(rest)} bytes more`] : [];
+  return [...lines, ...more, ''].join('\n');
+}

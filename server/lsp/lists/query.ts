@@ -1,0 +1,63 @@
+/** The query bar's texts as a list request. */
+import { plainMessage } from '../../notices/failureText';
+import { unescapeFieldValue } from '../../kube/selectors';
+import { activeFilters, READ_MODES, withName, type ListRequest } from '../../lists/request';
+import type { ListParams, ListQuery } from '../../protocol/model';
+import type { ConnectionHolder } from '../connections/connectionHolder';
+import { badRequest } from '../failures';
+
+/** Throws `FailureError` if the limit is not a number. */
+export function requestOf(query: ListQuery, toEnd = false): ListRequest {
+  const request = {
+    ...query,
+    resource: query.resource.trim(),
+    limit: limitOf(query.limit),
+    toEnd,
+    stream: READ_MODES[query.readMode],
+  };
+  return withName(request, nameOf(query));
+}
+
+/** The query at the position of the next page. A token has its own revision. */
+export function pageQuery({ query, position }: Pick<ListParams, 'query' | 'position'>): ListQuery {
+  if (position === undefined) return query;
+  const { continueToken } = position;
+  return { ...query, continueToken, resourceVersion: '', resourceVersionMatch: '' };
+}
+
+/** Undefined when a person has changed the selectors of a query for one object. */
+export function nameOf(query: ListQuery): string | undefined {
+  const [, text] = /^metadata\.name=([^=,]*)$/.exec(query.fieldSelector) ?? [];
+  if (query.named !== true || activeFilters(query).length > 1 || text === undefined)
+    return undefined;
+  const name = unescapeFieldValue(text);
+  return typeof name === 'string' ? name : undefined;
+}
+
+const maxInt64 = 2n ** 63n - 1n;
+
+/** Undefined when it is not an int64. */
+export function parseLimit(text: string): bigint | undefined {
+  const trimmed = text.trim();
+  if (trimmed === '') return 0n;
+  if (!/^[+-]?\d{1,19}$/.test(trimmed)) return undefined;
+  const limit = BigInt(trimmed.replace(/^\+/, ''));
+  return limit > maxInt64 || limit < -maxInt64 - 1n ? undefined : limit;
+}
+
+function limitOf(text: string): bigint {
+  const limit = parseLimit(text);
+  if (limit !== undefined) return limit;
+  throw badRequest(
+    `The limit "${plainMessage(text)}" is not a whole number. Leave it empty for no limit.`,
+  );
+}
+
+/** Whether a list that may stream (rule S1) would. */
+export function willStream(
+  { readMode }: Pick<ListQuery, 'readMode'>,
+  holder: Pick<ConnectionHolder, 'current' | 'rangeStreamGate'>,
+): boolean {
+  if (readMode !== 'auto') return readMode === 'stream';
+  return holder.rangeStreamGate && holder.current?.rangeStream().answer !== 'notSupported';
+}

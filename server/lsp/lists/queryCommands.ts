@@ -1,0 +1,44 @@
+/** The commands request. A custom resource's definition is read when there is a connection. */
+import { listForTarget } from '../../lists/prepare';
+import type { ListQuery, QueryCommands } from '../../protocol/model';
+import type { ListTarget } from '../../lists/targets/target';
+import { commandTexts } from './commandTexts';
+import type { ConnectionHolder } from '../connections/connectionHolder';
+import { badRequest } from '../failures';
+import { knownTarget } from '../knownTargets';
+import type { OpenConnection } from '../connections/openConnection';
+import { requestOf } from './query';
+import type { Router } from '../router';
+
+export function registerQueryCommands(router: Router, holder: ConnectionHolder): void {
+  router.handle('etcdList/commands', async ({ follow = false, ...query }, { signal }) => {
+    const target = await targetOf(query, holder, signal);
+    return commandsFor(query, target, holder.current, follow);
+  });
+}
+
+export function commandsFor(
+  query: ListQuery,
+  target: ListTarget,
+  connection: OpenConnection | undefined,
+  follow: boolean,
+): QueryCommands {
+  const request = requestOf(query, follow);
+  // Only etcdctl's command needs the fields parsed, and an API server may know more of them.
+  const hasKeys = connection?.source.cannot.keys === undefined;
+  const { options } = listForTarget(hasKeys ? request : { ...request, fieldSelector: '' }, target);
+  return commandTexts({ query, target, options, connection: connection?.access, follow });
+}
+
+async function targetOf(
+  query: ListQuery,
+  { current }: ConnectionHolder,
+  signal: AbortSignal,
+): Promise<ListTarget> {
+  if (current !== undefined) {
+    return current.source.findTarget(query, { signal, notice: () => undefined });
+  }
+  const known = knownTarget(query.resource.trim(), undefined);
+  if (known.kind === 'target') return known.target;
+  throw badRequest('Connect to a cluster to copy commands for a custom resource.');
+}

@@ -1,0 +1,45 @@
+/** Items of the engine as rows of the grid. */
+import { toHex } from '../../common/bytes';
+import { truncate } from '../../common/text/escape';
+import { keyText } from '../../kube/print/keyText';
+import { hasMaskedColumns, isMasked, MASK } from '../../kube/print/printable';
+import type { StoredObject } from '../../kube/decode/object';
+import type { TableColumns } from '../../kube/printing/tableColumns';
+import type { Row } from '../../protocol/model';
+import type { ListItem } from '../../store/interfaces';
+import type { StoredValue } from '../../lists/targets/target';
+
+/** The table cells of an object. Empty for values that are not objects. */
+export type CellsOf = (object: StoredObject) => readonly string[];
+
+/** What is longer than a screen is cut. */
+const MAX_CELL_LENGTH = 1000;
+
+export function cellsOf({ cells }: TableColumns, now: number): CellsOf {
+  const short = (text: string): string => truncate(text, MAX_CELL_LENGTH);
+  return (object) => cells(object, now).map(short);
+}
+
+/** A value that is not an object uses its key as its name. */
+export function rowOf(
+  { key, modRevision, size, object: { object } }: ListItem<StoredValue>,
+  cells?: CellsOf,
+): Row {
+  const read = cells && { cells: object ? shownCells(object, key, cells) : [] };
+  const shared = { key: toHex(key), version: modRevision.toString(), size, ...read };
+  if (object === undefined) {
+    return { ...shared, namespace: '', name: keyText(key), labels: [], created: '' };
+  }
+  const { namespace, name, creationTimestamp } = object.metadata;
+  const labels = shownLabels(object, key);
+  return { ...shared, namespace, name, labels, created: creationTimestamp ?? '' };
+}
+
+function shownCells(object: StoredObject, key: Uint8Array, cells: CellsOf): readonly string[] {
+  return hasMaskedColumns(object, key) ? cells(object).map(() => MASK) : cells(object);
+}
+
+function shownLabels(object: StoredObject, key: Uint8Array): Row['labels'] {
+  const labels = [...object.metadata.labels];
+  return isMasked(object, key) ? labels.map(([name]) => [name, MASK]) : labels;
+}

@@ -1,0 +1,76 @@
+/** Sums the pages of a list through an API server, and adds the server's own counters. */
+import type { ServerCost } from '../../sources/apiServer/serverCost';
+import type { Page } from '../../lists/run';
+import type { Failure } from '../../protocol/failure';
+import type { ServedPage, ServedTotal, ServerCounts } from '../../protocol/served';
+import type { ServerCounters } from '../../sources/source';
+
+export class ServedTotals {
+  private sum: ServedTotal | undefined;
+
+  /** Undefined before the first request has ended. */
+  get total(): ServedTotal | undefined {
+    return this.sum;
+  }
+
+  addRequest({ n, rows, bytes, durationMs }: ServedPage): void {
+    const { sum } = this;
+    this.sum = {
+      servedBy: 'apiServer',
+      requests: n,
+      returned: (sum?.returned ?? 0) + rows,
+      bytes: (sum?.bytes ?? 0) + bytes,
+      durationMs: (sum?.durationMs ?? 0) + durationMs,
+      resourceVersion: sum?.resourceVersion ?? null,
+      continue: '',
+      remainingItemCount: null,
+    };
+  }
+
+  /** Call it after `addRequest`, if the request succeeded. */
+  addPage({ resourceVersion, continueToken, remainingItemCount }: Page): void {
+    this.sum &&= {
+      ...this.sum,
+      resourceVersion: resourceVersion > 0n ? resourceVersion.toString() : null,
+      continue: continueToken,
+      remainingItemCount: remainingItemCount === null ? null : Number(remainingItemCount),
+    };
+  }
+
+  /** The rows are complete by now, so a stop only loses the counters. */
+  async end(
+    counters: ServerCounters,
+    failure: Failure | undefined,
+  ): Promise<ServedTotal | undefined> {
+    const { sum } = this;
+    if (sum === undefined) return undefined;
+    if (failure) return { ...sum, error: { code: failure.code, message: failure.sentence } };
+    const cost = await counters.cost().catch(() => ({ unknown: 'reading them was stopped' }));
+    return 'unknown' in cost
+      ? { ...sum, whyUncounted: cost.unknown }
+      : { ...sum, counts: countsOf(cost) };
+  }
+}
+
+function countsOf({ etcd, cache, otherLists }: ServerCost): ServerCounts {
+  return {
+    ...(etcd && {
+      etcd: known({
+        requests: etcd.requests,
+        fetched: etcd.fetched,
+        evaluated: etcd.evaluated,
+        returned: etcd.returned,
+      }),
+    }),
+    ...(cache && { watchCache: known({ evaluated: cache.fetched, returned: cache.returned }) }),
+    otherLists,
+  };
+}
+
+function known(figures: Readonly<Record<string, number | undefined>>): Record<string, number> {
+  return Object.fromEntries(
+    Object.entries(figures).flatMap(([name, count]) =>
+      count === undefined ? [] : [[name, count]],
+    ),
+  );
+}

@@ -1,0 +1,55 @@
+/** The language server's process. */
+import '../common/quiet';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createConnection, ProposedFeatures } from 'vscode-languageserver/node';
+import { demoStarter } from './connections/demoProcess';
+import { startEarly, workerStarter } from './language/workerThread';
+
+/** The exit code after a crash, so that the client restarts the server. */
+const CRASHED = 70;
+
+const connection = createConnection(ProposedFeatures.all);
+
+/** An uncaught error leaves the state unknown, so report it and exit. */
+function lastResort(error: unknown): void {
+  const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
+  const leave = (): void => process.exit(CRASHED);
+  // The client may be gone, so do not wait for it indefinitely.
+  setTimeout(leave, 1000);
+  const [sentence = ''] = text.split('\n');
+  process.stderr.write(`error: the language server ends after a fault of its own: ${sentence}\n`);
+  const message = `The language server ends after a fault of its own: ${text}`;
+  try {
+    connection.sendNotification('window/logMessage', { type: 1, message }).then(leave, leave);
+  } catch {
+    leave();
+  }
+}
+
+// The client is gone, so exit silently.
+process.stdout.on('error', () => process.exit(0));
+process.on('uncaughtException', lastResort);
+process.on('unhandledRejection', lastResort);
+
+function productVersion(): string {
+  try {
+    const text = readFileSync(join(__dirname, '..', '..', 'package.json'), 'utf8');
+    const { version } = JSON.parse(text) as { readonly version: string };
+    return version;
+  } catch {
+    return '';
+  }
+}
+
+const startWorker = startEarly(workerStarter(join(__dirname, 'worker.js')));
+
+// The thread loads its code while this one loads the server's.
+void import('./server').then(({ startServer }) => {
+  startServer({
+    connection,
+    startDemo: demoStarter(join(__dirname, '..', 'demo', 'main.js')),
+    startWorker,
+    version: productVersion(),
+  });
+});

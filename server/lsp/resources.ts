@@ -1,0 +1,60 @@
+/** What can be listed: the built-in resources and what is stored. */
+import { qualifiedName } from '../common/groupResource';
+import { BUILT_IN, type Resource } from '../kube/resources/resources';
+import type { ResourceEntry } from '../protocol/model';
+import { MOST_DEFINITIONS } from '../lists/targets/definitions';
+import type { ConnectionHolder } from './connections/connectionHolder';
+import type { OpenConnection } from './connections/openConnection';
+import type { Router } from './router';
+
+export function registerResources(router: Router, holder: ConnectionHolder): void {
+  router.handle('etcdList/resources', async (_, { signal }) => {
+    const connection = holder.current;
+    if (connection === undefined) return BUILT_IN.map((resource) => entryOf(resource, false));
+    return storedResources(connection, AbortSignal.any([signal, connection.closed]));
+  });
+  router.handle('etcdList/namespaces', async (_, { signal }) => {
+    const connection = holder.required();
+    return connection.source.namespaces(AbortSignal.any([signal, connection.closed]));
+  });
+}
+
+/** Keys only: definitions are large, and one is read when its resource is listed. */
+async function storedResources(
+  connection: OpenConnection,
+  signal: AbortSignal,
+): Promise<ResourceEntry[]> {
+  const { stored, others } = await connection.source.resourceNames(signal);
+  const builtIn = BUILT_IN.map((resource) =>
+    entryOf(resource, stored.has(qualifiedName(resource))),
+  );
+  await readDefinitionNames(connection, signal);
+  const defined = connection.definitionNames;
+  connection.discoveredResources = new Map(
+    defined &&
+      [...others].flatMap(([name, found]) => (found && !defined.has(name) ? [[name, found]] : [])),
+  );
+  return [...builtIn, ...[...others.keys()].map((name) => customEntry(connection, name))];
+}
+
+/** Reads at most 2,000 names, keys only, and keeps them in the connection. Returns their number. */
+export async function readDefinitionNames(
+  connection: OpenConnection,
+  signal: AbortSignal,
+): Promise<number> {
+  const names = await connection.source.definitionNames(signal);
+  connection.noteDefinitionNames(names.length < MOST_DEFINITIONS ? new Set(names) : undefined);
+  return names.length;
+}
+
+function entryOf(resource: Resource, stored: boolean): ResourceEntry {
+  const { kind, namespaced = true } = resource;
+  return { name: qualifiedName(resource), kind, namespaced, stored };
+}
+
+/** Kind and scope are those of a definition that was read, else not known. */
+function customEntry(connection: OpenConnection, name: string): ResourceEntry {
+  const { kind = '', namespaced } = connection.definitions.get(name) ?? {};
+  const byKeys = connection.discoveredResources.get(name)?.namespaced;
+  return { name, kind, namespaced: namespaced ?? byKeys ?? true, stored: true };
+}

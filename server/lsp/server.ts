@@ -1,0 +1,294 @@
+/** The one composition root of the language server. */
+import {
+  MessageType,
+  ShowMessageNotification,
+  TextDocuments,
+  TextDocumentSyncKind,
+  type Connection,
+  type ShowMessageParams,
+} from 'vscode-languageserver/node';
+import { TextDocument } from 'vscode-languageserver-textdocument';
+import { systemClock } from '../common/clock';
+import type { Log } from '../common/log';
+import { readSmallFile } from '../common/smallFile';
+import { registerCheck } from './lists/check';
+import { registerCompare } from './compare';
+import { registerExplorer } from './explorer';
+import { registerExplainList } from './explainList';
+import { registerMeasure, type MeasureParts } from './lists/measure';
+import { registerQueryCommands } from './lists/queryCommands';
+import { registerConnection } from './connections/connection';
+import { registerConnectionHelp } from './connections/connectionHelp';
+import { ConnectionHolder } from './connections/connectionHolder';
+import { registerContexts, type ContextParts } from './connections/registerContexts';
+import type { StartDemo } from './connections/demoProcess';
+import { engineGates } from './engineGates';
+import { registerHover } from './hover';
+import { MetricsPort } from './metrics/metricsPort';
+import { registerReadMetrics, registerShowMetrics } from './metrics/readMetrics';
+import { DocumentWorker, type StartThread } from './language/documentWorker';
+import { withQueryHover, registerExplain } from './language/explainQuery';
+import { registerFileQueries } from './language/fileQueries';
+import { registerObjectAt } from './language/objectAt';
+import { registerPastedRequest } from './language/pastedRequest';
+import { queryCapabilities } from './language/queryCapabilities';
+import { languageCapabilities, registerLanguage, type Language } from './language/registerLanguage';
+import { registerSelectorInputs } from './language/selectorInputs';
+import { serverFacts } from './serverFacts';
+import { registerList } from './lists/list';
+import { LabelStore, type LabelStoreParts } from './labelIndexes/labelStore';
+import { registerOpenObject } from './lists/openObject';
+import { progressStarter } from './progress';
+import { registerResources } from './resources';
+import { createRouter, type Router } from './router';
+import { isTrusted, ServerSettings } from './settings';
+import { statusLogger } from './connections/statusLog';
+import { registerToken } from './tokens/token';
+import { registerUsage } from './usage';
+import { WatchCacheManager, registerWatchCaches } from './watchCaches/watchCacheManager';
+import { createStoreMetrics, type StoreMetrics } from '../metrics/storeMetrics';
+import type { LspNotification, LspNotifications } from '../protocol/lsp';
+import { Taken } from '../protocol/model';
+import { fits } from '../protocol/schema';
+import { etcdOpener } from '../sources/openSource';
+
+export interface ServerParts {
+  readonly connection: Connection;
+  readonly startDemo: StartDemo;
+  readonly startWorker: StartThread;
+  readonly version: string;
+}
+
+/** Registers everything and listens. */
+export function startServer({ connection, startDemo, startWorker, version }: ServerParts): void {
+  const send = sender(connection);
+  const log = logOf(connection);
+  const settings = new ServerSettings((text) => {
+    log.warn(text);
+  });
+  const logStatus = statusLogger(log);
+  const onStatus: (() => void)[] = [];
+  const holder = new ConnectionHolder((status) => {
+    logStatus(status);
+    for (const listener of onStatus) listener();
+    // A client that is gone needs no status.
+    send('etcdList/statusChanged', status).catch(() => undefined);
+  }, systemClock.now());
+  const fault = (text: string): void => {
+    connection.console.error(text);
+  };
+  const failure = (text: string): void => {
+    log.warn(text);
+  };
+  const router = createRouter(connection, { fault, failure });
+  const startProgress = progressStarter(() => connection.window.createWorkDoneProgress());
+  const metrics = createStoreMetrics();
+  const caches = watchCaches(send, { settings, holder, log, metrics });
+  registerWatchCaches(router, caches);
+  const shared = { holder, settings, startProgress, clock: systemClock, log, metrics, caches };
+  const readFile = readSmallFile;
+  const loadReader = async () => (await import('../etcd/connect')).connect;
+  registerConnection(router, { ...shared, etcdOpener, readFile, startDemo });
+  registerConnectionHelp(router, { ...shared, loadReader, readFile });
+  registerList(router, {
+    ...shared,
+    sendEvents: (events) => send('etcdList/listEvents', events),
+    onTaken: taking(connection),
+  });
+  registerOthers(router, shared, send);
+  registerCompare(router, shared, (progress) => send('etcdList/compareProgress', progress));
+  const documents = new TextDocuments(TextDocument);
+  documents.listen(connection);
+  const stored = labelStore(shared, onStatus);
+  const worker = new DocumentWorker({ startThread: startWorker, after, fault });
+  const language = startLanguage(connection, { worker, documents, stored, settings });
+  const facts = () => serverFacts(holder, settings.current);
+  const explaining = { worker, documents, stored, facts };
+  registerHover(router, documents, holder, withQueryHover(explaining, language.hover));
+  registerFileQueries(router, documents, worker);
+  registerPastedRequest(router, worker);
+  registerObjectAt(router, documents);
+  registerSelectorInputs(router, holder, stored);
+  registerExplain(router, explaining);
+  registerExplainList(router, { holder, facts: explaining.facts });
+  const port = metricsPort(connection, metrics, log);
+  lifecycle(connection, { holder, worker, settings, port }, version, () => {
+    stored.settingsChanged();
+    language.settingsChanged();
+  });
+  connection.listen();
+}
+
+/** Its samples are not the user's lists, so they do not count in the metrics that are shown. */
+function labelStore(parts: Omit<LabelStoreParts, 'metrics'>, onStatus: (() => void)[]): LabelStore {
+  const stored = new LabelStore({ ...parts, metrics: createStoreMetrics() });
+  onStatus.push(() => {
+    stored.connectionChanged();
+  });
+  return stored;
+}
+
+function taking(connection: Connection): (take: (taken: Taken) => void) => void {
+  return (take) => {
+    connection.onNotification('etcdList/taken', (value: unknown) => {
+      // Nobody waits for an answer: what is no such notification is not told of.
+      if (fits(Taken, value)) take(value);
+    });
+  };
+}
+
+interface CacheParts {
+  readonly settings: ServerSettings;
+  readonly holder: ConnectionHolder;
+  readonly log: Log;
+  readonly metrics: StoreMetrics;
+}
+
+function watchCaches(
+  send: Send,
+  { settings, holder, log, metrics }: CacheParts,
+): WatchCacheManager {
+  return new WatchCacheManager({
+    limitMiB: () => settings.current['watchCache.memoryLimitMiB'],
+    gates: () => engineGates(holder, settings),
+    // A client that is gone needs to know of none.
+    send: (infos) => void send('etcdList/watchCaches', infos).catch(() => undefined),
+    ...{ clock: systemClock, log, metrics },
+  });
+}
+
+/** Requests that need little. */
+function registerOthers(router: Router, shared: MeasureParts & ContextParts, send: Send): void {
+  const { holder, clock, metrics, caches } = shared;
+  registerResources(router, holder);
+  registerExplorer(router, holder);
+  registerUsage(router, holder, (progress) => send('etcdList/usageProgress', progress));
+  registerContexts(router, shared);
+  registerCheck(router, holder, caches);
+  registerMeasure(router, shared);
+  registerQueryCommands(router, holder);
+  registerOpenObject(router, holder);
+  registerToken(router, holder);
+  registerShowMetrics(router, metrics);
+  registerReadMetrics(router, clock);
+}
+
+function metricsPort(connection: Connection, metrics: StoreMetrics, log: Log): MetricsPort {
+  return new MetricsPort({
+    metrics,
+    warn: (message) => {
+      log.warn(message);
+      const shown: ShowMessageParams = { type: MessageType.Warning, message };
+      // A client that is gone needs no warning.
+      connection.sendNotification(ShowMessageNotification.type, shown).catch(() => undefined);
+    },
+    info: (text) => {
+      log.info(text);
+    },
+  });
+}
+
+type Send = <N extends LspNotification>(method: N, value: LspNotifications[N]) => Promise<void>;
+
+function sender(connection: Connection): Send {
+  return (method, value) => connection.sendNotification(method, value);
+}
+
+function logOf({ console }: Connection): Log {
+  return {
+    debug: (text) => {
+      console.debug(text);
+    },
+    info: (text) => {
+      console.info(text);
+    },
+    warn: (text) => {
+      console.warn(text);
+    },
+  };
+}
+
+interface LanguageServices {
+  readonly worker: DocumentWorker;
+  readonly documents: TextDocuments<TextDocument>;
+  readonly stored: LabelStore;
+  readonly settings: ServerSettings;
+  readonly holder: ConnectionHolder;
+}
+
+function startLanguage(
+  connection: Connection,
+  { worker, documents, stored, settings }: Omit<LanguageServices, 'holder'>,
+): Language {
+  return registerLanguage(connection, {
+    worker,
+    documents,
+    stored,
+    after,
+    severities: () => settings.current['diagnostics.severity'],
+    schemaCompletes: () => settings.current.schemaCompletion,
+    // An editor that cannot fetch them again fetches them when it will.
+    refresh: () => {
+      connection.languages.inlayHint.refresh().catch(() => undefined);
+      connection.sendRequest('workspace/codeLens/refresh').catch(() => undefined);
+    },
+  });
+}
+
+/** Calls once after that many milliseconds; the result takes it back. */
+function after(ms: number, action: () => void): () => void {
+  const timer = setTimeout(action, ms);
+  return () => {
+    clearTimeout(timer);
+  };
+}
+
+interface Living extends Pick<LanguageServices, 'holder' | 'worker' | 'settings'> {
+  readonly port: MetricsPort;
+}
+
+function lifecycle(
+  connection: Connection,
+  { holder, worker, settings, port }: Living,
+  version: string,
+  changed: () => void,
+): void {
+  const take = (value: unknown): void => {
+    settings.take(value);
+    holder.setGate(settings.current.rangeStream);
+    port.apply(settings.current['metrics.port']);
+    changed();
+  };
+  const trust = (): void => {
+    holder.trust();
+    port.trust();
+  };
+  let registerQueryFeatures = (): void => undefined;
+  connection.onInitialize(({ initializationOptions, capabilities }) => {
+    take(initializationOptions);
+    if (isTrusted(initializationOptions)) trust();
+    const forQueries = queryCapabilities(capabilities, connection);
+    registerQueryFeatures = forQueries.register;
+    return {
+      capabilities: {
+        textDocumentSync: { openClose: true, change: TextDocumentSyncKind.Incremental },
+        hoverProvider: true,
+        ...languageCapabilities,
+        ...forQueries.initial,
+      },
+      serverInfo: { name: 'etcd-list-explorer', version },
+    };
+  });
+  connection.onInitialized(() => {
+    registerQueryFeatures();
+  });
+  connection.onNotification('etcdList/trustGranted', trust);
+  connection.onNotification('etcdList/settings', take);
+  const end = (): void => {
+    holder.end();
+    worker.dispose();
+    port.stop();
+  };
+  connection.onShutdown(end);
+  connection.onExit(end);
+}

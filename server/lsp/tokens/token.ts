@@ -1,0 +1,139 @@
+/** Requests about continue tokens: decode, encode, hover. */
+import { equalBytes } from '../../common/bytes';
+import { plainMessage } from '../../notices/failureText';
+import { hasWebToken } from '../../common/webTokens';
+import {
+  pastedToken,
+  resourceBeforeToken,
+  type FoundToken,
+  type TokenPlace,
+} from '../../language/continueTokens';
+import { encodeTokenFields, explainToken, unescapeText } from '../../language/explainContinueToken';
+import type { DecodeTokenParams, EncodeTokenParams, TokenFacts } from '../../protocol/token';
+import type { ConnectionHolder } from '../connections/connectionHolder';
+import { badRequest } from '../failures';
+import type { OpenConnection } from '../connections/openConnection';
+import type { Router } from '../router';
+import { hoverToken } from './tokenHover';
+import {
+  fitsScope,
+  listText,
+  otherListWarning,
+  otherScopeText,
+  tokenList,
+  type TokenList,
+} from './tokenList';
+import { checkRevision } from './tokenRevision';
+
+export function registerToken(router: Router, holder: ConnectionHolder): void {
+  router.handle('etcdList/decodeToken', (params, { signal }) =>
+    decodeToken(params, holder.current, signal),
+  );
+  router.handle('etcdList/encodeToken', (params) => encodeToken(params, holder.current));
+  router.handle('etcdList/hoverToken', (params, { signal }) =>
+    hoverToken({ ...params, before: '' }, holder.current, signal),
+  );
+}
+
+const MAX_WAIT_MS = 5000;
+
+async function decodeToken(
+  params: DecodeTokenParams,
+  connection: OpenConnection | undefined,
+  signal: AbortSignal,
+): Promise<TokenFacts> {
+  const { text, askEtcd } = params;
+  const found = pastedToken(text);
+  const list = queryList(params, connection);
+  const { accepted, ...explained } = explainToken(found.token, list?.prefix);
+  const facts = { ...shownToken(found, text, explained), ...explained };
+  if (accepted === undefined) return facts;
+  const { start, resourceVersion } = accepted;
+  const pasted = ifFits(start, listOfUrl(text, found, connection));
+  if (!askEtcd || connection === undefined || resourceVersion < 0n) {
+    return { ...facts, ...compareLists(start, list, pasted) };
+  }
+  const search = { prefix: (pasted ?? ifFits(start, list))?.prefix, guess: pasted === undefined };
+  const { check, guessed } = await checkRevision(connection, accepted, search, signal, MAX_WAIT_MS);
+  const origin = pasted ?? tokenList(guessed ?? '', '', connection);
+  return { ...facts, ...compareLists(start, list, origin), onEtcd: check };
+}
+
+function shownToken(
+  found: FoundToken,
+  text: string,
+  { verdict }: Pick<TokenFacts, 'verdict'>,
+): Pick<TokenFacts, 'token' | 'foundIn' | 'besideCredential'> {
+  const shown = { token: found.token, foundIn: foundIn(found) };
+  if (verdict === 'credential') return { ...shown, token: '' };
+  return hasWebToken(text) ? { ...shown, besideCredential: true } : shown;
+}
+
+function listOfUrl(
+  text: string,
+  { start }: FoundToken,
+  connection: OpenConnection | undefined,
+): TokenList | undefined {
+  const url = resourceBeforeToken(text, start);
+  return url && tokenList(url.resource, url.namespace, connection);
+}
+
+const ifFits = (start: string, list: TokenList | undefined): TokenList | undefined =>
+  list && fitsScope(start, list) ? list : undefined;
+
+function encodeToken(
+  params: EncodeTokenParams,
+  connection: OpenConnection | undefined,
+): TokenFacts {
+  const start = unescapeText(params.start);
+  if (start === undefined) {
+    throw badRequest('The start key has a backslash that begins no escape: write \\\\ for one.');
+  }
+  const version = unescapeText(params.version) ?? params.version;
+  const revision = params.resourceVersion.trim();
+  if (!/^-?\d+$/.test(revision)) {
+    throw badRequest(
+      `The resourceVersion "${plainMessage(revision)}" is not a whole number: write digits.`,
+    );
+  }
+  const token = encodeTokenFields(version, BigInt(revision), start);
+  const list = queryList(params, connection);
+  const { accepted, ...explained } = explainToken(token, list?.prefix);
+  const scope = accepted && compareLists(start, list, undefined);
+  return { token, foundIn: 'edited fields', ...explained, ...scope };
+}
+
+/** A field selector does not narrow a list that has a token (rule N1). */
+function queryList(
+  { resource, namespace }: DecodeTokenParams | EncodeTokenParams,
+  connection: OpenConnection | undefined,
+): TokenList | undefined {
+  return tokenList(resource.trim() === '' ? 'pods' : resource.trim(), namespace, connection);
+}
+
+/** `origin` is the list that made the token, if a pasted URL or etcd shows it. */
+function compareLists(
+  start: string,
+  list: TokenList | undefined,
+  origin: TokenList | undefined,
+): Pick<TokenFacts, 'listed' | 'otherList'> {
+  if (list === undefined) return {};
+  const listed = listText(list);
+  if (origin !== undefined && !equalBytes(origin.prefix, list.prefix)) {
+    return { listed, otherList: otherListWarning(listText(origin), list) };
+  }
+  if (fitsScope(start, list)) return { listed };
+  return { listed, otherList: otherListWarning(otherScopeText(list), list) };
+}
+
+const places: Readonly<Record<TokenPlace, string>> = {
+  raw: 'the token alone',
+  quoted: 'a quoted text',
+  parameter: "a URL's continue parameter",
+  metadata: "a list's metadata",
+  text: 'a longer text',
+};
+
+function foundIn({ place, percentEncoded }: FoundToken): string {
+  return percentEncoded ? `${places[place]}, percent-encoded` : places[place];
+}

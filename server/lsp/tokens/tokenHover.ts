@@ -1,0 +1,114 @@
+/** The hover of a continue token. */
+import { findWebTokens, WEB_TOKEN_WARNING } from '../../common/webTokens';
+import { findResource } from '../../kube/resources/resources';
+import {
+  findCutTokens,
+  listKindIn,
+  mayContainToken,
+  resourceBeforeToken,
+  tokenAt,
+  type FoundToken,
+  type ListedResource,
+} from '../../language/continueTokens';
+import { explainToken } from '../../language/explainContinueToken';
+import { cutTokenMarkdown, tokenMarkdown, type TokenContext } from '../../language/tokenMarkdown';
+import * as names from '../../protocol/names';
+import type { HoverToken, HoverTokenParams } from '../../protocol/token';
+import type { OpenConnection } from '../connections/openConnection';
+import {
+  fitsScope,
+  otherListWarning,
+  otherScopeText,
+  tokenList,
+  type TokenList,
+} from './tokenList';
+import { checkRevision } from './tokenRevision';
+
+export interface HoveredText extends HoverTokenParams {
+  /** The text above the line, if known. */
+  readonly before: string;
+}
+
+const MAX_WAIT_MS = 2000;
+
+export async function hoverToken(
+  { line, character, before }: HoveredText,
+  connection: OpenConnection | undefined,
+  signal: AbortSignal,
+): Promise<HoverToken | null> {
+  const isHovered = ({ start, end }: Pick<FoundToken, 'start' | 'end'>): boolean =>
+    start <= character && character <= end;
+  const credential = findWebTokens(line).find(isHovered);
+  if (credential !== undefined) return { ...credential, markdown: WEB_TOKEN_WARNING, token: '' };
+  if (!mayContainToken(line)) return null;
+  const found = tokenAt(line, character);
+  if (found !== undefined) {
+    const { token, start, end } = found;
+    const markdown = await explain(token, listAround(found, line, before), connection, signal);
+    return { markdown: `${markdown}\n\n${inspectLink(token)}`, start, end, token };
+  }
+  const part = findCutTokens(line).find(isHovered);
+  if (part === undefined) return null;
+  const { token, start, end } = part;
+  const { resource, namespace } = listAround(part, line, before);
+  const markdown = cutTokenMarkdown(part.cut, { kind: kindOf(resource), namespace });
+  return { markdown, start, end, token };
+}
+
+interface ListAround extends ListedResource {
+  /** A URL names the namespace too. A list's kind does not. */
+  readonly isScopeKnown: boolean;
+}
+
+/** The resource is empty if the text does not name it. */
+function listAround({ start, place }: FoundToken, line: string, before: string): ListAround {
+  const listed = resourceBeforeToken(line, start);
+  if (listed !== undefined) return { ...listed, isScopeKnown: true };
+  const resource = place === 'metadata' ? listKindIn(`${before}\n${line.slice(0, start)}`) : '';
+  return { resource, namespace: '', isScopeKnown: false };
+}
+
+const kindOf = (resource: string): string => findResource(resource)?.resource.kind ?? '';
+
+async function explain(
+  token: string,
+  around: ListAround,
+  connection: OpenConnection | undefined,
+  signal: AbortSignal,
+): Promise<string> {
+  const facts = explainToken(token, undefined);
+  const { accepted } = facts;
+  if (accepted === undefined) return tokenMarkdown(facts, { kind: '', namespace: '', remarks: [] });
+  const list = tokenList(around.resource, around.namespace, connection);
+  const fits = list === undefined || fitsScope(accepted.start, list);
+  const context = fits
+    ? { kind: kindOf(around.resource), namespace: around.namespace, remarks: [] }
+    : otherScopeContext(around, list);
+  if (accepted.resourceVersion < 0n || connection === undefined)
+    return tokenMarkdown(facts, context);
+  const search = { prefix: fits ? list?.prefix : undefined, guess: false };
+  const { check } = await checkRevision(connection, accepted, search, signal, MAX_WAIT_MS);
+  const remarks = [...context.remarks, `${check.title}. ${check.detail}`.trim()];
+  return tokenMarkdown(facts, { ...context, remarks });
+}
+
+function otherScopeContext({ resource, isScopeKnown }: ListAround, list: TokenList): TokenContext {
+  if (isScopeKnown) {
+    return { kind: '', namespace: '', remarks: [otherListWarning(otherScopeText(list), list)] };
+  }
+  // A PodList may be that of one namespace.
+  return {
+    kind: list.scope === 'allNamespaces' ? kindOf(resource) : '',
+    namespace: '',
+    remarks: [],
+  };
+}
+
+/** A Markdown link that opens the token inspector on this token, whatever characters it holds. */
+export function inspectLink(token: string): string {
+  const argument = encodeURIComponent(JSON.stringify([token])).replace(
+    /[()'*]/g,
+    (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`,
+  );
+  return `[Inspect](command:${names.commands.inspectToken}?${argument})`;
+}

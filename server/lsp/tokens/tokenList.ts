@@ -1,0 +1,74 @@
+/** The list that a continue token is used in, and whether the token fits its scope. */
+import { DEFAULT_ROOT } from '../../kube/resources/resources';
+import { keyPrefixOf } from '../../lists/prepare';
+import { StoreError } from '../../store/errors';
+import { prefixTarget, type ListTarget } from '../../lists/targets/target';
+import { lastKeyOf } from '../../lists/targets/tokenOnEtcd';
+import { knownTarget } from '../knownTargets';
+import type { OpenConnection } from '../connections/openConnection';
+
+export interface TokenList {
+  readonly name: string;
+  /** With its trailing slash. */
+  readonly prefix: Uint8Array;
+  /** `unknown` for an etcd prefix, and for a custom resource whose definition was not read. */
+  readonly scope: 'namespace' | 'allNamespaces' | 'cluster' | 'unknown';
+  /** Empty unless the scope is a namespace. */
+  readonly namespace: string;
+}
+
+/** Undefined where the resource is not known, or the namespace cannot be one. Sends nothing. */
+export function tokenList(
+  resource: string,
+  namespace: string,
+  connection: OpenConnection | undefined,
+): TokenList | undefined {
+  if (resource === '') return undefined;
+  const known = knownTarget(resource, connection);
+  if (known.kind === 'unknown') return undefined;
+  if (known.kind === 'target') {
+    return listOfTarget(known.target, known.target.namespaced ? namespace : '');
+  }
+  const target = prefixTarget(`${connection?.root ?? DEFAULT_ROOT}${known.path}`);
+  return listOfTarget({ ...target, name: known.name }, namespace);
+}
+
+function listOfTarget(target: ListTarget, namespace: string): TokenList | undefined {
+  const { name, path, kind, namespaced } = target;
+  try {
+    if (namespace !== '') {
+      const prefix = keyPrefixOf(target, `${path}/${namespace}`);
+      return { name, prefix, scope: 'namespace', namespace };
+    }
+    const whole = namespaced ? 'allNamespaces' : 'cluster';
+    const scope = kind === 'values' ? 'unknown' : whole;
+    return { name, prefix: keyPrefixOf(target), scope, namespace };
+  } catch (error) {
+    if (error instanceof StoreError) return undefined;
+    throw error;
+  }
+}
+
+/** Only the tokens of a list of all namespaces have a slash: no object's name can. */
+export function fitsScope(start: string, { scope }: TokenList): boolean {
+  const lastKey = lastKeyOf(start);
+  if (lastKey === undefined || scope === 'unknown') return true;
+  return lastKey.includes('/') === (scope === 'allNamespaces');
+}
+
+export function listText({ name, scope, namespace }: TokenList): string {
+  if (scope === 'namespace') return `${name} in namespace ${namespace}`;
+  return scope === 'allNamespaces' ? `${name} in all namespaces` : name;
+}
+
+/** The kind of list that made a token that does not fit this one. */
+export function otherScopeText({ scope }: TokenList): string {
+  return scope === 'allNamespaces'
+    ? 'one namespace, or of a resource without namespaces'
+    : 'all namespaces';
+}
+
+/** `origin` completes "a list of". */
+export function otherListWarning(origin: string, list: TokenList): string {
+  return `The token seems to be from a list of ${origin}, but this list is of ${listText(list)}. The API server does not notice, and starts the page at the wrong key.`;
+}

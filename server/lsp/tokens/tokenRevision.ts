@@ -1,0 +1,53 @@
+/** Asks the open connection about a continue token, for the hover and the inspector. */
+import type { RevisionCheck } from '../../protocol/token';
+import {
+  describeTokenOnEtcd,
+  type TokenOnEtcd,
+  type TokenPosition,
+  type TokenSearch,
+} from '../../lists/targets/tokenOnEtcd';
+import { failureOf } from '../failures';
+import type { OpenConnection } from '../connections/openConnection';
+
+export interface CheckedRevision {
+  readonly check: RevisionCheck;
+  /** The common resource that had the token's last key, if the list's prefix did not. */
+  readonly guessed?: string | undefined;
+}
+
+const KINDS: Readonly<Record<TokenOnEtcd['kind'], RevisionCheck['kind']>> = {
+  found: 'available',
+  unconfirmed: 'available',
+  compacted: 'compacted',
+  missing: 'elsewhere',
+  future: 'elsewhere',
+};
+
+/** Gives up after `maxWaitMs`. */
+export async function checkRevision(
+  connection: OpenConnection,
+  token: TokenPosition,
+  search: TokenSearch,
+  cancelled: AbortSignal,
+  maxWaitMs: number,
+): Promise<CheckedRevision> {
+  const { name, source, closed } = connection;
+  // Node.js 20 may collect an `AbortSignal.timeout` that only `AbortSignal.any` holds.
+  const late = new AbortController();
+  const timer = setTimeout(() => {
+    late.abort();
+  }, maxWaitMs);
+  const signal = AbortSignal.any([cancelled, closed, late.signal]);
+  try {
+    const result = await source.checkToken(token, search, signal);
+    const check = { kind: KINDS[result.kind], ...describeTokenOnEtcd(result, name) };
+    return { check, guessed: result.kind === 'found' ? result.guessed : undefined };
+  } catch (error) {
+    const { code, sentence } = failureOf(error);
+    if (code === 'internal' && !signal.aborted) throw error;
+    const detail = signal.aborted ? `It did not answer within ${maxWaitMs / 1000} s.` : sentence;
+    return { check: { kind: 'failed', title: `Not checked on ${name}`, detail } };
+  } finally {
+    clearTimeout(timer);
+  }
+}

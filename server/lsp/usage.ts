@@ -1,0 +1,133 @@
+/** What fills the connected etcd, measured as `etcd-list usage` does. */
+import { bytesText, counted } from '../common/text/numbers';
+import { plainMessage } from '../notices/failureText';
+import { isPrefix } from '../lists/request';
+import type { DatabaseSize, StorageUsage, UsageProgress, UsageRow } from '../protocol/usage';
+import type { ServerUsage } from '../sources/source';
+import {
+  totalOf,
+  type DatabaseUsage,
+  type ResourceUsage,
+  type UsageReport,
+} from '../sources/usage/model';
+import { fragmentedBytes, hasOtherRoots, isMostlyHistory } from '../sources/usage/reclaimable';
+import type { ConnectionHolder } from './connections/connectionHolder';
+import { onConnection } from './connections/onConnection';
+import type { Router } from './router';
+
+export function registerUsage(
+  router: Router,
+  holder: ConnectionHolder,
+  sendProgress: (progress: UsageProgress) => Promise<void>,
+): void {
+  router.handle('etcdList/usage', async ({ runId, isExact }, call) => {
+    const connection = holder.required();
+    const { source, root } = connection;
+    const onProgress = (resource: string, keys: number): void => {
+      // Fails only if the client is gone.
+      sendProgress({ runId, resource, keys }).catch(() => undefined);
+    };
+    const report = await onConnection(connection, call.signal, (signal) =>
+      source.measureUsage({ signal, isExact, onProgress }),
+    );
+    return 'rows' in report ? serverUsage(report) : storageUsage(report, root);
+  });
+}
+
+export function storageUsage(report: UsageReport, root: string): StorageUsage {
+  return {
+    total: report.total,
+    resources: report.resources.map(resourceRow),
+    databases: report.databases.map((database) => databaseSize(database, report)),
+    notes: notesOf(report, root),
+  };
+}
+
+function serverUsage({ rows }: ServerUsage): StorageUsage {
+  const filled = rows.filter(({ keys }) => keys > 0);
+  const unknown = filled.filter(({ bytes }) => bytes === undefined).length;
+  const noSize = `The API server reports no size for ${counted(unknown, 'resource')}. Kubernetes 1.34 and later report most sizes, but not that of events.`;
+  return {
+    total: {
+      keys: filled.reduce((sum, { keys }) => sum + keys, 0),
+      ...(unknown < filled.length && {
+        bytes: filled.reduce((sum, { bytes = 0 }) => sum + bytes, 0),
+      }),
+    },
+    resources: filled.map(({ resource, keys, bytes }) => ({
+      name: resource,
+      list: { resource, namespace: '' },
+      keys,
+      ...(bytes !== undefined && { bytes }),
+      namespaces: [],
+    })),
+    databases: [],
+    notes: [
+      'Estimated by the API server, about once a minute. For namespaces, exact sizes and the quota, connect to etcd.',
+      ...(unknown === 0 ? [] : [noSize]),
+    ],
+  };
+}
+
+/** Smaller namespaces share one row. */
+const MAX_NAMESPACES = 100;
+
+function resourceRow(usage: ResourceUsage): UsageRow {
+  const { resource, prefix, namespaces, keys, marginBytes, largestBytes } = usage;
+  const list = { resource, namespace: '' };
+  const rows = namespaces.slice(0, MAX_NAMESPACES).map(({ namespace, ...figures }): UsageRow => ({
+    ...figures,
+    name: namespace,
+    list: isPrefix(usage)
+      ? { ...list, resource: `${prefix}${namespace}/` }
+      : { resource, namespace },
+    namespaces: [],
+  }));
+  const rest = namespaces.slice(MAX_NAMESPACES);
+  if (rest.length > 0) {
+    const name = counted(rest.length, 'smaller namespace');
+    rows.push({ ...totalOf(rest), name, list, namespaces: [] });
+  }
+  return {
+    name: resource,
+    list,
+    keys,
+    bytes: usage.bytes,
+    marginBytes,
+    largestBytes,
+    namespaces: rows,
+  };
+}
+
+function databaseSize(database: DatabaseUsage, report: UsageReport): DatabaseSize {
+  const { endpoint, sizeBytes, inUseBytes, quotaBytes } = database;
+  const advice: string[] = [];
+  const free = fragmentedBytes(database);
+  if (free !== undefined) advice.push(`Defragmentation frees about ${bytesText(free)}.`);
+  if (isMostlyHistory(database, report)) {
+    const missed = report.isExact ? '' : ', or large objects that the sample missed';
+    advice.push(
+      `Current objects take ${bytesText(report.total.bytes)}. The rest is older revisions, which compaction frees${missed}.`,
+    );
+  }
+  return {
+    endpoint,
+    sizeBytes,
+    inUseBytes,
+    advice,
+    ...(quotaBytes !== undefined && { quotaBytes }),
+  };
+}
+
+function notesOf(report: UsageReport, root: string): string[] {
+  const { isExact, cost, otherKeys, silent } = report;
+  const method = isExact ? 'Sizes are exact.' : 'Sizes with ± are estimated from samples.';
+  const outside = `${counted(otherKeys, 'key')} are outside of ${plainMessage(root)}. To see them, edit the connection and change its storage root.`;
+  return [
+    `${method} Read ${counted(cost.keys, 'key')}, ${bytesText(cost.bytes)}, in ${counted(cost.requests, 'request')}.`,
+    ...(hasOtherRoots(report) ? [outside] : []),
+    ...silent.map(
+      (endpoint) => `${plainMessage(endpoint)} did not report the size of its database.`,
+    ),
+  ];
+}

@@ -1,0 +1,151 @@
+/** Replaces every name that is not known to be harmless. */
+import {
+  parseLabelSelectorDetailed,
+  requirementText,
+  splitFieldTerm,
+  splitFieldTerms,
+  type SelectorPart,
+} from '../../kube/selectors';
+import { fieldValues } from '../../language/selectors/selectableFields';
+import {
+  PUBLIC_FIELDS,
+  PUBLIC_GROUPS,
+  PUBLIC_KINDS,
+  PUBLIC_LABEL_KEYS,
+  PUBLIC_MATCH_RULES,
+  PUBLIC_NAMESPACES,
+  PUBLIC_PROGRAMS,
+  PUBLIC_RESOURCES,
+  PUBLIC_USERS,
+} from './publicNames';
+import type { ShownGroup } from './rankCallers';
+import type { RequestShape } from './requestShape';
+
+export const ANONYMIZED_NOTE =
+  'names are replaced, except those that Kubernetes itself defines (users, programs, namespaces, label keys, resources, fields, and values such as Running). Times, counts and sizes stay';
+
+/** A vendor's suffix after the version may name a company. */
+const AGENT = /^([a-z-]+)(?:\.exe)?(\/v\d{1,2}\.\d{1,3}\.\d{1,3})(?:[-+].*)?$/;
+
+/** A shape has this in place of names that vary between its requests. */
+const ANY = '*';
+
+/** Use one for a whole report: it always gives a name the same replacement, such as `user-2`. */
+export class Anonymizer {
+  private readonly numbers = new Map<string, Map<string, number>>();
+
+  user(name: string): string {
+    return this.replace('user', name, PUBLIC_USERS);
+  }
+
+  /** `agent` is a program and its version, such as `kubectl/v1.34.3`. */
+  agent(agent: string): string {
+    const [, program = agent, version = ''] = AGENT.exec(agent) ?? [];
+    return PUBLIC_PROGRAMS.has(program) ? program + version : this.replace('agent', agent);
+  }
+
+  address(address: string): string {
+    return this.replace('address', address);
+  }
+
+  namespace(name: string): string {
+    return this.replace('namespace', name, PUBLIC_NAMESPACES);
+  }
+
+  file(path: string): string {
+    return this.replace('file', path);
+  }
+
+  /** `name` is `PLURAL.GROUP`. */
+  resource(name: string): string {
+    if (PUBLIC_RESOURCES.has(name)) return name;
+    const plural = this.replace('resource', name);
+    const group = name.split('.').slice(1).join('.');
+    return group === '' ? plural : `${plural}.${this.replace('group', group, PUBLIC_GROUPS)}`;
+  }
+
+  /** Rebuilds the selector from its parts, so no unparsed text gets through. */
+  labelSelector(text: string): string {
+    const { requirements, error } = parseLabelSelectorDetailed(text.replaceAll(ANY, 'x'));
+    if (error !== null) return this.replace('selector', text);
+    const written = (part: SelectorPart | null): string =>
+      part === null ? '' : text.slice(part.span.start, part.span.end);
+    const terms = requirements.map(({ key, operator, values }) =>
+      requirementText({
+        key: this.replace('label', written(key), PUBLIC_LABEL_KEYS),
+        operator: operator?.name ?? 'exists',
+        values: values.map((value) => this.labelValue(written(key), written(value))),
+      }),
+    );
+    return terms.join(',');
+  }
+
+  fieldSelector(text: string, resource: string): string {
+    const terms = splitFieldTerms(text)
+      .filter((term) => term !== '')
+      .map(splitFieldTerm);
+    if (!terms.every((term) => term !== undefined)) return this.replace('selector', text);
+    return terms
+      .map(({ field, operator, value }) => {
+        const name = this.replace('field', field, PUBLIC_FIELDS);
+        return name + operator + this.fieldValue(resource, field, value);
+      })
+      .join(',');
+  }
+
+  shape(shape: RequestShape): RequestShape {
+    const { verb, scope, limit, resourceVersion, isContinued } = shape;
+    return {
+      verb,
+      resource: this.resource(shape.resource),
+      scope,
+      labelSelector: this.labelSelector(shape.labelSelector),
+      fieldSelector: this.fieldSelector(shape.fieldSelector, shape.resource),
+      limit,
+      resourceVersion,
+      resourceVersionMatch: this.replace('value', shape.resourceVersionMatch, PUBLIC_MATCH_RULES),
+      isContinued,
+    };
+  }
+
+  private labelValue(key: string, value: string): string {
+    if (value === ANY) return value;
+    return key === 'kubernetes.io/metadata.name'
+      ? this.namespace(value)
+      : this.replace('value', value);
+  }
+
+  private fieldValue(resource: string, field: string, value: string): string {
+    if (value === ANY || fieldValues(resource, field).includes(value)) return value;
+    if (field.endsWith('.kind') && PUBLIC_KINDS.has(value)) return value;
+    const isNamespace =
+      field.endsWith('.namespace') || (resource === 'namespaces' && field === 'metadata.name');
+    return isNamespace ? this.namespace(value) : this.replace('value', value);
+  }
+
+  private replace(kind: string, text: string, kept?: ReadonlySet<string>): string {
+    if (text === '' || kept?.has(text) === true) return text;
+    const numbers = this.numbers.get(kind) ?? new Map<string, number>();
+    const number = numbers.get(text) ?? numbers.size + 1;
+    this.numbers.set(kind, numbers.set(text, number));
+    return `${kind}-${number}`;
+  }
+}
+
+/** Lists each member, so that a new one fails to compile instead of leaking. Advice has no names. */
+export function anonymizeGroup(group: ShownGroup, names: Anonymizer): ShownGroup {
+  const { caller, requests, way, keys, bytes, advice } = group;
+  return {
+    caller: { user: names.user(caller.user), agent: names.agent(caller.agent) },
+    addresses: group.addresses.map((address) => names.address(address)),
+    namespaces: new Map(
+      [...group.namespaces].map(([name, count]) => [names.namespace(name), count]),
+    ),
+    shape: names.shape(group.shape),
+    requests,
+    way,
+    keys,
+    bytes,
+    advice,
+  };
+}

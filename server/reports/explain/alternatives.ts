@@ -1,0 +1,109 @@
+/** Similar requests, how each would be served, and what the client gets. */
+import { gatesOf } from '../../store/cache/versions/gates';
+import { activeFilters } from '../../lists/request';
+import type { ExplainRequest, ServerFacts } from './explainRequest';
+import { decide } from './decide';
+import { explore } from './decisionTree';
+import { likelyPath, type Alternative, type Trail, type Way } from './model';
+import { resourceOf } from './parseRequest';
+
+/** Empty for a refused request. */
+export function alternativesOf(
+  asked: ExplainRequest,
+  facts: ServerFacts,
+  trail: Trail,
+): readonly Alternative[] {
+  const { end } = likelyPath(trail);
+  if (end.way === 'refused') return [];
+  const isPrefix = asked.resource.startsWith('/');
+  const isList = !asked.named && !isOneKey(trail);
+  return [
+    ...(isList && asked.limit > 0n ? [withoutLimit(asked, facts)] : []),
+    ...(isPrefix || asked.resourceVersion === '0' ? [] : [resourceVersion0(asked, facts)]),
+    ...(isList && end.way !== 'etcdStream' && canStream(facts) ? [streamed(asked, facts)] : []),
+    ...(isList && !isPrefix ? [oneKey(asked, facts)] : []),
+  ];
+}
+
+const canStream = ({ version }: ServerFacts): boolean => gatesOf(version).has('EtcdRangeStream');
+
+/** Includes a get from the cache. */
+function isOneKey(trail: Trail): boolean {
+  return likelyPath(trail).steps.some(({ rule }) => rule === 'N2');
+}
+
+const trailOf = (asked: ExplainRequest, facts: ServerFacts): Trail =>
+  explore((context) => decide(asked, facts, context));
+
+const wayOf = (trail: Trail): Way => likelyPath(trail).end.way;
+
+function withoutLimit(asked: ExplainRequest, facts: ServerFacts): Alternative {
+  return {
+    name: 'withoutLimit',
+    title: 'Without a limit',
+    meaning:
+      'One answer has all matching objects, without a continue token. The server holds them all in memory at once.',
+    trail: trailOf({ ...asked, limit: 0n }, facts),
+  };
+}
+
+const ANY: Pick<ExplainRequest, 'resourceVersion' | 'resourceVersionMatch' | 'from'> = {
+  resourceVersion: '0',
+  resourceVersionMatch: '',
+  from: { kind: 'beginning' },
+};
+
+function resourceVersion0(asked: ExplainRequest, facts: ServerFacts): Alternative {
+  const trail = trailOf({ ...asked, ...ANY }, facts);
+  const ignored =
+    !asked.named && asked.limit > 0n ? ` The limit of ${asked.limit} is ignored.` : '';
+  const meaning =
+    wayOf(trail) === 'watchCache'
+      ? `The client gets whatever the cache has, which may be older than its last answer.${ignored}`
+      : 'Without a watch cache, etcd serves it like a request with no resourceVersion.';
+  return { name: 'resourceVersion0', title: 'With resourceVersion=0', meaning, trail };
+}
+
+/** Assumes that the gate is on and etcd has RangeStream. */
+function streamed(asked: ExplainRequest, facts: ServerFacts): Alternative {
+  const dropsLimit = activeFilters(asked).length > 0 && asked.limit > 0n;
+  const limit = dropsLimit ? 0n : asked.limit;
+  const trail = trailOf({ ...asked, limit, stream: 'auto' }, streaming(facts));
+  const changed = dropsLimit
+    ? 'Remove the limit to stream it. One answer then has all matching objects.'
+    : 'The client sees no difference: the same objects and the same continue token.';
+  const meaning =
+    wayOf(trail) === 'etcdStream'
+      ? changed
+      : 'Only lists that reach etcd are streamed. This one usually does not, so nothing changes.';
+  return { name: 'streamed', title: 'Streamed', meaning, trail };
+}
+
+function streaming(facts: ServerFacts): ServerFacts {
+  return {
+    ...facts,
+    gates: { ...facts.gates, EtcdRangeStream: true },
+    rangeStream: { answer: true, because: 'assumed for this alternative' },
+  };
+}
+
+function oneKey(asked: ExplainRequest, facts: ServerFacts): Alternative {
+  const { namespaced = true } = resourceOf(asked);
+  const needsNamespace = namespaced && asked.namespace === '';
+  const fields = [asked.fieldSelector, 'metadata.name=NAME'].filter((text) => text !== '');
+  const one: ExplainRequest = {
+    ...asked,
+    namespace: needsNamespace ? 'NAMESPACE' : asked.namespace,
+    fieldSelector: fields.join(','),
+    limit: 0n,
+    from: { kind: 'beginning' },
+  };
+  const where = needsNamespace ? ' in one namespace' : '';
+  const known = needsNamespace ? ' and namespace' : '';
+  return {
+    name: 'oneKey',
+    title: `One key: fields metadata.name=NAME${where}`,
+    meaning: `At most one object. You need its name${known}; limit and continue token have no effect.`,
+    trail: trailOf(one, facts),
+  };
+}

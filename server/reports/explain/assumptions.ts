@@ -1,0 +1,162 @@
+/** The assumptions of an estimate, as sentences. */
+import { bytesText, counted, thousands } from '../../common/text/numbers';
+import { rateText } from '../../common/text/figures';
+import type { ListStart } from './explainRequest';
+import type { EstimateRow, Matches, StoredKeys } from './estimateModel';
+import { START } from './estimatePlacement';
+
+export function assumptionsOf(
+  stored: StoredKeys,
+  rows: readonly EstimateRow[],
+  from: ListStart,
+): string[] {
+  const { bytesPerKey } = stored;
+  const has = (way: EstimateRow['way']): boolean => rows.some((row) => row.way === way);
+  return [
+    ...tooLargeWords(rows),
+    ...startWords(from),
+    ...matchWords(stored),
+    ...sourceWords(stored),
+    ...(has('watchCache')
+      ? [
+          'The watch cache answers without reading objects from etcd. A consistent read only asks etcd for its revision.',
+        ]
+      : []),
+    ...(has('etcdStream') && bytesPerKey !== undefined
+      ? [
+          'The chunks of a stream are sized as in etcd 3.7 with --max-request-bytes of 1.5 MiB, for objects of average size.',
+        ]
+      : []),
+    ...(bytesPerKey === undefined
+      ? ['The object size is not known, so no bytes are estimated.']
+      : [
+          'Memory is the largest reply and the selected objects, in their stored size. Decoded objects need more.',
+        ]),
+    ...(rows.some(({ isPartial }) => isPartial)
+      ? ['Some lists take more requests than this estimate follows. Their figures are minimums.']
+      : []),
+  ];
+}
+
+/** The most that one gRPC message can hold, by default in etcd's server and in the API server's client. */
+const LARGEST_REPLY = 2 ** 31 - 1;
+
+/** Pages alone can be so large: a stream sends chunks, and from the watch cache etcd sends nothing. */
+function tooLargeWords(rows: readonly EstimateRow[]): string[] {
+  const large = rows.flatMap(({ title, way, cost: { largestReply } }) => {
+    if (way !== 'etcdPages' || largestReply === undefined) return [];
+    const { likely, high } = largestReply;
+    if (likely > LARGEST_REPLY) return [`"${title}" (${bytesText(likely)})`];
+    return high > LARGEST_REPLY ? [`"${title}" (up to ${bytesText(high)})`] : [];
+  });
+  if (large.length === 0) return [];
+  return [
+    `A list fails when one reply of etcd is larger than gRPC's 2 GiB: ${large.join(', ')}. Read it in smaller pages.`,
+  ];
+}
+
+/** Says what the estimate cannot know about a list that continues another one. */
+function startWords(from: ListStart): string[] {
+  if (from.kind !== 'tokenOf') return [];
+  return [
+    `The continue token of ${from.list} is known only after that query has run, so this estimate starts at the first key. The real list starts later.`,
+  ];
+}
+
+function matchWords({ matches, source, keys }: StoredKeys): string[] {
+  switch (matches.kind) {
+    case 'all':
+      return [];
+    case 'known':
+      return [
+        'Every object was read, so the requests are exact unless something is written meanwhile.',
+      ];
+    case 'unknown':
+      return [
+        'How many objects match is not known: the estimate covers everything from all to none.',
+      ];
+    case 'run':
+      return uncheckedWords(keys - (matches.checkpoints.at(-1) ?? START).keys);
+    case 'share':
+      return shareWords(matches, source);
+  }
+}
+
+function uncheckedWords(unchecked: number): string[] {
+  if (unchecked === 0) return ['The run checked every key, so only the sizes are estimated.'];
+  return [
+    `The run did not check the last ${counted(unchecked, 'key')}. The estimate assumes the same match rate there, evenly spread. Its ranges cover everything from no match to all.`,
+  ];
+}
+
+/** `: one in every 100`. Empty where rounding would change the rate, as for 70 %. */
+function spacingWords(share: number): string {
+  const spacing = Math.round(1 / share);
+  return Math.abs(spacing * share - 1) < 0.01 && spacing > 1
+    ? `: one in every ${thousands(spacing)}`
+    : '';
+}
+
+type Share = Extract<Matches, { kind: 'share' }>;
+
+function shareWords({ share, clustered, counted }: Share, source: StoredKeys['source']): string[] {
+  if (counted === true) {
+    return share.likely >= 1 || share.likely <= 0
+      ? []
+      : [
+          `${rateText(share.likely)} of all keys match, but it is not known where. The estimate spreads them at random. If they are adjacent, the list may cost far less or far more.`,
+        ];
+  }
+  if (clustered === true) {
+    return [
+      'Matching objects are assumed to be adjacent: at best at the beginning of the keys, at worst at the end.',
+    ];
+  }
+  if (source.kind === 'given') {
+    return share.likely >= 1 || share.likely <= 0
+      ? []
+      : [
+          `Matching objects are assumed to be evenly spread${spacingWords(share.likely)}. If they are adjacent, the list may cost far less or far more.`,
+        ];
+  }
+  if (share.likely === 0) {
+    return [
+      `No object in the sample matches. Up to ${rateText(share.high)} of all keys still may, and if these are adjacent, a list may be full at once.`,
+    ];
+  }
+  const how =
+    clustered === 'perhaps'
+      ? 'The sampled ranges differ a lot, so matches may be adjacent: at best at the beginning of the keys, at worst at the end.'
+      : 'The estimate spreads them at random.';
+  return [
+    `${rateText(share.likely)} match, or ${rateText(share.low)} to ${rateText(share.high)} with 95 % confidence. ${how} The sample cannot see adjacent matches between the ranges it read.`,
+  ];
+}
+
+function sourceWords({ source, keys }: StoredKeys): string[] {
+  if (source.kind === 'given') return [];
+  const read = readWords(source, keys);
+  if (source.kind === 'index') return [`${read} read before.`];
+  const { cost, unreadable } = source;
+  const took = `${counted(cost.requests, 'request')}, ${counted(cost.keys, 'key')}, ${bytesText(cost.bytes)}`;
+  const left =
+    unreadable === 0
+      ? []
+      : [
+          `${thousands(unreadable)} of them cannot be read. A list that meets one fails, unless it skips them.`,
+        ];
+  return [`${read} read for this: ${took}.`, ...left];
+}
+
+/** What was sampled, with its verb. */
+function readWords(
+  { objects, places }: Exclude<StoredKeys['source'], { kind: 'given' }>,
+  keys: number,
+): string {
+  if (keys === 0) return 'An empty range was';
+  if (objects < keys) {
+    const where = places === 1 ? 'from the first key on' : `at ${places} places`;
+    return `${thousands(objects)} of ${thousands(keys)} keys, ${where}, were`;
+  }
+  return keys === 1 ? 'The one key was' : `All ${thousands(keys)} keys were`;
+}

@@ -1,0 +1,103 @@
+/** Decides what serves a list or get, in upstream's order. */
+import type { VersionFacts } from '../../store/cache/versions/rules';
+import { rulesOf } from '../../store/cache/versions/rulesByVersion';
+import { isAtLeast } from '../../store/cache/versions/version';
+import { StoreError } from '../../store/errors';
+import type { ExplainRequest, ServerFacts } from './explainRequest';
+import { decideDelegation } from './delegate';
+import { decideFromEtcd, keyText } from './fromEtcd';
+import { decideGet } from './get';
+import type { DecisionContext } from './decisionTree';
+import type { Outcome } from './model';
+import { optionsOf, positionOf, prefixOf, refusedBy } from './position';
+import { decidePrefix } from './prefix';
+import { parseRequest, type ParsedRequest, type RefusedRequest } from './parseRequest';
+import { sourcesOf } from './upstreamSources';
+import { hasWatchCache } from './watchCache';
+import { excerpt } from './excerpt';
+
+export function decide(
+  asked: ExplainRequest,
+  facts: ServerFacts,
+  context: DecisionContext,
+): Outcome {
+  if (asked.resource.startsWith('/')) return decidePrefix(asked, facts, context);
+  const read = parseRequest(asked);
+  if (read.kind === 'refused') return refusedByHandler(read, facts, context);
+  const { request } = read;
+  if (asked.named && !request.narrowed.recursive) return decideGet(request, facts, context);
+  narrowStep(request, facts, context);
+  const position = positionOf(request);
+  const validatesFirst = isAtLeast(facts.version, '1.33');
+  if (position instanceof StoreError && validatesFirst) {
+    return refusedBy(position, facts, context);
+  }
+  const hasCache = hasWatchCache(request.resource, facts, context);
+  if (position instanceof StoreError) {
+    return refusedByStorage(position, request, facts, hasCache, context);
+  }
+  if (!hasCache) return decideFromEtcd(request, facts, context);
+  return decideDelegation(request, facts, position, context);
+}
+
+function refusedByHandler(
+  { at, refusal }: RefusedRequest,
+  { version }: ServerFacts,
+  context: DecisionContext,
+): Outcome {
+  const { options, decode } = sourcesOf(version);
+  const source = at === 'options' ? options : decode;
+  const text = 'The API server refuses the request before it reaches storage.';
+  context.step({ rule: at === 'fields' ? 'F1' : 'O5', source, text });
+  return { way: 'refused', text: 'nothing is read.', refusal };
+}
+
+function narrowStep(request: ParsedRequest, facts: ServerFacts, context: DecisionContext): void {
+  const { asked, narrowed } = request;
+  const step = (text: string) => {
+    context.step({ rule: 'N1', source: sourcesOf(facts.version).narrow, text });
+  };
+  const fields = excerpt(asked.fieldSelector);
+  if (!narrowed.recursive) {
+    step(
+      `${fields} selects one name: the list becomes a read of one key, ${keyText(request, facts)}.`,
+    );
+  } else if (narrowed.namespace !== asked.namespace && narrowed.namespace !== '') {
+    step(`${fields} selects one namespace: the list reads only ${excerpt(narrowed.namespace)}.`);
+  }
+}
+
+/** Before Kubernetes 1.33, storage refuses invalid options only after the decision between cache and etcd. */
+function refusedByStorage(
+  error: StoreError,
+  request: ParsedRequest,
+  { version, gates }: ServerFacts,
+  hasCache: boolean,
+  context: DecisionContext,
+): Outcome {
+  const { validate, parse } = sourcesOf(version);
+  const { toEtcd } = rulesOf(version).shouldDelegateList(
+    optionsOf(request),
+    nothingKnown(request),
+    gates,
+  );
+  const ofEtcd = toEtcd || !hasCache;
+  const text = ofEtcd
+    ? 'The list goes to etcd, whose store refuses the options.'
+    : 'The cache cannot parse the resourceVersion, and fails with an internal error.';
+  context.step({ rule: 'O1', source: ofEtcd ? validate : parse, text });
+  const { status = 500, message, cause } = error;
+  const refusal =
+    ofEtcd || !(cause instanceof Error)
+      ? { status, message }
+      : { status: 500, message: cause.message };
+  return { way: 'refused', text: 'nothing is read.', refusal };
+}
+
+/** Not needed for a list with a version or token. */
+const nothingKnown = (request: ParsedRequest): VersionFacts => ({
+  keyPrefix: prefixOf(request),
+  supportsProgress: () => false,
+  hasSeen: () => false,
+  hasSnapshotFor: () => false,
+});

@@ -1,0 +1,83 @@
+/** Explores all outcomes of a decision that depends on unknown facts. */
+import { upperFirst } from '../../common/text/sentences';
+import type { Outcome, Step, Trail } from './model';
+
+/** A fact that a decision depends on. */
+export interface Question {
+  readonly rule: string;
+  readonly source: string;
+  /** Undefined when unknown. */
+  readonly known: boolean | undefined;
+  readonly likely: boolean;
+  /** Clauses that follow "when". */
+  readonly yes: string;
+  readonly no: string;
+  /** Why it is known, or what it depends on. */
+  readonly about: string;
+}
+
+/** Passed to a decision, to record its steps and look up facts. */
+export interface DecisionContext {
+  step(step: Step): void;
+  ask(question: Question): boolean;
+}
+
+export type Decision = (context: DecisionContext) => Outcome;
+
+/** Thrown at the first unknown fact. */
+class Unanswered extends Error {
+  override readonly name = 'Unanswered';
+  constructor(
+    readonly question: Question,
+    readonly steps: readonly Step[],
+  ) {
+    super(question.yes);
+  }
+}
+
+/** All paths of a decision. It runs again for each answer, so it must be pure. */
+export function explore(
+  decide: Decision,
+  answers: readonly boolean[] = [],
+  stepsBefore = 0,
+): Trail {
+  const end = attempt(decide, answers);
+  if (!(end instanceof Unanswered)) {
+    return { steps: end.steps.slice(stepsBefore), end: end.outcome };
+  }
+  const { question, steps } = end;
+  const { rule, source, about, likely, yes, no } = question;
+  const branch = (answer: boolean) => ({
+    when: answer ? yes : no,
+    trail: explore(decide, [...answers, answer], steps.length),
+  });
+  return {
+    steps: steps.slice(stepsBefore),
+    end: { rule, source, about, likely: branch(likely), otherwise: branch(!likely) },
+  };
+}
+
+function attempt(
+  decide: Decision,
+  answers: readonly boolean[],
+): Unanswered | { readonly outcome: Outcome; readonly steps: readonly Step[] } {
+  const steps: Step[] = [];
+  let next = 0;
+  const ask = (question: Question): boolean => {
+    const { known, rule, source, yes, no, about } = question;
+    if (known !== undefined) {
+      steps.push({ rule, source, text: `${upperFirst(known ? yes : no)} (${about}).` });
+      return known;
+    }
+    const answer = answers[next++];
+    if (answer === undefined) throw new Unanswered(question, steps);
+    return answer;
+  };
+  try {
+    const outcome = decide({ step: (step) => steps.push(step), ask });
+    return { outcome, steps };
+  } catch (error) {
+    if (error instanceof Unanswered) return error;
+    throw error;
+  }
+}

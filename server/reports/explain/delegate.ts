@@ -1,0 +1,194 @@
+/** Decides whether the watch cache or etcd serves a list (rules C3, C4). */
+import { gatesOf } from '../../store/cache/versions/gates';
+import { rulesOf } from '../../store/cache/versions/rulesByVersion';
+import type { VersionDelegation, VersionFacts } from '../../store/cache/versions/rules';
+import { isAtLeast } from '../../store/cache/versions/version';
+import type { ReadPosition } from '../../store/listOptions';
+import type { ServerFacts } from './explainRequest';
+import { decideFromCache, type Awaited } from './fromCache';
+import { decideFromEtcd } from './fromEtcd';
+import type { DecisionContext } from './decisionTree';
+import type { Outcome } from './model';
+import { optionsOf, prefixOf } from './position';
+import type { ListedResource, ParsedRequest } from './parseRequest';
+import { sourcesOf } from './upstreamSources';
+import { revisionWords } from './requestText';
+import { excerpt } from './excerpt';
+
+export function decideDelegation(
+  request: ParsedRequest,
+  facts: ServerFacts,
+  position: ReadPosition,
+  context: DecisionContext,
+): Outcome {
+  const options = optionsOf(request);
+  askStep(request, position, facts, context);
+  const seen = { isLate: false };
+  const rules = rulesOf(facts.version);
+  const known = factsOf(request, facts, context, seen);
+  const delegation = rules.shouldDelegateList(options, known, facts.gates);
+  if (delegation.toEtcd) {
+    toEtcdStep(request, facts, delegation, seen.isLate, context);
+    return decideFromEtcd(request, facts, context);
+  }
+  const awaited = awaitedBy(request, position, delegation, seen.isLate);
+  return decideFromCache({ request, facts, delegation, awaited }, context);
+}
+
+/** The first step: what the list asks for. */
+function askStep(
+  { asked, predicate }: ParsedRequest,
+  { revision }: ReadPosition,
+  { gates, version: kubernetes }: ServerFacts,
+  context: DecisionContext,
+): void {
+  const { resourceVersion, resourceVersionMatch, from } = asked;
+  const step = (rule: string, text: string) => {
+    context.step({ rule, source: sourcesOf(kubernetes).shouldDelegate, text });
+  };
+  const isServed = predicate.limit <= 0n || isAtLeast(kubernetes, '1.31');
+  const by = isServed ? ', and the cache serves it' : '';
+  const version = excerpt(resourceVersion);
+  const words = revisionWords(asked, revision);
+  if (resourceVersionMatch === 'NotOlderThan') {
+    step('C3', `NotOlderThan ${version}: the list accepts that revision or a newer one${by}.`);
+  } else if (resourceVersionMatch === 'Exact') {
+    step('C3', `Exact ${version}: the list needs exactly that revision.`);
+  } else if (from.kind !== 'beginning' && revision > 0n) {
+    step('C3', `The continue token pins the list to ${words}.`);
+  } else if (from.kind !== 'beginning') {
+    const what = gates.ListFromCacheSnapshot
+      ? 'which makes it a consistent read'
+      : 'which goes to etcd';
+    step('C3', `The continue token carries revision -1, the latest, ${what}.`);
+  } else if (resourceVersion === '') {
+    step('C4', 'No resourceVersion: a consistent read, which has to show what etcd holds now.');
+  } else if (resourceVersion === '0') {
+    step(
+      'C3',
+      'resourceVersion 0: the list accepts any revision, however old, and the cache serves it.',
+    );
+  } else if (predicate.limit > 0n) {
+    step(
+      'C3',
+      `resourceVersion ${version} with a limit of ${predicate.limit} and no match: exactly that revision.`,
+    );
+  } else {
+    step(
+      'C3',
+      `resourceVersion ${version} with no limit and no match: the list accepts that revision or a newer one, and the cache serves it.`,
+    );
+  }
+}
+
+/** Whether most clusters change such objects every few minutes. */
+function isWrittenOften({ group, resource }: ListedResource): boolean {
+  if (group === 'coordination.k8s.io') return resource === 'leases';
+  return group === '' && ['events', 'nodes', 'pods'].includes(resource);
+}
+
+function factsOf(
+  request: ParsedRequest,
+  { version, progress }: ServerFacts,
+  context: DecisionContext,
+  seen: { isLate: boolean },
+): VersionFacts {
+  const words = (revision: bigint) => revisionWords(request.asked, revision);
+  const sources = sourcesOf(version);
+  const dropsStates = isAtLeast(version, '1.34');
+  return {
+    keyPrefix: prefixOf(request),
+    supportsProgress: () =>
+      context.ask({
+        rule: 'C4',
+        source: sources.consistent,
+        known: progress.answer,
+        likely: true,
+        yes: 'every member of etcd supports RequestWatchProgress',
+        no: 'a member of etcd does not support RequestWatchProgress',
+        about: progress.because,
+      }),
+    hasSeen: (revision) => {
+      const answer = context.ask({
+        rule: 'C3',
+        source: sources.exact,
+        known: undefined,
+        likely: progress.answer !== false,
+        yes: `the cache has seen ${words(revision)}`,
+        no: `the cache has not seen ${words(revision)} yet`,
+        about:
+          progress.answer === false
+            ? 'this etcd sends no progress on request, so the cache learns of a revision from the next change of an object or the next periodic notification'
+            : 'only the API server knows',
+      });
+      seen.isLate = !answer;
+      return answer;
+    },
+    hasSnapshotFor: (revision) =>
+      context.ask({
+        rule: 'C3',
+        source: sources.exact,
+        known: undefined,
+        likely: !dropsStates || isWrittenOften(request.resource),
+        yes: `the cache still has a snapshot of ${words(revision)}`,
+        no: `the cache no longer has a snapshot of ${words(revision)}`,
+        about: dropsStates
+          ? 'each compaction of etcd, every 5 minutes by default, drops older snapshots, and only a write to the resource makes a new one'
+          : 'its snapshots go back as far as its event history',
+      }),
+  };
+}
+
+/** Why etcd serves it, unless an earlier step said so. */
+function toEtcdStep(
+  request: ParsedRequest,
+  { version, gates }: ServerFacts,
+  { consistentRead, because }: VersionDelegation,
+  isLate: boolean,
+  context: DecisionContext,
+): void {
+  const { asked, narrowed, predicate } = request;
+  const { exact, continued, consistent } = sourcesOf(version);
+  const source = asked.from.kind === 'beginning' ? exact : continued;
+  const step = (text: string) => {
+    context.step({ rule: 'C3', source, text });
+  };
+  if (consistentRead || isLate) {
+    if (gates.ConsistentListFromCache) return;
+    const text =
+      'The gate ConsistentListFromCache is off: the cache waits for no revision, and etcd serves it.';
+    context.step({ rule: 'C4', source: consistent, text });
+  } else if (because === 'limited') {
+    step(
+      `The cache of Kubernetes ${version} cannot paginate: with a limit of ${predicate.limit}, etcd serves it.`,
+    );
+  } else if (!gatesOf(version).has('ListFromCacheSnapshot')) {
+    step(`The cache of Kubernetes ${version} has its latest state only: etcd serves it.`);
+  } else if (!narrowed.recursive) {
+    step('The cache cannot read a single key at an exact revision: etcd serves it.');
+  } else if (!gates.ListFromCacheSnapshot) {
+    step(
+      'The gate ListFromCacheSnapshot is off, so the cache has its latest state only: etcd serves it.',
+    );
+  }
+}
+
+/** The revision that the cache waits for. */
+function awaitedBy(
+  { asked }: ParsedRequest,
+  { revision }: ReadPosition,
+  { consistentRead }: VersionDelegation,
+  isLate: boolean,
+): Awaited | undefined {
+  if (consistentRead) return { revision: "etcd's current revision", wanted: '', isLate: false };
+  const isExact = revision > 0n;
+  if (isExact && !isLate) return undefined;
+  const { resourceVersion } = asked;
+  if (isExact) {
+    const words = revisionWords(asked, revision);
+    return { revision: words, wanted: words.replace(/^revision (?=\d+$)/, ''), isLate };
+  }
+  if (/^0*$/.test(resourceVersion)) return undefined;
+  const version = excerpt(resourceVersion);
+  return { revision: `revision ${version}`, wanted: version, isLate: false };
+}

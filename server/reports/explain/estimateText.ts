@@ -1,0 +1,187 @@
+/** An estimate as plain text: a table, its assumptions, and a chart of page sizes. */
+import { bytesText, counted, thousands } from '../../common/text/numbers';
+import { lowerFirst } from '../../common/text/sentences';
+import { alignTable } from '../../common/text/table';
+import { wrapText } from '../../common/text/wrapText';
+import { rateText } from '../../common/text/figures';
+import type { Cost, Estimate, EstimateRow, Figure, StoredKeys } from './estimateModel';
+import type { PageRead } from './estimatePages';
+import { START } from './estimatePlacement';
+import type { Comparison } from './compareWithReceipt';
+import { pageSizeChart, type ChartSeries } from './pageSizeChart';
+import type { Way } from './model';
+
+export const WAY_NAMES: Readonly<Record<Way, string>> = {
+  watchCache: 'watch cache',
+  etcdPages: 'etcd, pages',
+  etcdStream: 'etcd, stream',
+  etcdKey: 'etcd, one key',
+  refused: 'refused',
+};
+
+export function estimateText(estimate: Estimate, width?: number): string {
+  const { stored, rows, assumptions } = estimate;
+  return [
+    `Estimate: ${storedText(stored)}`,
+    '',
+    ...tableLines(rows),
+    '',
+    ...assumptions.flatMap((text) => wrapText(text, '  ', '  ', width)),
+    ...chartLines(pageSizeChart(estimate)),
+    '',
+  ].join('\n');
+}
+
+/** `50,000 keys of about 2.0 kB, of which 1 % match`. */
+export function storedText({ keys, bytesPerKey, matches }: StoredKeys): string {
+  const size = bytesPerKey === undefined ? '' : ` of about ${bytesText(bytesPerKey.likely)}`;
+  const plain = `${counted(keys, 'key')}${size}`;
+  switch (matches.kind) {
+    case 'all':
+      return `${plain}, no selector`;
+    case 'unknown':
+      return `${plain}; how many match is not known`;
+    case 'known':
+      return `${plain}, of which ${thousands(matches.at.length)} match`;
+    case 'run': {
+      const { keys: checked, matched } = matches.checkpoints.at(-1) ?? START;
+      const among = checked < keys ? ` in the first ${thousands(checked)}` : '';
+      return `${plain}, with ${thousands(matched)} ${matched === 1 ? 'match' : 'matches'}${among}`;
+    }
+    case 'share':
+      return `${plain}, of which ${rateText(matches.share.likely)} match${matches.clustered === true ? ', side by side' : ''}`;
+  }
+}
+
+/** What etcd reads for the list: the answer to most questions about its cost. */
+export function costSummary({ rows }: Estimate): string {
+  const atEtcd = rows.find(({ name }) => name === 'atEtcd');
+  if (atEtcd !== undefined) return `If it reaches etcd: ${costLine(atEtcd)}.`;
+  return rows
+    .slice(0, 1)
+    .map((row) => `Cost: ${costLine(row)}.`)
+    .join('');
+}
+
+/** In one line: `5 to 7 etcd requests, 3,100 to 12,700 keys`. */
+export function costLine({ cost }: Pick<EstimateRow, 'cost'>): string {
+  const requests = spread(cost.requests, thousands);
+  const one = requests === '1' ? 'request' : 'requests';
+  const bytes = cost.bytes === undefined ? '' : `, ${bytesText(cost.bytes.likely)}`;
+  return `${requests} etcd ${one}, ${spread(cost.keys, thousands)} keys${bytes}`;
+}
+
+function spread({ low, high }: Figure, of: (value: number) => string): string {
+  return low === high ? of(low) : `${of(low)} to ${of(high)}`;
+}
+
+interface Column {
+  readonly title: string;
+  readonly of: (cost: Cost) => Figure | undefined;
+  readonly text: (value: number) => string;
+}
+
+const COLUMNS: readonly Column[] = [
+  { title: 'requests', of: ({ requests }) => requests, text: thousands },
+  { title: 'keys', of: ({ keys }) => keys, text: thousands },
+  { title: 'objects', of: ({ returned }) => returned, text: thousands },
+  { title: 'bytes', of: ({ bytes }) => bytes, text: bytesText },
+  { title: 'largest', of: ({ largestReply }) => largestReply, text: bytesText },
+  { title: 'held', of: ({ held }) => held, text: bytesText },
+];
+
+function tableLines(rows: readonly EstimateRow[]): string[] {
+  const columns = COLUMNS.filter(({ of }) => rows.some(({ cost }) => of(cost) !== undefined));
+  const cells = [
+    ['', 'served by', ...columns.map(({ title }) => title)],
+    ...rows.flatMap((row) => rowCells(row, columns)),
+  ];
+  return alignTable(cells, { isRight: (i) => i >= 2, gap: 2 }).map((line) => `  ${line}`);
+}
+
+/** One line, or two for the least and the most. */
+function rowCells({ title, way, cost, isPartial }: EstimateRow, columns: readonly Column[]) {
+  const line = (name: string, served: string, pick: keyof Figure): string[] => [
+    name,
+    served,
+    ...columns.map(({ of, text }) => {
+      const figure = of(cost);
+      return figure === undefined ? '' : text(figure[pick]);
+    }),
+  ];
+  const likely = line(`${title}${isPartial ? ' (at least)' : ''}`, WAY_NAMES[way], 'likely');
+  const differs = (pick: 'low' | 'high'): boolean =>
+    columns.some(({ of, text }) => isApart(of(cost), pick, text === bytesText ? SIZES_ALIKE : 0));
+  return [
+    likely,
+    ...(differs('low') ? [line('    at least', '', 'low')] : []),
+    ...(differs('high') ? [line('    at most', '', 'high')] : []),
+  ];
+}
+
+/** Sizes are averages: a smaller difference gets no second line. */
+const SIZES_ALIKE = 0.1;
+
+function isApart(figure: Figure | undefined, pick: 'low' | 'high', slack: number): boolean {
+  if (figure === undefined) return false;
+  return Math.abs(figure[pick] - figure.likely) > figure.likely * slack;
+}
+
+/** Length of the longest bar. */
+const BAR = 40;
+/** Most lines of one series; a longer one loses its middle. */
+const MOST_LINES = 8;
+
+function chartLines(series: readonly ChartSeries[]): string[] {
+  if (series.length === 0) return [];
+  const most = Math.max(1, ...series.flatMap(({ pages }) => pages.map(({ keys }) => keys)));
+  return [
+    '',
+    '  Page sizes over round trips, in keys',
+    ...series.flatMap((one) => seriesLines(one, most)),
+  ];
+}
+
+function seriesLines({ name, title, pages, count, keys }: ChartSeries, most: number): string[] {
+  const unit = name === 'stream' ? 'chunk' : 'round trip';
+  const head = `  ${title}: ${counted(count, unit)}${name === 'stream' ? ' in one round trip' : ''}, ${counted(keys, 'key')}`;
+  const size = pages[0]?.keys;
+  if (name === 'naive' && pages.length > 1 && pages.every(({ keys: each }) => each === size)) {
+    return [`${head}, ${thousands(size ?? 0)} each`];
+  }
+  if (pages.length <= MOST_LINES) return [head, ...pages.map((page, i) => barLine(page, i, most))];
+  const shown = pages.slice(0, MOST_LINES - 2);
+  return [
+    head,
+    ...shown.map((page, i) => barLine(page, i, most)),
+    `${' '.repeat(6)}… ${thousands(count - shown.length - 1)} more`,
+    ...(pages.length < count ? [] : pages.slice(-1).map((page) => barLine(page, count - 1, most))),
+  ];
+}
+
+const EIGHTHS = ['', '▏', '▎', '▍', '▌', '▋', '▊', '▉'];
+
+function barLine({ keys }: PageRead, index: number, most: number): string {
+  const eighths = Math.max(keys > 0 ? 1 : 0, Math.round((keys / most) * BAR * 8));
+  const bar = '█'.repeat(eighths >> 3) + (EIGHTHS[eighths & 7] ?? '');
+  return `  ${thousands(index + 1).padStart(7)}  ${thousands(keys).padStart(7)}  ${bar}`.trimEnd();
+}
+
+/** `estimate against receipt`, one line for each number. */
+export function comparisonLines(
+  { title }: Pick<EstimateRow, 'title'>,
+  held: readonly Comparison[],
+): string[] {
+  const cells = held.map(({ name, title: figure, estimate, receipt, isWithin }) => {
+    const text = name === 'bytes' || name === 'largestReply' ? bytesText : thousands;
+    return [figure, spread(estimate, text), text(receipt), verdict(estimate, receipt, isWithin)];
+  });
+  const lines = [['', 'estimate', 'receipt', ''], ...cells];
+  const table = alignTable(lines, { isRight: (i) => i === 1 || i === 2, gap: 2 });
+  return [`Estimate and actual cost: ${lowerFirst(title)}`, ...table.map((line) => `  ${line}`)];
+}
+
+function verdict({ low, high }: Figure, receipt: number, isWithin: boolean): string {
+  if (!isWithin) return receipt < low ? 'less than estimated' : 'more than estimated';
+  return low === high && receipt === low ? 'exact' : 'as estimated';
+}

@@ -1,0 +1,67 @@
+/** Answers one question from an explanation: would an API server read etcd for this list, and when? */
+import { lowerFirst, upperFirst } from '../../common/text/sentences';
+import { endText } from './explanationText';
+import { isFork, likelyPath, waysOf, type Explanation, type Trail, type Way } from './model';
+
+export interface EtcdVerdict {
+  /** A word or two, such as `Rarely.` */
+  readonly answer: string;
+  readonly reason: string;
+  /** Clauses that follow "It reads etcd if". */
+  readonly exceptions: readonly string[];
+}
+
+const readsEtcd = (way: Way): boolean => way !== 'watchCache' && way !== 'refused';
+
+/** The unlikely conditions under which the list reads etcd. */
+function conditions({ end }: Trail): string[] {
+  if (!isFork(end)) return [];
+  const { when, trail } = end.otherwise;
+  const here = readsEtcd(likelyPath(trail).end.way) ? [when] : [];
+  return [...here, ...conditions(end.likely.trail)];
+}
+
+const isAlways = (trail: Trail): boolean => !waysOf(trail).includes('watchCache');
+
+/** The last decision about the watch cache (rules C1 to C6) on the likely way. */
+function whyNotCached({ steps, end }: Trail): string | undefined {
+  const later = isFork(end) ? whyNotCached(end.likely.trail) : undefined;
+  if (later !== undefined) return later;
+  if (isFork(end) && end.rule.startsWith('C')) return `Most likely, ${end.likely.when}.`;
+  const text = steps.findLast(({ rule }) => rule.startsWith('C'))?.text;
+  return text && upperFirst(text);
+}
+
+export function etcdVerdict({ server, trail, following }: Explanation): EtcdVerdict {
+  const { end } = likelyPath(trail);
+  if (end.way === 'refused') return { answer: 'No.', reason: endText(end), exceptions: [] };
+  if (server === undefined) {
+    return { answer: 'No.', reason: 'It lists resources, not key prefixes.', exceptions: [] };
+  }
+  const who = `Kubernetes ${server.version}`;
+  if (readsEtcd(end.way)) {
+    const reason = `${who} reads this list ${lowerFirst(end.text)} ${whyNotCached(trail) ?? ''}`;
+    return {
+      answer: isAlways(trail) ? 'Yes.' : 'Probably.',
+      reason: reason.trim(),
+      exceptions: [],
+    };
+  }
+  const exceptions = ['the watch cache is turned off for this resource', ...conditions(trail)];
+  if (following && readsEtcd(likelyPath(following).end.way)) {
+    const reason = `${who} answers the first page from its watch cache, and reads later pages from etcd.`;
+    const answer = `For later pages, ${isAlways(following) ? 'yes' : 'probably'}.`;
+    return { answer, reason, exceptions: [] };
+  }
+  const later = following ? conditions(following) : [];
+  return {
+    answer: 'Rarely.',
+    reason: `${who} answers this list from its watch cache.`,
+    exceptions: [
+      ...exceptions,
+      ...later
+        .filter((when) => !exceptions.includes(when))
+        .map((when) => `on a later page, ${when}`),
+    ],
+  };
+}

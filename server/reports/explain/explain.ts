@@ -1,0 +1,83 @@
+/** Explains how an API server of one version would serve a request. Reads nothing. */
+import { checkedRelease } from '../../store/cache/versions/version';
+import type { ExplainRequest, ServerFacts } from './explainRequest';
+import { alternativesOf } from './alternatives';
+import { decide } from './decide';
+import { decideFromEtcd } from './fromEtcd';
+import { getFromEtcd } from './get';
+import { explore } from './decisionTree';
+import { likelyPath, waysOf, type Explanation, type Trail } from './model';
+import { parseRequest, resourceOf } from './parseRequest';
+import { requestLine } from './requestText';
+import { excerpt } from './excerpt';
+import { nearestResources } from '../../lists/targets/resolveResource';
+
+export function explain(asked: ExplainRequest, facts: ServerFacts): Explanation {
+  const trail = explore((context) => decide(asked, facts, context));
+  const following = followingOf(asked, facts, trail);
+  return {
+    request: requestLine(asked),
+    ...serverOf(asked, facts),
+    notes: [...(facts.notes ?? []), ...notesOf(asked)],
+    trail,
+    ...atEtcdOf(asked, facts, trail),
+    ...(following && { following }),
+    alternatives: alternativesOf(asked, facts, trail),
+  };
+}
+
+function serverOf(
+  asked: ExplainRequest,
+  { version, patch }: ServerFacts,
+): Pick<Explanation, 'server'> {
+  if (asked.resource.startsWith('/')) return {};
+  return { server: { version, release: checkedRelease(version, patch) } };
+}
+
+/** The same for all paths that lead there. */
+function atEtcdOf(asked: ExplainRequest, facts: ServerFacts, trail: Trail): { atEtcd?: Trail } {
+  const goesThere = waysOf(trail).some((way) => way.startsWith('etcd'));
+  if (likelyPath(trail).end.way !== 'watchCache' || !goesThere) return {};
+  const read = parseRequest(asked);
+  if (read.kind === 'refused') return {};
+  const { request } = read;
+  const isGet = asked.named && !request.narrowed.recursive;
+  const decideAt = isGet ? getFromEtcd : decideFromEtcd;
+  return { atEtcd: explore((context) => decideAt(request, facts, context)) };
+}
+
+/** A client that follows tokens sends neither version nor match (client-go's pager). */
+function followingOf(asked: ExplainRequest, facts: ServerFacts, trail: Trail): Trail | undefined {
+  const { steps, end } = likelyPath(trail);
+  if (!asked.toEnd || asked.limit <= 0n || end.way === 'refused') return undefined;
+  // A single key, or an ignored limit, leaves no token.
+  if (steps.some(({ rule }) => rule === 'N2' || rule === 'C2')) return undefined;
+  const next: ExplainRequest = {
+    ...asked,
+    resourceVersion: '',
+    resourceVersionMatch: '',
+    from: { kind: 'tokenOf', list: 'the first request' },
+  };
+  return explore((context) => decide(next, facts, context));
+}
+
+function notesOf(asked: ExplainRequest): string[] {
+  if (asked.resource.startsWith('/')) return [];
+  const { name, isCustom, mayBeCustom, namespaced } = resourceOf(asked);
+  const notes: string[] = [];
+  if (mayBeCustom) {
+    notes.push(
+      `This explains the built-in ${name}. Nothing was read, so the cluster may have a custom resource of that name instead.`,
+    );
+  }
+  if (asked.watch)
+    notes.push('This query is a watch. The steps are for a list with the same options.');
+  if (isCustom && namespaced === undefined && !asked.named) {
+    const similar = name.includes('.') ? [] : nearestResources(name, []);
+    const meant = similar.length === 0 ? '' : ` Did you mean ${similar.join(' or ')}?`;
+    notes.push(
+      `"${excerpt(name)}" is not a built-in resource, so this explains a namespaced custom resource.${meant}`,
+    );
+  }
+  return notes;
+}

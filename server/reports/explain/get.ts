@@ -1,0 +1,122 @@
+/** What serves a get of one object. Upstream: `CacheDelegator.Get`. */
+import { rulesOf } from '../../store/cache/versions/rulesByVersion';
+import { parseResourceVersion } from '../../store/resourceVersion';
+import type { ServerFacts } from './explainRequest';
+import { asksReady, becomesReady, tooLarge } from './fromCache';
+import { keyText } from './fromEtcd';
+import type { DecisionContext } from './decisionTree';
+import type { Outcome } from './model';
+import type { ParsedRequest } from './parseRequest';
+import { sourcesOf } from './upstreamSources';
+import { hasWatchCache } from './watchCache';
+import { excerpt } from './excerpt';
+
+export function decideGet(
+  request: ParsedRequest,
+  facts: ServerFacts,
+  context: DecisionContext,
+): Outcome {
+  const { resourceVersion } = request.asked;
+  const key = keyText(request, facts);
+  const step = (rule: string, text: string) => {
+    context.step({ rule, source: sourcesOf(facts.version).delegatorGet, text });
+  };
+  step('N2', `The request names one object, so it is a get. Its key is ${key}.`);
+  if (!hasWatchCache(request.resource, facts, context)) return getFromEtcd(request, facts, context);
+  if (resourceVersion === '') {
+    step('C5', 'A get without a resourceVersion always goes to etcd.');
+    return getFromEtcd(request, facts, context);
+  }
+  const isRead = typeof versionOf(resourceVersion) === 'bigint';
+  // Without that gate, the version is parsed before the cache is checked for readiness.
+  if (!isRead && !facts.gates.ResilientWatchCacheInitialization) {
+    return getFromCache(resourceVersion, facts, context);
+  }
+  if (!asksReady(request, facts, context)) {
+    if (rulesOf(facts.version).getWhenNotReady(resourceVersion, facts.gates) === 'etcd') {
+      step('C5', 'While the cache is not ready, a get goes to etcd.');
+      return getFromEtcd(request, facts, context);
+    }
+    const late = becomesReady(facts, context);
+    if (late !== undefined) return late;
+  }
+  return getFromCache(resourceVersion, facts, context);
+}
+
+/** Read at the latest revision, whatever the request says; the version is checked afterwards (rule O4). */
+export function getFromEtcd(
+  request: ParsedRequest,
+  facts: ServerFacts,
+  context: DecisionContext,
+): Outcome {
+  const { resourceVersion } = request.asked;
+  const source = sourcesOf(facts.version).etcdMinimum;
+  const outcome: Outcome = {
+    way: 'etcdKey',
+    text: `From etcd: one key, ${keyText(request, facts)}.`,
+  };
+  const version = versionOf(resourceVersion);
+  if (typeof version === 'string') {
+    const text = 'The API server reads the key before it checks the resourceVersion.';
+    context.step({ rule: 'O4', source, text });
+    const message = `invalid resource version: ${version}`;
+    return {
+      way: 'refused',
+      text: 'the reply from etcd is dropped.',
+      refusal: { status: 400, message },
+    };
+  }
+  if (version > 0n) {
+    const text = `etcd is read at its latest revision. If that is older than ${version}, the answer is 504 "Too large resource version".`;
+    context.step({ rule: 'O4', source, text });
+  }
+  return outcome;
+}
+
+/** At any state that is not older than the request says. Waits for the cache, without falling back to etcd. */
+function getFromCache(
+  resourceVersion: string,
+  { version: kubernetes }: ServerFacts,
+  context: DecisionContext,
+): Outcome {
+  const { cacheGet: source, wait } = sourcesOf(kubernetes);
+  const fromCache: Outcome = { way: 'watchCache', text: 'From the watch cache: one object.' };
+  const version = versionOf(resourceVersion);
+  if (typeof version === 'string') {
+    context.step({ rule: 'C5', source, text: 'The cache cannot parse the resourceVersion.' });
+    const refusal = { status: 500, message: version };
+    return { way: 'refused', text: 'nothing is read.', refusal };
+  }
+  if (version === 0n) {
+    const text = `A get with resourceVersion ${excerpt(resourceVersion)} is served by the cache, at whatever revision it has.`;
+    context.step({ rule: 'C5', source, text });
+    return fromCache;
+  }
+  const text = `A get with resourceVersion ${version} is served by the cache, at that revision or a newer one.`;
+  context.step({ rule: 'C5', source, text });
+  const seen = context.ask({
+    rule: 'C4',
+    source: wait,
+    known: undefined,
+    likely: true,
+    yes: `the cache has seen revision ${version}, or does within 3 s`,
+    no: `the cache does not see revision ${version} within 3 s`,
+    about: 'it depends on how far the cache is behind etcd',
+  });
+  if (seen) return fromCache;
+  const message = tooLarge({ wanted: String(version) });
+  return {
+    way: 'refused',
+    text: 'a get never falls back to etcd.',
+    refusal: { status: 504, message },
+  };
+}
+
+/** Upstream's text for an invalid version. */
+function versionOf(text: string): bigint | string {
+  try {
+    return parseResourceVersion(text);
+  } catch (error) {
+    return (error as Error).message;
+  }
+}

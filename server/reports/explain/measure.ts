@@ -1,0 +1,58 @@
+/** Samples the stored keys of a list, for an estimate. */
+import { prefixEnd } from '../../common/bytes';
+import { prepareList, type ListConnection, type PrepareOptions } from '../../lists/prepare';
+import { validateListOptions } from '../../store/listOptions';
+import { spreadSample } from '../../store/spreadSample';
+import type { ListTarget } from '../../lists/targets/target';
+import type { ExplainRequest } from './explainRequest';
+import { questionOf } from './estimate';
+import type { StoredKeys } from './estimateModel';
+import { measuredKeys } from './estimateSample';
+import { resourceOf } from './parseRequest';
+
+export interface SampledList {
+  /** With the full name and scope of a resource that was looked up. */
+  readonly asked: ExplainRequest;
+  readonly stored: StoredKeys;
+}
+
+const ONE_KEY: StoredKeys = { keys: 1, matches: { kind: 'all' }, source: { kind: 'given' } };
+
+/** Undefined for a refused list. Reads nothing for a single key. */
+export async function measureList(
+  asked: ExplainRequest,
+  connection: ListConnection,
+  options: PrepareOptions,
+): Promise<SampledList | undefined> {
+  const question = questionOf(asked);
+  if (question === undefined) return undefined;
+  if (asked.named || !question.recursive) return { asked, stored: ONE_KEY };
+  const request = {
+    ...asked,
+    continueToken: asked.from.kind === 'token' ? asked.from.token : '',
+    // The sample is read at the latest revision.
+    ...{ resourceVersion: '', resourceVersionMatch: '', skipUnreadable: false },
+  };
+  const list = await prepareList(request, connection, options);
+  const found = { asked: withTarget(asked, list.target) };
+  if (!list.options.recursive) return { ...found, stored: ONE_KEY };
+  const { keyPrefix, target } = list;
+  const sample = await spreadSample({
+    etcd: connection.reader,
+    decoder: target.decoder({ readsFields: true, onNonObject: () => undefined }),
+    predicate: list.options.predicate,
+    start: validateListOptions(keyPrefix, list.options).continueKey ?? keyPrefix,
+    end: prefixEnd(keyPrefix),
+    signal: options.signal,
+  });
+  return { ...found, stored: measuredKeys(sample) };
+}
+
+function withTarget(
+  asked: ExplainRequest,
+  { kind, name, namespaced, path }: ListTarget,
+): ExplainRequest {
+  const { isCustom, mayBeCustom } = resourceOf(asked);
+  if (kind === 'values' || !(isCustom || mayBeCustom)) return asked;
+  return { ...asked, resource: name, namespaced, path };
+}

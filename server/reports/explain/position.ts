@@ -1,0 +1,58 @@
+/** Whether storage accepts the options, and at which revision it reads (rules O1 to O3). */
+import { utf8 } from '../../common/bytes';
+import { StoreError } from '../../store/errors';
+import type { ListOptions } from '../../store/interfaces';
+import { validateListOptions, type ReadPosition } from '../../store/listOptions';
+import type { DecisionContext } from './decisionTree';
+import type { Outcome } from './model';
+import type { ParsedRequest } from './parseRequest';
+import type { ServerFacts } from './explainRequest';
+import { sourcesOf } from './upstreamSources';
+import { revisionWords } from './requestText';
+
+export function optionsOf({ asked, narrowed, predicate }: ParsedRequest): ListOptions {
+  const { key, recursive } = narrowed;
+  const { resourceVersion, resourceVersionMatch } = asked;
+  return { key, recursive, predicate, resourceVersion, resourceVersionMatch };
+}
+
+/** The result does not depend on the storage root. */
+export function positionOf(request: ParsedRequest): ReadPosition | StoreError {
+  try {
+    return validateListOptions(prefixOf(request), optionsOf(request));
+  } catch (error) {
+    if (error instanceof StoreError) return error;
+    throw error;
+  }
+}
+
+export const prefixOf = ({ resource }: ParsedRequest): Uint8Array => utf8(`${resource.path}/`);
+
+export function refusedBy(
+  { message, status }: StoreError,
+  { version }: ServerFacts,
+  context: DecisionContext,
+): Outcome {
+  const text = 'Storage refuses the options before it decides between cache and etcd.';
+  context.step({ rule: 'O1', source: sourcesOf(version).validate, text });
+  return {
+    way: 'refused',
+    text: 'nothing is read.',
+    refusal: { status: status ?? 500, message },
+  };
+}
+
+/** Adds a step when the read is pinned to a revision. */
+export function pinStep(
+  request: ParsedRequest,
+  facts: ServerFacts,
+  context: DecisionContext,
+): void {
+  const position = positionOf(request);
+  if (position instanceof StoreError || position.revision <= 0n) return;
+  const { asked } = request;
+  const what = revisionWords(asked, position.revision);
+  const text = `The read is pinned to ${what}; once etcd has compacted that, the answer is 410 Expired.`;
+  const rule = asked.from.kind === 'beginning' ? 'O3' : 'O2';
+  context.step({ rule, source: sourcesOf(facts.version).validate, text });
+}

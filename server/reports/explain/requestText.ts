@@ -1,0 +1,44 @@
+/** Values of a request as parts of sentences, escaped and shortened. */
+import { activeFilters } from '../../lists/request';
+import { isUnfiltered } from '../../store/predicate';
+import { excerpt } from './excerpt';
+import type { ExplainRequest } from './explainRequest';
+import { resourceOf, type ParsedRequest } from './parseRequest';
+
+/** `LIST pods in web, labels app=nginx, limit 100`. */
+export function requestLine(asked: ExplainRequest): string {
+  const { limit, from, named } = asked;
+  const limitWords = limit > 0n ? `limit ${limit}` : 'no limit';
+  const parts = [
+    `${named ? 'GET one of' : 'LIST'} ${excerpt(asked.resource)}${scopeWords(asked)}`,
+    ...activeFilters(asked).map(({ label, text }) => stated(label, text)),
+    named ? '' : limitWords,
+    stated('resourceVersion', asked.resourceVersion),
+    stated('match', asked.resourceVersionMatch),
+    from.kind === 'beginning' ? '' : 'from a continue token',
+  ];
+  return parts.filter((part) => part !== '').join(', ');
+}
+
+const stated = (name: string, text: string): string =>
+  text === '' ? '' : `${name} ${excerpt(text)}`;
+
+function scopeWords(asked: ExplainRequest): string {
+  const { resource, namespace, named } = asked;
+  if (namespace !== '') return ` in ${excerpt(namespace)}`;
+  const { namespaced } = resourceOf(asked);
+  return named || resource.startsWith('/') || namespaced === false ? '' : ' in all namespaces';
+}
+
+/** Such as `the selector app=nginx`. */
+export function selectorWords({ asked }: ParsedRequest): string {
+  const texts = activeFilters(asked).map(({ text }) => excerpt(text));
+  return `the selector${texts.length > 1 ? 's' : ''} ${texts.join(' and ')}`;
+}
+
+export const isFiltered = ({ predicate }: ParsedRequest): boolean => !isUnfiltered(predicate);
+
+/** `revision 84213`, or a description when it is unknown. */
+export function revisionWords({ from }: ExplainRequest, revision: bigint): string {
+  return from.kind === 'tokenOf' ? `the revision of ${excerpt(from.list)}` : `revision ${revision}`;
+}

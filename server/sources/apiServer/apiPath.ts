@@ -1,0 +1,65 @@
+/** The paths under which an API server serves a resource, and its replies as JSON. */
+import { text } from 'node:stream/consumers';
+import { cellText } from '../../common/text/escape';
+import { isObject, member, parseJsonValue, type JsonValue } from '../../kube/decode/jsonText';
+import { escapeFieldValue } from '../../kube/selectors';
+import type { ListRequest } from '../../lists/request';
+import type { ListTarget } from '../../lists/targets/target';
+import { ClusterError } from './client/errors';
+import type { GetPath } from './client/kubectl';
+
+export async function getJson(get: GetPath, path: string): Promise<JsonValue> {
+  const reply = await text(get(path));
+  try {
+    return parseJsonValue(reply);
+  } catch (error) {
+    throw new ClusterError(`the reply to ${cellText(path)} is not JSON`, { cause: error });
+  }
+}
+
+/** The value at the end of these members. */
+export function valueAt(value: JsonValue, ...names: readonly string[]): JsonValue | undefined {
+  let at: JsonValue | undefined = value;
+  for (const name of names) at = isObject(at) ? member(at, name) : undefined;
+  return at;
+}
+
+export function listAt(value: JsonValue, name: string): readonly JsonValue[] {
+  const found = valueAt(value, name);
+  return Array.isArray(found) ? (found as readonly JsonValue[]) : [];
+}
+
+/** Empty where there is no text. */
+export function textAt(value: JsonValue, ...names: readonly string[]): string {
+  const found = valueAt(value, ...names);
+  return typeof found === 'string' ? found : '';
+}
+
+/** Such as `/apis/apps/v1`. */
+export const versionPath = (group: string, version: string): string =>
+  `${group === '' ? '/api' : `/apis/${encodeURIComponent(group)}`}/${encodeURIComponent(version)}`;
+
+/** A get ignores `resourceVersionMatch`, so with it one object is read as a list. */
+export const isGet = ({ name, resourceVersionMatch }: ListRequest): boolean =>
+  name !== undefined && resourceVersionMatch === '';
+
+/** One page of a list, or one object. */
+export function requestPath(target: ListTarget, request: ListRequest): string {
+  const { groupResource, version, namespaced } = target;
+  const { namespace, name, limit } = request;
+  const scope = namespaced && namespace !== '' ? ['namespaces', namespace] : [];
+  const parts = [...scope, groupResource.resource, ...(isGet(request) ? [name ?? ''] : [])];
+  const path = [versionPath(groupResource.group, version), ...parts.map(encodeURIComponent)];
+  const byName = name !== undefined && !isGet(request);
+  const query = new URLSearchParams(
+    Object.entries({
+      labelSelector: request.labelSelector,
+      fieldSelector: byName ? `metadata.name=${escapeFieldValue(name)}` : request.fieldSelector,
+      limit: limit > 0n ? limit.toString() : '',
+      resourceVersion: request.resourceVersion,
+      resourceVersionMatch: request.resourceVersionMatch,
+      continue: request.continueToken,
+    }).filter(([, value]) => value !== ''),
+  );
+  return path.join('/') + (query.size === 0 ? '' : `?${query.toString()}`);
+}

@@ -1,0 +1,237 @@
+/** Reads the API server of a kubeconfig context: directly, or else through kubectl. */
+import type { Clock } from '../../../common/clock';
+import { decodedText } from '../../../common/decodedText';
+import { cellText } from '../../../common/text/escape';
+import { Programs, SharedWork, type Call, type CallOptions } from './call';
+import { Deadline } from './deadline';
+import { ClusterError, NeedsKubectlError, ProgramStartError, StatusError } from './errors';
+import type { HttpTransport } from './httpTransport';
+import {
+  getRaw,
+  kubectlContexts,
+  kubectlCurrentContext,
+  kubectlTarget,
+  type GetOptions,
+  type KubectlOptions,
+  type KubectlTarget,
+} from './kubectl';
+
+/** Stands for the current context, unless a context has this name. */
+export const CURRENT_CONTEXT = '.';
+
+export interface Limit {
+  readonly value: number;
+  /** The value as the user writes it. */
+  readonly text: string;
+  /** Ends the error message. */
+  readonly advice: string;
+}
+
+/** Each request reads the two limits when it starts, so they may be getters. */
+export interface ClientOptions extends CallOptions {
+  readonly clock: Clock;
+  /** Standard input is a terminal. A login then has no timeout. */
+  readonly canPrompt: boolean;
+  /** Milliseconds that one request may wait for the server; 0 for no limit. */
+  readonly timeout: Limit;
+  /** Bytes of one reply, unpacked. */
+  readonly byteBudget: Limit;
+}
+
+/** A call with a timeout. */
+class TimedCall implements Call {
+  readonly deadline: Deadline;
+  readonly programs: Programs;
+  private readonly timeout: Limit;
+
+  constructor(
+    options: ClientOptions,
+    private readonly signal: AbortSignal,
+  ) {
+    this.timeout = options.timeout;
+    this.deadline = new Deadline(this.timeout.value, signal, options.clock);
+    this.programs = new Programs(options, this.deadline.signal);
+  }
+
+  /** The error to throw in place of this one. */
+  explain(error: unknown, what: string): unknown {
+    if (this.signal.aborted) return this.signal.reason;
+    if (!this.deadline.hasExpired) return this.programs.withDetails(error);
+    const { value, text, advice } = this.timeout;
+    return new ClusterError(
+      `reading ${what} did not finish in ${text}${this.programs.details}. ${advice}`,
+      { kind: 'timeout', timeoutMs: value },
+    );
+  }
+}
+
+/** A kubectl that only reads its kubeconfig needs far less. */
+const CONTEXT_NAMES_TIMEOUT_MS = 5000;
+
+/**
+ * The sorted names of all contexts. Runs no login plugin, and contacts no server. Throws only for a
+ * kubeconfig that exists and cannot be read, or was named and is missing.
+ */
+export async function contextNames(options: ClientOptions): Promise<string[]> {
+  const { loadKubeconfig } = await import('./kubeconfig');
+  let unreadable: NeedsKubectlError | undefined;
+  try {
+    const { contexts } = await loadKubeconfig(options);
+    if (contexts.size > 0) return [...contexts.keys()].toSorted();
+  } catch (error) {
+    if (!(error instanceof NeedsKubectlError)) throw error;
+    unreadable = error;
+  }
+  // A wrapper, such as that of k3s, has a kubeconfig of its own.
+  const deadline = new Deadline(CONTEXT_NAMES_TIMEOUT_MS, options.signal, options.clock);
+  try {
+    const quiet = { ...options, signal: deadline.signal, onStderr: () => undefined };
+    return (await kubectlContexts(quiet)).toSorted();
+  } catch {
+    options.signal.throwIfAborted();
+    if (unreadable !== undefined) throw unreadable;
+    return [];
+  } finally {
+    deadline.pause();
+  }
+}
+
+const KUBECTL_ERROR = /^(?:error: |Unable to connect |The connection to )/;
+
+/** Reads nothing, and starts nothing, before the first `get`. Requests may overlap. */
+export class ContextClient {
+  private readonly closing = new AbortController();
+  private readonly opening = new SharedWork(({ options }) => this.open(options));
+  private readonly targeting = new SharedWork(({ options }) => this.findTarget(options));
+  private http: HttpTransport | undefined;
+  private target: KubectlTarget | undefined;
+  /** Until kubectl has reached the server, each request tries the direct way first. */
+  private kubectlWorks = false;
+  private keepsKuberc = false;
+  private contextName: string | undefined;
+  private serverUrl: string | undefined;
+  private lastLine = '';
+
+  constructor(
+    context: string,
+    private readonly options: ClientOptions,
+  ) {
+    this.contextName = context === CURRENT_CONTEXT ? undefined : context;
+  }
+
+  /** For `CURRENT_CONTEXT`, the first request finds the name. It never changes after that. */
+  get name(): string | undefined {
+    return this.contextName;
+  }
+
+  /** The server's URL without user info, once a request has found it. */
+  get server(): string | undefined {
+    return this.serverUrl;
+  }
+
+  /** A `GetPath`. */
+  readonly get = (path: string, options: GetOptions = {}): AsyncIterable<string> =>
+    decodedText(this.readWithinLimits(path, options));
+
+  /** Also cancels the requests that are running, and all later ones. */
+  close(): void {
+    this.http?.close();
+    this.closing.abort();
+  }
+
+  private async *readWithinLimits(path: string, options: GetOptions): AsyncGenerator<Uint8Array> {
+    const { byteBudget, signal } = this.options;
+    const signals = [options.signal ?? [], signal, this.closing.signal].flat();
+    const call = new TimedCall(this.options, AbortSignal.any(signals));
+    let size = 0;
+    try {
+      call.deadline.signal.throwIfAborted();
+      for await (const piece of this.read(path, options, call)) {
+        size += piece.length;
+        if (size > byteBudget.value) {
+          throw new ClusterError(
+            `the API server sent more than ${byteBudget.text}. ${byteBudget.advice}`,
+            { kind: 'overBudget', byteBudget: byteBudget.value },
+          );
+        }
+        call.deadline.pause();
+        yield piece;
+        call.deadline.resume();
+      }
+    } catch (error) {
+      const context = this.name === undefined ? 'the current context' : `context ${this.name}`;
+      throw call.explain(error, cellText(`${path.replace(/\?.*/s, '')} in ${context}`));
+    } finally {
+      call.deadline.pause();
+    }
+  }
+
+  private async *read(path: string, options: GetOptions, call: Call): AsyncGenerator<Uint8Array> {
+    if (this.kubectlWorks) return yield* this.readWithKubectl(path, call);
+    let direct: NeedsKubectlError;
+    try {
+      const http = this.http ?? (await this.opening.join(call));
+      return yield* http.get(path, options, call);
+    } catch (error) {
+      if (!(error instanceof NeedsKubectlError)) throw error;
+      direct = error;
+    }
+    try {
+      yield* this.readWithKubectl(path, call);
+    } catch (error) {
+      if (!(error instanceof ProgramStartError)) throw error;
+      const { message, kind } = direct;
+      throw new ClusterError(`${message}, and ${error.message}`, { kind, cause: error });
+    }
+  }
+
+  /** Loads the parsers and the library only now, for a fast start. */
+  private async open(options: KubectlOptions): Promise<HttpTransport> {
+    const { loadKubeconfig, restrictsPlugins } = await import('./kubeconfig');
+    const { contextSettings } = await import('./contextSettings');
+    this.keepsKuberc = await restrictsPlugins(options);
+    const config = await loadKubeconfig(options);
+    if (config.contexts.has(CURRENT_CONTEXT)) this.contextName ??= CURRENT_CONTEXT;
+    this.contextName ??= config.currentContext || undefined;
+    if (this.contextName === undefined) {
+      throw new NeedsKubectlError('the kubeconfig has no current context');
+    }
+    const settings = contextSettings(config, this.contextName, options.env);
+    this.serverUrl = settings.cluster.server;
+    if (settings.user.exec && this.keepsKuberc) {
+      throw new NeedsKubectlError('only kubectl can apply the credentialPluginPolicy of kuberc');
+    }
+    const { HttpTransport } = await import('./httpTransport');
+    return (this.http ??= new HttpTransport(settings, this.options));
+  }
+
+  private async *readWithKubectl(path: string, call: Call): AsyncGenerator<Uint8Array> {
+    const target = this.target ?? (await this.targeting.join(call));
+    try {
+      yield* getRaw(target, path, this.forKubectl(call.programs.options));
+      this.kubectlWorks = true;
+    } catch (error) {
+      this.kubectlWorks ||= error instanceof StatusError;
+      throw error;
+    }
+  }
+
+  private async findTarget(options: KubectlOptions): Promise<KubectlTarget> {
+    this.contextName ??= await kubectlCurrentContext(this.forKubectl(options));
+    this.target = await kubectlTarget(this.contextName, this.forKubectl(options));
+    this.serverUrl = this.target.server;
+    return this.target;
+  }
+
+  private forKubectl(options: KubectlOptions): KubectlOptions {
+    // A kuberc can set default flags that `get --raw` refuses.
+    const env = this.keepsKuberc ? options.env : { ...options.env, KUBERC: 'off' };
+    if (this.options.onStderr === undefined) return { ...options, env };
+    // Each request of a command would show the same error.
+    const onStderr = (line: string): void => {
+      if (line !== this.lastLine || !KUBECTL_ERROR.test(line)) options.onStderr(line);
+      this.lastLine = line;
+    };
+    return { ...options, env, onStderr };
+  }
+}

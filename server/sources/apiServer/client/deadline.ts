@@ -1,0 +1,45 @@
+import type { Clock } from '../../../common/clock';
+
+/** Node.js fires a longer timer at once. */
+const MAX_TIMER_MS = 2 ** 31 - 1;
+
+/** A timeout that can be paused, so that a slow reader or a prompt does not use it up. */
+export class Deadline {
+  /** Aborts when the time is up, or with `outer`. */
+  readonly signal: AbortSignal;
+  private readonly expiry = new AbortController();
+  private timer: NodeJS.Timeout | undefined;
+  private leftMs: number;
+  private resumedAt = 0;
+
+  /** Starts at once. A timeout of 0 never expires. */
+  constructor(
+    timeoutMs: number,
+    outer: AbortSignal,
+    private readonly clock: Clock,
+  ) {
+    this.leftMs = timeoutMs || Infinity;
+    this.signal = AbortSignal.any([outer, this.expiry.signal]);
+    this.resume();
+  }
+
+  get hasExpired(): boolean {
+    return this.expiry.signal.aborted;
+  }
+
+  resume(): void {
+    if (this.timer !== undefined || this.leftMs > MAX_TIMER_MS) return;
+    this.resumedAt = this.clock.monotonic();
+    const expire = (): void => {
+      this.expiry.abort();
+    };
+    this.timer = setTimeout(expire, Math.max(this.leftMs, 0));
+  }
+
+  pause(): void {
+    if (this.timer === undefined) return;
+    clearTimeout(this.timer);
+    this.timer = undefined;
+    this.leftMs -= this.clock.monotonic() - this.resumedAt;
+  }
+}

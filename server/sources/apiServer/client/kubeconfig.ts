@@ -1,0 +1,112 @@
+/**
+ * Finds and merges kubeconfig files as kubectl does. The loader of `@kubernetes/client-node` differs:
+ * it fails on a repeated name, starts WSL, and falls back to localhost:8080.
+ */
+import { existsSync } from 'node:fs';
+import { delimiter, dirname, join, resolve } from 'node:path';
+import * as v from 'valibot';
+import { decodeText } from '../../../common/decodedText';
+import { readSmallFile } from '../../../common/smallFile';
+import { cellText } from '../../../common/text/escape';
+import { parseYamlData } from '../../../kube/decode/yamlData';
+import { KubeconfigFileError, NeedsKubectlError } from './errors';
+import type { Environment } from './runProgram';
+
+export interface KubeconfigSource {
+  readonly env: Environment;
+  readonly signal: AbortSignal;
+  /** The file of `--kubeconfig`. */
+  readonly kubeconfig?: string | undefined;
+}
+
+export interface Entry {
+  readonly fields: unknown;
+  /** Relative paths start here. */
+  readonly folder: string;
+}
+
+export interface Kubeconfig {
+  /** Empty if there is none. */
+  currentContext: string;
+  readonly contexts: Map<string, Entry>;
+  readonly clusters: Map<string, Entry>;
+  readonly users: Map<string, Entry>;
+}
+
+const MAX_FILE_BYTES = 16 * 1024 ** 2;
+
+const entries = v.nullish(v.array(v.looseObject({ name: v.string() })), []);
+const KubeconfigFile = v.nullish(
+  v.object({
+    'current-context': v.nullish(v.string(), ''),
+    contexts: entries,
+    clusters: entries,
+    users: entries,
+  }),
+  {},
+);
+
+/** The first file that sets a name wins. Starts no program, and contacts no server. */
+export async function loadKubeconfig(source: KubeconfigSource): Promise<Kubeconfig> {
+  const config: Kubeconfig = {
+    currentContext: '',
+    contexts: new Map(),
+    clusters: new Map(),
+    users: new Map(),
+  };
+  for (const path of kubeconfigFiles(source)) {
+    const file = await readKubeconfigFile(path, source.signal);
+    const folder = dirname(resolve(path));
+    config.currentContext ||= file['current-context'];
+    for (const kind of ['context', 'cluster', 'user'] as const) {
+      const merged = config[`${kind}s`];
+      for (const entry of file[`${kind}s`]) {
+        if (!merged.has(entry.name)) merged.set(entry.name, { fields: entry[kind] ?? {}, folder });
+      }
+    }
+  }
+  return config;
+}
+
+function kubeconfigFiles({ env, kubeconfig }: KubeconfigSource): string[] {
+  if (kubeconfig !== undefined) {
+    if (existsSync(kubeconfig)) return [kubeconfig];
+    throw new KubeconfigFileError(`the kubeconfig ${cellText(kubeconfig)} does not exist`);
+  }
+  const listed = env['KUBECONFIG'] ?? '';
+  const paths = listed === '' ? inKubeFolder('config', env) : listed.split(delimiter);
+  return paths.filter((path) => existsSync(path));
+}
+
+/** The file of this name in `~/.kube`, if it exists. */
+function inKubeFolder(name: string, env: Environment): string[] {
+  const { HOME = '', HOMEDRIVE = '', HOMEPATH = '', USERPROFILE = '' } = env;
+  const homes = process.platform === 'win32' ? [HOME, HOMEDRIVE + HOMEPATH, USERPROFILE] : [HOME];
+  const paths = homes.filter((home) => home !== '').map((home) => join(home, '.kube', name));
+  return paths.filter((path) => existsSync(path)).slice(0, 1);
+}
+
+async function readKubeconfigFile(
+  path: string,
+  signal: AbortSignal,
+): Promise<v.InferOutput<typeof KubeconfigFile>> {
+  try {
+    const text = decodeText(
+      await readSmallFile(path, { signal, pipes: true, largest: MAX_FILE_BYTES }),
+    );
+    return v.parse(KubeconfigFile, parseYamlData(text)[0]?.data);
+  } catch {
+    signal.throwIfAborted();
+    // The parser's message may quote a secret.
+    throw new NeedsKubectlError(`${cellText(path)} cannot be read as a kubeconfig`);
+  }
+}
+
+/** Whether the user's kuberc limits which login plugins may run. kubectl enforces that. */
+export async function restrictsPlugins({ env, signal }: KubeconfigSource): Promise<boolean> {
+  const named = env['KUBERC'] ?? '';
+  const [path] = named === '' ? inKubeFolder('kuberc', env) : [named];
+  if (path === undefined || path === 'off') return false;
+  const bytes = await readSmallFile(path, { signal }).catch(() => new Uint8Array());
+  return /^[^#\n]*credentialPluginPolicy(?!["':\s]*AllowAll)/m.test(decodeText(bytes));
+}

@@ -1,0 +1,88 @@
+/** The one login of all requests to a context, renewed when it has expired or is refused. */
+import type { Agent } from 'node:http';
+import type { Clock } from '../../../common/clock';
+import { SharedWork, type Call, type Programs } from './call';
+import type { ContextSettings } from './contextSettings';
+import { logIn, type Login } from './login';
+
+/** A bad login is not repeated sooner, so the requests of one command ask the user once. */
+const LOGIN_PAUSE_MS = 3000;
+
+export interface SharedLoginOptions {
+  readonly canPrompt: boolean;
+  readonly clock: Clock;
+}
+
+export class SharedLogin {
+  private readonly renewal = new SharedWork((programs) => this.renew(programs));
+  private login: Login | undefined;
+  private failure: Error | undefined;
+  /** Monotonic. Until then, a login that failed or was never accepted is not repeated. */
+  private pausedUntil = 0;
+
+  constructor(
+    private readonly settings: ContextSettings,
+    private readonly options: SharedLoginOptions,
+  ) {}
+
+  async current(call: Call): Promise<Login> {
+    const { canPrompt, clock } = this.options;
+    if (this.login !== undefined && this.login.expiresAt > clock.now()) return this.login;
+    if (this.failure !== undefined && this.isPaused) throw this.failure;
+    if (canPrompt) call.deadline.pause();
+    try {
+      return await this.renewal.join(call);
+    } finally {
+      call.deadline.resume();
+    }
+  }
+
+  accepted(login: Login): void {
+    if (login === this.login) this.pausedUntil = 0;
+  }
+
+  /** Call it after a 401. Returns whether the next login is another one. */
+  refused(login: Login): boolean {
+    if (login !== this.login) return true;
+    if (this.isPaused) return false;
+    this.close();
+    return true;
+  }
+
+  /** The next request opens a new connection. */
+  disconnect(): void {
+    if (this.login !== undefined) closeIdleSockets(this.login.agent);
+  }
+
+  /** Requests that are running may finish. */
+  close(): void {
+    if (this.login !== undefined) Object.assign(this.login.agent, { keepAlive: false });
+    this.disconnect();
+    this.login = undefined;
+  }
+
+  private get isPaused(): boolean {
+    return this.options.clock.monotonic() < this.pausedUntil;
+  }
+
+  private async renew({ options }: Programs): Promise<Login> {
+    const { canPrompt, clock } = this.options;
+    this.close();
+    this.failure = undefined;
+    try {
+      const login = await logIn(this.settings, { ...options, canPrompt, clock });
+      options.signal.throwIfAborted();
+      this.login = login;
+      return login;
+    } catch (error) {
+      if (!options.signal.aborted) this.failure = error as Error;
+      throw error;
+    } finally {
+      if (!options.signal.aborted) this.pausedUntil = clock.monotonic() + LOGIN_PAUSE_MS;
+    }
+  }
+}
+
+function closeIdleSockets({ freeSockets }: Agent): void {
+  for (const socket of Object.values(freeSockets).flatMap((each) => each ?? [])) socket.destroy();
+}

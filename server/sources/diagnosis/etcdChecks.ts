@@ -1,0 +1,181 @@
+/** Checks by reads what an etcd is, and what this user may read there. */
+import { prefixEnd } from '../../common/bytes';
+import { untrustedShellWord } from '../../common/shellWord';
+import { cellText } from '../../common/text/escape';
+import { counted } from '../../common/text/numbers';
+import { describeEtcdError } from '../../etcd/describe';
+import { isEtcdError, type EtcdErrorCode } from '../../etcd/errors';
+import type { EtcdReader, MemberStatus, RangeReply } from '../../etcd/interfaces';
+import { probeRangeStream } from '../../etcd/probe';
+import { normalizeRoot, rootBytes } from '../../kube/resources/resources';
+import { findEmptyRoot } from '../../lists/targets/storedKeys';
+import type { CheckName, DiagnosedConnection, Finding } from './model';
+
+type Findings = Map<CheckName, Finding>;
+
+/** Rejects only when the signal aborts. */
+export async function checkEtcd(
+  endpoint: string,
+  subject: DiagnosedConnection,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<CheckName, Finding>> {
+  const readers: EtcdReader[] = [];
+  const open = (withUser: boolean): EtcdReader => {
+    const { tls, auth } = subject;
+    const reader = subject.open({
+      endpoints: [endpoint],
+      ...(tls && { tls }),
+      ...(withUser && auth && { auth }),
+    });
+    readers.push(reader);
+    return reader;
+  };
+  const findings: Findings = new Map();
+  try {
+    const reader = open(false);
+    const status = await statusOf(reader, endpoint, signal);
+    if (status instanceof Error && !isForUsers(status)) {
+      const fix = 'Check that the address is that of an etcd member.';
+      return findings.set('gRPC', { text: sentence(status), fix });
+    }
+    findings.set('gRPC', { text: 'etcd answers' });
+    const allowed = await checkUser(reader, () => open(true), subject, signal, findings);
+    // With authentication, etcd 3.6 tells its version to users only.
+    const known = status instanceof Error ? await statusOf(allowed, endpoint, signal) : status;
+    findings.set('Version', version(known));
+    findings.set('RangeStream', await rangeStream(allowed, subject, signal));
+    return findings;
+  } finally {
+    for (const reader of readers) reader.close();
+  }
+}
+
+async function statusOf(
+  reader: EtcdReader,
+  endpoint: string,
+  signal: AbortSignal,
+): Promise<MemberStatus | Error> {
+  try {
+    return await reader.status(endpoint, { signal });
+  } catch (error) {
+    signal.throwIfAborted();
+    return error instanceof Error ? error : new Error(String(error));
+  }
+}
+
+function version(status: MemberStatus | Error): Finding {
+  if (status instanceof Error) return { text: 'not known', skipped: true };
+  const { isKine, errors } = status;
+  const name = `${isKine ? 'kine for etcd' : 'etcd'} ${cellText(status.version)}`;
+  return {
+    text: errors.length === 0 ? name : `${name}; it reports: ${errors.map(cellText).join(', ')}`,
+  };
+}
+
+const NEEDS_USER: ReadonlySet<EtcdErrorCode> = new Set(['userEmpty', 'permissionDenied']);
+
+const isForUsers = (error: Error): boolean => isEtcdError(error) && NEEDS_USER.has(error.code);
+
+/** Returns the reader that may read most. */
+async function checkUser(
+  anonymous: EtcdReader,
+  openWithUser: () => EtcdReader,
+  subject: DiagnosedConnection,
+  signal: AbortSignal,
+  findings: Findings,
+): Promise<EtcdReader> {
+  const { auth, root, words } = subject;
+  const first = await readRoot(anonymous, root, signal);
+  const needsUser = isEtcdError(first) && NEEDS_USER.has(first.code);
+  if (!needsUser) {
+    findings.set('User', { text: 'not required' });
+    findings.set('Permission', await permission(first, anonymous, subject, signal));
+    return anonymous;
+  }
+  if (auth === undefined) {
+    const isEmpty = first.code === 'userEmpty';
+    const text = isEmpty ? 'etcd requires a user' : 'the client certificate names the user';
+    findings.set(
+      'User',
+      isEmpty ? { text, fix: `Give an etcd user with ${words.user}.`, field: 'user' } : { text },
+    );
+    if (!isEmpty) findings.set('Permission', await permission(first, anonymous, subject, signal));
+    return anonymous;
+  }
+  const reader = openWithUser();
+  const second = await readRoot(reader, root, signal);
+  const user = JSON.stringify(cellText(auth.username));
+  if (isEtcdError(second, 'authentication')) {
+    const fix = `Check ${words.user} and ${words.password}.`;
+    findings.set('User', {
+      text: `etcd does not accept ${user} with this password`,
+      fix,
+      field: 'user',
+    });
+    return anonymous;
+  }
+  findings.set('User', { text: `etcd accepts ${user}` });
+  findings.set('Permission', await permission(second, reader, subject, signal));
+  return reader;
+}
+
+/** One key, without its value. */
+async function readRoot(
+  reader: EtcdReader,
+  root: string,
+  signal: AbortSignal,
+): Promise<RangeReply | Error> {
+  const key = rootBytes(root);
+  try {
+    const range = { key, rangeEnd: prefixEnd(key), limit: 1n, keysOnly: true };
+    return await reader.range(range, { signal });
+  } catch (error) {
+    signal.throwIfAborted();
+    return error instanceof Error ? error : new Error(String(error));
+  }
+}
+
+async function permission(
+  read: RangeReply | Error,
+  etcd: EtcdReader,
+  { root, words }: DiagnosedConnection,
+  signal: AbortSignal,
+): Promise<Finding> {
+  const prefix = cellText(normalizeRoot(root));
+  if (isEtcdError(read, 'permissionDenied')) {
+    const text = `this user may not read ${prefix}`;
+    const fix = `Give another user with ${words.user}, or grant this one a role: etcdctl role grant-permission ROLE --prefix=true read ${untrustedShellWord(normalizeRoot(root))}`;
+    return { text, fix, field: 'user' };
+  }
+  if (read instanceof Error) {
+    return { text: sentence(read), fix: 'Check the health of the etcd cluster.' };
+  }
+  if (read.count > 0n) {
+    const keys = counted(read.count, 'key');
+    return { text: `may read ${prefix} (${keys})` };
+  }
+  const others = await findEmptyRoot({ etcd, root, signal }).catch(() => undefined);
+  const other = others?.others[0];
+  return {
+    text: `may read ${prefix}, but nothing is stored there`,
+    field: 'root',
+    fix:
+      other === undefined
+        ? `Set the storage prefix of the API server (--etcd-prefix) with ${words.root('PREFIX')}.`
+        : `This etcd has keys below ${cellText(other)}: set ${words.root(cellText(other))}.`,
+  };
+}
+
+async function rangeStream(
+  reader: EtcdReader,
+  { root }: DiagnosedConnection,
+  signal: AbortSignal,
+): Promise<Finding> {
+  const probe = await probeRangeStream(reader, rootBytes(root), { signal });
+  signal.throwIfAborted();
+  if (probe.answer === 'supported') return { text: 'supported' };
+  const result = probe.answer === 'notSupported' ? 'Lists are read in pages' : 'Support is unknown';
+  return { text: `${cellText(probe.reason).replace(/\.$/, '')}. ${result}.`, skipped: true };
+}
+
+const sentence = (error: unknown): string => cellText(describeEtcdError(error)).replace(/\.$/, '');

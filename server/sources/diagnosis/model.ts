@@ -1,0 +1,81 @@
+/** What a diagnosis of a connection finds out, in the order in which it is checked. */
+import type { AuthConfig } from '../../etcd/authenticator';
+import type { EtcdReader } from '../../etcd/interfaces';
+import type { TlsConfig } from '../../etcd/secureContext';
+
+export const CHECK_NAMES = [
+  'Name',
+  'TCP',
+  'TLS',
+  'HTTP/2',
+  'gRPC',
+  'User',
+  'Permission',
+  'Version',
+  'RangeStream',
+] as const;
+export type CheckName = (typeof CHECK_NAMES)[number];
+
+export interface Check {
+  readonly name: CheckName;
+  /** Skipped: it does not apply, or one before it failed. */
+  readonly outcome: 'ok' | 'failed' | 'skipped';
+  /** Plain text on one line. */
+  readonly text: string;
+}
+
+export interface EndpointDiagnosis {
+  /** As `host:port`. */
+  readonly endpoint: string;
+  /** One of each name, in order. */
+  readonly checks: readonly Check[];
+  /** What to do about the first check that failed. */
+  readonly fix?: string;
+  readonly field?: ConnectionField;
+}
+
+/** What a person has to correct. */
+export type ConnectionField = 'endpoints' | 'ca' | 'clientCertificate' | 'user' | 'root';
+
+/** What differs between the connections of one diagnosis. */
+export interface OwnConfig {
+  readonly endpoints: readonly string[];
+  readonly tls?: TlsConfig;
+  readonly auth?: AuthConfig;
+}
+
+export interface DiagnosedConnection {
+  /** As people write them. */
+  readonly endpoints: readonly string[];
+  readonly tls?: TlsConfig | undefined;
+  readonly auth?: AuthConfig | undefined;
+  readonly root: string;
+  /** Milliseconds for each step. */
+  readonly timeoutMs: number;
+  readonly open: (config: OwnConfig) => EtcdReader;
+  readonly words: ConnectionWords;
+}
+
+/** How a front end names what a person can change. */
+export interface ConnectionWords {
+  /** Such as `--cacert`. */
+  readonly ca: string;
+  readonly clientCertificate: string;
+  /** Absent where the name cannot be set. */
+  readonly serverName?: string;
+  readonly tls: string;
+  readonly user: string;
+  readonly password: string;
+  readonly root: (root: string) => string;
+}
+
+/** What one check found; the fix only of a failure. */
+export type Finding =
+  | { readonly text: string; readonly skipped?: true; readonly fix?: never; readonly field?: never }
+  | {
+      readonly text: string;
+      readonly fix: string;
+      /** The endpoints when absent. */
+      readonly field?: ConnectionField;
+      readonly skipped?: never;
+    };

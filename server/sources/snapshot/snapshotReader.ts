@@ -1,0 +1,214 @@
+/** Serves etcd reads from a snapshot or a copied data file. */
+import { closeSync, readSync } from 'node:fs';
+import type { Clock } from '../../common/clock';
+import { Turns } from '../../common/turns';
+import { EtcdError } from '../../etcd/errors';
+import type {
+  CallOptions,
+  EtcdReader,
+  KeyValue,
+  Member,
+  MemberStatus,
+  RangeReply,
+  RangeRequest,
+  RangeStreamChunk,
+  WatchStream,
+} from '../../etcd/interfaces';
+import { keyValue } from '../../etcd/rpc/codecs';
+import type { StoredPlace, StoredState } from './storedState';
+
+/** Keys of one part of a stream. */
+const CHUNK = 1000n;
+
+const KEYS_PER_TURN = 1024;
+
+export interface SnapshotSource {
+  readonly fd: number;
+  /** For messages and receipts. */
+  readonly name: string;
+  readonly size: number;
+  readonly state: StoredState;
+  readonly byteBudget: number;
+  readonly clock: Clock;
+}
+
+export class SnapshotReader implements EtcdReader {
+  readonly endpoints: readonly string[];
+  readonly currentEndpoint: string;
+  readonly serializable = false;
+  readonly byteBudget: number;
+
+  private readonly turns: Turns;
+
+  constructor(private readonly source: SnapshotSource) {
+    this.turns = new Turns(source.clock);
+    this.endpoints = [source.name];
+    this.currentEndpoint = source.name;
+    this.byteBudget = source.byteBudget;
+  }
+
+  async range(request: RangeRequest, options?: CallOptions): Promise<RangeReply> {
+    await this.giveTurn(options);
+    return this.read(request, options);
+  }
+
+  async *rangeStream(
+    request: RangeRequest,
+    options?: CallOptions,
+  ): AsyncGenerator<RangeStreamChunk, void, undefined> {
+    let key = request.key;
+    let left = request.limit ?? 0n;
+    let count: bigint | undefined;
+    for (;;) {
+      const limit = left > 0n && left < CHUNK ? left : CHUNK;
+      const reply = await this.range({ ...request, key, limit }, options);
+      count ??= reply.count;
+      const last = reply.kvs.at(-1)?.key;
+      left -= limit;
+      if (!reply.more || last === undefined || left === 0n) {
+        yield { ...reply, count };
+        return;
+      }
+      yield {
+        kvs: reply.kvs,
+        count: 0n,
+        more: false,
+        bytes: reply.bytes,
+        endpoint: reply.endpoint,
+      };
+      key = Buffer.concat([last, Uint8Array.of(0)]);
+    }
+  }
+
+  watch(): WatchStream {
+    throw this.error('a snapshot does not change, so it cannot be watched');
+  }
+
+  status(endpoint: string): Promise<MemberStatus> {
+    const { size, state } = this.source;
+    return Promise.resolve({
+      endpoint,
+      version: '',
+      revision: state.revision,
+      dbSizeBytes: BigInt(size),
+      dbSizeInUseBytes: BigInt(state.usedBytes),
+      quotaBytes: 0n,
+      oldBytes: state.oldBytes,
+      leader: 0n,
+      memberId: 0n,
+      isLearner: false,
+      errors: [],
+      isKine: false,
+    });
+  }
+
+  members(): Promise<readonly Member[]> {
+    return Promise.resolve([]);
+  }
+
+  close(): void {
+    closeSync(this.source.fd);
+  }
+
+  /** Reads are synchronous, so they would never notice an abort without this. */
+  private async giveTurn(options: CallOptions | undefined): Promise<void> {
+    if (this.turns.due()) await this.turns.give();
+    options?.signal?.throwIfAborted();
+  }
+
+  private async read(request: RangeRequest, options: CallOptions | undefined): Promise<RangeReply> {
+    const { state, name } = this.source;
+    this.checkRevision(request.revision ?? 0n);
+    const [from, to] = this.bounds(request);
+    const limit = Number(request.limit ?? 0n);
+    const end = limit > 0 ? Math.min(to, from + limit) : to;
+    const countOnly = request.countOnly === true;
+    const { kvs, bytes } = countOnly
+      ? { kvs: [], bytes: 0 }
+      : await this.values(request, from, end, options);
+    return {
+      kvs,
+      count: BigInt(to - from),
+      more: end < to && !countOnly,
+      revision: state.revision,
+      bytes,
+      endpoint: name,
+    };
+  }
+
+  private async values(
+    { keysOnly, minModRevision = 0n }: RangeRequest,
+    from: number,
+    end: number,
+    options: CallOptions | undefined,
+  ): Promise<Pick<RangeReply, 'kvs' | 'bytes'>> {
+    const { keys, places } = this.source.state;
+    const kvs: KeyValue[] = [];
+    let bytes = 0;
+    for (const [i, key] of keys.slice(from, end).entries()) {
+      if ((i + 1) % KEYS_PER_TURN === 0) await this.giveTurn(options);
+      const place = places.get(key);
+      if (place === undefined) continue;
+      const kv = this.valueAt(place);
+      if (textOf(kv.key) !== key) throw this.error('the file changed while it was read');
+      if (kv.modRevision < minModRevision) continue;
+      kvs.push(keysOnly === true ? { ...kv, value: new Uint8Array(0) } : kv);
+      bytes += keysOnly === true ? kv.key.length : place.length;
+      if (bytes > this.byteBudget) throw this.tooLarge();
+    }
+    return { kvs, bytes };
+  }
+
+  private valueAt({ offset, length }: StoredPlace): KeyValue {
+    const bytes = new Uint8Array(length);
+    if (readSync(this.source.fd, bytes, 0, length, offset) < length) {
+      throw this.error('the file changed while it was read');
+    }
+    try {
+      return keyValue.decode(bytes);
+    } catch {
+      throw this.error('a value in the file is damaged');
+    }
+  }
+
+  /** Indexes of the first key in the range and the first key after it. */
+  private bounds({ key, rangeEnd }: RangeRequest): [number, number] {
+    const { keys } = this.source.state;
+    const start = textOf(key);
+    const from = lowerBound(keys, start);
+    if (rangeEnd === undefined) return [from, keys[from] === start ? from + 1 : from];
+    const end = textOf(rangeEnd);
+    // A single NUL stands for the end of all keys.
+    return [from, end === '\0' ? keys.length : Math.max(from, lowerBound(keys, end))];
+  }
+
+  private checkRevision(revision: bigint): void {
+    const latest = this.source.state.revision;
+    if (revision === 0n || revision === latest) return;
+    throw this.error(`a snapshot is read at its latest revision, ${latest}, not at ${revision}`);
+  }
+
+  private tooLarge(): EtcdError {
+    const message = `the reply is larger than ${this.byteBudget} bytes`;
+    const replySize = { limitBytes: this.byteBudget };
+    return this.error(message).with({ code: 'replyTooLarge', replySize });
+  }
+
+  private error(message: string): EtcdError {
+    return new EtcdError({ code: 'other', message, endpoint: this.source.name, isSnapshot: true });
+  }
+}
+
+const textOf = (key: Uint8Array): string =>
+  Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1');
+
+/** The index of the first key at or after this one. */
+function lowerBound(keys: readonly string[], wanted: string): number {
+  let [low, high] = [0, keys.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((keys[middle] ?? '') < wanted) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}

@@ -1,0 +1,123 @@
+/** What an etcd data file holds: each key at its latest revision, found by one pass over all revisions. */
+import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
+import type { Clock } from '../../common/clock';
+import { runDirectly, Turns, type RunStep } from '../../common/turns';
+import { elementOf, type BoltFile, type BoltTree, type LeafPage } from './boltFile';
+import { BoltError } from './errors';
+
+/** Where the latest value of a key is: a `KeyValue` message of etcd. */
+export interface StoredPlace {
+  readonly offset: number;
+  readonly length: number;
+}
+
+export interface StoredState {
+  /** The latest revision. */
+  readonly revision: bigint;
+  /** In the order of their bytes, each byte as one character. */
+  readonly keys: readonly string[];
+  readonly places: ReadonlyMap<string, StoredPlace>;
+  /** Bytes of revisions that were replaced or deleted, and not compacted yet. */
+  readonly oldBytes: number;
+  /** Bytes of all pages in use. */
+  readonly usedBytes: number;
+}
+
+export interface ReadState {
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  readonly runStep?: RunStep;
+  /** Called with the number of bytes read. */
+  readonly onProgress?: (bytes: number) => void;
+}
+
+/** A key of the bucket is a revision: two numbers of 8 bytes with `_` between, and a `t` for a deletion. */
+const REVISION_BYTES = 17;
+
+/** Throws `BoltError` if the file is not etcd data. */
+export async function readState(file: BoltFile, how: ReadState): Promise<StoredState> {
+  const buckets = file.buckets();
+  const tree = buckets.get('key');
+  if (tree === undefined) throw new BoltError('it is a bbolt database, but not one of etcd');
+  const turns = new Turns(how.clock);
+  const found = new Found();
+  for (const page of file.leaves(tree)) {
+    found.add(page);
+    if (!turns.due()) continue;
+    how.onProgress?.(file.pagesRead * file.pageSize);
+    await turns.give();
+    how.signal.throwIfAborted();
+  }
+  const { runStep = runDirectly } = how;
+  return runStep(() => {
+    let compacted = 0n;
+    for (const [name, other] of buckets) {
+      if (name === 'meta') compacted = compactedIn(file, other);
+      else if (name !== 'key') file.countPages(other);
+    }
+    return found.state(file.pagesRead * file.pageSize, compacted);
+  });
+}
+
+/** The bucket `meta` says up to which revision etcd was compacted. */
+function compactedIn(file: BoltFile, tree: BoltTree): bigint {
+  let compacted = 0n;
+  for (const page of file.leaves(tree)) {
+    for (let i = 0; i < page.elements; i++) {
+      const { key, value } = elementOf(page, i);
+      const isIt = key.toString('latin1') === 'finishedCompactRev' && value.length >= 8;
+      if (isIt) compacted = value.readBigInt64BE(0);
+    }
+  }
+  return compacted;
+}
+
+class Found {
+  private readonly places = new Map<string, StoredPlace>();
+  private readonly last = Buffer.alloc(REVISION_BYTES);
+  private bytes = 0;
+
+  add(page: LeafPage): void {
+    for (let i = 0; i < page.elements; i++) {
+      const { key: revision, value, offset } = elementOf(page, i);
+      if (revision.length < REVISION_BYTES) throw new BoltError('a revision is damaged');
+      // Pages that etcd used again while the file was copied are out of order.
+      if (revision.compare(this.last, 0, REVISION_BYTES, 0, REVISION_BYTES) <= 0) {
+        throw new BoltError('it was copied while etcd wrote to it');
+      }
+      revision.copy(this.last, 0, 0, REVISION_BYTES);
+      const key = keyOf(value);
+      if (revision.length > REVISION_BYTES) this.places.delete(key);
+      else this.places.set(key, { offset, length: value.length });
+      this.bytes += value.length;
+    }
+  }
+
+  /** `compacted` is the revision up to which etcd has removed old ones. */
+  state(usedBytes: number, compacted: bigint): StoredState {
+    const { places } = this;
+    const latestWrite = this.last.readBigInt64BE(0);
+    const written = latestWrite > compacted ? latestWrite : compacted;
+    // The revision of an etcd that nobody has written to.
+    const revision = written > 1n ? written : 1n;
+    let latest = 0;
+    for (const { length } of places.values()) latest += length;
+    const keys = [...places.keys()].sort();
+    return { revision, keys, places, oldBytes: this.bytes - latest, usedBytes };
+  }
+}
+
+/** The key of a `KeyValue` message, which etcd writes first. */
+function keyOf(message: Buffer): string {
+  try {
+    const reader = new BinaryReader(message);
+    const [field, type] = reader.tag();
+    if (field === 1 && type === WireType.LengthDelimited) {
+      const { buffer, byteOffset, length } = reader.bytes();
+      return Buffer.from(buffer, byteOffset, length).toString('latin1');
+    }
+  } catch {
+    // Reported below.
+  }
+  throw new BoltError('a key is damaged');
+}

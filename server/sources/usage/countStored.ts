@@ -1,0 +1,39 @@
+/** Counts what is stored of some resources, and looks at a few objects of each for their size. */
+import { prefixEnd, utf8 } from '../../common/bytes';
+import type { EtcdReader } from '../../etcd/interfaces';
+import { customResource, findResource } from '../../kube/resources/resources';
+import type { StoredObjects } from '../../metrics/storedObjects';
+import type { SampleShape } from '../../store/spreadSample';
+import { sampleSize } from './sampleSize';
+
+const PER_RESOURCE: SampleShape = { objects: 60, places: 9, probes: 12 };
+const PER_NAMESPACE: SampleShape = { objects: 8, places: 4, probes: 6 };
+
+/** `names` are like `deployments.apps`, or `pods/web` for a namespace. Reads a few objects of each. */
+export async function countStored(
+  etcd: Pick<EtcdReader, 'range' | 'byteBudget'>,
+  root: string,
+  names: Iterable<string>,
+  signal: AbortSignal,
+): Promise<Map<string, StoredObjects>> {
+  const stored = new Map<string, StoredObjects>();
+  for (const name of names) {
+    const [resource = '', ...namespace] = name.split('/');
+    const prefix = prefixOf(resource);
+    if (prefix === undefined) continue;
+    const key = utf8([root, prefix, ...namespace, ''].join('/'));
+    const range = { etcd, start: key, end: prefixEnd(key), namespaced: false, signal };
+    const { keys, bytes } = await sampleSize({
+      ...range,
+      sample: namespace.length > 0 ? PER_NAMESPACE : PER_RESOURCE,
+    });
+    stored.set(name, { keys, bytes });
+  }
+  return stored;
+}
+
+function prefixOf(name: string): string | undefined {
+  const [plural = '', ...group] = name.split('.');
+  const resource = findResource(name)?.resource ?? customResource(group.join('.'), plural);
+  return resource?.prefix;
+}

@@ -1,0 +1,55 @@
+/** Counts the keys of each namespace without reading them: one request for each namespace. */
+import { concatBytes, prefixEnd, utf8, utf8Lossy } from '../../common/bytes';
+import type { EtcdReader } from '../../etcd/interfaces';
+
+/** Namespaces that are counted at most, unless fewer are asked for. */
+const MOST_NAMESPACES = 500;
+const SLASH = 0x2f;
+
+export interface NamespaceKeys {
+  /** Untrusted text. */
+  readonly namespace: string;
+  readonly keys: number;
+  /** Its keys begin with these bytes. */
+  readonly prefix: Uint8Array;
+}
+
+export interface NamespaceCounts {
+  /** The one with the most keys comes first. */
+  readonly namespaces: readonly NamespaceKeys[];
+  /** There are more, which were not counted. */
+  readonly truncated: boolean;
+}
+
+/** `start` is the prefix of a namespaced resource, such as `/registry/pods/`. */
+export async function countNamespaces(
+  etcd: Pick<EtcdReader, 'range'>,
+  start: Uint8Array,
+  signal: AbortSignal,
+  most = MOST_NAMESPACES,
+): Promise<NamespaceCounts> {
+  const rangeEnd = prefixEnd(start);
+  const found: { readonly prefix: Uint8Array; readonly left: number }[] = [];
+  let key = start;
+  let revision = 0n;
+  for (;;) {
+    const range = { key, rangeEnd, limit: 1n, keysOnly: true, revision };
+    const reply = await etcd.range(range, { signal });
+    ({ revision } = reply);
+    const first = reply.kvs[0]?.key;
+    const left = Number(reply.count);
+    if (first === undefined || found.length >= most) {
+      const namespaces = found.map(({ prefix, left: from }, i) => ({
+        namespace: utf8Lossy(prefix.subarray(start.length, -1)),
+        keys: from - (found[i + 1]?.left ?? left),
+        prefix,
+      }));
+      namespaces.sort((a, b) => b.keys - a.keys);
+      return { namespaces, truncated: first !== undefined };
+    }
+    const slash = first.indexOf(SLASH, start.length);
+    const prefix = concatBytes(first.subarray(0, slash < 0 ? first.length : slash), utf8('/'));
+    found.push({ prefix, left });
+    key = prefixEnd(prefix);
+  }
+}

@@ -1,0 +1,76 @@
+/** Estimates how much a range of keys takes, from a bounded sample that is spread over it. */
+import type { EtcdReader } from '../../etcd/interfaces';
+import type { ItemDecoder } from '../../store/interfaces';
+import { spreadSample, type SampleShape } from '../../store/spreadSample';
+import type { NamespaceUsage, Usage } from './model';
+import { Tally } from './tally';
+
+export interface SizedRange {
+  readonly etcd: Pick<EtcdReader, 'range' | 'byteBudget'>;
+  readonly start: Uint8Array;
+  readonly end: Uint8Array;
+  /** Whether the keys have a namespace after `start`. */
+  readonly namespaced: boolean;
+  readonly signal: AbortSignal;
+  /** How much is read, if not as much as usual. */
+  readonly sample?: SampleShape;
+}
+
+export interface SampledSize extends Usage {
+  /** Only where all objects were read. */
+  readonly namespaces: readonly NamespaceUsage[];
+}
+
+export async function sampleSize(range: SizedRange): Promise<SampledSize> {
+  const { start, namespaced } = range;
+  const tally = new Tally(namespaced ? start.length : undefined);
+  const sizes: number[] = [];
+  const decoder: ItemDecoder<undefined> = {
+    transform: (value) => value,
+    decode: (value, { key }) => {
+      tally.add({ key, value });
+      sizes.push(key.length + value.length);
+    },
+    attributes: () => ({ labels: new Map(), fields: new Map() }),
+  };
+  const predicate = { label: undefined, field: undefined };
+  const { keys, places } = await spreadSample({ ...range, decoder, predicate });
+  if (sizes.length >= keys) return { ...tally.usage, namespaces: tally.namespaces };
+  const { mean, error } = meanOf(
+    sizes,
+    places.map(({ objects }) => objects),
+  );
+  // The errors of many small samples even out when they are added up; a single one needs more caution.
+  const sureness = range.sample === undefined ? (T95[places.length - 2] ?? 2) : 3;
+  return {
+    keys,
+    bytes: Math.round(mean * keys),
+    marginBytes: Math.max(1, Math.round(sureness * error * keys)),
+    largestBytes: tally.usage.largestBytes,
+    namespaces: [],
+  };
+}
+
+/** Student's t for 95 %, by the number of places less one. */
+const T95 = [12.7, 4.3, 3.18, 2.78, 2.57, 2.45, 2.36, 2.31, 2.26];
+
+/**
+ * The mean and its standard error. Neighbours are alike, so the places count and not the objects.
+ * `objects` says how many of the sizes are from each place.
+ */
+function meanOf(
+  sizes: readonly number[],
+  objects: readonly number[],
+): { readonly mean: number; readonly error: number } {
+  const mean = sum(sizes) / sizes.length;
+  let from = 0;
+  const squares = objects.map((count) => {
+    const part = sum(sizes.slice(from, from + count)) / count;
+    from += count;
+    return (count / sizes.length) * (part - mean) ** 2;
+  });
+  const others = objects.length - 1;
+  return { mean, error: others < 1 ? mean : Math.sqrt(sum(squares) / others) };
+}
+
+const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0);

@@ -1,0 +1,104 @@
+/**
+ * Which lists the watch cache passes on to etcd (rules C3, C4). Upstream: `ShouldDelegateList` and
+ * `CacheWithoutSnapshots` in `pkg/storage/cacher/delegator/interface.go`, and the cacher's own answers
+ * in `pkg/storage/cacher/cacher.go`.
+ */
+import { decodeContinue } from '../continueToken';
+import type { ListOptions } from '../interfaces';
+import { parseResourceVersion } from '../resourceVersion';
+
+export interface Delegation {
+  /** The cache cannot serve the list: etcd does. */
+  readonly toEtcd: boolean;
+  /** The list has to show what etcd holds when it is asked. */
+  readonly consistentRead: boolean;
+}
+
+/** The first two throw upstream's plain error for a value that cannot be parsed. */
+export interface DelegationHelper {
+  exactVersion(version: string, recursive: boolean): Delegation;
+  continued(token: string, recursive: boolean): Delegation;
+  consistentRead(): Delegation;
+}
+
+/** Each fact is looked up only when needed, in upstream's order. */
+export interface CacheFacts {
+  /** Continue tokens are relative to this prefix. */
+  readonly keyPrefix: Uint8Array;
+  /** The gate `ListFromCacheSnapshot`, while the cache was not found inconsistent. */
+  readonly snapshotting: boolean;
+  /** etcd supports RequestWatchProgress. */
+  supportsProgress(): boolean;
+  /** The cache has seen this revision. */
+  hasSeen(revision: bigint): boolean;
+  /** There is a snapshot of this revision or of an earlier one. */
+  hasSnapshotFor(revision: bigint): boolean;
+}
+
+const served: Delegation = { toEtcd: false, consistentRead: false };
+const passedOn: Delegation = { toEtcd: true, consistentRead: false };
+
+/** Call with validated options. An unknown match goes to etcd, which refuses it. */
+export function shouldDelegateList(options: ListOptions, cache: DelegationHelper): Delegation {
+  const { resourceVersion, resourceVersionMatch, recursive, predicate } = options;
+  switch (resourceVersionMatch) {
+    case 'Exact':
+      return cache.exactVersion(resourceVersion, recursive);
+    case 'NotOlderThan':
+      return served;
+    case '':
+      if (predicate.continueToken !== '')
+        return cache.continued(predicate.continueToken, recursive);
+      if (isLegacyExact(options)) return cache.exactVersion(resourceVersion, recursive);
+      return resourceVersion === '' ? cache.consistentRead() : served;
+    default:
+      return passedOn;
+  }
+}
+
+/** Legacy rule: a version with a limit and no `resourceVersionMatch` is exact. */
+export function isLegacyExact({ resourceVersion, predicate }: ListOptions): boolean {
+  return predicate.limit > 0n && resourceVersion !== '' && resourceVersion !== '0';
+}
+
+type Progress = Pick<CacheFacts, 'supportsProgress'>;
+
+const consistent = ({ supportsProgress }: Progress): Delegation => ({
+  toEtcd: !supportsProgress(),
+  consistentRead: true,
+});
+
+/**
+ * Tokens cannot be decoded without the key prefix, so one with revision -1 is not a consistent read
+ * here.
+ */
+export function withoutSnapshots(facts: Progress): DelegationHelper {
+  return {
+    exactVersion: () => passedOn,
+    continued: () => passedOn,
+    consistentRead: () => consistent(facts),
+  };
+}
+
+/** The cache itself, with snapshots or without. A single key is never served at an exact version. */
+export function cacheHelper(facts: CacheFacts): DelegationHelper {
+  const { keyPrefix, snapshotting } = facts;
+  const exact = (revision: bigint): Delegation => {
+    const canServe = facts.hasSeen(revision)
+      ? facts.hasSnapshotFor(revision)
+      : facts.supportsProgress();
+    return canServe ? served : passedOn;
+  };
+  return {
+    exactVersion: (version, recursive) => {
+      if (!recursive || !snapshotting) return passedOn;
+      return exact(parseResourceVersion(version));
+    },
+    continued: (token, recursive) => {
+      if (!recursive || !snapshotting) return passedOn;
+      const { resourceVersion } = decodeContinue(token, keyPrefix);
+      return resourceVersion > 0n ? exact(resourceVersion) : consistent(facts);
+    },
+    consistentRead: () => consistent(facts),
+  };
+}

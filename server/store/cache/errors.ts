@@ -1,0 +1,31 @@
+/** Errors of the watch cache. */
+import { isStoreError, StoreError } from '../errors';
+import { recordedError } from '../receipt';
+
+/** Errors that a retry would meet again, after reading the whole resource each time. */
+const permanentCodes: ReadonlySet<string> = new Set([
+  ...['permissionDenied', 'authentication', 'userEmpty', 'invalidAuthToken'],
+  ...['unimplemented', 'notEtcd', 'tls', 'badRequest', 'invalidKey', 'overBudget', 'replyTooLarge'],
+]);
+
+/** Whether a retry would fail, too. All errors but `StoreError` are internal. */
+export const isPermanent = (error: unknown): boolean =>
+  !isStoreError(error) || permanentCodes.has(recordedError(error).code);
+
+/** Whether the revision to watch from is compacted. */
+export const isExpired = (error: unknown): boolean =>
+  isStoreError(error) && error.reason === 'Expired';
+
+export const watchEndedError = (): StoreError =>
+  new StoreError({ code: 'etcd', message: 'the watch ended' });
+
+/** For a list that was cancelled or timed out while the cache served it. */
+export function cancelledError(signal: AbortSignal): StoreError {
+  const reason: unknown = signal.reason;
+  const timedOut = reason instanceof Error && reason.name === 'TimeoutError';
+  return new StoreError({
+    code: timedOut ? 'timeout' : 'cancelled',
+    message: 'request did not complete within requested timeout',
+    cause: reason,
+  });
+}

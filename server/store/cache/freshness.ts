@@ -1,0 +1,94 @@
+/**
+ * Waiting until the cache has seen a revision, three seconds at most (rule C4). Upstream:
+ * `waitUntilFreshLocked` in `pkg/storage/cacher/watch_cache.go`.
+ */
+import type { StoreError } from '../errors';
+import { tooLargeResourceVersion } from '../errorTexts';
+import { cancelledError } from './errors';
+import type { ProgressRequester } from './progressRequester';
+import { TOO_HIGH_RETRY_SECONDS } from './serving';
+
+export const blockTimeoutMs = 3_000;
+
+interface Waiter {
+  readonly revision: bigint;
+  readonly reached: () => void;
+  readonly failed: (error: StoreError) => void;
+}
+
+export class Freshness {
+  private known = 0n;
+  private waking: NodeJS.Immediate | undefined;
+  private readonly waiters = new Set<Waiter>();
+
+  /** `onWait` gets the length of each wait in seconds. `timeoutMs` is read at the start of each wait. */
+  constructor(
+    private readonly requester: ProgressRequester,
+    private readonly now: () => number,
+    private readonly onWait: (seconds: number) => void,
+    private readonly timeoutMs: () => number = () => blockTimeoutMs,
+  ) {}
+
+  /**
+   * Records a new revision. Waiting lists wake only after all pending events are applied, so none
+   * reads half of a transaction.
+   */
+  reach(revision: bigint): void {
+    this.known = revision;
+    if (this.waiters.size === 0) return;
+    this.waking ??= setImmediate(() => {
+      this.waking = undefined;
+      for (const waiter of this.waiters) if (waiter.revision <= this.known) waiter.reached();
+    });
+  }
+
+  /** Fails all waiting lists. */
+  fail(error: StoreError): void {
+    for (const waiter of this.waiters) waiter.failed(error);
+  }
+
+  /**
+   * `asks` allows watch progress requests. Rejects with `StoreError` `tooLargeResourceVersion` if
+   * the wait times out, `cancelled` or `timeout` when the signal aborts.
+   */
+  async wait(revision: bigint, asks: boolean, signal: AbortSignal | undefined): Promise<void> {
+    if (revision <= this.known) return;
+    const startedAt = this.now();
+    if (asks) this.requester.add();
+    try {
+      await this.reached(revision, signal);
+    } finally {
+      if (asks) this.requester.remove();
+      this.onWait((this.now() - startedAt) / 1000);
+    }
+  }
+
+  private reached(revision: bigint, signal: AbortSignal | undefined): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const end = (error?: StoreError): void => {
+        clearTimeout(timer);
+        signal?.removeEventListener('abort', stop);
+        this.waiters.delete(waiter);
+        if (error === undefined) resolve();
+        else reject(error);
+      };
+      const stop = (): void => {
+        if (signal !== undefined) end(cancelledError(signal));
+      };
+      const waiter: Waiter = {
+        revision,
+        reached: () => {
+          end();
+        },
+        failed: end,
+      };
+      const timer = setTimeout(() => {
+        if (revision <= this.known) end();
+        else end(tooLargeResourceVersion(revision, this.known, TOO_HIGH_RETRY_SECONDS));
+      }, this.timeoutMs());
+      this.waiters.add(waiter);
+      signal?.addEventListener('abort', stop);
+      if (signal?.aborted === true) stop();
+    });
+  }
+}

@@ -1,0 +1,97 @@
+/** The public interface of one resource's watch cache. */
+import type { CacheMetrics } from '../../metrics/cacheMetrics';
+import type { ListStore } from '../interfaces';
+import type { StoreConfig } from '../list';
+import type { FeedSource } from '../watchInterfaces';
+import type { CacheGates } from './serving';
+
+/** What is known of this etcd's progress notifications (rule C4). */
+export interface ProgressSupport {
+  supports(feature: 'RequestWatchProgress'): boolean;
+  /** Asks every member's version until it answers or the signal aborts. Never rejects. */
+  checkAll(etcd: StoreConfig<unknown>['etcd'], signal: AbortSignal): Promise<void>;
+}
+
+export interface WatchCacheConfig<T> {
+  /** The store below, which serves what the cache passes on. Its decoder makes the cache's objects. */
+  readonly store: StoreConfig<T>;
+  /** Where the cache is filled from; a watch of the store's own etcd when absent. */
+  readonly feeds?: FeedSource;
+  readonly progress: ProgressSupport;
+  readonly metrics: CacheMetrics;
+  readonly gates: CacheGates;
+  /** Memory limit in bytes, checked whenever the cache grows. */
+  readonly limitBytes: number;
+  /** How long a list waits for a revision, read for each wait. Defaults to upstream's 3 s. */
+  readonly blockTimeoutMs?: () => number;
+}
+
+export type CacheState =
+  /** Not started. */
+  | 'off'
+  /** Reads its first list. */
+  | 'filling'
+  | 'ready'
+  /** Was ready; its watch could not go on, and it is refilled. */
+  | 'refilling'
+  /** Ended, with a failure or on request; its memory is free. */
+  | 'stopped';
+
+export interface CacheStatus {
+  readonly state: CacheState;
+  /** During a fill, the objects read so far. */
+  readonly objects: number;
+  /** Estimated memory in bytes, including snapshots. */
+  readonly bytes: number;
+  readonly limitBytes: number;
+  /** The revision that the cache has reached; 0 before the first fill. */
+  readonly revision: bigint;
+  /** Wall-clock time of the last fill in milliseconds since 1970; undefined before it. */
+  readonly filledAt: number | undefined;
+  /** States that can be listed, the current one among them. */
+  readonly snapshots: number;
+  /** The earliest revision that can be listed; undefined without snapshots. */
+  readonly oldestSnapshot: bigint | undefined;
+  readonly windowEvents: number;
+  readonly windowCapacity: number;
+  /** Whether consistent reads can be served. */
+  readonly supportsProgress: boolean;
+  /** Why the watch is currently broken. The cache goes stale until it resumes. */
+  readonly interrupted: Error | undefined;
+  /** Why the cache stopped or is being refilled. */
+  readonly failure: Error | undefined;
+}
+
+export interface StartOptions {
+  readonly signal?: AbortSignal;
+  /** Called with the memory estimate before the cache is filled. */
+  readonly onEstimate?: (estimate: CacheEstimate) => void;
+  /** Called periodically while the cache is filled. */
+  readonly onProgress?: (status: CacheStatus) => void;
+  /** Called when the filling starts again, because etcd compacted its revision. */
+  readonly onRestart?: () => void;
+}
+
+/** What a cache will take, by etcd's count of keys and the size of a few of them. */
+export interface CacheEstimate {
+  readonly objects: bigint;
+  readonly bytes: number;
+  readonly limitBytes: number;
+}
+
+/** `getList` can be called in any state: etcd serves the lists that the cache may pass on. */
+export interface WatchCache<T> extends ListStore<T> {
+  /**
+   * Fills the cache and keeps it current until stopped. Call once. Resolves when it is readable. On
+   * failure it stops and rejects with `StoreError`: etcd's error, or `cacheFull` if it would exceed
+   * its limit, which two small reads check first.
+   */
+  start(options?: StartOptions): Promise<void>;
+  status(): CacheStatus;
+  /** As `status().bytes`, but does not evaluate the limit, which may depend on this. */
+  readonly bytes: number;
+  /** Resolves when the watch has ended. Idempotent. */
+  stop(): Promise<void>;
+  /** Resolves with what ended the cache after it was ready; undefined when it was asked to stop. */
+  readonly ended: Promise<Error | undefined>;
+}

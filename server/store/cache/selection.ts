@@ -1,0 +1,86 @@
+/**
+ * Selects the objects of a range (rules C2, C6). The limit counts matches. `hasMore` is true if any
+ * object is left, matching or not. Upstream: `GetList` in `pkg/storage/cacher/cacher.go`.
+ */
+import type { ItemDecoder, ListItem, Predicate } from '../interfaces';
+import { isUnfiltered, selects } from '../predicate';
+import { readAttributes, type CachedItem } from './cachedItem';
+import { YieldingLoop, type LoopParts } from './yieldingLoop';
+import { cancelledError } from './errors';
+
+export interface SelectionOptions<T> extends LoopParts {
+  readonly decoder: ItemDecoder<T>;
+  readonly predicate: Predicate;
+  /** 0 is none. */
+  readonly limit: bigint;
+  readonly onItems: ((items: readonly ListItem<T>[]) => void | Promise<void>) | undefined;
+}
+
+export interface Selection<T> {
+  /** Empty when `onItems` took them. */
+  readonly items: ListItem<T>[];
+  returned: number;
+  /** Objects that were looked at. */
+  examined: number;
+  hasMore: boolean;
+  /** Key of the last object selected. */
+  lastKey: Uint8Array | undefined;
+}
+
+export const emptySelection = <T>(): Selection<T> => ({
+  items: [],
+  returned: 0,
+  examined: 0,
+  hasMore: false,
+  lastKey: undefined,
+});
+
+/** Maximum objects per batch, the same as the largest etcd page. */
+const mostAtOnce = 10_000;
+
+/** Fills `selection`, which keeps its counts if the list is cancelled. Yields to the event loop. */
+export async function select<T>(
+  ask: SelectionOptions<T>,
+  items: readonly CachedItem<T>[],
+  selection: Selection<T>,
+): Promise<void> {
+  const isSelected = selectorOf(ask);
+  const most = ask.limit > 0n ? Number(ask.limit) : Number.POSITIVE_INFINITY;
+  const loop = new YieldingLoop(ask);
+  const batch: CachedItem<T>[] = [];
+  for (const item of items) {
+    if (selection.returned >= most) break;
+    selection.examined++;
+    if (isSelected(item)) {
+      batch.push(item);
+      selection.returned++;
+    }
+    if (batch.length === mostAtOnce) await handOut(ask, batch, selection);
+    if (loop.shouldYield()) await loop.yield();
+  }
+  selection.hasMore = selection.examined < items.length;
+  await handOut(ask, batch, selection);
+}
+
+function selectorOf<T>({
+  decoder,
+  predicate,
+}: SelectionOptions<T>): (item: CachedItem<T>) => boolean {
+  if (isUnfiltered(predicate)) return () => true;
+  const isSelected = (item: ListItem<T>): boolean => selects(predicate, decoder, item);
+  return (item) => readAttributes(item, isSelected);
+}
+
+async function handOut<T>(
+  { signal, onItems }: SelectionOptions<T>,
+  batch: CachedItem<T>[],
+  selection: Selection<T>,
+): Promise<void> {
+  if (signal?.aborted === true) throw cancelledError(signal);
+  const taken = batch.splice(0);
+  const last = taken.at(-1);
+  if (last === undefined) return;
+  selection.lastKey = last.key;
+  if (onItems === undefined) for (const item of taken) selection.items.push(item);
+  else await onItems(taken);
+}

@@ -1,0 +1,61 @@
+/** Estimates the memory of a watch cache before it is filled. */
+import { prefixEnd } from '../../common/bytes';
+import { readSample } from '../guard';
+import { plainReadError } from '../readErrors';
+import { sizeOf } from '../receivedItem';
+import { recordedRange, type RangeContext } from '../recordedRange';
+import { cacheFull } from './contents';
+import { objectOverhead } from './footprint';
+import type { CacheEstimate } from './interfaces';
+
+/**
+ * Two reads: the count, and at most 100 keys. Rejects with `StoreError` `cacheFull`, with the
+ * numbers, when the objects would take more than the limit, `etcd` when they cannot be read.
+ */
+export async function checkSize(
+  context: RangeContext,
+  keyPrefix: Uint8Array,
+  limitBytes: number,
+): Promise<CacheEstimate> {
+  const range = { key: keyPrefix, rangeEnd: prefixEnd(keyPrefix) };
+  const estimate = { ...(await measure(context, range)), limitBytes };
+  const { objects, bytes } = estimate;
+  if (bytes <= limitBytes) return estimate;
+  throw cacheFull({ of: 'newCache', count: Number(objects), bytes, limitBytes });
+}
+
+interface WholeRange {
+  readonly key: Uint8Array;
+  readonly rangeEnd: Uint8Array;
+}
+
+async function measure(
+  context: RangeContext,
+  range: WholeRange,
+): Promise<Omit<CacheEstimate, 'limitBytes'>> {
+  try {
+    const objects = await keysIn(context, range);
+    if (objects === 0n) return { objects, bytes: 0 };
+    const { kvs } = await readSample(context, range);
+    return { objects, bytes: meanWeightOf(kvs) * Number(objects) };
+  } catch (error) {
+    throw plainReadError(error);
+  }
+}
+
+async function keysIn(context: RangeContext, range: WholeRange): Promise<bigint> {
+  const { reply, request } = await recordedRange(context, 'listWithCount', {
+    ...range,
+    countOnly: true,
+  });
+  request.done();
+  return reply.count;
+}
+
+type Sample = Awaited<ReturnType<typeof readSample>>;
+
+/** Average memory of one of these objects in a cache. */
+export function meanWeightOf(kvs: Sample['kvs']): number {
+  const weights = kvs.map((kv) => kv.key.length + sizeOf(kv) + objectOverhead);
+  return weights.reduce((sum, weight) => sum + weight, 0) / Math.max(1, weights.length);
+}

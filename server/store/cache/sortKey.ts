@@ -1,0 +1,17 @@
+/**
+ * Keys as strings with one character per byte. They sort as etcd sorts keys, and take less memory
+ * than byte arrays.
+ */
+import { prefixEnd } from '../../common/bytes';
+
+export function sortKey(key: Uint8Array): string {
+  return Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString('latin1');
+}
+
+/** The opposite of `sortKey`, in memory of its own. */
+export function keyOf(order: string): Uint8Array {
+  return new Uint8Array(Buffer.from(order, 'latin1'));
+}
+
+/** The first sort key after all keys with this prefix. */
+export const sortKeyAfterPrefix = (prefix: Uint8Array): string => sortKey(prefixEnd(prefix));

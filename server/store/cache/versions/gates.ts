@@ -1,0 +1,172 @@
+/**
+ * The feature gates that affect lists, by Kubernetes version. Upstream: `pkg/features/kube_features.go`
+ * of `k8s.io/apiserver` at each release, and `featuregate` of `k8s.io/component-base`.
+ */
+import { nearest } from '../../../common/nearest';
+import { FEATURE_GATES, type FeatureGate } from '../../../protocol/kubernetes';
+import { isAtLeast, type KubernetesVersion } from './version';
+
+interface Stage {
+  /** The first version with this stage; 1.30 includes earlier ones. */
+  readonly since: KubernetesVersion;
+  readonly stage: 'alpha' | 'beta' | 'GA';
+  readonly on: boolean;
+  /** Setting it to anything else is refused. */
+  readonly locked?: true;
+}
+
+interface History {
+  readonly stages: readonly Stage[];
+  readonly removedIn?: KubernetesVersion;
+}
+
+const HISTORIES: Readonly<Record<FeatureGate, History>> = {
+  EtcdRangeStream: { stages: [{ since: '1.37', stage: 'beta', on: true }] },
+  WatchList: {
+    stages: [
+      { since: '1.30', stage: 'alpha', on: false },
+      { since: '1.32', stage: 'beta', on: true },
+      { since: '1.33', stage: 'beta', on: false },
+      { since: '1.34', stage: 'beta', on: true },
+    ],
+  },
+  ListFromCacheSnapshot: {
+    stages: [
+      { since: '1.33', stage: 'alpha', on: false },
+      { since: '1.34', stage: 'beta', on: true },
+    ],
+  },
+  ConsistentListFromCacheSkipTimeoutFallback: {
+    stages: [{ since: '1.37', stage: 'alpha', on: false }],
+  },
+  AllowUnsafeMalformedObjectDeletion: {
+    stages: [
+      { since: '1.32', stage: 'alpha', on: false },
+      { since: '1.37', stage: 'beta', on: true },
+    ],
+  },
+  ConsistentListFromCache: {
+    stages: [
+      { since: '1.30', stage: 'alpha', on: false },
+      { since: '1.31', stage: 'beta', on: true },
+      { since: '1.34', stage: 'GA', on: true, locked: true },
+    ],
+    removedIn: '1.37',
+  },
+  ResilientWatchCacheInitialization: {
+    stages: [
+      { since: '1.31', stage: 'beta', on: true },
+      { since: '1.34', stage: 'GA', on: true, locked: true },
+    ],
+    removedIn: '1.37',
+  },
+};
+
+/**
+ * A value for every gate. Gates that do not exist yet are off; removed ones keep their last value.
+ */
+export type Gates = Readonly<Record<FeatureGate, boolean>>;
+
+function isRemoved(name: FeatureGate, version: KubernetesVersion): boolean {
+  const { removedIn } = HISTORIES[name];
+  return removedIn !== undefined && isAtLeast(version, removedIn);
+}
+
+function stageAt(name: FeatureGate, version: KubernetesVersion): Stage | undefined {
+  return HISTORIES[name].stages.findLast(({ since }) => isAtLeast(version, since));
+}
+
+/** The gates that a kube-apiserver of the version knows, with their stages. */
+export function gatesOf(version: KubernetesVersion): ReadonlyMap<FeatureGate, Stage> {
+  return new Map(
+    FEATURE_GATES.flatMap((name) => {
+      const stage = stageAt(name, version);
+      return stage === undefined || isRemoved(name, version) ? [] : [[name, stage] as const];
+    }),
+  );
+}
+
+export function defaultGates(version: KubernetesVersion): Gates {
+  const on = FEATURE_GATES.map((name) => [name, stageAt(name, version)?.on ?? false] as const);
+  return Object.fromEntries(on) as Gates;
+}
+
+/** Only those that the version knows, as they are shown. */
+export function knownGates(version: KubernetesVersion, gates: Gates): Partial<Gates> {
+  return Object.fromEntries([...gatesOf(version).keys()].map((name) => [name, gates[name]]));
+}
+
+/** A gate that was given in a way that a kube-apiserver of the version would refuse. */
+export class GateError extends Error {
+  override readonly name = 'GateError';
+  constructor(
+    readonly gate: string,
+    message: string,
+  ) {
+    super(message);
+  }
+}
+
+/** These set all gates of a stage, except for those set by name. */
+const STAGES: ReadonlyMap<string, Stage['stage']> = new Map([
+  ['AllAlpha', 'alpha'],
+  ['AllBeta', 'beta'],
+]);
+
+/** The gates of a server that was started with these. Throws `GateError`. */
+export function setGates(version: KubernetesVersion, given: ReadonlyMap<string, boolean>): Gates {
+  const gates: Record<FeatureGate, boolean> = { ...defaultGates(version) };
+  const known = gatesOf(version);
+  for (const [name, on] of given) {
+    const stage = STAGES.get(name);
+    if (stage === undefined) gates[checked(name, on, version)] = on;
+    else {
+      for (const [each, at] of known) if (at.stage === stage && !given.has(each)) gates[each] = on;
+    }
+  }
+  return gates;
+}
+
+/** Why a kube-apiserver of the version would refuse it; undefined where it would not. */
+export function gateProblem(
+  version: KubernetesVersion,
+  name: string,
+  on: boolean,
+): string | undefined {
+  try {
+    setGates(version, new Map([[name, on]]));
+    return undefined;
+  } catch (error) {
+    if (error instanceof GateError) return error.message;
+    throw error;
+  }
+}
+
+function checked(name: string, on: boolean, version: KubernetesVersion): FeatureGate {
+  const found = FEATURE_GATES.find((each) => each === name);
+  const stage = found === undefined ? undefined : gatesOf(version).get(found);
+  if (found === undefined || stage === undefined) {
+    throw new GateError(name, unknownText(name, version));
+  }
+  if (stage.locked !== true || stage.on === on) return found;
+  throw new GateError(
+    name,
+    `kube-apiserver ${version} refuses it: cannot set feature gate ${name} to ${on}, feature is locked to ${stage.on}`,
+  );
+}
+
+/** If another version has the gate, upstream is known to refuse it in this one. */
+function unknownText(name: string, version: KubernetesVersion): string {
+  const found = FEATURE_GATES.find((each) => each === name);
+  if (found === undefined) {
+    const known = [...gatesOf(version).keys()];
+    const close = nearest(name, known, 1)[0];
+    const hint = close === undefined ? '' : `; did you mean ${close}?`;
+    return `it is not a gate of ${version} that changes lists: use ${known.join(', ')}${hint}`;
+  }
+  const { stages, removedIn = '' } = HISTORIES[found];
+  const when = isRemoved(found, version)
+    ? `it was removed in ${removedIn}`
+    : `it was added in ${stages[0]?.since ?? ''}`;
+  return `kube-apiserver ${version} refuses it: unrecognized feature gate: ${name} (${when})`;
+}

@@ -1,0 +1,48 @@
+/** Decisions of the watch cache that differ between Kubernetes versions, as pure functions. */
+import type { ListOptions } from '../../interfaces';
+import type { CacheFacts, Delegation } from '../delegation';
+import type { AfterFailure, CacheFailure } from '../serving';
+import type { Gates } from './gates';
+
+/** What the decisions need to know of the cache and etcd; feature gates are passed apart. */
+export type VersionFacts = Omit<CacheFacts, 'snapshotting'>;
+
+/** Why a list cannot be served from the latest state alone. */
+export type DelegationReason =
+  | 'continued'
+  | 'exact'
+  /** The cache serves no pages. */
+  | 'limited'
+  | 'consistent';
+
+export interface VersionDelegation extends Delegation {
+  readonly because?: DelegationReason;
+}
+
+/** What happens to a list while the cache is not ready. */
+export type NotReadyAction =
+  | 'etcd'
+  /** 429 at once. */
+  | 'refused'
+  /** Until the cache is ready, or the request's time is over: 503. */
+  | 'waits';
+
+export interface VersionRules {
+  /** A consistent read asks for etcd's revision before it is refused by a cache that is not ready. */
+  readonly asksBeforeReady: boolean;
+  /** Call it with valid options. Throws upstream's own error for a version that cannot be parsed. */
+  readonly shouldDelegateList: (
+    options: ListOptions,
+    facts: VersionFacts,
+    gates: Gates,
+  ) => VersionDelegation;
+  readonly whenNotReady: (options: ListOptions, gates: Gates) => NotReadyAction;
+  readonly getWhenNotReady: (resourceVersion: string, gates: Gates) => 'etcd' | 'waits';
+  readonly afterFailure: (
+    failure: CacheFailure,
+    consistentRead: boolean,
+    gates: Gates,
+  ) => AfterFailure;
+  /** Of a list that the cache serves; 0 for none. */
+  readonly cacheLimit: (limit: bigint, resourceVersion: string) => bigint;
+}
