@@ -154,8 +154,11 @@ export function layoutChart(pages: readonly Page[], width: number, scale: Scale)
 }
 
 /** `100 → 200 → 400 → … → 6,400`. */
-export function sizesText(pages: readonly Page[]): string {
-  const text = (some: readonly Page[]): string[] => some.map((page) => thousands(sizeOf(page)));
+export function sizesText(
+  pages: readonly Page[],
+  format: (size: number) => string = thousands,
+): string {
+  const text = (some: readonly Page[]): string[] => some.map((page) => format(sizeOf(page)));
   const isShort = pages.length <= 5;
   const parts = isShort ? text(pages) : [...text(pages.slice(0, 3)), '…', ...text(pages.slice(-1))];
   return parts.join(' → ');

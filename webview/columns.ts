@@ -49,8 +49,11 @@ const after: readonly GridColumn[] = [
   { id: 'version', title: 'REVISION', copy: ({ version }) => version },
 ];
 
-/** All that can be shown of a list's rows, in order. */
-export function allColumns(list: ListColumns | null): readonly GridColumn[] {
+/**
+ * All that can be shown of a list's rows, in order.
+ * @param isJson Sizes are those of the objects' JSON, not of the stored values.
+ */
+export function allColumns(list: ListColumns | null, isJson = false): readonly GridColumn[] {
   const headers = list?.headers ?? [];
   const own = headers.map((header, cell): GridColumn => {
     // A definition may give two columns one name.
@@ -58,7 +61,10 @@ export function allColumns(list: ListColumns | null): readonly GridColumn[] {
     const id = isAgain ? `=${header} ${cell}` : `=${header}`;
     return { id, title: cellText(header), cell, copy: ({ cells = [] }) => cells[cell] ?? '' };
   });
-  return [...before, ...own, ...after];
+  const rest = after.map((column) =>
+    isJson && column.id === 'size' ? { ...column, title: 'JSON SIZE' } : column,
+  );
+  return [...before, ...own, ...rest];
 }
 
 /** Columns that show an object's status, best first. */

@@ -1,18 +1,19 @@
 /** Turns user actions into requests to the host and changes of the state. */
 import { CancellationTokenSource } from 'vscode-jsonrpc';
 import type { CheckResult } from '../server/protocol/check';
+import { checkThenList, type Clearance } from '../server/protocol/checkThenList';
 import type {
   ColumnChoice,
   HistoryEntry,
   ListDone,
   ListEvent,
   ListQuery,
+  Measure,
   Row,
 } from '../server/protocol/model';
 import type { PanelRequests } from '../server/protocol/panel';
 import type { QueryToExplain } from '../server/protocol/queryToExplain';
 import { sameQuery } from '../server/protocol/sameQuery';
-import { fillsCacheText, readsAll, weightOf } from '../server/protocol/unlimited';
 import { attempt, failureOf, reportOtherConnection } from './failures';
 import { Explainer } from './explainer';
 import type { PanelClient } from '../server/protocol/panelRpc';
@@ -25,9 +26,12 @@ import { SelectorHelp } from './selectorHelp';
 import type { PanelState } from './state';
 import { emptyQuery, sameSelection } from './query';
 import type { Store } from './store';
-import { whyNoRun } from './texts';
+import { connectionChanged, whyNoRun } from './texts';
 
 const debounceMs = 150;
+
+/** The labels field, the connection menu, the banner's first action, or the field with a problem. */
+export type FocusTarget = 'query' | 'connections' | 'banner' | CheckResult;
 
 type Start = Omit<Continuation, 'listId'> & { readonly query: ListQuery };
 
@@ -47,8 +51,7 @@ export class Controller {
   constructor(
     readonly store: Store,
     private readonly rpc: PanelClient,
-    /** Puts the focus on the field that a problem is about. */
-    private readonly showProblem: (check: CheckResult) => void,
+    private readonly focus: (target: FocusTarget) => void,
   ) {
     this.checks = new Latest(
       debounceMs,
@@ -115,54 +118,97 @@ export class Controller {
     this.checks.request(this.store.state.query);
   }
 
+  private replaceQuery(query: ListQuery): void {
+    this.store.dispatch({ type: 'intended', intended: null });
+    this.setQuery({ ...emptyQuery, ...query });
+  }
+
+  /** Runs the query on the open source, although it was meant for another. */
+  runHere(): void {
+    this.store.dispatch({ type: 'intended', intended: null });
+    this.focus('query');
+    void this.run();
+  }
+
   /** Puts a query from the host into the query bar and runs it. */
   runGiven(query: ListQuery, follow: boolean): void {
-    this.setQuery({ ...emptyQuery, ...query });
+    this.replaceQuery(query);
     void this.run(follow);
   }
 
   explainGiven(given: QueryToExplain): void {
-    this.setQuery({ ...emptyQuery, ...given.query });
+    this.replaceQuery(given.query);
     this.explainer.open(given);
   }
 
   /** Runs the query of the query bar. */
   async run(follow = false, over: Partial<ListQuery> = {}): Promise<void> {
-    if (!this.requireConnection()) return;
+    if (!this.requireIntended() || !this.requireConnection()) return;
     const query = { ...this.store.state.query, ...over };
-    await this.check({ query, follow, cause: 'fresh', continueToken: '' });
+    await this.checkThenList({ query, follow, cause: 'fresh', continueToken: '' });
   }
 
   async continueList(cause: Cause, follow: boolean, continueToken: string): Promise<void> {
     const { run } = this.store.state;
     if (run && this.requireConnection())
-      await this.check({ query: run.query, follow, cause, continueToken });
+      await this.checkThenList({ query: run.query, follow, cause, continueToken });
   }
 
-  /** Shows an error if there is no connection. The current rows stay. */
+  /** Asks the user to choose if the query is meant for another source. */
+  private requireIntended(): boolean {
+    const { intended } = this.store.state;
+    if (!intended) return true;
+    this.store.dispatch({ type: 'intended', intended: { ...intended, isShown: true } });
+    this.focus('banner');
+    return false;
+  }
+
+  /** Says why nothing can run, and offers the connections if none is open. The current rows stay. */
   private requireConnection(): boolean {
     const sentence = whyNoRun(this.store.state);
     if (sentence === '') return true;
     this.store.dispatch({ type: 'trouble', failure: { code: 'notConnected', sentence } });
+    const { status, server } = this.store.state;
+    if (status.state === 'disconnected' && server !== 'gone') this.focus('connections');
     return false;
   }
 
-  private async check(start: Start): Promise<void> {
+  /** A failed count is shown as a failed list. */
+  private async checkThenList(start: Start): Promise<void> {
     this.endCounting();
-    const runNumber = this.runs;
+    const { store, rpc, runs } = this;
+    const { connectionNumber } = store.state;
+    const isNewest = (): boolean => runs === this.runs;
+    const isWanted = (): boolean => isNewest() && connectionNumber === store.state.connectionNumber;
+    try {
+      const ended = await checkThenList(start.query, {
+        check: () => this.check(start, isNewest),
+        measure: () => this.measure(start.query),
+        confirm: async (text, fillsCache) =>
+          (await rpc.call('confirmUnlimited', { text, fillsCache })).yes,
+        isWanted,
+        list: (clearance) => this.list(start, clearance),
+      });
+      if (ended.end === 'invalid') this.refuse(start, ended.check);
+      else if (ended.end !== 'listed' && isNewest()) {
+        this.endCounting();
+        if (connectionNumber !== store.state.connectionNumber)
+          store.dispatch({ type: 'trouble', failure: connectionChanged });
+      }
+    } catch (error) {
+      if (!isNewest()) return;
+      const listId = this.begin(start);
+      store.dispatch({ type: 'refused', listId, failure: failureOf(error) });
+    }
+  }
+
+  private async check(start: Start, isNewest: () => boolean): Promise<CheckResult | undefined> {
     const check = await this.attempt(() => this.rpc.call('check', start.query));
-    if (
-      !check ||
-      runNumber !== this.runs ||
-      (start.cause !== 'fresh' && reportOtherConnection(this.store))
-    )
-      return;
+    const isFresh = start.cause === 'fresh';
+    if (!check || !isNewest() || (!isFresh && reportOtherConnection(this.store))) return undefined;
     this.show(start.query, check);
-    if (start.cause === 'fresh' && check.problems.some(({ severity }) => severity === 'error')) {
-      this.refuse(start, check);
-    } else if (check.fillsCache) await this.runUnlimited(start, runNumber, true);
-    else if (check.unlimited) await this.runUnlimited(start, runNumber);
-    else await this.list(start, false);
+    // The query of a later page has run already, and is not in the query bar to be fixed.
+    return isFresh ? check : { ...check, problems: [] };
   }
 
   /** Shows the result of the check, unless the query has changed since. */
@@ -174,41 +220,13 @@ export class Controller {
   private refuse({ query }: Start, check: CheckResult): void {
     this.store.dispatch({ type: 'edit', patch: query });
     this.store.dispatch({ type: 'checked', query: this.store.state.query, result: check });
-    this.showProblem(check);
+    this.focus(check);
   }
 
-  /** Counts the keys and asks for confirmation. A failed count is shown as a failed list. */
-  private async runUnlimited(start: Start, runNumber: number, fillsCache = false): Promise<void> {
+  private measure(query: ListQuery): Promise<Measure> {
     this.store.dispatch({ type: 'counting', on: true });
-    try {
-      const confirmed = await this.agreed(start.query, fillsCache, () => runNumber === this.runs);
-      if (runNumber !== this.runs) return;
-      this.store.dispatch({ type: 'counting', on: false });
-      if (confirmed !== undefined) await this.list(start, confirmed, true);
-    } catch (error) {
-      if (runNumber !== this.runs) return;
-      this.store.dispatch({ type: 'counting', on: false });
-      const listId = this.begin(start);
-      this.store.dispatch({ type: 'refused', listId, failure: failureOf(error) });
-    }
-  }
-
-  /** Undefined if the user declines; otherwise whether the server may skip its size check. */
-  private async agreed(
-    query: ListQuery,
-    fillsCache: boolean,
-    wanted: () => boolean,
-  ): Promise<boolean | undefined> {
     this.counting = new CancellationTokenSource();
-    const measure = await this.rpc.call('measure', query, this.counting.token);
-    if (!wanted()) return undefined;
-    const weight = weightOf(measure);
-    // No need to ask: the server refuses a resource that is too large for the cache.
-    if (fillsCache && weight === 'tooHeavy') return true;
-    if (!fillsCache && weight !== 'heavy') return weight === 'light';
-    const text = fillsCache ? fillsCacheText(query, measure) : readsAll(query, measure);
-    const { yes } = await this.rpc.call('confirmUnlimited', { text, fillsCache });
-    return yes ? true : undefined;
+    return this.rpc.call('measure', query, this.counting.token);
   }
 
   private begin(start: Start): string {
@@ -219,14 +237,14 @@ export class Controller {
     return listId;
   }
 
-  private async list(start: Start, confirmed: boolean, measured = false): Promise<void> {
+  private async list(start: Start, clearance: Clearance): Promise<void> {
     const before = this.store.state.run?.listId ?? '';
     const listId = this.begin(start);
     const { query, follow, continueToken } = start;
     const rows = this.store.state.run?.rowsBefore ?? 0;
     const position = continueToken === '' ? undefined : { continueToken, listId: before, rows };
     try {
-      const how = { confirmed, measured, acknowledged: true, cells: true };
+      const how = { ...clearance, acknowledged: true, cells: true };
       const connectionNumber = this.store.state.run?.connectionNumber ?? null;
       const origin = position && connectionNumber !== null && { connectionNumber };
       const params = { listId, query, position, follow, ...how, ...origin };
@@ -261,7 +279,7 @@ export class Controller {
     this.counting.cancel();
   }
 
-  /** Ends the etcd call of the running list, if there is one, and what is being counted. */
+  /** Ends the running list, if there is one, and what is being counted. */
   stop(): void {
     this.endCounting();
     const { run } = this.store.state;
@@ -298,8 +316,9 @@ export class Controller {
       ...(state.run?.query ?? state.query),
       ...over,
     };
-    this.setQuery(query);
+    if (state.run && !state.run.past) this.store.dispatch({ type: 'intended', intended: null });
     // Skipping applies to this run only, so it does not go into the query bar.
+    this.setQuery(over.skipUnreadable === false ? { ...query, skipUnreadable } : query);
     void this.run(state.run?.follow ?? false, { skipUnreadable });
   }
 
@@ -311,22 +330,25 @@ export class Controller {
 
   /** Ignores the response: a status notification may already be newer. */
   async connect(
-    how: 'demo' | 'add' | 'disconnect' | PanelRequests['connect']['params'],
+    how: 'choose' | 'snapshot' | 'add' | 'disconnect' | PanelRequests['connect']['params'],
   ): Promise<void> {
     const { rpc } = this;
-    await this.attempt(() => {
-      if (how === 'demo') return rpc.call('connectDemo', null);
+    // The query is the next step, and the button that was pressed may go away.
+    if (how !== 'disconnect') this.focus('query');
+    await this.attempt<unknown>(() => {
+      if (how === 'choose') return rpc.call('chooseConnection', null);
+      if (how === 'snapshot') return rpc.call('openSnapshot', null);
       if (how === 'add') return rpc.call('addConnection', null);
       if (how === 'disconnect') return rpc.call('disconnect', null);
       return rpc.call('connect', how);
     });
   }
 
-  /** Connects to the same etcd with another storage root, and runs the list again. */
+  /** Connects to the same source with another storage root, and runs the list again. */
   async useRoot(root: string): Promise<void> {
     const { status } = this.store.state;
     if (status.state !== 'connected') return;
-    await this.connect({ name: status.name, root });
+    await this.connect({ source: status.source, root });
     this.startAgain();
   }
 
@@ -344,7 +366,7 @@ export class Controller {
 
   /** The host opens the comparison's page, which asks before it reads. */
   compare(): void {
-    if (!this.requireConnection()) return;
+    if (!this.requireIntended() || !this.requireConnection()) return;
     const { query } = this.store.state;
     void this.attempt(() => this.rpc.call('compare', query));
   }

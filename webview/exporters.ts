@@ -30,7 +30,7 @@ export function tableToCsv({ columns, rows }: MetricsTable): string {
 }
 
 /** A label may be named `__proto__`: `fromEntries` defines it as any other. */
-function plainRow(row: Row): object {
+function plainRow(row: Row, hasKeys: boolean): object {
   const { namespace, name, labels, created, version, size, key } = row;
   return {
     namespace,
@@ -39,16 +39,21 @@ function plainRow(row: Row): object {
     created,
     resourceVersion: version,
     size,
-    keyHex: key,
+    ...(hasKeys && { keyHex: key }),
   };
 }
 
-export function toJson(rows: Iterable<Row>): string {
-  return `${JSON.stringify(Array.from(rows, plainRow), null, 2)}\n`;
+/** `hasKeys` is false for rows of an API server, which does not say where it stores them. */
+export function toJson(rows: Iterable<Row>, hasKeys = true): string {
+  return `${JSON.stringify(
+    Array.from(rows, (row) => plainRow(row, hasKeys)),
+    null,
+    2,
+  )}\n`;
 }
 
-export function toNdjson(rows: Iterable<Row>): string {
-  return Array.from(rows, (row) => `${JSON.stringify(plainRow(row))}\n`).join('');
+export function toNdjson(rows: Iterable<Row>, hasKeys = true): string {
+  return Array.from(rows, (row) => `${JSON.stringify(plainRow(row, hasKeys))}\n`).join('');
 }
 
 /**

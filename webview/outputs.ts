@@ -57,8 +57,8 @@ export class Outputs {
     if (!run) return;
     const write = {
       csv: () => toCsv(rows),
-      json: () => toJson(rows),
-      ndjson: () => toNdjson(rows),
+      json: () => toJson(rows, !run.served),
+      ndjson: () => toNdjson(rows, !run.served),
       receipt: () =>
         toReceipt(run.served ? run.pages.filter(({ ended }) => ended) : run.requests, run.total),
     };

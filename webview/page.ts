@@ -88,16 +88,26 @@ function limitContextMenu(event: MouseEvent): void {
   if (!isField && getSelection()?.isCollapsed !== false) event.preventDefault();
 }
 
+/** What `savedState` depends on. */
+const kept = ({ query, tab, token, detailsOpen }: PanelState): readonly unknown[] => [
+  query,
+  tab,
+  token.text,
+  detailsOpen,
+];
+
 export function startPage(api: VsCodeApi, root: HTMLElement): void {
   const store = new Store(initialState(readSaved(api)));
   const rpc = connectHost(
     api,
     listeners(store, () => controller),
   );
-  const controller: Controller = new Controller(store, rpc, (check) => {
+  const controller: Controller = new Controller(store, rpc, (target) => {
     store.show();
-    queryBar.focusProblem(check);
+    if (target === 'banner') banners.focusAction();
+    else queryBar.focus(target);
   });
+  const banners = bannerView(controller);
   const queryBar = new QueryBar(controller);
   const grid = new Grid(controller);
   const tabs = tabsView(controller, [
@@ -109,7 +119,7 @@ export function startPage(api: VsCodeApi, root: HTMLElement): void {
   ]);
   const views = [
     queryBar,
-    bannerView(controller),
+    banners,
     watchCachesView(controller),
     totalsView(controller),
     new Chart(controller),
@@ -128,9 +138,6 @@ export function startPage(api: VsCodeApi, root: HTMLElement): void {
     setHidden(root, !state.ready);
     for (const view of views) view.update(state, previous);
     focus.afterChange(held, isRunning(state.run) || state.counting);
-    const kept = ({ query, tab, token, detailsOpen }: PanelState): readonly unknown[] => [
-      ...[query, tab, token.text, detailsOpen],
-    ];
     const before = previous && kept(previous);
     if (kept(state).some((value, index) => value !== before?.[index]))
       api.setState(savedState(state));

@@ -5,6 +5,7 @@ import type { PanelClient } from '../server/protocol/panelRpc';
 import type { Controller } from './controller';
 import { attempt } from './failures';
 import { emptyQuery } from './query';
+import { intendedByPaste } from './sourceChoices';
 
 /** Followed by an operator, the same words are parts of a selector. */
 const COMMAND =
@@ -39,12 +40,18 @@ export function listenForPaste(controller: Controller, rpc: PanelClient): void {
 
 async function fillQuery(controller: Controller, rpc: PanelClient, text: string): Promise<void> {
   const { store } = controller;
+  const isFlags = ONLY_FLAGS.test(text);
   const pasted = await attempt(store, () =>
-    ONLY_FLAGS.test(text) ? readFlags(rpc, store.state.query, text) : readRequest(rpc, text),
+    isFlags ? readFlags(rpc, store.state.query, text) : readRequest(rpc, text),
   );
   if (pasted === undefined) return;
   if ('patch' in pasted) {
     store.dispatch({ type: 'trouble', failure: null });
+    const { context } = pasted;
+    const intended =
+      context === undefined ? null : intendedByPaste(context, store.state.connections);
+    // Flags only add to the query, which keeps its source.
+    if (intended || !isFlags) store.dispatch({ type: 'intended', intended });
     controller.edit(pasted.patch);
   } else {
     const sentence = `Cannot use the pasted text. ${pasted.problem}`;
@@ -52,11 +59,15 @@ async function fillQuery(controller: Controller, rpc: PanelClient, text: string)
   }
 }
 
-type Pasted = { readonly patch: Partial<ListQuery> } | { readonly problem: string };
+type Pasted =
+  | { readonly patch: Partial<ListQuery>; readonly context: string | undefined }
+  | { readonly problem: string };
 
 async function readRequest(rpc: PanelClient, text: string): Promise<Pasted> {
   const pasted = await rpc.call('pastedRequest', { text });
-  return 'query' in pasted ? { patch: { ...emptyQuery, ...pasted.query } } : pasted;
+  return 'query' in pasted
+    ? { patch: { ...emptyQuery, ...pasted.query }, context: pasted.context }
+    : pasted;
 }
 
 /** Changes only what the flags set: the difference between `kubectl get` with and without them. */
@@ -73,6 +84,8 @@ async function readFlags(rpc: PanelClient, query: ListQuery, flags: string): Pro
       ? NAMESPACE_FLAG.test(flags)
       : value !== plain.patch[name as keyof ListQuery],
   );
-  if (changed.length === 0) return { problem: 'Its flags do not change the list.' };
-  return { patch: Object.fromEntries(changed) };
+  const { context } = flagged;
+  if (changed.length === 0 && context === undefined)
+    return { problem: 'Its flags do not change the list.' };
+  return { patch: Object.fromEntries(changed), context };
 }

@@ -1,5 +1,7 @@
 /** The query bar's initial query, and the options behind its ⋯ button. */
 import { defaultQuery, queryFilters, type ListQuery } from '../server/protocol/model';
+import type { Ability } from '../server/protocol/sources';
+import type { ConnectionStatus } from '../server/protocol/status';
 
 export const emptyQuery: ListQuery = {
   ...defaultQuery,
@@ -40,4 +42,23 @@ export function setOptions(query: ListQuery): readonly SetOption[] {
   return options
     .filter(([name]) => query[name] !== emptyQuery[name])
     .map(([name, text]) => ({ text, clear: { [name]: emptyQuery[name] } }));
+}
+
+/** The options that only some sources have. */
+export const optionNeeds = {
+  readMode: 'chooseStream',
+  serveFrom: 'watchCache',
+  skipUnreadable: 'skipUnreadable',
+} as const satisfies Partial<Record<keyof ListQuery, Ability>>;
+
+export const lacks = (status: ConnectionStatus, ability: Ability): boolean =>
+  status.state === 'connected' && status.cannot[ability] !== undefined;
+
+/** The edit that resets the options that are set although the source lacks them. */
+export function resetUnsupported(query: ListQuery, status: ConnectionStatus): Partial<ListQuery> {
+  const names = Object.keys(optionNeeds) as (keyof typeof optionNeeds)[];
+  const unsupported = names.filter(
+    (name) => lacks(status, optionNeeds[name]) && query[name] !== emptyQuery[name],
+  );
+  return Object.fromEntries(unsupported.map((name) => [name, emptyQuery[name]]));
 }

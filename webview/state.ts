@@ -12,7 +12,7 @@ import type {
 } from '../server/protocol/model';
 import type { ConnectionStatus } from '../server/protocol/status';
 import type { MetricsRead } from '../server/protocol/metrics';
-import type { PanelStart, PanelTab } from '../server/protocol/panel';
+import type { PanelStart, PanelTab, SourceChoice } from '../server/protocol/panel';
 import { sameQuery } from '../server/protocol/sameQuery';
 import type { WatchCacheInfo } from '../server/protocol/watchCache';
 import { queryAfterEdit, queryAtStart, queryOnConnection } from './demoExample';
@@ -21,6 +21,7 @@ import { continuedRun, freshRun, isRunning, pastRun, type Cause, type Run } from
 import { afterDone, afterEvents, afterRefusal } from './runEvents';
 import type { SavedState } from './savedState';
 import { afterRecovery, afterServer } from './serverState';
+import { intendedByEntry, isOpen, type IntendedSource } from './sourceChoices';
 import {
   isExplainMessage,
   nothingExplained,
@@ -41,7 +42,9 @@ export interface PanelState {
   readonly ready: boolean;
   readonly trusted: boolean;
   readonly status: ConnectionStatus;
-  readonly connections: readonly string[];
+  readonly connections: readonly SourceChoice[];
+  /** Set while the query is meant for a source that is not the open one. It does not run then. */
+  readonly intended: IntendedSource | null;
   readonly history: readonly HistoryEntry[];
   readonly resources: readonly ResourceEntry[];
   readonly namespaces: readonly string[];
@@ -78,7 +81,8 @@ export interface PanelState {
 export type Message =
   | { readonly type: 'started'; readonly start: PanelStart }
   | { readonly type: 'status'; readonly status: ConnectionStatus }
-  | { readonly type: 'connections'; readonly connections: readonly string[] }
+  | { readonly type: 'connections'; readonly connections: readonly SourceChoice[] }
+  | { readonly type: 'intended'; readonly intended: IntendedSource | null }
   | { readonly type: 'history'; readonly history: readonly HistoryEntry[] }
   | { readonly type: 'trusted'; readonly trusted: boolean }
   | { readonly type: 'resources'; readonly resources: readonly ResourceEntry[] }
@@ -129,6 +133,7 @@ export function initialState(saved?: SavedState): PanelState {
     trusted: true,
     status: { state: 'disconnected' },
     connections: [],
+    intended: null,
     history: [],
     resources: [],
     namespaces: [],
@@ -186,6 +191,8 @@ export function reduce(state: PanelState, message: Message): PanelState {
       return sameSelection(message.query, state.query)
         ? { ...state, unmatched: message.problems }
         : state;
+    case 'intended':
+      return { ...state, intended: unmet(message.intended, state.status) };
     case 'more':
       return { ...state, moreOpen: message.open };
     case 'tab':
@@ -279,6 +286,7 @@ function reduceRun(state: PanelState, message: RunMessage): PanelState {
       return {
         ...edited(state, { ...emptyQuery, ...message.entry.query }),
         run: pastRun(message.entry),
+        intended: unmet(intendedByEntry(message.entry, state.connections), state.status),
         tab: 'roundTrips',
       };
     case 'server':
@@ -343,13 +351,19 @@ function dropsToken({ query, run }: PanelState, patch: Partial<ListQuery>): bool
 
 function withConnection(
   state: PanelState,
-  from: { readonly status: ConnectionStatus; readonly connections?: readonly string[] },
+  from: { readonly status: ConnectionStatus; readonly connections?: readonly SourceChoice[] },
 ): Pick<PanelState, 'status' | 'connections'> {
   const { status } = from;
   const known = from.connections ?? state.connections;
-  const isNew = status.state === 'connected' && !status.isDemo && !known.includes(status.name);
-  return { status, connections: isNew ? [...known, status.name] : known };
+  const isKnown = known.some(({ source }) => isOpen(source, status));
+  if (status.state !== 'connected' || status.isDemo || isKnown)
+    return { status, connections: known };
+  const { source, name } = status;
+  return { status, connections: [...known, { source, name, detail: '' }] };
 }
+
+const unmet = (intended: IntendedSource | null, status: ConnectionStatus): IntendedSource | null =>
+  intended && isOpen(intended.source, status) ? null : intended;
 
 /** What another cluster stores is not offered for this one. */
 function afterStatus(state: PanelState, status: ConnectionStatus): PanelState {
@@ -372,6 +386,7 @@ function afterStatus(state: PanelState, status: ConnectionStatus): PanelState {
     ...(isConnected && state.server === 'gone' ? afterRecovery(state) : state),
     ...stored,
     ...withConnection(state, { status }),
+    intended: unmet(state.intended, status),
     trouble: same ? state.trouble : null,
   };
 }

@@ -1,5 +1,6 @@
 /** Messages that depend on the state. */
 import { truncate } from '../server/common/text/escape';
+import { CONNECTION_CHANGED } from '../server/protocol/checkThenList';
 import type { Failure } from '../server/protocol/errors';
 import type { ListQuery } from '../server/protocol/model';
 import type { Run } from './run';
@@ -69,7 +70,12 @@ export function whyNoRun({ status, server, trusted }: PanelState): string {
       return `Still connecting to "${status.name}". Run the list again when it is connected.`;
     case 'disconnected':
       return trusted
-        ? 'Not connected. Connect to etcd, then run the list again.'
-        : 'Not connected. Connect to the demo cluster, or trust this workspace to connect to your own etcd.';
+        ? 'Not connected. Choose a connection, then run the list again.'
+        : 'Not connected. Connect to the demo cluster, or trust this workspace to connect to your own cluster.';
   }
 }
+
+export const connectionChanged: Failure = {
+  code: 'cancelled',
+  sentence: CONNECTION_CHANGED,
+};

@@ -17,7 +17,7 @@ const phases: Readonly<Record<Run['phase'], string>> = {
   done: '',
 };
 
-export const countingText = 'Counting keys…';
+export const countingText = 'Counting objects…';
 
 /** While a list runs its requests are the source; its totals once they are known. */
 function countsOf(run: Run): Progress {
@@ -73,7 +73,8 @@ export function rowsText(run: Run): string {
   const rows = counted(count, 'row');
   if (isRunning(run)) return run.follow ? `${rows} · loading` : `${rows} so far`;
   if (run.past) return `${rows} · from history (${run.connection})`;
-  if (run.failure || run.phase === 'stopped') return `${rows} · partial`;
+  if (run.phase === 'stopped') return `${rows} · stopped`;
+  if (run.failure) return `${rows} · partial`;
   const { query, total } = run;
   const remaining = total?.continue ? total.remainingItemCount : 0;
   return rowCountText(count, remaining, query.continueToken !== '');

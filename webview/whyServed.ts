@@ -41,7 +41,8 @@ function etcdText(run: Run, { etcd }: ServerCounts, isExact: boolean): string[] 
   ];
 }
 
-function countersText(run: Run, { counts, whyUncounted }: ServedTotal): string[] {
+function countersText(run: Run, total: ServedTotal): string[] {
+  const { counts, whyUncounted, requests, returned } = total;
   if (!counts) {
     const unknown = "Without the server's counters, we cannot tell how many objects it scanned.";
     return whyUncounted === undefined ? [] : [unknown];
@@ -50,9 +51,15 @@ function countersText(run: Run, { counts, whyUncounted }: ServedTotal): string[]
   const isExact = otherLists === 0;
   const others = counted(otherLists, 'list of another client', 'lists of other clients');
   return [
+    isExact && counts.watchCache && counts.etcd
+      ? 'It served some pages from its watch cache, and the others from etcd.'
+      : '',
     ...cacheText(run, counts, isExact),
     ...etcdText(run, counts, isExact),
-    isExact ? '' : `These counts include ${others}, so this list alone cost less.`,
+    !counts.etcd && requests > 1 && (counts.watchCache?.evaluated ?? 0) > returned
+      ? 'An object counts again for each page that scans it.'
+      : '',
+    isExact ? '' : `These counts include ${others}, so this list alone may have cost less.`,
   ];
 }
 

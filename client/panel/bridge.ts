@@ -38,6 +38,8 @@ export interface Workbench {
   /** Opens VS Code's own view of workspace trust; what is decided there comes by the status. */
   manageTrust(): Promise<void>;
   openSetting(id: string): Promise<void>;
+  chooseConnection(): Promise<void>;
+  openSnapshot(): Promise<void>;
   /** `fillsCache` is true when the prompt is about filling a watch cache. */
   confirm(text: string, fillsCache: boolean): Promise<boolean>;
   /** Cancelling the token ends the etcd call; no editor opens after that. */
@@ -107,8 +109,8 @@ export class Bridge {
       lsp.watchCachesChanged.on((caches) => {
         this.page?.notify('watchCaches', caches);
       }),
-      connections.changed.on(() => {
-        this.page?.notify('connections', connections.names());
+      connections.changed.on((sources) => {
+        this.page?.notify('connections', sources);
       }),
       lsp.serverGone.on((gone) => {
         this.page?.notify('serverGone', gone);
@@ -186,8 +188,9 @@ export class Bridge {
         lsp.request(method, params, token);
     return {
       ready: () => this.start(interrupted),
-      connect: ({ name, root }) => this.asking(connections.connect(name, root)),
-      connectDemo: () => connections.connectDemo(),
+      connect: ({ source, root }) => this.asking(connections.open(source, root)),
+      chooseConnection: () => this.asking(workbench.chooseConnection()).then(nothing),
+      openSnapshot: () => this.asking(workbench.openSnapshot()).then(nothing),
       addConnection: () => this.asking(connections.add()),
       disconnect: () => connections.disconnect(),
       resources: ask('etcdList/resources'),
@@ -241,7 +244,7 @@ export class Bridge {
     return Promise.resolve({
       status: status.status,
       trusted: status.current.trusted,
-      connections: connections.names(),
+      connections: connections.sources(),
       history: this.history.entries(),
       interrupted,
       watchCaches: lsp.watchCaches,

@@ -2,6 +2,7 @@
 import { homedir } from 'node:os';
 import { commands, env, Uri, window, workspace } from 'vscode';
 import type { LogOutputChannel } from 'vscode';
+import { commands as commandIds } from '../../server/protocol/names';
 import type { ExportFormat } from '../../server/protocol/panel';
 import { confirmed, openSetting } from '../common/notices';
 import type { WaysComparison } from '../compare/comparison';
@@ -46,6 +47,12 @@ export function createWorkbench(
       log.show();
     },
     openSetting,
+    chooseConnection: async () => {
+      await commands.executeCommand(commandIds.connect);
+    },
+    openSnapshot: async () => {
+      await commands.executeCommand(commandIds.openSnapshot);
+    },
     manageTrust: async () => {
       await commands.executeCommand('workbench.trust.manage');
     },

@@ -1,8 +1,8 @@
 /** Runs one list of a query file through the language server, as the panel's Run does. */
 import { randomUUID } from 'node:crypto';
 import type { CancellationToken } from 'vscode';
-import type { ListDone, ListEvent, ListQuery } from '../../server/protocol/model';
-import { readsAll, weightOf } from '../../server/protocol/unlimited';
+import { checkThenList, CONNECTION_CHANGED } from '../../server/protocol/checkThenList';
+import type { ListDone, ListEvent, ListParams, ListQuery } from '../../server/protocol/model';
 import { cancelled, refused } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
 
@@ -13,8 +13,6 @@ export interface ListOptions {
   /** Whether the connection that it is meant for is still the one that is open. */
   readonly isHere: () => boolean;
 }
-
-const ELSEWHERE = 'The connection changed before the list ran. Run it again.';
 
 export type ListListener = (body: ListEvent['body']) => void;
 
@@ -40,12 +38,24 @@ export class Lists {
     hear: ListListener,
     token: CancellationToken,
   ): Promise<ListDone> {
-    const { problems, unlimited } = await this.server.request('etcdList/check', query, token);
-    const error = problems.find(({ severity }) => severity === 'error');
-    if (error !== undefined) throw refused(error.message);
-    const confirmed = unlimited && (await this.agreed(query, token));
-    // The user may have switched connections during the prompt.
-    if (!isHere()) throw refused(ELSEWHERE);
+    const { server } = this;
+    const ended = await checkThenList(query, {
+      check: () => server.request('etcdList/check', query, token),
+      measure: () => server.request('etcdList/measure', query, token),
+      confirm: (text) => this.confirm(text),
+      isWanted: isHere,
+      list: (clearance) => this.list({ query, follow, ...clearance }, hear, token),
+    });
+    if (ended.end === 'listed') return ended.done;
+    if (ended.end === 'invalid') throw refused(ended.error.message);
+    throw ended.end === 'declined' ? cancelled('List canceled.') : refused(CONNECTION_CHANGED);
+  }
+
+  private async list(
+    params: Omit<ListParams, 'listId'>,
+    hear: ListListener,
+    token: CancellationToken,
+  ): Promise<ListDone> {
     const listId = `${this.session}-query-${++this.count}`;
     const listening = this.server.listEvents.on((events) => {
       this.take(
@@ -53,16 +63,9 @@ export class Lists {
         hear,
       );
     });
-    const how = {
-      listId,
-      follow,
-      confirmed,
-      measured: unlimited,
-      acknowledged: true,
-      silent: true,
-    };
+    const how = { listId, acknowledged: true, silent: true };
     try {
-      return await this.server.request('etcdList/list', { query, ...how }, token);
+      return await this.server.request('etcdList/list', { ...params, ...how }, token);
     } finally {
       listening.dispose();
     }
@@ -75,14 +78,5 @@ export class Lists {
     const { listId, seq } = last;
     // A server that is gone has no list that waits.
     this.server.notify('etcdList/taken', { listId, seq }).catch(() => undefined);
-  }
-
-  /** Whether it need not be measured again. */
-  private async agreed(query: ListQuery, token: CancellationToken): Promise<boolean> {
-    const measure = await this.server.request('etcdList/measure', query, token);
-    const weight = weightOf(measure);
-    if (weight !== 'heavy') return weight === 'light';
-    if (await this.confirm(readsAll(query, measure))) return true;
-    throw cancelled('List canceled.');
   }
 }

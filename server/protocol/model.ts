@@ -317,6 +317,8 @@ export interface Measure {
   /** Maximum bytes of a reply or of the cache; -1 for no limit, as for a stream. */
   readonly budget: number;
   readonly streams: boolean;
+  /** The source applies the selectors, so the reply may be smaller than `bytes`. */
+  readonly isFiltered?: boolean;
 }
 
 export const OpenObjectParams = record({

@@ -18,6 +18,7 @@ import type {
   Taken,
   Row,
 } from './model';
+import type { SourceId } from './sources';
 import type { ConnectionStatus } from './status';
 import type { DecodeTokenParams, EncodeTokenParams, TokenFacts } from './token';
 import type { PastedRequest } from './queryFiles';
@@ -26,9 +27,18 @@ import type { WatchCacheInfo } from './watchCache';
 
 export type PanelTab = 'rows' | 'roundTrips' | 'token' | 'explain' | 'metrics';
 
+/** A source that the panel offers. Its texts are untrusted. */
+export interface SourceChoice {
+  readonly source: SourceId;
+  readonly name: string;
+  /** Says what it is; may be empty. */
+  readonly detail: string;
+}
+
 export interface PanelStart {
   readonly status: ConnectionStatus;
-  readonly connections: readonly string[];
+  /** Every source but the demo, the one used last first. */
+  readonly connections: readonly SourceChoice[];
   readonly history: readonly HistoryEntry[];
   readonly trusted: boolean;
   /** A list was still running when the previous page closed, and was stopped. */
@@ -46,16 +56,19 @@ export type ExportFormat = 'csv' | 'json' | 'ndjson' | 'receipt';
 export interface PanelRequests {
   /** The page is ready for notifications. */
   ready: { params: null; result: PanelStart };
-  /** Connects to a named connection of the settings; asks for a password when one is needed. */
+  /** Connects to a source; asks for a password when one is needed. */
   connect: {
     params: {
-      readonly name: string;
+      readonly source: SourceId;
       /** Storage root to use in place of the connection's own. */
       readonly root?: string;
     };
     result: ConnectionStatus;
   };
-  connectDemo: { params: null; result: ConnectionStatus };
+  /** Opens VS Code's searchable list of all sources, and connects to the chosen one. */
+  chooseConnection: { params: null; result: null };
+  /** Asks for a snapshot file, and connects to it. */
+  openSnapshot: { params: null; result: null };
   /** Asks for endpoints in an input box, connects, and keeps what connected in the settings. */
   addConnection: { params: null; result: ConnectionStatus };
   disconnect: { params: null; result: ConnectionStatus };
@@ -148,8 +161,8 @@ export interface PanelNotifications {
   showPast: HistoryEntry;
   /** Puts this into the query bar and opens the Explain tab. Runs nothing. */
   explainQuery: QueryToExplain;
-  /** Names of the connections in the settings, after they changed. */
-  connections: readonly string[];
+  /** The sources, after they changed. */
+  connections: readonly SourceChoice[];
   /** The language server ended; `recovered` is true once it runs again. */
   serverGone: { readonly recovered: boolean; readonly failure?: Failure };
   trusted: boolean;

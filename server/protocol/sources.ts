@@ -17,6 +17,8 @@ export type Ability =
   | 'keys'
   /** Report each etcd request of a list. */
   | 'receipt'
+  /** Time the requests of a receipt on a running etcd. */
+  | 'timeEtcd'
   | 'chooseStream'
   | 'skipUnreadable'
   /** Fill our own watch cache. */

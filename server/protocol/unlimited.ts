@@ -14,8 +14,12 @@ export function weightOf({ keys, bytes, budget }: Measure): Weight {
 }
 
 /** The confirmation text for a read without a limit. */
-export function readsAll(query: ListQuery, { keys, bytes, streams }: Measure): string {
+export function readsAll(query: ListQuery, measure: Measure): string {
+  const { keys, bytes, streams, isFiltered } = measure;
   const where = query.namespace === '' ? '' : ` of namespace ${query.namespace}`;
+  if (isFiltered) {
+    return `This scans all ${thousands(keys)} ${query.resource}${where}, without a limit. The matches come in one reply of up to about ${roughBytes(bytes)}.`;
+  }
   const how = streams ? 'as a stream' : 'in one reply';
   return `This reads all ${thousands(keys)} ${query.resource}${where} ${how} of about ${roughBytes(bytes)}, without a limit.`;
 }

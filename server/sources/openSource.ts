@@ -75,6 +75,9 @@ async function openSnapshotSource(
   const reader = await openSnapshot(path, { ...how, clock });
   return etcdSource(
     { reader, root, encryption, features: createFeatureChecker(clock, log) },
-    { watchCache: 'a snapshot does not change, so it cannot be watched' },
+    {
+      watchCache: 'a snapshot does not change, so it cannot be watched',
+      timeEtcd: 'a snapshot shows the requests that etcd would get, with the time to read the file',
+    },
   );
 }

@@ -84,7 +84,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
           await panel.footerSays(/^\d{2,} rows · loading/);
           await panel.button('Stop').click();
         });
-        await panel.footerSays(/^[\d,]+ rows · partial/);
+        await panel.footerSays(/^[\d,]+ rows · stopped/);
       });
       expect(await first.footer.innerText()).toMatch(/^2,000 rows · complete/);
     } finally {

@@ -78,7 +78,7 @@ describeVSCode([newestVSCode], { name: 'by keys alone', newWindow: false }, (wor
     await panel.footerSays(/^\d{2,} rows · loading/);
     await tabTo(code, panel.button('Stop'), 'Shift+Tab');
     await panel.untilEnded(() => keyboard.press('Enter'));
-    await panel.footerSays(/ rows · partial/);
+    await panel.footerSays(/ rows · stopped/);
 
     await tabTo(code, panel.grid);
     for (const key of ['ArrowDown', 'ArrowDown', 'ArrowDown']) await keyboard.press(key);

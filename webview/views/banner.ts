@@ -1,11 +1,13 @@
-/** Above the results: the server is gone, or something outside of a list failed. */
+/** Above the results: the server is gone, the query is for another source, or something else failed. */
+import { cellText } from '../../server/common/text/escape';
 import type { Failure } from '../../server/protocol/errors';
 import { h, replaceChildren, setHidden } from '../dom';
 import type { Controller } from '../controller';
 import { saysServerGone } from '../serverState';
+import { intendedText } from '../sourceChoices';
 import type { PanelState } from '../state';
 import { button } from '../toolkit';
-import { settingButtons } from './failure';
+import { actionButtons, connectAction, settingButtons } from './failure';
 import type { View } from './view';
 
 function serverBanner(state: PanelState, controller: Controller): HTMLElement | null {
@@ -62,17 +64,61 @@ function troubleBanner(failure: Failure | null, controller: Controller): HTMLEle
   );
 }
 
-export function bannerView(controller: Controller): View {
+function intendedBanner(
+  { intended, status }: PanelState,
+  controller: Controller,
+): HTMLElement | null {
+  if (!intended?.isShown || status.state === 'connecting') return null;
+  const other =
+    status.state === 'connected'
+      ? {
+          text: `Run on ${cellText(status.name)}`,
+          act: () => {
+            controller.runHere();
+          },
+        }
+      : {
+          text: 'Dismiss',
+          act: () => {
+            controller.store.dispatch({ type: 'intended', intended: null });
+          },
+        };
+  return h(
+    'div',
+    { class: 'banner intended' },
+    h('p', {}, intendedText(intended, status)),
+    h('div', { class: 'actions' }, ...actionButtons([connectAction(controller, intended), other])),
+  );
+}
+
+export interface Banners extends View {
+  /** Puts the focus on the button that connects to the intended source. */
+  focusAction(): void;
+}
+
+export function bannerView(controller: Controller): Banners {
   const element = h('div', { class: 'banners' });
   let shown: readonly unknown[] | undefined;
   return {
     element,
+    focusAction() {
+      // A new button of the library can take the focus at the next frame.
+      requestAnimationFrame(() => {
+        element.querySelector<HTMLElement>('.intended .actions > *')?.focus();
+      });
+    },
     update(state) {
+      const { server, serverFailure, intended, status } = state;
       const trouble = troubleOf(state);
-      const next = [state.server, state.serverFailure, saysServerGone(state), trouble];
+      const open = intended && `${status.state} ${state.connectionNumber}`;
+      const next = [server, serverFailure, saysServerGone(state), trouble, intended, open];
       if (shown && next.every((value, index) => value === shown?.[index])) return;
       shown = next;
-      const banners = [serverBanner(state, controller), troubleBanner(trouble, controller)];
+      const banners = [
+        serverBanner(state, controller),
+        intendedBanner(state, controller),
+        troubleBanner(trouble, controller),
+      ];
       replaceChildren(element, ...banners);
       setHidden(
         element,

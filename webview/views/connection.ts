@@ -1,8 +1,10 @@
-/** Which etcd is asked: a status dot, its name, and a menu to change it. */
+/** Which source is asked: a status dot, its name, and a menu to change it. */
+import { cellText } from '../../server/common/text/escape';
 import { h, setHidden } from '../dom';
 import type { Controller } from '../controller';
-import { nameOf, type PanelState } from '../state';
-import { trustAction } from './failure';
+import { DEMO, isOpen, shortList } from '../sourceChoices';
+import type { PanelState } from '../state';
+import { addActions, moreAction, trustAction } from './failure';
 import { menuButton } from './menu';
 import type { MenuEntry } from './menuList';
 import type { View } from './view';
@@ -18,42 +20,48 @@ export function connectionText({ status }: PanelState): string {
   }
 }
 
+/** More are in VS Code's own list, which can be searched. */
+const MAX_OF_KIND = 5;
+
+function sourceEntries(state: PanelState, controller: Controller): readonly MenuEntry[] {
+  const { status, trusted } = state;
+  // Only the demo cluster takes nothing from the workspace.
+  const all = trusted ? state.connections : [];
+  const some = shortList(all, MAX_OF_KIND, status);
+  const demo = { source: DEMO, name: 'Demo cluster', detail: 'no setup needed' };
+  const entries = [...some, demo].map(({ source, name, detail }) => ({
+    text: cellText(name),
+    ...(detail !== '' && { detail: cellText(detail) }),
+    checked: isOpen(source, status),
+    act: () => void controller.connect({ source }),
+  }));
+  return some.length < all.length ? [...entries, moreAction(controller)] : entries;
+}
+
 function entries(state: PanelState, controller: Controller): readonly MenuEntry[] {
-  const { status, connections } = state;
-  const isConnected = status.state === 'connected';
-  const isDemo = isConnected && status.isDemo;
   const log = {
     text: 'Show log',
     act: () => {
       controller.showLog();
     },
   };
-  // Only the demo cluster takes nothing from the workspace.
-  const named = (state.trusted ? connections : []).map((name) => ({
-    text: name,
-    checked: isConnected && !isDemo && nameOf(status) === name,
-    act: () => void controller.connect({ name }),
-  }));
   return [
-    ...named,
-    {
-      text: 'Demo cluster',
-      detail: 'no setup needed',
-      checked: isDemo,
-      act: () => void controller.connect('demo'),
-    },
+    ...sourceEntries(state, controller),
     null,
-    state.trusted
-      ? { text: 'Add connection…', act: () => void controller.connect('add') }
-      : trustAction(controller),
-    ...(status.state === 'disconnected'
+    ...(state.trusted ? addActions(controller) : [trustAction(controller)]),
+    ...(state.status.state === 'disconnected'
       ? []
       : [{ text: 'Disconnect', act: () => void controller.connect('disconnect') }]),
     log,
   ];
 }
 
-export function connectionView(controller: Controller): View {
+export interface ConnectionView extends View {
+  /** Opens the menu. */
+  open(): void;
+}
+
+export function connectionView(controller: Controller): ConnectionView {
   const menu = menuButton({
     text: '',
     label: 'Connection',
@@ -66,6 +74,9 @@ export function connectionView(controller: Controller): View {
   menu.button.querySelector('.menu-text')?.after(warning);
   return {
     element: menu.element,
+    open() {
+      menu.open(0);
+    },
     update(state, previous) {
       if (state.status === previous?.status) return;
       const { status } = state;

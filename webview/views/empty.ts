@@ -4,7 +4,7 @@ import type { Controller } from '../controller';
 import { EXAMPLE_SELECTOR } from '../demoExample';
 import type { PanelState } from '../state';
 import { button } from '../toolkit';
-import { connectActions, demoAction, settingButtons, trustAction } from './failure';
+import { actionButtons, connectActions, demoAction, settingButtons, trustAction } from './failure';
 import type { View } from './view';
 
 function untrusted(controller: Controller): HTMLElement {
@@ -14,7 +14,7 @@ function untrusted(controller: Controller): HTMLElement {
     'div',
     {},
     h('p', { class: 'empty-title' }, 'Restricted Mode'),
-    h('p', {}, 'Try the demo cluster, or trust this workspace to connect to your own etcd.'),
+    h('p', {}, 'Try the demo cluster, or trust this workspace to connect to your own cluster.'),
     h(
       'div',
       { class: 'actions' },
@@ -30,9 +30,6 @@ function connecting(): HTMLElement {
 
 function disconnected(state: PanelState, controller: Controller): HTMLElement {
   const failure = state.status.state === 'disconnected' ? state.status.failure : undefined;
-  const actions = connectActions(controller).map(({ text, act }, index) => {
-    return button(text, act, index === 0 ? 'primary' : 'secondary').element;
-  });
   return h(
     'div',
     {},
@@ -41,12 +38,12 @@ function disconnected(state: PanelState, controller: Controller): HTMLElement {
       'p',
       {},
       failure?.sentence ??
-        'Connect to etcd to see how many requests a Kubernetes LIST takes. Read-only.',
+        'Connect to a kubeconfig context, an etcd or a snapshot to see what a Kubernetes LIST takes. Read-only.',
     ),
     h(
       'div',
       { class: 'actions' },
-      ...actions,
+      ...actionButtons(connectActions(controller)),
       ...settingButtons(controller, failure?.sentence ?? ''),
     ),
   );

@@ -1,4 +1,5 @@
 /** The Explain tab: why the run cost what it did, then whether an API server would read etcd. */
+import { asSentence } from '../../server/common/text/sentences';
 import type {
   GivenCost,
   ListEstimate,
@@ -101,7 +102,7 @@ export class ExplainTab implements View {
     const { explain, run, status } = state;
     this.showRun(state);
     if (explain === previous?.explain && run === previous.run && status === previous.status) return;
-    this.showGiven(explain, status.state === 'connected');
+    this.showGiven(explain, status);
     this.showChanges(explain, previous?.explain);
     if (explain !== previous?.explain) this.showEstimate(shownEstimate(state));
     // An estimate from the run's own figures would only be compared with itself.
@@ -124,14 +125,15 @@ export class ExplainTab implements View {
     if (explain.answer !== before?.answer) this.showAnswer(explain);
   }
 
-  private showGiven(explain: ExplainState, connected: boolean): void {
+  private showGiven(explain: ExplainState, status: PanelState['status']): void {
     const { given, measuring } = explain;
     this.fields.keys.set(given.keys);
     this.fields.matchRate.set(given.matchRate);
     this.fields.objectSize.set(given.objectSize);
     this.clustered.set(given.clustered);
     const held = document.activeElement;
-    this.measure.setDisabled(!connected || measuring);
+    const canMeasure = status.state === 'connected' && status.cannot.sampleKeys === undefined;
+    this.measure.setDisabled(!canMeasure || measuring);
     setHidden(this.stop.element, !measuring);
     if (measuring && held === this.measure.element) this.stop.element.focus();
     // A button of the library takes it at the next frame after it is switched on.
@@ -139,7 +141,7 @@ export class ExplainTab implements View {
       requestAnimationFrame(() => {
         this.measure.element.focus();
       });
-    setText(this.status, statusText(explain, connected));
+    setText(this.status, statusText(explain, status));
   }
 
   private showAnswer({ answer }: ExplainState): void {
@@ -171,15 +173,21 @@ function shownEstimate({ explain, run }: PanelState): ListEstimate | undefined {
   return estimate && run && explain.givenBy === 'run' ? withMeasuredRun(estimate, run) : estimate;
 }
 
-function statusText({ givenBy, measuring, answer }: ExplainState, connected: boolean): string {
+function statusText(
+  { givenBy, measuring, answer }: ExplainState,
+  status: PanelState['status'],
+): string {
   if (measuring) return 'Measuring…';
   if (givenBy === 'run') {
     return 'Filled in from this run. Change a figure to estimate another cluster.';
   }
   if (answer?.estimate !== undefined || answer?.way === 'refused') return '';
-  return connected
+  if (status.state !== 'connected')
+    return 'Enter the number of keys, or connect to etcd to measure it.';
+  const { sampleKeys } = status.cannot;
+  return sampleKeys === undefined
     ? 'Enter the number of keys, or select Measure to sample up to 500 objects (at most 16 MiB).'
-    : 'Enter the number of keys, or connect to etcd to measure it.';
+    : asSentence(sampleKeys);
 }
 
 const fold = (title: string, ...content: readonly HTMLElement[]): HTMLDetailsElement =>

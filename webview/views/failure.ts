@@ -1,10 +1,14 @@
 /** A failed list in one sentence, with what can be done about it as buttons. */
+import { cellText } from '../../server/common/text/escape';
 import type { Failure, FailureCode } from '../../server/protocol/errors';
 import type { ListQuery } from '../../server/protocol/model';
 import { settingIn } from '../../server/protocol/names';
+import type { SourceChoice } from '../../server/protocol/panel';
 import { h } from '../dom';
 import type { Controller } from '../controller';
+import { lacks, resetUnsupported } from '../query';
 import { canResume, isElsewhere, type Run } from '../run';
+import { DEMO, shortList } from '../sourceChoices';
 import { smallerQuery } from '../texts';
 import { button } from '../toolkit';
 
@@ -36,7 +40,10 @@ export function actionsFor(controller: Controller, run: Run, failure: Failure): 
       controller.continueAtLatest();
     },
   };
-  const isHere = !isElsewhere(run, controller.store.state.status);
+  const { status } = controller.store.state;
+  const canSkip = !lacks(status, 'skipUnreadable');
+  const reset = resetUnsupported(run.query, status);
+  const isHere = !isElsewhere(run, status);
   const here: readonly Action[] = isHere && canResume(run) ? [resumeAction(controller)] : [];
   const isGone = controller.store.state.server === 'gone';
   const less = smallerQuery(run.query);
@@ -45,11 +52,15 @@ export function actionsFor(controller: Controller, run: Run, failure: Failure): 
     expired: () => [again('Start again', firstPage)],
     expiredWithContinue: () => [again('Start again', firstPage), ...(isHere ? [onward] : [])],
     tooLargeResourceVersion: () => [again('Read the latest revision', firstPage)],
-    unreadable: () => [again('Skip unreadable objects', { skipUnreadable: true })],
+    unreadable: () =>
+      canSkip ? [again('Skip unreadable objects', { skipUnreadable: true })] : [again('Run again')],
     overBudget: () => [again(less.text, less.over)],
     streamUnsupported: () => [again('Read in pages', { readMode: 'pages' })],
     notConnected: () => [...connectActions(controller), ...here],
-    badRequest: () => (failure.otherRoots ?? []).map((root) => rootAction(controller, root)),
+    badRequest: () => [
+      ...(Object.keys(reset).length > 0 ? [again('Run without unsupported options', reset)] : []),
+      ...(failure.otherRoots ?? []).map((root) => rootAction(controller, root)),
+    ],
     untrusted: () => [trustAction(controller)],
     timeout: () => [...here, again('Run again'), log],
     etcd: () => [...here, again('Run again'), log],
@@ -93,23 +104,54 @@ export const trustAction = (controller: Controller): Action => ({
   },
 });
 
-export const demoAction = (controller: Controller): Action => ({
-  text: 'Connect to demo cluster',
-  act: () => void controller.connect('demo'),
+export const connectAction = (
+  controller: Controller,
+  { source, name }: Pick<SourceChoice, 'source' | 'name'>,
+): Action => ({
+  text: `Connect to ${source.kind === 'demo' ? 'demo cluster' : cellText(name)}`,
+  act: () => void controller.connect({ source }),
 });
 
+export const demoAction = (controller: Controller): Action =>
+  connectAction(controller, { source: DEMO, name: '' });
+
+export const moreAction = (controller: Controller): Action => ({
+  text: 'All connections…',
+  act: () => void controller.connect('choose'),
+});
+
+export const addActions = (controller: Controller): readonly Action[] => [
+  { text: 'Add connection…', act: () => void controller.connect('add') },
+  { text: 'Open snapshot…', act: () => void controller.connect('snapshot') },
+];
+
+const MAX_BUTTONS_OF_KIND = 3;
+
 export function connectActions(controller: Controller): readonly Action[] {
-  const { connections, trusted } = controller.store.state;
+  const { connections, trusted, status } = controller.store.state;
   if (!trusted) return [demoAction(controller), trustAction(controller)];
-  const named = connections.slice(0, 5).map((name) => ({
-    text: `Connect to ${name}`,
-    act: () => void controller.connect({ name }),
-  }));
+  const some = shortList(connections, MAX_BUTTONS_OF_KIND, status);
+  const named = some.map((choice) => {
+    const action = connectAction(controller, choice);
+    const isAmbiguous = some.some((other) => other !== choice && other.name === choice.name);
+    const text = isAmbiguous ? `${action.text} (${choice.source.kind})` : action.text;
+    return { ...action, text, tooltip: cellText(choice.detail) };
+  });
   return [
     ...named,
+    ...(some.length < connections.length ? [moreAction(controller)] : []),
     demoAction(controller),
-    { text: 'Add connection…', act: () => void controller.connect('add') },
+    ...addActions(controller),
   ];
+}
+
+/** The first action is the primary one. */
+export function actionButtons(actions: readonly Action[]): HTMLElement[] {
+  return actions.map(({ text, tooltip, act }, index) => {
+    const { element } = button(text, act, index === 0 ? 'primary' : 'secondary');
+    if (tooltip) element.title = tooltip;
+    return element;
+  });
 }
 
 /** `cost` is empty when nothing was read. A past run offers no action of its own: Run is one press away. */
@@ -135,15 +177,6 @@ export function failureView(
       h('p', { class: 'quiet' }, 'kube-apiserver says: ', h('q', {}, failure.upstream ?? '')),
     showsKey && h('p', {}, 'Key ', h('code', {}, failure.key ?? '')),
     cost !== '' && h('p', { class: 'quiet' }, `Cost before the error: ${cost}`),
-    actions.length > 0 &&
-      h(
-        'div',
-        { class: 'actions' },
-        ...actions.map(({ text, tooltip, act }, index) => {
-          const { element } = button(text, act, index === 0 ? 'primary' : 'secondary');
-          if (tooltip !== undefined) element.title = tooltip;
-          return element;
-        }),
-      ),
+    actions.length > 0 && h('div', { class: 'actions' }, ...actionButtons(actions)),
   );
 }

@@ -4,7 +4,7 @@ import type { QueryCommands, Row } from '../../server/protocol/model';
 import { h, setHidden, setText } from '../dom';
 import type { Controller } from '../controller';
 import { canResume, isElsewhere, type Run } from '../run';
-import { nameOf } from '../state';
+import { nameOf, type PanelState } from '../state';
 import { rowsText } from '../totalsText';
 import { button } from '../toolkit';
 import { resumeAction } from './failure';
@@ -24,12 +24,17 @@ const exports: readonly (readonly [ExportFormat, string, string])[] = [
   ['csv', 'Rows as CSV…', 'as filtered and sorted'],
   ['json', 'Rows as JSON…', 'as filtered and sorted'],
   ['ndjson', 'Rows as NDJSON…', 'as filtered and sorted'],
-  ['receipt', 'Request log as NDJSON…', 'etcd requests and totals'],
+  ['receipt', 'Request log as NDJSON…', 'requests and totals'],
 ];
 
 function originOf({ past, connection }: Run, connected: string): string {
   if (past) return '';
   return connection === connected ? ' · from an earlier connection' : ` · from ${connection}`;
+}
+
+/** A run has no commands until it ends, and none in the history. */
+function hasCommand({ run }: PanelState, which: keyof QueryCommands): boolean {
+  return run?.commands ? which in run.commands : which !== 'etcdctl' || !run?.served;
 }
 
 function copyMenu(controller: Controller): MenuButton {
@@ -38,10 +43,12 @@ function copyMenu(controller: Controller): MenuButton {
     above: true,
     atEnd: true,
     entries: () =>
-      copies.map(([which, title, what]) => ({
-        text: title,
-        act: () => void controller.outputs.copyCommand(which, what),
-      })),
+      copies
+        .filter(([which]) => hasCommand(controller.store.state, which))
+        .map(([which, title, what]) => ({
+          text: title,
+          act: () => void controller.outputs.copyCommand(which, what),
+        })),
   });
 }
 

@@ -70,11 +70,12 @@ export class GridColumns {
     const isSameResource = run?.query.resource === this.run?.query.resource;
     const list = run?.columns ?? (isSameResource ? this.list : null);
     const isSame =
+      run?.served === this.run?.served &&
       list?.resource === this.list?.resource &&
       list?.headers.join('\n') === this.list?.headers.join('\n');
     if (isSame) return false;
     this.list = list;
-    this.all = allColumns(list);
+    this.all = allColumns(list, run?.served);
     return true;
   }
 

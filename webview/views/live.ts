@@ -5,6 +5,7 @@ import { h } from '../dom';
 import { listCost } from '../../server/protocol/listCost';
 import { isServed } from '../../server/protocol/served';
 import { hasEnded, isOtherList, isRunning, progressOf, type Run } from '../run';
+import { intendedText } from '../sourceChoices';
 import type { PanelState } from '../state';
 import type { View } from './view';
 
@@ -75,13 +76,14 @@ function cacheNews(state: PanelState, previous: PanelState): string | undefined 
 
 /** The announcement for a change outside the list, if any. */
 function newsOf(state: PanelState, previous: PanelState | null): string | undefined {
-  const { status, trouble, counting } = state;
-  if (counting && !previous?.counting) return 'Counting keys before listing.';
+  const { status, trouble, counting, intended } = state;
+  if (counting && !previous?.counting) return 'Counting objects before listing.';
   if (previous?.server === 'gone' && state.server !== 'gone')
     return 'The language server restarted.';
   if (trouble && trouble !== previous?.trouble) return trouble.sentence;
   if (!previous) return undefined;
   if (status.state !== previous.status.state) return connectionNews(status);
+  if (intended?.isShown && intended !== previous.intended) return intendedText(intended, status);
   return otherTabNews(state, previous);
 }
 

@@ -5,6 +5,8 @@ import { MenuList, type MenuEntry } from './menuList';
 export interface MenuButton {
   readonly element: HTMLElement;
   readonly button: HTMLButtonElement;
+  /** With the focus on the item at this place; -1 for the last. */
+  open(at: number): void;
   setText(text: string): void;
   /** Sets the tooltip, and adds it to the accessible name. */
   setRemark(remark: string): void;
@@ -85,7 +87,7 @@ class Menu implements MenuButton {
     });
   }
 
-  private open(at: number): void {
+  open(at: number): void {
     this.button.setAttribute('aria-expanded', 'true');
     this.list.open(at);
   }

@@ -15,6 +15,11 @@ export interface Drawing {
   /** Pages that were not kept; they count among those without a label. */
   readonly omitted?: number;
   readonly titleOf?: (index: number, isCut: boolean) => string;
+  /** For bars that are not page sizes: the title of the second row, and both labels of a bar. */
+  readonly labels?: {
+    readonly title: string;
+    readonly of: (index: number) => readonly [string, string];
+  };
 }
 
 const ROW_HEIGHT = 16;
@@ -25,17 +30,24 @@ const LEFT = 96;
 const label = (name: string, x: number, row: number, text: string): SVGElement =>
   svg('text', { class: name, x: LEFT + x, y: BASE + row * ROW_HEIGHT - 3 }, text);
 
-function drawBar(bar: Bar, { pages, hasMatches, titleOf }: Drawing, isCut: boolean): SVGElement {
+function drawBar(bar: Bar, drawing: Drawing, isCut: boolean): SVGElement {
+  const { pages, hasMatches, titleOf, labels: given } = drawing;
   const { index, x, width, isLabelled } = bar;
   const page = pages[index];
   const rectangle = (name: string, height: number): SVGElement =>
     svg('rect', { class: name, x: LEFT + x, y: BASE - height, width, height });
+  const [first, second] = given?.of(index) ?? [];
   const labels = isLabelled &&
     page && [
-      label('size', x + width / 2, 1, thousands(sizeOf(page))),
+      label('size', x + width / 2, 1, first ?? thousands(sizeOf(page))),
       hasMatches &&
-        label('matches', x + width / 2, 2, `${thousands(page.matched)}${isCut ? '+' : ''}`),
-      index < pages.length - 1 && label('arrow', x + width + GAP / 2, 1, '→'),
+        label(
+          'matches',
+          x + width / 2,
+          2,
+          second ?? `${thousands(page.matched)}${isCut ? '+' : ''}`,
+        ),
+      !given && index < pages.length - 1 && label('arrow', x + width + GAP / 2, 1, '→'),
     ];
   return svg(
     'g',
@@ -60,6 +72,15 @@ function drawCap({ pages, scale }: Drawing, { extent }: ChartLayout): SVGElement
   ];
 }
 
+/** It stands where the axis would be. */
+const scaleNote = (): SVGElement =>
+  svg(
+    'text',
+    { class: 'row-title scale-note', x: 0, y: BASE - 4 },
+    svg('title', {}, 'Small bars are enlarged, so that they stay visible.'),
+    'not to scale',
+  );
+
 export function drawPages(picture: SVGElement, drawing: Drawing): void {
   const { pages, scale, width, sizeTitle, hasMatches, omitted = 0 } = drawing;
   const layout = layoutChart(pages, width - LEFT, scale);
@@ -70,7 +91,8 @@ export function drawPages(picture: SVGElement, drawing: Drawing): void {
   replaceChildren(
     picture,
     label('row-title', -LEFT, 1, sizeTitle),
-    hasMatches && label('row-title', -LEFT, 2, 'matched'),
+    hasMatches && label('row-title', -LEFT, 2, drawing.labels?.title ?? 'matched'),
+    !scale.isLinear && scaleNote(),
     ...layout.bars.map((bar) => drawBar(bar, drawing, isCut[bar.index] === true)),
     middle
       ? label('more', middle.x + middle.width / 2, 1, `${thousands(middle.count + omitted)} more`)

@@ -1,23 +1,19 @@
 /** What is asked: connection, resource, namespace, selectors, limit, and how to read. */
 import { counted } from '../../server/common/text/numbers';
 import { queryFilters, type ListQuery, type ReadMode } from '../../server/protocol/model';
-import {
-  selectorFields,
-  type CheckResult,
-  type QueryField,
-  type SelectorField,
-} from '../../server/protocol/check';
+import { selectorFields, type QueryField, type SelectorField } from '../../server/protocol/check';
 import { h, setAttribute, setHidden } from '../dom';
-import type { Controller } from '../controller';
+import type { Controller, FocusTarget } from '../controller';
 import type { FocusStops } from '../focus';
-import { moreFilters } from '../query';
+import type { Ability } from '../../server/protocol/sources';
+import { emptyQuery, lacks, moreFilters, optionNeeds } from '../query';
 import { isRunning } from '../run';
 import type { PanelState } from '../state';
 import { whyNoRun } from '../texts';
 import { button, checkbox, dropdown, textField, type TextControl } from '../toolkit';
 import { chipsView } from './chips';
 import { Combobox } from './combobox';
-import { connectionView } from './connection';
+import { connectionView, type ConnectionView } from './connection';
 import { historyMenu } from './history';
 import { Problems, problemOf } from './problems';
 import { selectorInput } from './selectorInput';
@@ -50,6 +46,9 @@ const sources: Choices<'etcd' | 'watchCache'> = [
   ['watchCache', 'watch cache'],
 ];
 
+/** A control that only some sources have, and the member of the query that it sets. */
+type OptionalControl = readonly [element: HTMLElement, needs: Ability, sets?: keyof ListQuery];
+
 const alwaysVisible: ReadonlySet<QueryField> = new Set(['resource', 'namespace', 'labelSelector']);
 
 const problemsByRow = (applyFix: (field: QueryField, text: string) => void) => ({
@@ -67,7 +66,7 @@ const problemsByRow = (applyFix: (field: QueryField, text: string) => void) => (
 
 export class QueryBar implements View {
   readonly element: HTMLElement;
-  private readonly connection: View;
+  private readonly connection: ConnectionView;
   private readonly resource: Combobox;
   private readonly namespace: Combobox;
   private readonly selectors: Readonly<Record<SelectorField, Combobox>>;
@@ -82,6 +81,7 @@ export class QueryBar implements View {
   private readonly moreButton;
   private readonly chips: View;
   private readonly problems: readonly Problems[];
+  private readonly optional: readonly OptionalControl[];
 
   constructor(private readonly controller: Controller) {
     const run = (): void => void controller.run();
@@ -120,7 +120,7 @@ export class QueryBar implements View {
       this.focusField(field);
     });
     this.problems = [top, labels, fields, rest];
-    this.fillMore();
+    this.optional = this.fillMore();
     this.element = h('section', { class: 'query-bar', 'aria-label': 'Query' });
     this.element.append(
       ...[this.topRow(), top.element, labels.element],
@@ -130,17 +130,23 @@ export class QueryBar implements View {
 
   /** Where the focus moves when the focused element disappears. */
   get focusStops(): FocusStops {
-    const first = this.connection.element.querySelector('button');
     return {
       start: this.selectors.labelSelector.input,
       stop: this.stopButton.element,
-      rest: [this.runButton.element, ...(first ? [first] : [])],
+      rest: [this.runButton.element, this.selectors.labelSelector.input],
     };
   }
 
-  /** Puts the focus on the first field with an error. */
-  focusProblem(check: CheckResult): void {
-    const field = check.problems.find(({ severity }) => severity === 'error')?.field;
+  /** For the result of a check, the first field with an error takes the focus. */
+  focus(target: Exclude<FocusTarget, 'banner'>): void {
+    if (target === 'connections') {
+      this.connection.open();
+      return;
+    }
+    const field =
+      target === 'query'
+        ? 'labelSelector'
+        : target.problems.find(({ severity }) => severity === 'error')?.field;
     if (field) this.focusField(field);
   }
 
@@ -207,16 +213,18 @@ export class QueryBar implements View {
     return more;
   }
 
-  private fillMore(): void {
+  private fillMore(): readonly OptionalControl[] {
     const compare = button('Compare read strategies…', () => {
       this.controller.compare();
     });
     this.source.element.classList.add('source');
+    const readMode = labelled('Read mode', this.readMode.element);
+    const source = labelled('Source', this.source.element);
     this.more.append(
       ...moreFilters.map(({ name }) => this.selectors[name].element),
       this.texts.limit.element,
-      labelled('Read mode', this.readMode.element),
-      labelled('Source', this.source.element),
+      readMode,
+      source,
       this.texts.resourceVersion.element,
       labelled('Version match', this.match.element),
       this.texts.continueToken.element,
@@ -224,6 +232,20 @@ export class QueryBar implements View {
       compare.element,
       historyMenu(this.controller).element,
     );
+    return [
+      [readMode, optionNeeds.readMode, 'readMode'],
+      [source, optionNeeds.serveFrom, 'serveFrom'],
+      [this.skip.element, optionNeeds.skipUnreadable, 'skipUnreadable'],
+      [compare.element, 'compare'],
+    ];
+  }
+
+  /** A control that is set stays, so that the user can reset it. */
+  private hideUnsupported({ status, query }: PanelState): void {
+    for (const [element, needs, sets] of this.optional) {
+      const isSet = sets !== undefined && query[sets] !== emptyQuery[sets];
+      setHidden(element, lacks(status, needs) && !isSet);
+    }
   }
 
   update(state: PanelState, previous: PanelState | null): void {
@@ -241,6 +263,7 @@ export class QueryBar implements View {
       setAttribute(this.moreButton, 'aria-expanded', String(state.moreOpen));
     }
     this.chips.update(state, previous);
+    this.hideUnsupported(state);
     this.updateButtons(state);
   }
 

@@ -1,14 +1,18 @@
 /** What the list cost, in one sentence, and its details; a failure takes their place. */
 import { counted } from '../../server/common/text/numbers';
+import { asSentence } from '../../server/common/text/sentences';
 import { h, replaceChildren, setAttribute, setHidden, setText } from '../dom';
 import type { Controller } from '../controller';
 import { isElsewhere, isRunning, progressOf, type Run } from '../run';
 import { queryText } from '../../server/protocol/queryText';
+import { isServed } from '../../server/protocol/served';
+import { serverCountsText, uncountedText } from '../../server/protocol/servedText';
+import { WaitClock } from '../waitClock';
 import { costText, countingText, sentenceOf } from '../totalsText';
 import { progressRing } from '../toolkit';
 import { failureView, settingButtons } from './failure';
 import { runDetails } from '../runDetails';
-import { hidesRun } from '../state';
+import { hidesRun, type PanelState } from '../state';
 import type { View } from './view';
 
 function detailsOf(run: Run): HTMLElement[] {
@@ -56,17 +60,47 @@ function summaryPart(controller: Controller): View {
     const open = !controller.store.state.detailsOpen;
     controller.store.dispatch({ type: 'details', open });
   });
+  let shown: Run | null = null;
+  const showSentence = (): void => {
+    if (shown) setText(sentence, sentenceOf(shown, clock.waitedMs));
+  };
+  const clock = new WaitClock(showSentence);
   const element = h('div', { class: 'summary' }, sentence, ring, why, details);
   return {
     element,
     update(state) {
       const { run, counting, tab, detailsOpen } = state;
       setHidden(element, !hasFigures(run));
+      shown = run;
+      clock.follow(run);
       if (!run) return;
-      setText(sentence, sentenceOf(run));
+      showSentence();
       setHidden(ring, !isRunning(run) && !counting);
       setHidden(why, tab === 'explain');
       setAttribute(details, 'aria-expanded', String(detailsOpen));
+    },
+  };
+}
+
+/** What the API server counted, or what the figures of this source leave out. */
+function sourceText({ run, status }: PanelState): string {
+  if (!run || !hasFigures(run) || isRunning(run)) return '';
+  const { total } = run;
+  if (isServed(total)) return serverCountsText(total) || uncountedText(total);
+  const limit = status.state === 'connected' ? status.cannot.timeEtcd : undefined;
+  return limit === undefined || isElsewhere(run, status) ? '' : asSentence(limit);
+}
+
+function countersPart(): View {
+  const element = h('p', { class: 'server-counts', hidden: true });
+  return {
+    element,
+    update(state) {
+      const total = state.run?.total;
+      const text = sourceText(state);
+      setText(element, text);
+      setHidden(element, text === '');
+      element.classList.toggle('quiet', !(isServed(total) && total.counts));
     },
   };
 }
@@ -75,12 +109,21 @@ export function totalsView(controller: Controller): View {
   // Names the query of this run, since the query bar may have changed.
   const title = h('p', { class: 'run-of quiet' });
   const summary = summaryPart(controller);
+  const counters = countersPart();
   const details = h('dl', { class: 'details' });
   const failure = failurePart(controller);
   const counting = h('p', { class: 'cost-line quiet' }, countingText, progressRing());
   const notes = h('div', { class: 'notes' });
   const element = h('section', { class: 'totals', 'aria-label': 'Totals' });
-  element.append(title, summary.element, details, failure.element, counting, notes);
+  element.append(
+    title,
+    summary.element,
+    counters.element,
+    details,
+    failure.element,
+    counting,
+    notes,
+  );
   return {
     element,
     update(state, previous) {
@@ -88,6 +131,7 @@ export function totalsView(controller: Controller): View {
       failure.update(state, previous);
       setHidden(element, (!run && !state.counting) || hidesRun(state));
       summary.update(state, previous);
+      counters.update(state, previous);
       setHidden(details, !hasFigures(run) || !state.detailsOpen);
       if (run === previous?.run && state.counting === previous.counting) return;
       setHidden(counting, !state.counting);

@@ -94,6 +94,8 @@ async function measureServed(
   const { items, remainingItemCount } = await store.getList(all.options);
   const keys = BigInt(items.length) + (remainingItemCount ?? 0n);
   const mean = items.reduce((sum, { size }) => sum + size, 0) / Math.max(1, items.length);
-  const budget = activeFilters(request).length > 0 ? -1 : source.byteBudget;
-  return { keys: String(keys), bytes: Math.round(mean * Number(keys)), budget, streams: false };
+  const isFiltered = activeFilters(request).length > 0;
+  const budget = isFiltered ? -1 : source.byteBudget;
+  const bytes = Math.round(mean * Number(keys));
+  return { keys: String(keys), bytes, budget, streams: false, ...(isFiltered && { isFiltered }) };
 }

@@ -132,7 +132,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     await panel.run();
     await says('15 rows so far');
     await panel.button('Stop').click();
-    await says('15 rows · partial');
+    await says('15 rows · stopped');
     await says(/^15 Pods took 5 requests · .* · stopped$/);
     expect(panel.host.cancelled).toEqual(['list']);
   });

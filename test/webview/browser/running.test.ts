@@ -173,11 +173,11 @@ describe.skipIf(noBrowser)('lists of the panel', () => {
       await panel.textbox('limit').fill('');
       await panel.run();
       await until(() => panel.host.called('measure').length === 1);
-      await says('Counting keys…');
+      await says('Counting objects…');
       const status = panel.page.locator('.heard[role=status]');
-      expect(await status.textContent()).toBe('Counting keys before listing.');
+      expect(await status.textContent()).toBe('Counting objects before listing.');
       await panel.button('Stop').click();
-      await panel.page.getByText('Counting keys…').first().waitFor({ state: 'hidden' });
+      await panel.page.getByText('Counting objects…').first().waitFor({ state: 'hidden' });
       await panel.button('Stop').waitFor({ state: 'hidden' });
       await until(() => panel.host.cancelled.length === 1);
       answer();
@@ -205,7 +205,7 @@ describe.skipIf(noBrowser)('lists of the panel', () => {
       await panel.run();
       await says('25 rows so far');
       await panel.button('Stop').click();
-      await says('25 rows · partial');
+      await says('25 rows · stopped');
       panel.host.list = rest;
       await panel.button('Resume').click();
       await says('30 rows · complete');
@@ -256,7 +256,7 @@ describe.skipIf(noBrowser)('lists of the panel', () => {
     await open(undefined, {
       prepare: (host) => {
         host.start = data.start({ state: 'disconnected' });
-        host.handlers.connectDemo = () => {
+        host.handlers.connect = () => {
           host.notify('status', { state: 'disconnected', failure: gone });
           return Promise.reject(new FailureError(gone));
         };

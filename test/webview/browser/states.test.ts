@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { launch, noBrowser, openPanel, root, type Panel } from '../support/browser';
+import { contextStates } from '../support/contextStates';
 import { states } from '../support/states';
 import { themes } from '../support/themes';
 
@@ -23,7 +24,7 @@ interface AxeResult {
 const inAllThemes = new Set([
   ...['not-connected', 'watch-cache', 'problem', 'done', 'row-active', 'export-menu', 'trouble'],
   ...['many-round-trips', 'expired', 'token-refused', 'explain-held', 'metrics', 'history'],
-  ...['label-suggestions', 'label-typo', 'why'],
+  ...['label-suggestions', 'label-typo', 'why', 'context-requests', 'pasted-context'],
 ]);
 
 /** The rows of a grid are alike, and axe measures even the elements that it is told to exclude. */
@@ -62,7 +63,7 @@ describe.skipIf(noBrowser)('each state of the panel', () => {
   });
   afterAll(() => browser.close());
 
-  it.each(states)('$name', async (state) => {
+  it.each([...states, ...contextStates])('$name', async (state) => {
     const panel = await openPanel(browser, state);
     onTestFinished(panel.close);
     await state.reach(panel);

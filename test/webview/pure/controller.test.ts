@@ -142,7 +142,9 @@ it('lists again below another storage root', async () => {
   await controller.run();
   expect(store.state.run?.otherRoots).toEqual(['/kubernetes.io']);
   await controller.useRoot('/kubernetes.io');
-  expect(host.called('connect')).toEqual([{ name: 'prod', root: '/kubernetes.io' }]);
+  expect(host.called('connect')).toEqual([
+    { source: { kind: 'etcd', id: 'prod' }, root: '/kubernetes.io' },
+  ]);
   await waitFor(() => host.called('list').length === 2);
 });
 
@@ -168,6 +170,18 @@ describe('counting before a read without a limit', () => {
   });
 });
 
+it('does not list on a connection that was opened during the confirmation', async () => {
+  const { controller, store, host } = await started();
+  host.handlers.confirmUnlimited = async () => {
+    await host.tell('status', data.connected('staging'));
+    return { yes: true };
+  };
+  await controller.run(false, { limit: '' });
+  expect(host.called('list')).toEqual([]);
+  expect(store.state.counting).toBe(false);
+  expect(store.state.trouble?.sentence).toMatch(/^The connection changed/);
+});
+
 it('the answer to a wish to connect does not undo what was told after it', async () => {
   const { controller, store, host } = await started();
   host.handlers.connect = () => {
@@ -175,7 +189,7 @@ it('the answer to a wish to connect does not undo what was told after it', async
     host.notify('status', data.connected('staging'));
     return Promise.resolve(data.connected('prod'));
   };
-  await controller.connect({ name: 'prod' });
+  await controller.connect(data.etcdChoice('prod'));
   expect(store.state.status).toMatchObject({ name: 'staging' });
 });
 

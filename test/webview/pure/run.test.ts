@@ -435,7 +435,7 @@ describe('the state', () => {
   it('remembers a connection that was added, and forgets what another cluster stores', () => {
     const named = reduce(started, { type: 'namespaces', namespaces: ['web'] });
     const other = reduce(named, { type: 'status', status: data.connected('new') });
-    expect(other.connections).toEqual(['prod', 'staging', 'new']);
+    expect(other.connections.map(({ name }) => name)).toEqual(['prod', 'staging', 'new']);
     expect(other.namespaces).toEqual([]);
     const probed = reduce(named, { type: 'status', status: data.connected() });
     expect(probed.namespaces).toEqual(['web']);

@@ -21,7 +21,7 @@ import type {
 } from '../../../server/protocol/model';
 import type { TokenFacts } from '../../../server/protocol/token';
 import type { MetricsRead } from '../../../server/protocol/metrics';
-import type { PanelStart } from '../../../server/protocol/panel';
+import type { PanelStart, SourceChoice } from '../../../server/protocol/panel';
 import type { WatchCacheInfo } from '../../../server/protocol/watchCache';
 import type { ListScript } from './host';
 
@@ -46,9 +46,15 @@ export function connected(name = 'prod', isDemo = false, again = 0): ConnectionS
   };
 }
 
+export const etcdChoice = (name: string): SourceChoice => ({
+  source: { kind: 'etcd', id: name },
+  name,
+  detail: 'https://10.0.0.1:2379',
+});
+
 export const start = (status: ConnectionStatus = connected()): PanelStart => ({
   status,
-  connections: ['prod', 'staging'],
+  connections: [etcdChoice('prod'), etcdChoice('staging')],
   history: [],
   trusted: true,
   interrupted: false,

@@ -7,6 +7,7 @@ import type { PanelNotifications, PanelRequests } from '../../../server/protocol
 import { failureIn } from '../../../server/protocol/errors';
 import { PanelServer, type Message, type PanelHandlers } from '../../../server/protocol/panelRpc';
 import * as data from './data';
+import { onContext } from './served';
 
 type Emit = (body: ListEvent['body'], seq?: number) => void;
 export type ListScript = (
@@ -33,8 +34,10 @@ export class ScriptedHost {
     const nothing = (): Promise<null> => Promise.resolve(null);
     this.handlers = {
       ready: () => Promise.resolve(this.start),
-      connect: ({ name }) => this.become(data.connected(name)),
-      connectDemo: () => this.become(data.connected('demo', true)),
+      connect: ({ source: { kind, id } }) =>
+        this.become(kind === 'context' ? onContext(id) : data.connected(id, kind === 'demo')),
+      chooseConnection: nothing,
+      openSnapshot: nothing,
       addConnection: () => this.become(data.connected('staging')),
       disconnect: () => this.become({ state: 'disconnected' }),
       resources: () => Promise.resolve(data.resources),

@@ -195,7 +195,7 @@ export const states: readonly PageState[] = [
       await panel.run();
       await panel.page.locator('.rows-text', { hasText: '15 rows so far' }).waitFor();
       await panel.button('Stop').click();
-      await panel.page.getByText('· partial').waitFor();
+      await panel.page.getByText('rows · stopped').waitFor();
     },
   },
   {

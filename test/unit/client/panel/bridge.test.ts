@@ -52,6 +52,8 @@ const reached = (server: FakeServer, count: number) =>
     expect(server.asked).toHaveLength(count);
   });
 
+const prod = { source: { kind: 'etcd', id: 'prod' }, name: 'prod', detail: 'a:1' };
+
 describe('Bridge', () => {
   it('starts a page with what is known, and then what waited for it', async () => {
     const { common } = surroundings(new FakeServer({}));
@@ -70,7 +72,7 @@ describe('Bridge', () => {
     expect(await page.client.call('ready', null)).toEqual({
       status: { state: 'disconnected' },
       trusted: true,
-      connections: ['prod'],
+      connections: [prod],
       history: [],
       interrupted: false,
       watchCaches: [],
@@ -135,7 +137,7 @@ describe('Bridge', () => {
     const { common, bridge, named } = await setup(new FakeServer({}));
     common.connections.noteSettings();
     await eventually(() => {
-      expect(named('connections')).toEqual([['prod']]);
+      expect(named('connections')).toEqual([[prod]]);
     });
     bridge.dispose();
     expect(common.connections.changed.size).toBe(0);
@@ -240,7 +242,7 @@ describe('Bridge', () => {
     await ask('export', file);
     expect(focus).toHaveBeenCalledTimes(2);
     // Neither is there anything to connect to, nor anybody who types.
-    await expect(ask('connect', { name: 'unknown' })).rejects.toThrow();
+    await expect(ask('connect', { source: { kind: 'etcd', id: 'unknown' } })).rejects.toThrow();
     await expect(ask('addConnection', null)).rejects.toThrow();
     expect(focus).toHaveBeenCalledTimes(4);
     vi.spyOn(common.workbench, 'confirm').mockRejectedValue(new Error('closed'));

@@ -44,6 +44,8 @@ export function surroundings(server: FakeServer) {
     showLog: vi.fn(),
     openMetricsText: vi.fn(() => Promise.resolve()),
     openSetting: vi.fn(() => Promise.resolve()),
+    chooseConnection: vi.fn(() => Promise.resolve()),
+    openSnapshot: vi.fn(() => Promise.resolve()),
     manageTrust: vi.fn(() => Promise.resolve()),
     confirm: vi.fn(() => Promise.resolve(true)),
     openObject: vi.fn(() => Promise.resolve()),

@@ -82,6 +82,17 @@ describe('a list of a query file', () => {
     expect(server.lists[0]).toMatchObject({ confirmed: isConfirmed, measured: true });
   });
 
+  it('without a limit names the size as a bound if the source applies the selectors', async () => {
+    const server = new ListingServer(() => done(), [], true);
+    const measure = { keys: '3003', bytes: 7_000_000, budget: -1, isFiltered: true };
+    server.answers['etcdList/measure'] = () => measure;
+    const { run, confirm } = setup(server);
+    await run();
+    expect(confirm).toHaveBeenCalledWith(
+      'This scans all 3,003 pods, without a limit. The matches come in one reply of up to about 7.0 MB.',
+    );
+  });
+
   it('is not run over another connection than the one it was measured over', async () => {
     const server = new ListingServer(() => done(), [], true);
     server.answers['etcdList/measure'] = () => ({ keys: '9000', bytes: 1, budget: -1 });

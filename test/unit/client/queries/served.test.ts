@@ -1,0 +1,94 @@
+/** A list through an API server in a query file's results, in the history and in Recent. */
+import { expect, it } from 'vitest';
+import { CancellationToken } from 'vscode-jsonrpc/node';
+import { runText, runTooltip } from '../../../../client/explorer/runText';
+import { bounded, History, historyKey, maxRequests } from '../../../../client/panel/history';
+import { Runs } from '../../../../client/panel/runs';
+import { Collected } from '../../../../client/queries/collected';
+import { receiptText } from '../../../../client/queries/receiptText';
+import { resultsText } from '../../../../client/queries/resultText';
+import type { HistoryEntry } from '../../../../server/protocol/model';
+import type { ServedTotal } from '../../../../server/protocol/served';
+import { FakeMemory, FakeServer, query, total as receipt } from '../support';
+import { done, row } from './support';
+
+const page = { n: 1, limit: 100, rows: 2, bytes: 4600, durationMs: 45 };
+const total: ServedTotal = {
+  servedBy: 'apiServer',
+  requests: 1,
+  returned: 2,
+  bytes: 4600,
+  durationMs: 45,
+  resourceVersion: '84',
+  continue: 'eyJ2',
+  remainingItemCount: null,
+};
+const counts = { watchCache: { evaluated: 3003 }, otherLists: 0 };
+const at = new Date(2026, 5, 1, 18, 31).getTime();
+const source = { kind: 'context', id: 'arn:eks/prod' } as const;
+const entry: HistoryEntry = { at, connection: 'prod', source, query, requests: [], total };
+
+it.each([
+  [{ counts }, 'The API server scanned 3,003 objects in its watch cache.'],
+  [{ whyUncounted: 'denied\n###' }, "The API server's own counters are unknown: denied\\n###."],
+])('writes what was measured below the rows: %j', (ending, line) => {
+  const collected = new Collected('pods', 10);
+  collected.take({ kind: 'page', page: { ...page, bytes: 0 }, done: false });
+  collected.take({ kind: 'rows', rows: [row('a'), row('b')] });
+  collected.take({ kind: 'page', page, done: true });
+  expect(collected.progress).toBe('2 rows · 1 request');
+  collected.done(done({ total: { ...total, ...ending } }));
+  expect(resultsText([collected.result], at).trim().split('\n').slice(-5)).toEqual([
+    '2 rows · more available',
+    '1 request · 4.6 kB · 45 ms · resourceVersion 84',
+    line,
+    "SIZE is that of the object's JSON, not of the stored value.",
+    'continue: eyJ2',
+  ]);
+});
+
+it('shows rows and bytes, not keys, in the lens and in Recent', () => {
+  const cost = '2 rows in 1 request · 4.6 kB · 45 ms';
+  expect(receiptText({ at, connection: 1, total }, at)).toBe(`${cost} · 18:31`);
+  expect(runText(entry)).toBe('2 rows, 4.6 kB · 18:31');
+  expect(runTooltip({ ...entry, total: { ...total, counts } })).toContain(
+    `${cost}.\nThe API server scanned 3,003 objects in its watch cache.`,
+  );
+});
+
+it('records the source and the pages of all lists of a run', async () => {
+  const recorded: HistoryEntry[] = [];
+  let listId = 'a';
+  const server = new FakeServer({
+    'etcdList/list': () => {
+      runs.take({ listId, seq: 0, body: { kind: 'page', page, done: false } });
+      runs.take({ listId, seq: 1, body: { kind: 'page', page, done: true } });
+      return done({ total });
+    },
+  });
+  const runs: Runs = new Runs(
+    server,
+    { connection: () => ({ connection: 'prod', source }), record: (each) => recorded.push(each) },
+    () => at,
+  );
+  const params = { query, follow: false, confirmed: false };
+  await runs.list({ ...params, listId }, CancellationToken.None);
+  const position = { listId, continueToken: 'eyJ2', rows: 2 };
+  listId = 'b';
+  await runs.list({ ...params, listId, position }, CancellationToken.None);
+  expect(recorded.at(-1)).toMatchObject({
+    source,
+    pages: [page, { ...page, n: 2 }],
+    total: { requests: 2, returned: 4, bytes: 9200 },
+  });
+});
+
+it('keeps the first and last pages of a long run, beside older entries', async () => {
+  const pages = Array.from({ length: 1000 }, (_, index) => ({ ...page, n: index + 1 }));
+  const older = { at: 1, connection: 'prod', query, requests: [], total: receipt };
+  const memory = new FakeMemory();
+  await memory.update(historyKey, bounded([{ ...entry, pages }, older]));
+  const [first, second] = new History(memory).entries();
+  expect([first?.pages?.length, first?.pages?.at(-1)?.n]).toEqual([maxRequests, 1000]);
+  expect(second).toEqual(older);
+});

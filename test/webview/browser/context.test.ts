@@ -1,0 +1,321 @@
+/** The panel on a kubeconfig context, and how it offers and keeps its source. */
+import { join } from 'node:path';
+import type { Browser } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { duration } from '../../../server/common/text/time';
+import { FailureError } from '../../../server/protocol/errors';
+import type { HistoryEntry } from '../../../server/protocol/model';
+import { emptyQuery } from '../../../webview/query';
+import { launch, noBrowser, openPanel, patienceMs, root } from '../support/browser';
+import type { OpenOptions, Panel } from '../support/browser';
+import {
+  allPages,
+  firstPage,
+  footerSays,
+  pasteForContext,
+  withContext,
+} from '../support/contextStates';
+import * as data from '../support/data';
+import * as served from '../support/served';
+import { themes } from '../support/themes';
+
+describe.skipIf(noBrowser)('the panel', () => {
+  let browser: Browser;
+  let panel: Panel;
+  beforeAll(async () => {
+    browser = await launch();
+  });
+  afterEach(async () => {
+    expect(panel.faults).toEqual([]);
+    await panel.close();
+  });
+  afterAll(() => browser.close());
+
+  const open = async (prepare: OpenOptions['prepare'], options: OpenOptions = {}) => {
+    panel = await openPanel(browser, { ...options, ...(prepare && { prepare }) });
+  };
+  const textOf = (selector: string) => panel.page.locator(selector).innerText();
+  const menuItems = () => panel.page.locator('.menu-item-text:visible').allInnerTexts();
+  const hasFocus = (selector: string) => panel.page.locator(`${selector}:focus`).waitFor();
+  const queryHasFocus = () => hasFocus('.labelSelector input');
+  const disconnected: OpenOptions['prepare'] = (host) => {
+    host.start = { ...data.start({ state: 'disconnected' }), connections: served.manySources };
+  };
+
+  describe('on a context', () => {
+    it.each([
+      [
+        'with-metrics',
+        served.fromCache,
+        'The API server scanned 6,006 objects in its watch cache.',
+      ],
+      [
+        'without-metrics',
+        served.forbidden,
+        "The API server's own counters are unknown: this user may not read /metrics.",
+      ],
+    ])('sums and charts the pages, and never names etcd: %s', async (name, ending, counts) => {
+      await open(withContext(ending), { width: 800, height: 620 });
+      await allPages(panel);
+      expect(await textOf('.sentence')).toBe('300 Pods in 3 requests · 690.0 kB · 144 ms');
+      expect(await textOf('.server-counts')).toBe(counts);
+      expect(await panel.page.locator('.chart-box .size').allTextContents()).toEqual([
+        '45 ms',
+        '31 ms',
+        '68 ms',
+      ]);
+      await panel.page.getByRole('columnheader', { name: 'JSON SIZE' }).waitFor();
+      if (process.env['PICTURES'] === '1') await takePictures(panel, `context-${name}`);
+      await panel.unfold('More');
+      await panel.page.locator('.chart-box .bar').last().click();
+      expect(await textOf('.trips .row.selected')).toMatch(/^3\s+100\s+100\s+230.0 kB\s+68 ms$/);
+      expect((await textOf('main')).replace('etcd LIST Explorer', '')).not.toContain('etcd');
+    });
+
+    it('hides what the source cannot do, unless it is set', async () => {
+      await open(withContext(served.fromCache));
+      await panel.unfold('More');
+      const controls = [
+        panel.page.getByRole('combobox', { name: 'Read mode' }),
+        panel.page.getByRole('combobox', { name: 'Source', exact: true }),
+        panel.page.getByRole('checkbox', { name: 'Skip unreadable objects' }),
+        panel.button('Compare read strategies…'),
+      ];
+      const shown = async () => {
+        await panel.settled();
+        return Promise.all(controls.map((control) => control.isVisible()));
+      };
+      expect(await shown()).toEqual([false, false, false, false]);
+      const query = { ...emptyQuery, readMode: 'stream' } as const;
+      await panel.host.tell('explainQuery', { query });
+      expect(await shown()).toEqual([true, false, false, false]);
+      await panel.host.tell('status', data.connected());
+      expect(await shown()).toEqual([true, true, true, true]);
+    });
+
+    it('offers to run without the options that it refuses', async () => {
+      await open(withContext(served.fromCache));
+      const { list } = panel.host;
+      const sentence = 'An API server cannot skip unreadable objects.';
+      panel.host.list = () => Promise.reject(new FailureError({ code: 'badRequest', sentence }));
+      const query = { ...emptyQuery, limit: '7', readMode: 'pages', skipUnreadable: true } as const;
+      await panel.host.tell('runQuery', { query, follow: false });
+      await panel.button('Run without unsupported options').waitFor();
+      panel.host.list = list;
+      await panel.button('Run without unsupported options').click();
+      await footerSays(panel, '100 rows');
+      expect(panel.host.called('list').at(-1)).toMatchObject({
+        query: { limit: '7', readMode: 'auto', skipUnreadable: false },
+      });
+      expect(await panel.page.locator('.chip-text').allInnerTexts()).toEqual(['limit 7']);
+    });
+
+    it('offers no etcdctl command, and exports the pages as measured', async () => {
+      await open(withContext(served.forbidden));
+      await firstPage(panel);
+      await panel.button('Copy').click();
+      expect(await menuItems()).toEqual([
+        'As kubectl',
+        'As kubectl --raw',
+        'As API path',
+        'As etcd-list',
+      ]);
+      await panel.page.keyboard.press('Escape');
+      await panel.button('Export').click();
+      await panel.page.getByRole('menuitem', { name: /^Request log/ }).click();
+      await panel.settled();
+      const [{ text }] = panel.host.called('export') as [{ text: string }];
+      const lines = text.trim().split('\n');
+      expect(lines.map((line) => JSON.parse(line) as unknown)).toEqual([
+        { type: 'page', ...served.page(1) },
+        { type: 'served', ...served.servedTotal(served.forbidden) },
+      ]);
+      await panel.button('Export').click();
+      await panel.page.getByRole('menuitem', { name: /^Rows as JSON/ }).click();
+      await panel.settled();
+      const rows = panel.host.called('export').at(-1) as { text: string };
+      expect(rows.text).toContain('nginx-000099');
+      expect(rows.text).not.toContain('keyHex');
+    });
+
+    it('offers the replacement token of a 410', async () => {
+      await open(withContext(served.fromCache));
+      await firstPage(panel);
+      const { list } = panel.host;
+      const refused = { returned: 0, bytes: 0, durationMs: 5, continue: '', resourceVersion: null };
+      panel.host.list = () =>
+        Promise.resolve({ ...served.servedDone(refused), failure: data.expired });
+      await panel.button('Next page').click();
+      await panel.page.getByText('2 requests · 230.0 kB · 50 ms · resourceVersion 84213').waitFor();
+      panel.host.list = list;
+      await panel.button('Continue at latest revision').click();
+      await footerSays(panel, '200 rows');
+      expect(panel.host.called('list').at(-1)).toMatchObject({
+        position: { continueToken: data.expired.continueToken, rows: 100 },
+      });
+    });
+
+    it('explains the run from the counters, and says why it cannot sample keys', async () => {
+      await open(withContext(served.fromCache));
+      await firstPage(panel);
+      await panel.button('Why?').click();
+      await panel.page.getByText('It scanned 3,003 Pods in its watch cache').waitFor();
+      await panel.page.getByText('Estimate for another size').click();
+      await panel.page.getByText('An API server decides how it reads.').waitFor();
+      expect(await panel.button('Measure').isDisabled()).toBe(true);
+    });
+  });
+
+  describe('without a connection', () => {
+    it('offers a few sources of each kind, and a search of all', async () => {
+      await open(disconnected);
+      expect(await panel.page.locator('.empty vscode-button').allInnerTexts()).toEqual([
+        'Connect to prod',
+        'Connect to eks-team-1',
+        'Connect to eks-team-2',
+        'Connect to eks-team-3',
+        'Connect to monday.db',
+        'All connections…',
+        'Connect to demo cluster',
+        'Add connection…',
+        'Open snapshot…',
+      ]);
+      await panel.button('All connections…').click();
+      await panel.settled();
+      expect(panel.host.called('chooseConnection')).toHaveLength(1);
+      await panel.host.tell('status', served.onContext('eks-team-40'));
+      await panel.page.getByRole('button', { name: 'Connection: eks-team-40' }).click();
+      await panel.page.getByRole('menuitemradio', { name: 'eks-team-40', checked: true }).waitFor();
+    });
+
+    it('opens the connection menu on Enter, and returns to the query', async () => {
+      await open(disconnected);
+      await panel.textbox('labels').press('Enter');
+      await hasFocus('.connection .menu-item');
+      await panel.page.keyboard.press('ArrowDown');
+      await panel.page.keyboard.press('Enter');
+      await panel.button('List pods').waitFor();
+      await queryHasFocus();
+      expect(panel.host.called('connect')).toEqual([
+        { source: { kind: 'context', id: 'eks-team-1' } },
+      ]);
+    });
+
+    it('puts the focus into the query after a button of the empty page connected', async () => {
+      await open(disconnected);
+      panel.host.handlers.connect = () => Promise.resolve({ state: 'disconnected' });
+      await panel.button('Connect to monday.db').click();
+      await panel.host.tell('status', { state: 'connecting', name: 'monday.db' });
+      await panel.settled();
+      await panel.host.tell('status', data.connected());
+      await panel.button('List pods').waitFor();
+      await panel.settled();
+      await queryHasFocus();
+      expect(panel.host.called('connect')).toEqual([
+        { source: { kind: 'snapshot', id: '/backups/monday.db' } },
+      ]);
+    });
+  });
+
+  describe('with a query that is meant for another source', () => {
+    const command = 'kubectl get nodes --context eks-prod';
+
+    it.each([command, '--context eks-prod'])('does not run "%s" elsewhere', async (text) => {
+      await open(undefined);
+      await pasteForContext(panel, text);
+      await panel.textbox('labels').fill('a=b');
+      await panel.textbox('labels').press('Enter');
+      await hasFocus('.intended vscode-button');
+      expect(await textOf('.intended p')).toBe(
+        'The pasted command is for the context "eks-prod", but you are connected to the etcd "prod".',
+      );
+      expect([...panel.host.called('list'), ...panel.host.called('connect')]).toEqual([]);
+      await panel.page.keyboard.press('Enter');
+      await panel.page.locator('.intended').waitFor({ state: 'detached' });
+      await panel.run();
+      await footerSays(panel, '100 rows');
+      expect(await textOf('.run-of')).toContain('· eks-prod');
+    });
+
+    it('says nothing on the pasted context, or after another command was pasted', async () => {
+      await open(undefined);
+      await pasteForContext(panel, command);
+      await pasteForContext(panel, '--context eks-prod');
+      await panel.page.locator('.intended').waitFor();
+      await pasteForContext(panel, 'kubectl get nodes');
+      expect(await panel.page.locator('.intended').count()).toBe(0);
+      await panel.host.tell('status', served.onContext());
+      await pasteForContext(panel, command);
+      expect(await panel.page.locator('.intended').count()).toBe(0);
+    });
+
+    it('asks before a run of the history runs on another source of the same name', async () => {
+      await open(undefined);
+      const entry: HistoryEntry = {
+        at: data.now,
+        connection: 'prod',
+        source: { kind: 'context', id: 'prod' },
+        query: emptyQuery,
+        requests: [],
+        pages: [served.page(1)],
+        total: served.servedTotal(served.fromCache),
+      };
+      await panel.host.tell('showPast', entry);
+      await panel.page.getByRole('table', { name: 'Requests to the API server' }).waitFor();
+      expect(await panel.page.locator('.intended').count()).toBe(0);
+      await panel.run();
+      expect(await textOf('.intended p')).toBe(
+        'This query last ran on the context "prod", but you are connected to the etcd "prod".',
+      );
+      expect(panel.host.called('list')).toEqual([]);
+      await panel.button('Run on prod').click();
+      await panel.page.getByRole('table', { name: 'Requests to etcd' }).waitFor();
+      expect(panel.host.called('connect')).toEqual([]);
+    });
+  });
+
+  it('says that the times of a snapshot are not those of etcd', async () => {
+    const snapshot = { ...data.connected('monday.db'), cannot: { timeEtcd: 'a file was read' } };
+    await open((host) => {
+      host.start = data.start(snapshot);
+    });
+    await firstPage(panel);
+    expect(await textOf('.server-counts')).toBe('A file was read.');
+  });
+
+  it('keeps the clock running while a request waits', async () => {
+    await open(undefined, { ownDocument: true });
+    panel.host.list = data.untilStopped;
+    await panel.run();
+    await footerSays(panel, '15 rows so far');
+    await panel.settled();
+    expect(await textOf('.sentence')).toMatch(/ · 63 ms$/);
+    await panel.page.evaluate('performance.now = () => 2000');
+    await expect.poll(() => textOf('.sentence'), { timeout: patienceMs }).toContain(duration(2063));
+    await panel.button('Stop').click();
+    await footerSays(panel, '15 rows · stopped');
+    expect(await textOf('.sentence')).toMatch(/ · 63 ms · stopped$/);
+  });
+
+  it('says beside the bars, not in the legend, that they are not to scale', async () => {
+    await open(undefined);
+    await firstPage(panel);
+    await panel.page.locator('.chart .scale-note', { hasText: 'not to scale' }).waitFor();
+    expect(await panel.page.locator('.legend > :visible').allInnerTexts()).toEqual([
+      'matched',
+      'read and dropped',
+    ]);
+  });
+});
+
+async function takePictures(panel: Panel, name: string): Promise<void> {
+  for (const width of [400, 800]) {
+    await panel.page.setViewportSize({ width, height: 620 });
+    for (const theme of themes) {
+      await panel.setTheme(theme);
+      await panel.page.screenshot({
+        path: join(root, `build/webview/${name}-${width}.${theme}.png`),
+      });
+    }
+  }
+}

@@ -1,0 +1,73 @@
+/** The states of the page with kubeconfig contexts. */
+import type { ServedTotal } from '../../../server/protocol/served';
+import { emptyQuery } from '../../../webview/query';
+import type { Panel } from './browser';
+import * as data from './data';
+import type { ScriptedHost } from './host';
+import { contextChoice, forbidden, fromCache, manySources, onContext, servedList } from './served';
+import type { PageState } from './states';
+
+export const withContext =
+  (ending: Partial<ServedTotal>) =>
+  (host: ScriptedHost): void => {
+    host.start = { ...data.start(onContext()), connections: [contextChoice('eks-prod')] };
+    host.list = servedList(ending);
+  };
+
+export const footerSays = (panel: Panel, text: string): Promise<void> =>
+  panel.page.locator('.rows-text', { hasText: text }).waitFor();
+
+export async function firstPage(panel: Panel): Promise<void> {
+  await panel.textbox('labels').fill('app=nginx');
+  await panel.page.getByText('1 requirement').first().waitFor({ state: 'attached' });
+  await panel.run();
+  await footerSays(panel, 'more available');
+}
+
+export async function allPages(panel: Panel): Promise<void> {
+  await firstPage(panel);
+  await panel.button('Fetch all pages').click();
+  await footerSays(panel, '300 rows · complete');
+}
+
+export async function pasteForContext(panel: Panel, text: string): Promise<void> {
+  const query = { ...emptyQuery, resource: 'nodes' };
+  panel.host.handlers.pastedRequest = ({ text: given }) =>
+    Promise.resolve({ query, ...(given.includes('--context') && { context: 'eks-prod' }) });
+  await panel.page.evaluate((pasted) => {
+    const clipboardData = new DataTransfer();
+    clipboardData.setData('text/plain', pasted);
+    document.dispatchEvent(new ClipboardEvent('paste', { clipboardData, cancelable: true }));
+  }, text);
+  await panel.settled();
+}
+
+const withManySources = (host: ScriptedHost): void => {
+  host.start = { ...data.start({ state: 'disconnected' }), connections: manySources };
+};
+
+export const contextStates: readonly PageState[] = [
+  { name: 'context', height: 420, prepare: withContext(fromCache), reach: firstPage },
+  {
+    name: 'context-requests',
+    prepare: withContext(forbidden),
+    reach: async (panel) => {
+      await allPages(panel);
+      await panel.unfold('More');
+      await panel.unfold('Details');
+      await panel.tab('Requests').click();
+    },
+  },
+  {
+    name: 'many-sources',
+    prepare: withManySources,
+    reach: (panel) => panel.page.getByRole('button', { name: /^Connection/ }).click(),
+  },
+  {
+    name: 'pasted-context',
+    prepare: (host) => {
+      host.start = data.start(data.connected('demo', true));
+    },
+    reach: (panel) => pasteForContext(panel, 'kubectl get nodes --context eks-prod'),
+  },
+];

@@ -1,0 +1,110 @@
+/** What the scripted host answers on a kubeconfig context: 300 Pods in pages of 100. */
+import type { ListDone } from '../../../server/protocol/model';
+import type { SourceChoice } from '../../../server/protocol/panel';
+import type { ServedPage, ServedTotal } from '../../../server/protocol/served';
+import type { ConnectionStatus } from '../../../server/protocol/status';
+import * as data from './data';
+import type { ListScript } from './host';
+
+const reason = 'an API server decides how it reads';
+
+export const onContext = (id = 'eks-prod'): ConnectionStatus => ({
+  state: 'connected',
+  name: id,
+  connectionNumber: 1000 + id.length,
+  endpoints: ['https://10.0.0.1:6443'],
+  root: '',
+  isDemo: false,
+  source: { kind: 'context', id },
+  cannot: {
+    keys: reason,
+    receipt: reason,
+    chooseStream: reason,
+    skipUnreadable: reason,
+    watchCache: reason,
+    compare: reason,
+    sampleKeys: reason,
+    exactUsage: reason,
+  },
+  kubernetesVersion: 'v1.34.3',
+  probing: false,
+  members: [],
+  rangeStream: { answer: 'unknown', reason },
+  probedAt: data.now,
+});
+
+export const contextChoice = (id: string): SourceChoice => ({
+  source: { kind: 'context', id },
+  name: id,
+  detail: 'kubeconfig context',
+});
+
+/** An etcd, 50 contexts and a snapshot. */
+export const manySources: readonly SourceChoice[] = [
+  data.etcdChoice('prod'),
+  ...Array.from({ length: 50 }, (_, index) => contextChoice(`eks-team-${index + 1}`)),
+  {
+    source: { kind: 'snapshot', id: '/backups/monday.db' },
+    name: 'monday.db',
+    detail: 'snapshot in /backups',
+  },
+];
+
+export const page = (n: number, over: Partial<ServedPage> = {}): ServedPage => ({
+  n,
+  limit: 100,
+  rows: 100,
+  bytes: 230_000,
+  durationMs: 45,
+  ...over,
+});
+
+export const started = (n: number): ServedPage => page(n, { rows: 0, bytes: 0, durationMs: 0 });
+
+export const servedTotal = (over: Partial<ServedTotal> = {}): ServedTotal => ({
+  servedBy: 'apiServer',
+  requests: 1,
+  returned: 100,
+  bytes: 230_000,
+  durationMs: 45,
+  resourceVersion: '84213',
+  continue: 'eyJ2',
+  remainingItemCount: null,
+  ...over,
+});
+
+export function servedDone(over: Partial<ServedTotal> = {}): ListDone {
+  const { kubectl, kubectlRaw, apiPath, etcdList } = data.commands;
+  const commands = { kubectl, kubectlRaw, apiPath, etcdList };
+  return { total: servedTotal(over), unreadable: [], commands };
+}
+
+export const fromCache = {
+  counts: { watchCache: { evaluated: 3003, returned: 100 }, otherLists: 0 },
+} as const;
+
+export const forbidden = { whyUncounted: 'this user may not read /metrics' } as const;
+
+/** One page, or two if the list follows its tokens. The third page is the last. */
+export const servedList =
+  (ending: Partial<ServedTotal>): ListScript =>
+  ({ position, follow }, emit) => {
+    const from = position?.rows ?? 0;
+    const times = follow ? [31, 68] : [45];
+    times.forEach((durationMs, index) => {
+      emit({ kind: 'page', page: started(index + 1), done: false });
+      emit({ kind: 'rows', rows: data.rows(from + 100 * index, 100) });
+      emit({ kind: 'page', page: page(index + 1, { durationMs }), done: true });
+    });
+    const returned = 100 * times.length;
+    return Promise.resolve(
+      servedDone({
+        requests: times.length,
+        returned,
+        bytes: 2300 * returned,
+        durationMs: times.reduce((sum, time) => sum + time),
+        continue: from + returned < 300 ? 'eyJ2' : '',
+        ...ending,
+      }),
+    );
+  };

@@ -1,0 +1,121 @@
+/** What the chart of a run shows: the page sizes of a receipt, or the time of an API server's pages. */
+import { bytesText, counted, thousands } from '../server/common/text/numbers';
+import { duration } from '../server/common/text/time';
+import { MAX_PAGE_SIZE, scaleFor, sizesText } from './chartLayout';
+import { isRunning, requestsOf, type Run } from './run';
+import { pagesOf, requestsMade, selectorsOf, type RunPages } from './runPages';
+import type { Drawing } from './views/pageBars';
+
+export interface ChartContent {
+  readonly caption: string;
+  /** The bars in one line, for a narrow or folded chart. */
+  readonly line: string;
+  /** The picture in words. */
+  readonly summary: string;
+  readonly hasLegend: boolean;
+  readonly drawing: Omit<Drawing, 'width'>;
+  /** The number of the request behind a bar. */
+  readonly requestAt: (index: number) => number | undefined;
+}
+
+/** Undefined if the run needs no chart. */
+export const chartContent = (run: Run): ChartContent | undefined =>
+  run.served ? pageTimes(run) : pageSizes(run);
+
+const CAPTIONS = {
+  request: 'Page size of each round trip to etcd',
+  chunk: 'Size of each chunk of the stream',
+} as const;
+
+/** While a list runs, the scale has room for six doublings, so that its bars grow and never shrink. */
+const EXPECTED_GROWTH = 64;
+
+function mayDouble(run: Run): boolean {
+  const isPaged = Number(run.query.limit) > 0 && run.query.serveFrom === undefined;
+  return isRunning(run) && isPaged && selectorsOf(run).length > 0;
+}
+
+/** Requests that the history did not keep. */
+const omittedFrom = (run: Run): number =>
+  (requestsMade(run) ?? requestsOf(run).length) - requestsOf(run).length;
+
+/** `7 requests`, or `200 of 950 requests` from the history. */
+function barsText(run: Run, bars: number, unit: string): string {
+  const made = requestsMade(run);
+  return `${made === null ? '' : `${thousands(bars)} of `}${counted(made ?? bars, unit)}`;
+}
+
+function summaryOf(run: Run, { pages, unit }: RunPages): string {
+  const keys = pages.reduce((sum, page) => sum + page.keys, 0);
+  const matched = pages.reduce((sum, page) => sum + page.matched, 0);
+  const totals = `${counted(keys, 'key')} read, ${thousands(matched)} returned`;
+  return `Chart of ${barsText(run, pages.length, unit)}: ${totals}. Sizes: ${sizesText(pages)}. The Requests tab lists each request.`;
+}
+
+function barTitle({ unit, pages, reads }: RunPages, index: number, isCut: boolean): string {
+  const { keys = 0, matched = 0 } = pages[index] ?? {};
+  const counts = `${counted(keys, 'key')}, ${thousands(matched)} matched`;
+  const request = unit === 'request' ? reads[index] : undefined;
+  if (!request) return `Chunk ${thousands(index + 1)}: ${counts}`;
+  const rest = isCut ? '. Then the list was full, so later keys were not checked.' : '';
+  return `Request ${thousands(request.n)}: ${counts}, ${duration(request.durationMs)}${rest}`;
+}
+
+/** One request needs no chart. A list that may make more gets it at once, so that rows do not jump. */
+function pageSizes(run: Run): ChartContent | undefined {
+  const shown = pagesOf(run);
+  const { pages, unit, reads } = shown;
+  if (!mayDouble(run) && !(pages.length > 1 && pages.some(({ keys }) => keys > 0)))
+    return undefined;
+  const growth = Math.min(MAX_PAGE_SIZE, (pages[0]?.asked ?? 0) * EXPECTED_GROWTH);
+  return {
+    caption: CAPTIONS[unit],
+    line: `${sizesText(pages)} keys per ${unit}`,
+    summary: summaryOf(run, shown),
+    hasLegend: true,
+    drawing: {
+      pages,
+      scale: scaleFor(pages, mayDouble(run) ? growth : 1),
+      sizeTitle: unit === 'chunk' ? 'keys sent' : 'keys asked for',
+      hasMatches: true,
+      omitted: omittedFrom(run),
+      titleOf: (index, isCut) => barTitle(shown, index, isCut),
+    },
+    requestAt: (index) => reads[unit === 'chunk' ? 0 : index]?.n,
+  };
+}
+
+function pageTimes(run: Run): ChartContent | undefined {
+  const ended = run.pages.filter((page) => page.ended);
+  if (run.pages.length < 2 || ended.length === 0) return undefined;
+  const pages = ended.map(({ durationMs }) => ({
+    asked: 0,
+    keys: durationMs,
+    matched: durationMs,
+  }));
+  const times = sizesText(pages, duration);
+  const labelsOf = (index: number): readonly [string, string] => [
+    duration(ended[index]?.durationMs ?? 0),
+    bytesText(ended[index]?.bytes ?? 0),
+  ];
+  const titleOf = (index: number): string => {
+    const { n = 0, rows = 0 } = ended[index] ?? {};
+    return `Request ${thousands(n)}: ${[counted(rows, 'row'), ...labelsOf(index)].join(', ')}`;
+  };
+  return {
+    caption: 'Time of each request to the API server',
+    line: `${times} per request`,
+    summary: `Chart of ${barsText(run, ended.length, 'request')}. Times: ${times}. The Requests tab lists each request.`,
+    hasLegend: false,
+    drawing: {
+      pages,
+      scale: scaleFor(pages),
+      sizeTitle: 'time',
+      hasMatches: true,
+      labels: { title: 'JSON', of: labelsOf },
+      omitted: omittedFrom(run),
+      titleOf,
+    },
+    requestAt: (index) => ended[index]?.n,
+  };
+}

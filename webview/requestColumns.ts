@@ -1,0 +1,82 @@
+/** The columns of the Requests tab: for requests to etcd, and for those to an API server. */
+import { bytesText, thousands } from '../server/common/text/numbers';
+import { receiptKeyText } from '../server/common/text/rows';
+import { duration } from '../server/common/text/time';
+import { isOwnRead } from '../server/protocol/listCost';
+import type { Run, RunPage, RunRequest } from './run';
+
+export interface RequestColumns<R> {
+  readonly label: string;
+  readonly className: string;
+  /** Titles and alignment classes. */
+  readonly columns: readonly (readonly [title: string, className: string])[];
+  readonly requestsOf: (run: Run) => readonly R[];
+  readonly cellTexts: (request: R) => readonly string[];
+  readonly isQuiet?: (request: R) => boolean;
+  readonly hasFailed?: (request: R) => boolean;
+}
+
+const sampleOutcome = ({ error, operation }: RunRequest): string =>
+  `sample, not counted (${error?.message ?? operation})`;
+
+function outcome(request: RunRequest): string {
+  if (request.refused) return `${request.operation} (not supported; reading pages instead)`;
+  const tooLarge = /larger than max \((\d+) /.exec(request.error?.message ?? '')?.[1];
+  if (tooLarge !== undefined && request.limit > 1 && request.chunks === undefined) {
+    const size = bytesText(Number(tooLarge));
+    return `${request.operation} (an API server would read ${size} at once; retrying with smaller pages)`;
+  }
+  if (request.error) return `${request.operation} (${request.error.message})`;
+  return request.chunks === undefined
+    ? request.operation
+    : `${request.operation} (${thousands(request.chunks)} chunks)`;
+}
+
+function cellTexts(request: RunRequest): readonly string[] {
+  return [
+    thousands(request.n),
+    request.sample ? sampleOutcome(request) : outcome(request),
+    request.limit === 0 ? 'all' : thousands(request.limit),
+    thousands(request.keys),
+    request.sample ? '–' : thousands(request.matched),
+    bytesText(request.bytes),
+    request.ended ? duration(request.durationMs) : '…',
+    receiptKeyText(request.startKey),
+  ];
+}
+
+export const etcdColumns: RequestColumns<RunRequest> = {
+  label: 'Requests to etcd',
+  className: 'trips',
+  columns: [
+    ['#', 'number'],
+    ['Operation', 'text'],
+    ['Page size', 'number'],
+    ['Keys', 'number'],
+    ['Matched', 'number'],
+    ['Bytes', 'number'],
+    ['Time', 'number'],
+    ['Start key', 'text key'],
+  ],
+  requestsOf: ({ requests }) => requests,
+  cellTexts,
+  isQuiet: isOwnRead,
+  hasFailed: ({ error }) => error !== undefined,
+};
+
+function pageTexts({ n, limit, rows, bytes: size, durationMs, ended }: RunPage): readonly string[] {
+  const measured = [thousands(rows), bytesText(size), duration(durationMs)];
+  return [
+    thousands(n),
+    limit === 0 ? 'none' : thousands(limit),
+    ...(ended ? measured : measured.map(() => '…')),
+  ];
+}
+
+export const apiServerColumns: RequestColumns<RunPage> = {
+  label: 'Requests to the API server',
+  className: 'trips served',
+  columns: ['#', 'Limit', 'Rows', 'JSON size', 'Time'].map((title) => [title, 'number']),
+  requestsOf: ({ pages }) => pages,
+  cellTexts: pageTexts,
+};
