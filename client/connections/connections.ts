@@ -56,8 +56,9 @@ type Connect = (token?: CancellationToken) => Promise<ConnectionStatus>;
 
 type GivenSecrets = { [K in SecretKind]?: string };
 
-/** Holds the name of an etcd connection, or the `SourceId` of another source. */
-const lastKey = 'etcdList.lastConnection';
+const LAST_SOURCE_KEY = 'etcdList.lastSource';
+/** The name of an etcd connection. Earlier versions stored only this. */
+const LAST_ETCD_KEY = 'etcdList.lastConnection';
 
 export const untrusted: Failure = {
   code: 'untrusted',
@@ -109,8 +110,8 @@ export class Connections {
 
   /** The same for menus: the one used last in this workspace comes first. */
   sources(): readonly KnownSource[] {
-    const kept = this.setup.memory.get(lastKey);
-    const last = typeof kept === 'string' ? { kind: 'etcd', id: kept } : kept;
+    const { memory } = this.setup;
+    const last = memory.get(LAST_SOURCE_KEY) ?? { kind: 'etcd', id: memory.get(LAST_ETCD_KEY) };
     const rank = ({ source }: KnownSource): number =>
       fits(SourceId, last) && sameSource(source, last) ? 0 : 1;
     return this.all().toSorted((a, b) => rank(a) - rank(b));
@@ -340,7 +341,9 @@ export class Connections {
   }
 
   private async noteUsed(source: SourceId): Promise<void> {
-    await this.setup.memory.update(lastKey, source.kind === 'etcd' ? source.id : source);
+    const { memory } = this.setup;
+    await memory.update(LAST_SOURCE_KEY, source);
+    if (source.kind === 'etcd') await memory.update(LAST_ETCD_KEY, source.id);
     this.noteSettings();
   }
 
