@@ -15,10 +15,15 @@ import { until } from './support/waiting';
 const ARN = 'arn:aws:eks:eu-west-1:111122223333:cluster/shop';
 const REPLIES: Readonly<Record<string, string>> = {
   '/version': JSON.stringify({ gitVersion: 'v1.37.0' }),
+  '/apis': JSON.stringify({ kind: 'APIGroupList', groups: [] }),
+  '/api/v1': JSON.stringify({
+    kind: 'APIResourceList',
+    groupVersion: 'v1',
+    resources: [{ name: 'pods', kind: 'Pod', namespaced: true, verbs: ['list'] }],
+  }),
   '/metrics': [
     'apiserver_resource_objects{group="",resource="pods"} 1200',
-    'apiserver_resource_size_estimate_bytes{group="",resource="pods"} 5000',
-    'apiserver_resource_objects{group="apps",resource="deployments"} 40',
+    'apiserver_resource_size_estimate_bytes{group="",resource="pods"} 6000000',
     '',
   ].join('\n'),
   '/api/v1/pods': JSON.stringify({
