@@ -20,9 +20,6 @@ export interface KubeContextsSetup {
   readonly kubeconfig: Pick<KubeconfigFiles, 'stamp' | 'watch'>;
 }
 
-/** As in `etcd-list get --context .`. */
-const CURRENT_CONTEXT = '.';
-
 const FOUND_KEY = 'etcdList.foundContexts';
 const MAX_KEPT_NAMES = 10_000;
 const Found = record({ stamp: text(), names: listOf(ContextName, MAX_KEPT_NAMES) });
@@ -52,8 +49,8 @@ export class KubeContexts {
   /** Reads the kubeconfig again before it says no. */
   async has(context: string): Promise<boolean> {
     const isKnown = (): boolean => this.all().some(({ source }) => source.id === context);
-    if (!isKnown() && context !== CURRENT_CONTEXT) await this.find(true);
-    return isKnown() || context === CURRENT_CONTEXT;
+    if (!isKnown()) await this.find(true);
+    return isKnown();
   }
 
   dispose(): void {

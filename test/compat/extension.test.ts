@@ -263,10 +263,14 @@ describe('programs beside VS Code', () => {
       globalStorageUri: { fsPath },
       asAbsolutePath: (path: string) => join(root, path),
     };
-    await openTerminal(context as unknown as ExtensionContext, {
-      isStarted: false,
-      request: () => Promise.reject(new Error('no server runs')),
-    });
+    await openTerminal(
+      context as unknown as ExtensionContext,
+      {
+        isStarted: false,
+        request: () => Promise.reject(new Error('no server runs')),
+      },
+      { state: 'disconnected' },
+    );
     const program = join(fsPath, 'bin', 'etcd-list');
     expect(execFileSync(program, ['--version'], { encoding: 'utf8' })).toBe(
       `${manifest.version}\n`,
