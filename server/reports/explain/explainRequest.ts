@@ -6,6 +6,7 @@ import { findResource } from '../../kube/resources/resources';
 import { escapeFieldValue } from '../../kube/selectors';
 import { defaultGates, type Gates } from '../../store/cache/versions/gates';
 import { NEWEST_VERSION, type KubernetesVersion } from '../../store/cache/versions/version';
+import { ALL_ASSUMED, type Origins } from '../facts/origin';
 
 /** One request as a client sends it. */
 export interface ExplainRequest extends Omit<
@@ -20,7 +21,11 @@ export interface ExplainRequest extends Omit<
   /** A get of one object, whose name is in the field selector. */
   readonly named: boolean;
   readonly watch: boolean;
+  /** Options that the input does not show. Their values here are placeholders. */
+  readonly unknown?: readonly UnknownOption[];
 }
+
+export type UnknownOption = 'limit' | 'selectors' | 'resourceVersion';
 
 export type ListStart =
   | { readonly kind: 'beginning' }
@@ -45,11 +50,17 @@ export interface ServerFacts {
   readonly gates: Gates;
   /** Whether the resource has a watch cache; undefined for the server's default. */
   readonly watchCache: boolean | undefined;
+  /** By `PLURAL.GROUP`, from `--watch-cache-sizes`: 0 turns a cache off. `watchCache` comes first. */
+  readonly watchCacheSizes?: ReadonlyMap<string, number>;
+  /** Of the oldest member that answered, such as `3.5.21`. */
+  readonly etcdVersion?: string;
   /** Every member supports RequestWatchProgress. */
   readonly progress: Fact;
   readonly rangeStream: Fact;
   /** Storage root, such as `/registry`. */
   readonly root: string;
+  /** Where each fact came from. `originText` gives the phrase. */
+  readonly origins: Origins;
   /** Notes on how the server was described. */
   readonly notes?: readonly string[];
 }
@@ -69,6 +80,7 @@ export const UNKNOWN_SERVER: ServerFacts = {
       'etcd was not checked; the API server tries it, and remembers a refusal for ten minutes',
   },
   root: '/registry',
+  origins: ALL_ASSUMED,
 };
 
 /** Throws `RequestError` for a name without its namespace. */

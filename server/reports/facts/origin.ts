@@ -1,0 +1,62 @@
+/** Where a fact about the API server came from. */
+import { cellText } from '../../common/text/escape';
+import type { Gates } from '../../store/cache/versions/gates';
+
+/** Best first: of two origins that disagree, the earlier one counts. */
+export const ORIGIN_KINDS = [
+  'flag',
+  'setting',
+  'context',
+  'scrape',
+  'manifest',
+  'auditLog',
+  'etcd',
+  'snapshot',
+  'assumed',
+] as const;
+
+export interface Origin {
+  readonly kind: (typeof ORIGIN_KINDS)[number];
+  /** Of the flag, setting, context or file, not escaped. Absent if the kind says enough. */
+  readonly name?: string;
+}
+
+export interface Origins {
+  readonly version: Origin;
+  /** Only gates that differ from the version's default. */
+  readonly gates: Readonly<Partial<Record<keyof Gates, Origin>>>;
+  /** Of `watchCache` and `watchCacheSizes`. */
+  readonly watchCache: Origin;
+  readonly etcdVersion: Origin;
+}
+
+export const ASSUMED: Origin = { kind: 'assumed' };
+
+export const ALL_ASSUMED: Origins = {
+  version: ASSUMED,
+  gates: {},
+  watchCache: ASSUMED,
+  etcdVersion: ASSUMED,
+};
+
+const NOUNS: Readonly<Record<Origin['kind'], string>> = {
+  flag: '',
+  setting: 'setting',
+  context: 'context',
+  scrape: 'scrape',
+  manifest: 'manifest',
+  auditLog: 'audit log',
+  etcd: 'etcd',
+  snapshot: 'snapshot',
+  assumed: 'default',
+};
+
+/** Such as `context prod`, `--kubernetes-version` or `the audit log`. */
+export function originName({ kind, name }: Origin): string {
+  if (name !== undefined) return `${NOUNS[kind]} ${cellText(name)}`.trim();
+  return kind === 'etcd' ? NOUNS[kind] : `the ${NOUNS[kind]}`;
+}
+
+/** Such as `from context prod` or `assumed`. */
+export const originText = (origin: Origin): string =>
+  origin.kind === 'assumed' ? 'assumed' : `from ${originName(origin)}`;
