@@ -18,6 +18,7 @@ import { translateParserError } from './usage';
 export interface ExplainFlags extends GetFlags, EstimateFlags {
   readonly kubernetesVersion?: string;
   readonly watchCache?: string;
+  readonly verbose?: boolean;
 }
 
 const gatesFlag = [
@@ -35,6 +36,7 @@ const ownFlags: readonly (readonly [string, string])[] = [
     '--watch-cache <bool>',
     'Whether the resource has a watch cache (default: true, except for events)',
   ],
+  ['--verbose', 'Also show the steps, the assumptions and the full table'],
 ];
 
 const flags: readonly (readonly [string, string])[] = [
@@ -76,6 +78,7 @@ export function explainPlan(
     subject: subjectOf(rest, asked, env),
     namespace: namespaceOf(given.namespace ?? 'default'),
     output: oneOf('--output', given.output ?? 'text', explainFormats),
+    verbose: given.verbose === true,
     version,
     patch,
     gates: gatesFrom(featureGates, version),

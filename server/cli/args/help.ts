@@ -213,9 +213,9 @@ export const explainHelp: HelpText = {
   etcd-list explain pods -l app=nginx --limit=100 --keys 50000 --match-rate 1% --object-size 2KiB
   etcd-list explain pods -l app=nginx --limit=100 --measure --endpoints 127.0.0.1:2379`,
   notes: `
-Shows step by step whether the API server's watch cache or etcd serves the list, or who refuses it.
-Each step names its rule and Kubernetes' source file. If a step depends on something unknown, both
-ways are shown, the likely one first. The list itself is not run.
+Shows who serves the list, what it costs etcd, the API server, the client and other clients, and
+cheaper ways to ask. The list itself is not run. --verbose adds the API server's steps, each with
+its rule and Kubernetes' source file.
 
 Put the flags of explain before a kubectl or list query, or put the query in quotes. etcd is
 contacted only if you name it (--endpoints, --from-manifest or ETCDCTL_ENDPOINTS) or add --measure.`,

@@ -206,6 +206,7 @@ export interface ExplainPlan {
   /** Namespace of kubectl queries without -n. */
   readonly namespace: string;
   readonly output: (typeof explainFormats)[number];
+  readonly verbose: boolean;
   /** Version of the API server to explain. */
   readonly version: KubernetesVersion;
   /** Undefined for the newest. */
