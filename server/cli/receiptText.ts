@@ -161,7 +161,7 @@ export function totalLines(
     style.bold(counts) + amplification(total),
     cost.join(' · '),
     ...notCountedLine(total),
-    ...naiveLine(total, limit),
+    ...naiveLine(total, limit, pages),
     ...remainingLine(total),
   ];
 }
@@ -191,11 +191,13 @@ function amplification(total: CommandTotal): string {
   return `   ${ratioText(total.fetched / total.returned)} keys read per object returned`;
 }
 
-function naiveLine(total: CommandTotal, limit: bigint): string[] {
+/** With a selector, each of several lists would end within a page, which the totals do not count. */
+function naiveLine(total: CommandTotal, limit: bigint, pages: number): string[] {
   if (total.naiveRequests === null || limit <= 0n || total.error !== undefined) return [];
   if (total.servedBy === 'watchcache') return [];
   const trips = counted(total.naiveRequests, 'round trip');
-  return [`fixed pages of ${thousands(limit)} would have needed ${trips}`];
+  const atLeast = pages > 1 && total.examined > total.returned ? 'at least ' : '';
+  return [`fixed pages of ${thousands(limit)} would have needed ${atLeast}${trips}`];
 }
 
 export function remainingLine(total: Pick<CommandTotal, 'remainingItemCount'>): string[] {

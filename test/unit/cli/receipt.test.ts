@@ -177,6 +177,17 @@ describe('the text receipt', () => {
     ]);
   });
 
+  it.each([
+    [9901, 'at least 199 round trips'],
+    [100, '2 round trips'],
+  ])('calls fixed pages a minimum for several filtered lists: %i examined', (examined, text) => {
+    const { notes } = report((_, totals) => {
+      totals.add({ ...total, examined });
+      totals.add({ ...total, examined });
+    });
+    expect(notes).toContain(`fixed pages of 100 would have needed ${text}`);
+  });
+
   it('keeps the order of numbers when a later request ends first', () => {
     const { notes } = report((reporter, totals) => {
       reporter.request({ ...request, n: 2, operation: 'getCurrentResourceVersion' }, 'done');
