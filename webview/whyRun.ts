@@ -97,32 +97,49 @@ function pagesText(run: Run, total: TotalEntry, reads: readonly RunRequest[]): s
   ];
 }
 
-function streamText(total: TotalEntry, reads: readonly RunRequest[]): string {
+const isOnSnapshot = ({ source }: Run): boolean => source?.kind === 'snapshot';
+
+/** No etcd takes part in a run on a snapshot. */
+const etcdSent = (run: Run): string => (isOnSnapshot(run) ? 'etcd would have sent' : 'etcd sent');
+
+const ON_SNAPSHOT = 'This run read a snapshot file, in the way that an API server reads etcd.';
+
+function streamText(run: Run, total: TotalEntry, reads: readonly RunRequest[]): string {
   const chunks = reads[0]?.chunkSizes?.length ?? reads[0]?.chunks ?? 0;
-  if (reads.length === 1 && chunks <= 1) return 'etcd sent the keys as a stream of one chunk.';
+  if (reads.length === 1 && chunks <= 1)
+    return `${etcdSent(run)} the keys as a stream of one chunk.`;
   const largest = `no reply was larger than ${bytesText(total.largestReplyBytes)}`;
-  if (reads.length > 1) return `etcd answered with streams, and ${largest}.`;
-  return `etcd sent the keys as one stream of ${counted(chunks, 'chunk')}, so ${largest}.`;
+  if (reads.length > 1) return `${etcdSent(run)} the keys as streams, and ${largest}.`;
+  return `${etcdSent(run)} the keys as one stream of ${counted(chunks, 'chunk')}, so ${largest}.`;
 }
 
 const NEVER_STREAMS = 'Kubernetes never streams a list with both a limit and a selector.';
 
 function readingText(run: Run, total: TotalEntry, reads: readonly RunRequest[]): string[] {
   const hasLimit = Number(run.query.limit) > 0;
-  if (total.streamed) return [streamText(total, reads)];
+  if (total.streamed) return [streamText(run, total, reads)];
   if (reads.some(({ error }) => error?.code === 'replyTooLarge')) {
     const next = total.error ? '' : ', so this tool read smaller ones';
     return [`A page was larger than the byte budget${next}. An API server has no such budget.`];
   }
-  const noStream = total.refusedStreams ? 'This etcd has no RangeStream.' : '';
+  const noStream =
+    total.refusedStreams && !isOnSnapshot(run) ? 'This etcd has no RangeStream.' : '';
   if (!hasLimit) {
     const size = bytesText(total.largestReplyBytes);
     const isOneReply = reads.filter(({ keys }) => keys > 0).length === 1;
-    const text = `Without a limit or a stream, etcd sent all keys in one reply of ${size}.`;
+    const text = `Without a limit or a stream, ${etcdSent(run)} all keys in one reply of ${size}.`;
     return [isOneReply ? text : '', noStream];
   }
   const why = selectorsOf(run).length > 0 && reads.length > 1 ? NEVER_STREAMS : noStream;
   return [...pagesText(run, total, reads), why];
+}
+
+function cacheText(run: Run, { evaluated }: TotalEntry): string {
+  if (run.phase !== 'done') return '';
+  const filled = isOnSnapshot(run)
+    ? 'The cache was filled from the snapshot file.'
+    : 'The cache lists from etcd when it starts, and then watches for changes.';
+  return `The watch cache answered this run: it checked ${objectsText(evaluated, run)} in memory. ${filled}`;
 }
 
 /** Empty while the list runs, and if it read nothing. */
@@ -130,18 +147,16 @@ export function whyRun(run: Run): string {
   const { total } = run;
   if (isRunning(run) || !total) return '';
   if (isServed(total)) return whyServed(run, total);
-  if (total.servedBy === 'watchcache') {
-    if (run.phase !== 'done') return '';
-    return `The watch cache answered this run: it checked ${objectsText(total.evaluated, run)} in memory. The cache lists from etcd when it starts, and then watches for changes.`;
-  }
+  if (total.servedBy === 'watchcache') return cacheText(run, total);
   const reads = listReads(run);
   if (total.servedBy === 'mixed') {
     return 'The watch cache answered some pages of this run, and etcd the others.';
   }
   if (reads.length === 0 || total.examined === 0) return '';
   if (reads.every(({ operation }) => operation === 'get')) {
-    return 'The name selects one key, so etcd read only that key.';
+    return 'The name selects one key, so only that key was read.';
   }
   const sentences = [matchRateText(run, total), ...readingText(run, total, reads)];
+  if (isOnSnapshot(run)) sentences.unshift(ON_SNAPSHOT);
   return sentences.filter((text) => text !== '').join(' ');
 }

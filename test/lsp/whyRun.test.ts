@@ -59,6 +59,9 @@ it('explains the doubling, the cap and the stream of a run', async () => {
   expect([unit, sum('keys'), sum('matched')]).toEqual(['chunk', 20_000, 200]);
   expect(whyRun(stream)).toContain(`as one stream of ${pages.length} chunks, so no reply was`);
   expect(givenByRun(stream)).toMatchObject({ keys: '20000', matchRate: '1%' });
+
+  const onSnapshot = whyRun({ ...stream, source: { kind: 'snapshot', id: 'backup.db' } });
+  expect(onSnapshot).toMatch(/^This run read a snapshot file, .* etcd would have sent the keys as/);
 });
 
 it('claims no doubling where there was none', async () => {
@@ -69,7 +72,7 @@ it('claims no doubling where there was none', async () => {
   expect(whyRun(await list({ limit: '5000', readMode: 'pages' }))).toContain(
     'One page reached the last key.',
   );
-  expect(whyRun(await list({ limit: '100' }, true))).toContain('etcd answered with streams');
+  expect(whyRun(await list({ limit: '100' }, true))).toContain('etcd sent the keys as streams');
   expect(whyRun(await list({ limit: '', readMode: 'pages' }))).toMatch(
     /etcd sent all keys in one reply of 2\.\d MB\.$/,
   );
