@@ -73,7 +73,7 @@ describe('a file', () => {
     expectCalm(result);
     expect([result.code, result.stdout, etcd.calls.length - before]).toEqual([2, '', 0]);
     expect(result.stderr).toMatch(
-      /^stdin:3:20: error: Add closing parenthesis\. unable to parse requirement: .*\n.*\n.*\nerror: standard input has 1 error: no query was run\n$/,
+      /^stdin:3:20: error: The list of values has no closing parenthesis\. unable to parse requirement: .*\n.*\n.*\nerror: standard input has 1 error: no query was run\n$/,
     );
   });
 
