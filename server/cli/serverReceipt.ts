@@ -10,6 +10,8 @@ import type { ReceiptForm } from './args/plan';
 import { warn, type Context } from './context';
 import { remainingLine } from './receiptText';
 
+const NO_PAGE = { resourceVersion: 0n, remainingItemCount: null, continueToken: '' } as const;
+
 export class ServerReceipt {
   private bytes = 0;
   private durationMs = 0;
@@ -29,7 +31,7 @@ export class ServerReceipt {
   async finish(counters: ServerCounters, { rows, last }: ListOutcome): Promise<void> {
     const cost = await counters.cost();
     if ('unknown' in cost && this.countsCost) warn(this.context, `cost unknown: ${cost.unknown}`);
-    const { resourceVersion = 0n, remainingItemCount = null, continueToken = '' } = last ?? {};
+    const { resourceVersion, remainingItemCount, continueToken } = last ?? NO_PAGE;
     if (this.form === 'json') {
       this.printJson(counters, rows, {
         ...costJson(cost),

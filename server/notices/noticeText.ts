@@ -23,8 +23,7 @@ export function noticeText(notice: ListNotice, advice: NoticeAdvice): string {
     case 'forWatchCache':
       return `with resourceVersion=${notice.resourceVersion} an API server answers from its watch cache, not from etcd: this is what etcd would have to read`;
     case 'notStreamed':
-      if (notice.because === 'oneKey') return 'one key is read without a stream';
-      return `a list with both a limit and a selector is never streamed, so pages are read: ${advice.dropLimit} to stream it`;
+      return notStreamedText(notice.because, advice);
     case 'fallback':
       return notice.reason;
     case 'inexactToken':
@@ -47,6 +46,11 @@ export function noticeText(notice: ListNotice, advice: NoticeAdvice): string {
 }
 
 const EFFECTS = { skipsKeys: 'may skip keys', repeatsKeys: 'repeats keys' } as const;
+
+const notStreamedText = (because: string, { dropLimit }: NoticeAdvice): string =>
+  because === 'oneKey'
+    ? 'one key is read without a stream'
+    : `a list with both a limit and a selector is never streamed, so pages are read: ${dropLimit} to stream it`;
 
 function nonObjectsText(values: number, encoded: number): string {
   const some = encoded > 0 ? `, ${thousands(encoded)} of them encrypted or CBOR` : '';

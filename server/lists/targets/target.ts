@@ -181,7 +181,8 @@ export function customTarget(
   const version = shownVersion(definition, asked);
   const paths = (version?.selectablePaths ?? []).filter(isPlainPath);
   const name = { group, resource: plural };
-  const apiVersion = `${group}/${version?.name ?? ''}`;
+  const versionName = version?.name ?? '';
+  const apiVersion = `${group}/${versionName}`;
   const stored = new Set(definition.versions.map(({ name }) => `${group}/${name}`));
   // Without a webhook, versions differ only in their names.
   const convert =
@@ -192,7 +193,7 @@ export function customTarget(
     kind: 'objects',
     name: qualifiedName(name),
     groupResource: name,
-    version: version?.name ?? '',
+    version: versionName,
     root,
     path: group === '' ? `/${plural}` : `/${group}/${plural}`,
     namespaced,
