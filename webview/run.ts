@@ -237,16 +237,23 @@ export function canResume(run: Run): boolean {
   return phase === 'stopped' || (phase === 'failed' && passing.has(failure?.code ?? ''));
 }
 
+function pastRequests(entry: HistoryEntry): Pick<Run, 'source' | 'served' | 'requests' | 'pages'> {
+  const { source = null, total, requests, pages = [] } = entry;
+  return {
+    source,
+    served: isServed(total),
+    requests: requests.map((request) => ({ ...request, ended: true })),
+    pages: pages.map((page) => ({ ...page, ended: true })),
+  };
+}
+
 export function pastRun(entry: HistoryEntry): Run {
   const { bytes, total, failure = null } = entry;
   const isStopped = failure?.code === 'cancelled';
   return {
     ...freshRun('', entry.query, entry.follow ?? false, entry.connection),
-    source: entry.source ?? null,
-    served: isServed(total),
+    ...pastRequests(entry),
     phase: isStopped ? 'stopped' : failure ? 'failed' : 'done',
-    requests: entry.requests.map((request) => ({ ...request, ended: true })),
-    pages: entry.pages?.map((page) => ({ ...page, ended: true })) ?? [],
     before: entry.isContinued ? total : null,
     total,
     failure: isStopped ? null : failure,

@@ -69,11 +69,7 @@ export class GridColumns {
   private takeList(run: Run | null): boolean {
     const isSameResource = run?.query.resource === this.run?.query.resource;
     const list = run?.columns ?? (isSameResource ? this.list : null);
-    const isSame =
-      run?.served === this.run?.served &&
-      list?.resource === this.list?.resource &&
-      list?.headers.join('\n') === this.list?.headers.join('\n');
-    if (isSame) return false;
+    if (run?.served === this.run?.served && isSameList(list, this.list)) return false;
     this.list = list;
     this.all = allColumns(list, run?.served);
     return true;
@@ -170,6 +166,9 @@ export class GridColumns {
     return need;
   }
 }
+
+const isSameList = (a: ListColumns | null, b: ListColumns | null): boolean =>
+  a?.resource === b?.resource && a?.headers.join('\n') === b?.headers.join('\n');
 
 const isNarrow = (): boolean => document.documentElement.clientWidth < narrowPx;
 

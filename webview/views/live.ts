@@ -76,19 +76,20 @@ function cacheNews(state: PanelState, previous: PanelState): string | undefined 
 
 /** The announcement for a change outside the list, if any. */
 function newsOf(state: PanelState, previous: PanelState | null): string | undefined {
-  const { status, trouble, counting, intended } = state;
+  const { status, trouble, counting } = state;
   if (counting && !previous?.counting) return 'Counting objects before listing.';
   if (previous?.server === 'gone' && state.server !== 'gone')
     return 'The language server restarted.';
   if (trouble && trouble !== previous?.trouble) return trouble.sentence;
   if (!previous) return undefined;
   if (status.state !== previous.status.state) return connectionNews(status);
-  if (intended?.isShown && intended !== previous.intended) return intendedText(intended, status);
-  return otherTabNews(state, previous);
+  return otherNews(state, previous);
 }
 
-/** Announcements for metrics, Explain and watch caches. */
-function otherTabNews(state: PanelState, previous: PanelState): string | undefined {
+/** Announcements for the intended source, metrics, Explain and watch caches. */
+function otherNews(state: PanelState, previous: PanelState): string | undefined {
+  const { intended, status } = state;
+  if (intended?.isShown && intended !== previous.intended) return intendedText(intended, status);
   if (state.metrics !== previous.metrics) return 'Metrics loaded.';
   if (previous.explain.measuring && !state.explain.measuring) return measuredNews(state);
   if (state.watchCaches !== previous.watchCaches) return cacheNews(state, previous);

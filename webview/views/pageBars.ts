@@ -30,25 +30,28 @@ const LEFT = 96;
 const label = (name: string, x: number, row: number, text: string): SVGElement =>
   svg('text', { class: name, x: LEFT + x, y: BASE + row * ROW_HEIGHT - 3 }, text);
 
-function drawBar(bar: Bar, drawing: Drawing, isCut: boolean): SVGElement {
-  const { pages, hasMatches, titleOf, labels: given } = drawing;
-  const { index, x, width, isLabelled } = bar;
+function drawLabels({ index, x, width }: Bar, drawing: Drawing, isCut: boolean): SVGElement[] {
+  const { pages, hasMatches, labels } = drawing;
   const page = pages[index];
+  if (!page) return [];
+  const [first, second] = labels?.of(index) ?? [
+    thousands(sizeOf(page)),
+    `${thousands(page.matched)}${isCut ? '+' : ''}`,
+  ];
+  const hasArrow = !labels && index < pages.length - 1;
+  return [
+    label('size', x + width / 2, 1, first),
+    ...(hasMatches ? [label('matches', x + width / 2, 2, second)] : []),
+    ...(hasArrow ? [label('arrow', x + width + GAP / 2, 1, '→')] : []),
+  ];
+}
+
+function drawBar(bar: Bar, drawing: Drawing, isCut: boolean): SVGElement {
+  const { titleOf } = drawing;
+  const { index, x, width, isLabelled } = bar;
   const rectangle = (name: string, height: number): SVGElement =>
     svg('rect', { class: name, x: LEFT + x, y: BASE - height, width, height });
-  const [first, second] = given?.of(index) ?? [];
-  const labels = isLabelled &&
-    page && [
-      label('size', x + width / 2, 1, first ?? thousands(sizeOf(page))),
-      hasMatches &&
-        label(
-          'matches',
-          x + width / 2,
-          2,
-          second ?? `${thousands(page.matched)}${isCut ? '+' : ''}`,
-        ),
-      !given && index < pages.length - 1 && label('arrow', x + width + GAP / 2, 1, '→'),
-    ];
+  const labels = isLabelled ? drawLabels(bar, drawing, isCut) : [];
   return svg(
     'g',
     { class: 'bar', 'data-index': index },
@@ -57,7 +60,7 @@ function drawBar(bar: Bar, drawing: Drawing, isCut: boolean): SVGElement {
     bar.askedHeight > bar.keysHeight && rectangle('asked', bar.askedHeight),
     rectangle('fetched', bar.keysHeight),
     rectangle('matched', bar.matchedHeight),
-    ...(labels || []),
+    ...labels,
   );
 }
 
