@@ -69,7 +69,7 @@ describeVSCode([newestVSCode], { name: 'recent', settings, newWindow: false }, (
     await panel.totals.getByText(/^2,000 Pods took 1 request · /).waitFor();
     await panel.footerSays(/^2,000 rows · from history/);
     await pictures(code, 'run from Recent');
-    await code.palette('etcd LIST: Focus on Recent View');
+    await code.palette('LIST Explorer: Focus on Recent View');
     await code.page.keyboard.press('Home');
     await code.page.keyboard.press('Enter');
     await panel.totals.getByText(/^[\d,]+ Pods took .* · stopped$/).waitFor();
