@@ -183,7 +183,7 @@ describe('a context', () => {
     vi.stubEnv('PATH', folder);
     const client = await server.start();
     expect(await client.request('etcdList/contexts', null)).toEqual([]);
-    const { failure } = await refusalOf(client.request('etcdList/contextUsage', prod));
+    const { failure } = await refusalOf(client.request('etcdList/connectContext', prod));
     expect(failure.sentence).toMatch(
       /kubectl was not found: install it, or add its folder to PATH/,
     );
