@@ -1122,7 +1122,8 @@ subjects: [{ kind: Group, apiGroup: rbac.authorization.k8s.io, name: 'press:read
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
-metadata: { name: reader }
+# The test of the metrics needs exactly one role without this label.
+metadata: { name: reader, labels: { kubernetes.io/bootstrapping: tests } }
 rules: [{ apiGroups: ['*'], resources: ['*'], verbs: [get, list] }]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
