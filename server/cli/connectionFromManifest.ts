@@ -1,4 +1,5 @@
 /** `--from-manifest`: reads the file and completes the connection of a command with it. */
+import { decodeText } from '../common/decodedText';
 import { LARGEST_FILE } from '../common/smallFile';
 import { cellText } from '../common/text/escape';
 import { connectionFromPath, fileExists } from '../sources/import/fromPath';
@@ -23,7 +24,14 @@ export async function withManifest(plan: Plan, context: Context): Promise<Plan> 
 async function completed(plan: ConnectionPlan, context: Context): Promise<ConnectionPlan> {
   if (plan.manifest === undefined) return plan;
   const { file, given } = plan.manifest;
-  const imported = await importFrom(file, context);
+  let importedManifest: ConnectionPlan['importedManifest'];
+  // A pipe can be read only once.
+  const readFile = async (path: string): Promise<Uint8Array> => {
+    const bytes = await context.readFile(path);
+    importedManifest = { file, text: decodeText(bytes) };
+    return bytes;
+  };
+  const imported = await importFrom(file, readFile, context);
   const flags = flagsOf(imported, given);
   for (const { field, why } of imported.unresolved ?? []) {
     const flag = field === 'ca' ? 'cacert' : field;
@@ -34,13 +42,17 @@ async function completed(plan: ConnectionPlan, context: Context): Promise<Connec
   }
   for (const text of imported.notes) note(context, text);
   const whole = connectionPlan({ ...flags, ...given }, context.env);
-  return { ...whole, names: namesOf(whole, flags, file), manifest: undefined };
+  return { ...whole, names: namesOf(whole, flags, file), manifest: undefined, importedManifest };
 }
 
-async function importFrom(file: string, context: Context): Promise<ImportedConnection> {
+async function importFrom(
+  file: string,
+  readFile: (path: string) => Promise<Uint8Array>,
+  context: Context,
+): Promise<ImportedConnection> {
   try {
     const runStep = interruptibleSteps(context.signal);
-    return await connectionFromPath(file, context.readFile, fileExists, runStep);
+    return await connectionFromPath(file, readFile, fileExists, runStep);
   } catch (error) {
     if (context.signal.aborted || error instanceof StoppedError) throw error;
     const why =

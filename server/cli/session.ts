@@ -14,6 +14,18 @@ import { usageError } from './exit';
 import { withMetricsFile } from './metricsFile';
 import { sourceAddress } from './sourceAddress';
 
+/** Close the result. */
+export async function openPlannedSource(
+  connection: ConnectionPlan,
+  context: Context,
+  encryption: Encryption | undefined,
+): Promise<Source> {
+  const address = await sourceAddress(connection, encryption, context);
+  return openSource(address, { clock: context.clock }).finally(() => {
+    context.notes.clearStatus();
+  });
+}
+
 /** Closes the source after `work`, even if it fails. Without `encryption`, nothing is decrypted. */
 export async function withSource<T>(
   connection: ConnectionPlan,
@@ -21,10 +33,7 @@ export async function withSource<T>(
   work: (source: Source) => Promise<T>,
   encryption?: Encryption,
 ): Promise<T> {
-  const address = await sourceAddress(connection, encryption, context);
-  const source = await openSource(address, { clock: context.clock }).finally(() => {
-    context.notes.clearStatus();
-  });
+  const source = await openPlannedSource(connection, context, encryption);
   try {
     return await work(source);
   } finally {

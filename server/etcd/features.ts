@@ -112,7 +112,7 @@ async function versionOf(endpoint: string, status: StatusCall): Promise<string> 
  * Progress notifications were wrong before 3.4.31 and from 3.5.0 to 3.5.12 (etcd issues 15220 and
  * 17507). A pre-release of 3.5.0 lies between the two ranges; an unreadable version is unsound.
  */
-function progressIsSound(text: string): boolean {
+export function progressIsSound(text: string): boolean {
   const version = parseSemantic(text);
   if (version === undefined) return false;
   const atLeast = (...numbers: bigint[]): boolean =>

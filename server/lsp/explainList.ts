@@ -33,7 +33,7 @@ import { onConnection } from './connections/onConnection';
 import type { OpenConnection } from './connections/openConnection';
 import { requestOf } from './lists/query';
 import type { Router } from './router';
-import type { KnownServer } from './serverFacts';
+import type { KnownServer } from './connectionFacts';
 
 export interface ExplainListParts {
   readonly holder: Pick<ConnectionHolder, 'required' | 'current'>;

@@ -34,7 +34,7 @@ import { registerPastedRequest } from './language/pastedRequest';
 import { queryCapabilities } from './language/queryCapabilities';
 import { languageCapabilities, registerLanguage, type Language } from './language/registerLanguage';
 import { registerSelectorInputs } from './language/selectorInputs';
-import { serverFacts } from './serverFacts';
+import { connectionFacts } from './connectionFacts';
 import { registerList } from './lists/list';
 import { LabelStore, type LabelStoreParts } from './labelIndexes/labelStore';
 import { registerOpenObject } from './lists/openObject';
@@ -102,7 +102,7 @@ export function startServer({ connection, startDemo, startWorker, version }: Ser
   const stored = labelStore(shared, onStatus);
   const worker = new DocumentWorker({ startThread: startWorker, after, fault });
   const language = startLanguage(connection, { worker, documents, stored, settings });
-  const facts = () => serverFacts(holder, settings.current);
+  const facts = () => Promise.resolve(connectionFacts(holder, settings.current));
   const explaining = { worker, documents, stored, facts };
   registerHover(router, documents, holder, withQueryHover(explaining, language.hover));
   registerFileQueries(router, documents, worker);

@@ -96,7 +96,8 @@ export interface ListEstimate {
 
 /** Where the Kubernetes version of an explanation came from. */
 export type VersionSource =
-  { readonly kind: 'assumed' | 'setting' } | { readonly kind: 'context'; readonly context: string };
+  | { readonly kind: 'assumed' | 'setting' | 'stored' }
+  | { readonly kind: 'context'; readonly context: string };
 
 export interface ExplainedList {
   readonly request: string;

@@ -56,6 +56,10 @@ export function etcdSource(
       return Promise.resolve({ store, config, nonObjects, etcd: reader, servedFrom: 'etcd' });
     },
     readObject: (object, signal) => readObject(from(signal), object),
+    describeServer: async (signal) => {
+      const { describeStoredServer } = await import('./describe/describeStoredServer');
+      return describeStoredServer({ ...from(signal), encryption: etcd.encryption });
+    },
     measureUsage: async (options) => {
       const { measureUsage } = await import('./usage/measureUsage');
       return measureUsage({ ...options, etcd: reader, root });

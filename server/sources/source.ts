@@ -9,6 +9,7 @@ import type { RunOptions } from '../lists/run';
 import type { StoredResource } from '../protocol/explorer';
 import type { ServedPage } from '../protocol/served';
 import type { Cannot } from '../protocol/sources';
+import type { ServerDescription } from '../store/cache/versions/serverDescription';
 import type { StoreConfig } from '../store/list';
 import type { DiscoveredResource } from '../lists/targets/storedKeys';
 import type { ListTarget, StoredValue } from '../lists/targets/target';
@@ -39,6 +40,11 @@ export interface Source extends Pick<ListConnection, 'root' | 'definitions' | 's
   open(list: PreparedList, options: OpenOptions): Promise<OpenList>;
   /** Reads one object of a list at the list's revision, or its latest state if that is compacted. */
   readObject(object: ListedObject, signal: AbortSignal): Promise<ReadObject>;
+  /**
+   * Reads an API server's `/version` and, if the user may, `/metrics`. In stored data, it reads the
+   * API server's Pod, if there is one.
+   */
+  describeServer(signal: AbortSignal): Promise<ServerDescription>;
   measureUsage(options: Omit<UsageOptions, 'etcd' | 'root'>): Promise<UsageReport | ServerUsage>;
   checkToken(token: TokenPosition, search: TokenSearch, signal: AbortSignal): Promise<TokenOnEtcd>;
   /** With their counts, largest first. */

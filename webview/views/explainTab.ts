@@ -206,6 +206,7 @@ function verdictView({ verdict, versionFrom }: ExplainedList, controller: Contro
 
 function versionText(from: VersionSource): string {
   if (from.kind === 'context') return `The version comes from context ${from.context}.`;
+  if (from.kind === 'stored') return 'The version comes from the stored Pod of kube-apiserver.';
   return from.kind === 'setting'
     ? 'The version comes from your settings.'
     : 'The version is assumed.';

@@ -1,23 +1,20 @@
 /** The arguments of `audit`. */
 import { Option, type Command } from 'commander';
-import { KUBERNETES_VERSIONS, NEWEST_VERSION } from '../../store/cache/versions/version';
 import { cellText } from '../../common/text/escape';
 import type { Environment } from '../context';
 import { usageError } from '../exit';
 import { parseCount } from '../quantities';
 import { oneOf } from './choice';
-import { addConnectionFlags, connectionPlan, namesEtcd, type ConnectionFlags } from './connection';
-import { kubernetesReleaseOf } from './gates';
+import { addConnectionFlags, namesEtcd } from './connection';
+import { addContextFlags, sourcePlan, type SourceFlags } from './contextFlags';
 import { auditFormats, type AuditPlan } from './plan';
+import { METRICS_FLAG, serverPlan, VERSION_FLAG, type ServerFlags } from './serverFlags';
 
-export interface AuditFlags extends ConnectionFlags {
-  readonly metrics?: string;
+export interface AuditFlags extends SourceFlags, ServerFlags {
   readonly keys?: readonly string[];
   readonly anonymize?: boolean;
   readonly top?: string;
   readonly output?: string;
-  readonly kubernetesVersion?: string;
-  readonly featureGates?: string;
 }
 
 const DEFAULT_TOP = '20';
@@ -27,7 +24,7 @@ const collect = (text: string, before: readonly string[] = []): string[] => [...
 export function addAuditFlags(command: Command): void {
   command.argument('[files...]', 'audit logs or logs of kube-apiserver, or - for standard input');
   const flags: readonly Option[] = [
-    new Option('--metrics <file>', 'Take the number of objects from a scrape of /metrics'),
+    new Option(...METRICS_FLAG),
     new Option(
       '--keys <resource=n>',
       'Number of objects of a resource, such as pods=20000; can be repeated',
@@ -38,13 +35,11 @@ export function addAuditFlags(command: Command): void {
       '-o, --output <format>',
       `Output format: ${auditFormats.join('|')} (default: "table")`,
     ),
-    new Option(
-      '--kubernetes-version <version>',
-      `Version of the API server: ${KUBERNETES_VERSIONS.join(', ')} or a patch release such as 1.33.2 (default: "${NEWEST_VERSION}")`,
-    ),
+    new Option(...VERSION_FLAG),
     new Option('--feature-gates <list>', 'Feature gates of the API server'),
   ];
   for (const flag of flags) command.addOption(flag);
+  addContextFlags(command, 'Take the version, feature gates and object counts from this context');
   addConnectionFlags(command);
 }
 
@@ -56,22 +51,19 @@ export function auditPlan(
   if (files.length === 0) {
     throw usageError('FILE is missing: name audit logs of the API server, or - for standard input');
   }
-  const { version, patch } = kubernetesReleaseOf(given.kubernetesVersion);
+  const server = serverPlan(given);
+  const connection = sourcePlan(given, env);
   const top = Number(parseCount('--top', given.top ?? DEFAULT_TOP, 'give 0 for all rows'));
   return {
     command: 'audit',
     files,
-    metricsFile: given.metrics,
+    server,
     keys: new Map((given.keys ?? []).map(keysOf)),
     anonymizes: given.anonymize ?? false,
-    assumesVersion: given.kubernetesVersion === undefined,
     top: top === 0 ? Infinity : top,
     output: oneOf('--output', given.output ?? 'table', auditFormats),
-    version,
-    patch,
-    featureGates: given.featureGates,
-    connection: connectionPlan(given, env),
-    asksEtcd: namesEtcd(given, env),
+    connection,
+    asksSource: connection.context !== undefined || namesEtcd(given, env),
   };
 }
 

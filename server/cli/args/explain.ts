@@ -1,23 +1,20 @@
 /** The arguments of `explain`: a query in any of its forms, or a file of them. */
 import { Command, Option, type CommanderError } from 'commander';
 import { gatesOf } from '../../store/cache/versions/gates';
-import { KUBERNETES_VERSIONS, NEWEST_VERSION } from '../../store/cache/versions/version';
+import { NEWEST_VERSION } from '../../store/cache/versions/version';
 import { shellWord } from '../../common/shellWord';
-import { cellText } from '../../common/text/escape';
 import type { Environment } from '../context';
 import { usageError } from '../exit';
-import { parseBool } from './argv';
 import { namespaceOf, oneOf } from './choice';
-import { addConnectionFlags, connectionPlan, namesEtcd } from './connection';
+import { addConnectionFlags, namesEtcd } from './connection';
+import { addContextFlags, sourcePlan } from './contextFlags';
 import { addEstimateFlags, costPlan, type EstimateFlags } from './estimate';
-import { gatesFrom, kubernetesReleaseOf } from './gates';
 import { addListFlags, getPlan, type GetFlags } from './get';
 import { explainFormats, type ExplainPlan, type ExplainSubject } from './plan';
+import { METRICS_FLAG, serverPlan, VERSION_FLAG, type ServerFlags } from './serverFlags';
 import { translateParserError } from './usage';
 
-export interface ExplainFlags extends GetFlags, EstimateFlags {
-  readonly kubernetesVersion?: string;
-  readonly watchCache?: string;
+export interface ExplainFlags extends GetFlags, EstimateFlags, ServerFlags {
   readonly verbose?: boolean;
 }
 
@@ -28,10 +25,8 @@ const gatesFlag = [
 
 /** Flags that `get` does not have. */
 const ownFlags: readonly (readonly [string, string])[] = [
-  [
-    '--kubernetes-version <version>',
-    `Kubernetes version: ${KUBERNETES_VERSIONS.join(', ')} or a patch release such as 1.33.2 (default: "${NEWEST_VERSION}")`,
-  ],
+  VERSION_FLAG,
+  METRICS_FLAG,
   [
     '--watch-cache <bool>',
     'Whether the resource has a watch cache (default: true, except for events)',
@@ -61,6 +56,11 @@ function addFlags(command: Command): void {
   );
   command.optionsGroup('Cost estimate:');
   addEstimateFlags(command);
+  addSourceFlags(command);
+}
+
+function addSourceFlags(command: Command): void {
+  addContextFlags(command, 'Ask the API server of this context for its version, and measure there');
   addConnectionFlags(command);
 }
 
@@ -71,20 +71,19 @@ export function explainPlan(
 ): ExplainPlan {
   const { after, rest } = splitFlags(words);
   const given = { ...before, ...after };
-  const { featureGates, ...asked } = given;
-  const { version, patch } = kubernetesReleaseOf(given.kubernetesVersion);
+  // For `get`, these two set up our own engine.
+  const { featureGates, metrics, ...asked } = given;
+  const server = serverPlan(given);
+  const connection = sourcePlan(given, env);
   return {
     command: 'explain',
     subject: subjectOf(rest, asked, env),
     namespace: namespaceOf(given.namespace ?? 'default'),
     output: oneOf('--output', given.output ?? 'text', explainFormats),
     verbose: given.verbose === true,
-    version,
-    patch,
-    gates: gatesFrom(featureGates, version),
-    watchCache: watchCacheOf(given.watchCache),
-    connection: connectionPlan(given, env),
-    asksEtcd: given.measure === true || namesEtcd(given, env),
+    server,
+    connection,
+    asksSource: given.measure === true || connection.context !== undefined || namesEtcd(given, env),
     cost: costPlan(given),
   };
 }
@@ -156,7 +155,7 @@ function splitFlags(words: readonly string[]): SplitWords {
 
 function addResourceFlags(command: Command): void {
   addListFlags(command);
-  addConnectionFlags(command);
+  addSourceFlags(command);
   withOwnFlags(command);
 }
 
@@ -179,12 +178,4 @@ function withOwnFlags(command: Command): Command {
   addEstimateFlags(command);
   for (const [flag, description] of ownFlags) command.addOption(new Option(flag, description));
   return command;
-}
-
-function watchCacheOf(text: string | undefined): boolean | undefined {
-  if (text === undefined) return undefined;
-  const truth = parseBool(text);
-  if (truth === undefined)
-    throw usageError(`--watch-cache "${cellText(text)}": write true or false`);
-  return truth;
 }

@@ -1,34 +1,15 @@
-/** Versions of Kubernetes and their feature gates, as kube-apiserver takes them: `A=true,B=false`. */
+/** Feature gates, as kube-apiserver takes them: `A=true,B=false`. */
 import type { CacheGates } from '../../store/cache/serving';
 import { GateError, setGates, type Gates } from '../../store/cache/versions/gates';
-import {
-  kubernetesVersion,
-  NEWEST_VERSION,
-  NOT_OFFERED,
-  patchRelease,
-  type KubernetesVersion,
-} from '../../store/cache/versions/version';
+import { NEWEST_VERSION, type KubernetesVersion } from '../../store/cache/versions/version';
 import { cellText } from '../../common/text/escape';
 import type { FeatureGates } from '../../store/interfaces';
 import { usageError } from '../exit';
 import { parseBool } from './argv';
 
-export interface KubernetesRelease {
-  readonly version: KubernetesVersion;
-  /** Undefined where only the version is named. */
-  readonly patch: number | undefined;
-}
-
-export function kubernetesReleaseOf(text: string | undefined): KubernetesRelease {
-  if (text === undefined) return { version: NEWEST_VERSION, patch: undefined };
-  const version = kubernetesVersion(text);
-  if (version !== undefined) return { version, patch: patchRelease(text) };
-  throw usageError(`--kubernetes-version "${cellText(text)}" ${NOT_OFFERED}`);
-}
-
 /** All gates of a server of the version. */
 export function gatesFrom(text: string | undefined, version: KubernetesVersion): Gates {
-  return named(parsed(text ?? ''), version);
+  return named(parseGates(text), version);
 }
 
 /** The gates that lists from etcd use; they follow the newest version. */
@@ -61,7 +42,7 @@ function named(given: ReadonlyMap<string, boolean>, version: KubernetesVersion):
 }
 
 /** The last one wins where a gate is named twice. */
-function parsed(text: string): ReadonlyMap<string, boolean> {
+export function parseGates(text = ''): ReadonlyMap<string, boolean> {
   const parts = text.split(',').map((part) => part.trim());
   return new Map(parts.filter((part) => part !== '').map(parsedOne));
 }

@@ -55,11 +55,6 @@ const NO_CONTEXT: ReadonlyMap<string, string> = new Map([
     'doctor',
     'it checks connections to etcd. To try a context, run "etcd-list resources --context NAME"',
   ],
-  [
-    'explain',
-    'an API server does not show its etcd keys. Give their number with --keys, or use --endpoints',
-  ],
-  ['audit', 'save the output of "kubectl get --raw /metrics", and name the file with --metrics'],
 ]);
 
 const NO_SNAPSHOT =

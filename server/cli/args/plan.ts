@@ -1,7 +1,5 @@
 /** The parsed arguments of each command. Commands read nothing else. */
 import type { CacheGates } from '../../store/cache/serving';
-import type { Gates } from '../../store/cache/versions/gates';
-import type { KubernetesVersion } from '../../store/cache/versions/version';
 import type { WayName } from '../../reports/compare/model';
 import type { StoredKeys } from '../../reports/explain/estimateModel';
 import type { DiagnosticCode, Severity } from '../../language/diagnostics';
@@ -9,6 +7,7 @@ import type { Sort } from '../../metrics/scrape/report';
 import type { ListRequest } from '../../lists/request';
 import type { FeatureGates, StreamMode } from '../../store/interfaces';
 import type { ConnectionFlags } from './connection';
+import type { ServerPlan } from './serverFlags';
 
 export const outputFormats = ['table', 'wide', 'name', 'json', 'yaml', 'ndjson'] as const;
 export type OutputFormat = (typeof outputFormats)[number];
@@ -38,6 +37,8 @@ export interface ConnectionPlan {
   readonly context?: ContextPlan;
   /** A manifest that completes the flags before anything is read from etcd. */
   readonly manifest?: { readonly file: string; readonly given: ConnectionFlags } | undefined;
+  /** The manifest once it was read. Absent for a folder. */
+  readonly importedManifest?: { readonly file: string; readonly text: string } | undefined;
   /** The flag or variable that set each value, for errors. */
   readonly names: Readonly<Record<ConnectionOption, string>>;
   /** As given, split at commas; the transport parses them. */
@@ -207,16 +208,10 @@ export interface ExplainPlan {
   readonly namespace: string;
   readonly output: (typeof explainFormats)[number];
   readonly verbose: boolean;
-  /** Version of the API server to explain. */
-  readonly version: KubernetesVersion;
-  /** Undefined for the newest. */
-  readonly patch: number | undefined;
-  readonly gates: Gates;
-  /** Undefined leaves it to what the server does by default. */
-  readonly watchCache: boolean | undefined;
+  readonly server: ServerPlan;
   readonly connection: ConnectionPlan;
-  /** The user named an etcd, so check its features. */
-  readonly asksEtcd: boolean;
+  /** The user named an etcd, a snapshot or a context. */
+  readonly asksSource: boolean;
   readonly cost: CostPlan;
 }
 
@@ -245,24 +240,16 @@ export interface AuditPlan {
   readonly command: 'audit';
   /** Logs; `-` is standard input. */
   readonly files: readonly string[];
-  /** A scrape that says how many objects there are. */
-  readonly metricsFile: string | undefined;
-  /** The same as given by hand, by resource. */
+  readonly server: ServerPlan;
+  /** Object counts, by resource. */
   readonly keys: ReadonlyMap<string, number>;
   readonly anonymizes: boolean;
-  /** No version was given. */
-  readonly assumesVersion: boolean;
-  /** As typed, to apply to the version that a scrape names. */
-  readonly featureGates: string | undefined;
   /** Most rows of the table. */
   readonly top: number;
   readonly output: (typeof auditFormats)[number];
-  readonly version: KubernetesVersion;
-  /** Undefined for the newest. */
-  readonly patch: number | undefined;
   readonly connection: ConnectionPlan;
-  /** The user named an etcd, so count the objects there. */
-  readonly asksEtcd: boolean;
+  /** The user named an etcd, a snapshot or a context. */
+  readonly asksSource: boolean;
 }
 
 export const metricsFormats = ['table', 'json'] as const;

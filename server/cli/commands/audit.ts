@@ -2,20 +2,15 @@
 import { ANONYMIZED_NOTE, anonymizeGroup, Anonymizer } from '../../reports/audit/anonymize';
 import { CallerTally } from '../../reports/audit/callers';
 import { requestsOf } from '../../reports/audit/loggedRequest';
-import { namespacesToCount, rankCallers } from '../../reports/audit/rankCallers';
-import { kubernetesVersion, patchRelease } from '../../store/cache/versions/version';
+import { rankCallers } from '../../reports/audit/rankCallers';
 import { bytesText, counted, thousands } from '../../common/text/numbers';
 import { Turns } from '../../common/turns';
 import { GzipError } from '../../common/unpackGzip';
-import { UNKNOWN_SERVER, type ServerFacts } from '../../reports/explain/explainRequest';
 import { LineSplitter } from '../../metrics/scrape/lineSplitter';
-import type { Scrape } from '../../metrics/scrape/model';
-import { ScrapeError, ScrapeReader } from '../../metrics/scrape/scrapeReader';
-import type { StoredObjects } from '../../metrics/storedObjects';
-import { countStored } from '../../sources/usage/countStored';
-import { gatesFrom } from '../args/gates';
 import type { AuditPlan } from '../args/plan';
+import { auditFacts, noteFacts } from '../audit/auditFacts';
 import { auditCsv, auditJson, auditText, type AuditReport } from '../audit/report';
+import { ClusterInputs } from '../clusterInputs';
 import { note, warn, type Context } from '../context';
 import { failure, usageError, type CliError } from '../exit';
 import { interruptible } from '../interruptible';
@@ -27,7 +22,7 @@ import { whyUnreadable } from '../../notices/unreadableFile';
 type NameFile = (path: string) => string;
 
 /** Paths often name a cluster or a person, so `--anonymize` numbers the files, logs first. */
-function fileNamer({ anonymizes, files, metricsFile }: AuditPlan): NameFile {
+function fileNamer({ anonymizes, files, server: { metricsFile } }: AuditPlan): NameFile {
   if (!anonymizes) return shownName;
   const anonymizer = new Anonymizer();
   const nameFile: NameFile = (path) => (path === STDIN ? shownName(path) : anonymizer.file(path));
@@ -37,29 +32,25 @@ function fileNamer({ anonymizes, files, metricsFile }: AuditPlan): NameFile {
 
 export async function runAudit(plan: AuditPlan, context: Context): Promise<void> {
   const nameFile = fileNamer(plan);
-  const scrape =
-    plan.metricsFile === undefined
-      ? undefined
-      : await scrapeOf(plan.metricsFile, nameFile, context);
-  const release = plan.assumesVersion ? releaseIn(scrape) : undefined;
-  const { version, patch } = release ?? plan;
-  const gates = gatesFrom(plan.featureGates, version);
+  const inputs = new ClusterInputs(plan, context, {
+    readsObjects: true,
+    nameFile: plan.anonymizes ? nameFile : undefined,
+  });
+  await inputs.readFiles();
   const tally = new CallerTally();
   const cut = await readLogs(plan.files, nameFile, tally, context);
   context.notes.clearStatus();
   const { report } = tally;
   if (report.requests === 0) throw cut ?? failure(NO_REQUESTS);
   warnOfUngrouped(report.ungrouped, context);
-  const facts = { ...UNKNOWN_SERVER, version, patch, gates, root: plan.connection.root };
-  const names = new Set([...report.groups.map(({ shape }) => shape.resource), 'namespaces']);
-  const inNamespaces = plan.asksEtcd ? namespacesToCount(report, facts) : [];
-  const stored = await storedOf(plan, scrape, [...names, ...inNamespaces], context);
+  const facts = await auditFacts(report, plan, inputs, context).finally(() => {
+    inputs.close();
+  });
+  const { stored } = facts;
   const groups = await interruptible(() => rankCallers(report, { facts, stored }), context.signal);
   await printReport({ ...report, groups }, plan, context);
   if (stored.size === 0 && plan.output === 'table') note(context, NO_COUNTS);
-  if (plan.assumesVersion && release === undefined) {
-    note(context, `this assumes Kubernetes ${plan.version}; for others, add --kubernetes-version`);
-  }
+  noteFacts(facts, groups, plan, context);
   if (cut !== undefined) throw cut;
 }
 
@@ -82,13 +73,6 @@ async function printReport(report: AuditReport, plan: AuditPlan, context: Contex
   const printed = { json: auditJson, csv: auditCsv, table: auditText }[plan.output];
   await context.rows.write(printed({ ...report, groups }, plan.top));
   if (plan.anonymizes) note(context, ANONYMIZED_NOTE);
-}
-
-/** Undefined if the scrape names no supported version. */
-function releaseIn(scrape: Scrape | undefined): Pick<ServerFacts, 'version' | 'patch'> | undefined {
-  const text = scrape?.servers[0]?.version ?? '';
-  const version = kubernetesVersion(text);
-  return version && { version, patch: patchRelease(text) };
 }
 
 const NO_COUNTS =
@@ -153,39 +137,4 @@ async function* textOf(file: string, nameFile: NameFile, context: Context): Asyn
     const why = whyUnreadable(error, Infinity);
     throw usageError(`${nameFile(file)} cannot be read: ${why}`, { cause: error });
   }
-}
-
-async function scrapeOf(file: string, nameFile: NameFile, context: Context): Promise<Scrape> {
-  const reader = new ScrapeReader('');
-  try {
-    for await (const piece of textOf(file, nameFile, context)) reader.push(piece);
-    return await interruptible(() => reader.end(), context.signal);
-  } catch (error) {
-    if (!(error instanceof ScrapeError)) throw error;
-    throw failure(`${nameFile(file)} cannot be read: ${error.message}`, { cause: error });
-  }
-}
-
-/** `--keys` overrides etcd's counts, which override those of a scrape. */
-async function storedOf(
-  { keys, asksEtcd, connection }: AuditPlan,
-  scrape: Scrape | undefined,
-  names: readonly string[],
-  context: Context,
-): Promise<Map<string, StoredObjects>> {
-  const stored = new Map(scrape?.stored);
-  const add = (more: Iterable<readonly [string, StoredObjects]>): void => {
-    for (const [name, objects] of more) stored.set(name, objects);
-  };
-  if (asksEtcd) {
-    const { requireEtcd, withSource } = await import('../session');
-    await withSource(connection, context, async (source) => {
-      context.notes.status('counting the objects …');
-      const wanted = names.filter((name) => !keys.has(name.split('/', 1)[0] ?? ''));
-      add(await countStored(requireEtcd(source).reader, source.root, wanted, context.signal));
-      context.notes.clearStatus();
-    });
-  }
-  add([...keys].map(([name, count]) => [name, { keys: count, bytes: undefined }]));
-  return stored;
 }

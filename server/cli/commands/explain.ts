@@ -12,22 +12,27 @@ import { explanationText } from '../../reports/explain/explanationText';
 import type { JsonValue } from '../../kube/decode/jsonText';
 import { indentedJson } from '../../kube/print/encode';
 import type { ExplainPlan } from '../args/plan';
+import { ClusterInputs } from '../clusterInputs';
 import type { Context } from '../context';
 import { noteEmptyRoot } from '../noteEmptyRoot';
 import { ExitCode } from '../exit';
 import { explainedQueries, type Explained } from '../explain/explainQueries';
-import { serverFactsOf } from '../explain/serverFacts';
 import { interruptible } from '../interruptible';
 import { noticePrinter } from '../notices';
-import { requireEtcd, withSession } from '../session';
+import { requireEtcd } from '../session';
 
 interface Estimated extends Explained {
   readonly estimate: Estimate | undefined;
 }
 
 export async function runExplain(plan: ExplainPlan, context: Context): Promise<ExitCode> {
-  const explained = await explainedQueries(plan, context, () => serverFactsOf(plan, context));
-  const estimated = await estimates(explained, plan, context);
+  const readsObjects = plan.cost.kind === 'measure';
+  const inputs = new ClusterInputs(plan, context, { readsObjects, decrypts: readsObjects });
+  const estimated = await explainedQueries(plan, context, () => inputs.facts())
+    .then((explained) => estimates(explained, plan, inputs, context))
+    .finally(() => {
+      inputs.close();
+    });
   const print = (): string =>
     withoutWebTokens(plan.output === 'json' ? jsonOf(estimated, plan) : textOf(estimated));
   await context.rows.write(await interruptible(print, context.signal));
@@ -37,28 +42,27 @@ export async function runExplain(plan: ExplainPlan, context: Context): Promise<E
 /** One after the other: a sample is a load on etcd. */
 async function estimates(
   explained: readonly Explained[],
-  plan: ExplainPlan,
+  { cost }: ExplainPlan,
+  inputs: ClusterInputs,
   context: Context,
 ): Promise<Estimated[]> {
-  const { cost, connection } = plan;
   if (cost.kind === 'none') return explained.map((one) => ({ ...one, estimate: undefined }));
   if (cost.kind === 'given') {
     return mapInTurns(explained, (one) => estimated(one, cost.stored), context);
   }
   const options = { signal: context.signal, notice: noticePrinter(context) };
-  return withSession({ connection }, context, async ({ source }) => {
-    const access = requireEtcd(source);
-    const all: Estimated[] = [];
-    for (const one of explained) {
-      const { asked } = one;
-      const list = asked && (await measureList(asked, access, options));
-      if (list?.stored.keys === 0 && !asked?.resource.startsWith('/')) {
-        await noteEmptyRoot(source, context);
-      }
-      all.push(estimated(withAsked(one, list?.asked), list?.stored));
+  const source = await inputs.source();
+  const access = requireEtcd(source);
+  const all: Estimated[] = [];
+  for (const one of explained) {
+    const { asked } = one;
+    const list = asked && (await measureList(asked, access, options));
+    if (list?.stored.keys === 0 && !asked?.resource.startsWith('/')) {
+      await noteEmptyRoot(source, context);
     }
-    return all;
-  });
+    all.push(estimated(withAsked(one, list?.asked), list?.stored));
+  }
+  return all;
 }
 
 /** Explains the request again if measuring found the resource's full name. */
@@ -85,11 +89,11 @@ function oneText({ explanation, estimate }: Estimated): string {
 }
 
 /** One document; an array where a file holds the queries, or a text several of them. */
-function jsonOf(estimated: readonly Estimated[], { subject, version, gates }: ExplainPlan): string {
-  const all = estimated.map(({ name, explanation, estimate }) => ({
+function jsonOf(estimated: readonly Estimated[], { subject }: ExplainPlan): string {
+  const all = estimated.map(({ name, explanation, estimate, facts }) => ({
     ...(name === '' ? {} : { name }),
     way: likelyPath(explanation.trail).end.way,
-    gates: knownGates(version, gates),
+    gates: knownGates(facts.version, facts.gates),
     ...explanation,
     ...(estimate && { estimate }),
   }));

@@ -1,23 +1,18 @@
 /** `get --explain`: prints an estimate before the list, and compares it with the receipt after it. */
 import { counted } from '../../common/text/numbers';
-import { probeRangeStream } from '../../etcd/probe';
 import type { EtcdReader } from '../../etcd/interfaces';
-import {
-  explainRequestOf,
-  DEFAULT_GATES,
-  UNKNOWN_SERVER,
-  type ServerFacts,
-} from '../../reports/explain/explainRequest';
+import { explainRequestOf, type ServerFacts } from '../../reports/explain/explainRequest';
 import { estimateOf } from '../../reports/explain/estimate';
 import type { Estimate, EstimateRow, RowName } from '../../reports/explain/estimateModel';
 import { compareWithReceipt } from '../../reports/explain/compareWithReceipt';
 import { estimateText, comparisonLines } from '../../reports/explain/estimateText';
 import { explain } from '../../reports/explain/explain';
 import { measureList } from '../../reports/explain/measure';
-import { rootBytes } from '../../kube/resources/resources';
+import { gatherFacts } from '../../reports/facts/gatherFacts';
 import type { EtcdAccess } from '../../sources/source';
 import type { TotalRecord } from '../../store/interfaces';
 import type { GetPlan } from '../args/plan';
+import { askRangeStream } from '../clusterInputs';
 import { note, type Context } from '../context';
 import type { CostCounter } from './costCounter';
 
@@ -48,17 +43,16 @@ async function factsOf(
   { request: { stream }, gates, connection: { root } }: GetPlan,
   { signal }: Context,
 ): Promise<ServerFacts> {
-  const supposed: ServerFacts = {
-    ...UNKNOWN_SERVER,
-    gates: { ...DEFAULT_GATES, EtcdRangeStream: gates.etcdRangeStream },
-    watchCache: false,
+  const setGates = new Map([['EtcdRangeStream', gates.etcdRangeStream]]);
+  const rangeStream = stream === 'off' ? undefined : await askRangeStream(etcd, root, signal);
+  return gatherFacts(
+    [
+      { origin: { kind: 'flag', name: '--feature-gates' }, setGates },
+      { origin: { kind: 'flag', name: '--serve-from' }, watchCache: false },
+      { origin: { kind: 'etcd' }, rangeStream },
+    ],
     root,
-  };
-  if (stream === 'off') return supposed;
-  const { answer } = await probeRangeStream(etcd, rootBytes(root), { signal });
-  signal.throwIfAborted();
-  const known = answer === 'unknown' ? undefined : answer === 'supported';
-  return { ...supposed, rangeStream: { answer: known, because: 'as etcd answered' } };
+  );
 }
 
 function say(estimate: Estimate, { receipt }: GetPlan, { notes }: Context): void {

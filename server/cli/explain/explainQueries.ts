@@ -27,6 +27,7 @@ export interface Explained {
   /** Empty where it has none. */
   readonly name: string;
   readonly explanation: Explanation;
+  readonly facts: ServerFacts;
   /** Absent of what is refused as it is written. */
   readonly asked?: ExplainRequest;
   /** Explains another request to the same server. */
@@ -65,6 +66,7 @@ export async function explainedQueries(
 const explainedList = (asked: ExplainRequest, facts: ServerFacts): Explained => ({
   name: '',
   explanation: explain(asked, facts),
+  facts,
   asked,
   explain: (other) => explain(other, facts),
 });
@@ -97,7 +99,7 @@ function explainQuery(
   const written = { line: maskSecrets(line), errors, ...(sent && { sent }) };
   const refused = refusedQuery(written, UNKNOWN_SERVER);
   if (refused !== undefined) {
-    return (facts) => ({ name: '', explanation: refusedQuery(written, facts) ?? refused });
+    return (facts) => ({ name: '', facts, explanation: refusedQuery(written, facts) ?? refused });
   }
   const said = lintText({ name, text, diagnostics: errors, omitted: {} }, 'error', context.style);
   if (said !== '') context.notes.line(said.trimEnd());

@@ -1,10 +1,11 @@
 /** An open kubeconfig context: whether its API server answers, its version, and whether it streams. */
-import { getJson, textAt } from '../../sources/apiServer/apiPath';
 import { StatusError } from '../../sources/apiServer/client/errors';
 import { plainMessage } from '../../notices/failureText';
 import type { Outage, OutageCause, ProbeCause, RangeStreamAnswer } from '../../protocol/status';
 import type { ApiServerSource } from '../../sources/apiServer/apiServerSource';
 import { rangeStreamFrom, type ServerStreaming } from '../../sources/apiServer/serverStreaming';
+import { describeScrape } from '../../sources/describe/describeScrape';
+import { readServerVersion } from '../../sources/describe/readServerVersion';
 import type { ContextAccess } from './accessFlags';
 import { cancelled, failureOf, isUnreachable } from '../failures';
 import { OpenConnection, type ConnectionParts, type Health } from './openConnection';
@@ -81,12 +82,9 @@ export class ContextConnection extends OpenConnection {
 
   /** A server that hides its version has still answered. */
   private async readVersion(signal: AbortSignal): Promise<void> {
-    try {
-      const reply = await getJson(this.server.getter(signal), '/version');
-      this.version = plainMessage(textAt(reply, 'gitVersion'));
-    } catch (error) {
-      if (!(error instanceof StatusError && [403, 404].includes(error.status))) throw error;
-    }
+    const described = await readServerVersion(this.server.getter(signal));
+    this.serverDescription = { ...this.serverDescription, ...described };
+    if (described.version !== undefined) this.version = plainMessage(described.version);
   }
 
   /** Nothing else decides that the server is unreachable. */
@@ -115,15 +113,18 @@ export class ContextConnection extends OpenConnection {
     if (this.outage !== undefined) return;
     this.probes += 1;
     this.onChange();
-    const found = await this.server
-      .scrape(signal)
-      .then(rangeStreamFrom, (error: unknown) =>
+    const found = await this.server.scrape(signal).then(
+      (scrape) => {
+        this.serverDescription = { ...this.serverDescription, ...describeScrape(scrape) };
+        return rangeStreamFrom(scrape);
+      },
+      (error: unknown) =>
         unknown(
           error instanceof StatusError && error.status === 403
             ? "Only the API server's metrics tell, and this user may not read /metrics."
             : failureOf(error).sentence,
         ),
-      );
+    );
     this.probes -= 1;
     if (!signal.aborted) {
       this.streaming = found;

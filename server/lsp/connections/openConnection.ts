@@ -12,6 +12,7 @@ import type {
   Replacement,
 } from '../../protocol/status';
 import type { EtcdAccess, Source } from '../../sources/source';
+import type { ServerDescription } from '../../store/cache/versions/serverDescription';
 import type { RangeMeasure, RequestRecord } from '../../store/interfaces';
 import type { DiscoveredResource } from '../../lists/targets/storedKeys';
 import type { SourceAccess } from './accessFlags';
@@ -54,6 +55,8 @@ export abstract class OpenConnection {
   readonly remedies: Remedies;
   /** Resources that have keys and no definition, by `PLURAL.GROUP`. */
   discoveredResources: ReadonlyMap<string, DiscoveredResource> = new Map();
+  /** What the source has shown of its API server so far. */
+  serverDescription: ServerDescription = {};
   /** Set if the connection was closed because another etcd answered. */
   closedBy: Replacement | undefined;
   /** Grows whenever the source answers again after an outage or a lost connection. */

@@ -11,8 +11,8 @@ export class SnapshotConnection extends OpenConnection {
     super(parts);
   }
 
-  requireAnswer(): Promise<void> {
-    return Promise.resolve();
+  async requireAnswer(signal: AbortSignal): Promise<void> {
+    this.serverDescription = await this.source.describeServer(signal);
   }
 
   probe(): Promise<void> {

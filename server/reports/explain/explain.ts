@@ -1,5 +1,6 @@
 /** Explains how an API server of one version would serve a request. Reads nothing. */
 import { checkedRelease } from '../../store/cache/versions/version';
+import { contradictionOf } from '../facts/contradictions';
 import type { ExplainRequest, ServerFacts } from './explainRequest';
 import { alternativesOf } from './alternatives';
 import { decide } from './decide';
@@ -18,12 +19,17 @@ export function explain(asked: ExplainRequest, facts: ServerFacts): Explanation 
   return {
     request: requestLine(asked),
     ...serverOf(asked, facts),
-    notes: [...(facts.notes ?? []), ...notesOf(asked)],
+    notes: [...(facts.notes ?? []), ...contradictions(asked, facts, trail), ...notesOf(asked)],
     trail,
     ...atEtcdOf(asked, facts, trail),
     ...(following && { following }),
     alternatives: alternativesOf(asked, facts, trail),
   };
+}
+
+function contradictions(asked: ExplainRequest, facts: ServerFacts, trail: Trail): string[] {
+  const text = likelyPath(trail).end.way === 'watchCache' && contradictionOf(asked, facts);
+  return text ? [text] : [];
 }
 
 function serverOf(

@@ -6,7 +6,10 @@ import { findResource } from '../../kube/resources/resources';
 import { escapeFieldValue } from '../../kube/selectors';
 import { defaultGates, type Gates } from '../../store/cache/versions/gates';
 import { NEWEST_VERSION, type KubernetesVersion } from '../../store/cache/versions/version';
-import { ALL_ASSUMED, type Origins } from '../facts/origin';
+import type { Fact } from '../../store/cache/versions/serverDescription';
+import type { StoredObjects } from '../../metrics/storedObjects';
+import type { CountedLists } from '../facts/contradictions';
+import { ALL_ASSUMED, type Origin, type Origins } from '../facts/origin';
 
 /** One request as a client sends it. */
 export interface ExplainRequest extends Omit<
@@ -36,10 +39,10 @@ export type ListStart =
 /** The defaults of the newest version. */
 export const DEFAULT_GATES: Gates = defaultGates(NEWEST_VERSION);
 
-/** A fact with its source; without an answer, why it is unknown. */
-export interface Fact {
-  readonly answer: boolean | undefined;
-  readonly because: string;
+export type { Fact };
+
+export interface CountedObjects extends StoredObjects {
+  readonly origin: Origin;
 }
 
 export interface ServerFacts {
@@ -59,6 +62,10 @@ export interface ServerFacts {
   readonly rangeStream: Fact;
   /** Storage root, such as `/registry`. */
   readonly root: string;
+  /** By `PLURAL.GROUP`, and by `PLURAL.GROUP/NAMESPACE` where a namespace was counted. */
+  readonly stored: ReadonlyMap<string, CountedObjects>;
+  /** The server's own counters, to check a prediction with `contradictionOf`. */
+  readonly counted?: CountedLists;
   /** Where each fact came from. `originText` gives the phrase. */
   readonly origins: Origins;
   /** Notes on how the server was described. */
@@ -80,6 +87,7 @@ export const UNKNOWN_SERVER: ServerFacts = {
       'etcd was not checked; the API server tries it, and remembers a refusal for ten minutes',
   },
   root: '/registry',
+  stored: new Map(),
   origins: ALL_ASSUMED,
 };
 

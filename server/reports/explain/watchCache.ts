@@ -1,4 +1,5 @@
 /** Whether a resource has a watch cache at all (rule C1). */
+import { isGiven, originName } from '../facts/origin';
 import type { ServerFacts } from './explainRequest';
 import type { DecisionContext } from './decisionTree';
 import type { ListedResource } from './parseRequest';
@@ -10,17 +11,31 @@ function hasByDefault({ group, resource }: ListedResource): boolean {
   return !(resource === 'events' && (group === '' || group === 'events.k8s.io'));
 }
 
+type CacheFacts = Pick<ServerFacts, 'watchCache' | 'watchCacheSizes'>;
+
+/** Undefined where the default applies. `--watch-cache-sizes` does not apply to custom resources. */
+function configuredCache(resource: ListedResource, facts: CacheFacts): boolean | undefined {
+  const size = resource.isCustom ? undefined : facts.watchCacheSizes?.get(resource.name);
+  return facts.watchCache ?? (size === undefined ? undefined : size > 0);
+}
+
+export const isCached = (resource: ListedResource, facts: CacheFacts): boolean =>
+  configuredCache(resource, facts) ?? hasByDefault(resource);
+
 export function hasWatchCache(
   resource: ListedResource,
-  { watchCache, version }: ServerFacts,
+  facts: ServerFacts,
   context: DecisionContext,
 ): boolean {
-  const has = watchCache ?? hasByDefault(resource);
+  const has = isCached(resource, facts);
   const name = excerpt(resource.name);
-  const by = watchCache === undefined ? ' by default' : ', as you specified';
+  const origin = facts.origins.watchCache;
+  const isFound = !isGiven(origin) && origin.kind !== 'assumed';
+  const source = isFound ? `, as ${originName(origin)} shows` : ', as you specified';
+  const by = configuredCache(resource, facts) === undefined ? ' by default' : source;
   const text = has
     ? `${name} have a watch cache${by}.`
     : `${name} have no watch cache${by}: every list and get reads etcd.`;
-  context.step({ rule: 'C1', source: sourcesOf(version).cacheOrNot, text });
+  context.step({ rule: 'C1', source: sourcesOf(facts.version).cacheOrNot, text });
   return has;
 }

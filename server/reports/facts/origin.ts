@@ -39,6 +39,9 @@ export const ALL_ASSUMED: Origins = {
   etcdVersion: ASSUMED,
 };
 
+/** Whether the user typed it. */
+export const isGiven = ({ kind }: Origin): boolean => kind === 'flag' || kind === 'setting';
+
 const NOUNS: Readonly<Record<Origin['kind'], string>> = {
   flag: '',
   setting: 'setting',

@@ -31,6 +31,9 @@ import type {
   ServerUsage,
   Source,
 } from '../source';
+import type { ServerDescription } from '../../store/cache/versions/serverDescription';
+import { describeScrape } from '../describe/describeScrape';
+import { readServerVersion } from '../describe/readServerVersion';
 import { Discovery } from './discovery';
 import { MeasuredStore } from './measuredStore';
 import { metadataOnly, readNamespaces, readServedObject } from './smallReads';
@@ -100,6 +103,13 @@ export class ApiServerSource implements Source {
   /** Also throws `ScrapeError`. */
   scrape(signal: AbortSignal): Promise<Scrape> {
     return readScrape('/metrics', this.getter(signal)('/metrics'), { clock: this.clock, signal });
+  }
+
+  async describeServer(signal: AbortSignal): Promise<ServerDescription> {
+    const version = await readServerVersion(this.getter(signal));
+    const scraped = await this.scrape(signal).then(describeScrape, () => ({}));
+    signal.throwIfAborted();
+    return { ...scraped, ...version };
   }
 
   async findTarget(

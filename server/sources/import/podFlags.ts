@@ -12,6 +12,7 @@ import { ImportError } from './importedConnection';
 export interface PodContainer {
   /** Of the node or else of the Pod. */
   readonly podName: string;
+  readonly image: string;
   /** Last value of a flag; undefined without it. */
   flag(name: string): string | undefined;
   /** All values of a flag that adds up when it is repeated, joined by commas. */
@@ -81,6 +82,7 @@ function containerOf(
   const mounts = listOf(container['volumeMounts']).map(fieldsOf);
   return {
     podName,
+    image: textOf(container['image']),
     flag: (name) => flagValues(words, name).at(-1) || undefined,
     listFlag: (name) => flagValues(words, name).filter(Boolean).join(',') || undefined,
     variable: (name) => variables.get(name) || undefined,

@@ -100,7 +100,8 @@ describe('on an etcd', () => {
       matches: { kind: 'known', at: [40, 80, 120, 160, 200, 240, 280, 320, 360, 400] },
       source: { cost: { requests: 2, keys: 400 } },
     });
-    expect(limits() - before).toBe(2);
+    // One more looks for the Pod of kube-apiserver.
+    expect(limits() - before).toBe(2 + 1);
   });
 
   it('explains the resource that the cluster has once it may look', async () => {
@@ -145,7 +146,8 @@ describe('on an etcd', () => {
     expect(refused.printed).not.toContain('Estimate');
     const one = await run(['explain', 'pods', 'p0001', '-n', 'web', ...at]);
     expect(one.printed).toContain('etcd, one key');
-    expect(limits()).toBe(before);
+    // Each run looks for the Pod of kube-apiserver.
+    expect(limits()).toBe(before + 2);
   });
 
   it('says why nothing can be measured where no etcd answers', async () => {

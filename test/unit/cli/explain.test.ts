@@ -230,14 +230,14 @@ describe('explain', () => {
     expect(await refusalOf(['-'], file)).toEqual(given);
   });
 
-  it('asks an etcd that is named for versions and RangeStream, and nothing else', async () => {
+  it('asks an etcd that is named for versions, RangeStream and the Pod of kube-apiserver', async () => {
     const etcd = await startDemoEtcd({ rangeStream: false });
     try {
       const { printed, said } = await explainIt(['events', '--endpoints', etcd.endpoint]);
       expect(said).toBe('');
       expect(printed).toContain('does not have the RangeStream RPC');
       const methods = etcd.calls.map(({ method }) => method.split('/').at(-1));
-      expect([...new Set(methods)].sort()).toEqual(['RangeStream', 'Status']);
+      expect([...new Set(methods)].sort()).toEqual(['Range', 'RangeStream', 'Status']);
     } finally {
       await etcd.stop();
     }

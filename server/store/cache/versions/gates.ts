@@ -115,13 +115,22 @@ const STAGES: ReadonlyMap<string, Stage['stage']> = new Map([
 
 /** The gates of a server that was started with these. Throws `GateError`. */
 export function setGates(version: KubernetesVersion, given: ReadonlyMap<string, boolean>): Gates {
-  const gates: Record<FeatureGate, boolean> = { ...defaultGates(version) };
+  return { ...defaultGates(version), ...Object.fromEntries(gatesSetBy(version, given)) };
+}
+
+/** Only the gates that these set, by name or by stage. Throws `GateError`. */
+export function gatesSetBy(
+  version: KubernetesVersion,
+  given: ReadonlyMap<string, boolean>,
+): Map<FeatureGate, boolean> {
+  const gates = new Map<FeatureGate, boolean>();
   const known = gatesOf(version);
   for (const [name, on] of given) {
     const stage = STAGES.get(name);
-    if (stage === undefined) gates[checked(name, on, version)] = on;
+    if (stage === undefined) gates.set(checked(name, on, version), on);
     else {
-      for (const [each, at] of known) if (at.stage === stage && !given.has(each)) gates[each] = on;
+      for (const [each, at] of known)
+        if (at.stage === stage && !given.has(each)) gates.set(each, on);
     }
   }
   return gates;

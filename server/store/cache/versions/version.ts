@@ -39,6 +39,14 @@ export function kubernetesVersion(text: string): KubernetesVersion | undefined {
   return KUBERNETES_VERSIONS.find((version) => version === named);
 }
 
+/** The supported version that is nearest to a server's. Undefined if the text is no release. */
+export function nearestVersion(text: string): KubernetesVersion | undefined {
+  const minor = /^v?1\.(\d+)/.exec(text.trim())?.[1];
+  if (minor === undefined) return undefined;
+  const isNotOlder = (version: string): boolean => Number(version.slice(2)) >= Number(minor);
+  return KUBERNETES_VERSIONS.find(isNotOlder) ?? NEWEST_VERSION;
+}
+
 /** The patch release of a version such as `1.33.2`. Undefined where the text names none. */
 export function patchRelease(text: string): number | undefined {
   const patch = /^v?\d+\.\d+\.(\d+)/.exec(text.trim())?.[1];

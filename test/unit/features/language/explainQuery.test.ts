@@ -10,7 +10,7 @@ import {
   registerExplain,
   type ExplainParts,
 } from '../../../../server/lsp/language/explainQuery';
-import { serverFacts } from '../../../../server/lsp/serverFacts';
+import { connectionFacts } from '../../../../server/lsp/connectionFacts';
 import type { Router } from '../../../../server/lsp/router';
 import type { ConnectionStatus } from '../../../../server/protocol/status';
 import { nothing } from '../../language/query/support';
@@ -51,7 +51,7 @@ async function asked(params: object, known: ExplainParts = parts): Promise<unkno
   return await answer;
 }
 
-type Supposed = Parameters<typeof serverFacts>[1];
+type Supposed = Parameters<typeof connectionFacts>[1];
 
 describe('a query of an open document', () => {
   it('is returned for the query bar', async () => {
@@ -163,9 +163,10 @@ describe('what a connection tells', () => {
     probedAt: 1,
     ...extra,
   });
+  const source = { kind: 'context', id: 'prod' };
   const newest = { kubernetesVersion: '1.37', featureGates: {} } as const;
   const known = (status: ConnectionStatus, rangeStreamGate = true, supposed: Supposed = newest) =>
-    serverFacts({ status, rangeStreamGate }, supposed);
+    Promise.resolve(connectionFacts({ status, rangeStreamGate }, supposed));
   const answers = async (extra: object) => {
     const { progress, rangeStream } = await known(connected(extra));
     return [progress.answer, rangeStream.answer];
@@ -209,14 +210,14 @@ describe('what a connection tells', () => {
   ])(
     'takes the version of a context that runs %s',
     async (kubernetesVersion, version, patch, notes) => {
-      const found = await known(connected({ kubernetesVersion, members: [] }));
+      const found = await known(connected({ kubernetesVersion, members: [], source }));
       expect([found.version, found.patch, found.notes]).toEqual([version, patch, notes]);
       expect(found.versionFrom).toEqual({ kind: 'context', context: 'prod' });
     },
   );
 
   it('prefers the setting to the version of a context, and says so', async () => {
-    const status = connected({ kubernetesVersion: 'v1.34.3', members: [] });
+    const status = connected({ kubernetesVersion: 'v1.34.3', members: [], source });
     expect(await known(status, true, { ...newest, isVersionSet: true })).toMatchObject({
       version: '1.37',
       versionFrom: { kind: 'setting' },

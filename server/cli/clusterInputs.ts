@@ -1,0 +1,186 @@
+/** Reads what the user gave `explain` or `audit` about the cluster: flags, files and a source. */
+import { cellText } from '../common/text/escape';
+import type { EtcdReader } from '../etcd/interfaces';
+import { rootBytes } from '../kube/resources/resources';
+import { ScrapeError } from '../metrics/scrape/errors';
+import { whyUnreadable } from '../notices/unreadableFile';
+import type { ServerFacts } from '../reports/explain/explainRequest';
+import type { Evidence } from '../reports/facts/evidence';
+import { gatherFacts } from '../reports/facts/gatherFacts';
+import type { Origin } from '../reports/facts/origin';
+import type { MemberVersion } from '../sources/describe/describeMembers';
+import type { Source } from '../sources/source';
+import type { Fact, ServerDescription } from '../store/cache/versions/serverDescription';
+import { gatesFrom, parseGates } from './args/gates';
+import type { ConnectionPlan } from './args/plan';
+import type { ServerPlan } from './args/serverFlags';
+import { warn, type Context } from './context';
+import { failure, usageError } from './exit';
+import { interruptibleSteps } from './interruptible';
+import { shownName } from './readText';
+import { streamText } from './streamText';
+
+export interface ClusterPlan {
+  readonly server: ServerPlan;
+  readonly connection: ConnectionPlan;
+  /** The user named an etcd, a snapshot or a context. */
+  readonly asksSource: boolean;
+}
+
+export interface InputOptions {
+  /** The caller reads objects too, and fails if the source does not answer. */
+  readonly readsObjects: boolean;
+  readonly decrypts?: boolean;
+  /** Returns what messages call a file. Without it, they use the names that the user gave. */
+  readonly nameFile?: ((path: string) => string) | undefined;
+}
+
+/** Reads each input at most once, and only when it is needed. Close it. */
+export class ClusterInputs {
+  private opened: Source | undefined;
+  private ofFiles: Promise<Evidence[]> | undefined;
+  private ofSource: Promise<Evidence[]> | undefined;
+
+  constructor(
+    private readonly plan: ClusterPlan,
+    private readonly context: Context,
+    private readonly options: InputOptions,
+  ) {}
+
+  /** Throws `CliError`. */
+  async facts(more: readonly Evidence[] = []): Promise<ServerFacts> {
+    const { server, connection, asksSource } = this.plan;
+    const files = await this.readFiles();
+    const source = asksSource ? await (this.ofSource ??= this.askSource()) : [];
+    const facts = gatherFacts(
+      [...flagEvidence(server), ...files, ...source, ...more],
+      connection.root,
+    );
+    // With a version that an input shows, a gate that does not fit only gets a note.
+    if (facts.origins.version.kind === 'assumed') gatesFrom(server.featureGates, facts.version);
+    return facts;
+  }
+
+  /** Call it early to fail early. */
+  readFiles(): Promise<Evidence[]> {
+    return (this.ofFiles ??= Promise.all([this.readScrape(), this.readManifest()]).then((found) =>
+      found.flat(),
+    ));
+  }
+
+  async source(): Promise<Source> {
+    if (this.opened !== undefined) return this.opened;
+    const { openPlannedSource } = await import('./session');
+    const { encryptionOf } = await import('./encryptionConfig');
+    const { connection } = this.plan;
+    const encryption = this.options.decrypts
+      ? await encryptionOf(connection, this.context)
+      : undefined;
+    return (this.opened = await openPlannedSource(connection, this.context, encryption));
+  }
+
+  get sourceOrigin(): Origin {
+    const { context, snapshot } = this.plan.connection;
+    if (context !== undefined)
+      return this.origin('context', context.name === '.' ? '' : context.name);
+    return snapshot === undefined ? { kind: 'etcd' } : this.origin('snapshot', snapshot);
+  }
+
+  close(): void {
+    this.opened?.close();
+  }
+
+  private origin(kind: Origin['kind'], name: string): Origin {
+    return this.options.nameFile === undefined && !['', '-'].includes(name)
+      ? { kind, name }
+      : { kind };
+  }
+
+  private async readScrape(): Promise<Evidence[]> {
+    const file = this.plan.server.metricsFile;
+    if (file === undefined) return [];
+    const { readScrape } = await import('../metrics/scrape/readScrape');
+    const { describeScrape } = await import('../sources/describe/describeScrape');
+    const { clock, signal } = this.context;
+    const options = { clock, signal, runStep: interruptibleSteps(signal) };
+    try {
+      const scrape = await readScrape('', streamText(file, this.context), options);
+      return [{ ...describeScrape(scrape), origin: this.origin('scrape', file) }];
+    } catch (error) {
+      signal.throwIfAborted();
+      const cannot = `${(this.options.nameFile ?? shownName)(file)} cannot be read`;
+      if (error instanceof ScrapeError)
+        throw failure(`${cannot}: ${error.message}`, { cause: error });
+      throw usageError(`${cannot}: ${whyUnreadable(error, Infinity)}`, { cause: error });
+    }
+  }
+
+  private async readManifest(): Promise<Evidence[]> {
+    const { importedManifest } = this.plan.connection;
+    if (importedManifest === undefined) return [];
+    const { describeManifest } = await import('../sources/describe/describeManifest');
+    const { file, text } = importedManifest;
+    const described = await interruptibleSteps(this.context.signal)(() => describeManifest(text));
+    return [{ ...described, origin: this.origin('manifest', file) }];
+  }
+
+  private async askSource(): Promise<Evidence[]> {
+    const source = await this.source();
+    const origin = this.sourceOrigin;
+    const { signal } = this.context;
+    if (source.etcd === undefined || origin.kind === 'snapshot') {
+      return [{ ...(await source.describeServer(signal)), origin }];
+    }
+    const { describeMembers } = await import('../sources/describe/describeMembers');
+    const members = await this.askMembers(source.etcd.reader);
+    const rangeStream = await askRangeStream(source.etcd.reader, source.root, signal);
+    const hasAnswered = members.some(({ version }) => version !== '');
+    const stored: ServerDescription = hasAnswered ? await source.describeServer(signal) : {};
+    return [{ ...stored, ...describeMembers(members), rangeStream, origin }];
+  }
+
+  private async askMembers(etcd: EtcdReader): Promise<MemberVersion[]> {
+    const { signal } = this.context;
+    const members: MemberVersion[] = [];
+    const failures: unknown[] = [];
+    for (const endpoint of etcd.endpoints) {
+      try {
+        members.push({ endpoint, version: (await etcd.status(endpoint, { signal })).version });
+      } catch (error) {
+        signal.throwIfAborted();
+        members.push({ endpoint, version: '' });
+        failures.push(error);
+      }
+    }
+    // Reading objects fails with the same error.
+    if (this.options.readsObjects && failures.length === members.length) return members;
+    const { describeError } = await import('./describeError');
+    for (const error of failures) warn(this.context, describeError(error).text);
+    return members;
+  }
+}
+
+function flagEvidence({ version, featureGates, watchCache }: ServerPlan): Evidence[] {
+  return [
+    { origin: { kind: 'flag', name: '--kubernetes-version' }, version },
+    { origin: { kind: 'flag', name: '--feature-gates' }, setGates: parseGates(featureGates) },
+    { origin: { kind: 'flag', name: '--watch-cache' }, watchCache },
+  ];
+}
+
+/** Sends one small request. */
+export async function askRangeStream(
+  etcd: EtcdReader,
+  root: string,
+  signal: AbortSignal,
+): Promise<Fact> {
+  const { probeRangeStream } = await import('../etcd/probe');
+  const found = await probeRangeStream(etcd, rootBytes(root), { signal });
+  signal.throwIfAborted();
+  if (found.answer === 'supported')
+    return { answer: true, because: `${found.endpoint} answered it` };
+  const reason = cellText(found.reason.replace(/\.$/, ''));
+  return found.answer === 'notSupported'
+    ? { answer: false, because: reason }
+    : { answer: undefined, because: `the check failed: ${reason}` };
+}

@@ -1,0 +1,91 @@
+/** Gathers the facts about the API server from the settings and the connection. Sends nothing. */
+import { cellText } from '../common/text/escape';
+import type { VersionSource } from '../protocol/explain';
+import type { InitializationOptions } from '../protocol/lsp';
+import { defaultSettings } from '../protocol/settings';
+import type { ConnectionStatus } from '../protocol/status';
+import type { ServerFacts } from '../reports/explain/explainRequest';
+import type { Evidence } from '../reports/facts/evidence';
+import { gatherFacts } from '../reports/facts/gatherFacts';
+import type { Origin } from '../reports/facts/origin';
+import { describeMembers } from '../sources/describe/describeMembers';
+import { gatesOf } from '../store/cache/versions/gates';
+import type { Fact, ServerDescription } from '../store/cache/versions/serverDescription';
+import type { ConnectionHolder } from './connections/connectionHolder';
+
+type Connected = Extract<ConnectionStatus, { state: 'connected' }>;
+
+type ServerSettings = Pick<
+  InitializationOptions,
+  'kubernetesVersion' | 'isVersionSet' | 'featureGates'
+>;
+
+interface Holder extends Pick<ConnectionHolder, 'status' | 'rangeStreamGate'> {
+  readonly current?: { readonly serverDescription: ServerDescription } | undefined;
+}
+
+export interface KnownServer extends ServerFacts {
+  readonly versionFrom: VersionSource;
+}
+
+export function connectionFacts(holder: Holder, settings: ServerSettings): KnownServer {
+  const { status, current, rangeStreamGate } = holder;
+  const isConnected = status.state === 'connected';
+  const facts = gatherFacts(
+    [
+      ...settingsEvidence(settings),
+      ...(isConnected ? [connectionEvidence(status, current?.serverDescription)] : []),
+    ],
+    isConnected ? status.root : undefined,
+  );
+  // The panel's switch for our own engine can turn the gate off too.
+  const isOff = !rangeStreamGate && gatesOf(facts.version).has('EtcdRangeStream');
+  return {
+    ...facts,
+    ...(isOff && { gates: { ...facts.gates, EtcdRangeStream: false } }),
+    versionFrom: versionSource(facts.origins.version),
+  };
+}
+
+function settingsEvidence(settings: ServerSettings): Evidence[] {
+  const { kubernetesVersion: version, isVersionSet, featureGates } = settings;
+  const isSet = isVersionSet === true || version !== defaultSettings.kubernetesVersion;
+  return [
+    { origin: { kind: 'setting', name: 'etcdList.kubernetesVersion' }, ...(isSet && { version }) },
+    {
+      origin: { kind: 'setting', name: 'etcdList.featureGates' },
+      setGates: new Map(Object.entries(featureGates)),
+    },
+  ];
+}
+
+function connectionEvidence(status: Connected, described: ServerDescription = {}): Evidence {
+  const { source, name, members, kubernetesVersion: version } = status;
+  const kind = source.kind === 'context' || source.kind === 'snapshot' ? source.kind : 'etcd';
+  return {
+    ...described,
+    ...describeMembers(members),
+    ...(version !== undefined && { version }),
+    rangeStream: rangeStreamOf(status),
+    origin: { kind, name },
+  };
+}
+
+function versionSource({ kind, name = '' }: Origin): VersionSource {
+  if (kind === 'context') return { kind, context: cellText(name) };
+  if (kind === 'etcd' || kind === 'snapshot') return { kind: 'stored' };
+  return { kind: kind === 'assumed' ? kind : 'setting' };
+}
+
+function rangeStreamOf({ rangeStream, name }: Connected): Fact | undefined {
+  switch (rangeStream.answer) {
+    case 'supported':
+      return { answer: true, because: `${cellText(name)} answered it` };
+    case 'notSupported':
+      return { answer: false, because: `${cellText(name)} refused it` };
+    case 'unknown':
+      return { answer: undefined, because: cellText(rangeStream.reason.replace(/\.$/, '')) };
+    case 'gateOff':
+      return undefined;
+  }
+}

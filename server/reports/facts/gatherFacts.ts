@@ -1,0 +1,77 @@
+/** Joins what all inputs show of an API server. For each fact, the best input that has it counts. */
+import type { StoredObjects } from '../../metrics/storedObjects';
+import { UNKNOWN_SERVER, type CountedObjects, type ServerFacts } from '../explain/explainRequest';
+import { chooseGates } from './chooseGates';
+import { behavesLike, chooseVersion } from './chooseVersion';
+import { countedLists } from './contradictions';
+import type { Evidence } from './evidence';
+import { ASSUMED, isGiven, ORIGIN_KINDS, type Origin } from './origin';
+
+export function gatherFacts(inputs: readonly Evidence[], root = UNKNOWN_SERVER.root): ServerFacts {
+  const rank = ({ origin }: Evidence): number => ORIGIN_KINDS.indexOf(origin.kind);
+  const evidence = inputs.toSorted((a, b) => rank(a) - rank(b));
+  const having = (...names: readonly (keyof Evidence)[]): Evidence =>
+    evidence.find((each) => names.some((name) => each[name] !== undefined)) ?? { origin: ASSUMED };
+  const { version, patch, origin, notes } = chooseVersion(evidence);
+  const gates = chooseGates(evidence, version);
+  const { watchCache, watchCacheSizes, origin: ofCache } = having('watchCache', 'watchCacheSizes');
+  const { etcdVersion, origin: ofEtcd } = having('etcdVersion');
+  // Counters of another version contradict nothing.
+  const scraped = evidence.find(
+    (each) => each.scrape && (behavesLike(each) ?? version) === version,
+  );
+  return {
+    version,
+    patch,
+    gates: gates.gates,
+    watchCache,
+    ...(watchCacheSizes && { watchCacheSizes }),
+    ...(etcdVersion !== undefined && { etcdVersion }),
+    progress: having('progress').progress ?? UNKNOWN_SERVER.progress,
+    rangeStream: having('rangeStream').rangeStream ?? UNKNOWN_SERVER.rangeStream,
+    root,
+    stored: chooseCounts(evidence),
+    ...(scraped?.scrape && { counted: countedLists(scraped.scrape, scraped.origin) }),
+    origins: { version: origin, gates: gates.origins, watchCache: ofCache, etcdVersion: ofEtcd },
+    notes: [...notes, ...gates.notes],
+  };
+}
+
+/** A count of the keys is better than the API server's metrics, which lag by up to a minute. */
+function countRank(origin: Origin): number {
+  if (isGiven(origin)) return 0;
+  return origin.kind === 'etcd' || origin.kind === 'snapshot' ? 1 : 2;
+}
+
+function chooseCounts(evidence: readonly Evidence[]): Map<string, CountedObjects> {
+  const counts = new Map<string, CountedObjects>();
+  const ranked = evidence.toSorted((a, b) => countRank(a.origin) - countRank(b.origin));
+  for (const { stored = [], origin } of ranked) {
+    for (const [name, objects] of stored) {
+      for (const alias of namesOf(name)) {
+        counts.set(alias, withSize(counts.get(alias) ?? { ...objects, origin }, objects));
+      }
+    }
+  }
+  // A name that was given itself comes before the same objects under their other name.
+  for (const { stored = [], origin } of ranked.filter((each) => isGiven(each.origin))) {
+    for (const [name, objects] of stored) {
+      counts.set(name, withSize({ ...objects, origin }, counts.get(name) ?? objects));
+    }
+  }
+  return counts;
+}
+
+/** Both groups of Events have the same objects. */
+function namesOf(name: string): string[] {
+  const namespace = /^events(?:\.events\.k8s\.io)?(\/.*|)$/s.exec(name)?.[1];
+  return namespace === undefined
+    ? [name]
+    : [`events${namespace}`, `events.events.k8s.io${namespace}`];
+}
+
+/** Takes the average size from `other` if the count has none. */
+function withSize(count: CountedObjects, other: StoredObjects): CountedObjects {
+  if (count.bytes !== undefined || other.bytes === undefined || other.keys === 0) return count;
+  return { ...count, bytes: Math.round((other.bytes / other.keys) * count.keys) };
+}

@@ -1,0 +1,52 @@
+/** What the Pod of kube-apiserver shows of it: the tag of its image, and its flags. */
+import { goParseBool } from '../../language/goNumbers';
+import type { ServerDescription } from '../../store/cache/versions/serverDescription';
+import { podContainers, type PodContainer } from '../import/podFlags';
+
+/** Empty if no container is an API server. Throws `ImportError`. */
+export function describeManifest(text: string): ServerDescription {
+  const container = podContainers(text).find((each) => each.listFlag('etcd-servers') !== undefined);
+  if (container === undefined) return {};
+  return {
+    version: /:(v?1\.\d+\.\d+)[^/]*$/.exec(container.image.replace(/@.*/s, ''))?.[1],
+    emulatedVersion: kubeItems(container, 'emulated-version', '=').at(-1),
+    setGates: gatesOf(container),
+    // Only `false` says something: events have no cache either way.
+    watchCache: parseBool(container.flag('watch-cache')) === false ? false : undefined,
+    watchCacheSizes: cacheSizesOf(container),
+  };
+}
+
+function parseBool(text: string | undefined): boolean | undefined {
+  const parsed = goParseBool((text ?? '').trim());
+  return 'value' in parsed ? parsed.value : undefined;
+}
+
+const items = (container: PodContainer, flag: string): string[] =>
+  (container.listFlag(flag) ?? '').split(',').flatMap((item) => item.trim() || []);
+
+/** An item may name its component first, as in `kube:WatchList=true` and `kube=1.32`. */
+function kubeItems(container: PodContainer, flag: string, separator: string): string[] {
+  return items(container, flag).flatMap((item) => {
+    const at = item.indexOf(separator);
+    return ['', 'kube'].includes(item.slice(0, Math.max(0, at))) ? item.slice(at + 1) : [];
+  });
+}
+
+function gatesOf(container: PodContainer): Map<string, boolean> {
+  return new Map(
+    kubeItems(container, 'feature-gates', ':').flatMap((item) => {
+      const [name = '', value] = item.split('=');
+      const on = parseBool(value);
+      return on === undefined ? [] : [[name.trim(), on] as const];
+    }),
+  );
+}
+
+function cacheSizesOf(container: PodContainer): Map<string, number> | undefined {
+  const sizes = items(container, 'watch-cache-sizes').flatMap((item) => {
+    const [, resource, size] = /^([^#]+)#(\d+)$/.exec(item) ?? [];
+    return resource === undefined ? [] : [[resource, Number(size)] as const];
+  });
+  return sizes.length === 0 ? undefined : new Map(sizes);
+}

@@ -1,0 +1,19 @@
+/** What an API server's metrics show of it. */
+import type { Scrape } from '../../metrics/scrape/model';
+import type { ServerDescription } from '../../store/cache/versions/serverDescription';
+import { rangeStreamFrom } from '../apiServer/serverStreaming';
+
+/** Of several servers, the first that names its version counts. */
+export function describeScrape(scrape: Scrape): ServerDescription {
+  const server = scrape.servers.find(({ version }) => version !== '') ?? scrape.servers[0];
+  const hasStreamed = rangeStreamFrom(scrape).rangeStream.answer === 'supported';
+  return {
+    version: server?.version,
+    reportedGates: server?.gates,
+    ...(hasStreamed && {
+      rangeStream: { answer: true, because: "the API server's metrics count streamed lists" },
+    }),
+    stored: scrape.stored,
+    scrape,
+  };
+}

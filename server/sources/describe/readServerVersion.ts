@@ -1,0 +1,20 @@
+/** Asks an API server for its version. */
+import { getJson, textAt } from '../apiServer/apiPath';
+import { StatusError } from '../apiServer/client/errors';
+import type { GetPath } from '../apiServer/client/kubectl';
+import type { ServerDescription } from '../../store/cache/versions/serverDescription';
+
+/** Empty if the server hides its version. Throws `ClusterError`. */
+export async function readServerVersion(get: GetPath): Promise<ServerDescription> {
+  try {
+    const reply = await getJson(get, '/version');
+    const emulated = textAt(reply, 'emulationMinor');
+    return {
+      version: textAt(reply, 'gitVersion'),
+      ...(emulated !== '' && { emulatedVersion: `${textAt(reply, 'emulationMajor')}.${emulated}` }),
+    };
+  } catch (error) {
+    if (error instanceof StatusError && [403, 404].includes(error.status)) return {};
+    throw error;
+  }
+}
