@@ -34,6 +34,14 @@ export function toEndReading(stored: StoredKeys, limit: number, pager: Pager): R
   return readingOf(stored, limit, read, placementsBetween(stored, limit));
 }
 
+type MatchingKeys = Pick<StoredKeys, 'keys' | 'matches'>;
+
+/** The likely placement first, then those that bound the cost of one list or of a whole walk. */
+export function placementsToTry(stored: MatchingKeys, limit: number, toEnd: boolean): Placement[] {
+  const { likely, best, worst } = placementsOf(stored.matches, stored.keys, limit);
+  return [...new Set([likely, best, worst, ...(toEnd ? placementsBetween(stored, limit) : [])])];
+}
+
 /** Shares that are tried between the least and the most. */
 const BETWEEN = 24;
 
@@ -41,7 +49,7 @@ const BETWEEN = 24;
  * How many keys are read twice depends on where each page ends, so the maximum may lie between the
  * extremes.
  */
-function placementsBetween({ matches, keys }: StoredKeys, limit: number): Placement[] {
+function placementsBetween({ matches, keys }: MatchingKeys, limit: number): Placement[] {
   if (matches.kind === 'run') {
     const unchecked = keys - (matches.checkpoints.at(-1) ?? START).keys;
     if (unchecked === 0) return [];
@@ -215,7 +223,8 @@ function sideBySide({ likely, low, high }: Figure, keys: number): Placements {
   };
 }
 
-function spanOf([likely = 0, ...others]: readonly number[]): Figure {
+/** The first value is the likely one. */
+export function spanOf([likely = 0, ...others]: readonly number[]): Figure {
   return { likely, low: Math.min(likely, ...others), high: Math.max(likely, ...others) };
 }
 

@@ -32,8 +32,25 @@ export type Matches =
   /** Every object was read: the positions of the matches, from 1. */
   | { readonly kind: 'known'; readonly at: readonly number[] };
 
+/** What is known beyond the list's own keys. The cost model uses whatever is there. */
+export interface ResourceFacts {
+  /** Objects of the resource in all namespaces. Seats depend on it. */
+  readonly resourceKeys?: number | undefined;
+  /** Their mean stored size, if it differs from that of the list's own keys. */
+  readonly resourceBytesPerKey?: Figure | undefined;
+  /** Measured mean size of an object as JSON, with its `managedFields`. */
+  readonly jsonBytes?: Figure | undefined;
+  /** The same for `PartialObjectMetadata`. */
+  readonly metadataBytes?: Figure | undefined;
+  /** How many the cluster has. They give the size of an average namespace and node. */
+  readonly namespaces?: number | undefined;
+  readonly nodes?: number | undefined;
+  /** The most seats that the caller's priority level gives one request. */
+  readonly maxSeats?: number | undefined;
+}
+
 /** What is known of the keys that a list ranges over. */
-export interface StoredKeys {
+export interface StoredKeys extends ResourceFacts {
   readonly keys: number;
   /** Mean length of a key and its value in a reply; absent where it is not known. */
   readonly bytesPerKey?: Figure;

@@ -52,19 +52,22 @@ function atEtcdOf(asked: ExplainRequest, facts: ServerFacts, trail: Trail): { at
   return { atEtcd: explore((context) => decideAt(request, facts, context)) };
 }
 
-/** A client that follows tokens sends neither version nor match (client-go's pager). */
 function followingOf(asked: ExplainRequest, facts: ServerFacts, trail: Trail): Trail | undefined {
   const { steps, end } = likelyPath(trail);
   if (!asked.toEnd || asked.limit <= 0n || end.way === 'refused') return undefined;
   // A single key, or an ignored limit, leaves no token.
   if (steps.some(({ rule }) => rule === 'N2' || rule === 'C2')) return undefined;
-  const next: ExplainRequest = {
+  return explore((context) => decide(nextPage(asked), facts, context));
+}
+
+/** A client that follows tokens sends neither version nor match (client-go's pager). */
+export function nextPage(asked: ExplainRequest): ExplainRequest {
+  return {
     ...asked,
     resourceVersion: '',
     resourceVersionMatch: '',
     from: { kind: 'tokenOf', list: 'the first request' },
   };
-  return explore((context) => decide(next, facts, context));
 }
 
 function notesOf(asked: ExplainRequest): string[] {

@@ -24,6 +24,10 @@ export interface ExplainRequest extends Omit<
   /** A get of one object, whose name is in the field selector. */
   readonly named: boolean;
   readonly watch: boolean;
+  /** Of a watch; undefined if the request does not say. */
+  readonly sendInitialEvents?: boolean | undefined;
+  /** Deletes the objects that it lists. */
+  readonly deleteCollection?: boolean;
   /** Options that the input does not show. Their values here are placeholders. */
   readonly unknown?: readonly UnknownOption[];
 }

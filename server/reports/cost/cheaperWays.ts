@@ -1,0 +1,173 @@
+/** Similar requests that cost less: what each saves, and what it changes for the client. */
+import { bytesText, counted } from '../../common/text/numbers';
+import { indexFieldsOf } from '../../store/cache/fieldIndex';
+import type { Figure } from '../explain/estimateModel';
+import type { ExplainRequest, ServerFacts } from '../explain/explainRequest';
+import { estimateCost } from './estimateCost';
+import { resourceKeysOf } from './knownWork';
+import type { CheaperWay, Format, KnownObjects, RequestCost } from './model';
+import { isWatch, planRequest, type Plan } from './plan';
+
+interface Asked {
+  readonly plan: Plan;
+  readonly known: KnownObjects;
+  readonly cost: RequestCost;
+}
+
+/** Those that spare etcd come first, then those that return fewer objects, then smaller formats. */
+export function cheaperWays(
+  asked: ExplainRequest,
+  facts: ServerFacts,
+  known: KnownObjects = {},
+): CheaperWay[] {
+  const plan = planRequest(asked, facts)?.likely;
+  if (plan === undefined || asked.resource.startsWith('/')) return [];
+  if (plan.kind === 'watch' || plan.kind === 'deleteCollection') return [];
+  const from = { plan, known, cost: estimateCost(asked, facts, known) };
+  const ways = plan.list.narrowed.recursive
+    ? [watchFromVersion, resourceVersion0, inPages, byIndex, inNamespace, metadataOnly, protobuf]
+    : [resourceVersion0];
+  return ways.flatMap((way) => way(from) ?? []);
+}
+
+const readsEtcd = ({ way, laterWay }: Pick<Plan, 'way' | 'laterWay'>): boolean =>
+  way !== 'watchCache' || (laterWay ?? way) !== 'watchCache';
+
+/** `saves` is used where the figures are not known. */
+function priced(
+  from: Asked,
+  way: Omit<CheaperWay, 'cost' | 'format'>,
+  change: Partial<ExplainRequest>,
+  known = from.known,
+): CheaperWay {
+  const cost = estimateCost({ ...from.plan.asked, ...change }, from.plan.facts, known);
+  return { ...way, saves: savingText(from.cost, cost) ?? way.saves, format: 'json', cost };
+}
+
+/** Undefined if nothing is saved, or a figure is unknown. */
+function saved(before: Figure | undefined, after: Figure | undefined): number | undefined {
+  if (before === undefined || after === undefined) return undefined;
+  return before.likely > after.likely ? before.likely - after.likely : undefined;
+}
+
+function savingText(before: RequestCost, after: RequestCost): string | undefined {
+  const keys = saved(before.etcd.keys, after.etcd.keys);
+  const scanned = saved(before.scanned, after.scanned);
+  const bytes = saved(before.sent.json, after.sent.json);
+  const hasFewer = saved(before.sent.objects, after.sent.objects) !== undefined;
+  const most = before.isWorstCase ? 'up to ' : '';
+  const parts = [
+    keys !== undefined && `${most}${counted(keys, 'key')} from etcd`,
+    scanned !== undefined && counted(scanned, 'scanned object'),
+    bytes !== undefined && hasFewer && `${bytesText(bytes)} sent`,
+  ].filter((part) => part !== false);
+  return parts.length === 0 ? undefined : parts.join(', ');
+}
+
+function watchFromVersion(from: Asked): CheaperWay | undefined {
+  if (from.plan.kind !== 'watchWithObjects') return undefined;
+  const way = {
+    name: 'watchFromVersion',
+    title: 'Resume from the last resourceVersion',
+    saves: 'reading and sending the current objects',
+    changes: 'Only later changes arrive. After 410 Gone the client must start over.',
+  } as const;
+  const resumed = { resourceVersion: '1', resourceVersionMatch: '', sendInitialEvents: undefined };
+  return priced(from, way, resumed);
+}
+
+function resourceVersion0(from: Asked): CheaperWay | undefined {
+  const { plan } = from;
+  const { asked, limit, laterWay } = plan;
+  if (!plan.hasCache || isWatch(plan.kind) || asked.from.kind !== 'beginning') return undefined;
+  // In place of one page from the cache, it would send everything and save next to nothing.
+  const helps = readsEtcd(plan) || laterWay !== undefined || (plan.asksRevision && limit === 0);
+  if (!helps) return undefined;
+  const inCache = limit > 0 ? 'the scans for later pages' : "the request for etcd's revision";
+  const paging = limit > 0 ? ', and paging ends: all objects come in one response' : '';
+  const way = {
+    name: 'resourceVersion0',
+    title: 'With resourceVersion=0',
+    saves: readsEtcd(plan) ? 'all reads from etcd' : inCache,
+    changes: `The result may be stale${paging}.`,
+  } as const;
+  return priced(from, way, { resourceVersion: '0', resourceVersionMatch: '' });
+}
+
+const PAGE_SIZE = 500;
+
+/** From the cache, pages cost more than one response. */
+function inPages(from: Asked): CheaperWay | undefined {
+  const { plan, cost } = from;
+  if (plan.kind !== 'list' || plan.hasCache || plan.limit > 0) return undefined;
+  if ((cost.etcd.keys?.likely ?? Infinity) <= PAGE_SIZE) return undefined;
+  const way = {
+    name: 'pages',
+    title: `In pages, with limit=${PAGE_SIZE}`,
+    saves: 'memory: etcd sends no single large reply',
+    changes: 'The client follows continue tokens; etcd reads at least as many keys.',
+  } as const;
+  return priced(from, way, { limit: BigInt(PAGE_SIZE), toEnd: true });
+}
+
+function byIndex(from: Asked): CheaperWay | undefined {
+  const { plan, known } = from;
+  const { asked, list } = plan;
+  const [field] = indexFieldsOf(list.resource);
+  if (field === undefined || plan.way !== 'watchCache') return undefined;
+  if (asked.fieldSelector.includes(field) || asked.from.kind !== 'beginning') return undefined;
+  const way = {
+    name: 'indexedField',
+    title: `By the indexed field ${field}`,
+    saves: `${isWatch(plan.kind) ? 'sending' : 'scanning and sending'} the objects of other nodes`,
+    changes: 'Returns only the objects of one node.',
+  } as const;
+  const fieldSelector = [asked.fieldSelector, `${field}=NODE`].filter(Boolean).join(',');
+  return priced(from, way, { fieldSelector }, { ...known, matches: undefined });
+}
+
+function inNamespace(from: Asked): CheaperWay | undefined {
+  const { plan, known } = from;
+  const { resource, narrowed, asked } = plan.list;
+  if (resource.namespaced === false || narrowed.namespace !== '') return undefined;
+  if (plan.index !== undefined || asked.from.kind !== 'beginning') return undefined;
+  const scans = plan.scansResource ? 'sending' : 'scanning and sending';
+  const way = {
+    name: 'oneNamespace',
+    title: 'In one namespace',
+    saves: `${plan.way === 'watchCache' ? scans : 'reading'} the objects of other namespaces`,
+    changes: 'Returns only the objects of that namespace.',
+  } as const;
+  const matches = known.matches?.kind === 'share' ? known.matches : undefined;
+  const average = { ...known, keys: undefined, resourceKeys: resourceKeysOf(plan, known), matches };
+  return priced(from, way, { namespace: 'namespace' }, average);
+}
+
+function inFormat(
+  { cost }: Asked,
+  format: Format,
+  way: Omit<CheaperWay, 'cost' | 'format'>,
+): CheaperWay | undefined {
+  if (cost.sent.objects?.likely === 0) return undefined;
+  const bytes = saved(cost.sent.json, cost.sent[format]);
+  const saves = bytes === undefined ? way.saves : `about ${bytesText(bytes)} sent`;
+  return { ...way, saves, format, cost };
+}
+
+const metadataOnly = (from: Asked): CheaperWay | undefined =>
+  inFormat(from, 'metadata', {
+    name: 'metadataOnly',
+    title: 'Metadata only',
+    saves: 'sending everything but the metadata',
+    changes: 'Objects come as PartialObjectMetadata, without spec, status or data.',
+  });
+
+function protobuf(from: Asked): CheaperWay | undefined {
+  if (from.plan.list.resource.isCustom) return undefined;
+  return inFormat(from, 'protobuf', {
+    name: 'protobuf',
+    title: 'As protobuf',
+    saves: 'bytes and encoding time',
+    changes: 'The client must accept application/vnd.kubernetes.protobuf.',
+  });
+}

@@ -1,0 +1,111 @@
+/** Prices a request for one API server, from what is known of its objects. Reads nothing. */
+import { exactly } from '../explain/estimateCost';
+import type { Figure } from '../explain/estimateModel';
+import { nextPage } from '../explain/explain';
+import type { ExplainRequest, ServerFacts } from '../explain/explainRequest';
+import { onlyKnown, plus, times } from './figures';
+import { knownWork, resourceKeysOf, type KnownWork } from './knownWork';
+import type { CostFigures, EtcdCost, KnownObjects, RequestCost, SentCost } from './model';
+import { kindOf, planRequest, type Plan } from './plan';
+import { describeCosts } from './rules';
+import { estimateSeats, type SeatInputs } from './seats';
+import { sizesOf, type Sizes } from './sizes';
+
+export function estimateCost(
+  asked: ExplainRequest,
+  facts: ServerFacts,
+  known: KnownObjects = {},
+): RequestCost {
+  const plans = planRequest(asked, facts);
+  if (plans === undefined) return { kind: kindOf(asked), ...REFUSED };
+  const { likely, otherwise } = plans;
+  return {
+    ...price(likely, known),
+    ...(otherwise && { otherwise: { when: otherwise.when, cost: price(otherwise.plan, known) } }),
+  };
+}
+
+const REFUSED: Omit<RequestCost, 'kind'> = {
+  way: 'refused',
+  etcd: {},
+  sent: {},
+  rules: {
+    etcd: 'reads nothing',
+    server: 'refuses the request',
+    client: 'gets an error',
+    seats: 'held only briefly',
+  },
+  isWorstCase: false,
+  isPartial: false,
+};
+
+function price(plan: Plan, known: KnownObjects): RequestCost {
+  const { kind, way, laterWay } = plan;
+  const sizes = sizesOf(plan.list.resource, known);
+  const work = knownWork(plan, known);
+  const requests = kind === 'walk' ? work.lists : exactly(1);
+  const inputs: SeatInputs = {
+    objects: resourceKeysOf(plan, known),
+    size: known.resourceBytesPerKey ?? sizes.stored,
+    maxSeats: known.maxSeats,
+  };
+  const { seats, rule } = estimateSeats(plan, plan.asked, inputs);
+  return {
+    kind,
+    way,
+    ...onlyKnown({ laterWay, requests, scanned: work.scanned, seats }),
+    ...sumSeats(plan, inputs, seats, requests),
+    etcd: etcdCost(plan, work, sizes),
+    sent: sentCost(plan, work.returned, requests, sizes),
+    rules: describeCosts(plan, rule),
+    isWorstCase: work.isWorstCase,
+    isPartial: work.isPartial,
+  };
+}
+
+function sumSeats(
+  plan: Plan,
+  inputs: SeatInputs,
+  first: Figure | undefined,
+  requests: Figure | undefined,
+): Pick<CostFigures, 'laterSeats' | 'totalSeats'> {
+  if (plan.kind !== 'walk' || plan.laterWay === undefined) return onlyKnown({ totalSeats: first });
+  const laterSeats = estimateSeats(plan, nextPage(plan.asked), inputs).seats;
+  const totalSeats = plus(first, times(plus(requests, exactly(-1)), laterSeats));
+  return onlyKnown({ laterSeats, totalSeats });
+}
+
+function etcdCost(plan: Plan, work: KnownWork, { stored }: Sizes): EtcdCost {
+  let requests = plus(work.etcdRequests, exactly(plan.asksRevision ? 1 : 0));
+  let { keys } = work;
+  if (plan.kind === 'deleteCollection') {
+    // The registry reads each object, and without a cached copy the store reads it again.
+    const reads = plan.hasCache ? 1 : 2;
+    const each = { likely: reads, low: reads, high: reads + 2 };
+    keys = plus(keys, times(work.returned, each));
+    requests = plus(requests, times(work.returned, plus(each, exactly(1))));
+  }
+  return onlyKnown({ requests, keys, bytes: times(keys, stored) });
+}
+
+/** What surrounds the items of a list: its kind, its version and perhaps a token. */
+const LIST_BYTES: Figure = { likely: 90, low: 20, high: 400 };
+/** What surrounds the object of a watch event. */
+const EVENT_BYTES: Figure = { likely: 60, low: 20, high: 100 };
+
+function sentCost(
+  { kind, list }: Plan,
+  objects: Figure | undefined,
+  requests: Figure | undefined,
+  sizes: Sizes,
+): SentCost {
+  const lists = kind === 'get' ? exactly(0) : times(requests, LIST_BYTES);
+  const around = kind.startsWith('watch') ? times(objects, EVENT_BYTES) : lists;
+  const bytes = (size: Figure | undefined) => plus(times(objects, size), around);
+  return onlyKnown({
+    objects,
+    json: bytes(sizes.json),
+    protobuf: list.resource.isCustom ? undefined : bytes(sizes.protobuf),
+    metadata: bytes(sizes.metadata),
+  });
+}

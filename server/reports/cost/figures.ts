@@ -1,0 +1,24 @@
+/** Arithmetic on figures. A result is unknown if one of its parts is. */
+import type { Figure } from '../explain/estimateModel';
+
+type Maybe = Figure | undefined;
+
+function combine(a: Maybe, b: Maybe, by: (x: number, y: number) => number): Maybe {
+  if (a === undefined || b === undefined) return undefined;
+  return { likely: by(a.likely, b.likely), low: by(a.low, b.low), high: by(a.high, b.high) };
+}
+
+export const plus = (a: Maybe, b: Maybe): Maybe => combine(a, b, (x, y) => x + y);
+
+/** No objects have no bytes, even if their size is unknown. */
+export function times(count: Maybe, each: Maybe): Maybe {
+  return count?.high === 0 ? count : combine(count, each, (x, y) => Math.round(x * y));
+}
+
+type Known<T> = { [Name in keyof T]?: Exclude<T[Name], undefined> };
+
+/** Drops the unknown figures. */
+export function onlyKnown<T extends object>(figures: T): Known<T> {
+  const known = Object.entries(figures).filter(([, figure]) => figure !== undefined);
+  return Object.fromEntries(known) as Known<T>;
+}

@@ -1,0 +1,106 @@
+/** The work of a plan, as far as the known counts determine it. */
+import { exactly } from '../explain/estimateCost';
+import type { Figure, Matches } from '../explain/estimateModel';
+import type { KnownObjects } from './model';
+import type { Plan } from './plan';
+import { countWork, type Work } from './work';
+
+export interface KnownWork extends Work<Figure | undefined> {
+  readonly isWorstCase: boolean;
+  readonly isPartial: boolean;
+}
+
+const NONE = exactly(0);
+const ONE = exactly(1);
+
+/** The count of all namespaces. */
+export function resourceKeysOf({ list }: Plan, known: KnownObjects): number | undefined {
+  const { namespace, recursive } = list.narrowed;
+  return known.resourceKeys ?? (namespace === '' && recursive ? known.keys : undefined);
+}
+
+export function knownWork(plan: Plan, known: KnownObjects): KnownWork {
+  const work = rangeWork(plan, known);
+  if (plan.way !== 'watchCache' || !plan.scansResource || plan.kind === 'watch') return work;
+  const all = resourceKeysOf(plan, known);
+  return { ...work, scanned: all === undefined ? undefined : exactly(all) };
+}
+
+function rangeWork(plan: Plan, known: KnownObjects): KnownWork {
+  const keyCounts = keyCountsOf(plan, known);
+  if (keyCounts === undefined) return withoutCounts(plan);
+  const matches = matchesOf(plan, known);
+  const work = { ...countWork(plan, keyCounts, matches), isWorstCase: false };
+  if (plan.index !== undefined && !selectsByIndexAlone(plan)) {
+    return { ...withMatches(plan, work, matches), scanned: nodeObjects(known, keyCounts) };
+  }
+  return withMatches(plan, work, matches);
+}
+
+/** Drops the figures that would only repeat a guess about how many objects match. */
+function withMatches(plan: Plan, work: KnownWork, matches: Matches): KnownWork {
+  if (matches.kind !== 'unknown' || work.returned?.high === 0) return work;
+  const { way, laterWay, limit, index } = plan;
+  const isWalk = laterWay !== undefined;
+  const unknown = { ...work, returned: undefined, lists: isWalk ? undefined : work.lists };
+  const scanned = index !== undefined || laterWay === 'watchCache' ? undefined : work.scanned;
+  if (way !== 'watchCache') return { ...unknown, scanned, isWorstCase: limit > 0 };
+  if (!isWalk || laterWay === 'watchCache') return { ...unknown, scanned };
+  return { ...unknown, scanned, keys: undefined, etcdRequests: undefined };
+}
+
+/** The likely count first. A namespace that was not counted is taken to be of average size. */
+function keyCountsOf({ list, kind }: Plan, known: KnownObjects): number[] | undefined {
+  const { keys, resourceKeys, namespaces } = known;
+  if (kind === 'watch') return [0];
+  if (!list.narrowed.recursive) return [1, 0];
+  if (keys !== undefined) return [keys];
+  if (resourceKeys === undefined) return undefined;
+  if (list.narrowed.namespace === '' || resourceKeys === 0) return [resourceKeys];
+  if (namespaces === undefined) return undefined;
+  return [Math.ceil(resourceKeys / Math.max(1, namespaces)), 0, resourceKeys];
+}
+
+function matchesOf(plan: Plan, { matches, nodes }: KnownObjects): Matches {
+  if (!plan.isFiltered || !plan.list.narrowed.recursive) return { kind: 'all' };
+  if (matches !== undefined && matches.kind !== 'unknown') return matches;
+  if (nodes === undefined || nodes < 1 || !selectsByIndexAlone(plan)) return { kind: 'unknown' };
+  return { kind: 'share', share: nodeShare(nodes), clustered: false };
+}
+
+/** A node may be empty, or have a few times as many Pods as the average one. */
+const nodeShare = (nodes: number): Figure => ({
+  likely: 1 / nodes,
+  low: 0,
+  high: Math.min(1, 4 / nodes),
+});
+
+function nodeObjects({ nodes }: KnownObjects, keyCounts: readonly number[]): Figure | undefined {
+  if (nodes === undefined || nodes < 1) return undefined;
+  const { likely, high } = nodeShare(nodes);
+  const [keys = 0] = keyCounts;
+  const most = Math.max(...keyCounts);
+  return { likely: Math.round(keys * likely), low: 0, high: Math.ceil(most * high) };
+}
+
+/** Whether the node's name is the only condition. */
+function selectsByIndexAlone({ list: { asked } }: Plan): boolean {
+  return asked.labelSelector === '' && /^spec\.nodeName==?[^,]*$/.test(asked.fieldSelector);
+}
+
+/** What holds for any number of objects. */
+function withoutCounts({ kind, way, laterWay, limit, isFiltered }: Plan): KnownWork {
+  const ways = [way, laterWay ?? way];
+  const isCached = ways.every((each) => each === 'watchCache');
+  const isOneRead = laterWay === undefined && (limit === 0 || !isFiltered);
+  const reads = isOneRead && kind !== 'watchWithObjects' ? ONE : undefined;
+  return {
+    lists: laterWay === undefined ? ONE : undefined,
+    etcdRequests: isCached ? NONE : reads,
+    keys: isCached ? NONE : undefined,
+    scanned: ways.includes('watchCache') ? undefined : NONE,
+    returned: undefined,
+    isWorstCase: false,
+    isPartial: false,
+  };
+}

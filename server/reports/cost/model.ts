@@ -1,0 +1,112 @@
+/**
+ * What one request costs etcd, the API server, the client and other clients. `estimateCost` prices a
+ * request, and `cheaperWays` the similar ones that cost less. An unknown figure is absent, never 0.
+ */
+import type { Figure, Matches, ResourceFacts } from '../explain/estimateModel';
+import type { Way } from '../explain/model';
+
+/** What is known of the stored objects; any part may be missing. `StoredKeys` fits. */
+export interface KnownObjects extends ResourceFacts {
+  /** Objects in the list's range: its namespace, if it has one. */
+  readonly keys?: number | undefined;
+  /** Mean stored size of an object. */
+  readonly bytesPerKey?: Figure | undefined;
+  /** Default: unknown. Ignored without a selector. */
+  readonly matches?: Matches | undefined;
+}
+
+export type RequestKind =
+  /** One request. With a continue token, a page from the middle of a walk. */
+  | 'list'
+  /** All pages (`toEnd`). With a continue token, all pages but the first. */
+  | 'walk'
+  | 'get'
+  /** Starts with the current objects. Later changes are not priced. */
+  | 'watchWithObjects'
+  | 'watch'
+  | 'deleteCollection';
+
+export interface EtcdCost {
+  /** Includes the request for etcd's revision that precedes a consistent read from the cache. */
+  readonly requests?: Figure;
+  readonly keys?: Figure;
+  readonly bytes?: Figure;
+}
+
+export type Format = 'json' | 'protobuf' | 'metadata';
+
+/** Bytes are counted before compression. */
+export interface SentCost {
+  readonly objects?: Figure;
+  readonly json?: Figure;
+  /** Also absent for custom resources, which have no protobuf. */
+  readonly protobuf?: Figure;
+  /** `PartialObjectMetadata`, as JSON. */
+  readonly metadata?: Figure;
+}
+
+/** The rule behind each cost. They need no counts, and each follows the name of who pays. */
+export interface CostRules {
+  /** Such as `reads every key of events`. */
+  readonly etcd: string;
+  /** Such as `scans all pods in its cache`. */
+  readonly server: string;
+  /** Such as `gets at most 500 objects`. */
+  readonly client: string;
+  /** Such as `up to 10 seats, one per 100 objects of the resource`. */
+  readonly seats: string;
+}
+
+export interface CostFigures {
+  /** Requests of the client: 1, or the pages of a walk. */
+  readonly requests?: Figure;
+  readonly etcd: EtcdCost;
+  /** Objects taken from the watch cache, as `apiserver_cache_list_fetched_objects_total` counts. */
+  readonly scanned?: Figure;
+  readonly sent: SentCost;
+  /** Seats of API Priority and Fairness for the first request. */
+  readonly seats?: Figure;
+  /** For each later page of a walk. */
+  readonly laterSeats?: Figure;
+  /** The sum over all requests. */
+  readonly totalSeats?: Figure;
+}
+
+export interface RequestCost extends CostFigures {
+  readonly kind: RequestKind;
+  /** Who serves the first request. A refused one has no figures. */
+  readonly way: Way;
+  /** Who serves the later pages of a walk. */
+  readonly laterWay?: Way;
+  readonly rules: CostRules;
+  /** How many objects match is unknown, so the likely figures of etcd assume that none does. */
+  readonly isWorstCase: boolean;
+  /** The simulation stopped early, so the figures are minimums. */
+  readonly isPartial: boolean;
+  /** Pages at an earlier revision come from the cache or from etcd: this is the less likely case. */
+  readonly otherwise?: {
+    /** A clause that follows "if". */
+    readonly when: string;
+    readonly cost: RequestCost;
+  };
+}
+
+export interface CheaperWay {
+  readonly name:
+    | 'resourceVersion0'
+    | 'watchFromVersion'
+    | 'indexedField'
+    | 'oneNamespace'
+    | 'pages'
+    | 'metadataOnly'
+    | 'protobuf';
+  /** Such as `With resourceVersion=0`. */
+  readonly title: string;
+  /** Follows "saves", with figures where they are known: `2,503 keys (5.7 MB) from etcd`. */
+  readonly saves: string;
+  /** A sentence: what is different for the client. */
+  readonly changes: string;
+  /** Which figure of `cost.sent` applies. */
+  readonly format: Format;
+  readonly cost: RequestCost;
+}

@@ -1,0 +1,169 @@
+/** Who serves each part of a request, and which objects it ranges over. Needs no counts. */
+import { indexFieldsOf } from '../../store/cache/fieldIndex';
+import { rulesOf } from '../../store/cache/versions/rulesByVersion';
+import { isAtLeast } from '../../store/cache/versions/version';
+import { isUnfiltered } from '../../store/predicate';
+import { decide } from '../explain/decide';
+import { explore } from '../explain/decisionTree';
+import { nextPage } from '../explain/explain';
+import type { ExplainRequest, ServerFacts } from '../explain/explainRequest';
+import { isFork, likelyPath, type Branch, type Trail, type Way } from '../explain/model';
+import { parseRequest, type ParsedRequest } from '../explain/parseRequest';
+import { readPrefix } from '../explain/prefix';
+import { hasWatchCache } from '../explain/watchCache';
+import type { RequestKind } from './model';
+
+export interface Plan {
+  readonly kind: RequestKind;
+  /** As the client sent it. */
+  readonly asked: ExplainRequest;
+  /** The list that the request amounts to. */
+  readonly list: ParsedRequest;
+  readonly facts: ServerFacts;
+  readonly way: Way;
+  /** Undefined unless continue tokens are followed. */
+  readonly laterWay: Way | undefined;
+  readonly hasCache: boolean;
+  readonly asksRevision: boolean;
+  /** The limit that takes effect; 0 for none. */
+  readonly limit: number;
+  readonly isFiltered: boolean;
+  /** The field by whose index the cache finds the objects of the first page. */
+  readonly index: string | undefined;
+  /** The cache scans all namespaces, whichever the request names. */
+  readonly scansResource: boolean;
+}
+
+export interface Plans {
+  readonly likely: Plan;
+  readonly otherwise?: { readonly when: string; readonly plan: Plan };
+}
+
+/** Upstream: `deleteCollectionPageSize` of the registry, `defaultWatcherMaxLimit` of the etcd store. */
+export const INTERNAL_PAGE = 10_000;
+
+export function kindOf(asked: ExplainRequest): RequestKind {
+  if (asked.deleteCollection === true) return 'deleteCollection';
+  if (asked.watch) {
+    const withObjects = asked.sendInitialEvents ?? /^0?$/.test(asked.resourceVersion);
+    return withObjects ? 'watchWithObjects' : 'watch';
+  }
+  if (asked.named) return 'get';
+  return asked.toEnd && asked.limit > 0n ? 'walk' : 'list';
+}
+
+export const isWatch = (kind: RequestKind): boolean => kind.startsWith('watch');
+
+/** Undefined for a refused request. */
+export function planRequest(asked: ExplainRequest, facts: ServerFacts): Plans | undefined {
+  const kind = kindOf(asked);
+  if (asked.watch && asked.sendInitialEvents !== undefined && !facts.gates.WatchList) {
+    return undefined;
+  }
+  const request = asList(asked, kind);
+  const isPrefix = asked.resource.startsWith('/');
+  const read = isPrefix ? readPrefix(request) : parseRequest(request);
+  if (read.kind === 'refused') return undefined;
+  const list = read.request;
+  const hasCache = !isPrefix && hasWatchCache(list.resource, facts, SILENT);
+  const base = { kind, asked, list, facts, hasCache, isFiltered: !isUnfiltered(list.predicate) };
+  const trail = explore((context) => decide(request, facts, context));
+  const { way } = likelyPath(trail).end;
+  if (way === 'refused') return undefined;
+  return isWatch(kind) ? { likely: planWatch(base, way) } : planList(base, trail);
+}
+
+const SILENT = { step: () => undefined, ask: () => true };
+
+type Base = Pick<Plan, 'kind' | 'asked' | 'list' | 'facts' | 'hasCache' | 'isFiltered'>;
+
+function asList(asked: ExplainRequest, kind: RequestKind): ExplainRequest {
+  if (kind === 'deleteCollection') {
+    const hasLimit = asked.limit > 0n;
+    return { ...asked, limit: hasLimit ? asked.limit : BigInt(INTERNAL_PAGE), toEnd: !hasLimit };
+  }
+  if (!isWatch(kind)) return asked;
+  const latest = { resourceVersion: '0', resourceVersionMatch: '' };
+  return { ...asked, ...latest, limit: 0n, toEnd: false, from: { kind: 'beginning' } };
+}
+
+/** Upstream: `Cacher.Watch` and `newCacheIntervalFromStore`; without a cache, `watchChan.sync`. */
+function planWatch(base: Base, way: Way): Plan {
+  const { asked, facts, hasCache, kind, list } = base;
+  // With the gate on, a watch without a version gets sendInitialEvents by default.
+  const needsRevision = hasCache ? facts.gates.WatchList : kind === 'watch';
+  const findsOne = !list.narrowed.recursive && isAtLeast(facts.version, '1.31');
+  return {
+    ...base,
+    way,
+    laterWay: undefined,
+    asksRevision: needsRevision && asked.resourceVersion === '',
+    limit: 0,
+    index: undefined,
+    scansResource: !findsOne,
+  };
+}
+
+function planList(base: Base, trail: Trail): Plans {
+  const { list, facts } = base;
+  const { way, asksRevision } = likelyPath(trail).end;
+  const limit = limitOf(base, way);
+  const later =
+    list.asked.toEnd && limit > 0
+      ? explore((context) => decide(nextPage(list.asked), facts, context))
+      : undefined;
+  const index = way === 'watchCache' ? indexOf(base) : undefined;
+  const likely: Plan = {
+    ...base,
+    way,
+    laterWay: later && likelyPath(later).end.way,
+    asksRevision: asksRevision === true,
+    limit,
+    index,
+    scansResource: index === undefined && scansAllNamespaces(base),
+  };
+  const [ofFirst, ofLater] = [snapshotBranch(trail), later && snapshotBranch(later)];
+  const branch = ofFirst ?? ofLater;
+  if (branch === undefined) return { likely };
+  const other = likelyPath(branch.trail).end.way;
+  const plan = { ...likely, ...(ofFirst && { way: other }), ...(ofLater && { laterWay: other }) };
+  return { likely, otherwise: { when: branch.when, plan } };
+}
+
+function limitOf({ list, facts }: Base, way: Way): number {
+  const { limit, resourceVersion } = list.asked;
+  if (!list.narrowed.recursive || limit <= 0n) return 0;
+  const used =
+    way === 'watchCache' ? rulesOf(facts.version).cacheLimit(limit, resourceVersion) : limit;
+  return Math.min(Number(used), Number.MAX_SAFE_INTEGER);
+}
+
+/** The unlikely answer to whether the cache has a snapshot of the revision (rule C3). */
+function snapshotBranch({ end }: Trail): Branch | undefined {
+  if (!isFork(end)) return undefined;
+  const [likely, other] = [end.likely, end.otherwise].map(({ trail }) => likelyPath(trail).end.way);
+  const decides = end.rule === 'C3' && likely !== other && other !== 'refused';
+  return decides ? end.otherwise : snapshotBranch(end.likely.trail);
+}
+
+/** Snapshots have no indexes. Upstream: `listLatestRV` and `waitAndListExactRV` of the watch cache. */
+function indexOf({ list }: Base): string | undefined {
+  const { asked, resource, predicate, narrowed } = list;
+  if (!narrowed.recursive || readsEarlierState(asked)) return undefined;
+  return indexFieldsOf(resource).find(
+    (field) => predicate.field?.requiresExactMatch(field) !== undefined,
+  );
+}
+
+/** Whether the list continues another one, or asks for an exact revision. */
+export function readsEarlierState(asked: ExplainRequest): boolean {
+  const { from, limit, resourceVersion, resourceVersionMatch: match } = asked;
+  if (from.kind !== 'beginning' || match === 'Exact') return true;
+  return match === '' && limit > 0n && !/^0?$/.test(resourceVersion);
+}
+
+/** In 1.30 only Pods are narrowed to a namespace, by an index (gate `StorageNamespaceIndex`). */
+function scansAllNamespaces({ list, facts }: Base): boolean {
+  const { narrowed, resource } = list;
+  return narrowed.recursive && !isAtLeast(facts.version, '1.31') && resource.name !== 'pods';
+}

@@ -1,0 +1,128 @@
+/**
+ * The seats of API Priority and Fairness that a request takes (rules A1 to A4).
+ * Upstream: `width.go` and `list_work_estimator.go` in `pkg/util/flowcontrol/request`.
+ */
+import { pathSegmentNameErrors } from '../../kube/selectors';
+import { isAtLeast } from '../../store/cache/versions/version';
+import { exactly, spanOf } from '../explain/estimateCost';
+import type { Figure } from '../explain/estimateModel';
+import type { ExplainRequest, ServerFacts } from '../explain/explainRequest';
+import { isWatch, readsEarlierState, type Plan } from './plan';
+
+const OBJECTS_PER_SEAT = 100;
+const BYTES_PER_SEAT = 100_000;
+/** The cache streams its answer, so upstream counts at most this much. */
+const MAX_CACHE_BYTES = 1_000_000;
+/** Upstream's size for objects that it has not measured. */
+const MAX_OBJECT_BYTES = 1_500_000;
+
+/**
+ * The most that the default priority levels give one request, with the default of 600 requests in
+ * flight: workload-low (service accounts), global-default (users), and a level without queues.
+ */
+const LEVEL_MAXIMUM: Figure = { likely: 37, low: 8, high: 100 };
+
+/** The whole resource, whatever the request selects. */
+export interface SeatInputs {
+  readonly objects: number | undefined;
+  readonly size: Figure | undefined;
+  readonly maxSeats: number | undefined;
+}
+
+export interface Seats {
+  readonly seats: Figure | undefined;
+  readonly rule: string;
+}
+
+const ONE: Seats = { seats: exactly(1), rule: '1 seat' };
+
+/** `asked` is the plan's request, or one of its later pages. */
+export function estimateSeats(plan: Plan, asked: ExplainRequest, inputs: SeatInputs): Seats {
+  if (asked.resource.startsWith('/')) return { seats: undefined, rule: 'no seats' };
+  if (!isPricedAsList(plan)) return ONE;
+  const fromCache = isWatch(plan.kind) || isExpectedFromCache(asked, plan.facts);
+  const request = { asked, fromCache, isSingle: selectsOneName(plan) };
+  if (isAtLeast(plan.facts.version, '1.34')) return seatsBySize(request, inputs, plan.hasCache);
+  return request.isSingle ? ONE : seatsByCount(request, inputs);
+}
+
+function isPricedAsList({ kind, asked, facts, list }: Plan): boolean {
+  // Objects are counted under the core group's name, so upstream finds no count for this group.
+  if (list.resource.group === 'events.k8s.io') return false;
+  if (!isWatch(kind)) return kind === 'list' || kind === 'walk';
+  if (!facts.gates.WatchList) return false;
+  const isLegacy = isAtLeast(facts.version, '1.35') && /^0?$/.test(asked.resourceVersion);
+  return asked.sendInitialEvents === true || isLegacy;
+}
+
+function selectsOneName({ list }: Plan): boolean {
+  const name = list.predicate.field?.requiresExactMatch('metadata.name') ?? '';
+  return name !== '' && pathSegmentNameErrors(name).length === 0;
+}
+
+/** The estimator's own guess. It knows neither of snapshots nor of resources without a cache. */
+function isExpectedFromCache(asked: ExplainRequest, facts: ServerFacts): boolean {
+  const { version, gates, progress } = facts;
+  if (readsEarlierState(asked)) return false;
+  const isOld = !isAtLeast(version, '1.31');
+  if (isOld && asked.limit > 0n && asked.resourceVersion !== '0') return false;
+  if (asked.resourceVersion !== '') return true;
+  return gates.ConsistentListFromCache && (isOld || progress.answer !== false);
+}
+
+interface SeatRequest {
+  readonly asked: ExplainRequest;
+  readonly fromCache: boolean;
+  readonly isSingle: boolean;
+}
+
+const hasSelector = ({ labelSelector, fieldSelector }: ExplainRequest): boolean =>
+  labelSelector !== '' || fieldSelector !== '';
+
+const limited = ({ limit }: ExplainRequest, objects: number): number =>
+  limit > 0n ? Math.min(Number(limit), objects) : objects;
+
+function seatsByCount({ asked, fromCache }: SeatRequest, inputs: SeatInputs): Seats {
+  const seatsFor = (objects: number): number => {
+    const page = limited(asked, objects);
+    const fromEtcd = page + (hasSelector(asked) ? objects : page);
+    return (fromCache ? objects : fromEtcd) / OBJECTS_PER_SEAT;
+  };
+  const { objects } = inputs;
+  const most = clamp(exactly(seatsFor(Infinity)), 10, inputs).high;
+  const counted = fromCache || hasSelector(asked) ? '100 objects of the resource' : '50 objects';
+  return {
+    seats: objects === undefined ? undefined : clamp(exactly(seatsFor(objects)), 10, inputs),
+    rule: `up to ${most} seats, one per ${counted}`,
+    ...(most === 1 && ONE),
+  };
+}
+
+/** The server measures sizes only for a resource with a watch cache. */
+function seatsBySize(request: SeatRequest, inputs: SeatInputs, isMeasured: boolean): Seats {
+  const { fromCache, isSingle } = request;
+  const size = isMeasured ? inputs.size : exactly(MAX_OBJECT_BYTES);
+  const objects = inputs.objects ?? (isSingle ? 1 : undefined);
+  const mostBytes = fromCache ? MAX_CACHE_BYTES : Infinity;
+  const most = clamp(exactly(mostBytes / BYTES_PER_SEAT), 100, inputs).high;
+  const each = isMeasured ? 'one per 100 kB' : 'as each object counts as 1.5 MB';
+  const rule = `up to ${most} seats, ${each}`;
+  if (objects === undefined || size === undefined) return { seats: undefined, rule };
+  const loaded = loadedObjects(request, objects);
+  const seats = [size.likely, size.low, size.high].map(
+    (bytes) => Math.min(loaded * bytes, mostBytes) / BYTES_PER_SEAT,
+  );
+  return { seats: clamp(spanOf(seats), 100, inputs), rule };
+}
+
+function loadedObjects({ asked, fromCache, isSingle }: SeatRequest, objects: number): number {
+  if (isSingle) return 1;
+  const page = limited(asked, objects);
+  return !fromCache && hasSelector(asked) ? Math.max(page, Math.floor(objects / 2)) : page;
+}
+
+function clamp(seats: Figure, limit: number, { maxSeats }: SeatInputs): Figure {
+  const of = (end: keyof Figure): number =>
+    Math.max(1, Math.min(Math.ceil(seats[end]), limit, maxSeats ?? LEVEL_MAXIMUM[end]));
+  return { likely: of('likely'), low: of('low'), high: of('high') };
+}

@@ -1,0 +1,112 @@
+/** Counts the requests, keys and objects of a plan, for a known number of keys. */
+import { placementsToTry, spanOf } from '../explain/estimateCost';
+import type { Figure, Matches } from '../explain/estimateModel';
+import { doubling, readPages, type KeyRange } from '../explain/estimatePages';
+import type { Way } from '../explain/model';
+import { INTERNAL_PAGE, isWatch, type Plan } from './plan';
+
+export interface Work<T = number> {
+  readonly lists: T;
+  readonly etcdRequests: T;
+  readonly keys: T;
+  readonly scanned: T;
+  readonly returned: T;
+}
+
+interface Counted extends Work {
+  readonly isPartial?: boolean;
+}
+
+interface Page extends Counted {
+  /** Where the next page starts; undefined after the last. */
+  readonly next: number | undefined;
+}
+
+const NO_WORK: Work = { lists: 0, etcdRequests: 0, keys: 0, scanned: 0, returned: 0 };
+
+/** Pages of one walk that are simulated. */
+const MAX_PAGES = 20_000;
+
+export interface WorkRange extends Work<Figure> {
+  readonly isPartial: boolean;
+}
+
+/** The first of `keyCounts` is the likely one. */
+export function countWork(plan: Plan, keyCounts: readonly number[], matches: Matches): WorkRange {
+  const { limit } = plan;
+  const all = keyCounts.flatMap((keys) =>
+    placementsToTry({ keys, matches }, limit, plan.laterWay !== undefined).flatMap((placement) =>
+      casesOf(plan, { keys, placement, limit }),
+    ),
+  );
+  const figure = (name: keyof Work): Figure => spanOf(all.map((work) => work[name]));
+  return {
+    lists: figure('lists'),
+    etcdRequests: figure('etcdRequests'),
+    keys: figure('keys'),
+    scanned: figure('scanned'),
+    returned: figure('returned'),
+    isPartial: all.some(({ isPartial }) => isPartial === true),
+  };
+}
+
+/** The likely case comes first. */
+function casesOf(plan: Plan, range: KeyRange): Counted[] {
+  const { way, laterWay, kind, list } = plan;
+  if (isWatch(kind)) return [watchStart(plan, range)];
+  const isContinued = list.asked.from.kind !== 'beginning' && list.narrowed.recursive;
+  if (!isContinued) {
+    const first = firstPage(plan, range);
+    return [laterWay === undefined ? first : walk(laterWay, range, first, first.next)];
+  }
+  // A token exists only if the first page was full.
+  const second = readPage(way, range, 0).next ?? Math.min(range.limit, range.keys);
+  if (laterWay !== undefined) return [walk(laterWay, range, NO_WORK, second)];
+  const last = Math.max(second, range.keys - 1);
+  return [Math.floor((second + last) / 2), second, last].map((from) => readPage(way, range, from));
+}
+
+function firstPage({ way, index }: Plan, range: KeyRange): Page {
+  const page = readPage(way, range, 0);
+  if (index === undefined) return page;
+  const indexed = range.placement.among(range.keys);
+  return { ...page, scanned: indexed, next: indexed > page.returned ? page.next : undefined };
+}
+
+/** A stream has the same requests and keys as pages: it is used only where one page is enough. */
+function readPage(way: Way, range: KeyRange, from: number): Page {
+  const { requests, fetched, examined, returned, more, isPartial } = readPages(
+    range,
+    doubling,
+    from,
+  );
+  const page = { ...NO_WORK, lists: 1, returned, next: more ? from + examined : undefined };
+  // The cache copies the rest of the range before it applies the selector and the limit.
+  if (way === 'watchCache') return { ...page, scanned: range.keys - from };
+  return { ...page, etcdRequests: requests, keys: fetched, isPartial };
+}
+
+function walk(way: Way, range: KeyRange, before: Counted, start: number | undefined): Counted {
+  let [sum, from] = [before, start];
+  while (from !== undefined) {
+    if (sum.lists >= MAX_PAGES) return { ...sum, isPartial: true };
+    const page = readPage(way, range, from);
+    sum = {
+      lists: sum.lists + 1,
+      etcdRequests: sum.etcdRequests + page.etcdRequests,
+      keys: sum.keys + page.keys,
+      scanned: sum.scanned + page.scanned,
+      returned: sum.returned + page.returned,
+      isPartial: sum.isPartial === true || page.isPartial === true,
+    };
+    from = page.next;
+  }
+  return sum;
+}
+
+function watchStart({ kind, way }: Plan, range: KeyRange): Counted {
+  if (kind === 'watch') return { ...NO_WORK, lists: 1 };
+  const page = readPage(way, range, 0);
+  if (way !== 'etcdPages') return page;
+  return { ...page, etcdRequests: Math.max(1, Math.ceil(range.keys / INTERNAL_PAGE)) };
+}
