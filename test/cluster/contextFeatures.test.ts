@@ -72,7 +72,7 @@ describe.skipIf(under === undefined)('a context in the language server', () => {
     expect(Math.abs((pages[0]?.bytes ?? 0) - Buffer.byteLength(text))).toBeLessThan(8);
     const bytes = pages.reduce((sum, page) => sum + page.bytes, 0);
     expect(total).toMatchObject({ servedBy: 'apiServer', requests: 3, returned: 61, bytes });
-    expect(total).toHaveProperty('whyUncounted', expect.stringMatching(/forbidden/i));
+    expect(total).toHaveProperty('whyUncounted', 'this user may not read /metrics');
     expect(events.map(({ kind }) => kind)).not.toContain('request');
   });
 

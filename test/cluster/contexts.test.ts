@@ -86,7 +86,7 @@ describe.skipIf(under === undefined)('--context', () => {
   it('lists without a cost if the metrics are forbidden', async () => {
     const { code, stdout, stderr } = await run('get', 'nodes', '-o', 'name', '--context=reader');
     expect([code, stdout]).toEqual([0, 'node/rack-1\n']);
-    expect(stderr).toMatch(/cost unknown: .*403 Forbidden/);
+    expect(stderr).toContain('cost unknown: this user may not read /metrics');
   });
 
   it.each([

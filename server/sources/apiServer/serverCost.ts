@@ -4,7 +4,7 @@ import { readScrape, type ReadScrape } from '../../metrics/scrape/readScrape';
 import { metricsReport, type CacheRow, type EtcdRow } from '../../metrics/scrape/report';
 import { ScrapeError } from '../../metrics/scrape/scrapeReader';
 import type { ListTarget } from '../../lists/targets/target';
-import { ClusterError } from './client/errors';
+import { ClusterError, StatusError } from './client/errors';
 import type { GetPath } from './client/kubectl';
 
 export interface ServerCost {
@@ -52,7 +52,8 @@ async function tryScrape(get: GetPath, options: ReadScrape): Promise<Scrape | Un
   } catch (error) {
     options.signal.throwIfAborted();
     if (!(error instanceof ClusterError || error instanceof ScrapeError)) throw error;
-    return { unknown: error.message };
+    const isForbidden = error instanceof StatusError && error.status === 403;
+    return { unknown: isForbidden ? 'this user may not read /metrics' : error.message };
   }
 }
 
