@@ -102,7 +102,7 @@ export class SourceCommands {
 
   private async listContext(row: unknown): Promise<void> {
     const { connections, panel, explorer } = this.services;
-    const source = await this.chooseContext(row, 'List resources of a context');
+    const source = await this.chooseContext(row, 'Open kubeconfig context');
     if (source === undefined) return;
     await connections.ensureOpen(source);
     const { resource } = (row ?? {}) as { readonly resource?: unknown };
