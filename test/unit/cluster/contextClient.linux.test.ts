@@ -336,7 +336,9 @@ describe('the kubeconfig', () => {
 
   it('does not quote a broken file', async () => {
     write('.kube/config', 'users: [token: "hunter2');
-    await expect(open()()).rejects.toThrow(/^\S+ cannot be read as a kubeconfig, and kubectl was/);
+    await expect(open()()).rejects.toThrow(
+      /^\S+ cannot be read as a kubeconfig \(line 1\), and kubectl was/,
+    );
   });
 });
 
@@ -484,6 +486,11 @@ describe.skipIf(certificatesMissing())('over TLS', () => {
       expect(requests).toEqual([]);
     },
   );
+
+  it('points to the certificate authority if it does not know the signer', async () => {
+    await serveTls({}, whoAmI, { 'certificate-authority': certificates.wrongCa });
+    await expect(open()()).rejects.toThrow("(check the cluster's certificate-authority)");
+  });
 
   it('runs a plugin once, on the first read, and shows its prompt', async () => {
     const logins = plugin({ token: 'abc' }, 'printf "$GREETING $KUBERNETES_EXEC_INFO" >&2');

@@ -38,6 +38,8 @@ const CREDENTIAL_ERRORS: ReadonlyMap<string, string> = new Map([
   ['ERR_INVALID_CHAR', 'the token or user name has a line break or another invalid character'],
 ]);
 
+const UNKNOWN_CA = /SELF_SIGNED_CERT|UNABLE_TO_VERIFY_LEAF|UNABLE_TO_GET_ISSUER/;
+
 const text = v.fallback(v.string(), '');
 const StatusBody = v.pipe(
   v.string(),
@@ -147,7 +149,10 @@ export class HttpTransport {
     }
     const known = NETWORK_ERRORS.get(cause.code ?? '');
     const proxy = this.settings.proxyUrl === '' ? '' : ' through its proxy';
-    const why = known ?? cellText(cause.message.trim());
+    const hint = UNKNOWN_CA.test(cause.code ?? '')
+      ? " (check the cluster's certificate-authority)"
+      : '';
+    const why = known ?? cellText(cause.message.trim()) + hint;
     const message = `${this.cannotRead(path)} from ${this.server.host}${proxy}: ${why}`;
     const isFinal = this.hasAnswered || (known !== undefined && proxy === '');
     return new (isFinal ? ClusterError : NeedsKubectlError)(message, {

@@ -8,7 +8,7 @@ import * as v from 'valibot';
 import { decodeText } from '../../../common/decodedText';
 import { readSmallFile } from '../../../common/smallFile';
 import { cellText } from '../../../common/text/escape';
-import { parseYamlData } from '../../../kube/decode/yamlData';
+import { lineOfOffset, parseYamlData, YamlDataError } from '../../../kube/decode/yamlData';
 import { KubeconfigFileError, NeedsKubectlError } from './errors';
 import type { Environment } from './runProgram';
 
@@ -90,15 +90,16 @@ async function readKubeconfigFile(
   path: string,
   signal: AbortSignal,
 ): Promise<v.InferOutput<typeof KubeconfigFile>> {
+  let text = '';
   try {
-    const text = decodeText(
-      await readSmallFile(path, { signal, pipes: true, largest: MAX_FILE_BYTES }),
-    );
+    text = decodeText(await readSmallFile(path, { signal, pipes: true, largest: MAX_FILE_BYTES }));
     return v.parse(KubeconfigFile, parseYamlData(text)[0]?.data);
-  } catch {
+  } catch (error) {
     signal.throwIfAborted();
     // The parser's message may quote a secret.
-    throw new NeedsKubectlError(`${cellText(path)} cannot be read as a kubeconfig`);
+    const isSyntax = error instanceof YamlDataError && error.kind === 'syntax';
+    const where = isSyntax ? ` (line ${lineOfOffset(text, error.offset)})` : '';
+    throw new NeedsKubectlError(`${cellText(path)} cannot be read as a kubeconfig${where}`);
   }
 }
 
