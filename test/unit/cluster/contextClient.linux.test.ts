@@ -5,7 +5,7 @@ import { connect, createServer as createTcpServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import type { TLSSocket } from 'node:tls';
+import { TLSSocket } from 'node:tls';
 import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
@@ -430,7 +430,9 @@ describe.skipIf(certificatesMissing())('over TLS', () => {
 
   const whoAmI: Handler = ({ headers, socket }, response) =>
     response.end(
-      (socket as TLSSocket).authorized ? 'certificate' : (headers.authorization ?? 'nobody'),
+      socket instanceof TLSSocket && socket.authorized
+        ? 'certificate'
+        : (headers.authorization ?? 'nobody'),
     );
 
   async function serveTls(user: object, handle = whoAmI, cluster: object = {}) {

@@ -166,7 +166,11 @@ export class ContextClient {
     }
   }
 
-  private async *read(path: string, options: GetOptions, call: Call): AsyncGenerator<Uint8Array> {
+  private async *read(
+    path: string,
+    options: GetOptions,
+    call: Call,
+  ): AsyncGenerator<Uint8Array, void> {
     if (this.kubectlWorks) return yield* this.readWithKubectl(path, call);
     let direct: NeedsKubectlError;
     try {
@@ -205,7 +209,7 @@ export class ContextClient {
     return (this.http ??= new HttpTransport(settings, this.options));
   }
 
-  private async *readWithKubectl(path: string, call: Call): AsyncGenerator<Uint8Array> {
+  private async *readWithKubectl(path: string, call: Call): AsyncGenerator<Uint8Array, void> {
     const target = this.target ?? (await this.targeting.join(call));
     try {
       yield* getRaw(target, path, this.forKubectl(call.programs.options));

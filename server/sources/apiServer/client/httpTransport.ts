@@ -71,7 +71,7 @@ export class HttpTransport {
   }
 
   /** Throws `ClusterError`. */
-  async *get(path: string, options: GetOptions, call: Call): AsyncGenerator<Uint8Array> {
+  async *get(path: string, options: GetOptions, call: Call): AsyncGenerator<Uint8Array, void> {
     const { signal } = call.deadline;
     const { accept = 'application/json, */*', newConnection = false } = options;
     const now = this.options.clock.now();
