@@ -5,7 +5,7 @@ import { connect, createServer as createTcpServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import type { TLSSocket } from 'node:tls';
+import { TLSSocket } from 'node:tls';
 import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
@@ -336,7 +336,9 @@ describe('the kubeconfig', () => {
 
   it('does not quote a broken file', async () => {
     write('.kube/config', 'users: [token: "hunter2');
-    await expect(open()()).rejects.toThrow(/^\S+ cannot be read as a kubeconfig, and kubectl was/);
+    await expect(open()()).rejects.toThrow(
+      /^\S+ cannot be read as a kubeconfig \(line 1\), and kubectl was/,
+    );
   });
 });
 
@@ -428,7 +430,9 @@ describe.skipIf(certificatesMissing())('over TLS', () => {
 
   const whoAmI: Handler = ({ headers, socket }, response) =>
     response.end(
-      (socket as TLSSocket).authorized ? 'certificate' : (headers.authorization ?? 'nobody'),
+      socket instanceof TLSSocket && socket.authorized
+        ? 'certificate'
+        : (headers.authorization ?? 'nobody'),
     );
 
   async function serveTls(user: object, handle = whoAmI, cluster: object = {}) {
@@ -484,6 +488,11 @@ describe.skipIf(certificatesMissing())('over TLS', () => {
       expect(requests).toEqual([]);
     },
   );
+
+  it('points to the certificate authority if it does not know the signer', async () => {
+    await serveTls({}, whoAmI, { 'certificate-authority': certificates.wrongCa });
+    await expect(open()()).rejects.toThrow("(check the cluster's certificate-authority)");
+  });
 
   it('runs a plugin once, on the first read, and shows its prompt', async () => {
     const logins = plugin({ token: 'abc' }, 'printf "$GREETING $KUBERNETES_EXEC_INFO" >&2');
