@@ -96,7 +96,24 @@ export interface Diagnostic {
   readonly fixes: readonly CodeAction[];
   /** A sentence to show before the message. */
   readonly advice?: string | undefined;
+  /** For errors that still let the request be explained. */
+  readonly reason?: ErrorReason;
 }
+
+export type ErrorReason =
+  /** The API server answers 404, and the message is ours. */
+  | 'notFound'
+  /** A valid request that we do not run, such as a delete. */
+  | 'notRun'
+  /** The objects are not in etcd. */
+  | 'notStored'
+  /** etcd only counts keys. */
+  | 'countOnly';
+
+export const withReason = (reason: ErrorReason, found: Diagnostic): Diagnostic => ({
+  ...found,
+  reason,
+});
 
 export function diagnostic(
   code: DiagnosticCode,
@@ -106,6 +123,9 @@ export function diagnostic(
 ): Diagnostic {
   return { code, message, span, fixes };
 }
+
+export const notFound = (why: string, span: Span, fixes: readonly CodeAction[] = []): Diagnostic =>
+  withReason('notFound', diagnostic('request', `The API server answers 404: ${why}`, span, fixes));
 
 // Limits the number of diagnostics.
 

@@ -9,6 +9,8 @@ import { etcdVerdict } from '../reports/explain/etcdVerdict';
 import { explain } from '../reports/explain/explain';
 import { measureList } from '../reports/explain/measure';
 import { isFork, likelyPath, type Explanation, type Trail } from '../reports/explain/model';
+import { whyNoResource, whyNotStored } from '../reports/explain/notAList';
+import { asSentence } from '../common/text/sentences';
 import { resourceOf, type RequestedResource } from '../reports/explain/parseRequest';
 import {
   branchText,
@@ -64,6 +66,8 @@ function askedBy(
 ): ExplainRequest {
   const request = requestOf(query, follow);
   if (request.resource === '') throw new RequestError({ kind: 'noResource' });
+  const why = whyNoResource(request.resource) ?? whyNotStored(request.resource);
+  if (why !== undefined) throw badRequest(asSentence(why));
   const asked = withFileContext(explainRequestOf(request), inFile);
   return { ...asked, ...knownResource(request.resource, connection) };
 }

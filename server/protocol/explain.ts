@@ -29,7 +29,8 @@ export const ExplainParams = record({
 });
 export type ExplainParams = TypeOf<typeof ExplainParams>;
 
-export type ServedBy = 'watchCache' | 'etcdPages' | 'etcdStream' | 'etcdKey' | 'refused';
+export type ServedBy =
+  'watchCache' | 'etcdPages' | 'etcdStream' | 'etcdKey' | 'etcdCount' | 'otherServer' | 'refused';
 
 export interface ChainStep {
   /** Its letter in docs/rules.md. */

@@ -3,6 +3,7 @@ import { Command, Option, type CommanderError } from 'commander';
 import { gatesOf } from '../../store/cache/versions/gates';
 import { NEWEST_VERSION } from '../../store/cache/versions/version';
 import { shellWord } from '../../common/shellWord';
+import { startsAddress, startsCommand } from '../../language/query/requestStart';
 import type { Environment } from '../context';
 import { usageError } from '../exit';
 import { namespaceOf, oneOf } from './choice';
@@ -88,9 +89,11 @@ export function explainPlan(
   };
 }
 
-/** Whether this is a kubectl, GET or list query, which has its own flags. */
-function isWritten([first = '']: readonly string[]): boolean {
-  return /^(?:kubectl|GET|list)(?:\s|$)/.test(first);
+/** Whether the words are a request that standard input could hold too. */
+function isWritten(words: readonly string[]): boolean {
+  const [first = ''] = words;
+  if (startsCommand(words.join(' ')) || startsAddress(first)) return true;
+  return /\s/.test(first.trim()) && !first.startsWith('/') && !FILE.test(first);
 }
 
 const FILE = /\.(?:etcdlist|ya?ml|json)$/i;
@@ -132,9 +135,9 @@ function refuseOwnFlags(words: readonly string[]): void {
   throw usageError(`put the flags of explain before the query: ${command}`);
 }
 
-/** Quotes the words again, except in a GET path. The first may be a whole query. */
+/** Quotes the words again, except in an address. The first may be a whole query. */
 function written([first = '', ...others]: readonly string[]): string {
-  return [first, ...(first === 'GET' ? others : others.map(shellWord))].join(' ');
+  return [first, ...(startsAddress(first) ? others : others.map(shellWord))].join(' ');
 }
 
 interface SplitWords {
@@ -149,7 +152,7 @@ function splitFlags(words: readonly string[]): SplitWords {
     return { after, rest: rest[0] === 'get' ? rest.slice(1) : rest };
   }
   // Without quotes around these queries, flags such as -o and -n belong to them.
-  const ownsFlags = words[0] === 'kubectl' || words[0] === 'list';
+  const ownsFlags = startsCommand(words.join(' ')) && !/\s/.test(words[0] ?? '');
   return ownsFlags ? { after: {}, rest: words } : parseFlags(words, addFlags);
 }
 

@@ -22,6 +22,8 @@ const SERVED: Readonly<Record<ShownGroup['way'], string>> = {
   etcdPages: 'etcd',
   etcdStream: 'etcd',
   etcdKey: 'etcd',
+  etcdCount: 'etcd',
+  otherServer: 'another server',
   refused: 'refused',
 };
 

@@ -10,6 +10,9 @@ import {
 } from '../../reports/explain/explainRequest';
 import { explain } from '../../reports/explain/explain';
 import type { Explanation } from '../../reports/explain/model';
+import { notAList, whyNoResource, whyNotStored } from '../../reports/explain/notAList';
+import { requestLine } from '../../reports/explain/requestText';
+import { findResource, KNOWN_ROOTS } from '../../kube/resources/resources';
 import { refusedQuery } from '../../reports/explain/refusedQuery';
 import { openQueries } from '../../language/openDocument';
 import { DIAGNOSTICS, type Diagnostic } from '../../language/diagnostics';
@@ -21,7 +24,7 @@ import { interruptible } from '../interruptible';
 import { lintText } from '../lint/text';
 import { readQueryFile } from '../run/readQueryFile';
 import { chosenNames } from '../run/selectQueries';
-import { shownName } from '../readText';
+import { shownName, STDIN } from '../readText';
 
 export interface Explained {
   /** Empty where it has none. */
@@ -42,11 +45,12 @@ export async function explainedQueries(
 ): Promise<Explained[]> {
   const { subject } = plan;
   if (subject.kind === 'list') {
-    const asked = explainRequestOf(subject.request);
+    const asked = checked(explainRequestOf(subject.request));
     return [explainedList(asked, await facts())];
   }
-  const file = subject.kind === 'file' ? subject.file : 'query.etcdlist';
-  const text = subject.kind === 'file' ? await readQueryFile(file, context) : subject.text;
+  const file = subject.kind === 'file' ? subject.file : STDIN;
+  const read = subject.kind === 'file' ? await readQueryFile(file, context) : subject.text;
+  const text = file === STDIN ? withListWord(read) : read;
   const name = subject.kind === 'file' ? shownName(file) : 'the query';
   const options = { namespace: plan.namespace, root: plan.connection.root };
   const check = (): ((known: ServerFacts) => Explained)[] => {
@@ -58,18 +62,34 @@ export async function explainedQueries(
       return (known) => ({ ...explainBy(known), name: query.name ?? '' });
     });
   };
-  const checked = await interruptible(check, context.signal, text.length);
+  const explainers = await interruptible(check, context.signal, text.length);
   const known = await facts();
-  return mapInTurns(checked, (explainBy) => explainBy(known), context);
+  return mapInTurns(explainers, (explainBy) => explainBy(known), context);
 }
 
-const explainedList = (asked: ExplainRequest, facts: ServerFacts): Explained => ({
-  name: '',
-  explanation: explain(asked, facts),
-  facts,
-  asked,
-  explain: (other) => explain(other, facts),
-});
+/** One line such as `pods -l app=web` or `/registry/pods/` means what it means as arguments. */
+function withListWord(text: string): string {
+  const line = text.trim();
+  const [word = ''] = line.split(/\s/, 1);
+  const isPrefix = KNOWN_ROOTS.some((root) => word.startsWith(root));
+  const isResource = /^[\w.-]+$/.test(word) && findResource(word) !== undefined;
+  return (isPrefix || isResource) && !line.includes('\n') ? `list ${line}` : text;
+}
+
+function checked(asked: ExplainRequest): ExplainRequest {
+  const why = whyNoResource(asked.resource);
+  if (why !== undefined) throw usageError(why);
+  return asked;
+}
+
+function explainedList(asked: ExplainRequest, facts: ServerFacts): Explained {
+  const why = whyNotStored(asked.resource);
+  if (why !== undefined) {
+    return { name: '', facts, explanation: notAList(requestLine(asked), 'otherServer', why) };
+  }
+  const explanation = explain(asked, facts);
+  return { name: '', explanation, facts, asked, explain: (other) => explain(other, facts) };
+}
 
 function chosenQueries(document: QueryDocument, names: readonly string[], file: string): Query[] {
   const queries = document.queries();
@@ -91,9 +111,15 @@ function explainQuery(
   text: string,
   { name, context }: Said,
 ): (facts: ServerFacts) => Explained {
-  const { request, sent, span, anchor } = query;
-  if (request !== undefined) return (facts) => explainedList(explainRequestOfQuery(request), facts);
-  const errors = errorsOf(diagnostics, query);
+  const { sent, span, anchor } = query;
+  const all = query.request === undefined ? errorsOf(diagnostics, query) : [];
+  // Nothing is run here, so a watch or a delete is no error.
+  const errors = all.filter(({ reason }) => reason !== 'notRun');
+  const request = query.request ?? (all.length > 0 && errors.length === 0 ? sent : undefined);
+  if (request !== undefined) {
+    const asked = checked(explainRequestOfQuery(request));
+    return (facts) => explainedList(asked, facts);
+  }
   const shown = text.slice(anchor.start, Math.min(span.end, anchor.start + LONGEST_LINE));
   const [line = ''] = shown.split(/[\r\n]/, 1);
   const written = { line: maskSecrets(line), errors, ...(sent && { sent }) };

@@ -16,7 +16,13 @@ import { decodeContinue, TokenError } from '../../store/continueToken';
 import { StoreError } from '../../store/errors';
 import { requestProblems, type RequestProblem } from '../../store/requestOptions';
 import { parseRequestedVersion } from '../../store/resourceVersion';
-import { DIAGNOSTICS, diagnostic, type Diagnostic, type CodeAction } from '../diagnostics';
+import {
+  DIAGNOSTICS,
+  diagnostic,
+  notFound,
+  type Diagnostic,
+  type CodeAction,
+} from '../diagnostics';
 import { goParseInt } from '../goNumbers';
 import type { SelectorTarget, SelectorInfo, SelectorRequirement } from '../model';
 import {
@@ -258,6 +264,19 @@ function toQueryRequest(
     ...(mayBeMissing === true && parts.named ? { mayBeMissing } : {}),
     ...(cluster && { cluster }),
     watch,
+    ...remarksOf(request),
+  };
+}
+
+function remarksOf(request: ParsedRequest): Partial<QueryRequest> {
+  const { unknown, hasReadEtcd, deleteCollection, followedBy, options } = request;
+  const events = options.get('sendInitialEvents');
+  return {
+    ...(unknown && { unknown }),
+    ...(hasReadEtcd && { hasReadEtcd }),
+    ...(deleteCollection && { deleteCollection }),
+    ...(followedBy && { followedBy }),
+    ...(events && isTrue(options.get('watch')) && { sendInitialEvents: isTrue(events) }),
   };
 }
 
@@ -316,7 +335,7 @@ function notNamespaced(
       anchor,
     );
   }
-  return diagnostic('request', `The API server answers 404: ${name} are not namespaced.`, anchor);
+  return notFound(`${name} are not namespaced.`, anchor);
 }
 
 function checkNamespaceName(namespace: string, span: OptionValue['anchor']): Diagnostic[] {
@@ -364,8 +383,8 @@ export function checkName(
     diagnostics.push(diagnostic(isPath ? 'request' : 'query', message, name.anchor));
   }
   if (isPath && target?.namespaced === true && namespace === '') {
-    const message = `The API server answers 404: ${cellText(target.name)} are namespaced, so the path needs a namespace.`;
-    diagnostics.push(diagnostic('request', message, name.anchor));
+    const message = `${cellText(target.name)} are namespaced, so the path needs a namespace.`;
+    diagnostics.push(notFound(message, name.anchor));
   }
   return `metadata.name=${escapeFieldValue(text)}`;
 }

@@ -1,7 +1,7 @@
 /** What `kubectl get` and `list` share: flags, shell diagnostics and the word at the cursor. */
 import { FILTERS } from '../../common/listFilters';
 import type { Span } from '../../kube/selectors';
-import { diagnostic, type Diagnostic, type CodeAction } from '../diagnostics';
+import { diagnostic, withReason, type Diagnostic, type CodeAction } from '../diagnostics';
 import { goParseBool } from '../goNumbers';
 import type { CompletionChoice } from '../model';
 import {
@@ -12,6 +12,7 @@ import {
   type FlagUse,
   type ParsedFlags,
 } from '../shell/flags';
+import { WATCH_FLAGS } from '../shell/kubectlFlags';
 import { pastedTextDiagnostics } from '../shell/pastedText';
 import type { ShellCommand, ShellProblemKind } from '../shell/splitCommand';
 import { encodingOf, wordPart, type ShellWord } from '../shell/words';
@@ -213,7 +214,9 @@ export class FlagUses {
     return [...this.last.values()].flatMap((use) => {
       if (use.flag.value === 'switch' && !this.isOn(use.flag.name)) return [];
       if (use.flag.effect === 'noEffect') return [diagnostic('idle-flag', use.flag.why, use.name)];
-      return use.flag.effect === 'refused' ? [diagnostic('query', use.flag.why, use.name)] : [];
+      if (use.flag.effect !== 'refused') return [];
+      const error = diagnostic('query', use.flag.why, use.name);
+      return [WATCH_FLAGS.includes(use.flag.name) ? withReason('notRun', error) : error];
     });
   }
 }

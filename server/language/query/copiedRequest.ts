@@ -12,7 +12,8 @@ import type { ShellWord } from '../shell/words';
 import { documentSpan, MappedTextBuilder, sliceText, type MappedText } from '../text/mappedText';
 import { parseEtcdRequest } from './etcdRequest';
 import { appendAddress } from './getRequest';
-import type { ParsedRequestAndEnd } from './parsedRequest';
+import { asDelete, type ParsedRequestAndEnd } from './parsedRequest';
+import { withTraceOptions } from './traceOptions';
 import { parseUrlRequest } from './urlRequest';
 
 /** A request of a log, or an address in it. */
@@ -33,6 +34,8 @@ const FOUND = new RegExp([...ADDRESSES, CURL.source].join('|'), 'g');
 
 const READS = /^(?:get|list|watch|)$/i;
 
+const DELETES = /^delete(?:collection)?$/i;
+
 /** More are hardly copied by hand. */
 const MOST_REQUESTS = 1000;
 
@@ -45,18 +48,17 @@ export function parseCopiedRequest(
   const copied = text.slice(start, limit);
   const found = [...requestsIn(copied, text, start, limit)];
   const lists = found.filter(({ url, verb }) => READS.test(verb) && hasApiPath(url.text));
-  const chosen = lists[0] ?? found[0];
+  const chosen = lists[0] ?? found.find(({ verb }) => DELETES.test(verb)) ?? found[0];
   if (chosen === undefined) {
     const request = parseEtcdRequest(text, start, limit);
     return request && { request, end: limit };
   }
   const span = documentSpan(chosen.url);
-  const request = parseUrlRequest(chosen.url, { form: 'get', anchor: span, span });
-  const diagnostics = [
-    ...request.diagnostics,
-    ...(lists.length === 0 ? notARead(chosen, span) : otherRequests(chosen, lists)),
-  ];
-  return { request: { ...request, diagnostics }, end: limit };
+  const parsed = parseUrlRequest(chosen.url, { form: 'get', anchor: span, span });
+  const request = withTraceOptions(parsed, text, span.start, limit);
+  const more = lists.length === 0 ? notARead(chosen, span) : otherRequests(chosen, lists);
+  if (DELETES.test(chosen.verb)) return { request: asDelete(request, more), end: limit };
+  return { request: { ...request, diagnostics: [...request.diagnostics, ...more] }, end: limit };
 }
 
 /** Whether a text that begins as YAML or JSON is a copied request. */

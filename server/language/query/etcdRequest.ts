@@ -1,5 +1,6 @@
 /** Parses the range that etcd or a trace of the API server's storage names in a log line. */
-import { diagnostic, type Diagnostic } from '../diagnostics';
+import { cellText } from '../../common/text/escape';
+import { diagnostic, withReason, type Diagnostic } from '../diagnostics';
 import { documentSpan, MappedTextBuilder, verbatimText, type MappedText } from '../text/mappedText';
 import type { OptionValue, ParsedRequest, RequestOption } from './parsedRequest';
 
@@ -20,6 +21,9 @@ export function parseEtcdRequest(
   if (range !== null) {
     const [whole, key = '', , end, options = ''] = range;
     const at = start + range.index + whole.indexOf('"') + 1;
+    if (/\bcount_only:true/.test(options)) {
+      return listOf(verbatimText(key, at), new Map(), [onlyCounts(key, at)]);
+    }
     const prefix = end === undefined ? undefined : prefixBefore(end);
     const optionsAt = start + range.index + whole.length - options.length;
     return prefix !== undefined && key.startsWith(prefix)
@@ -39,7 +43,7 @@ export function parseEtcdRequest(
   builder.appendVerbatim(path, at);
   const optionsAt = start + trace.index + whole.length - rest.length;
   const prefix = builder.build(at + path.length, undefined);
-  return listOf(prefix, optionsIn(text, optionsAt, rest), []);
+  return { ...listOf(prefix, optionsIn(text, optionsAt, rest), []), unknown: ['selectors'] };
 }
 
 /** A range ends before the prefix with its last character raised by one. */
@@ -64,6 +68,11 @@ function startsLater(key: string, prefix: string, at: number): Diagnostic[] {
   if (key === prefix) return [];
   const message = 'The whole prefix is read: this request began at a later key.';
   return [diagnostic('no-effect', message, { start: at, end: at + key.length })];
+}
+
+function onlyCounts(key: string, at: number): Diagnostic {
+  const message = `This is a count of the keys at ${cellText(key)}, not a list: it reads no object.`;
+  return withReason('countOnly', diagnostic('query', message, { start: at, end: at + key.length }));
 }
 
 function notAList(key: string, at: number): Diagnostic {

@@ -5,9 +5,9 @@
  */
 import { cellText } from '../../common/text/escape';
 import type { Span } from '../../kube/selectors';
-import { diagnostic, type Diagnostic } from '../diagnostics';
+import { diagnostic, withReason, type Diagnostic } from '../diagnostics';
 import { goParseIntLiteral } from '../goNumbers';
-import { GET_FLAGS } from '../shell/kubectlFlags';
+import { DELETE_FLAGS, GET_FLAGS } from '../shell/kubectlFlags';
 import { splitShell } from '../shell/splitCommand';
 import { type ShellWord, wordPart } from '../shell/words';
 import { type MappedText, trimText } from '../text/mappedText';
@@ -21,13 +21,14 @@ import {
   withoutUncertain,
   type Command,
 } from './commandRequest';
-import type {
-  ParsedRequest,
-  ParsedRequestAndEnd,
-  RequestedResource,
-  RequestOption,
-  RequestOptions,
-  OptionValue,
+import {
+  asDelete,
+  type ParsedRequest,
+  type ParsedRequestAndEnd,
+  type RequestedResource,
+  type RequestOption,
+  type RequestOptions,
+  type OptionValue,
 } from './parsedRequest';
 import { joinReferences } from './references';
 import { parseUrlRequest } from './urlRequest';
@@ -40,7 +41,9 @@ const DEFAULT_CHUNK_SIZE = 500n;
 /** Reads the request whose first word, `kubectl`, stands at this offset. */
 export function parseKubectlGet(text: string, start: number, limit: number): ParsedRequestAndEnd {
   const { shell, diagnostics: split } = joinReferences(text, splitShell(text, start, limit));
-  const read = parseCommand(text, shell, GET_FLAGS);
+  const asGet = parseCommand(text, shell, GET_FLAGS);
+  const isDelete = asGet.operands[0]?.text.text === 'delete';
+  const read = isDelete ? parseCommand(text, shell, DELETE_FLAGS) : asGet;
   const [verb, ...operands] = read.operands;
   const [first] = shell.words;
   const keywords = [first, verb].filter((word) => word !== undefined);
@@ -50,7 +53,7 @@ export function parseKubectlGet(text: string, start: number, limit: number): Par
     ...shellDiagnostics(text, shell),
     ...split,
     ...read.diagnostics,
-    ...checkVerb(verb, anchor),
+    ...(isDelete ? [] : checkVerb(verb, anchor)),
     ...uses.diagnostics,
     ...uses.effectDiagnostics(),
   ];
@@ -59,7 +62,8 @@ export function parseKubectlGet(text: string, start: number, limit: number): Par
   const hasCleanWords = splitsCleanly(text, shell);
   const parts = { command, uses, diagnostics, span, anchor, hasCleanWords };
   const raw = uses.get('raw')?.value;
-  const request = raw === undefined ? listRequest(parts) : rawRequest(parts, raw);
+  const listed = raw === undefined ? listRequest(parts) : rawRequest(parts, raw);
+  const request = isDelete ? deleteRequest(listed, uses, checkVerb(verb, anchor)) : listed;
   return { request: { ...request, cluster: uses.cluster() }, end: shell.comment?.end ?? shell.end };
 }
 
@@ -82,6 +86,26 @@ function checkVerb(verb: ShellWord | undefined, anchor: Span): Diagnostic[] {
   return [
     diagnostic('query', message, verb.span, [{ title: 'Change to get', edits, isPreferred: true }]),
   ];
+}
+
+/** kubectl lists without a limit and deletes one by one. Only `--raw` deletes a collection. */
+function deleteRequest(
+  listed: ParsedRequest,
+  uses: FlagUses,
+  errors: readonly Diagnostic[],
+): ParsedRequest {
+  const { resource, options, diagnostics } = listed;
+  const selects = uses.isOn('all') || options.has('labelSelector') || options.has('fieldSelector');
+  if (resource?.kind !== 'word' || resource.name !== undefined || !selects) {
+    return asDelete(listed, errors);
+  }
+  return {
+    ...listed,
+    pageSize: 0n,
+    paging: 'one',
+    followedBy: 'deletes',
+    diagnostics: [...diagnostics, ...errors.map((error) => withReason('notRun', error))],
+  };
 }
 
 function listRequest({
@@ -112,6 +136,7 @@ function listRequest({
     paging: chunk > 0n && !isNamed ? 'toEnd' : 'one',
     readMode: 'auto',
     skipUnreadable: false,
+    ...((uses.isOn('watch') || uses.isOn('watch-only')) && { followedBy: 'watch' }),
     ...(uses.isOn('ignore-not-found') ? { mayBeMissing: true } : {}),
     diagnostics,
     semanticTokens: [

@@ -13,8 +13,22 @@ export type ContinueSource =
   /** The token that the last list of an earlier query ended with; `index` counts the queries. */
   | { readonly kind: 'query'; readonly name: string; readonly index: number };
 
+export type UnknownOption = 'limit' | 'selectors' | 'resourceVersion';
+
+/** What a copied log line or a command shows besides the options of a list. */
+export interface RequestRemarks {
+  /** Options that the input does not show. Their values in the request are placeholders. */
+  readonly unknown?: readonly UnknownOption[];
+  /** A trace shows that etcd served it. */
+  readonly hasReadEtcd?: true;
+  /** A DELETE of a collection: the API server lists the objects first. */
+  readonly deleteCollection?: boolean;
+  /** What kubectl does after the list. */
+  readonly followedBy?: 'watch' | 'deletes';
+}
+
 /** One request of a query file. Texts are decoded. */
-export interface QueryRequest extends Required<Filters> {
+export interface QueryRequest extends Required<Filters>, RequestRemarks {
   /** As kubectl names it, such as `pods` or `deployments.apps`; a prefix of keys begins with a slash. */
   readonly resource: string;
   /** Empty for all namespaces, and for a resource that is known to have none. */
@@ -35,6 +49,8 @@ export interface QueryRequest extends Required<Filters> {
   readonly cluster?: NamedCluster;
   /** It is written as a watch: what is run is its initial list. */
   readonly watch: boolean;
+  /** Absent unless a watch states it. */
+  readonly sendInitialEvents?: boolean;
 }
 
 /** The values of `--context` and, if it is given with it, `--kubeconfig`. */

@@ -1,12 +1,12 @@
 /** A request as it is written, before it is checked. */
 import type { FilterName } from '../../common/listFilters';
 import type { Span } from '../../kube/selectors';
-import type { Diagnostic } from '../diagnostics';
+import { withReason, type Diagnostic } from '../diagnostics';
 import { isTrueParameter } from '../goNumbers';
 import type { CompletionChoice } from '../model';
 import type { TextEncoding } from '../text/encodeText';
 import { type MappedText, documentSpan } from '../text/mappedText';
-import type { SemanticToken, QueryForm, QueryRequest } from './model';
+import type { SemanticToken, QueryForm, QueryRequest, RequestRemarks } from './model';
 
 /** A value and where it is stated. */
 export interface OptionValue {
@@ -63,7 +63,7 @@ export interface WordAtCursor {
   readonly suffix?: string;
 }
 
-export interface ParsedRequest {
+export interface ParsedRequest extends RequestRemarks {
   readonly form: QueryForm;
   readonly anchor: Span;
   /** From its first character to its last. */
@@ -92,6 +92,16 @@ export interface ParsedRequestAndEnd {
   readonly request: ParsedRequest;
   /** The offset after the request. */
   readonly end: number;
+}
+
+/** `errors` keep it from being run. A DELETE of a collection can still be explained. */
+export function asDelete(request: ParsedRequest, errors: readonly Diagnostic[]): ParsedRequest {
+  const { resource, diagnostics } = request;
+  if (resource?.kind !== 'path' || resource.name !== undefined) {
+    return { ...request, diagnostics: [...diagnostics, ...errors] };
+  }
+  const notRun = errors.map((error) => withReason('notRun', error));
+  return { ...request, deleteCollection: true, diagnostics: [...diagnostics, ...notRun] };
 }
 
 /** For an empty value, the span of its flag or key. */

@@ -19,7 +19,8 @@ import { parseKubectlGet } from './kubectlRequest';
 import { parseListCommand } from './listRequest';
 import type { SemanticToken, Query, QueryDocument, QuerySymbol } from './model';
 import { MAX_FILE_LENGTH, MAX_REQUEST_LENGTH, MAX_BLOCKS, type QueryFileOptions } from './options';
-import type { ParsedRequestAndEnd } from './parsedRequest';
+import { asDelete, type ParsedRequestAndEnd } from './parsedRequest';
+import { BEFORE_KUBECTL } from './requestStart';
 import { commentTokens, sortTokens } from './semanticTokens';
 
 export class QueryFile implements QueryDocument {
@@ -176,10 +177,6 @@ function firstLineEnd(text: string, start: number, limit: number): number {
   return limit;
 }
 
-/** Variables and programs that run kubectl, such as k3s, up to the name of kubectl or oc. */
-const BEFORE_KUBECTL =
-  /^(?:[A-Za-z_]\w*=[^\s'"]*[ \t]+|(?:sudo|k3s|rke2|microk8s)[ \t]+)*(?=(?:[\w.~:\\/-]*[\\/])?(?:kubectl|oc)(?:\.exe)?(?:[ \t\\]|$))/;
-
 function parseRequest(
   text: string,
   start: number,
@@ -189,6 +186,12 @@ function parseRequest(
   const line = text.slice(start, Math.min(lineEnd, start + 200));
   const [word = ''] = line.split(/[ \t\\]/, 1);
   if (word === 'list') return parseListCommand(text, start, end);
+  if (/^DELETE[ \t]+(?:\/|https?:)/.test(line)) {
+    const read = parseGetRequest(text, start + word.length, end);
+    const { anchor, diagnostics } = unknownStart(text, start, lineEnd);
+    const request = { ...read.request, anchor };
+    return { ...read, request: asDelete(request, diagnostics) };
+  }
   const before = BEFORE_KUBECTL.exec(line)?.[0];
   if (before !== undefined) return parseKubectlGet(text, start + before.length, end);
   return startsGetRequest(line)

@@ -16,7 +16,7 @@ import {
   resourceOfPrefix,
 } from '../../kube/resources/resources';
 import { nearestText, suggestResources } from '../../kube/resources/suggest';
-import { type Diagnostic, diagnostic, type CodeAction } from '../diagnostics';
+import { type Diagnostic, diagnostic, notFound, withReason, type CodeAction } from '../diagnostics';
 import type { CustomResourcesByName } from '../knownResources';
 import type { SelectorTarget } from '../model';
 import {
@@ -211,6 +211,13 @@ const NOT_STORED: ReadonlySet<string> = new Set([
   'pods.metrics.k8s.io',
 ]);
 
+/** Resource, custom and external metrics: aggregated servers answer for them, and store nothing. */
+const isMetricsGroup = (group: string): boolean => /(?:^|\.)metrics\.k8s\.io$/.test(group);
+
+/** For a name such as `pods.metrics.k8s.io`. */
+export const isNotStored = (resource: string): boolean =>
+  NOT_STORED.has(resource) || isMetricsGroup(resource);
+
 /** Undefined with a diagnostic where an API server would know no such resource, or stores none. */
 export function resolvePathResource(
   target: PathResource,
@@ -227,13 +234,15 @@ export function resolvePathResource(
     return builtInResource({ resource: builtIn, version: known });
   }
   const name = qualifiedName({ group, resource: word });
-  if (NOT_STORED.has(name)) {
-    const message = `etcd does not store ${name}: the API server or an aggregated server computes them.`;
-    diagnostics.push(diagnostic('query', message, documentSpan(resource.text)));
-    return undefined;
-  }
   const isBuiltInGroup = !group.includes('.') || DOTTED_GROUPS.has(group);
   const custom = isBuiltInGroup ? undefined : customResource(group, word);
+  // The name of an external metric can be any text.
+  if (NOT_STORED.has(name) || (custom === undefined && isMetricsGroup(group))) {
+    const message = `etcd does not store ${cellText(name)}: the API server or an aggregated server computes them.`;
+    const error = diagnostic('query', message, documentSpan(resource.text));
+    diagnostics.push(withReason('notStored', error));
+    return undefined;
+  }
   if (custom !== undefined) return resolveCustomResource(target, options);
   diagnostics.push(unknownPathResource(target));
   return undefined;
@@ -283,8 +292,7 @@ function unknownPathResource({ group, resource }: PathResource): Diagnostic {
     isPreferred: i === 0,
   }));
   const where = group === '' ? 'the core group' : `the group ${cellText(group)}`;
-  const message = `The API server answers 404: there is no resource "${cellText(word)}" in ${where}.`;
-  return diagnostic('request', message, span, fixes);
+  return notFound(`there is no resource "${cellText(word)}" in ${where}.`, span, fixes);
 }
 
 // Prefixes of etcd keys.

@@ -3,7 +3,7 @@ import { nearest } from '../../common/nearest';
 import { cellText } from '../../common/text/escape';
 import { BUILT_IN } from '../../kube/resources/resources';
 import type { Span } from '../../kube/selectors';
-import { diagnostic, type Diagnostic, type CodeAction } from '../diagnostics';
+import { diagnostic, notFound, type Diagnostic, type CodeAction } from '../diagnostics';
 import type { CompletionChoice } from '../model';
 import { encodeText, type TextEncoding } from '../text/encodeText';
 import { type MappedText, sliceText, documentSpan, offsetInText } from '../text/mappedText';
@@ -107,7 +107,7 @@ function noResource(url: MappedText, path: Span, anchor: Span): Diagnostic {
   const what = `"${cellText(text)}" is not the path of a resource, such as /api/v1/pods or /apis/apps/v1/namespaces/web/deployments.`;
   const place = url.text === '' ? anchor : visibleSpan(url, path);
   if (OWN_PATHS.test(text)) return diagnostic('query', what, place);
-  return diagnostic('request', `The API server answers 404: ${what}`, place);
+  return notFound(what, place);
 }
 
 /** An empty part is shown on the character before it. */

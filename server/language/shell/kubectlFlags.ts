@@ -15,6 +15,8 @@ import {
   type Flag,
 } from './flags';
 
+export const WATCH_FLAGS: readonly string[] = ['watch', 'watch-only', 'output-watch-events'];
+
 const WATCH = 'Watches are not supported: remove the flag to run the initial list.';
 const FILES = 'Files are not supported: name a resource.';
 
@@ -126,3 +128,17 @@ const ALL_FLAGS: readonly Flag[] = [...GET_FLAGS, ...SHARED_FLAGS];
 export function flagsOfVerb(verb: string): readonly Flag[] {
   return [...(FLAGS_BY_VERB.get(verb) ?? []), ...ALL_FLAGS];
 }
+
+/** Enough of `kubectl delete` to find its list. Upstream: `kubectl/pkg/cmd/delete`. */
+export const DELETE_FLAGS: readonly Flag[] = [
+  ...GET_FLAGS.filter(({ name }) => ![...WATCH_FLAGS, 'chunk-size', 'sort-by'].includes(name)),
+  requestFlag('--all', 'switch', 'Delete all objects'),
+  ignoredFlag('--force', 'switch', 'Delete at once'),
+  ignoredFlag('--now', 'switch', 'Use a grace period of one second'),
+  ignoredFlag('--wait', 'switch', 'Wait until the objects are gone'),
+  ignoredFlag('-i --interactive', 'switch', 'Ask first'),
+  ignoredFlag('--grace-period', 'text', 'Seconds to terminate'),
+  ignoredFlag('--timeout', 'text', 'Time to wait'),
+  ignoredFlag('--cascade', 'text', 'How to delete dependents'),
+  ignoredFlag('--dry-run', 'text', 'Delete nothing'),
+];

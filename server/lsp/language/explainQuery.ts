@@ -11,6 +11,7 @@ import { indexedKeys } from '../../reports/explain/estimateSample';
 import { costLine } from '../../reports/explain/estimateText';
 import { explain } from '../../reports/explain/explain';
 import { likelyPath, type Explanation } from '../../reports/explain/model';
+import { whyNotStored } from '../../reports/explain/notAList';
 import { refusedQuery } from '../../reports/explain/refusedQuery';
 import { mostLikelyText, servedLine } from '../../reports/explain/explanationText';
 import { parseFieldSelector, parseLabelSelector, SelectorError } from '../../kube/selectors';
@@ -145,7 +146,10 @@ export async function hoverQuery(
   const asked = explainRequestOfQuery(query.request);
   const explanation = explain(asked, await parts.facts());
   const cost = costSentence(estimateInIndex(asked, explanation, parts));
-  const value = `${servedLine(explanation)}.${cost} _Explain_ above it tells why.`;
+  const isElsewhere = whyNotStored(asked.resource) !== undefined;
+  const value = isElsewhere
+    ? 'Served by another server: neither etcd nor the watch cache is read.'
+    : `${servedLine(explanation)}.${cost} _Explain_ above it tells why.`;
   return {
     contents: { kind: 'markdown', value },
     range: rangeOf(document, query.anchor),

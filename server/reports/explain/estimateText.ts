@@ -16,6 +16,8 @@ export const WAY_NAMES: Readonly<Record<Way, string>> = {
   etcdPages: 'etcd, pages',
   etcdStream: 'etcd, stream',
   etcdKey: 'etcd, one key',
+  etcdCount: 'etcd, a count',
+  otherServer: 'another server',
   refused: 'refused',
 };
 

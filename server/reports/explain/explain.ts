@@ -9,6 +9,7 @@ import { getFromEtcd } from './get';
 import { explore } from './decisionTree';
 import { likelyPath, waysOf, type Explanation, type Trail } from './model';
 import { parseRequest, resourceOf } from './parseRequest';
+import { remarkNotes } from './remarkNotes';
 import { requestLine } from './requestText';
 import { excerpt } from './excerpt';
 import { nearestResources } from '../../lists/targets/resolveResource';
@@ -19,7 +20,12 @@ export function explain(asked: ExplainRequest, facts: ServerFacts): Explanation 
   return {
     request: requestLine(asked),
     ...serverOf(asked, facts),
-    notes: [...(facts.notes ?? []), ...contradictions(asked, facts, trail), ...notesOf(asked)],
+    notes: [
+      ...(facts.notes ?? []),
+      ...contradictions(asked, facts, trail),
+      ...remarkNotes(asked, likelyPath(trail).end.way),
+      ...notesOf(asked),
+    ],
     trail,
     ...atEtcdOf(asked, facts, trail),
     ...(following && { following }),

@@ -1,5 +1,5 @@
 /** The request to explain, and what is known of the API server. */
-import type { QueryRequest } from '../../language/query/model';
+import type { QueryRequest, RequestRemarks } from '../../language/query/model';
 import { RequestError } from '../../lists/errors';
 import { READ_MODES, type ListRequest } from '../../lists/request';
 import { findResource } from '../../kube/resources/resources';
@@ -12,10 +12,8 @@ import type { CountedLists } from '../facts/contradictions';
 import { ALL_ASSUMED, type Origin, type Origins } from '../facts/origin';
 
 /** One request as a client sends it. */
-export interface ExplainRequest extends Omit<
-  ListRequest,
-  'name' | 'continueToken' | 'skipUnreadable'
-> {
+export interface ExplainRequest
+  extends RequestRemarks, Omit<ListRequest, 'name' | 'continueToken' | 'skipUnreadable'> {
   /** Known for custom resources whose definition was read. */
   readonly namespaced?: boolean;
   /** Storage path of a resource that was looked up, such as `/pods`. */
@@ -26,13 +24,7 @@ export interface ExplainRequest extends Omit<
   readonly watch: boolean;
   /** Of a watch; undefined if the request does not say. */
   readonly sendInitialEvents?: boolean | undefined;
-  /** Deletes the objects that it lists. */
-  readonly deleteCollection?: boolean;
-  /** Options that the input does not show. Their values here are placeholders. */
-  readonly unknown?: readonly UnknownOption[];
 }
-
-export type UnknownOption = 'limit' | 'selectors' | 'resourceVersion';
 
 export type ListStart =
   | { readonly kind: 'beginning' }

@@ -13,6 +13,8 @@ const WAYS: Readonly<Record<Way, string>> = {
   etcdPages: 'by etcd, in pages',
   etcdStream: 'by etcd, as a stream',
   etcdKey: 'by etcd, one key',
+  etcdCount: 'by etcd, as a count',
+  otherServer: 'by another server',
   refused: 'by nobody: it is refused',
 };
 
@@ -77,7 +79,8 @@ function rulesOf({ steps, end }: Trail): string[] {
 }
 
 function section(title: string, trail: Trail | undefined): Paragraph[] {
-  return trail === undefined ? [] : ['', title, ...trailLines(trail)];
+  const isEmpty = trail === undefined || (trail.steps.length === 0 && !isFork(trail.end));
+  return isEmpty ? [] : ['', title, ...trailLines(trail)];
 }
 
 function trailLines({ steps, end }: Trail): Paragraph[] {

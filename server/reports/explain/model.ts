@@ -7,6 +7,10 @@ export type Way =
   | 'etcdStream'
   /** From etcd, one key. */
   | 'etcdKey'
+  /** etcd counts keys, and reads no object. */
+  | 'etcdCount'
+  /** An aggregated API server answers, or the API server computes the objects. */
+  | 'otherServer'
   | 'refused';
 
 export interface Step {

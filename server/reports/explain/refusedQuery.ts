@@ -1,10 +1,12 @@
 /** Explains a query file's query that the API server would refuse. */
 import { cellText } from '../../common/text/escape';
 import { counted } from '../../common/text/numbers';
+import type { Diagnostic } from '../../language/diagnostics';
 import type { Query } from '../../language/query/model';
 import { explainRequestOfQuery, type ServerFacts } from './explainRequest';
 import { explain } from './explain';
 import { likelyPath, type Explanation, type Outcome, type Step } from './model';
+import { notAList } from './notAList';
 import { SOURCES } from './upstreamSources';
 
 export interface WrittenQuery extends Pick<Query, 'sent'> {
@@ -13,7 +15,7 @@ export interface WrittenQuery extends Pick<Query, 'sent'> {
   readonly errors: readonly QueryError[];
 }
 
-export interface QueryError {
+export interface QueryError extends Pick<Diagnostic, 'reason'> {
   readonly code: string;
   /** Upstream's text, if any. */
   readonly message: string;
@@ -24,6 +26,10 @@ export function refusedQuery(
   { line, sent, errors }: WrittenQuery,
   facts: ServerFacts,
 ): Explanation | undefined {
+  const [only] = errors.length === 1 ? errors : [];
+  if (only?.reason === 'countOnly')
+    return notAList('COUNT of etcd keys', 'etcdCount', only.message);
+  if (only?.reason === 'notStored') return notAList(cellText(line), 'otherServer', only.message);
   const refusals = errors.filter(({ code }) => !NO_REQUEST.has(code));
   const [first] = refusals;
   if (first === undefined || refusals.length < errors.length) return undefined;
@@ -59,8 +65,8 @@ function stepOf({ code, message }: QueryError): Step {
 }
 
 /** For an unknown path, the text is ours. */
-function endOf({ message }: QueryError): Outcome {
-  if (message.startsWith('The API server answers')) {
+function endOf({ message, reason }: QueryError): Outcome {
+  if (reason === 'notFound') {
     return { way: 'refused', text: cellText(message) };
   }
   return { way: 'refused', text: 'nothing is read.', refusal: { message } };

@@ -8,7 +8,9 @@ import { resourceOf, type ParsedRequest } from './parseRequest';
 /** `LIST pods in web, labels app=nginx, limit 100`. */
 export function requestLine(asked: ExplainRequest): string {
   const { limit, from, named } = asked;
-  const limitWords = limit > 0n ? `limit ${limit}` : 'no limit';
+  const unknown = (asked.unknown ?? []).map((name) => `${name} unknown`);
+  const noLimit = asked.unknown?.includes('limit') ? '' : 'no limit';
+  const limitWords = limit > 0n ? `limit ${limit}` : noLimit;
   const parts = [
     `${named ? 'GET one of' : 'LIST'} ${excerpt(asked.resource)}${scopeWords(asked)}`,
     ...activeFilters(asked).map(({ label, text }) => stated(label, text)),
@@ -16,6 +18,7 @@ export function requestLine(asked: ExplainRequest): string {
     stated('resourceVersion', asked.resourceVersion),
     stated('match', asked.resourceVersionMatch),
     from.kind === 'beginning' ? '' : 'from a continue token',
+    ...unknown,
   ];
   return parts.filter((part) => part !== '').join(', ');
 }

@@ -1,0 +1,33 @@
+/**
+ * A trace of the API server has the path of a request and never its query. Only the step that reads
+ * etcd shows some options. Upstream: `traceFields` in `endpoints/handlers/trace_util.go`, and
+ * `GetList` in `storage/etcd3`.
+ */
+import { documentSpan, verbatimText } from '../text/mappedText';
+import type { OptionValue, ParsedRequest, RequestOption } from './parsedRequest';
+
+const ETCD_STEP = /"List\(recursive=(?:true|false)\) etcd3"[^\n]*/;
+const OPTION = /,(limit|resourceVersion|resourceVersionMatch|continue):([\w-]+)/g;
+const NEXT_ENTRY = /\n[IWEF]\d{4} /;
+
+/** `at` is the offset of the request's address. Returns other requests than traces unchanged. */
+export function withTraceOptions(
+  request: ParsedRequest,
+  text: string,
+  at: number,
+  limit: number,
+): ParsedRequest {
+  const line = text.slice(text.lastIndexOf('\n', at) + 1, at);
+  const { resource } = request;
+  const isList = resource?.kind === 'path' && resource.name === undefined;
+  if (!isList || !/\bTrace\[\d+\]/.test(line)) return request;
+  const [entry = ''] = text.slice(at, limit).split(NEXT_ENTRY, 1);
+  const step = ETCD_STEP.exec(entry);
+  if (step === null) return { ...request, unknown: ['limit', 'selectors', 'resourceVersion'] };
+  const options = new Map<RequestOption, OptionValue>(request.options);
+  for (const { 0: whole, 1: name, 2: written = '', index } of step[0].matchAll(OPTION)) {
+    const value = verbatimText(written, at + step.index + index + whole.length - written.length);
+    options.set(name as RequestOption, { text: value, anchor: documentSpan(value) });
+  }
+  return { ...request, options, unknown: ['selectors'], hasReadEtcd: true };
+}

@@ -1,0 +1,34 @@
+/** Input that looks like a list of stored objects and is none. */
+import { isNotStored } from '../../language/query/resolveResource';
+import { excerpt } from './excerpt';
+import type { Explanation, Way } from './model';
+
+/** Last labels of the domains that API groups use. */
+const DOMAIN = /\.(?:[a-z]{2}|com|org|net|dev|app|cloud|tech|local|internal|example)$/;
+
+/** Undefined if the word can name a resource or a prefix. */
+export function whyNoResource(word: string): string | undefined {
+  if (word.startsWith('/') || isNotStored(word)) return undefined;
+  const name = word.trim().toLowerCase();
+  if (!/^[a-z0-9][a-z0-9.-]*$/.test(name)) {
+    return `"${excerpt(word)}" is not a resource: a name has only letters, digits, - and dots`;
+  }
+  const at = name.search(/\.(?:spec|status|metadata|data)(?:\.|$)/);
+  if (at < 0 || DOMAIN.test(name)) return undefined;
+  return `"${excerpt(word)}" is a field, not a resource: explain ${excerpt(name.slice(0, at))} for its lists, or use kubectl explain for the field`;
+}
+
+/** Undefined for a resource that etcd can store. */
+export function whyNotStored(resource: string): string | undefined {
+  if (resource.startsWith('/') || !isNotStored(resource)) return undefined;
+  return `Another server answers for ${excerpt(resource)}, or the API server computes them: neither etcd nor the watch cache is read.`;
+}
+
+/** An answer without steps, cost or alternatives. */
+export function notAList(
+  request: string,
+  way: Extract<Way, 'otherServer' | 'etcdCount'>,
+  text: string,
+): Explanation {
+  return { request, notes: [], trail: { steps: [], end: { way, text } }, alternatives: [] };
+}
