@@ -7,8 +7,14 @@ export interface FamilyLine {
   readonly line: number;
 }
 
-const FAMILIES =
-  'apiserver_(?:storage|cache)_list_|apiserver_storage_decode_errors_|apiserver_watch_cache_consistent_read_|(?:apiserver_)?etcd_request(?:s|_errors|_duration_seconds)_?';
+const FAMILIES = [
+  'apiserver_(?:storage|cache)_list_',
+  'apiserver_storage_(?:decode_errors|consistency_checks)_',
+  'apiserver_watch_cache_(?:consistent_read|initializations)_',
+  'apiserver_(?:init_events|flowcontrol_rejected_requests)_',
+  'apiserver_(?:request_total|request_duration_seconds|response_sizes)(?=.*verb="(?:LIST|WATCH)")',
+  '(?:apiserver_)?etcd_request(?:s|_errors|_duration_seconds)_?',
+].join('|');
 const FAMILY = new RegExp(`^[ \\t]*(?:${FAMILIES})`);
 
 /** Whether a line may be a list metric. */

@@ -1,7 +1,7 @@
 /** Upstream's own `/metrics`, read as a person would have it read, beside what upstream did. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { EtcdRow } from '../../server/metrics/scrape/report';
-import { metricsReport } from '../../server/metrics/scrape/report';
+import type { EtcdRow } from '../../server/reports/metrics/report';
+import { metricsReport } from '../../server/reports/metrics/report';
 import { ScrapeReader } from '../../server/metrics/scrape/scrapeReader';
 import { etcdMissing } from '../support/etcdServer';
 import { sharedEtcd, type SharedEtcd } from '../support/sharedEtcd';

@@ -6,7 +6,7 @@ import type * as Ignore from '../../server/language/ignoreComments';
 import type * as Definitions from '../../server/language/manifest/customDefinitions';
 import type * as Manifest from '../../server/language/manifest/manifestFile';
 import type * as Queries from '../../server/language/query/yamlQueryFile';
-import type * as Report from '../../server/metrics/scrape/report';
+import type * as Report from '../../server/reports/metrics/report';
 import { diagnostic } from '../../server/language/diagnostics';
 import { ScrapeReader } from '../../server/metrics/scrape/scrapeReader';
 import { stepCounter } from '../support/countSteps';
@@ -114,7 +114,7 @@ it('finds the definitions for many field selectors in linear time', () => {
 });
 
 describe('a report on metrics', () => {
-  const inReport = stepCounter<typeof Report>('server/metrics/scrape/report.ts');
+  const inReport = stepCounter<typeof Report>('server/reports/metrics/report.ts');
   const options = { sort: 'fetched', byServer: false, top: 1, seconds: undefined } as const;
   const scrape = (count: number, line: (i: number) => string) => {
     const reader = new ScrapeReader('metrics.txt');

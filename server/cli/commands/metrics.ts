@@ -4,13 +4,13 @@ import type { GetOptions, GetPath } from '../../sources/apiServer/client/kubectl
 import { scrapeTwice } from '../../sources/apiServer/scrapeTwice';
 import { cellText } from '../../common/text/escape';
 import { thousands } from '../../common/text/numbers';
-import { reportJson } from '../../metrics/scrape/reportJson';
+import { reportJson } from '../../reports/metrics/reportJson';
 import type { Scrape } from '../../metrics/scrape/model';
 import { readScrape } from '../../metrics/scrape/readScrape';
 import { ScrapeError } from '../../metrics/scrape/scrapeReader';
-import { metricsReport, type MetricsReport } from '../../metrics/scrape/report';
+import { metricsReport, type MetricsReport } from '../../reports/metrics/report';
 import { noListsText } from '../../metrics/scrape/noListsText';
-import { reportText } from '../../metrics/scrape/reportText';
+import { reportText } from '../../reports/metrics/reportText';
 import { contextLabel } from '../args/contextFlags';
 import type { ContextPlan, MetricsPlan } from '../args/plan';
 import { note, warn, type Context } from '../context';

@@ -4,12 +4,12 @@ import { cellText } from '../../common/text/escape';
 import { thousands } from '../../common/text/numbers';
 import { asSentence } from '../../common/text/sentences';
 import { escapeMarkdown } from '../../language/tokenMarkdown';
-import { explainLine } from '../../metrics/scrape/explainLine';
+import { explainLine } from '../../reports/metrics/explainLine';
 import type { Scrape } from '../../metrics/scrape/model';
 import { ScrapeError } from '../../metrics/scrape/scrapeReader';
-import { metricsReport, type MetricsReport } from '../../metrics/scrape/report';
-import { reportTables } from '../../metrics/scrape/reportTables';
-import { headLines, reportText } from '../../metrics/scrape/reportText';
+import { metricsReport, type MetricsReport } from '../../reports/metrics/report';
+import { reportTables } from '../../reports/metrics/reportTables';
+import { headLines, reportText } from '../../reports/metrics/reportText';
 import type { StoreMetrics } from '../../metrics/storeMetrics';
 import type {
   HoverMetricParams,

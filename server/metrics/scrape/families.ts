@@ -22,9 +22,22 @@ export type Role =
   | 'cacheFetched'
   | 'cacheReturned'
   | 'consistentReads'
+  /** Requests of clients, with their verb as `operation`. */
+  | 'apiRequests'
+  | 'apiSeconds'
+  | 'apiTimed'
+  | 'apiBytes'
+  /** Rejections by flow control, with their FlowSchema as `index`. */
+  | 'flowRejections'
+  | 'initialEvents'
+  /** Comparisons of a watch cache with etcd. */
+  | 'cacheChecks'
+  /** How often a watch cache was filled from etcd. */
+  | 'cacheFills'
   /** How many objects are stored, and their size. */
   | 'stored'
   | 'start'
+  | 'lastGc'
   | 'gate'
   | 'build';
 
@@ -55,8 +68,17 @@ export const ROLES: ReadonlyMap<string, Role> = new Map<string, Role>([
   [`${CACHE}fetched_objects_total`, 'cacheFetched'],
   [`${CACHE}returned_objects_total`, 'cacheReturned'],
   ['apiserver_watch_cache_consistent_read_total', 'consistentReads'],
+  ['apiserver_request_total', 'apiRequests'],
+  ['apiserver_request_duration_seconds_sum', 'apiSeconds'],
+  ['apiserver_request_duration_seconds_count', 'apiTimed'],
+  ['apiserver_response_sizes_sum', 'apiBytes'],
+  ['apiserver_flowcontrol_rejected_requests_total', 'flowRejections'],
+  ['apiserver_init_events_total', 'initialEvents'],
+  ['apiserver_storage_consistency_checks_total', 'cacheChecks'],
+  ['apiserver_watch_cache_initializations_total', 'cacheFills'],
   ...STORED_METRICS.map((name): [string, Role] => [name, 'stored']),
   ['process_start_time_seconds', 'start'],
+  ['go_memstats_last_gc_time_seconds', 'lastGc'],
   ['kubernetes_build_info', 'build'],
   ['kubernetes_feature_enabled', 'gate'],
 ]);
@@ -73,6 +95,17 @@ export type Dialect =
 /** Roles of the storage layer's lists, whose labels tell the dialect. */
 export const LIST_ROLES: ReadonlySet<Role> = new Set(['lists', 'fetched', 'evaluated', 'returned']);
 
+/** Upstream: `pkg/endpoints/metrics`. Their labels are the same from 1.30 to 1.37. */
+const API_ROLES: ReadonlySet<Role> = new Set(['apiRequests', 'apiSeconds', 'apiTimed', 'apiBytes']);
+
+/** Whether a series counts requests that are neither lists nor watches of a resource. */
+export function isOtherRequest(role: Role, labels: Labels): boolean {
+  if (!API_ROLES.has(role)) return false;
+  const verb = labels.get('verb');
+  const isOfResource = (labels.get('resource') ?? '') !== '' && !labels.get('subresource');
+  return !isOfResource || (verb !== 'LIST' && verb !== 'WATCH');
+}
+
 /** One counter, under labels that all three forms share. */
 export interface Counter {
   readonly role: Role;
@@ -85,28 +118,36 @@ export interface Counter {
   readonly index: string;
   readonly success: string;
   readonly fallback: string;
+  /** The HTTP code of a request, or the result of a cache check. */
+  readonly status: string;
+  /** Of a request: `cluster`, `namespace` or `resource`. */
+  readonly scope: string;
   readonly value: number;
 }
 
 /** Equal for the same counter of two scrapes, whatever form each has. */
 export function counterKey(counter: Counter): string {
   const { role, group, resource, storage, operation, streamed, index, success, fallback } = counter;
-  return [role, group, resource, storage, operation, streamed, index, success, fallback].join('\0');
+  const labels = [storage, operation, streamed, index, success, fallback];
+  return [role, group, resource, ...labels, counter.status, counter.scope].join('\0');
 }
 
 type Labels = ReadonlyMap<string, string>;
 
 export function counterOf(role: Role, labels: Labels, value: number): Counter {
   const label = (name: string): string => labels.get(name) ?? '';
+  const isApi = API_ROLES.has(role);
   return {
     role,
     ...resourceOf(labels),
     storage: label('storage') === '' && LIST_ROLES.has(role) ? 'etcd' : label('storage'),
-    operation: label('operation'),
+    operation: label(isApi ? 'verb' : 'operation'),
     streamed: label('streamed'),
-    index: label('index'),
+    index: label(role === 'flowRejections' ? 'flow_schema' : 'index'),
     success: label('success'),
     fallback: label('fallback'),
+    status: isApi ? label('code') : role === 'cacheChecks' ? label('status') : '',
+    scope: isApi ? label('scope') : '',
     value,
   };
 }

@@ -10,6 +10,8 @@ export interface Increases {
   readonly servers: readonly ServerScrape[];
   /** Time between the scrapes; undefined when unknown. */
   readonly seconds: number | undefined;
+  /** For each server, about how many seconds its increases cover. */
+  readonly roughSeconds: readonly (number | undefined)[];
   readonly notes: readonly Note[];
 }
 
@@ -31,13 +33,25 @@ export function increases(
   const pairs = pairsOf(older, newer, notes);
   for (const pair of pairs) refuseReversed(pair);
   const servers = pairs.map((pair) => increaseOf(pair, notes));
+  const roughSeconds = pairs.map(({ older, newer }, i) =>
+    servers[i] === newer ? uptime(newer) : secondsBetween(older.lastGcAt, newer.lastGcAt),
+  );
   const measured = secondsOf(pairs, notes);
   if (givenSeconds !== undefined && measured !== undefined && isFar(givenSeconds, measured)) {
     notes.push(
       `The timestamps of the scrapes are ${shown(measured)} s apart, not ${shown(givenSeconds)} s. Rates use the interval that you gave.`,
     );
   }
-  return { servers, seconds: givenSeconds ?? measured, notes };
+  return { servers, seconds: givenSeconds ?? measured, roughSeconds, notes };
+}
+
+/** About how long a server had run when it was scraped. */
+export function uptime({ startedAt, lastGcAt, at }: ServerScrape): number | undefined {
+  return secondsBetween(startedAt, at === undefined ? lastGcAt : at / 1000);
+}
+
+function secondsBetween(from: number | undefined, to: number | undefined): number | undefined {
+  return from === undefined || to === undefined || to < from ? undefined : to - from;
 }
 
 const isFar = (given: number, measured: number): boolean =>
@@ -143,12 +157,15 @@ function isEarlier({ older, newer }: Pair): boolean {
   return older.at !== undefined && newer.at !== undefined && newer.at < older.at;
 }
 
+const OR_BALANCER =
+  ' Behind a load balancer, the scrapes may be of two servers: use --context with --interval.';
+
 function increaseOf({ older, newer }: Pair, notes: Note[]): ServerScrape {
   const { fell } = changesBetween(older, newer);
   const oneStart = isOneStart(older, newer);
   if (fell > 0) {
     notes.push(
-      `${newer.name} restarted between the scrapes (${fell} of its counters fell): only what it counted since then is shown.`,
+      `${newer.name} restarted between the scrapes (${fell} of its counters fell): only what it counted since then is shown.${oneStart === false && !newer.isInstance ? OR_BALANCER : ''}`,
     );
     return newer;
   }

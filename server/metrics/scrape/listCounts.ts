@@ -2,8 +2,9 @@
 import { qualifiedName } from '../../common/groupResource';
 import type { Counter, Role } from './families';
 import type { ServerScrape } from './model';
+import { isBuiltInGroup, pluralOfPrefix } from './resourceNames';
 
-type Sum = number | undefined;
+export type Sum = number | undefined;
 
 /** Lists of one resource that etcd served. */
 export interface EtcdLists {
@@ -48,7 +49,7 @@ const LIST_OPERATIONS: ReadonlySet<string> = new Set(['list', 'listStream']);
 
 type Want = (counter: Counter) => boolean;
 
-class Tally {
+export class Tally {
   constructor(private readonly counters: readonly Counter[]) {}
 
   sum(role: Role, wants: Want = () => true): Sum {
@@ -153,12 +154,16 @@ export function added(a: Sum, b: Sum): Sum {
   return a === undefined ? b : a + (b ?? 0);
 }
 
-function byResource(servers: readonly ServerScrape[], wants: Want): [string, Tally][] {
+export function byResource(
+  servers: readonly ServerScrape[],
+  wants: Want,
+  nameOf: (counter: Counter) => string = qualifiedName,
+): [string, Tally][] {
   const found = new Map<string, Counter[]>();
   for (const { counters } of servers) {
     for (const counter of counters.values()) {
       if (!wants(counter) || counter.resource === '') continue;
-      const name = qualifiedName(counter);
+      const name = nameOf(counter);
       const known = found.get(name);
       if (known === undefined) found.set(name, [counter]);
       else known.push(counter);
@@ -170,15 +175,6 @@ function byResource(servers: readonly ServerScrape[], wants: Want): [string, Tal
 // Before 1.37 the API server counts a list for each consistent read from its watch cache: the read of
 // etcd's current revision, which fetches no object. Upstream: `GetCurrentResourceVersion` in
 // `pkg/storage/etcd3/store.go`, until 1.32 `GetCurrentResourceVersionFromStorage` in `pkg/storage/util.go`.
-
-/** Storage prefixes that differ from the name of their resource. */
-const IRREGULAR: ReadonlyMap<string, string> = new Map([
-  ['minions', 'nodes'],
-  ['controllers', 'replicationcontrollers'],
-  ['services/specs', 'services'],
-  ['services/endpoints', 'endpoints'],
-  ['ingress', 'ingresses'],
-]);
 
 /** The server with only those lists that read objects from etcd. */
 function withoutRevisionReads(server: ServerScrape): ServerScrape {
@@ -206,12 +202,11 @@ function withoutRevisionReads(server: ServerScrape): ServerScrape {
 function keysOfRead({ group, resource }: Counter): string[] {
   if (!resource.startsWith('/')) return [`resource ${group}/${resource}`];
   const prefix = resource.slice(1);
-  return [`prefix ${prefix}`, `built-in ${IRREGULAR.get(prefix) ?? prefix}`];
+  return [`prefix ${prefix}`, `built-in ${pluralOfPrefix(prefix)}`];
 }
 
 /** The keys under which `keysOfRead` counts the reads of this resource. */
 function keysOfLists({ group, resource }: Counter): string[] {
   const keys = [`resource ${group}/${resource}`, `prefix ${group}/${resource}`];
-  const isBuiltIn = !group.includes('.') || group.endsWith('.k8s.io');
-  return isBuiltIn ? [...keys, `built-in ${resource}`] : keys;
+  return isBuiltInGroup(group) ? [...keys, `built-in ${resource}`] : keys;
 }

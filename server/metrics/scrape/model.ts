@@ -21,6 +21,11 @@ export interface ServerScrape {
   readonly gates: ReadonlyMap<string, boolean>;
   /** Seconds since 1970 at which the process started. */
   readonly startedAt: number | undefined;
+  /**
+   * Seconds since 1970 of its last garbage collection. Go forces one every two minutes, so this
+   * dates a scrape that has no timestamps.
+   */
+  readonly lastGcAt: number | undefined;
   /** Milliseconds since 1970 of its latest sample with a time. */
   readonly at: number | undefined;
 }

@@ -3,7 +3,15 @@
  * not grow with the text. Invalid lines are reported by number and skipped.
  */
 import { ScrapeError } from './errors';
-import { counterKey, counterOf, dialectOf, ROLES, type Counter, type Role } from './families';
+import {
+  counterKey,
+  counterOf,
+  dialectOf,
+  isOtherRequest,
+  ROLES,
+  type Counter,
+  type Role,
+} from './families';
 import { LineSplitter, type Line } from './lineSplitter';
 import type { LineFault, Scrape, ServerScrape } from './model';
 import { isJson, promtoolLine, queryError, queryResult } from './querySeries';
@@ -285,20 +293,25 @@ export class ScrapeReader {
 
   private take(sample: Sample, line: number): void {
     const role = ROLES.get(sample.name);
-    if (role === undefined) {
+    if (role === undefined || isOtherRequest(role, sample.labels)) {
       this.others++;
       return;
     }
-    const { value } = sample;
-    const fault = role === 'stored' ? undefined : countFault(value);
+    const fault = role === 'stored' ? undefined : countFault(sample.value);
     if (fault !== undefined) throw new SampleError(fault);
     const before = this.placeSample(sample);
     const server = this.serverOf(sample.labels, line);
     if (sample.at !== undefined) server.at = Math.max(server.at ?? sample.at, sample.at);
+    this.record(server, role, sample, before);
+  }
+
+  private record(server: Server, role: Role, sample: Sample, before: number): void {
+    const { value } = sample;
     if (role === 'stored') {
       server.stored.add(sample);
       this.stored.add(sample);
     } else if (role === 'start') server.startedAt = value;
+    else if (role === 'lastGc') server.lastGcAt = value;
     else if (role === 'build') server.version = this.label(sample, 'git_version');
     else if (role === 'gate') server.gates.set(this.label(sample, 'name'), value === 1);
     else this.keep(server, role, sample, before);
@@ -340,6 +353,7 @@ export class ScrapeReader {
       dialect: undefined,
       version: '',
       startedAt: undefined,
+      lastGcAt: undefined,
       at: undefined,
     };
     this.servers.set(key, server);

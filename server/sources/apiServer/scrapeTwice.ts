@@ -19,6 +19,8 @@ export interface TwoScrapes {
   readonly newer: readonly Scrape[];
   /** The time that really passed between the two. */
   readonly seconds: number;
+  /** Another API server answered in between. */
+  readonly isBalanced: boolean;
 }
 
 export async function scrapeTwice(
@@ -34,7 +36,8 @@ export async function scrapeTwice(
   for (let tries = 1; tries <= MOST_TRIES; tries++) {
     const second = await read({ newConnection: tries > 1 });
     if (second.servers[0]?.startedAt === first.servers[0]?.startedAt) {
-      return { older: [first], newer: [second], seconds: (clock.monotonic() - readAt) / 1000 };
+      const passed = (clock.monotonic() - readAt) / 1000;
+      return { older: [first], newer: [second], seconds: passed, isBalanced: tries > 1 };
     }
     if (tries === 1) onOtherServer?.();
   }

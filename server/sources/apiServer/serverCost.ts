@@ -1,7 +1,10 @@
 /** What the API server's own counters say that lists of one resource cost. */
+import { increases } from '../../metrics/scrape/increases';
+import type { CacheLists, EtcdLists } from '../../metrics/scrape/listCounts';
 import type { Scrape } from '../../metrics/scrape/model';
 import { readScrape, type ReadScrape } from '../../metrics/scrape/readScrape';
-import { metricsReport, type CacheRow, type EtcdRow } from '../../metrics/scrape/report';
+import { resourceLoads, type ResourceLoad } from '../../metrics/scrape/resourceLoads';
+import { nameResolver } from '../../metrics/scrape/resourceNames';
 import { ScrapeError } from '../../metrics/scrape/scrapeReader';
 import type { ListTarget } from '../../lists/targets/target';
 import { ClusterError, StatusError } from './client/errors';
@@ -9,8 +12,8 @@ import type { GetPath } from './client/kubectl';
 
 export interface ServerCost {
   /** Undefined where no list of the resource read etcd. */
-  readonly etcd: EtcdRow | undefined;
-  readonly cache: CacheRow | undefined;
+  readonly etcd: EtcdLists | undefined;
+  readonly cache: CacheLists | undefined;
   /** Lists of other clients that are counted too. */
   readonly otherLists: number;
 }
@@ -28,6 +31,8 @@ const SEVERAL_SERVERS: UnknownCost = {
 const NOT_COUNTED: UnknownCost = {
   unknown: 'the API server did not count this list: another server may have answered it',
 };
+
+const NOTHING: ServerCost = { etcd: undefined, cache: undefined, otherLists: 0 };
 
 /**
  * Reads the counters now. The result reads them again, and takes the number of lists that were sent.
@@ -65,12 +70,26 @@ function serverCost(
   lists: number,
 ): ServerCost | UnknownCost {
   if (before.servers[0]?.startedAt !== after.servers[0]?.startedAt) return SEVERAL_SERVERS;
-  const options = { sort: 'fetched', byServer: false, top: undefined, seconds: undefined } as const;
-  const { etcd, cache } = metricsReport([after], [before], options);
-  // Before Kubernetes 1.34, the cache names the prefix. Both groups of Events are counted as `events`.
-  const names = [name, path, path.slice(1)];
-  const isOurs = ({ resource }: { readonly resource: string }): boolean => names.includes(resource);
-  const cost = { etcd: etcd.find(isOurs), cache: cache.find(isOurs) };
+  const { servers } = increases(before.servers, after.servers, undefined);
+  const resolve = nameResolver(servers);
+  const loads = resourceLoads(servers);
+  // A resource can be stored under the name of another, as both groups of Events are.
+  const load = [name, path]
+    .map((each) => loads.find((one) => one.resource === resolve(each) && isRead(one)))
+    .find((one) => one !== undefined);
+  if (load === undefined) return lists > 0 ? NOT_COUNTED : NOTHING;
+  const cost = clientCost(load);
   const counted = (cost.etcd?.lists ?? 0) + (cost.cache?.lists ?? 0);
   return counted < lists ? NOT_COUNTED : { ...cost, otherLists: counted - lists };
+}
+
+const isRead = ({ etcd, cache }: ResourceLoad): boolean => (etcd ?? cache) !== undefined;
+
+/** Without a cache check that ran at the same time. */
+function clientCost({ etcd, cache, own }: ResourceLoad): Omit<ServerCost, 'otherLists'> {
+  const isOnlyCheck = own.checks > 0 && cache?.clients.lists === 0;
+  return {
+    etcd: own.isAll ? undefined : etcd?.clients,
+    cache: isOnlyCheck ? undefined : cache?.clients,
+  };
 }

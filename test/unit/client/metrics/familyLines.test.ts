@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { besideLine, familyLines, isFamilyLine } from '../../../../client/metrics/familyLines';
 import { ROLES } from '../../../../server/metrics/scrape/families';
-import { explainLine } from '../../../../server/metrics/scrape/explainLine';
+import { explainLine } from '../../../../server/reports/metrics/explainLine';
 import { MOST_HOVER_LINES } from '../../../../server/protocol/names';
 import { bySize } from '../../../support/testSize';
 
@@ -12,8 +12,8 @@ const scrape = readFileSync(join(import.meta.dirname, '../../../cli/scrapes/1.33
 describe('lines that tell of lists', () => {
   it('are those of every metric that is read', () => {
     for (const [name, role] of ROLES) {
-      const isOther = ['start', 'build', 'stored', 'gate'].includes(role);
-      expect(isFamilyLine(`${name}{resource="x"} 1`), name).toBe(!isOther);
+      const isOther = ['start', 'build', 'stored', 'gate', 'lastGc'].includes(role);
+      expect(isFamilyLine(`${name}{resource="x",verb="LIST"} 1`), name).toBe(!isOther);
     }
     expect(isFamilyLine('etcd_request_duration_seconds_bucket{le="1"} 2')).toBe(true);
     for (const other of [
@@ -39,7 +39,7 @@ describe('lines that tell of lists', () => {
 
   it('are found in a long text', () => {
     const count = bySize(20_000, 700_000);
-    const large = 'apiserver_request_total{verb="LIST",code="200"} 1\n'.repeat(count) + scrape;
+    const large = 'apiserver_request_total{verb="GET",code="200"} 1\n'.repeat(count) + scrape;
     expect(familyLines(large)[0]?.line).toBe(familyLines(scrape)[0]!.line + count);
   });
 });

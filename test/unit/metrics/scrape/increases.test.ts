@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { metricsReport } from '../../../../server/metrics/scrape/report';
+import { metricsReport } from '../../../../server/reports/metrics/report';
 import type { Scrape } from '../../../../server/metrics/scrape/model';
-import { reportText } from '../../../../server/metrics/scrape/reportText';
+import { reportText } from '../../../../server/reports/metrics/reportText';
 import { DEPLOYMENTS, PODS, read, textOf } from './texts';
 
 const STARTED = 1_700_000_000;

@@ -1,6 +1,6 @@
 /** Results of Prometheus queries, as its documentation and the source of promtool have them. */
 import { describe, expect, it } from 'vitest';
-import { metricsReport } from '../../../../server/metrics/scrape/report';
+import { metricsReport } from '../../../../server/reports/metrics/report';
 import { ScrapeError } from '../../../../server/metrics/scrape/scrapeReader';
 import { noListsText } from '../../../../server/metrics/scrape/noListsText';
 import { read } from './texts';

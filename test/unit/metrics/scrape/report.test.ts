@@ -1,9 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { Dialect } from '../../../../server/metrics/scrape/families';
-import { reportJson } from '../../../../server/metrics/scrape/reportJson';
+import { reportJson } from '../../../../server/reports/metrics/reportJson';
 import type { Scrape } from '../../../../server/metrics/scrape/model';
-import { metricsReport, SORTS, type ReportOptions } from '../../../../server/metrics/scrape/report';
-import { reportText } from '../../../../server/metrics/scrape/reportText';
+import {
+  metricsReport,
+  SORTS,
+  type ReportOptions,
+} from '../../../../server/reports/metrics/report';
+import { reportText } from '../../../../server/reports/metrics/reportText';
 import { DEPLOYMENTS, PODS, read, textOf, type Resource } from './texts';
 
 const OPTIONS: ReportOptions = {

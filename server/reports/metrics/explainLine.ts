@@ -1,11 +1,21 @@
 /** Explains one line of a scrape, with related numbers of the same scrape. */
 import { qualifiedName } from '../../common/groupResource';
 import { figureText, ratioText, secondsText } from '../../common/text/figures';
-import { resourceOf } from './families';
-import type { ServerScrape } from './model';
-import { ScrapeReader } from './scrapeReader';
-import { countFault, SampleError, SampleParser, type Sample } from './sampleParser';
-import { cacheLists, etcdLists, type CacheLists, type EtcdLists } from './listCounts';
+import { resourceOf } from '../../metrics/scrape/families';
+import type { ServerScrape } from '../../metrics/scrape/model';
+import { ScrapeReader } from '../../metrics/scrape/scrapeReader';
+import {
+  countFault,
+  SampleError,
+  SampleParser,
+  type Sample,
+} from '../../metrics/scrape/sampleParser';
+import {
+  cacheLists,
+  etcdLists,
+  type CacheLists,
+  type EtcdLists,
+} from '../../metrics/scrape/listCounts';
 import { ratio } from './verdict';
 import { cacheVerdictText, etcdVerdictText, type VerdictText } from './verdictText';
 

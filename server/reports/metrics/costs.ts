@@ -1,5 +1,5 @@
 /** Each resource's part of the time and bytes that lists cost etcd. */
-import type { EtcdLists } from './listCounts';
+import type { EtcdLists } from '../../metrics/scrape/listCounts';
 
 export interface Cost {
   /** 1 for the most expensive resource; undefined where the cost is not known. */

@@ -1,8 +1,9 @@
 /** Verdicts as sentences: what the numbers mean and what to try. */
 import { figureText, ratioText, secondsText, shareText } from '../../common/text/figures';
-import { roughBytes } from '../../common/text/numbers';
+import { counted, roughBytes } from '../../common/text/numbers';
+import type { OwnReads } from '../../metrics/scrape/ownReads';
 import type { Costs } from './costs';
-import type { CacheLists, EtcdLists } from './listCounts';
+import type { CacheLists, EtcdLists } from '../../metrics/scrape/listCounts';
 import {
   cacheVerdict,
   etcdVerdict,
@@ -24,7 +25,7 @@ export const ETCD_VERDICTS: Readonly<Record<EtcdVerdict, string>> = {
 
 export const CACHE_VERDICTS: Readonly<Record<CacheVerdict, string>> = {
   fallbacks: 'passes lists on to etcd',
-  filtered: 'filtered in memory',
+  filtered: 'filtered or paged',
   fine: 'fine',
   unknown: 'unknown',
 };
@@ -34,6 +35,24 @@ export interface VerdictText {
   readonly meaning: string;
   /** What to try; may be empty. */
   readonly advice: readonly string[];
+}
+
+/** Judges what clients read from etcd, and names the server's own reads. */
+export function judgeEtcd(
+  clients: EtcdLists,
+  own: OwnReads,
+  costs?: Costs,
+): { readonly verdict: EtcdVerdict; readonly words: VerdictText } {
+  const checks = counted(own.checks, 'cache check');
+  if (own.isAll) {
+    const which = own.checks > 0 ? `, in ${checks}` : '';
+    const meaning = `No client's list read etcd: the server fetched these objects for itself${which}.`;
+    return { verdict: 'fine', words: { meaning, advice: [] } };
+  }
+  const words = etcdVerdictText(clients, costs);
+  const without = ` These figures leave out the server's ${checks} (about ${figureText(own.fetched)} objects).`;
+  const meaning = own.fetched > 0 ? `${words.meaning}${without}` : words.meaning;
+  return { verdict: etcdVerdict(clients), words: { ...words, meaning } };
 }
 
 /** Without `costs`, only what the lists waste. */
@@ -134,7 +153,7 @@ function adviceOf(verdict: EtcdVerdict, of: EtcdLists): string[] {
 }
 
 /** Only events have no watch cache by default (rule C1). */
-function cacheAdvice({ resource }: EtcdLists): string {
+export function cacheAdvice({ resource }: EtcdLists): string {
   if (resource === 'events' || resource.startsWith('events.')) {
     return 'Events have no watch cache by default, so every list reads etcd. List one namespace, or watch instead of listing again.';
   }
@@ -158,15 +177,16 @@ const CACHE_MEANINGS: Readonly<Record<CacheVerdict, (of: CacheLists) => string>>
   fallbacks: ({ fellBack, consistent }) =>
     `${shareText(fellBack, consistent)} of the consistent reads (${figureText(fellBack)} of ${figureText(consistent)}) fell back to etcd, because the cache did not catch up within 3 s. They also count as lists from etcd.`,
   filtered: (of) =>
-    `The cache scanned ${figureText(of.fetched)} objects to return ${figureText(of.returned)}; ${shareText(of.indexed, of.lists)} of the lists used an index. This costs CPU time in the API server, but nothing in etcd.`,
-  fine: () => 'Fine: served from memory, without reading objects from etcd.',
+    `The cache scanned ${figureText(of.fetched)} objects to return ${figureText(of.returned)}; ${shareText(of.indexed, of.lists)} of the lists used an index. Selectors cause this, and so does paging: each page scans the rest of the range. It costs CPU time in the API server, but nothing in etcd.`,
+  fine: () =>
+    'Served from memory, without reading objects from etcd. The responses can still be large.',
   unknown: () => 'No verdict: the scrape has no count of fetched or returned objects.',
 };
 
 const CACHE_ADVICE: Readonly<Record<CacheVerdict, string>> = {
   fallbacks: 'Find out why the cache lags: a busy API server, a slow etcd, or a stuck watch.',
   filtered:
-    'List one namespace, or select by a field with an index, such as spec.nodeName of pods.',
+    'List one namespace, or select by a field with an index, such as spec.nodeName of pods. If a client pages, use a larger limit.',
   fine: '',
   unknown: '',
 };

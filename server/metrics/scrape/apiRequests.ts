@@ -1,0 +1,49 @@
+/** Sums what API servers count of their clients' lists and watches, by resource. */
+import type { Counter, Role } from './families';
+import type { Sum, Tally } from './listCounts';
+
+/** A figure is undefined if the scrape lacks its metric, and 0 if only this resource does. */
+export interface ApiRequests {
+  /** LIST requests that were not rejected. Each page is one. */
+  readonly lists: Sum;
+  /** LIST requests answered with 429. */
+  readonly rejected: Sum;
+  /** Of the responses to lists, after compression. */
+  readonly bytes: Sum;
+  /** Of the lists, with their wait in a queue. Flow control's rejections are not timed. */
+  readonly seconds: Sum;
+  /** Watches are counted when they end. */
+  readonly watches: Sum;
+  /** The part of `watches` over all namespaces. */
+  readonly clusterWatches: Sum;
+  readonly rejectedWatches: Sum;
+  /** How long a watch lasted on average. */
+  readonly secondsPerWatch: Sum;
+  /** Events that the watch cache sent when a watch began: current objects, or missed changes. */
+  readonly initialEvents: Sum;
+}
+
+const isList = ({ operation }: Counter): boolean => operation === 'LIST';
+const isWatch = ({ operation }: Counter): boolean => operation === 'WATCH';
+const isRejected = ({ status }: Counter): boolean => status === '429';
+const isServedWatch = (counter: Counter): boolean => isWatch(counter) && counter.status === '200';
+
+/** `present` has the roles that the scrape has for any resource. */
+export function apiRequests(tally: Tally, present: ReadonlySet<Role>): ApiRequests {
+  const sum = (role: Role, wants?: (counter: Counter) => boolean): Sum =>
+    present.has(role) ? (tally.sum(role, wants) ?? 0) : undefined;
+  const timedWatches = sum('apiTimed', isWatch) ?? 0;
+  const watchSeconds = sum('apiSeconds', isWatch);
+  return {
+    lists: sum('apiRequests', (counter) => isList(counter) && !isRejected(counter)),
+    rejected: sum('apiRequests', (counter) => isList(counter) && isRejected(counter)),
+    bytes: sum('apiBytes', isList),
+    seconds: sum('apiSeconds', isList),
+    watches: sum('apiRequests', isServedWatch),
+    clusterWatches: sum('apiRequests', (one) => isServedWatch(one) && one.scope === 'cluster'),
+    rejectedWatches: sum('apiRequests', (counter) => isWatch(counter) && isRejected(counter)),
+    secondsPerWatch:
+      watchSeconds === undefined || timedWatches === 0 ? undefined : watchSeconds / timedWatches,
+    initialEvents: sum('initialEvents'),
+  };
+}

@@ -1,0 +1,149 @@
+/** Joins all that API servers count about the lists of each resource. */
+import { qualifiedName } from '../../common/groupResource';
+import { apiRequests, type ApiRequests } from './apiRequests';
+import type { Role } from './families';
+import {
+  byResource,
+  cacheLists,
+  etcdLists,
+  Tally,
+  type CacheLists,
+  type EtcdLists,
+  type Sum,
+} from './listCounts';
+import type { ServerScrape } from './model';
+import {
+  clientsAtCache,
+  clientsAtEtcd,
+  ownReads,
+  type OwnEvidence,
+  type OwnReads,
+} from './ownReads';
+import { nameResolver, type NameResolver } from './resourceNames';
+
+export interface Split<T> {
+  /** As counted, and under the name that the counters have. */
+  readonly all: T;
+  /** Without the server's own reads. */
+  readonly clients: T;
+}
+
+export interface ResourceLoad {
+  /** `PLURAL.GROUP`. */
+  readonly resource: string;
+  readonly api: ApiRequests;
+  /** Undefined if nothing was read there. */
+  readonly etcd: Split<EtcdLists> | undefined;
+  readonly cache: Split<CacheLists> | undefined;
+  readonly own: OwnReads;
+  /** Whether the scrape shows that it has a watch cache. */
+  readonly isCached: boolean;
+  /** Objects stored now. */
+  readonly stored: Sum;
+}
+
+interface Counted {
+  readonly resource: string;
+  readonly tally: Tally;
+  readonly etcd: EtcdLists | undefined;
+  readonly cache: CacheLists | undefined;
+  readonly stored: Sum;
+}
+
+/** One for each resource that has a counter. */
+export function resourceLoads(servers: readonly ServerScrape[]): ResourceLoad[] {
+  const resolve = nameResolver(servers);
+  const tallies = new Map(
+    byResource(
+      servers,
+      () => true,
+      (counter) => resolve(qualifiedName(counter)),
+    ),
+  );
+  const etcd = byName(etcdLists(servers).filter(readsEtcd), resolve);
+  const cache = byName(cacheLists(servers).filter(readsCache), resolve);
+  const stored = storedCounts(servers, resolve);
+  const present = presentRoles(servers);
+  const estimatesSizes = servers.some(
+    ({ dialect, gates }) => dialect === 'group' && gates.get('SizeBasedListCostEstimate') !== false,
+  );
+  return [...new Set([...tallies.keys(), ...etcd.keys(), ...cache.keys()])].map((resource) => {
+    const counted = {
+      resource,
+      tally: tallies.get(resource) ?? new Tally([]),
+      etcd: etcd.get(resource),
+      cache: cache.get(resource),
+      stored: stored.get(resource),
+    };
+    return loadOf(counted, present, estimatesSizes);
+  });
+}
+
+export const presentRoles = (servers: readonly ServerScrape[]): Set<Role> =>
+  new Set(servers.flatMap(({ counters }) => [...counters.values()].map(({ role }) => role)));
+
+const CACHE_ROLES: readonly Role[] = ['cacheFills', 'cacheChecks', 'initialEvents', 'cacheLists'];
+
+function loadOf(
+  { resource, tally, etcd, cache, stored }: Counted,
+  present: ReadonlySet<Role>,
+  estimatesSizes: boolean,
+): ResourceLoad {
+  const api = apiRequests(tally, present);
+  // A check with the status `error` may have read nothing.
+  const checks = tally.sum('cacheChecks', ({ status }) => status !== 'error') ?? 0;
+  const cached = cache && { all: cache, clients: clientsAtCache(cache, checks, stored) };
+  const isCached = cache !== undefined || CACHE_ROLES.some((role) => tally.sum(role) !== undefined);
+  const evidence: OwnEvidence = {
+    checks,
+    failedChecks: tally.sum('cacheChecks', ({ status }) => status === 'failure') ?? 0,
+    fills: tally.sum('cacheFills') ?? 0,
+    stored,
+    uncachedLists: uncachedLists(api, cached?.clients),
+    countsSizeEstimates: estimatesSizes && isCached,
+  };
+  const own = ownReads(etcd, evidence);
+  const read = etcd && { all: etcd, clients: clientsAtEtcd(etcd, own, evidence) };
+  return { resource, api, etcd: read, cache: cached, own, isCached, stored };
+}
+
+function uncachedLists({ lists }: ApiRequests, cache: CacheLists | undefined): Sum {
+  return lists === undefined ? undefined : Math.max(0, lists - (cache?.lists ?? 0));
+}
+
+/** Servers of two versions can count one resource under two names: the second keeps its own. */
+function byName<T extends { readonly resource: string }>(
+  rows: readonly T[],
+  resolve: NameResolver,
+): Map<string, T> {
+  const named = new Map(rows.map((row) => [row.resource, row]));
+  for (const row of rows) {
+    const name = resolve(row.resource);
+    if (named.has(name)) continue;
+    named.delete(row.resource);
+    named.set(name, row);
+  }
+  return named;
+}
+
+function storedCounts(
+  servers: readonly ServerScrape[],
+  resolve: NameResolver,
+): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const [name, { keys }] of servers.flatMap(({ stored }) => [...stored])) {
+    counts.set(resolve(name), Math.max(keys, counts.get(resolve(name)) ?? 0));
+  }
+  return counts;
+}
+
+/** Whether its lists read anything. Where requests are counted, a list without one read nothing. */
+function readsEtcd({ lists, fetched, evaluated, returned, requests }: EtcdLists): boolean {
+  return isAnyPositive(requests ?? lists, fetched, evaluated, returned);
+}
+
+const readsCache = ({ lists, fetched, returned, consistent }: CacheLists): boolean =>
+  isAnyPositive(lists, fetched, returned, consistent);
+
+export const isAnyPositive = (...counts: readonly Sum[]): boolean =>
+  counts.some((count) => (count ?? 0) > 0);

@@ -1,0 +1,45 @@
+/** How much time the counters of a report cover. */
+import { secondsText } from '../../common/text/figures';
+import { counted } from '../../common/text/numbers';
+import type { ServerScrape } from '../../metrics/scrape/model';
+
+export interface Period {
+  readonly seconds: number;
+  /** False if it comes from the servers' own clocks or cache checks. */
+  readonly isExact: boolean;
+}
+
+/** A scrape is dated by its last garbage collection, which can be this long ago. */
+const MAX_CLOCK_ERROR_SECONDS = 120;
+/** Five minutes and a jitter of up to half of that. */
+const MEAN_CHECK_SECONDS = 375;
+
+/** `lengths` has about how many seconds the counters of each server cover. */
+export function periodOf(
+  servers: readonly ServerScrape[],
+  exact: number | undefined,
+  lengths: readonly (number | undefined)[],
+): Period | undefined {
+  if (exact !== undefined) return { seconds: exact, isExact: true };
+  const known = servers.flatMap((server, i) => lengths[i] ?? secondsOfChecks(server) ?? []);
+  if (known.length === 0) return undefined;
+  const mean = known.reduce((sum, seconds) => sum + seconds, 0) / known.length;
+  return { seconds: Math.max(mean, MAX_CLOCK_ERROR_SECONDS), isExact: false };
+}
+
+function secondsOfChecks({ counters }: ServerScrape): number | undefined {
+  let most = 0;
+  for (const { role, value } of counters.values()) {
+    if (role === 'cacheChecks') most = Math.max(most, value);
+  }
+  return most === 0 ? undefined : most * MEAN_CHECK_SECONDS;
+}
+
+/** `60.0 s`, `about 6 minutes`, `about 30 days`. */
+export function periodText({ seconds, isExact }: Period): string {
+  if (isExact && seconds < 2 * 3600) return secondsText(seconds);
+  if (seconds <= MAX_CLOCK_ERROR_SECONDS) return 'about 2 minutes or less';
+  if (seconds < 2 * 3600) return `about ${counted(Math.round(seconds / 60), 'minute')}`;
+  if (seconds < 2 * 86_400) return `about ${counted(Math.round(seconds / 3600), 'hour')}`;
+  return `about ${counted(Math.round(seconds / 86_400), 'day')}`;
+}

@@ -1,0 +1,221 @@
+/** The report on scrapes, in display order. */
+import type { Note, Scrape, ServerScrape } from '../../metrics/scrape/model';
+import { serversOf } from '../../metrics/scrape/servers';
+import { increases, uptime } from '../../metrics/scrape/increases';
+import { resourceLoads } from '../../metrics/scrape/resourceLoads';
+import { findingsOf, headline, type Finding, type ServerGroup } from './findings';
+import { periodOf, type Period } from './period';
+import { byName, descending, rankResources, resourceCosts, type ResourceRow } from './resourceRows';
+import { verdictNotes } from './verdictNotes';
+import { costsAmong, type Costs } from './costs';
+import type { CacheLists, EtcdLists } from '../../metrics/scrape/listCounts';
+import { cacheVerdict, ratio, type CacheVerdict, type EtcdVerdict } from './verdict';
+import { cacheVerdictText, judgeEtcd, type VerdictText } from './verdictText';
+
+export const SORTS = ['fetched', 'evaluated', 'requests', 'time', 'bytes'] as const;
+/** By fetched : returned, by evaluated : returned, by requests to etcd, by their time and bytes. */
+export type Sort = (typeof SORTS)[number];
+
+export interface ReportOptions {
+  /** Undefined: resources by harm, and the etcd table by `fetched`. */
+  readonly sort: Sort | undefined;
+  /** One row for each resource and server, instead of each resource. */
+  readonly byServer: boolean;
+  /** Most rows of each table; undefined for all. */
+  readonly top: number | undefined;
+  /** Seconds between the scrapes, if the user gives them. */
+  readonly seconds: number | undefined;
+  /** Another API server answered in between. */
+  readonly isBalanced?: boolean;
+}
+
+export interface EtcdRow extends EtcdLists {
+  /** Empty for all of them. */
+  readonly server: string;
+  /** The same without the server's own reads. Verdict and words are about these. */
+  readonly clients: EtcdLists;
+  readonly cacheChecks: number;
+  readonly verdict: EtcdVerdict;
+  readonly costs: Costs;
+  readonly words: VerdictText;
+}
+
+export interface CacheRow extends CacheLists {
+  readonly server: string;
+  /** The same without the server's cache checks. Verdict and words are about these. */
+  readonly clients: CacheLists;
+  readonly verdict: CacheVerdict;
+  readonly words: VerdictText;
+}
+
+export interface Verdict {
+  /** One sentence, such as "Nothing stands out." */
+  readonly headline: string;
+  /** Most harmful first. */
+  readonly findings: readonly Finding[];
+  /** What the verdict leaves out or cannot know. */
+  readonly notes: readonly Note[];
+}
+
+/** Texts hold names from the scrape, unescaped. */
+export interface MetricsReport {
+  readonly verdict: Verdict;
+  /** What clients' lists cost: one row for each resource, whatever `top` is. */
+  readonly resources: readonly ResourceRow[];
+  /** The time that the counters cover; undefined when unknown. */
+  readonly period: Period | undefined;
+  readonly servers: readonly ServerScrape[];
+  /** Since the servers started, or between two scrapes. */
+  readonly span: 'total' | 'between';
+  /** Seconds between the scrapes; undefined when unknown. */
+  readonly seconds: number | undefined;
+  readonly sort: Sort;
+  /** Those that took most of etcd's time, also where `top` leaves them out. */
+  readonly slowest: readonly EtcdRow[];
+  readonly etcd: readonly EtcdRow[];
+  readonly cache: readonly CacheRow[];
+  /** Rows omitted because of `top`. */
+  readonly left: { readonly etcd: number; readonly cache: number };
+  /** Of both, of what was read. */
+  readonly notes: readonly Note[];
+  readonly kept: number;
+  readonly others: number;
+}
+
+/** Without `older` and a range, reports all since the servers started. Throws `ScrapeError`. */
+export function metricsReport(
+  newer: readonly Scrape[],
+  older: readonly Scrape[],
+  options: ReportOptions,
+): MetricsReport {
+  const now = serversOf(newer);
+  const before = serversOf(older.length > 0 ? older : startsOf(newer));
+  const isBetween = before.servers.length > 0;
+  const since = isBetween ? increases(before.servers, now.servers, options.seconds) : undefined;
+  const servers = since?.servers ?? now.servers;
+  const lengths = since?.roughSeconds ?? servers.map(uptime);
+  const period = periodOf(servers, since?.seconds, lengths);
+  const groups = options.byServer
+    ? servers.map((one, i) =>
+        groupOf([one], one.name, periodOf([one], since?.seconds, [lengths[i]])),
+      )
+    : [groupOf(servers, '', period)];
+  const findings = findingsOf(groups);
+  const rows = groups.flatMap((group) =>
+    group.loads.map((load) => resourceCosts(load, group.server)),
+  );
+  return {
+    verdict: {
+      headline: headline(findings),
+      findings,
+      notes: verdictNotes(groups, period, options.isBalanced === true),
+    },
+    resources: rankResources(rows, findings, options.sort),
+    period,
+    servers,
+    span: isBetween ? 'between' : 'total',
+    seconds: since?.seconds,
+    ...tablesOf(groups, options),
+    notes: [...before.notes, ...now.notes, ...(since?.notes ?? [])],
+    kept: newer.reduce((sum, scrape) => sum + scrape.kept, 0),
+    others: newer.reduce((sum, scrape) => sum + scrape.others, 0),
+  };
+}
+
+const groupOf = (
+  servers: readonly ServerScrape[],
+  server: string,
+  period: Period | undefined,
+): ServerGroup => ({ servers, server, period, loads: resourceLoads(servers) });
+
+/** The counters of the storage layer, with the server's own reads. */
+function tablesOf(
+  groups: readonly ServerGroup[],
+  { sort = 'fetched', top = Infinity }: ReportOptions,
+): Pick<MetricsReport, 'sort' | 'slowest' | 'etcd' | 'cache' | 'left'> {
+  const etcd = etcdRows(groups);
+  const cache = groups.flatMap(cacheRows);
+  return {
+    sort,
+    slowest: ranked(etcd, 'time').filter(takesTime).slice(0, MOST_SLOWEST),
+    etcd: ranked(etcd, sort).slice(0, top),
+    cache: cache.sort(byCost).slice(0, top),
+    left: { etcd: Math.max(0, etcd.length - top), cache: Math.max(0, cache.length - top) },
+  };
+}
+
+/** What a range of a Prometheus query begins with is an older scrape. */
+function startsOf(scrapes: readonly Scrape[]): Scrape[] {
+  const starts = scrapes.flatMap(({ start }) => (start === undefined ? [] : [start]));
+  return starts.length === scrapes.length ? starts : [];
+}
+
+const MOST_SLOWEST = 3;
+/** Part of the time from which a resource is named. */
+const SOME_TIME = 0.05;
+
+/** On an idle server, a few milliseconds would be all of the time. */
+const takesTime = ({ costs, requestSeconds = 0 }: EtcdRow): boolean =>
+  requestSeconds >= 0.01 && (costs.time.share ?? 0) >= SOME_TIME;
+
+function etcdRows(groups: readonly ServerGroup[]): EtcdRow[] {
+  const found = groups.flatMap(({ server, loads }) =>
+    loads.flatMap(({ etcd, own }) => (etcd === undefined ? [] : [{ ...etcd, own, server }])),
+  );
+  const costsOf = costsAmong(found.map(({ all }) => all));
+  const clientCostsOf = costsAmong(found.map(({ clients }) => clients));
+  return found.map(({ all, clients, own, server }) => {
+    const clientCosts = clientCostsOf(clients);
+    return {
+      ...all,
+      server,
+      clients,
+      cacheChecks: own.checks,
+      costs: { ...costsOf(all), isExpensive: clientCosts.isExpensive },
+      ...judgeEtcd(clients, own, clientCosts),
+    };
+  });
+}
+
+const cacheRows = ({ server, loads }: ServerGroup): CacheRow[] =>
+  loads.flatMap(({ cache }) => {
+    if (cache === undefined) return [];
+    const { all, clients } = cache;
+    const judged = { verdict: cacheVerdict(clients), words: cacheVerdictText(clients) };
+    return [{ ...all, server, clients, ...judged }];
+  });
+
+/** Of what was too little or is not known a ratio says nothing: it comes last. */
+const JUDGED: Readonly<Record<EtcdVerdict, number>> = {
+  spiral: 0,
+  scan: 0,
+  overread: 0,
+  fine: 0,
+  little: 1,
+  unknown: 2,
+};
+
+function ranked(rows: readonly EtcdRow[], sort: Sort): EtcdRow[] {
+  const value = SORT_VALUES[sort];
+  const isRatio = sort === 'fetched' || sort === 'evaluated';
+  const group = ({ verdict }: EtcdRow): number => (isRatio ? JUDGED[verdict] : 0);
+  return [...rows].sort(
+    (a, b) =>
+      group(a) - group(b) ||
+      descending(value(a), value(b)) ||
+      descending(a.fetched, b.fetched) ||
+      byName(a, b),
+  );
+}
+
+const SORT_VALUES: Readonly<Record<Sort, (row: EtcdRow) => number | undefined>> = {
+  fetched: ({ clients }) => ratio(clients.fetched, clients.returned),
+  evaluated: ({ clients }) => ratio(clients.evaluated, clients.returned),
+  requests: (row) => row.requests,
+  time: (row) => row.requestSeconds,
+  bytes: (row) => row.fetchedBytes,
+};
+
+function byCost(a: CacheRow, b: CacheRow): number {
+  return descending(a.fetched, b.fetched) || descending(a.lists, b.lists) || byName(a, b);
+}

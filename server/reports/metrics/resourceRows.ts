@@ -1,0 +1,132 @@
+/** One row for each resource, with what its clients' lists cost. */
+import { added, type Sum } from '../../metrics/scrape/listCounts';
+import { isAnyPositive, type ResourceLoad } from '../../metrics/scrape/resourceLoads';
+import type { Finding } from './findings';
+import type { Sort } from './report';
+import { ratio } from './verdict';
+
+/** Without the server's own reads. Undefined is unknown, never zero. */
+export interface ResourceCosts {
+  /** Empty for all of them. */
+  readonly server: string;
+  /** `PLURAL.GROUP`, whichever name the counters have. */
+  readonly resource: string;
+  /** LIST requests that were not rejected. Each page is one. */
+  readonly lists: Sum;
+  /** Of their responses, after compression. */
+  readonly bytesSent: Sum;
+  /** From request to end of response, summed. */
+  readonly seconds: Sum;
+  /** Lists answered with 429. */
+  readonly rejected: Sum;
+  /** Events that the watch cache sent when watches began. */
+  readonly initialEvents: Sum;
+  /** Objects that lists scanned in the watch cache. */
+  readonly scanned: Sum;
+  /** Keys that lists fetched from etcd. An estimate if `isFetchedEstimated`. */
+  readonly fetched: Sum;
+  readonly isFetchedEstimated: boolean;
+  /** Objects that lists returned, from both. */
+  readonly returned: Sum;
+  /** Requests to etcd, also those that begin a watch. */
+  readonly etcdRequests: Sum;
+  /** Of the lists from etcd. */
+  readonly fetchedPerReturned: Sum;
+  readonly evaluatedPerReturned: Sum;
+  readonly cacheChecks: number;
+  /** Keys that the server fetched for itself. */
+  readonly ownFetched: number;
+  /** Objects stored now. */
+  readonly stored: Sum;
+}
+
+export interface ResourceRow extends ResourceCosts {
+  /** A finding names it. */
+  readonly standsOut: boolean;
+}
+
+export function resourceCosts(load: ResourceLoad, server: string): ResourceCosts {
+  const { resource, api, own, stored } = load;
+  const etcd = load.etcd?.clients ?? NOTHING_READ;
+  const cache = load.cache?.clients ?? NOTHING_READ;
+  // Without any counter of the storage layer, another server may hold the resource.
+  const isStored = load.etcd !== undefined || load.isCached || stored !== undefined;
+  const known = (value: Sum): Sum => (isStored ? value : undefined);
+  return {
+    server,
+    resource,
+    lists: api.lists ?? known(added(etcd.lists, cache.lists)),
+    bytesSent: api.bytes,
+    seconds: api.seconds,
+    rejected: api.rejected,
+    initialEvents: api.initialEvents,
+    scanned: known(cache.fetched),
+    fetched: known(etcd.fetched),
+    isFetchedEstimated: own.fetched > 0 && !own.isAll,
+    returned: known(added(etcd.returned, cache.returned)),
+    etcdRequests: known(etcd.requests),
+    fetchedPerReturned: ratio(etcd.fetched, etcd.returned),
+    evaluatedPerReturned: ratio(etcd.evaluated, etcd.returned),
+    cacheChecks: own.checks,
+    ownFetched: own.fetched,
+    stored,
+  };
+}
+
+const NOTHING_READ = { lists: 0, fetched: 0, evaluated: 0, returned: 0, requests: 0 } as const;
+
+export const isUsed = (row: ResourceCosts): boolean =>
+  isAnyPositive(
+    row.lists,
+    row.bytesSent,
+    row.rejected,
+    row.initialEvents,
+    row.scanned,
+    row.fetched,
+    row.etcdRequests,
+  );
+
+const SORT_VALUES: Readonly<Record<Sort, (row: ResourceCosts) => Sum>> = {
+  fetched: (row) => row.fetchedPerReturned,
+  evaluated: (row) => row.evaluatedPerReturned,
+  requests: (row) => row.etcdRequests,
+  time: (row) => row.seconds,
+  bytes: (row) => row.bytesSent,
+};
+
+/** Unknown values come last; infinities are equal. */
+export function descending(a: Sum, b: Sum): number {
+  if (a === b) return 0;
+  return (b ?? -1) > (a ?? -1) ? 1 : -1;
+}
+
+const keyOf = (of: { readonly resource: string; readonly server: string }): string =>
+  `${of.resource}\0${of.server}`;
+
+export function byName(a: { resource: string; server: string }, b: typeof a): number {
+  return keyOf(a) < keyOf(b) ? -1 : Number(keyOf(a) > keyOf(b));
+}
+
+/** Without `sort`: in the order of the findings, then by bytes sent. Drops unused resources. */
+export function rankResources(
+  rows: readonly ResourceCosts[],
+  findings: readonly Finding[],
+  sort: Sort | undefined,
+): ResourceRow[] {
+  const places = new Map(
+    findings.map((one, i) => [keyOf(one), findings.length - i] as const).reverse(),
+  );
+  const first =
+    sort === undefined ? (row: ResourceCosts) => places.get(keyOf(row)) : SORT_VALUES[sort];
+  return rows
+    .map((row) => ({ ...row, standsOut: places.has(keyOf(row)) }))
+    .filter((row) => row.standsOut || isUsed(row))
+    .sort(
+      (a, b) =>
+        descending(first(a), first(b)) ||
+        descending(a.bytesSent, b.bytesSent) ||
+        descending(a.fetched, b.fetched) ||
+        descending(a.scanned, b.scanned) ||
+        byName(a, b),
+    );
+}
