@@ -103,7 +103,7 @@ describe.skipIf(under === undefined)('the metrics of the API server', () => {
 
   it('agree with explain', async () => {
     const query = 'kubectl get clusterroles -l !kubernetes.io/bootstrapping --chunk-size=1';
-    const args = ['explain', '--kubernetes-version=1.34', ...query.split(' ')];
+    const args = ['explain', '--verbose', '--kubernetes-version=1.34', ...query.split(' ')];
     const { stdout } = await etcdList(cluster, args);
     expect(stdout).toMatch(/^Most likely: From the watch cache.*\n?.*Later pages: From etcd/m);
   });

@@ -5,9 +5,13 @@ import { explainRequestOf, type ServerFacts } from '../../reports/explain/explai
 import { estimateOf } from '../../reports/explain/estimate';
 import type { Estimate, EstimateRow, RowName } from '../../reports/explain/estimateModel';
 import { compareWithReceipt } from '../../reports/explain/compareWithReceipt';
-import { estimateText, comparisonLines } from '../../reports/explain/estimateText';
+import { comparisonLines } from '../../reports/explain/estimateText';
 import { explain } from '../../reports/explain/explain';
 import { measureList } from '../../reports/explain/measure';
+import { workText } from '../../reports/explain/answerText';
+import { findBasis } from '../../reports/explain/basis';
+import { summarize, type Subject } from '../../reports/explain/summary';
+import { MAX_SUMMARY_LINES, summaryLines } from '../../reports/explain/summaryText';
 import { gatherFacts } from '../../reports/facts/gatherFacts';
 import type { EtcdAccess } from '../../sources/source';
 import type { TotalRecord } from '../../store/interfaces';
@@ -30,9 +34,14 @@ export async function estimateBefore(
   const options = { signal: context.signal, notice: () => undefined };
   const list = await measureList(explainRequestOf(plan.request), etcd, options);
   const facts = await factsOf(etcd.reader, plan, context);
-  const estimate = list && estimateOf(list.asked, explain(list.asked, facts), list.stored);
+  if (list === undefined) return undefined;
+  const { asked, stored } = list;
+  const explanation = explain(asked, facts);
+  const estimate = estimateOf(asked, explanation, stored);
   if (estimate === undefined) return undefined;
-  say(estimate, plan, context);
+  const basis = findBasis(asked, facts, stored);
+  if (plan.receipt === 'json') context.notes.line(estimateJson(estimate));
+  else printSummary({ explanation, facts, asked, basis }, context);
   const named = (wanted: RowName) => estimate.rows.find(({ name }) => name === wanted);
   return named('toEnd') ?? named('asked');
 }
@@ -55,20 +64,25 @@ async function factsOf(
   );
 }
 
-function say(estimate: Estimate, { receipt }: GetPlan, { notes }: Context): void {
-  if (receipt === 'json') {
-    const { rows, ...rest } = estimate;
-    const told = rows.map(({ name, title, way, cost, isPartial }) => ({
-      name,
-      title,
-      way,
-      cost,
-      isPartial,
-    }));
-    notes.line(JSON.stringify({ type: 'estimate', ...rest, rows: told }));
-    return;
-  }
-  for (const line of estimateText(estimate).split('\n')) notes.line(line);
+function estimateJson({ rows, ...rest }: Estimate): string {
+  const printed = rows.map(({ name, title, way, cost, isPartial }) => ({
+    name,
+    title,
+    way,
+    cost,
+    isPartial,
+  }));
+  return JSON.stringify({ type: 'estimate', ...rest, rows: printed });
+}
+
+/** No API server takes part, so the answer names none. */
+function printSummary(subject: Subject, { notes }: Context): void {
+  const summary = summarize(subject);
+  const work = subject.asked && summary.cost ? workText(subject.asked, summary.cost) : '';
+  const answer = `This run reads etcd as an API server without a watch cache does${work}.`;
+  const more = 'use etcd-list explain --verbose';
+  const layout = { maxLines: MAX_SUMMARY_LINES - 1, advice: '', more };
+  for (const line of [...summaryLines({ ...summary, answer }, layout), '']) notes.line(line);
 }
 
 /** Printed after the totals. */

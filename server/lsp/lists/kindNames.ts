@@ -1,3 +1,4 @@
+import { pluralKind } from '../../kube/resources/pluralKind';
 import { findResource } from '../../kube/resources/resources';
 import type { KindNames } from '../../protocol/model';
 import type { ListTarget } from '../../lists/targets/target';
@@ -9,9 +10,5 @@ export function kindNames(
   if (target.kind !== 'objects') return undefined;
   const one = target.objectKind ?? findResource(target.name)?.resource.kind ?? '';
   if (one === '') return undefined;
-  // The resource's name has the plural's spelling, and the kind has its capitals.
-  const plural = target.groupResource.resource;
-  let shared = 0;
-  while (shared < one.length && one[shared]?.toLowerCase() === plural[shared]) shared++;
-  return { one, many: one.slice(0, shared) + plural.slice(shared) };
+  return { one, many: pluralKind(one, target.groupResource.resource) };
 }

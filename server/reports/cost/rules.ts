@@ -16,6 +16,7 @@ export function describeCosts(plan: Plan, seats: string): CostRules {
 
 /** Such as `all pods of the namespace`. */
 function rangeWords({ list }: Plan): string {
+  if (list.asked.resource.startsWith('/')) return 'all keys of the prefix';
   const all = `all ${excerpt(list.resource.name)}`;
   return list.narrowed.namespace === '' ? all : `${all} of the namespace`;
 }

@@ -34,10 +34,16 @@ export function estimateText(estimate: Estimate, width?: number): string {
   ].join('\n');
 }
 
-/** `50,000 keys of about 2.0 kB, of which 1 % match`. */
-export function storedText({ keys, bytesPerKey, matches }: StoredKeys): string {
+/** `50,000 keys of about 2.0 kB`. */
+export function keysText({ keys, bytesPerKey }: StoredKeys): string {
   const size = bytesPerKey === undefined ? '' : ` of about ${bytesText(bytesPerKey.likely)}`;
-  const plain = `${counted(keys, 'key')}${size}`;
+  return `${counted(keys, 'key')}${size}`;
+}
+
+/** `50,000 keys of about 2.0 kB, of which 1 % match`. */
+export function storedText(stored: StoredKeys): string {
+  const { keys, matches } = stored;
+  const plain = keysText(stored);
   switch (matches.kind) {
     case 'all':
       return `${plain}, no selector`;

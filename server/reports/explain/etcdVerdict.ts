@@ -24,7 +24,7 @@ function conditions({ end }: Trail): string[] {
 const isAlways = (trail: Trail): boolean => !waysOf(trail).includes('watchCache');
 
 /** The last decision about the watch cache (rules C1 to C6) on the likely way. */
-function whyNotCached({ steps, end }: Trail): string | undefined {
+export function whyNotCached({ steps, end }: Trail): string | undefined {
   const later = isFork(end) ? whyNotCached(end.likely.trail) : undefined;
   if (later !== undefined) return later;
   if (isFork(end) && end.rule.startsWith('C')) return `Most likely, ${end.likely.when}.`;

@@ -14,6 +14,9 @@ import { requestLine } from './requestText';
 import { excerpt } from './excerpt';
 import { nearestResources } from '../../lists/targets/resolveResource';
 
+export const STEPS_OF_WATCH =
+  'This query is a watch. The steps are for a list with the same options.';
+
 export function explain(asked: ExplainRequest, facts: ServerFacts): Explanation {
   const trail = explore((context) => decide(asked, facts, context));
   const following = followingOf(asked, facts, trail);
@@ -85,8 +88,7 @@ function notesOf(asked: ExplainRequest): string[] {
       `This explains the built-in ${name}. Nothing was read, so the cluster may have a custom resource of that name instead.`,
     );
   }
-  if (asked.watch)
-    notes.push('This query is a watch. The steps are for a list with the same options.');
+  if (asked.watch) notes.push(STEPS_OF_WATCH);
   if (isCustom && namespaced === undefined && !asked.named) {
     const similar = name.includes('.') ? [] : nearestResources(name, []);
     const meant = similar.length === 0 ? '' : ` Did you mean ${similar.join(' or ')}?`;

@@ -26,6 +26,7 @@ export function explanationText(
   explanation: Explanation,
   width = LINE_WIDTH,
   estimate?: Estimate,
+  costs: readonly string[] = [],
 ): string {
   const { request, notes, trail, atEtcd, following, alternatives } = explanation;
   const output: readonly Paragraph[] = [
@@ -34,6 +35,7 @@ export function explanationText(
     [mostLikelyText(explanation), '', ''],
     ...(estimate === undefined ? [] : [costSummary(estimate)]),
     ...notes.map((text): Paragraph => [`Note: ${text}`, '', '']),
+    ...costs,
     ...(estimate === undefined ? [] : ['', estimateText(estimate, width).trimEnd()]),
     ...section(stepsTitle(explanation), trail),
     ...section('Where it goes to etcd', atEtcd),

@@ -12,7 +12,7 @@ export function requestLine(asked: ExplainRequest): string {
   const noLimit = asked.unknown?.includes('limit') ? '' : 'no limit';
   const limitWords = limit > 0n ? `limit ${limit}` : noLimit;
   const parts = [
-    `${named ? 'GET one of' : 'LIST'} ${excerpt(asked.resource)}${scopeWords(asked)}`,
+    `${verbOf(asked)} ${excerpt(asked.resource)}${scopeWords(asked)}`,
     ...activeFilters(asked).map(({ label, text }) => stated(label, text)),
     named ? '' : limitWords,
     stated('resourceVersion', asked.resourceVersion),
@@ -21,6 +21,12 @@ export function requestLine(asked: ExplainRequest): string {
     ...unknown,
   ];
   return parts.filter((part) => part !== '').join(', ');
+}
+
+function verbOf({ named, watch, deletes }: ExplainRequest): string {
+  if (deletes) return 'DELETE';
+  if (watch) return 'WATCH';
+  return named ? 'GET one of' : 'LIST';
 }
 
 const stated = (name: string, text: string): string =>

@@ -10,7 +10,8 @@ import { keptContext } from './support';
 
 async function run(words: readonly string[]) {
   const kept = keptContext({ clock: systemClock });
-  const code = await runApp(words, kept.context, '0');
+  const verbose = words[0] === 'explain' ? words.toSpliced(1, 0, '--verbose') : words;
+  const code = await runApp(verbose, kept.context, '0');
   return { code, printed: kept.rows.join(''), said: kept.notes.join('\n') };
 }
 
@@ -162,7 +163,10 @@ describe('on an etcd', () => {
     const words = ['get', 'pods', '-l', 'app=nginx', '--limit=5', '--explain', '-o', 'name'];
     const { said, printed } = await run([...words, '--endpoints', etcd.endpoint]);
     expect(printed.trim().split('\n')).toHaveLength(5);
-    expect(said).toContain('Estimate: 400 keys');
+    expect(said.replaceAll('\n', ' ')).toContain(
+      'This run reads etcd as an API server without a watch cache does: it reads 315 keys and sends 5 Pods.',
+    );
+    expect(said).toContain('Based on a count of 400 objects, which were all read.');
     const after = said.slice(said.indexOf('Estimate and actual cost'));
     expect(after).toMatch(/requests +6 +6 {2}exact/);
     expect(after).toMatch(/keys +315 +315 {2}exact/);

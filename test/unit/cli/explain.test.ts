@@ -11,7 +11,7 @@ import { keptContext } from './support';
 
 async function explainIt(words: readonly string[], extra: Partial<Context> = {}) {
   const kept = keptContext({ clock: systemClock, ...extra });
-  const code = await runApp(['explain', ...words], kept.context, '0');
+  const code = await runApp(['explain', '--verbose', ...words], kept.context, '0');
   return { code, printed: kept.rows.join(''), said: kept.notes.join('\n') };
 }
 

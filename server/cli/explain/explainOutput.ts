@@ -1,0 +1,134 @@
+/** The output of `explain`: short, verbose or as JSON. */
+import { cellText, truncate } from '../../common/text/escape';
+import { wrapText } from '../../common/text/wrapText';
+import { withoutWebTokens } from '../../common/webTokens';
+import type { JsonValue } from '../../kube/decode/jsonText';
+import { indentedJson } from '../../kube/print/encode';
+import { findBasis } from '../../reports/explain/basis';
+import type { Estimate, StoredKeys } from '../../reports/explain/estimateModel';
+import type { ServerFacts } from '../../reports/explain/explainRequest';
+import { explanationText } from '../../reports/explain/explanationText';
+import { likelyPath } from '../../reports/explain/model';
+import { summarize, type Summary } from '../../reports/explain/summary';
+import { MAX_SUMMARY_LINES, summaryLines } from '../../reports/explain/summaryText';
+import { originText } from '../../reports/facts/origin';
+import { knownGates } from '../../store/cache/versions/gates';
+import type { ExplainPlan } from '../args/plan';
+import type { Explained } from './explainQueries';
+
+export interface Estimated extends Explained {
+  readonly stored: StoredKeys | undefined;
+  readonly estimate: Estimate | undefined;
+}
+
+/** For each of several queries. */
+const MAX_QUERY_LINES = 14;
+const MAX_NAME_LENGTH = 47;
+const MORE = 'add --verbose';
+
+export function explainOutput(all: readonly Estimated[], plan: ExplainPlan): string {
+  if (plan.output === 'json') return jsonText(all, plan);
+  if (plan.verbose) return withHeadings(all, (one) => verboseText(one, plan));
+  if (all.length > 1) return severalText(all, plan);
+  return withHeadings(all, (one) => {
+    const summary = summaryOf(one);
+    const layout = { maxLines: MAX_SUMMARY_LINES, advice: advise(summary, one, plan), more: MORE };
+    return textOf(summaryLines(summary, layout));
+  });
+}
+
+const textOf = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join('');
+
+const summaryOf = ({ explanation, facts, asked, stored }: Estimated): Summary =>
+  summarize({ explanation, facts, asked, basis: findBasis(asked, facts, stored) });
+
+function withHeadings(all: readonly Estimated[], text: (one: Estimated) => string): string {
+  if (all.length === 1) return all.map(text).join('');
+  const heading = (name: string): string =>
+    `### ${truncate(cellText(withoutWebTokens(name)), MAX_NAME_LENGTH)}`;
+  return all.map((one) => `${heading(one.name).trimEnd()}\n${text(one)}`).join('\n');
+}
+
+/** What holds for the server, and how to get figures, is said once at the end. */
+function severalText(all: readonly Estimated[], plan: ExplainPlan): string {
+  const shared = new Set<string>();
+  const queries = withHeadings(all, (one) => {
+    const summary = summaryOf(one);
+    const { notes: ofServer = [] } = one.facts;
+    for (const note of ofServer) shared.add(`Note: ${note}`);
+    shared.add(advise(summary, one, plan));
+    const notes = summary.notes.filter((note) => !ofServer.includes(note));
+    const layout = { maxLines: MAX_QUERY_LINES, advice: '', more: MORE };
+    return textOf(summaryLines({ ...summary, notes }, layout));
+  });
+  shared.delete('');
+  const end = [...shared].flatMap((text) => wrapText(text, '', ''));
+  return end.length === 0 ? queries : `${queries}\n${textOf(end)}`;
+}
+
+/** Names the one flag that gives the missing figures. */
+function advise({ missing }: Summary, { asked }: Explained, plan: ExplainPlan): string {
+  if (missing === undefined) return '';
+  const unknown = {
+    counts: 'The figures are unknown',
+    matchRate: 'How many objects match is unknown',
+    objectSize: 'The size of the objects is unknown',
+  }[missing];
+  if (plan.cost.kind === 'measure') return `${unknown}.`;
+  if (plan.cost.kind === 'given') {
+    return missing === 'counts'
+      ? ''
+      : `${unknown}: add ${missing === 'matchRate' ? '--match-rate' : '--object-size'}.`;
+  }
+  const hasEtcd = plan.asksSource || asked?.resource.startsWith('/') === true;
+  return `${unknown}: add ${hasEtcd ? '--measure to read a sample' : '--context NAME to measure your cluster'}.`;
+}
+
+function verboseText(one: Estimated, plan: ExplainPlan): string {
+  const summary = summaryOf(one);
+  const layout = { maxLines: Infinity, advice: advise(summary, one, plan), more: '' };
+  const costs = summary.costs.length === 0 ? [] : summaryLines({ ...summary, notes: [] }, layout);
+  const parts = [costs, one.explanation.server ? factLines(one.facts) : []];
+  const lines = parts.flatMap((part) => (part.length === 0 ? [] : ['', ...part]));
+  return explanationText(one.explanation, undefined, one.estimate, lines);
+}
+
+function factLines({ version, etcdVersion, gates, origins }: ServerFacts): string[] {
+  const setGates = Object.entries(gates).flatMap(([name, isOn]) => {
+    const origin = origins.gates[name as keyof typeof gates];
+    return origin ? [`${name}=${String(isOn)}, ${originText(origin)}`] : [];
+  });
+  const facts = [
+    `Kubernetes ${version}, ${originText(origins.version)}`,
+    ...(setGates.length === 0 ? ['Default feature gates'] : setGates),
+    `Which resources have a watch cache: ${originText(origins.watchCache)}`,
+    etcdVersion === undefined
+      ? "etcd's version is unknown"
+      : `etcd ${cellText(etcdVersion)}, ${originText(origins.etcdVersion)}`,
+  ];
+  return ['Facts', ...facts.flatMap((text) => wrapText(text, '  ', '    '))];
+}
+
+/** One document; an array where a file holds the queries, or a text several of them. */
+function jsonText(estimated: readonly Estimated[], { subject }: ExplainPlan): string {
+  const all = estimated.map((one) => {
+    const { name, explanation, estimate, facts } = one;
+    const { answer, cost, cheaper, basis } = summaryOf(one);
+    const { etcdVersion, origins } = facts;
+    return {
+      ...(name === '' ? {} : { name }),
+      way: likelyPath(explanation.trail).end.way,
+      gates: knownGates(facts.version, facts.gates),
+      ...explanation,
+      ...(estimate && { estimate }),
+      answer,
+      ...(cost && { cost }),
+      ...(basis !== '' && { basis }),
+      cheaper,
+      ...(etcdVersion !== undefined && { etcdVersion }),
+      origins,
+    };
+  });
+  const value = subject.kind === 'file' || all.length > 1 ? all : all[0];
+  return `${indentedJson(value as unknown as JsonValue)}\n`;
+}

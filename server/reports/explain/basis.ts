@@ -1,0 +1,62 @@
+/** Joins what is known of a list's objects, and says where it came from. */
+import { bytesText, counted, thousands } from '../../common/text/numbers';
+import { activeFilters } from '../../lists/request';
+import type { KnownObjects } from '../cost/model';
+import { originName } from '../facts/origin';
+import { exactly } from './estimateCost';
+import type { StoredKeys } from './estimateModel';
+import { keysText, storedText } from './estimateText';
+import type { CountedObjects, ExplainRequest, ServerFacts } from './explainRequest';
+import { resourceOf } from './parseRequest';
+import type { Basis } from './summary';
+
+/** `stored` comes before the counts among the facts. */
+export function findBasis(
+  asked: ExplainRequest | undefined,
+  facts: ServerFacts,
+  stored: StoredKeys | undefined,
+): Basis {
+  const ofFacts = asked ? countedBasis(asked, facts) : { known: {}, text: '' };
+  if (stored === undefined) return ofFacts;
+  // The user's figures may be for another cluster.
+  const base = stored.source.kind === 'given' ? {} : ofFacts.known;
+  return { known: { ...base, ...stored }, text: sourceText(stored, asked) };
+}
+
+const meanSize = ({ keys, bytes }: CountedObjects): number | undefined =>
+  bytes === undefined || keys === 0 ? undefined : bytes / keys;
+
+function countedBasis(asked: ExplainRequest, { stored }: ServerFacts): Basis {
+  const { name } = resourceOf(asked);
+  const all = stored.get(name);
+  const own = asked.namespace === '' ? all : stored.get(`${name}/${asked.namespace}`);
+  const count = own ?? all;
+  if (count === undefined) return { known: {}, text: '' };
+  const size = meanSize(count);
+  const known: KnownObjects = {
+    keys: own?.keys,
+    resourceKeys: all?.keys,
+    bytesPerKey: size === undefined ? undefined : exactly(size),
+    namespaces: stored.get('namespaces')?.keys,
+    nodes: stored.get('nodes')?.keys,
+  };
+  const sized = size === undefined ? '' : ` of about ${bytesText(size)}`;
+  const average = own ? '' : ', and an average namespace';
+  const text = `${counted(count.keys, 'object')}${sized} in ${originName(count.origin)}${average}`;
+  return { known, text };
+}
+
+function sourceText(stored: StoredKeys, asked: ExplainRequest | undefined): string {
+  const { source, keys } = stored;
+  if (source.kind === 'given') {
+    if (asked?.named) return 'one object';
+    const isFiltered = asked !== undefined && activeFilters(asked).length > 0;
+    const hasRate = isFiltered && stored.matches.kind !== 'unknown';
+    return `your figures: ${hasRate ? storedText(stored) : keysText(stored)}`;
+  }
+  const count = `a count of ${counted(keys, 'object')}`;
+  if (source.kind === 'index') return `${count}, and labels that were read before`;
+  return source.objects >= keys
+    ? `${count}, which were all read`
+    : `${count} and a sample of ${thousands(source.objects)}`;
+}

@@ -1,0 +1,88 @@
+/** The four costs of a request: for each, the rule in words and the figures that are known. */
+import type { RequestCost } from '../cost/model';
+import type { ExplainRequest } from './explainRequest';
+import { bounded, countText, numberText, sizeText } from './figureText';
+
+export interface CostLine {
+  readonly payer: 'etcd' | 'API server' | 'Client' | 'Flow control';
+  readonly text: string;
+}
+
+export function costLines(asked: ExplainRequest, cost: RequestCost): CostLine[] {
+  const texts = costTexts(asked, cost);
+  return [
+    { payer: 'etcd', text: texts.etcd },
+    { payer: 'API server', text: texts.server },
+    { payer: 'Client', text: texts.client },
+    { payer: 'Flow control', text: texts.seats },
+  ];
+}
+
+function costTexts(asked: ExplainRequest, cost: RequestCost): RequestCost['rules'] {
+  const { rules, way, sent } = cost;
+  if (asked.resource.startsWith('/')) {
+    const client = withFigures(rules.client, sent.objects ? countText(sent.objects, 'key') : '');
+    return { etcd: etcdText(cost), server: 'takes no part', client, seats: 'takes no part' };
+  }
+  if (asked.unknown?.some((name) => name !== 'resourceVersion')) {
+    const unknown = 'unknown: it depends on the limit and the selectors';
+    return way === 'watchCache'
+      ? { ...rules, server: `at worst ${rules.server}`, client: unknown }
+      : { ...rules, etcd: unknown, client: unknown };
+  }
+  return {
+    etcd: etcdText(cost) + otherwiseText(cost),
+    server: serverText(cost),
+    client: clientText(cost),
+    seats: seatsText(cost),
+  };
+}
+
+const withFigures = (rule: string, figures: string): string =>
+  figures === '' ? rule : `${rule}: ${figures}`;
+
+function etcdText(cost: RequestCost): string {
+  const { requests, keys, bytes } = cost.etcd;
+  if (keys === undefined || keys.high === 0) return cost.rules.etcd;
+  if (cost.way === 'etcdKey') return withFigures(cost.rules.etcd, bytes ? sizeText(bytes) : '');
+  const figures = [
+    requests && countText(requests, 'request'),
+    countText(keys, 'key'),
+    bytes && sizeText(bytes),
+  ];
+  return withFigures(cost.rules.etcd, bounded(cost, figures.filter(Boolean).join(', ')));
+}
+
+function otherwiseText({ otherwise }: RequestCost): string {
+  if (otherwise === undefined) return '';
+  const { when, cost } = otherwise;
+  const { keys } = cost.etcd;
+  const reads = keys ? `reads ${bounded(cost, countText(keys, 'key'))}` : cost.rules.etcd;
+  return `. If ${when}, it ${reads}`;
+}
+
+function serverText({ rules, scanned }: RequestCost): string {
+  if (scanned === undefined || scanned.high <= 1) return rules.server;
+  return withFigures(rules.server, countText(scanned, 'object'));
+}
+
+function clientText({ kind, rules, sent }: RequestCost): string {
+  const { objects, json, protobuf } = sent;
+  if (objects === undefined || kind === 'watch') return rules.client;
+  if (objects.high === 0) return withFigures(rules.client, 'none');
+  const count = countText(objects, 'object');
+  const sizes = [
+    json ? `${sizeText(json)} as JSON` : 'size unknown',
+    protobuf && `${sizeText(protobuf)} as protobuf`,
+  ];
+  const figures = [objects.high === 1 || rules.client.endsWith(` ${count}`) ? '' : count, ...sizes];
+  return withFigures(rules.client, figures.filter(Boolean).join(', '));
+}
+
+function seatsText({ rules, seats, laterSeats }: RequestCost): string {
+  if (seats === undefined) return `takes ${rules.seats}`;
+  const first = countText(seats, 'seat');
+  if (first === rules.seats) return `takes ${first}`;
+  if (laterSeats) return `takes ${first}, then ${numberText(laterSeats)} for each later page`;
+  return `takes ${first} (${rules.seats})`;
+}

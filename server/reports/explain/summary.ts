@@ -1,0 +1,105 @@
+/** The short answer of the command line, the panel and the hover: who serves a request, and its costs. */
+import { cheaperWays } from '../cost/cheaperWays';
+import { estimateCost } from '../cost/estimateCost';
+import type { CheaperWay, KnownObjects, RequestCost } from '../cost/model';
+import { answerText, unpricedText } from './answerText';
+import { costLines, type CostLine } from './costLines';
+import { STEPS_OF_WATCH } from './explain';
+import type { ExplainRequest, ServerFacts } from './explainRequest';
+import { likelyPath, type Explanation, type Way } from './model';
+
+export interface Basis {
+  readonly known: KnownObjects;
+  /** Follows "Based on": `20,000 keys counted in etcd`. Empty if nothing is known. */
+  readonly text: string;
+}
+
+export interface Subject {
+  readonly explanation: Explanation;
+  readonly facts: ServerFacts;
+  /** Undefined for a query that is refused as it is written. */
+  readonly asked: ExplainRequest | undefined;
+  readonly basis: Basis;
+}
+
+/** The first input of the estimate that is missing. */
+export type MissingInput = 'counts' | 'matchRate' | 'objectSize';
+
+export interface Summary {
+  readonly request: string;
+  /** One or two sentences. */
+  readonly answer: string;
+  /** Undefined for a request that reads no objects, such as a refused one. */
+  readonly cost: RequestCost | undefined;
+  readonly costs: readonly CostLine[];
+  /** A sentence on where the figures come from; empty without any. */
+  readonly basis: string;
+  readonly missing: MissingInput | undefined;
+  readonly cheaper: readonly CheaperWay[];
+  readonly notes: readonly string[];
+}
+
+const UNPRICED: ReadonlySet<Way> = new Set(['refused', 'etcdCount', 'otherServer']);
+
+export function summarize(subject: Subject): Summary {
+  const { explanation, facts, asked } = subject;
+  const { request, trail } = explanation;
+  const notes = explanation.notes.filter((note) => note !== STEPS_OF_WATCH);
+  const plain = { request, notes, basis: '', missing: undefined, cheaper: [] };
+  const isOpen = hasUnknownOptions(asked);
+  const { known, text } = isOpen ? { known: {}, text: '' } : subject.basis;
+  const cost =
+    asked && !UNPRICED.has(likelyPath(trail).end.way)
+      ? estimateCost(asked, facts, known)
+      : undefined;
+  if (asked === undefined || cost === undefined || cost.way === 'refused') {
+    return { ...plain, answer: unpricedText(explanation, facts), cost: undefined, costs: [] };
+  }
+  const priced = {
+    ...plain,
+    answer: answerText({ explanation, facts, asked, cost }),
+    costs: costLines(asked, cost),
+  };
+  // Figures and advice would be for a request that nobody sent.
+  if (isOpen) return { ...priced, cost: undefined };
+  return {
+    ...priced,
+    cost,
+    basis: basisText(text, priced.costs),
+    missing: missingInput(cost, known),
+    cheaper: cheaperWays(asked, facts, known).filter((way) => savesSomething(cost, way)),
+  };
+}
+
+function basisText(text: string, costs: readonly CostLine[]): string {
+  if (text === '') return '';
+  const hasEstimates = costs.some((line) => /~\d/.test(line.text));
+  return `Based on ${text}.${hasEstimates ? ' ~ marks an estimate.' : ''}`;
+}
+
+const hasUnknownOptions = (asked: ExplainRequest | undefined): boolean =>
+  asked?.unknown !== undefined && asked.unknown.length > 0;
+
+function missingInput(cost: RequestCost, known: KnownObjects): MissingInput | undefined {
+  if (cost.kind === 'watch' || cost.kind === 'get') return undefined;
+  const { etcd, scanned, sent } = cost;
+  const isCounted = known.keys !== undefined || (etcd.keys !== undefined && scanned !== undefined);
+  if (!isCounted) return 'counts';
+  if (sent.objects === undefined) return 'matchRate';
+  return sent.json === undefined ? 'objectSize' : undefined;
+}
+
+/** False only where the figures show it. Pages save memory, which has no figure. */
+function savesSomething(before: RequestCost, { name, format, cost }: CheaperWay): boolean {
+  if (before.scanned?.high === 0 && before.etcd.keys?.high === 0) return false;
+  if (name === 'pages') return true;
+  const pairs = [
+    [before.etcd.requests, cost.etcd.requests],
+    [before.etcd.keys, cost.etcd.keys],
+    [before.scanned, cost.scanned],
+    format === 'json'
+      ? [before.sent.objects, cost.sent.objects]
+      : [before.sent.json, cost.sent[format]],
+  ];
+  return pairs.some(([from, to]) => !from || !to || to.likely < from.likely);
+}

@@ -1,0 +1,87 @@
+/** A summary as lines for a terminal. */
+import { truncate } from '../../common/text/escape';
+import { counted } from '../../common/text/numbers';
+import { elideMiddle } from '../../common/text/shorten';
+import { textWidth } from '../../common/text/width';
+import { LINE_WIDTH, wrapText } from '../../common/text/wrapText';
+import { withoutWebTokens } from '../../common/webTokens';
+import type { CheaperWay } from '../cost/model';
+import type { Summary } from './summary';
+
+export const MAX_SUMMARY_LINES = 20;
+
+const MAX_ANSWER_LINES = 4;
+const MAX_PARAGRAPH_LINES = 3;
+const MAX_COST_LINES = 2;
+const PAYER_WIDTH = 14;
+
+export interface SummaryLayout {
+  /** `Infinity` shows everything. */
+  readonly maxLines: number;
+  /** A sentence on how to get the missing figures; empty for none. */
+  readonly advice: string;
+  /** Where the user finds what did not fit; empty if there is no such place. */
+  readonly more: string;
+}
+
+/** The answer and the costs are always shown. Notes come before cheaper ways, as far as they fit. */
+export function summaryLines(summary: Summary, layout: SummaryLayout): string[] {
+  const { maxLines, advice, more } = layout;
+  const wrap = maxLines === Infinity ? wrapWhole : wrapShort;
+  const head = headLines(summary, advice, wrap);
+  const notes = summary.notes.map((note) => wrap(`Note: ${note}`, '', MAX_PARAGRAPH_LINES));
+  const ways = summary.cheaper.map((way, i) => [
+    ...(i === 0 ? ['', 'Cheaper'] : []),
+    ...wayLines(way, wrap),
+  ]);
+  const blocks = [...notes, ...ways];
+  if (head.length + blocks.flat().length <= maxLines) return [...head, ...blocks.flat()];
+  let room = maxLines - head.length - 1;
+  const shown = blocks.filter(({ length }) => (room -= length) >= 0);
+  const leftNotes = Math.max(0, notes.length - shown.length);
+  const leftWays = blocks.length - shown.length - leftNotes;
+  const left = [
+    leftNotes > 0 && counted(leftNotes, 'more note'),
+    leftWays > 0 && counted(leftWays, 'more cheaper way'),
+  ].filter(Boolean);
+  return [...head, ...shown.flat(), `${left.join(' and ')}: ${more}`];
+}
+
+/** `start` begins the first line; the others are indented as far, or by `indent`. */
+type Wrap = (text: string, start: string, maxLines: number, indent?: number) => string[];
+
+/** Tokens are hidden first, because a part of one is no longer recognized. */
+const wrapWhole: Wrap = (text, start, _, indent = start.length) =>
+  wrapText(withoutWebTokens(text), start, ' '.repeat(indent));
+
+/** Keeps to the width even with long words and wide characters, and cuts what has too many lines. */
+const wrapShort: Wrap = (text, start, maxLines, indent) => {
+  const lines = wrapWhole(text, start, maxLines, indent).map((line) =>
+    elideMiddle(line, LINE_WIDTH),
+  );
+  if (lines.length <= maxLines) return lines;
+  let last = `${lines[maxLines - 1] ?? ''} …`;
+  while (textWidth(last) > LINE_WIDTH) last = truncate(last, last.length - 2);
+  return [...lines.slice(0, maxLines - 1), last];
+};
+
+function headLines(summary: Summary, advice: string, wrap: Wrap): string[] {
+  const { answer, request, costs, basis } = summary;
+  const below = `${basis} ${advice}`.trim();
+  return [
+    ...wrap(answer, '', MAX_ANSWER_LINES),
+    '',
+    elideMiddle(withoutWebTokens(request), LINE_WIDTH),
+    ...costs.flatMap(({ payer, text }, i) =>
+      wrap(text, `  ${payer.padEnd(PAYER_WIDTH)}`, i === 0 ? MAX_PARAGRAPH_LINES : MAX_COST_LINES),
+    ),
+    ...(below === '' ? [] : wrap(below, '', MAX_PARAGRAPH_LINES)),
+  ];
+}
+
+function wayLines({ title, saves, changes }: CheaperWay, wrap: Wrap): string[] {
+  return [
+    ...wrap(`${title}: saves ${saves}.`, '  ', MAX_COST_LINES, 4),
+    ...wrap(changes, '    ', MAX_COST_LINES),
+  ];
+}
