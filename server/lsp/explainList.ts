@@ -7,7 +7,7 @@ import { pageSizeChart } from '../reports/explain/pageSizeChart';
 import { storedText, WAY_NAMES } from '../reports/explain/estimateText';
 import { etcdVerdict } from '../reports/explain/etcdVerdict';
 import { explain } from '../reports/explain/explain';
-import { measureList } from '../reports/explain/measure';
+import { measureSource } from '../reports/explain/measureSource';
 import { isFork, likelyPath, type Explanation, type Trail } from '../reports/explain/model';
 import { whyNoResource, whyNotStored } from '../reports/explain/notAList';
 import { asSentence } from '../common/text/sentences';
@@ -45,14 +45,14 @@ export interface ExplainListParts {
 
 export function registerExplainList(router: Router, { holder, facts }: ExplainListParts): void {
   router.handle('etcdList/explainList', async (params, call) => {
-    const known = await facts();
     const stored = params.measure
       ? await onConnection(holder.required(), call.signal, (signal) =>
-          measured(askedBy(params, holder.current), holder.required(), signal),
+          measured(askedBy(params, holder.current), holder.required(), facts, signal),
         )
       : given(params);
-    // Measuring looks up the resource.
+    // Measuring looks up the resource and the API server.
     const asked = askedBy(params, holder.current);
+    const known = await facts();
     const explanation = explain(asked, known);
     const estimate = stored && estimateOf(asked, explanation, stored);
     const { versionFrom } = known;
@@ -87,9 +87,12 @@ function knownResource(word: string, connection: OpenConnection | undefined): Re
 async function measured(
   asked: ExplainRequest,
   connection: OpenConnection,
+  facts: ExplainListParts['facts'],
   signal: AbortSignal,
 ): Promise<StoredKeys | undefined> {
-  const list = await measureList(asked, connection.requireEtcd('sampleKeys'), {
+  const { source } = connection;
+  if (source.etcd) connection.serverDescription = await source.describeServer(signal);
+  const list = await measureSource(asked, source, await facts(), {
     signal,
     notice: () => undefined,
   });

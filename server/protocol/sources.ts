@@ -24,8 +24,6 @@ export type Ability =
   /** Fill our own watch cache. */
   | 'watchCache'
   | 'compare'
-  /** Sample the stored keys for an estimate. */
-  | 'sampleKeys'
   /** Read every value to measure usage. */
   | 'exactUsage';
 

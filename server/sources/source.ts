@@ -5,6 +5,7 @@ import type { FeatureChecker } from '../etcd/features';
 import type { KeyValue } from '../etcd/interfaces';
 import type { ListConnection, ListEngine, PreparedList, PrepareOptions } from '../lists/prepare';
 import type { ListRequest } from '../lists/request';
+import type { SampleRequest, ServedSample } from '../lists/servedSample';
 import type { RunOptions } from '../lists/run';
 import type { StoredResource } from '../protocol/explorer';
 import type { ServedPage } from '../protocol/served';
@@ -45,6 +46,8 @@ export interface Source extends Pick<ListConnection, 'root' | 'definitions' | 's
    * API server's Pod, if there is one.
    */
   describeServer(signal: AbortSignal): Promise<ServerDescription>;
+  /** Of an API server: counts, sizes and the match rate of a list. With `etcd`, sample its keys. */
+  sampleServed?(request: SampleRequest, signal: AbortSignal): Promise<ServedSample>;
   measureUsage(options: Omit<UsageOptions, 'etcd' | 'root'>): Promise<UsageReport | ServerUsage>;
   checkToken(token: TokenPosition, search: TokenSearch, signal: AbortSignal): Promise<TokenOnEtcd>;
   /** With their counts, largest first. */

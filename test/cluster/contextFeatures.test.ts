@@ -139,6 +139,21 @@ describe.skipIf(under === undefined)('a context in the language server', () => {
     );
   });
 
+  it('measures the same count and matches for Explain', async () => {
+    const given = { keys: '', matchRate: '', objectSize: '', clustered: false };
+    const listed = query({ labelSelector: 'app', limit: '' });
+    const params = { query: listed, follow: false, measure: true, given };
+    const [stored, served] = await Promise.all(
+      [etcd, reader].map(async (client) => {
+        const { estimate } = await client.request('etcdList/explainList', params);
+        const { examined, returned } = estimate!.rows[0]!;
+        return [examined.likely, returned.likely];
+      }),
+    );
+    expect(served).toEqual(stored);
+    expect(served?.[1]).toBeGreaterThan(0);
+  });
+
   it('finds the same namespaces, resources and count', async () => {
     expect(await same('etcdList/namespaces', null)).toContain('press');
     const names = (await reader.request('etcdList/resources', null)).map(({ name }) => name);

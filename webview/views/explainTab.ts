@@ -1,5 +1,4 @@
 /** The Explain tab: why the run cost what it did, then whether an API server would read etcd. */
-import { asSentence } from '../../server/common/text/sentences';
 import type {
   GivenCost,
   ListEstimate,
@@ -132,7 +131,7 @@ export class ExplainTab implements View {
     this.fields.objectSize.set(given.objectSize);
     this.clustered.set(given.clustered);
     const held = document.activeElement;
-    const canMeasure = status.state === 'connected' && status.cannot.sampleKeys === undefined;
+    const canMeasure = status.state === 'connected';
     this.measure.setDisabled(!canMeasure || measuring);
     setHidden(this.stop.element, !measuring);
     if (measuring && held === this.measure.element) this.stop.element.focus();
@@ -184,10 +183,7 @@ function statusText(
   if (answer?.estimate !== undefined || answer?.way === 'refused') return '';
   if (status.state !== 'connected')
     return 'Enter the number of keys, or connect to etcd to measure it.';
-  const { sampleKeys } = status.cannot;
-  return sampleKeys === undefined
-    ? 'Enter the number of keys, or select Measure to sample up to 500 objects (at most 16 MiB).'
-    : asSentence(sampleKeys);
+  return 'Enter the number of keys, or select Measure to sample up to 500 objects (at most 16 MiB).';
 }
 
 const fold = (title: string, ...content: readonly HTMLElement[]): HTMLDetailsElement =>

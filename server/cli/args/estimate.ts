@@ -22,7 +22,10 @@ const flags: readonly (readonly [string, string])[] = [
   ['--match-rate <share>', 'Share of objects that match the selectors, such as 1% or 0.01'],
   ['--object-size <size>', 'Average stored size of an object with its key, such as 2KiB'],
   ['--clustered', 'Matching objects are adjacent, not evenly spread'],
-  ['--measure', 'Measure these figures in etcd (reads up to 500 objects, 16 MiB)'],
+  [
+    '--measure',
+    'Measure these figures (reads up to 500 objects, 16 MiB); the default with --context and --snapshot',
+  ],
 ];
 
 export function addEstimateFlags(command: Command): void {

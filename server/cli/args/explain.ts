@@ -4,6 +4,7 @@ import { gatesOf } from '../../store/cache/versions/gates';
 import { NEWEST_VERSION } from '../../store/cache/versions/version';
 import { shellWord } from '../../common/shellWord';
 import { startsAddress, startsCommand } from '../../language/query/requestStart';
+import type { ListRequest } from '../../lists/request';
 import type { Environment } from '../context';
 import { usageError } from '../exit';
 import { namespaceOf, oneOf } from './choice';
@@ -11,7 +12,13 @@ import { addConnectionFlags, namesEtcd } from './connection';
 import { addContextFlags, sourcePlan } from './contextFlags';
 import { addEstimateFlags, costPlan, type EstimateFlags } from './estimate';
 import { addListFlags, getPlan, type GetFlags } from './get';
-import { explainFormats, type ExplainPlan, type ExplainSubject } from './plan';
+import {
+  explainFormats,
+  type ConnectionPlan,
+  type CostPlan,
+  type ExplainPlan,
+  type ExplainSubject,
+} from './plan';
 import { METRICS_FLAG, serverPlan, VERSION_FLAG, type ServerFlags } from './serverFlags';
 import { translateParserError } from './usage';
 
@@ -85,8 +92,22 @@ export function explainPlan(
     server,
     connection,
     asksSource: given.measure === true || connection.context !== undefined || namesEtcd(given, env),
-    cost: costPlan(given),
+    cost: costOf(given, connection),
   };
+}
+
+/** A context and a snapshot are measured unless the user gives figures. A live etcd only on request. */
+function costOf(given: ExplainFlags, { context, snapshot }: ConnectionPlan): CostPlan {
+  const cost = costPlan(given);
+  return cost.kind === 'none' && (context ?? snapshot) !== undefined
+    ? { kind: 'measure', isOptional: true }
+    : cost;
+}
+
+/** A line of standard input such as `pods -l app=web`, read as arguments are. */
+export function listOfWords(words: readonly string[]): ListRequest {
+  const { after, rest } = parseFlags(words, addListFlags);
+  return getPlan(rest, { ...after, output: 'table' }, {}).request;
 }
 
 /** Whether the words are a request that standard input could hold too. */

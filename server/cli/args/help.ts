@@ -209,6 +209,9 @@ export const explainHelp: HelpText = {
   # Explain a query of a file
   etcd-list explain incident.etcdlist page1
 
+  # Take the version, counts and sizes from your cluster
+  etcd-list explain pods -l app=nginx --context prod
+
   # Estimate the cost from known figures, or from a sample of your etcd
   etcd-list explain pods -l app=nginx --limit=100 --keys 50000 --match-rate 1% --object-size 2KiB
   etcd-list explain pods -l app=nginx --limit=100 --measure --endpoints 127.0.0.1:2379`,
@@ -217,8 +220,9 @@ Shows who serves the list, what it costs etcd, the API server, the client and ot
 cheaper ways to ask. The list itself is not run. --verbose adds the API server's steps, each with
 its rule and Kubernetes' source file.
 
-Put the flags of explain before a kubectl or list query, or put the query in quotes. etcd is
-contacted only if you name it (--endpoints, --from-manifest or ETCDCTL_ENDPOINTS) or add --measure.`,
+Put the flags of explain before a kubectl or list query, or put the query in quotes. A cluster is
+contacted only if you name it (--context, --endpoints, --from-manifest or ETCDCTL_ENDPOINTS) or add
+--measure. The version comes from your flags or inputs; otherwise the newest is assumed.`,
 };
 
 export const compareHelp: HelpText = {

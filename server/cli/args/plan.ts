@@ -276,7 +276,10 @@ export type CostPlan =
   | { readonly kind: 'none' }
   | { readonly kind: 'given'; readonly stored: StoredKeys }
   /** A bounded sample of etcd. */
-  | { readonly kind: 'measure' };
+  | {
+      readonly kind: 'measure';
+      /** The user did not ask for it, so a failure is only a warning. */ readonly isOptional?: true;
+    };
 
 export type Plan =
   | GetPlan

@@ -4,17 +4,18 @@ import { withoutWebTokens } from '../../common/webTokens';
 import type { ExplainRequest } from '../../reports/explain/explainRequest';
 import { estimateOf } from '../../reports/explain/estimate';
 import type { StoredKeys } from '../../reports/explain/estimateModel';
-import { measureList } from '../../reports/explain/measure';
+import type { SampledList } from '../../reports/explain/measure';
+import { measureSource } from '../../reports/explain/measureSource';
 import type { ExplainPlan } from '../args/plan';
 import { ClusterInputs } from '../clusterInputs';
-import type { Context } from '../context';
+import { warn, type Context } from '../context';
+import { describeError } from '../describeError';
 import { noteEmptyRoot } from '../noteEmptyRoot';
 import { ExitCode } from '../exit';
 import { explainOutput, type Estimated } from '../explain/explainOutput';
 import { explainedQueries, type Explained } from '../explain/explainQueries';
 import { interruptible } from '../interruptible';
 import { noticePrinter } from '../notices';
-import { requireEtcd } from '../session';
 
 export async function runExplain(plan: ExplainPlan, context: Context): Promise<ExitCode> {
   const readsObjects = plan.cost.kind === 'measure';
@@ -42,11 +43,16 @@ async function estimates(
   }
   const options = { signal: context.signal, notice: noticePrinter(context) };
   const source = await inputs.source();
-  const access = requireEtcd(source);
+  const unmeasured = (error: unknown): SampledList | undefined => {
+    context.signal.throwIfAborted();
+    if (cost.isOptional !== true) throw error;
+    warn(context, `nothing was measured: ${describeError(error).text}`);
+    return undefined;
+  };
   const all: Estimated[] = [];
   for (const one of explained) {
-    const { asked } = one;
-    const list = asked && (await measureList(asked, access, options));
+    const { asked, facts } = one;
+    const list = asked && (await measureSource(asked, source, facts, options).catch(unmeasured));
     if (list?.stored.keys === 0 && !asked?.resource.startsWith('/')) {
       await noteEmptyRoot(source, context);
     }

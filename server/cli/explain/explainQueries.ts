@@ -14,9 +14,13 @@ import { notAList, whyNoResource, whyNotStored } from '../../reports/explain/not
 import { requestLine } from '../../reports/explain/requestText';
 import { findResource, KNOWN_ROOTS } from '../../kube/resources/resources';
 import { refusedQuery } from '../../reports/explain/refusedQuery';
+import { MAX_REQUEST_LENGTH } from '../../language/query/options';
 import { openQueries } from '../../language/openDocument';
 import { DIAGNOSTICS, type Diagnostic } from '../../language/diagnostics';
 import type { Query, QueryDocument } from '../../language/query/model';
+import { splitShell } from '../../language/shell/splitCommand';
+import type { ListRequest } from '../../lists/request';
+import { listOfWords } from '../args/explain';
 import type { ExplainPlan } from '../args/plan';
 import type { Context } from '../context';
 import { usageError } from '../exit';
@@ -44,13 +48,15 @@ export async function explainedQueries(
   facts: () => Promise<ServerFacts>,
 ): Promise<Explained[]> {
   const { subject } = plan;
-  if (subject.kind === 'list') {
-    const asked = checked(explainRequestOf(subject.request));
+  const ofList = async (request: ListRequest): Promise<Explained[]> => {
+    const asked = checked(explainRequestOf(request));
     return [explainedList(asked, await facts())];
-  }
+  };
+  if (subject.kind === 'list') return ofList(subject.request);
   const file = subject.kind === 'file' ? subject.file : STDIN;
-  const read = subject.kind === 'file' ? await readQueryFile(file, context) : subject.text;
-  const text = file === STDIN ? withListWord(read) : read;
+  const text = subject.kind === 'file' ? await readQueryFile(file, context) : subject.text;
+  const words = file === STDIN ? argumentWords(text) : undefined;
+  if (words !== undefined) return ofList(listOfWords(words));
   const name = subject.kind === 'file' ? shownName(file) : 'the query';
   const options = { namespace: plan.namespace, root: plan.connection.root };
   const check = (): ((known: ServerFacts) => Explained)[] => {
@@ -68,12 +74,14 @@ export async function explainedQueries(
 }
 
 /** One line such as `pods -l app=web` or `/registry/pods/` means what it means as arguments. */
-function withListWord(text: string): string {
+function argumentWords(text: string): string[] | undefined {
   const line = text.trim();
   const [word = ''] = line.split(/\s/, 1);
   const isPrefix = KNOWN_ROOTS.some((root) => word.startsWith(root));
   const isResource = /^[\w.-]+$/.test(word) && findResource(word) !== undefined;
-  return (isPrefix || isResource) && !line.includes('\n') ? `list ${line}` : text;
+  if (!(isPrefix || isResource) || line.includes('\n') || line.length > MAX_REQUEST_LENGTH)
+    return undefined;
+  return splitShell(line, 0, line.length).words.map((each) => each.text.text);
 }
 
 function checked(asked: ExplainRequest): ExplainRequest {

@@ -20,8 +20,8 @@ import { IndexCache } from './indexCache';
 import type { IndexTarget } from './indexTarget';
 import type { Job } from './readQueue';
 import { RecentFailures } from './recentFailures';
-import { readSample } from './sample';
-import { SamplePages } from './samplePages';
+import { readSample } from '../../sources/sample/readSample';
+import { SamplePages } from '../../sources/sample/samplePages';
 
 export interface ConnectionIndexesParts {
   readonly connection: OpenConnection;

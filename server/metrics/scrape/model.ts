@@ -41,6 +41,8 @@ export interface LineFault {
 export interface Scrape {
   readonly source: string;
   readonly servers: readonly ServerScrape[];
+  /** Of the first server that names its version, even if it counted no lists. */
+  readonly build?: Pick<ServerScrape, 'version' | 'gates'>;
   /** What all of its servers store, also those that counted no lists; by `PLURAL.GROUP`. */
   readonly stored: ReadonlyMap<string, StoredObjects>;
   /** The servers as they were when a range of a Prometheus query began; undefined without a range. */

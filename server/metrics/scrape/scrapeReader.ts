@@ -146,7 +146,18 @@ export class ScrapeReader {
       .map((server) => this.named(server));
     const counts = { faultCount, kept, others, lines: this.lineCount };
     const stored = this.stored.result();
-    return { source, servers, stored, start: this.startOfRange(), faults, ...counts, openEnd };
+    const named = [...this.servers.values()].find(({ version }) => version !== '');
+    const build = named && { build: { version: named.version, gates: named.gates } };
+    return {
+      source,
+      servers,
+      ...build,
+      stored,
+      start: this.startOfRange(),
+      faults,
+      ...counts,
+      openEnd,
+    };
   }
 
   private readJson(json: string): void {

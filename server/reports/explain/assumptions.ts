@@ -135,6 +135,7 @@ function shareWords({ share, clustered, counted }: Share, source: StoredKeys['so
 
 function sourceWords({ source, keys }: StoredKeys): string[] {
   if (source.kind === 'given') return [];
+  if (source.kind === 'served') return [servedWords(source, keys)];
   const read = readWords(source, keys);
   if (source.kind === 'index') return [`${read} read before.`];
   const { cost, unreadable } = source;
@@ -148,9 +149,22 @@ function sourceWords({ source, keys }: StoredKeys): string[] {
   return [`${read} read for this: ${took}.`, ...left];
 }
 
+function servedWords(
+  { objects, matches, cost }: Extract<StoredKeys['source'], { kind: 'served' }>,
+  keys: number,
+): string {
+  const sized = objects === 0 ? '' : `, the size from ${thousands(objects)} of them`;
+  const among = matches?.by === 'server' ? 'the first' : 'a sample of';
+  const all =
+    matches && (matches.objects >= keys ? 'all' : `${among} ${thousands(matches.objects)}`);
+  const matched = all === undefined ? '' : `, the matches among ${all}`;
+  const took = `${counted(cost.requests, 'request')} of our own, ${bytesText(cost.bytes)}`;
+  return `Measured through the API server: ${counted(keys, 'object')}${sized}${matched}. That took ${took}.`;
+}
+
 /** What was sampled, with its verb. */
 function readWords(
-  { objects, places }: Exclude<StoredKeys['source'], { kind: 'given' }>,
+  { objects, places }: Exclude<StoredKeys['source'], { kind: 'given' | 'served' }>,
   keys: number,
 ): string {
   if (keys === 0) return 'An empty range was';

@@ -1,4 +1,5 @@
 /** The cost estimate of a list and its inputs, as plain data. */
+import type { ServedSample } from '../../lists/servedSample';
 import type { PageRead } from './estimatePages';
 import type { Checkpoint } from './estimatePlacement';
 import type { Way } from './model';
@@ -69,6 +70,11 @@ export interface StoredKeys extends ResourceFacts {
         /** What the measuring itself took. */
         readonly cost: SampleCost;
       }
+    /** Measured through an API server. `objects` were read whole, for their size. */
+    | ({ readonly kind: 'served'; readonly objects: number } & Pick<
+        ServedSample,
+        'matches' | 'cost'
+      >)
     /** Read before, for completion or for counts. */
     | { readonly kind: 'index'; readonly objects: number; readonly places: number };
 }

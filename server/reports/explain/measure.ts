@@ -16,7 +16,7 @@ export interface SampledList {
   readonly stored: StoredKeys;
 }
 
-const ONE_KEY: StoredKeys = { keys: 1, matches: { kind: 'all' }, source: { kind: 'given' } };
+export const ONE_KEY: StoredKeys = { keys: 1, matches: { kind: 'all' }, source: { kind: 'given' } };
 
 /** Undefined for a refused list. Reads nothing for a single key. */
 export async function measureList(
@@ -48,7 +48,7 @@ export async function measureList(
   return { ...found, stored: measuredKeys(sample) };
 }
 
-function withTarget(
+export function withTarget(
   asked: ExplainRequest,
   { kind, name, namespaced, path }: ListTarget,
 ): ExplainRequest {

@@ -1,15 +1,16 @@
 /** Checks a predicted list from the watch cache against the API server's own counters. */
 import { cellText } from '../../common/text/escape';
 import { counted } from '../../common/text/numbers';
-import { cacheLists, etcdLists } from '../../metrics/scrape/listCounts';
+import type { CacheLists } from '../../metrics/scrape/listCounts';
 import type { Scrape } from '../../metrics/scrape/model';
+import { resourceLoads } from '../../metrics/scrape/resourceLoads';
 import type { ExplainRequest, ServerFacts } from '../explain/explainRequest';
 import { resourceOf } from '../explain/parseRequest';
 import { originName, type Origin } from './origin';
 
 export interface CountedLists {
   readonly origin: Origin;
-  /** By `PLURAL.GROUP`. Only resources whose lists read more of etcd than it takes to fill a cache. */
+  /** By `PLURAL.GROUP`. Only resources that clients listed from etcd. */
   readonly fromEtcd: ReadonlyMap<string, ResourceLists>;
 }
 
@@ -20,25 +21,24 @@ interface ResourceLists {
   readonly consistentFromCache: number;
 }
 
-/** A cache fills with one pass over the objects, and with another after it lost its watch. */
+/** Not every version counts how often a cache was filled, which takes a pass over the objects. */
 const MAX_OWN_PASSES = 2;
 
-export function countedLists({ servers, stored }: Scrape, origin: Origin): CountedLists {
-  const cached = new Map(cacheLists(servers).map((row) => [row.resource, row]));
+/** Leaves out the server's own reads, such as the checks of its cache. */
+export function countedLists({ servers }: Scrape, origin: Origin): CountedLists {
   const fromEtcd = new Map<string, ResourceLists>();
-  for (const { resource, fetched = 0, lists = 0 } of etcdLists(servers)) {
-    const ownPasses = MAX_OWN_PASSES * servers.length;
-    if (lists <= ownPasses || fetched <= ownPasses * (stored.get(resource)?.keys ?? 0)) continue;
-    // Before Kubernetes 1.34, some of the cache's counters name the prefix.
-    const rows = [resource, resourceOf({ resource }).path].flatMap(
-      (name) => cached.get(name) ?? [],
-    );
-    const sum = (name: 'lists' | 'consistent' | 'fellBack'): number =>
-      rows.reduce((all, row) => all + (row[name] ?? 0), 0);
-    const consistentFromCache = sum('consistent') - sum('fellBack');
-    fromEtcd.set(resource, { fetched, fromCache: sum('lists'), consistentFromCache });
+  const ownPasses = MAX_OWN_PASSES * servers.length;
+  for (const { resource, etcd, cache, stored = 0 } of resourceLoads(servers)) {
+    const { fetched = 0, lists = 0 } = { ...etcd?.clients };
+    if (lists <= ownPasses || fetched <= ownPasses * stored) continue;
+    fromEtcd.set(resource, { fetched, ...servedBy(cache?.clients) });
   }
   return { origin, fromEtcd };
+}
+
+function servedBy(cache: Partial<CacheLists> = {}): Omit<ResourceLists, 'fetched'> {
+  const { lists = 0, consistent = 0, fellBack = 0 } = cache;
+  return { fromCache: lists, consistentFromCache: consistent - fellBack };
 }
 
 /**

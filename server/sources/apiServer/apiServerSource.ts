@@ -15,6 +15,7 @@ import {
   type PrepareOptions,
 } from '../../lists/prepare';
 import { isPrefix, type ListRequest } from '../../lists/request';
+import type { SampleRequest, ServedSample } from '../../lists/servedSample';
 import type { Scrape } from '../../metrics/scrape/model';
 import { readScrape } from '../../metrics/scrape/readScrape';
 import type { StoredResource } from '../../protocol/explorer';
@@ -46,7 +47,6 @@ const CANNOT = {
   skipUnreadable: 'an API server cannot skip unreadable objects',
   watchCache: 'an API server decides by itself whether it uses its watch cache',
   compare: 'an API server decides by itself how it reads etcd, so there are no ways to compare',
-  sampleKeys: 'an API server does not show its etcd keys: enter their number instead',
   exactUsage: 'an API server reports only estimates: connect to etcd or open a snapshot',
 } as const;
 
@@ -110,6 +110,11 @@ export class ApiServerSource implements Source {
     const scraped = await this.scrape(signal).then(describeScrape, () => ({}));
     signal.throwIfAborted();
     return { ...scraped, ...version };
+  }
+
+  async sampleServed(request: SampleRequest, signal: AbortSignal): Promise<ServedSample> {
+    const { sampleServed } = await import('./sampleServed');
+    return sampleServed(this.getter(signal), request, this.byteBudget, signal);
   }
 
   async findTarget(

@@ -5,7 +5,7 @@ import { rangeStreamFrom } from '../apiServer/serverStreaming';
 
 /** Of several servers, the first that names its version counts. */
 export function describeScrape(scrape: Scrape): ServerDescription {
-  const server = scrape.servers.find(({ version }) => version !== '') ?? scrape.servers[0];
+  const server = scrape.build ?? scrape.servers[0];
   const hasStreamed = rangeStreamFrom(scrape).rangeStream.answer === 'supported';
   return {
     version: server?.version,

@@ -155,14 +155,14 @@ describe.skipIf(noBrowser)('the panel', () => {
       });
     });
 
-    it('explains the run from the counters, and says why it cannot sample keys', async () => {
+    it('explains the run from the counters, and offers to measure', async () => {
       await open(withContext(served.fromCache));
       await firstPage(panel);
       await panel.button('Why?').click();
       await panel.page.getByText('It scanned 3,003 Pods in its watch cache').waitFor();
       await panel.page.getByText('Estimate for another size').click();
-      await panel.page.getByText('An API server decides how it reads.').waitFor();
-      expect(await panel.button('Measure').isDisabled()).toBe(true);
+      await panel.page.getByText('select Measure to sample').waitFor();
+      expect(await panel.button('Measure').isDisabled()).toBe(false);
     });
   });
 

@@ -23,7 +23,6 @@ export const onContext = (id = 'eks-prod'): ConnectionStatus => ({
     skipUnreadable: reason,
     watchCache: reason,
     compare: reason,
-    sampleKeys: reason,
     exactUsage: reason,
   },
   kubernetesVersion: 'v1.34.3',

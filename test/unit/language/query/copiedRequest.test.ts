@@ -59,11 +59,18 @@ describe('the log of an API server', () => {
       '/api/v1/namespaces/kube-system/pods?labelSelector=app%3Dweb%2Ctier+in+%28a%2Cb%29&limit=500';
     expect(piped(HTTP(uri))).toEqual([LIST]);
     const trace = `I0223 13:48:13.512019       1 trace.go:236] Trace[201675187]: "List" accept:application/json,client:192.0.2.1,api-group:,api-version:v1,name:,subresource:,namespace:web,protocol:HTTP/2.0,resource:pods,scope:namespace,url:/api/v1/namespaces/web/pods,user-agent:Go-http-client/2.0,verb:LIST (23-Feb-2026 13:48:12.328) (total time: 1183ms):\nTrace[201675187]: ---"Listing from storage done" 900ms (13:48:13.328)\n`;
-    expect(piped(trace)).toEqual([{ ...nothing, resource: 'pods', namespace: 'web' }]);
+    expect(piped(trace)).toEqual([
+      {
+        ...nothing,
+        resource: 'pods',
+        namespace: 'web',
+        unknown: ['limit', 'selectors', 'resourceVersion'],
+      },
+    ]);
     const storage =
       'I1224 19:21:04.155545    4528 trace.go:236] Trace[292713066]: "List(recursive=true) etcd3" audit-id:,key:/namespaces,resourceVersion:,resourceVersionMatch:,limit:10000,continue: (24-Dec-2026 19:21:03.320) (total time: 834ms):\n';
     expect(piped(storage)).toEqual([
-      { ...nothing, resource: '/registry/namespaces', limit: '10000' },
+      { ...nothing, resource: '/registry/namespaces', limit: '10000', unknown: ['selectors'] },
     ]);
   });
 

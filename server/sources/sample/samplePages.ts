@@ -16,20 +16,23 @@ import { ListFailedError, type ItemDecoder, type ObjectAttributes } from '../../
 import { createStore } from '../../store/list';
 import { decryptedTarget } from '../../lists/targets/decryptedTarget';
 import type { ListTarget, StoredValue } from '../../lists/targets/target';
-import { badRequest } from '../failures';
-import type { OpenConnection } from '../connections/openConnection';
+import { ClusterError } from '../apiServer/client/errors';
+import type { Source } from '../source';
 
 export interface PageParts {
-  readonly connection: OpenConnection;
   readonly target: ListTarget;
   /** Empty for all. */
   readonly namespace: string;
-  readonly clock: Clock;
-  readonly log: Log;
-  readonly metrics: StoreMetrics;
   readonly signal: AbortSignal;
   /** Called with the number of keys read, even if the read fails later. */
   readonly onExamined: (keys: number) => void;
+}
+
+export interface SourcePageParts extends PageParts {
+  readonly connection: { readonly source: Source };
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly metrics: StoreMetrics;
 }
 
 export type Problem = DecodeError | TransformError;
@@ -62,12 +65,17 @@ export class SamplePages {
     this.keyPrefix = listOf(parts, 1, '').keyPrefix;
   }
 
-  /** Throws `FailureError` and `StoreError` for what the API server would refuse. */
-  static async open(parts: PageParts): Promise<SamplePages> {
+  /** Throws `StoreError` for what the API server would refuse. */
+  static async open(parts: SourcePageParts): Promise<SamplePages> {
     const { source } = parts.connection;
     const list = listOf(parts, 1, '');
     if (source.etcd) return new SamplePages(parts, storeOf(list, source.etcd, parts));
     const { store } = await source.open(list, { signal: parts.signal, metadataOnly: true });
+    return SamplePages.ofServer(parts, store);
+  }
+
+  /** `store` lists metadata from an API server. */
+  static ofServer(parts: PageParts, store: PageStore<StoredValue>): SamplePages {
     return new SamplePages(parts, metadataStore(store));
   }
 
@@ -122,7 +130,7 @@ function metadataStore(store: PageStore<StoredValue>): PageStore<SampledItem['ob
     getList: async (options) => {
       const page = await store.getList(options);
       if (page.continueToken !== '' && page.remainingItemCount === null) {
-        throw badRequest('The API server does not say how many objects there are.');
+        throw new ClusterError('the API server does not say how many objects there are');
       }
       const items = page.items.map(({ key, modRevision, size, object: { object } }) => {
         const { name = '', namespace = '', labels = [] } = object?.metadata ?? {};
@@ -138,7 +146,7 @@ function metadataStore(store: PageStore<StoredValue>): PageStore<SampledItem['ob
 function storeOf(
   list: PreparedList,
   connection: ListConnection,
-  { target, clock, log, metrics }: PageParts,
+  { target, clock, log, metrics }: SourcePageParts,
 ): PageStore<SampledItem['object']> {
   const { decoder: decoderFor } = decryptedTarget(target, connection);
   const decoder = decoderFor({ readsFields: true, onNonObject: () => undefined });

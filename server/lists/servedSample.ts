@@ -1,0 +1,40 @@
+/** What a few small lists through an API server show of a resource. */
+import type { ListRequest } from './request';
+import type { ListTarget } from './targets/target';
+
+export interface SampleRequest extends Pick<ListRequest, 'labelSelector' | 'fieldSelector'> {
+  readonly target: ListTarget;
+  /** Empty for all. */
+  readonly namespace: string;
+  /** A list without a resourceVersion comes from the watch cache, so its selectors cost etcd nothing. */
+  readonly isCached: boolean;
+  /** Mean stored size, if the server's metrics have it. */
+  readonly storedBytes: number | undefined;
+}
+
+export interface SizedPlace {
+  readonly objects: number;
+  /** Of their JSON. */
+  readonly bytes: number;
+  readonly metadataBytes: number;
+}
+
+export interface ServedMatches {
+  /** The server applied the selectors to the first objects, or we did to a spread sample. */
+  readonly by: 'server' | 'sample';
+  readonly objects: number;
+  readonly matched: number;
+  readonly places: number;
+}
+
+export interface ServedSample {
+  /** Objects in the namespace, or in all. */
+  readonly keys: number;
+  /** In all namespaces; undefined if the user may not list them. */
+  readonly resourceKeys: number | undefined;
+  readonly sizes: readonly SizedPlace[];
+  /** Undefined without a selector, and if finding out would cost too much. */
+  readonly matches: ServedMatches | undefined;
+  /** What the sample itself took. */
+  readonly cost: { readonly requests: number; readonly bytes: number };
+}

@@ -1,0 +1,130 @@
+/** Measures the objects of a list on any source: etcd, a snapshot or an API server. */
+import { prefixEnd } from '../../common/bytes';
+import { keyPrefixOf, type ListConnection, type PrepareOptions } from '../../lists/prepare';
+import type { ListRequest } from '../../lists/request';
+import type { SampleRequest, ServedSample, SizedPlace } from '../../lists/servedSample';
+import type { ListTarget } from '../../lists/targets/target';
+import { planRequest } from '../cost/plan';
+import { contradictionOf } from '../facts/contradictions';
+import type { Figure, Matches, StoredKeys } from './estimateModel';
+import { indexedKeys } from './estimateSample';
+import { meanOf } from './estimateShare';
+import type { ExplainRequest, ServerFacts } from './explainRequest';
+import { measureList, ONE_KEY, withTarget, type SampledList } from './measure';
+import { parseRequest } from './parseRequest';
+
+/** The part of `Source` that measuring needs. */
+export interface MeasuredSource {
+  readonly etcd: ListConnection | undefined;
+  findTarget(
+    request: Pick<ListRequest, 'resource' | 'namespace'>,
+    options: PrepareOptions,
+  ): Promise<ListTarget>;
+  sampleServed?(request: SampleRequest, signal: AbortSignal): Promise<ServedSample>;
+}
+
+/** Undefined for a refused list. */
+export function measureSource(
+  asked: ExplainRequest,
+  source: MeasuredSource,
+  facts: ServerFacts,
+  options: PrepareOptions,
+): Promise<SampledList | undefined> {
+  return source.etcd
+    ? measureStored(asked, source, source.etcd, options)
+    : measureServed(asked, source, facts, options);
+}
+
+/** Seats depend on the objects of all namespaces, so it counts those too. */
+async function measureStored(
+  asked: ExplainRequest,
+  source: MeasuredSource,
+  etcd: ListConnection,
+  options: PrepareOptions,
+): Promise<SampledList | undefined> {
+  const list = await measureList(asked, etcd, options);
+  if (list?.stored.source.kind !== 'measured' || namespaceOf(list.asked) === '') return list;
+  const { signal } = options;
+  const target = await source.findTarget(list.asked, { signal, notice: () => undefined });
+  const key = keyPrefixOf(target);
+  const { count } = await etcd.reader.range(
+    { key, rangeEnd: prefixEnd(key), countOnly: true },
+    { signal },
+  );
+  const measured = list.stored.source;
+  const cost = { ...measured.cost, requests: measured.cost.requests + 1 };
+  const stored = { ...list.stored, resourceKeys: Number(count), source: { ...measured, cost } };
+  return { ...list, stored };
+}
+
+/** Also one that a field selector names. */
+function namespaceOf(asked: ExplainRequest): string {
+  const read = asked.resource.startsWith('/') ? undefined : parseRequest(asked);
+  return read?.kind === 'request' ? read.request.narrowed.namespace : '';
+}
+
+async function measureServed(
+  written: ExplainRequest,
+  source: MeasuredSource,
+  facts: ServerFacts,
+  options: PrepareOptions,
+): Promise<SampledList | undefined> {
+  const target = await source.findTarget(written, options);
+  const asked = withTarget(written, target);
+  if (planRequest(asked, facts) === undefined) return undefined;
+  const latest = planRequest({ ...asked, ...LATEST_PAGE }, facts)?.likely;
+  if (latest === undefined || !latest.list.narrowed.recursive) return { asked, stored: ONE_KEY };
+  const { labelSelector, fieldSelector } = asked;
+  const { keys = 0, bytes } = facts.stored.get(target.name) ?? {};
+  const sample = await source.sampleServed?.(
+    {
+      target,
+      namespace: latest.list.narrowed.namespace,
+      labelSelector,
+      fieldSelector,
+      isCached: latest.way === 'watchCache' && !contradictionOf(latest.asked, facts),
+      storedBytes: bytes === undefined || keys === 0 ? undefined : bytes / keys,
+    },
+    options.signal,
+  );
+  return sample && { asked, stored: servedKeys(sample) };
+}
+
+/** The kind of list that the sample sends. */
+const LATEST_PAGE = {
+  limit: 1n,
+  toEnd: false,
+  watch: false,
+  deleteCollection: false,
+  resourceVersion: '',
+  resourceVersionMatch: '',
+  from: { kind: 'beginning' },
+} as const;
+
+function servedKeys(sample: ServedSample): StoredKeys {
+  const { keys, resourceKeys, sizes, matches, cost } = sample;
+  const objects = sizes.reduce((sum, place) => sum + place.objects, 0);
+  const metadata = sizes.map((place) => ({ ...place, bytes: place.metadataBytes }));
+  const isAll = objects >= keys;
+  return {
+    keys,
+    ...(resourceKeys !== undefined && { resourceKeys }),
+    ...(objects > 0 && {
+      jsonBytes: meanSize(sizes, isAll),
+      metadataBytes: meanSize(metadata, isAll),
+    }),
+    matches: matchesOf(sample),
+    source: { kind: 'served', objects, matches, cost },
+  };
+}
+
+function matchesOf({ keys, matches }: ServedSample): Matches {
+  return matches ? indexedKeys({ keys, ...matches }).matches : { kind: 'unknown' };
+}
+
+/** One place shows nothing of how much sizes vary. */
+function meanSize(places: readonly SizedPlace[], isAll: boolean): Figure {
+  const { likely, low, high } = meanOf(places);
+  if (isAll) return { likely, low: likely, high: likely };
+  return places.length > 1 ? { likely, low, high } : { likely, low: likely / 4, high: likely * 4 };
+}

@@ -1,0 +1,205 @@
+/** Measures a list through an API server, with small requests that all have a limit. */
+import { concatBytes, utf8 } from '../../common/bytes';
+import { isInteger, type JsonValue } from '../../kube/decode/jsonText';
+import { compactJson } from '../../kube/print/encode';
+import { OBJECTS } from '../../language/stored/resourceNoun';
+import { listForTarget } from '../../lists/prepare';
+import { activeFilters, parseFilters, plainRequest, type ListRequest } from '../../lists/request';
+import type { SampleRequest, ServedMatches, ServedSample } from '../../lists/servedSample';
+import type { SizedPlace } from '../../lists/servedSample';
+import { encodeContinue } from '../../store/continueToken';
+import { SampleBudget } from '../../store/sampleBudget';
+import { readSample } from '../sample/readSample';
+import { SamplePages } from '../sample/samplePages';
+import { getJson, listAt, requestPath, textAt, valueAt } from './apiPath';
+import { ApiServerStore } from './apiServerStore';
+import { ClusterError, StatusError } from './client/errors';
+import type { GetPath } from './client/kubectl';
+import { resourceVersionOf } from './servedItem';
+import { metadataOnly, readNamespaces } from './smallReads';
+
+/** Whole objects that are read at each place. */
+const MAX_SIZED = 3;
+/** Places besides the first. */
+const MAX_SIZED_PLACES = 5;
+/** Objects whose metadata is read for the match rate. */
+const MAX_MATCHED = 500;
+/** Where names may begin. */
+const LETTERS = 'bdfhkmprtw'.split('');
+
+interface Page {
+  readonly items: readonly JsonValue[];
+  readonly token: string;
+  /** Undefined if the server does not say, as with a selector. */
+  readonly remaining: number | undefined;
+  readonly revision: bigint;
+}
+
+/** Throws `ClusterError`. */
+export function sampleServed(
+  get: GetPath,
+  request: SampleRequest,
+  byteBudget: number,
+  signal: AbortSignal,
+): Promise<ServedSample> {
+  return new ServedSampler(get, request, byteBudget, signal).read();
+}
+
+class ServedSampler {
+  private readonly cost = { requests: 0, bytes: 0 };
+  private readonly get: GetPath;
+  private namespaces: Promise<string[]> | undefined;
+
+  constructor(
+    get: GetPath,
+    private readonly request: SampleRequest,
+    private readonly byteBudget: number,
+    private readonly signal: AbortSignal,
+  ) {
+    const { cost } = this;
+    this.get = async function* (path, options) {
+      cost.requests++;
+      for await (const piece of get(path, options)) {
+        cost.bytes += Buffer.byteLength(piece);
+        yield piece;
+      }
+    };
+  }
+
+  async read(): Promise<ServedSample> {
+    const { target, namespace, storedBytes } = this.request;
+    const isSecret = target.name === 'secrets';
+    // Of Secrets, one is read whole, and only if nothing else gives their size.
+    const isSized = !isSecret || storedBytes === undefined;
+    const first = await this.page({ limit: isSecret ? 1n : BigInt(MAX_SIZED) }, !isSized);
+    const keys = countOf(first);
+    const later = isSecret || first.token === '' ? [] : await this.laterPlaces(first);
+    const sizes = isSized ? sizesOf([first, ...later]) : [];
+    const resourceKeys = namespace === '' ? keys : await this.countAll();
+    const isFiltered = activeFilters(this.request).length > 0 && keys > 0;
+    const matches = isFiltered ? await this.match(keys, sizes) : undefined;
+    return { keys, resourceKeys, sizes, matches, cost: this.cost };
+  }
+
+  private listOf(change: Partial<ListRequest>): ListRequest {
+    return { ...plainRequest(this.request.target.name, this.request.namespace, 1n), ...change };
+  }
+
+  private async page(change: Partial<ListRequest>, isMetadata: boolean): Promise<Page> {
+    const get = isMetadata ? metadataOnly(this.get) : this.get;
+    const reply = await getJson(get, requestPath(this.request.target, this.listOf(change)));
+    const token = textAt(reply, 'metadata', 'continue');
+    const remaining = token === '' ? 0 : (valueAt(reply, 'metadata', 'remainingItemCount') ?? null);
+    return {
+      items: listAt(reply, 'items'),
+      token,
+      remaining: isInteger(remaining, 64) ? Number(remaining) : undefined,
+      revision: resourceVersionOf(reply),
+    };
+  }
+
+  private async countAll(): Promise<number | undefined> {
+    try {
+      return countOf(await this.page({ namespace: '' }, true));
+    } catch (error) {
+      if (error instanceof StatusError && error.status === 403) return undefined;
+      throw error;
+    }
+  }
+
+  private async beginnings(): Promise<readonly string[]> {
+    const { target, namespace } = this.request;
+    if (!target.namespaced || namespace !== '') return LETTERS;
+    const names = await (this.namespaces ??= readNamespaces(this.get));
+    return names.length === 0 ? LETTERS : names.toSorted();
+  }
+
+  /** Neighbours have similar sizes, so a few more objects come from other parts of the range. */
+  private async laterPlaces(first: Page): Promise<Page[]> {
+    const { keyPrefix } = listForTarget(this.listOf({}), this.request.target);
+    const beginnings = await this.beginnings();
+    const count = Math.min(MAX_SIZED_PLACES, beginnings.length);
+    const budget = new SampleBudget(this.byteBudget);
+    const pages: Page[] = [];
+    for (let i = 0, spent = 0, last = first; i < count; i++) {
+      budget.spend(this.cost.bytes - spent, last.items.length);
+      spent = this.cost.bytes;
+      if (budget.isUsedUp || last.token === '' || first.revision === 0n) break;
+      const start = utf8(beginnings[Math.floor(((i + 0.5) * beginnings.length) / count)] ?? '');
+      const continueToken = encodeContinue(
+        concatBytes(keyPrefix, start),
+        keyPrefix,
+        first.revision,
+      );
+      last = await this.page({ limit: BigInt(budget.pageSize(MAX_SIZED)), continueToken }, false);
+      pages.push(last);
+    }
+    return pages;
+  }
+
+  /** A selector can make etcd send the whole range, so the server applies it only if that is cheap. */
+  private match(keys: number, sizes: readonly SizedPlace[]): Promise<ServedMatches | undefined> {
+    const { isCached, storedBytes = 0 } = this.request;
+    const budget = new SampleBudget(this.byteBudget);
+    for (const { bytes, objects } of sizes) budget.spend(bytes, objects);
+    if (sizes.length === 0) budget.spend(storedBytes, 1);
+    const most = Math.max(1, Math.min(MAX_MATCHED, budget.capacity));
+    return isCached || keys <= budget.capacity ? this.matchOnServer(keys) : this.matchSample(most);
+  }
+
+  /** A token says nothing of the selectors, so a list without them shows how far the page got. */
+  private async matchOnServer(keys: number): Promise<ServedMatches> {
+    const { labelSelector, fieldSelector } = this.request;
+    const limit = BigInt(MAX_MATCHED);
+    const { items, token } = await this.page({ labelSelector, fieldSelector, limit }, true);
+    const rest = token === '' ? 0 : countOf(await this.page({ continueToken: token }, true));
+    const objects = Math.max(items.length, keys - rest);
+    return { by: 'server', objects, matched: items.length, places: 1 };
+  }
+
+  /** Undefined for a field that is not metadata. */
+  private async matchSample(most: number): Promise<ServedMatches | undefined> {
+    const { target, namespace, fieldSelector } = this.request;
+    const fields = fieldSelector.split(/(?<!\\),/).filter((term) => term !== '');
+    if (!fields.every((term) => /^metadata\.name(?:space)?[=!]/.test(term))) return undefined;
+    const store = new ApiServerStore(
+      metadataOnly(this.get),
+      listForTarget(this.listOf({}), target),
+    );
+    const parts = { target, namespace, signal: this.signal, onExamined: () => undefined };
+    const { namespaced, fieldTransform } = target;
+    const index = await readSample({
+      pages: SamplePages.ofServer(parts, store),
+      size: { sampleObjects: most, exactUpTo: most, byteBudget: this.byteBudget },
+      resource: { noun: OBJECTS, namespace: namespace || undefined, namespaced, fieldTransform },
+      beginnings: () => this.beginnings(),
+    });
+    const { objects, startingPoints: places } = index.coverage;
+    const matched = index.countMatches([parseFilters(this.request)]);
+    return { by: 'sample', objects, matched, places };
+  }
+}
+
+function countOf({ items, remaining }: Page): number {
+  if (remaining !== undefined) return items.length + remaining;
+  throw new ClusterError('the API server does not say how many objects there are');
+}
+
+/** Places can overlap, and an object counts once. */
+function sizesOf(pages: readonly Page[]): SizedPlace[] {
+  const seen = new Set<string>();
+  const sizeOf = (value: JsonValue): number => Buffer.byteLength(compactJson(value));
+  const type = { kind: 'PartialObjectMetadata', apiVersion: 'meta.k8s.io/v1' };
+  return pages.flatMap(({ items }) => {
+    const place = { objects: 0, bytes: 0, metadataBytes: 0 };
+    for (const item of items) {
+      const id = `${textAt(item, 'metadata', 'namespace')}/${textAt(item, 'metadata', 'name')}`;
+      if (seen.has(id)) continue;
+      seen.add(id);
+      place.objects++;
+      place.bytes += sizeOf(item);
+      place.metadataBytes += sizeOf({ ...type, metadata: valueAt(item, 'metadata') ?? null });
+    }
+    return place.objects === 0 ? [] : [place];
+  });
+}
