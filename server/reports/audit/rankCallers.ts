@@ -1,12 +1,13 @@
 /** Says for each group of requests who serves it and what it costs etcd, and what would help. */
-import { exactly } from '../explain/estimateCost';
-import { estimateOf } from '../explain/estimate';
-import type { StoredKeys } from '../explain/estimateModel';
+import { estimateCost } from '../cost/estimateCost';
+import { knownFromCounts, type ObjectCounts } from '../cost/knownFromCounts';
+import type { KnownObjects } from '../cost/model';
+import type { Figure } from '../explain/estimateModel';
 import { explain } from '../explain/explain';
 import type { ServerFacts } from '../explain/explainRequest';
 import { likelyPath, type Explanation, type Way } from '../explain/model';
-import type { StoredObjects } from '../../metrics/storedObjects';
 import type { CallerReport, RequestGroup } from './callers';
+import { pagesPerWalk } from './pagesPerWalk';
 
 export interface RankedGroup extends RequestGroup {
   readonly way: Way;
@@ -22,14 +23,14 @@ export type ShownGroup = Omit<RankedGroup, 'first'>;
 
 export interface RankOptions {
   readonly facts: ServerFacts;
-  /** By `PLURAL.GROUP`, and by `PLURAL.GROUP/NAMESPACE` where a namespace was counted. */
-  readonly stored: ReadonlyMap<string, StoredObjects>;
+  readonly stored: ObjectCounts;
 }
 
 /** The group that costs etcd most comes first; without counts, the one with most lists from etcd. */
 export function rankCallers({ groups }: CallerReport, options: RankOptions): RankedGroup[] {
+  const pages = pagesPerWalk(groups);
   return groups
-    .map((group) => ranked(group, options))
+    .map((group) => ranked(group, options, pages.get(group)))
     .toSorted(
       (a, b) =>
         (b.keys ?? 0) - (a.keys ?? 0) ||
@@ -41,20 +42,23 @@ export function rankCallers({ groups }: CallerReport, options: RankOptions): Ran
 
 export const readsEtcd = ({ way }: Pick<RankedGroup, 'way'>): boolean => way.startsWith('etcd');
 
-function ranked(group: RequestGroup, { facts, stored }: RankOptions): RankedGroup {
-  const { first, shape } = group;
-  if (shape.verb === 'watch') {
-    return { ...group, way: 'watchCache', keys: 0, bytes: 0, advice: '' };
-  }
-  const explanation = explain(first.request, facts);
-  const { way } = likelyPath(explanation.trail).end;
-  const costs = rangesOf(group, stored).map((range) => costOf(group, explanation, range));
+function ranked(
+  group: RequestGroup,
+  { facts, stored }: RankOptions,
+  pages: number | undefined,
+): RankedGroup {
+  const { request } = group.first;
+  const { way, kind } = estimateCost(request, facts);
+  const readsNothing = kind === 'watch' || (request.watch && way === 'watchCache');
+  const costs = readsNothing
+    ? []
+    : rangesOf(group, stored).map((range) => etcdCost(group, facts, range, pages));
   return {
     ...group,
     way,
     keys: total(costs.map(({ keys }) => keys)),
     bytes: total(costs.map(({ bytes }) => bytes)),
-    advice: adviceOf(group, explanation, way),
+    advice: request.watch ? '' : adviceOf(group, explain(request, facts), way),
   };
 }
 
@@ -65,51 +69,40 @@ const total = (parts: readonly (number | undefined)[]): number | undefined =>
     : undefined;
 
 interface ListedRange {
-  readonly objects: StoredObjects | undefined;
+  readonly known: KnownObjects | undefined;
   readonly requests: number;
 }
 
-/** A namespace that was not counted is taken to be of average size. */
+/** One range for each namespace that was counted, and one for all others. */
 function rangesOf(
-  { shape, namespaces, requests }: RequestGroup,
-  stored: RankOptions['stored'],
+  { shape: { resource, scope }, namespaces, requests }: RequestGroup,
+  stored: ObjectCounts,
 ): ListedRange[] {
-  const all = stored.get(shape.resource);
+  const all = knownFromCounts(stored, resource, '');
   // A resource without keys may be in another etcd, as events often are.
-  if (all === undefined || all.keys === 0) return [{ objects: undefined, requests }];
-  if (shape.scope !== 'namespace') return [{ objects: all, requests }];
-  const counted = [...namespaces].flatMap(([namespace, count]) => {
-    const objects = stored.get(`${shape.resource}/${namespace}`);
-    return objects === undefined ? [] : [{ objects, requests: count }];
-  });
+  if (all.keys === undefined || all.keys === 0) return [{ known: undefined, requests }];
+  if (scope !== 'namespace') return [{ known: all, requests }];
+  const counted = [...namespaces]
+    .filter(([name]) => stored.has(`${resource}/${name}`))
+    .map(([name, count]) => ({ known: knownFromCounts(stored, resource, name), requests: count }));
   const rest = counted.reduce((left, range) => left - range.requests, requests);
   if (rest === 0) return counted;
-  const count = stored.get('namespaces')?.keys;
-  const keys = Math.ceil(all.keys / Math.max(namespaces.size, count ?? 1));
-  const average = { keys, bytes: all.bytes && (all.bytes * keys) / all.keys };
-  return [...counted, { objects: count === undefined ? undefined : average, requests: rest }];
+  const count = all.namespaces && Math.max(all.namespaces, namespaces.size);
+  return [...counted, { known: { ...all, keys: undefined, namespaces: count }, requests: rest }];
 }
 
-function costOf(
-  { first }: RequestGroup,
-  explanation: Explanation,
-  { objects, requests }: ListedRange,
+/** Later pages cost the mean of their walk, as they share one pass over the keys. */
+function etcdCost(
+  { first: { request }, shape }: RequestGroup,
+  facts: ServerFacts,
+  { known, requests }: ListedRange,
+  pages: number | undefined,
 ): Pick<RankedGroup, 'keys' | 'bytes'> {
-  if (objects === undefined) return { keys: undefined, bytes: undefined };
-  const { keys, bytes } = objects;
-  if (keys === 0) return { keys: 0, bytes: 0 };
-  const range: StoredKeys = {
-    keys,
-    ...(bytes !== undefined && { bytesPerKey: exactly(bytes / keys) }),
-    matches: { kind: 'unknown' },
-    source: { kind: 'given' },
-  };
-  const rows = estimateOf(first.request, explanation, range)?.rows;
-  const cost = rows?.find(({ name }) => name === 'asked')?.cost;
-  return {
-    keys: cost && cost.keys.likely * requests,
-    bytes: cost?.bytes && cost.bytes.likely * requests,
-  };
+  if (known === undefined) return { keys: undefined, bytes: undefined };
+  const cost = estimateCost({ ...request, toEnd: shape.isContinued }, facts, { ...known, pages });
+  const lists = Math.max(1, cost.requests?.likely ?? 1);
+  const sum = (figure: Figure | undefined) => figure && (figure.likely / lists) * requests;
+  return { keys: sum(cost.etcd.keys), bytes: sum(cost.etcd.bytes) };
 }
 
 const MOST_COUNTED = 200;

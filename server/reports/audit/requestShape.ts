@@ -94,6 +94,9 @@ function requestOf(
     from: token === '' ? { kind: 'beginning' } : { kind: 'token', token },
     named: name !== undefined,
     watch: verb === 'watch',
+    ...(query.has('sendInitialEvents') && {
+      sendInitialEvents: !/^(?:0|false)$/i.test(text('sendInitialEvents')),
+    }),
   };
 }
 

@@ -6,7 +6,7 @@ import type { ExplainRequest, ServerFacts } from '../explain/explainRequest';
 import { estimateCost } from './estimateCost';
 import { resourceKeysOf } from './knownWork';
 import type { CheaperWay, Format, KnownObjects, RequestCost } from './model';
-import { isWatch, planRequest, type Plan } from './plan';
+import { hidesOptions, isWatch, planRequest, type Plan } from './plan';
 
 interface Asked {
   readonly plan: Plan;
@@ -21,7 +21,7 @@ export function cheaperWays(
   known: KnownObjects = {},
 ): CheaperWay[] {
   const plan = planRequest(asked, facts)?.likely;
-  if (plan === undefined || asked.resource.startsWith('/')) return [];
+  if (plan === undefined || asked.resource.startsWith('/') || hidesOptions(plan)) return [];
   if (plan.kind === 'watch' || plan.kind === 'deleteCollection') return [];
   const from = { plan, known, cost: estimateCost(asked, facts, known) };
   const ways = plan.list.narrowed.recursive
@@ -122,6 +122,7 @@ function byIndex(from: Asked): CheaperWay | undefined {
     saves: `${isWatch(plan.kind) ? 'sending' : 'scanning and sending'} the objects of other nodes`,
     changes: 'Returns only the objects of one node.',
   } as const;
+  // With another condition the matches are not known, so only the scan has a figure.
   const fieldSelector = [asked.fieldSelector, `${field}=NODE`].filter(Boolean).join(',');
   return priced(from, way, { fieldSelector }, { ...known, matches: undefined });
 }

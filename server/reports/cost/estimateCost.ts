@@ -6,8 +6,8 @@ import type { ExplainRequest, ServerFacts } from '../explain/explainRequest';
 import { onlyKnown, plus, times } from './figures';
 import { knownWork, resourceKeysOf, type KnownWork } from './knownWork';
 import type { CostFigures, EtcdCost, KnownObjects, RequestCost, SentCost } from './model';
-import { kindOf, planRequest, type Plan } from './plan';
-import { describeCosts } from './rules';
+import { hidesOptions, kindOf, planRequest, type Plan } from './plan';
+import { describeCosts, describeUnknownCosts } from './rules';
 import { estimateSeats, type SeatInputs } from './seats';
 import { sizesOf, type Sizes } from './sizes';
 
@@ -25,22 +25,22 @@ export function estimateCost(
   };
 }
 
+const NO_FIGURES = { etcd: {}, sent: {}, isWorstCase: false, isPartial: false } as const;
+
 const REFUSED: Omit<RequestCost, 'kind'> = {
+  ...NO_FIGURES,
   way: 'refused',
-  etcd: {},
-  sent: {},
   rules: {
     etcd: 'reads nothing',
     server: 'refuses the request',
     client: 'gets an error',
     seats: 'held only briefly',
   },
-  isWorstCase: false,
-  isPartial: false,
 };
 
 function price(plan: Plan, known: KnownObjects): RequestCost {
   const { kind, way, laterWay } = plan;
+  if (hidesOptions(plan)) return { kind, way, ...NO_FIGURES, rules: describeUnknownCosts(plan) };
   const sizes = sizesOf(plan.list.resource, known);
   const work = knownWork(plan, known);
   const requests = kind === 'walk' ? work.lists : exactly(1);

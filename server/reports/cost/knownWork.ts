@@ -29,7 +29,7 @@ export function knownWork(plan: Plan, known: KnownObjects): KnownWork {
 function rangeWork(plan: Plan, known: KnownObjects): KnownWork {
   const keyCounts = keyCountsOf(plan, known);
   if (keyCounts === undefined) return withoutCounts(plan);
-  const matches = matchesOf(plan, known);
+  const matches = matchesOf(plan, known, keyCounts[0] ?? 0);
   const work = { ...countWork(plan, keyCounts, matches), isWorstCase: false };
   if (plan.index !== undefined && !selectsByIndexAlone(plan)) {
     return { ...withMatches(plan, work, matches), scanned: nodeObjects(known, keyCounts) };
@@ -61,14 +61,22 @@ function keyCountsOf({ list, kind }: Plan, known: KnownObjects): number[] | unde
   return [Math.ceil(resourceKeys / Math.max(1, namespaces)), 0, resourceKeys];
 }
 
-function matchesOf(plan: Plan, { matches, nodes }: KnownObjects): Matches {
+function matchesOf(plan: Plan, { matches, nodes, pages }: KnownObjects, keys: number): Matches {
   if (!plan.isFiltered || !plan.list.narrowed.recursive) return { kind: 'all' };
   if (matches !== undefined && matches.kind !== 'unknown') return matches;
+  if (pages !== undefined && plan.limit > 0) return matchesOfWalk(pages, plan.limit, keys);
   if (nodes === undefined || nodes < 1 || !selectsByIndexAlone(plan)) return { kind: 'unknown' };
   return { kind: 'share', share: nodeShare(nodes), clustered: false };
 }
 
-/** A node may be empty, or have a few times as many Pods as the average one. */
+/** Every page but the last is full. */
+function matchesOfWalk(pages: number, limit: number, keys: number): Matches {
+  const of = (full: number): number => Math.min(1, (full * limit) / Math.max(1, keys));
+  const share = { likely: of(pages - 0.5), low: of(pages - 1), high: of(pages) };
+  return { kind: 'share', share, clustered: false };
+}
+
+/** A node may be empty, or have a few times as many objects as the average one. */
 const nodeShare = (nodes: number): Figure => ({
   likely: 1 / nodes,
   low: 0,

@@ -13,6 +13,8 @@ export interface KnownObjects extends ResourceFacts {
   readonly bytesPerKey?: Figure | undefined;
   /** Default: unknown. Ignored without a selector. */
   readonly matches?: Matches | undefined;
+  /** The requests that a whole walk took. They show about how many objects match. */
+  readonly pages?: number | undefined;
 }
 
 export type RequestKind =

@@ -10,7 +10,7 @@ import type { ExplainRequest, ServerFacts } from '../explain/explainRequest';
 import { isFork, likelyPath, type Branch, type Trail, type Way } from '../explain/model';
 import { parseRequest, type ParsedRequest } from '../explain/parseRequest';
 import { readPrefix } from '../explain/prefix';
-import { hasWatchCache } from '../explain/watchCache';
+import { isCached } from '../explain/watchCache';
 import type { RequestKind } from './model';
 
 export interface Plan {
@@ -52,6 +52,10 @@ export function kindOf(asked: ExplainRequest): RequestKind {
   return asked.toEnd && asked.limit > 0n ? 'walk' : 'list';
 }
 
+/** The input, such as a trace, does not show the limit or the selectors. */
+export const hidesOptions = ({ asked, list }: Plan): boolean =>
+  list.narrowed.recursive && (asked.unknown ?? []).some((option) => option !== 'resourceVersion');
+
 export const isWatch = (kind: RequestKind): boolean => kind.startsWith('watch');
 
 /** Undefined for a refused request. */
@@ -65,15 +69,13 @@ export function planRequest(asked: ExplainRequest, facts: ServerFacts): Plans | 
   const read = isPrefix ? readPrefix(request) : parseRequest(request);
   if (read.kind === 'refused') return undefined;
   const list = read.request;
-  const hasCache = !isPrefix && hasWatchCache(list.resource, facts, SILENT);
+  const hasCache = !isPrefix && isCached(list.resource, facts);
   const base = { kind, asked, list, facts, hasCache, isFiltered: !isUnfiltered(list.predicate) };
   const trail = explore((context) => decide(request, facts, context));
   const { way } = likelyPath(trail).end;
   if (way === 'refused') return undefined;
   return isWatch(kind) ? { likely: planWatch(base, way) } : planList(base, trail);
 }
-
-const SILENT = { step: () => undefined, ask: () => true };
 
 type Base = Pick<Plan, 'kind' | 'asked' | 'list' | 'facts' | 'hasCache' | 'isFiltered'>;
 

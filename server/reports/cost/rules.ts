@@ -14,6 +14,18 @@ export function describeCosts(plan: Plan, seats: string): CostRules {
   };
 }
 
+/** For a request whose limit and selectors are not known. */
+export function describeUnknownCosts(plan: Plan): CostRules {
+  const most = `at most ${rangeWords(plan)}`;
+  const fromCache = plan.way === 'watchCache';
+  return {
+    etcd: fromCache ? 'reads no objects' : `reads ${most}`,
+    server: fromCache ? `scans ${most} in its cache` : 'decodes what etcd sends',
+    client: `gets ${most}`,
+    seats: 'seats that depend on the limit and the selectors',
+  };
+}
+
 /** Such as `all pods of the namespace`. */
 function rangeWords({ list }: Plan): string {
   if (list.asked.resource.startsWith('/')) return 'all keys of the prefix';

@@ -15,9 +15,11 @@ export interface IndexedItems<T> {
   readonly index: string;
 }
 
-/** Only Pods have an index, by node name. */
-export const indexFieldsOf = ({ group, resource }: GroupResource): readonly string[] =>
-  group === '' && resource === 'pods' ? ['spec.nodeName'] : [];
+/** Only Pods and ResourceSlices have an index, by node name. */
+export function indexFieldsOf({ group, resource }: GroupResource): readonly string[] {
+  const isIndexed = ['/pods', 'resource.k8s.io/resourceslices'].includes(`${group}/${resource}`);
+  return isIndexed ? ['spec.nodeName'] : [];
+}
 
 export interface IndexAsk<T> extends LoopParts {
   readonly decoder: Pick<ItemDecoder<T>, 'attributes'>;
