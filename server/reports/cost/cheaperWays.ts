@@ -149,8 +149,8 @@ function inFormat(
   format: Format,
   way: Omit<CheaperWay, 'cost' | 'format'>,
 ): CheaperWay | undefined {
-  if (cost.sent.objects?.likely === 0) return undefined;
   const bytes = saved(cost.sent.json, cost.sent[format]);
+  if (bytes === undefined && cost.sent.json !== undefined) return undefined;
   const saves = bytes === undefined ? way.saves : `about ${bytesText(bytes)} sent`;
   return { ...way, saves, format, cost };
 }

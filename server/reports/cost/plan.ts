@@ -3,6 +3,7 @@ import { indexFieldsOf } from '../../store/cache/fieldIndex';
 import { rulesOf } from '../../store/cache/versions/rulesByVersion';
 import { isAtLeast } from '../../store/cache/versions/version';
 import { isUnfiltered } from '../../store/predicate';
+import { requestProblems } from '../../store/requestOptions';
 import { decide } from '../explain/decide';
 import { explore } from '../explain/decisionTree';
 import { nextPage } from '../explain/explain';
@@ -61,9 +62,7 @@ export const isWatch = (kind: RequestKind): boolean => kind.startsWith('watch');
 /** Undefined for a refused request. */
 export function planRequest(asked: ExplainRequest, facts: ServerFacts): Plans | undefined {
   const kind = kindOf(asked);
-  if (asked.watch && asked.sendInitialEvents !== undefined && !facts.gates.WatchList) {
-    return undefined;
-  }
+  if (isWatch(kind) && isInvalidWatch(asked, facts)) return undefined;
   const request = asList(asked, kind);
   const isPrefix = asked.resource.startsWith('/');
   const read = isPrefix ? readPrefix(request) : parseRequest(request);
@@ -75,6 +74,13 @@ export function planRequest(asked: ExplainRequest, facts: ServerFacts): Plans | 
   const { way } = likelyPath(trail).end;
   if (way === 'refused') return undefined;
   return isWatch(kind) ? { likely: planWatch(base, way) } : planList(base, trail);
+}
+
+function isInvalidWatch(asked: ExplainRequest, { gates }: ServerFacts): boolean {
+  const { sendInitialEvents, from } = asked;
+  const continueToken = from.kind === 'token' ? from.token : '';
+  const options = { ...asked, sendInitialEvents, continueToken, watchListEnabled: gates.WatchList };
+  return requestProblems(options).length > 0;
 }
 
 type Base = Pick<Plan, 'kind' | 'asked' | 'list' | 'facts' | 'hasCache' | 'isFiltered'>;

@@ -1,5 +1,5 @@
 /**
- * The seats of API Priority and Fairness that a request takes (rules A1 to A4).
+ * The seats of API Priority and Fairness that a request takes (rules A1 to A5).
  * Upstream: `width.go` and `list_work_estimator.go` in `pkg/util/flowcontrol/request`.
  */
 import { pathSegmentNameErrors } from '../../kube/selectors';

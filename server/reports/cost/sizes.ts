@@ -8,19 +8,22 @@ export type Sizes = Readonly<Record<Format | 'stored', Figure | undefined>>;
 
 /** Bytes of JSON per stored byte. Field names make JSON larger, and base64 adds a third. */
 const JSON_RATIOS = {
-  storedAsJson: { likely: 1, low: 0.8, high: 1.1 },
+  storedAsJson: { likely: 1, low: 0.8, high: 1.2 },
   secrets: { likely: 1.35, low: 1.1, high: 1.6 },
   configmaps: { likely: 1.1, low: 1, high: 1.6 },
   other: { likely: 1.5, low: 1, high: 2.2 },
 } as const;
 
+/** A smaller Secret or ConfigMap is mostly metadata, and grows like any other object. */
+const MIN_DATA_BYTES = 1500;
+
 /** A list leaves out the key and the type of each object. */
-const PROTOBUF_RATIO: Figure = { likely: 0.95, low: 0.7, high: 1.05 };
+const PROTOBUF_RATIO: Figure = { likely: 0.95, low: 0.7, high: 1.1 };
 
 const STORED_AS_JSON = ['apiextensions.k8s.io', 'apiregistration.k8s.io'];
 
 export function sizesOf(resource: ListedResource, known: KnownObjects): Sizes {
-  const ratio = jsonRatio(resource);
+  const ratio = jsonRatio(resource, (known.bytesPerKey ?? known.jsonBytes)?.likely ?? 0);
   const inverse = { likely: 1 / ratio.likely, low: 1 / ratio.high, high: 1 / ratio.low };
   const stored = known.bytesPerKey ?? times(known.jsonBytes, inverse);
   const json = known.jsonBytes ?? times(stored, ratio);
@@ -28,26 +31,33 @@ export function sizesOf(resource: ListedResource, known: KnownObjects): Sizes {
     stored,
     json,
     protobuf: resource.isCustom ? undefined : times(stored, protobufRatio(resource)),
-    metadata: known.metadataBytes ?? (json && metadataSize(json)),
+    metadata: known.metadataBytes ?? (json && metadataSize(resource, json)),
   };
 }
 
-function jsonRatio({ isCustom, group, name }: ListedResource): Figure {
+function jsonRatio({ isCustom, group, name }: ListedResource, size: number): Figure {
   if (isCustom || STORED_AS_JSON.includes(group)) return JSON_RATIOS.storedAsJson;
-  return name === 'secrets' || name === 'configmaps' ? JSON_RATIOS[name] : JSON_RATIOS.other;
+  return holdsData(name) && size >= MIN_DATA_BYTES ? JSON_RATIOS[name] : JSON_RATIOS.other;
 }
 
+const holdsData = (name: string): name is 'secrets' | 'configmaps' =>
+  name === 'secrets' || name === 'configmaps';
+
 const protobufRatio = ({ group }: ListedResource): Figure =>
-  STORED_AS_JSON.includes(group) ? { likely: 0.7, low: 0.4, high: 1 } : PROTOBUF_RATIO;
+  STORED_AS_JSON.includes(group) ? { likely: 0.6, low: 0.4, high: 1 } : PROTOBUF_RATIO;
 
-/** A name, a UID and a timestamp. */
-const MIN_METADATA_BYTES = 200;
-/** With the `managedFields` of a few writers. */
-const USUAL_METADATA_BYTES = 3000;
+/** Metadata from a name, a UID and a timestamp to the `managedFields` of a few writers. */
+const METADATA_BYTES = { least: 200, simple: 500, large: 3000 };
+/** The kind and version of each item. */
+const TYPE_BYTES = 70;
 
-/** Annotations can hold most of an object, so the range is wide. */
-function metadataSize(json: Figure): Figure {
-  const low = Math.min(json.low, MIN_METADATA_BYTES);
-  const likely = Math.min(Math.round(json.likely * 0.6), USUAL_METADATA_BYTES);
-  return { likely: Math.max(low, likely), low, high: json.high };
+/** `managedFields` grow with the fields of an object, and annotations can hold nearly all of it. */
+function metadataSize({ name }: ListedResource, json: Figure): Figure {
+  const { least, simple, large } = METADATA_BYTES;
+  const usual = holdsData(name) ? simple : Math.min(large, Math.round(least + json.likely / 2));
+  return {
+    likely: Math.min(json.likely, Math.max(simple, usual)),
+    low: Math.min(json.low, least),
+    high: json.high + TYPE_BYTES,
+  };
 }
