@@ -9,7 +9,14 @@ export function pagesPerWalk(groups: readonly RequestGroup[]): Map<RequestGroup,
   const walks = new Map<string, RequestGroup[]>();
   for (const group of groups.filter(({ shape }) => shape.verb === 'list' && shape.limit !== '0')) {
     const { resource, scope, labelSelector, fieldSelector, limit } = group.shape;
-    const key = JSON.stringify([group.caller, resource, scope, labelSelector, fieldSelector, limit]);
+    const key = JSON.stringify([
+      group.caller,
+      resource,
+      scope,
+      labelSelector,
+      fieldSelector,
+      limit,
+    ]);
     walks.set(key, [...(walks.get(key) ?? []), group]);
   }
   return new Map([...walks.values()].flatMap(withPages));

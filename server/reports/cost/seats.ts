@@ -42,7 +42,9 @@ export function estimateSeats(plan: Plan, asked: ExplainRequest, inputs: SeatInp
   if (!isPricedAsList(plan)) return ONE;
   const fromCache = isWatch(plan.kind) || isExpectedFromCache(asked, plan.facts);
   const request = { asked, fromCache, isSingle: selectsOneName(plan) };
-  if (isAtLeast(plan.facts.version, '1.34')) return seatsBySize(request, inputs, plan.hasCache);
+  if (isAtLeast(plan.facts.version, '1.34') && plan.facts.countsSeatsByObjects !== true) {
+    return seatsBySize(request, inputs, plan.hasCache);
+  }
   return request.isSingle ? ONE : seatsByCount(request, inputs);
 }
 

@@ -47,6 +47,8 @@ export interface ServerFacts {
   readonly patch?: number | undefined;
   /** Upstream's names. */
   readonly gates: Gates;
+  /** The gate `SizeBasedListCostEstimate`, which changes only seats, is off. */
+  readonly countsSeatsByObjects?: true;
   /** Whether the resource has a watch cache; undefined for the server's default. */
   readonly watchCache: boolean | undefined;
   /** By `PLURAL.GROUP`, from `--watch-cache-sizes`: 0 turns a cache off. `watchCache` comes first. */

@@ -24,6 +24,7 @@ export function gatherFacts(inputs: readonly Evidence[], root = UNKNOWN_SERVER.r
     version,
     patch,
     gates: gates.gates,
+    ...(sizeBasedSeats(evidence) === false && { countsSeatsByObjects: true }),
     watchCache,
     ...(watchCacheSizes && { watchCacheSizes }),
     ...(etcdVersion !== undefined && { etcdVersion }),
@@ -35,6 +36,13 @@ export function gatherFacts(inputs: readonly Evidence[], root = UNKNOWN_SERVER.r
     origins: { version: origin, gates: gates.origins, watchCache: ofCache, etcdVersion: ofEtcd },
     notes: [...notes, ...gates.notes],
   };
+}
+
+function sizeBasedSeats(evidence: readonly Evidence[]): boolean | undefined {
+  const name = 'SizeBasedListCostEstimate';
+  return evidence
+    .map(({ setGates, reportedGates }) => setGates?.get(name) ?? reportedGates?.get(name))
+    .find((on) => on !== undefined);
 }
 
 /** A count of the keys is better than the API server's metrics, which lag by up to a minute. */

@@ -188,7 +188,7 @@ describe('etcd-list audit', () => {
     expect(printed.split('\r\n')).toEqual([
       'etcdKeys,bytes,requests,servedBy,user,agent,request,advice',
       '30000,,30,etcdStream,ann,kubectl/v1.34.3,list events -A,"Read it in pages, with limit=500."',
-      `0,,1,watchCache,'=cmd,kubectl/v1.34.3,list pods -A resourceVersion=0,`,
+      `0,0,1,watchCache,'=cmd,kubectl/v1.34.3,list pods -A resourceVersion=0,`,
       '',
     ]);
   });
@@ -220,6 +220,52 @@ describe('etcd-list audit', () => {
     writeFileSync(join(folder, name), half(events.map((more) => event({ auditID: '', ...more }))));
     return join(folder, name);
   };
+
+  const keysOf = async (uris: readonly string[], verb: string, ...argv: string[]) => {
+    const file = logOf(
+      `${verb}.gz`,
+      uris.map((uri) => ({ verb, requestURI: `/api/v1/${uri}` })),
+    );
+    const { printed } = await run(file, '--keys=events=1000', ...argv, '-o', 'json');
+    const { groups } = JSON.parse(printed) as { groups: { way: string; etcdKeys: number }[] };
+    return groups.map(({ way, etcdKeys }) => [way, etcdKeys]);
+  };
+
+  it('counts the read of all Events that starts a watch', async () => {
+    const uris = [
+      'events?watch=1&fieldSelector=type%3DWarning',
+      'events?watch=1&resourceVersion=7&resourceVersionMatch=NotOlderThan&sendInitialEvents=true',
+      'events?watch=1&resourceVersion=7',
+      'pods?watch=1',
+    ];
+    expect(await keysOf(uris, 'watch', '--kubernetes-version=1.34')).toEqual([
+      ['etcdPages', 1000],
+      ['etcdPages', 1000],
+      ['etcdPages', 0],
+      ['watchCache', 0],
+    ]);
+  });
+
+  const walkOf = (uri: string, pages: number): string[] => {
+    const token = btoa('{"v":"meta.k8s.io/v1","rv":7,"start":"a/b"}').replace(/=+$/, '');
+    return [uri, ...Array.from({ length: pages - 1 }, () => `${uri}&continue=${token}`)];
+  };
+
+  it('counts each key of a walk once, although its last page is not full', async () => {
+    const walk = walkOf('events?limit=300', 4);
+    expect(await keysOf([...walk, ...walk], 'list', '--kubernetes-version=1.34')).toEqual([
+      ['etcdPages', 1400],
+      ['etcdPages', 600],
+    ]);
+  });
+
+  it('does not count a pass over all keys for each page of a filtered walk', async () => {
+    const groups = await keysOf(walkOf('events?limit=10&labelSelector=a', 20), 'list');
+    const keys = groups.reduce((sum, [, each]) => sum + Number(each), 0);
+    // Each page reads 10, 20 and 40 keys for the 52 that it needs.
+    expect(keys).toBeGreaterThan(1000);
+    expect(keys).toBeLessThan(1500);
+  });
 
   const list = (username: string, namespace: string) => ({
     user: { username },
