@@ -117,7 +117,8 @@ function jsonText(estimated: readonly Estimated[], { subject }: ExplainPlan): st
     const { etcdVersion, origins } = facts;
     return {
       ...(name === '' ? {} : { name }),
-      way: likelyPath(explanation.trail).end.way,
+      // The steps of a watch are those of a list, which may be served in another way.
+      way: cost?.way ?? likelyPath(explanation.trail).end.way,
       gates: knownGates(facts.version, facts.gates),
       ...explanation,
       ...(estimate && { estimate }),

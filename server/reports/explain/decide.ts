@@ -11,7 +11,12 @@ import type { DecisionContext } from './decisionTree';
 import type { Outcome } from './model';
 import { optionsOf, positionOf, prefixOf, refusedBy } from './position';
 import { decidePrefix } from './prefix';
-import { parseRequest, type ParsedRequest, type RefusedRequest } from './parseRequest';
+import {
+  parseRequest,
+  refuseWatchList,
+  type ParsedRequest,
+  type RefusedRequest,
+} from './parseRequest';
 import { sourcesOf } from './upstreamSources';
 import { hasWatchCache } from './watchCache';
 import { excerpt } from './excerpt';
@@ -22,7 +27,7 @@ export function decide(
   context: DecisionContext,
 ): Outcome {
   if (asked.resource.startsWith('/')) return decidePrefix(asked, facts, context);
-  const read = parseRequest(asked);
+  const read = refuseWatchList(asked, facts.gates.WatchList) ?? parseRequest(asked);
   if (read.kind === 'refused') return refusedByHandler(read, facts, context);
   const { request } = read;
   if (asked.named && !request.narrowed.recursive) return decideGet(request, facts, context);

@@ -9,7 +9,7 @@ import { optionProblems, parseFilters } from '../../lists/request';
 import { encodeContinue } from '../../store/continueToken';
 import type { Predicate } from '../../store/interfaces';
 import { narrowList, type NarrowedList } from '../../store/narrow';
-import type { RequestProblem } from '../../store/requestOptions';
+import { requestProblems, type RequestProblem } from '../../store/requestOptions';
 import type { ExplainRequest, ListStart } from './explainRequest';
 import type { Refusal } from './model';
 
@@ -83,6 +83,21 @@ function unknownResource(word: string): ListedResource {
 
 export function parseRequest(asked: ExplainRequest): ParseResult {
   return parseList(asked.named ? asGet(asked) : asked, resourceOf(asked));
+}
+
+/** Without the gate `WatchList`, a watch may not state `sendInitialEvents`. */
+export function refuseWatchList(asked: ExplainRequest, isOn: boolean): RefusedRequest | undefined {
+  const { watch, sendInitialEvents, resourceVersion } = asked;
+  if (!watch || sendInitialEvents === undefined || isOn) return undefined;
+  const problems = requestProblems({
+    watch,
+    sendInitialEvents,
+    resourceVersion,
+    resourceVersionMatch: 'NotOlderThan',
+    continueToken: '',
+    watchListEnabled: false,
+  });
+  return { kind: 'refused', at: 'options', refusal: invalid(problems) };
 }
 
 /** A get uses only the name and resourceVersion. */

@@ -23,8 +23,8 @@ export function requestLine(asked: ExplainRequest): string {
   return parts.filter((part) => part !== '').join(', ');
 }
 
-function verbOf({ named, watch, deletes }: ExplainRequest): string {
-  if (deletes) return 'DELETE';
+function verbOf({ named, watch, deleteCollection }: ExplainRequest): string {
+  if (deleteCollection) return 'DELETE';
   if (watch) return 'WATCH';
   return named ? 'GET one of' : 'LIST';
 }

@@ -100,6 +100,18 @@ it.each([
 
 describe('watches and deletes', () => {
   it.each([
+    ['watch=1', 'watchCache'],
+    ['watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan', 'refused'],
+  ])('serves %s on 1.30 by %s', async (query, way) => {
+    const words = ['--kubernetes-version=1.30', `GET /api/v1/pods?${query}`];
+    expect(await explained(words)).toMatchObject({ way });
+  });
+
+  it('names a DELETE as one', async () => {
+    expect((await explained(['DELETE /api/v1/nodes'])).request).toMatch(/^DELETE nodes/);
+  });
+
+  it.each([
     ['kubectl get pods -A -w', 'limit 500', 'then watches'],
     ['kubectl delete pods --all -n web --force', 'no limit', 'one DELETE for each object'],
   ])('explains the list that %s sends', async (query, limit, note) => {
