@@ -80,7 +80,10 @@ function isInvalidWatch(asked: ExplainRequest, { gates }: ServerFacts): boolean 
   const { sendInitialEvents, from } = asked;
   const continueToken = from.kind === 'token' ? from.token : '';
   const options = { ...asked, sendInitialEvents, continueToken, watchListEnabled: gates.WatchList };
-  return requestProblems(options).length > 0;
+  // A query drops the match of a watch without a version, so that its first list can be run.
+  const isDropped = sendInitialEvents !== undefined && asked.resourceVersion === '';
+  const resourceVersionMatch = asked.resourceVersionMatch || (isDropped ? 'NotOlderThan' : '');
+  return requestProblems({ ...options, resourceVersionMatch }).length > 0;
 }
 
 type Base = Pick<Plan, 'kind' | 'asked' | 'list' | 'facts' | 'hasCache' | 'isFiltered'>;

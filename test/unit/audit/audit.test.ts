@@ -329,7 +329,7 @@ describe('etcd-list audit', () => {
     );
     const { printed, said } = await run(file, '--metrics', scrape, '-o', 'csv');
     expect(printed).toContain('30,etcdPages');
-    expect(said).toBe('');
+    expect(said).toBe(`note: this is for Kubernetes 1.34, from scrape ${scrape}`);
     const removedLater = '--feature-gates=ResilientWatchCacheInitialization=true';
     expect((await run(file, '--metrics', scrape, removedLater)).code).toBe(0);
     expect((await run(file, removedLater)).code).toBe(2);

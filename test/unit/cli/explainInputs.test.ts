@@ -127,6 +127,10 @@ describe('watches and deletes', () => {
     ['kubectl delete --raw /api/v1/namespaces/web/pods', 'deleteCollection'],
     ['{"requestURI":"/api/v1/namespaces/web/pods","verb":"deletecollection"}', 'deleteCollection'],
     ['GET /api/v1/pods?watch=1', 'watchWithObjects'],
+    [
+      'GET /api/v1/pods?watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan',
+      'watchWithObjects',
+    ],
     ['GET /api/v1/pods?watch=1&sendInitialEvents=false&resourceVersionMatch=NotOlderThan', 'watch'],
   ])('prices %s as %s', async (line, kind) => {
     expect((await explained(['-'], line)).cost?.kind).toBe(kind);
