@@ -11,6 +11,7 @@ const FAMILIES = [
   'apiserver_(?:storage|cache)_list_',
   'apiserver_storage_(?:decode_errors|consistency_checks)_',
   'apiserver_watch_cache_(?:consistent_read|initializations)_',
+  'apiserver_(?:storage|resource)_objects',
   'apiserver_(?:init_events|flowcontrol_rejected_requests)_',
   'apiserver_(?:request_total|request_duration_seconds|response_sizes)(?=.*verb="(?:LIST|WATCH)")',
   '(?:apiserver_)?etcd_request(?:s|_errors|_duration_seconds)_?',
@@ -62,6 +63,7 @@ export function besideLine(
 ): { readonly lines: readonly string[]; readonly index: number } | undefined {
   const under = lines.find((each) => each.line === line);
   const resource = RESOURCE.exec(under?.text ?? '')?.[1];
+  if (under?.text.includes('apiserver_flowcontrol_')) return { lines: [under.text], index: 0 };
   if (under === undefined || resource === undefined) return undefined;
   const same = lines.filter(
     ({ text }) =>

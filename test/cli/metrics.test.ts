@@ -45,9 +45,26 @@ describe('a scrape', () => {
     ['metrics-since.txt', ['1.37.txt', '--since', '1.37-older.txt', '--sort=requests']],
     ['metrics-by-server.txt', ['1.33.txt', '1.37.txt', '--by-server', '--top=3']],
   ])('%s', async (golden, args) => {
-    const { code, stdout } = await metrics(args);
+    const { code, stdout } = await metrics([...args, '--verbose']);
     expect(code).toBe(0);
     expectGolden(golden, stdout);
+  });
+
+  it('starts with the verdict, and shows only the rows that it names', async () => {
+    expectGolden('metrics-verdict.txt', (await metrics(['1.33.txt'])).stdout);
+  });
+
+  it.each([
+    [['--top=1'], ['pods']],
+    [
+      ['--sort=requests', '--top=2'],
+      ['pods', 'replicasets.apps'],
+    ],
+    [['--by-server'], ['1.37.txt:', 'pods', 'replicasets.apps', 'secrets', 'configmaps']],
+  ])('shows rows for %j without --verbose', async (flags, names) => {
+    const { stdout } = await metrics(['1.37.txt', ...flags]);
+    const table = /^RESOURCE.*\n((?:[^…\n].*\n)+)/m.exec(stdout)?.[1] ?? '';
+    expect(table.match(/^\S+/gm)).toEqual(names);
   });
 
   it('is JSON on request, with the same numbers', async () => {
@@ -63,8 +80,8 @@ describe('a scrape', () => {
   it('comes from standard input too, and says what was left out on standard error', async () => {
     const piped = await metrics(['-'], text('1.33.txt'));
     const named = await metrics(['1.33.txt']);
-    expect(piped.stdout.split('\n').slice(1)).toEqual(named.stdout.split('\n').slice(1));
-    expect(named.stderr).toBe('note: 4 other metrics were skipped\n');
+    expect(piped.stdout.replace('stdin', '1.33.txt')).toEqual(named.stdout);
+    expect(named.stderr).toBe('note: 3 other metrics were skipped\n');
   });
 
   it('may be packed, and the result of a Prometheus query', async () => {
@@ -104,6 +121,7 @@ describe('bad input', () => {
       [['.'], '', 2, 'cannot be read: it is a folder'],
       [['-'], '', 1, 'standard input is empty: use the output of "kubectl get --raw /metrics"'],
       [['-'], 'up 1\n', 1, 'standard input has no list metrics'],
+      [['-'], 'apiserver_storage_objects{resource="jobs.batch"} 7000\n', 1, '7,000 jobs.batch'],
       [['-'], '{"a":1}', 1, 'standard input is not in Prometheus text format'],
       [['-'], '{"status":"error","error":"no query"}', 1, 'answered with an error: no query'],
       [['-'], 'ab\0', 1, 'standard input cannot be read: it is not text'],
@@ -132,7 +150,7 @@ describe('bad input', () => {
   it('in the middle loses nothing of the rest, and says where', async () => {
     const whole = text('1.37.txt');
     const at = whole.indexOf('resource="secrets",storage="etcd"} 54000');
-    const result = await metrics(['-'], whole.slice(0, at));
+    const result = await metrics(['-', '--verbose'], whole.slice(0, at));
     expect(result.code).toBe(0);
     expect(result.stdout).toMatch(/^pods .* unknown$/m);
     expect(result.stdout).toContain('the scrape has no count of fetched or returned objects');
@@ -152,9 +170,11 @@ describe('bad input', () => {
       'resource="secrets"',
       'resource="\x1b[2J\u202esecrets"',
     );
-    const { stdout } = await metrics(['-'], bad);
-    expect(stdout).toContain('\\x1b[2J\\u202esecrets');
-    expect(stdout.replaceAll('\n', '')).not.toMatch(/\p{Cc}|\u202e/u);
+    for (const flag of ['--verbose', '--top=9']) {
+      const { stdout } = await metrics(['-', flag], bad);
+      expect(stdout).toContain('\\x1b[2J\\u202esecrets');
+      expect(stdout.replaceAll('\n', '')).not.toMatch(/\p{Cc}|\u202e/u);
+    }
   });
 
   it('stops at once while standard input stays open', async () => {

@@ -248,22 +248,22 @@ before it goes on. Use --yes where there is no terminal.`,
 
 export const metricsHelp: HelpText = {
   examples: `
-  # Rank all lists since the API server started
+  # Judge all lists since the API server started
   kubectl get --raw /metrics > now.txt
   etcd-list metrics now.txt
 
   # Read them from a kubeconfig context, for the next 30 seconds
   etcd-list metrics --context prod --interval 30s
 
-  # Rank the lists between two scrapes
+  # Judge the lists between two scrapes
   etcd-list metrics now.txt --since before.txt
 
   # Compare several API servers
   etcd-list metrics a.txt b.txt --by-server`,
   notes: `
 Reads Prometheus text or OpenMetrics from any Kubernetes version. Only --context contacts a server.
-Lists that read etcd are ranked by the objects read for each one returned. Lists from the watch
-cache have a table of their own. Rates need timestamps in the scrapes, or --interval.
+It starts with a verdict: rejected lists, large or slow responses, and reads of etcd. The server's
+own checks of its watch cache are left out. --verbose adds the counters of etcd and the cache.
 The exit code is 1 if a file has no metrics of lists.`,
 };
 

@@ -16,6 +16,7 @@ export interface MetricsFlags extends SourceFlags {
   readonly sort?: string;
   readonly byServer?: boolean;
   readonly top?: string;
+  readonly verbose?: boolean;
 }
 
 const collect = (file: string, before: readonly string[] = []): string[] => [...before, file];
@@ -49,9 +50,10 @@ export function addMetricsFlags(command: Command): void {
       '-o, --output <format>',
       `Output format: ${metricsFormats.join('|')} (default: "table")`,
     )
-    .option('--sort <by>', `Order of the rows: ${SORTS.join('|')} (default: "fetched")`)
+    .option('--sort <by>', `Order of the rows: ${SORTS.join('|')}; by default, most harmful first`)
     .option('--by-server', 'Show each API server separately')
-    .option('--top <n>', 'Show at most n rows of each table');
+    .option('--top <n>', 'Show the first n rows of each table')
+    .option('--verbose', 'Show all findings and rows, and the tables for etcd and the watch cache');
 }
 
 export function metricsPlan(files: readonly string[], given: MetricsFlags): MetricsPlan {
@@ -71,9 +73,10 @@ export function metricsPlan(files: readonly string[], given: MetricsFlags): Metr
     since,
     seconds: between,
     output: oneOf('--output', given.output ?? 'table', metricsFormats),
-    sort: oneOf('--sort', given.sort ?? 'fetched', SORTS),
+    sort: given.sort === undefined ? undefined : oneOf('--sort', given.sort, SORTS),
     byServer: given.byServer ?? false,
     top: topOf(given.top),
+    verbose: given.verbose === true,
   };
 }
 

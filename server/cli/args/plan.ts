@@ -265,8 +265,9 @@ export interface MetricsPlan {
   /** Time between the scrapes. */
   readonly seconds: number | undefined;
   readonly output: (typeof metricsFormats)[number];
-  readonly sort: Sort;
+  readonly sort: Sort | undefined;
   readonly byServer: boolean;
+  readonly verbose: boolean;
   /** Rows of each table; undefined for all. */
   readonly top: number | undefined;
 }

@@ -8,9 +8,13 @@ import { reportJson } from '../../reports/metrics/reportJson';
 import type { Scrape } from '../../metrics/scrape/model';
 import { readScrape } from '../../metrics/scrape/readScrape';
 import { ScrapeError } from '../../metrics/scrape/scrapeReader';
-import { metricsReport, type MetricsReport } from '../../reports/metrics/report';
+import {
+  metricsReport,
+  type MetricsReport,
+  type ReportOptions,
+} from '../../reports/metrics/report';
 import { noListsText } from '../../metrics/scrape/noListsText';
-import { reportText } from '../../reports/metrics/reportText';
+import { reportText, summaryText } from '../../reports/metrics/reportText';
 import { contextLabel } from '../args/contextFlags';
 import type { ContextPlan, MetricsPlan } from '../args/plan';
 import { note, warn, type Context } from '../context';
@@ -19,6 +23,9 @@ import { interruptible, interruptibleSteps } from '../interruptible';
 import { shownName, STDIN, UnreadableFileError } from '../readText';
 import { streamText } from '../streamText';
 import { whyUnreadable } from '../../notices/unreadableFile';
+
+/** With `--sort` or `--by-server`. */
+const DEFAULT_ROWS = 10;
 
 export async function runMetrics(plan: MetricsPlan, context: Context): Promise<ExitCode> {
   const read =
@@ -33,8 +40,12 @@ export async function runMetrics(plan: MetricsPlan, context: Context): Promise<E
   const others = thousands(report.others);
   if (report.others > 0) note(context, `${others} other metrics were skipped`);
   const style = { clean: cellText, bold: (line: string) => context.rowStyle.bold(line) };
-  const print = (): string =>
-    plan.output === 'json' ? reportJson(report) : reportText(report, style);
+  const print = (): string => {
+    if (plan.output === 'json') return reportJson(report);
+    if (plan.verbose) return reportText(report, style, plan.top);
+    const wantsRows = plan.sort !== undefined || plan.byServer;
+    return summaryText(report, style, plan.top ?? (wantsRows ? DEFAULT_ROWS : undefined));
+  };
   await context.rows.write(await interruptible(print, context.signal));
   return ExitCode.done;
 }
@@ -42,10 +53,10 @@ export async function runMetrics(plan: MetricsPlan, context: Context): Promise<E
 function reportOf(
   newer: readonly Scrape[],
   older: readonly Scrape[],
-  plan: MetricsPlan,
+  options: ReportOptions,
 ): MetricsReport {
   try {
-    return metricsReport(newer, older, plan);
+    return metricsReport(newer, older, options);
   } catch (error) {
     if (error instanceof ScrapeError) throw failure(error.message, { cause: error });
     throw error;
@@ -65,6 +76,7 @@ interface ClusterScrapes {
   readonly newer: readonly Scrape[];
   /** The time that really passed between the two. */
   readonly seconds?: number;
+  readonly isBalanced?: boolean;
 }
 
 async function scrapesOfCluster(

@@ -11,6 +11,14 @@ export function counted(count: number | bigint, one: string, many = `${one}s`): 
   return `${thousands(count)} ${Number(count) === 1 ? one : many}`;
 }
 
+/** For a narrow column: `9,999,999`, `12.3M`, `4.5B`, `1.2T`. */
+export function compactCount(count: number): string {
+  if (count < 1e7) return thousands(count);
+  if (count < 999.95e6) return `${(count / 1e6).toFixed(1)}M`;
+  if (count < 999.95e9) return `${(count / 1e9).toFixed(1)}B`;
+  return count < 1e15 ? `${(count / 1e12).toFixed(1)}T` : count.toExponential(1);
+}
+
 const BYTE_UNITS = ['kB', 'MB', 'GB', 'TB', 'PB'];
 
 /** `999 B`, `24.8 MB`: decimal units, as in etcd's own documentation and tools. */

@@ -1,9 +1,23 @@
 /** Explains why a text has no metrics of lists. */
+import { cellText } from '../../common/text/escape';
+import { thousands } from '../../common/text/numbers';
+import { shortened } from '../../common/text/shorten';
 import type { Scrape } from './model';
 
 /** The end of a sentence that begins with the text's name; undefined when there are metrics. */
-export function noListsText({ servers, others, faultCount, lines }: Scrape): string | undefined {
+export function noListsText({
+  servers,
+  stored,
+  others,
+  faultCount,
+  lines,
+}: Scrape): string | undefined {
   if (servers.length > 0) return undefined;
+  const [most] = [...stored].sort(([, a], [, b]) => b.keys - a.keys);
+  if (most !== undefined) {
+    const largest = `${thousands(most[1].keys)} ${shortened(cellText(most[0]))}`;
+    return `counts only stored objects, not lists (most: ${largest}): see "etcd-list usage" for what fills etcd, or use all of "kubectl get --raw /metrics"`;
+  }
   if (others > 0) {
     return 'has no list metrics of an API server: use the output of "kubectl get --raw /metrics"';
   }

@@ -89,14 +89,16 @@ export function clientsAtEtcd(all: EtcdLists, own: OwnReads, evidence: OwnEviden
 }
 
 /** `requests` are those of clients. */
-function clientLists({ lists, requests = Infinity }: EtcdLists, evidence: OwnEvidence): Sum {
+function clientLists({ lists, requests = 0 }: EtcdLists, evidence: OwnEvidence): Sum {
   const { checks, stored, uncachedLists = 0, countsSizeEstimates } = evidence;
   if (lists === undefined || (checks === 0 && !countsSizeEstimates)) return lists;
-  if (uncachedLists > 0) return Math.min(uncachedLists, lists, requests);
+  // A list of one object by name is a `get` to etcd, and so not among the requests.
+  const most = requests > 0 ? Math.min(lists, requests) : lists;
+  if (uncachedLists > 0) return Math.min(uncachedLists, most);
   const rest = lists - (countsSizeEstimates ? checks * SIZE_ESTIMATES_PER_CHECK : 0);
   // Earlier checks may have needed fewer pages, but each needed one.
   const left = [rest - checks * pagesOf(stored), rest - checks].find((count) => count > 0);
-  return Math.min(left ?? 1, requests);
+  return Math.min(left ?? 1, most);
 }
 
 export function clientsAtCache(all: CacheLists, checks: number, stored = 0): CacheLists {

@@ -20,6 +20,7 @@ import {
   type OwnReads,
 } from './ownReads';
 import { nameResolver, type NameResolver } from './resourceNames';
+import type { StoredObjects } from './storedCounts';
 
 export interface Split<T> {
   /** As counted, and under the name that the counters have. */
@@ -40,6 +41,8 @@ export interface ResourceLoad {
   readonly isCached: boolean;
   /** Objects stored now. */
   readonly stored: Sum;
+  /** Their size; 1.34 and newer. */
+  readonly storedBytes: Sum;
 }
 
 interface Counted {
@@ -47,7 +50,7 @@ interface Counted {
   readonly tally: Tally;
   readonly etcd: EtcdLists | undefined;
   readonly cache: CacheLists | undefined;
-  readonly stored: Sum;
+  readonly objects: StoredObjects | undefined;
 }
 
 /** One for each resource that has a counter. */
@@ -73,7 +76,7 @@ export function resourceLoads(servers: readonly ServerScrape[]): ResourceLoad[] 
       tally: tallies.get(resource) ?? new Tally([]),
       etcd: etcd.get(resource),
       cache: cache.get(resource),
-      stored: stored.get(resource),
+      objects: stored.get(resource),
     };
     return loadOf(counted, present, estimatesSizes);
   });
@@ -85,10 +88,11 @@ export const presentRoles = (servers: readonly ServerScrape[]): Set<Role> =>
 const CACHE_ROLES: readonly Role[] = ['cacheFills', 'cacheChecks', 'initialEvents', 'cacheLists'];
 
 function loadOf(
-  { resource, tally, etcd, cache, stored }: Counted,
+  { resource, tally, etcd, cache, objects }: Counted,
   present: ReadonlySet<Role>,
   estimatesSizes: boolean,
 ): ResourceLoad {
+  const { keys: stored, bytes: storedBytes } = objects ?? {};
   const api = apiRequests(tally, present);
   // A check with the status `error` may have read nothing.
   const checks = tally.sum('cacheChecks', ({ status }) => status !== 'error') ?? 0;
@@ -104,7 +108,7 @@ function loadOf(
   };
   const own = ownReads(etcd, evidence);
   const read = etcd && { all: etcd, clients: clientsAtEtcd(etcd, own, evidence) };
-  return { resource, api, etcd: read, cache: cached, own, isCached, stored };
+  return { resource, api, etcd: read, cache: cached, own, isCached, stored, storedBytes };
 }
 
 function uncachedLists({ lists }: ApiRequests, cache: CacheLists | undefined): Sum {
@@ -126,15 +130,14 @@ function byName<T extends { readonly resource: string }>(
   return named;
 }
 
+/** Of several servers, the largest count. */
 function storedCounts(
   servers: readonly ServerScrape[],
   resolve: NameResolver,
-): Map<string, number> {
-  const counts = new Map<string, number>();
-  for (const [name, { keys }] of servers.flatMap(({ stored }) => [...stored])) {
-    counts.set(resolve(name), Math.max(keys, counts.get(resolve(name)) ?? 0));
-  }
-  return counts;
+): Map<string, StoredObjects> {
+  const all = servers.flatMap(({ stored }) => [...stored]);
+  all.sort(([, a], [, b]) => a.keys - b.keys);
+  return new Map(all.map(([name, objects]) => [resolve(name), objects]));
 }
 
 /** Whether its lists read anything. Where requests are counted, a list without one read nothing. */

@@ -1,7 +1,8 @@
 /** Explains one line of a scrape, with related numbers of the same scrape. */
 import { qualifiedName } from '../../common/groupResource';
 import { figureText, ratioText, secondsText } from '../../common/text/figures';
-import { resourceOf } from '../../metrics/scrape/families';
+import { bytesText } from '../../common/text/numbers';
+import { isOtherRequest, resourceOf } from '../../metrics/scrape/families';
 import type { ServerScrape } from '../../metrics/scrape/model';
 import { ScrapeReader } from '../../metrics/scrape/scrapeReader';
 import {
@@ -10,14 +11,11 @@ import {
   SampleParser,
   type Sample,
 } from '../../metrics/scrape/sampleParser';
-import {
-  cacheLists,
-  etcdLists,
-  type CacheLists,
-  type EtcdLists,
-} from '../../metrics/scrape/listCounts';
+import type { ApiRequests } from '../../metrics/scrape/apiRequests';
+import type { CacheLists, EtcdLists } from '../../metrics/scrape/listCounts';
+import { resourceLoads, type ResourceLoad } from '../../metrics/scrape/resourceLoads';
 import { ratio } from './verdict';
-import { cacheVerdictText, etcdVerdictText, type VerdictText } from './verdictText';
+import { cacheVerdictText, judgeEtcd, type VerdictText } from './verdictText';
 
 export interface LineExplanation {
   /** What the line's number means. */
@@ -112,6 +110,34 @@ const consistent: About = ({ value, resource, label }) => {
   }
 };
 
+const requestsOf = ({ label, resource }: MetricLine): string =>
+  `${label('verb') === 'WATCH' ? 'watches' : 'LISTs'} of ${resource}`;
+
+const apiRequests: About = (line) => {
+  const code = line.label('code');
+  const why =
+    code === '429' ? ' Flow control rejected them, or the watch cache was not ready.' : '';
+  const note =
+    line.label('verb') === 'WATCH' ? 'A watch counts when it ends.' : 'Each page counts as one.';
+  return `${figureText(line.value)} ${requestsOf(line)} were answered with ${code}.${why} ${note}`;
+};
+
+const apiSeconds: About = (line) =>
+  line.label('verb') === 'WATCH'
+    ? `How long ${requestsOf(line)} stayed open. This is not a cost.`
+    : `How long ${requestsOf(line)} took, with their wait in a queue. Those that flow control rejected are not timed.`;
+
+const apiBytes: About = (line) =>
+  `Sizes of the responses to ${requestsOf(line)}, after compression.`;
+
+const CHECK_RESULTS: ReadonlyMap<string, string> = new Map([
+  ['success', 'found it equal to etcd'],
+  ['failure', 'found that it differs from etcd'],
+]);
+
+const cacheChecks: About = ({ value, resource, label }) =>
+  `${figureText(value)} checks of the watch cache of ${resource} ${CHECK_RESULTS.get(label('status')) ?? 'did not finish'}. About every five minutes, the server lists all objects from both. These lists are counted like those of clients.`;
+
 const ABOUT: ReadonlyMap<string, About> = new Map([
   ['apiserver_storage_list_total', lists],
   ['apiserver_storage_list_fetched_objects_total', fetched],
@@ -131,7 +157,28 @@ const ABOUT: ReadonlyMap<string, About> = new Map([
   ['apiserver_cache_list_fetched_objects_total', ofCache(fetched)],
   ['apiserver_cache_list_returned_objects_total', returned],
   ['apiserver_watch_cache_consistent_read_total', consistent],
+  ['apiserver_request_total', apiRequests],
+  ['apiserver_request_duration_seconds', apiSeconds],
+  ['apiserver_response_sizes', apiBytes],
+  ['apiserver_storage_consistency_checks_total', cacheChecks],
+  [
+    'apiserver_init_events_total',
+    ({ value, resource }) =>
+      `The watch cache sent ${figureText(value)} events when watches of ${resource} began: current objects, or changes that they had missed.`,
+  ],
+  [
+    'apiserver_watch_cache_initializations_total',
+    ({ value, resource }) =>
+      `The watch cache of ${resource} was filled from etcd ${figureText(value)} times. Once is normal.`,
+  ],
+  [
+    'apiserver_flowcontrol_rejected_requests_total',
+    ({ value, label }) =>
+      `Flow control rejected ${figureText(value)} requests of FlowSchema ${label('flow_schema')} with 429 (${label('reason')}). This counts all verbs.`,
+  ],
 ]);
+
+const API_NAMES = /^apiserver_(?:request_|response_sizes)/;
 
 /**
  * Undefined for a line that is not about lists. `lines` must include the scrape's list metrics of
@@ -141,6 +188,7 @@ export function explainLine(lines: readonly string[], index: number): LineExplan
   const sample = sampleOf(lines[index] ?? '');
   const about = ABOUT.get(sample?.name.replace(/_(?:bucket|sum|count)$/, '') ?? '');
   if (sample === undefined || about === undefined) return undefined;
+  if (API_NAMES.test(sample.name) && isOtherRequest('apiRequests', sample.labels)) return undefined;
   const fault = countFault(sample.value);
   if (fault !== undefined) {
     return { about: `This line is skipped: ${fault}.`, beside: '', words: undefined };
@@ -149,8 +197,9 @@ export function explainLine(lines: readonly string[], index: number): LineExplan
   const label = (name: string): string => sample.labels.get(name) ?? '';
   const text = `${about({ value: sample.value, resource, label })}${partText(sample)}`;
   const server = serverOf(lines, index, label('instance'));
-  const beside = server === undefined ? undefined : besideOf(server, sample, resource);
-  return { about: text, beside: beside?.text ?? '', words: beside?.words };
+  const loads = resourceLoads(server === undefined ? [] : [server]);
+  const beside = besideOf(loads, sample, resource) ?? { text: '', words: undefined };
+  return { about: text, beside: beside.text, words: beside.words };
 }
 
 function sampleOf(line: string): Sample | undefined {
@@ -164,13 +213,14 @@ function sampleOf(line: string): Sample | undefined {
 
 /** The part of a histogram that the line holds. */
 function partText({ name, labels, value }: Sample): string {
-  if (name.endsWith('_sum')) return ` Total: ${secondsText(value)}.`;
+  const isBytes = name.startsWith('apiserver_response_sizes');
+  if (name.endsWith('_sum')) return ` Total: ${isBytes ? bytesText(value) : secondsText(value)}.`;
   if (name.endsWith('_count')) return ` Count: ${figureText(value)}.`;
   const most = labels.get('le') ?? '';
   if (!name.endsWith('_bucket') || most === '') return '';
-  return most === '+Inf'
-    ? ` Count: ${figureText(value)}.`
-    : ` ${figureText(value)} took ${most} s at most.`;
+  if (most === '+Inf') return ` Count: ${figureText(value)}.`;
+  const bound = isBytes ? `had ${bytesText(Number(most))}` : `took ${most} s`;
+  return ` ${figureText(value)} ${bound} at most.`;
 }
 
 /** The server that the line belongs to. */
@@ -188,20 +238,28 @@ function serverOf(
 
 const CACHE_NAMES = /^apiserver_(?:cache_list|watch_cache)_/;
 
+/** The figures are as counted; the words leave out the server's own reads. */
 function besideOf(
-  server: ServerScrape,
+  loads: readonly ResourceLoad[],
   { name, labels }: Sample,
   resource: string,
-): { readonly text: string; readonly words: VerdictText } | undefined {
-  if (labels.get('storage') === 'watchcache' || CACHE_NAMES.test(name)) {
-    const row = cacheLists([server]).find((each) => each.resource === resource);
-    return row && { text: cacheText(row), words: cacheVerdictText(row) };
+): { readonly text: string; readonly words: VerdictText | undefined } | undefined {
+  if (API_NAMES.test(name)) {
+    const load = loads.find((each) => each.resource === resource);
+    return load && { text: apiText(load.api), words: undefined };
   }
-  const operation = labels.get('operation') ?? 'list';
-  if (operation !== 'list' && operation !== 'listStream') return undefined;
-  const row = etcdLists([server]).find((each) => each.resource === resource);
-  return row && { text: etcdText(row), words: etcdVerdictText(row) };
+  if (labels.get('storage') === 'watchcache' || CACHE_NAMES.test(name)) {
+    const row = loads.find(({ cache }) => cache?.all.resource === resource)?.cache;
+    return row && { text: cacheText(row.all), words: cacheVerdictText(row.clients) };
+  }
+  if (!['list', 'listStream', undefined].includes(labels.get('operation'))) return undefined;
+  const load = loads.find(({ etcd }) => etcd?.all.resource === resource);
+  if (load?.etcd === undefined) return undefined;
+  return { text: etcdText(load.etcd.all), words: judgeEtcd(load.etcd.clients, load.own).words };
 }
+
+const apiText = ({ lists: served, rejected, bytes, seconds }: ApiRequests): string =>
+  `${figureText(served)} lists sent ${figureText(bytes, bytesText)} in ${secondsText(seconds)}; ${figureText(rejected)} were rejected`;
 
 function etcdText(row: EtcdLists): string {
   const { fetched: read, evaluated: tested, returned: sent, requests: asked } = row;

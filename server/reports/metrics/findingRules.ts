@@ -3,6 +3,7 @@ import { figureText, ratioText, secondsText, shareText } from '../../common/text
 import { bytesText, counted, roughBytes, thousands } from '../../common/text/numbers';
 import type { EtcdLists, Sum } from '../../metrics/scrape/listCounts';
 import type { ResourceLoad } from '../../metrics/scrape/resourceLoads';
+import type { ServerFacts } from '../explain/explainRequest';
 import type { Period } from './period';
 import type { ResourceCosts } from './resourceRows';
 import {
@@ -15,6 +16,7 @@ import {
   SLOW_LIST_SECONDS,
   THRESHOLDS,
 } from './thresholds';
+import { metadataOnly, uncachedReads } from './typicalReads';
 import { cacheVerdict, etcdVerdict, ratio } from './verdict';
 import { cacheAdvice, cacheVerdictText, etcdVerdictText } from './verdictText';
 import { watchReads } from './watchReads';
@@ -53,6 +55,7 @@ interface Subject {
   readonly row: ResourceCosts;
   readonly period: Period | undefined;
   readonly totals: Totals;
+  readonly facts: ServerFacts;
 }
 
 interface Found {
@@ -135,7 +138,8 @@ const decodeErrors: Rule = ({ load: { resource, etcd } }) => {
   };
 };
 
-const heavy: Rule = ({ row, period, totals }) => {
+const heavy: Rule = (subject) => {
+  const { row, period, totals } = subject;
   const { resource, lists, bytesSent, seconds, scanned, fetched } = row;
   const isOften = isRepeated(scanned === undefined ? fetched : scanned + (fetched ?? 0), row);
   const isSlow = (ratio(seconds, lists) ?? 0) >= SLOW_LIST_SECONDS;
@@ -149,7 +153,7 @@ const heavy: Rule = ({ row, period, totals }) => {
     kind: 'heavy',
     harm: Math.max(harmOf(bytesSent, THRESHOLDS.bytes), harmOf(seconds, THRESHOLDS.seconds)),
     sentence: `${count} of ${resource} ${heavyCosts(row, totals)}.`,
-    advice: [heavyAdvice(row)],
+    advice: heavyAdvice(subject),
   };
 };
 
@@ -159,12 +163,19 @@ function heavyCosts({ bytesSent, seconds }: ResourceCosts, totals: Totals): stri
   return [...(bytesSent ? [sent] : []), ...(seconds ? [took] : [])].join(' and ');
 }
 
-function heavyAdvice({ returned, stored = 0 }: ResourceCosts): string {
-  const passes = stored === 0 || returned === undefined ? 0 : returned / stored;
-  if (passes < 2) {
-    return 'List one namespace or only metadata, and check the load of the server that answers.';
+function heavyAdvice({ load, row: { resource, returned, stored }, facts }: Subject): string[] {
+  if (returned === undefined) {
+    return ['No storage counter names this resource, so check the server that answers for it.'];
   }
-  return `Clients got each object about ${thousands(passes)} times. An informer gets it once and then only changes, but keeps all objects in memory.`;
+  const passes = stored ? returned / stored : 0;
+  const repeats = passes < 2 ? '' : `Clients got each object about ${thousands(passes)} times. `;
+  const way = metadataOnly(load, facts);
+  return [
+    `${repeats}An informer gets each once and then only changes, but keeps all in memory.`,
+    ...(way === undefined
+      ? []
+      : [`${way.title}: a list of all ${resource} saves ${way.saves}. ${way.changes}`]),
+  ];
 }
 
 const atEtcd: Rule = (subject) => {
@@ -172,7 +183,8 @@ const atEtcd: Rule = (subject) => {
   return clients && (etcdWaste(clients, subject) ?? etcdLoad(clients, subject));
 };
 
-function etcdWaste(clients: EtcdLists, { row, period }: Subject): Found | undefined {
+function etcdWaste(clients: EtcdLists, subject: Subject): Found | undefined {
+  const { row, period } = subject;
   const kind = etcdVerdict(clients);
   const { fetched = 0, returned = 0, requests, lists } = clients;
   if (kind !== 'spiral' && kind !== 'scan' && kind !== 'overread') return undefined;
@@ -187,14 +199,28 @@ function etcdWaste(clients: EtcdLists, { row, period }: Subject): Found | undefi
     kind,
     harm: harmOf(fetched, THRESHOLDS.keys),
     sentence: `Lists of ${row.resource} fetched ${keysText(row)} from etcd to return ${thousands(returned)}: ${cause}.`,
-    advice: etcdVerdictText(clients).advice.slice(0, 2).reverse(),
+    advice: [bypassAdvice(clients, subject), ...etcdVerdictText(clients).advice.slice(1)],
   };
 }
 
 const keysText = ({ fetched = 0, isFetchedEstimated }: ResourceCosts): string =>
   `${isFetchedEstimated ? 'about ' : ''}${counted(fetched, 'key')}`;
 
-function etcdLoad(clients: EtcdLists, { row, period, totals }: Subject): Found | undefined {
+const UNUSUAL_LISTS =
+  'This version serves ordinary lists from its watch cache. Look for an exact resourceVersion, old continue tokens, a cache that is off or not ready, or an etcd before 3.4.31 or 3.5.13.';
+
+/** Names the cause where the server's version explains it. */
+function bypassAdvice(clients: EtcdLists, { load, facts }: Subject): string {
+  const reads = uncachedReads(load, facts);
+  if (reads === undefined) return cacheAdvice(clients);
+  if (reads === 'none') return UNUSUAL_LISTS;
+  const which =
+    reads === 'lists' ? 'every list without a resourceVersion' : 'every page after the first';
+  return `On this server, ${which} reads etcd. With resourceVersion=0 none does, but the result may be stale and comes in one response.`;
+}
+
+function etcdLoad(clients: EtcdLists, subject: Subject): Found | undefined {
+  const { row, period, totals } = subject;
   const { fetched, fetchedBytes, requestSeconds } = clients;
   const isMany = reaches(fetched, THRESHOLDS.keys, period) && isLargePart(fetched, totals.fetched);
   const isLarge = reaches(fetchedBytes, THRESHOLDS.bytes, period);
@@ -209,12 +235,12 @@ function etcdLoad(clients: EtcdLists, { row, period, totals }: Subject): Found |
       harmOf(requestSeconds, THRESHOLDS.seconds),
     ),
     sentence: `Lists of ${row.resource} fetched ${keysText(row)}${size} from etcd.`,
-    advice: [cacheAdvice(clients)],
+    advice: [bypassAdvice(clients, subject)],
   };
 }
 
-const watchesAtEtcd: Rule = ({ load, row, period }) => {
-  const reads = watchReads(load);
+const watchesAtEtcd: Rule = ({ load, row, period, facts }) => {
+  const reads = watchReads(load, facts);
   if (reads === undefined || !reaches(reads.keys, THRESHOLDS.keys, period)) return undefined;
   // An informer renews its watch with a resourceVersion, which reads nothing.
   const isShort = (load.api.secondsPerWatch ?? Infinity) < SHORT_WATCH_SECONDS;

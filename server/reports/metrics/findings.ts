@@ -6,6 +6,7 @@ import type { ResourceLoad } from '../../metrics/scrape/resourceLoads';
 import { RULES, type FindingKind, type Totals } from './findingRules';
 import type { Period } from './period';
 import { byName, descending, resourceCosts, type ResourceCosts } from './resourceRows';
+import { factsOf } from './typicalReads';
 
 export type { FindingKind };
 
@@ -51,9 +52,10 @@ function findInGroup({ servers, server, period, loads }: ServerGroup) {
     subjects.map(({ row }) => row),
     servers,
   );
+  const facts = factsOf(servers);
   return subjects.flatMap(({ load, row }) =>
     RULES.flatMap((rule) => {
-      const found = rule({ load, row, period, totals });
+      const found = rule({ load, row, period, totals, facts });
       return found === undefined ? [] : [{ urgency: 0, ...found, server, resource: row.resource }];
     }),
   );

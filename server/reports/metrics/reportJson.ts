@@ -1,10 +1,13 @@
 /** The report as JSON. Unknown values and ratios to zero are null. */
 import type { CacheRow, EtcdRow, MetricsReport } from './report';
+import type { ResourceRow } from './resourceRows';
 import { ratio } from './verdict';
 
 export function reportJson(report: MetricsReport): string {
   const { servers, span, seconds, sort, etcd, cache, left, notes, kept, others } = report;
+  const { verdict, period } = report;
   const document = {
+    verdict: { ...verdict, findings: verdict.findings.map(withServerIfAny) },
     servers: servers.map(({ name, version, dialect, startedAt, at, lines }) => ({
       name,
       version: version === '' ? null : version,
@@ -15,7 +18,9 @@ export function reportJson(report: MetricsReport): string {
     })),
     span,
     seconds: seconds ?? null,
+    period: period === undefined ? null : { seconds: period.seconds, exact: period.isExact },
     sort,
+    resources: report.resources.map(resourceJson),
     etcd: etcd.map((row) => etcdJson(row, seconds)),
     watchCache: cache.map((row) => cacheJson(row, seconds)),
     left: { etcd: left.etcd, watchCache: left.cache },
@@ -23,6 +28,29 @@ export function reportJson(report: MetricsReport): string {
     notes,
   };
   return `${JSON.stringify(document, null, 2)}\n`;
+}
+
+function withServerIfAny<T extends { readonly server: string }>({ server, ...rest }: T) {
+  return { ...(server === '' ? {} : { server }), ...rest };
+}
+
+function resourceJson(row: ResourceRow) {
+  return withServerIfAny({
+    server: row.server,
+    resource: row.resource,
+    lists: known(row.lists),
+    bytesSent: known(row.bytesSent),
+    seconds: known(row.seconds),
+    rejected: known(row.rejected),
+    initialEvents: known(row.initialEvents),
+    scanned: known(row.scanned),
+    fetched: known(row.fetched),
+    fetchedIsEstimate: row.isFetchedEstimated,
+    returned: known(row.returned),
+    etcdRequests: known(row.etcdRequests),
+    stored: known(row.stored),
+    standsOut: row.standsOut,
+  });
 }
 
 /** Null for a time outside the calendar. */
@@ -33,7 +61,7 @@ function dateOf(ms: number | undefined): string | null {
 
 function etcdJson(row: EtcdRow, seconds: number | undefined) {
   const { server, resource, lists, fetched, evaluated, returned, requests } = row;
-  const { costs, verdict, words } = row;
+  const { costs, clients, verdict, words } = row;
   return {
     ...(server === '' ? {} : { server }),
     resource,
@@ -51,6 +79,14 @@ function etcdJson(row: EtcdRow, seconds: number | undefined) {
     streamedLists: known(row.streamed),
     decodeErrors: known(row.decodeErrors),
     fetchedBytes: known(row.fetchedBytes),
+    cacheChecks: row.cacheChecks,
+    clients: {
+      lists: known(clients.lists),
+      fetched: known(clients.fetched),
+      evaluated: known(clients.evaluated),
+      returned: known(clients.returned),
+      requests: known(clients.requests),
+    },
     timeRank: known(costs.time.rank),
     timeShare: known(costs.time.share),
     bytesRank: known(costs.bytes.rank),
@@ -76,6 +112,11 @@ function cacheJson(row: CacheRow, seconds: number | undefined) {
     consistentReads: known(row.consistent),
     consistentReadsToEtcd: known(row.fellBack),
     failedConsistentReads: known(row.failed),
+    clients: {
+      lists: known(row.clients.lists),
+      fetched: known(row.clients.fetched),
+      returned: known(row.clients.returned),
+    },
     ...perSecond({ lists, fetched }, seconds),
     verdict,
     meaning: words.meaning,

@@ -94,6 +94,7 @@ export function reportTables(
 }
 
 function etcdColumns({ etcd, seconds }: MetricsReport): Column<EtcdRow>[] {
+  const hasOwnReads = etcd.some(({ clients, fetched }) => clients.fetched !== fetched);
   return [
     ...serverColumn(etcd),
     named('RESOURCE', ({ resource }) => resource),
@@ -101,6 +102,7 @@ function etcdColumns({ etcd, seconds }: MetricsReport): Column<EtcdRow>[] {
     ...rateColumn<EtcdRow>('LISTS/S', seconds, ({ lists }) => lists),
     count('FETCHED', ({ fetched }) => fetched),
     ...rateColumn<EtcdRow>('FETCHED/S', seconds, ({ fetched }) => fetched),
+    count('BY CLIENTS', ({ clients }) => (hasOwnReads ? clients.fetched : undefined)),
     count('TESTED', ({ evaluated }) => evaluated),
     count('RETURNED', ({ returned }) => returned),
     ratios('FETCHED:RETURNED', ({ fetched, returned }) => ratio(fetched, returned)),

@@ -1,44 +1,39 @@
 /** A report as plain text, for a terminal and for a document. */
-import { counted } from '../../common/text/numbers';
 import { alignTable } from '../../common/text/table';
 import { wrapText } from '../../common/text/wrapText';
 import { figureText, secondsText, shareText } from '../../common/text/figures';
 import type { MetricsReport } from './report';
 import { reportTables, type ReportTable, type TableRow } from './reportTables';
+import { serversText, summaryLines, type TextStyle } from './summaryText';
 
-export interface TextStyle {
-  /** Escapes text of a scrape, which is untrusted. */
-  readonly clean: (text: string) => string;
-  readonly bold: (text: string) => string;
-}
+export type { TextStyle };
 
-export function reportText(report: MetricsReport, style: TextStyle): string {
-  const tables = reportTables(report, style.clean);
+/** The verdict, and the rows that matter. */
+export const summaryText = (report: MetricsReport, style: TextStyle, rows?: number): string =>
+  `${summaryLines(report, style, { rows }).join('\n')}\n`;
+
+/** All findings, and the counters of the storage layer. */
+export function reportText(report: MetricsReport, style: TextStyle, rows = Infinity): string {
+  const slowest = slowestLine(report.slowest, style.clean);
   const lines = [
-    ...headLines(report, style.clean),
-    ...tables.flatMap((table) => ['', ...tableLines(table, style)]),
+    ...summaryLines(report, style, { rows, verbose: true }),
+    ...(slowest.length === 0 ? [] : ['', ...slowest]),
+    ...reportTables(report, style.clean).flatMap((table) => ['', ...tableLines(table, style)]),
   ];
   return `${lines.join('\n')}\n`;
 }
-
-const DIALECTS = { resource: '1.33 or older', group: '1.34 to 1.36', storage: '1.37 or newer' };
 
 /** The servers and the time span. */
 export function headLines(
   { servers, span, seconds, slowest }: MetricsReport,
   clean: TextStyle['clean'],
 ): string[] {
-  const named = servers.map(({ name, version, dialect }) => {
-    const said = version === '' && dialect !== undefined ? DIALECTS[dialect] : version;
-    return said === '' ? clean(name) : `${clean(name)} (${clean(said)})`;
-  });
-  const count = counted(servers.length, 'API server');
   const between =
     seconds === undefined
       ? 'Counted between the two scrapes (interval unknown)'
       : `Counted in ${secondsText(seconds)} between the two scrapes`;
   const when = span === 'total' ? 'Counted since server start' : between;
-  return [`${count}: ${named.join(', ')}`, when, ...slowestLine(slowest, clean)];
+  return [clean(serversText(servers)), when, ...slowestLine(slowest, clean)];
 }
 
 function slowestLine(slowest: MetricsReport['slowest'], clean: TextStyle['clean']): string[] {

@@ -3,6 +3,8 @@
  * the whole range first. That counts as requests to etcd, but not as a list or as fetched objects.
  */
 import type { ResourceLoad } from '../../metrics/scrape/resourceLoads';
+import type { ServerFacts } from '../explain/explainRequest';
+import { watchStartCost } from './typicalReads';
 
 export interface WatchReads {
   /** Over all namespaces. An upper bound unless `isCertain`. */
@@ -13,12 +15,17 @@ export interface WatchReads {
   readonly isCertain: boolean;
 }
 
-export function watchReads({ api, etcd, isCached, stored }: ResourceLoad): WatchReads | undefined {
-  if (isCached || etcd === undefined || !stored) return undefined;
+export function watchReads(load: ResourceLoad, facts: ServerFacts): WatchReads | undefined {
+  const { api, etcd, isCached } = load;
+  if (isCached || etcd === undefined || !api.clusterWatches) return undefined;
   const { requests = 0, lists = 0, evaluated, returned } = etcd.clients;
-  const pages = Math.ceil(stored / 10_000);
-  const watches = Math.min(api.clusterWatches ?? 0, Math.floor((requests - lists) / pages));
+  const each = watchStartCost(load, facts);
+  if (each.requests === undefined || each.keys === undefined) return undefined;
+  const watches = Math.min(
+    api.clusterWatches,
+    Math.floor((requests - lists) / each.requests.likely),
+  );
   if (watches <= 0) return undefined;
   const isCertain = evaluated === returned && api.watches === api.clusterWatches;
-  return { watches, keys: watches * stored, isCertain };
+  return { watches, keys: watches * each.keys.likely, isCertain };
 }

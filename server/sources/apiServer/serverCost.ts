@@ -29,7 +29,8 @@ const SEVERAL_SERVERS: UnknownCost = {
 
 /** Such as a list of an aggregated API server, or of a resource that is not stored. */
 const NOT_COUNTED: UnknownCost = {
-  unknown: 'the API server did not count this list: another server may have answered it',
+  unknown:
+    'no counter of the API server shows this list: the resource may be served elsewhere or counted under another name',
 };
 
 const NOTHING: ServerCost = { etcd: undefined, cache: undefined, otherLists: 0 };

@@ -12,7 +12,8 @@ const scrape = readFileSync(join(import.meta.dirname, '../../../cli/scrapes/1.33
 describe('lines that tell of lists', () => {
   it('are those of every metric that is read', () => {
     for (const [name, role] of ROLES) {
-      const isOther = ['start', 'build', 'stored', 'gate', 'lastGc'].includes(role);
+      const isOther =
+        ['start', 'build', 'gate', 'lastGc'].includes(role) || name.endsWith('_bytes');
       expect(isFamilyLine(`${name}{resource="x",verb="LIST"} 1`), name).toBe(!isOther);
     }
     expect(isFamilyLine('etcd_request_duration_seconds_bucket{le="1"} 2')).toBe(true);

@@ -1,0 +1,67 @@
+/** Asks the cost model about typical reads of a whole resource, since metrics show no request. */
+import type { ServerScrape } from '../../metrics/scrape/model';
+import type { ResourceLoad } from '../../metrics/scrape/resourceLoads';
+import { cheaperWays } from '../cost/cheaperWays';
+import { estimateCost } from '../cost/estimateCost';
+import type { CheaperWay, EtcdCost, KnownObjects } from '../cost/model';
+import type { ExplainRequest, ServerFacts } from '../explain/explainRequest';
+import { gatherFacts } from '../facts/gatherFacts';
+
+/** Of the first server that shows its version. */
+export function factsOf(servers: readonly ServerScrape[]): ServerFacts {
+  return gatherFacts(
+    servers
+      .filter(({ version }) => version !== '')
+      .slice(0, 1)
+      .map(({ name, version, gates }) => ({
+        origin: { kind: 'scrape', name },
+        version,
+        reportedGates: gates,
+      })),
+  );
+}
+
+const listAll = (resource: string): ExplainRequest => ({
+  resource,
+  namespace: '',
+  labelSelector: '',
+  fieldSelector: '',
+  limit: 0n,
+  toEnd: false,
+  resourceVersion: '',
+  resourceVersionMatch: '',
+  from: { kind: 'beginning' },
+  stream: 'auto',
+  named: false,
+  watch: false,
+});
+
+function knownOf({ stored, storedBytes }: ResourceLoad): KnownObjects {
+  if (!stored || storedBytes === undefined) return { keys: stored };
+  const each = storedBytes / stored;
+  return { keys: stored, bytesPerKey: { likely: each, low: each, high: each } };
+}
+
+/** What etcd reads when a watch without a resourceVersion begins, and there is no cache. */
+export function watchStartCost(load: ResourceLoad, facts: ServerFacts): EtcdCost {
+  const watch = { ...listAll(load.resource), watch: true };
+  return estimateCost(watch, { ...facts, watchCache: false }, knownOf(load)).etcd;
+}
+
+export function metadataOnly(load: ResourceLoad, facts: ServerFacts): CheaperWay | undefined {
+  const ways = cheaperWays(listAll(load.resource), facts, knownOf(load));
+  return ways.find(({ name }) => name === 'metadataOnly');
+}
+
+/** Which ordinary lists of a cached resource read etcd; undefined for Events or an unknown version. */
+export function uncachedReads(
+  load: ResourceLoad,
+  facts: ServerFacts,
+): 'lists' | 'laterPages' | 'none' | undefined {
+  if (facts.origins.version.kind === 'assumed' || load.resource === 'events') return undefined;
+  const walk = { ...listAll(load.resource), limit: 500n, toEnd: true };
+  const { way, laterWay = way } = estimateCost(walk, facts);
+  if (way === 'refused') return undefined;
+  if (way !== 'watchCache') return 'lists';
+  return laterWay === 'watchCache' ? 'none' : 'laterPages';
+}
