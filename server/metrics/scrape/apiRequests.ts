@@ -21,6 +21,8 @@ export interface ApiRequests {
   readonly secondsPerWatch: Sum;
   /** Events that the watch cache sent when a watch began: current objects, or missed changes. */
   readonly initialEvents: Sum;
+  /** Whether the scrape has a count of requests for this resource. */
+  readonly isCounted: boolean;
 }
 
 const isList = ({ operation }: Counter): boolean => operation === 'LIST';
@@ -44,6 +46,8 @@ export function apiRequests(tally: Tally, present: ReadonlySet<Role>): ApiReques
     rejectedWatches: sum('apiRequests', (counter) => isWatch(counter) && isRejected(counter)),
     secondsPerWatch:
       watchSeconds === undefined || timedWatches === 0 ? undefined : watchSeconds / timedWatches,
-    initialEvents: sum('initialEvents'),
+    // A server shows this metric only after its first event.
+    initialEvents: sum('initialEvents') ?? (present.has('cacheFills') ? 0 : undefined),
+    isCounted: tally.sum('apiRequests') !== undefined,
   };
 }

@@ -206,6 +206,12 @@ function etcdWaste(clients: EtcdLists, subject: Subject): Found | undefined {
 const keysText = ({ fetched = 0, isFetchedEstimated }: ResourceCosts): string =>
   `${isFetchedEstimated ? 'about ' : ''}${counted(fetched, 'key')}`;
 
+const UNCACHED = {
+  lists: 'every list without a resourceVersion',
+  pagedLists: 'every list with a limit',
+  laterPages: 'every page after the first',
+} as const;
+
 const UNUSUAL_LISTS =
   'This version serves ordinary lists from its watch cache. Look for an exact resourceVersion, old continue tokens, a cache that is off or not ready, or an etcd before 3.4.31 or 3.5.13.';
 
@@ -214,9 +220,7 @@ function bypassAdvice(clients: EtcdLists, { load, facts }: Subject): string {
   const reads = uncachedReads(load, facts);
   if (reads === undefined) return cacheAdvice(clients);
   if (reads === 'none') return UNUSUAL_LISTS;
-  const which =
-    reads === 'lists' ? 'every list without a resourceVersion' : 'every page after the first';
-  return `On this server, ${which} reads etcd. With resourceVersion=0 none does, but the result may be stale and comes in one response.`;
+  return `On this server, ${UNCACHED[reads]} reads etcd. With resourceVersion=0 none does, but the result may be stale and comes in one response.`;
 }
 
 function etcdLoad(clients: EtcdLists, subject: Subject): Found | undefined {

@@ -55,7 +55,7 @@ export function resourceCosts(load: ResourceLoad, server: string): ResourceCosts
   return {
     server,
     resource,
-    lists: api.lists ?? known(added(etcd.lists, cache.lists)),
+    lists: api.isCounted ? api.lists : known(added(etcd.lists, cache.lists)),
     bytesSent: api.bytes,
     seconds: api.seconds,
     rejected: api.rejected,

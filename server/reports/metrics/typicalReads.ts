@@ -53,15 +53,15 @@ export function metadataOnly(load: ResourceLoad, facts: ServerFacts): CheaperWay
   return ways.find(({ name }) => name === 'metadataOnly');
 }
 
+export type UncachedReads = 'lists' | 'pagedLists' | 'laterPages' | 'none';
+
 /** Which ordinary lists of a cached resource read etcd; undefined for Events or an unknown version. */
-export function uncachedReads(
-  load: ResourceLoad,
-  facts: ServerFacts,
-): 'lists' | 'laterPages' | 'none' | undefined {
+export function uncachedReads(load: ResourceLoad, facts: ServerFacts): UncachedReads | undefined {
   if (facts.origins.version.kind === 'assumed' || load.resource === 'events') return undefined;
-  const walk = { ...listAll(load.resource), limit: 500n, toEnd: true };
-  const { way, laterWay = way } = estimateCost(walk, facts);
-  if (way === 'refused') return undefined;
-  if (way !== 'watchCache') return 'lists';
+  const list = listAll(load.resource);
+  const whole = estimateCost(list, facts).way;
+  if (whole !== 'watchCache') return whole === 'refused' ? undefined : 'lists';
+  const { way, laterWay = way } = estimateCost({ ...list, limit: 500n, toEnd: true }, facts);
+  if (way !== 'watchCache') return 'pagedLists';
   return laterWay === 'watchCache' ? 'none' : 'laterPages';
 }

@@ -205,6 +205,7 @@ describe("the server's cache checks", () => {
 it.each([
   ['v1.30.5', 'every list without a resourceVersion reads etcd'],
   ['v1.32.1', 'every page after the first reads etcd'],
+  ['v1.33.1', 'every list with a limit reads etcd'],
   ['v1.35.0', 'serves ordinary lists from its watch cache'],
 ])('advice for lists from etcd fits %s', (version, advice) => {
   const lists = fromEtcd(PODS, { lists: 500, fetched: 1e6 });
