@@ -89,7 +89,8 @@ it('reads nothing unasked, and a bounded sample when it is asked to measure', as
   await client.request('etcdList/explainList', params());
   expect(proxy.calls).toEqual([]);
   const { estimate } = await client.request('etcdList/explainList', params({ measure: true }));
-  expect(proxy.calls.map(({ method }) => method)).toEqual(['Range', 'Range']);
+  // The first looks for the Pod of kube-apiserver.
+  expect(proxy.calls.map(({ method }) => method)).toEqual(['Range', 'Range', 'Range']);
   expect(estimate?.stored).toMatch(/^400 keys of about .*, of which 10 match$/);
   expect(estimate?.rows.find(({ name }) => name === 'atEtcd')).toMatchObject({
     requests: { likely: 6, low: 6, high: 6 },
