@@ -197,11 +197,17 @@ function shared(matches: Share, keys: number, limit: number): Placements {
   const { likely, low, high } = rangeOf(matches, keys, limit);
   if (low === high) {
     // The share is exact if the user gave it or all keys were read.
-    const one = even(likely);
+    const one = likelyEven(likely, limit);
     return { likely: one, best: one, worst: one };
   }
-  if (clustered === 'perhaps') return { ...sideBySide(share, keys), likely: even(share.likely) };
-  return { likely: even(likely), best: even(high, 'first'), worst: even(low) };
+  const usual = likelyEven(likely, limit);
+  if (clustered === 'perhaps') return { ...sideBySide(share, keys), likely: usual };
+  return { likely: usual, best: even(high, 'first'), worst: even(low) };
+}
+
+/** If nearly all keys match, the first page most likely has no other and is full. */
+function likelyEven(share: number, limit: number): Placement {
+  return even(share, limit > 0 && share ** limit > 0.5 ? 'first' : 'last');
 }
 
 type Share = Extract<Matches, { kind: 'share' }>;

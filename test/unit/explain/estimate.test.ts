@@ -43,6 +43,15 @@ const rowOf = (estimate: Estimate | undefined, name: RowName) =>
 const requests = (estimate: Estimate | undefined, name: RowName) =>
   rowOf(estimate, name)?.cost.requests;
 
+it.each([
+  [0.995, 1, 10],
+  [0.9, 2, 30],
+])('reads a page of 10 with a match rate of %f in %i requests', (rate, count, keys) => {
+  const estimate = estimated('list events -l a=b --limit=10', stored(share(rate)));
+  const { cost } = rowOf(estimate, 'asked')!;
+  expect([cost.requests.likely, cost.keys.likely]).toEqual([count, keys]);
+});
+
 describe('a list that the cache serves', () => {
   const estimate = estimated('list pods -l app=nginx --limit=100');
 
