@@ -83,6 +83,7 @@ export default defineConfig({
       project('cluster', ['test/cluster/**/*.test.ts'], 160, {
         globalSetup: 'test/cluster/setup.ts',
       }),
+      project('drill', ['test/drill/**/*.test.ts'], 900),
       project('referee', ['test/referee/**/*.test.ts'], 160, {
         globalSetup: ['test/oracle/setup.mjs', sharedEtcd],
       }),

@@ -1,9 +1,9 @@
-// Gets the programs that the full tests compare with: etcd 3.4 to 3.7, kine, a Kubernetes API server with
+// Gets the programs that the full tests compare with: etcd 3.4 to 3.7, kine, Kubernetes' control plane and
 // kubectl, and the oracle, a Go program on Kubernetes' own code. Keeps them in a cache outside the clone.
 // Prints which are missing, and fails for them under REQUIRE_ALL=1.
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { getKubernetes, kubernetesRelease } from './cluster/programs.mjs';
+import { installKubernetes } from './cluster/programs.mjs';
 import { allEtcdVersions } from './etcd/binaries.mjs';
 import { getEtcds, getKine } from './etcd/get.mjs';
 import { getOracle } from './oracle/binary.mjs';
@@ -14,7 +14,7 @@ const isOnPath = (tool) =>
 const missing = [
   ...getEtcds(allEtcdVersions).map((version) => `etcd ${version}`),
   ...(getKine() ? [] : ['kine']),
-  ...(getKubernetes() ? [] : [`Kubernetes ${kubernetesRelease}`]),
+  ...installKubernetes(),
   ...(getOracle() === undefined ? ['the oracle'] : []),
   ...['openssl', 'script'].filter((tool) => !isOnPath(tool)),
 ];

@@ -37,6 +37,7 @@ const stages = [
   { name: 'lint', needs: ['types'], args: ['test/lint.mjs'] },
   projects('large', [], 'large', 'large-mocked'),
   projects('referee', ['programs'], 'referee'),
+  projects('drill', ['programs'], 'drill'),
   projects('cluster', ['programs'], 'cluster'),
   tests('panel', ['package'], ...vitest, '--config', 'test/webview/vitest.config.mts'),
   projects('install', [], 'install'),

@@ -32,7 +32,7 @@ export interface ApiServer extends ApiAddress {
 const TOKEN = 'token-of-the-tests';
 /** May read every resource, but not `/metrics`. */
 const READER_TOKEN = 'token-of-a-reader';
-const logDir = resolve(import.meta.dirname, '../../build/etcd-logs');
+export const logDir = resolve(import.meta.dirname, '../../build/etcd-logs');
 
 /** As kubeadm sets them, without a service account controller that pods would have to wait for. */
 function serverFlags(port: number, { etcdUrl, certificates }: ApiServerOptions): string[] {
@@ -66,7 +66,7 @@ function withFlags(flags: readonly string[], more: readonly string[]): string[] 
 }
 
 /** A shell that kills the server when this process is gone, however it ended. */
-function killWhenGone(server: ChildProcess): void {
+export function killWhenGone(server: ChildProcess): void {
   const script = 'trap \'\' INT TERM HUP; read -r _; kill -9 "$1"';
   const guard = spawn('/bin/sh', ['-c', script, 'guard', String(server.pid)], {
     stdio: ['pipe', 'ignore', 'ignore'],
@@ -160,12 +160,20 @@ export class ApiClient {
   }
 
   /** Any request; a `body` that is no text is sent as its JSON. */
-  async send(
+  async send(...args: Parameters<ApiClient['open']>): Promise<ApiReply> {
+    const reply = await this.open(...args);
+    const parts: Buffer[] = [];
+    for await (const part of reply) parts.push(part as Buffer);
+    return { status: reply.statusCode ?? 0, text: Buffer.concat(parts).toString('utf8') };
+  }
+
+  /** Like `send()`, but leaves the reply's body to the caller. */
+  async open(
     method: string,
     path: string,
     headers: Readonly<Record<string, string>> = {},
     body?: unknown,
-  ): Promise<ApiReply> {
+  ): Promise<IncomingMessage> {
     const call = request({
       host: '127.0.0.1',
       port: this.server.port,
@@ -180,9 +188,7 @@ export class ApiClient {
     });
     call.end(body === undefined || typeof body === 'string' ? body : JSON.stringify(body));
     const [reply] = (await once(call, 'response')) as [IncomingMessage];
-    const parts: Buffer[] = [];
-    for await (const part of reply) parts.push(part as Buffer);
-    return { status: reply.statusCode ?? 0, text: Buffer.concat(parts).toString('utf8') };
+    return reply;
   }
 
   close(): void {

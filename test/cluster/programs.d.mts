@@ -1,3 +1,5 @@
 export const kubernetesRelease: string;
+export const controlPlaneReleases: readonly string[];
 export function findKubernetes(): string | undefined;
-export function getKubernetes(): string | undefined;
+export function findControlPlane(release: string): string | undefined;
+export function installKubernetes(): string[];

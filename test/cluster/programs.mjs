@@ -1,4 +1,4 @@
-// Finds kube-apiserver and kubectl for the tests, and installs them from conda-forge:
+// Finds the Kubernetes programs of the tests, and installs them from conda-forge:
 // node test/cluster/programs.mjs
 import { spawnSync } from 'node:child_process';
 import { existsSync, renameSync, rmSync } from 'node:fs';
@@ -8,21 +8,42 @@ import { cacheDir } from '../etcd/binaries.mjs';
 import { makeFolder } from '../support/makeFolder.mjs';
 
 export const kubernetesRelease = '1.34.3';
+export const controlPlaneReleases = ['1.31.4', '1.34.3'];
 
-const names = ['kube-apiserver', 'kubectl'];
-const packages = ['kubernetes-server', 'kubernetes-client'];
+const serverAndClient = {
+  title: `Kubernetes ${kubernetesRelease}`,
+  folder: kubernetesRelease,
+  release: kubernetesRelease,
+  packages: ['kubernetes-server', 'kubernetes-client'],
+  names: ['kube-apiserver', 'kubectl'],
+};
 
-/** The folder with both programs, or undefined when they are not installed. */
-export function findKubernetes() {
-  const dir = join(cacheDir(), 'kubernetes', kubernetesRelease);
-  return names.every((name) => existsSync(join(dir, name))) ? dir : undefined;
+const controlPlane = (release) => ({
+  title: `Kubernetes ${release} with controllers`,
+  folder: `control-plane-${release}`,
+  release,
+  packages: ['kubernetes-server'],
+  names: ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'],
+});
+
+const pathOf = ({ folder }) => join(cacheDir(), 'kubernetes', folder);
+
+function find(programs) {
+  const dir = pathOf(programs);
+  return programs.names.every((name) => existsSync(join(dir, name))) ? dir : undefined;
 }
 
-function install() {
-  const target = join(cacheDir(), 'kubernetes', kubernetesRelease);
-  makeFolder(target, (dir) => {
+/** The folder with kube-apiserver and kubectl, or undefined when they are not installed. */
+export const findKubernetes = () => find(serverAndClient);
+
+/** The folder with the API server, the controller manager and the scheduler, or undefined. */
+export const findControlPlane = (release) => find(controlPlane(release));
+
+function install(programs) {
+  const { release, packages, names } = programs;
+  makeFolder(pathOf(programs), (dir) => {
     const env = join(dir, 'env');
-    const specs = packages.map((name) => `${name}=${kubernetesRelease}`);
+    const specs = packages.map((name) => `${name}=${release}`);
     const args = ['create', '-y', '-q', '-p', env, '-c', 'conda-forge', ...specs];
     const { error, status, stderr } = spawnSync('micromamba', args, { encoding: 'utf8' });
     if (error?.code === 'ENOENT') throw new Error('micromamba is not installed');
@@ -31,21 +52,23 @@ function install() {
     for (const name of names) renameSync(join(env, 'bin', name), join(dir, name));
     rmSync(env, { recursive: true });
   });
-  return target;
+  return pathOf(programs);
 }
 
-/** Installs the programs if needed and prints one line. Returns undefined when that fails. */
-export function getKubernetes() {
-  try {
-    const dir = findKubernetes() ?? install();
-    console.log(`Kubernetes ${kubernetesRelease}: ${dir}`);
-    return dir;
-  } catch (error) {
-    console.log(`Kubernetes ${kubernetesRelease}: missing, skipping its tests: ${error.message}`);
-    return undefined;
+/** Installs what is needed and prints one line for each folder. Returns the titles of those that failed. */
+export function installKubernetes() {
+  const missing = [];
+  for (const programs of [serverAndClient, ...controlPlaneReleases.map(controlPlane)]) {
+    try {
+      console.log(`${programs.title}: ${find(programs) ?? install(programs)}`);
+    } catch (error) {
+      console.log(`${programs.title}: missing, skipping its tests: ${error.message}`);
+      missing.push(programs.title);
+    }
   }
+  return missing;
 }
 
 if (import.meta.url === pathToFileURL(process.argv[1]).href) {
-  if (getKubernetes() === undefined && process.env.REQUIRE_ALL === '1') process.exitCode = 1;
+  if (installKubernetes().length > 0 && process.env.REQUIRE_ALL === '1') process.exitCode = 1;
 }

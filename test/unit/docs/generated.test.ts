@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { format, resolveConfig } from 'prettier';
 import { describe, expect, it } from 'vitest';
+import { drillTables } from '../../drill/table';
 import { commands } from './commands';
 import { getFlags } from './getFlags';
 import { importRules } from './importRules';
@@ -19,6 +20,7 @@ const PAGES: Readonly<Record<string, Readonly<Record<string, () => string>>>> = 
   'docs/cli-reference.md': commands,
   'docs/settings.md': { settings, connectionFields, diagnostics, fileLimits, listLimits },
   'docs/explain.md': { decisions, gates, releases },
+  'docs/bench.md': { drill: drillTables },
   'ARCHITECTURE.md': { importRules },
 };
 

@@ -1,0 +1,127 @@
+/** etcd, kube-apiserver, kube-controller-manager and kube-scheduler as processes on 127.0.0.1. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { closeSync, openSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Etcd3 } from 'etcd3';
+import {
+  ApiClient,
+  killWhenGone,
+  logDir,
+  startApiServer,
+  type ApiAddress,
+} from '../cluster/apiServer';
+import { makeCertificates, type Certificates } from '../support/certificates';
+import { startEtcd } from '../support/etcdServer';
+
+export const ETCD_VERSION = '3.6';
+
+export interface ControlPlane {
+  readonly address: ApiAddress;
+  readonly api: ApiClient;
+  readonly etcd: Etcd3;
+  readonly etcdMetricsUrl: string;
+  /** A folder that `stop()` removes. */
+  readonly dir: string;
+  /** Starts the controller manager and the scheduler. */
+  startControllers(): Promise<void>;
+  stop(): Promise<void>;
+}
+
+type Stop = () => Promise<void> | void;
+
+const SERVER_FLAGS = [
+  // Seats follow the server's object counts, which it refreshes every one or two minutes by default.
+  '--etcd-count-metric-poll-period=4s',
+  // A compaction changes who serves later pages, so the drill announces its own.
+  '--etcd-compaction-interval=24h',
+  '--disable-admission-plugins=ServiceAccount,TaintNodesByCondition',
+];
+
+const CONTROLLER_FLAGS = [
+  '--secure-port=0',
+  '--leader-elect=false',
+  '--kube-api-qps=500',
+  '--kube-api-burst=500',
+];
+
+async function startController(
+  programs: string,
+  name: string,
+  { port, kubeconfig }: ApiAddress,
+  flags: readonly string[],
+): Promise<Stop> {
+  const log = openSync(join(logDir, `${name}-${port}.log`), 'w');
+  const args = [`--kubeconfig=${kubeconfig}`, ...CONTROLLER_FLAGS, ...flags];
+  const child = spawn(join(programs, name), args, { stdio: ['ignore', log, log] });
+  closeSync(log);
+  await once(child, 'spawn');
+  killWhenGone(child);
+  const gone = once(child, 'exit');
+  return async () => {
+    child.kill('SIGKILL');
+    await gone;
+  };
+}
+
+function connectToEtcd(url: string, { ca, clientCert, clientKey }: Certificates): Etcd3 {
+  return new Etcd3({
+    hosts: url,
+    credentials: {
+      rootCertificate: readFileSync(ca),
+      certChain: readFileSync(clientCert),
+      privateKey: readFileSync(clientKey),
+    },
+    grpcOptions: {
+      'grpc.max_receive_message_length': -1,
+      'grpc.enable_http_proxy': 0,
+      'grpc.ssl_target_name_override': 'localhost',
+    },
+  });
+}
+
+async function startParts(programs: string, stops: Stop[]): Promise<Omit<ControlPlane, 'stop'>> {
+  const certificates = makeCertificates();
+  const { dir } = certificates;
+  stops.push(() => {
+    certificates.remove();
+  });
+  const running = await startEtcd(ETCD_VERSION, { tls: { certificates, mode: 'mutual' } });
+  stops.push(() => running.stop());
+  const server = await startApiServer({
+    binary: join(programs, 'kube-apiserver'),
+    etcdUrl: running.url,
+    certificates,
+    flags: SERVER_FLAGS,
+  });
+  const api = new ApiClient(server);
+  const etcd = connectToEtcd(running.url, certificates);
+  stops.push(server.stop, () => {
+    api.close();
+    etcd.close();
+  });
+  const startControllers = async (): Promise<void> => {
+    const managerFlags = [
+      // The Nodes have no kubelets that would report.
+      '--node-monitor-grace-period=24h',
+      `--flex-volume-plugin-dir=${join(dir, 'flex')}`,
+    ];
+    stops.push(await startController(programs, 'kube-controller-manager', server, managerFlags));
+    stops.push(await startController(programs, 'kube-scheduler', server, []));
+  };
+  return { address: server, api, etcd, etcdMetricsUrl: running.metricsUrl, dir, startControllers };
+}
+
+/** Resolves when the API server is ready. `programs` is the folder of `findControlPlane()`. */
+export async function startControlPlane(programs: string): Promise<ControlPlane> {
+  const stops: Stop[] = [];
+  const stop = async (): Promise<void> => {
+    for (const end of stops.splice(0).reverse()) await end();
+  };
+  try {
+    return { ...(await startParts(programs, stops)), stop };
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+}

@@ -1,0 +1,70 @@
+/** What the cost model says of a client, given the true counts and stored sizes. */
+import { estimateCost } from '../../server/reports/cost/estimateCost';
+import type { KnownObjects, RequestCost } from '../../server/reports/cost/model';
+import { exactly } from '../../server/reports/explain/estimateCost';
+import { explainRequestOf, type ExplainRequest } from '../../server/reports/explain/explainRequest';
+import { gatherFacts } from '../../server/reports/facts/gatherFacts';
+import type { Census } from './census';
+import { CLIENTS, type Client } from './clients';
+import type { Figures, Measurement } from './measure';
+
+function requestOf({ resource, group, namespace = '', query, habit }: Client): ExplainRequest {
+  const option = (name: string): string => query?.[name] ?? '';
+  const list = explainRequestOf({
+    resource: group === undefined ? resource : `${resource}.${group}`,
+    namespace,
+    labelSelector: option('labelSelector'),
+    fieldSelector: option('fieldSelector'),
+    limit: BigInt(option('limit')),
+    toEnd: habit === 'walk',
+    resourceVersion: option('resourceVersion'),
+    resourceVersionMatch: option('resourceVersionMatch'),
+    continueToken: '',
+    stream: 'auto',
+    skipUnreadable: false,
+  });
+  return {
+    ...list,
+    watch: habit === 'watch',
+    sendInitialEvents: option('sendInitialEvents') === 'true' || undefined,
+    deleteCollection: habit === 'deletecollection',
+  };
+}
+
+function knownOf({ objects, keyBytes, valueBytes, inScope, matches }: Census): KnownObjects {
+  return {
+    keys: inScope,
+    bytesPerKey: exactly((keyBytes + valueBytes) / objects),
+    matches: { kind: 'share', share: exactly(matches / inScope), clustered: false, counted: true },
+    resourceKeys: objects,
+    resourceBytesPerKey: exactly(valueBytes / objects),
+  };
+}
+
+function figuresOf(cost: RequestCost, { format }: Client): Figures {
+  const likely = (figure: { likely: number } | undefined): number => figure?.likely ?? NaN;
+  return {
+    keys: likely(cost.etcd.keys),
+    scanned: likely(cost.scanned),
+    etcdBytes: likely(cost.etcd.bytes),
+    clientBytes: likely(cost.sent[format ?? 'json']),
+    seats: likely(cost.totalSeats),
+  };
+}
+
+export function clientOf({ client }: Measurement): Client {
+  const found = CLIENTS.find(({ name }) => name === client);
+  if (found === undefined) throw new Error(`No client ${client}: record the drill again`);
+  return found;
+}
+
+/** A figure that the model does not give is NaN. */
+export function predict(release: string, measurement: Measurement): Measurement['figures'] {
+  const client = clientOf(measurement);
+  const facts = gatherFacts([{ origin: { kind: 'context' }, version: `v${release}` }]);
+  const cost = estimateCost(requestOf(client), facts, knownOf(measurement.census));
+  if (cost.way === 'refused') return 'refused';
+  if (cost.otherwise === undefined) return figuresOf(cost, client);
+  const isLikely = (cost.laterWay === 'watchCache') !== (measurement.compacted === true);
+  return figuresOf(isLikely ? cost : cost.otherwise.cost, client);
+}

@@ -1,0 +1,25 @@
+/** The recordings of test/drill: what real control planes counted. */
+import { describe, expect, it } from 'vitest';
+import { controlPlaneReleases } from '../cluster/programs.mjs';
+import { CLIENTS } from '../drill/clients';
+import { differences, titleOf } from '../drill/compare';
+import { recordedMeasurements } from '../drill/recording';
+
+/** More than the recorded runs have. */
+const BACKGROUND_BYTES = 2000;
+
+describe.each(controlPlaneReleases)('the recorded drill on Kubernetes %s', (release) => {
+  const measurements = recordedMeasurements(release);
+
+  it('has every client', () => {
+    const recorded = measurements.filter(({ compacted }) => !compacted).map(({ client }) => client);
+    expect(recorded).toEqual(CLIENTS.map(({ name }) => name));
+  });
+
+  it.each(measurements.map((each) => [titleOf(each), each] as const))(
+    'costs what the model predicts for %s',
+    (_, measurement) => {
+      expect(differences(release, measurement, BACKGROUND_BYTES)).toEqual([]);
+    },
+  );
+});
