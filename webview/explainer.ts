@@ -4,6 +4,7 @@ import type { ConnectionStatus } from '../server/protocol/status';
 import type { ListQuery } from '../server/protocol/model';
 import type { FileContext, QueryToExplain } from '../server/protocol/queryToExplain';
 import { sameQuery } from '../server/protocol/sameQuery';
+import { isServed } from '../server/protocol/served';
 import type { ExplainState } from './explainState';
 import { failureOf } from './failures';
 import type { PanelClient } from '../server/protocol/panelRpc';
@@ -11,6 +12,7 @@ import { Latest } from './latest';
 import type { PanelState } from './state';
 import type { Run } from './run';
 import type { Store } from './store';
+import { hasSeveralLists } from './whyRun';
 import { givenByRun } from './estimateFromRun';
 
 /** The inputs of an answer. */
@@ -19,6 +21,7 @@ interface Subject {
   readonly given: GivenCost;
   readonly connectionNumber: number;
   readonly inFile: FileContext | undefined;
+  readonly run: ExplainParams['run'];
 }
 
 export class Explainer {
@@ -135,8 +138,9 @@ export class Explainer {
       this.store.dispatch({ type: 'explaining', measuring: false });
     this.asked = subjectOf(state, this.fileContext(state));
     this.isUnanswered = false;
-    const { query, given, inFile } = this.asked;
-    this.questions.request({ query, follow: true, measure, given, ...(inFile && { inFile }) }, now);
+    const { query, given, inFile, run } = this.asked;
+    const optional = { ...(inFile && { inFile }), ...(run && { run }) };
+    this.questions.request({ query, follow: true, measure, given, ...optional }, now);
   }
 }
 
@@ -152,14 +156,29 @@ function etcdFacts(status: ConnectionStatus): string {
   );
 }
 
-function subjectOf(
-  { query, explain: { given }, connectionNumber }: PanelState,
-  inFile: FileContext | undefined,
-): Subject {
-  return { query, given, connectionNumber, inFile };
+function subjectOf(state: PanelState, inFile: FileContext | undefined): Subject {
+  const { query, explain, connectionNumber } = state;
+  return { query, given: explain.given, connectionNumber, inFile, run: runOf(state) };
 }
+
+/** The run that the figures come from. One through an API server counts only on its connection. */
+function runOf({ run, query, explain, connectionNumber }: PanelState): ExplainParams['run'] {
+  const total = run?.total;
+  if (!run || !total || run.phase !== 'done' || !sameQuery(run.query, query)) return undefined;
+  const isWhole = total.continue === '';
+  if (!isServed(total)) {
+    return explain.givenBy === 'run'
+      ? { isWalk: isWhole && hasSeveralLists(run, total) }
+      : undefined;
+  }
+  const applies = query.continueToken === '' && run.connectionNumber === connectionNumber;
+  return applies ? { isWalk: isWhole && total.requests > 1, served: total } : undefined;
+}
+
+const sameRun = (a: ExplainParams['run'], b: ExplainParams['run']): boolean =>
+  a?.isWalk === b?.isWalk && a?.served === b?.served;
 
 function isSame(a: Subject, b: Subject): boolean {
   const isOfSame = a.given === b.given && a.connectionNumber === b.connectionNumber;
-  return isOfSame && a.inFile === b.inFile && sameQuery(a.query, b.query);
+  return isOfSame && a.inFile === b.inFile && sameRun(a.run, b.run) && sameQuery(a.query, b.query);
 }

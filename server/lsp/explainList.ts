@@ -33,6 +33,7 @@ import { listedTarget } from './knownTargets';
 import { withFileContext } from './language/fileContext';
 import { onConnection } from './connections/onConnection';
 import type { OpenConnection } from './connections/openConnection';
+import { listSummary } from './listSummary';
 import { requestOf } from './lists/query';
 import type { Router } from './router';
 import type { KnownServer } from './connectionFacts';
@@ -56,7 +57,12 @@ export function registerExplainList(router: Router, { holder, facts }: ExplainLi
     const explanation = explain(asked, known);
     const estimate = stored && estimateOf(asked, explanation, stored);
     const { versionFrom } = known;
-    return { ...result(explanation, estimate), ...(explanation.server && { versionFrom }) };
+    const summary = listSummary({ explanation, facts: known, asked, stored }, params.run);
+    return {
+      ...result(explanation, estimate),
+      summary,
+      ...(explanation.server && { versionFrom }),
+    };
   });
 }
 
@@ -105,7 +111,10 @@ function given({ given: texts }: ExplainParams): StoredKeys | undefined {
   return stored;
 }
 
-function result(explanation: Explanation, estimate: Estimate | undefined): ExplainedList {
+function result(
+  explanation: Explanation,
+  estimate: Estimate | undefined,
+): Omit<ExplainedList, 'summary'> {
   const { request, notes, trail, atEtcd, following, alternatives } = explanation;
   const { end } = likelyPath(trail);
   const chain = (title: string, of: Trail | undefined) =>

@@ -1,6 +1,7 @@
 /** Explain, as the panel shows it: the decision as a chain of rules, and what the list would cost. */
 import { ListQuery } from './model';
 import { FileContext } from './queryToExplain';
+import { ServedTotal } from './served';
 import { flag, listOf, optional, record, text, whole, type TypeOf } from './schema';
 
 export const MAX_CHECKPOINTS = 50_000;
@@ -26,6 +27,8 @@ export const ExplainParams = record({
   measure: flag,
   given: GivenCost,
   inFile: optional(FileContext),
+  /** A finished run of the query. Without it, the summary is for the first page. */
+  run: optional(record({ isWalk: flag, served: optional(ServedTotal) })),
 });
 export type ExplainParams = TypeOf<typeof ExplainParams>;
 
@@ -100,15 +103,43 @@ export type VersionSource =
   | { readonly kind: 'assumed' | 'setting' | 'stored' }
   | { readonly kind: 'context'; readonly context: string };
 
+/** Figures as people read them; `unknown` where they are. */
+export interface WayFigures {
+  readonly etcdKeys: string;
+  readonly scanned: string;
+  readonly sent: string;
+}
+
+export interface CheaperRow extends WayFigures {
+  readonly name: string;
+  readonly title: string;
+  /** Follows "Saves". */
+  readonly saves: string;
+  readonly changes: string;
+}
+
+/** What `etcd-list explain` prints by default. */
+export interface ListSummary {
+  readonly answer: string;
+  /** Set if the server's counters of the run contradict the answer. */
+  readonly contradiction?: string;
+  readonly costs: readonly { readonly payer: string; readonly text: string }[];
+  /** Where the figures come from, and how to get those that are missing. */
+  readonly basis: string;
+  /** Of the request itself. Absent if no counts are known. */
+  readonly figures?: WayFigures;
+  readonly cheaper: readonly CheaperRow[];
+}
+
 export interface ExplainedList {
   readonly request: string;
+  readonly summary: ListSummary;
   /** Absent for a key prefix, which no version lists. */
   readonly versionFrom?: VersionSource;
   readonly way: ServedBy;
   /** Whether an API server would read etcd for the list, and when. */
   readonly verdict: {
     readonly answer: string;
-    readonly reason: string;
     /** Clauses that follow "It reads etcd if". */
     readonly exceptions: readonly string[];
   };

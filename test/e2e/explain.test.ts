@@ -34,7 +34,9 @@ async function lines(panel: ListPanel, region: string): Promise<string[]> {
 const opened = async (code: Workbench): Promise<ListPanel> => {
   const panel = await ListPanel.open(code);
   await panel.tab('Explain').click();
-  for (const fold of await panel.frame.locator('.explain-fold').all()) {
+  for (const fold of await panel.frame
+    .locator('.explain-fold', { hasNotText: 'When it reads etcd' })
+    .all()) {
     if ((await fold.getAttribute('open')) === null) await fold.locator('> summary').click();
   }
   return panel;
@@ -86,7 +88,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     expect(found).toMatch(
       /^Only 1 % of the 19,901 Pods checked match app=nginx, .* twice as large .* Would an API server read etcd for this list\? Rarely\./,
     );
-    await says(panel, /20,000 keys of about 2\.7 kB/);
+    await says(panel, /it scans 20,000 Pods and sends 200\..* Based on this run: 20,000 keys of /);
   });
 
   it('follows the settings of version and gates while it is looked at', async () => {
@@ -95,13 +97,10 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await panel.ask({ labels: 'app=nginx', limit: '100' });
     await asIfOf(code, panel, '1.33');
     expect(await said(panel)).toMatch(
-      /For later pages, yes\. Kubernetes 1\.33 answers the first page/,
+      /For later pages, yes\. Kubernetes 1\.33 \(from setting .* Later pages come from etcd\./,
     );
     code.server.changeSettings({ 'etcdList.featureGates': { ConsistentListFromCache: false } });
-    await says(
-      panel,
-      /Yes\. Kubernetes 1\.33 reads this list from etcd, in pages that begin with 100 keys\./,
-    );
+    await says(panel, /Yes\. Kubernetes 1\.33 \(from setting \S+ serves this list from etcd: /);
     await code.screenshot('1.33 without consistent reads from the cache');
     code.server.changeSettings({ 'etcdList.kubernetesVersion': '1.37' });
     const newest = await says(panel, /Steps of Kubernetes 1\.37 /);

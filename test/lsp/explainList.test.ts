@@ -106,17 +106,25 @@ it('reads nothing unasked, and a bounded sample when it is asked to measure', as
 });
 
 it.each([
-  ['1.37', 'pods', '', /^Rarely\. Kubernetes 1\.37 answers this list from its watch cache\.$/],
-  ['1.37', 'events', '', /^Yes\. Kubernetes 1\.37 reads .* Events have no watch cache by default/],
-  ['1.33', 'pods', '', /^For later pages, yes\. /],
-  ['1.30', 'pods', '', /^Yes\. Kubernetes 1\.30 reads .* cannot paginate/],
-  ['1.37', 'pods', 'a in (b', /^No\. Refused with 400 /],
-  ['1.37', '/registry/pods/', '', /^No\. It lists resources, not key prefixes\.$/],
+  ['1.37', 'pods', '', /^Rarely\. Kubernetes 1\.37 \(assumed\) answers this list from its watch/],
+  [
+    '1.37',
+    'events',
+    '',
+    /^Yes\. Kubernetes 1\.37 .* from etcd.* Events have no watch cache by default/,
+  ],
+  ['1.33', 'pods', '', /^For later pages, yes\. .* Later pages come from etcd\.$/],
+  ['1.30', 'pods', '', /^Yes\. Kubernetes 1\.30 .* from etcd.* cannot paginate/],
+  ['1.37', 'pods', 'a in (b', /^No\. Kubernetes .* refuses this request with 400 /],
+  ['1.37', '/registry/pods/', '', /^No\. etcd answers this list, because a key prefix /],
 ] as const)('says whether %s reads etcd for %s %s', async (version, resource, labels, text) => {
   const client = await server.start({ kubernetesVersion: version });
   const asked = query({ resource, labelSelector: labels, limit: '100' });
-  const { verdict } = await client.request('etcdList/explainList', params({ query: asked }));
-  expect(`${verdict.answer} ${verdict.reason}`).toMatch(text);
+  const { verdict, summary } = await client.request(
+    'etcdList/explainList',
+    params({ query: asked }),
+  );
+  expect(`${verdict.answer} ${summary.answer}`).toMatch(text);
 });
 
 it('names the cases in which a list that the cache serves reaches etcd', async () => {

@@ -386,7 +386,7 @@ list pods -l 'app in (web'
       textDocument: { uri: queries },
       position: { line: 1, character: 1 },
     });
-    expect(hover.contents.value).toMatch(/^Served by the watch cache, most likely \(rules /);
+    expect(hover.contents.value).toMatch(/^Kubernetes .* answers this list from its watch cache/);
     await connectTo(client, etcd.endpoint);
     expect(await explain(0)).toMatch(/Every member of etcd supports RequestWatchProgress/);
     expect(await explain(2)).toContain('Refused with 400 "unable to parse requirement: ');

@@ -92,7 +92,7 @@ export function comparisonTable({ row, figures }: ComparedRun): HTMLElement {
 }
 
 /** Sideways only the table scrolls. */
-function scrolled(label: string, table: HTMLElement): HTMLElement {
+export function scrolled(label: string, table: HTMLElement): HTMLElement {
   const attributes = { class: 'cost-scroller', tabindex: 0, role: 'region', 'aria-label': label };
   return h('div', attributes, table);
 }

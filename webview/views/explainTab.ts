@@ -1,4 +1,4 @@
-/** The Explain tab: why the run cost what it did, then whether an API server would read etcd. */
+/** The Explain tab: why the run cost what it did, then what it costs through an API server. */
 import type {
   GivenCost,
   ListEstimate,
@@ -9,6 +9,7 @@ import type {
 } from '../../server/protocol/explain';
 import type { Controller } from '../controller';
 import { h, replaceChildren, setHidden, setText, type Child } from '../dom';
+import { cheaperRun } from '../cheaperRun';
 import { compareWithEstimate } from '../compareWithEstimate';
 import { withMeasuredRun } from '../estimateFromRun';
 import type { ExplainState } from '../explainState';
@@ -18,6 +19,7 @@ import { button, checkbox, textField } from '../toolkit';
 import { costTable, comparisonTable } from './costTable';
 import { PagesPicture } from './pagesPicture';
 import { settingButtons } from './failure';
+import { cheaperTable, costsView } from './summaryView';
 import type { View } from './view';
 
 type Text = Exclude<keyof GivenCost, 'clustered'>;
@@ -26,6 +28,9 @@ export class ExplainTab implements View {
   readonly element: HTMLElement;
   private readonly ofRun = h('p', { class: 'explain-run' });
   private readonly verdict = h('div', { class: 'explain-verdict' });
+  private readonly cheaper = h('div', {});
+  private readonly exceptions = h('ul', {});
+  private readonly exceptionsFold = fold('When it reads etcd', this.exceptions);
   private readonly served = h('p', {});
   private readonly estimate: HTMLDetailsElement;
   private readonly request = h('p', { class: 'quiet' });
@@ -41,6 +46,8 @@ export class ExplainTab implements View {
   private readonly picture = new PagesPicture();
   private readonly assumptions = h('ul', { class: 'quiet assumptions' });
   private readonly chains = h('div', { class: 'chains' });
+
+  private shownCheaper = '';
 
   constructor(private readonly controller: Controller) {
     const field = (name: Text, label: string, placeholder: string) => {
@@ -64,6 +71,7 @@ export class ExplainTab implements View {
     this.stop = button('Stop measuring', () => {
       controller.explainer.stop();
     });
+    setHidden(this.exceptionsFold, true);
     this.estimate = fold('Estimate for another size', this.costPart());
     this.element = h(
       'div',
@@ -72,6 +80,8 @@ export class ExplainTab implements View {
       this.verdict,
       this.notes,
       this.failure,
+      this.cheaper,
+      this.exceptionsFold,
       fold("The API server's steps", this.request, this.served, this.chains),
       this.estimate,
     );
@@ -103,6 +113,7 @@ export class ExplainTab implements View {
     if (explain === previous?.explain && run === previous.run && status === previous.status) return;
     this.showGiven(explain, status);
     this.showChanges(explain, previous?.explain);
+    this.showCheaper(state);
     if (explain !== previous?.explain) this.showEstimate(shownEstimate(state));
     // An estimate from the run's own figures would only be compared with itself.
     const measured = explain.givenBy === 'run' ? undefined : explain.answer?.estimate;
@@ -122,6 +133,27 @@ export class ExplainTab implements View {
     setHidden(this.failure, explain.failure === null);
     setText(this.failure, explain.failure?.sentence ?? '');
     if (explain.answer !== before?.answer) this.showAnswer(explain);
+  }
+
+  /** Keeps the table, and the focus in it, while neither the ways nor their buttons change. */
+  private showCheaper(state: PanelState): void {
+    const summary = state.explain.answer?.summary;
+    const runs = new Map(summary?.cheaper.map(({ name }) => [name, cheaperRun(name, state)]));
+    const shown = JSON.stringify([summary, [...runs]]);
+    if (shown === this.shownCheaper) return;
+    this.shownCheaper = shown;
+    const hadFocus = this.cheaper.contains(document.activeElement);
+    const table =
+      summary &&
+      cheaperTable(summary, ({ name }) => {
+        const run = runs.get(name);
+        if (run === undefined) return null;
+        return linkButton(run.label, () => {
+          this.controller.runGiven(run.query, false);
+        });
+      });
+    replaceChildren(this.cheaper, table ?? null);
+    if (hadFocus) this.cheaper.querySelector<HTMLElement>('[role=region]')?.focus();
   }
 
   private showGiven(explain: ExplainState, status: PanelState['status']): void {
@@ -147,6 +179,7 @@ export class ExplainTab implements View {
     replaceChildren(this.verdict, ...(answer ? verdictView(answer, this.controller) : []));
     setText(this.served, answer?.served ?? '');
     setText(this.request, answer?.request ?? '');
+    this.showExceptions(answer?.verdict.exceptions ?? []);
     const notes = answer?.notes ?? [];
     replaceChildren(
       this.notes,
@@ -154,6 +187,11 @@ export class ExplainTab implements View {
       ...settingButtons(this.controller, notes.join(' ')),
     );
     replaceChildren(this.chains, ...(answer ? chainsView(answer) : []));
+  }
+
+  private showExceptions(exceptions: readonly string[]): void {
+    replaceChildren(this.exceptions, ...exceptions.map((text) => h('li', {}, `If ${text}.`)));
+    setHidden(this.exceptionsFold, exceptions.length === 0);
   }
 
   private showEstimate(estimate: ListEstimate | undefined): void {
@@ -189,33 +227,34 @@ function statusText(
 const fold = (title: string, ...content: readonly HTMLElement[]): HTMLDetailsElement =>
   h('details', { class: 'explain-fold' }, h('summary', {}, title), ...content);
 
-function verdictView({ verdict, versionFrom }: ExplainedList, controller: Controller): Child[] {
-  const { answer, reason, exceptions } = verdict;
-  const hasExceptions = exceptions.length > 0;
+function verdictView(explained: ExplainedList, controller: Controller): Child[] {
+  const { verdict, summary, versionFrom } = explained;
+  const { answer, contradiction } = summary;
   return [
-    h('h2', {}, `Would an API server read etcd for this list? ${answer}`),
-    h('p', {}, reason, hasExceptions && ' It reads etcd if:'),
-    hasExceptions && h('ul', {}, ...exceptions.map((text) => h('li', {}, text))),
-    versionFrom ? versionView(versionFrom, controller) : null,
+    h('h2', {}, `Would an API server read etcd for this list? ${verdict.answer}`),
+    h(
+      'p',
+      {},
+      answer,
+      versionFrom ? ' ' : null,
+      versionFrom ? versionLink(versionFrom, controller) : null,
+    ),
+    contradiction !== undefined && h('p', { class: 'explain-contradiction' }, contradiction),
+    ...costsView(summary),
   ];
 }
 
-function versionText(from: VersionSource): string {
-  if (from.kind === 'context') return `The version comes from context ${from.context}.`;
-  if (from.kind === 'stored') return 'The version comes from the stored Pod of kube-apiserver.';
-  return from.kind === 'setting'
-    ? 'The version comes from your settings.'
-    : 'The version is assumed.';
+function linkButton(title: string, onClick: () => void): HTMLElement {
+  const link = h('button', { type: 'button', class: 'link' }, title);
+  link.addEventListener('click', onClick);
+  return link;
 }
 
-function versionView(from: VersionSource, controller: Controller): HTMLElement {
-  const title =
-    from.kind === 'assumed' ? 'Choose your Kubernetes version' : 'Choose another version';
-  const link = h('button', { type: 'button', class: 'link' }, title);
-  link.addEventListener('click', () => {
+function versionLink({ kind }: VersionSource, controller: Controller): HTMLElement {
+  const title = kind === 'assumed' ? 'Choose your Kubernetes version' : 'Choose another version';
+  return linkButton(title, () => {
     controller.openSetting('etcdList.kubernetesVersion');
   });
-  return h('p', { class: 'quiet' }, `${versionText(from)} `, link);
 }
 
 /** The steps in order, each with its rule and upstream's file, and what else could be asked. */

@@ -5,15 +5,17 @@ import {
   type ExplainRequest,
   type ServerFacts,
 } from '../../reports/explain/explainRequest';
-import { estimateOf } from '../../reports/explain/estimate';
-import type { Estimate, StoredKeys } from '../../reports/explain/estimateModel';
+import { withoutWebTokens } from '../../common/webTokens';
+import { escapeMarkdown } from '../../language/tokenMarkdown';
+import { findBasis } from '../../reports/explain/basis';
+import type { StoredKeys } from '../../reports/explain/estimateModel';
 import { indexedKeys } from '../../reports/explain/estimateSample';
-import { costLine } from '../../reports/explain/estimateText';
 import { explain } from '../../reports/explain/explain';
 import { likelyPath, type Explanation } from '../../reports/explain/model';
 import { whyNotStored } from '../../reports/explain/notAList';
 import { refusedQuery } from '../../reports/explain/refusedQuery';
-import { mostLikelyText, servedLine } from '../../reports/explain/explanationText';
+import { mostLikelyText } from '../../reports/explain/explanationText';
+import { summarize } from '../../reports/explain/summary';
 import { parseFieldSelector, parseLabelSelector, SelectorError } from '../../kube/selectors';
 import { DIAGNOSTICS } from '../../language/diagnostics';
 import type { Selection } from '../../language/stored/labelIndex';
@@ -85,24 +87,6 @@ function countsInIndex(asked: ExplainRequest, { stored }: ExplainParts): QueryTo
   return { keys, matchRate: `${Number((100 * matches.share.likely).toPrecision(4))}%` };
 }
 
-/** Undefined when the labels were not read yet. */
-function estimateInIndex(
-  asked: ExplainRequest,
-  explanation: Explanation,
-  { stored }: Pick<ExplainParts, 'stored'>,
-): Estimate | undefined {
-  const keys = keysInIndex(asked, stored);
-  return keys && estimateOf(asked, explanation, keys);
-}
-
-/** Empty without an estimate. */
-function costSentence(estimate: Estimate | undefined): string {
-  const rows = estimate?.rows ?? [];
-  const row = rows.find(({ name }) => name === 'atEtcd') ?? rows[0];
-  if (row === undefined || row.way === 'watchCache') return '';
-  return ` From etcd it takes ${costLine(row)}, by labels that were read before.`;
-}
-
 const LONGEST_LINE = 200;
 
 async function refusalOf(
@@ -144,16 +128,26 @@ export async function hoverQuery(
   const query = queries?.find(({ anchor }) => anchor.start <= offset && offset <= anchor.end);
   if (query?.request === undefined) return null;
   const asked = explainRequestOfQuery(query.request);
-  const explanation = explain(asked, await parts.facts());
-  const cost = costSentence(estimateInIndex(asked, explanation, parts));
-  const isElsewhere = whyNotStored(asked.resource) !== undefined;
-  const value = isElsewhere
-    ? 'Served by another server: neither etcd nor the watch cache is read.'
-    : `${servedLine(explanation)}.${cost} _Explain_ above it tells why.`;
+  const value = hoverText(asked, await parts.facts(), parts.stored);
   return {
     contents: { kind: 'markdown', value },
     range: rangeOf(document, query.anchor),
   };
+}
+
+function hoverText(
+  asked: ExplainRequest,
+  facts: ServerFacts,
+  stored: ExplainParts['stored'],
+): string {
+  if (whyNotStored(asked.resource) !== undefined) {
+    return 'Served by another server: neither etcd nor the watch cache is read.';
+  }
+  const basis = findBasis(asked, facts, keysInIndex(asked, stored));
+  const summary = summarize({ explanation: explain(asked, facts), facts, asked, basis });
+  const texts = [summary.answer, summary.basis].filter((text) => text !== '');
+  const escaped = texts.map((text) => escapeMarkdown(withoutWebTokens(text)));
+  return `${escaped.join(' ')} _Explain_ above it shows the costs.`;
 }
 
 /** How many keys the query reads, by labels that were read already; undefined without them. */

@@ -1,5 +1,6 @@
 /** The four costs of a request: for each, the rule in words and the figures that are known. */
-import type { RequestCost } from '../cost/model';
+import { bytesText } from '../../common/text/numbers';
+import type { RequestCost, SentCost } from '../cost/model';
 import type { ExplainRequest } from './explainRequest';
 import { bounded, countText, numberText, sizeText } from './figureText';
 
@@ -8,8 +9,9 @@ export interface CostLine {
   readonly text: string;
 }
 
-export function costLines(asked: ExplainRequest, cost: RequestCost): CostLine[] {
-  const texts = costTexts(asked, cost);
+/** `measured`: the bytes of JSON that a run received. */
+export function costLines(asked: ExplainRequest, cost: RequestCost, measured?: number): CostLine[] {
+  const texts = costTexts(asked, cost, measured);
   return [
     { payer: 'etcd', text: texts.etcd },
     { payer: 'API server', text: texts.server },
@@ -18,7 +20,11 @@ export function costLines(asked: ExplainRequest, cost: RequestCost): CostLine[] 
   ];
 }
 
-function costTexts(asked: ExplainRequest, cost: RequestCost): RequestCost['rules'] {
+function costTexts(
+  asked: ExplainRequest,
+  cost: RequestCost,
+  measured?: number,
+): RequestCost['rules'] {
   const { rules, way, sent } = cost;
   if (asked.resource.startsWith('/')) {
     const client = withFigures(rules.client, sent.objects ? countText(sent.objects, 'key') : '');
@@ -33,7 +39,7 @@ function costTexts(asked: ExplainRequest, cost: RequestCost): RequestCost['rules
   return {
     etcd: etcdText(cost) + otherwiseText(cost),
     server: serverText(cost),
-    client: clientText(cost),
+    client: clientText(cost, measured),
     seats: seatsText(cost),
   };
 }
@@ -66,15 +72,17 @@ function serverText({ rules, scanned }: RequestCost): string {
   return withFigures(rules.server, countText(scanned, 'object'));
 }
 
-function clientText({ kind, rules, sent }: RequestCost): string {
-  const { objects, json, protobuf } = sent;
+function jsonText({ json }: SentCost, measured: number | undefined): string {
+  if (measured !== undefined) return `${bytesText(measured)} as JSON (measured)`;
+  return json ? `${sizeText(json)} as JSON` : 'size unknown';
+}
+
+function clientText({ kind, rules, sent }: RequestCost, measured?: number): string {
+  const { objects, protobuf } = sent;
   if (objects === undefined || kind === 'watch') return rules.client;
   if (objects.high === 0) return withFigures(rules.client, 'none');
   const count = countText(objects, 'object');
-  const sizes = [
-    json ? `${sizeText(json)} as JSON` : 'size unknown',
-    protobuf && `${sizeText(protobuf)} as protobuf`,
-  ];
+  const sizes = [jsonText(sent, measured), protobuf && `${sizeText(protobuf)} as protobuf`];
   const figures = [objects.high === 1 || rules.client.endsWith(` ${count}`) ? '' : count, ...sizes];
   return withFigures(rules.client, figures.filter(Boolean).join(', '));
 }

@@ -1,12 +1,10 @@
 /** Answers one question from an explanation: would an API server read etcd for this list, and when? */
-import { lowerFirst, upperFirst } from '../../common/text/sentences';
-import { endText } from './explanationText';
+import { upperFirst } from '../../common/text/sentences';
 import { isFork, likelyPath, waysOf, type Explanation, type Trail, type Way } from './model';
 
 export interface EtcdVerdict {
   /** A word or two, such as `Rarely.` */
   readonly answer: string;
-  readonly reason: string;
   /** Clauses that follow "It reads etcd if". */
   readonly exceptions: readonly string[];
 }
@@ -34,29 +32,16 @@ export function whyNotCached({ steps, end }: Trail): string | undefined {
 
 export function etcdVerdict({ server, trail, following }: Explanation): EtcdVerdict {
   const { end } = likelyPath(trail);
-  if (end.way === 'refused') return { answer: 'No.', reason: endText(end), exceptions: [] };
-  if (server === undefined) {
-    return { answer: 'No.', reason: 'It lists resources, not key prefixes.', exceptions: [] };
-  }
-  const who = `Kubernetes ${server.version}`;
-  if (readsEtcd(end.way)) {
-    const reason = `${who} reads this list ${lowerFirst(end.text)} ${whyNotCached(trail) ?? ''}`;
-    return {
-      answer: isAlways(trail) ? 'Yes.' : 'Probably.',
-      reason: reason.trim(),
-      exceptions: [],
-    };
-  }
+  if (end.way === 'refused' || server === undefined) return { answer: 'No.', exceptions: [] };
+  if (readsEtcd(end.way)) return { answer: isAlways(trail) ? 'Yes.' : 'Probably.', exceptions: [] };
   const exceptions = ['the watch cache is turned off for this resource', ...conditions(trail)];
   if (following && readsEtcd(likelyPath(following).end.way)) {
-    const reason = `${who} answers the first page from its watch cache, and reads later pages from etcd.`;
     const answer = `For later pages, ${isAlways(following) ? 'yes' : 'probably'}.`;
-    return { answer, reason, exceptions: [] };
+    return { answer, exceptions: [] };
   }
   const later = following ? conditions(following) : [];
   return {
     answer: 'Rarely.',
-    reason: `${who} answers this list from its watch cache.`,
     exceptions: [
       ...exceptions,
       ...later

@@ -1,5 +1,4 @@
-/** An explanation as plain text, and as one line. */
-import { NEWEST_VERSION } from '../../store/cache/versions/version';
+/** An explanation as plain text, with all its steps. */
 import { cellText } from '../../common/text/escape';
 import { lowerFirst } from '../../common/text/sentences';
 import { LINE_WIDTH, wrapText } from '../../common/text/wrapText';
@@ -60,13 +59,6 @@ export function mostLikelyText({ trail, following }: Explanation): string {
 export function stepsTitle({ server }: Explanation): string {
   if (server === undefined) return 'Steps';
   return `Steps of Kubernetes ${server.version} (k8s.io/apiserver ${server.release})`;
-}
-
-/** `Served by the watch cache, most likely (rules C1, C4, C5, C6)`; a version that was chosen is named. */
-export function servedLine({ trail, server }: Explanation): string {
-  const rules = `rules ${rulesOf(trail).join(', ')}`;
-  const isChosen = server !== undefined && server.version !== NEWEST_VERSION;
-  return `Served ${servedWords(trail)} (${isChosen ? `Kubernetes ${server.version}, ` : ''}${rules})`;
 }
 
 export function servedWords(trail: Trail): string {

@@ -4,6 +4,7 @@ import { estimateCost } from '../cost/estimateCost';
 import type { CheaperWay, KnownObjects, RequestCost } from '../cost/model';
 import { answerText, unpricedText } from './answerText';
 import { costLines, type CostLine } from './costLines';
+import { exactly } from './estimateCost';
 import { STEPS_OF_WATCH } from './explain';
 import type { ExplainRequest, ServerFacts } from './explainRequest';
 import { likelyPath, type Explanation, type Way } from './model';
@@ -12,6 +13,8 @@ export interface Basis {
   readonly known: KnownObjects;
   /** Follows "Based on": `20,000 keys counted in etcd`. Empty if nothing is known. */
   readonly text: string;
+  /** What a run of this request received. */
+  readonly sent?: { readonly objects: number; readonly bytes: number };
 }
 
 export interface Subject {
@@ -39,6 +42,8 @@ export interface Summary {
   readonly notes: readonly string[];
 }
 
+const NO_BASIS: Basis = { known: {}, text: '' };
+
 const UNPRICED: ReadonlySet<Way> = new Set(['refused', 'etcdCount', 'otherServer']);
 
 export function summarize(subject: Subject): Summary {
@@ -47,10 +52,11 @@ export function summarize(subject: Subject): Summary {
   const notes = explanation.notes.filter((note) => note !== STEPS_OF_WATCH);
   const plain = { request, notes, basis: '', missing: undefined, cheaper: [] };
   const isOpen = hasUnknownOptions(asked);
-  const { known, text } = isOpen ? { known: {}, text: '' } : subject.basis;
+  const basis = isOpen ? NO_BASIS : subject.basis;
+  const { known, text, sent } = basis;
   const cost =
     asked && !UNPRICED.has(likelyPath(trail).end.way)
-      ? estimateCost(asked, facts, known)
+      ? withSent(estimateCost(asked, facts, known), basis)
       : undefined;
   if (asked === undefined || cost === undefined || cost.way === 'refused') {
     return { ...plain, answer: unpricedText(explanation, facts), cost: undefined, costs: [] };
@@ -58,7 +64,7 @@ export function summarize(subject: Subject): Summary {
   const priced = {
     ...plain,
     answer: answerText({ explanation, facts, asked, cost }),
-    costs: costLines(asked, cost),
+    costs: costLines(asked, cost, sent?.bytes),
   };
   // Figures and advice would be for a request that nobody sent.
   if (isOpen) return { ...priced, cost: undefined };
@@ -69,6 +75,12 @@ export function summarize(subject: Subject): Summary {
     missing: missingInput(cost, known),
     cheaper: cheaperWays(asked, facts, known).filter((way) => savesSomething(cost, way)),
   };
+}
+
+function withSent(cost: RequestCost, { sent }: Basis): RequestCost {
+  if (sent === undefined) return cost;
+  const measured = { objects: exactly(sent.objects), json: exactly(sent.bytes) };
+  return { ...cost, sent: { ...cost.sent, ...measured } };
 }
 
 function basisText(text: string, costs: readonly CostLine[]): string {

@@ -5,7 +5,7 @@ import {
 } from '../../../server/reports/explain/explainRequest';
 import { explain } from '../../../server/reports/explain/explain';
 import { explore } from '../../../server/reports/explain/decisionTree';
-import { explanationText, servedLine } from '../../../server/reports/explain/explanationText';
+import { explanationText } from '../../../server/reports/explain/explanationText';
 import { nothing } from '../language/query/support';
 import { explained } from './support';
 
@@ -71,14 +71,6 @@ it('speaks of one where a limit is one', () => {
 it('says nothing of etcd where no way leads there', () => {
   const text = explanationText(explained('list pods -l a=b --resource-version=0'));
   expect(text).not.toContain('Where it goes to etcd');
-});
-
-it('is one line for a hover', () => {
-  const served = (query: string) => servedLine(explained(query));
-  expect(served('list pods -l a=b --limit=5')).toBe(
-    'Served by the watch cache, most likely (rules C1, C4, C5, C6)',
-  );
-  expect(served('kubectl get pods a -n web')).toBe('Served by etcd, one key (rules N2, C1, C5)');
 });
 
 it('shows texts of a request plainly, and only the beginning of long ones', () => {

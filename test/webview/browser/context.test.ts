@@ -155,6 +155,24 @@ describe.skipIf(noBrowser)('the panel', () => {
       });
     });
 
+    it('sends the run to Explain, shows a contradiction, and runs a cheaper way', async () => {
+      await open(withContext(served.fromCache));
+      const contradiction = "The server's counters for this run contradict this.";
+      panel.host.handlers.explain = (params) => {
+        const answer = data.explained(params);
+        const summary = { ...answer.summary, ...(params.run?.served && { contradiction }) };
+        return Promise.resolve({ ...answer, summary });
+      };
+      await firstPage(panel);
+      await panel.button('Why?').click();
+      await panel.page.getByText(contradiction).waitFor();
+      const namespace = data.rows(0, 1)[0]?.namespace ?? '';
+      await panel.page.getByRole('button', { name: `Run in ${namespace}` }).press('Enter');
+      await expect
+        .poll(() => panel.host.called('list'))
+        .toMatchObject([{}, { query: { namespace } }]);
+    });
+
     it('explains the run from the counters, and offers to measure', async () => {
       await open(withContext(served.fromCache));
       await firstPage(panel);

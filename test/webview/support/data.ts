@@ -422,16 +422,59 @@ const ESTIMATE: NonNullable<ExplainedList['estimate']> = {
   ],
 };
 
+const ANSWER = 'Kubernetes 1.37 (assumed) answers this list from its watch cache';
+const UNKNOWN_FIGURES = { etcdKeys: '0', scanned: 'unknown', sent: 'unknown' };
+
+const SUMMARY: ExplainedList['summary'] = {
+  answer: `${ANSWER}: it scans 50,000 Pods and sends 100.`,
+  costs: [
+    { payer: 'etcd', text: 'only reports its revision' },
+    { payer: 'API server', text: 'scans all pods in its cache: 50,000 objects' },
+    { payer: 'Client', text: 'gets at most 100 objects: ~310 kB as JSON, ~190 kB as protobuf' },
+    { payer: 'Flow control', text: 'takes 3 seats (up to 10 seats, one per 100 kB)' },
+  ],
+  basis: 'Based on a count of 50,000 objects and a sample of 500. ~ marks an estimate.',
+  figures: { etcdKeys: '0', scanned: '50,000', sent: '~310 kB' },
+  cheaper: [
+    {
+      name: 'oneNamespace',
+      title: 'In one namespace',
+      saves: 'scanning and sending the objects of other namespaces',
+      changes: 'Returns only the objects of that namespace.',
+      ...UNKNOWN_FIGURES,
+    },
+    {
+      name: 'protobuf',
+      title: 'As protobuf',
+      saves: 'about 120 kB sent',
+      changes: 'The client must accept application/vnd.kubernetes.protobuf.',
+      etcdKeys: '0',
+      scanned: '50,000',
+      sent: '~190 kB',
+    },
+  ],
+};
+
+const SUMMARY_IN_WORDS: ExplainedList['summary'] = {
+  answer: `${ANSWER}: it scans all pods and sends at most 100 objects.`,
+  costs: SUMMARY.costs.map(({ payer, text }) => ({
+    payer,
+    text: text.replace(/:.*|3.*\(|\)/g, ''),
+  })),
+  basis: 'The figures are unknown: run the list, or enter them below.',
+  cheaper: SUMMARY.cheaper.slice(0, 1),
+};
+
 /** The decision alone; what it costs once that is measured, or the number of keys is given. */
-export function explained({ query, measure, given }: ExplainParams): ExplainedList {
+export function explained({ query, measure, given, run }: ExplainParams): ExplainedList {
   const isKnown = measure || given.keys !== '';
   return {
     request: `LIST ${query.resource} in all namespaces, limit ${query.limit}`,
+    summary: isKnown || run ? SUMMARY : SUMMARY_IN_WORDS,
     way: 'watchCache',
     versionFrom: { kind: 'assumed' },
     verdict: {
       answer: 'Rarely.',
-      reason: 'Kubernetes 1.37 answers this list from its watch cache.',
       exceptions: [
         'the watch cache is turned off for this resource',
         "the cache does not see etcd's current revision within 3 s",

@@ -12,6 +12,7 @@ import {
 } from '../../../../server/lsp/language/explainQuery';
 import { connectionFacts } from '../../../../server/lsp/connectionFacts';
 import type { Router } from '../../../../server/lsp/router';
+import type { HoverText } from '../../../../server/protocol/model';
 import type { ConnectionStatus } from '../../../../server/protocol/status';
 import { nothing } from '../../language/query/support';
 import { LabelIndexBuilder } from '../../../../server/language/stored/labelIndex';
@@ -85,12 +86,17 @@ describe('a query of an open document', () => {
   });
 });
 
+const shownText = (hover: HoverText | null): string | undefined =>
+  hover?.contents.value.replace(/&#(\d+);/g, (_, code) => String.fromCharCode(Number(code)));
+
 describe('the word that a query begins with', () => {
   const at = (line: number, character: number) => hoverQuery(parts, document, { line, character });
 
   it('says who serves the list', async () => {
     const hover = await at(1, 2);
-    expect(hover?.contents.value).toMatch(/^Served by the watch cache, most likely \(rules C1, /);
+    expect(shownText(hover)).toMatch(
+      /^Kubernetes 1\.37 \(assumed\) answers this list from its watch cache: it scans all pods of the namespace and sends /,
+    );
     expect(hover?.range).toEqual({
       start: { line: 1, character: 0 },
       end: { line: 1, character: 4 },
@@ -135,8 +141,8 @@ describe('what was read before for completion', () => {
   it('gives the hover a line of what the list would cost', async () => {
     const { asked: places, parts: with1000 } = known(40_000);
     const hover = await hoverQuery(with1000, document, { line: 1, character: 1 });
-    expect(hover?.contents.value).toMatch(
-      /From etcd it takes \d+ to \d+ etcd requests, [\d,]+ to 40,000 keys, by labels that were read before\./,
+    expect(shownText(hover)).toMatch(
+      /it scans 40,000 Pods and sends ~?\d+\. Based on a count of 40,000 objects, and labels that were read before\./,
     );
     expect(places).toEqual([['pods', 'web']]);
   });

@@ -1,0 +1,75 @@
+/** The short answer of the Explain tab. */
+import { bytesText } from '../common/text/numbers';
+import type { ExplainParams, ListSummary, WayFigures } from '../protocol/explain';
+import type { Format, RequestCost } from '../reports/cost/model';
+import { findBasis } from '../reports/explain/basis';
+import type { StoredKeys } from '../reports/explain/estimateModel';
+import { storedText } from '../reports/explain/estimateText';
+import type { ExplainRequest, ServerFacts } from '../reports/explain/explainRequest';
+import { bounded, numberText, sizeText } from '../reports/explain/figureText';
+import type { Explanation } from '../reports/explain/model';
+import { runContradiction, servedBasis } from '../reports/explain/servedRun';
+import { summarize, type Basis, type MissingInput } from '../reports/explain/summary';
+
+interface Explained {
+  readonly explanation: Explanation;
+  readonly facts: ServerFacts;
+  readonly asked: ExplainRequest;
+  readonly stored: StoredKeys | undefined;
+}
+
+const UNKNOWN = 'unknown';
+
+const MISSING: Readonly<Record<MissingInput, string>> = {
+  counts: 'The figures are unknown: run the list, or enter them below.',
+  matchRate: 'How many objects match is unknown.',
+  objectSize: 'The size of the objects is unknown.',
+};
+
+export function listSummary(explained: Explained, run: ExplainParams['run']): ListSummary {
+  const asked = { ...explained.asked, toEnd: run?.isWalk === true };
+  const basis = basisOf({ ...explained, asked }, run);
+  const summary = summarize({ ...explained, asked, basis });
+  const { answer, costs, cost, missing } = summary;
+  const contradiction = cost && run?.served && runContradiction(cost, run.served);
+  return {
+    answer,
+    ...(contradiction && { contradiction }),
+    costs,
+    basis: `${summary.basis} ${missingText(missing, run)}`.trim(),
+    ...(cost && summary.basis !== '' && { figures: ownFigures(cost, basis) }),
+    cheaper: summary.cheaper.map(({ name, title, saves, changes, cost: other, format }) => ({
+      name,
+      title,
+      saves,
+      changes,
+      ...figuresOf(other, format),
+    })),
+  };
+}
+
+function missingText(missing: MissingInput | undefined, run: ExplainParams['run']): string {
+  if (missing === 'counts' && run) return 'How many objects there are is unknown.';
+  return missing ? MISSING[missing] : '';
+}
+
+function basisOf({ asked, facts, stored }: Explained, run: ExplainParams['run']): Basis {
+  if (stored === undefined && run?.served) return servedBasis(asked, facts, run.served);
+  if (stored === undefined || !run || run.served) return findBasis(asked, facts, stored);
+  const { known } = findBasis(asked, facts, undefined);
+  return { known: { ...known, ...stored }, text: `this run: ${storedText(stored)}` };
+}
+
+function ownFigures(cost: RequestCost, { sent }: Basis): WayFigures {
+  return { ...figuresOf(cost, 'json'), ...(sent && { sent: bytesText(sent.bytes) }) };
+}
+
+function figuresOf(cost: RequestCost, format: Format): WayFigures {
+  const { etcd, scanned, sent } = cost;
+  const bytes = sent[format];
+  return {
+    etcdKeys: etcd.keys ? bounded(cost, numberText(etcd.keys)) : UNKNOWN,
+    scanned: scanned ? numberText(scanned) : UNKNOWN,
+    sent: bytes ? sizeText(bytes) : UNKNOWN,
+  };
+}

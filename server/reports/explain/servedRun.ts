@@ -1,0 +1,122 @@
+/** What a list through an API server shows of its objects, and whether it contradicts the prediction. */
+import { counted } from '../../common/text/numbers';
+import { activeFilters } from '../../lists/request';
+import { planRequest, type Plan } from '../cost/plan';
+import type { KnownObjects, RequestCost } from '../cost/model';
+import { findBasis } from './basis';
+import { exactly } from './estimateCost';
+import type { Matches } from './estimateModel';
+import type { ExplainRequest, ServerFacts } from './explainRequest';
+import type { Way } from './model';
+import type { Basis } from './summary';
+
+interface Counters {
+  readonly fetched?: number | undefined;
+  readonly evaluated?: number | undefined;
+}
+
+interface Counts {
+  readonly etcd?: Counters | undefined;
+  readonly watchCache?: Counters | undefined;
+  readonly otherLists: number;
+}
+
+/** A finished list, from its first object on. */
+export interface ServedRun {
+  readonly requests: number;
+  readonly returned: number;
+  /** Of the JSON. */
+  readonly bytes: number;
+  readonly continue: string;
+  readonly remainingItemCount: number | null;
+  /** How the server's counters grew meanwhile. */
+  readonly counts?: Counts | undefined;
+}
+
+export function servedBasis(asked: ExplainRequest, facts: ServerFacts, run: ServedRun): Basis {
+  const before = findBasis(asked, facts, undefined);
+  const { requests, returned, bytes } = run;
+  const plan = planRequest(asked, facts)?.likely;
+  const shown = keysOf(asked, plan, run);
+  const keys = shown ?? before.known.keys;
+  const known: KnownObjects = {
+    ...before.known,
+    keys,
+    ...(asked.namespace === '' && { resourceKeys: keys }),
+    matches: keys === undefined ? undefined : matchesOf(run, keys, plan),
+    ...(returned > 0 && { jsonBytes: exactly(bytes / returned) }),
+  };
+  // After Next page, the run is neither the first page nor all of them.
+  const isAsked = requests === 1 || run.continue === '';
+  const others = shown === undefined && before.text !== '' ? `, and ${before.text}` : '';
+  return {
+    known,
+    text: `this run${others}`,
+    ...(isAsked && { sent: { objects: returned, bytes } }),
+  };
+}
+
+/** The counters, unless they include lists of other clients. */
+const ownCounts = ({ counts }: ServedRun): Counts | undefined =>
+  counts?.otherLists === 0 ? counts : undefined;
+
+/** The objects in the list's range; undefined if the run does not show them. */
+function keysOf(asked: ExplainRequest, plan: Plan | undefined, run: ServedRun): number | undefined {
+  const isWhole = run.continue === '';
+  if (activeFilters(asked).length === 0) {
+    if (isWhole) return run.returned;
+    if (run.remainingItemCount !== null) return run.returned + run.remainingItemCount;
+  }
+  const watchCache = ownCounts(run)?.watchCache;
+  if (watchCache === undefined) return isWhole ? checkedInEtcd(run) : undefined;
+  return run.requests === 1 && scansOwnRange(plan) ? watchCache.evaluated : undefined;
+}
+
+function scansOwnRange(plan: Plan | undefined): boolean {
+  if (plan === undefined || plan.index !== undefined) return false;
+  return !plan.scansResource || plan.asked.namespace === '';
+}
+
+function matchesOf(run: ServedRun, keys: number, plan: Plan | undefined): Matches | undefined {
+  const { returned } = run;
+  if (keys === 0 || returned > keys) return undefined;
+  if (run.continue === '') {
+    return { kind: 'share', share: exactly(returned / keys), clustered: false, counted: true };
+  }
+  // The cost of a page from the cache does not depend on where its matches are.
+  const checked = plan?.way === 'watchCache' ? keys : checkedInEtcd(run);
+  if (!checked || checked > keys) return undefined;
+  return { kind: 'run', checkpoints: [{ keys: checked, matched: returned }] };
+}
+
+function checkedInEtcd(run: ServedRun): number | undefined {
+  const { etcd, watchCache } = ownCounts(run) ?? {};
+  return watchCache ? undefined : etcd?.evaluated;
+}
+
+const CONTRADICTS = "The server's counters for this run contradict this:";
+
+/** Other clients' lists can add to a counter, but cannot keep one from growing. */
+export function runContradiction(cost: RequestCost, run: ServedRun): string | undefined {
+  const { counts, requests } = run;
+  // The prediction for one page says nothing about several.
+  if (counts === undefined || (requests > 1 && cost.kind !== 'walk')) return undefined;
+  const ways = [cost.way, cost.laterWay].filter((way) => way !== undefined).slice(0, requests);
+  return compareWays(ways, counts);
+}
+
+function compareWays(ways: readonly Way[], counts: Counts): string | undefined {
+  const fetched = counts.etcd?.fetched ?? 0;
+  const read = `it read ${counted(fetched, 'key')} from etcd`;
+  if (counts.watchCache === undefined) {
+    return fetched > 0 && ways.includes('watchCache')
+      ? `${CONTRADICTS} ${read}, and its watch cache served nothing. The cache may be off, or etcd older than 3.4.31 or 3.5.13.`
+      : undefined;
+  }
+  if (ways.some((way) => way !== 'watchCache')) {
+    return counts.etcd === undefined
+      ? `${CONTRADICTS} it answered from its watch cache alone. Check the version and the feature gates.`
+      : undefined;
+  }
+  return fetched > 0 && counts.otherLists === 0 ? `${CONTRADICTS} ${read} as well.` : undefined;
+}

@@ -1,0 +1,81 @@
+/** The Explain tab's short answer after a run. */
+import { describe, expect, it } from 'vitest';
+import { listSummary } from '../../../server/lsp/listSummary';
+import type { ServedTotal } from '../../../server/protocol/served';
+import { explain } from '../../../server/reports/explain/explain';
+import { explainRequestOfQuery } from '../../../server/reports/explain/explainRequest';
+import { gatherFacts } from '../../../server/reports/facts/gatherFacts';
+import { request } from '../language/query/support';
+
+const NGINX = 'list pods -l app=nginx --limit=100 --follow';
+const cache = { watchCache: { evaluated: 20_000, returned: 100 }, otherLists: 0 };
+const etcd = { requests: 7, fetched: 12_700, evaluated: 9901, returned: 100 };
+
+function afterRun(query: string, over: Partial<ServedTotal>, version = 'v1.34.3') {
+  const facts = gatherFacts([{ origin: { kind: 'context', name: 'prod' }, version }]);
+  const asked = explainRequestOfQuery(request(query)!);
+  const served: ServedTotal = {
+    servedBy: 'apiServer',
+    requests: 1,
+    returned: 100,
+    bytes: 350_000,
+    durationMs: 1,
+    resourceVersion: '7',
+    continue: 'more',
+    remainingItemCount: null,
+    ...over,
+  };
+  const explained = { explanation: explain(asked, facts), facts, asked, stored: undefined };
+  return listSummary(explained, { isWalk: served.requests > 1 && served.continue === '', served });
+}
+
+describe('the counts', () => {
+  it("come from the server's counters, and the bytes from the reply", () => {
+    const { answer, costs, figures, contradiction, cheaper } = afterRun(NGINX, { counts: cache });
+    expect(answer).toBe(
+      'Kubernetes 1.34.3 (from context prod) answers this list from its watch cache: it scans 20,000 Pods and sends 100.',
+    );
+    expect(costs[2]?.text).toContain('350.0 kB as JSON (measured)');
+    expect(costs[3]?.text).toMatch(/^takes ~?3 seats/);
+    expect(figures).toEqual({ etcdKeys: '0', scanned: '20,000', sent: '350.0 kB' });
+    expect(cheaper.find(({ name }) => name === 'protobuf')?.sent).toMatch(/^~2\d0 kB$/);
+    expect(contradiction).toBeUndefined();
+  });
+
+  it('come from remainingItemCount without counters', () => {
+    const { answer } = afterRun('list pods --limit=100', { remainingItemCount: 2900 });
+    expect(answer).toContain('it scans 3,000 Pods and sends 100.');
+  });
+
+  it.each([
+    ['other lists were counted too', NGINX, { ...cache, otherLists: 2 }],
+    ['an index was used', 'list pods --field-selector spec.nodeName=a --limit=100', cache],
+  ])('stay unknown if %s', (_, query, counts) => {
+    const { answer, figures } = afterRun(query, { counts });
+    expect(answer).not.toContain('20,000');
+    expect(figures?.scanned).toBe('unknown');
+  });
+});
+
+describe("the server's counters", () => {
+  const walk = { requests: 3, returned: 300, continue: '' };
+
+  it.each<[string, Partial<ServedTotal>, string]>([
+    ['v1.34.3', { counts: { etcd, otherLists: 4 } }, 'its watch cache served nothing'],
+    ['v1.30.1', { counts: cache }, 'from its watch cache alone'],
+    ['v1.31.4', { ...walk, counts: cache }, 'from its watch cache alone'],
+    ['v1.34.3', { ...walk, counts: { ...cache, etcd } }, '12,700 keys from etcd as well'],
+  ])('contradict the prediction for %s after %j', (version, run, text) => {
+    expect(afterRun(NGINX, run, version).contradiction).toContain(text);
+  });
+
+  it.each<[string, Partial<ServedTotal>]>([
+    ['v1.34.3', {}],
+    ['v1.34.3', { counts: { ...cache, etcd, otherLists: 1 } }],
+    ['v1.31.4', { counts: cache }],
+    ['v1.31.4', { requests: 2, counts: { ...cache, etcd } }],
+    ['v1.31.4', { ...walk, counts: { ...cache, etcd } }],
+  ])('do not contradict it for %s after %j', (version, run) => {
+    expect(afterRun(NGINX, run, version).contradiction).toBeUndefined();
+  });
+});
