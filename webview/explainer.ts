@@ -161,8 +161,8 @@ function subjectOf(state: PanelState, inFile: FileContext | undefined): Subject 
   return { query, given: explain.given, connectionNumber, inFile, run: runOf(state) };
 }
 
-/** The run that the figures come from. One through an API server counts only on its connection. */
-function runOf({ run, query, explain, connectionNumber }: PanelState): ExplainParams['run'] {
+/** The run that the figures come from. */
+function runOf({ run, query, explain, status }: PanelState): ExplainParams['run'] {
   const total = run?.total;
   if (!run || !total || run.phase !== 'done' || !sameQuery(run.query, query)) return undefined;
   const isWhole = total.continue === '';
@@ -171,9 +171,16 @@ function runOf({ run, query, explain, connectionNumber }: PanelState): ExplainPa
       ? { isWalk: isWhole && hasSeveralLists(run, total) }
       : undefined;
   }
-  const applies = query.continueToken === '' && run.connectionNumber === connectionNumber;
-  return applies ? { isWalk: isWhole && total.requests > 1, served: total } : undefined;
+  return isComparable(run, status)
+    ? { isWalk: isWhole && total.requests > 1, served: total }
+    : undefined;
 }
+
+/** A run through an API server counts if it began at the first object, on the open connection. */
+const isComparable = ({ query, connectionNumber }: Run, status: ConnectionStatus): boolean =>
+  query.continueToken === '' &&
+  status.state === 'connected' &&
+  status.connectionNumber === connectionNumber;
 
 const sameRun = (a: ExplainParams['run'], b: ExplainParams['run']): boolean =>
   a?.isWalk === b?.isWalk && a?.served === b?.served;
