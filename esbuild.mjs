@@ -74,7 +74,7 @@ async function removeOldParts(folder, current) {
   await Promise.all(old.map((path) => rm(path)));
 }
 
-const reportPages = ['usage', 'compare', 'diagnosis'];
+const reportPages = ['usage', 'compare', 'diagnosis', 'metrics'];
 
 const bundles = [
   {

@@ -28,13 +28,12 @@ import type { ServerSetup } from './lsp/languageServer';
 import { LspClient } from './lsp/lspClient';
 import { RestartPolicy } from './lsp/restartPolicy';
 import { TraceChannel } from './lsp/traceChannel';
-import { Metrics, readPages } from './metrics/metrics';
+import { Metrics } from './metrics/metrics';
 import { ObjectDocuments } from './objects/objectDocuments';
 import { ListPanel } from './panel/listPanel';
 import { createWorkbench } from './panel/workbench';
 import { editorAccess } from './queries/editorAccess';
 import { Queries } from './queries/queries';
-import { ResultDocuments } from './queries/resultDocuments';
 import { ReportPages } from './reports/reportPages';
 import { expandConnection } from './settings/expand';
 import { SettingsReader } from './settings/settings';
@@ -58,16 +57,15 @@ export function activate(context: ExtensionContext): void {
   const extension = context.extensionUri;
   const objects = new ObjectDocuments(lsp);
   const comparison = new WaysComparison(extension, { lsp, access: editorAccess(status) });
-  const texts = new ResultDocuments(readPages);
   const recent = new RecentTree(context.workspaceState);
-  const panelParts = { recent, lsp, status, connections, log, objects, comparison, texts };
+  const panelParts = { recent, lsp, status, connections, log, objects, comparison };
   const panel = makePanel(context, panelParts);
   const inform = (text: string): void => {
     log.info(text);
   };
   const hovers = new TokenHovers(lsp, inform);
   const queries = new Queries({ lsp, status, connections, panel, comparison });
-  const metrics = new Metrics(lsp, panel, inform);
+  const metrics = new Metrics(extension, { lsp, connections, panel }, inform);
   const own = { context, log, lsp, settings, secrets };
   const usage = new UsagePanels(extension, { lsp, connections });
   const diagnoses: Services['diagnoses'] = new ReportPages(
@@ -80,7 +78,7 @@ export function activate(context: ExtensionContext): void {
   const services: Services = { ...own, ...parts, connections, status, history: recent.history };
   context.subscriptions.push(
     ...Object.values(parts),
-    ...[hovers, comparison, texts, connections.contexts],
+    ...[hovers, comparison, connections.contexts],
     new StatusItem(status),
     ...[status, trace],
     // What the language server says while it ends still goes into the log.
@@ -102,13 +100,12 @@ export function activate(context: ExtensionContext): void {
 interface PanelParts extends Pick<Services, 'lsp' | 'status' | 'connections' | 'log'> {
   readonly objects: ObjectDocuments;
   readonly comparison: WaysComparison;
-  readonly texts: ResultDocuments;
   readonly recent: RecentTree;
 }
 
 function makePanel(
   context: ExtensionContext,
-  { lsp, status, connections, log, objects, comparison, texts, recent }: PanelParts,
+  { lsp, status, connections, log, objects, comparison, recent }: PanelParts,
 ): ListPanel {
   return new ListPanel(context.extensionUri, {
     lsp,
@@ -116,7 +113,7 @@ function makePanel(
     connections,
     memory: recent.memory,
     everywhere: context.globalState,
-    workbench: createWorkbench(log, objects, comparison, texts),
+    workbench: createWorkbench(log, objects, comparison),
     log: (text) => {
       log.warn(text);
     },

@@ -1,7 +1,6 @@
 /** Rows and receipts as files. Text in, text out. */
 import { csvText } from '../server/common/text/csv';
 import { labelsText } from '../server/common/text/rows';
-import type { MetricsTable } from '../server/protocol/metrics';
 import type { ListTotal, RequestEntry, Row } from '../server/protocol/model';
 import { isServed, type ServedPage } from '../server/protocol/served';
 
@@ -17,16 +16,6 @@ export function toCsv(rows: Iterable<Row>): string {
     size,
   ]);
   return csvText(csvColumns, values, { keepControls: true });
-}
-
-/** Unknown values become empty cells. */
-export function tableToCsv({ columns, rows }: MetricsTable): string {
-  const headers = columns.map(({ header }) => header);
-  return csvText(
-    headers,
-    rows.map(({ values }) => values),
-    { keepControls: true },
-  );
 }
 
 /** A label may be named `__proto__`: `fromEntries` defines it as any other. */

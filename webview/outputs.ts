@@ -14,13 +14,6 @@ export class Outputs {
     private readonly rpc: PanelClient,
   ) {}
 
-  openMetricsText(): void {
-    const { metrics } = this.store.state;
-    if (metrics === null) return;
-    const { name, text } = metrics;
-    void attempt(this.store, () => this.rpc.call('openMetricsText', { name, text }));
-  }
-
   copy(text: string, what: string): void {
     void attempt(this.store, () => this.rpc.call('copy', { text, what }));
   }

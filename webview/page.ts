@@ -16,7 +16,6 @@ import { ExplainTab } from './views/explainTab';
 import { footerView } from './views/footer';
 import { Grid } from './views/grid';
 import { liveRegion } from './views/live';
-import { hasMetrics, MetricsTab } from './views/metricsTab';
 import { QueryBar } from './views/queryBar';
 import { tabsView } from './views/tabs';
 import { TokenTab } from './views/tokenTab';
@@ -54,9 +53,6 @@ function listeners(store: Store, controller: () => Controller): PanelListeners {
     },
     explainAnew: () => {
       controller().explainer.again();
-    },
-    metrics: (read) => {
-      store.dispatch({ type: 'metrics', read });
     },
     connections: (connections) => {
       store.dispatch({ type: 'connections', connections });
@@ -115,7 +111,6 @@ export function startPage(api: VsCodeApi, root: HTMLElement): void {
     { tab: 'roundTrips', title: 'Requests', view: tripsTableView() },
     { tab: 'explain', title: 'Explain', view: new ExplainTab(controller) },
     { tab: 'token', title: 'Token', view: new TokenTab(controller) },
-    { tab: 'metrics', title: 'Metrics', view: new MetricsTab(controller), isThere: hasMetrics },
   ]);
   const views = [
     queryBar,

@@ -32,8 +32,7 @@ export function readSaved(api: VsCodeApi): SavedState | undefined {
 export const maxSavedText = 100_000;
 
 export function savedState({ query, tab, token, detailsOpen: details }: PanelState): SavedState {
-  // Metrics are not kept.
-  return { query, tab: tab === 'metrics' ? 'rows' : tab, tokenText: cut(token.text), details };
+  return { query, tab, tokenText: cut(token.text), details };
 }
 
 function cut(text: string): string {

@@ -11,7 +11,6 @@ import type {
   ResourceEntry,
 } from '../server/protocol/model';
 import type { ConnectionStatus } from '../server/protocol/status';
-import type { MetricsRead } from '../server/protocol/metrics';
 import type { PanelStart, PanelTab, SourceChoice } from '../server/protocol/panel';
 import { sameQuery } from '../server/protocol/sameQuery';
 import type { WatchCacheInfo } from '../server/protocol/watchCache';
@@ -62,8 +61,6 @@ export interface PanelState {
   readonly run: Run | null;
   readonly token: TokenState;
   readonly explain: ExplainState;
-  /** Scrapes that were read last. */
-  readonly metrics: MetricsRead | null;
   readonly server: 'up' | 'gone' | 'recovered';
   /** Why the server is gone, and whether it is started again. */
   readonly serverFailure: Failure | null;
@@ -98,7 +95,6 @@ export type Message =
   | { readonly type: 'tab'; readonly tab: PanelTab }
   | { readonly type: 'request'; readonly n: number }
   | { readonly type: 'details'; readonly open: boolean }
-  | { readonly type: 'metrics'; readonly read: MetricsRead }
   | {
       readonly type: 'run';
       readonly listId: string;
@@ -148,7 +144,6 @@ export function initialState(saved?: SavedState): PanelState {
     run: null,
     token: emptyToken(saved?.tokenText),
     explain: nothingExplained,
-    metrics: null,
     server: 'up',
     serverFailure: null,
     trouble: null,
@@ -176,8 +171,7 @@ type HostMessage = Extract<
       | 'history'
       | 'trusted'
       | 'resources'
-      | 'namespaces'
-      | 'metrics';
+      | 'namespaces';
   }
 >;
 
@@ -252,8 +246,6 @@ function reduceHost(state: PanelState, message: HostMessage): PanelState {
       return { ...state, resources: message.resources };
     case 'namespaces':
       return { ...state, namespaces: message.namespaces };
-    case 'metrics':
-      return { ...state, metrics: message.read, tab: 'metrics' };
   }
 }
 
@@ -328,8 +320,8 @@ function started({ run, status }: PanelState, message: Begin): Run {
   return continuedRun(run, message);
 }
 
-/** Starting a list leaves the Token and Metrics tabs. */
-const ofLists = (tab: PanelTab): PanelTab => (tab === 'token' || tab === 'metrics' ? 'rows' : tab);
+/** Starting a list leaves the Token tab. */
+const ofLists = (tab: PanelTab): PanelTab => (tab === 'token' ? 'rows' : tab);
 
 /** Keeps the last check until the next arrives, so that nothing flickers while typing. */
 function edited(state: PanelState, patch: Partial<ListQuery>): PanelState {

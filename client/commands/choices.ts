@@ -63,14 +63,6 @@ interface ValueItem<T> extends QuickPickItem {
   readonly value: T;
 }
 
-/** Undefined if the user closes the quick pick. */
-export async function chooseValue<T>(
-  title: string,
-  items: readonly ValueItem<T>[],
-): Promise<T | undefined> {
-  return (await window.showQuickPick(items, { title, ignoreFocusOut: true }))?.value;
-}
-
 export async function runFromMenu(facts: StatusFacts, gateOn: boolean): Promise<void> {
   const items = menuItems(facts, gateOn);
   const picked = await window.showQuickPick([...items], { title: 'etcd LIST' });

@@ -5,10 +5,10 @@ import { FailureError } from '../../server/protocol/errors';
 import { commands, views } from '../../server/protocol/names';
 import type { SourceId } from '../../server/protocol/sources';
 import type { ConnectionStatus } from '../../server/protocol/status';
-import { confirmed, showProgress } from '../common/notices';
+import { confirmed } from '../common/notices';
 import { DEMO, sourceIn } from '../connections/knownSource';
 import { refused } from '../lsp/failure';
-import { chooseConnection, chooseSource, chooseValue } from './choices';
+import { chooseConnection, chooseSource } from './choices';
 import type { Services } from './services';
 
 type Kind = SourceId['kind'];
@@ -110,23 +110,9 @@ export class SourceCommands {
     else panel.show();
   }
 
-  /** Reads the metrics beside the open connection, which stays as it is. */
   private async analyzeContext(row: unknown): Promise<void> {
-    const { connections, lsp, panel } = this.services;
     const source = await this.chooseContext(row, 'Analyze metrics of context');
-    if (source === undefined) return;
-    const seconds = await chooseValue('etcd LIST: Which lists to analyze', [
-      { label: 'Since the API server started', value: 0 },
-      { label: 'The next 10 seconds', value: 10 },
-      { label: 'The next minute', value: 60 },
-    ]);
-    if (seconds === undefined) return;
-    const twice = seconds === 0 ? '' : ` twice, ${seconds} s apart`;
-    const title = `etcd LIST: Reading the metrics of ${plainText(connections.nameOf(source))}${twice}`;
-    await showProgress(title, async ({ token }) => {
-      const params = { context: source.id, seconds };
-      panel.showMetrics(await lsp.request('etcdList/contextMetrics', params, token));
-    });
+    if (source) await this.services.metrics.readContext(source);
   }
 
   private async unpinContext(row: unknown): Promise<void> {

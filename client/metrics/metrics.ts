@@ -1,13 +1,13 @@
 /** The commands about metrics: what this server counted, and what API servers did. */
-import type { CancellationToken } from 'vscode';
-import type { MetricsRead, ScrapeSource } from '../../server/protocol/metrics';
-import { showProgress } from '../common/notices';
-import type { LspCaller } from '../lsp/lspClient';
-import type { ListPanel } from '../panel/listPanel';
+import type { Uri } from 'vscode';
+import type { MetricsPageReport } from '../../server/protocol/metrics';
+import type { SourceId } from '../../server/protocol/sources';
 import { ResultDocuments, type PageKind } from '../queries/resultDocuments';
+import { ReportPages } from '../reports/reportPages';
+import { chooseTexts } from './choice';
 import { MetricHovers } from './metricHover';
-import { chooseTexts, type ChosenTexts } from './choice';
-import { handOver, type ChosenText } from './sources';
+import { MetricsSession, type MetricsSetup, type MetricsSubject } from './metricsSession';
+import type { ChosenText } from './sources';
 
 const ownPages: PageKind = {
   scheme: 'etcd-list-metrics',
@@ -16,8 +16,8 @@ const ownPages: PageKind = {
   takesFocus: true,
 };
 
-/** Tables that were read, as text. */
-export const readPages: PageKind = {
+/** A page's report as text. */
+const readPages: PageKind = {
   scheme: 'etcd-list-read-metrics',
   title: 'lists.txt',
   gone: 'These metrics are from an earlier session. Read them again.\n',
@@ -26,16 +26,22 @@ export const readPages: PageKind = {
 
 export class Metrics {
   private readonly own = new ResultDocuments(ownPages);
-
+  private readonly texts = new ResultDocuments(readPages);
+  private readonly pages: ReportPages<MetricsSubject, MetricsPageReport>;
   private readonly hovers: MetricHovers;
 
   /** `log` is called when a hover request fails. */
   constructor(
-    private readonly lsp: LspCaller,
-    private readonly panel: Pick<ListPanel, 'showMetrics'>,
+    extension: Uri,
+    private readonly setup: Omit<MetricsSetup, 'texts'>,
     log: (text: string) => void,
   ) {
-    this.hovers = new MetricHovers(lsp, log);
+    this.hovers = new MetricHovers(setup.lsp, log);
+    this.pages = new ReportPages(
+      extension,
+      'metrics',
+      (subject, tab) => new MetricsSession(subject, { ...setup, texts: this.texts }, tab),
+    );
   }
 
   /** Languages whose documents have hovers on metrics. */
@@ -44,7 +50,7 @@ export class Metrics {
   }
 
   async show(): Promise<void> {
-    const { text } = await this.lsp.request('etcdList/metrics', null);
+    const { text } = await this.setup.lsp.request('etcdList/metrics', null);
     const none = '# No list has been run since the language server started.\n';
     await this.own.open('etcd-list:/etcd%20LIST', /^[^#\s]/m.test(text) ? text : none);
   }
@@ -52,32 +58,21 @@ export class Metrics {
   async readTexts(argument: unknown): Promise<void> {
     const chosen = await chooseTexts(argument);
     if (chosen === undefined) return;
-    await showProgress('etcd LIST: Reading metrics', async ({ token }) => {
-      this.panel.showMetrics(await this.ask(chosen, token));
-    });
+    const key = JSON.stringify([chosen.older.map(identify), chosen.newer.map(identify)]);
+    await this.pages.show(chosen, key);
+  }
+
+  /** Reads the metrics beside the open connection, which stays as it is. */
+  readContext(context: SourceId): Promise<void> {
+    return this.pages.show({ context }, context.id);
   }
 
   dispose(): void {
-    this.hovers.dispose();
-    this.own.dispose();
+    for (const part of [this.hovers, this.pages, this.texts, this.own]) part.dispose();
   }
+}
 
-  private async ask({ newer, older }: ChosenTexts, token: CancellationToken): Promise<MetricsRead> {
-    const params = {
-      older: await this.handOverAll(older, token),
-      newer: await this.handOverAll(newer, token),
-      sort: 'fetched',
-      byServer: false,
-    } as const;
-    return this.lsp.request('etcdList/readMetrics', params, token);
-  }
-
-  private async handOverAll(
-    texts: readonly ChosenText[],
-    token: CancellationToken,
-  ): Promise<ScrapeSource[]> {
-    const sources: ScrapeSource[] = [];
-    for (const text of texts) sources.push(await handOver(text, this.lsp, token));
-    return sources;
-  }
+/** The JSON of a `Uri` changes with what it has cached. */
+function identify(chosen: ChosenText): string {
+  return chosen.kind === 'file' ? chosen.uri.toString() : chosen.text;
 }

@@ -3,7 +3,6 @@ import type { CancellationToken } from 'vscode';
 import 'vscode-jsonrpc/node';
 import type { Failure } from '../../server/protocol/errors';
 import type { HistoryEntry, ListDone, ListParams, ListQuery } from '../../server/protocol/model';
-import type { MetricsRead } from '../../server/protocol/metrics';
 import type { LspRequest, LspRequests } from '../../server/protocol/lsp';
 import type { PanelNotifications, PanelRequests } from '../../server/protocol/panel';
 import {
@@ -34,7 +33,6 @@ export interface Workbench {
   /** Answers whether a file was chosen and written. */
   save(params: Params<'export'>): Promise<boolean>;
   showLog(): void;
-  openMetricsText(params: Params<'openMetricsText'>): Promise<void>;
   /** Opens VS Code's own view of workspace trust; what is decided there comes by the status. */
   manageTrust(): Promise<void>;
   openSetting(id: string): Promise<void>;
@@ -138,10 +136,6 @@ export class Bridge {
     this.page?.notify('explainAnew', null);
   }
 
-  showMetrics(read: MetricsRead): void {
-    this.whenReady('metrics', read);
-  }
-
   showPast(entry: HistoryEntry): void {
     this.whenReady('showPast', entry);
   }
@@ -214,7 +208,6 @@ export class Bridge {
       compare: (query) => workbench.compare(query).then(nothing),
       copy: ({ text, what, written = false }) =>
         workbench.copy(written ? null : text, what).then(nothing),
-      openMetricsText: (params) => workbench.openMetricsText(params).then(nothing),
       export: async (params) => ({ saved: await this.asking(workbench.save(params)) }),
       showLog: () => {
         workbench.showLog();

@@ -2,7 +2,6 @@
 import { randomBytes } from 'node:crypto';
 import { env, Uri, ViewColumn, window } from 'vscode';
 import type { Disposable, WebviewPanel, WebviewPanelSerializer } from 'vscode';
-import type { MetricsRead } from '../../server/protocol/metrics';
 import type { HistoryEntry } from '../../server/protocol/model';
 import { panelViewType } from '../../server/protocol/names';
 import type { QueryToExplain } from '../../server/protocol/queryToExplain';
@@ -36,13 +35,6 @@ export class ListPanel implements WebviewPanelSerializer {
     this.show();
     this.withBridge((bridge) => {
       bridge.inspectToken(text);
-    });
-  }
-
-  showMetrics(read: MetricsRead): void {
-    this.show();
-    this.withBridge((bridge) => {
-      bridge.showMetrics(read);
     });
   }
 

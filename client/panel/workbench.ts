@@ -7,7 +7,6 @@ import type { ExportFormat } from '../../server/protocol/panel';
 import { confirmed, openSetting } from '../common/notices';
 import type { WaysComparison } from '../compare/comparison';
 import type { ObjectDocuments } from '../objects/objectDocuments';
-import type { ResultDocuments } from '../queries/resultDocuments';
 import { refused } from '../lsp/failure';
 import type { Workbench } from './bridge';
 
@@ -24,7 +23,6 @@ export function createWorkbench(
   log: LogOutputChannel,
   objects: ObjectDocuments,
   comparison: WaysComparison,
-  texts: Pick<ResultDocuments, 'open'>,
 ): Workbench {
   return {
     copy: async (text, what) => {
@@ -39,9 +37,6 @@ export function createWorkbench(
       await write(uri, text);
       window.setStatusBarMessage(`Saved ${uri.path}`, messageMs);
       return true;
-    },
-    openMetricsText: async ({ name, text }) => {
-      await texts.open(`etcd-list:/${encodeURIComponent(name)}`, text);
     },
     showLog: () => {
       log.show();

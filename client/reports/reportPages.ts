@@ -24,8 +24,7 @@ export class ReportPages<Subject, Report> {
   ) {}
 
   /** Brings the subject's page to the front, and refreshes it. */
-  async show(subject: Subject): Promise<void> {
-    const key = JSON.stringify(subject);
+  async show(subject: Subject, key = JSON.stringify(subject)): Promise<void> {
     const open = this.pages.get(key);
     const { panel, session } = open ?? this.create(key, subject);
     // The work may ask for a password. A page that appears later would take the prompt's focus.

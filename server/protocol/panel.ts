@@ -1,7 +1,6 @@
 /** Messages between the panel's page and the extension host, which `panelRpc.ts` carries. */
 import type { Failure } from './errors';
 import type { ExplainedList, ExplainParams } from './explain';
-import type { MetricsRead } from './metrics';
 import type { CheckResult, QueryProblem, SelectorCompletions, SelectorPosition } from './check';
 import type { KeptQuery } from './keptQuery';
 import type {
@@ -25,7 +24,7 @@ import type { PastedRequest } from './queryFiles';
 import type { QueryToExplain } from './queryToExplain';
 import type { WatchCacheInfo } from './watchCache';
 
-export type PanelTab = 'rows' | 'roundTrips' | 'token' | 'explain' | 'metrics';
+export type PanelTab = 'rows' | 'roundTrips' | 'token' | 'explain';
 
 /** A source that the panel offers. Its texts are untrusted. */
 export interface SourceChoice {
@@ -118,8 +117,6 @@ export interface PanelRequests {
     };
     result: null;
   };
-  /** Opens the text in an editor, read-only. */
-  openMetricsText: { params: { readonly name: string; readonly text: string }; result: null };
   /** Asks for a file and writes it. */
   export: {
     params: {
@@ -151,8 +148,6 @@ export interface PanelNotifications {
   history: readonly HistoryEntry[];
   /** The Kubernetes version or the feature gates changed, so Explain is out of date. */
   explainAnew: null;
-  /** Shows scrapes that were read. */
-  metrics: MetricsRead;
   /** Opens the token inspector on this text. */
   inspectToken: { readonly text: string };
   /** Puts this into the query bar and runs it, as the user's own Run would. */

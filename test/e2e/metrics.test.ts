@@ -1,63 +1,81 @@
-/** Metrics: a scrape of an API server in the panel, and the extension's own as a document. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { expect, it } from 'vitest';
+/** Metrics: an API server's on their page, and the extension's own as a document. */
+import { once } from 'node:events';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { dirname, join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { busyLoads, scrapeText } from '../support/sampleScrape';
+import { accessibilityFaults } from './support/axe';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
+import { pictures } from './support/explorer';
 import { ListPanel } from './support/panel';
-import { pageSays } from './support/parts';
+import { dialog, pageSays } from './support/parts';
 import type { Workbench } from './support/workbench';
 
 const scrape = join(import.meta.dirname, '../cli/scrapes/1.33.txt');
 const files = { 'old.prom': readFileSync(scrape) };
 const settings = { 'etcdList.demoPods': 2000 };
 
-async function read(code: Workbench, choice: RegExp): Promise<ListPanel> {
-  await code.palette('etcd LIST: Analyze API server metrics…');
-  await code.choose(choice);
-  return await ListPanel.find(code);
-}
+const REPLIES: Readonly<Record<string, string>> = {
+  '/metrics': scrapeText(busyLoads),
+  '/version': JSON.stringify({ gitVersion: 'v1.34.3' }),
+  '/apis': JSON.stringify({ kind: 'APIGroupList', groups: [] }),
+  '/api/v1': JSON.stringify({
+    kind: 'APIResourceList',
+    groupVersion: 'v1',
+    resources: [{ name: 'pods', kind: 'Pod', namespaced: true, verbs: ['list'] }],
+  }),
+  '/api/v1/pods': JSON.stringify({
+    kind: 'PodList',
+    apiVersion: 'v1',
+    metadata: { resourceVersion: '7' },
+    items: [{ metadata: { name: 'basket-1', namespace: 'web', resourceVersion: '5' } }],
+  }),
+};
 
-async function lines(panel: ListPanel, table: RegExp): Promise<string[]> {
-  const rows = panel.frame.getByRole('table', { name: table }).getByRole('row');
-  await rows.nth(1).waitFor();
-  return await rows.evaluateAll((elements) =>
-    elements.map((row) => Array.from(row.children, ({ textContent }) => textContent).join(' | ')),
+/** Adds the context "busy" for one test. */
+async function addContext(code: Workbench): Promise<void> {
+  const apiServer = createServer(({ url = '' }, response) => {
+    const reply = REPLIES[url.replace(/\?.*/, '')];
+    response.writeHead(reply === undefined ? 404 : 200).end(reply);
+  });
+  await once(apiServer.listen(0, '127.0.0.1'), 'listening');
+  const server = `http://127.0.0.1:${(apiServer.address() as AddressInfo).port}`;
+  const kubeconfig = join(code.server.address.home, '.kube', 'config');
+  const contexts = [{ name: 'busy', context: { cluster: 'c' } }];
+  mkdirSync(dirname(kubeconfig), { recursive: true });
+  writeFileSync(
+    kubeconfig,
+    JSON.stringify({ contexts, clusters: [{ name: 'c', cluster: { server } }] }),
   );
-}
-
-async function tells(panel: ListPanel, text: string | RegExp): Promise<void> {
-  await panel.tab('Metrics').and(panel.frame.locator('[aria-selected=true]')).waitFor();
-  await panel.region('Metrics').getByText(text).first().waitFor();
+  onTestFinished(() => {
+    rmSync(kubeconfig);
+    apiServer.close().closeAllConnections();
+  });
 }
 
 describeVSCode(
   [newestVSCode],
   { name: 'metrics', files, settings, newWindow: false },
   (workbench) => {
-    it('of the active editor are read into the tab Metrics, without a connection', async () => {
+    it('of the active editor open as a page, whose rows open Explain', async () => {
       const code = workbench();
       await code.openFile('old.prom');
-      const panel = await read(code, /old\.prom/);
-      await tells(panel, '1 API server: old.prom (v1.33.1)');
-      const etcd = await lines(panel, /^Lists from etcd/);
-      expect(etcd[0]).toMatch(
-        /^Resource \| Lists \| Fetched \| Tested \| Returned \| Fetched:returned \| /,
-      );
-      expect(etcd).toContainEqual(
-        expect.stringMatching(/^pods \| 240 \| 3,048,000 \| .* \| selector death spiral$/),
-      );
-      expect(await lines(panel, /^Lists from the watch cache/)).toContainEqual(
-        expect.stringMatching(/^\/pods \| 5,000 \| .* \| passes lists on to etcd$/),
-      );
-      await code.screenshot('1.33');
-      await code.theme('light');
-      await code.screenshot('1.33 light');
-      await code.theme('dark');
-      await panel.frame.getByRole('table', { name: /watch cache/ }).scrollIntoViewIfNeeded();
-      await code.screenshot('1.33 watch cache');
-      await panel.button('Open as text').click();
-      await pageSays(code, 'lists.txt', /selector death spiral/);
-      await code.screenshot('as text');
+      await code.palette('etcd LIST: Analyze API server metrics…');
+      await code.choose(/old\.prom/);
+      const page = await code.panelFrame('API server metrics: old.prom');
+      await page.getByRole('status').getByText('old.prom (v1.33.1)').waitFor();
+      await page.getByText('selector death spiral').first().waitFor();
+      await pictures(code, 'page');
+      expect(await accessibilityFaults(page)).toEqual([]);
+      await page.getByRole('button', { name: 'Open as text' }).click();
+      await pageSays(code, 'lists.txt', /old\.prom \(v1\.33\.1\)/);
+      await page.getByRole('row', { name: /^events/ }).press('Enter');
+      const panel = await ListPanel.find(code);
+      await panel.tab('Explain').and(panel.frame.locator('[aria-selected=true]')).waitFor();
+      expect(await panel.field('resource').inputValue()).toBe('events');
+      await code.screenshot('beside Explain');
     });
 
     it('of its own are shown as a document', async () => {
@@ -70,6 +88,25 @@ describeVSCode(
       const own = await pageSays(code, 'metrics.txt', /^apiserver_storage_list_total\{/m);
       expect(own).toContain(line);
       await code.screenshot('own');
+    });
+
+    it('of a context can be measured, and a row lists there once the user agrees', async () => {
+      const code = workbench();
+      await addContext(code);
+      await code.palette('View: Close All Editors');
+      await code.palette('etcd LIST: Analyze metrics of context…');
+      await code.choose(/^busy/);
+      const page = await code.panelFrame('API server metrics: busy');
+      await page.getByRole('button', { name: 'Measure 60 seconds' }).click();
+      await page.getByText('Measuring the next 60 seconds on busy…').waitFor();
+      await page.getByRole('button', { name: 'Cancel' }).click();
+      await page.getByText(/^Cancelled\./).waitFor();
+      await page.getByRole('row', { name: /^pods/ }).click();
+      await dialog(code).getByText('Switch from "Demo cluster" to "busy"?').waitFor();
+      await dialog(code).getByRole('button', { name: 'Switch' }).click();
+      await (await ListPanel.find(code)).frame.getByText('basket-1').waitFor();
+      await code.screenshot('beside its list');
+      await code.palette('etcd LIST: Disconnect');
       expect(code.panelErrors).toEqual([]);
     });
   },

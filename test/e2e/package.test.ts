@@ -44,6 +44,8 @@ const shipped = [
   'extension/dist/webview/diagnosis/main.js',
   'extension/dist/webview/diagnosis/style.css',
   'extension/dist/webview/main.js',
+  'extension/dist/webview/metrics/main.js',
+  'extension/dist/webview/metrics/style.css',
   'extension/dist/webview/style.css',
   'extension/dist/webview/usage/main.js',
   'extension/dist/webview/usage/style.css',

@@ -30,7 +30,7 @@ const read = (
   client: Client,
   newer: readonly ScrapeSource[],
   older: readonly ScrapeSource[] = [],
-) => client.request('etcdList/readMetrics', { newer, older, sort: 'fetched', byServer: false });
+) => client.request('etcdList/readMetrics', { newer, older, byServer: false });
 
 /** Hands a text over in parts, one after another. */
 async function sent(client: Client, whole: string, name = 'pasted'): Promise<ScrapeSource> {
@@ -161,7 +161,9 @@ describe('scrapes', () => {
     const fromFile = await read(client, [file('1.33.txt')]);
     const fromText = await read(client, [await sent(client, text('1.33.txt'), '1.33.txt')]);
     expect(fromText).toEqual(fromFile);
-    expect(fromFile.heads[0]).toBe('1 API server: 1.33.txt (v1.33.1)');
+    expect(fromFile.coverage).toMatch(
+      /^1 API server: 1\.33\.txt \(v1\.33\.1\)\. .* since server start\.$/,
+    );
     expect(fromFile.tables.map(({ rows }) => rows.map(({ resource }) => resource))).toEqual([
       ['events', 'pods', 'deployments.apps'],
       ['/pods', '/configmaps'],
@@ -172,7 +174,7 @@ describe('scrapes', () => {
   it('of two times tell what came in between', async () => {
     const client = await server.start();
     const between = await read(client, [file('1.37.txt')], [file('1.37-older.txt')]);
-    expect(between.heads[1]).toBe('Counted in 60.0 s between the two scrapes');
+    expect(between.coverage).toContain('Counted in 60.0 s between the two scrapes');
     const { failure } = await refusalOf(read(client, [file('1.37-older.txt')], [file('1.37.txt')]));
     expect(failure.sentence).toContain('swap the two scrapes');
   });

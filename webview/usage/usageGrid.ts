@@ -3,6 +3,7 @@ import { cellText } from '../../server/common/text/escape';
 import type { RowList, StorageUsage, UsageRow } from '../../server/protocol/usage';
 import { h, replaceChildren, setHidden } from '../dom';
 import { bar } from '../report/bar';
+import { RowFocus } from '../report/rowFocus';
 import { cellTexts } from './texts';
 
 const COLUMNS = [
@@ -20,8 +21,6 @@ interface Line {
   /** The resource of a namespace. */
   readonly parent?: UsageRow;
 }
-
-const PAGE_ROWS = 10;
 
 export class UsageGrid {
   private readonly head = h('tr');
@@ -41,8 +40,7 @@ export class UsageGrid {
   private lines: readonly Line[] = [];
   /** Names of resources; they stay expanded after a refresh. */
   private readonly expanded = new Set<string>();
-  /** The line that Tab reaches. */
-  private current = 0;
+  private readonly focus = new RowFocus(this.body);
 
   constructor(private readonly onList: (list: RowList) => void) {}
 
@@ -68,7 +66,7 @@ export class UsageGrid {
     replaceChildren(this.head, h('th', { class: 'name' }, 'Resource'), ...headers);
     replaceChildren(this.body, ...this.lines.map((line, i) => this.rowOf(line, i, columns, scale)));
     setHidden(this.element, resources.length === 0);
-    this.select(this.current, hadFocus);
+    this.focus.select(this.focus.current, hadFocus);
   }
 
   /** Bars show counts if no size is known. */
@@ -96,7 +94,7 @@ export class UsageGrid {
       ...columns.map(([column]) => h('td', { class: column }, texts[column])),
     );
     element.addEventListener('click', ({ target }) => {
-      this.select(index);
+      this.focus.select(index);
       if (canExpand && target === twistie) this.toggle(row);
       else this.onList(row.list);
     });
@@ -115,35 +113,19 @@ export class UsageGrid {
     if (key === 'Enter') this.onList(row.list);
     else if (row.namespaces.length > 0 && (key === ' ' || key === toggleKey)) this.toggle(row);
     else if (target === undefined) return false;
-    else this.select(target);
+    else this.focus.select(target);
     return true;
   }
 
   private targetOf(key: string, { row, parent = row }: Line, index: number): number | undefined {
-    const targets: Readonly<Record<string, number>> = {
-      ArrowUp: index - 1,
-      ArrowDown: index + 1,
-      ArrowLeft: this.lines.findIndex((line) => line.row === parent),
-      ArrowRight: row.namespaces.length > 0 ? index + 1 : index,
-      PageUp: index - PAGE_ROWS,
-      PageDown: index + PAGE_ROWS,
-      Home: 0,
-      End: this.lines.length - 1,
-    };
-    return targets[key];
+    if (key === 'ArrowLeft') return this.lines.findIndex((line) => line.row === parent);
+    if (key === 'ArrowRight') return row.namespaces.length > 0 ? index + 1 : index;
+    return this.focus.targetOf(key, index);
   }
 
   private toggle(row: UsageRow): void {
     if (!this.expanded.delete(row.name)) this.expanded.add(row.name);
-    this.current = this.lines.findIndex((line) => line.row === row);
+    this.focus.current = this.lines.findIndex((line) => line.row === row);
     this.render();
-  }
-
-  private select(index: number, takesFocus = true): void {
-    const { rows } = this.body;
-    rows[this.current]?.setAttribute('tabindex', '-1');
-    this.current = Math.max(0, Math.min(index, rows.length - 1));
-    rows[this.current]?.setAttribute('tabindex', '0');
-    if (takesFocus) rows[this.current]?.focus();
   }
 }

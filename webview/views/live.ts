@@ -86,11 +86,10 @@ function newsOf(state: PanelState, previous: PanelState | null): string | undefi
   return otherNews(state, previous);
 }
 
-/** Announcements for the intended source, metrics, Explain and watch caches. */
+/** Announcements for the intended source, Explain and watch caches. */
 function otherNews(state: PanelState, previous: PanelState): string | undefined {
   const { intended, status } = state;
   if (intended?.isShown && intended !== previous.intended) return intendedText(intended, status);
-  if (state.metrics !== previous.metrics) return 'Metrics loaded.';
   if (previous.explain.measuring && !state.explain.measuring) return measuredNews(state);
   if (state.watchCaches !== previous.watchCaches) return cacheNews(state, previous);
   return undefined;

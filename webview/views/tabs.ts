@@ -2,15 +2,12 @@
 import { h, setAttribute, setHidden } from '../dom';
 import type { Controller } from '../controller';
 import type { PanelTab } from '../../server/protocol/panel';
-import type { PanelState } from '../state';
 import type { View } from './view';
 
 export interface TabPart {
   readonly tab: PanelTab;
   readonly title: string;
   readonly view: View;
-  /** Whether the tab is visible; always by default. */
-  readonly isThere?: (state: PanelState) => boolean;
 }
 
 function panelOf({ tab, view }: TabPart): HTMLElement {
@@ -42,34 +39,27 @@ export function tabsView(controller: Controller, parts: readonly TabPart[]): Vie
     controller.store.dispatch({ type: 'tab', tab: part.tab });
     tabs[index]?.focus();
   };
-  /** Moves through the visible tabs, wrapping around. */
-  const showFrom = (index: number, step: number): void => {
-    const there = parts.flatMap((_, at) => (tabs[at]?.hidden === false ? [at] : []));
-    const place = there.indexOf(index) + step + there.length;
-    show(there[place % there.length] ?? index);
-  };
   const list = h('div', { role: 'tablist', class: 'tab-list', 'aria-label': 'Results' }, ...tabs);
   tabs.forEach((tab, index) => {
     tab.addEventListener('click', () => {
       show(index);
     });
     tab.addEventListener('keydown', ({ key }) => {
-      if (key === 'ArrowRight') showFrom(index, 1);
-      else if (key === 'ArrowLeft') showFrom(index, -1);
+      if (key === 'ArrowRight') show((index + 1) % tabs.length);
+      else if (key === 'ArrowLeft') show((index || tabs.length) - 1);
       else if (key === 'Home') show(0);
-      else if (key === 'End') showFrom(0, -1);
+      else if (key === 'End') show(tabs.length - 1);
     });
   });
   return {
     element: h('section', { class: 'results', 'aria-label': 'Results' }, list, ...panels),
     update(state, previous) {
-      parts.forEach(({ tab, view, isThere }, index) => {
+      parts.forEach(({ tab, view }, index) => {
         const isShown = state.tab === tab;
         const [button, panel] = [tabs[index], panels[index]];
         if (!button || !panel) return;
         setAttribute(button, 'aria-selected', String(isShown));
         setAttribute(button, 'tabindex', isShown ? 0 : -1);
-        setHidden(button, isThere?.(state) === false);
         setHidden(panel, !isShown);
         view.update(state, previous);
       });

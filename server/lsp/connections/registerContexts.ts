@@ -36,24 +36,25 @@ export function registerContexts(router: Router, { holder, settings, clock }: Co
       (await import('../../sources/apiServer/client/contextClient')).contextNames(client),
     ),
   );
-  router.handle('etcdList/contextMetrics', ({ context, seconds }, call) =>
-    run(call, (client) => readMetrics(context, seconds, client)),
+  router.handle('etcdList/contextMetrics', ({ context, name = context, seconds }, call) =>
+    run(call, (client) => readMetrics(context, name, seconds, client)),
   );
 }
 
 async function readMetrics(
+  context: string,
   name: string,
   seconds: number,
   client: ClientOptions,
 ): Promise<MetricsRead> {
-  const source = await openSource({ kind: 'context', name, client }, client);
+  const source = await openSource({ kind: 'context', name: context, client }, client);
   const read = async (how?: GetOptions): Promise<Scrape> =>
     requireLists(await readScrape(name, source.client.get('/metrics', how), client));
-  const options = { sort: 'fetched', byServer: false } as const;
+  const options = { byServer: false };
   try {
     if (seconds === 0) return metricsRead([await read()], [], options);
-    const both = await scrapeTwice(read, seconds, client);
-    return metricsRead(both.newer, both.older, { ...options, seconds: both.seconds });
+    const { newer, older, ...between } = await scrapeTwice(read, seconds, client);
+    return metricsRead(newer, older, { ...options, ...between });
   } finally {
     source.close();
   }

@@ -9,7 +9,7 @@ import type { Scrape } from '../../metrics/scrape/model';
 import { ScrapeError } from '../../metrics/scrape/scrapeReader';
 import { metricsReport, type MetricsReport } from '../../reports/metrics/report';
 import { reportTables } from '../../reports/metrics/reportTables';
-import { headLines, reportText } from '../../reports/metrics/reportText';
+import { reportText } from '../../reports/metrics/reportText';
 import type { StoreMetrics } from '../../metrics/storeMetrics';
 import type {
   HoverMetricParams,
@@ -20,6 +20,7 @@ import type {
 } from '../../protocol/metrics';
 import { cancelled, badRequest } from '../failures';
 import type { Router } from '../router';
+import { pageNotes, pageVerdict } from './pageVerdict';
 import { Scrapes } from './scrapes';
 
 export function registerReadMetrics(router: Router, clock: Clock): void {
@@ -58,6 +59,8 @@ async function readAll(
 interface ReportOptions extends Pick<ReadMetricsParams, 'sort' | 'byServer'> {
   /** Time between the older and the newer scrapes, if it is known. */
   readonly seconds?: number;
+  /** Another API server answered in between. */
+  readonly isBalanced?: boolean;
 }
 
 export function metricsRead(
@@ -70,10 +73,9 @@ export function metricsRead(
   const text = reportText(report, { clean: cellText, bold: (line) => line });
   const said = notes.map((note) => `Note: ${note}\n`).join('');
   return {
-    name: cellText(newer[0]?.source ?? ''),
-    heads: headLines(report, cellText),
+    ...pageVerdict(report),
     tables: reportTables(report, cellText).map(tableOf),
-    notes,
+    notes: [...notes, ...pageNotes(report)],
     text: said === '' ? text : `${said}\n${text}`,
   };
 }
@@ -81,10 +83,10 @@ export function metricsRead(
 function reportOf(
   newer: readonly Scrape[],
   older: readonly Scrape[],
-  { sort, byServer, seconds }: ReportOptions,
+  { sort, byServer, seconds, isBalanced = false }: ReportOptions,
 ): MetricsReport {
   try {
-    return metricsReport(newer, older, { sort, byServer, seconds, top: MOST_ROWS });
+    return metricsReport(newer, older, { sort, byServer, seconds, isBalanced, top: MOST_ROWS });
   } catch (error) {
     if (!(error instanceof ScrapeError)) throw error;
     const sentence = cellText(error.message);
@@ -100,7 +102,7 @@ function tableOf({ title, columns, rows, left }: ReturnType<typeof reportTables>
     title,
     columns,
     left,
-    rows: rows.map(({ words, ...row }) => ({ ...row, ...words })),
+    rows: rows.map(({ words, ...row }) => ({ ...row, meaning: words.meaning })),
   };
 }
 

@@ -1,10 +1,10 @@
 /** A report as plain text, for a terminal and for a document. */
 import { alignTable } from '../../common/text/table';
 import { wrapText } from '../../common/text/wrapText';
-import { figureText, secondsText, shareText } from '../../common/text/figures';
+import { figureText, shareText } from '../../common/text/figures';
 import type { MetricsReport } from './report';
 import { reportTables, type ReportTable, type TableRow } from './reportTables';
-import { serversText, summaryLines, type TextStyle } from './summaryText';
+import { summaryLines, type TextStyle } from './summaryText';
 
 export type { TextStyle };
 
@@ -21,19 +21,6 @@ export function reportText(report: MetricsReport, style: TextStyle, rows = Infin
     ...reportTables(report, style.clean).flatMap((table) => ['', ...tableLines(table, style)]),
   ];
   return `${lines.join('\n')}\n`;
-}
-
-/** The servers and the time span. */
-export function headLines(
-  { servers, span, seconds, slowest }: MetricsReport,
-  clean: TextStyle['clean'],
-): string[] {
-  const between =
-    seconds === undefined
-      ? 'Counted between the two scrapes (interval unknown)'
-      : `Counted in ${secondsText(seconds)} between the two scrapes`;
-  const when = span === 'total' ? 'Counted since server start' : between;
-  return [clean(serversText(servers)), when, ...slowestLine(slowest, clean)];
 }
 
 function slowestLine(slowest: MetricsReport['slowest'], clean: TextStyle['clean']): string[] {

@@ -28,7 +28,7 @@ export function summaryLines(
   { clean, bold }: TextStyle,
   { rows, verbose = false }: SummaryOptions = {},
 ): string[] {
-  const { headline, findings, notes } = report.verdict;
+  const { headline, findings } = report.verdict;
   const shown = verbose ? findings : findings.slice(0, MAX_SHOWN_FINDINGS);
   const wrap = (text: string, first = '', others = first): string[] =>
     wrapText(clean(text).replace(/\S+/g, fitWord), first, others);
@@ -44,7 +44,7 @@ export function summaryLines(
     ],
     listed.length === 0 ? wrap(totalText(report.resources)) : tableLines(report, listed, clean),
     advice.length === 0 ? [] : [bold('What to try'), ...advice],
-    [...notes, ...(shown.length === 0 ? [] : [WHO])].flatMap((note) => wrap(note)),
+    noteTexts(report).flatMap((note) => wrap(note)),
   ];
   return parts.filter((part) => part.length > 0).flatMap((part, i) => (i ? ['', ...part] : part));
 }
@@ -54,13 +54,18 @@ const fitWord = (word: string): string => elideMiddle(word, LINE_WIDTH - 10);
 
 const WHO = 'Metrics do not name clients. "etcd-list audit" finds them in an audit log.';
 
-const isAbout = (finding: Finding, row: ResourceRow): boolean =>
+export const noteTexts = ({ verdict }: MetricsReport): string[] => [
+  ...verdict.notes,
+  ...(verdict.findings.length === 0 ? [] : [WHO]),
+];
+
+export const isAbout = (finding: Finding, row: ResourceRow): boolean =>
   finding.resource === row.resource && finding.server === row.server;
 
 const DIALECTS = { resource: '1.33 or older', group: '1.34 to 1.36', storage: '1.37 or newer' };
 
 /** `2 API servers: a.txt (v1.34.3), b.txt (v1.34.3)`. Not escaped. */
-export function serversText(servers: MetricsReport['servers'], most = Infinity): string {
+function serversText(servers: MetricsReport['servers'], most: number): string {
   const named = servers.slice(0, most).map(({ name, version, dialect }) => {
     const said = version === '' && dialect !== undefined ? DIALECTS[dialect] : version;
     return said === '' ? name : `${name} (${said})`;
@@ -71,14 +76,14 @@ export function serversText(servers: MetricsReport['servers'], most = Infinity):
 
 const MAX_NAMED_SERVERS = 5;
 
-function coverageText({ servers, span, period }: MetricsReport): string {
+export function coverageText({ servers, span, period }: MetricsReport): string {
   const length = period === undefined ? '' : ` in ${periodText(period)}`;
   const when = span === 'total' ? 'since server start' : 'between the two scrapes';
   return `${serversText(servers, MAX_NAMED_SERVERS)}. Counted${length} ${when}.`;
 }
 
 /** For a report without rows to show. */
-function totalText(rows: readonly ResourceRow[]): string {
+export function totalText(rows: readonly ResourceRow[]): string {
   if (rows.length === 0) return 'No list of a client was counted.';
   const sum = (of: (row: ResourceRow) => Sum): Sum =>
     rows.reduce<Sum>((total, row) => added(total, of(row)), undefined);
@@ -105,15 +110,25 @@ function totalText(rows: readonly ResourceRow[]): string {
 
 const count = (value: Sum): string => figureText(value, compactCount);
 
-const COLUMNS: readonly (readonly [string, (row: ResourceRow) => string])[] = [
-  ['LISTS', (row) => count(row.lists)],
-  ['SENT', (row) => figureText(row.bytesSent, bytesText)],
-  ['TIME', ({ seconds }) => ((seconds ?? 0) < 1000 ? secondsText(seconds) : `${count(seconds)} s`)],
-  ['REJECTED', (row) => count(row.rejected)],
-  ['INIT EVENTS', (row) => count(row.initialEvents)],
-  ['SCANNED', (row) => count(row.scanned)],
-  ['FROM ETCD', (row) => `${row.isFetchedEstimated ? '~' : ''}${count(row.fetched)}`],
-];
+export const CELLS = {
+  lists: (row) => count(row.lists),
+  sent: (row) => figureText(row.bytesSent, bytesText),
+  time: ({ seconds }) => ((seconds ?? 0) < 1000 ? secondsText(seconds) : `${count(seconds)} s`),
+  rejected: (row) => count(row.rejected),
+  initialEvents: (row) => count(row.initialEvents),
+  scanned: (row) => count(row.scanned),
+  keys: (row) => `${row.isFetchedEstimated ? '~' : ''}${count(row.fetched)}`,
+} satisfies Record<string, (row: ResourceRow) => string>;
+
+const COLUMNS = [
+  ['LISTS', CELLS.lists],
+  ['SENT', CELLS.sent],
+  ['TIME', CELLS.time],
+  ['REJECTED', CELLS.rejected],
+  ['INIT EVENTS', CELLS.initialEvents],
+  ['SCANNED', CELLS.scanned],
+  ['FROM ETCD', CELLS.keys],
+] as const;
 
 const GAP = 2;
 
@@ -144,7 +159,7 @@ function tableLines(
 }
 
 /** Each advice appears once, after the numbers of its findings. */
-function adviceTexts(findings: readonly Finding[], verbose: boolean): string[] {
+export function adviceTexts(findings: readonly Finding[], verbose: boolean): string[] {
   const numbers = new Map<string, number[]>();
   for (const [i, { advice }] of findings.entries()) {
     for (const text of verbose ? advice : advice.slice(0, 1)) {

@@ -117,7 +117,7 @@ export class ListPanel {
     );
   }
 
-  tab = (name: 'Results' | 'Requests' | 'Token' | 'Explain' | 'Metrics'): Locator =>
+  tab = (name: 'Results' | 'Requests' | 'Token' | 'Explain'): Locator =>
     this.frame.getByRole('tab', { name, exact: true });
 
   region = (name: string): Locator => this.frame.getByRole('region', { name, exact: true });

@@ -425,41 +425,21 @@ describe.skipIf(noBrowser)('the panel', () => {
     await expect.poll(() => rows.getAttribute('aria-selected')).toBe('true');
   });
 
-  it('has a tab of metrics once some were read, by keyboard too, and copies and opens them', async () => {
+  it('wraps around the tabs with the arrow keys, and leaves Token when a list starts', async () => {
     await open();
-    const tab = (name: string) => panel.page.getByRole('tab', { name });
-    expect(await tab('Metrics').count()).toBe(0);
-    await tab('Token').click();
-    await panel.page.keyboard.press('ArrowRight');
-    await expect.poll(() => tab('Results').getAttribute('aria-selected')).toBe('true');
-    panel.host.notify('metrics', data.metrics);
-    await expect.poll(() => tab('Metrics').getAttribute('aria-selected')).toBe('true');
-    const pods = panel.page.getByRole('row', { name: /^pods/ });
-    expect(await pods.getByRole('cell').allInnerTexts()).toEqual([
-      '240',
-      '3,048,000',
-      '127',
-      'selector death spiral',
-    ]);
-    await says('pods: A selector death spiral');
-    await panel.button('Copy as CSV').click();
-    await expect.poll(() => panel.host.called('copy')).toHaveLength(1);
-    expect(panel.host.called('copy')[0]).toMatchObject({ what: 'the table as CSV' });
-    await panel.button('Open as text').click();
-    await expect
-      .poll(() => panel.host.called('openMetricsText'))
-      .toEqual([{ name: 'now.txt', text: 'all of it as text' }]);
-    await tab('Metrics').focus();
-    await panel.page.keyboard.press('ArrowRight');
-    await expect.poll(() => tab('Results').getAttribute('aria-selected')).toBe('true');
-    await panel.page.keyboard.press('End');
-    await expect.poll(() => tab('Metrics').getAttribute('aria-selected')).toBe('true');
+    const selected = () => panel.page.getByRole('tab', { selected: true }).innerText();
+    await panel.tab('Token').click();
+    for (const [key, tab] of [
+      ['ArrowRight', 'Results'],
+      ['ArrowLeft', 'Token'],
+      ['Home', 'Results'],
+      ['End', 'Token'],
+    ] as const) {
+      await panel.page.keyboard.press(key);
+      await expect.poll(selected).toBe(tab);
+    }
     await panel.run();
-    await expect.poll(() => tab('Results').getAttribute('aria-selected')).toBe('true');
-    await panel.button('Next page').waitFor();
-    // What can be done with the rows of a list is not offered for metrics.
-    await tab('Metrics').click();
-    await expect.poll(() => panel.page.locator('.footer').isVisible()).toBe(false);
+    await expect.poll(selected).toBe('Results');
   });
 
   it('inspects a token, edits its fields, and uses it', async () => {

@@ -23,7 +23,7 @@ interface AxeResult {
 /** Together they show every part of the page. Themes differ in nothing but colors, checked here in all. */
 const inAllThemes = new Set([
   ...['not-connected', 'watch-cache', 'problem', 'done', 'row-active', 'export-menu', 'trouble'],
-  ...['many-round-trips', 'expired', 'token-refused', 'explain-held', 'metrics', 'history'],
+  ...['many-round-trips', 'expired', 'token-refused', 'explain-held', 'history'],
   ...['label-suggestions', 'label-typo', 'why', 'context-requests', 'pasted-context'],
 ]);
 

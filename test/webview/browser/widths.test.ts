@@ -2,13 +2,12 @@
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { launch, noBrowser, openPanel, root, type Panel } from '../support/browser';
-import * as data from '../support/data';
 import { states } from '../support/states';
 import { themes } from '../support/themes';
 
 /** Only tables may scroll sideways. */
 function overflowing(): string[] {
-  const parts = 'main, .grid, .tab-panel, .explain-tab, .token-tab, .metrics-tab, .chart-box';
+  const parts = 'main, .grid, .tab-panel, .explain-tab, .token-tab, .chart-box';
   return Array.from(document.querySelectorAll(parts))
     .filter(({ scrollWidth, clientWidth }) => scrollWidth > clientWidth)
     .map(({ className, tagName }) => className || tagName);
@@ -38,10 +37,9 @@ it.skipIf(noBrowser)('fits every tab into the width of the panel', async () => {
   onTestFinished(() => browser.close());
   const panel = await openPanel(browser);
   await states.find(({ name }) => name === 'explain-held')!.reach(panel);
-  panel.host.notify('metrics', data.metrics);
   panel.host.notify('inspectToken', { text: 'eyJ2' });
   await panel.page.locator('.verdict').waitFor();
-  for (const tab of ['Token', 'Metrics', 'Explain', 'Requests', 'Results']) {
+  for (const tab of ['Token', 'Explain', 'Requests', 'Results']) {
     await panel.tab(tab).click();
     await checkWidths(panel, tab);
   }

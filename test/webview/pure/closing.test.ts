@@ -35,7 +35,6 @@ const listeners = {
   listEvents: ignore,
   history: ignore,
   inspectToken: ignore,
-  metrics: ignore,
   explainAnew: ignore,
   explainQuery: ignore,
   runQuery: ignore,

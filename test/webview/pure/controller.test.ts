@@ -25,7 +25,6 @@ async function started(prepare: (host: ScriptedHost) => void = () => undefined) 
     history: nothing,
     watchCaches: nothing,
     inspectToken: nothing,
-    metrics: nothing,
     explainAnew: nothing,
     explainQuery: nothing,
     runQuery: nothing,

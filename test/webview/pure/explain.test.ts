@@ -39,7 +39,6 @@ async function started(
     connections: nothing,
     serverGone: nothing,
     trusted: nothing,
-    metrics: nothing,
     explainAnew: () => {
       controller.explainer.again();
     },

@@ -65,7 +65,6 @@ export class ScriptedHost {
       decodeToken: ({ text }) => Promise.resolve(data.tokenFacts(text)),
       encodeToken: ({ start }) => Promise.resolve(data.tokenFacts(start)),
       copy: nothing,
-      openMetricsText: nothing,
       export: () => Promise.resolve({ saved: true }),
       showLog: nothing,
       manageTrust: nothing,

@@ -12,6 +12,7 @@ export interface ReportPage {
   readonly faults: readonly string[];
   /** The kinds of the actions that the page has sent. */
   readonly sent: () => Promise<string[]>;
+  readonly lastSent: () => Promise<unknown>;
   readonly show: (report: unknown, state?: ReportStatus['state'], text?: string) => Promise<void>;
 }
 
@@ -38,7 +39,7 @@ export async function openReportPage(browser: Browser, kind: string): Promise<Re
     return route.fulfill({ path: join(root, 'dist/webview', kind, pathname) });
   });
   await page.addInitScript(
-    'sent = []; acquireVsCodeApi = () => ({ postMessage: ({ kind }) => sent.push(kind) })',
+    'sent = []; acquireVsCodeApi = () => ({ postMessage: (action) => sent.push(action) })',
   );
   await page.goto(origin);
   await applyTheme(page, 'dark');
@@ -56,5 +57,6 @@ export async function openReportPage(browser: Browser, kind: string): Promise<Re
         { kind: 'status', state, text },
       ],
     );
-  return { page, faults, show, sent: () => page.evaluate<string[]>('sent') };
+  const sent = () => page.evaluate<string[]>('sent.map(({ kind }) => kind)');
+  return { page, faults, show, sent, lastSent: () => page.evaluate('sent.at(-1)') };
 }

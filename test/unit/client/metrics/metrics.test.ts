@@ -1,8 +1,10 @@
 /** What is asked of a person, and what of it goes to the language server. */
 import { beforeEach, describe, expect, it, vi } from 'vitest';
+import type { Uri } from 'vscode';
 import { Metrics } from '../../../../client/metrics/metrics';
+import type { ReportSession, ReportTab } from '../../../../client/reports/reportSession';
 import { LONGEST_PART } from '../../../../server/protocol/names';
-import { FakeServer, FakeSource } from '../support';
+import { FakeServer } from '../support';
 
 class FakeUri {
   constructor(
@@ -12,6 +14,9 @@ class FakeUri {
   get fsPath(): string {
     return this.path;
   }
+  toString(): string {
+    return `${this.scheme}:${this.path}`;
+  }
 }
 
 interface FakeWindow {
@@ -20,6 +25,7 @@ interface FakeWindow {
   dialogs: unknown[][];
   clipboard: string;
   opened: { uri: string; text: string }[];
+  pageKeys: string[];
 }
 
 const vscode = vi.hoisted<FakeWindow>(() => ({
@@ -28,9 +34,27 @@ const vscode = vi.hoisted<FakeWindow>(() => ({
   dialogs: [],
   clipboard: '',
   opened: [],
+  pageKeys: [],
 }));
 
-vi.mock('vscode', () => {
+vi.mock('../../../../client/reports/reportPages', () => ({
+  ReportPages: class {
+    readonly show;
+    constructor(
+      _extension: unknown,
+      _kind: string,
+      create: (subject: unknown, tab: ReportTab<unknown>) => ReportSession<unknown>,
+    ) {
+      this.show = (subject: unknown, key: string) => {
+        vscode.pageKeys.push(key);
+        return create(subject, { post: vi.fn(), close: vi.fn() }).refresh();
+      };
+    }
+  },
+}));
+
+vi.mock('vscode', async () => {
+  const { FakeSource } = await import('../support');
   const nothing = { dispose: () => undefined };
   const providers: { provideTextDocumentContent: (uri: unknown) => string }[] = [];
   const Uri = {
@@ -49,12 +73,12 @@ vi.mock('vscode', () => {
       dispose = () => undefined;
     },
     ViewColumn: { Beside: -2 },
-    ProgressLocation: { Notification: 15 },
+    CancellationTokenSource: FakeSource,
     env: { clipboard: { readText: () => Promise.resolve(vscode.clipboard) } },
     languages: { registerHoverProvider: () => nothing },
     workspace: {
-      registerTextDocumentContentProvider: (_: string, provider: (typeof providers)[0]) => {
-        providers.push(provider);
+      registerTextDocumentContentProvider: (scheme: string, provider: (typeof providers)[0]) => {
+        if (scheme === 'etcd-list-metrics') providers.push(provider);
         return nothing;
       },
       onDidCloseTextDocument: () => nothing,
@@ -74,8 +98,6 @@ vi.mock('vscode', () => {
       showQuickPick: (items: { label: string }[]) =>
         Promise.resolve(items.find(({ label }) => label.includes(vscode.picked))),
       showOpenDialog: () => Promise.resolve(vscode.dialogs.shift()),
-      withProgress: (_: unknown, work: (progress: object, token: object) => unknown) =>
-        work({ report: () => undefined }, new FakeSource().token),
     },
   };
 });
@@ -88,20 +110,28 @@ function setup() {
     'etcdList/scrapePart': () => null,
     'etcdList/readMetrics': () => ({ name: 'read' }),
   });
-  const showMetrics = vi.fn();
-  const metrics = new Metrics(server, { showMetrics }, () => undefined);
+  const connections = { ensureOpen: vi.fn(), nameOf: vi.fn() };
+  const parts = { lsp: server, connections, panel: { explainQuery: vi.fn() } };
+  const metrics = new Metrics({} as Uri, parts, () => undefined);
   const asked = (method: string) =>
     server.asked.filter((each) => each.method === method).map(({ params }) => params);
-  return { metrics, server, showMetrics, asked };
+  return { metrics, server, asked };
 }
 
 beforeEach(() => {
-  Object.assign(vscode, { editor: undefined, picked: '', dialogs: [], clipboard: '', opened: [] });
+  Object.assign(vscode, {
+    editor: undefined,
+    picked: '',
+    dialogs: [],
+    clipboard: '',
+    opened: [],
+    pageKeys: [],
+  });
 });
 
 describe('metrics that are read', () => {
   it('come from a file that the server reads, where the document is on disk as it stands', async () => {
-    const { metrics, showMetrics, asked } = setup();
+    const { metrics, asked } = setup();
     vscode.editor = { document: { uri: file('/a/now.txt'), isDirty: false } };
     vscode.picked = 'now.txt';
     await metrics.readTexts(undefined);
@@ -109,12 +139,10 @@ describe('metrics that are read', () => {
       {
         older: [],
         newer: [{ kind: 'file', path: '/a/now.txt' }],
-        sort: 'fetched',
         byServer: false,
       },
     ]);
     expect(asked('etcdList/scrapePart')).toEqual([]);
-    expect(showMetrics).toHaveBeenCalledWith({ name: 'read' });
   });
 
   it('go in parts where the document was changed', async () => {
@@ -160,6 +188,14 @@ describe('metrics that are read', () => {
     expect(asked('etcdList/readMetrics')).toMatchObject([
       { older: [{ path: '/old' }], newer: [{ path: '/new' }] },
     ]);
+  });
+
+  it('share a page only if they are the same files or the same text', async () => {
+    const { metrics } = setup();
+    for (const path of ['/a/now', '/a/now', '/b/now']) await metrics.readTexts(file(path));
+    vscode.picked = 'Clipboard';
+    for (vscode.clipboard of ['one', 'two']) await metrics.readTexts(undefined);
+    expect(vscode.pageKeys.map((key) => vscode.pageKeys.indexOf(key))).toEqual([0, 0, 2, 3, 4]);
   });
 
   it('are nothing when a question is closed', async () => {

@@ -1,0 +1,142 @@
+/** Reads an API server's metrics for the metrics page, and runs the page's actions. */
+import { commands as vscodeCommands, env, window } from 'vscode';
+import type { CancellationToken } from 'vscode';
+import { csvText } from '../../server/common/text/csv';
+import { plainText } from '../../server/common/text/escape';
+import {
+  MetricsAction,
+  type MetricsPageReport,
+  type MetricsTable,
+  type ScrapeSource,
+} from '../../server/protocol/metrics';
+import { commands } from '../../server/protocol/names';
+import { fits } from '../../server/protocol/schema';
+import type { SourceId } from '../../server/protocol/sources';
+import type { Connections } from '../connections/connections';
+import { listOf } from '../explorer/nodes';
+import type { LspCaller } from '../lsp/lspClient';
+import type { ListPanel } from '../panel/listPanel';
+import type { ResultDocuments } from '../queries/resultDocuments';
+import { ReportSession, type ReportTab } from '../reports/reportSession';
+import type { ChosenTexts } from './choice';
+import { chosenName, handOver, type ChosenText } from './sources';
+
+export type MetricsSubject = ChosenTexts | { readonly context: SourceId };
+
+export interface MetricsSetup {
+  readonly lsp: LspCaller;
+  readonly connections: Pick<Connections, 'ensureOpen' | 'nameOf'>;
+  readonly panel: Pick<ListPanel, 'explainQuery'>;
+  readonly texts: Pick<ResultDocuments, 'open'>;
+}
+
+const MESSAGE_MS = 3000;
+
+export class MetricsSession extends ReportSession<MetricsPageReport> {
+  private readonly name: string;
+
+  constructor(
+    private readonly subject: MetricsSubject,
+    private readonly setup: MetricsSetup,
+    tab: ReportTab<MetricsPageReport>,
+  ) {
+    const name = plainText(
+      'context' in subject ? setup.connections.nameOf(subject.context) : scrapeNames(subject),
+    );
+    super(`API server metrics: ${name}`, tab);
+    this.name = name;
+  }
+
+  refresh(): Promise<void> {
+    const { subject } = this;
+    return 'context' in subject ? this.readContext(subject.context, 0) : this.readTexts(subject);
+  }
+
+  protected async act(message: unknown): Promise<void> {
+    if (!fits(MetricsAction, message) || this.report === null) return;
+    try {
+      await this.perform(message, this.report);
+    } catch (error) {
+      this.showFailure(error);
+    }
+  }
+
+  private async perform(action: MetricsAction, report: MetricsPageReport): Promise<void> {
+    const { subject, setup } = this;
+    switch (action.kind) {
+      case 'measure':
+        if ('context' in subject) await this.readContext(subject.context, action.seconds);
+        return;
+      case 'list':
+        return this.list(action.resource, report);
+      case 'openText':
+        await setup.texts.open(`etcd-list:/${encodeURIComponent(this.name)}`, report.text);
+        return;
+      case 'copyTable':
+        return copyTable(report.tables[action.table]);
+    }
+  }
+
+  private readContext({ id }: SourceId, seconds: number): Promise<void> {
+    const text =
+      seconds === 0
+        ? `Reading the metrics of ${this.name}…`
+        : `Measuring the next ${seconds} seconds on ${this.name}…`;
+    return this.run(text, async ({ token, show }) => {
+      const params = { context: id, name: this.name, seconds };
+      const read = await this.setup.lsp.request('etcdList/contextMetrics', params, token);
+      if (token.isCancellationRequested) return;
+      show({ ...read, origin: seconds === 0 ? 'context' : 'measurement' });
+    });
+  }
+
+  private readTexts({ older, newer }: ChosenTexts): Promise<void> {
+    return this.run(`Reading ${this.name}…`, async ({ token, show }) => {
+      const params = {
+        older: await this.handOverAll(older, token),
+        newer: await this.handOverAll(newer, token),
+        byServer: false,
+      };
+      const read = await this.setup.lsp.request('etcdList/readMetrics', params, token);
+      if (token.isCancellationRequested) return;
+      show({ ...read, origin: newer.some(({ kind }) => kind === 'file') ? 'file' : 'text' });
+    });
+  }
+
+  private async handOverAll(
+    texts: readonly ChosenText[],
+    token: CancellationToken,
+  ): Promise<ScrapeSource[]> {
+    const sources: ScrapeSource[] = [];
+    for (const text of texts) sources.push(await handOver(text, this.setup.lsp, token));
+    return sources;
+  }
+
+  /** A scrape does not say which connection it belongs to, so its list is explained and not run. */
+  private async list(resource: string, { resources }: MetricsPageReport): Promise<void> {
+    const { subject, setup } = this;
+    const objects = { resource, namespace: '', labelSelector: '', fieldSelector: '' };
+    if ('context' in subject) {
+      await setup.connections.ensureOpen(subject.context);
+      await vscodeCommands.executeCommand(commands.listSelected, objects);
+      return;
+    }
+    const stored = resources.find((row) => row.resource === resource)?.stored ?? null;
+    const counts = stored !== null && { counts: { keys: String(stored) } };
+    setup.panel.explainQuery({ query: listOf(objects), ...counts });
+  }
+}
+
+function scrapeNames({ newer }: ChosenTexts): string {
+  const names = newer.map(chosenName);
+  return names.length > 2 ? `${names[0]} and ${names.length - 1} more` : names.join(' and ');
+}
+
+/** Unknown values become empty cells. */
+async function copyTable(table: MetricsTable | undefined): Promise<void> {
+  if (table === undefined) return;
+  const headers = table.columns.map(({ header }) => header);
+  const rows = table.rows.map(({ values }) => values);
+  await env.clipboard.writeText(csvText(headers, rows, { keepControls: true }));
+  window.setStatusBarMessage('Copied the table as CSV', MESSAGE_MS);
+}
