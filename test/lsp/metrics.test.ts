@@ -206,7 +206,7 @@ describe('scrapes', () => {
 
   it('of tens of megabytes hold up nobody, and stop on request', async () => {
     const client = await server.start();
-    const line = `apiserver_request_total{verb="LIST",resource="r",code="200"} 1\n`;
+    const line = `apiserver_request_total{verb="POST",resource="r",code="200"} 1\n`;
     const large = join(dir, 'large.txt');
     writeFileSync(large, `${line.repeat(600_000)}${text('1.37.txt')}`);
     let asked = 0;

@@ -37,7 +37,8 @@ it('etcd-list --version and errors load no package but the parser of arguments',
   expect(packagesOf('server/cli/main.ts')).toEqual(['commander']);
   expect(packagesOf('server/cli/main.ts', 'server/cli/reportError.ts')).toEqual(few);
   expect(command('token')).toEqual(['commander']);
-  expect(command('metrics')).toEqual(few);
+  // The cost model knows the resources, and with them their decoders.
+  expect(command('metrics')).toEqual(['cborg', ...few]);
 });
 
 it('lint loads YAML as well', () => {

@@ -1,7 +1,7 @@
 /** The arguments of `metrics`, and the flag `--metrics`. */
 import type { Command } from 'commander';
 import { cellText } from '../../common/text/escape';
-import { SORTS } from '../../reports/metrics/report';
+import { SORTS } from '../../reports/metrics/sorts';
 import { usageError } from '../exit';
 import { parseCount, parseDuration } from '../quantities';
 import { oneOf } from './choice';

@@ -3,7 +3,7 @@ import type { CacheGates } from '../../store/cache/serving';
 import type { WayName } from '../../reports/compare/model';
 import type { StoredKeys } from '../../reports/explain/estimateModel';
 import type { DiagnosticCode, Severity } from '../../language/diagnostics';
-import type { Sort } from '../../reports/metrics/report';
+import type { Sort } from '../../reports/metrics/sorts';
 import type { ListRequest } from '../../lists/request';
 import type { FeatureGates, StreamMode } from '../../store/interfaces';
 import type { ConnectionFlags } from './connection';

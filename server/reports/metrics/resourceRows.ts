@@ -2,7 +2,7 @@
 import { added, type Sum } from '../../metrics/scrape/listCounts';
 import { isAnyPositive, type ResourceLoad } from '../../metrics/scrape/resourceLoads';
 import type { Finding } from './findings';
-import type { Sort } from './report';
+import type { Sort } from './sorts';
 import { ratio } from './verdict';
 
 /** Without the server's own reads. Undefined is unknown, never zero. */
