@@ -50,7 +50,9 @@ function summary({ groups, requests, from, to }: AuditReport): string {
   const minutes = from === undefined || to === undefined ? 0 : (to - from) / 60_000;
   const time = minutes < 1 ? '' : ` in ${counted(Math.round(minutes), 'minute')}`;
   const costs = groups.some(({ keys }) => keys !== undefined);
-  const mark = costs ? ' Keys and bytes are estimates; with a selector, the worst case.' : '';
+  const mark = costs
+    ? ' Keys and bytes are estimates; for a single page with a selector, the worst case.'
+    : '';
   return `${counted(requests, 'request')}${time}, ${thousands(toEtcd)} of them to etcd.${mark}`;
 }
 

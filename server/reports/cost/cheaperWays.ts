@@ -55,13 +55,23 @@ function savingText(before: RequestCost, after: RequestCost): string | undefined
   const scanned = saved(before.scanned, after.scanned);
   const bytes = saved(before.sent.json, after.sent.json);
   const hasFewer = saved(before.sent.objects, after.sent.objects) !== undefined;
-  const most = before.isWorstCase ? 'up to ' : '';
   const parts = [
-    keys !== undefined && `${most}${counted(keys, 'key')} from etcd`,
+    keys !== undefined && `${counted(keys, 'key')} from etcd`,
     scanned !== undefined && counted(scanned, 'scanned object'),
     bytes !== undefined && hasFewer && `${bytesText(bytes)} sent`,
   ].filter((part) => part !== false);
-  return parts.length === 0 ? undefined : parts.join(', ');
+  return parts.length === 0 ? undefined : hedge(before, after) + parts.join(', ');
+}
+
+/** A saving is not exact if it rests on a worst case, or on an average namespace or node. */
+function hedge(before: RequestCost, after: RequestCost): string {
+  if (before.isWorstCase) return 'up to ';
+  const counts = [before, after].flatMap(({ etcd, scanned, sent }) => [
+    etcd.keys,
+    scanned,
+    sent.objects,
+  ]);
+  return counts.some((count) => count?.low !== count?.high) ? 'about ' : '';
 }
 
 function watchFromVersion(from: Asked): CheaperWay | undefined {

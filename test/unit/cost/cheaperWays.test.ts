@@ -25,8 +25,8 @@ describe('cheaper ways', () => {
     const ways = cheaperWays(asked('pods?limit=500', WALK), server('1.31'), known);
     expect(ways.map(({ saves }) => saves)).toEqual([
       '1,500 keys from etcd',
-      '1,500 keys from etcd, 1,900 scanned objects, 5.7 MB sent',
-      '1,500 keys from etcd, 1,800 scanned objects, 5.4 MB sent',
+      'about 1,500 keys from etcd, 1,900 scanned objects, 5.7 MB sent',
+      'about 1,500 keys from etcd, 1,800 scanned objects, 5.4 MB sent',
       'about 2.6 MB sent',
       'about 2.2 MB sent',
     ]);
