@@ -181,14 +181,6 @@ export class Connections {
     }
   }
 
-  names(): readonly string[] {
-    return this.sources().flatMap(({ source }) => (source.kind === 'etcd' ? [source.id] : []));
-  }
-
-  connect(name: string, root?: string, token?: CancellationToken): Promise<ConnectionStatus> {
-    return this.open({ kind: 'etcd', id: name }, root, token);
-  }
-
   /** Needs no trust: nothing of it comes from the workspace. */
   connectDemo(token?: CancellationToken): Promise<ConnectionStatus> {
     const pods = this.setup.settings.read().demoPods;
