@@ -81,7 +81,7 @@ function expiredText(failure: Failure, hint: ContinueHint | undefined): string |
   const { upstream, continueToken: token } = failure;
   if (upstream === undefined) return undefined;
   const gone = `410 Expired: ${upstream}`;
-  if (token === undefined) return `${gone}\n${REMEDIES.startAgain}`;
+  if (token === undefined) return `${gone}\nthis revision is compacted: ${REMEDIES.startAgain}`;
   const onward = hint
     ? `\nto continue at the latest revision (objects may be missing or repeated): ${hint(token)}`
     : '';

@@ -40,7 +40,8 @@ export const REMEDIES: Remedies = {
 /** A snapshot has no entry in etcdList.connections. */
 const SNAPSHOT_REMEDIES: Remedies = {
   ...REMEDIES,
-  addEncryptionConfig: 'Run etcd-list with --snapshot and --encryption-config',
+  addEncryptionConfig:
+    'Choose Edit connection on the snapshot, and set its EncryptionConfiguration',
   root: { ...REMEDIES.root, otherwise: 'Check that this is the snapshot of a Kubernetes cluster.' },
 };
 

@@ -84,7 +84,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await panel.run({ labels: 'app=nginx', limit: '200' });
     const found = await says(panel, /Filled in from this run/);
     expect(found).toMatch(
-      /^Only 1 % of the 19,901 Pods checked match app=nginx, .* twice as large .* Would an API server read etcd for this list\? Rarely\./,
+      /^Only 1 % of the 19,901 Pods checked match app=nginx, .* up to the cap of 10,000 keys.* Would an API server read etcd for this list\? Rarely\./,
     );
     await says(panel, /20,000 keys of about 2\.7 kB/);
   });

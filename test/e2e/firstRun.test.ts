@@ -23,14 +23,18 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await code.screenshot('connected');
   });
 
-  it('shows pages of 100 to 6,400 keys and the exact totals of a list with 1 % matches', async () => {
+  it('shows pages of 100 to 6,400 keys and the exact totals of a list with 1 % matches', async ({
+    task,
+  }) => {
     // The palette offers this only while the side bar is open, so not at a second try.
     if (await workbench().page.locator('.part.sidebar').isVisible())
       await workbench().palette('View: Close Primary Side Bar');
     const panel = await ListPanel.find(workbench());
-    await panel.follow('List pods');
+    // A second try finds the rows of the first in place of the button.
+    await panel.follow(task.result?.retryCount ? 'Run' : 'List pods');
     // Without a click.
     const bars = panel.frame.locator('.chart-box .bar');
+    await bars.nth(6).locator('.matches', { hasText: '37+' }).waitFor();
     expect((await bars.locator('.size').allTextContents()).join(' ')).toBe(
       '100 200 400 800 1,600 3,200 6,400',
     );
@@ -39,7 +43,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
       .evaluateAll((all) => all.map((bar) => bar.getBoundingClientRect().height));
     expect(heights.slice(1).every((height, i) => height >= heights[i]! + 3)).toBe(true);
     expect(await panel.totalsText()).toMatch(
-      /^100 Pods took 7 requests · 12,700 keys read · [\d.]+ MB · [\d.]+ m?s Evaluated 9,901 objects Keys read per object returned 127 Largest reply [\d.]+ MB With fixed pages 100 requests Read as pages Revision \d+$/,
+      /^100 Pods took 7 requests · 12,700 keys read · [\d.]+ MB · [\d.,]+ m?s Evaluated 9,901 objects Keys read per object returned 127 Largest reply [\d.]+ MB With fixed pages 100 requests Read as pages Revision \d+$/,
     );
     expect(await panel.askedText()).toBe('pods -l app=nginx limit 100 · demo');
     expect(await panel.footer.innerText()).toContain('100 rows · more available');

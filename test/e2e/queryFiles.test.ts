@@ -18,7 +18,7 @@ kubectl get nodes
 
 const files = { 'pods.etcdlist': queries };
 const settings = { 'etcdList.demoPods': 2000 };
-const receipt = /^Run \| Explain \| \d+ requests? · [\d,]+ keys → 3 · [\d.]+ m?s · \d\d:\d\d$/;
+const receipt = /^Run \| Explain \| \d+ requests? · [\d,]+ keys → 3 · [\d.,]+ m?s · \d\d:\d\d$/;
 
 /** Lenses of the file that is in front, one text a line above a query. */
 async function lensLines(code: Workbench): Promise<string[]> {
