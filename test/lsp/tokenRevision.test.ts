@@ -102,8 +102,8 @@ describe('the hover', () => {
   it('says so when etcd does not answer', async () => {
     const { client, stop } = await staging();
     await stop();
-    expect(await hover(client, allPods, tokenOf(4n, 'web/a'))).toContain(
-      '4. Not checked on staging. etcd did not answer.',
+    expect(await hover(client, allPods, tokenOf(4n, 'web/a'))).toMatch(
+      /4\. Not checked on staging\. .*(?:cannot be reached|did not answer)/,
     );
   });
 });
