@@ -39,6 +39,7 @@ export class SnapshotReader implements EtcdReader {
   readonly byteBudget: number;
 
   private readonly turns: Turns;
+  private isClosed = false;
 
   constructor(private readonly source: SnapshotSource) {
     this.turns = new Turns(source.clock);
@@ -107,7 +108,8 @@ export class SnapshotReader implements EtcdReader {
   }
 
   close(): void {
-    closeSync(this.source.fd);
+    if (!this.isClosed) closeSync(this.source.fd);
+    this.isClosed = true;
   }
 
   /** Reads are synchronous, so they would never notice an abort without this. */
@@ -160,6 +162,8 @@ export class SnapshotReader implements EtcdReader {
   }
 
   private valueAt({ offset, length }: StoredPlace): KeyValue {
+    // The number of a closed descriptor may belong to another file by now.
+    if (this.isClosed) throw this.error('the file was closed').with({ code: 'cancelled' });
     const bytes = new Uint8Array(length);
     if (readSync(this.source.fd, bytes, 0, length, offset) < length) {
       throw this.error('the file changed while it was read');

@@ -56,6 +56,16 @@ describe('a snapshot', () => {
     tight.close();
   });
 
+  it('that is closed leaves the file that got its descriptor alone', async () => {
+    const closed = await open(file);
+    closed.close();
+    const next = await open(file);
+    await expect(closed.range(registry)).rejects.toMatchObject({ code: 'cancelled' });
+    closed.close();
+    expect((await next.range(registry)).kvs).toHaveLength(3);
+    next.close();
+  });
+
   it('that is damaged is read or refused, and never read for ever', async () => {
     const damaged = join(folder, 'damaged.db');
     const change = fc.record({
