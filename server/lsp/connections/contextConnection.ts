@@ -1,6 +1,6 @@
 /** An open kubeconfig context: whether its API server answers, its version, and whether it streams. */
 import { getJson, textAt } from '../../sources/apiServer/apiPath';
-import { StatusError } from '../../sources/apiServer/client/errors';
+import { ClusterError, StatusError } from '../../sources/apiServer/client/errors';
 import { plainMessage } from '../../notices/failureText';
 import type { Outage, OutageCause, ProbeCause, RangeStreamAnswer } from '../../protocol/status';
 import type { ApiServerSource } from '../../sources/apiServer/apiServerSource';
@@ -16,6 +16,10 @@ const unknown = (reason: string): ServerStreaming => ({
   rangeStream: { answer: 'unknown', reason },
   evidence: reason,
 });
+
+/** Retrying after a login that waited in vain would start its plugin, and a browser, without end. */
+export const isOutage = (error: unknown): boolean =>
+  isUnreachable(error) && !(error instanceof ClusterError && error.duringLogin);
 
 export class ContextConnection extends OpenConnection {
   private readonly server: ApiServerSource;
@@ -39,7 +43,7 @@ export class ContextConnection extends OpenConnection {
     await this.readVersion(signal);
     this.server.onRequestEnded = (error) => {
       // One failed request proves nothing: a large list may just have taken too long.
-      if (isUnreachable(error) !== (this.outage !== undefined)) void this.check('request');
+      if (isOutage(error) !== (this.outage !== undefined)) void this.check('request');
     };
   }
 
@@ -98,7 +102,7 @@ export class ContextConnection extends OpenConnection {
     this.isChecking = false;
     if (this.closed.aborted) return;
     const before = this.outage;
-    if (isUnreachable(error)) {
+    if (isOutage(error)) {
       const reason = failureOf(error).sentence;
       this.outage = { since: this.clock.now(), cause, ...before, reason };
       this.retryTimer = setTimeout(() => void this.check('probe'), RETRY_MS).unref();

@@ -16,6 +16,7 @@ import {
 import { Deadline } from '../../../server/sources/apiServer/client/deadline';
 import type { GetOptions } from '../../../server/sources/apiServer/client/kubectl';
 import { systemClock } from '../../../server/common/clock';
+import { isOutage } from '../../../server/lsp/connections/contextConnection';
 import { certificatesMissing, makeCertificates } from '../../support/certificates';
 import {
   kubeconfigText,
@@ -624,6 +625,22 @@ describe.skipIf(certificatesMissing())('over TLS', () => {
     plugin({}, 'exec /bin/sleep 600');
     await serveTls({ exec });
     await expect(open({ timeout: limit(200) })()).rejects.toThrow('did not finish in 200');
+  });
+
+  it('takes a silent server for an outage, but not a plugin that waits', async () => {
+    const runs = plugin({}, 'exec /bin/sleep 600');
+    let wasAsked = false;
+    const isDown = async (user: object, hasStalled: () => boolean): Promise<unknown> => {
+      await serveTls(user, () => (wasAsked = true));
+      vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true });
+      const result = open({ timeout: limit(600_000) })().catch(isOutage);
+      await waitFor(() => hasStalled() || undefined);
+      vi.advanceTimersByTime(600_000);
+      vi.useRealTimers();
+      return result;
+    };
+    expect(await isDown({ exec }, () => runs().length > 0)).toBe(false);
+    expect(await isDown({ token: 'a' }, () => wasAsked)).toBe(true);
   });
 
   function tunnel(socket: Socket, port: number): void {

@@ -43,6 +43,8 @@ export class Programs {
 export interface Call {
   readonly deadline: Deadline;
   readonly programs: Programs;
+  /** Stays set if the login did not succeed. */
+  isLoggingIn: boolean;
 }
 
 interface Run<T> {

@@ -42,6 +42,7 @@ export interface ClientOptions extends CallOptions {
 class TimedCall implements Call {
   readonly deadline: Deadline;
   readonly programs: Programs;
+  isLoggingIn = false;
   private readonly timeout: Limit;
 
   constructor(
@@ -60,7 +61,7 @@ class TimedCall implements Call {
     const { value, text, advice } = this.timeout;
     return new ClusterError(
       `reading ${what} did not finish in ${text}${this.programs.details}. ${advice}`,
-      { kind: 'timeout', timeoutMs: value },
+      { kind: 'timeout', timeoutMs: value, duringLogin: this.isLoggingIn },
     );
   }
 }

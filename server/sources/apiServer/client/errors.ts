@@ -9,6 +9,7 @@ export type ClusterErrorKind =
 export interface ClusterErrorOptions extends ErrorOptions {
   readonly kind?: ClusterErrorKind;
   readonly timeoutMs?: number;
+  readonly duringLogin?: boolean;
   readonly byteBudget?: number;
 }
 
@@ -18,6 +19,8 @@ export class ClusterError extends Error {
   readonly kind: ClusterErrorKind;
   /** Set for the kind `timeout`. */
   readonly timeoutMs: number | undefined;
+  /** The time ran out in a login, before the server was asked. */
+  readonly duringLogin: boolean;
   /** In bytes. Set for the kind `overBudget`. */
   readonly byteBudget: number | undefined;
 
@@ -25,6 +28,7 @@ export class ClusterError extends Error {
     super(message, options);
     this.kind = options.kind ?? 'other';
     this.timeoutMs = options.timeoutMs;
+    this.duringLogin = options.duringLogin ?? false;
     this.byteBudget = options.byteBudget;
   }
 }

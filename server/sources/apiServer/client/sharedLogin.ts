@@ -31,7 +31,10 @@ export class SharedLogin {
     if (this.failure !== undefined && this.isPaused) throw this.failure;
     if (canPrompt) call.deadline.pause();
     try {
-      return await this.renewal.join(call);
+      call.isLoggingIn = true;
+      const login = await this.renewal.join(call);
+      call.isLoggingIn = false;
+      return login;
     } finally {
       call.deadline.resume();
     }
