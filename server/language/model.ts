@@ -14,6 +14,14 @@ export interface SelectorTarget {
   readonly resource: string | undefined;
   /** Undefined for all namespaces, or if unknown. */
   readonly namespace: string | undefined;
+  /** Absent for the cluster that is open. */
+  readonly cluster?: NamedCluster;
+}
+
+/** The values of `--context` and, if it is given with it, `--kubeconfig`. */
+export interface NamedCluster {
+  readonly context: string;
+  readonly kubeconfig?: string;
 }
 
 /** One requirement with its position in the document. */

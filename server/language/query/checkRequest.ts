@@ -84,7 +84,7 @@ export function checkRequest(parsed: ParsedRequest, context: CheckContext): Chec
   if (isTrue(parsed.options.get('watch')))
     append(diagnostics, watchDiagnostics(parsed, diagnostics));
   const fieldSelector = name ?? optionText(parsed.options, 'fieldSelector');
-  const from = selectorTarget(target, namespace);
+  const from = selectorTarget(parsed, target, namespace);
   const written =
     target &&
     source &&
@@ -133,10 +133,15 @@ function selectorInfo(
   };
 }
 
-function selectorTarget(target: ResolvedResource | undefined, namespace: string): SelectorTarget {
+function selectorTarget(
+  { cluster }: ParsedRequest,
+  target: ResolvedResource | undefined,
+  namespace: string,
+): SelectorTarget {
   return {
     resource: target?.target.resource,
     namespace: namespace === '' ? target?.target.namespace : namespace,
+    ...(cluster && { cluster }),
   };
 }
 

@@ -21,7 +21,7 @@ import { verbatimText, documentSpan } from '../text/mappedText';
 import { MATCH_CHOICES, STREAM_CHOICES } from './choices';
 import type { SemanticToken, SemanticTokenType } from './model';
 import type { RequestOptions, WordAtCursor, OptionValue } from './parsedRequest';
-import type { NamedCluster } from './model';
+import type { NamedCluster } from '../model';
 import { referenceEncoding } from './references';
 
 /** A command of which the first words are known. */

@@ -1,7 +1,7 @@
 /** Queries as plain data with UTF-16 offsets. */
 import type { Filters } from '../../common/listFilters';
 import type { Span } from '../../kube/selectors';
-import type { DocumentAnalysis, CompletionContext, SelectorInfo } from '../model';
+import type { DocumentAnalysis, CompletionContext, NamedCluster, SelectorInfo } from '../model';
 import type { Edit, CodeAction } from '../diagnostics';
 
 /** How a query is written. */
@@ -35,12 +35,6 @@ export interface QueryRequest extends Required<Filters> {
   readonly cluster?: NamedCluster;
   /** It is written as a watch: what is run is its initial list. */
   readonly watch: boolean;
-}
-
-/** The values of `--context` and, if it is given with it, `--kubeconfig`. */
-export interface NamedCluster {
-  readonly context: string;
-  readonly kubeconfig?: string;
 }
 
 /** One block of a query file, or one document of a YAML one. */

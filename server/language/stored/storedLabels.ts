@@ -1,4 +1,5 @@
 /** The labels stored in etcd, as the language features use them. */
+import type { NamedCluster, SelectorTarget } from '../model';
 import type { KnownCustomResource } from '../query/options';
 import type { LabelIndex } from './labelIndex';
 
@@ -21,6 +22,8 @@ export interface DocumentVersion {
 }
 
 export interface StoredLabels {
+  /** Whether the labels come from this context. */
+  isFrom(cluster: NamedCluster): boolean;
   /**
    * Returns the cached state, even if stale, and reads nothing. `resource` is kubectl's name; no
    * namespace means all.
@@ -62,4 +65,12 @@ export interface StoredLabels {
   readonly keysRead: number;
   /** Called after something became known, failed or was dropped; answers how to stop that. */
   onChanged(listener: () => void): () => void;
+}
+
+/** False for a query that names a context which is not open. */
+export function isAboutOpenCluster(
+  { cluster }: Pick<SelectorTarget, 'cluster'>,
+  stored: Pick<StoredLabels, 'isFrom'>,
+): boolean {
+  return cluster === undefined || stored.isFrom(cluster);
 }

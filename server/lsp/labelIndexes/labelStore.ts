@@ -11,6 +11,7 @@ import type {
   StoredLabels,
   StoredState,
 } from '../../language/stored/storedLabels';
+import type { NamedCluster } from '../../language/model';
 import type { KnownCustomResource } from '../../language/query/options';
 import type { ConnectionHolder } from '../connections/connectionHolder';
 import type { OpenConnection } from '../connections/openConnection';
@@ -47,6 +48,12 @@ export class LabelStore implements StoredLabels {
   private held: ConnectionIndexes | undefined;
 
   constructor(private readonly parts: LabelStoreParts) {}
+
+  isFrom({ context, kubeconfig }: NamedCluster): boolean {
+    const access = this.allowed().connection?.access;
+    if (access === undefined || kubeconfig !== undefined) return false;
+    return 'context' in access && access.context === context;
+  }
 
   index(resource: string, namespace: string | undefined): LabelIndex | undefined {
     const { held, target } = this.find(resource, namespace);

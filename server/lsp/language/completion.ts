@@ -12,7 +12,7 @@ import {
   type StoredNames,
   type CompletionItem,
 } from '../../language/stored/completionItems';
-import type { StoredLabels } from '../../language/stored/storedLabels';
+import { isAboutOpenCluster, type StoredLabels } from '../../language/stored/storedLabels';
 import type { CompletionContext, CompletionKind } from '../../language/model';
 import type { DocumentWorker } from './documentWorker';
 
@@ -63,6 +63,9 @@ async function storedNames(
   { kind, target }: CompletionContext,
   signal: AbortSignal,
 ): Promise<StoredNames> {
+  if (!isAboutOpenCluster(target, stored)) {
+    return { index: undefined, namespaces: [], customResources: [] };
+  }
   const index =
     target.resource !== undefined && NEEDS_LABELS.has(kind)
       ? await stored.whenReady(target.resource, target.namespace, signal, WAIT_MS)

@@ -16,7 +16,7 @@ import { mostLikelyText, servedLine } from '../../reports/explain/explanationTex
 import { parseFieldSelector, parseLabelSelector, SelectorError } from '../../kube/selectors';
 import { DIAGNOSTICS } from '../../language/diagnostics';
 import type { Selection } from '../../language/stored/labelIndex';
-import type { StoredLabels } from '../../language/stored/storedLabels';
+import { isAboutOpenCluster, type StoredLabels } from '../../language/stored/storedLabels';
 import type { Query, QueryRequest } from '../../language/query/model';
 import { activeFilters } from '../../lists/request';
 import type { HoverText, TextPosition } from '../../protocol/model';
@@ -35,7 +35,7 @@ export interface ExplainParts {
   /** What is known of the API server; sends no request. */
   readonly facts: () => Promise<ServerFacts>;
   /** Labels that were read already. */
-  readonly stored: Pick<StoredLabels, 'index'>;
+  readonly stored: Pick<StoredLabels, 'index' | 'isFrom'>;
 }
 
 export function registerExplain(router: Router, parts: ExplainParts): void {
@@ -45,7 +45,9 @@ export function registerExplain(router: Router, parts: ExplainParts): void {
     const query = (await currentResult(parts.worker, document, 'queries', null))?.[index];
     if (query === undefined) return null;
     if (query.request === undefined) return refusedToExplain(parts, document, query);
-    const counts = countsInIndex(explainRequestOfQuery(query.request), parts);
+    const counts =
+      isAboutOpenCluster(query.request, parts.stored) &&
+      countsInIndex(explainRequestOfQuery(query.request), parts);
     return { ...toExplain(query.request), ...(counts && { counts }) };
   });
 }
@@ -144,7 +146,9 @@ export async function hoverQuery(
   if (query?.request === undefined) return null;
   const asked = explainRequestOfQuery(query.request);
   const explanation = explain(asked, await parts.facts());
-  const cost = costSentence(estimateInIndex(asked, explanation, parts));
+  const cost = isAboutOpenCluster(query.request, parts.stored)
+    ? costSentence(estimateInIndex(asked, explanation, parts))
+    : '';
   const value = `${servedLine(explanation)}.${cost} _Explain_ above it tells why.`;
   return {
     contents: { kind: 'markdown', value },

@@ -1,8 +1,8 @@
 /** How many stored objects each selector matches. */
 import type { LabelIndex } from '../../language/stored/labelIndex';
 import { countMatches } from '../../language/stored/selectorHover';
-import type { StoredLabels } from '../../language/stored/storedLabels';
-import type { SelectorInfo } from '../../language/model';
+import { isAboutOpenCluster, type StoredLabels } from '../../language/stored/storedLabels';
+import type { SelectorInfo, SelectorTarget } from '../../language/model';
 
 /** Longest time of counting before other requests get their turn. */
 const SLICE_MS = 20;
@@ -50,8 +50,14 @@ export class MatchCounts {
 
 /** The labels, read already, of the objects that the selector chooses from. */
 export function storedIndex(
-  { target: { resource, namespace } }: SelectorInfo,
+  { target }: SelectorInfo,
   stored: StoredLabels,
 ): LabelIndex | undefined {
-  return resource === undefined ? undefined : stored.index(resource, namespace);
+  const resource = storedResource(target, stored);
+  return resource === undefined ? undefined : stored.index(resource, target.namespace);
+}
+
+/** The resource whose stored labels apply; undefined if none do. */
+export function storedResource(target: SelectorTarget, stored: StoredLabels): string | undefined {
+  return isAboutOpenCluster(target, stored) ? target.resource : undefined;
 }

@@ -15,7 +15,7 @@ import { commands } from '../../protocol/names';
 import type { AnalysisCache } from './analysisCache';
 import type { DocumentWorker } from './documentWorker';
 import { rangeOf } from './queryFeatures';
-import { storedIndex, type MatchCounts } from './matchCounts';
+import { storedIndex, storedResource, type MatchCounts } from './matchCounts';
 
 export interface SelectorParts {
   readonly worker: DocumentWorker;
@@ -38,11 +38,11 @@ export async function hoverSelector(
   const answer = await worker.request(document, 'selectorAt', document.offsetAt(position), signal);
   if (!answer.answered || answer.value === undefined || document.version !== version) return null;
   const selector = answer.value;
-  const { resource, namespace } = selector.target;
+  const resource = storedResource(selector.target, stored);
   const index =
     resource === undefined
       ? undefined
-      : await stored.whenReady(resource, namespace, signal, WAIT_MS);
+      : await stored.whenReady(resource, selector.target.namespace, signal, WAIT_MS);
   if (document.version !== version) return null;
   return {
     contents: {
@@ -54,9 +54,10 @@ export async function hoverSelector(
 }
 
 /** Why the stored labels could not be read. */
-function readText({ target: { resource, namespace } }: SelectorInfo, stored: StoredLabels): string {
+function readText({ target }: SelectorInfo, stored: StoredLabels): string {
+  const resource = storedResource(target, stored);
   if (resource === undefined) return '';
-  const at = stored.state(resource, namespace);
+  const at = stored.state(resource, target.namespace);
   return at.state === 'failed' ? `\n\n${escapeMarkdown(at.sentence)}` : '';
 }
 
@@ -153,7 +154,8 @@ function requestIndexes(
   { uri, version }: TextDocument,
   stored: StoredLabels,
 ): void {
-  for (const { resource, namespace } of selectors.map(({ target }) => target)) {
-    if (resource !== undefined) stored.requestIndex(resource, namespace, { uri, version });
+  for (const { target } of selectors) {
+    const resource = storedResource(target, stored);
+    if (resource !== undefined) stored.requestIndex(resource, target.namespace, { uri, version });
   }
 }

@@ -35,7 +35,7 @@ const parts = {
   worker,
   documents: { get: (name: string) => (name === uri ? document : undefined) },
   facts: () => Promise.resolve(UNKNOWN_SERVER),
-  stored: { index: () => undefined },
+  stored: { isFrom: () => false, index: () => undefined },
 };
 
 /** The request as it comes over the border. */
@@ -124,6 +124,7 @@ describe('what was read before for completion', () => {
     });
     const asked: unknown[] = [];
     const stored = {
+      isFrom: () => false,
       index: (...of: unknown[]) => {
         asked.push(of);
         return index;

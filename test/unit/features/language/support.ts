@@ -115,6 +115,7 @@ export function inProcessWorker(timers = new Timers()) {
 
 /** Nothing is known of what is stored. */
 export const nothingStored: StoredLabels = {
+  isFrom: () => false,
   index: () => undefined,
   whenReady: () => Promise.resolve(undefined),
   state: () => ({ state: 'idle' }),
