@@ -3,9 +3,10 @@ import { counted } from '../../common/text/numbers';
 import { openQueries } from '../../language/openDocument';
 import { DIAGNOSTICS, type Diagnostic } from '../../language/diagnostics';
 import { withoutIgnored } from '../../language/ignoreComments';
+import type { NamedCluster } from '../../language/model';
 import type { QueryDocument } from '../../language/query/model';
 import type { RunPlan } from '../args/plan';
-import type { Context } from '../context';
+import { warn, type Context } from '../context';
 import { type ExitCode, usageError } from '../exit';
 import { interruptible } from '../interruptible';
 import { selectQueries, type SelectedQuery } from '../run/selectQueries';
@@ -23,10 +24,31 @@ export async function runQueries(plan: RunPlan, context: Context): Promise<ExitC
     checkedQueries(openQueries({ uri: plan.file, text }, options), text, plan, context);
   const queries = await interruptible(check, context.signal, text.length);
   const chosen = selectQueries(queries, plan.names, plan.file);
+  warnOfOtherContexts(chosen, plan, context);
   return withSession(plan, context, (session) =>
     new QueryRun({ plan, context, session, text, queries: chosen }).run(),
   );
 }
+
+/** A file must not choose the cluster, nor start a login plugin. */
+function warnOfOtherContexts(
+  queries: readonly SelectedQuery[],
+  { connection: { context: open } }: RunPlan,
+  context: Context,
+): void {
+  const isOther = ({ context: name, kubeconfig }: NamedCluster): boolean =>
+    name !== open?.name || (kubeconfig !== undefined && kubeconfig !== open.kubeconfig);
+  const others = queries.flatMap(({ request }) => request.cluster ?? []).filter(isOther);
+  for (const flags of new Set(others.map(clusterFlags))) {
+    warn(
+      context,
+      `ignoring ${flags} in the file: all queries run on the cluster that this command names`,
+    );
+  }
+}
+
+const clusterFlags = ({ context, kubeconfig }: NamedCluster): string =>
+  `--context ${context}${kubeconfig === undefined ? '' : ` --kubeconfig ${kubeconfig}`}`;
 
 /** Reports the file's diagnostics. An error or an unchecked query prevents the whole run. */
 function checkedQueries(

@@ -92,6 +92,19 @@ describe('queries', () => {
     expect(said).toMatch(/5 queries: 3 done, 2 skipped$/);
   });
 
+  it('warn once of each context that they name and do not run on', async () => {
+    const text = ['prod', 'test', 'prod']
+      .map((name) => `kubectl get pods -n default --context ${name}\n`)
+      .join('###\n');
+    const ignored = ({ said }: Ran) => said.match(/(?<=^warning: ignoring ).*(?= in the file)/gm);
+    const onEtcd = await run(text, ['-o', 'name']);
+    expect([onEtcd.code, names(onEtcd.printed).length]).toEqual([0, 3]);
+    expect(ignored(onEtcd)).toEqual(['--context prod', '--context test']);
+    const withFile = `${text}###\nkubectl get pods -A --context prod --kubeconfig other\n`;
+    const onProd = await run(withFile, ['--context=prod', '--kubeconfig=no-such-kubeconfig']);
+    expect(ignored(onProd)).toEqual(['--context test', '--context prod --kubeconfig other']);
+  });
+
   it('that are named run with those whose tokens they take', async () => {
     const { code, printed, said } = await run(PAGES, ['two', '-o', 'name']);
     expect(code).toBe(0);
