@@ -77,7 +77,7 @@ function costLines({ etcd, cache, otherLists }: ServerCost): string[] {
   const lines: string[] = [];
   if (etcd !== undefined) {
     lines.push(
-      `${count(etcd.fetched)} fetched : ${count(etcd.evaluated)} evaluated : ${count(etcd.returned)} returned   from etcd, in ${counted(etcd.requests ?? 0, 'request')}`,
+      `${count(etcd.fetched)} fetched : ${count(etcd.evaluated)} evaluated : ${count(etcd.returned)} returned   from etcd${etcd.requests === undefined ? '' : `, in ${counted(etcd.requests, 'request')}`}`,
     );
   }
   if (cache !== undefined) {

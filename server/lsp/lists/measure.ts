@@ -11,6 +11,7 @@ import { estimatedBytes, readSample } from '../../store/guard';
 import type { RequestRecord } from '../../store/interfaces';
 import { ReceiptBuilder } from '../../store/receipt';
 import type { ConnectionHolder } from '../connections/connectionHolder';
+import { badRequest } from '../failures';
 import { onConnection } from '../connections/onConnection';
 import type { OpenConnection } from '../connections/openConnection';
 import { requestOf, willStream } from './query';
@@ -91,7 +92,10 @@ async function measureServed(
 ): Promise<Measure> {
   const all = listForTarget(plainRequest(target.name, request.namespace, SAMPLE_OBJECTS), target);
   const { store } = await source.open(all, { signal });
-  const { items, remainingItemCount } = await store.getList(all.options);
+  const { items, continueToken, remainingItemCount } = await store.getList(all.options);
+  if (continueToken !== '' && remainingItemCount === null) {
+    throw badRequest(`The API server does not say how many ${target.name} it has. Set a limit.`);
+  }
   const keys = BigInt(items.length) + (remainingItemCount ?? 0n);
   const mean = items.reduce((sum, { size }) => sum + size, 0) / Math.max(1, items.length);
   const isFiltered = activeFilters(request).length > 0;

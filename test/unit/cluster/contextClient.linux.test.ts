@@ -608,6 +608,19 @@ describe.skipIf(certificatesMissing())('over TLS', () => {
     expect(await get()).toBe('Bearer new');
   });
 
+  it('does not go on with a kubectl that has another server for the context', async () => {
+    const calls = kubectl('https://other.test');
+    const token = write('.kube/token', 'old');
+    await serveTls({ tokenFile: 'token' });
+    const clock = manualClock();
+    const get = open({ clock });
+    await get();
+    rmSync(token);
+    clock.ms += 60_000;
+    await expect(get()).rejects.toThrow('kubectl has another server for it');
+    expect(calls().join()).not.toContain('--raw');
+  });
+
   it('replaces a token that the server never accepted, after a pause', async () => {
     write('.kube/token', 'old');
     await serveTls({ tokenFile: 'token' }, ({ headers }, response) =>

@@ -3,12 +3,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { listOnAnySource, statusWhere, useServer } from '../../lsp/client';
+import { listOnAnySource, query, refusalOf, statusWhere, useServer } from '../../lsp/client';
 import { kubeconfigText, startFakeApiServer } from '../../support/fakeApiServer';
 
 const server = useServer();
 
 const EMPTY_LIST = { apiVersion: 'v1', kind: 'PodList', metadata: {}, items: [] };
+const UNCOUNTED_LIST = { ...EMPTY_LIST, metadata: { continue: 'next' } };
 
 /** `metrics` is the text of /metrics, or the status that refuses it. */
 async function connect(metrics: string | number) {
@@ -16,6 +17,7 @@ async function connect(metrics: string | number) {
   const { url, requests } = await startFakeApiServer((request, response) => {
     if (state.isDown) request.socket.destroy();
     else if (request.url === '/version') response.end('{"gitVersion":"v1.37.1"}');
+    else if (request.url?.includes('/nodes?')) response.end(JSON.stringify(UNCOUNTED_LIST));
     else if (request.url !== '/metrics') response.end(JSON.stringify(EMPTY_LIST));
     else if (typeof metrics === 'string') response.end(metrics);
     else response.writeHead(metrics).end('{}');
@@ -90,4 +92,10 @@ it('copies commands that name the context, and none for etcdctl', async () => {
     apiPath: '/api/v1/pods?limit=5',
     etcdList: 'etcd-list get pods -A --limit=5 --context=prod',
   });
+});
+
+it('asks for a limit if the server does not count a list', async () => {
+  const { client } = await connect(403);
+  const request = client.request('etcdList/measure', query({ resource: 'nodes', limit: '' }));
+  expect((await refusalOf(request)).failure.sentence).toContain('how many nodes it has');
 });

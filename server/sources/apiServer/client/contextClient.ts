@@ -108,6 +108,7 @@ export class ContextClient {
   private target: KubectlTarget | undefined;
   /** Until kubectl has reached the server, each request tries the direct way first. */
   private kubectlWorks = false;
+  private directWorks = false;
   private keepsKuberc = false;
   private contextName: string | undefined;
   private serverUrl: string | undefined;
@@ -176,7 +177,9 @@ export class ContextClient {
     let direct: NeedsKubectlError;
     try {
       const http = this.http ?? (await this.opening.join(call));
-      return yield* http.get(path, options, call);
+      yield* http.get(path, options, call);
+      this.directWorks = true;
+      return;
     } catch (error) {
       if (!(error instanceof NeedsKubectlError)) throw error;
       direct = error;
@@ -223,9 +226,15 @@ export class ContextClient {
 
   private async findTarget(options: KubectlOptions): Promise<KubectlTarget> {
     this.contextName ??= await kubectlCurrentContext(this.forKubectl(options));
-    this.target = await kubectlTarget(this.contextName, this.forKubectl(options));
-    this.serverUrl = this.target.server;
-    return this.target;
+    const target = await kubectlTarget(this.contextName, this.forKubectl(options));
+    // A wrapper with its own kubeconfig may have another cluster under the same name.
+    if (this.directWorks && target.server !== this.serverUrl) {
+      const name = cellText(this.contextName);
+      const message = `cannot log in to context ${name} again, and kubectl has another server for it`;
+      throw new ClusterError(message, { kind: 'login' });
+    }
+    this.serverUrl = target.server;
+    return (this.target = target);
   }
 
   private forKubectl(options: KubectlOptions): KubectlOptions {
