@@ -122,7 +122,7 @@ const WITHOUT_CACHE: ReadonlySet<string> = new Set(['events', 'events.events.k8s
 export function storedTexts(node: StoredNode): { label: string; description: string } {
   const { kind, resource, namespace, keys, bytes } = node;
   const figures = [keys === undefined ? '?' : thousands(keys)];
-  if (bytes !== undefined) figures.push(bytesText(bytes));
+  if (bytes !== undefined) figures.push(`~${bytesText(bytes)}`);
   if (kind === 'namespace')
     return { label: plainText(namespace), description: figures.join(' · ') };
   if (WITHOUT_CACHE.has(resource)) figures.push('no watch cache');

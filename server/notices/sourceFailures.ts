@@ -89,13 +89,17 @@ const STATUS_ADVICE: ReadonlyMap<number, string> = new Map([
   [429, 'the API server is busy: try again later'],
 ]);
 
+const CLUSTER_WIDE_ADVICE =
+  'if you may read only some namespaces, name one. Otherwise, ask for a role that allows this';
+
 /** The message of a timeout or of the byte budget already ends in the front end's advice. */
 export function clusterFailure(error: ClusterError): FailureText {
   if (!(error instanceof StatusError)) {
     return { code: CLUSTER_CODES[error.kind], text: error.message };
   }
   const { status, message } = error;
-  const advice = STATUS_ADVICE.get(status);
+  const isClusterWide = status === 403 && error.upstream.includes('at the cluster scope');
+  const advice = isClusterWide ? CLUSTER_WIDE_ADVICE : STATUS_ADVICE.get(status);
   return {
     code: STATUS_CODES.get(status) ?? 'etcd',
     text: advice === undefined ? message : `${message.replace(/\.$/, '')}. ${upperFirst(advice)}`,

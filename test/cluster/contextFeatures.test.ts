@@ -50,14 +50,11 @@ describe.skipIf(under === undefined)('a context in the language server', () => {
     return expected;
   }
 
-  it('learns from the metrics that this version cannot stream, and nothing without them', async () => {
-    for (const [client, answer] of [
-      [admin, 'gateOff'],
-      [reader, 'unknown'],
-    ] as const) {
+  it('knows that this version cannot stream, also without the metrics', async () => {
+    for (const client of [admin, reader]) {
       await statusWhere(client, (status) => status.state === 'connected' && status.probedAt > 0);
       expect(await client.request('etcdList/status', null)).toMatchObject({
-        rangeStream: { answer },
+        rangeStream: { answer: 'gateOff' },
         kubernetesVersion: expect.stringMatching(/^v1\.\d+/) as string,
       });
     }
@@ -147,6 +144,7 @@ describe.skipIf(under === undefined)('a context in the language server', () => {
     const { keys } = await reader.request('etcdList/measure', query({ limit: '' }));
     expect(keys).toBe('61');
     const stored = await reader.request('etcdList/storedResources', null);
+    expect(stored[0]?.resource).toBe('pods');
     expect(stored).toContainEqual({
       resource: 'nodes',
       prefix: '/registry/minions/',

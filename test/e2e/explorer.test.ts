@@ -47,7 +47,7 @@ describeVSCode([newestVSCode], { name: 'explorer', files, newWindow: false }, (w
   it('shows what the demo cluster stores, largest first, once it is expanded', async () => {
     const code = workbench();
     await expand(code, /^Demo cluster/);
-    await row(/^pods 20,000 · [\d.]+ MB/).waitFor();
+    await row(/^pods 20,000 · ~[\d.]+ MB/).waitFor();
     await expand(code, /^pods 20,000/);
     await row(/^[a-z]+-(?:dev|prod)/).waitFor();
     await code.palette('Notifications: Clear All Notifications');

@@ -93,7 +93,7 @@ describeVSCode([newestVSCode], { name: 'sources', prepare, newWindow: false }, (
   it('connects to a context, and lists its Pods in the panel', async () => {
     const code = workbench();
     await treeRow(code, /^Connect/).click();
-    await treeRow(code, /^pods 1,200 · 6\.0 MB/).click();
+    await treeRow(code, /^pods 1,200 · ~6\.0 MB/).click();
     await (await ListPanel.find(code)).frame.getByText('checkout-1').waitFor();
     const tooltip = await statusTooltip(code, onContext, /Last checked at/);
     expect(tooltip[0]).toBe(`shop (kubeconfig context), ${ARN}, Kubernetes v1.37.0`);

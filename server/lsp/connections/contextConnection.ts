@@ -4,10 +4,15 @@ import { ClusterError, StatusError } from '../../sources/apiServer/client/errors
 import { plainMessage } from '../../notices/failureText';
 import type { Outage, OutageCause, ProbeCause, RangeStreamAnswer } from '../../protocol/status';
 import type { ApiServerSource } from '../../sources/apiServer/apiServerSource';
-import { rangeStreamFrom, type ServerStreaming } from '../../sources/apiServer/serverStreaming';
+import {
+  rangeStreamFrom,
+  tooOldToStream,
+  type ServerStreaming,
+} from '../../sources/apiServer/serverStreaming';
 import type { ContextAccess } from './accessFlags';
 import { cancelled, failureOf, isUnreachable } from '../failures';
 import { OpenConnection, type ConnectionParts, type Health } from './openConnection';
+import { ReadTurns } from './readTurns';
 
 /** Between two tries to reach a server that is down. */
 const RETRY_MS = 10_000;
@@ -22,6 +27,7 @@ export const isOutage = (error: unknown): boolean =>
   isUnreachable(error) && !(error instanceof ClusterError && error.duringLogin);
 
 export class ContextConnection extends OpenConnection {
+  override readonly turns = new ReadTurns();
   private readonly server: ApiServerSource;
   private version = '';
   private streaming = unknown('Not checked yet.');
@@ -121,12 +127,15 @@ export class ContextConnection extends OpenConnection {
     this.onChange();
     const found = await this.server
       .scrape(signal)
-      .then(rangeStreamFrom, (error: unknown) =>
-        unknown(
-          error instanceof StatusError && error.status === 403
-            ? "Only the API server's metrics tell, and this user may not read /metrics."
-            : failureOf(error).sentence,
-        ),
+      .then(
+        rangeStreamFrom,
+        (error: unknown) =>
+          tooOldToStream(this.version) ??
+          unknown(
+            error instanceof StatusError && error.status === 403
+              ? "Only the API server's metrics tell, and this user may not read /metrics."
+              : failureOf(error).sentence,
+          ),
       );
     this.probes -= 1;
     if (!signal.aborted) {

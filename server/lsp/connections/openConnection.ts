@@ -17,6 +17,7 @@ import type { DiscoveredResource } from '../../lists/targets/storedKeys';
 import type { SourceAccess } from './accessFlags';
 import { badRequest } from '../failures';
 import { remediesFor } from '../remedies';
+import type { ReadTurns } from './readTurns';
 
 export interface ConnectionParts<S extends Source = Source> {
   readonly name: string;
@@ -58,6 +59,8 @@ export abstract class OpenConnection {
   closedBy: Replacement | undefined;
   /** Grows whenever the source answers again after an outage or a lost connection. */
   recoveries = 0;
+  /** Only where lists and samples share the server's counters. */
+  readonly turns?: ReadTurns;
   protected readonly clock: Clock;
   protected readonly onChange: () => void;
   private readonly id: SourceId;

@@ -220,7 +220,12 @@ export class ConnectionIndexes {
     };
     const beginnings = (): Promise<readonly string[]> => this.beginnings(target, namespace, signal);
     const resource = indexedResource(target, namespace, connection);
-    const index = await readSample({ pages, size, resource, beginnings });
+    const index = await readSample({
+      pages: inTurns(pages, connection, signal),
+      size,
+      resource,
+      beginnings,
+    });
     if (signal.aborted) return;
     this.cache.put(wanted.id, index, maxKeys, this.maxAgeMs);
   }
@@ -259,6 +264,19 @@ export class ConnectionIndexes {
     this.keys += all.length;
     if (!signal.aborted) this.names = { all, readAt: clock.monotonic() };
   }
+}
+
+function inTurns(
+  pages: SamplePages,
+  { turns }: OpenConnection,
+  signal: AbortSignal,
+): Pick<SamplePages, 'keyPrefix' | 'page' | 'tokenAt'> {
+  if (turns === undefined) return pages;
+  return {
+    keyPrefix: pages.keyPrefix,
+    tokenAt: (key, revision) => pages.tokenAt(key, revision),
+    page: (limit, token) => turns.sample(() => pages.page(limit, token), signal),
+  };
 }
 
 function indexedResource(

@@ -69,14 +69,13 @@ export function registerList(router: Router, deps: ListDeps): void {
     const answers = params.acknowledged === true ? stop : undefined;
     const events = new ListEventSender(params.listId, deps.sendEvents, deps.clock, answers);
     running.set(params.listId, events);
+    const parts = { events, progress, served: new ServedTotals(), signal: stop };
+    const run = (): Promise<ListDone> => list(params, connection, deps, parts);
     try {
-      return await onConnection(connection, asked, () =>
-        list(params, connection, deps, {
-          events,
-          progress,
-          served: new ServedTotals(),
-          signal: stop,
-        }),
+      return await onConnection(
+        connection,
+        asked,
+        () => connection.turns?.list(run, stop) ?? run(),
       );
     } finally {
       events.dispose();

@@ -60,6 +60,12 @@ export function openContextSource(name: string, options: ClientOptions): ApiServ
   );
 }
 
+/** Without counts, these come first. */
+const OFTEN_LARGE = ['pods', 'events', 'configmaps', 'secrets', 'replicasets.apps', 'nodes'];
+
+const rank = ({ resource }: StoredResource): number =>
+  OFTEN_LARGE.includes(resource) ? OFTEN_LARGE.indexOf(resource) : OFTEN_LARGE.length;
+
 const resourceName = ({ group, plural }: CustomDefinition): string =>
   qualifiedName({ group, resource: plural });
 
@@ -219,7 +225,7 @@ export class ApiServerSource implements Source {
     });
     return all
       .filter(({ keys }) => keys !== 0)
-      .sort((a, b) => (b.keys ?? 0) - (a.keys ?? 0) || (a.resource < b.resource ? -1 : 1));
+      .sort((a, b) => (b.keys ?? 0) - (a.keys ?? 0) || rank(a) - rank(b));
   }
 
   async resourceNames(signal: AbortSignal): Promise<ResourceNames> {

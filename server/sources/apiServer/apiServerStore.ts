@@ -39,8 +39,8 @@ export class ApiServerStore implements PageStore<StoredValue> {
   async getList(options: ListOptions, { onItems }: ListHooks<StoredValue> = {}): Promise<Page> {
     const { request, target } = this.list;
     const { resourceVersion, resourceVersionMatch, predicate } = options;
-    const { continueToken } = predicate;
-    const asked = { ...request, resourceVersion, resourceVersionMatch, continueToken };
+    const { continueToken, limit } = predicate;
+    const asked = { ...request, resourceVersion, resourceVersionMatch, continueToken, limit };
     const path = requestPath(target, asked);
     let reply: JsonValue;
     try {

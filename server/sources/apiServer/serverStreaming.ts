@@ -20,22 +20,26 @@ export function rangeStreamFrom({ servers: [server] }: Scrape): ServerStreaming 
     return { rangeStream: { answer: 'supported' }, evidence };
   }
   const gate = server?.gates.get(GATE);
-  const minor = Number(/^v?1\.(\d+)/.exec(server?.version ?? '')?.[1]);
-  if (gate === false || (gate === undefined && minor < FIRST_MINOR)) {
-    const why =
-      gate === false
-        ? `The feature gate ${GATE} is off`
-        : `Kubernetes 1.${minor} has no feature gate ${GATE}`;
-    return {
-      rangeStream: { answer: 'gateOff' },
-      evidence: `${why}, so this API server reads etcd in pages.`,
-    };
-  }
+  if (gate === false) return inPages(`The feature gate ${GATE} is off`);
+  const tooOld = gate === undefined ? tooOldToStream(server?.version ?? '') : undefined;
+  if (tooOld) return tooOld;
   const reason = gate
     ? `The feature gate ${GATE} is on, but the API server has streamed no list. Its etcd may be older than 3.7.`
     : `The API server's metrics show neither a streamed list nor the feature gate ${GATE}.`;
   return { rangeStream: { answer: 'unknown', reason }, evidence: reason };
 }
+
+/** Takes a version such as `v1.34.3-eks`. */
+export function tooOldToStream(version: string): ServerStreaming | undefined {
+  const minor = Number(/^v?1\.(\d+)/.exec(version)?.[1]);
+  if (!(minor < FIRST_MINOR)) return undefined;
+  return inPages(`Kubernetes 1.${minor} has no feature gate ${GATE}`);
+}
+
+const inPages = (why: string): ServerStreaming => ({
+  rangeStream: { answer: 'gateOff' },
+  evidence: `${why}, so this API server reads etcd in pages.`,
+});
 
 function streams({ counters }: ServerScrape, role: Role): number {
   return [...counters.values()]

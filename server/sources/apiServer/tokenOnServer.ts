@@ -1,5 +1,5 @@
 /** Checks a continue token through an API server: with lists of one name at the token's revision. */
-import { StatusError } from './client/errors';
+import { ClusterError, StatusError } from './client/errors';
 import type { GetPath } from './client/kubectl';
 import { utf8Lossy } from '../../common/bytes';
 import { qualifiedName } from '../../common/groupResource';
@@ -40,7 +40,14 @@ export async function checkTokenOnServer(
     await objectExists(server, { resource: 'namespaces', path: 'default' }, revision);
     return false;
   };
-  return checkToken({ root: DEFAULT_ROOT, exists, refusal }, token, search);
+  return checkToken({ root: DEFAULT_ROOT, exists, refusal }, token, search).catch(
+    (error: unknown) => {
+      if (search.prefix !== undefined || refusal(error) !== 'denied') throw error;
+      const message =
+        "a token does not name its resource, and this user may not list all that it could be from: give the list's URL or prefix with it";
+      throw new ClusterError(message, { cause: error });
+    },
+  );
 }
 
 interface NamedObject {

@@ -288,6 +288,11 @@ describe('the kubeconfig', () => {
     expect(await open({ env, kubeconfig: files[1] })()).toBe('/b/api');
   });
 
+  it.each(['pro', 'prdo'])('suggests a context for the unknown name %s', async (name) => {
+    useConfig({ server: (await startFakeApiServer(echo)).url });
+    await expect(open({}, name)()).rejects.toThrow(`no context ${name}: did you mean prod?`);
+  });
+
   it('asks kubectl for the contexts only if it has none', async () => {
     const calls = kubectl();
     expect(await contextNames(options())).toEqual(['k3s']);

@@ -3,6 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { utf8 } from '../../../server/common/bytes';
+import { decodeContinue, encodeContinue } from '../../../server/store/continueToken';
 import { listOnAnySource, query, refusalOf, statusWhere, useServer } from '../../lsp/client';
 import { kubeconfigText, startFakeApiServer } from '../../support/fakeApiServer';
 
@@ -11,12 +13,28 @@ const server = useServer();
 const EMPTY_LIST = { apiVersion: 'v1', kind: 'PodList', metadata: {}, items: [] };
 const UNCOUNTED_LIST = { ...EMPTY_LIST, metadata: { continue: 'next' } };
 
+/** A page of 1,000 Events. */
+function eventsPage(path: string): string {
+  const { searchParams } = new URL(path, 'http://server');
+  const token = searchParams.get('continue');
+  const from = token ? Number.parseInt(decodeContinue(token, utf8('/')).start.slice(4)) + 1 : 0;
+  const to = Math.min(1000, from + Number(searchParams.get('limit')));
+  const items = Array.from({ length: to - from }, (_, i) => {
+    const name = String(from + i).padStart(4, '0');
+    return { metadata: { namespace: 'web', name, labels: { team: 'pay' } } };
+  });
+  const next = encodeContinue(utf8(`/web/${items.at(-1)?.metadata.name}\0`), utf8('/'), 7n);
+  const more = to < 1000 && { continue: next, remainingItemCount: 1000 - to };
+  return JSON.stringify({ kind: 'EventList', metadata: { resourceVersion: '7', ...more }, items });
+}
+
 /** `metrics` is the text of /metrics, or the status that refuses it. */
 async function connect(metrics: string | number) {
   const state = { isDown: false };
   const { url, requests } = await startFakeApiServer((request, response) => {
     if (state.isDown) request.socket.destroy();
     else if (request.url === '/version') response.end('{"gitVersion":"v1.37.1"}');
+    else if (request.url?.includes('/events?')) response.end(eventsPage(request.url));
     else if (request.url?.includes('/nodes?')) response.end(JSON.stringify(UNCOUNTED_LIST));
     else if (request.url !== '/metrics') response.end(JSON.stringify(EMPTY_LIST));
     else if (typeof metrics === 'string') response.end(metrics);
@@ -98,4 +116,25 @@ it('asks for a limit if the server does not count a list', async () => {
   const { client } = await connect(403);
   const request = client.request('etcdList/measure', query({ resource: 'nodes', limit: '' }));
   expect((await refusalOf(request)).failure.sentence).toContain('how many nodes it has');
+});
+
+it('samples labels in a few pages of metadata, and never during a list', async () => {
+  const { client, requests } = await connect(LISTS);
+  const before = requests.length;
+  const events = query({ resource: 'events', labelSelector: 'team=pya', limit: '7' });
+  const [problems] = await Promise.all([
+    client.request('etcdList/checkMatches', events),
+    listOnAnySource(client, events),
+  ]);
+  expect(problems).toHaveLength(1);
+  const sent = requests.slice(before);
+  const samples = sent.filter(({ headers }) => headers.accept?.includes('PartialObjectMetadata'));
+  expect(samples.length).toBeLessThan(8);
+  const paths = sent.map(({ url }) => url);
+  const start = paths.indexOf('/metrics');
+  expect(paths.slice(start, start + 3)).toEqual([
+    '/metrics',
+    '/api/v1/events?labelSelector=team%3Dpya&limit=7',
+    '/metrics',
+  ]);
 });

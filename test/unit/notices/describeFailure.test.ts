@@ -55,6 +55,7 @@ describe('an error of an API server', () => {
   it.each([
     [401, 'Unauthorized', 'etcd', 'Log in to the cluster again'],
     [403, 'User "kim" cannot list resource "pods"', 'etcd', 'Ask for a role'],
+    [403, 'cannot list resource "pods" at the cluster scope', 'etcd', 'If you may read only'],
     [429, 'Too many requests.', 'timeout', 'The API server is busy'],
   ])("%i has the server's text and what to do", (status, upstream, code, advice) => {
     const error = refused(status, upstream);

@@ -1,6 +1,7 @@
 /** Reads the API server of a kubeconfig context: directly, or else through kubectl. */
 import type { Clock } from '../../../common/clock';
 import { decodedText } from '../../../common/decodedText';
+import { nearest } from '../../../common/nearest';
 import { cellText } from '../../../common/text/escape';
 import { Programs, SharedWork, type Call, type CallOptions } from './call';
 import { Deadline } from './deadline';
@@ -99,6 +100,13 @@ export async function contextNames(options: ClientOptions): Promise<string[]> {
 
 const KUBECTL_ERROR = /^(?:error: |Unable to connect |The connection to )/;
 
+/** VS Code shows only a part of a long name, such as that of an EKS cluster. */
+function similarNames(name: string, all: readonly string[]): string[] {
+  if (all.includes(name)) return [];
+  const longer = all.filter((each) => each.includes(name)).slice(0, 3);
+  return longer.length > 0 ? longer : nearest(name, all);
+}
+
 /** Reads nothing, and starts nothing, before the first `get`. Requests may overlap. */
 export class ContextClient {
   private readonly closing = new AbortController();
@@ -109,6 +117,8 @@ export class ContextClient {
   /** Until kubectl has reached the server, each request tries the direct way first. */
   private kubectlWorks = false;
   private directWorks = false;
+  /** Other names in the kubeconfig, if it lacks this one. */
+  private similar: readonly string[] = [];
   private keepsKuberc = false;
   private contextName: string | undefined;
   private serverUrl: string | undefined;
@@ -187,10 +197,20 @@ export class ContextClient {
     try {
       yield* this.readWithKubectl(path, call);
     } catch (error) {
-      if (!(error instanceof ProgramStartError)) throw error;
-      const { message, kind } = direct;
-      throw new ClusterError(`${message}, and ${error.message}`, { kind, cause: error });
+      throw this.bothFailed(direct, error);
     }
+  }
+
+  private bothFailed({ message, kind }: NeedsKubectlError, error: unknown): unknown {
+    const isMissing = error instanceof ProgramStartError;
+    const isUnknown = isMissing || (error instanceof ClusterError && error.kind === 'config');
+    if (isUnknown && this.similar.length > 0) {
+      const names = this.similar.map(cellText).join(' or ');
+      return new ClusterError(`${message}: did you mean ${names}?`, { kind, cause: error });
+    }
+    return isMissing
+      ? new ClusterError(`${message}, and ${error.message}`, { kind, cause: error })
+      : error;
   }
 
   /** Loads the parsers and the library only now, for a fast start. */
@@ -204,6 +224,7 @@ export class ContextClient {
     if (this.contextName === undefined) {
       throw new NeedsKubectlError('the kubeconfig has no current context');
     }
+    this.similar = similarNames(this.contextName, [...config.contexts.keys()]);
     const settings = contextSettings(config, this.contextName, options.env);
     this.serverUrl = settings.cluster.server;
     if (settings.user.exec && this.keepsKuberc) {

@@ -100,7 +100,7 @@ it('reads nothing before the open connection is expanded, then counts, sizes and
   });
   expect(tree.getTreeItem(resource)).toMatchObject({
     label: 'pods',
-    description: '7 · 2.0 MB',
+    description: '7 · ~2.0 MB',
     collapsibleState: 1,
   });
   const namespace = await first(tree, resource);

@@ -74,7 +74,7 @@ describe('resources', () => {
     expect(storedTexts(node)).toEqual({ label: 'pods', description: '20,000' });
     expect(storedTexts({ ...node, resource: 'events.events.k8s.io', bytes: 54_000_000 })).toEqual({
       label: 'events',
-      description: '20,000 · 54.0 MB · no watch cache · events.k8s.io',
+      description: '20,000 · ~54.0 MB · no watch cache · events.k8s.io',
     });
     expect(storedTexts({ ...node, resource: '/other.io/x/' }).label).toBe('/other.io/x/');
   });
