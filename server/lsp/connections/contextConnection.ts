@@ -1,14 +1,19 @@
 /** An open kubeconfig context: whether its API server answers, its version, and whether it streams. */
-import { StatusError } from '../../sources/apiServer/client/errors';
+import { ClusterError, StatusError } from '../../sources/apiServer/client/errors';
 import { plainMessage } from '../../notices/failureText';
 import type { Outage, OutageCause, ProbeCause, RangeStreamAnswer } from '../../protocol/status';
 import type { ApiServerSource } from '../../sources/apiServer/apiServerSource';
-import { rangeStreamFrom, type ServerStreaming } from '../../sources/apiServer/serverStreaming';
+import {
+  rangeStreamFrom,
+  tooOldToStream,
+  type ServerStreaming,
+} from '../../sources/apiServer/serverStreaming';
 import { describeScrape } from '../../sources/describe/describeScrape';
 import { readServerVersion } from '../../sources/describe/readServerVersion';
 import type { ContextAccess } from './accessFlags';
 import { cancelled, failureOf, isUnreachable } from '../failures';
 import { OpenConnection, type ConnectionParts, type Health } from './openConnection';
+import { ReadTurns } from './readTurns';
 
 /** Between two tries to reach a server that is down. */
 const RETRY_MS = 10_000;
@@ -18,7 +23,12 @@ const unknown = (reason: string): ServerStreaming => ({
   evidence: reason,
 });
 
+/** Retrying after a login that waited in vain would start its plugin, and a browser, without end. */
+export const isOutage = (error: unknown): boolean =>
+  isUnreachable(error) && !(error instanceof ClusterError && error.duringLogin);
+
 export class ContextConnection extends OpenConnection {
+  override readonly turns = new ReadTurns();
   private readonly server: ApiServerSource;
   private version = '';
   private streaming = unknown('Not checked yet.');
@@ -40,7 +50,7 @@ export class ContextConnection extends OpenConnection {
     await this.readVersion(signal);
     this.server.onRequestEnded = (error) => {
       // One failed request proves nothing: a large list may just have taken too long.
-      if (isUnreachable(error) !== (this.outage !== undefined)) void this.check('request');
+      if (isOutage(error) !== (this.outage !== undefined)) void this.check('request');
     };
   }
 
@@ -96,7 +106,7 @@ export class ContextConnection extends OpenConnection {
     this.isChecking = false;
     if (this.closed.aborted) return;
     const before = this.outage;
-    if (isUnreachable(error)) {
+    if (isOutage(error)) {
       const reason = failureOf(error).sentence;
       this.outage = { since: this.clock.now(), cause, ...before, reason };
       this.retryTimer = setTimeout(() => void this.check('probe'), RETRY_MS).unref();
@@ -119,6 +129,7 @@ export class ContextConnection extends OpenConnection {
         return rangeStreamFrom(scrape);
       },
       (error: unknown) =>
+        tooOldToStream(this.version) ??
         unknown(
           error instanceof StatusError && error.status === 403
             ? "Only the API server's metrics tell, and this user may not read /metrics."

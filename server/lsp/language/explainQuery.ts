@@ -19,7 +19,7 @@ import { summarize } from '../../reports/explain/summary';
 import { parseFieldSelector, parseLabelSelector, SelectorError } from '../../kube/selectors';
 import { DIAGNOSTICS } from '../../language/diagnostics';
 import type { Selection } from '../../language/stored/labelIndex';
-import type { StoredLabels } from '../../language/stored/storedLabels';
+import { isAboutOpenCluster, type StoredLabels } from '../../language/stored/storedLabels';
 import type { Query, QueryRequest } from '../../language/query/model';
 import { activeFilters } from '../../lists/request';
 import type { HoverText, TextPosition } from '../../protocol/model';
@@ -38,7 +38,7 @@ export interface ExplainParts {
   /** What is known of the API server; sends no request. */
   readonly facts: () => Promise<ServerFacts>;
   /** Labels that were read already. */
-  readonly stored: Pick<StoredLabels, 'index'>;
+  readonly stored: Pick<StoredLabels, 'index' | 'isFrom'>;
 }
 
 export function registerExplain(router: Router, parts: ExplainParts): void {
@@ -48,7 +48,9 @@ export function registerExplain(router: Router, parts: ExplainParts): void {
     const query = (await currentResult(parts.worker, document, 'queries', null))?.[index];
     if (query === undefined) return null;
     if (query.request === undefined) return refusedToExplain(parts, document, query);
-    const counts = countsInIndex(explainRequestOfQuery(query.request), parts);
+    const counts =
+      isAboutOpenCluster(query.request, parts.stored) &&
+      countsInIndex(explainRequestOfQuery(query.request), parts);
     return { ...toExplain(query.request), ...(counts && { counts }) };
   });
 }
@@ -128,7 +130,8 @@ export async function hoverQuery(
   const query = queries?.find(({ anchor }) => anchor.start <= offset && offset <= anchor.end);
   if (query?.request === undefined) return null;
   const asked = explainRequestOfQuery(query.request);
-  const value = hoverText(asked, await parts.facts(), parts.stored);
+  const stored = isAboutOpenCluster(query.request, parts.stored) ? parts.stored : undefined;
+  const value = hoverText(asked, await parts.facts(), stored);
   return {
     contents: { kind: 'markdown', value },
     range: rangeOf(document, query.anchor),
@@ -138,12 +141,12 @@ export async function hoverQuery(
 function hoverText(
   asked: ExplainRequest,
   facts: ServerFacts,
-  stored: ExplainParts['stored'],
+  stored: ExplainParts['stored'] | undefined,
 ): string {
   if (whyNotStored(asked.resource) !== undefined) {
     return 'Served by another server: neither etcd nor the watch cache is read.';
   }
-  const basis = findBasis(asked, facts, keysInIndex(asked, stored));
+  const basis = findBasis(asked, facts, stored && keysInIndex(asked, stored));
   const summary = summarize({ explanation: explain(asked, facts), facts, asked, basis });
   const texts = [summary.answer, summary.basis].filter((text) => text !== '');
   const escaped = texts.map((text) => escapeMarkdown(withoutWebTokens(text)));

@@ -16,6 +16,7 @@ import {
 import { Deadline } from '../../../server/sources/apiServer/client/deadline';
 import type { GetOptions } from '../../../server/sources/apiServer/client/kubectl';
 import { systemClock } from '../../../server/common/clock';
+import { isOutage } from '../../../server/lsp/connections/contextConnection';
 import { certificatesMissing, makeCertificates } from '../../support/certificates';
 import {
   kubeconfigText,
@@ -285,6 +286,11 @@ describe('the kubeconfig', () => {
     const env = { KUBECONFIG: [join(home, 'missing'), ...files].join(delimiter) };
     expect(await open({ env }, '.')()).toBe('/a/api');
     expect(await open({ env, kubeconfig: files[1] })()).toBe('/b/api');
+  });
+
+  it.each(['pro', 'prdo'])('suggests a context for the unknown name %s', async (name) => {
+    useConfig({ server: (await startFakeApiServer(echo)).url });
+    await expect(open({}, name)()).rejects.toThrow(`no context ${name}: did you mean prod?`);
   });
 
   it('asks kubectl for the contexts only if it has none', async () => {
@@ -607,6 +613,19 @@ describe.skipIf(certificatesMissing())('over TLS', () => {
     expect(await get()).toBe('Bearer new');
   });
 
+  it('does not go on with a kubectl that has another server for the context', async () => {
+    const calls = kubectl('https://other.test');
+    const token = write('.kube/token', 'old');
+    await serveTls({ tokenFile: 'token' });
+    const clock = manualClock();
+    const get = open({ clock });
+    await get();
+    rmSync(token);
+    clock.ms += 60_000;
+    await expect(get()).rejects.toThrow('kubectl has another server for it');
+    expect(calls().join()).not.toContain('--raw');
+  });
+
   it('replaces a token that the server never accepted, after a pause', async () => {
     write('.kube/token', 'old');
     await serveTls({ tokenFile: 'token' }, ({ headers }, response) =>
@@ -624,6 +643,22 @@ describe.skipIf(certificatesMissing())('over TLS', () => {
     plugin({}, 'exec /bin/sleep 600');
     await serveTls({ exec });
     await expect(open({ timeout: limit(200) })()).rejects.toThrow('did not finish in 200');
+  });
+
+  it('takes a silent server for an outage, but not a plugin that waits', async () => {
+    const runs = plugin({}, 'exec /bin/sleep 600');
+    let wasAsked = false;
+    const isDown = async (user: object, hasStalled: () => boolean): Promise<unknown> => {
+      await serveTls(user, () => (wasAsked = true));
+      vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true });
+      const result = open({ timeout: limit(600_000) })().catch(isOutage);
+      await waitFor(() => hasStalled() || undefined);
+      vi.advanceTimersByTime(600_000);
+      vi.useRealTimers();
+      return result;
+    };
+    expect(await isDown({ exec }, () => runs().length > 0)).toBe(false);
+    expect(await isDown({ token: 'a' }, () => wasAsked)).toBe(true);
   });
 
   function tunnel(socket: Socket, port: number): void {

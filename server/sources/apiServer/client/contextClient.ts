@@ -1,6 +1,7 @@
 /** Reads the API server of a kubeconfig context: directly, or else through kubectl. */
 import type { Clock } from '../../../common/clock';
 import { decodedText } from '../../../common/decodedText';
+import { nearest } from '../../../common/nearest';
 import { cellText } from '../../../common/text/escape';
 import { Programs, SharedWork, type Call, type CallOptions } from './call';
 import { Deadline } from './deadline';
@@ -42,6 +43,7 @@ export interface ClientOptions extends CallOptions {
 class TimedCall implements Call {
   readonly deadline: Deadline;
   readonly programs: Programs;
+  isLoggingIn = false;
   private readonly timeout: Limit;
 
   constructor(
@@ -60,7 +62,7 @@ class TimedCall implements Call {
     const { value, text, advice } = this.timeout;
     return new ClusterError(
       `reading ${what} did not finish in ${text}${this.programs.details}. ${advice}`,
-      { kind: 'timeout', timeoutMs: value },
+      { kind: 'timeout', timeoutMs: value, duringLogin: this.isLoggingIn },
     );
   }
 }
@@ -98,6 +100,13 @@ export async function contextNames(options: ClientOptions): Promise<string[]> {
 
 const KUBECTL_ERROR = /^(?:error: |Unable to connect |The connection to )/;
 
+/** VS Code shows only a part of a long name, such as that of an EKS cluster. */
+function similarNames(name: string, all: readonly string[]): string[] {
+  if (all.includes(name)) return [];
+  const longer = all.filter((each) => each.includes(name)).slice(0, 3);
+  return longer.length > 0 ? longer : nearest(name, all);
+}
+
 /** Reads nothing, and starts nothing, before the first `get`. Requests may overlap. */
 export class ContextClient {
   private readonly closing = new AbortController();
@@ -107,6 +116,9 @@ export class ContextClient {
   private target: KubectlTarget | undefined;
   /** Until kubectl has reached the server, each request tries the direct way first. */
   private kubectlWorks = false;
+  private directWorks = false;
+  /** Other names in the kubeconfig, if it lacks this one. */
+  private similar: readonly string[] = [];
   private keepsKuberc = false;
   private contextName: string | undefined;
   private serverUrl: string | undefined;
@@ -175,7 +187,9 @@ export class ContextClient {
     let direct: NeedsKubectlError;
     try {
       const http = this.http ?? (await this.opening.join(call));
-      return yield* http.get(path, options, call);
+      yield* http.get(path, options, call);
+      this.directWorks = true;
+      return;
     } catch (error) {
       if (!(error instanceof NeedsKubectlError)) throw error;
       direct = error;
@@ -183,10 +197,20 @@ export class ContextClient {
     try {
       yield* this.readWithKubectl(path, call);
     } catch (error) {
-      if (!(error instanceof ProgramStartError)) throw error;
-      const { message, kind } = direct;
-      throw new ClusterError(`${message}, and ${error.message}`, { kind, cause: error });
+      throw this.bothFailed(direct, error);
     }
+  }
+
+  private bothFailed({ message, kind }: NeedsKubectlError, error: unknown): unknown {
+    const isMissing = error instanceof ProgramStartError;
+    const isUnknown = isMissing || (error instanceof ClusterError && error.kind === 'config');
+    if (isUnknown && this.similar.length > 0) {
+      const names = this.similar.map(cellText).join(' or ');
+      return new ClusterError(`${message}: did you mean ${names}?`, { kind, cause: error });
+    }
+    return isMissing
+      ? new ClusterError(`${message}, and ${error.message}`, { kind, cause: error })
+      : error;
   }
 
   /** Loads the parsers and the library only now, for a fast start. */
@@ -200,6 +224,7 @@ export class ContextClient {
     if (this.contextName === undefined) {
       throw new NeedsKubectlError('the kubeconfig has no current context');
     }
+    this.similar = similarNames(this.contextName, [...config.contexts.keys()]);
     const settings = contextSettings(config, this.contextName, options.env);
     this.serverUrl = settings.cluster.server;
     if (settings.user.exec && this.keepsKuberc) {
@@ -222,9 +247,15 @@ export class ContextClient {
 
   private async findTarget(options: KubectlOptions): Promise<KubectlTarget> {
     this.contextName ??= await kubectlCurrentContext(this.forKubectl(options));
-    this.target = await kubectlTarget(this.contextName, this.forKubectl(options));
-    this.serverUrl = this.target.server;
-    return this.target;
+    const target = await kubectlTarget(this.contextName, this.forKubectl(options));
+    // A wrapper with its own kubeconfig may have another cluster under the same name.
+    if (this.directWorks && target.server !== this.serverUrl) {
+      const name = cellText(this.contextName);
+      const message = `cannot log in to context ${name} again, and kubectl has another server for it`;
+      throw new ClusterError(message, { kind: 'login' });
+    }
+    this.serverUrl = target.server;
+    return (this.target = target);
   }
 
   private forKubectl(options: KubectlOptions): KubectlOptions {
