@@ -32,12 +32,13 @@ export function listSummary(explained: Explained, run: ExplainParams['run']): Li
   const summary = summarize({ ...explained, asked, basis });
   const { answer, costs, cost, missing } = summary;
   const contradiction = cost && run?.served && runContradiction(cost, run.served);
+  const hasFigures = summary.basis !== '' && missing !== 'counts' && !contradiction;
   return {
     answer,
     ...(contradiction && { contradiction }),
     costs,
     basis: `${summary.basis} ${missingText(missing, run)}`.trim(),
-    ...(cost && summary.basis !== '' && { figures: ownFigures(cost, basis) }),
+    ...(cost && hasFigures && { figures: ownFigures(cost, basis) }),
     cheaper: summary.cheaper.map(({ name, title, saves, changes, cost: other, format }) => ({
       name,
       title,

@@ -126,7 +126,7 @@ export interface ListSummary {
   readonly costs: readonly { readonly payer: string; readonly text: string }[];
   /** Where the figures come from, and how to get those that are missing. */
   readonly basis: string;
-  /** Of the request itself. Absent if no counts are known. */
+  /** Of the request itself. Absent without counts, and if the counters contradict them. */
   readonly figures?: WayFigures;
   readonly cheaper: readonly CheaperRow[];
 }

@@ -113,7 +113,12 @@ it.each([
     '',
     /^Yes\. Kubernetes 1\.37 .* from etcd.* Events have no watch cache by default/,
   ],
-  ['1.33', 'pods', '', /^For later pages, yes\. .* Later pages come from etcd\.$/],
+  [
+    '1.33',
+    'pods',
+    '',
+    /^For later pages, yes\. Kubernetes 1\.33 \(from setting .* Later pages come from etcd\.$/,
+  ],
   ['1.30', 'pods', '', /^Yes\. Kubernetes 1\.30 .* from etcd.* cannot paginate/],
   ['1.37', 'pods', 'a in (b', /^No\. Kubernetes .* refuses this request with 400 /],
   ['1.37', '/registry/pods/', '', /^No\. etcd answers this list, because a key prefix /],
@@ -125,6 +130,30 @@ it.each([
     params({ query: asked }),
   );
   expect(`${verdict.answer} ${summary.answer}`).toMatch(text);
+});
+
+it('bases the answer on a run, for one page or for all', async () => {
+  const client = await server.start();
+  const checkpoints = [{ keys: 19_901, matched: 200 }];
+  const given = {
+    keys: '20000',
+    matchRate: '1%',
+    objectSize: '2700B',
+    clustered: false,
+    checkpoints,
+  };
+  const answer = async (limit: string, isWalk: boolean): Promise<string> => {
+    const asked = query({ labelSelector: 'app=nginx', limit });
+    const { summary } = await client.request(
+      'etcdList/explainList',
+      params({ query: asked, given, run: { isWalk } }),
+    );
+    return `${summary.answer} ${summary.basis}`;
+  };
+  expect(await answer('200', false)).toMatch(
+    /it scans 20,000 Pods and sends 200\..* Based on this run: 20,000 keys of /,
+  );
+  expect(await answer('50', true)).toMatch(/: over ~?\d pages it scans /);
 });
 
 it('names the cases in which a list that the cache serves reaches etcd', async () => {

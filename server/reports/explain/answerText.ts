@@ -103,7 +103,8 @@ function sendsText({ kind, rules }: RequestCost, count: string | undefined): str
 
 /** `20,000 Pods`; of an unknown kind, `20,000 objects`. */
 function objectsText(figure: Figure, word: string): string {
-  const found = word.startsWith('/') ? undefined : findResource(word)?.resource;
+  if (word.startsWith('/')) return countText(figure, 'key');
+  const found = findResource(word)?.resource;
   if (found === undefined) return countText(figure, 'object');
   return countText(figure, found.kind, pluralKind(found.kind, found.resource));
 }

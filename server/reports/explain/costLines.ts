@@ -25,16 +25,10 @@ function costTexts(
   cost: RequestCost,
   measured?: number,
 ): RequestCost['rules'] {
-  const { rules, way, sent } = cost;
+  const { rules, sent } = cost;
   if (asked.resource.startsWith('/')) {
     const client = withFigures(rules.client, sent.objects ? countText(sent.objects, 'key') : '');
     return { etcd: etcdText(cost), server: 'takes no part', client, seats: 'takes no part' };
-  }
-  if (asked.unknown?.some((name) => name !== 'resourceVersion')) {
-    const unknown = 'unknown: it depends on the limit and the selectors';
-    return way === 'watchCache'
-      ? { ...rules, server: `at worst ${rules.server}`, client: unknown }
-      : { ...rules, etcd: unknown, client: unknown };
   }
   return {
     etcd: etcdText(cost) + otherwiseText(cost),

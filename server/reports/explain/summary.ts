@@ -73,7 +73,9 @@ export function summarize(subject: Subject): Summary {
     cost,
     basis: basisText(text, priced.costs),
     missing: missingInput(cost, known),
-    cheaper: cheaperWays(asked, facts, known).filter((way) => savesSomething(cost, way)),
+    cheaper: cheaperWays(asked, facts, known)
+      .filter((way) => savesSomething(cost, way))
+      .map((way) => markEstimate(cost, way)),
   };
 }
 
@@ -95,10 +97,18 @@ const hasUnknownOptions = (asked: ExplainRequest | undefined): boolean =>
 function missingInput(cost: RequestCost, known: KnownObjects): MissingInput | undefined {
   if (cost.kind === 'watch' || cost.kind === 'get') return undefined;
   const { etcd, scanned, sent } = cost;
-  const isCounted = known.keys !== undefined || (etcd.keys !== undefined && scanned !== undefined);
+  const isCounted =
+    known.keys !== undefined || [etcd.keys, scanned].some((read) => read && read.high > 0);
   if (!isCounted) return 'counts';
   if (sent.objects === undefined) return 'matchRate';
   return sent.json === undefined ? 'objectSize' : undefined;
+}
+
+/** A saving is an estimate if it rests on one, such as the size of an average namespace. */
+function markEstimate(before: RequestCost, way: CheaperWay): CheaperWay {
+  const figures = [before, way.cost].flatMap(({ etcd, scanned }) => [etcd.keys, scanned]);
+  const isExact = figures.every((figure) => figure?.low === figure?.high);
+  return isExact || !/^\d/.test(way.saves) ? way : { ...way, saves: `about ${way.saves}` };
 }
 
 /** False only where the figures show it. Pages save memory, which has no figure. */

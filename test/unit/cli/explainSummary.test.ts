@@ -34,6 +34,7 @@ const QUERIES = [
   'DELETE /api/v1/namespaces/web/configmaps',
   'GET /api/v1/pods?resourceVersionMatch=Exact',
   'GET /api/v1/podz',
+  'I0223 13:48:13.512019 1 trace.go:236] Trace[7]: "List" url:/api/v1/pods,verb:LIST (total time: 900ms):',
   'GET /apis/metrics.k8s.io/v1beta1/pods',
   'list /registry/pods/ -l app=nginx --limit=100',
   `list /${'漢'.repeat(150)}/ --follow --limit=5`,
@@ -41,17 +42,20 @@ const QUERIES = [
   `GET /api/v1/pods?labelSelector=${'a%20'.repeat(300)}`,
 ];
 
-it.each(['1.30', '1.31', '1.34', '1.37'])('prints at most 20 lines of 100 columns on %s', async (version) => {
-  for (const query of QUERIES) {
-    for (const counts of [[], ['--keys=3000'], COUNTS]) {
-      const printed = await explain([`--kubernetes-version=${version}`, ...counts, query]);
-      const lines = printed.trimEnd().split('\n');
-      expect(lines.length, printed).toBeLessThanOrEqual(20);
-      expect(Math.max(...lines.map(textWidth)), printed).toBeLessThanOrEqual(100);
-      expect(printed).not.toMatch(/undefined|NaN|Infinity/);
+it.each(['1.30', '1.31', '1.34', '1.37'])(
+  'prints at most 20 lines of 100 columns on %s',
+  async (version) => {
+    for (const query of QUERIES) {
+      for (const counts of [[], ['--keys=3000'], COUNTS]) {
+        const printed = await explain([`--kubernetes-version=${version}`, ...counts, query]);
+        const lines = printed.trimEnd().split('\n');
+        expect(lines.length, printed).toBeLessThanOrEqual(20);
+        expect(Math.max(...lines.map(textWidth)), printed).toBeLessThanOrEqual(100);
+        expect(printed).not.toMatch(/undefined|NaN|Infinity/);
+      }
     }
-  }
-});
+  },
+);
 
 describe('the answer', () => {
   it.each([
@@ -103,6 +107,14 @@ describe('cheaper ways', () => {
   it('say what they save and what they change', async () => {
     const printed = await flat(['--kubernetes-version=1.31', ...COUNTS, 'kubectl get pods -A']);
     expect(printed).toMatch(/Cheaper With resourceVersion=0: saves 19,500 keys.* paging ends/);
+  });
+
+  it('call a saving an estimate if it rests on an average', async () => {
+    const scrape = ['pods"} 3000', 'nodes"} 50']
+      .map((end) => `apiserver_storage_objects{resource="${end}\n`)
+      .join('');
+    const printed = await explain(['--metrics=-', 'GET /api/v1/pods'], scrape);
+    expect(printed).toContain('spec.nodeName: saves about 2,940 scanned objects');
   });
 
   it('are not offered for a list without objects', async () => {

@@ -53,7 +53,7 @@ describe('the counts', () => {
   ])('stay unknown if %s', (_, query, counts) => {
     const { answer, figures } = afterRun(query, { counts });
     expect(answer).not.toContain('20,000');
-    expect(figures?.scanned).toBe('unknown');
+    expect(figures).toBeUndefined();
   });
 });
 
@@ -66,7 +66,9 @@ describe("the server's counters", () => {
     ['v1.31.4', { ...walk, counts: cache }, 'from its watch cache alone'],
     ['v1.34.3', { ...walk, counts: { ...cache, etcd } }, '12,700 keys from etcd as well'],
   ])('contradict the prediction for %s after %j', (version, run, text) => {
-    expect(afterRun(NGINX, run, version).contradiction).toContain(text);
+    const { contradiction, figures } = afterRun(NGINX, run, version);
+    expect(contradiction).toContain(text);
+    expect(figures).toBeUndefined();
   });
 
   it.each<[string, Partial<ServedTotal>]>([
