@@ -90,14 +90,18 @@ export function metricsReport(
   const now = serversOf(newer);
   const before = serversOf(older.length > 0 ? older : startsOf(newer));
   const isBetween = before.servers.length > 0;
-  const since = isBetween ? increases(before.servers, now.servers, options.seconds) : undefined;
-  const servers = since?.servers ?? now.servers;
-  const lengths = since?.roughSeconds ?? servers.map(uptime);
-  const period = periodOf(servers, since?.seconds, lengths);
+  const span = isBetween
+    ? increases(before.servers, now.servers, options.seconds)
+    : {
+        servers: now.servers,
+        seconds: undefined,
+        roughSeconds: now.servers.map(uptime),
+        notes: [],
+      };
+  const { servers, seconds, roughSeconds: lengths } = span;
+  const period = periodOf(servers, seconds, lengths);
   const groups = options.byServer
-    ? servers.map((one, i) =>
-        groupOf([one], one.name, periodOf([one], since?.seconds, [lengths[i]])),
-      )
+    ? servers.map((one, i) => groupOf([one], one.name, periodOf([one], seconds, [lengths[i]])))
     : [groupOf(servers, '', period)];
   const findings = findingsOf(groups);
   const rows = groups.flatMap((group) =>
@@ -113,9 +117,9 @@ export function metricsReport(
     period,
     servers,
     span: isBetween ? 'between' : 'total',
-    seconds: since?.seconds,
+    seconds,
     ...tablesOf(groups, options),
-    notes: [...before.notes, ...now.notes, ...(since?.notes ?? [])],
+    notes: [...before.notes, ...now.notes, ...span.notes],
     kept: newer.reduce((sum, scrape) => sum + scrape.kept, 0),
     others: newer.reduce((sum, scrape) => sum + scrape.others, 0),
   };
