@@ -212,7 +212,7 @@ function followVSCode(
   };
   return [
     status.changed.on((facts) => {
-      connections.noteStatus(facts.status);
+      connections.noteStatus(facts.status, facts.serverGone);
       const isConnected = facts.status.state === 'connected';
       void commands.executeCommand('setContext', isConnectedContext, isConnected);
       if (isConnected && !facts.status.isDemo) {

@@ -268,10 +268,10 @@ export class Connections {
   }
 
   /** Call with each status from the language server. */
-  noteStatus(status: ConnectionStatus): void {
+  noteStatus(status: ConnectionStatus, isServerGone = false): void {
     this.status = status;
     // Do not reopen a connection that ended by itself, such as the demo.
-    if (status.state === 'disconnected' && status.failure) this.again = undefined;
+    if (status.state === 'disconnected' && status.failure && !isServerGone) this.again = undefined;
   }
 
   disconnect(): Promise<ConnectionStatus> {
