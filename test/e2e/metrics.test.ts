@@ -82,7 +82,7 @@ describeVSCode(
       const code = workbench();
       const panel = await ListPanel.open(code);
       await panel.connect('Demo cluster');
-      await panel.run({ labels: 'app=nginx', limit: '10' });
+      await panel.run({ resource: 'pods', labels: 'app=nginx', limit: '10' });
       await code.palette('etcd LIST: Show extension metrics');
       const line = 'resource="pods",';
       const own = await pageSays(code, 'metrics.txt', /^apiserver_storage_list_total\{/m);
@@ -102,7 +102,7 @@ describeVSCode(
       await page.getByRole('button', { name: 'Cancel' }).click();
       await page.getByText(/^Cancelled\./).waitFor();
       await page.getByRole('row', { name: /^pods/ }).click();
-      await dialog(code).getByText('Switch from "Demo cluster" to "busy"?').waitFor();
+      await dialog(code).getByText('Switch from "demo" to "busy"?').waitFor();
       await dialog(code).getByRole('button', { name: 'Switch' }).click();
       await (await ListPanel.find(code)).frame.getByText('basket-1').waitFor();
       await code.screenshot('beside its list');
