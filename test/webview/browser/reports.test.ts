@@ -79,6 +79,28 @@ describe.skipIf(noBrowser)('report pages', () => {
     ]);
   });
 
+  it('moves through the usage tree with the arrow keys, and lists a row', async () => {
+    const { page, show, lastSent } = await open('usage');
+    const row = (resource: string, namespace = '') => ({
+      name: namespace || resource,
+      keys: 5,
+      list: { resource, namespace },
+      namespaces: [],
+    });
+    const resources = [{ ...row('pods'), namespaces: [row('pods', 'web')] }, row('nodes')];
+    await show({ total: { keys: 10 }, resources, databases: [], notes: [] });
+    await page.getByRole('button', { name: 'Refresh' }).press('Tab');
+    for (const [keys, { list }] of [
+      [['ArrowRight', 'ArrowRight'], row('pods', 'web')],
+      [['ArrowLeft'], row('pods')],
+      [['End'], row('nodes')],
+      [['ArrowUp'], row('pods', 'web')],
+    ] as const) {
+      for (const key of [...keys, 'Enter']) await page.keyboard.press(key);
+      expect(await lastSent()).toEqual({ kind: 'list', list });
+    }
+  });
+
   it('unfolds the failed endpoint, with the fix at its step and its text as text', async () => {
     const { page, show, sent } = await open('diagnosis');
     await show(diagnosis);
