@@ -30,7 +30,12 @@ export class ServerReceipt {
 
   async finish(counters: ServerCounters, { rows, last }: ListOutcome): Promise<void> {
     const cost = await counters.cost();
-    if ('unknown' in cost && this.countsCost) warn(this.context, `cost unknown: ${cost.unknown}`);
+    if ('unknown' in cost && this.countsCost) {
+      warn(
+        this.context,
+        `cost unknown: ${cost.unknown}; "etcd-list explain --context" estimates it`,
+      );
+    }
     const { resourceVersion, remainingItemCount, continueToken } = last ?? NO_PAGE;
     if (this.form === 'json') {
       this.printJson(counters, rows, {

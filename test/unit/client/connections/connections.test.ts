@@ -498,6 +498,9 @@ describe('Connections', () => {
     await expect(service.open(etcd('tls'))).rejects.toThrow('Not reached.');
     await service.restore();
     expect(sent().map(({ connection }) => connection.name)).toEqual(['dev', 'tls', 'dev']);
+    service.noteStatus({ state: 'disconnected', failure }, true);
+    await service.restore();
+    expect(sent()).toHaveLength(4);
     await service.connectDemo();
     service.noteStatus({ state: 'disconnected', failure });
     const { length } = lsp.asked;
