@@ -1,14 +1,20 @@
 /** The cost model, `metrics` and `explain` against a control plane whose controllers are running. */
+import { writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
+import type { RequestCost } from '../../server/reports/cost/model';
+import { runCommand } from '../cli/inProcess';
 import { controlPlaneReleases, findControlPlane, findKubernetes } from '../cluster/programs.mjs';
 import { certificatesMissing } from '../support/certificates';
 import { etcdMissing } from '../support/etcdServer';
 import { requireOrSkip } from '../support/requireOrSkip';
-import { CLIENTS } from './clients';
+import { CLIENTS, requestPath, type Client } from './clients';
 import { differences } from './compare';
 import { ETCD_VERSION, startControlPlane, type ControlPlane } from './controlPlane';
 import { MAX_BACKGROUND_BYTES, measureAfterCompaction, runDrill, type Drill } from './measure';
+import { clientOf } from './predict';
 import { record } from './recording';
+import { expectVerdict } from './verdict';
 import { fillCluster } from './workloads';
 
 const HINT = 'see node test/cluster/programs.mjs';
@@ -27,6 +33,25 @@ async function measureAll(plane: ControlPlane, release: string): Promise<Drill> 
   const compacted = release.startsWith('1.31.') ? [] : await measureAfterCompaction(plane);
   return { ...drill, measurements: [...drill.measurements, ...compacted] };
 }
+
+interface Explained {
+  readonly version: string;
+  readonly origins: { readonly version: { readonly kind: string } };
+  readonly estimate: { readonly stored: { readonly keys: number } };
+  readonly cost: RequestCost;
+}
+
+async function explainInContext(plane: ControlPlane, client: Client): Promise<Explained> {
+  const PATH = [kubectlFolder, process.env['PATH']].join(delimiter);
+  const env = { PATH, HOME: plane.dir, KUBECONFIG: plane.address.kubeconfig };
+  const args = ['explain', '--context=test', '-o', 'json', requestPath(client)];
+  const { code, stdout, stderr } = await runCommand(args, { env });
+  expect(code, stderr).toBe(0);
+  return JSON.parse(stdout) as Explained;
+}
+
+/** One list each, whose figures follow from the counts alone. */
+const UNFILTERED = ['inventory', 'team-reader', 'event-exporter', 'secret-scanner'];
 
 for (const release of controlPlaneReleases) {
   describe.skipIf(isMissing(release))(`the drill on Kubernetes ${release}`, () => {
@@ -48,5 +73,30 @@ for (const release of controlPlaneReleases) {
       expect(own).not.toEqual([]);
       expect(own.flatMap((each) => differences(release, each, MAX_BACKGROUND_BYTES))).toEqual([]);
     });
+
+    it('has its costly resources in the verdict of metrics', async () => {
+      const [before, after] = [join(plane.dir, 'before.txt'), join(plane.dir, 'after.txt')];
+      writeFileSync(before, drill.before);
+      writeFileSync(after, drill.after);
+      await expectVerdict(before, after);
+    });
+
+    it.each(UNFILTERED)(
+      'gives explain --context the version and the counts for %s',
+      async (name) => {
+        const measurement = drill.measurements.find(({ client }) => client === name)!;
+        const { version, origins, estimate, cost } = await explainInContext(
+          plane,
+          clientOf(measurement),
+        );
+        expect([version, origins.version.kind]).toEqual([release.replace(/\.\d+$/, ''), 'context']);
+        expect(estimate.stored.keys).toBe(measurement.census.inScope);
+        expect(measurement.figures).toMatchObject({
+          keys: cost.etcd.keys?.likely,
+          scanned: cost.scanned?.likely,
+          seats: cost.seats?.likely,
+        });
+      },
+    );
   });
 }

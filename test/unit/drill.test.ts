@@ -3,7 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { controlPlaneReleases } from '../cluster/programs.mjs';
 import { CLIENTS } from '../drill/clients';
 import { differences, titleOf } from '../drill/compare';
-import { recordedMeasurements } from '../drill/recording';
+import { recordedMeasurements, recordedScrape } from '../drill/recording';
+import { expectVerdict } from '../drill/verdict';
 
 /** More than the recorded runs have. */
 const BACKGROUND_BYTES = 2000;
@@ -14,6 +15,10 @@ describe.each(controlPlaneReleases)('the recorded drill on Kubernetes %s', (rele
   it('has every client', () => {
     const recorded = measurements.filter(({ compacted }) => !compacted).map(({ client }) => client);
     expect(recorded).toEqual(CLIENTS.map(({ name }) => name));
+  });
+
+  it('has its costly resources in the verdict of metrics', async () => {
+    await expectVerdict(recordedScrape(release, 'before'), recordedScrape(release, 'after'));
   });
 
   it.each(measurements.map((each) => [titleOf(each), each] as const))(
