@@ -23,7 +23,8 @@ function print(value: JsonValue, unit: string, order: MemberOrder, lineBreak: st
   }
   const colon = unit === '' ? ':' : ': ';
   for (const name of jsonNames(value, order)) {
-    const item = value[name] as JsonValue;
+    const item = value[name];
+    if (item === undefined) continue;
     const printed = print(item, unit, orderWithin(order, name, item), inner);
     text += (text === '' ? '{' : ',') + inner + JSON.stringify(name) + colon + printed;
   }

@@ -240,6 +240,11 @@ describe('documents', () => {
     expect(out.text()).toContain('"big":9007199254740993');
   });
 
+  it('leaves out a member that is undefined', () => {
+    const report = { gone: undefined, kept: { gone: undefined }, n: 1 } as never;
+    expect(compactJson(report)).toBe('{"kept":{},"n":1}');
+  });
+
   it('escapes what would act on a terminal, and parses back to the same text', () => {
     const value = { 'k\u009b': 'a\u009b31m\u202e\u2028\u{e0001}b', __proto: '\u001b' };
     for (const text of [compactJson(value), indentedJson(value)]) {
