@@ -19,10 +19,12 @@ export function estimateCost(
   const plans = planRequest(asked, facts);
   if (plans === undefined) return { kind: kindOf(asked), ...REFUSED };
   const { likely, otherwise } = plans;
-  return {
-    ...price(likely, known),
-    ...(otherwise && { otherwise: { when: otherwise.when, cost: price(otherwise.plan, known) } }),
-  };
+  const cost = price(likely, known);
+  if (otherwise === undefined) return cost;
+  // Who would serve later pages does not matter if the first holds everything.
+  const isOnePage = knownWork(likely, known).lists?.high === 1;
+  if (isOnePage && otherwise.plan.way === likely.way) return cost;
+  return { ...cost, otherwise: { when: otherwise.when, cost: price(otherwise.plan, known) } };
 }
 
 const NO_FIGURES = { etcd: {}, sent: {}, isWorstCase: false, isPartial: false } as const;

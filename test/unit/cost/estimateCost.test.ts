@@ -94,6 +94,10 @@ describe('the cost of a walk', () => {
     expect(walk.otherwise && counts(walk.otherwise.cost)).toEqual([4, 4, 1400, 2000, 2000]);
   });
 
+  it('has no second case if one page holds everything', () => {
+    expect(cost('1.34', 'pods?limit=5000', PODS, WALK).otherwise).toBeUndefined();
+  });
+
   it('expects etcd for the later pages of a resource that is rarely written', () => {
     const { laterWay, otherwise } = cost('1.34', 'secrets?limit=600', PODS, WALK);
     expect([laterWay, otherwise?.cost.laterWay]).toEqual(['etcdPages', 'watchCache']);
