@@ -35,9 +35,8 @@ async function measureAll(plane: ControlPlane, release: string): Promise<Drill> 
 }
 
 interface Explained {
-  readonly version: string;
+  readonly server: { readonly version: string };
   readonly origins: { readonly version: { readonly kind: string } };
-  readonly estimate: { readonly stored: { readonly keys: number } };
   readonly cost: RequestCost;
 }
 
@@ -85,12 +84,12 @@ for (const release of controlPlaneReleases) {
       'gives explain --context the version and the counts for %s',
       async (name) => {
         const measurement = drill.measurements.find(({ client }) => client === name)!;
-        const { version, origins, estimate, cost } = await explainInContext(
-          plane,
-          clientOf(measurement),
-        );
-        expect([version, origins.version.kind]).toEqual([release.replace(/\.\d+$/, ''), 'context']);
-        expect(estimate.stored.keys).toBe(measurement.census.inScope);
+        const { server, origins, cost } = await explainInContext(plane, clientOf(measurement));
+        expect([server.version, origins.version.kind]).toEqual([
+          release.replace(/\.\d+$/, ''),
+          'context',
+        ]);
+        expect(cost.sent.objects?.likely).toBe(measurement.census.inScope);
         expect(measurement.figures).toMatchObject({
           keys: cost.etcd.keys?.likely,
           scanned: cost.scanned?.likely,
