@@ -4,8 +4,9 @@ import { keyPrefixOf, type ListConnection, type PrepareOptions } from '../../lis
 import type { ListRequest } from '../../lists/request';
 import type { SampleRequest, ServedSample, SizedPlace } from '../../lists/servedSample';
 import type { ListTarget } from '../../lists/targets/target';
-import { planRequest } from '../cost/plan';
+import { planRequest, type Plan } from '../cost/plan';
 import { contradictionOf } from '../facts/contradictions';
+import { isGiven } from '../facts/origin';
 import type { Figure, Matches, StoredKeys } from './estimateModel';
 import { indexedKeys } from './estimateSample';
 import { meanOf } from './estimateShare';
@@ -82,12 +83,20 @@ async function measureServed(
       namespace: latest.list.narrowed.namespace,
       labelSelector,
       fieldSelector,
-      isCached: latest.way === 'watchCache' && !contradictionOf(latest.asked, facts),
+      isCached: isSurelyCached(latest, facts),
       storedBytes: bytes === undefined || keys === 0 ? undefined : bytes / keys,
     },
     options.signal,
   );
   return sample && { asked, stored: servedKeys(sample) };
+}
+
+/** Flags and settings may describe another server, as before an upgrade, so they prove nothing. */
+function isSurelyCached({ way, asked }: Plan, facts: ServerFacts): boolean {
+  const { version, gates, watchCache } = facts.origins;
+  const isObserved =
+    version.kind === 'context' && ![watchCache, ...Object.values(gates)].some(isGiven);
+  return isObserved && way === 'watchCache' && !contradictionOf(asked, facts);
 }
 
 /** The kind of list that the sample sends. */

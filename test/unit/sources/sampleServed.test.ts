@@ -3,7 +3,12 @@ import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { utf8, utf8Lossy } from '../../../server/common/bytes';
 import { systemClock } from '../../../server/common/clock';
+import { plainRequest } from '../../../server/lists/request';
 import type { SampleRequest } from '../../../server/lists/servedSample';
+import { explainRequestOf } from '../../../server/reports/explain/explainRequest';
+import { measureSource } from '../../../server/reports/explain/measureSource';
+import type { Evidence } from '../../../server/reports/facts/evidence';
+import { gatherFacts } from '../../../server/reports/facts/gatherFacts';
 import { ApiServerSource } from '../../../server/sources/apiServer/apiServerSource';
 import { decodeContinue, encodeContinue } from '../../../server/store/continueToken';
 
@@ -47,7 +52,7 @@ function reply({ pathname, searchParams: query }: URL, isMetadata: boolean, byte
   };
 }
 
-async function sample(resource: string, changed: Partial<SampleRequest> = {}, bytes = 1000) {
+function recordedSource(bytes: number) {
   const sent: { readonly query: URLSearchParams; readonly isMetadata: boolean }[] = [];
   const get = (path: string, options?: { readonly accept?: string | undefined }) => {
     const url = new URL(path, 'https://server.example');
@@ -56,6 +61,11 @@ async function sample(resource: string, changed: Partial<SampleRequest> = {}, by
     return Readable.from([JSON.stringify(reply(url, isMetadata, bytes))]);
   };
   const source = new ApiServerSource({ get, close: () => undefined }, systemClock, Infinity);
+  return { source, sent };
+}
+
+async function sample(resource: string, changed: Partial<SampleRequest> = {}, bytes = 1000) {
+  const { source, sent } = recordedSource(bytes);
   const { signal } = new AbortController();
   const target = await source.findTarget(
     { resource, namespace: '' },
@@ -121,4 +131,21 @@ describe('a sample through an API server', () => {
       [],
     );
   });
+});
+
+const runs = (version: string): Evidence => ({ origin: { kind: 'context' }, version });
+const FLAG = { kind: 'flag' } as const;
+
+it.each<[string, Evidence[], boolean]>([
+  ['pods', [runs('v1.34.3')], true],
+  ['pods', [], false],
+  ['pods', [runs('v1.30.2'), { origin: FLAG, version: '1.34' }], false],
+  ['events', [runs('v1.34.3'), { origin: FLAG, watchCache: true }], false],
+])('sends a selector of %s only to a proven cache (%#)', async (resource, evidence, isSent) => {
+  const { source, sent } = recordedSource(20_000);
+  const asked = explainRequestOf({ ...plainRequest(resource, '', 0n), labelSelector: 'rare' });
+  const options = { signal: new AbortController().signal, notice: () => undefined };
+  const measured = await measureSource(asked, source, gatherFacts(evidence), options);
+  expect(measured?.stored.keys).toBe(2000);
+  expect(sent.some(({ query }) => query.has('labelSelector'))).toBe(isSent);
 });
