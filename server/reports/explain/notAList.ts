@@ -6,6 +6,9 @@ import type { Explanation, Way } from './model';
 /** Last labels of the domains that API groups use. */
 const DOMAIN = /\.(?:[a-z]{2}|com|org|net|dev|app|cloud|tech|local|internal|example)$/;
 
+/** Many API groups have `data` in their name, and only two built-in resources have it as a field. */
+const FIELD = /(?:\.(?:spec|status|metadata)|(?<=^(?:secrets?|configmaps?|cm))\.data)(?:\.|$)/;
+
 /** Undefined if the word can name a resource or a prefix. */
 export function whyNoResource(word: string): string | undefined {
   if (word.startsWith('/') || isNotStored(word)) return undefined;
@@ -13,7 +16,7 @@ export function whyNoResource(word: string): string | undefined {
   if (!/^[a-z0-9][a-z0-9.-]*$/.test(name)) {
     return `"${excerpt(word)}" is not a resource: a name has only letters, digits, - and dots`;
   }
-  const at = name.search(/\.(?:spec|status|metadata|data)(?:\.|$)/);
+  const at = name.search(FIELD);
   if (at < 0 || DOMAIN.test(name)) return undefined;
   return `"${excerpt(word)}" is a field, not a resource: explain ${excerpt(name.slice(0, at))} for its lists, or use kubectl explain for the field`;
 }

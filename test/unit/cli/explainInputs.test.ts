@@ -66,8 +66,13 @@ it.each([
   expect(await explained(['-'], line)).toMatchObject({ way, alternatives: [] });
 });
 
+it('takes a custom resource whose group has "data" in it for a resource', async () => {
+  expect(await explained(['lakes.data.acme.systems'])).toMatchObject({ way: 'watchCache' });
+});
+
 it.each([
   ['deployments.spec.replicas', 'is a field, not a resource'],
+  ['secrets.data.password', 'is a field, not a resource'],
   ['kubectl get pods.status.podIP', 'is a field, not a resource'],
   ['what is slow', '"what" is not a request'],
   ['pods?limit=5', 'is not a resource'],
