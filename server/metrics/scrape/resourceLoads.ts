@@ -1,7 +1,7 @@
 /** Joins all that API servers count about the lists of each resource. */
 import { qualifiedName } from '../../common/groupResource';
 import { apiRequests, type ApiRequests } from './apiRequests';
-import type { Role } from './families';
+import { LIST_ROLES, type Role } from './families';
 import {
   byResource,
   cacheLists,
@@ -39,6 +39,8 @@ export interface ResourceLoad {
   readonly own: OwnReads;
   /** Whether the scrape shows that it has a watch cache. */
   readonly isCached: boolean;
+  /** Whether the scrape has the storage layer's list counters, of any resource. */
+  readonly hasListCounters: boolean;
   /** Objects stored now. */
   readonly stored: Sum;
   /** Their size; 1.34 and newer. */
@@ -87,6 +89,11 @@ export const presentRoles = (servers: readonly ServerScrape[]): Set<Role> =>
 
 const CACHE_ROLES: readonly Role[] = ['cacheFills', 'cacheChecks', 'initialEvents', 'cacheLists'];
 
+const STORAGE_ROLES: readonly Role[] = [...LIST_ROLES, 'cacheLists', 'cacheFetched'];
+
+export const countsLists = (present: ReadonlySet<Role>): boolean =>
+  STORAGE_ROLES.some((role) => present.has(role));
+
 function loadOf(
   { resource, tally, etcd, cache, objects }: Counted,
   present: ReadonlySet<Role>,
@@ -108,7 +115,8 @@ function loadOf(
   };
   const own = ownReads(etcd, evidence);
   const read = etcd && { all: etcd, clients: clientsAtEtcd(etcd, own, evidence) };
-  return { resource, api, etcd: read, cache: cached, own, isCached, stored, storedBytes };
+  const shown = { isCached, hasListCounters: countsLists(present) };
+  return { resource, api, etcd: read, cache: cached, own, ...shown, stored, storedBytes };
 }
 
 function uncachedLists({ lists }: ApiRequests, cache: CacheLists | undefined): Sum {

@@ -50,8 +50,9 @@ export function resourceCosts(load: ResourceLoad, server: string): ResourceCosts
   const etcd = load.etcd?.clients ?? NOTHING_READ;
   const cache = load.cache?.clients ?? NOTHING_READ;
   // Without any counter of the storage layer, another server may hold the resource.
-  const isStored = load.etcd !== undefined || load.isCached || stored !== undefined;
-  const known = (value: Sum): Sum => (isStored ? value : undefined);
+  const isStored = load.isCached || stored !== undefined;
+  const isCounted = load.etcd !== undefined || (isStored && load.hasListCounters);
+  const known = (value: Sum): Sum => (isCounted ? value : undefined);
   return {
     server,
     resource,

@@ -3,7 +3,7 @@ import { counted, thousands } from '../../common/text/numbers';
 import type { Role } from '../../metrics/scrape/families';
 import type { Note } from '../../metrics/scrape/model';
 import { SERVER_LEASES } from '../../metrics/scrape/ownReads';
-import { presentRoles, type ResourceLoad } from '../../metrics/scrape/resourceLoads';
+import { countsLists, presentRoles, type ResourceLoad } from '../../metrics/scrape/resourceLoads';
 import type { ServerGroup } from './findings';
 import type { Period } from './period';
 import { etcdVerdict, ratio } from './verdict';
@@ -59,6 +59,7 @@ const NEEDED: readonly (readonly [Role, string])[] = [
 
 function missingNote(present: ReadonlySet<Role>): Note[] {
   const missing = NEEDED.filter(([role]) => !present.has(role)).map(([, name]) => name);
+  if (!countsLists(present)) missing.push('reads of etcd and the watch cache');
   return missing.length === 0 ? [] : [`Not in the scrape, so not judged: ${missing.join(', ')}.`];
 }
 

@@ -262,3 +262,11 @@ it.each([
 ])('the hover explains %s', (line, about) => {
   expect(explainLine([line], 0)?.about).toContain(about);
 });
+
+it('does not take missing counters of etcd and the cache for zeros', () => {
+  const lines = [stored('pods', 2000), requests('pods', { count: 50 })];
+  expect(reportOn(lines).resources).toMatchObject([
+    { lists: 50, fetched: undefined, scanned: undefined },
+  ]);
+  expect(text(lines)).toContain('not judged: reads of etcd and the watch cache.');
+});
