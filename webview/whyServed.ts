@@ -41,6 +41,14 @@ function etcdText(run: Run, { etcd }: ServerCounts, isExact: boolean): string[] 
   ];
 }
 
+/** More requests to etcd than pages sent: a selector left a page short. */
+function doublingText(run: Run, { etcd, otherLists }: ServerCounts, pages: number): string {
+  const hasRetried = otherLists === 0 && (etcd?.requests ?? 0) > pages;
+  return hasRetried && selectorsOf(run).length > 0
+    ? 'While too few objects match, Kubernetes asks etcd again for twice as many keys, up to 10,000.'
+    : '';
+}
+
 function countersText(run: Run, total: ServedTotal): string[] {
   const { counts, whyUncounted, requests, returned } = total;
   if (!counts) {
@@ -56,6 +64,7 @@ function countersText(run: Run, total: ServedTotal): string[] {
       : '',
     ...cacheText(run, counts, isExact),
     ...etcdText(run, counts, isExact),
+    doublingText(run, counts, requests),
     !counts.etcd && requests > 1 && (counts.watchCache?.evaluated ?? 0) > returned
       ? 'An object counts again for each page that scans it.'
       : '',

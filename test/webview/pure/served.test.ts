@@ -83,7 +83,7 @@ describe('Why?', () => {
     ],
     [
       { counts: { etcd, otherLists: 0 } },
-      'It read 12,700 keys from etcd in 7 requests. etcd cannot filter by app=nginx, so the API server checked 9,901 pods and dropped 9,801. Its counters do not show the size of each request to etcd.',
+      'It read 12,700 keys from etcd in 7 requests. etcd cannot filter by app=nginx, so the API server checked 9,901 pods and dropped 9,801. Its counters do not show the size of each request to etcd. While too few objects match, Kubernetes asks etcd again for twice as many keys, up to 10,000.',
     ],
     [
       { counts: { etcd: { ...etcd, requests: 1 }, otherLists: 3 } },
