@@ -23,7 +23,9 @@ export function cheaperWays(
   const plan = planRequest(asked, facts)?.likely;
   if (plan === undefined || asked.resource.startsWith('/') || hidesOptions(plan)) return [];
   if (plan.kind === 'watch' || plan.kind === 'deleteCollection') return [];
-  const from = { plan, known, cost: estimateCost(asked, facts, known) };
+  const cost = estimateCost(asked, facts, known);
+  // A list that fits one page has no later ones to save.
+  const from = { plan: { ...plan, laterWay: cost.laterWay }, known, cost };
   const ways = plan.list.narrowed.recursive
     ? [watchFromVersion, resourceVersion0, inPages, byIndex, inNamespace, metadataOnly, protobuf]
     : [resourceVersion0];

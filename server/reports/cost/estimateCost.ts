@@ -19,10 +19,11 @@ export function estimateCost(
   const plans = planRequest(asked, facts);
   if (plans === undefined) return { kind: kindOf(asked), ...REFUSED };
   const { likely, otherwise } = plans;
-  const cost = price(likely, known);
-  if (otherwise === undefined) return cost;
   // Who would serve later pages does not matter if the first holds everything.
   const isOnePage = knownWork(likely, known).lists?.high === 1;
+  const isFirstOnly = isOnePage && likely.way === 'watchCache';
+  const cost = price(isFirstOnly ? { ...likely, laterWay: undefined } : likely, known);
+  if (otherwise === undefined) return cost;
   if (isOnePage && otherwise.plan.way === likely.way) return cost;
   return { ...cost, otherwise: { when: otherwise.when, cost: price(otherwise.plan, known) } };
 }

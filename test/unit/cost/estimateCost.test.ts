@@ -98,6 +98,11 @@ describe('the cost of a walk', () => {
     expect(cost('1.34', 'pods?limit=5000', PODS, WALK).otherwise).toBeUndefined();
   });
 
+  it('does not mention etcd for later pages if one page holds everything', () => {
+    const { laterWay, rules } = cost('1.31', 'pods?limit=5000', PODS, WALK);
+    expect([laterWay, rules.etcd]).toEqual([undefined, 'only reports its revision']);
+  });
+
   it('expects etcd for the later pages of a resource that is rarely written', () => {
     const { laterWay, otherwise } = cost('1.34', 'secrets?limit=600', PODS, WALK);
     expect([laterWay, otherwise?.cost.laterWay]).toEqual(['etcdPages', 'watchCache']);
