@@ -48,6 +48,12 @@ describe.skipIf(under === undefined)('--context', () => {
     expect(events?.lists).toBeGreaterThan(3);
   });
 
+  it('refuses to explain a resource that the API server does not have', async () => {
+    const { code, stdout, stderr } = await run('explain', 'podz', '--context', 'test');
+    expect([code, stdout]).toEqual([2, '']);
+    expect(stderr).toContain('there is no resource "podz"');
+  });
+
   it('shows the resources that the API server counts', async () => {
     const { code, stdout } = await run('usage', '--context', 'test', '--top=0', '-o', 'json');
     expect(code).toBe(0);

@@ -1,6 +1,7 @@
 /** `explain`: which way an API server would serve a query, why, and at what cost. No list is run. */
 import { mapInTurns } from '../../common/turns';
 import { withoutWebTokens } from '../../common/webTokens';
+import { TargetError } from '../../lists/targets/errors';
 import type { ExplainRequest } from '../../reports/explain/explainRequest';
 import { estimateOf } from '../../reports/explain/estimate';
 import type { StoredKeys } from '../../reports/explain/estimateModel';
@@ -45,7 +46,9 @@ async function estimates(
   const source = await inputs.source();
   const unmeasured = (error: unknown): SampledList | undefined => {
     context.signal.throwIfAborted();
-    if (cost.isOptional !== true) throw error;
+    // An API server knows all its resources. etcd knows only those that have keys.
+    const isTypo = error instanceof TargetError && source.etcd === undefined;
+    if (cost.isOptional !== true || isTypo) throw error;
     warn(context, `nothing was measured: ${describeError(error).text}`);
     return undefined;
   };
