@@ -27,7 +27,7 @@ export function cheaperWays(
   // A list that fits one page has no later ones to save.
   const from = { plan: { ...plan, laterWay: cost.laterWay }, known, cost };
   const ways = plan.list.narrowed.recursive
-    ? [watchFromVersion, resourceVersion0, inPages, byIndex, inNamespace, metadataOnly, protobuf]
+    ? [watchFromVersion, resourceVersion0, byIndex, inNamespace, inPages, metadataOnly, protobuf]
     : [resourceVersion0];
   return ways.flatMap((way) => way(from) ?? []);
 }
@@ -44,6 +44,12 @@ function priced(
 ): CheaperWay {
   const cost = estimateCost({ ...from.plan.asked, ...change }, from.plan.facts, known);
   return { ...way, saves: savingText(from.cost, cost) ?? way.saves, format: 'json', cost };
+}
+
+/** Says what the figures of one namespace or node assume. */
+function forAverage(from: Asked, way: CheaperWay): CheaperWay {
+  if (savingText(from.cost, way.cost) === undefined) return way;
+  return { ...way, changes: `${way.changes} The saving assumes one of average size.` };
 }
 
 /** Undefined if nothing is saved, or a figure is unknown. */
@@ -65,7 +71,7 @@ function savingText(before: RequestCost, after: RequestCost): string | undefined
   return parts.length === 0 ? undefined : hedge(before, after) + parts.join(', ');
 }
 
-/** A saving is not exact if it rests on a worst case, or on an average namespace or node. */
+/** A saving is not exact if it rests on a worst case, an average, or who serves later pages. */
 function hedge(before: RequestCost, after: RequestCost): string {
   if (before.isWorstCase) return 'up to ';
   const counts = [before, after].flatMap(({ etcd, scanned, sent }) => [
@@ -73,7 +79,8 @@ function hedge(before: RequestCost, after: RequestCost): string {
     scanned,
     sent.objects,
   ]);
-  return counts.some((count) => count?.low !== count?.high) ? 'about ' : '';
+  const about = counts.some((count) => count?.low !== count?.high) ? 'about ' : '';
+  return before.otherwise ? `up to ${about}` : about;
 }
 
 function watchFromVersion(from: Asked): CheaperWay | undefined {
@@ -100,7 +107,7 @@ function resourceVersion0(from: Asked): CheaperWay | undefined {
   const way = {
     name: 'resourceVersion0',
     title: 'With resourceVersion=0',
-    saves: readsEtcd(plan) ? 'all reads from etcd' : inCache,
+    saves: readsEtcd(plan) ? `${from.cost.otherwise ? 'any' : 'all'} reads from etcd` : inCache,
     changes: `The result may be stale${paging}.`,
   } as const;
   return priced(from, way, { resourceVersion: '0', resourceVersionMatch: '' });
@@ -136,7 +143,7 @@ function byIndex(from: Asked): CheaperWay | undefined {
   } as const;
   // With another condition the matches are not known, so only the scan has a figure.
   const fieldSelector = [asked.fieldSelector, `${field}=NODE`].filter(Boolean).join(',');
-  return priced(from, way, { fieldSelector }, { ...known, matches: undefined });
+  return forAverage(from, priced(from, way, { fieldSelector }, { ...known, matches: undefined }));
 }
 
 function inNamespace(from: Asked): CheaperWay | undefined {
@@ -153,7 +160,7 @@ function inNamespace(from: Asked): CheaperWay | undefined {
   } as const;
   const matches = known.matches?.kind === 'share' ? known.matches : undefined;
   const average = { ...known, keys: undefined, resourceKeys: resourceKeysOf(plan, known), matches };
-  return priced(from, way, { namespace: 'namespace' }, average);
+  return forAverage(from, priced(from, way, { namespace: 'namespace' }, average));
 }
 
 function inFormat(

@@ -154,7 +154,8 @@ function snapshotBranch({ end }: Trail): Branch | undefined {
   if (!isFork(end)) return undefined;
   const [likely, other] = [end.likely, end.otherwise].map(({ trail }) => likelyPath(trail).end.way);
   const decides = end.rule === 'C3' && likely !== other && other !== 'refused';
-  return decides ? end.otherwise : snapshotBranch(end.likely.trail);
+  // The last question is the one about the snapshot itself.
+  return snapshotBranch(end.likely.trail) ?? (decides ? end.otherwise : undefined);
 }
 
 /** Snapshots have no indexes. Upstream: `listLatestRV` and `waitAndListExactRV` of the watch cache. */

@@ -19,7 +19,7 @@ export function describeUnknownCosts(plan: Plan): CostRules {
   const most = `at most ${rangeWords(plan)}`;
   const fromCache = plan.way === 'watchCache';
   return {
-    etcd: fromCache ? 'reads no objects' : `reads ${most}`,
+    etcd: fromCache ? 'probably reads no objects' : `reads ${most}`,
     server: fromCache ? `scans ${most} in its cache` : 'decodes what etcd sends',
     client: `gets ${most}`,
     seats: 'seats that depend on the limit and the selectors',

@@ -107,7 +107,9 @@ function seatsBySize(request: SeatRequest, inputs: SeatInputs, isMeasured: boole
   const objects = inputs.objects ?? (isSingle ? 1 : undefined);
   const mostBytes = fromCache ? MAX_CACHE_BYTES : Infinity;
   const most = clamp(exactly(mostBytes / BYTES_PER_SEAT), 100, inputs).high;
-  const each = isMeasured ? 'one per 100 kB' : 'as each object counts as 1.5 MB';
+  const each = isMeasured
+    ? 'one per 100 kB'
+    : 'as the server assumes 1.5 MB for an object without a cache';
   const rule = `up to ${most} seats, ${each}`;
   if (objects === undefined || size === undefined) return { seats: undefined, rule };
   const loaded = loadedObjects(request, objects);

@@ -9,7 +9,9 @@ import type { Figure } from './estimateModel';
 import { whyNotCached } from './etcdVerdict';
 import type { ExplainRequest, ServerFacts } from './explainRequest';
 import { bounded, countText, numberText } from './figureText';
-import { likelyPath, type Explanation, type Way } from './model';
+import { likelyPath, waysOf, type Explanation, type Way } from './model';
+import { resourceOf } from './parseRequest';
+import { isCached } from './watchCache';
 
 export interface PricedRequest {
   readonly explanation: Explanation;
@@ -51,19 +53,32 @@ export function answerText(priced: PricedRequest): string {
   if (asked.resource.startsWith('/')) {
     return `etcd answers this list, because a key prefix is not an API request${work}.`;
   }
-  const [who, what] = [serverText(facts), NOUNS[cost.kind]];
-  const { trail, following } = explanation;
+  const who = serverText(facts) + (isUncertain(priced) ? ' probably' : '');
+  const what = NOUNS[cost.kind];
   if (cost.way !== 'watchCache') {
-    return `${who} serves ${what} from etcd${work}. ${whyNotCached(trail) ?? ''}`.trim();
+    return `${who} serves ${what} from etcd${work}. ${whyNotCached(explanation.trail) ?? ''}`.trim();
   }
   if (isEtcd(cost.laterWay)) {
-    return `${who} answers the first page from its watch cache, and reads later pages from etcd${work}.`;
+    const reads = cost.otherwise ? 'probably reads' : 'reads';
+    return `${who} answers the first page from its watch cache, and ${reads} later pages from etcd${work}.`;
   }
-  const isLaterFromEtcd =
-    cost.kind === 'list' && following && isEtcd(likelyPath(following).end.way);
-  const later = isLaterFromEtcd ? ' Later pages come from etcd.' : '';
   const verb = cost.kind === 'watchWithObjects' ? 'takes' : 'answers';
-  return `${who} ${verb} ${what} from its watch cache${work}.${later}`;
+  return `${who} ${verb} ${what} from its watch cache${work}.${laterText(priced)}`;
+}
+
+/** Whether the first request may be served in the other way. */
+function isUncertain({ asked, facts, cost }: PricedRequest): boolean {
+  if (cost.otherwise !== undefined && cost.otherwise.cost.way !== cost.way) return true;
+  const isOpen = asked.unknown !== undefined && asked.unknown.length > 0;
+  return isOpen && asked.hasReadEtcd !== true && isCached(resourceOf(asked), facts);
+}
+
+/** For a list whose first page comes from the cache. */
+function laterText({ explanation: { following }, cost }: PricedRequest): string {
+  if (isEtcd(cost.otherwise?.cost.laterWay)) return ' Later pages may come from etcd.';
+  if (cost.kind !== 'list' || !following || !isEtcd(likelyPath(following).end.way)) return '';
+  const come = waysOf(following).includes('watchCache') ? 'probably come' : 'come';
+  return ` Later pages ${come} from etcd.`;
 }
 
 const isEtcd = (way: Way | undefined): boolean => way?.startsWith('etcd') === true;

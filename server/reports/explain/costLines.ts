@@ -31,7 +31,7 @@ function costTexts(
     return { etcd: etcdText(cost), server: 'takes no part', client, seats: 'takes no part' };
   }
   return {
-    etcd: etcdText(cost) + otherwiseText(cost),
+    etcd: (isProbable(cost) ? 'probably ' : '') + etcdText(cost) + otherwiseText(cost),
     server: serverText(cost),
     client: clientText(cost, measured),
     seats: seatsText(cost),
@@ -53,10 +53,17 @@ function etcdText(cost: RequestCost): string {
   return withFigures(cost.rules.etcd, bounded(cost, figures.filter(Boolean).join(', ')));
 }
 
+/** Whether etcd is expected to read keys, although the cache may serve them. */
+const isProbable = ({ otherwise }: RequestCost): boolean => otherwise?.cost.etcd.keys?.high === 0;
+
 function otherwiseText({ otherwise }: RequestCost): string {
   if (otherwise === undefined) return '';
   const { when, cost } = otherwise;
   const { keys } = cost.etcd;
+  if (keys?.high === 0) {
+    const scans = cost.scanned ? ` and the cache scans ${countText(cost.scanned, 'object')}` : '';
+    return `. If ${when}, as after a recent write, etcd reads no keys${scans}`;
+  }
   const reads = keys ? `reads ${bounded(cost, countText(keys, 'key'))}` : cost.rules.etcd;
   return `. If ${when}, it ${reads}`;
 }
@@ -77,14 +84,19 @@ function clientText({ kind, rules, sent }: RequestCost, measured?: number): stri
   if (objects.high === 0) return withFigures(rules.client, 'none');
   const count = countText(objects, 'object');
   const sizes = [jsonText(sent, measured), protobuf && `${sizeText(protobuf)} as protobuf`];
-  const figures = [objects.high === 1 || rules.client.endsWith(` ${count}`) ? '' : count, ...sizes];
-  return withFigures(rules.client, figures.filter(Boolean).join(', '));
+  // The count says more than the limit, which the request's line shows.
+  const rule = /^gets at most \d/.test(rules.client) ? `gets ${count}` : rules.client;
+  const figures = [objects.high === 1 || rule.endsWith(` ${count}`) ? '' : count, ...sizes];
+  return withFigures(rule, figures.filter(Boolean).join(', '));
 }
 
 function seatsText({ rules, seats, laterSeats }: RequestCost): string {
   if (seats === undefined) return `takes ${rules.seats}`;
   const first = countText(seats, 'seat');
   if (first === rules.seats) return `takes ${first}`;
-  if (laterSeats) return `takes ${first}, then ${numberText(laterSeats)} for each later page`;
-  return `takes ${first} (${rules.seats})`;
+  const isCapped = [seats, laterSeats].some((figure) => figure && figure.low < figure.high);
+  const detail = laterSeats
+    ? `, then ${numberText(laterSeats)} for each later page`
+    : ` (${rules.seats})`;
+  return `takes ${first}${detail}${isCapped ? '; its priority level may cap that' : ''}`;
 }

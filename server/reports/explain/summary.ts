@@ -88,7 +88,14 @@ function withSent(cost: RequestCost, { sent }: Basis): RequestCost {
 function basisText(text: string, costs: readonly CostLine[]): string {
   if (text === '') return '';
   const hasEstimates = costs.some((line) => /~\d/.test(line.text));
-  return `Based on ${text}.${hasEstimates ? ' ~ marks an estimate.' : ''}`;
+  const hasSizes = costs.some((line) => /~[^~]* as JSON(?! \(measured)/.test(line.text));
+  return [
+    `Based on ${text}.`,
+    hasEstimates && '~ marks an estimate.',
+    hasSizes && "Bytes are of whole, uncompressed objects; kubectl's default table is smaller.",
+  ]
+    .filter(Boolean)
+    .join(' ');
 }
 
 const hasUnknownOptions = (asked: ExplainRequest | undefined): boolean =>

@@ -93,6 +93,32 @@ describe('the answer', () => {
     expect(printed).not.toMatch(/\b0\b/);
   });
 
+  it('gives both cases where recent writes decide who serves later pages', async () => {
+    const facts = ['--kubernetes-version=1.34', '--keys=300', '--object-size=2KiB'];
+    const rare = await flat([...facts, 'kubectl get configmaps -A --chunk-size=50']);
+    expect(rare).toContain('and probably reads later pages from etcd');
+    expect(rare).toMatch(
+      /still has a snapshot .* recent write, etcd reads no keys and the cache scans 1,050 objects/,
+    );
+    expect(rare).toContain('resourceVersion=0: saves up to 250 keys');
+    const often = await flat([...facts, 'kubectl get pods -A --chunk-size=50']);
+    expect(often).toContain('Later pages may come from etcd.');
+  });
+
+  it('is not certain for a trace, unless the resource has no cache', async () => {
+    const trace = (resource: string): string =>
+      `I0223 13:48:13.512019 1 trace.go:236] Trace[7]: "List" url:/api/v1/${resource},verb:LIST (total time: 900ms):`;
+    expect(await flat([trace('pods')])).toMatch(/probably answers .* probably reads no objects/);
+    expect(await flat([trace('events')])).toContain('(assumed) serves this list from etcd');
+  });
+
+  it('says what the bytes and seats depend on', async () => {
+    const printed = await flat([...COUNTS, 'kubectl get pods -A']);
+    expect(printed).toContain("whole, uncompressed objects; kubectl's default table is smaller.");
+    expect(printed).toContain('its priority level may cap that');
+    expect(await flat(['--keys=30', 'list pods --limit=500'])).toContain('Client gets 30 objects:');
+  });
+
   it('marks estimates and worst cases, and says what is unknown', async () => {
     const events = 'list events -l a=b --limit=100';
     expect(await flat([...COUNTS, events])).toMatch(/ 12,700 keys, ~26 MB .* ~ marks an estimate/);

@@ -9,7 +9,7 @@ describe('cheaper ways', () => {
     ['1.30', 'pods', ['resourceVersion0', 'oneNamespace', ...FORMATS]],
     ['1.34', 'pods?limit=500', ['indexedField', 'oneNamespace', ...FORMATS]],
     ['1.34', 'pods?resourceVersion=0&fieldSelector=spec.nodeName%3Da', FORMATS],
-    ['1.34', 'events', ['pages', 'oneNamespace', ...FORMATS]],
+    ['1.34', 'events', ['oneNamespace', 'pages', ...FORMATS]],
     ['1.34', 'namespaces/a/events?watch=1', ['watchFromVersion', ...FORMATS]],
     ['1.34', 'nodes?resourceVersion=0', FORMATS],
     ['1.34', '/apis/example.com/v1/namespaces/a/widgets?resourceVersion=0', ['metadataOnly']],
@@ -31,6 +31,8 @@ describe('cheaper ways', () => {
       'about 2.2 MB sent',
     ]);
     expect(ways[0]?.changes).toContain('paging ends');
+    expect(ways[1]?.changes).toContain('assumes one of average size');
+    expect(ways[2]?.changes).toContain('assumes one of average size');
   });
 
   it('offer no smaller format for an empty result', () => {
