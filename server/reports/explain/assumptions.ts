@@ -158,7 +158,7 @@ function servedWords(
   const all =
     matches && (matches.objects >= keys ? 'all' : `${among} ${thousands(matches.objects)}`);
   const matched = all === undefined ? '' : `, the matches among ${all}`;
-  const took = `${counted(cost.requests, 'request')} of our own, ${bytesText(cost.bytes)}`;
+  const took = `${counted(cost.requests, 'list')} of our own, ${bytesText(cost.bytes)}`;
   return `Measured through the API server: ${counted(keys, 'object')}${sized}${matched}. That took ${took}.`;
 }
 

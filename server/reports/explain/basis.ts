@@ -57,7 +57,7 @@ function sourceText(stored: StoredKeys, asked: ExplainRequest | undefined): stri
   const count = `a count of ${counted(keys, 'object')}`;
   if (source.kind === 'index') return `${count}, and labels that were read before`;
   if (source.kind === 'served') {
-    const own = `${counted(source.cost.requests, 'request')} of our own, ${bytesText(source.cost.bytes)}`;
+    const own = `${counted(source.cost.requests, 'list')} of our own, ${bytesText(source.cost.bytes)}`;
     return `${count} and ${source.objects === 0 ? 'metadata' : `a sample of ${thousands(source.objects)}`} (${own})`;
   }
   return source.objects >= keys
