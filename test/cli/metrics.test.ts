@@ -77,11 +77,13 @@ describe('a scrape', () => {
     });
   });
 
-  it('comes from standard input too, and says what was left out on standard error', async () => {
+  it('comes from standard input too, and says what was left out only with --verbose', async () => {
     const piped = await metrics(['-'], text('1.33.txt'));
     const named = await metrics(['1.33.txt']);
     expect(piped.stdout.replace('stdin', '1.33.txt')).toEqual(named.stdout);
-    expect(named.stderr).toBe('note: 3 other metrics were skipped\n');
+    expect(named.stderr).toBe('');
+    const verbose = await metrics(['1.33.txt', '--verbose']);
+    expect(verbose.stderr).toBe('note: 3 other metrics were skipped\n');
   });
 
   it('may be packed, and the result of a Prometheus query', async () => {

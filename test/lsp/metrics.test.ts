@@ -162,7 +162,7 @@ describe('scrapes', () => {
     const fromText = await read(client, [await sent(client, text('1.33.txt'), '1.33.txt')]);
     expect(fromText).toEqual(fromFile);
     expect(fromFile.coverage).toMatch(
-      /^1 API server: 1\.33\.txt \(v1\.33\.1\)\. .* since server start\.$/,
+      /^1 API server, read from 1\.33\.txt \(v1\.33\.1\)\. .* since server start\.$/,
     );
     expect(fromFile.tables.map(({ rows }) => rows.map(({ resource }) => resource))).toEqual([
       ['events', 'pods', 'deployments.apps'],

@@ -38,7 +38,7 @@ export async function runMetrics(plan: MetricsPlan, context: Context): Promise<E
   );
   for (const text of report.notes) warn(context, text);
   const others = thousands(report.others);
-  if (report.others > 0) note(context, `${others} other metrics were skipped`);
+  if (plan.verbose && report.others > 0) note(context, `${others} other metrics were skipped`);
   const style = { clean: cellText, bold: (line: string) => context.rowStyle.bold(line) };
   const print = (): string => {
     if (plan.output === 'json') return reportJson(report);

@@ -10,7 +10,7 @@ import type {
 } from '../../protocol/metrics';
 import { MAX_SHOWN_FINDINGS, type Finding, type FindingKind } from '../../reports/metrics/findings';
 import type { MetricsReport } from '../../reports/metrics/report';
-import type { ResourceRow } from '../../reports/metrics/resourceRows';
+import { allBytes, type ResourceRow } from '../../reports/metrics/resourceRows';
 import {
   adviceTexts,
   CELLS,
@@ -56,7 +56,7 @@ const ABOUT_ETCD: ReadonlySet<FindingKind> = new Set<FindingKind>([
 ]);
 
 function rankFor(finding: Finding | undefined, rows: readonly ResourceRow[]): LoadRank {
-  if (finding === undefined) return 'sent';
+  if (finding === undefined || finding.kind === 'initialEvents') return 'sent';
   if (ABOUT_ETCD.has(finding.kind)) return 'keys';
   const row = rows.find((each) => isAbout(finding, each));
   const isSlow =
@@ -80,7 +80,7 @@ function figuresOf(row: ResourceRow, findings: readonly Finding[]): ResourceFigu
     stored: row.stored ?? null,
     figures: {
       lists: figure('lists', row.lists),
-      sent: figure('sent', row.bytesSent),
+      sent: figure('sent', allBytes(row)),
       time: figure('time', row.seconds),
       rejected: figure('rejected', row.rejected),
       initialEvents: figure('initialEvents', row.initialEvents),

@@ -21,6 +21,8 @@ export interface ApiRequests {
   readonly secondsPerWatch: Sum;
   /** Events that the watch cache sent when a watch began: current objects, or missed changes. */
   readonly initialEvents: Sum;
+  /** Their bytes, if they were as large as the average event. */
+  readonly initialBytes: Sum;
   /** Whether the scrape has a count of requests for this resource. */
   readonly isCounted: boolean;
 }
@@ -30,12 +32,22 @@ const isWatch = ({ operation }: Counter): boolean => operation === 'WATCH';
 const isRejected = ({ status }: Counter): boolean => status === '429';
 const isServedWatch = (counter: Counter): boolean => isWatch(counter) && counter.status === '200';
 
+/** Initial events are counted before selectors drop any, so they can outnumber the events sent. */
+function initialBytes(initialEvents: Sum, tally: Tally): Sum {
+  if (!initialEvents) return initialEvents;
+  const [events, bytes] = [tally.sum('watchEvents'), tally.sum('watchBytes')];
+  if (events === undefined || bytes === undefined) return undefined;
+  return Math.round(bytes * Math.min(1, initialEvents / events));
+}
+
 /** `present` has the roles that the scrape has for any resource. */
 export function apiRequests(tally: Tally, present: ReadonlySet<Role>): ApiRequests {
   const sum = (role: Role, wants?: (counter: Counter) => boolean): Sum =>
     present.has(role) ? (tally.sum(role, wants) ?? 0) : undefined;
   const timedWatches = sum('apiTimed', isWatch) ?? 0;
   const watchSeconds = sum('apiSeconds', isWatch);
+  // A server shows this metric only after its first event.
+  const initialEvents = sum('initialEvents') ?? (present.has('cacheFills') ? 0 : undefined);
   return {
     lists: sum('apiRequests', (counter) => isList(counter) && !isRejected(counter)),
     rejected: sum('apiRequests', (counter) => isList(counter) && isRejected(counter)),
@@ -46,8 +58,8 @@ export function apiRequests(tally: Tally, present: ReadonlySet<Role>): ApiReques
     rejectedWatches: sum('apiRequests', (counter) => isWatch(counter) && isRejected(counter)),
     secondsPerWatch:
       watchSeconds === undefined || timedWatches === 0 ? undefined : watchSeconds / timedWatches,
-    // A server shows this metric only after its first event.
-    initialEvents: sum('initialEvents') ?? (present.has('cacheFills') ? 0 : undefined),
+    initialEvents,
+    initialBytes: initialBytes(initialEvents, tally),
     isCounted: tally.sum('apiRequests') !== undefined,
   };
 }

@@ -30,6 +30,9 @@ export type Role =
   /** Rejections by flow control, with their FlowSchema as `index`. */
   | 'flowRejections'
   | 'initialEvents'
+  /** All events that watches sent, and their bytes. */
+  | 'watchEvents'
+  | 'watchBytes'
   /** Comparisons of a watch cache with etcd. */
   | 'cacheChecks'
   /** How often a watch cache was filled from etcd. */
@@ -74,6 +77,8 @@ export const ROLES: ReadonlyMap<string, Role> = new Map<string, Role>([
   ['apiserver_response_sizes_sum', 'apiBytes'],
   ['apiserver_flowcontrol_rejected_requests_total', 'flowRejections'],
   ['apiserver_init_events_total', 'initialEvents'],
+  ['apiserver_watch_events_sizes_count', 'watchEvents'],
+  ['apiserver_watch_events_sizes_sum', 'watchBytes'],
   ['apiserver_storage_consistency_checks_total', 'cacheChecks'],
   ['apiserver_watch_cache_initializations_total', 'cacheFills'],
   ...STORED_METRICS.map((name): [string, Role] => [name, 'stored']),
@@ -134,12 +139,21 @@ export function counterKey(counter: Counter): string {
 
 type Labels = ReadonlyMap<string, string>;
 
+const WATCH_ROLES: ReadonlySet<Role> = new Set(['watchEvents', 'watchBytes']);
+
+/** Up to 1.33 watch events are counted by kind. An irregular plural matches no other counter. */
+function resourceOfKind(labels: Labels): Pick<Counter, 'group' | 'resource'> {
+  const kind = (labels.get('kind') ?? '').toLowerCase();
+  const stem = kind.replace(/(?<=[^aeiou])y$/, 'ie').replace(/(?<=[sxz]|[cs]h)$/, 'e');
+  return { group: labels.get('group') ?? '', resource: kind === 'endpoints' ? kind : `${stem}s` };
+}
+
 export function counterOf(role: Role, labels: Labels, value: number): Counter {
   const label = (name: string): string => labels.get(name) ?? '';
   const isApi = API_ROLES.has(role);
   return {
     role,
-    ...resourceOf(labels),
+    ...(labels.has('kind') && WATCH_ROLES.has(role) ? resourceOfKind(labels) : resourceOf(labels)),
     storage: label('storage') === '' && LIST_ROLES.has(role) ? 'etcd' : label('storage'),
     operation: label(isApi ? 'verb' : 'operation'),
     streamed: label('streamed'),

@@ -41,6 +41,8 @@ export interface ResourceLoad {
   readonly isCached: boolean;
   /** Whether the scrape has the storage layer's list counters, of any resource. */
   readonly hasListCounters: boolean;
+  /** Where a missing count of fetched objects means 0, and not that the scrape was filtered. */
+  readonly counts: { readonly etcd: boolean; readonly cache: boolean };
   /** Objects stored now. */
   readonly stored: Sum;
   /** Their size; 1.34 and newer. */
@@ -69,6 +71,7 @@ export function resourceLoads(servers: readonly ServerScrape[]): ResourceLoad[] 
   const cache = byName(cacheLists(servers).filter(readsCache), resolve);
   const stored = storedCounts(servers, resolve);
   const present = presentRoles(servers);
+  const counts = countedStorages(servers);
   const estimatesSizes = servers.some(
     ({ dialect, gates }) => dialect === 'group' && gates.get('SizeBasedListCostEstimate') !== false,
   );
@@ -80,8 +83,20 @@ export function resourceLoads(servers: readonly ServerScrape[]): ResourceLoad[] 
       cache: cache.get(resource),
       objects: stored.get(resource),
     };
-    return loadOf(counted, present, estimatesSizes);
+    return { ...loadOf(counted, present, estimatesSizes), counts };
   });
+}
+
+/** A scrape with the metrics of Go's runtime is taken to be whole. */
+function countedStorages(servers: readonly ServerScrape[]): ResourceLoad['counts'] {
+  const isWhole = servers.some(({ lastGcAt }) => lastGcAt !== undefined);
+  const all = servers.flatMap(({ counters }) => [...counters.values()]);
+  const has = (name: string): boolean =>
+    all.some(({ role, storage }) => role === 'fetched' && storage === name);
+  return {
+    etcd: isWhole || has('etcd'),
+    cache: isWhole || has('watchcache') || all.some(({ role }) => role === 'cacheFetched'),
+  };
 }
 
 export const presentRoles = (servers: readonly ServerScrape[]): Set<Role> =>
@@ -98,7 +113,7 @@ function loadOf(
   { resource, tally, etcd, cache, objects }: Counted,
   present: ReadonlySet<Role>,
   estimatesSizes: boolean,
-): ResourceLoad {
+): Omit<ResourceLoad, 'counts'> {
   const { keys: stored, bytes: storedBytes } = objects ?? {};
   const api = apiRequests(tally, present);
   // A check with the status `error` may have read nothing.

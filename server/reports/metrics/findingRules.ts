@@ -46,6 +46,7 @@ export interface Totals {
   readonly fetched: number;
   readonly scanned: number;
   readonly initialEvents: number;
+  readonly initialBytes: number;
   /** The FlowSchema with the most rejections. */
   readonly rejectingSchema: string | undefined;
 }
@@ -243,12 +244,14 @@ function etcdLoad(clients: EtcdLists, subject: Subject): Found | undefined {
   };
 }
 
+const hasShortWatches = ({ api }: ResourceLoad): boolean =>
+  (api.secondsPerWatch ?? Infinity) < SHORT_WATCH_SECONDS;
+
 const watchesAtEtcd: Rule = ({ load, row, period, facts }) => {
   const reads = watchReads(load, facts);
   if (reads === undefined || !reaches(reads.keys, THRESHOLDS.keys, period)) return undefined;
   // An informer renews its watch with a resourceVersion, which reads nothing.
-  const isShort = (load.api.secondsPerWatch ?? Infinity) < SHORT_WATCH_SECONDS;
-  if (!isRepeated(reads.keys, row) || !(reads.isCertain || isShort)) return undefined;
+  if (!isRepeated(reads.keys, row) || !(reads.isCertain || hasShortWatches(load))) return undefined;
   const watches = `${reads.isCertain ? '' : 'Up to '}${thousands(reads.watches)} watches`;
   return {
     kind: 'watchReads',
@@ -260,14 +263,24 @@ const watchesAtEtcd: Rule = ({ load, row, period, facts }) => {
   };
 };
 
-const initialEvents: Rule = ({ row, period, totals }) => {
-  const { initialEvents: events, resource } = row;
-  if (!reaches(events, THRESHOLDS.initialEvents, period)) return undefined;
-  if (!isRepeated(events, row) || !isLargePart(events, totals.initialEvents)) return undefined;
+const initialEvents: Rule = ({ load, row, period, totals }) => {
+  const { initialEvents: events, initialBytes: bytes, resource } = row;
+  const isMany =
+    reaches(events, THRESHOLDS.initialEvents, period) && isLargePart(events, totals.initialEvents);
+  // Informers that resume also get initial events: the changes that they missed.
+  const isLarge =
+    hasShortWatches(load) &&
+    reaches(bytes, THRESHOLDS.initialBytes, period) &&
+    isLargePart(bytes, totals.initialBytes + totals.bytesSent);
+  if (!isRepeated(events, row) || !(isMany || isLarge)) return undefined;
+  const size = bytes === undefined ? 'size unknown' : `about ${bytesText(bytes)} sent`;
   return {
     kind: 'initialEvents',
-    harm: harmOf(events, THRESHOLDS.initialEvents),
-    sentence: `Watches of ${resource} began with ${figureText(events)} events from the watch cache: current objects, or changes that they had missed.`,
+    harm: Math.max(
+      harmOf(events, THRESHOLDS.initialEvents),
+      harmOf(bytes, THRESHOLDS.initialBytes),
+    ),
+    sentence: `Watches of ${resource} began with ${figureText(events)} events from the watch cache (${size}): current objects, or changes that they had missed.`,
     advice: [
       'A watch that begins with all objects costs as much as a list. Look for clients that restart, or that watch again without a resourceVersion.',
     ],

@@ -75,6 +75,7 @@ function totalsOf(rows: readonly ResourceCosts[], servers: readonly ServerScrape
     fetched: sum((row) => row.fetched),
     scanned: sum((row) => row.scanned),
     initialEvents: sum((row) => row.initialEvents),
+    initialBytes: sum((row) => row.initialBytes),
     rejectingSchema: [...bySchema].sort((a, b) => b[1] - a[1])[0]?.[0],
   };
 }

@@ -43,6 +43,7 @@ function resourceJson(row: ResourceRow) {
     seconds: known(row.seconds),
     rejected: known(row.rejected),
     initialEvents: known(row.initialEvents),
+    initialBytes: known(row.initialBytes),
     scanned: known(row.scanned),
     fetched: known(row.fetched),
     fetchedIsEstimate: row.isFetchedEstimated,

@@ -21,6 +21,8 @@ export interface ResourceCosts {
   readonly rejected: Sum;
   /** Events that the watch cache sent when watches began. */
   readonly initialEvents: Sum;
+  /** An estimate of their bytes. */
+  readonly initialBytes: Sum;
   /** Objects that lists scanned in the watch cache. */
   readonly scanned: Sum;
   /** Keys that lists fetched from etcd. An estimate if `isFetchedEstimated`. */
@@ -47,8 +49,8 @@ export interface ResourceRow extends ResourceCosts {
 
 export function resourceCosts(load: ResourceLoad, server: string): ResourceCosts {
   const { resource, api, own, stored } = load;
-  const etcd = load.etcd?.clients ?? NOTHING_READ;
-  const cache = load.cache?.clients ?? NOTHING_READ;
+  const etcd = load.etcd?.clients ?? unread(load.counts.etcd);
+  const cache = load.cache?.clients ?? unread(load.counts.cache);
   // Without any counter of the storage layer, another server may hold the resource.
   const isStored = load.isCached || stored !== undefined;
   const isCounted = load.etcd !== undefined || (isStored && load.hasListCounters);
@@ -61,6 +63,7 @@ export function resourceCosts(load: ResourceLoad, server: string): ResourceCosts
     seconds: api.seconds,
     rejected: api.rejected,
     initialEvents: api.initialEvents,
+    initialBytes: api.initialBytes,
     scanned: known(cache.fetched),
     fetched: known(etcd.fetched),
     isFetchedEstimated: own.fetched > 0 && !own.isAll,
@@ -74,7 +77,17 @@ export function resourceCosts(load: ResourceLoad, server: string): ResourceCosts
   };
 }
 
-const NOTHING_READ = { lists: 0, fetched: 0, evaluated: 0, returned: 0, requests: 0 } as const;
+function unread(isCounted: boolean) {
+  const none = isCounted ? 0 : undefined;
+  return { lists: none, fetched: none, evaluated: none, returned: none, requests: none };
+}
+
+/** Of lists and of initial events. Unknown rather than 0 if only those events' bytes are missing. */
+export function allBytes({ bytesSent, initialEvents, initialBytes }: ResourceCosts): Sum {
+  if (initialBytes) return added(initialBytes, bytesSent);
+  const isMissing = isAnyPositive(initialEvents) && initialBytes === undefined;
+  return isMissing && bytesSent === 0 ? undefined : bytesSent;
+}
 
 export const isUsed = (row: ResourceCosts): boolean =>
   isAnyPositive(
@@ -92,7 +105,7 @@ const SORT_VALUES: Readonly<Record<Sort, (row: ResourceCosts) => Sum>> = {
   evaluated: (row) => row.evaluatedPerReturned,
   requests: (row) => row.etcdRequests,
   time: (row) => row.seconds,
-  bytes: (row) => row.bytesSent,
+  bytes: allBytes,
 };
 
 /** Unknown values come last; infinities are equal. */
@@ -125,7 +138,7 @@ export function rankResources(
     .sort(
       (a, b) =>
         descending(first(a), first(b)) ||
-        descending(a.bytesSent, b.bytesSent) ||
+        descending(allBytes(a), allBytes(b)) ||
         descending(a.fetched, b.fetched) ||
         descending(a.scanned, b.scanned) ||
         byName(a, b),

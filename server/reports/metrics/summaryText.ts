@@ -8,7 +8,7 @@ import { added, type Sum } from '../../metrics/scrape/listCounts';
 import { MAX_SHOWN_FINDINGS, type Finding } from './findings';
 import { periodText } from './period';
 import type { MetricsReport } from './report';
-import type { ResourceRow } from './resourceRows';
+import { allBytes, type ResourceRow } from './resourceRows';
 
 export interface TextStyle {
   /** Escapes text of a scrape, which is untrusted. */
@@ -64,14 +64,15 @@ export const isAbout = (finding: Finding, row: ResourceRow): boolean =>
 
 const DIALECTS = { resource: '1.33 or older', group: '1.34 to 1.36', storage: '1.37 or newer' };
 
-/** `2 API servers: a.txt (v1.34.3), b.txt (v1.34.3)`. Not escaped. */
+/** `2 API servers, read from a.txt (v1.34.3), b.txt (v1.34.3)`. Not escaped. */
 function serversText(servers: MetricsReport['servers'], most: number): string {
   const named = servers.slice(0, most).map(({ name, version, dialect }) => {
     const said = version === '' && dialect !== undefined ? DIALECTS[dialect] : version;
     return said === '' ? name : `${name} (${said})`;
   });
   const all = [...named, ...(servers.length > most ? ['…'] : [])];
-  return `${counted(servers.length, 'API server')}: ${all.join(', ')}`;
+  const link = servers.every(({ isInstance }) => isInstance) ? ':' : ', read from';
+  return `${counted(servers.length, 'API server')}${link} ${all.join(', ')}`;
 }
 
 const MAX_NAMED_SERVERS = 5;
@@ -103,16 +104,20 @@ export function totalText(rows: readonly ResourceRow[]): string {
     ...said(rejected, (count) => `${figureText(count)} rejected`),
     ...said(fetched, (count) => `${about}${counted(count, 'key')} from etcd`),
   ];
-  return figures.length === 0
-    ? 'The cost of lists is unknown.'
-    : `All clients: ${figures.join(', ')}.`;
+  const ofLists =
+    figures.length === 0 ? 'The cost of lists is unknown.' : `All clients: ${figures.join(', ')}.`;
+  const events = sum((r) => r.initialEvents);
+  if (!events) return ofLists;
+  const watchBytes = sum((r) => (r.initialEvents ? r.initialBytes : undefined));
+  const size = watchBytes === undefined ? 'size unknown' : `about ${bytesText(watchBytes)}`;
+  return `${ofLists} Besides, watches began with ${counted(events, 'event')} (${size}).`;
 }
 
 const count = (value: Sum): string => figureText(value, compactCount);
 
 export const CELLS = {
   lists: (row) => count(row.lists),
-  sent: (row) => figureText(row.bytesSent, bytesText),
+  sent: (row) => `${row.initialBytes ? '~' : ''}${figureText(allBytes(row), bytesText)}`,
   time: ({ seconds }) => ((seconds ?? 0) < 1000 ? secondsText(seconds) : `${count(seconds)} s`),
   rejected: (row) => count(row.rejected),
   initialEvents: (row) => count(row.initialEvents),

@@ -15,6 +15,8 @@ export const THRESHOLDS = {
   droppedKeys: { total: 900, perSecond: 1 },
   scanned: { total: 1e6, perSecond: 50_000 },
   initialEvents: { total: 10_000, perSecond: 100 },
+  /** A lower total than for lists, since short watches are a second sign of a loop. */
+  initialBytes: { total: 25e6, perSecond: 1e6 },
   /** Rejections and fallbacks; a share of `MANY_AFFECTED` does instead of the rate. */
   incidents: { total: 10, perSecond: 1 / 60 },
 } as const satisfies Record<string, Threshold>;

@@ -157,6 +157,75 @@ describe('watches', () => {
   });
 });
 
+describe('the bytes of initial events', () => {
+  const WIDGETS = 'group="example.com",resource="widgets"';
+  /** 300 objects, and events of 30 kB, in 150 s. */
+  const watched = (initial: number, sent: number, seconds: number, by = WIDGETS): Lines => [
+    server('v1.34.3', 150),
+    `apiserver_resource_objects{${WIDGETS}} 300`,
+    `apiserver_init_events_total{${WIDGETS}} ${initial}`,
+    `apiserver_watch_events_sizes_count{${by},version="v1"} ${sent}`,
+    `apiserver_watch_events_sizes_sum{${by},version="v1"} ${sent * 30_000}`,
+    `apiserver_request_total{${WIDGETS},verb="WATCH",code="200"} 25`,
+    `apiserver_request_duration_seconds_count{${WIDGETS},verb="WATCH"} 25`,
+    `apiserver_request_duration_seconds_sum{${WIDGETS},verb="WATCH"} ${25 * seconds}`,
+    requests('pods', { count: 2, bytes: 2e6, seconds: 0.1 }),
+  ];
+
+  it.each([WIDGETS, 'group="example.com",kind="Widget"'])('show a loop, by %s', (by) => {
+    const lines = watched(7500, 8000, 1, by);
+    expect(kinds(lines)).toEqual(['initialEvents widgets.example.com']);
+    expect(reportOn(lines).resources[0]).toMatchObject({ bytesSent: 0, initialBytes: 225e6 });
+    expect(text(lines)).toContain('(about 225.0 MB');
+    expect(text(lines)).toMatch(/^widgets\S+ +0 +~225\.0 MB/m);
+  });
+
+  it('leave out changes, and are named when nothing stands out', () => {
+    const lines = watched(300, 900_000, 1);
+    expect(kinds(lines)).toEqual([]);
+    expect(text(lines).replaceAll('\n', ' ')).toContain('began with 300 events (about 9.0 MB)');
+  });
+
+  it('do not accuse informers that resume', () => {
+    expect(kinds(watched(7500, 900_000, 450))).toEqual([]);
+  });
+
+  it('are at most what watches sent', () => {
+    expect(reportOn(watched(7500, 100, 1)).resources[0]?.initialBytes).toBe(3e6);
+  });
+
+  it('are unknown, not 0, without the sizes of that resource', () => {
+    const lines = watched(75_000, 75_000, 1, 'group="example.com",kind="Other"');
+    expect(text(lines)).toContain('(size unknown)');
+    expect(text(lines)).toMatch(/^widgets\S+ +0 +– /m);
+  });
+
+  it.each([
+    ['Endpoints', 'endpoints'],
+    ['Ingress', 'ingresses'],
+    ['NetworkPolicy', 'networkpolicies'],
+    ['Gateway', 'gateways'],
+  ])('of the kind %s belong to %s', (kind, resource) => {
+    const { resources } = reportOn([
+      `apiserver_init_events_total{resource="${resource}"} 5`,
+      `apiserver_watch_events_sizes_count{group="",kind="${kind}"} 10`,
+      `apiserver_watch_events_sizes_sum{group="",kind="${kind}"} 1000`,
+    ]);
+    expect(resources).toMatchObject([{ resource, initialBytes: 500 }]);
+  });
+});
+
+it('takes the counters that a filtered scrape lacks as unknown', () => {
+  const read = { lists: 2, fetched: 50 };
+  const rows = [fromEtcd(PODS, read), fromCache(PODS, read)].map(
+    (lines) => reportOn([lines]).resources[0],
+  );
+  expect(rows).toMatchObject([
+    { fetched: 50, scanned: undefined },
+    { fetched: undefined, scanned: 50 },
+  ]);
+});
+
 describe("the server's cache checks", () => {
   /** 100 checks of 25,000 pods in 3 pages, and 390 size estimates. */
   const checked = (
@@ -226,7 +295,7 @@ describe('the default text', () => {
   it('has four lines for a quiet cluster', () => {
     expect(text([server('v1.35.0', 3 * DAY), ...fullLists(3, 100)]).split('\n')).toEqual([
       'Nothing stands out.',
-      '1 API server: a.txt (v1.35.0). Counted in about 3 days since server start.',
+      '1 API server, read from a.txt (v1.35.0). Counted in about 3 days since server start.',
       '',
       'All clients: 3 lists, 1.2 MB sent, 0.02 s, 0 rejected, 0 keys from etcd.',
       '',
