@@ -61,8 +61,7 @@ export function parseKubectlGet(text: string, start: number, limit: number): Par
   const command = { ...read, operands, keywords, verbs: KUBECTL_VERBS };
   const hasCleanWords = splitsCleanly(text, shell);
   const parts = { command, uses, diagnostics, span, anchor, hasCleanWords };
-  const raw = uses.get('raw')?.value;
-  const listed = raw === undefined ? listRequest(parts) : rawRequest(parts, raw);
+  const listed = listOrRawRequest(parts);
   const request = isDelete ? deleteRequest(listed, uses, checkVerb(verb, anchor)) : listed;
   return { request: { ...request, cluster: uses.cluster() }, end: shell.comment?.end ?? shell.end };
 }
@@ -76,6 +75,11 @@ interface CommandParts {
   readonly anchor: Span;
   /** The words are those that were meant. */
   readonly hasCleanWords: boolean;
+}
+
+function listOrRawRequest(parts: CommandParts): ReturnType<typeof listRequest> {
+  const raw = parts.uses.get('raw')?.value;
+  return raw === undefined ? listRequest(parts) : rawRequest(parts, raw);
 }
 
 function checkVerb(verb: ShellWord | undefined, anchor: Span): Diagnostic[] {

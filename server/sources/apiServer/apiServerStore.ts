@@ -6,6 +6,7 @@ import { cellText } from '../../common/text/escape';
 import { isInteger, isObject, type JsonObject, type JsonValue } from '../../kube/decode/jsonText';
 import type { ListPage, PageStore } from '../../lists/pages';
 import type { PreparedList } from '../../lists/prepare';
+import type { ListRequest } from '../../lists/request';
 import type { ListHooks, ListOptions } from '../../store/interfaces';
 import type { StoredValue } from '../../lists/targets/target';
 import { listError } from './listError';
@@ -42,15 +43,8 @@ export class ApiServerStore implements PageStore<StoredValue> {
     const { continueToken, limit } = predicate;
     const asked = { ...request, resourceVersion, resourceVersionMatch, continueToken, limit };
     const path = requestPath(target, asked);
-    let reply: JsonValue;
-    try {
-      this.requests++;
-      reply = await getJson(this.get, path);
-    } catch (error) {
-      if (!(error instanceof StatusError)) throw error;
-      if (isGet(asked) && isMissingObject(error)) return NO_ROWS;
-      throw listError(error, this.list, continueToken);
-    }
+    const reply = await this.send(path, asked);
+    if (reply === undefined) return NO_ROWS;
     const objects = isGet(asked) ? [requireObject(reply, path)] : requireItems(reply, path);
     const next = textAt(reply, 'metadata', 'continue');
     if (next !== '' && next === continueToken) {
@@ -66,6 +60,18 @@ export class ApiServerStore implements PageStore<StoredValue> {
       continueToken: next,
       remainingItemCount: isInteger(remaining, 64) ? BigInt(remaining) : null,
     };
+  }
+
+  /** Undefined for a get of an object that does not exist. */
+  private async send(path: string, asked: ListRequest): Promise<JsonValue | undefined> {
+    try {
+      this.requests++;
+      return await getJson(this.get, path);
+    } catch (error) {
+      if (!(error instanceof StatusError)) throw error;
+      if (isGet(asked) && isMissingObject(error)) return undefined;
+      throw listError(error, this.list, asked.continueToken);
+    }
   }
 }
 

@@ -14,7 +14,7 @@ const END = prefixEnd(START);
 
 async function sampled(etcd: FakeEtcd, selector: string) {
   const signal = new AbortController().signal;
-  const catalog = storedCatalog({ etcd: etcd as never, root: '/registry', signal });
+  const catalog = storedCatalog({ etcd, root: '/registry', signal });
   const lookup = { catalog, root: '/registry', notice: () => undefined };
   const target = await resolveResource('pods', lookup);
   const decoder = target.decoder({ readsFields: true, onNonObject: () => undefined });

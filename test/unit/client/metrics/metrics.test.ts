@@ -112,7 +112,11 @@ function setup() {
   });
   const connections = { ensureOpen: vi.fn(), nameOf: vi.fn() };
   const parts = { lsp: server, connections, panel: { explainQuery: vi.fn() } };
-  const metrics = new Metrics({} as Uri, parts, () => undefined);
+  const metrics = new Metrics(
+    new FakeUri('file', '/extension') as unknown as Uri,
+    parts,
+    () => undefined,
+  );
   const asked = (method: string) =>
     server.asked.filter((each) => each.method === method).map(({ params }) => params);
   return { metrics, server, asked };

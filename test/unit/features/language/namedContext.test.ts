@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { silentLog } from '../../../../server/common/log';
 import type { StoredLabels } from '../../../../server/language/stored/storedLabels';
-import type { OpenConnection } from '../../../../server/lsp/connections/openConnection';
+import { OpenConnection } from '../../../../server/lsp/connections/openConnection';
 import { LabelStore } from '../../../../server/lsp/labelIndexes/labelStore';
 import { complete } from '../../../../server/lsp/language/completion';
 import { hoverQuery } from '../../../../server/lsp/language/explainQuery';
@@ -77,7 +77,9 @@ it.each([
 it('labels come from a context only if it is the open one, in the usual kubeconfig', async () => {
   const { store: onEtcd, settings, clock } = await rig();
   expect(onEtcd.isFrom({ context: 'x' })).toBe(false);
-  const connection = { access: { context: 'prod' } } as OpenConnection;
+  const connection = Object.create(OpenConnection.prototype, {
+    access: { value: { context: 'prod' } },
+  }) as OpenConnection;
   const holder = { usable: () => ({ connection }) };
   const metrics = createStoreMetrics();
   const store = new LabelStore({ holder, settings, clock, log: silentLog, metrics });
