@@ -79,7 +79,7 @@ describe('a context', () => {
     ['*/secrets*) echo /secrets >> "$0.log"', /"otherLists":1/],
     [
       '*/metrics) echo process_start_time_seconds $$; exit',
-      /"whyUncounted":"the API server did not count/,
+      /"whyUncounted":"no counter of the API server shows/,
     ],
   ])('lists, and says why the cost is not exact: %s', async (arm, why) => {
     writeFakeKubectl(folder, `case "$*" in ${arm} ;; esac`);
