@@ -12,6 +12,7 @@ const FAMILIES = [
   'apiserver_storage_(?:decode_errors|consistency_checks)_',
   'apiserver_watch_cache_(?:consistent_read|initializations)_',
   'apiserver_(?:storage|resource)_objects',
+  'apiserver_watch_events_sizes',
   'apiserver_(?:init_events|flowcontrol_rejected_requests)_',
   'apiserver_(?:request_total|request_duration_seconds|response_sizes)(?=.*verb="(?:LIST|WATCH)")',
   '(?:apiserver_)?etcd_request(?:s|_errors|_duration_seconds)_?',

@@ -167,6 +167,10 @@ const ABOUT: ReadonlyMap<string, About> = new Map([
       `The watch cache sent ${figureText(value)} events when watches of ${resource} began: current objects, or changes that they had missed.`,
   ],
   [
+    'apiserver_watch_events_sizes',
+    () => 'Sizes of the events that watches sent, including the objects that they began with.',
+  ],
+  [
     'apiserver_watch_cache_initializations_total',
     ({ value, resource }) =>
       `The watch cache of ${resource} was filled from etcd ${figureText(value)} times. Once is normal.`,
@@ -213,7 +217,7 @@ function sampleOf(line: string): Sample | undefined {
 
 /** The part of a histogram that the line holds. */
 function partText({ name, labels, value }: Sample): string {
-  const isBytes = name.startsWith('apiserver_response_sizes');
+  const isBytes = name.includes('_sizes_');
   if (name.endsWith('_sum')) return ` Total: ${isBytes ? bytesText(value) : secondsText(value)}.`;
   if (name.endsWith('_count')) return ` Count: ${figureText(value)}.`;
   const most = labels.get('le') ?? '';

@@ -114,3 +114,8 @@ describe('a line', () => {
     expect(explainLine([], 3)).toBeUndefined();
   });
 });
+
+it('shows the sum of watch events as bytes', () => {
+  const line = 'apiserver_watch_events_sizes_sum{group="",resource="pods",version="v1"} 2e6';
+  expect(explainLine([line], 0)?.about).toMatch(/^Sizes of the events .* Total: 2\.0 MB\.$/);
+});
