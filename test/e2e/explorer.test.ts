@@ -92,14 +92,16 @@ describeVSCode([newestVSCode], { name: 'explorer', files, newWindow: false }, (w
     });
     await pictures(code, 'walkthrough');
     await steps.getByRole('button', { name: 'Explain the list' }).click();
-    await until('the third step ticked off', async () =>
-      (await stepsDone(code)).includes('Read the cost'),
-    );
     const panel = await ListPanel.find(code);
     await panel.frame
       .getByRole('tabpanel', { name: 'Explain' })
       .getByText(/watch cache/)
       .first()
       .waitFor();
+    // The panel has covered the walkthrough.
+    await openWalkthrough(code);
+    await until('the third step ticked off', async () =>
+      (await stepsDone(code)).includes('Read the cost'),
+    );
   });
 });
