@@ -13,14 +13,9 @@ export function printJson(value: JsonValue, indent = 2, order: MemberOrder = 'gi
 function print(value: JsonValue, unit: string, order: MemberOrder, lineBreak: string): string {
   if (typeof value === 'bigint') return String(value);
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
+  if (!isObject(value)) return printList(value, unit, order, lineBreak);
   const inner = lineBreak + unit;
   let text = '';
-  if (!isObject(value)) {
-    for (const item of value) {
-      text += (text === '' ? '[' : ',') + inner + print(item, unit, order, inner);
-    }
-    return text === '' ? '[]' : `${text}${lineBreak}]`;
-  }
   const colon = unit === '' ? ':' : ': ';
   for (const name of jsonNames(value, order)) {
     const item = value[name];
@@ -29,4 +24,17 @@ function print(value: JsonValue, unit: string, order: MemberOrder, lineBreak: st
     text += (text === '' ? '{' : ',') + inner + JSON.stringify(name) + colon + printed;
   }
   return text === '' ? '{}' : `${text}${lineBreak}}`;
+}
+
+function printList(
+  items: readonly JsonValue[],
+  unit: string,
+  order: MemberOrder,
+  lineBreak: string,
+): string {
+  const inner = lineBreak + unit;
+  let text = '';
+  for (const item of items)
+    text += (text === '' ? '[' : ',') + inner + print(item, unit, order, inner);
+  return text === '' ? '[]' : `${text}${lineBreak}]`;
 }
