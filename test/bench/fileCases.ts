@@ -1,45 +1,69 @@
 /** The cases that need no server. */
-import { appendFileSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
+import { basename, join } from 'node:path';
+import { version } from '../../package.json';
 import { bytesText, thousands } from '../../server/common/text/numbers';
-import { INCIDENTS } from '../incidents/incidents';
-import { recordedLog } from '../incidents/recording';
-import type { Case } from './measure';
-import { etcdList, kubernetes } from './peers';
+import { programs } from '../support/programs';
+import { fromJson, wholeText } from './answers';
+import { writeAuditLog } from './auditLog';
+import type { Case, Side } from './measure';
+import { duckdb, etcdList, kubernetes } from './peers';
 
 export function* start(): Generator<Case> {
   yield {
     name: 'start: --version',
-    ours: etcdList(['--version']),
+    ours: etcdList(['--version'], wholeText),
     floor: { name: 'node -e 0', command: [process.execPath, '-e', '0'] },
     peers: [{ name: 'kubectl', command: [kubernetes('kubectl'), 'version', '--client'] }],
+    expected: version,
   };
 }
 
-/** The recorded incidents again and again, each copy with its own day and request ids. */
-function writeAuditLog(file: string, bytes: number): void {
-  const events = INCIDENTS.map((each) => gunzipSync(readFileSync(recordedLog(each)))).join('');
-  writeFileSync(file, '');
-  for (let copy = 0; statSync(file).size < bytes; copy++) {
-    const day = new Date(Date.UTC(2026, 0, 1 + copy)).toISOString().slice(0, 10);
-    const id = copy.toString(16).padStart(8, '0');
-    const own = events.replace(/(?<="auditID":")\w{8}/g, id).replace(/\d{4}-\d\d-\d\d(?=T)/g, day);
-    appendFileSync(file, own);
-  }
+interface Counted {
+  readonly verb: string;
+  readonly requests: number;
 }
 
-const COUNT_LISTS = 'reduce (inputs | select(.verb == "list") | .userAgent) as $a ({}; .[$a] += 1)';
+const WRITES = new Set(['create', 'update', 'patch', 'delete', 'deletecollection']);
+
+const auditCounts = (requests: number, writes: number): string =>
+  `${requests} requests, ${writes} writes`;
+
+const sum = (rows: readonly Counted[]): number => rows.reduce((all, row) => all + row.requests, 0);
+
+const addUpRows = fromJson((json) => {
+  const rows = json as Counted[];
+  return auditCounts(sum(rows), sum(rows.filter(({ verb }) => WRITES.has(verb))));
+});
+
+/** Both count the requests of each user agent, verb and resource. */
+const duckdbCount = (file: string): string => `
+  SELECT userAgent, verb, objectRef.resource, count(*) AS requests
+  FROM read_ndjson('${file.replaceAll("'", "''")}', columns = {
+    stage: 'VARCHAR', userAgent: 'VARCHAR', verb: 'VARCHAR', objectRef: 'STRUCT(resource VARCHAR)'})
+  WHERE stage = 'ResponseComplete' GROUP BY ALL ORDER BY requests DESC`;
+
+const JQ_COUNT = `
+  reduce (inputs | select(.stage == "ResponseComplete")) as $event
+    ({}; .["\\($event.verb) \\($event.objectRef.resource) \\($event.userAgent)"] += 1)
+  | to_entries | map({verb: (.key | split(" ")[0]), requests: .value})`;
 
 export function* audit(scale: number, dir: string): Generator<Case> {
   const file = join(dir, 'audit.log');
-  writeAuditLog(file, 100e6 * scale);
+  writeAuditLog(file, 500e6 * scale);
+  const readTotal = fromJson((json) => {
+    const { total } = json as { total: { requests: number; writes: number } };
+    return auditCounts(total.requests, total.writes);
+  });
   yield {
     name: `audit of ${bytesText(statSync(file).size)}`,
-    ours: etcdList(['audit', file]),
+    ours: etcdList(['audit', file, '-ojson'], readTotal),
     floor: { name: 'grep -c', command: ['grep', '-c', '"verb":"list"', file] },
-    peers: [{ name: 'jq', command: ['jq', '-n', COUNT_LISTS, file] }],
+    peers: [
+      { name: 'DuckDB', command: [duckdb(), '-json', '-c', duckdbCount(file)], answer: addUpRows },
+      { name: 'jq', command: ['jq', '-n', JQ_COUNT, file], answer: addUpRows },
+    ],
   };
 }
 
@@ -64,14 +88,14 @@ spec:
             - containerPort: 8080
 `;
 
-const service = (app: string): string => `apiVersion: v1
+const service = (app: string, team = 'shop'): string => `apiVersion: v1
 kind: Service
 metadata:
   name: ${app}
 spec:
   selector:
     app: ${app}
-    team: shop
+    team: ${team}
   ports:
     - port: 8080
 `;
@@ -79,20 +103,57 @@ spec:
 const PARSE_ALL = `const [yaml, folder] = process.argv.slice(1);
 for (const name of fs.readdirSync(folder)) require(yaml).parse(fs.readFileSync(path.join(folder, name), 'utf8'));`;
 
+/** The only Service that selects no Pod. */
+const WRONG_FILE = 'app-0-service.yaml';
+const FINDING = `${WRONG_FILE}: selects-no-pod`;
+
+function writeManifests(folder: string, apps: number): void {
+  mkdirSync(folder, { recursive: true });
+  for (let i = 0; i < apps; i++) {
+    writeFileSync(join(folder, `app-${i}.yaml`), deployment(`app-${i}`));
+    writeFileSync(join(folder, `app-${i}-service.yaml`), service(`app-${i}`));
+  }
+  writeFileSync(join(folder, WRONG_FILE), service('app-0', 'shoq'));
+}
+
+interface LintReport {
+  readonly files: number;
+  readonly selectors: number;
+  readonly findings: readonly { readonly file: string; readonly code: string }[];
+}
+
+const readLint = fromJson((json) => {
+  const { files, selectors, findings } = json as LintReport;
+  const found = findings.map(({ file, code }) => `${basename(file)}: ${code}`);
+  return `${files} files, ${selectors} selectors, ${found.join(', ')}`;
+});
+
 export function* lint(scale: number, dir: string): Generator<Case> {
   const yaml = createRequire(import.meta.url).resolve('yaml');
-  for (const files of [200 * scale, 2000 * scale]) {
-    const folder = join(dir, `manifests-${files}`);
-    mkdirSync(folder);
-    for (let i = 0; i < files / 2; i++) {
-      writeFileSync(join(folder, `app-${i}.yaml`), deployment(`app-${i}`));
-      writeFileSync(join(folder, `app-${i}-service.yaml`), service(`app-${i}`));
-    }
-    yield {
-      name: `lint of ${thousands(files)} files`,
-      ours: etcdList(['lint', folder]),
-      floor: { name: 'parse the YAML', command: [process.execPath, '-e', PARSE_ALL, yaml, folder] },
-      peers: [],
-    };
-  }
+  const editor = join(import.meta.dirname, 'firstFinding.mjs');
+  const apps = Math.ceil(1000 * scale);
+  const [folder, files] = [join(dir, 'manifests'), 2 * apps];
+  writeManifests(folder, apps);
+  const floor: Side = {
+    name: 'parse the YAML',
+    command: [process.execPath, '-e', PARSE_ALL, yaml, folder],
+  };
+  yield {
+    name: `lint of ${thousands(files)} files`,
+    ours: etcdList(['lint', folder, '-ojson'], readLint),
+    floor,
+    peers: [],
+    expected: `${files} files, ${files} selectors, ${FINDING}`,
+  };
+  yield {
+    name: `language server: first finding across ${thousands(files)} files`,
+    ours: {
+      name: 'the language server',
+      command: [process.execPath, editor, programs.languageServer, join(folder, WRONG_FILE)],
+      answer: wholeText,
+    },
+    floor,
+    peers: [],
+    expected: FINDING,
+  };
 }

@@ -6,30 +6,59 @@ import { Argument, Command, InvalidArgumentError } from 'commander';
 import { table, type Row } from '../../generate/docs/markdown';
 import { audit, lint, start } from './fileCases';
 import { measure, TIME, type Case, type Figures } from './measure';
-import { context, lists, snapshots } from './serverCases';
+import { context, json, lists, snapshots, yaml } from './serverCases';
 
 type Group = (scale: number, dir: string) => Iterable<Case> | AsyncIterable<Case>;
 
-const GROUPS: Readonly<Record<string, Group>> = { start, lists, context, audit, snapshots, lint };
+const GROUPS: Readonly<Record<string, Group>> = {
+  start,
+  lists,
+  json,
+  yaml,
+  context,
+  audit,
+  snapshots,
+  lint,
+};
 
-const HEAD = ['case', 'floor', 'peers', 'seconds', 'peak MB', '÷ floor', '÷ peers'];
+const HEAD = [
+  'case',
+  'floor',
+  'peers',
+  'seconds',
+  'CPU seconds',
+  'peak MB',
+  '÷ floor',
+  '÷ peers',
+  'CPU ÷ peers',
+  "peers' peak MB",
+];
 
-export function resultRow({ name, floor, peers }: Case, [ours, ...others]: Figures[]): Row {
-  const [byFloor = '', ...byPeers] = others.map(({ seconds }) =>
-    (ours!.seconds / seconds).toFixed(2),
-  );
+const megabytes = ({ peakBytes }: Figures): string => (peakBytes / 1e6).toFixed(0);
+
+export function resultRow({ name, floor, peers }: Case, figures: readonly Figures[]): Row {
+  const [ours, ofFloor, ...ofPeers] = figures as [Figures, Figures, ...Figures[]];
+  const ratio = (other: Figures, of: keyof Figures): string => (ours[of] / other[of]).toFixed(2);
   return [
     name,
     floor.name,
     peers.map((peer) => peer.name).join(', '),
-    ours!.seconds.toFixed(2),
-    (ours!.peakBytes / 1e6).toFixed(0),
-    byFloor,
-    byPeers.join(', '),
+    ours.seconds.toFixed(2),
+    ours.cpuSeconds.toFixed(2),
+    megabytes(ours),
+    ratio(ofFloor, 'seconds'),
+    ofPeers.map((peer) => ratio(peer, 'seconds')).join(', '),
+    ofPeers.map((peer) => ratio(peer, 'cpuSeconds')).join(', '),
+    ofPeers.map(megabytes).join(', '),
   ];
 }
 
 function positive(text: string): number {
+  if (/^\d*\.?\d+$/.test(text) && Number(text) > 0) return Number(text);
+  throw new InvalidArgumentError('Give a number above 0.');
+}
+
+function whole(text: string): number {
   if (/^[1-9]\d*$/.test(text)) return Number(text);
   throw new InvalidArgumentError('Give a whole number above 0.');
 }
@@ -40,8 +69,8 @@ const machine = (): string =>
 export async function runBench(argv: readonly string[]): Promise<void> {
   const command = new Command('npm run bench --')
     .addArgument(new Argument('[groups...]', 'Default: all').choices(Object.keys(GROUPS)))
-    .option('--scale <n>', 'Make all inputs n times as large', positive, 1)
-    .option('--rounds <n>', 'Measured runs of each side', positive, 3)
+    .option('--scale <n>', 'Make all inputs n times as large, such as 0.1', positive, 1)
+    .option('--rounds <n>', 'Measured runs of each side', whole, 3)
     .parse(argv, { from: 'user' });
   const { scale, rounds } = command.opts<{ scale: number; rounds: number }>();
   if (!existsSync(TIME)) throw new Error(`${TIME} is missing: install GNU time`);

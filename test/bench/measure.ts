@@ -5,12 +5,15 @@ import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 
+/** Reduces a side's output, which is in a file, to a line that can be compared. */
+export type Answer = (file: string, stderr: string) => string | Promise<string>;
+
 export interface Side {
   readonly name: string;
   readonly command: readonly [string, ...string[]];
   readonly input?: string;
-  /** Reads from the output how much work was done. All sides that have it must agree. */
-  readonly work?: (stdout: string, stderr: string) => string | number;
+  /** Absent for a side that does another job, such as a floor. */
+  readonly answer?: Answer;
 }
 
 export interface Case {
@@ -19,15 +22,21 @@ export interface Case {
   /** The least that any program would have to do. */
   readonly floor: Side;
   readonly peers: readonly Side[];
+  /** The right answer, if the input tells it. */
+  readonly expected?: string;
 }
 
 export interface Figures {
   readonly seconds: number;
+  /** User and system time of all threads. */
+  readonly cpuSeconds: number;
   readonly peakBytes: number;
 }
 
 export interface Run extends Figures {
-  readonly work: string | number | undefined;
+  /** The next run overwrites it. */
+  readonly outputFile: string;
+  readonly stderr: string;
 }
 
 export const TIME = '/usr/bin/time';
@@ -39,7 +48,7 @@ export async function runSide(side: Side, dir: string): Promise<Run> {
   // NODE_EXTRA_CA_CERTS and the like would change what a start costs.
   const env = { PATH: process.env['PATH'], HOME: dir };
   const started = performance.now();
-  const child = spawn(TIME, ['-f', '%M', '-o', usageFile, ...side.command], {
+  const child = spawn(TIME, ['-f', '%U %S %M', '-o', usageFile, ...side.command], {
     env,
     stdio: ['pipe', output, 'pipe'],
   });
@@ -48,11 +57,22 @@ export async function runSide(side: Side, dir: string): Promise<Run> {
   const [stderr] = await Promise.all([text(child.stderr!), once(child, 'exit')]);
   const seconds = (performance.now() - started) / 1000;
   if (child.exitCode !== 0) throw new Error(`${side.name} failed: ${stderr.trim().slice(-500)}`);
-  return {
-    seconds,
-    peakBytes: Number(readFileSync(usageFile, 'utf8')) * 1024,
-    work: side.work?.(readFileSync(outputFile, 'latin1'), stderr),
-  };
+  const [user = 0, system = 0, kiB = 0] = readFileSync(usageFile, 'utf8').split(' ').map(Number);
+  return { seconds, cpuSeconds: user + system, peakBytes: kiB * 1024, outputFile, stderr };
+}
+
+/** Runs each side once, and fails unless there are at least two answers and all are the same. */
+async function warmUp({ name, ours, floor, peers, expected }: Case, dir: string): Promise<void> {
+  const answers = new Map(expected === undefined ? [] : [['expected', expected]]);
+  for (const side of [ours, floor, ...peers]) {
+    const { outputFile, stderr } = await runSide(side, dir);
+    if (side.answer) answers.set(side.name, await side.answer(outputFile, stderr));
+  }
+  if (answers.size < 2) throw new Error(`${name}: there is no answer to compare with`);
+  if (new Set(answers.values()).size > 1) {
+    const lines = [...answers].map(([side, answer]) => `\n  ${side}: ${answer}`);
+    throw new Error(`${name}: the answers differ:${lines.join('')}`);
+  }
 }
 
 function median(values: readonly number[]): number {
@@ -60,21 +80,17 @@ function median(values: readonly number[]): number {
   return (sorted[(sorted.length - 1) >> 1]! + sorted[sorted.length >> 1]!) / 2;
 }
 
-/** Medians, in the order ours, floor, peers. A first round warms the caches and does not count. */
-export async function measure(
-  { name, ours, floor, peers }: Case,
-  rounds: number,
-  dir: string,
-): Promise<Figures[]> {
-  const sides = [ours, floor, ...peers];
+/** Medians, in the order ours, floor, peers. The warm-up does not count. */
+export async function measure(subject: Case, rounds: number, dir: string): Promise<Figures[]> {
+  await warmUp(subject, dir);
+  const sides = [subject.ours, subject.floor, ...subject.peers];
   const runs = sides.map((): Run[] => []);
-  for (let round = 0; round <= rounds; round++) {
+  for (let round = 0; round < rounds; round++) {
     for (const [i, side] of sides.entries()) runs[i]!.push(await runSide(side, dir));
   }
-  const works = new Set(runs.flat().flatMap(({ work }) => work ?? []));
-  if (works.size > 1) throw new Error(`${name}: the sides disagree: ${[...works].join(' or ')}`);
-  return runs.map(([, ...counted]) => ({
-    seconds: median(counted.map(({ seconds }) => seconds)),
-    peakBytes: median(counted.map(({ peakBytes }) => peakBytes)),
+  return runs.map((all) => ({
+    seconds: median(all.map(({ seconds }) => seconds)),
+    cpuSeconds: median(all.map(({ cpuSeconds }) => cpuSeconds)),
+    peakBytes: median(all.map(({ peakBytes }) => peakBytes)),
   }));
 }

@@ -5,8 +5,9 @@ import { findKubernetes } from '../cluster/programs.mjs';
 import { cacheDir } from '../etcd/binaries.mjs';
 import { findOracle } from '../oracle/binary.mjs';
 import { buildGo } from '../oracle/build.mjs';
+import { findDuckdb } from '../queries/duckdb.mjs';
 import { programs } from '../support/programs';
-import type { Side } from './measure';
+import type { Answer, Side } from './measure';
 
 function required(name: string, path: string | undefined): string {
   if (path === undefined) throw new Error(`${name} is missing: run node test/programs.mjs`);
@@ -19,14 +20,16 @@ export const kubernetes = (program: string): string =>
 /** Kubernetes' own store, in a small Go program. */
 export const oracle = (): string => required('The oracle', findOracle());
 
+export const duckdb = (): string => required('DuckDB', findDuckdb());
+
 export function etcdctl(): string {
   const binary = join(cacheDir(), 'etcdctl', '3.7', 'etcdctl');
   if (!existsSync(binary)) buildGo(join(import.meta.dirname, 'etcdctl'), binary);
   return binary;
 }
 
-export const etcdList = (args: readonly string[], work?: Side['work']): Side => ({
+export const etcdList = (args: readonly string[], answer: Answer): Side => ({
   name: 'etcd-list',
   command: [process.execPath, programs.cli, ...args],
-  ...(work && { work }),
+  answer,
 });

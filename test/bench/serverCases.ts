@@ -1,106 +1,150 @@
 /** The cases that need a server. Each group stops its servers when its last case has been measured. */
+import { execFile } from 'node:child_process';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { bytesText, thousands } from '../../server/common/text/numbers';
 import { startApiServer } from '../cluster/apiServer';
 import { makeCertificates } from '../support/certificates';
 import { startEtcd, type EtcdOptions, type RunningEtcd } from '../support/etcdServer';
-import { saveSnapshot } from '../support/saveSnapshot';
 import { ONE_PERCENT, storedPods } from '../support/storedPods';
-import { runSide, type Case, type Side } from './measure';
+import { digests, fromJson, type Output } from './answers';
+import { runSide, type Answer, type Case, type Side } from './measure';
 import { etcdctl, etcdList, kubernetes, oracle } from './peers';
 
-const lineCount = (text: string): number => text.split('\n').length - 1;
+const PODS = 150_000;
+
 const lastLine = (text: string): unknown => JSON.parse(text.trimEnd().split('\n').at(-1)!);
 
+/** `bytes` is the size of all keys and values. */
 async function* withPods(
   pods: number,
-  cases: (etcd: RunningEtcd) => AsyncGenerator<Case>,
+  cases: (etcd: RunningEtcd, bytes: number) => AsyncGenerator<Case>,
   options: EtcdOptions = {},
 ): AsyncGenerator<Case> {
-  const etcd = await startEtcd('3.7', options);
+  let bytes = 0;
+  function* entries(): Generator<[string, Uint8Array]> {
+    for (const [key, value] of storedPods(pods)) {
+      bytes += key.length + value.length;
+      yield [key, value];
+    }
+  }
+  const etcd = await startEtcd('3.7', { quotaBytes: 16 * 2 ** 30, ...options });
   try {
-    await etcd.writer.bulkLoad(storedPods(pods));
-    yield* cases(etcd);
+    await etcd.writer.bulkLoad(entries());
+    yield* cases(etcd, bytes);
   } finally {
     await etcd.stop();
   }
 }
 
-interface OracleAnswer {
-  readonly bench: { readonly items: number; readonly requests: readonly unknown[] };
-}
-
+/** The oracle's answers go to standard error, so that standard output has only the Pods. */
 function askOracle(name: string, endpoint: string, bench: object): Side {
   const questions = [
     { op: 'connect', endpoint },
     { op: 'bench', bench },
   ];
   const input = questions.map((question) => `${JSON.stringify(question)}\n`).join('');
-  return { name, command: [oracle()], input };
+  return { name, command: ['sh', '-c', 'exec "$0" 3>&1 >&2', oracle()], input };
 }
 
-const LISTS = [
-  { name: '1 % by label, pages of 500', labelSelector: ONE_PERCENT, limit: 500 },
-  { name: '1 % by label, stream', labelSelector: ONE_PERCENT, limit: 0 },
-  { name: 'all, pages of 500', labelSelector: '', limit: 500 },
-  { name: 'all, stream', labelSelector: '', limit: 0 },
+const oracleRequests = (stderr: string): readonly unknown[] =>
+  (lastLine(stderr) as { bench: { requests: unknown[] } }).bench.requests;
+
+interface List {
+  readonly name: string;
+  readonly labelSelector: string;
+  /** 0 is one stream. */
+  readonly limit: number;
+  readonly output: Output;
+}
+
+const LISTS: readonly List[] = [
+  { name: '1 % by label, pages of 500', labelSelector: ONE_PERCENT, limit: 500, output: 'name' },
+  { name: '1 % by label, stream', labelSelector: ONE_PERCENT, limit: 0, output: 'name' },
+  { name: 'all, pages of 500', labelSelector: '', limit: 500, output: 'name' },
+  { name: 'all, stream', labelSelector: '', limit: 0, output: 'name' },
 ];
 
 async function listCase(
-  { name, labelSelector, limit }: (typeof LISTS)[number],
+  pods: number,
+  { name, labelSelector, limit, output }: List,
   { endpoint }: RunningEtcd,
   dir: string,
 ): Promise<Case> {
   const stream = limit === 0;
   const where = { root: '/registry', resourcePrefix: '/pods/', key: '/pods/', recursive: true };
   const list = { ...where, stream, limit: String(limit), labelSelector };
-  const store = askOracle("Kubernetes' store", endpoint, { list });
-  const answer = (stdout: string) => (lastLine(stdout) as OracleAnswer).bench;
-  const { work } = await runSide({ ...store, work: (out) => JSON.stringify(answer(out)) }, dir);
-  const { requests } = JSON.parse(String(work)) as OracleAnswer['bench'];
+  const store = (as: Output): Side =>
+    askOracle("Kubernetes' store", endpoint, { list, output: as });
+  const requests = oracleRequests((await runSide(store('name'), dir)).stderr);
+  const answer =
+    (countRequests: (stderr: string) => number): Answer =>
+    async (file, stderr) =>
+      `${await digests[output](file)}, in ${countRequests(stderr)} requests`;
   const flags = [`--chunk-size=${limit}`, `--stream=${stream ? 'force' : 'off'}`, '--receipt=json'];
-  const args = ['get', 'pods', '-l', labelSelector, '-oname', `--endpoints=${endpoint}`, ...flags];
+  const args = ['get', 'pods', '-l', labelSelector, '-o', output, `--endpoints=${endpoint}`];
   const get = ['get', '--prefix', '/registry/pods/', '--stream', '--command-timeout=10m'];
   const peers: Side[] = [
-    { ...store, work: (out) => `${answer(out).items} in ${answer(out).requests.length} requests` },
+    { ...store(output), answer: answer((stderr) => oracleRequests(stderr).length) },
   ];
   if (stream)
     peers.push({ name: 'etcdctl', command: [etcdctl(), ...get, '--endpoints', endpoint] });
   return {
-    name,
-    ours: etcdList(args, (stdout, stderr) => {
-      const total = lastLine(stderr) as { requests: number };
-      return `${lineCount(stdout)} in ${total.requests} requests`;
-    }),
+    name: `${thousands(pods)} Pods: ${name}`,
+    ours: etcdList(
+      [...args, ...flags],
+      answer((stderr) => (lastLine(stderr) as { requests: number }).requests),
+    ),
     floor: askOracle('the same requests', endpoint, { requests }),
     peers,
   };
 }
 
-export const lists = (scale: number, dir: string): AsyncGenerator<Case> =>
-  withPods(20_000 * scale, async function* (etcd) {
-    for (const list of LISTS) {
-      const name = `${thousands(20_000 * scale)} Pods: ${list.name}`;
-      yield await listCase({ ...list, name }, etcd, dir);
-    }
+const listCases = (pods: number, all: readonly List[], dir: string): AsyncGenerator<Case> =>
+  withPods(pods, async function* (etcd) {
+    for (const list of all) yield await listCase(pods, list, etcd, dir);
   });
 
-export const snapshots = (scale: number, dir: string): AsyncGenerator<Case> =>
-  withPods(20_000 * scale, async function* (etcd) {
+export const lists = (scale: number, dir: string): AsyncGenerator<Case> =>
+  listCases(Math.ceil(PODS * scale), LISTS, dir);
+
+const printed = (pods: number, output: Output, dir: string): AsyncGenerator<Case> => {
+  const list = { name: `-o ${output}, pages of 500`, labelSelector: '', limit: 500, output };
+  return listCases(Math.ceil(pods), [list], dir);
+};
+
+export const json = (scale: number, dir: string): AsyncGenerator<Case> =>
+  printed(PODS * scale, 'json', dir);
+
+/** Fewer Pods, since YAML takes long to write and to compare. */
+export const yaml = (scale: number, dir: string): AsyncGenerator<Case> =>
+  printed(3000 * scale, 'yaml', dir);
+
+const readUsage = fromJson((report) => {
+  const { total } = report as { total: { objects: number; bytes: number } };
+  return `${total.objects} objects, ${total.bytes} bytes`;
+});
+
+export function snapshots(scale: number, dir: string): AsyncGenerator<Case> {
+  const pods = Math.ceil(PODS * scale);
+  return withPods(pods, async function* (etcd, bytes) {
     const file = join(dir, 'snapshot.db');
-    await saveSnapshot(etcd.url, file);
+    const save = ['snapshot', 'save', file, '--endpoints', etcd.endpoint];
+    await promisify(execFile)(etcdctl(), save, { env: {} });
     yield {
       name: `usage of a snapshot of ${bytesText(statSync(file).size)}`,
-      ours: etcdList(['usage', '--snapshot', file]),
+      ours: etcdList(['usage', '--snapshot', file, '-ojson'], readUsage),
       floor: { name: 'openssl sha256', command: ['openssl', 'sha256', file] },
       peers: [],
+      expected: `${pods} objects, ${bytes} bytes`,
     };
   });
+}
 
 export async function* context(scale: number): AsyncGenerator<Case> {
   const certificates = makeCertificates();
-  const pods = 3000 * scale;
+  const pods = Math.ceil(10_000 * scale);
   async function* cases({ url }: RunningEtcd): AsyncGenerator<Case> {
     const binary = kubernetes('kube-apiserver');
     const server = await startApiServer({ binary, etcdUrl: url, certificates });
@@ -112,9 +156,9 @@ export async function* context(scale: number): AsyncGenerator<Case> {
     try {
       yield {
         name: `${thousands(pods)} Pods through a context`,
-        ours: etcdList(['get', 'pods', '-oname', '--context=test', kubeconfig], lineCount),
+        ours: etcdList(['get', 'pods', '-oname', '--context=test', kubeconfig], digests.name),
         floor: kubectl('kubectl get --raw', '--raw=/api/v1/pods'),
-        peers: [{ ...kubectl('kubectl', 'pods', '-A', '-oname'), work: lineCount }],
+        peers: [{ ...kubectl('kubectl', 'pods', '-A', '-oname'), answer: digests.name }],
       };
     } finally {
       await server.stop();

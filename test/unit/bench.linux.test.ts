@@ -1,7 +1,9 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { stringify } from 'yaml';
+import { digests, wholeText } from '../bench/answers';
 import { resultRow } from '../bench/main';
 import { measure, TIME, type Side } from '../bench/measure';
 import { requireOrSkip } from '../support/requireOrSkip';
@@ -14,7 +16,7 @@ afterAll(() => {
 const side = (name: string, script: string): Side => ({
   name,
   command: ['sh', '-c', script],
-  work: (stdout) => stdout.trim(),
+  answer: wholeText,
 });
 
 describe.skipIf(requireOrSkip('GNU time', existsSync(TIME), 'install it'))('the benchmark', () => {
@@ -27,7 +29,7 @@ describe.skipIf(requireOrSkip('GNU time', existsSync(TIME), 'install it'))('the 
   });
 
   it.each([
-    ['echo 8', 'x: the sides disagree: 7 or 8'],
+    ['echo 8', 'x: the answers differ:\n  ours: 7\n  floor: 7\n  peer: 8'],
     ['echo no space >&2; exit 1', 'peer failed: no space'],
   ])('fails when a peer runs %s', async (script, message) => {
     const [ours, floor] = [side('ours', 'echo 7'), side('floor', 'echo 7')];
@@ -35,17 +37,65 @@ describe.skipIf(requireOrSkip('GNU time', existsSync(TIME), 'install it'))('the 
     await expect(measure({ name: 'x', ours, floor, peers }, 1, dir)).rejects.toThrow(message);
   });
 
-  it('divides our time by that of the floor and of each peer', () => {
+  it('fails when all sides give the same wrong answer', async () => {
+    const [ours, floor] = [side('ours', 'echo 7'), side('floor', 'echo 7')];
+    const measured = measure({ name: 'x', ours, floor, peers: [], expected: '8' }, 1, dir);
+    await expect(measured).rejects.toThrow('the answers differ:\n  expected: 8\n  ours: 7');
+  });
+
+  it('fails for a case that compares no answers', async () => {
+    const floor: Side = { name: 'floor', command: ['true'] };
+    const measured = measure({ name: 'x', ours: side('ours', 'echo 7'), floor, peers: [] }, 1, dir);
+    await expect(measured).rejects.toThrow('x: there is no answer to compare with');
+  });
+
+  it('divides our times by those of the floor and of each peer', () => {
     const [ours, floor, ...peers] = ['ours', 'cat', 'jq', 'awk'].map((name) => side(name, ''));
-    const figures = [2, 0.5, 8, 4].map((seconds) => ({ seconds, peakBytes: 90e6 }));
-    expect(resultRow({ name: 'x', ours: ours!, floor: floor!, peers }, figures)).toEqual([
-      'x',
-      'cat',
-      'jq, awk',
-      '2.00',
-      '90',
-      '4.00',
-      '0.25, 0.50',
-    ]);
+    const figures = [2, 0.5, 8, 4].map((seconds, i) => ({
+      seconds,
+      cpuSeconds: 3 + i,
+      peakBytes: 90e6 + i * 1e6,
+    }));
+    const row = resultRow({ name: 'x', ours: ours!, floor: floor!, peers }, figures);
+    expect(row.join(' | ')).toBe(
+      'x | cat | jq, awk | 2.00 | 3.00 | 90 | 4.00 | 0.25, 0.50 | 0.60, 0.50 | 92, 93',
+    );
+  });
+});
+
+describe.each([
+  ['json', (list: object) => JSON.stringify(list, null, 2)],
+  ['yaml', (list: object) => stringify(list, { indentSeq: false })],
+] as const)('the digest of a List in %s', (output, print) => {
+  function digest(...items: object[]): Promise<string> {
+    const file = join(dir, 'list');
+    writeFileSync(file, print({ kind: 'List', items, metadata: { resourceVersion: '1' } }));
+    return digests[output](file);
+  }
+  const first = { kind: 'Pod', spec: { ports: [{ name: 'http', port: 80 }] } };
+  // It is longer than one read of the file.
+  const second = { kind: 'Pod', note: 'é'.repeat(2 ** 20) };
+
+  it('ignores the order of keys', async () => {
+    const reordered = { spec: { ports: [{ port: 80, name: 'http' }] }, kind: 'Pod' };
+    const same = await digest(first, second);
+    expect(same).toMatch(/^2 items/);
+    expect(await digest(reordered, second)).toBe(same);
+  });
+
+  it('changes with a value, a type, a field and the order of items', async () => {
+    const withPort = (port: object) => ({ ...first, spec: { ports: [{ name: 'http', ...port }] } });
+    const all = [
+      await digest(first, { kind: 'Node' }),
+      await digest({ kind: 'Node' }, first),
+      await digest(withPort({ port: 81 }), { kind: 'Node' }),
+      await digest(withPort({ port: '80' }), { kind: 'Node' }),
+      await digest(withPort({}), { kind: 'Node' }),
+    ];
+    expect(new Set(all).size).toBe(all.length);
+  });
+
+  it('fails without items', async () => {
+    await expect(digest()).rejects.toThrow('the output has no items');
   });
 });
