@@ -6,6 +6,8 @@ import { commandPath } from '../../server/cli/args/parserErrors';
 
 const program = buildProgram({ env: {}, version: '', width: 100 }, [], () => undefined);
 
+const get = program.commands.find((command) => command.name() === 'get');
+
 const leaves = (command: Command): readonly Command[] =>
   command.commands.length === 0 ? [command] : command.commands.flatMap(leaves);
 
@@ -22,20 +24,28 @@ function itemOf(option: Option): string {
   const otherwise: unknown = option.defaultValue;
   const variable = isConnection(option) ? variableOf(long ?? '') : undefined;
   const also = variable === undefined ? '' : ` (\`${variable}\`)`;
-  const value = otherwise === undefined || negate ? '' : ` (default: ${JSON.stringify(otherwise)})`;
+  const shown = typeof otherwise === 'string' ? otherwise : JSON.stringify(otherwise);
+  const value = otherwise === undefined || negate ? '' : ` (default: ${shown})`;
   return `- \`${flags}\`${also}: ${description}${value}`;
 }
 
+/** The page describes these once, for all commands. */
+const isContext = ({ long }: Option): boolean => long === '--context' || long === '--kubeconfig';
+
 function usageOf(command: Command): string {
+  const context = flagsOf(command).some(isContext) ? ' [context]' : '';
   const connection = flagsOf(command).some(isConnection) ? ' [connection]' : '';
-  const usage = command.usage().replace('[options]', `[options]${connection}`);
+  const usage = command.usage().replace('[options]', `[options]${context}${connection}`);
   const words = command.registeredArguments.filter(({ description }) => description !== '');
+  const own = flagsOf(command).filter((option) => !isConnection(option) && !isContext(option));
+  const isLikeGet = (option: Option): boolean =>
+    command !== get && get?.options.some((each) => itemOf(each) === itemOf(option)) === true;
+  const shared = own.filter(isLikeGet).map(({ long }) => `\`${long ?? ''}\``);
   return [
     `\`${nameOf(command)} ${usage}\`: ${command.description()}.\n`,
     ...words.map((word) => `- \`${word.name()}\`: ${word.description}`),
-    ...flagsOf(command)
-      .filter((option) => !isConnection(option))
-      .map(itemOf),
+    ...own.filter((option) => !isLikeGet(option)).map(itemOf),
+    ...(shared.length > 0 ? [`- As in [\`get\`](#get): ${shared.join(', ')}`] : []),
   ].join('\n');
 }
 

@@ -11,15 +11,17 @@ const HEAD = ['client', 'keys', 'scanned', 'bytes from etcd', 'bytes to client',
 
 function row(release: string, measurement: Measurement): Row {
   const [predicted, real] = [predict(release, measurement), measurement.figures];
+  const texts = (name: keyof Figures, text: (value: number) => string): string[] =>
+    [predicted, real].map((each) => (each === 'refused' ? each : text(each[name])));
   const cell = (name: keyof Figures, text: (value: number) => string): string =>
-    [predicted, real].map((each) => (each === 'refused' ? each : text(each[name]))).join(' / ');
+    [...new Set(texts(name, text))].join(' / ');
   const keys = cell('keys', thousands);
   if (predicted === 'refused' && real === 'refused') {
     return [titleOf(measurement), keys, '', '', '', ''];
   }
   return [
     titleOf(measurement),
-    countsKeys(measurement) ? keys : keys.replace(/[^ ]+$/, '–'),
+    countsKeys(measurement) ? keys : `${texts('keys', thousands)[0]} / –`,
     cell('scanned', thousands),
     cell('etcdBytes', bytesText),
     cell('clientBytes', bytesText),

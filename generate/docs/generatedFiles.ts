@@ -4,21 +4,32 @@ import { join, resolve } from 'node:path';
 import { format, resolveConfig } from 'prettier';
 import { drillTables } from './drill';
 import { commands } from './commands';
-import { diagnosis } from './diagnosis';
 import { getFlags } from './getFlags';
 import { importRules } from './importRules';
-import { fileLimits, listLimits } from './limits';
+import { commandLimits, inputLimits, usageLimits } from './inputLimits';
+import { editorLimits, fileLimits } from './limits';
 import { manifest, texts } from './manifest';
 import { connectionFields, diagnostics, settings } from './settings';
 import { querySchema } from './querySchema';
+import { diagnosis, usageCauses, verdicts } from './thresholds';
 import { decisions, gates, releases } from './versions';
 
 const root = resolve(import.meta.dirname, '../..');
 
 /** By the file, and by the name in the comment above the part. */
 const PAGES: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {
-  'docs/cli-reference.md': { ...commands, diagnosis },
-  'docs/settings.md': { settings, connectionFields, diagnostics, fileLimits, listLimits },
+  'docs/cli-reference.md': commands,
+  'docs/limits.md': {
+    inputLimits,
+    commandLimits,
+    usageLimits,
+    fileLimits,
+    editorLimits,
+    diagnosis,
+    verdicts,
+    usageCauses,
+  },
+  'docs/settings.md': { settings, connectionFields, diagnostics },
   'docs/explain.md': { decisions, gates, releases },
   'docs/bench.md': { drill: drillTables },
   'ARCHITECTURE.md': { importRules },

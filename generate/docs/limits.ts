@@ -1,4 +1,4 @@
-/** What docs/settings.md says of the limits, from the code that keeps them. */
+/** What docs/limits.md says of the checks and of VS Code, from the code that keeps them. */
 import { maxRequests, maxRuns, maxSize } from '../../client/panel/history';
 import { MAX_ROWS } from '../../client/queries/resultText';
 import { MEMORY_MIB } from '../../server/lsp/language/workerThread';
@@ -15,6 +15,7 @@ import {
   MAX_REQUEST_LENGTH,
   MAX_YAML_LENGTH,
   MAX_BLOCKS,
+  MAX_DIAGNOSTICS as MAX_QUERY_DIAGNOSTICS,
 } from '../../server/language/query/options';
 import { MAX_REPAIRED_LENGTH } from '../../server/language/selectors/findRepairs';
 import { MAX_REQUIREMENTS } from '../../server/language/selectors/checkSelector';
@@ -32,15 +33,16 @@ import {
   MAX_SCRIPT_LENGTH,
 } from '../../server/language/manifest/textSelectors';
 import { MAX_MERGE_DEPTH, MAX_ALIASED_VALUES } from '../../server/language/yaml/yamlTree';
-import { count, table, type Row } from './markdown';
-
-const kib = (bytes: number): string =>
-  bytes >= 1024 * 1024 ? `${bytes / 1024 / 1024} MiB` : `${bytes / 1024} KiB`;
+import { MAX_YAML_DEPTH } from '../../server/kube/decode/yamlDepth';
+import { MAX_BUDGETS, MAX_WORKLOADS } from '../../server/language/across/checkBudgets';
+import { MAX_FOLDERS } from '../../server/language/across/kustomizeContext';
+import { WORKSPACE_LIMITS } from '../../server/lsp/language/workspaceFiles';
+import { binarySize, count, table, type Row } from './markdown';
 
 const OF_FILES: readonly Row[] = [
   [
     'YAML document',
-    `${count(MANIFEST_LIMITS.document)} characters, ${count(MAX_LEXEMES)} tokens`,
+    `${count(MANIFEST_LIMITS.document)} characters, ${count(MAX_LEXEMES)} tokens, about ${MAX_YAML_DEPTH} levels`,
     'skips the document',
   ],
   ['YAML file', `${count(MANIFEST_LIMITS.file)} characters (see below)`, 'skips the rest'],
@@ -70,12 +72,31 @@ const OF_FILES: readonly Row[] = [
     count(MAX_LABELS_COMPARED),
     'does not compare the other selectors',
   ],
+  ['folders searched for kustomizations', `the nearest ${count(MAX_FOLDERS)}`, 'skips the others'],
+  [
+    'overlaps of a PodDisruptionBudget',
+    `the nearest ${MAX_WORKLOADS} workloads, and ${MAX_BUDGETS} budgets of each`,
+    'does not compare the others',
+  ],
+  [
+    'diagnostics',
+    `${count(MANIFEST_LIMITS.diagnosticsPerFile)} in a YAML file, ${count(MANIFEST_LIMITS.diagnosticsPerDocument)} of each severity in a document, ${count(MAX_QUERY_DIAGNOSTICS)} in a query file`,
+    'counts the others',
+  ],
   [
     'query file',
-    `${kib(MAX_FILE_LENGTH)}, or ${kib(MAX_YAML_LENGTH)} as YAML; ${count(MAX_BLOCKS)} queries`,
+    `${binarySize(MAX_FILE_LENGTH)}, or ${binarySize(MAX_YAML_LENGTH)} as YAML; ${count(MAX_BLOCKS)} queries`,
     'skips the file, or the other queries',
   ],
-  ['request in a query file', kib(MAX_REQUEST_LENGTH), 'skips the request'],
+  ['request in a query file', binarySize(MAX_REQUEST_LENGTH), 'skips the request'],
+];
+
+const OF_VS_CODE: readonly Row[] = [
+  [
+    'files read in a workspace',
+    `${count(WORKSPACE_LIMITS.files)} of up to ${binarySize(WORKSPACE_LIMITS.fileBytes)}, with ${binarySize(WORKSPACE_LIMITS.bytes)} in all`,
+    'does not compare the others',
+  ],
   ['queries with actions above them', count(MAX_QUERIES), 'says so above the next one'],
   [
     'selectors with counts above them',
@@ -107,9 +128,6 @@ const OF_FILES: readonly Row[] = [
     `${TIMEOUT_MS / 1000} seconds, ${MEMORY_MIB / 1024} GiB of memory`,
     'skips the document until it changes',
   ],
-];
-
-const OF_LISTS: readonly Row[] = [
   ['namespaces suggested', `the first ${count(MAX_NAMESPACES)}`, 'type the name'],
   ['rows in a document of **Run query to the side**', count(MAX_ROWS), 'use **Run** to see all'],
   ['watch caches at a time', count(MAX_CACHES), 'stop one first'],
@@ -119,13 +137,17 @@ const OF_LISTS: readonly Row[] = [
     `the first and last ${count(maxRequests / 2)}`,
     'export the receipt after the run',
   ],
-  ['size of the history', kib(maxSize), 'older runs keep only their totals'],
+  ['size of the history', binarySize(maxSize), 'older runs keep only their totals'],
 ];
 
-export const listLimits = (): string => table(['what', 'limit', 'beyond it'], OF_LISTS);
+const HEAD = ['what', 'limit', 'beyond it'];
+
+export function editorLimits(): string {
+  const pause = `A file is checked when you open it, and ${MIN_DELAY_MS} to ${MAX_DELAY_MS} ms after you stop typing.`;
+  return `${table(HEAD, OF_VS_CODE)}\n\n${pause}`;
+}
 
 export function fileLimits(): string {
   const costs = `In a file, each document counts ${COST_OF_DOCUMENT} characters more than it has, and each value behind an alias ${COST_OF_ALIASED_VALUE}. Documents without labels, selectors or commands count nothing.`;
-  const pause = `A file is checked when you open it, and ${MIN_DELAY_MS} to ${MAX_DELAY_MS} ms after you stop typing.`;
-  return `${table(['what', 'limit', 'beyond it, the extension'], OF_FILES)}\n\n${costs}\n\n${pause}`;
+  return `${table(HEAD, OF_FILES)}\n\n${costs}`;
 }

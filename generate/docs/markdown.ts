@@ -15,3 +15,13 @@ export const sentence = (text: string): string => (text.endsWith('.') ? text : `
 export const plainLinks = (text: string): string => text.replace(/`#([\w.]+)#`/g, '`$1`');
 
 export const count = (value: number): string => value.toLocaleString('en-US');
+
+export const percent = (share: number): string => `${share * 100} %`;
+
+export const seconds = (ms: number): string => `${ms / 1000} s`;
+
+export const megabytes = (bytes: number): string => `${count(bytes / 1e6)} MB`;
+
+/** In MiB, or below that in KiB. */
+export const binarySize = (bytes: number): string =>
+  bytes >= 1024 * 1024 ? `${bytes / 1024 / 1024} MiB` : `${bytes / 1024} KiB`;

@@ -1,9 +1,9 @@
 /** Stops a small file that would take hours to unpack and read. */
 
 /** Logs pack about 10 to 50 times, and one line that is repeated about 300 times. */
-const MAX_RATIO = 500;
+export const MAX_RATIO = 500;
 /** Up to this size, any ratio is allowed. */
-const FREE_BYTES = 64 * 1024 * 1024;
+export const FREE_BYTES = 64 * 1024 * 1024;
 
 /** The message is the end of a sentence about the file. */
 export class UnpackLimitError extends Error {

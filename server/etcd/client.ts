@@ -32,7 +32,7 @@ export interface Keepalive {
  * (`storagebackend/factory/etcd3.go`: 30 s and 10 s). That client pings only when idle. Here the
  * reply can queue behind data, so slow connections need a longer timeout.
  */
-const defaultKeepalive: Keepalive = { intervalMs: 10_000, timeoutMs: 30_000 };
+export const defaultKeepalive: Keepalive = { intervalMs: 10_000, timeoutMs: 30_000 };
 
 /** One connection to one endpoint, made when the first call needs it. */
 export interface Lane {

@@ -71,6 +71,7 @@ const shipped = [
   'extension/docs/images/status.png',
   'extension/docs/images/token.png',
   'extension/docs/images/usage.png',
+  'extension/docs/limits.md',
   'extension/docs/query-files.md',
   'extension/docs/receipt.md',
   'extension/docs/rules.md',

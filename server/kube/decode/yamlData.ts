@@ -31,8 +31,8 @@ export const LINEAR_YAML = {
 } as const;
 
 /** Values and characters that the aliases of a text may stand for: in all, and per character of it. */
-const MAX_ALIASED_SIZE = 1_000_000;
-const MAX_ALIASED_PER_CHARACTER = 100;
+export const MAX_ALIASED_SIZE = 1_000_000;
+export const MAX_ALIASED_PER_CHARACTER = 100;
 
 export class YamlDataError extends Error {
   override readonly name = 'YamlDataError';

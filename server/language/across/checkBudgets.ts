@@ -11,8 +11,8 @@ import { Distance, isSameObject, some, take, type Search } from './search';
 import { DELETION, type Selection } from '../manifest/summary';
 
 /** The nearest workloads of a budget, and the nearest budgets of each of them, that are compared. */
-const MAX_WORKLOADS = 20;
-const MAX_BUDGETS = 20;
+export const MAX_WORKLOADS = 20;
+export const MAX_BUDGETS = 20;
 
 const REACHES = [Distance.file, Distance.folder, Distance.kustomization];
 

@@ -17,7 +17,7 @@ import { isKustomization } from '../manifest/kubeObject';
 /** Levels that are searched below each folder above the file. */
 const MAX_DEPTH = 4;
 /** Folders beside the file's own path that are searched for one file. */
-const MAX_FOLDERS = 2_000;
+export const MAX_FOLDERS = 2_000;
 
 interface Folder {
   readonly folders: readonly string[];

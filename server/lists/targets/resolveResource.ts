@@ -190,7 +190,7 @@ async function findDefinition(
 }
 
 /** Maximum size of the definitions to read. Few clusters have more. */
-const MAX_DEFINITIONS_MIB = 64;
+export const MAX_DEFINITIONS_MIB = 64;
 
 async function searchAllDefinitions(
   word: string,

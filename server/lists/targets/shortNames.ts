@@ -11,7 +11,7 @@ import { matchDefinitions, definitionName, type DefinitionMatch } from './matchD
 import type { Lookup } from './resolveResource';
 
 /** Maximum size of the definitions to read: some clusters have more than 50 MB of them. */
-const MAX_BYTES = 16 * 1024 * 1024;
+export const MAX_BYTES = 16 * 1024 * 1024;
 
 /**
  * Notes which other resources share this short name of a built-in resource. Returns a custom resource

@@ -1,7 +1,7 @@
 /** Splits text that arrives in pieces into lines. */
 
 /** Longest line in characters; the rest is dropped. */
-const MAX_LINE_LENGTH = 1024 * 1024;
+export const MAX_LINE_LENGTH = 1024 * 1024;
 
 export interface Line {
   readonly text: string;

@@ -3,7 +3,7 @@ import { mebibytes } from '../../common/text/numbers';
 import { ScrapeError } from './errors';
 
 /** Characters of one series, or of all that surrounds them: about a million samples. */
-const MAX_PART_LENGTH = 32 * 1024 * 1024;
+export const MAX_PART_LENGTH = 32 * 1024 * 1024;
 const TAIL_LENGTH = 100;
 
 const [QUOTE, COMMA, BACKSLASH] = [0x22, 0x2c, 0x5c];

@@ -22,13 +22,13 @@ import { withoutCountTime, StoredCounts } from './storedCounts';
 
 const MAX_FAULTS = 20;
 /** Most series of one text. A server of a large cluster has some thousands. */
-const MAX_SERIES = 200_000;
+export const MAX_SERIES = 200_000;
 /** Names of metrics of one server. */
 const MAX_NAMES = 100_000;
 /** Concatenated scrapes in one text. */
-const MAX_SECTIONS = 1000;
+export const MAX_SECTIONS = 1000;
 /** Whatever they are servers of. */
-const MAX_INSTANCES = 50_000;
+export const MAX_INSTANCES = 50_000;
 
 export { ScrapeError };
 

@@ -24,7 +24,7 @@ export interface FactSources {
     | undefined;
 }
 
-const MAX_COUNTED_NAMESPACES = 200;
+export const MAX_COUNTED_NAMESPACES = 200;
 const MAX_SAMPLES = 5;
 /** Lighter lists are not worth a sample only to learn what they send. */
 const MIN_SAMPLED_MS = 1000;

@@ -16,10 +16,10 @@ export interface Costs {
 }
 
 /** Part of the load from which a resource stands out. */
-const MUCH = 0.25;
+export const MUCH = 0.25;
 /** Below these, no load is worth a word. */
-const FEW_SECONDS = 1;
-const FEW_BYTES = 100e6;
+export const FEW_SECONDS = 1;
+export const FEW_BYTES = 100e6;
 
 export type CostsOf = (row: EtcdLists) => Costs;
 

@@ -1,4 +1,4 @@
-/** Decides what stands out. docs/cli-reference.md has the thresholds. */
+/** Decides what stands out. docs/limits.md shows the thresholds. */
 import {
   MIN_EXAMPLES,
   type DatabaseUsage,
@@ -31,16 +31,16 @@ export const oldWrites = ({ writes, isDeleted }: RewrittenObject): number =>
   writes - Number(!isDeleted);
 
 /** Of the data, the share from which something stands out: the more usual it is, the higher. */
-const SHARE = { unusual: 0.1, busy: 0.3, usual: 0.6 } as const;
+export const SHARE = { unusual: 0.1, busy: 0.3, usual: 0.6 } as const;
 /** Less than this is a cause only if it is most of the data, and no routine of the control plane. */
-const MIN_BYTES = 5_000_000;
+export const MIN_BYTES = 5_000_000;
 const MIN_LIVE_BYTES = 1_000_000;
 const MIN_WRITES = 10;
 const MAX_FEW_OBJECTS = 25;
 /** Twice the revisions that Helm keeps by default. */
-const MIN_HELM_REVISIONS = 20;
-const MIN_FLOOD = 1000;
-const MIN_FREE_SHARE = 0.4;
+export const MIN_HELM_REVISIONS = 20;
+export const MIN_FLOOD = 1000;
+export const MIN_FREE_SHARE = 0.4;
 /** Pages are partly empty, so data may take up to this many times its bytes. */
 const MAX_PAGE_OVERHEAD = 2.2;
 const USUAL_PAGE_OVERHEAD = 1.3;

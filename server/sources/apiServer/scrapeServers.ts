@@ -10,9 +10,9 @@ import { sampleRequests } from './sampleRequests';
 /** New connections in a row that may reach no new server. Twice as many if the counters show that one is missing. */
 const MAX_MISSES = 4;
 /** A scrape is work for a server that may have none to spare. */
-const SEARCH = { connections: 13, ms: 10_000 };
+export const SEARCH = { connections: 13, ms: 10_000 };
 /** Attempts to reach the same servers again. */
-const MAX_TRIES = 20;
+export const MAX_TRIES = 20;
 
 export interface ScrapeOptions {
   /** Without it, the counters since the servers started. */

@@ -8,7 +8,7 @@ import { UnusableSnapshotError } from './errors';
 import type { ReadState } from './storedState';
 
 /** Nearly four times the largest quota that etcd suggests. */
-const MAX_UNPACKED_BYTES = 32e9;
+export const MAX_UNPACKED_BYTES = 32e9;
 const PROGRESS_BYTES = 4 * 1024 * 1024;
 const FULL_DISK = ['ENOSPC', 'EDQUOT', 'EFBIG'];
 

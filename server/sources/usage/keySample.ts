@@ -45,7 +45,7 @@ interface Run {
   group?: Group;
 }
 
-const MIN_OBJECTS = 32;
+export const MIN_OBJECTS = 32;
 const PARALLEL_READS = 8;
 /** A group of large objects gets up to this many times its share of the sample. */
 const MAX_BOOST = 8;

@@ -1,12 +1,12 @@
-/** How much `usage` reads unless it is asked for exact sizes. docs/cli-reference.md has these figures. */
+/** How much `usage` reads unless it is asked for exact sizes. docs/limits.md shows these figures. */
 import type { DatabaseUsage } from '../../protocol/etcdUsage';
 import type { ReadBudget } from './readSizes';
 
 const MB = 1_000_000;
-const USUAL: ReadBudget = { wholeBytes: 64 * MB, sampleObjects: 1000, sampleBytes: 16 * MB };
+export const USUAL: ReadBudget = { wholeBytes: 64 * MB, sampleObjects: 1000, sampleBytes: 16 * MB };
 /** A database with no more than this in use is read whole. In a larger one, we then read less. */
-const MAX_USUAL_BYTES = 256 * MB;
-const SPARING: ReadBudget = { wholeBytes: 4 * MB, sampleObjects: 200, sampleBytes: 2 * MB };
+export const MAX_USUAL_BYTES = 256 * MB;
+export const SPARING: ReadBudget = { wholeBytes: 4 * MB, sampleObjects: 200, sampleBytes: 2 * MB };
 
 /** The budget for the next resource, after `readBytes`. Undefined: read every value. */
 export function chooseBudget(

@@ -15,7 +15,7 @@ import { Row, type Group, type Program } from './row';
 import { Series, type TimeSpan } from './series';
 
 const MAX_ROWS = 6000;
-const MAX_GROUPS = 20_000;
+export const MAX_GROUPS = 20_000;
 const MAX_SENDERS = 12_000;
 const MAX_INSTANCES = 10_000;
 const MAX_AGENTS = 5;

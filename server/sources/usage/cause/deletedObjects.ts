@@ -39,7 +39,7 @@ const MAX_STEPS = 20_000_000;
 const MAX_SEARCHED_BLOCKS = 8;
 const MAX_LISTED_KEYS = 2 * BLOCK_KEYS;
 const MAX_SIZED = 40;
-const MAX_READ_BYTES = 16_000_000;
+export const MAX_READ_BYTES = 16_000_000;
 /** Fewer objects say too little about those that were not seen. */
 const MIN_SIGHTINGS = 3;
 /** As the start of a range, the first key. As its end, no end. */

@@ -17,7 +17,7 @@ import { PastReader } from './pastReader';
 import { Selection } from './selection';
 import { withHistory } from './withHistory';
 
-const MAX_INSPECTED_BYTES = 48_000_000;
+export const MAX_INSPECTED_BYTES = 48_000_000;
 
 /** Throws `EtcdError`, and for an unknown resource what `findTarget` throws. */
 export async function explainUsage(

@@ -39,7 +39,7 @@ const MIN_NEIGHBOURS = 3;
 /** Of the revisions since the last compaction. */
 const EARLY_SHARE = 0.1;
 /** For each resource. */
-const MAX_READ_BYTES = 12_000_000;
+export const MAX_READ_BYTES = 12_000_000;
 
 export class LiveHistory {
   private readonly rewritten = new Heaviest<Rewritten>(MAX_KEYS, ({ oldWrites }) => oldWrites);

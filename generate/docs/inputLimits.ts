@@ -1,0 +1,105 @@
+/** What docs/limits.md says of the inputs and of what the commands read, from the code's constants. */
+import { MAX_TEXT_BYTES } from '../../server/cli/readText';
+import { MAX_FILE_BYTES } from '../../server/common/smallFile';
+import { FREE_BYTES, MAX_RATIO } from '../../server/common/unpackLimit';
+import { defaultKeepalive } from '../../server/etcd/client';
+import { MAX_ALIASED_PER_CHARACTER, MAX_ALIASED_SIZE } from '../../server/kube/decode/yamlData';
+import { MAX_YAML_DEPTH } from '../../server/kube/decode/yamlDepth';
+import { MANIFEST_LIMITS } from '../../server/language/manifest/limits';
+import { MAX_PREFIXES } from '../../server/lists/targets/discover';
+import { MAX_DEFINITIONS_MIB } from '../../server/lists/targets/resolveResource';
+import { MAX_BYTES as MAX_SHORT_NAME_BYTES } from '../../server/lists/targets/shortNames';
+import { MAX_LINE_LENGTH } from '../../server/metrics/scrape/lineSplitter';
+import { MAX_PART_LENGTH } from '../../server/metrics/scrape/resultSplitter';
+import { MAX_INSTANCES, MAX_SECTIONS, MAX_SERIES } from '../../server/metrics/scrape/scrapeReader';
+import { MAX_COUNTED_NAMESPACES } from '../../server/reports/audit/askFacts';
+import { MAX_NAMESPACES } from '../../server/reports/audit/count/row';
+import { MAX_GROUPS } from '../../server/reports/audit/count/rowTable';
+import * as log from '../../server/reports/audit/log/limits';
+import { MAX_TRIES, SEARCH } from '../../server/sources/apiServer/scrapeServers';
+import { MAX_UNPACKED_BYTES } from '../../server/sources/snapshot/temporaryFile';
+import { MAX_READ_BYTES as MAX_DELETED_BYTES } from '../../server/sources/usage/cause/deletedObjects';
+import { MAX_INSPECTED_BYTES } from '../../server/sources/usage/cause/explainUsage';
+import { MAX_READ_BYTES as MAX_HISTORY_BYTES } from '../../server/sources/usage/cause/liveHistory';
+import { MIN_OBJECTS } from '../../server/sources/usage/keySample';
+import { MAX_USUAL_BYTES, SPARING, USUAL } from '../../server/sources/usage/readBudget';
+import type { ReadBudget } from '../../server/sources/usage/readSizes';
+import { binarySize, count, megabytes, seconds, table, type Row } from './markdown';
+
+const OF_INPUTS: readonly Row[] = [
+  [
+    'certificate, key, password file, EncryptionConfiguration, `--from-manifest`',
+    binarySize(MAX_FILE_BYTES),
+  ],
+  [
+    'YAML of a configuration or definition',
+    `about ${MAX_YAML_DEPTH} levels; aliases up to ${MAX_ALIASED_PER_CHARACTER} times the text and ${count(MAX_ALIASED_SIZE)} characters`,
+  ],
+  [
+    'custom resource definition in YAML, without its schemas',
+    `${count(MANIFEST_LIMITS.document)} characters`,
+  ],
+  ['file for `lint`, `run` or `explain`', binarySize(MAX_TEXT_BYTES)],
+  [
+    'what a log, scrape or snapshot unpacks to',
+    `${binarySize(FREE_BYTES)} or ${MAX_RATIO} times its size, whichever is more; unpack a larger one first`,
+  ],
+  ['packed snapshot, once unpacked', `${MAX_UNPACKED_BYTES / 1e9} GB`],
+  ['log: gzip, tar and zip inside each other', `${log.MAX_ARCHIVE_DEPTH} layers`],
+  ['log: zip file in a pipe or another archive', binarySize(log.MAX_HELD_ZIP_BYTES)],
+  [
+    'log: CSV row, or event inside a JSON string',
+    `${binarySize(log.MAX_TEXT_LENGTH)}; the start of the event is still read`,
+  ],
+  ['log: JSON around an event', `${log.MAX_DEPTH} levels`],
+  [
+    'scrape: one line, or one series in JSON',
+    `${binarySize(MAX_LINE_LENGTH)}, or ${binarySize(MAX_PART_LENGTH)}`,
+  ],
+  [
+    'file of scrapes',
+    `${count(MAX_SERIES)} series that we use, ${count(MAX_SECTIONS)} scrapes, ${count(MAX_INSTANCES)} servers`,
+  ],
+];
+
+const OF_COMMANDS: readonly Row[] = [
+  [
+    'silence of an etcd member',
+    `${seconds(defaultKeepalive.intervalMs + defaultKeepalive.timeoutMs)}, then the next endpoint`,
+  ],
+  [
+    'definitions read to find a short name',
+    `${MAX_DEFINITIONS_MIB} MiB; ${binarySize(MAX_SHORT_NAME_BYTES)} for a built-in one`,
+  ],
+  ['`resources`', `${count(MAX_PREFIXES)} prefixes`],
+  ['`audit`', `${count(MAX_GROUPS)} rows, each with ${count(MAX_NAMESPACES)} namespaces`],
+  ['namespaces that `audit` counts on etcd', `the ${MAX_COUNTED_NAMESPACES} most listed`],
+  [
+    'search for API servers behind one address',
+    `${SEARCH.connections} connections in ${seconds(SEARCH.ms)}; ${MAX_TRIES} tries to reach them again`,
+  ],
+];
+
+export const inputLimits = (): string => table(['what', 'limit'], OF_INPUTS);
+
+export const commandLimits = (): string => table(['what', 'limit'], OF_COMMANDS);
+
+const budgetRow = (when: string, budget: ReadBudget): Row => [
+  when,
+  megabytes(budget.wholeBytes),
+  `${count(budget.sampleObjects)} values or ${megabytes(budget.sampleBytes)}`,
+];
+
+export function usageLimits(): string {
+  const budgets = table(
+    ['with', 'reads a resource whole up to', 'or else samples'],
+    [
+      [`at most ${megabytes(MAX_USUAL_BYTES)} in use`, 'any size', ''],
+      budgetRow('more in use', USUAL),
+      budgetRow(`${megabytes(MAX_USUAL_BYTES - USUAL.sampleBytes)} read so far`, SPARING),
+    ],
+  );
+  const sample = `A sample has at least ${MIN_OBJECTS} values, and one page can pass a limit. The total aims at ${megabytes(MAX_USUAL_BYTES)}, but has no hard limit.`;
+  const revisions = `Single revisions add up to ${megabytes(MAX_HISTORY_BYTES)} for each resource's history, ${megabytes(MAX_DELETED_BYTES)} for deleted objects and ${megabytes(MAX_INSPECTED_BYTES)} for writers.`;
+  return `${budgets}\n\n${sample} ${revisions}`;
+}
