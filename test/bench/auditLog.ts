@@ -101,8 +101,10 @@ function ordinaryRequests(random: Random): () => Request {
   };
 }
 
+/** The fields are in kube-apiserver's order, which `audit` reads faster than any other. */
 function eventOf([sender, verb, target, query = '']: Request, at: number, random: Random): Event {
   const { apiGroup, namespace, resource, name, subresource } = target;
+  const uid = verb === 'update' ? random.uid() : undefined;
   const path = [
     apiGroup ? `apis/${apiGroup}/v1` : 'api/v1',
     namespace && `namespaces/${namespace}`,
@@ -119,7 +121,7 @@ function eventOf([sender, verb, target, query = '']: Request, at: number, random
     requestURI: `/${path.filter(Boolean).join('/')}${query}`,
     verb,
     ...sender,
-    objectRef: { ...target, ...(verb === 'update' && { uid: random.uid() }), apiVersion: 'v1' },
+    objectRef: { resource, namespace, name, uid, apiGroup, apiVersion: 'v1', subresource },
     responseStatus: { metadata: {}, code: verb === 'create' ? 201 : 200 },
     requestReceivedTimestamp: timestamp(at - 1 - 6 * random.next()),
     stageTimestamp: timestamp(at),
