@@ -129,6 +129,28 @@ describe('get', () => {
     expect(pod).toMatchObject({ kind: 'Pod', metadata: { name, namespace } });
   });
 
+  it('takes flags before the command, and prints labels without headers', async () => {
+    const labels = ['--no-headers', '-L', 'app', '--show-labels'];
+    const result = await run([
+      `--endpoints=${endpoint}`,
+      '-l',
+      'app=nginx',
+      'get',
+      'pods',
+      ...labels,
+    ]);
+    expect(outcome(result)).toBe(0);
+    const row = expect.stringMatching(/^(?:\S+ +){5}nginx +(?:\S+,)?app=nginx(?:,\S+)?$/) as string;
+    expect(lines(result.stdout)).toEqual([row, row, row, row]);
+  });
+
+  it('does not write its counters over a file that it did not write', async () => {
+    const before = readFileSync(join(dir, 'scrape.txt'), 'utf8');
+    const result = await ask(['get', 'pods', '--limit=1', '--metrics=scrape.txt']);
+    expect(result.code).toBe(exitCodes.usage);
+    expect(readFileSync(join(dir, 'scrape.txt'), 'utf8')).toBe(before);
+  });
+
   it('lists the keys of a prefix', async () => {
     const result = await ask(['get', '/registry/pods/', '--limit=1']);
     expect(header(result)).toBe(tables.getPrefix);
@@ -334,6 +356,10 @@ describe('connections', () => {
     expect(await run([...onePod, `--endpoints=unix://${socket}`])).toMatchObject(found);
   });
 
+  it('ETCDCTL_ENDPOINTS names the etcd', async () => {
+    expect(await cli.run(onePod, { env: { ETCDCTL_ENDPOINTS: endpoint } })).toMatchObject(found);
+  });
+
   it('doctor prints its steps, and exits with 0 when etcd answers', async () => {
     const result = await ask(['doctor']);
     expect(outcome(result)).toBe(0);
@@ -374,6 +400,16 @@ it.each(['probe', 'resources'] as const)('%s prints a table', async (command) =>
   expect(outcome(result)).toBe(0);
   expect(header(result)).toMatch(new RegExp(`^${tables[command]}\\b`));
   if (command === 'resources') expect(result.stdout).toMatch(/^pods +400 +namespaced +pods\b/m);
+});
+
+it('overview answers only what fills an etcd, and names the rest as a blind spot', async () => {
+  const overview = jsonOf(await ask(['overview', '-o', 'json'])) as {
+    parts: { tables: unknown }[];
+  };
+  expectShape(overview, contract.overview);
+  expectShape(overview.parts[0]?.tables, contract.overviewTables);
+  expect(overview).toMatchObject({ parts: [{ question: 'usage' }] });
+  expectShape(overview, { blindSpots: ['string'] });
 });
 
 it('demo runs a command against its own etcd, and returns its exit code', async () => {

@@ -6,15 +6,9 @@
  * settings or files.
  */
 
-/**
- * The required JSON shape: a type name, alternatives such as `a|b`, or the shapes of the members.
- */
-export type Shape = string | readonly [Shape] | { readonly [member: string]: Shape };
+import { each, words, type Shape } from './shape';
 
-const words = (text: string): string[] => text.trim().split(/\s+/);
-
-const each = (type: string, names: string): Record<string, string> =>
-  Object.fromEntries(words(names).map((name) => [name, type]));
+export * from './reportShapes';
 
 // The package
 
@@ -22,7 +16,8 @@ export const program = {
   /** VS Code keeps settings, secrets and history by publisher and name. */
   publisher: 'etcd-list-explorer',
   name: 'etcd-list-explorer',
-  bin: 'etcd-list',
+  /** kubectl finds the second as its plugin `etcd-list`. */
+  bins: ['etcd-list', 'kubectl-etcd_list'],
   oldestNode: '20.19.0',
   oldestVSCode: '1.93.0',
 };
@@ -48,21 +43,24 @@ export const flags = {
   explain: words(`
     -o json --output=json --feature-gates=ListFromCacheSnapshot=true --kubernetes-version=1.34
     --watch-cache=true -n web --namespace=web --keys=50000 --match-rate=1% --object-size=2KiB
-    --clustered --measure`),
+    --clustered --measure --metrics=scrape.txt --verbose`),
   compare: words(`
     -n web --namespace=web -A --all-namespaces -l app=nginx --selector=app=nginx
     --field-selector=metadata.name!=none --limit=100 --to-the-end
     --ways=pages,stream,naive,adaptive --repeat=2 -y --yes -o json --output=json --receipt=json`),
   lint: words('-o json --output=json --severity=hint --ignore=more-findings'),
   metrics: words(`
-    --since=older-scrape.txt --interval=5m -o json --output=json --sort=time --by-server --top=20`),
+    --since=older-scrape.txt --interval=5m -o json --output=json --sort=time --by-server --top=20
+    --verbose`),
   demo: words('--pods=20 --seed=2 --port=0 --no-range-stream'),
-  usage: words('-n web --namespace=web --exact -y --yes --top=20 -o json --output=json'),
+  usage: words(`
+    -n web --namespace=web --exact -y --yes --top=20 -o json --output=json --metrics=scrape.txt`),
   audit: words(`
     --metrics=scrape.txt --keys=pods=2000 --anonymize --top=20 -o json --output=json
     --since=2026-05-04T09:00 --until=0s --caller=reporter --verbose
     --kubernetes-version=1.33.2 --feature-gates=ListFromCacheSnapshot=true`),
   doctor: [],
+  resources: [],
   overview: words('--interval=10s -o json --output=json'),
 };
 
@@ -82,7 +80,26 @@ export const connectingCommands = [
   'usage',
   'audit',
   'doctor',
+  'resources',
+  'overview',
 ] as const;
+
+export const contextFlags = words('--context=prod --kubeconfig=kubeconfig');
+
+/** Commands that take them, each with other flags that no other test passes. */
+export const contextCommands = {
+  get: [],
+  run: [],
+  resources: [],
+  usage: [],
+  audit: ['--print-query=duckdb'],
+  explain: [],
+  metrics: words('--command-timeout=30s --byte-budget=64MiB'),
+  overview: [],
+  'token check': [],
+};
+
+export const shells = words('bash zsh fish powershell');
 
 export const exitCodes = {
   done: 0,
@@ -122,7 +139,7 @@ export const tables = {
 
 /** The first columns of `-o csv`. Lines end with CRLF. */
 export const csv = {
-  usage: 'resource,namespace,objects,bytes,marginBytes,averageBytes,largestBytes',
+  usage: 'resource,namespace,objects,bytes,marginBytes,averageBytes,largestBytes,historyBytes',
   usageOfContext: 'resource,objects,bytes',
   audit:
     'etcdKeys,bytes,requests,servedBy,user,agent,request,advice,caller,load,seconds,throttled,refused,unfinished,sentBytes,maxEtcdKeys',
@@ -206,6 +223,12 @@ export const lint: Shape = {
     { ...each('string', 'file code severity message'), start: place, end: place, fixes: 'array' },
   ],
   ...each('array', 'untold unread'),
+  hidden: { selectors: 'number', commands: 'array' },
+};
+
+/** A finding that names objects in other places. */
+export const findingAcross: Shape = {
+  related: [{ ...each('string', 'file message'), start: place }],
 };
 
 /** Every finding code with its severity, as used in settings, text, JSON and SARIF. */
@@ -219,6 +242,7 @@ export const findings = {
   'not-a-string': 'error',
   'read-as-other': 'warning',
   'unsupported-field': 'error',
+  'field-as-label': 'warning',
   request: 'error',
   query: 'error',
   'template-labels': 'error',
@@ -250,17 +274,26 @@ export const ways = {
   'list events': 'etcdStream',
   'list events -n web --field-selector metadata.name=a': 'etcdKey',
   'GET /api/v1/pods?resourceVersionMatch=Exact': 'refused',
+  'GET /api/v1/pods?watch=1': 'watchCache',
 };
 
 /** The `way` of `list pods --limit=5`, by `--kubernetes-version`. */
-export const waysByVersion = { '1.30': 'etcdPages', '1.34.2': 'watchCache', '1.37': 'watchCache' };
+export const waysByVersion = {
+  '1.30': 'etcdPages',
+  '1.34.2': 'watchCache',
+  '1.37': 'watchCache',
+  '1.38': 'watchCache',
+};
 
 export const explanation = {
-  ...each('string', 'way request'),
-  ...each('array', 'notes alternatives'),
+  ...each('string', 'way request answer'),
+  ...each('array', 'notes alternatives cheaper'),
+  origins: { version: { kind: 'string' } },
   gates: 'object',
   trail,
 } satisfies Shape;
+
+const cost: Shape = { etcd: 'object', scanned: figure, sent: { objects: figure, json: figure } };
 
 /** The explanation of a `kubectl get` that the watch cache serves, with an estimate. */
 export const wholeExplanation: Shape = {
@@ -270,6 +303,14 @@ export const wholeExplanation: Shape = {
   following: trail,
   alternatives: [{ ...each('string', 'name title meaning'), trail: 'object' }],
   estimate: receipt.estimate,
+  basis: 'string',
+  cost,
+  cheaper: [{ ...each('string', 'name title saves changes format'), cost: 'object' }],
+};
+
+/** The explanation of a watch, or of a list with `resourceVersion=0`. */
+export const informer: Shape = {
+  informer: { form: 'string', bytesPerObject: figure, bytes: figure },
 };
 
 /** Resources of `samples/scrape.txt` with `verdict` of `metrics -o json`. */
@@ -283,102 +324,6 @@ export const verdicts = {
     'leases.coordination.k8s.io': 'unknown',
   },
   watchCache: { '/pods': 'filtered', '/configmaps': 'fallbacks', '/secrets': 'fine' },
-};
-
-const judged = { ...each('string', 'server resource verdict meaning'), advice: 'array' };
-
-export const metrics: Shape = {
-  servers: [{ name: 'string', ...each('string|null', 'version labels startedAt at') }],
-  ...each('string', 'span sort status'),
-  blindSpots: 'array',
-  seconds: 'number|null',
-  etcd: [
-    {
-      ...judged,
-      ...each('number|null', 'lists fetched evaluated returned fetchedPerReturned'),
-      ...each('number|null', 'evaluatedPerReturned requests requestsPerList failedRequests'),
-      ...each('number|null', 'requestSeconds listSeconds streamedLists decodeErrors'),
-      ...each('number|null', 'fetchedBytes timeRank timeShare bytesRank bytesShare'),
-      expensive: 'boolean',
-      perSecond: each('number|null', 'lists fetched requests'),
-    },
-  ],
-  watchCache: [
-    {
-      ...judged,
-      ...each('number|null', 'lists fetched returned fetchedPerReturned indexedLists'),
-      ...each('number|null', 'consistentReads consistentReadsToEtcd failedConsistentReads'),
-      perSecond: each('number|null', 'lists fetched'),
-    },
-  ],
-  notes: 'array',
-};
-
-export const comparison: Shape = {
-  ...each('string', 'resource labelSelector fieldSelector revision'),
-  ...each('number', 'limit rounds agreed'),
-  namespace: 'string|null',
-  toTheEnd: 'boolean',
-  ways: [
-    {
-      way: 'string',
-      ...each('number', 'requests lists fetched examined overFetched evaluated returned'),
-      ...each('number', 'bytes largestReplyBytes durationMs'),
-      durationsMs: ['number'],
-    },
-  ],
-};
-
-const sizes = each('number', 'objects bytes marginBytes averageBytes largestBytes');
-
-/** `usage -o json`. The database of a snapshot has `oldBytes` too. */
-export const usage: Shape = {
-  exact: 'boolean',
-  total: sizes,
-  resources: [{ ...each('string', 'resource prefix'), ...sizes, namespaces: 'array' }],
-  otherKeys: 'number',
-  verdict: { cause: 'string', sentences: 'array' },
-  largestObjects: [{ key: 'string', bytes: 'number' }],
-  ...each('array', 'mostRewritten alarms families outside remedies notes'),
-  databases: [
-    { endpoint: 'string', ...each('number', 'sizeBytes inUseBytes'), quotaBytes: 'number|null' },
-  ],
-  read: each('number', 'requests keys bytes'),
-};
-
-/** A namespaced resource in it. */
-export const usageByNamespace: Shape = { namespaces: [{ namespace: 'string', ...sizes }] };
-
-export const usageOfContext: Shape = {
-  exact: 'boolean',
-  verdict: { sentences: ['string'] },
-  resources: [
-    { resource: 'string', objects: 'number', ...each('number|null', 'bytes averageBytes') },
-  ],
-};
-
-export const audit: Shape = {
-  ...each('number', 'requests ungrouped'),
-  ...each('string', 'from to headline status'),
-  ...each('array', 'blindSpots findings skipped warnings notes'),
-  callers: [
-    {
-      ...each('string', 'name program'),
-      ...each('number', 'requests writes throttled refused unfinished load'),
-      ...each('number|null', 'seconds etcdKeys etcdBytes sentBytes'),
-      ...each('array', 'users agents addresses rows'),
-    },
-  ],
-  groups: [
-    {
-      ...each('string', 'user agent verb resource scope labelSelector fieldSelector'),
-      ...each('string', 'resourceVersion resourceVersionMatch way advice'),
-      ...each('number', 'limit requests'),
-      ...each('number|null', 'etcdKeys bytes'),
-      ...each('array', 'addresses namespaces'),
-      isContinued: 'boolean',
-    },
-  ],
 };
 
 /** Counters in the file of `--metrics` and on the metrics port, by upstream's names. */
@@ -421,7 +366,7 @@ export const vscodeCommands = words(`
   editConnection renameConnection removeConnection diagnoseConnection refreshExplorer listStored
   listSelected listManifest explainStored copyStoredAsKubectl copyKeyPrefix runAgain runDemoList
   showUsage listContext analyzeContext removeContext openRun removeRun clearRecent
-  analyzeAuditLog analyzeSampleLog showOverview
+  analyzeAuditLog analyzeSampleLog showOverview connectTo openSnapshot
   openDocumentation`).map((name) => `etcdList.${name}`);
 
 /** VS Code keeps people's layout and progress by these ids. */
@@ -448,11 +393,12 @@ export const settings: Readonly<
 > = {
   'etcdList.connections': { default: [] },
   'etcdList.contexts': { default: [] },
+  'etcdList.contextNames': { default: {} },
   'etcdList.rangeStream': { default: true },
   // The default is the newest.
   'etcdList.kubernetesVersion': { choices: words('1.30 1.31 1.32 1.33 1.34 1.35 1.36 1.37 1.38') },
   'etcdList.featureGates': { default: {} },
-  'etcdList.hoverLanguages': { default: words('yaml json jsonc log plaintext etcdlist') },
+  'etcdList.hoverLanguages': { default: words('* yaml json jsonc log plaintext etcdlist') },
   'etcdList.byteBudgetMiB': { default: 512, from: 1, to: 2047 },
   'etcdList.deadlineSeconds': { default: 60, from: 1, to: 3600 },
   'etcdList.demoPods': { default: 20_000, from: 1, to: 200_000 },

@@ -13,9 +13,12 @@ import {
 import manifest from '../../package.json';
 import { isConnectedContext } from '../../client/commands/contextKeys';
 import { Connections, type ConnectionsSetup } from '../../client/connections/connections';
+import { KubeContexts, type KubeContextsSetup } from '../../client/connections/kubeContexts';
 import { Secrets } from '../../client/connections/secrets';
+import { Snapshots } from '../../client/connections/snapshots';
 import { ColumnChoices } from '../../client/panel/columnChoices';
 import { History } from '../../client/panel/history';
+import { readLastQuery } from '../../client/panel/lastQuery';
 import { expandConnection } from '../../client/settings/expand';
 import { checkSettings } from '../../server/protocol/settings';
 import { openTerminal } from '../../client/terminal/openTerminal';
@@ -67,10 +70,12 @@ const parts = (version: string): string =>
 
 describe('the package', () => {
   it('keeps its identity and its program', () => {
-    const { name, publisher, bin } = contract.program;
+    const { name, publisher, bins } = contract.program;
     expect(manifest).toMatchObject({ name, publisher });
-    const program = new Map(Object.entries(manifest.bin)).get(bin) ?? '';
-    expect(readFileSync(join(root, program), 'utf8')).toMatch(/^#!/);
+    expect(manifest.bin).toMatchObject(
+      Object.fromEntries(bins.map((bin) => [bin, './dist/cli/main.js'])),
+    );
+    expect(readFileSync(programs.cli, 'utf8')).toMatch(/^#!/);
     expect(existsSync(join(root, manifest.main))).toBe(true);
   });
 
@@ -146,6 +151,9 @@ describe('settings', () => {
     expect(memberTypes(connection)).toMatchObject(members);
     expect(memberTypes(connection?.properties?.['tls'])).toMatchObject(tls);
     expect(properties['etcdList.contexts']?.items?.type).toBe('string');
+    expect(properties['etcdList.contextNames']).toMatchObject({
+      additionalProperties: { type: 'string' },
+    });
   });
 
   it('accept the values that a released version saved', () => {
@@ -183,21 +191,51 @@ describe('data stored by a released version', () => {
     expect(history.entries()).toEqual(storage.workspaceState['etcdList.history']);
   });
 
-  it('reads the last used connection', () => {
+  function sourceNames(state: object): string[] {
     const { settings } = checkSettings((name) =>
       name === 'connections' ? savedSettings['etcdList.connections'] : undefined,
     );
     const parts = {
-      memory: remembered(storage.workspaceState),
+      memory: remembered(state),
       settings: { read: () => settings },
     };
     const connections = new Connections(parts as unknown as ConnectionsSetup);
-    expect(connections.sources().map(({ name }) => name)).toEqual([
-      'staging',
-      'local',
-      'prod',
-      'vault',
-    ]);
+    return connections.sources().map(({ name }) => name);
+  }
+
+  it('reads the last used connection', () => {
+    const names = ['staging', 'local', 'prod', 'vault', 'monday.db'];
+    expect(sourceNames(storage.workspaceState)).toEqual(names);
+  });
+
+  it('prefers the last used source to it', () => {
+    const last = { 'etcdList.lastSource': { kind: 'snapshot', id: '/backups/monday.db' } };
+    expect(sourceNames({ ...storage.workspaceState, ...last })[0]).toBe('monday.db');
+  });
+
+  it('reads the options of an opened snapshot', () => {
+    const [snapshot] = storage.workspaceState['etcdList.snapshots'];
+    expect(new Snapshots(remembered(storage.workspaceState)).params(snapshot!.path)).toEqual(
+      snapshot,
+    );
+  });
+
+  it("reads the panel's last query", () => {
+    const query = readLastQuery(remembered(storage.workspaceState));
+    expect(query).toEqual(storage.workspaceState['etcdList.query']);
+  });
+
+  it('reads the contexts that were found in the kubeconfig', async () => {
+    const { stamp, names } = storage.globalState['etcdList.foundContexts'];
+    const parts = {
+      everywhere: remembered(storage.globalState),
+      settings: { read: () => checkSettings(() => undefined).settings },
+      isTrusted: () => true,
+      kubeconfig: { stamp: () => Promise.resolve(stamp), watch: () => undefined },
+    };
+    const contexts = new KubeContexts(parts as unknown as KubeContextsSetup, () => undefined);
+    await contexts.find();
+    expect(contexts.all().map(({ source }) => source.id)).toEqual(names);
   });
 
   it('reads the columns chosen for each resource', () => {

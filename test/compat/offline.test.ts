@@ -1,12 +1,11 @@
 /** Compares the commands that need no server with `contract.ts`. */
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { gzipSync } from 'node:zlib';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { cli } from '../cli/process';
 import * as contract from './contract';
 import { expectShape } from './shape';
-import { copySamples, csvRows, jsonOf, lines, outcome } from './support';
+import { compress, copySamples, jsonOf, lines, outcome } from './support';
 
 const { exitCodes, flags } = contract;
 
@@ -15,29 +14,48 @@ const dir = copySamples();
 const run = (args: readonly string[], input?: string) =>
   cli.run(args, { cwd: dir, ...(input !== undefined && { input }) });
 
-/** Writes FILE.gz and returns its name. */
-function compress(file: string): string {
-  writeFileSync(join(dir, `${file}.gz`), gzipSync(readFileSync(join(dir, file))));
-  return `${file}.gz`;
-}
-
 describe('flags', () => {
-  it.each(contract.connectingCommands)('%s accepts all of them', async (command) => {
-    const all = [...flags[command], ...contract.connectionFlags];
-    if (command !== 'doctor') all.push('--snapshot=snapshot.db');
-    // The parser names the first flag that it does not know.
-    const result = await run([command, ...all, '--no-such-flag']);
-    expect(result).toEqual({
+  /** The parser names the first flag that it does not know. */
+  async function expectKnown(args: readonly string[]): Promise<void> {
+    expect(await run([...args, '--no-such-flag'])).toEqual({
       code: exitCodes.usage,
       stdout: '',
       stderr: expect.stringContaining('--no-such-flag') as string,
     });
+  }
+
+  it.each(contract.connectingCommands)('%s accepts all of them', async (command) => {
+    const all = [...flags[command], ...contract.connectionFlags];
+    if (command !== 'doctor') all.push('--snapshot=snapshot.db');
+    await expectKnown([command, ...all]);
   });
+
+  it.each(Object.entries(contract.contextCommands))(
+    '%s accepts a context',
+    async (command, more) => {
+      await expectKnown([...command.split(' '), ...contract.contextFlags, ...more]);
+    },
+  );
 
   it('help names every command', async () => {
     const { stdout } = await run(['help']);
     const named = lines(stdout).map((line) => /^ {2}([a-z]+)/.exec(line)?.[1]);
     expect(named).toEqual(expect.arrayContaining(contract.commands));
+  });
+});
+
+describe('completion', () => {
+  it.each(contract.shells)('prints a script for %s', async (shell) => {
+    expect(await run(['completion', shell])).toMatchObject({
+      code: exitCodes.done,
+      stdout: expect.stringContaining('etcd-list') as string,
+    });
+  });
+
+  it('answers the call that saved scripts make', async () => {
+    const env = { ETCD_LIST_LINE: 'etcd-list overv' };
+    const { stdout } = await cli.run(['completion', '--candidates'], { env });
+    expect(lines(stdout).map((line) => line.split('\t')[0])).toEqual(['overview']);
   });
 });
 
@@ -73,6 +91,47 @@ describe('lint', () => {
     expect(outcome(await run(['lint', 'plain.yaml', '--ignore=label-value']))).toBe(0);
   });
 
+  it('names the related objects of a finding across files, and exits with 0', async () => {
+    cpSync(join(dir, 'across'), join(dir, 'shop'), { recursive: true });
+    const service = 'apiVersion: v1\nkind: Service\nmetadata: { name: till, namespace: shop }\n';
+    writeFileSync(join(dir, 'shop/till.yaml'), `${service}spec: { selector: { app: shpo } }\n`);
+    const result = await run(['lint', '-o', 'json', 'shop']);
+    const { findings } = jsonOf(result) as { findings: { file: string; code: string }[] };
+    const finding = findings.find(({ file }) => file.endsWith('till.yaml'));
+    expect(finding?.code).toBe('selects-no-pod');
+    expectShape(finding, contract.findingAcross);
+  });
+
+  it('reports no error in a Kustomize patch or a template, and counts hidden selectors', async () => {
+    const start = 'apiVersion: apps/v1\nkind: Deployment\nmetadata: { name: till }\nspec:\n';
+    const pods = '  template: { metadata: { labels: { app: till } } }\n';
+    const files = {
+      'overlay/kustomization.yaml': 'patches: [{ path: till.yaml }]\n',
+      'overlay/till.yaml': `${start}  selector: {}\n${pods}`,
+      'chart/Chart.yaml': 'name: till\n',
+      'chart/templates/till.yaml': `${start}  selector:\n    matchLabels:\n      app: {{ .Release.Name }}\n${pods}`,
+    };
+    for (const [path, text] of Object.entries(files)) {
+      mkdirSync(dirname(join(dir, path)), { recursive: true });
+      writeFileSync(join(dir, path), text);
+    }
+    expect(jsonOf(await run(['lint', '-o', 'json', 'overlay', 'chart']))).toMatchObject({
+      hidden: {
+        selectors: 2,
+        commands: [
+          'kubectl kustomize ./overlay | etcd-list lint -',
+          'helm template ./chart | etcd-list lint -',
+        ],
+      },
+    });
+  });
+
+  it('prints an error with the level error in SARIF', async () => {
+    const { stdout } = await run(['lint', '-o', 'sarif', 'findings.etcdlist']);
+    const { runs } = JSON.parse(stdout) as { runs: { results: object[] }[] };
+    expect(runs[0]?.results[0]).toMatchObject({ ruleId: 'label-selector', level: 'error' });
+  });
+
   it('prints SARIF 2.1.0, and exits with 0 without an error', async () => {
     const { code, stdout } = await run(['lint', '-o', 'sarif', 'queries.etcdlist']);
     expect(code).toBe(exitCodes.done);
@@ -98,6 +157,7 @@ it('explain says how an API server serves each query, and estimates the cost', a
   expect(explained.map(({ way }) => way)).toEqual(Object.values(contract.ways));
   for (const one of explained) expectShape(one, contract.explanation);
   expectShape(explained[0], contract.wholeExplanation);
+  expectShape(explained.at(-1), contract.informer);
 });
 
 it.each(Object.entries(contract.waysByVersion))(
@@ -118,7 +178,11 @@ it.each(Object.entries(contract.waysByVersion))(
 it('metrics gives a verdict for each resource in a scrape', async () => {
   const { stdout } = await run(['metrics', 'scrape.txt', ...flags.metrics]);
   type Rows = { resource: string; verdict: string }[];
-  const report = JSON.parse(stdout) as { etcd: Rows; watchCache: Rows };
+  const report = JSON.parse(stdout) as {
+    etcd: Rows;
+    watchCache: Rows;
+    verdict: { findings: object[] };
+  };
   expectShape(report, contract.metrics);
   const verdicts = (rows: Rows) =>
     Object.fromEntries(rows.map(({ resource, verdict }) => [resource, verdict]));
@@ -126,6 +190,8 @@ it('metrics gives a verdict for each resource in a scrape', async () => {
     contract.verdicts,
   );
   expect(report.etcd[0]).toMatchObject({ resource: 'pods', fetched: 3_000_000 });
+  expect(report).toMatchObject({ status: 'trouble' });
+  expect(report.verdict.findings[0]).toMatchObject({ kind: 'spiral', resource: 'pods' });
 });
 
 it('metrics reads gzip, and sorts by bytes', async () => {
@@ -136,7 +202,13 @@ it('metrics reads gzip, and sorts by bytes', async () => {
     join(dir, 'sized-scrape.txt'),
     readFileSync(join(dir, 'older-scrape.txt'), 'utf8') + sizes,
   );
-  const result = await run(['metrics', compress('sized-scrape.txt'), '--sort=bytes', '-o', 'json']);
+  const result = await run([
+    'metrics',
+    compress(dir, 'sized-scrape.txt'),
+    '--sort=bytes',
+    '-o',
+    'json',
+  ]);
   expect(jsonOf(result)).toMatchObject({
     sort: 'bytes',
     etcd: [{ fetched: 48_000, fetchedBytes: 48_000 * 3000 }],
@@ -157,71 +229,19 @@ describe('token', () => {
     }
   });
 
+  it('decode finds the token in a line of standard input', async () => {
+    const { stdout } = await run(
+      ['token', 'decode', '-'],
+      `410 /api/v1/pods?continue=${text}&limit=2\n`,
+    );
+    expect(stdout).toContain(contract.decodedToken.json);
+  });
+
   it.each([
     [text, exitCodes.done],
     ['bm90aGluZw', exitCodes.failed],
   ])('check %s exits with %i', async (given, code) => {
     expect((await run(['token', 'check', given, '--prefix=/registry/pods/'])).code).toBe(code);
-  });
-});
-
-describe('audit', () => {
-  interface Audit {
-    readonly from: string;
-    readonly to: string;
-    readonly groups: readonly { readonly user: string; readonly way: string }[];
-  }
-
-  it('groups the reads in plain and gzipped logs, and counts each request once', async () => {
-    const files = ['audit.jsonl', compress('older-audit.jsonl')];
-    const options = ['--keys=pods=2000', '--kubernetes-version=1.30', '-o', 'json'];
-    const report = jsonOf(await run(['audit', ...files, ...options])) as Audit;
-    expectShape(report, contract.audit);
-    expect(report).toMatchObject({ requests: 3, ungrouped: 0 });
-    expect([new Date(report.from), new Date(report.to)]).toEqual([
-      new Date('2026-05-03T23:00:00Z'),
-      new Date('2026-05-04T09:32:00Z'),
-    ]);
-    expect(report.groups.find(({ user }) => user === 'marta')).toMatchObject({
-      agent: 'reporter/v2',
-      addresses: ['198.51.100.23'],
-      verb: 'list',
-      resource: 'pods',
-      scope: 'namespace',
-      namespaces: ['billing'],
-      labelSelector: 'tier=db',
-      limit: 50,
-      requests: 2,
-      way: 'etcdPages',
-    });
-    expect(report.groups.find(({ user }) => user === '=ravi')?.way).toBe('watchCache');
-  });
-
-  it('prints CSV in which no cell is a formula', async () => {
-    const rows = csvRows(await run(['audit', 'audit.jsonl', '-o', 'csv']), contract.csv.audit);
-    expect(rows.find((row) => row.includes('ravi'))).not.toMatch(/,"?=/);
-  });
-
-  it('--anonymize replaces users, addresses and namespaces', async () => {
-    const result = await run(['audit', 'audit.jsonl', ...flags.audit]);
-    expect(jsonOf(result)).toMatchObject({ requests: 2 });
-    expect(result.stdout + result.stderr).not.toMatch(/marta|ravi|198\.51\.100\.23|billing/);
-  });
-
-  it.each(['duckdb', 'insights', 'kql', 'athena'])(
-    'prints the counting query for %s',
-    async (engine) => {
-      const files = engine === 'duckdb' ? ['audit.jsonl'] : [];
-      const { code, stdout } = await run(['audit', `--print-query=${engine}`, ...files]);
-      expect([code, stdout]).toEqual([exitCodes.done, expect.stringContaining('userAgent')]);
-    },
-  );
-
-  it('reads the log of kube-apiserver from standard input', async () => {
-    const log = readFileSync(join(dir, 'kube-apiserver.txt'), 'utf8');
-    expect(jsonOf(await run(['audit', '-', '-o', 'json'], log))).toMatchObject({
-      groups: [{ resource: 'secrets', scope: 'all', requests: 1 }],
-    });
   });
 });
 

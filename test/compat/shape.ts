@@ -1,5 +1,14 @@
 import { expect } from 'vitest';
-import type { Shape } from './contract';
+
+/**
+ * The required JSON shape: a type name, alternatives such as `a|b`, or the shapes of the members.
+ */
+export type Shape = string | readonly [Shape] | { readonly [member: string]: Shape };
+
+export const words = (text: string): string[] => text.trim().split(/\s+/);
+
+export const each = (type: string, names: string): Record<string, string> =>
+  Object.fromEntries(words(names).map((name) => [name, type]));
 
 /** Fails if the JSON lacks a promised member or has the wrong type. Extra members are fine. */
 export function expectShape(value: unknown, shape: Shape): void {

@@ -1,13 +1,15 @@
-/** Compares the command line with `contract.ts` when it reads a snapshot, or a cluster through kubectl. */
-import { readFileSync, writeFileSync } from 'node:fs';
+/** Compares the command line with `contract.ts` when it reads a snapshot, or a cluster through a context. */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { cli } from '../cli/process';
+import { kubeconfigText, startFakeApiServer } from '../support/fakeApiServer';
 import { writeFakeKubectl } from '../support/fakeKubectl';
+import { zipOf } from '../unit/reports/audit/log/support';
 import * as contract from './contract';
 import { expectShape } from './shape';
-import { copySamples, csvRows, jsonOf, outcome, recordsOf, type Listed } from './support';
+import { copySamples, csvRows, htmlOf, jsonOf, outcome, recordsOf, type Listed } from './support';
 
 const { exitCodes } = contract;
 
@@ -77,6 +79,128 @@ describe('--snapshot', () => {
     writeFileSync(join(dir, 'short.db'), snapshot.subarray(0, 3 * 4096));
     const result = await cli.run(['get', 'configmaps', '--snapshot=short.db'], { cwd: dir });
     expect(result).toMatchObject({ code: exitCodes.usage, stdout: '' });
+  });
+
+  it('prints the rows and exits with 1 if the SHA-256 is wrong', async () => {
+    writeFileSync(join(dir, 'changed.db'), Buffer.from(snapshot).fill(1, snapshot.length - 32));
+    const result = await cli.run(['get', 'configmaps', '--snapshot=changed.db', '-o', 'name'], {
+      cwd: dir,
+    });
+    expect(result).toMatchObject({ code: exitCodes.failed, stdout: 'configmap/logging\n' });
+  });
+});
+
+/**
+ * Saved by etcd 3.6. `counter` wrote the ConfigMap `stock` five times. Three Secrets in `billing` are a Helm
+ * release and have `secret` in an annotation. One more is in `shop`, and one key is outside of the root.
+ */
+describe('a snapshot with history', () => {
+  const history = gunzipSync(readFileSync(join(dir, 'history.db.gz')));
+  const run = (...args: string[]) => cli.run(args, { cwd: dir });
+
+  it('usage reads gzip, and names what takes up space without printing a value', async () => {
+    const result = await run('usage', '--snapshot=history.db.gz', '-o', 'json');
+    const usage = jsonOf(result) as { largestObjects: object[] };
+    const key = '/registry/configmaps/shop/stock';
+    expectShape(usage, contract.usageWithHistory);
+    expect(usage.largestObjects[0]).toMatchObject({ key, bytes: 540 });
+    expect(usage).toMatchObject({
+      mostRewritten: [{ key, writes: 5, bytes: 2204, writer: 'counter', fields: ['data.shelf'] }],
+      families: [{ kind: 'helm', objects: 3 }],
+      outside: [{ prefix: 'calico/', keys: 1 }],
+    });
+    expect(result.stdout + result.stderr).not.toMatch(new RegExp(`aisle|${secret}`));
+  });
+
+  it('usage reads zip, and reports on one resource in one namespace', async () => {
+    writeFileSync(join(dir, 'history.zip'), zipOf({ 'etcd-snapshot': history }));
+    const result = await run(
+      'usage',
+      'secrets',
+      '-n',
+      'billing',
+      '--snapshot=history.zip',
+      '-o',
+      'csv',
+    );
+    const rows = csvRows(result, contract.csv.usage).map((row) => row.split(',', 3).join());
+    expect(rows).toEqual(['secrets,,3', 'secrets,billing,3']);
+  });
+
+  it('get reads a data folder, and masks the annotations of Secrets', async () => {
+    mkdirSync(join(dir, 'etcd/member/snap'), { recursive: true });
+    writeFileSync(join(dir, 'etcd/member/snap/db'), history.subarray(0, -32));
+    const result = await run('get', 'secrets', '-n', 'billing', '--snapshot=etcd', '-o', 'json');
+    expectShape(jsonOf(result), { items: [{ metadata: { annotations: { backup: 'string' } } }] });
+    expect(result.stdout + result.stderr).not.toContain(secret);
+  });
+
+  it('overview gives no all-clear, since a snapshot shows no load', async () => {
+    const overview = jsonOf(await run('overview', '--snapshot=snapshot.db.gz', '-o', 'json'));
+    expect(overview).toMatchObject({ status: 'unknown', parts: [{ status: 'healthy' }] });
+  });
+
+  it('overview prints a page', async () => {
+    const page = htmlOf(await run('overview', '--snapshot=history.db.gz', '-o', 'html'));
+    expect(page.includes('configmaps')).toBe(true);
+  });
+});
+
+describe('a context without kubectl', () => {
+  const pods = { name: 'pods', kind: 'Pod', namespaced: true, verbs: ['get', 'list'] };
+  const replies: Readonly<Record<string, object>> = {
+    '/version': { major: '1', minor: '34', gitVersion: 'v1.34.3' },
+    '/api': { kind: 'APIVersions', versions: ['v1'] },
+    '/apis': { kind: 'APIGroupList', groups: [] },
+    '/api/v1': { kind: 'APIResourceList', groupVersion: 'v1', resources: [pods] },
+    '/api/v1/pods': {
+      apiVersion: 'v1',
+      kind: 'PodList',
+      metadata: { resourceVersion: '7' },
+      items: [{ metadata: { namespace: 'shop', name: 'till' } }],
+    },
+  };
+  const scrape = `${readFileSync(join(dir, 'scrape.txt'), 'utf8')}apiserver_storage_objects{resource="pods"} 12\n`;
+
+  /** The server refuses every continue token as expired. */
+  async function direct(args: readonly string[], input = '') {
+    const server = await startFakeApiServer((request, response) => {
+      const { pathname, searchParams } = new URL(request.url ?? '', server.url);
+      const reply = replies[pathname];
+      const code = searchParams.has('continue') ? 410 : reply ? 200 : 404;
+      const status = { kind: 'Status', code, reason: code === 410 ? 'Expired' : 'NotFound' };
+      if (pathname === '/metrics') response.end(scrape);
+      else response.writeHead(code).end(JSON.stringify(code === 200 ? reply : status));
+    });
+    writeFileSync(join(dir, 'kubeconfig'), kubeconfigText({ server: server.url }));
+    const env = { PATH: '', ...(args.includes('--context=.') && { KUBECONFIG: 'kubeconfig' }) };
+    const result = await cli.run(args, { cwd: dir, env, input });
+    expect(new Set(server.requests.map(({ method }) => method))).toEqual(new Set(['GET']));
+    return result;
+  }
+
+  it('get and run list in the current context', async () => {
+    const listed = { code: exitCodes.done, stdout: 'pod/till\n' };
+    expect(await direct(['get', 'pods', '--context=.', '-o', 'name'])).toMatchObject(listed);
+    const args = ['run', '-', '--kubeconfig=kubeconfig', '-o', 'name'];
+    expect(await direct(args, 'list pods\n')).toMatchObject(listed);
+  });
+
+  it('resources prints the counts of the API server', async () => {
+    expect((await direct(['resources', '--context=.'])).stdout).toMatch(/^pods +12\b/m);
+  });
+
+  it('get exits with 3 for 410 Gone', async () => {
+    const [token = ''] = Object.values(contract.tokens);
+    const result = await direct(['get', 'pods', '--context=.', '--limit=1', `--continue=${token}`]);
+    expect(result).toMatchObject({ code: exitCodes.expired, stdout: '' });
+  });
+
+  it('overview answers who loads the cluster and what fills etcd', async () => {
+    const result = await direct(['overview', '--context=.', '--interval=1s', '-o', 'json']);
+    const overview = jsonOf(result) as { parts: { question: string }[] };
+    expectShape(overview, contract.overview);
+    expect(overview.parts.map(({ question }) => question).sort()).toEqual(['load', 'usage']);
   });
 });
 

@@ -1,7 +1,8 @@
 /** A working directory for the built command line, and readers of its output. */
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { afterAll, expect } from 'vitest';
 import type { CliResult } from '../cli/process';
 
@@ -13,6 +14,12 @@ export function copySamples(): string {
     rmSync(dir, { recursive: true });
   });
   return dir;
+}
+
+/** Writes FILE.gz and returns its name. */
+export function compress(dir: string, file: string): string {
+  writeFileSync(join(dir, `${file}.gz`), gzipSync(readFileSync(join(dir, file))));
+  return `${file}.gz`;
 }
 
 /** Runs a command once, for all tests that check its output. */
@@ -39,6 +46,14 @@ export function csvRows(result: CliResult, columns: string): string[] {
   expect(header).toMatch(new RegExp(`^${columns}(?:,|$)`));
   expect(rows.pop()).toBe('');
   return rows;
+}
+
+/** The HTML of a command that must succeed. It must be one file that loads no other. */
+export function htmlOf(result: CliResult): string {
+  expect(outcome(result)).toBe(0);
+  expect(result.stdout.slice(0, 20)).toMatch(/^<!doctype html>/i);
+  expect(result.stdout.match(/<(?:script|link|img)\b[^>]*\b(?:src|href)=/g)).toBeNull();
+  return result.stdout;
 }
 
 /** JSON lines of standard error, the first of each type. */

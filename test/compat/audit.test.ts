@@ -1,0 +1,218 @@
+/** Compares `audit` with `contract.ts`. */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { describe, expect, it } from 'vitest';
+import { cli } from '../cli/process';
+import { event, tarOf, zipOf } from '../unit/reports/audit/log/support';
+import * as contract from './contract';
+import { expectShape } from './shape';
+import { compress, copySamples, csvRows, htmlOf, jsonOf, once } from './support';
+
+const { exitCodes, flags } = contract;
+
+const dir = copySamples();
+
+const run = (args: readonly string[], input?: string) =>
+  cli.run(args, { cwd: dir, ...(input !== undefined && { input }) });
+
+describe('audit', () => {
+  interface Audit {
+    readonly from: string;
+    readonly to: string;
+    readonly groups: readonly { readonly user: string; readonly way: string }[];
+  }
+
+  it('groups the reads in plain and gzipped logs, and counts each request once', async () => {
+    const files = ['audit.jsonl', compress(dir, 'older-audit.jsonl')];
+    const options = ['--keys=pods=2000', '--kubernetes-version=1.30', '-o', 'json'];
+    const report = jsonOf(await run(['audit', ...files, ...options])) as Audit;
+    expectShape(report, contract.audit);
+    expect(report).toMatchObject({ requests: 3, ungrouped: 0 });
+    expect([new Date(report.from), new Date(report.to)]).toEqual([
+      new Date('2026-05-03T23:00:00Z'),
+      new Date('2026-05-04T09:32:00Z'),
+    ]);
+    expect(report.groups.find(({ user }) => user === 'marta')).toMatchObject({
+      agent: 'reporter/v2',
+      addresses: ['198.51.100.23'],
+      verb: 'list',
+      resource: 'pods',
+      scope: 'namespace',
+      namespaces: ['billing'],
+      labelSelector: 'tier=db',
+      limit: 50,
+      requests: 2,
+      way: 'etcdPages',
+    });
+    expect(report.groups.find(({ user }) => user === '=ravi')?.way).toBe('watchCache');
+  });
+
+  it('prints CSV in which no cell is a formula', async () => {
+    const rows = csvRows(await run(['audit', 'audit.jsonl', '-o', 'csv']), contract.csv.audit);
+    expect(rows.find((row) => row.includes('ravi'))).not.toMatch(/,"?=/);
+  });
+
+  it('--anonymize replaces users, addresses and namespaces', async () => {
+    const result = await run(['audit', 'audit.jsonl', ...flags.audit]);
+    expect(jsonOf(result)).toMatchObject({ requests: 2 });
+    expect(result.stdout + result.stderr).not.toMatch(/marta|ravi|198\.51\.100\.23|billing/);
+  });
+
+  it.each(['duckdb', 'insights', 'kql', 'athena'])(
+    'prints the counting query for %s',
+    async (engine) => {
+      const files = engine === 'duckdb' ? ['audit.jsonl'] : [];
+      const { code, stdout } = await run(['audit', `--print-query=${engine}`, ...files]);
+      expect([code, stdout]).toEqual([exitCodes.done, expect.stringContaining('userAgent')]);
+    },
+  );
+
+  it('reads the log of kube-apiserver from standard input', async () => {
+    const log = readFileSync(join(dir, 'kube-apiserver.txt'), 'utf8');
+    expect(jsonOf(await run(['audit', '-', '-o', 'json'], log))).toMatchObject({
+      groups: [{ resource: 'secrets', scope: 'all', requests: 1 }],
+    });
+  });
+});
+
+const time = (seconds: number): string =>
+  new Date(Date.UTC(2026, 4, 4, 9, 0, seconds)).toISOString();
+
+/** A request of a program that starts that many seconds after 09:00. */
+const sent = (program: string, at: number, changes: object = {}) =>
+  event(`${program}-${at}`, {
+    requestURI: '/api/v1/pods',
+    objectRef: undefined,
+    user: { username: `${program}-robot` },
+    userAgent: `${program}/2.0`,
+    requestReceivedTimestamp: time(at),
+    stageTimestamp: time(at),
+    ...changes,
+  });
+
+describe('audit of an incident', () => {
+  const body = 'c2VjcmV0IHJlY2lwZQ==';
+  const markup = '</script><b id=injected>';
+  const events = [
+    ...Array.from({ length: 30 }, (_, i) =>
+      sent('crawler', 6 * i, { stageTimestamp: time(6 * i + 4) }),
+    ),
+    sent('deployer', 10, {
+      verb: 'patch',
+      requestURI: '/api/v1/namespaces/billing/secrets/ledger',
+      requestObject: { data: { key: body } },
+    }),
+    sent('deployer', 20, {
+      requestURI: '/api/v1/services?labelSelector=crew%3Dotter',
+      responseStatus: { code: 429 },
+    }),
+    sent('deployer', 30, {
+      requestURI: '/api/v1/nodes',
+      stage: 'RequestReceived',
+      responseStatus: undefined,
+    }),
+    sent('visitor', 900, { requestURI: '/api/v1/nodes', user: { username: markup } }),
+  ];
+  writeFileSync(
+    join(dir, 'monday.log'),
+    events.map((each) => `${JSON.stringify(each)}\n`).join(''),
+  );
+  const audit = (...args: string[]) => run(['audit', 'monday.log', ...args]);
+  const whole = once(() => audit('-o', 'json'));
+
+  it('names the client in its first finding, and exits with 0', async () => {
+    const report = jsonOf(await whole()) as { findings: object[] };
+    expectShape(report, contract.audit);
+    expectShape(report, contract.auditFindings);
+    expect(report).toMatchObject({ status: 'trouble' });
+    expect(report.findings[0]).toMatchObject({ kind: 'apiServerLoad', caller: 'crawler' });
+  });
+
+  it('counts reads in requests and everything in total, and prints no request body', async () => {
+    const report = jsonOf(await whole()) as { callers: object[] };
+    expect(report).toMatchObject({ requests: 33, total: { requests: 34 } });
+    expect(report.callers).toContainEqual(
+      expect.objectContaining({
+        name: 'deployer',
+        requests: 3,
+        writes: 1,
+        throttled: 1,
+        unfinished: 1,
+      }),
+    );
+    expect((await whole()).stdout).not.toContain(body);
+  });
+
+  it('counts only from --since to --until', async () => {
+    const report = jsonOf(await audit('--since=2026-05-04T09:01:57', '--until=1m', '-o', 'json'));
+    expect(report).toMatchObject({ total: { requests: 10 } });
+  });
+
+  it('shows only the groups of --caller', async () => {
+    const report = jsonOf(await audit('--caller=deployer', '-o', 'json'));
+    expect(report).toMatchObject({ groups: [{ caller: 'deployer' }, { caller: 'deployer' }] });
+  });
+
+  it('prints a page in which names stay text', async () => {
+    const page = htmlOf(await audit('-o', 'html'));
+    expect(['crawler', 'injected', markup].map((text) => page.includes(text))).toEqual([
+      true,
+      true,
+      false,
+    ]);
+  });
+
+  it('leaves no name in the page with --anonymize', async () => {
+    const result = await audit('-o', 'html', '--anonymize');
+    const text = htmlOf(result) + result.stderr;
+    expect(text.includes('list pods')).toBe(true);
+    expect(
+      text.match(/crawler|deployer|visitor|billing|ledger|crew|otter|monday|10\.0\.0\.7/g),
+    ).toBeNull();
+  });
+});
+
+it('audit reads a folder with every form of export, and names the file without requests', async () => {
+  const line = (program: string): string => JSON.stringify(sent(program, 0));
+  const [uri, at] = ['/api/v1/pods', time(0)];
+  const gke = {
+    serviceName: 'k8s.io',
+    methodName: 'io.k8s.core.v1.pods.list',
+    resourceName: 'core/v1/pods',
+    requestMetadata: { callerSuppliedUserAgent: 'gke/2.0' },
+  };
+  const forms = {
+    array: `[\n${line('array')}\n]`,
+    cloudwatch: JSON.stringify({ events: [{ message: line('cloudwatch') }] }),
+    insights: `@message\r\n"${line('insights').replaceAll('"', '""')}"\r\n`,
+    csv: `requestReceivedTimestamp;userAgent;verb;requestURI\n${at};csv/2.0;list;${uri}\n`,
+    aks: JSON.stringify([
+      {
+        AuditId: 'a',
+        Verb: 'list',
+        RequestUri: uri,
+        UserAgent: 'aks/2.0',
+        RequestReceivedTime: at,
+      },
+    ]),
+    gke: JSON.stringify([{ timestamp: at, protoPayload: gke }]),
+    loki: JSON.stringify({ data: { result: [{ values: [['0', line('loki')]] }] } }),
+    elasticsearch: `{"hits":{"hits":[{"_source":${line('elasticsearch')}}]}}`,
+    legacy: `${at} AUDIT: id="b" stage="ResponseComplete" ip="10.0.0.7" method="list" user="ann" user-agent="legacy/2.0" uri="${uri}" response="200"\n`,
+    utf16: Buffer.from(`\ufeff${line('utf16')}\n`, 'utf16le'),
+    zip: zipOf({ 'a.log': line('zip') }),
+    tgz: gzipSync(await tarOf({ 'node-1/a.log': line('tgz') })),
+  };
+  mkdirSync(join(dir, 'exports'));
+  for (const [name, content] of Object.entries({ ...forms, README: 'Exports of Monday\n' })) {
+    writeFileSync(join(dir, 'exports', name), content);
+  }
+  const report = jsonOf(await run(['audit', 'exports', '-o', 'json'])) as {
+    callers: { program: string }[];
+    skipped: { file: string }[];
+  };
+  expect(report.callers.map(({ program }) => program).sort()).toEqual(Object.keys(forms).sort());
+  expectShape(report, contract.auditSkipped);
+  expect(report.skipped.map(({ file }) => basename(file))).toEqual(['README']);
+});

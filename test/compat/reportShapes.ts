@@ -1,0 +1,202 @@
+/** The part of `contract.ts` about the JSON of reports. */
+import { each, type Shape } from './shape';
+
+const judged = { ...each('string', 'server resource verdict meaning'), advice: 'array' };
+
+export const metrics: Shape = {
+  servers: [{ name: 'string', ...each('string|null', 'version labels startedAt at') }],
+  ...each('string', 'span sort status'),
+  blindSpots: 'array',
+  verdict: {
+    headline: 'string',
+    findings: [{ ...each('string', 'kind resource sentence'), advice: 'array' }],
+    notes: 'array',
+  },
+  period: 'object|null',
+  resources: [
+    {
+      resource: 'string',
+      ...each('number|null', 'lists bytesSent seconds rejected initialEvents initialBytes'),
+      ...each('number|null', 'scanned fetched returned etcdRequests stored'),
+      ...each('boolean', 'standsOut fetchedIsEstimate'),
+    },
+  ],
+  seconds: 'number|null',
+  etcd: [
+    {
+      ...judged,
+      ...each('number|null', 'lists fetched evaluated returned fetchedPerReturned'),
+      ...each('number|null', 'evaluatedPerReturned requests requestsPerList failedRequests'),
+      ...each('number|null', 'requestSeconds listSeconds streamedLists decodeErrors'),
+      ...each('number|null', 'fetchedBytes timeRank timeShare bytesRank bytesShare'),
+      expensive: 'boolean',
+      cacheChecks: 'number',
+      clients: each('number|null', 'lists fetched evaluated returned requests'),
+      perSecond: each('number|null', 'lists fetched requests'),
+    },
+  ],
+  watchCache: [
+    {
+      ...judged,
+      ...each('number|null', 'lists fetched returned fetchedPerReturned indexedLists'),
+      ...each('number|null', 'consistentReads consistentReadsToEtcd failedConsistentReads'),
+      perSecond: each('number|null', 'lists fetched'),
+    },
+  ],
+  notes: 'array',
+};
+
+export const comparison: Shape = {
+  ...each('string', 'resource labelSelector fieldSelector revision'),
+  ...each('number', 'limit rounds agreed'),
+  namespace: 'string|null',
+  toTheEnd: 'boolean',
+  ways: [
+    {
+      way: 'string',
+      ...each('number', 'requests lists fetched examined overFetched evaluated returned'),
+      ...each('number', 'bytes largestReplyBytes durationMs'),
+      durationsMs: ['number'],
+    },
+  ],
+};
+
+const sizes = each('number', 'objects bytes marginBytes averageBytes largestBytes');
+
+/** `usage -o json`. The database of a snapshot has `oldBytes` too. */
+export const usage: Shape = {
+  exact: 'boolean',
+  total: sizes,
+  resources: [{ ...each('string', 'resource prefix'), ...sizes, namespaces: 'array' }],
+  otherKeys: 'number',
+  verdict: { cause: 'string', sentences: 'array' },
+  largestObjects: [{ key: 'string', bytes: 'number' }],
+  ...each('array', 'mostRewritten alarms families outside remedies notes'),
+  databases: [
+    { endpoint: 'string', ...each('number', 'sizeBytes inUseBytes'), quotaBytes: 'number|null' },
+  ],
+  read: each('number', 'requests keys bytes'),
+};
+
+const storedObject = each('string', 'key resource namespace name');
+
+/** The same with history, a family of objects, and keys outside of the root. */
+export const usageWithHistory: Shape = {
+  total: { historyBytes: 'number' },
+  resources: [{ historyBytes: 'number' }],
+  history: { ...each('number', 'bytes deletedBytes'), exact: 'boolean' },
+  largestObjects: [storedObject],
+  mostRewritten: [
+    {
+      ...storedObject,
+      ...each('number', 'writes bytes'),
+      ...each('array|null', 'fields revisions'),
+      writer: 'string|null',
+      deleted: 'boolean',
+    },
+  ],
+  families: [
+    {
+      ...each('string', 'kind resource namespace name'),
+      ...each('number', 'objects bytes historyBytes deletedObjects'),
+      exact: 'boolean',
+      writer: 'string|null',
+    },
+  ],
+  outside: [{ prefix: 'string', ...each('number', 'keys bytes historyBytes'), exact: 'boolean' }],
+};
+
+/** A namespaced resource in it. */
+export const usageByNamespace: Shape = { namespaces: [{ namespace: 'string', ...sizes }] };
+
+export const usageOfContext: Shape = {
+  exact: 'boolean',
+  verdict: { cause: 'string', sentences: ['string'] },
+  ...each('array', 'uncounted databases mostWritten notes'),
+  ...each('number|null', 'seconds failedWrites'),
+  scrapedAt: 'string|null',
+  resources: [
+    { resource: 'string', objects: 'number', ...each('number|null', 'bytes averageBytes') },
+  ],
+};
+
+const auditFigures = {
+  ...each('number', 'requests writes throttled refused unfinished load etcdReads'),
+  ...each('number|null', 'seconds etcdKeys etcdBytes sentBytes'),
+};
+
+export const audit: Shape = {
+  ...each('number', 'requests ungrouped'),
+  ...each('string', 'from to headline status'),
+  ...each('array', 'blindSpots findings skipped warnings notes'),
+  total: auditFigures,
+  timeline: { start: 'string', ...each('number', 'bucketMs length') },
+  callers: [
+    {
+      ...auditFigures,
+      ...each('string', 'name program from to'),
+      ...each('number', 'userCount addressCount moreRows'),
+      ...each('array', 'users agents addresses'),
+      hasExactCounts: 'boolean',
+      buckets: each('array', 'requests load'),
+      rows: [
+        {
+          ...auditFigures,
+          ...each('string', 'request verb resource servedBy advice'),
+          ...each('boolean', 'hasQuery isWorstCase'),
+          uri: 'string|null',
+          mostWritten: 'object|null',
+        },
+      ],
+    },
+  ],
+  groups: [
+    {
+      ...each('string', 'user agent verb resource scope labelSelector fieldSelector'),
+      ...each('string', 'resourceVersion resourceVersionMatch way advice caller'),
+      ...each('number', 'limit requests throttled refused unfinished load'),
+      ...each('number|null', 'etcdKeys maxEtcdKeys bytes sentBytes seconds'),
+      ...each('array', 'addresses namespaces'),
+      ...each('boolean', 'isContinued isSharded hasQuery'),
+    },
+  ],
+};
+
+/** The same if a client is at fault. */
+export const auditFindings: Shape = {
+  findings: [
+    {
+      ...each('string', 'kind program caller summary'),
+      ...each('string|null', 'since until uri'),
+      evidence: ['string'],
+      isFromStart: 'boolean',
+      advice: each('string', 'change saves sideEffect'),
+    },
+  ],
+};
+
+export const auditSkipped: Shape = {
+  skipped: [{ ...each('string', 'file reason'), count: 'number' }],
+};
+
+export const overview: Shape = {
+  status: 'string',
+  about: ['string'],
+  blindSpots: 'array',
+  parts: [
+    {
+      ...each('string', 'question status command'),
+      verdict: ['string'],
+      ...each('array', 'findings tables'),
+    },
+  ],
+};
+
+/** The tables of one of its parts. */
+export const overviewTables: Shape = [
+  {
+    title: 'string',
+    columns: [{ header: 'string' }],
+    rows: [{ cells: [{ value: 'string|number|null', text: 'string' }] }],
+  },
+];
