@@ -48,7 +48,8 @@ export interface MessageOutput {
 export function redirectedFile(stream: { readonly fd: number }): NodeWritable | undefined {
   if (stream instanceof Socket) return undefined;
   return new NodeWritable({
-    write(chunk: Buffer, _encoding, done): void {
+    decodeStrings: false,
+    write(chunk: string, _encoding, done): void {
       try {
         writeFileSync(stream.fd, chunk);
       } catch (error) {

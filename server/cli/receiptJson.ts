@@ -2,7 +2,7 @@
 import type { RequestRecord } from '../store/interfaces';
 import { requestToJson, totalToJson } from '../store/receiptForm';
 import type { CommandTotal } from '../lists/totals';
-import { compactJson } from '../kube/print/encode';
+import { compactJson } from '../kube/print/json';
 
 export { jsonKey } from '../store/receiptForm';
 

@@ -1,6 +1,6 @@
 /** Checks that the API server accepts the objects that `etcd-list` printed. */
 import type { JsonObject } from '../../server/kube/decode/jsonText';
-import { printJson } from '../../server/kube/print/json';
+import { indentedJson } from '../../server/kube/print/json';
 import type { ApiClient } from './apiServer';
 import { differences } from './differences';
 import { resourcePath, type ServedResource } from './discovery';
@@ -33,7 +33,7 @@ async function replace(
 ): Promise<string[]> {
   const { name, namespace } = object['metadata'] as { name: string; namespace?: string };
   const path = `${resourcePath(served, namespace)}/${encodeURIComponent(name)}?dryRun=All`;
-  const reply = await api.send('PUT', path, {}, printJson(object));
+  const reply = await api.send('PUT', path, {}, indentedJson(object));
   const answer = parseObject(reply.text);
   if (reply.status === 200) return differences(withoutManagers(object), withoutManagers(answer));
   return [`the API server refuses ${name}: ${answer['message'] as string}`];

@@ -10,10 +10,11 @@ import { encodeEnvelope } from '../../server/kube/encode';
 import { metadataFields } from '../../server/kube/fields/selectableFields';
 import { printQuantity } from '../../server/kube/kinds/quantity';
 import { knownKinds, tableText } from '../../server/kube/kinds/shapes';
-import { yamlText } from '../../server/kube/print/encode';
+import { yamlText } from '../../server/kube/print/yaml';
 import { compareYamlKeys } from '../../server/kube/print/order';
-import { printJson } from '../../server/kube/print/json';
+import { jsonText } from '../../server/kube/print/json';
 import { type Printable, toPrintable } from '../../server/kube/print/printable';
+import { WireJson } from '../../server/kube/print/wireJson';
 import { goMissing } from '../oracle/binary.mjs';
 import { descriptorTable } from '../oracle/describe.mjs';
 import { requireOrSkip } from '../support/requireOrSkip';
@@ -29,14 +30,27 @@ const batch = 25;
 const stride = 67;
 const resourceVersion = '9007199254740995';
 
-function show(value: Uint8Array): Printable {
-  const options = {
-    modRevision: BigInt(resourceVersion),
-    reveal: true,
-    asStored: true,
-    key: utf8('/r/things/a'),
-  };
-  return toPrintable(decodeObject(value, metadataFields(true), undefined, 'metadata'), options);
+const options = {
+  modRevision: BigInt(resourceVersion),
+  reveal: true,
+  asStored: true,
+  key: utf8('/r/things/a'),
+};
+
+const decode = (value: Uint8Array) =>
+  decodeObject(value, metadataFields(true), undefined, 'metadata');
+
+const show = (value: Uint8Array): Printable => toPrintable(decode(value), options);
+
+const wireJson = new WireJson('compact');
+
+/** Whether the object is printed straight from its bytes. Fails if that gives another text. */
+function isPrintedFromBytes(value: Uint8Array): boolean {
+  const text = wireJson.print(decode(value), options);
+  if (text === undefined) return false;
+  const { value: shown, ...notes } = show(value);
+  expect({ text, ...notes }).toEqual({ text: jsonText(shown, 'compact', 'kubectl') });
+  return true;
 }
 
 const bytesOf = ({ value }: Shown): Uint8Array => Buffer.from(value, 'base64');
@@ -48,7 +62,11 @@ const unescaped = (json: string): string =>
     (_, before: string, last: string) => before + String.fromCharCode(0x2020 + Number(last)),
   );
 
-const jsonText = (value: JsonValue): string => printJson(value, 0, 'kubectl');
+/** Unlike upstream, we escape what could act on a terminal. */
+const sortedJson = (value: JsonValue): string =>
+  jsonText(value, 'compact', 'kubectl').replace(/\\\\|(?:\\u[\da-f]{4})+/g, (escapes) =>
+    JSON.stringify(JSON.parse(`"${escapes}"`)).slice(1, -1),
+  );
 
 /**
  * Adjacent keys that are out of order. The order is not transitive, so upstream's complete key
@@ -87,8 +105,9 @@ interface OurVerdict {
 function showOrFail(value: Uint8Array, upstream: JsonValue): OurVerdict | undefined {
   try {
     const { value: shown, damage } = show(value);
+    isPrintedFromBytes(value);
     if (damage === undefined)
-      return { error: '', json: jsonText(named(withNewerStatus(shown), upstream)) };
+      return { error: '', json: sortedJson(named(withNewerStatus(shown), upstream)) };
     const places = shown['x-damaged'] as readonly string[];
     // We stop decoding at these. Upstream fails later, if at all, when it prints.
     if (places.some((place) => / too (?:far away|many) |impossible IntOrString/.test(place)))
@@ -165,13 +184,13 @@ function mustBeSame(shown: readonly Shown[]): void {
   const wrong = shown.filter((one) => {
     expect(one.error).toBe('');
     const { value, warning, damage } = show(bytesOf(one));
-    const isSame = jsonText(value) === unescaped(one.json);
+    const isSame = sortedJson(value) === unescaped(one.json);
     return !isSame || warning !== undefined || damage !== undefined;
   });
   const [smallest] = wrong.sort((a, b) => a.value.length - b.value.length);
   if (smallest === undefined) return;
   const { value, warning, damage } = show(bytesOf(smallest));
-  expect({ json: jsonText(value), warning, damage }, smallest.value).toEqual({
+  expect({ json: sortedJson(value), warning, damage }, smallest.value).toEqual({
     json: unescaped(smallest.json),
   });
 }
@@ -220,10 +239,13 @@ describe.skipIf(oracleMissing())('objects of every kind', () => {
 
   const same = `${cases} random objects are the same JSON, byte for byte${seeded}`;
   it(same, { timeout: timeoutMs }, async (context) => {
+    let fromBytes = 0;
     const seen = await eachBatch(oracle, cases, (shown) => {
       mustBeSame(shown);
+      fromBytes += shown.filter((one) => isPrintedFromBytes(bytesOf(one))).length;
       return Promise.resolve();
     });
+    mustBeShare(fromBytes, seen, 0.5, 'printed from their bytes');
     tell(context, 'objects', seen);
   });
 

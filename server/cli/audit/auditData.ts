@@ -2,7 +2,7 @@
 import { sum } from '../../common/sum';
 import { csvText } from '../../common/text/csv';
 import type { JsonValue } from '../../kube/decode/jsonText';
-import { indentedJson } from '../../kube/print/encode';
+import { indentedJson } from '../../kube/print/json';
 import type { Audit } from '../../reports/audit/buildReport';
 import type { ShownGroup } from '../../reports/audit/describeGroups';
 import { requestText } from '../../reports/audit/findings/words';

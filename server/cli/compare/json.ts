@@ -6,7 +6,7 @@ import {
   type RunFigures,
 } from '../../reports/compare/model';
 import { medianOf } from '../../reports/compare/describeComparison';
-import { indentedJson } from '../../kube/print/encode';
+import { indentedJson } from '../../kube/print/json';
 import type { ComparePlan } from '../args/plan';
 
 export function comparisonJson(

@@ -2,7 +2,7 @@
 import { counted, thousands } from '../../common/text/numbers';
 import type { CompareHooks } from '../../reports/compare/compare';
 import type { RunPlace } from '../../reports/compare/model';
-import { compactJson } from '../../kube/print/encode';
+import { compactJson } from '../../kube/print/json';
 import type { ComparePlan, ReceiptForm } from '../args/plan';
 import { commandError } from '../commandError';
 import type { Context } from '../context';

@@ -3,7 +3,7 @@ import { cellText, truncate } from '../../common/text/escape';
 import { wrapText } from '../../common/text/wrapText';
 import { withoutWebTokens } from '../../common/webTokens';
 import type { JsonValue } from '../../kube/decode/jsonText';
-import { indentedJson } from '../../kube/print/encode';
+import { indentedJson } from '../../kube/print/json';
 import { findBasis } from '../../reports/explain/basis';
 import type { Estimate, StoredKeys } from '../../reports/cost/estimateModel';
 import type { ServerFacts } from '../../reports/facts/serverFacts';

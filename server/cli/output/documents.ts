@@ -1,7 +1,8 @@
 /** Whole objects: JSON and YAML as one List, NDJSON and names as a line each. */
 import type { JsonObject } from '../../kube/decode/jsonText';
-import { compactJson, indentedJson, yamlText } from '../../kube/print/encode';
-import type { Plain, ToPlain } from './plain';
+import { indentedJson, jsonText } from '../../kube/print/json';
+import { yamlText } from '../../kube/print/yaml';
+import { jsonConverter, type Plain, type PlainOptions, type ToPlain } from './plain';
 import type { Item, ListEnd, RowWriter, Write } from './rows';
 
 const noop = (): Promise<void> => Promise.resolve();
@@ -25,25 +26,25 @@ export function lineWriter(line: (item: Item) => string | undefined, write: Writ
   };
 }
 
-export function ndjsonWriter(toPlain: ToPlain, write: Write): RowWriter {
-  return lineWriter((item) => {
-    const plain = toPlain(item);
-    return plain === undefined ? undefined : compactJson(plain.value, plain.order);
-  }, write);
+export function ndjsonWriter(options: PlainOptions, write: Write): RowWriter {
+  return lineWriter(jsonConverter(options, 'compact'), write);
 }
 
 /**
  * A `v1` List whose metadata comes last, so that no row waits. A list that fails leaves the
  * document open: half a list must not parse as a whole one.
  */
-export function jsonWriter(toPlain: ToPlain, write: Write): RowWriter {
+export function jsonWriter(options: PlainOptions, write: Write): RowWriter {
+  const toJson = jsonConverter(options, 4);
   let opened = false;
   const open = '{\n  "apiVersion": "v1",\n  "kind": "List",\n  "items": [';
   function* texts(items: readonly Item[]): Generator<string> {
-    for (const { value, order } of plainItems(items, toPlain)) {
+    for (const item of items) {
+      const text = toJson(item);
+      if (text === undefined) continue;
       const start = opened ? ',' : open;
       opened = true;
-      yield `${start}\n    ${indentedJson(value, '    ', order)}`;
+      yield `${start}\n    ${text}`;
     }
   }
   return {
@@ -111,7 +112,7 @@ export function yamlWriter(toPlain: ToPlain, write: Write): RowWriter {
 /** Prints one object, as `get RESOURCE NAME` does. A damaged object is printed, then throws. */
 export function singleWriter(form: 'json' | 'yaml', toPlain: ToPlain, write: Write): RowWriter {
   const text = ({ value, order }: Plain): string =>
-    form === 'yaml' ? yamlText(value, order) : `${indentedJson(value, '', order)}\n`;
+    form === 'yaml' ? yamlText(value, order) : `${jsonText(value, 0, order)}\n`;
   return {
     async rows(items) {
       for (const plain of plainItems(items, toPlain)) {

@@ -7,7 +7,9 @@ import { DecodeError } from '../../kube/decode/errors';
 import type { StoredObject } from '../../kube/decode/object';
 import type { MemberOrder } from '../../kube/print/order';
 import { withoutManagedFields } from '../../kube/print/managedFields';
-import { MASK, toPrintable } from '../../kube/print/printable';
+import { jsonText, type Layout } from '../../kube/print/json';
+import { MASK, type PrintOptions, toPrintable } from '../../kube/print/printable';
+import { WireJson } from '../../kube/print/wireJson';
 import { mayBeSecret } from '../../kube/print/secrets';
 import { jsonKey } from '../receiptJson';
 import { type CliError, failure } from '../exit';
@@ -62,25 +64,44 @@ export function plainConverter(choice: PlainOptions): ToPlain {
   };
 }
 
+/** Undefined for an item that is left out. */
+export type ToJson = (item: Item) => string | undefined;
+
+export function jsonConverter(choice: PlainOptions, layout: Layout): ToJson {
+  const toPlain = plainConverter(choice);
+  const wireJson = new WireJson(layout);
+  return (item) => {
+    const { object } = item.object;
+    const text = object && wireJson.print(object, printOptions(item, choice));
+    if (text !== undefined) return text;
+    const plain = toPlain(item);
+    return plain && jsonText(plain.value, layout, plain.order);
+  };
+}
+
+const printOptions = ({ key, modRevision }: Item, choice: PlainOptions): PrintOptions => ({
+  key,
+  modRevision,
+  reveal: choice.showSecrets,
+  group: choice.group ?? '',
+  asStored: choice.served === true,
+  dropsManagedFields: !choice.showManagedFields,
+});
+
 /** Throws `DecodeError` for what is damaged, unless it was asked for by name. */
 function plainObject(
   object: StoredObject,
-  { key, modRevision }: Item,
+  item: Item,
   choice: PlainOptions,
   notice: (text: string) => void,
 ): Plain {
-  const { group = '', showSecrets: reveal } = choice;
-  const options = { key, modRevision, reveal, group, asStored: choice.served === true };
-  const { value, warning, damage } = toPrintable(object, {
-    ...options,
-    dropsManagedFields: !choice.showManagedFields,
-  });
+  const { value, warning, damage } = toPrintable(object, printOptions(item, choice));
   if (damage !== undefined && !choice.single) throw new DecodeError(damage);
   if (warning !== undefined) notice(warning);
   const printable = choice.showManagedFields ? value : withoutManagedFields(value);
   const plain = { value: printable, order: 'kubectl' } as const;
   if (damage === undefined) return plain;
-  const text = `${keyText(key)} is damaged, and shown as far as it could be read: ${cellText(damage)}`;
+  const text = `${keyText(item.key)} is damaged, and shown as far as it could be read: ${cellText(damage)}`;
   return { ...plain, fault: failure(text) };
 }
 

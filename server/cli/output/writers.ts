@@ -42,11 +42,11 @@ export function rowWriter(options: WriterOptions, write: Write): RowWriter {
     case 'name':
       return lineWriter((item) => nameLine(item, options.group), write);
     case 'json':
-      return options.single ? singleWriter('json', toPlain, write) : jsonWriter(toPlain, write);
+      return options.single ? singleWriter('json', toPlain, write) : jsonWriter(options, write);
     case 'yaml':
       return options.single ? singleWriter('yaml', toPlain, write) : yamlWriter(toPlain, write);
     case 'ndjson':
-      return ndjsonWriter(toPlain, write);
+      return ndjsonWriter(options, write);
   }
 }
 

@@ -1,7 +1,7 @@
 /** Combines the rows of several queries into one valid document or table. */
 import { cellText } from '../../common/text/escape';
 import type { JsonObject } from '../../kube/decode/jsonText';
-import { indentedJson } from '../../kube/print/encode';
+import { indentedJson } from '../../kube/print/json';
 import type { OutputFormat } from '../args/plan';
 import type { Context } from '../context';
 import type { RowOutput } from '../outputStreams';

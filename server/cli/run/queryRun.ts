@@ -4,7 +4,7 @@ import type { RunPlan } from '../args/plan';
 import { getInSession } from '../commands/get';
 import { note, type Context } from '../context';
 import { ExitCode } from '../exit';
-import { compactJson } from '../../kube/print/encode';
+import { compactJson } from '../../kube/print/json';
 import { reportError } from '../reportError';
 import type { CommandSession } from '../session';
 import { describeError } from '../describeError';

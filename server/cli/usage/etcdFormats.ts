@@ -1,6 +1,6 @@
 /** What takes the space in an etcd, as CSV or JSON. */
 import { csvText } from '../../common/text/csv';
-import { indentedJson } from '../../kube/print/encode';
+import { indentedJson } from '../../kube/print/json';
 import type { EtcdUsage, StoredObject, Usage } from '../../protocol/etcdUsage';
 import { averageOf, outsidePrefixes } from '../../reports/usage/etcdTables';
 import { judgeEtcd } from '../../reports/usage/etcdVerdict';

@@ -1,6 +1,6 @@
 /** What an API server says about its etcd, as CSV or JSON. */
 import { csvText } from '../../common/text/csv';
-import { indentedJson } from '../../kube/print/encode';
+import { indentedJson } from '../../kube/print/json';
 import type { ServerUsage } from '../../metrics/scrape/serverUsage';
 import { averageBytes } from '../../reports/usage/serverReport';
 import { isUncounted, judgeServer, serverNotes } from '../../reports/usage/serverVerdict';

@@ -22,6 +22,8 @@ export class WireReader {
   private high = 0;
 
   private buffer: Buffer | undefined;
+  /** The whole input with one character for each byte, if `forText` was called. */
+  private latin1: string | undefined;
 
   /** Reads `data` from `at` up to `end`, which is within them. */
   constructor(
@@ -38,9 +40,12 @@ export class WireReader {
       : Buffer.from(data.buffer, data.byteOffset, data.byteLength));
   }
 
-  /** Creates `bytes` now, so that the readers of all inner messages share it. */
+  /**
+   * For a reader that reads most texts: it and the readers of inner messages cut them from one
+   * string. Such a text keeps that whole string in memory.
+   */
   forText(): this {
-    this.buffer = this.bytes;
+    this.latin1 = this.bytes.toString('latin1');
     return this;
   }
 
@@ -89,6 +94,7 @@ export class WireReader {
     const end = this.extent();
     const inner = new WireReader(this.data, this.at, end);
     inner.buffer = this.buffer;
+    inner.latin1 = this.latin1;
     this.at = end;
     return inner;
   }
@@ -124,6 +130,7 @@ export class WireReader {
 
   /** Does not move the reader. */
   textAt(start: number, end: number): string {
+    if (this.latin1 !== undefined && this.isAscii(start, end)) return this.latin1.slice(start, end);
     if (end - start <= SHORT_TEXT) {
       const short = this.ascii(start, end);
       if (short !== undefined) return short;
@@ -143,6 +150,7 @@ export class WireReader {
 
   int64(): bigint {
     this.varint();
+    if (this.high === 0) return BigInt(this.low);
     return BigInt.asIntN(64, (BigInt(this.high) << 32n) | BigInt(this.low));
   }
 
@@ -210,6 +218,13 @@ export class WireReader {
       default:
         throw new DecodeError(`proto: illegal wireType ${String(this.wireType)}`);
     }
+  }
+
+  private isAscii(start: number, end: number): boolean {
+    const { data } = this;
+    let bits = 0;
+    for (let i = start; i < end; i++) bits |= data[i] ?? 0;
+    return bits < 0x80;
   }
 
   private ascii(start: number, end: number): string | undefined {

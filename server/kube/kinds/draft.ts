@@ -13,10 +13,12 @@ type Members = Record<string, JsonValue>;
 
 export class Draft {
   /** By the fields' positions. */
-  readonly slots: (Slot | undefined)[] = [];
+  readonly slots: (Slot | undefined)[];
   private unnamed: Map<string, JsonValue[]> | undefined;
 
-  constructor(readonly shape: Shape) {}
+  constructor(readonly shape: Shape) {
+    this.slots = new Array<Slot | undefined>(shape.fields.length);
+  }
 
   /** Fields by number that the shape lacks. Few messages have any. */
   get unknown(): Map<string, JsonValue[]> {
@@ -72,9 +74,7 @@ export class Draft {
         if (field.keep) members[field.name] = zeroOf(field);
       } else {
         const value = plain(slot);
-        if (field.keep || field.container !== 'one' || !isZero(value)) {
-          members[field.name] = value;
-        }
+        if (!isOmitted(field, value)) members[field.name] = value;
       }
     }
     return this.unnamed?.size ? joinFields(this.unnamed) : undefined;
@@ -96,18 +96,21 @@ const CHOICES: ReadonlyMap<string, (object: JsonObject) => JsonValue> = new Map(
   ['JSONSchemaPropsOrStringArray', ({ Schema, Property }) => Property ?? Schema ?? null],
 ]);
 
+export const isChoice = ({ name }: Shape): boolean => CHOICES.has(name);
+
 function plain(slot: Slot): JsonValue {
   if (slot instanceof Draft) return slot.finish();
   return slot instanceof Map ? Object.fromEntries(slot) : slot;
 }
 
-/** Whether a non-pointer Go value is zero. Zero times are null. */
-function isZero(value: JsonValue): boolean {
+/** Go's `omitempty` drops a zero that is no pointer. Zero times are null. */
+export function isOmitted({ keep, container }: Field, value: JsonValue): boolean {
+  if (keep || container !== 'one') return false;
   return value === '' || value === 0 || value === false || value === null;
 }
 
 /** The JSON value of a field that is missing from the bytes. */
-function zeroOf({ container, type }: Field): JsonValue {
+export function zeroOf({ container, type }: Field): JsonValue {
   return container === 'one' ? zeroValue(type) : null;
 }
 

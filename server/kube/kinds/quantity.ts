@@ -60,10 +60,13 @@ const SIGNIFICANT_DIGITS = { decimal: 29, exponent: 29, binary: 70 };
 /** Beyond this power of ten, those digits round to one nano, or exceed the largest binary amount. */
 const FAR_SCALE = 100;
 
+/** Most quantities are like these, which are canonical already. */
+const USUAL = /^(?:0|[1-9]\d{0,2}(?:[mkMG]|[KMG]i)?)$/;
+
 /** Throws `DecodeError` when upstream refuses the text. */
 export function printQuantity(text: string): string {
   if (text === '') throw new DecodeError(WRONG_FORMAT);
-  if (text === '0') return text;
+  if (USUAL.test(text)) return text;
   const parts = split(text);
   const unit = unitOf(parts);
   return printSmall(text, parts, unit) ?? printLarge(parts, unit);

@@ -52,8 +52,8 @@ class ObjectReader {
   private readonly budget = new Budget();
   /** For fields that have no name. */
   private readonly print = printField(this.budget);
-  /** The path to the current field. List elements include their index. */
-  private readonly path: string[] = [];
+  /** The path to the current field. A list element has its index. */
+  private readonly path: (string | number)[] = [];
 
   constructor(private readonly skipsFieldSets: boolean) {}
 
@@ -84,7 +84,8 @@ class ObjectReader {
   }
 
   private pathText(): string {
-    return this.path.join('.').replaceAll('.[', '[');
+    const steps = this.path.map((step) => (typeof step === 'number' ? `[${step}]` : step));
+    return steps.join('.').replaceAll('.[', '[');
   }
 
   private field(reader: WireReader, draft: Draft): void {
@@ -94,10 +95,9 @@ class ObjectReader {
       addField(draft.unknown, reader.field, this.print(reader));
       return;
     }
-    const depth = this.path.length;
     if (field.name !== '') this.path.push(field.name);
     this.known(reader, draft, field);
-    this.path.length = depth;
+    if (field.name !== '') this.path.pop();
   }
 
   private known(reader: WireReader, draft: Draft, field: Field): void {
@@ -127,9 +127,10 @@ class ObjectReader {
     }
     this.budget.spend(shape.kept);
     const list = draft.listIn(field);
-    this.path.push(`[${list.length}]`);
+    this.path.push(list.length);
     const element = new Draft(shape);
     this.message(inside, element);
+    this.path.pop();
     list.push(element.finish());
   }
 

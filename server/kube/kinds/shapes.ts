@@ -42,6 +42,8 @@ export interface Field {
 
 export interface ShapeName {
   readonly message: string;
+  /** Kept by `shapeOf`. */
+  shape?: Shape | undefined;
 }
 
 export interface Shape {
@@ -53,7 +55,7 @@ export interface Shape {
   readonly kept: number;
 }
 
-const SCALARS: ReadonlySet<string> = new Set<Scalar>([
+const SCALARS: readonly Scalar[] = [
   'string',
   'bytes',
   'bool',
@@ -68,7 +70,7 @@ const SCALARS: ReadonlySet<string> = new Set<Scalar>([
   'rawextension',
   'json',
   'strings',
-]);
+];
 
 const FIELD = /^(\d+) (\^|[\w$-]+)(?:\/(\w+))? (\*|\[\]|\{\})?([\w.]+)(!?)$/;
 
@@ -131,8 +133,8 @@ export function knownKinds(): readonly string[] {
   return [...messages.all.keys()].filter((name) => name.includes('/'));
 }
 
-export function shapeOf({ message }: ShapeName): Shape {
-  return messages.shape(message);
+export function shapeOf(name: ShapeName): Shape {
+  return (name.shape ??= messages.shape(name.message));
 }
 
 function readShape(message: string, text: string): Shape {
@@ -151,11 +153,7 @@ function readField(text: string, at: number): Field {
     name: name === '^' ? '' : name,
     goName: goName ?? name.charAt(0).toUpperCase() + name.slice(1),
     container: CONTAINERS.get(container) ?? 'one',
-    type: isScalar(type) ? type : { message: type },
+    type: SCALARS.find((scalar) => scalar === type) ?? { message: type, shape: undefined },
     keep: keep === '!',
   };
-}
-
-function isScalar(type: string): type is Scalar {
-  return SCALARS.has(type);
 }

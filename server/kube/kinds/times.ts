@@ -65,6 +65,9 @@ function dateText(seconds: bigint): string {
   const date = new Date(Number(seconds) * 1000);
   const year = date.getUTCFullYear();
   const digits = String(Math.abs(year)).padStart(4, '0');
-  const [rest = ''] = /-\d\d-\d\dT\d\d:\d\d:\d\d/.exec(date.toISOString()) ?? [];
-  return (year < 0 ? '-' : '') + digits + rest;
+  const day = `${twoDigits(date.getUTCMonth() + 1)}-${twoDigits(date.getUTCDate())}`;
+  const minute = `${twoDigits(date.getUTCHours())}:${twoDigits(date.getUTCMinutes())}`;
+  return `${year < 0 ? '-' : ''}${digits}-${day}T${minute}:${twoDigits(date.getUTCSeconds())}`;
 }
+
+const twoDigits = (number: number): string => (number < 10 ? `0${number}` : String(number));

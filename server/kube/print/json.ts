@@ -1,51 +1,123 @@
-import { isObject, type JsonValue } from '../decode/jsonText';
-import { jsonNames, type MemberOrder, orderWithin } from './order';
-
 /**
- * JSON text of a printable value, laid out as `JSON.stringify` does, with integers exact.
- * `indent` is blanks per level; 0 puts everything on one line. `margin` starts every line but the first.
+ * JSON text, laid out as `JSON.stringify` does. No stored text can act on a terminal, and integers
+ * stay exact.
  */
-export function printJson(
-  value: JsonValue,
-  indent = 2,
-  order: MemberOrder = 'given',
-  margin = '',
-): string {
-  return print(value, ' '.repeat(indent), order, indent === 0 ? '' : `\n${margin}`);
+import { isObject, type JsonObject, type JsonValue } from '../decode/jsonText';
+import { jsonNames, type MemberOrder, orderWithin } from './order';
+import { TextBuffer } from './textBuffer';
+
+/** Terminal control characters that JSON and YAML need not escape. They occur only in strings. */
+export const UNSAFE = /[\x7f-\x9f\p{Cf}\p{Zl}\p{Zp}]/gu;
+
+export const OPEN_OBJECT = 0x7b;
+export const CLOSE_OBJECT = 0x7d;
+export const OPEN_LIST = 0x5b;
+export const COMMA = 0x2c;
+export const COLON = 0x3a;
+const SPACE = 0x20;
+
+/** The blanks that start every line but the first, or `compact` for one line without blanks. */
+export type Layout = number | 'compact';
+
+export function jsonText(value: JsonValue, layout: Layout, order: MemberOrder): string {
+  const writer = new JsonWriter(layout);
+  writer.value(value, order);
+  return writer.out.toString();
 }
 
-/** Most texts need no escape, and this test is faster than `JSON.stringify`. */
-const PLAIN = /^[ !#-[\]-~]*$/;
+/** `margin` is the blanks that start every line but the first. */
+export const indentedJson = (value: JsonValue, margin = ''): string =>
+  jsonText(value, margin.length, 'given');
 
-const quote = (text: string): string => (PLAIN.test(text) ? `"${text}"` : JSON.stringify(text));
+export const compactJson = (value: JsonValue): string => jsonText(value, 'compact', 'given');
 
-/** `lineBreak` is a line feed and the indentation of the line that holds the value, or empty. */
-function print(value: JsonValue, unit: string, order: MemberOrder, lineBreak: string): string {
-  if (typeof value === 'string') return quote(value);
-  if (typeof value === 'bigint') return String(value);
-  if (typeof value !== 'object' || value === null) return JSON.stringify(value);
-  if (!isObject(value)) return printList(value, unit, order, lineBreak);
-  const inner = lineBreak + unit;
-  let text = '';
-  const colon = unit === '' ? ':' : ': ';
-  for (const name of jsonNames(value, order)) {
-    const item = value[name];
-    if (item === undefined) continue;
-    const printed = print(item, unit, orderWithin(order, name, item), inner);
-    text += (text === '' ? '{' : ',') + inner + quote(name) + colon + printed;
+/** Call `open`, then `next` before each member or item, then `close`. */
+export class JsonWriter {
+  readonly out = new TextBuffer();
+  depth = 0;
+  private readonly isCompact: boolean;
+  private readonly margin: number;
+
+  constructor(layout: Layout) {
+    this.isCompact = layout === 'compact';
+    this.margin = layout === 'compact' ? 0 : layout;
   }
-  return text === '' ? '{}' : `${text}${lineBreak}}`;
+
+  open(bracket: number): void {
+    this.out.addByte(bracket);
+    this.depth++;
+  }
+
+  next(): void {
+    if (!this.isEmpty()) this.out.addByte(COMMA);
+    this.newLine();
+  }
+
+  /** Follows a member's name. */
+  colon(): void {
+    this.out.addByte(COLON);
+    if (!this.isCompact) this.out.addByte(SPACE);
+  }
+
+  /** Takes the opening bracket. */
+  close(bracket: number): void {
+    this.depth--;
+    if (!this.isEmpty()) this.newLine();
+    this.out.addByte(bracket + 2);
+  }
+
+  /** Takes back a value that began when `out` had this length, at this depth. */
+  rewind(length: number, depth: number): void {
+    this.out.length = length;
+    this.depth = depth;
+  }
+
+  value(value: JsonValue, order: MemberOrder): void {
+    if (typeof value === 'string') this.text(value);
+    else if (isObject(value)) this.object(value, order);
+    else if (typeof value === 'object' && value !== null) this.list(value, order);
+    else this.out.add(typeof value === 'number' && !isFinite(value) ? 'null' : String(value));
+  }
+
+  private text(text: string): void {
+    if (!this.out.addQuoted(text)) this.out.add(JSON.stringify(text).replace(UNSAFE, escape));
+  }
+
+  private object(object: JsonObject, order: MemberOrder): void {
+    this.open(OPEN_OBJECT);
+    for (const name of jsonNames(object, order)) {
+      const item = object[name];
+      if (item === undefined) continue;
+      this.next();
+      this.text(name);
+      this.colon();
+      this.value(item, orderWithin(order, name, item));
+    }
+    this.close(OPEN_OBJECT);
+  }
+
+  private list(items: readonly JsonValue[], order: MemberOrder): void {
+    this.open(OPEN_LIST);
+    for (const item of items) {
+      this.next();
+      this.value(item, order);
+    }
+    this.close(OPEN_LIST);
+  }
+
+  /** Whether the innermost open object or list has nothing in it yet. */
+  private isEmpty(): boolean {
+    const last = this.out.lastByte();
+    return last === OPEN_OBJECT || last === OPEN_LIST;
+  }
+
+  private newLine(): void {
+    if (!this.isCompact) this.out.newLine(this.margin + 2 * this.depth);
+  }
 }
 
-function printList(
-  items: readonly JsonValue[],
-  unit: string,
-  order: MemberOrder,
-  lineBreak: string,
-): string {
-  const inner = lineBreak + unit;
-  let text = '';
-  for (const item of items)
-    text += (text === '' ? '[' : ',') + inner + print(item, unit, order, inner);
-  return text === '' ? '[]' : `${text}${lineBreak}]`;
+function escape(character: string): string {
+  return [...Array(character.length).keys()]
+    .map((i) => `\\u${character.charCodeAt(i).toString(16).padStart(4, '0')}`)
+    .join('');
 }

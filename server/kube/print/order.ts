@@ -22,12 +22,32 @@ const isNumber = (name: string): boolean => /^\d+$/.test(name);
 /** The names of the members, in the order of JSON. Upstream: maps in `encoding/json`. */
 export function jsonNames(object: JsonObject, order: MemberOrder): string[] {
   const names = Object.keys(object);
-  return order === 'given' ? names : names.sort(compareUtf8);
+  if (order === 'given') return names;
+  return names.length > FEW_NAMES ? names.sort(compareUtf8) : insertionSort(names);
+}
+
+/** Up to here, an insertion sort beats the calls that `Array.prototype.sort` makes. */
+const FEW_NAMES = 32;
+
+function insertionSort(names: string[]): string[] {
+  for (let i = 1; i < names.length; i++) {
+    const name = names[i] ?? '';
+    let at = i;
+    for (; at > 0 && compareUtf8(names[at - 1] ?? '', name) > 0; at--)
+      names[at] = names[at - 1] ?? '';
+    names[at] = name;
+  }
+  return names;
 }
 
 /** Negative, zero or positive. Upstream: `keyList.Less` of `go.yaml.in/yaml/v2`. */
 export function compareYamlKeys(a: string, b: string): number {
   if (a === b) return 0;
+  // Most names first differ in a letter.
+  let same = 0;
+  while (a.charCodeAt(same) === b.charCodeAt(same)) same++;
+  const [p, q] = [a.charCodeAt(same), b.charCodeAt(same)];
+  if (isAsciiLetter(p) && isAsciiLetter(q)) return p - q;
   const left = Array.from(a);
   const right = Array.from(b);
   let at = 0;
@@ -69,6 +89,8 @@ function numberAt(characters: readonly string[], at: number, goesOn: boolean): [
   }
   return [number, end];
 }
+
+const isAsciiLetter = (code: number): boolean => (code | 0x20) >= 0x61 && (code | 0x20) <= 0x7a;
 
 const isLetter = (character: string): boolean => /^\p{L}/u.test(character);
 

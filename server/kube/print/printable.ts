@@ -25,7 +25,7 @@ import {
   printMasked,
   printSecretField,
 } from './secrets';
-import { toServedVersion } from './servedVersion';
+import { conversionOf, toServedVersion } from './servedVersion';
 import { addField, type FieldPrinter, joinFields, printField } from './undecoded';
 
 export { MASK } from './secrets';
@@ -86,6 +86,12 @@ export function toPrintable(object: StoredObject, options: PrintOptions): Printa
     : { ...printed, value: toServedVersion(printed.value, options.group) };
 }
 
+/** Whether `toPrintable` neither masks nor converts the object. */
+export function isPrintedAsStored(object: StoredObject, options: PrintOptions): boolean {
+  if (options.reveal !== true && (isSecret(object) || isMasked(object, options.key))) return false;
+  return options.asStored === true || conversionOf(object, options.group) === undefined;
+}
+
 function printMembers(object: StoredObject, options: PrintOptions): Printable {
   const { apiVersion, kind } = object;
   const whole = { ...storedMembers(object), apiVersion, kind };
@@ -119,7 +125,9 @@ function maskFor(object: StoredObject, options: PrintOptions): Mask {
 /** Whether a non-Secret object is stored under a Secret's key, or may contain Secrets. */
 export function isMasked(object: StoredObject, key: Uint8Array): boolean {
   if (isSecret(object)) return false;
-  return isListOfSecrets(object) || isSecretKey(key, object.metadata.namespace);
+  if (isListOfSecrets(object)) return true;
+  // The first test spares reading the metadata.
+  return isSecretKey(key) && isSecretKey(key, object.metadata.namespace);
 }
 
 /** Whether the resource's own columns could show masked values. Those of a built-in Secret cannot. */

@@ -1,4 +1,5 @@
 /** Converts stored objects to a version that API servers accept. */
+import type { ItemType } from '../decode/envelope';
 import { isObject, type JsonObject, type JsonValue, member } from '../decode/jsonText';
 import { toServedDefinition } from './servedDefinition';
 
@@ -16,18 +17,24 @@ const RENAMED: ReadonlyMap<string, string> = new Map([
   ['storage.k8s.io/v1beta1 VolumeAttributesClass', 'v1'],
 ]);
 
+type Conversion = (stored: JsonObject) => JsonObject;
+
 /** Converts a stored object to the form that an API server returns. */
 export function toServedVersion(stored: JsonObject, group = ''): JsonObject {
-  const apiVersion = stored['apiVersion'] as string;
-  const type = `${apiVersion} ${stored['kind'] as string}`;
-  if (type === 'v1 Event' && group === 'events.k8s.io') return toServedEvent(stored);
-  if (type === 'apps/v1 StatefulSet') return withClaimTypes(stored);
-  if (type === 'apiextensions.k8s.io/v1beta1 CustomResourceDefinition') {
-    return toServedDefinition(stored);
-  }
+  const type = { apiVersion: stored['apiVersion'] as string, kind: stored['kind'] as string };
+  return conversionOf(type, group)?.(stored) ?? stored;
+}
+
+/** Undefined for a type that is served as it is stored. */
+export function conversionOf({ apiVersion, kind }: ItemType, group = ''): Conversion | undefined {
+  const type = `${apiVersion} ${kind}`;
+  if (type === 'v1 Event' && group === 'events.k8s.io') return toServedEvent;
+  if (type === 'apps/v1 StatefulSet') return withClaimTypes;
+  if (type === 'apiextensions.k8s.io/v1beta1 CustomResourceDefinition') return toServedDefinition;
   const version = RENAMED.get(type);
-  if (version === undefined) return stored;
-  return { ...stored, apiVersion: `${apiVersion.slice(0, apiVersion.indexOf('/'))}/${version}` };
+  if (version === undefined) return undefined;
+  const served = `${apiVersion.slice(0, apiVersion.indexOf('/'))}/${version}`;
+  return (stored) => ({ ...stored, apiVersion: served });
 }
 
 /** The API server names the type of volume claim templates, which are stored without. */

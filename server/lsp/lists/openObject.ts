@@ -7,7 +7,7 @@ import { DecodeError, TransformError } from '../../kube/decode/errors';
 import { decodeObject, type StoredObject } from '../../kube/decode/object';
 import { readByKey } from '../../kube/encryption/encryption';
 import { metadataFields } from '../../kube/fields/selectableFields';
-import { yamlText } from '../../kube/print/encode';
+import { yamlText } from '../../kube/print/yaml';
 import { keyText } from '../../kube/print/keyText';
 import { withoutManagedFields } from '../../kube/print/managedFields';
 import { isMasked, toPrintable } from '../../kube/print/printable';

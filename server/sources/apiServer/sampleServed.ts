@@ -1,7 +1,7 @@
 /** Measures a list through an API server, with small requests that all have a limit. */
 import { concatBytes, utf8 } from '../../common/bytes';
 import { isInteger, type JsonValue } from '../../kube/decode/jsonText';
-import { compactJson } from '../../kube/print/encode';
+import { compactJson } from '../../kube/print/json';
 import { listForTarget } from '../../lists/prepare';
 import { activeFilters, plainRequest, type ListRequest } from '../../lists/request';
 import type { SampleRequest, ServedMatches, ServedSample } from '../../lists/servedSample';

@@ -4,7 +4,7 @@ import { utf8 } from '../../common/bytes';
 import { jsonMetadata } from '../../kube/decode/jsonMetadata';
 import type { JsonObject, JsonValue } from '../../kube/decode/jsonText';
 import type { StoredObject } from '../../kube/decode/object';
-import { compactJson } from '../../kube/print/encode';
+import { compactJson } from '../../kube/print/json';
 import type { ListItem } from '../../store/interfaces';
 import type { ListTarget, StoredValue } from '../../lists/targets/target';
 

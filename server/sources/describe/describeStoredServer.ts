@@ -5,7 +5,7 @@ import { DecodeError, TransformError } from '../../kube/decode/errors';
 import { decodeObject } from '../../kube/decode/object';
 import { readByKey } from '../../kube/encryption/encryption';
 import { metadataFields } from '../../kube/fields/selectableFields';
-import { compactJson } from '../../kube/print/encode';
+import { compactJson } from '../../kube/print/json';
 import { toPrintable } from '../../kube/print/printable';
 import { rootBytes } from '../../kube/resources/resources';
 import type { StorageRead } from '../../lists/targets/definitions';

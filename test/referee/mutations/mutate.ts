@@ -1,6 +1,6 @@
 /** Random mutations of valid texts, JSON and bytes. */
 import { isObject, type JsonValue } from '../../../server/kube/decode/jsonText';
-import { printJson } from '../../../server/kube/print/json';
+import { compactJson } from '../../../server/kube/print/json';
 import type { Random } from '../random';
 
 const marks = [
@@ -63,4 +63,4 @@ function otherCase(random: Random, name: string): string {
   return name.slice(0, at) + other + name.slice(at + 1);
 }
 
-export const jsonBytes = (value: JsonValue): Uint8Array => Buffer.from(printJson(value, 0));
+export const jsonBytes = (value: JsonValue): Uint8Array => Buffer.from(compactJson(value));

@@ -4,7 +4,7 @@ import { DecodeError } from '../../../server/kube/decode/errors';
 import { inPlaceOf } from '../../../server/kube/decode/wireObject';
 import { decodeObject, type StoredObject } from '../../../server/kube/decode/object';
 import { metadataFields } from '../../../server/kube/fields/selectableFields';
-import { printJson } from '../../../server/kube/print/json';
+import { compactJson } from '../../../server/kube/print/json';
 import { toPrintable } from '../../../server/kube/print/printable';
 import type { CustomDefinition } from '../../../server/lists/targets/customDefinition';
 import { customTarget } from '../../../server/lists/targets/target';
@@ -74,7 +74,7 @@ const FAR_TIME = /"(?:-\d|\d{5})\d*-\d\d-\d\dT/;
 function printed(object: StoredObject): string | undefined {
   const options = { modRevision: 1n, reveal: true, asStored: true, key };
   const { value, damage } = toPrintable(object, options);
-  const json = printJson(value, 0);
+  const json = compactJson(value);
   return damage !== undefined || FAR_TIME.test(json) ? undefined : json;
 }
 

@@ -10,7 +10,8 @@ import {
 } from '../../../server/cli/output/documents';
 import { textWidth } from '../../../server/common/text/width';
 import { keyText } from '../../../server/kube/print/keyText';
-import { compactJson, indentedJson, yamlText } from '../../../server/kube/print/encode';
+import { compactJson, indentedJson } from '../../../server/kube/print/json';
+import { yamlText } from '../../../server/kube/print/yaml';
 import { nameLine } from '../../../server/cli/output/name';
 import { plainConverter } from '../../../server/cli/output/plain';
 import type { Item } from '../../../server/cli/output/rows';
@@ -54,14 +55,14 @@ function sink() {
 }
 
 const end = { resourceVersion: 99n, continueToken: '', remainingItemCount: null };
-const plain = (showSecrets = false, single = false, showManagedFields = true) =>
-  plainConverter({
-    single,
-    showSecrets,
-    showManagedFields,
-    skipUnreadable: false,
-    notice: () => undefined,
-  });
+const options = (showSecrets = false, single = false) => ({
+  single,
+  showSecrets,
+  showManagedFields: true,
+  skipUnreadable: false,
+  notice: () => undefined,
+});
+const plain = (showSecrets = false, single = false) => plainConverter(options(showSecrets, single));
 
 const choice: ColumnChoice = {
   kind: 'objects',
@@ -181,7 +182,7 @@ describe('table', () => {
 describe('documents', () => {
   it('writes a valid JSON List in pieces', async () => {
     const out = sink();
-    const writer = jsonWriter(plain(), out.write);
+    const writer = jsonWriter(options(), out.write);
     await writer.rows([item('a')]);
     await writer.rows([item('b')]);
     await writer.end({ resourceVersion: 99n, continueToken: 'T', remainingItemCount: 5n });
@@ -196,7 +197,7 @@ describe('documents', () => {
 
   it('writes an empty List', async () => {
     const json = sink();
-    await jsonWriter(plain(), json.write).end(end);
+    await jsonWriter(options(), json.write).end(end);
     expect(JSON.parse(json.text())).toMatchObject({
       items: [],
       metadata: { resourceVersion: '99' },
@@ -211,7 +212,7 @@ describe('documents', () => {
 
   it('leaves a failed JSON List unclosed, so that partial output does not parse', async () => {
     const out = sink();
-    const writer = jsonWriter(plain(), out.write);
+    const writer = jsonWriter(options(), out.write);
     await writer.rows([item('a')]);
     await writer.fail();
     expect(() => JSON.parse(out.text()) as unknown).toThrow(SyntaxError);
@@ -237,7 +238,7 @@ describe('documents', () => {
     );
     const object = decodeObject(value, metadataFields(true));
     const big: Item = { object: { object, value }, key: utf8('/k'), modRevision: 1n, size: 1 };
-    await ndjsonWriter(plain(), out.write).rows([big, item('b')]);
+    await ndjsonWriter(options(), out.write).rows([big, item('b')]);
     expect(out.text().split('\n')).toHaveLength(3);
     expect(out.text()).toContain('"big":9007199254740993');
   });
@@ -328,7 +329,7 @@ describe('documents', () => {
       spec: { nodeName: 'n1' },
       'x-damaged': ['spec.containers: unexpected EOF'],
     });
-    await expect(ndjsonWriter(plain(), out.write).rows([damaged])).rejects.toThrow(
+    await expect(ndjsonWriter(options(), out.write).rows([damaged])).rejects.toThrow(
       '/registry/pods/a/b cannot be shown: spec.containers: unexpected EOF',
     );
   });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { compareYamlKeys, jsonNames } from '../../../server/kube/print/order';
-import { printJson } from '../../../server/kube/print/json';
-import { yamlText } from '../../../server/kube/print/encode';
+import { jsonText } from '../../../server/kube/print/json';
+import { yamlText } from '../../../server/kube/print/yaml';
 
 describe("kubectl's key order", () => {
   it('compares digits in YAML keys numerically', () => {
@@ -20,10 +20,10 @@ describe("kubectl's key order", () => {
 
   it('keeps undecoded fields in numeric order', () => {
     const value = { 'x-undecoded': { '9': 1, '10': { b: 1, a: 1 } }, a: { '9': 1, '10': 1 } };
-    expect(printJson(value, 0, 'kubectl')).toBe(
+    expect(jsonText(value, 'compact', 'kubectl')).toBe(
       '{"a":{"10":1,"9":1},"x-undecoded":{"9":1,"10":{"b":1,"a":1}}}',
     );
-    expect(printJson({ b: 1, a: 1 }, 0)).toBe('{"b":1,"a":1}');
+    expect(jsonText({ b: 1, a: 1 }, 'compact', 'given')).toBe('{"b":1,"a":1}');
   });
 
   it('quotes numbers with underscores in odd places', () => {

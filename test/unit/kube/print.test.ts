@@ -9,7 +9,7 @@ import { type JsonObject, parseJsonObject } from '../../../server/kube/decode/js
 import { decodeObject, type StoredObject } from '../../../server/kube/decode/object';
 import { encodeEnvelope, encodeObjectMeta } from '../../../server/kube/encode';
 import { metadataFields } from '../../../server/kube/fields/selectableFields';
-import { printJson } from '../../../server/kube/print/json';
+import { compactJson, indentedJson } from '../../../server/kube/print/json';
 import { toPrintable, UNDECODED_WARNING } from '../../../server/kube/print/printable';
 import { MASK } from '../../../server/kube/print/secrets';
 import { runs } from '../../support/testSize';
@@ -114,7 +114,7 @@ describe('protobuf objects', () => {
         const raw = inMeta ? field(1, bytes) : bytes;
         for (const kind of ['Pod', 'Secret']) {
           try {
-            printJson(print(encodeEnvelope('v1', kind, raw)).value);
+            indentedJson(print(encodeEnvelope('v1', kind, raw)).value);
           } catch (error) {
             expect(error).toBeInstanceOf(DecodeError);
           }
@@ -143,7 +143,7 @@ describe('JSON objects', () => {
     const { value, warning } = print(utf8(text));
     expect(warning).toBeUndefined();
     expect(metadataOf(value)).toEqual({ name: 'a', resourceVersion: '9007199254740995' });
-    expect(printJson(value)).toContain('"big": 9007199254740993');
+    expect(indentedJson(value)).toContain('"big": 9007199254740993');
     expect(stringify(value)).toContain('big: 9007199254740993');
   });
 
@@ -151,8 +151,8 @@ describe('JSON objects', () => {
     fc.assert(
       fc.property(fc.json(), (text) => {
         const value = JSON.parse(text) as JsonObject;
-        expect(printJson(value)).toBe(JSON.stringify(value, null, 2));
-        expect(printJson(value, 0)).toBe(JSON.stringify(value));
+        expect(indentedJson(value)).toBe(JSON.stringify(value, null, 2));
+        expect(compactJson(value)).toBe(JSON.stringify(value));
       }),
     );
   });
@@ -168,7 +168,7 @@ describe('JSON objects', () => {
     const { value } = print(utf8(text));
     expect(Object.getPrototypeOf(value)).toBe(Object.prototype);
     expect(parse(stringify(value))).toHaveProperty(['metadata', 'labels']);
-    expect(printJson(value)).toContain('"__proto__": {');
+    expect(indentedJson(value)).toContain('"__proto__": {');
   });
 });
 
@@ -184,17 +184,17 @@ describe('secrets', () => {
   it.each(['token', 'plain'])('hide the values of %s in both forms', (name) => {
     const secret = fixture('Secret', name);
     for (const value of [protobufOf(secret), jsonOf(secret)]) {
-      const text = printJson(print(value).value);
+      const text = indentedJson(print(value).value);
       for (const leak of leaks) expect(text).not.toContain(leak);
       expect(text).toContain(MASK);
       expect(text).toContain(name === 'token' ? 'tls.key' : 'password');
-      const shown = printJson(print(value, true).value);
+      const shown = indentedJson(print(value, true).value);
       expect(shown).not.toContain(MASK);
     }
   });
 
   it('reveal them when asked', () => {
-    const shown = printJson(print(protobufOf(fixture('Secret', 'token')), true).value);
+    const shown = indentedJson(print(protobufOf(fixture('Secret', 'token')), true).value);
     expect(shown).toContain(Buffer.from('PRIVATE').toString('base64'));
     expect(shown).toContain('c2VjcmV0');
   });
@@ -211,7 +211,7 @@ describe('secrets', () => {
     '{"apiVersion":"v1","kind":"Secret","Data":{"a":"oops-secret"}}',
     '{"apiVersion":"v1","kind":"Secret","data":{"a":{"b":"oops-secret"}}}',
   ])('hide malformed data: %s', (text) => {
-    expect(printJson(print(utf8(text)).value)).not.toContain('oops-secret');
+    expect(indentedJson(print(utf8(text)).value)).not.toContain('oops-secret');
   });
 
   it('report only the path of a damaged field, unless revealed', () => {
@@ -236,7 +236,7 @@ describe('secrets', () => {
       number,
       field(9, utf8('oops-secret')),
     );
-    const text = printJson(print(encodeEnvelope(apiVersion, 'Secret', raw)).value);
+    const text = indentedJson(print(encodeEnvelope(apiVersion, 'Secret', raw)).value);
     expect(text).not.toContain('oops-secret');
     expect(text).not.toContain('5150');
   });
@@ -272,9 +272,9 @@ describe('an object of another kind that may hold a Secret', () => {
   ])('is masked except for its name and namespace under %s', (key) => {
     for (const value of [json('ConfigMap'), json('secret'), protobuf]) {
       const shown = print(value, false, key).value;
-      expect(printJson(shown)).not.toContain('hunter2');
+      expect(indentedJson(shown)).not.toContain('hunter2');
       expect(metadataOf(shown)).toMatchObject({ name: 'a', namespace: 'web', labels: MASK });
-      expect(printJson(print(value, true, key).value)).toContain('hunter2');
+      expect(indentedJson(print(value, true, key).value)).toContain('hunter2');
     }
   });
 
@@ -286,21 +286,21 @@ describe('an object of another kind that may hold a Secret', () => {
       const key = '/registry/example.com/things/web/a';
       const shown = print(value, false, key).value;
       expect(shown).toMatchObject({ kind });
-      expect(printJson(shown)).not.toContain('hunter2');
-      if (value === list) expect(printJson(print(value, true, key).value)).toContain('hunter2');
+      expect(indentedJson(shown)).not.toContain('hunter2');
+      if (value === list) expect(indentedJson(print(value, true, key).value)).toContain('hunter2');
     }
   });
 
   it('is not masked only because its namespace is named secrets', () => {
     const value = json('ConfigMap', 'secrets');
-    expect(printJson(print(value, false, '/registry/secrets/secrets/a').value)).not.toContain(
+    expect(indentedJson(print(value, false, '/registry/secrets/secrets/a').value)).not.toContain(
       'hunter2',
     );
-    expect(printJson(print(value, false, '/registry/secrets/a').value)).not.toContain('hunter2');
+    expect(indentedJson(print(value, false, '/registry/secrets/a').value)).not.toContain('hunter2');
     const shown = print(value, false, '/registry/configmaps/secrets/a').value;
-    expect(printJson(shown)).toContain('hunter2');
+    expect(indentedJson(shown)).toContain('hunter2');
     const foreign = print(json('ConfigMap'), false, '/registry/configmaps/secrets/a').value;
-    expect(printJson(foreign)).not.toContain('hunter2');
+    expect(indentedJson(foreign)).not.toContain('hunter2');
   });
 });
 

@@ -10,7 +10,7 @@ import { DecodeError } from '../../../server/kube/decode/errors';
 import { decodeObject } from '../../../server/kube/decode/object';
 import { encodeEnvelope, encodeObjectMeta } from '../../../server/kube/encode';
 import { metadataFields } from '../../../server/kube/fields/selectableFields';
-import { printJson } from '../../../server/kube/print/json';
+import { indentedJson } from '../../../server/kube/print/json';
 import { MASK, toPrintable } from '../../../server/kube/print/printable';
 import { customColumns } from '../../../server/kube/printing/customColumns';
 
@@ -82,7 +82,7 @@ it('shows no value of a Secret, whichever bit is flipped', () => {
   const printed = Array.from({ length: whole.length * 8 }, (_, bit) => {
     const damaged = whole.map((byte, i) => (i === bit >> 3 ? byte ^ (1 << (bit & 7)) : byte));
     try {
-      return printJson(print(damaged));
+      return indentedJson(print(damaged));
     } catch (error) {
       if (error instanceof DecodeError) return error.message;
       throw error;

@@ -1,29 +1,17 @@
-/** JSON and YAML text in which no stored text can act on a terminal, and integers stay exact. */
-import { isScalar, type Pair, Scalar, type ScalarTag, stringify, type Tags } from 'yaml';
+/** The options with which the `yaml` library prints as kubectl does. */
+import {
+  Document,
+  isScalar,
+  type Pair,
+  Scalar,
+  type ScalarTag,
+  type SchemaOptions,
+  stringify,
+  type Tags,
+} from 'yaml';
 import type { JsonValue } from '../decode/jsonText';
-import { printJson } from './json';
+import { UNSAFE } from './json';
 import { compareYamlKeys, type MemberOrder } from './order';
-
-/** Terminal control characters that the encoders do not escape. They occur only in strings. */
-const UNSAFE = /[\x7f-\x9f\p{Cf}\p{Zl}\p{Zp}]/gu;
-
-/** `indent` prefixes every line but the first. */
-export function indentedJson(value: JsonValue, indent = '', order: MemberOrder = 'given'): string {
-  return escaped(printJson(value, 2, order, indent));
-}
-
-export function compactJson(value: JsonValue, order: MemberOrder = 'given'): string {
-  return escaped(printJson(value, 0, order));
-}
-
-const escaped = (json: string): string =>
-  /[\x7f-\uffff]/.test(json) ? json.replace(UNSAFE, jsonEscape) : json;
-
-function jsonEscape(character: string): string {
-  return [...Array(character.length).keys()]
-    .map((i) => `\\u${character.charCodeAt(i).toString(16).padStart(4, '0')}`)
-    .join('');
-}
 
 /** Texts that mean "merge" to readers of YAML 1.1 unless they are quoted; the library's own tag prints them bare. */
 const MERGE: ScalarTag = {
@@ -84,12 +72,28 @@ const QUOTED = {
   defaultKeyType: 'QUOTE_DOUBLE',
 } as const;
 
-export function yamlText(value: JsonValue, order: MemberOrder = 'given'): string {
-  const sorted = order === 'kubectl' ? { sortMapEntries: comparePairs } : {};
-  const text = stringify(value, { ...STYLE, ...sorted });
-  if (text.search(UNSAFE) < 0) return text;
-  return stringify(value, { ...QUOTED, ...sorted }).replace(UNSAFE, yamlEscape);
+const { tags, compat } = new Document(null, STYLE).schema;
+
+/** What the library quotes because YAML 1.1 or 1.2 would read it as null, a boolean, number or time. */
+const OTHER_TYPE = new RegExp(
+  [...tags, ...(compat ?? [])].flatMap((tag) => (tag.default && tag.test?.source) || []).join('|'),
+);
+
+/** Whether a reader would take this text, without quotes, for something else than a string. */
+export const isOtherType = (text: string): boolean =>
+  OTHER_TYPE.test(text) || (/^[-+._\d]/.test(text) && isNumber(text));
+
+/** The result may hold `UNSAFE` characters. */
+export function libraryYaml(value: JsonValue, order: MemberOrder): string {
+  return stringify(value, { ...STYLE, ...sorting(order) });
 }
+
+export function quotedYaml(value: JsonValue, order: MemberOrder): string {
+  return stringify(value, { ...QUOTED, ...sorting(order) }).replace(UNSAFE, yamlEscape);
+}
+
+const sorting = (order: MemberOrder): SchemaOptions =>
+  order === 'kubectl' ? { sortMapEntries: comparePairs } : {};
 
 const comparePairs = (a: Pair, b: Pair): number => compareYamlKeys(keyOf(a), keyOf(b));
 

@@ -1,0 +1,253 @@
+/**
+ * JSON straight from the bytes of an object that is stored as API servers write it: known fields in
+ * the order of their numbers, and sorted maps. That is five times as fast as building the object
+ * first, and gives the same text. Any other object is left to `toPrintable`.
+ */
+import { Budget } from '../decode/budget';
+import { DecodeError } from '../decode/errors';
+import type { JsonValue } from '../decode/jsonText';
+import type { StoredObject } from '../decode/object';
+import { openEnvelope } from '../decode/envelope';
+import { WireReader, WireType } from '../decode/wire';
+import { isChoice, isOmitted, UNDECODED } from '../kinds/draft';
+import { readScalar } from '../kinds/scalars';
+import { type Field, kindShape, type Shape, shapeOf } from '../kinds/shapes';
+import { writeFieldSet } from './fieldSet';
+import { JsonWriter, type Layout, OPEN_LIST, OPEN_OBJECT } from './json';
+import {
+  type Member,
+  type MemberPlan,
+  type Places,
+  planMembers,
+  valueWireType,
+} from './memberPlan';
+import { isPrintedAsStored, type PrintOptions } from './printable';
+import { viewOf } from './textBuffer';
+
+/** Only the schemas of custom resources nest so deeply. It is far below the limit of `readNamed`. */
+const MAX_FOUND = 1024;
+
+/** Prints objects one after the other, and keeps the plans of their messages. */
+export class WireJson {
+  private readonly json: JsonWriter;
+  private readonly plans = new Map<Shape | string, MemberPlan>();
+  /** For each member of the open messages: where its first value starts, and how many it has. */
+  private readonly found = new Int32Array(MAX_FOUND);
+  private foundCount = 0;
+  private bytes: Uint8Array = new Uint8Array();
+  private view = viewOf(this.bytes);
+  private reader = new WireReader(this.bytes);
+  private budget = new Budget();
+
+  constructor(layout: Layout) {
+    this.json = new JsonWriter(layout);
+  }
+
+  /** The text of what `toPrintable` returns, in kubectl's order, or undefined. */
+  print(object: StoredObject, options: PrintOptions): string | undefined {
+    const { apiVersion, kind, encoding } = object;
+    if (encoding !== 'protobuf' || !isPrintedAsStored(object, options)) return undefined;
+    const shape = kindShape(apiVersion, kind);
+    if (shape === undefined) return undefined;
+    const plan = this.planned(`${apiVersion}/${kind}`, shape, { apiVersion, kind });
+    try {
+      this.start(openEnvelope(object.value, object).raw);
+      this.message(plan, options);
+      return this.json.out.toString();
+    } catch (error) {
+      if (!(error instanceof DecodeError)) throw error;
+      this.found.fill(0);
+      return undefined;
+    }
+  }
+
+  private start(raw: Uint8Array): void {
+    this.bytes = raw;
+    this.view = viewOf(raw);
+    this.reader = new WireReader(raw).forText();
+    this.budget = new Budget();
+    this.foundCount = 0;
+    this.json.rewind(0, 0);
+  }
+
+  private planned(key: Shape | string, shape: Shape, added?: Record<string, string>): MemberPlan {
+    let plan = this.plans.get(key);
+    if (plan === undefined) {
+      if (isChoice(shape)) throw unusual();
+      this.plans.set(key, (plan = planMembers(shape, added)));
+    }
+    return plan;
+  }
+
+  /** Prints the rest of the reader. Only the object itself and its metadata get `options`. */
+  private message({ members, places }: MemberPlan, options?: PrintOptions): void {
+    const { json, found, reader } = this;
+    const base = this.foundCount;
+    this.foundCount += 2 * members.length;
+    if (this.foundCount > MAX_FOUND) throw unusual();
+    // This is more than `readNamed` spends, so an object that it cuts short never passes.
+    this.budget.spend(members.length + this.findFields(places, base));
+    json.open(OPEN_OBJECT);
+    for (let i = 0, slot = base; i < members.length; i++, slot += 2) {
+      const member = members[i]!;
+      const count = found[slot + 1] ?? 0;
+      if (count === 0 && member.absent === undefined && options === undefined) continue;
+      reader.at = found[slot] ?? 0;
+      found[slot + 1] = 0;
+      if (options === undefined || !this.changed(member, count, options))
+        this.member(member, count);
+    }
+    json.close(OPEN_OBJECT);
+    this.foundCount = base;
+  }
+
+  /** Fills `found`, and returns the number of fields. */
+  private findFields(places: Places, base: number): number {
+    const { reader, found, bytes } = this;
+    let count = 0;
+    for (let previous = 0; reader.at < reader.end; count++) {
+      reader.tag();
+      const { field } = reader;
+      const place = field > 0 ? places[field] : undefined;
+      if (place?.wireType !== reader.wireType) throw unusual();
+      if (field < previous || (field === previous && !place.repeats)) throw unusual();
+      if (place.omitsZero && bytes[reader.at] === 0 && reader.at < reader.end) {
+        reader.at++;
+      } else if (typeof place.target === 'number') {
+        const slot = base + 2 * place.target;
+        if (field > previous) found[slot] = reader.at;
+        found[slot + 1] = (found[slot + 1] ?? 0) + 1;
+        reader.skip();
+      } else {
+        const outer = reader.enter();
+        count += this.findFields(place.target, base);
+        reader.leave(outer);
+      }
+      previous = field;
+    }
+    return count;
+  }
+
+  /** Prints the members that differ from what is stored, and returns false for all others. */
+  private changed(member: Member, count: number, options: PrintOptions): boolean {
+    const { json } = this;
+    if (json.depth === 1 && member.name === 'metadata') {
+      if (count === 0 || member.field === undefined) throw unusual();
+      this.name(member);
+      this.value(member.field.type, options);
+    } else if (json.depth === 2 && member.name === 'resourceVersion') {
+      this.known(member, String(options.modRevision));
+    } else if (json.depth === 2 && member.name === 'managedFields' && options.dropsManagedFields) {
+      // They are printed to find damage.
+      const { length } = json.out;
+      this.member(member, count);
+      json.rewind(length, 2);
+    } else return false;
+    return true;
+  }
+
+  private member(member: Member, count: number): void {
+    const { field, absent } = member;
+    if (field === undefined || count === 0) {
+      if (absent !== undefined) this.known(member, absent);
+    } else if (field.container === 'list' || field.container === 'map') {
+      this.name(member);
+      if (field.container === 'list') this.list(field, count);
+      else this.map(field, count);
+    } else if (typeof field.type !== 'string' || (this.isCopied(field) && this.hasBytes())) {
+      this.name(member);
+      this.value(field.type);
+    } else {
+      const value = readScalar(this.reader, field.type);
+      if (!isOmitted(field, value)) this.known(member, value);
+    }
+  }
+
+  private isCopied({ type, container }: Field): boolean {
+    return type === 'string' || (type === 'fieldsv1' && container === 'pointer');
+  }
+
+  private hasBytes(): boolean {
+    return ((this.bytes[this.reader.at] ?? 0) & 0x7f) !== 0;
+  }
+
+  private name({ quoted }: Member): void {
+    this.json.next();
+    this.json.out.addWords(quoted);
+    this.json.colon();
+  }
+
+  private known(member: Member, value: JsonValue): void {
+    this.name(member);
+    this.json.value(value, 'kubectl');
+  }
+
+  private list({ type }: Field, count: number): void {
+    this.json.open(OPEN_LIST);
+    for (let i = 0; i < count; i++) {
+      if (i > 0) this.reader.tag();
+      this.json.next();
+      this.value(type);
+    }
+    this.json.close(OPEN_LIST);
+  }
+
+  private map({ type }: Field, count: number): void {
+    const { json, reader } = this;
+    json.open(OPEN_OBJECT);
+    for (let i = 0, previous = ''; i < count; i++) {
+      if (i > 0) reader.tag();
+      const outer = reader.enter();
+      this.expectTag(1, WireType.bytes);
+      const end = reader.extent();
+      const key = reader.textAt(reader.at, end);
+      json.next();
+      if (key <= previous || key === UNDECODED) throw unusual();
+      if (!json.out.addQuotedBytes(this.bytes, reader.at, end)) throw unusual();
+      json.colon();
+      reader.at = end;
+      this.expectTag(2, valueWireType(type));
+      this.value(type);
+      if (reader.at !== reader.end) throw unusual();
+      reader.leave(outer);
+      previous = key;
+    }
+    json.close(OPEN_OBJECT);
+  }
+
+  private expectTag(field: number, wireType: number): void {
+    this.reader.tag();
+    if (this.reader.field !== field || this.reader.wireType !== wireType) throw unusual();
+  }
+
+  /** Prints the value at the reader, and moves past it. */
+  private value(type: Field['type'], options?: PrintOptions): void {
+    const { reader } = this;
+    if (typeof type !== 'string') {
+      const shape = shapeOf(type);
+      const outer = reader.enter();
+      this.message(this.planned(shape, shape), options);
+      reader.leave(outer);
+      return;
+    }
+    const { at } = reader;
+    if (type === 'string' ? this.copyText() : type === 'fieldsv1' && this.copyFieldSet()) return;
+    reader.at = at;
+    this.json.value(readScalar(reader, type), 'kubectl');
+  }
+
+  private copyText(): boolean {
+    const end = this.reader.extent();
+    const start = this.reader.at;
+    this.reader.at = end;
+    return this.json.out.addQuotedBytes(this.bytes, start, end);
+  }
+
+  private copyFieldSet(): boolean {
+    const raw = this.reader.message();
+    if (!raw.next('FieldsV1') || raw.field !== 1 || raw.wireType !== WireType.bytes) return false;
+    return raw.extent() === raw.end && writeFieldSet(this.json, this.view, raw.at, raw.end);
+  }
+}
+
+const unusual = (): DecodeError => new DecodeError('API servers do not write this');
