@@ -1,6 +1,7 @@
 // Bundles what ships.
+import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { build, context, transform } from 'esbuild';
 import { thirdPartyNotices } from './generate/notices.mjs';
 import { slimClientNode } from './server/sources/apiServer/client/clientNodePlugin.mjs';
@@ -38,6 +39,7 @@ const split = {
   splitting: true,
   sourcemap: !production && 'inline',
   write: false,
+  metafile: true,
   plugins: [
     ownStreamDecoder,
     decodedDescriptors,
@@ -46,7 +48,27 @@ const split = {
   ],
 };
 
-async function writeCommonJs({ outputFiles = [] }) {
+/** esbuild puts each export behind two getters, which makes calls from part to part slow. */
+const PLAIN_EXPORTS = 'module.exports={...module.exports};';
+
+/** The shared parts whose exports can be copied: none is a `let`, or set late by a `require`. */
+function partsWithFixedExports({ inputs = {}, outputs = {} } = {}) {
+  const imports = Object.values(inputs).flatMap((input) => input.imports);
+  const required = new Set(
+    imports.filter(({ kind }) => kind === 'require-call').map(({ path }) => path),
+  );
+  const mayChange = (path) =>
+    inputs[path].format === 'esm' &&
+    (required.has(path) || !existsSync(path) || /^export let /m.test(readFileSync(path, 'utf8')));
+  const parts = Object.entries(outputs).filter(
+    ([path, part]) =>
+      basename(path).startsWith('chunk-') && !Object.keys(part.inputs).some(mayChange),
+  );
+  return new Set(parts.map(([path]) => resolve(path)));
+}
+
+async function writeCommonJs({ outputFiles = [], metafile }) {
+  const fixed = partsWithFixedExports(metafile);
   await Promise.all(
     outputFiles.map(async ({ path, text }) => {
       await mkdir(dirname(path), { recursive: true });
@@ -57,6 +79,7 @@ async function writeCommonJs({ outputFiles = [] }) {
         minify: production,
         sourcemap: !production && 'external',
         supported: { 'dynamic-import': false },
+        footer: fixed.has(path) ? PLAIN_EXPORTS : '',
       });
       if (production) return writeFile(path, code);
       await writeFile(`${path}.map`, map);
