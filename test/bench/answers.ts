@@ -52,13 +52,14 @@ async function digestList(
 
 export type Output = 'name' | 'json' | 'yaml';
 
-/** JSON is cut before each line that opens an item or closes `items`, and YAML before each line without indent. */
+/** JSON is cut at each line that closes an item, and YAML before each line without indent. */
 export const digests: Readonly<Record<Output, (file: string) => Promise<string>>> = {
   name: (file) => digestList(file, /\n/, (line) => (line === '' ? undefined : line)),
   json: (file) =>
-    digestList(file, /,?\n(?= {4}\{| {2}\])/, (piece) =>
-      piece.startsWith('    {') ? canonical(JSON.parse(piece)) : undefined,
-    ),
+    digestList(file, /\n {4}\},?\n/, (piece) => {
+      const start = piece.indexOf('    {\n');
+      return start < 0 ? undefined : canonical(JSON.parse(`${piece.slice(start)}}`));
+    }),
   yaml: (file) =>
     digestList(file, /\n(?=\S)/, (piece) =>
       piece.startsWith('- ') ? canonical(parse(`${piece}\n`)) : undefined,

@@ -37,17 +37,12 @@ const addUpRows = fromJson((json) => {
   return auditCounts(sum(rows), sum(rows.filter(({ verb }) => WRITES.has(verb))));
 });
 
-/** Both count the requests of each user agent, verb and resource. */
+/** Counts the requests of each user agent, verb and resource. */
 const duckdbCount = (file: string): string => `
   SELECT userAgent, verb, objectRef.resource, count(*) AS requests
   FROM read_ndjson('${file.replaceAll("'", "''")}', columns = {
     stage: 'VARCHAR', userAgent: 'VARCHAR', verb: 'VARCHAR', objectRef: 'STRUCT(resource VARCHAR)'})
   WHERE stage = 'ResponseComplete' GROUP BY ALL ORDER BY requests DESC`;
-
-const JQ_COUNT = `
-  reduce (inputs | select(.stage == "ResponseComplete")) as $event
-    ({}; .["\\($event.verb) \\($event.objectRef.resource) \\($event.userAgent)"] += 1)
-  | to_entries | map({verb: (.key | split(" ")[0]), requests: .value})`;
 
 export function* audit(scale: number, dir: string): Generator<Case> {
   const file = join(dir, 'audit.log');
@@ -62,7 +57,6 @@ export function* audit(scale: number, dir: string): Generator<Case> {
     floor: { name: 'grep -c', command: ['grep', '-c', '"verb":"list"', file] },
     peers: [
       { name: 'DuckDB', command: [duckdb(), '-json', '-c', duckdbCount(file)], answer: addUpRows },
-      { name: 'jq', command: ['jq', '-n', JQ_COUNT, file], answer: addUpRows },
     ],
   };
 }

@@ -144,7 +144,7 @@ export function snapshots(scale: number, dir: string): AsyncGenerator<Case> {
 
 export async function* context(scale: number): AsyncGenerator<Case> {
   const certificates = makeCertificates();
-  const pods = Math.ceil(10_000 * scale);
+  const pods = Math.ceil(5000 * scale);
   async function* cases({ url }: RunningEtcd): AsyncGenerator<Case> {
     const binary = kubernetes('kube-apiserver');
     const server = await startApiServer({ binary, etcdUrl: url, certificates });
