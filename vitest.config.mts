@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, join, sep } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import type { TestProjectInlineConfiguration } from 'vitest/config';
 import { cacheDir } from './test/etcd/binaries.mjs';
@@ -32,13 +32,38 @@ function unitTestsWith(text: string): string[] {
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.test.ts') && !file.endsWith('.linux.test.ts'))
     .filter((file) => readFileSync(join(folder, file), 'utf8').includes(text))
-    .map((file) => join('test/unit', file));
+    .map((file) => `test/unit/${file.replaceAll(sep, '/')}`);
 }
 
 /** Unit tests that need named pipes, devices, `/proc`, `sh` or file modes. `npm test` leaves them out. */
 const linux = 'test/unit/**/*.linux.test.ts';
 const mocking = unitTestsWith('vi.mock(');
-const sized = unitTestsWith('support/testSize');
+
+/** `npm test` leaves these to the `large` stage. Keep a quick test of each area out of this list. */
+const slow = [
+  'test/unit/cli/demo.test.ts',
+  'test/unit/cli/explainSummary.test.ts',
+  'test/unit/common/unpackLimit.test.ts',
+  'test/unit/diagnosisProperties.test.ts',
+  'test/unit/kube/decode/prefilterFields.test.ts',
+  'test/unit/language/forms.test.ts',
+  'test/unit/language/manifest/hostile.test.ts',
+  'test/unit/language/manifest/manifestFile.test.ts',
+  'test/unit/language/query/hostile.test.ts',
+  'test/unit/linearReaders.test.ts',
+  'test/unit/lsp/labelIndexes/fairSample.test.ts',
+  'test/unit/lsp/labelIndexes/sample.test.ts',
+  'test/unit/reports/audit/serverCauses.test.ts',
+  'test/unit/reports/explain/served.test.ts',
+  'test/unit/reports/usage/causes.test.ts',
+  'test/unit/setup.test.ts',
+  'test/unit/sources/usage/sampling.test.ts',
+  'test/vectors/language.test.ts',
+];
+const leftOut = process.env['TEST_SIZE'] === 'quick' ? slow : [];
+
+/** The slow files, and those that have a small input in `npm test` and a large one in the `large` stage. */
+const large = [...slow, ...unitTestsWith('support/testSize'), 'test/vectors/embedded.test.ts'];
 
 /** A mocked module stays mocked as long as its process lives. */
 const isolated: Options = { isolate: true };
@@ -62,21 +87,18 @@ export default defineConfig({
     // Compiles a source again only when it has changed since the last run in this folder, once for all projects.
     experimental: { fsModuleCache: true, fsModuleCachePath: moduleCache },
     projects: [
-      project('unit', ['test/unit/**/*.test.ts'], 60, { exclude: [...mocking, linux] }),
-      project('mocked', mocking, 60, isolated),
+      project('unit', ['test/unit/**/*.test.ts'], 60, { exclude: [...mocking, linux, ...leftOut] }),
+      project('mocked', mocking, 60, { ...isolated, exclude: leftOut }),
       project('linux', [linux], 60, isolated),
-      // What these do with a small input in `npm test`, they do here with a large one.
-      project('large', [...sized, 'test/vectors/{embedded,language}.test.ts'], 160, {
-        exclude: mocking,
-      }),
+      project('large', large, 160, { exclude: mocking }),
       project(
         'large-mocked',
-        sized.filter((file) => mocking.includes(file)),
+        large.filter((file) => mocking.includes(file)),
         160,
         isolated,
       ),
       project('page', ['test/webview/pure/**/*.test.ts'], 60),
-      project('vectors', ['test/vectors/**/*.test.ts'], 160),
+      project('vectors', ['test/vectors/**/*.test.ts'], 160, { exclude: leftOut }),
       project('smoke', ['test/smoke/**/*.test.ts'], 60, programs),
       project('compat', ['test/compat/**/*.test.ts'], 60, { ...programs, ...isolated }),
       project('install', ['test/install/install.test.ts'], 300),
