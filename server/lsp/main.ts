@@ -29,6 +29,8 @@ function onUncaughtError(error: unknown): void {
 
 // The client is gone, so exit silently.
 process.stdout.on('error', () => process.exit(0));
+// The library only checks the client's process ID, which a client that has ended may still have.
+process.on('disconnect', () => process.exit(0));
 process.on('uncaughtException', onUncaughtError);
 process.on('unhandledRejection', onUncaughtError);
 

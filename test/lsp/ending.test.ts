@@ -1,10 +1,18 @@
+import { fork } from 'node:child_process';
 import { join } from 'node:path';
-import { CancellationTokenSource, ErrorCodes } from 'vscode-jsonrpc/node';
+import {
+  CancellationTokenSource,
+  createMessageConnection,
+  ErrorCodes,
+  IPCMessageReader,
+  IPCMessageWriter,
+} from 'vscode-jsonrpc/node';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd';
 import { seedCluster } from '../../server/sources/demo/seed';
 import type { LspRequest } from '../../server/protocol/lsp';
 import { childrenOf, hasEnded } from '../support/processes';
+import { programs } from '../support/programs';
 import { waitFor } from '../support/waitFor';
 import { deadEndpoint } from '../unit/etcd/fakeEtcd';
 import {
@@ -72,6 +80,20 @@ describe('the process', () => {
       expect(client.stderr()).toBe('');
     },
   );
+
+  it('exits when its IPC channel closes but the client process remains, and stops the demo', async () => {
+    const args = ['--node-ipc', `--clientProcessId=${process.pid}`];
+    const child = fork(programs.languageServer, args, { execArgv: [] });
+    server.after(() => child.kill('SIGKILL'));
+    const rpc = createMessageConnection(new IPCMessageReader(child), new IPCMessageWriter(child));
+    rpc.listen();
+    await rpc.sendRequest('initialize', { processId: null, rootUri: null, capabilities: {} });
+    await rpc.sendRequest('etcdList/connectDemo', { pods: 10 });
+    const demo = await waitFor(() => childrenOf(child.pid!)[0], { what: 'the demo' });
+    child.disconnect();
+    await waitFor(() => hasEnded(child.pid!), { what: 'the end of the language server' });
+    await waitFor(() => hasEnded(demo), { what: 'the end of the demo' });
+  });
 
   it.each(['pages', 'stream'] as const)(
     'exits cleanly during a list that reads %s',
@@ -235,7 +257,7 @@ describe('cancelling a probe', () => {
     waitFor(() => etcd.calls.slice(from).find(({ method }) => method.endsWith('/RangeStream')));
 
   it('cancels the etcd call and keeps the previous status', async () => {
-    const { etcd, stall, heal } = await stalling();
+    const { etcd, stall, heal } = await stalling(/RangeStream$/);
     const client = await server.start();
     const before = await connectTo(client, etcd.endpoint);
     expect(before).toMatchObject({ rangeStream: { answer: 'supported' }, probing: false });
@@ -255,7 +277,7 @@ describe('cancelling a probe', () => {
   });
 
   it('reports a closed connection after a disconnect', async () => {
-    const { etcd, stall } = await stalling();
+    const { etcd, stall } = await stalling(/RangeStream$/);
     const client = await server.start();
     await connectTo(client, etcd.endpoint);
     stall();
