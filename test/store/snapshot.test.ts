@@ -7,9 +7,9 @@ import { prefixEnd, utf8 } from '../../server/common/bytes';
 import { systemClock } from '../../server/common/clock';
 import { connect } from '../../server/etcd/connect';
 import type { EtcdReader, RangeRequest } from '../../server/etcd/interfaces';
+import type { KeyValue } from '../../server/etcd/rpc/messages';
 import { openSnapshot } from '../../server/sources/snapshot/openSnapshot';
 import { allEtcdVersions, etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
-import { plainKeyValue } from '../support/plainKeyValue';
 import { saveSnapshot } from '../support/saveSnapshot';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcd-list-snapshot-'));
@@ -18,6 +18,13 @@ const { signal } = new AbortController();
 const nameOf = (i: number) => `/registry/pods/ns-${i % 7}/pod-${i}`;
 /** Some values are larger than a database page. */
 const valueOf = (i: number) => new Uint8Array(i % 50 === 0 ? 30_000 : i % 300).fill(i);
+
+/** `toEqual` compares text much faster than bytes. */
+function asText(kv: KeyValue) {
+  const [key, value] = [kv.key, kv.value].map((bytes) => Buffer.from(bytes).toString('latin1'));
+  const { createRevision, modRevision, version, lease } = kv;
+  return { key, value, createRevision, modRevision, version, lease };
+}
 
 /** Writes, replaces and deletes, so that the file has old revisions and free pages. */
 async function fill({ writer }: RunningEtcd): Promise<void> {
@@ -61,7 +68,7 @@ describe.each(allEtcdVersions)('a snapshot of etcd %s', (version) => {
 
     const answer = async (reader: EtcdReader, request: RangeRequest) => {
       const { kvs, count, more, revision } = await reader.range(request);
-      return { kvs: kvs.map(plainKeyValue), count, more, revision };
+      return { kvs: kvs.map(asText), count, more, revision };
     };
 
     it('answers every read as the live etcd does', async () => {
