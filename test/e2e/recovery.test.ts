@@ -75,8 +75,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     const running = () => programs.map((program) => code.server.processes(program).length);
     expect(running()).toEqual([1, 1]);
     await code.page.goto('about:blank');
-    await until('the end of the language server and of the demo etcd', () =>
-      running().every((count) => count === 0),
-    );
+    await code.server.untilWindowEnded();
+    expect(running()).toEqual([0, 0]);
   });
 });

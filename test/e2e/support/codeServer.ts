@@ -57,7 +57,8 @@ export interface CodeServerAddress {
 
 const root = resolve(import.meta.dirname, '../../..');
 const outOf = (version: VSCodeVersion): string => join(root, 'build/e2e', version);
-const ourPrograms = ['/dist/server/main.js', '/dist/demo/main.js'];
+/** Each starts the next. */
+const windowPrograms = ['--type=extensionHost', '/dist/server/main.js', '/dist/demo/main.js'];
 
 /**
  * Turns off chat, welcome pages, update checks and telemetry. Without the GPU, the terminal renders
@@ -195,11 +196,15 @@ export class CodeServer {
     return { url, path, outDir, isTrusted: trusted };
   }
 
+  /** Waits for each process of a closed window in turn, so that a timeout names the one at fault. */
+  async untilWindowEnded(): Promise<void> {
+    for (const program of windowPrograms)
+      await until(`the end of ${program}`, () => this.processes(program).length === 0);
+  }
+
   /** Keeps the logs of a window that is closed, and removes its folder. */
   async removeFolder({ path, outDir }: Folder): Promise<void> {
-    await until('the end of our processes of a closed window', () =>
-      ourPrograms.every((program) => this.processes(program).length === 0),
-    );
+    await this.untilWindowEnded();
     const logs = join(this.data, 'logs');
     cpSync(logs, join(outDir, 'logs'), { recursive: true });
     for (const run of readdirSync(logs))

@@ -1,4 +1,5 @@
 import { delimiter, join } from 'node:path';
+import { patienceMs } from './waiting';
 
 /** Variables of the test runner that would affect VS Code or its child processes. */
 const outer =
@@ -17,6 +18,9 @@ export function codeServerEnvironment(home: string): NodeJS.ProcessEnv {
     EXTENSIONS_GALLERY: '{"serviceUrl":""}',
     XDG_DATA_HOME: join(home, 'share'),
     XDG_CONFIG_HOME: join(home, 'config'),
+    // A page that closes says so in a last message, which may get lost. VS Code then keeps the
+    // extension host, and so our processes, for this many seconds. The default is three hours.
+    CODE_SERVER_RECONNECTION_GRACE_TIME: String(patienceMs / 2 / 1000),
     SHELL: '/bin/bash',
   };
 }
