@@ -4,7 +4,7 @@ import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { ListPanel } from './support/panel';
 import { clearNotifications } from './support/parts';
 import type { Workbench } from './support/workbench';
-import { until } from './support/waiting';
+import { retry, until } from './support/waiting';
 
 /** The text of the tab, on one line. */
 async function explanationText(panel: ListPanel): Promise<string> {
@@ -87,7 +87,11 @@ describeVSCode([newestVSCode], options, (workbench) => {
     ]);
     expect(held[1]).toMatch(/^Requests \| \d+ to \d+ \| 7 /);
     expect(held[2]).toMatch(/^Keys \| [\d,]+ to [\d,]+ \| 12,700 /);
-    await panel.region('Estimate and actual cost').scrollIntoViewIfNeeded();
+    // The table may be drawn again meanwhile.
+    await retry('the table in view', async (brief) => {
+      await panel.region('Estimate and actual cost').scrollIntoViewIfNeeded(brief);
+      return true;
+    });
     await code.screenshot('held');
   });
 
