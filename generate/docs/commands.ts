@@ -6,7 +6,11 @@ import { commandPath } from '../../server/cli/args/parserErrors';
 
 const program = buildProgram({ env: {}, version: '', width: 100 }, [], () => undefined);
 
-const get = program.commands.find((command) => command.name() === 'get');
+/** These have no notes of their own, and share one part of the page. */
+const OTHERS: ReadonlySet<string> = new Set(['probe', 'doctor', 'resources', 'demo', 'completion']);
+
+/** The page describes their flags in full. Other commands refer to them. */
+const MAIN = program.commands.filter((command) => ['get', 'explain'].includes(command.name()));
 
 const leaves = (command: Command): readonly Command[] =>
   command.commands.length === 0 ? [command] : command.commands.flatMap(leaves);
@@ -38,22 +42,32 @@ function usageOf(command: Command): string {
   const usage = command.usage().replace('[options]', `[options]${context}${connection}`);
   const words = command.registeredArguments.filter(({ description }) => description !== '');
   const own = flagsOf(command).filter((option) => !isConnection(option) && !isContext(option));
-  const isLikeGet = (option: Option): boolean =>
-    command !== get && get?.options.some((each) => itemOf(each) === itemOf(option)) === true;
-  const shared = own.filter(isLikeGet).map(({ long }) => `\`${long ?? ''}\``);
+  const describedIn = (option: Option): Command | undefined =>
+    MAIN.find(({ options }) => options.some((each) => itemOf(each) === itemOf(option)));
+  const shared = MAIN.filter((main) => main !== command).flatMap((main) => {
+    const flags = own.filter((option) => describedIn(option) === main);
+    const names = flags.map(({ long }) => `\`${long ?? ''}\``).join(', ');
+    return flags.length > 0 ? [`- As in [\`${main.name()}\`](#${main.name()}): ${names}`] : [];
+  });
   return [
     `\`${nameOf(command)} ${usage}\`: ${command.description()}.\n`,
     ...words.map((word) => `- \`${word.name()}\`: ${word.description}`),
-    ...own.filter((option) => !isLikeGet(option)).map(itemOf),
-    ...(shared.length > 0 ? [`- As in [\`get\`](#get): ${shared.join(', ')}`] : []),
+    ...own.filter((option) => (describedIn(option) ?? command) === command).map(itemOf),
+    ...shared,
   ].join('\n');
 }
+
+const partOf = (group: readonly Command[]) => (): string =>
+  group.flatMap(leaves).map(usageOf).join('\n\n');
+
+const isOther = (command: Command): boolean => OTHERS.has(command.name());
 
 /** One part for each command with its subcommands, and one for the connection flags. */
 export const commands: Readonly<Record<string, () => string>> = {
   ...Object.fromEntries(
-    program.commands.map((each) => [each.name(), () => leaves(each).map(usageOf).join('\n\n')]),
+    program.commands.filter((each) => !isOther(each)).map((each) => [each.name(), partOf([each])]),
   ),
+  otherCommands: partOf(program.commands.filter(isOther)),
   connection: () => {
     const flags = leaves(program).flatMap((command) => flagsOf(command).filter(isConnection));
     return [...new Set(flags.map(itemOf))].join('\n');

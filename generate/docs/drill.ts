@@ -7,7 +7,15 @@ import { predict } from '../../test/drill/predict';
 import { recordedMeasurements } from '../../test/drill/recording';
 import { table, type Row } from './markdown';
 
-const HEAD = ['client', 'keys', 'scanned', 'bytes from etcd', 'bytes to client', 'seats'];
+const HEAD = [
+  'client',
+  'release',
+  'keys',
+  'scanned',
+  'bytes from etcd',
+  'bytes to client',
+  'seats',
+];
 
 function row(release: string, measurement: Measurement): Row {
   const [predicted, real] = [predict(release, measurement), measurement.figures];
@@ -17,10 +25,11 @@ function row(release: string, measurement: Measurement): Row {
     [...new Set(texts(name, text))].join(' / ');
   const keys = cell('keys', thousands);
   if (predicted === 'refused' && real === 'refused') {
-    return [titleOf(measurement), keys, '', '', '', ''];
+    return [titleOf(measurement), release, keys, '', '', '', ''];
   }
   return [
     titleOf(measurement),
+    release,
     countsKeys(measurement) ? keys : `${texts('keys', thousands)[0]} / –`,
     cell('scanned', thousands),
     cell('etcdBytes', bytesText),
@@ -29,10 +38,12 @@ function row(release: string, measurement: Measurement): Row {
   ];
 }
 
-export function drillTables(): string {
-  const tables = controlPlaneReleases.map((release) => {
-    const rows = recordedMeasurements(release).map((measurement) => row(release, measurement));
-    return `### Kubernetes ${release}\n\n${table(HEAD, rows, 1)}`;
-  });
-  return tables.join('\n\n');
+/** The releases of one client are next to each other. */
+export function drillTable(): string {
+  const rows = controlPlaneReleases.flatMap((release) =>
+    recordedMeasurements(release).map((measurement) => row(release, measurement)),
+  );
+  const titles = rows.map(([title]) => title);
+  const byClient = rows.toSorted(([a], [b]) => titles.indexOf(a) - titles.indexOf(b));
+  return table(HEAD, byClient, 2);
 }

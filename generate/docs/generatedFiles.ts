@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { format, resolveConfig } from 'prettier';
-import { drillTables } from './drill';
+import { drillTable } from './drill';
 import { commands } from './commands';
 import { getFlags } from './getFlags';
 import { importRules } from './importRules';
@@ -30,8 +30,8 @@ const PAGES: Readonly<Record<string, Readonly<Record<string, () => string>>>> = 
     usageCauses,
   },
   'docs/settings.md': { settings, connectionFields, diagnostics },
-  'docs/explain.md': { decisions, gates, releases },
-  'docs/bench.md': { drill: drillTables },
+  'docs/rules.md': { decisions, gates, releases },
+  'docs/bench.md': { drill: drillTable },
   'ARCHITECTURE.md': { importRules },
 };
 

@@ -1,4 +1,6 @@
 /** What docs/limits.md says of the inputs and of what the commands read, from the code's constants. */
+import { MAX_ROUNDS } from '../../server/cli/args/compare';
+import { MAX_PODS } from '../../server/cli/args/demo';
 import { MAX_TEXT_BYTES } from '../../server/cli/readText';
 import { MAX_FILE_BYTES } from '../../server/common/smallFile';
 import { FREE_BYTES, MAX_RATIO } from '../../server/common/unpackLimit';
@@ -47,9 +49,10 @@ const OF_INPUTS: readonly Row[] = [
   ['packed snapshot, once unpacked', `${MAX_UNPACKED_BYTES / 1e9} GB`],
   ['log: gzip, tar and zip inside each other', `${log.MAX_ARCHIVE_DEPTH} layers`],
   ['log: zip file in a pipe or another archive', binarySize(log.MAX_HELD_ZIP_BYTES)],
+  ['log: CSV row', binarySize(log.MAX_TEXT_LENGTH)],
   [
-    'log: CSV row, or event inside a JSON string',
-    `${binarySize(log.MAX_TEXT_LENGTH)}; the start of the event is still read`,
+    'log: event inside a JSON string',
+    `${binarySize(log.MAX_TEXT_LENGTH)}; its start is still read`,
   ],
   ['log: JSON around an event', `${log.MAX_DEPTH} levels`],
   [
@@ -71,6 +74,8 @@ const OF_COMMANDS: readonly Row[] = [
     'definitions read to find a short name',
     `${MAX_DEFINITIONS_MIB} MiB; ${binarySize(MAX_SHORT_NAME_BYTES)} for a built-in one`,
   ],
+  ['`compare`', `${MAX_ROUNDS} rounds`],
+  ['`demo`', `${count(MAX_PODS)} Pods`],
   ['`resources`', `${count(MAX_PREFIXES)} prefixes`],
   ['`audit`', `${count(MAX_GROUPS)} rows, each with ${count(MAX_NAMESPACES)} namespaces`],
   ['namespaces that `audit` counts on etcd', `the ${MAX_COUNTED_NAMESPACES} most listed`],

@@ -43,104 +43,63 @@ const OF_FILES: readonly Row[] = [
   [
     'YAML document',
     `${count(MANIFEST_LIMITS.document)} characters, ${count(MAX_LEXEMES)} tokens, about ${MAX_YAML_DEPTH} levels`,
-    'skips the document',
   ],
-  ['YAML file', `${count(MANIFEST_LIMITS.file)} characters (see below)`, 'skips the rest'],
-  [
-    'aliases in a document',
-    `${count(MAX_ALIASED_VALUES)} values, merges ${MAX_MERGE_DEPTH} deep`,
-    'skips the rest of the document',
-  ],
-  ['selector text in YAML', `${count(MAX_SELECTOR_LENGTH)} characters`, 'skips the selector'],
-  [
-    'requirements of a selector',
-    count(MAX_REQUIREMENTS),
-    'does not check the others for conflicts',
-  ],
+  ['YAML file', `${count(MANIFEST_LIMITS.file)} characters (see below)`],
+  ['aliases in a document', `${count(MAX_ALIASED_VALUES)} values, merges ${MAX_MERGE_DEPTH} deep`],
+  ['selector text in YAML', `${count(MAX_SELECTOR_LENGTH)} characters`],
+  ['requirements of a selector checked for conflicts', count(MAX_REQUIREMENTS)],
   [
     'shell script in YAML',
     `${count(MAX_SCRIPT_LENGTH)} characters, substitutions ${MAX_SCRIPT_DEPTH} deep`,
-    'skips the script, or its deeper parts',
   ],
   [
     'index of a folder or workspace',
     `${count(MAX_INDEX_SIZE)} labels and selector values; an object counts as 3`,
-    'does not compare the other files',
   ],
-  [
-    'labels compared with the selectors of a file',
-    count(MAX_LABELS_COMPARED),
-    'does not compare the other selectors',
-  ],
-  ['folders searched for kustomizations', `the nearest ${count(MAX_FOLDERS)}`, 'skips the others'],
+  ['labels compared with the selectors of a file', count(MAX_LABELS_COMPARED)],
+  ['folders searched for kustomizations', `the nearest ${count(MAX_FOLDERS)}`],
   [
     'overlaps of a PodDisruptionBudget',
     `the nearest ${MAX_WORKLOADS} workloads, and ${MAX_BUDGETS} budgets of each`,
-    'does not compare the others',
   ],
   [
     'diagnostics',
     `${count(MANIFEST_LIMITS.diagnosticsPerFile)} in a YAML file, ${count(MANIFEST_LIMITS.diagnosticsPerDocument)} of each severity in a document, ${count(MAX_QUERY_DIAGNOSTICS)} in a query file`,
-    'counts the others',
   ],
   [
     'query file',
     `${binarySize(MAX_FILE_LENGTH)}, or ${binarySize(MAX_YAML_LENGTH)} as YAML; ${count(MAX_BLOCKS)} queries`,
-    'skips the file, or the other queries',
   ],
-  ['request in a query file', binarySize(MAX_REQUEST_LENGTH), 'skips the request'],
+  ['request in a query file', binarySize(MAX_REQUEST_LENGTH)],
 ];
 
 const OF_VS_CODE: readonly Row[] = [
   [
     'files read in a workspace',
     `${count(WORKSPACE_LIMITS.files)} of up to ${binarySize(WORKSPACE_LIMITS.fileBytes)}, with ${binarySize(WORKSPACE_LIMITS.bytes)} in all`,
-    'does not compare the others',
   ],
-  ['queries with actions above them', count(MAX_QUERIES), 'says so above the next one'],
-  [
-    'selectors with counts above them',
-    `${count(MAX_SELECTORS)} in a document`,
-    'says so above the next one',
-  ],
-  [
-    'selectors compared with stored labels',
-    `${count(MAX_COMPARED)} in a document`,
-    'reports where it stops',
-  ],
-  [
-    'selectors with hovers',
-    `${count(MANIFEST_LIMITS.selectorsPerFile)} in a file`,
-    'still checks the others',
-  ],
-  [
-    'quick fixes',
-    `selectors of ${count(MAX_REPAIRED_LENGTH)} characters`,
-    'reports the error without a fix',
-  ],
-  [
-    'diagnostics shown',
-    `${count(MAX_DIAGNOSTICS)} in a document, the most severe ones`,
-    'says at the top how many there are',
-  ],
+  ['queries with actions above them', count(MAX_QUERIES)],
+  ['selectors with counts above them', `${count(MAX_SELECTORS)} in a document`],
+  ['selectors compared with stored labels', `${count(MAX_COMPARED)} in a document`],
+  ['selectors with hovers', `${count(MANIFEST_LIMITS.selectorsPerFile)} in a file`],
+  ['quick fixes', `selectors of ${count(MAX_REPAIRED_LENGTH)} characters`],
+  ['diagnostics shown', `${count(MAX_DIAGNOSTICS)} in a document, the most severe ones`],
   [
     'one check of a document',
-    `${TIMEOUT_MS / 1000} seconds, ${MEMORY_MIB / 1024} GiB of memory`,
-    'skips the document until it changes',
+    `${TIMEOUT_MS / 1000} seconds, ${MEMORY_MIB / 1024} GiB of memory; it is then skipped until it changes`,
   ],
-  ['namespaces suggested', `the first ${count(MAX_NAMESPACES)}`, 'type the name'],
-  ['rows in a document of **Run query to the side**', count(MAX_ROWS), 'use **Run** to see all'],
-  ['watch caches at a time', count(MAX_CACHES), 'stop one first'],
-  ['runs in **History**', count(maxRuns), 'the oldest is removed'],
+  ['namespaces suggested', `the first ${count(MAX_NAMESPACES)}`],
+  ['rows in a document of **Run query to the side**', count(MAX_ROWS)],
+  ['watch caches at a time', count(MAX_CACHES)],
+  ['runs in **History**', count(maxRuns)],
   [
     'requests kept of a run',
-    `the first and last ${count(maxRequests / 2)}`,
-    'export the receipt after the run',
+    `the first and last ${count(maxRequests / 2)}; export the receipt to keep all`,
   ],
-  ['size of the history', binarySize(maxSize), 'older runs keep only their totals'],
+  ['size of the history', `${binarySize(maxSize)}; older runs then keep only their totals`],
 ];
 
-const HEAD = ['what', 'limit', 'beyond it'];
+const HEAD = ['what', 'limit'];
 
 export function editorLimits(): string {
   const pause = `A file is checked when you open it, and ${MIN_DELAY_MS} to ${MAX_DELAY_MS} ms after you stop typing.`;

@@ -1,4 +1,4 @@
-/** What docs/explain.md says of the Kubernetes versions, as `etcd-list explain` decides for each. */
+/** What docs/rules.md says of the Kubernetes versions, as `etcd-list explain` decides for each. */
 import { utf8 } from '../../server/common/bytes';
 import { defaultGates, gatesInVersion } from '../../server/store/cache/versions/gates';
 import {
@@ -23,9 +23,22 @@ import { gateMeaning } from './settings';
 
 type Cell = (version: KubernetesVersion) => string;
 
-const row = (title: string, cell: Cell): Row => [title, ...KUBERNETES_VERSIONS.map(cell)];
-const versionTable = (what: string, rows: readonly Row[]): string =>
-  table([what, ...KUBERNETES_VERSIONS], rows);
+const row = (title: string, cell: Cell): readonly [string, Cell] => [title, cell];
+
+/** Neighbouring versions that agree in every row share a column. */
+function versionTable(what: string, rows: readonly (readonly [string, Cell])[]): string {
+  const columns: { first: string; title: string; cells: Row }[] = [];
+  for (const version of KUBERNETES_VERSIONS) {
+    const cells = rows.map(([, cell]) => cell(version));
+    const last = columns.at(-1);
+    if (last?.cells.join() === cells.join()) last.title = `${last.first} to ${version}`;
+    else columns.push({ first: version, title: version, cells });
+  }
+  return table(
+    [what, ...columns.map(({ title }) => title)],
+    rows.map(([title], i) => [title, ...columns.map(({ cells }) => cells[i] ?? '')]),
+  );
+}
 
 function explained(text: string, facts: Partial<ServerFacts> = {}): Explanation {
   const request = openQueries({ uri: 'docs.etcdlist', text }, {}).queries()[0]?.request;
@@ -76,7 +89,7 @@ export function decisions(): string {
     row('… etcd has no progress requests', answers('list pods', ['does not support'])),
     row('… cache more than 3 s behind', answers('list pods', ['within 3 s'])),
     row('… cache not ready', answers('list pods', notReady)),
-    row('… `Retry-After` of this 429', retryAfter),
+    row('… `Retry-After` of this 429, in seconds', retryAfter),
     row('… cache not ready, with a limit', answers('list pods --limit=500', notReady)),
     row('next page', answers(`list pods --limit=500 --continue=${token}`)),
     row('`resourceVersion=0`', answers('list pods --resource-version=0')),

@@ -62,7 +62,7 @@ export const compareCommand: CommandSpec<typeof FLAGS> = {
 };
 
 /** More rounds would not improve the medians. */
-const MAX_ROUNDS = 100n;
+export const MAX_ROUNDS = 100n;
 
 const WHICH_LIMIT = 'use the page size of the client, such as 500';
 

@@ -5,6 +5,8 @@ import { parseCount } from '../quantities';
 import { readFlags, toggle, type CommandSpec, type Flag } from './flags';
 import { demoHelp } from './help';
 
+export const MAX_PODS = 1_000_000;
+
 interface Bounds {
   readonly defaultValue: string;
   readonly max: number;
@@ -27,7 +29,7 @@ function bounded(syntax: string, help: string, bounds: Bounds): Flag<string, num
 const FLAGS = {
   pods: bounded('--pods <n>', 'Number of pods', {
     defaultValue: '20000',
-    max: 1_000_000,
+    max: MAX_PODS,
     advice: 'give the number of pods, or 0 for none',
   }),
   seed: bounded('--seed <n>', 'Seed of the generated cluster', {
