@@ -1,6 +1,12 @@
-/** The screenshots in docs/images, taken on the demo cluster. */
+/**
+ * The screenshots in docs/images, under their names there. They show the demo cluster. The overview
+ * shows the context "staging" of the kubeconfig in PICTURES_KUBECONFIG, if that is set.
+ */
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
 import { it } from 'vitest';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
+import { treeRow } from './support/explorer';
 import { ListPanel } from './support/panel';
 import { connectByPalette, statusTooltip } from './support/parts';
 import { goodToken, token } from './support/tokens';
@@ -65,8 +71,10 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
   it('shows the hover of a continue token', async () => {
     const code = workbench();
     await code.openFile('pods.yaml');
-    await code.hoverOver(goodToken.slice(0, 30), /Inspect/);
-    await code.screenshot('hover');
+    // The hover that starts the language server sends only its line, so it lacks the kind.
+    await code.hoverOver(goodToken.slice(0, 30), /after Pod/);
+    const editor = await code.page.locator('.editor-instance').boundingBox();
+    await code.screenshot('hover', { ...editor!, width: 640, height: 138 });
     await code.palette('View: Close Editor');
   });
 
@@ -86,7 +94,8 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
   it('shows the status bar item with its tooltip', async () => {
     const code = workbench();
     await statusTooltip(code, /^etcd demo/, /RangeStream is supported/);
-    await code.screenshot('status');
+    const { x, y, height } = (await code.statusBarItem(/^etcd demo/).boundingBox())!;
+    await code.screenshot('status', { x: x - 100, y: y + height - 170, width: 460, height: 174 });
   });
 
   it('shows a query file with its lenses and the cost of the last run', async () => {
@@ -96,6 +105,11 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     await run.first().click();
     const receipt = code.page.locator('.codelens-decoration', { hasText: /keys → 100/ });
     await receipt.first().waitFor();
+    // The first run shares the CPU with the start of the panel.
+    const panel = await ListPanel.find(code);
+    await panel.untilEnded(() => run.first().click());
+    const [time] = /[\d,]+\sms/.exec(await panel.totals.locator('.sentence').innerText())!;
+    await receipt.filter({ hasText: time }).first().waitFor();
     await code.screenshot('query file');
   });
 
@@ -107,11 +121,11 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     await code.screenshot('panel');
     await panel.tab('Token').click();
     await panel.frame.getByText('Still valid on demo.').waitFor();
-    await code.screenshot('token of the run');
+    await code.screenshot('token');
     await panel.frame.getByText('Inspect another token').click();
     await panel.field('Continue token').fill(token({ rv: 84_213, start: '../secrets/' }));
     await panel.frame.getByText('Invalid: the start key').waitFor();
-    await code.screenshot('token');
+    await code.screenshot('invalid token');
   });
 
   it('shows the first list and Why? at three widths in three themes', async () => {
@@ -137,6 +151,7 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     await show('Explain', 600);
     await code.screenshot('chart', panel.region('Page sizes'));
     await show('Results', size.width - border);
+    code.server.changeSettings({ 'workbench.colorTheme': undefined });
   });
 
   it('shows a custom resource with its printer columns', async () => {
@@ -156,13 +171,37 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     await page.getByText('Counts and sizes are from demo').waitFor();
     await code.screenshot('audit');
   });
+});
+
+/** With fewer Pods, the history of one ConfigMap fills the demo's etcd. */
+const fewPods = { 'etcdList.demoPods': 2000 };
+const smallDemo = { name: 'pictures', settings: fewPods, newWindow: false } as const;
+
+describeVSCode([newestVSCode], smallDemo, (workbench) => {
+  it('shows what fills etcd', async () => {
+    const code = workbench();
+    await code.palette('etcd LIST: Show what fills etcd');
+    await code.choose(/^Demo cluster/);
+    const page = await code.panelFrame('What fills etcd: Demo cluster');
+    await page.getByRole('row', { name: /^route-operator-state/ }).waitFor();
+    await page.getByText('Reading objects…').waitFor({ state: 'hidden' });
+    await code.screenshot('usage');
+  });
 
   it('shows the overview', async () => {
     const code = workbench();
+    const kubeconfig = process.env['PICTURES_KUBECONFIG'];
+    if (kubeconfig) cpSync(kubeconfig, join(code.server.address.home, '.kube', 'config'));
+    const name = kubeconfig ? 'staging' : 'Demo cluster';
     await code.palette('View: Close All Editors');
-    await code.palette('etcd LIST: Show overview');
-    const page = await code.panelFrame('Overview: Demo cluster');
-    await page.getByRole('region', { name: 'Not seen' }).waitFor();
+    await code.palette('etcd LIST: Disconnect');
+    await code.palette('View: Show LIST Explorer');
+    await treeRow(code, new RegExp(`^${name}`))
+      .getByText(name)
+      .click();
+    const page = await code.panelFrame(`Overview: ${name}`);
+    await page.getByRole('button', { name: 'Again' }).waitFor();
+    await code.page.mouse.move(200, 400);
     await code.screenshot('overview');
   });
 });

@@ -8,6 +8,9 @@ import { retry, until } from './waiting';
 
 export type Theme = 'light' | 'dark' | 'high contrast' | 'high contrast light';
 
+/** A rectangle of the window, in pixels. */
+type Area = Readonly<Record<'x' | 'y' | 'width' | 'height', number>>;
+
 /** Each theme's name in settings, and the class that the workbench has while it is active. */
 const themes: Readonly<Record<Theme, { readonly name: string; readonly marker: string }>> = {
   light: { name: 'Visual Studio Light', marker: 'vs' },
@@ -258,14 +261,15 @@ export class Workbench {
   }
 
   /** Takes a screenshot if PICTURES=1. */
-  async screenshot(name: string, part?: Locator): Promise<void> {
+  async screenshot(name: string, part?: Locator | Area): Promise<void> {
     if (process.env['PICTURES'] === '1') await this.takeScreenshot(name, part);
   }
 
-  async takeScreenshot(name: string, part?: Locator): Promise<void> {
+  async takeScreenshot(name: string, part?: Locator | Area): Promise<void> {
     const dir = join(this.folder.outDir, 'screenshots');
     mkdirSync(dir, { recursive: true });
     const path = join(dir, `${name.replaceAll(/[^\w.-]+/g, '-')}.png`);
-    await (part ?? this.page).screenshot({ path });
+    if (part && 'width' in part) await this.page.screenshot({ path, clip: part });
+    else await (part ?? this.page).screenshot({ path });
   }
 }
