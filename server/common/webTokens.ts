@@ -39,6 +39,8 @@ export function hasWebToken(text: string): boolean {
 }
 
 export function replaceWebTokens(text: string, replace: (token: string) => string): string {
+  // A search is several times faster than a `replace` with a function that finds nothing.
+  if (text.search(CANDIDATE) < 0) return text;
   return text.replace(CANDIDATE, (found) => (isWebToken(found) ? replace(found) : found));
 }
 

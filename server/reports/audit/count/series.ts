@@ -52,6 +52,8 @@ type Counting = { -readonly [Name in keyof CountedRow]: CountedRow[Name] };
 export class Series {
   private counted: Counting[] = [];
   private bucketMs = 0;
+  /** No row begins later. */
+  private latest = 0;
 
   add({ bucketMs }: TimeSpan, row: CountedRow): void {
     this.widen(bucketMs);
@@ -99,8 +101,8 @@ export class Series {
   private merge(row: CountedRow): void {
     const { counted, bucketMs } = this;
     const start = row.first - (row.first % bucketMs);
-    // Logs are nearly in order, so the row is among the last ones.
-    for (let i = counted.length - 1; i >= 0; i--) {
+    // Logs are nearly in order, so the row is among the last ones, or begins a bucket.
+    for (let i = start > this.latest ? -1 : counted.length - 1; i >= 0; i--) {
       const known = counted[i] as Counting;
       if (known.first < start || known.first >= start + bucketMs) continue;
       if (known.status !== row.status || known.outcome !== row.outcome) continue;
@@ -112,6 +114,7 @@ export class Series {
       known.last = Math.max(known.last, row.last);
       return;
     }
+    this.latest = Math.max(this.latest, row.first);
     counted.push({ ...row });
   }
 }

@@ -16,7 +16,6 @@ import {
 import { MAX_NAMESPACES, type Row } from './row';
 import { RowTable, type Sender } from './rowTable';
 import { TimeSpan } from './series';
-import { ShapeCache } from './shapeCache';
 
 export interface TimeWindow {
   readonly since?: number | undefined;
@@ -45,7 +44,6 @@ export class Tally implements JoinedRequests {
   /** Requests by the user agent of the API server itself. */
   readonly serverAgents = new Map<string, number>();
   private readonly joiner = new StageJoiner(this);
-  private readonly shapes = new ShapeCache();
   private logEnd = 0;
   /** Requests without an answer from the last minute of the log. */
   private recent: LoggedRequest[] | undefined;
@@ -128,7 +126,7 @@ export class Tally implements JoinedRequests {
 
   /** `assumed` is the outcome of a request without an answer. */
   private count(request: LoggedRequest, assumed: Outcome | undefined): void {
-    const shaped = this.shapes.get(request);
+    const shaped = shapeOf(request);
     const shape =
       (request.counted?.selectors ?? 0) > 1 ? withAnyValues(shaped.shape) : shaped.shape;
     const isOpen = staysOpen(shape);

@@ -18,16 +18,22 @@ const PLAIN_URI = new RegExp(
 const APPENDED = /[?;#].*/s;
 const ORIGIN = /^\w+:\/\/[^/]*/;
 const NAMED_SECRET = /((?:token|key|secret|password)=)[^\s&;,)]+/gi;
+const SECRET_NAME = /(?:token|key|secret|password)(?:=|%3D)/i;
 /** Client libraries escape what is appended to a name or a value, and `objectRef` unescapes it. */
-const ESCAPED_SECRET =
-  /((?:[?;#]|%(?:3F|3B|23|26))(?:amp%3B)?[\w-]{0,30}(?:token|key|secret|password)(?:=|%3D))[^&?]+/gi;
+const ESCAPED_SECRET = new RegExp(
+  String.raw`((?:[?;#]|%(?:3F|3B|23|26))(?:amp%3B)?[\w-]{0,30}${SECRET_NAME.source})[^&?]+`,
+  'gi',
+);
 
 const MASK = '***';
 const MAX_CACHED_NAMES = 5000;
 const MAX_CACHED_LENGTH = 500;
 
 export class RequestCleaner {
-  /** Users and user agents repeat, and masking one takes longer than reading its event. */
+  /**
+   * Users and user agents repeat, and masking one takes longer than reading its event. The kept text
+   * is also passed on, since a map finds it faster than a new slice of the log.
+   */
   private readonly names = new Map<string, string>();
 
   clean(request: LoggedRequest): LoggedRequest {
@@ -47,28 +53,29 @@ export class RequestCleaner {
       const counted = { ...request.counted, target: maskUriPart(request.counted.target) };
       return { ...request, uri, agent, user, impersonator, counted };
     }
-    const isSame = uri === request.uri && agent === request.agent && user === request.user;
-    if (isSame && objectRef === request.objectRef && impersonator === request.impersonator)
-      return request;
     return { ...request, uri, agent, user, impersonator, objectRef };
   }
 
   private maskName(name: string): string {
     const known = this.names.get(name);
-    if (known !== undefined) return known === '' ? name : known;
+    if (known !== undefined) return known;
     // A slice would keep the whole piece of the log in memory.
     const copy = structuredClone(name);
     const masked = maskSecrets(maskTokens(copy)).replace(NAMED_SECRET, `$1${MASK}`);
     if (this.names.size >= MAX_CACHED_NAMES) this.names.clear();
-    // An empty text means "unchanged", which saves comparing the two.
-    if (copy.length <= MAX_CACHED_LENGTH) this.names.set(copy, masked === copy ? '' : masked);
+    if (copy.length <= MAX_CACHED_LENGTH) this.names.set(copy, masked);
     return masked;
   }
 }
 
 const maskTokens = (text: string): string => replaceWebTokens(text, mask);
-const maskUriPart = (text: string): string => maskTokens(text).replace(ESCAPED_SECRET, `$1${MASK}`);
 const mask = (): string => MASK;
+
+function maskUriPart(text: string): string {
+  const masked = maskTokens(text);
+  // Ruling out the name is several times faster than the replacement.
+  return SECRET_NAME.test(masked) ? masked.replace(ESCAPED_SECRET, `$1${MASK}`) : masked;
+}
 
 function keepOptions(uri: string): string {
   const path = uri.replace(APPENDED, '').replace(ORIGIN, '');

@@ -2,13 +2,13 @@
  * Finds the requests in text that arrives in pieces. A line is JSON, a line of the server's log, or
  * any text with JSON in it, which may go on over many lines.
  */
-import { createScanner, type JSONScanner } from 'jsonc-parser';
 import type { FileTally } from './fileTally';
 import { fromEtcdLine } from './forms/etcdLines';
 import { fromEventLine } from './forms/eventLine';
 import { parseJson } from './forms/fields';
 import { fromLegacyLine, fromServerLine, LEGACY_MARK, SERVER_MARK } from './forms/logLines';
 import { JsonDocument } from './jsonDocument';
+import { JsonTokens } from './jsonTokens';
 import { MAX_TEXT_LENGTH } from './limits';
 import { REQUEST_HINT, RequestFinder } from './requestFinder';
 
@@ -168,20 +168,16 @@ export class TextReader {
 
   /** Returns where the document or the text ends. */
   private readTokens(document: JsonDocument, text: string, at: number, endsLine: boolean): number {
-    const scanner = createScanner(text, true);
-    // The scanner is slow on white space.
-    scanner.setPosition(text.length - text.slice(at).trimStart().length);
+    const tokens = new JsonTokens(text, at);
     for (;;) {
-      scanner.scan();
-      const [start, end] = [scanner.getTokenOffset(), scanner.getPosition()];
+      const { start, end, first, value, isBroken } = tokens.next();
       if (start >= text.length) return text.length;
-      if (!endsLine && end >= text.length) return this.awaitRestOfToken(scanner, start, end);
-      const first = text.charAt(start);
-      if (first === '"' && hasError(scanner)) {
-        this.abandon(scanner.getTokenValue());
+      if (!endsLine && end >= text.length) return this.awaitRestOfToken(value, start, end);
+      if (isBroken) {
+        this.abandon(value);
         return end;
       }
-      if (!giveToken(document, first, scanner)) {
+      if (!giveToken(document, first, value)) {
         this.abandon();
         return start;
       }
@@ -192,10 +188,10 @@ export class TextReader {
     }
   }
 
-  private awaitRestOfToken(scanner: JSONScanner, start: number, end: number): number {
+  private awaitRestOfToken(cutText: string, start: number, end: number): number {
     if (end - start < MAX_TEXT_LENGTH) return start;
     this.tally.skip('too-large');
-    this.abandon(scanner.getTokenValue());
+    this.abandon(cutText);
     this.isInLongText = true;
     return end;
   }
@@ -219,11 +215,8 @@ function findJson(text: string, from: number): number | undefined {
 const endsUnopenedObject = (line: string): boolean =>
   /\},?$/.test(line) && line.split('}').length > line.split('{').length;
 
-const hasError = (scanner: JSONScanner): boolean => Boolean(scanner.getTokenError());
-
-function giveToken(document: JsonDocument, first: string, scanner: JSONScanner): boolean {
+function giveToken(document: JsonDocument, first: string, token: string): boolean {
   if ('{}[],:'.includes(first)) return document.punctuation(first);
-  const token = scanner.getTokenValue();
   if (first === '"') return document.value(token);
   const value = /^(?:-?\d[\d.eE+-]*|true|false|null)$/.test(token) ? parseJson(token) : undefined;
   return value !== undefined && document.value(value);

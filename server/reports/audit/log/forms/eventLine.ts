@@ -53,6 +53,8 @@ export function fromEventLine(line: string): LoggedRequest | undefined {
     hasQuery: true,
     objectRef: objectRefOf(found),
     user: part(found, 5),
+    // Without it, `RequestCleaner` copies the request several times more slowly.
+    impersonator: undefined,
     agent: part(found, 7),
     address: part(found, 6),
     receivedAt: parseMicroTime(part(found, 14)),
@@ -77,9 +79,17 @@ function objectRefOf(found: RegExpExecArray): ObjectRef | undefined {
 
 /** Takes `2026-03-04T08:02:04.009000`. */
 function parseMicroTime(text: string): number {
-  const day = Date.UTC(digits(text, 0, 4), digits(text, 5, 7) - 1, digits(text, 8, 10));
+  const day = daysSince1970(digits(text, 0, 4), digits(text, 5, 7), digits(text, 8, 10));
   const seconds = digits(text, 11, 13) * 3600 + digits(text, 14, 16) * 60 + digits(text, 17, 19);
-  return day + seconds * 1000 + digits(text, 20, 26) / 1000;
+  return day * 86_400_000 + seconds * 1000 + digits(text, 20, 26) / 1000;
+}
+
+/** Several times faster than `Date.UTC`. Its years begin in March, so that a leap day comes last. */
+function daysSince1970(year: number, month: number, day: number): number {
+  const months = year * 12 + month - 3;
+  const years = Math.floor(months / 12);
+  const leapDays = Math.floor(years / 4) - Math.floor(years / 100) + Math.floor(years / 400);
+  return years * 365 + leapDays + Math.floor((153 * (months % 12) + 2) / 5) + day - 719_469;
 }
 
 function digits(text: string, start: number, end: number): number {

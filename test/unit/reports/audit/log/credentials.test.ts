@@ -15,6 +15,8 @@ it.each([
   [`/${JWT}?labelSelector=a%3D${JWT}`, '/***?labelSelector=a%3D***'],
   ['/web%3Faccess_token=hunter2?timeout=5s', '/web%3Faccess_token=***?timeout=5s'],
   ['?resourceVersion=0%26api_key%3Dhunter2&limit=5', '?resourceVersion=0%26api_key%3D***&limit=5'],
+  ['/web%23PASSWORD%3dhunter2', '/web%23PASSWORD%3d***'],
+  ['/web%3Bclient_secret=hunter2', '/web%3Bclient_secret=***'],
   ['?labelSelector=key%3Da%2Ctoken%3Db', '?labelSelector=key%3Da%2Ctoken%3Db'],
   [PAGE, PAGE],
 ])('keeps only the options of Kubernetes in %s, in every form of log', async (logged, kept) => {

@@ -75,6 +75,18 @@ describe('an audit event', () => {
     expect(fromEventLine(text)).toEqual(fromAuditEvent(event('a', changes)));
   });
 
+  it('has the right time on any day', () => {
+    const range = { min: new Date('2000-01-01'), max: new Date('2999-12-31'), noInvalidDate: true };
+    const days = ['2028-02-29', '2028-03-01', '2100-03-01', '2400-02-29', '2027-01-01'];
+    fc.assert(
+      fc.property(fc.date(range), (date) => {
+        const stageTimestamp = date.toISOString().replace('Z', '000Z');
+        expect(fromEventLine(line('a', { stageTimestamp }))?.stageAt).toBe(date.getTime());
+      }),
+      { examples: days.map((day): [Date] => [new Date(day)]) },
+    );
+  });
+
   it('is never read differently without JSON.parse', () => {
     const text = fc.string({ unit: fc.constantFrom(...'a"\\{},:é\n'.split('')), maxLength: 4 });
     const changes = fc.record(
