@@ -16,6 +16,8 @@ const folder = mkdtempSync(join(tmpdir(), 'etcd-list-snapshot-'));
 const { signal } = new AbortController();
 
 const nameOf = (i: number) => `/registry/pods/ns-${i % 7}/pod-${i}`;
+/** Its old revision is on a page that has no other history. */
+const LONE = '/registry/leases/lone';
 /** Some values are larger than a database page. */
 const valueOf = (i: number) => new Uint8Array(i % 50 === 0 ? 30_000 : i % 300).fill(i);
 
@@ -29,12 +31,15 @@ function asText(kv: KeyValue) {
 /** Writes, replaces and deletes, so that the file has old revisions and free pages. */
 async function fill({ writer }: RunningEtcd): Promise<void> {
   const entries = Array.from({ length: 1500 }, (_, i) => [nameOf(i), valueOf(i)] as const);
+  await writer.put(LONE, 'first');
+  await writer.bulkLoad(Array.from({ length: 200 }, (_, i) => [`/registry/jobs/${i}`, 'job']));
   await writer.bulkLoad(entries);
   await writer.bulkLoad(entries.filter((_, i) => i % 3 === 0));
   const middle = await writer.put(Uint8Array.of(0xff, 0xfe, 0), Uint8Array.of(1));
   await writer.deletePrefix('/registry/pods/ns-3/');
   await writer.compact(middle);
   await writer.put('/registry/events/ns-1/a', 'event');
+  await writer.put(LONE, 'again');
 }
 
 afterAll(() => {
@@ -99,6 +104,25 @@ describe.each(allEtcdVersions)('a snapshot of etcd %s', (version) => {
         }),
         { numRuns: 100 },
       );
+    });
+
+    it('finds every revision that was replaced or deleted since the compaction', async () => {
+      const found: string[] = [];
+      let bytes = 0;
+      await saved.visitOldRevisions?.((old) => {
+        found.push(`${old.isDeletion ? 'deletion' : 'write'} ${old.key}`);
+        bytes += old.bytes;
+      });
+      const names = Array.from({ length: 1500 }, (_, i) => nameOf(i));
+      const deleted = names.filter((name) => name.includes('/ns-3/'));
+      expect(found.sort()).toEqual(
+        [
+          ...deleted.flatMap((name) => [`write ${name}`, `deletion ${name}`]),
+          `write ${LONE}`,
+          ...Array<string>(2).fill('write /registry/events/ns-1/b'),
+        ].sort(),
+      );
+      expect(bytes).toBe((await saved.status(saved.currentEndpoint)).oldBytes);
     });
 
     it('reports the same revision and sizes as the live etcd', async () => {

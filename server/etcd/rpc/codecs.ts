@@ -4,9 +4,9 @@ import { codecOf, type Codec } from './codec';
 import { KeyValueSchema } from './generated/kv_pb';
 import * as rpc from './generated/rpc_pb';
 import type { RangeResponse, RangeStreamResponse } from './messages';
-import { readRangeResponse } from './rangeReader';
+import { readKeyValue, readRangeResponse } from './rangeReader';
 
-export const keyValue = codecOf(KeyValueSchema);
+export const keyValue = withFastPath(codecOf(KeyValueSchema), readKeyValue);
 export const responseHeader = codecOf(rpc.ResponseHeaderSchema);
 export const rangeRequest = codecOf(rpc.RangeRequestSchema);
 export const putRequest = codecOf(rpc.PutRequestSchema);

@@ -28,6 +28,13 @@ export function readRangeResponse(received: Uint8Array): RangeResponse | undefin
   return reader.failed ? undefined : reply;
 }
 
+/** The same for one `KeyValue`, which is how a snapshot stores a revision. */
+export function readKeyValue({ buffer, byteOffset, length }: Uint8Array): KeyValue | undefined {
+  const reader = new RangeReader(new Uint8Array(buffer, byteOffset, length));
+  const { key, value, createRevision, modRevision, version, lease } = reader.keyValue(length);
+  return reader.failed ? undefined : { key, value, createRevision, modRevision, version, lease };
+}
+
 /**
  * A key and value as offsets into a reply. A filtered list drops most of them, so views are
  * allocated on first use.
@@ -107,7 +114,7 @@ class RangeReader {
     return { header, kvs, more, count };
   }
 
-  private keyValue(end: number): KeyValue {
+  keyValue(end: number): KeyValue {
     const kv = new ReceivedKeyValue(this.bytes);
     while (this.at < end && !this.failed) {
       switch (this.bytes[this.at++]) {

@@ -22,6 +22,13 @@ export interface LeafPage {
   readonly elements: number;
 }
 
+export interface PageFilter {
+  /** Skips the pages before this key. */
+  readonly from?: Buffer;
+  /** 1 at the number of each page that is not read. */
+  readonly skipped?: Uint8Array;
+}
+
 export interface BoltElement {
   readonly isBucket: boolean;
   readonly key: Buffer;
@@ -61,7 +68,7 @@ export class BoltFile {
   /** Throws `BoltError` if the file is not a bbolt database. */
   constructor(
     private readonly fd: number,
-    private readonly size: number,
+    readonly size: number,
   ) {
     const meta = latestMeta(fd);
     if (meta === undefined) throw new BoltError('it is not a bbolt database');
@@ -82,8 +89,11 @@ export class BoltFile {
     return found;
   }
 
-  /** The pages with a tree's keys and values, in key order. Skips those before the key `from`. */
-  *leaves(tree: BoltTree, from?: Buffer): Generator<LeafPage, void, undefined> {
+  /** The pages with a tree's keys and values, in key order. */
+  *leaves(
+    tree: BoltTree,
+    { from, skipped }: PageFilter = {},
+  ): Generator<LeafPage, void, undefined> {
     if (typeof tree !== 'number') {
       yield leafOf(tree.page, tree.offset);
       return;
@@ -92,6 +102,7 @@ export class BoltFile {
     // No page belongs to two trees, and each tree is read once.
     const most = this.size / this.pageSize;
     for (let id = waiting.pop(); id !== undefined; id = waiting.pop()) {
+      if (skipped?.[id] === 1) continue;
       if (this.pagesRead > most) throw new BoltError('its pages refer to each other in a loop');
       const bytes = this.read(id);
       const flags = bytes.readUInt16LE(8);

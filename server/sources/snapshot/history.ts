@@ -1,7 +1,7 @@
 /** Reads the revisions of a snapshot that were replaced or deleted. It keeps none of them. */
 import type { KeyValue, OldRevision } from '../../etcd/interfaces';
 import { keyValue } from '../../etcd/rpc/codecs';
-import { BoltFile, elementOf, type BoltElement, type LeafPage } from './boltFile';
+import { BoltFile, elementOf, type BoltElement, type LeafPage, type PageFilter } from './boltFile';
 import { keyOf, REVISION_BYTES, type StoredState } from './storedState';
 
 interface DataFile {
@@ -10,13 +10,11 @@ interface DataFile {
   readonly state: StoredState;
 }
 
-/** The pages of all revisions, oldest first, from the page that has revision `from`. */
-export function revisionPages({ fd, size }: DataFile, from = 0n): Iterable<LeafPage> {
+/** The pages of all revisions, oldest first. */
+export function revisionPages({ fd, size }: DataFile, filter: PageFilter): Iterable<LeafPage> {
   const file = new BoltFile(fd, size);
   const tree = file.buckets().get('key');
-  const start = Buffer.alloc(8);
-  start.writeBigInt64BE(from);
-  return tree === undefined ? [] : file.leaves(tree, start);
+  return tree === undefined ? [] : file.leaves(tree, filter);
 }
 
 export function visitOldRevisions(
@@ -43,7 +41,9 @@ export function visitOldRevisions(
 
 /** What was written to the key at exactly this revision. `key` has one character for each byte. */
 export function findWrite(file: DataFile, key: string, revision: bigint): KeyValue | undefined {
-  for (const page of revisionPages(file, revision)) {
+  const from = Buffer.alloc(8);
+  from.writeBigInt64BE(revision);
+  for (const page of revisionPages(file, { from })) {
     for (let i = 0; i < page.elements; i++) {
       const element = elementOf(page, i);
       const written = element.key.readBigInt64BE(0);

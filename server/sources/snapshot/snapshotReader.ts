@@ -57,7 +57,7 @@ export class SnapshotReader implements EtcdReader {
 
   async visitOldRevisions(visit: (old: OldRevision) => void, options?: CallOptions): Promise<void> {
     this.checkOpen();
-    for (const page of revisionPages(this.source)) {
+    for (const page of revisionPages(this.source, { skipped: this.source.state.currentPages })) {
       visitOldRevisions(page, this.source.state, visit);
       if (!this.turns.due()) continue;
       await this.giveTurn(options);

@@ -1,7 +1,7 @@
 /** What an etcd data file holds: each key at its latest revision, found by one pass over all revisions. */
-import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
 import type { Clock } from '../../common/clock';
 import { runDirectly, Turns, type RunStep } from '../../common/turns';
+import { WireReader, WireType } from '../../kube/decode/wire';
 import { elementOf, type BoltFile, type BoltTree, type LeafPage } from './boltFile';
 import { BoltError } from './errors';
 import { readAlarms } from './storedAlarms';
@@ -10,6 +10,8 @@ import { readAlarms } from './storedAlarms';
 export interface StoredPlace {
   readonly offset: number;
   readonly length: number;
+  /** The number of its page. */
+  readonly page: number;
 }
 
 export interface StoredState {
@@ -18,6 +20,8 @@ export interface StoredState {
   /** In the order of their bytes, each byte as one character. */
   readonly keys: readonly string[];
   readonly places: ReadonlyMap<string, StoredPlace>;
+  /** 1 at the number of each page that has only latest values, and so no history. */
+  readonly currentPages: Uint8Array;
   /** Bytes of revisions that were replaced or deleted, and not compacted yet. */
   readonly oldBytes: number;
   /** Bytes of all pages in use. */
@@ -47,7 +51,7 @@ export async function readState(file: BoltFile, how: ReadState): Promise<StoredS
   const tree = buckets.get('key');
   if (tree === undefined) throw new BoltError('it is a bbolt database, but not one of etcd');
   const turns = new Turns(how.clock);
-  const found = new Found();
+  const found = new Found(file);
   for (const page of file.leaves(tree)) {
     found.add(page);
     if (!turns.due()) continue;
@@ -84,9 +88,16 @@ function compactedIn(file: BoltFile, tree: BoltTree): bigint {
 class Found {
   private readonly places = new Map<string, StoredPlace>();
   private readonly last = Buffer.alloc(REVISION_BYTES);
+  private readonly currentPages: Uint8Array;
   private bytes = 0;
 
+  constructor(private readonly file: BoltFile) {
+    this.currentPages = new Uint8Array(Math.ceil(file.size / file.pageSize));
+  }
+
   add(page: LeafPage): void {
+    const number = Math.floor(page.offset / this.file.pageSize);
+    this.currentPages[number] = 1;
     for (let i = 0; i < page.elements; i++) {
       const { key: revision, value, offset } = elementOf(page, i);
       if (revision.length < REVISION_BYTES) throw new BoltError('a revision is damaged');
@@ -98,15 +109,19 @@ class Found {
       // A restore with --bump-revision leaves a revision without a key.
       if (value.length === 0) continue;
       const key = keyOf(value);
-      if (revision.length > REVISION_BYTES) this.places.delete(key);
-      else this.places.set(key, { offset, length: value.length });
+      const replaced = this.places.get(key);
+      if (replaced !== undefined) this.currentPages[replaced.page] = 0;
+      if (revision.length > REVISION_BYTES) {
+        this.places.delete(key);
+        this.currentPages[number] = 0;
+      } else this.places.set(key, { offset, length: value.length, page: number });
       this.bytes += value.length;
     }
   }
 
   /** `compacted` is the revision up to which etcd has removed old ones. */
   state(usedBytes: number, compacted: bigint): Omit<StoredState, 'compacted' | 'alarms'> {
-    const { places } = this;
+    const { places, currentPages } = this;
     const latestWrite = this.last.readBigInt64BE(0);
     const written = latestWrite > compacted ? latestWrite : compacted;
     // The revision of an etcd that nobody has written to.
@@ -114,18 +129,18 @@ class Found {
     let latest = 0;
     for (const { length } of places.values()) latest += length;
     const keys = [...places.keys()].sort();
-    return { revision, keys, places, oldBytes: this.bytes - latest, usedBytes };
+    return { revision, keys, places, currentPages, oldBytes: this.bytes - latest, usedBytes };
   }
 }
 
 /** The key of a `KeyValue` message, which etcd writes first. */
 export function keyOf(message: Buffer): string {
   try {
-    const reader = new BinaryReader(message);
-    const [field, type] = reader.tag();
-    if (field === 1 && type === WireType.LengthDelimited) {
-      const { buffer, byteOffset, length } = reader.bytes();
-      return Buffer.from(buffer, byteOffset, length).toString('latin1');
+    const reader = new WireReader(message);
+    reader.tag();
+    if (reader.field === 1 && reader.wireType === WireType.bytes) {
+      const end = reader.extent();
+      return message.toString('latin1', reader.at, end);
     }
   } catch {
     // Reported below.

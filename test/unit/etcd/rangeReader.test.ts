@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { Random } from '../../../server/sources/demo/seedRandom';
 import { codecOf } from '../../../server/etcd/rpc/codec';
-import { rangeResponse } from '../../../server/etcd/rpc/codecs';
+import { keyValue, rangeResponse } from '../../../server/etcd/rpc/codecs';
+import { KeyValueSchema } from '../../../server/etcd/rpc/generated/kv_pb';
 import { RangeResponseSchema } from '../../../server/etcd/rpc/generated/rpc_pb';
 import type { RangeResponse } from '../../../server/etcd/rpc/messages';
-import { readRangeResponse } from '../../../server/etcd/rpc/rangeReader';
+import { readKeyValue, readRangeResponse } from '../../../server/etcd/rpc/rangeReader';
 import { plainKeyValue } from '../../support/plainKeyValue';
 import { bySize } from '../../support/testSize';
 
@@ -92,5 +93,31 @@ describe('the fast RangeResponse reader', () => {
       );
     }
     expect(quick).toBeGreaterThan(bySize(10, 100));
+  });
+});
+
+describe('the fast KeyValue reader', () => {
+  const slow = codecOf(KeyValueSchema);
+
+  it.each(reply.kvs)('reads revision $modRevision as etcd stores it', (stored) => {
+    expect(readKeyValue(Buffer.from(slow.encode(stored)))).toEqual(stored);
+  });
+
+  it('never differs from the generated decoder, whatever byte is changed', () => {
+    const whole = slow.encode({ ...kv('a', 300n), value: Uint8Array.of(1, 2), lease: 7n });
+    const decode = (codec: typeof slow, bytes: Uint8Array): object | string => {
+      try {
+        return plainKeyValue(codec.decode(bytes));
+      } catch (error) {
+        return (error as Error).message;
+      }
+    };
+    const changed = [...whole.keys()].flatMap((at) => [
+      whole.subarray(0, at),
+      ...Array.from({ length: 256 }, (_, byte) => whole.with(at, byte)),
+    ]);
+    expect(changed.map((bytes) => decode(keyValue, bytes))).toEqual(
+      changed.map((bytes) => decode(slow, bytes)),
+    );
   });
 });

@@ -26,9 +26,13 @@ export class Heaviest<T> {
   }
 
   private dropLighterHalf(): void {
-    const sorted = [...this.entries].sort(([, a], [, b]) => this.weigh(b) - this.weigh(a));
-    for (const [, entry] of sorted.splice(sorted.length >> 1)) this.onDrop(entry);
-    this.entries = new Map(sorted);
+    const [ids, entries] = [[...this.entries.keys()], [...this.entries.values()]];
+    const weights = entries.map((entry) => this.weigh(entry));
+    // Sorts places, not pairs of id and entry, which would be megabytes of garbage each time.
+    const order = ids.map((_, i) => i).sort((a, b) => (weights[b] ?? 0) - (weights[a] ?? 0));
+    for (const i of order.splice(order.length >> 1)) this.onDrop(entries[i] as T);
+    this.entries = new Map();
+    for (const i of order) this.entries.set(ids[i] ?? '', entries[i] as T);
     this.hasDropped = true;
   }
 }

@@ -74,14 +74,20 @@ function fieldReader(value: Uint8Array, isEvent: boolean): ReadField | undefined
   return (path) => truncate(jsonText(object, path), MAX_FIELD_LENGTH);
 }
 
-function wireText(reader: WireReader, [step, ...rest]: FieldPath): string {
+function wireText(reader: WireReader, path: FieldPath): string {
+  for (const step of path) if (!enterField(reader, step[1])) return '';
+  return reader.textAt(reader.at, reader.end);
+}
+
+function enterField(reader: WireReader, field: number): boolean {
   while (reader.next('object')) {
-    if (reader.field === step?.[1] && reader.wireType === WireType.bytes) {
-      return rest.length === 0 ? reader.text() : wireText(reader.message(), rest);
+    if (reader.field === field && reader.wireType === WireType.bytes) {
+      reader.enter();
+      return true;
     }
     reader.skip();
   }
-  return '';
+  return false;
 }
 
 function jsonText(value: JsonValue | undefined, path: FieldPath): string {
