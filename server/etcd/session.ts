@@ -146,8 +146,10 @@ export class Session {
     const { only } = running.plan;
     const { endpoints } = this.#options;
     const failures: EtcdError[] = [];
+    // Other calls may move on meanwhile.
+    const first = this.#current;
     for (let i = 0; i < (only ? 1 : endpoints.length); i++) {
-      const at = (this.#current + (only ? 0 : i)) % endpoints.length;
+      const at = (first + i) % endpoints.length;
       const endpoint = only ?? endpoints[at];
       if (endpoint === undefined) break;
       try {

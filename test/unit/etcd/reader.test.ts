@@ -299,6 +299,27 @@ describe('several endpoints', () => {
     expect([busy, old, good].map(({ seen }) => seen.length)).toEqual([1, 1, 2]);
   });
 
+  it('reaches the good one although another call has moved there meanwhile', async () => {
+    let refuseHeld: (() => void) | undefined;
+    const busy = await fake({
+      range: () =>
+        new Promise((_, reject) => {
+          const refuseNow = () => {
+            reject(etcdRefusals.noLeader);
+          };
+          if (refuseHeld === undefined) refuseHeld = refuseNow;
+          else refuseNow();
+        }),
+    });
+    const good = await fake({ range: () => oneKey });
+    const reader = open({ endpoints: [busy.endpoint, good.endpoint] });
+    const held = reader.range({ key });
+    const refuseFirst = await waitFor(() => refuseHeld);
+    await reader.range({ key });
+    refuseFirst();
+    expect((await held).endpoint).toBe(good.endpoint);
+  });
+
   it('fails after trying each once, with all failures as the cause', async () => {
     const servers = await Promise.all(
       [1, 2].map(() => fake({ range: refuse(etcdRefusals.noLeader) })),
