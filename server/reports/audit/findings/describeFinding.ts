@@ -231,6 +231,7 @@ function describeClient(
   const { row } = context.shown(top);
   const rows = rowsWithin(top.rows, episode, context);
   const described = describeRequests(demand, rows, context);
+  const isWhole = episode.isFromStart && episode.isToEnd;
   const effects = symptoms
     .filter(({ kind }) => kind !== 'failing' || described.kind !== 'unfinished')
     .map((each) => symptomText(each, context.diagnosis.calmMs, namesOf(context)));
@@ -239,7 +240,7 @@ function describeClient(
     episode,
     {
       ...described,
-      does: `${described.does} (${shareText(share, 1)} of the load)`,
+      does: `${described.does} (${shareText(share, 1)} of the load${isWhole ? '' : ' then'})`,
       effect: effects.length === 0 ? '' : `, and ${effects[0] ?? ''}`,
       evidence: [
         requestLine(row, countOf(rows), episode, traffic.length - 1),

@@ -187,7 +187,9 @@ describe('since when', () => {
     });
     const { findings } = await reportOn([...atRest(HOUR), ...[900, 1800, 2700].map(burst)]);
     expect(findings).toMatchObject([{ since: START + 900_000 }]);
-    expect(findings[0]?.summary).toMatch(/300 lists of all pods .*, from 10:15:00 to 10:45:19 UTC/);
+    expect(findings[0]?.summary).toMatch(
+      /300 lists of all pods .* of the load then\), from 10:15:00 to 10:45:19 UTC/,
+    );
   });
 });
 
