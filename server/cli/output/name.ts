@@ -1,5 +1,6 @@
 /** kubectl's `-o name`: `pod/web-1`, `deployment.apps/web`. */
 import { cellText } from '../../common/text/escape';
+import { namesOf } from '../../kube/decode/object';
 import { keyText } from '../../kube/print/keyText';
 import type { Item } from './rows';
 
@@ -11,5 +12,5 @@ export function nameLine(item: Item, requestedGroup = ''): string {
   const stored = slash < 0 ? '' : object.apiVersion.slice(0, slash);
   const name = object.kind === 'Event' && requestedGroup !== '' ? requestedGroup : stored;
   const group = name === '' ? '' : `.${name}`;
-  return cellText(`${object.kind.toLowerCase()}${group}/${object.metadata.name}`);
+  return cellText(`${object.kind.toLowerCase()}${group}/${namesOf(object).name}`);
 }

@@ -18,6 +18,8 @@ export interface ObjectMetadata {
   readonly generation?: bigint | undefined;
 }
 
+export type ObjectNames = Pick<ObjectMetadata, 'name' | 'namespace'>;
+
 export interface MetadataDraft {
   name: string;
   namespace: string;
@@ -33,9 +35,9 @@ export function emptyMetadata(): MetadataDraft {
 }
 
 /** Merges one `ObjectMeta` message into `meta`. `checkMessage` finds damage in the fields that are skipped. */
-export function readObjectMeta(reader: WireReader, meta: MetadataDraft): void {
+export function readObjectMeta(reader: WireReader, meta: MetadataDraft, namesOnly = false): void {
   while (reader.next('ObjectMeta')) {
-    switch (reader.field) {
+    switch (namesOnly && reader.field > 3 ? 0 : reader.field) {
       case 1:
         meta.name = named(reader, 'Name');
         break;

@@ -19,7 +19,7 @@ import { DecodeError } from './errors';
 import { checkJson, withPlainFractions } from './jsonCheck';
 import { jsonMetadata, textMember } from './jsonMetadata';
 import { isDeeper, member, parseJsonObject, type JsonObject } from './jsonText';
-import { emptyMetadata, type ObjectMetadata } from './metadata';
+import { emptyMetadata, type ObjectMetadata, type ObjectNames } from './metadata';
 import { WireReader } from './wire';
 import { checkMessage } from './wireCheck';
 import { addMetadataFields, WireObject } from './wireObject';
@@ -82,6 +82,9 @@ export function readFields(object: StoredObject): void {
   // JSON fields were already read with the object.
   if (object instanceof WireObject) object.checkFields();
 }
+
+export const namesOf = (object: StoredObject): ObjectNames =>
+  object instanceof WireObject ? object.names : object.metadata;
 
 /** What selectors look at: the object's labels and fields, looked up one by one where that is cheaper. */
 export function attributesOf(object: StoredObject): {

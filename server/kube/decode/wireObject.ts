@@ -8,7 +8,13 @@ import type { StringSet } from '../selectors/types';
 import { defaultLabels, wireTemplateLabels } from './defaults';
 import type { ItemType } from './envelope';
 import { LazySet } from './lazySet';
-import { emptyMetadata, readObjectMeta, type MetadataDraft, type ObjectMetadata } from './metadata';
+import {
+  emptyMetadata,
+  readObjectMeta,
+  type MetadataDraft,
+  type ObjectMetadata,
+  type ObjectNames,
+} from './metadata';
 import type { StoredObject } from './object';
 import { hasFastPath, PlainEnvelope } from './plainEnvelope';
 import { WireReader, WireType } from './wire';
@@ -33,6 +39,7 @@ export interface WireRange {
 /** If the bytes may be damaged, call `readMetadataNow` first. */
 export class WireObject implements StoredObject {
   private knownMetadata: ObjectMetadata | undefined;
+  private knownNames: ObjectNames | undefined;
   private knownFields: WireFields | undefined;
 
   constructor(
@@ -68,6 +75,11 @@ export class WireObject implements StoredObject {
   /** The labels, looked up one by one unless they have been read. */
   get labels(): StringSet {
     return this.knownMetadata?.labels ?? new WireLabels(this.raw, this);
+  }
+
+  /** Spares reading the labels and times. */
+  get names(): ObjectNames {
+    return this.knownMetadata ?? (this.knownNames ??= readMetadata(this.raw, this.kind, true));
   }
 
   /** Reads the metadata, and throws if that cannot be done. */
@@ -113,13 +125,13 @@ function view({ buffer, byteOffset }: Uint8Array, start: number, end: number): U
   return new Uint8Array(buffer, byteOffset + start, end - start);
 }
 
-function readMetadata(raw: Uint8Array, kind: string): MetadataDraft {
+function readMetadata(raw: Uint8Array, kind: string, namesOnly = false): MetadataDraft {
   const metadata = emptyMetadata();
   const reader = new WireReader(raw);
   while (reader.next(kind)) {
     if (reader.field === 1) {
       reader.expect(WireType.bytes, 'ObjectMeta');
-      readObjectMeta(reader.message(), metadata);
+      readObjectMeta(reader.message(), metadata, namesOnly);
     } else {
       reader.skip();
     }

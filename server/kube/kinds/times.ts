@@ -16,6 +16,7 @@ export interface Timestamp {
 const GO_ZERO = -62135596800n;
 /** Largest distance from 1970 in seconds that a JavaScript date can hold. */
 const DATE_RANGE = 8_640_000_000_000n;
+const DAY = 86_400;
 const MICROS = 1_000_000n;
 
 /** Throws `DecodeError`. */
@@ -62,12 +63,16 @@ function dateText(seconds: bigint): string {
   if (seconds > DATE_RANGE || seconds < -DATE_RANGE) {
     throw new DecodeError(`the time ${String(seconds)} is too far away to be shown`);
   }
-  const date = new Date(Number(seconds) * 1000);
+  const days = Math.floor(Number(seconds) / DAY);
+  const time = Number(seconds) - days * DAY;
+  const date = new Date(days * DAY * 1000);
   const year = date.getUTCFullYear();
   const digits = String(Math.abs(year)).padStart(4, '0');
   const day = `${twoDigits(date.getUTCMonth() + 1)}-${twoDigits(date.getUTCDate())}`;
-  const minute = `${twoDigits(date.getUTCHours())}:${twoDigits(date.getUTCMinutes())}`;
-  return `${year < 0 ? '-' : ''}${digits}-${day}T${minute}:${twoDigits(date.getUTCSeconds())}`;
+  const clock = `${twoDigits(time / 3600)}:${twoDigits((time / 60) % 60)}:${twoDigits(time % 60)}`;
+  return `${year < 0 ? '-' : ''}${digits}-${day}T${clock}`;
 }
 
-const twoDigits = (number: number): string => (number < 10 ? `0${number}` : String(number));
+const TWO_DIGITS = Array.from({ length: 60 }, (_, i) => String(i).padStart(2, '0'));
+
+const twoDigits = (number: number): string => TWO_DIGITS[Math.floor(number)] ?? '';

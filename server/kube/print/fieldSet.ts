@@ -1,7 +1,7 @@
 /** Lays out a field set of `managedFields` without parsing it: they are half of a usual object. */
 import type { JsonValue } from '../decode/jsonText';
 import { CLOSE_OBJECT, COLON, COMMA, type JsonWriter, OPEN_OBJECT } from './json';
-import { BACKSLASH, isPlain, QUOTE } from './textBuffer';
+import { arePlain, BACKSLASH, isPlain, QUOTE } from './textBuffer';
 
 const DOT = 0x2e;
 /** Real ones have about ten levels. */
@@ -60,6 +60,7 @@ function nameEnd(source: DataView, start: number, end: number): number {
   if (end - start < 3 || source.getUint8(start) !== QUOTE) return -1;
   if (source.getUint8(start + 1) !== DOT && source.getUint8(start + 2) !== COLON) return -1;
   for (let at = start + 1; at + 1 < end; at++) {
+    while (at + 5 < end && arePlain(source.getInt32(at, true))) at += 4;
     const byte = source.getUint8(at);
     if (isPlain(byte)) continue;
     const next = source.getUint8(++at);

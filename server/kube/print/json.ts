@@ -4,7 +4,7 @@
  */
 import { isObject, type JsonObject, type JsonValue } from '../decode/jsonText';
 import { jsonNames, type MemberOrder, orderWithin } from './order';
-import { TextBuffer } from './textBuffer';
+import { TextBuffer, type Words } from './textBuffer';
 
 /** Terminal control characters that JSON and YAML need not escape. They occur only in strings. */
 export const UNSAFE = /[\x7f-\x9f\p{Cf}\p{Zl}\p{Zp}]/gu;
@@ -51,6 +51,21 @@ export class JsonWriter {
   next(): void {
     if (!this.isEmpty()) this.out.addByte(COMMA);
     this.newLine();
+  }
+
+  /** Begins a member. `cache` keeps the text for this ASCII name, which varies with the place. */
+  member(name: string, cache: (Words | undefined)[]): void {
+    const place = 2 * this.depth + (this.isEmpty() ? 1 : 0);
+    const known = cache[place];
+    if (known !== undefined) {
+      this.out.addWords(known);
+      return;
+    }
+    const start = this.out.length;
+    this.next();
+    this.text(name);
+    this.colon();
+    cache[place] = this.out.wordsFrom(start);
   }
 
   /** Follows a member's name. */

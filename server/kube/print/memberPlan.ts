@@ -5,11 +5,12 @@ import { WireType } from '../decode/wire';
 import { isOmitted, zeroOf, zeroValue } from '../kinds/draft';
 import { wireTypeOf } from '../kinds/scalars';
 import { type Field, type Shape, shapeOf } from '../kinds/shapes';
-import { toWords, type Words } from './textBuffer';
+import type { Words } from './textBuffer';
 
 export interface Member {
   readonly name: string;
-  readonly quoted: Words;
+  /** For `JsonWriter.member`. */
+  readonly cache: (Words | undefined)[];
   /** Undefined for a member that is not stored in the message. */
   readonly field: Field | undefined;
   /** What to print if the field is missing; undefined for nothing. */
@@ -46,7 +47,7 @@ export function planMembers(shape: Shape, added: JsonObject = {}): MemberPlan {
 }
 
 function member(name: string, field: Field | undefined, absent: JsonValue | undefined): Member {
-  return { name, quoted: toWords(`"${name}"`), field, absent };
+  return { name, cache: [], field, absent };
 }
 
 const inlined = ({ name, type }: Field): Shape | undefined =>

@@ -4,28 +4,34 @@ const EIGHT_SPACES = Buffer.alloc(8, SPACE).readDoubleLE();
 export const QUOTE = 0x22;
 export const BACKSLASH = 0x5c;
 const TILDE = 0x7e;
+const ONES = 0x01010101;
+const FOUR_SPACES = ONES * SPACE;
+const QUOTES = ONES * QUOTE;
+const BACKSLASHES = ONES * BACKSLASH;
+const HIGH_BITS = ONES << 7;
 
 /** Whether a byte or character stands for itself in a JSON string, and is ASCII. */
 export const isPlain = (code: number): boolean =>
   code >= SPACE && code <= TILDE && code !== QUOTE && code !== BACKSLASH;
 
+/** `isPlain` for four bytes. Each term sets the high bit of a byte that is one of the others. */
+export const arePlain = (four: number): boolean =>
+  ((four |
+    (four - FOUR_SPACES) |
+    (four + ONES) |
+    ((four ^ QUOTES) - ONES) |
+    ((four ^ BACKSLASHES) - ONES)) &
+    HIGH_BITS) ===
+  0;
+
 export const viewOf = ({ buffer, byteOffset, length }: Uint8Array): DataView =>
   new DataView(buffer, byteOffset, length);
 
-/** Printable ASCII, ready to be copied eight bytes at a time. No such word is a NaN. */
+/** ASCII, ready to be copied eight bytes at a time. No such word is a NaN. */
 export interface Words {
-  readonly words: readonly number[];
+  readonly words: Float64Array;
   /** In bytes. */
   readonly length: number;
-}
-
-export function toWords(text: string): Words {
-  const bytes = Buffer.from(text.padEnd(text.length + 7));
-  const length = bytes.length >> 3;
-  return {
-    words: Array.from({ length }, (_, i) => bytes.readDoubleLE(8 * i)),
-    length: text.length,
-  };
 }
 
 /** Collects a text as UTF-8, which is several times faster than joining its many short parts. */
@@ -65,6 +71,14 @@ export class TextBuffer {
     this.length = to;
   }
 
+  /** What was added since `length` was `start`. It must be ASCII without DEL. */
+  wordsFrom(start: number): Words {
+    const length = this.length - start;
+    this.reserve(8).fill(SPACE, this.length, this.length + 8);
+    const word = (_: unknown, i: number): number => this.view.getFloat64(start + 8 * i, true);
+    return { words: Float64Array.from({ length: Math.ceil(length / 8) }, word), length };
+  }
+
   addWords({ words, length }: Words): void {
     const start = this.length;
     this.reserve(length + 8);
@@ -89,12 +103,19 @@ export class TextBuffer {
   }
 
   /** The same for bytes. */
-  addQuotedBytes(source: Uint8Array, start: number, end: number): boolean {
+  addQuotedBytes(source: DataView, start: number, end: number): boolean {
     const bytes = this.reserve(end - start + 2);
+    const { view } = this;
     let to = this.length;
+    let from = start;
     bytes[to++] = QUOTE;
-    for (let from = start; from < end; from++) {
-      const byte = source[from] ?? 0;
+    for (; from + 4 <= end; from += 4, to += 4) {
+      const four = source.getInt32(from, true);
+      if (!arePlain(four)) return false;
+      view.setInt32(to, four, true);
+    }
+    while (from < end) {
+      const byte = source.getUint8(from++);
       if (!isPlain(byte)) return false;
       bytes[to++] = byte;
     }

@@ -171,10 +171,8 @@ export class WireJson {
     return ((this.bytes[this.reader.at] ?? 0) & 0x7f) !== 0;
   }
 
-  private name({ quoted }: Member): void {
-    this.json.next();
-    this.json.out.addWords(quoted);
-    this.json.colon();
+  private name({ name, cache }: Member): void {
+    this.json.member(name, cache);
   }
 
   private known(member: Member, value: JsonValue): void {
@@ -203,7 +201,7 @@ export class WireJson {
       const key = reader.textAt(reader.at, end);
       json.next();
       if (key <= previous || key === UNDECODED) throw unusual();
-      if (!json.out.addQuotedBytes(this.bytes, reader.at, end)) throw unusual();
+      if (!json.out.addQuotedBytes(this.view, reader.at, end)) throw unusual();
       json.colon();
       reader.at = end;
       this.expectTag(2, valueWireType(type));
@@ -240,7 +238,7 @@ export class WireJson {
     const end = this.reader.extent();
     const start = this.reader.at;
     this.reader.at = end;
-    return this.json.out.addQuotedBytes(this.bytes, start, end);
+    return this.json.out.addQuotedBytes(this.view, start, end);
   }
 
   private copyFieldSet(): boolean {

@@ -1,5 +1,6 @@
 /** Notes about listed objects that are encrypted, named unlike their etcd key, or in another version. */
 import { utf8Lossy } from '../../common/bytes';
+import { namesOf } from '../../kube/decode/object';
 import { EncryptedObject } from '../../kube/encryption/encryptedObject';
 import type { ListItem } from '../../store/interfaces';
 import { namesBuiltInVersion, type ListTarget, type StoredValue } from './target';
@@ -82,7 +83,7 @@ export class MisplacedNotes {
     const notes: MisplacedNote[] = [];
     for (const { key, object } of items) {
       if (object.object === undefined) continue;
-      const { name, namespace } = object.object.metadata;
+      const { name, namespace } = namesOf(object.object);
       const path = namespaced ? `${namespace}/${name}` : name;
       if (utf8Lossy(key).endsWith(`/${path}`)) continue;
       this.count++;

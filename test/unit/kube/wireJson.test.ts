@@ -82,6 +82,14 @@ describe('JSON straight from stored bytes', () => {
       expect(isPrinted(pod(field(1, name, field(2, text))))).toBe(true);
   });
 
+  it('finds a byte that needs an escape at any place in a text', () => {
+    for (let byte = 0; byte < 256; byte++)
+      for (let at = 0; at < 5; at++) {
+        const text = Buffer.from('~ !#]').fill(byte, at, at + 1);
+        expect(isPrinted(pod(field(1, name, field(2, text))))).toBe(true);
+      }
+  });
+
   it('prints texts of any length', () => {
     for (const length of [127, 128, 256, 16_384, 1_000_000])
       expect(isPrinted(pod(field(1, name, field(2, 'x'.repeat(length)))))).toBe(true);
