@@ -30,10 +30,7 @@ const MAX_CACHED_NAMES = 5000;
 const MAX_CACHED_LENGTH = 500;
 
 export class RequestCleaner {
-  /**
-   * Users and user agents repeat, and masking one takes longer than reading its event. The kept text
-   * is also passed on, since a map finds it faster than a new slice of the log.
-   */
+  /** Users and user agents repeat, and masking one takes longer than reading its event. */
   private readonly names = new Map<string, string>();
 
   clean(request: LoggedRequest): LoggedRequest {
@@ -53,17 +50,21 @@ export class RequestCleaner {
       const counted = { ...request.counted, target: maskUriPart(request.counted.target) };
       return { ...request, uri, agent, user, impersonator, counted };
     }
+    const isSame = uri === request.uri && agent === request.agent && user === request.user;
+    if (isSame && objectRef === request.objectRef && impersonator === request.impersonator)
+      return request;
     return { ...request, uri, agent, user, impersonator, objectRef };
   }
 
   private maskName(name: string): string {
     const known = this.names.get(name);
-    if (known !== undefined) return known;
+    if (known !== undefined) return known === '' ? name : known;
     // A slice would keep the whole piece of the log in memory.
     const copy = structuredClone(name);
     const masked = maskSecrets(maskTokens(copy)).replace(NAMED_SECRET, `$1${MASK}`);
     if (this.names.size >= MAX_CACHED_NAMES) this.names.clear();
-    if (copy.length <= MAX_CACHED_LENGTH) this.names.set(copy, masked);
+    // An empty text means "unchanged", which saves comparing the two.
+    if (copy.length <= MAX_CACHED_LENGTH) this.names.set(copy, masked === copy ? '' : masked);
     return masked;
   }
 }

@@ -53,8 +53,6 @@ export function fromEventLine(line: string): LoggedRequest | undefined {
     hasQuery: true,
     objectRef: objectRefOf(found),
     user: part(found, 5),
-    // Without it, `RequestCleaner` copies the request several times more slowly.
-    impersonator: undefined,
     agent: part(found, 7),
     address: part(found, 6),
     receivedAt: parseMicroTime(part(found, 14)),
