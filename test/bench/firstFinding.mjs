@@ -26,7 +26,7 @@ const rpc = createMessageConnection(
 rpc.onRequest((method) => (method === 'workspace/workspaceFolders' ? folders : null));
 rpc.onNotification('textDocument/publishDiagnostics', ({ diagnostics }) => {
   for (const { code } of diagnostics) console.log(`${basename(file)}: ${code}`);
-  // This process lives until the server has ended, so GNU time counts both.
+  // This process lives until the server has ended, so GNU time counts its CPU time too.
   if (diagnostics.length > 0) server.kill('SIGKILL');
 });
 rpc.listen();

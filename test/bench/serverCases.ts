@@ -126,9 +126,16 @@ const readUsage = fromJson((report) => {
   return `${total.objects} objects, ${total.bytes} bytes`;
 });
 
+function* everyFourth<T>(all: Iterable<T>): Generator<T> {
+  let count = 0;
+  for (const one of all) if (count++ % 4 === 0) yield one;
+}
+
 export function snapshots(scale: number, dir: string): AsyncGenerator<Case> {
   const pods = Math.ceil(PODS * scale);
   return withPods(pods, async function* (etcd, bytes) {
+    // A quarter of the Pods get history, which `usage` reads in a pass of its own.
+    await etcd.writer.bulkLoad(everyFourth(storedPods(pods)));
     const file = join(dir, 'snapshot.db');
     const save = ['snapshot', 'save', file, '--endpoints', etcd.endpoint];
     await promisify(execFile)(etcdctl(), save, { env: {} });

@@ -38,6 +38,7 @@ export class WireJson {
   private view = viewOf(this.bytes);
   private reader = new WireReader(this.bytes);
   private budget = new Budget();
+  private skipsFieldSets = false;
 
   constructor(layout: Layout) {
     this.json = new JsonWriter(layout);
@@ -67,6 +68,7 @@ export class WireJson {
     this.reader = new WireReader(raw).forText();
     this.budget = new Budget();
     this.foundCount = 0;
+    this.skipsFieldSets = false;
     this.json.rewind(0, 0);
   }
 
@@ -138,9 +140,11 @@ export class WireJson {
     } else if (json.depth === 2 && member.name === 'resourceVersion') {
       this.known(member, String(options.modRevision));
     } else if (json.depth === 2 && member.name === 'managedFields' && options.dropsManagedFields) {
-      // They are printed to find damage.
+      // All but their field sets are printed, to find damage.
       const { length } = json.out;
+      this.skipsFieldSets = true;
       this.member(member, count);
+      this.skipsFieldSets = false;
       json.rewind(length, 2);
     } else return false;
     return true;
@@ -230,6 +234,7 @@ export class WireJson {
     }
     const { at } = reader;
     if (type === 'string' ? this.copyText() : type === 'fieldsv1' && this.copyFieldSet()) return;
+    if (type === 'fieldsv1' && this.skipsFieldSets) throw unusual();
     reader.at = at;
     this.json.value(readScalar(reader, type), 'kubectl');
   }
@@ -244,7 +249,8 @@ export class WireJson {
   private copyFieldSet(): boolean {
     const raw = this.reader.message();
     if (!raw.next('FieldsV1') || raw.field !== 1 || raw.wireType !== WireType.bytes) return false;
-    return raw.extent() === raw.end && writeFieldSet(this.json, this.view, raw.at, raw.end);
+    if (raw.extent() !== raw.end) return false;
+    return this.skipsFieldSets || writeFieldSet(this.json, this.view, raw.at, raw.end);
   }
 }
 

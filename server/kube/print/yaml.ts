@@ -31,13 +31,19 @@ function isCollection(value: JsonValue): value is Collection {
 /** The text of a scalar or an empty collection, if it needs no escape and no choice of style. */
 function simpleText(value: JsonValue): string | undefined {
   if (typeof value === 'string') {
-    if (isOtherType(value)) return `"${value}"`;
+    if (isOtherType(value)) return JSON.stringify(value);
     return PLAIN.test(value) && !BREAKS_PLAIN.test(value) ? value : undefined;
   }
   if (typeof value === 'object' && value !== null) return isObject(value) ? '{}' : '[]';
   const isFloat =
     typeof value === 'number' && (!Number.isSafeInteger(value) || Object.is(value, -0));
   return isFloat ? undefined : String(value);
+}
+
+/** A mapping or sequence: the column of its entries, and the output's length before the first. */
+interface Block {
+  readonly indent: number;
+  readonly start: number;
 }
 
 class YamlPrinter {
@@ -49,63 +55,77 @@ class YamlPrinter {
   /** Undefined if a text needs an escape, for which the whole document is quoted. */
   print(value: JsonValue): string | undefined {
     if (isCollection(value)) this.collection(value, 0);
-    else this.byLibrary(value, 0);
+    else this.byLibrary(value, { indent: 0, start: 0 });
     this.out.newLine(0);
     return this.isSafe ? this.out.toString() : undefined;
   }
 
   /** The first entry goes on the current line, which has reached the column `indent`. */
   private collection(collection: Collection, indent: number): void {
-    let count = 0;
-    if (isObject(collection)) {
-      const names = Object.keys(collection);
-      for (const name of this.order === 'given' ? names : names.sort(compareYamlKeys)) {
-        const value = collection[name];
-        if (value === undefined) continue;
-        if (count++ > 0) this.out.newLine(indent);
-        if (!this.pair(name, value, indent)) this.byLibrary({ [name]: value }, indent);
+    const block = { indent, start: this.out.length };
+    if (isObject(collection)) this.mapping(collection, block);
+    else this.sequence(collection, block);
+  }
+
+  private mapping(object: JsonObject, block: Block): void {
+    const names = Object.keys(object);
+    // Each call of the library is slow, so it gets neighbours together.
+    const others: [string, JsonValue][] = [];
+    const flush = (): void => {
+      if (others.length > 0) this.byLibrary(Object.fromEntries(others.splice(0)), block);
+    };
+    for (const name of this.order === 'given' ? names : names.sort(compareYamlKeys)) {
+      const value = object[name];
+      if (value === undefined) continue;
+      const key = name.length > MAX_KEY_LENGTH ? undefined : simpleText(name);
+      const text = isCollection(value) ? value : simpleText(value);
+      if (key === undefined || text === undefined) {
+        // An object would move an integer to its front.
+        if (/^\d+$/.test(name)) flush();
+        others.push([name, value]);
+        continue;
       }
-    } else {
-      for (const item of collection) {
-        if (count++ > 0) this.out.newLine(indent);
-        if (!this.item(item, indent)) this.byLibrary([item], indent);
-      }
+      flush();
+      this.begin(block, key);
+      this.out.add(typeof text === 'string' ? ': ' : ':');
+      const inner = isObject(text) ? block.indent + 2 : block.indent;
+      if (typeof text !== 'string') this.out.newLine(inner);
+      this.content(text, inner);
     }
+    flush();
   }
 
-  private pair(name: string, value: JsonValue, indent: number): boolean {
-    const key = name.length > MAX_KEY_LENGTH ? undefined : simpleText(name);
-    if (key === undefined) return false;
-    if (!isCollection(value)) return this.scalar(key, ': ', value);
-    const inner = isObject(value) ? indent + 2 : indent;
-    this.out.add(key);
-    this.out.add(':');
-    this.out.newLine(inner);
-    this.collection(value, inner);
-    return true;
+  private sequence(items: readonly JsonValue[], block: Block): void {
+    const others: JsonValue[] = [];
+    for (const item of items) {
+      const text = isCollection(item) ? item : simpleText(item);
+      if (text === undefined) {
+        others.push(item);
+        continue;
+      }
+      if (others.length > 0) this.byLibrary(others.splice(0), block);
+      this.begin(block, '- ');
+      this.content(text, block.indent + 2);
+    }
+    if (others.length > 0) this.byLibrary(others, block);
   }
 
-  private item(item: JsonValue, indent: number): boolean {
-    if (!isCollection(item)) return this.scalar('', '- ', item);
-    this.out.add('- ');
-    this.collection(item, indent + 2);
-    return true;
-  }
-
-  private scalar(key: string, mark: string, value: JsonValue): boolean {
-    const text = simpleText(value);
-    if (text === undefined) return false;
-    this.out.add(key);
-    this.out.add(mark);
+  private begin({ indent, start }: Block, text: string): void {
+    if (this.out.length > start) this.out.newLine(indent);
     this.out.add(text);
-    return true;
   }
 
-  /** Prints a collection of one entry. Below the top, where other rules hold, it goes as an item. */
-  private byLibrary(entry: JsonValue, indent: number): void {
-    const text = libraryYaml(indent === 0 ? entry : [entry], this.order);
+  private content(content: string | Collection, indent: number): void {
+    if (typeof content === 'string') this.out.add(content);
+    else this.collection(content, indent);
+  }
+
+  /** Other rules hold at the top, so entries below it are printed inside a list. */
+  private byLibrary(entries: JsonValue, block: Block): void {
+    const isTop = block.indent === 0;
+    const text = libraryYaml(isTop ? entries : [entries], this.order);
     if (text.search(UNSAFE) >= 0) this.isSafe = false;
-    const margin = ' '.repeat(Math.max(indent - 2, 0));
-    this.out.add(text.slice(indent === 0 ? 0 : 2, -1).replace(/\n(?=[^\n])/g, `\n${margin}`));
+    const margin = ' '.repeat(isTop ? 0 : block.indent - 2);
+    this.begin(block, text.slice(isTop ? 0 : 2, -1).replace(/\n(?=[^\n])/g, `\n${margin}`));
   }
 }

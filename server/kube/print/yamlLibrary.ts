@@ -5,7 +5,7 @@ import {
   type Pair,
   Scalar,
   type ScalarTag,
-  type SchemaOptions,
+  type Schema,
   stringify,
   type Tags,
 } from 'yaml';
@@ -72,7 +72,15 @@ const QUOTED = {
   defaultKeyType: 'QUOTE_DOUBLE',
 } as const;
 
-const { tags, compat } = new Document(null, STYLE).schema;
+const comparePairs = (a: Pair, b: Pair): number => compareYamlKeys(keyOf(a), keyOf(b));
+
+/** Making a schema takes longer than printing a small value. */
+const SCHEMAS: Readonly<Record<MemberOrder, Schema>> = {
+  given: new Document(null, STYLE).schema,
+  kubectl: new Document(null, { ...STYLE, sortMapEntries: comparePairs }).schema,
+};
+
+const { tags, compat } = SCHEMAS.given;
 
 /** What the library quotes because YAML 1.1 or 1.2 would read it as null, a boolean, number or time. */
 const OTHER_TYPE = new RegExp(
@@ -85,17 +93,12 @@ export const isOtherType = (text: string): boolean =>
 
 /** The result may hold `UNSAFE` characters. */
 export function libraryYaml(value: JsonValue, order: MemberOrder): string {
-  return stringify(value, { ...STYLE, ...sorting(order) });
+  return stringify(value, { ...STYLE, schema: SCHEMAS[order] });
 }
 
 export function quotedYaml(value: JsonValue, order: MemberOrder): string {
-  return stringify(value, { ...QUOTED, ...sorting(order) }).replace(UNSAFE, yamlEscape);
+  return stringify(value, { ...QUOTED, schema: SCHEMAS[order] }).replace(UNSAFE, yamlEscape);
 }
-
-const sorting = (order: MemberOrder): SchemaOptions =>
-  order === 'kubectl' ? { sortMapEntries: comparePairs } : {};
-
-const comparePairs = (a: Pair, b: Pair): number => compareYamlKeys(keyOf(a), keyOf(b));
 
 const keyOf = ({ key }: Pair): string => String(isScalar(key) ? key.value : key);
 

@@ -5,7 +5,7 @@ import { concatBytes, utf8 } from '../../../server/common/bytes';
 import { decodeObject } from '../../../server/kube/decode/object';
 import { encodeEnvelope } from '../../../server/kube/encode';
 import { metadataFields } from '../../../server/kube/fields/selectableFields';
-import { shapeOf, tableText } from '../../../server/kube/kinds/shapes';
+import { kindShape, knownKinds, shapeOf, tableText } from '../../../server/kube/kinds/shapes';
 import { jsonText, type Layout } from '../../../server/kube/print/json';
 import { withoutManagedFields } from '../../../server/kube/print/managedFields';
 import { planMembers } from '../../../server/kube/print/memberPlan';
@@ -152,6 +152,18 @@ describe('JSON straight from stored bytes', () => {
     );
     const deep = `${'{"f:a":'.repeat(300)}{}${'}'.repeat(300)}`;
     for (const text of ['', '{', '{}{}', deep]) expect(isPrinted(withFieldSet(text))).toBe(true);
+  });
+
+  it('finds ObjectMeta in every kind, and no stored kind or apiVersion', () => {
+    const odd = knownKinds().filter((type) => {
+      const at = type.lastIndexOf('/');
+      const { members } = planMembers(kindShape(type.slice(0, at), type.slice(at + 1))!);
+      const named = (wanted: string) => members.find((member) => member.name === wanted)?.field;
+      const metadata = named('metadata')?.type;
+      const isUsual = typeof metadata === 'object' && metadata.message === 'meta.v1.ObjectMeta';
+      return !isUsual || named('kind') !== undefined || named('apiVersion') !== undefined;
+    });
+    expect(odd).toEqual([]);
   });
 
   it('finds no message with two members of one name', () => {
