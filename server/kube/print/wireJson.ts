@@ -90,8 +90,9 @@ export class WireJson {
     // This is more than `readNamed` spends, so an object that it cuts short never passes.
     this.budget.spend(members.length + this.findFields(places, base));
     json.open(OPEN_OBJECT);
-    for (let i = 0, slot = base; i < members.length; i++, slot += 2) {
-      const member = members[i]!;
+    let slot = base - 2;
+    for (const member of members) {
+      slot += 2;
       const count = found[slot + 1] ?? 0;
       if (count === 0 && member.absent === undefined && options === undefined) continue;
       reader.at = found[slot] ?? 0;

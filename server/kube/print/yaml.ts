@@ -24,7 +24,7 @@ type Collection = JsonObject | readonly JsonValue[];
 /** Whether the value takes lines of its own, as all but `{}` and `[]` do. */
 function isCollection(value: JsonValue): value is Collection {
   if (!isObject(value)) return Array.isArray(value) && value.length > 0;
-  for (const name in value) if ((value[name] as JsonValue | undefined) !== undefined) return true;
+  for (const name in value) if (value[name] !== undefined) return true;
   return false;
 }
 

@@ -13,12 +13,11 @@ export interface JsonToken {
   readonly isBroken: boolean;
 }
 
-/** More escapes could overflow the stack of the regular expression. */
-const STRING = /"[^"\\]*(?:\\.[^"\\]*){0,10000}"/y;
-
 export class JsonTokens {
   private scanner: JSONScanner | undefined;
   private at: number;
+  /** More escapes could overflow the stack of the regular expression. */
+  private readonly string = /"[^"\\]*(?:\\.[^"\\]*){0,10000}"/y;
 
   constructor(
     private readonly text: string,
@@ -43,9 +42,9 @@ export class JsonTokens {
     if ('{}[],:'.includes(first)) {
       return { start, end: start + first.length, first, value: '', isBroken: false };
     }
-    STRING.lastIndex = start;
-    if (!STRING.test(text)) return undefined;
-    const end = STRING.lastIndex;
+    this.string.lastIndex = start;
+    if (!this.string.test(text)) return undefined;
+    const end = this.string.lastIndex;
     const value = parseJson(text.slice(start, end));
     return typeof value === 'string' ? { start, end, first, value, isBroken: false } : undefined;
   }
