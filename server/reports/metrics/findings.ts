@@ -379,7 +379,7 @@ function describeSymptom(symptom: Symptom<ScrapedTraffic>, context: Context): Fo
   }
   if (symptom.kind === 'refused') {
     const advice =
-      'A client keeps sending what cannot work. Grant what it needs after a 403, and list again after 410 Gone.';
+      'A client keeps sending what cannot work. After a 403, check its permissions and, for writes, quotas and admission policies. After 410 Gone, it must list again.';
     return { ...found, kind: 'refused', advice: [denial?.advice ?? advice] };
   }
   const advice =

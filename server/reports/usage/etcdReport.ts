@@ -43,7 +43,8 @@ const PROOFS: Partial<Record<EtcdVerdict['cause'], keyof ReturnType<typeof objec
 };
 
 const SAMPLE_LIMIT = 'A sample can miss a few huge objects, and its margin leaves them out.';
-const COMMANDS_NOTE = 'No command was run. They are for bash or zsh, with your ETCDCTL_ variables.';
+const COMMANDS_NOTE =
+  'No command was run. They are for bash or zsh. With TLS, export ETCDCTL_CACERT, ETCDCTL_CERT and ETCDCTL_KEY first, and with a login ETCDCTL_USER.';
 
 export function etcdReport(usage: EtcdUsage, options: EtcdReportOptions): UsageReport {
   const { top, wholeBytes = wholeBytesOf(usage) } = options;

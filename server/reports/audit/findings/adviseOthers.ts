@@ -77,12 +77,9 @@ export function adviseThrottled(
 }
 
 export function adviseRefused(status: number, { row: { shape } }: RankedRow): AuditAdvice {
-  const isRead = shape.verb === 'list' || shape.verb === 'watch';
   const changes: Readonly<Record<number, string>> = {
     401: 'Renew its credentials, and make it wait between tries.',
-    403: isRead
-      ? 'Grant its account list and watch, or narrow its informer to the namespaces that it may read.'
-      : 'Grant the permission or stop the request, and make it wait between tries.',
+    403: adviseForbidden(shape.verb),
     404: 'Stop asking for what does not exist, or wait between tries.',
     409:
       shape.verb === 'create'
@@ -91,4 +88,13 @@ export function adviseRefused(status: number, { row: { shape } }: RankedRow): Au
     410: 'After 410 Gone it must list again, and go on from the new resourceVersion.',
   };
   return advice(changes[status] ?? 'Correct the request, and make it wait between tries.');
+}
+
+/** Admission sees only writes, and refuses them with the same code as authorization. */
+function adviseForbidden(verb: string): string {
+  if (verb === 'list' || verb === 'watch')
+    return 'Grant its account list and watch, or narrow its informer to the namespaces that it may read.';
+  return verb === 'get'
+    ? 'Grant the permission or stop the request, and make it wait between tries.'
+    : "Read the reason in such an event's responseStatus: a quota, an admission policy or a missing permission.";
 }

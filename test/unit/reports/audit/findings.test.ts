@@ -85,6 +85,15 @@ describe('harmless traffic gives no finding', () => {
   });
 });
 
+it.each([
+  [`create ${MAPS}`, /a quota, an admission policy or a missing permission/],
+  [`get ${MAPS}/a`, /grant the permission/],
+])('advises on a 403 for %s', async (request, advice) => {
+  const denied = { program: 'denied', request, every: 1, to: 60, more: { code: 403 } };
+  const { findings } = await reportOn([denied]);
+  expect(findings[0]?.summary).toMatch(advice);
+});
+
 describe('the first finding', () => {
   it.each<[string, Partial<Habit>, string, RegExp]>([
     ['repeated lists', { ms: 200 }, 'apiServerLoad', /120 lists of all pods.*use an informer/],
