@@ -194,7 +194,7 @@ describeVSCode([newestVSCode], smallDemo, (workbench) => {
     if (kubeconfig) cpSync(kubeconfig, join(code.server.address.home, '.kube', 'config'));
     const name = kubeconfig ? 'staging' : 'Demo cluster';
     await code.palette('View: Close All Editors');
-    await code.palette('etcd LIST: Disconnect');
+    if (kubeconfig) await code.palette('etcd LIST: Disconnect');
     await code.palette('View: Show LIST Explorer');
     await treeRow(code, new RegExp(`^${name}`))
       .getByText(name)
