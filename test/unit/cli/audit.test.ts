@@ -248,7 +248,7 @@ describe('etcd-list audit', () => {
   it('starts with the culprit, fits a screen, and escapes names', async () => {
     const { printed } = await run(incident);
     expect(printed).toMatch(
-      /^hog\\x1b\[2J loads the API server with 60 lists .* since 10:01:00 UTC/,
+      /^hog\\x1b\[2J loads the API server with 60 lists .* since 10:01:00\sUTC/,
     );
     expect(printed).toMatch(/·+█+ +hog/);
     expect(printed).not.toContain('\u001b');
