@@ -18,6 +18,7 @@ import { countOf, meanMs } from '../diagnosis/periods';
 import { addUpSenders, type SenderDemand } from '../diagnosis/senders';
 import type { Symptom } from '../diagnosis/symptoms';
 import { LARGE, OBJECTIVE_MS, REPEATS } from '../diagnosis/tuning';
+import type { Basis } from '../reasons/model';
 import { isFaulty, storageFaults, webhookText } from './countedFaults';
 import { meanEtcdMs } from './countedRequests';
 import { denialOf, describeDemand, describeWaste, requestsText, shapeText } from './describeDemand';
@@ -72,6 +73,9 @@ export interface Described {
   /** If no client is the cause: the webhook's name, `etcd` or `kube-apiserver`. */
   readonly program?: string;
   readonly evidence?: readonly string[];
+  readonly basis?: Basis;
+  /** The id of its entry in the table of reasons. */
+  readonly reason?: string;
 }
 
 export interface Finding extends Described {

@@ -1,0 +1,66 @@
+/** Looks up the words of an input in the table of reasons. */
+import type { Reason, StatedReason } from './model';
+import { REASONS } from './reasons';
+
+/** A longer text is an object or a stack. Its beginning has the reason. */
+const MAX_TEXT_LENGTH = 4000;
+const NAME = /^[\w./-]{1,253}$/;
+
+/** Drops a name that no object can have. */
+export const stated = (reason: Reason, name = ''): StatedReason => ({
+  reason,
+  name: NAME.test(name) ? name : '',
+});
+
+export const reasonById = (id: string): Reason | undefined =>
+  REASONS.find((reason) => reason.id === id);
+
+function findMatch(
+  text: string,
+  patternsOf: (reason: Reason) => readonly (RegExp | undefined)[],
+): StatedReason | undefined {
+  const start = text.slice(0, MAX_TEXT_LENGTH);
+  for (const reason of REASONS) {
+    for (const pattern of patternsOf(reason)) {
+      const groups: (string | undefined)[] | undefined = pattern?.exec(start)?.slice(1);
+      if (groups !== undefined) return stated(reason, groups.find(Boolean));
+    }
+  }
+  return undefined;
+}
+
+export interface Answer {
+  readonly code: number;
+  /** Empty if the server sent none. */
+  readonly message: string;
+  readonly uri: string;
+}
+
+export function reasonOfAnswer({ code, message, uri }: Answer): StatedReason | undefined {
+  if (message !== '') return findMatch(message, (reason) => [reason.message]);
+  return findMatch(uri, ({ status }) => (status?.code === code ? [status.path ?? /^/] : []));
+}
+
+/** Takes a line of any log, or a pasted error. It may have escaped quotes. */
+export const reasonOfLine = (text: string): StatedReason | undefined =>
+  findMatch(text.slice(0, MAX_TEXT_LENGTH).replace(/\\+"/g, '"'), ({ message, line }) => [
+    message,
+    line,
+  ]);
+
+export const reasonOfStep = (text: string): StatedReason | undefined =>
+  findMatch(text, ({ step }) => [step]);
+
+export const reasonOfCheck = (name: string): StatedReason | undefined =>
+  findMatch(name, ({ check }) => [check]);
+
+/** `msOf` gives the time of an annotation below `apiserver.latency.k8s.io/`. */
+export function reasonOfLatencies(
+  msOf: (name: string) => number | undefined,
+): StatedReason | undefined {
+  const total = msOf('total') ?? Infinity;
+  const reason = REASONS.find(
+    ({ latencies = [] }) => 2 * latencies.reduce((ms, name) => ms + (msOf(name) ?? 0), 0) > total,
+  );
+  return reason && stated(reason);
+}

@@ -1,0 +1,43 @@
+/** Why requests fail or wait, in the words of the server, of etcd or of a client library. */
+
+/**
+ * The part at fault. With `client`, the server rightly refuses a request. `flowControl` is only a
+ * symptom of load. With all others, the clients that fail are victims.
+ */
+export type Fault = 'etcd' | 'webhook' | 'aggregatedApi' | 'watchCache' | 'flowControl' | 'client';
+
+/** In each pattern, the first group that matches is the name: of a webhook, an API or a quota. */
+export interface Reason {
+  /** Reports and the results of queries have it, so it never changes. */
+  readonly id: string;
+  readonly fault: Fault;
+  /** In a status message, and wherever a log or a client quotes one. The queries use it too: keep to RE2's syntax. */
+  readonly message?: RegExp;
+  /** An answer without a message. */
+  readonly status?: { readonly code: number; readonly path?: RegExp };
+  /** In a line that the API server, etcd, kine or a client logs of its own. */
+  readonly line?: RegExp;
+  /** A step of a trace, if it took most of the request's time. */
+  readonly step?: RegExp;
+  /** Annotations below `apiserver.latency.k8s.io/`, if they have most of the request's time. */
+  readonly latencies?: readonly string[];
+  /** The name of a check of `/readyz` that failed. */
+  readonly check?: RegExp;
+  /** So many requests or lines make a finding. Default: as many as for any other symptom. */
+  readonly minCount?: number;
+  /** What is wrong, as a clause such as `etcd is full`. `name` is empty if it is unknown. */
+  readonly title: (name: string) => string;
+  /** One or two sentences. */
+  readonly meaning: string;
+  /** What to do, as one sentence. */
+  readonly advice: string;
+}
+
+export interface StatedReason {
+  readonly reason: Reason;
+  /** Empty if the input names nothing. It has only the characters of Kubernetes' names. */
+  readonly name: string;
+}
+
+/** How a finding is known: the input says it, the input's figures show it, or neither. */
+export type Basis = 'stated' | 'measured' | 'guessed';
