@@ -9,7 +9,7 @@ const LISTS = 'lists language store kube etcd metrics';
 
 /** A folder may also import itself and `server/common`. */
 export const MAY_IMPORT = {
-  client: server('protocol'),
+  client: server('protocol reports/errorLines'),
   webview: server('protocol'),
   'server/cli': server(`reports notices sources ${LISTS} protocol`),
   'server/lsp': server(`reports notices sources ${LISTS} protocol`),

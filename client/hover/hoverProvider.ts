@@ -12,6 +12,7 @@ import type { HoverToken } from '../../server/protocol/token';
 import { failureOf } from '../lsp/failure';
 import type { LspCaller } from '../lsp/lspClient';
 import { candidateAt, type Candidate } from './candidate';
+import { errorHover } from './errorHover';
 
 /** The language server, and whether it answers by itself. */
 export interface HoverSource extends LspCaller {
@@ -19,8 +20,8 @@ export interface HoverSource extends LspCaller {
 }
 
 /**
- * Explains the continue token under the pointer. Only its line leaves the extension host. Documents
- * that a running language server holds are left to the server's own hovers.
+ * Explains the continue token under the pointer, or else the error in that line. Only a token's line
+ * leaves the extension host. A running language server explains the tokens of its own documents.
  */
 class TokenHover implements HoverProvider {
   constructor(
@@ -33,9 +34,9 @@ class TokenHover implements HoverProvider {
     position: Position,
     token: CancellationToken,
   ): Promise<Hover | undefined> {
-    if (this.lsp.isRunning && serverLanguages.includes(document.languageId)) return undefined;
     const candidate = candidateIn(document, position);
-    if (!candidate) return undefined;
+    if (!candidate) return errorHover(document.lineAt(position).text);
+    if (this.lsp.isRunning && serverLanguages.includes(document.languageId)) return undefined;
     const { line, character, offset } = candidate;
     try {
       const found = await this.lsp.request('etcdList/hoverToken', { line, character }, token);

@@ -246,7 +246,7 @@ export const settings = {
   featureGates: objectOfEach<FeatureGate, boolean>((name) =>
     FEATURE_GATES.some((gate) => gate === name) ? isOn : unknownGate,
   ),
-  /** Languages whose documents get hovers on continue tokens. */
+  /** Languages whose documents get hovers on continue tokens and error lines. */
   hoverLanguages: listOfEach(
     setting(languageList, languages, 'the default list is used'),
     languages,

@@ -1,8 +1,10 @@
 /** Invalid and hostile input gets a clear error, and is never executed or rendered. */
-import { expect, it } from 'vitest';
+import { afterAll, expect, it } from 'vitest';
+import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { ListPanel } from './support/panel';
 import { allSaid, clearNotifications, connectByPalette } from './support/parts';
+import { pods } from './support/pods';
 import { deadEndpoint } from './support/ports';
 import { token } from './support/tokens';
 import { until } from './support/waiting';
@@ -11,9 +13,25 @@ const attack = '"><img src=x onerror=alert(1)>';
 const link = '[click](command:workbench.action.closeWindow)';
 const attackToken = token({ rv: 7, start: `web/${attack}${link}` });
 
-const files = { 'hostile.yaml': `metadata:\n  continue: ${attackToken}\n` };
-const settings = { 'etcdList.demoPods': 2000 };
-const options = { name: 'bad input', files, settings, newWindow: false } as const;
+const files = {
+  'hostile.yaml': `metadata:\n  continue: ${attackToken}\n`,
+  'hook.log': 'Error: failed calling webhook "www._a_.example.com": EOF\n',
+};
+
+let etcd: DemoEtcd | undefined;
+/** The etcd named `held` answers no read until this promise resolves. */
+let held: Promise<void> | undefined;
+
+async function prepare() {
+  etcd = await startDemoEtcd({ onCall: (method) => (/Range/.test(method) ? held : undefined) });
+  for (const [key, value] of pods(2000)) etcd.store.put(Buffer.from(key), Buffer.from(value));
+  const connections = [{ name: 'held', endpoints: [etcd.endpoint] }];
+  return { settings: { 'etcdList.demoPods': 2000, 'etcdList.connections': connections } };
+}
+
+afterAll(() => etcd?.stop());
+
+const options = { name: 'bad input', files, prepare, newWindow: false } as const;
 
 describeVSCode([newestVSCode], options, (workbench) => {
   it('refuses an invalid endpoint in the input box, and reports one where nothing listens', async () => {
@@ -66,28 +84,44 @@ describeVSCode([newestVSCode], options, (workbench) => {
     expect(code.panelErrors).toEqual([]);
   });
 
+  it('shows the name in an error line as text', async () => {
+    const code = workbench();
+    await code.openFile('hook.log');
+    const hover = await code.hoverOver('calling', /admission webhook/);
+    expect(await hover.innerText()).toContain('www._a_.example.com');
+    expect(await hover.locator('a, em').count()).toBe(0);
+    await code.palette('View: Close Editor');
+  });
+
   it('runs in two windows at once, and stopping in one does not stop the other', async () => {
     const code = workbench();
     const first = await ListPanel.find(code);
     await first.connect('Demo cluster');
     const second = await code.openAnother();
+    let release = (): void => undefined;
     try {
       const panel = await ListPanel.open(second);
       await panel.connect('Demo cluster');
-      await first.run({ labels: '', limit: '20' });
+      for (const each of [first, panel]) {
+        await each.connect('held');
+        await each.run({ labels: '', limit: '500' });
+      }
+      held = new Promise((resolve) => (release = resolve));
       await first.untilEnded(async () => {
         await first.button('Fetch all pages').click();
         await first.footerSays(/^\d+ rows · loading/);
-        await panel.run({ labels: '', limit: '1' });
         await panel.untilEnded(async () => {
           await panel.button('Fetch all pages').click();
-          await panel.footerSays(/^\d{2,} rows · loading/);
+          await panel.footerSays(/^\d+ rows · loading/);
           await panel.button('Stop').click();
         });
         await panel.footerSays(/^[\d,]+ rows · stopped/);
+        await first.footerSays(/^\d+ rows · loading/);
+        release();
       });
       expect(await first.footer.innerText()).toMatch(/^2,000 rows · complete/);
     } finally {
+      release();
       await second.page.close();
     }
   });

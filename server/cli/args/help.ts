@@ -234,6 +234,9 @@ export const explainHelp: HelpText = {
   etcd-list explain kubectl get pods -A -l app=nginx
   etcd-list explain 'GET /api/v1/pods?resourceVersion=0&limit=500'
 
+  # Explain an error, or a few lines of a log
+  etcd-list explain 'etcdserver: mvcc: database space exceeded'
+
   # Explain a query of a file
   etcd-list explain incident.etcdlist page1
 

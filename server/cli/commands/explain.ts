@@ -21,12 +21,15 @@ import { noticePrinter } from '../notices';
 export async function runExplain(plan: ExplainPlan, context: Context): Promise<ExitCode> {
   const readsObjects = plan.cost.kind === 'measure';
   const inputs = new ClusterInputs(plan, context, { readsObjects, decrypts: readsObjects });
-  const results = await explainQueries(plan, context, inputs)
-    .then((explained) => estimateAll(explained, plan, inputs, context))
+  const { results, errors } = await explainQueries(plan, context, inputs)
+    .then(async ({ queries, errors }) => ({
+      results: await estimateAll(queries, plan, inputs, context),
+      errors,
+    }))
     .finally(() => {
       inputs.close();
     });
-  const print = (): string => withoutWebTokens(explainOutput(results, plan));
+  const print = (): string => withoutWebTokens(explainOutput(results, errors, plan));
   await context.rows.write(await interruptible(print, context.signal));
   return ExitCode.done;
 }
@@ -38,6 +41,7 @@ async function estimateAll(
   inputs: ClusterInputs,
   context: Context,
 ): Promise<Estimated[]> {
+  if (explained.length === 0) return [];
   if (cost.kind === 'none') return explained.map((one) => estimated(one, undefined));
   if (cost.kind === 'given') {
     return mapInTurns(explained, (one) => estimated(one, cost.stored), context);

@@ -6,6 +6,7 @@ import type { JsonValue } from '../../kube/decode/jsonText';
 import { indentedJson } from '../../kube/print/json';
 import { findBasis } from '../../reports/explain/basis';
 import type { Estimate, StoredKeys } from '../../reports/cost/estimateModel';
+import type { ExplainedError } from '../../reports/errorLines/explainErrors';
 import type { ServerFacts } from '../../reports/facts/serverFacts';
 import { explanationText, notesOnSteps } from '../../reports/explain/explanationText';
 import { likelyPath } from '../../reports/serving/model';
@@ -26,8 +27,21 @@ const MAX_QUERY_LINES = 14;
 const MAX_NAME_LENGTH = 47;
 const VERBOSE_HINT = 'add --verbose';
 
-export function explainOutput(all: readonly Estimated[], plan: ExplainPlan): string {
-  if (plan.output === 'json') return jsonText(all, plan);
+export function explainOutput(
+  all: readonly Estimated[],
+  errors: readonly ExplainedError[],
+  plan: ExplainPlan,
+): string {
+  if (plan.output === 'json') return jsonText(all, errors, plan);
+  const parts = errors.map(errorText);
+  if (all.length > 0) parts.push(queriesText(all, plan));
+  return parts.join('\n');
+}
+
+const errorText = ({ summary, meaning, advice }: ExplainedError): string =>
+  joinLines([summary, meaning, advice].flatMap((text) => wrapText(text, '', '')));
+
+function queriesText(all: readonly Estimated[], plan: ExplainPlan): string {
   if (plan.verbose) return withHeadings(all, (one) => verboseText(one, plan));
   if (all.length > 1) return multiQueryText(all, plan);
   return withHeadings(all, (one) => {
@@ -114,8 +128,14 @@ function factLines({ version, etcdVersion, gates, origins }: ServerFacts): strin
 }
 
 /** One document, or an array for a query file or a text with several queries. */
-function jsonText(estimated: readonly Estimated[], { subject }: ExplainPlan): string {
-  const all = estimated.map((one) => {
+function jsonText(
+  estimated: readonly Estimated[],
+  errors: readonly ExplainedError[],
+  { subject }: ExplainPlan,
+): string {
+  const [first] = errors;
+  const stated = first && { reason: first.reason, errors };
+  const queries = estimated.map((one) => {
     const { name, explanation, estimate, facts } = one;
     const { answer, cost, informer, cheaper, basis } = summarizeQuery(one);
     const { etcdVersion, origins } = facts;
@@ -134,8 +154,11 @@ function jsonText(estimated: readonly Estimated[], { subject }: ExplainPlan): st
       cheaper,
       ...(etcdVersion !== undefined && { etcdVersion }),
       origins,
+      ...stated,
     };
   });
+  const all =
+    queries.length > 0 ? queries : [{ answer: first?.summary, basis: 'stated', ...stated }];
   const value = subject.kind === 'file' || all.length > 1 ? all : all[0];
   return `${indentedJson(value as unknown as JsonValue)}\n`;
 }

@@ -6,6 +6,7 @@ import {
   explainRequestOf,
   type ExplainRequest,
 } from '../../reports/serving/explainRequest';
+import { explainErrors, type ExplainedError } from '../../reports/errorLines/explainErrors';
 import { UNKNOWN_SERVER, type ServerFacts } from '../../reports/facts/serverFacts';
 import { explain } from '../../reports/explain/explain';
 import type { Explanation } from '../../reports/serving/model';
@@ -43,22 +44,34 @@ export interface Explained {
   readonly explain?: (asked: ExplainRequest) => Explanation;
 }
 
+export interface ExplainedInput {
+  /** Empty if the text has only errors. */
+  readonly queries: readonly Explained[];
+  /** The errors that a pasted text states. */
+  readonly errors: readonly ExplainedError[];
+}
+
 /** Contacts a server only once there is something to explain. */
 export async function explainQueries(
   plan: ExplainPlan,
   context: Context,
   inputs: Pick<ClusterInputs, 'facts' | 'source'>,
-): Promise<Explained[]> {
+): Promise<ExplainedInput> {
   const { subject } = plan;
-  const explainRequest = async (request: ListRequest): Promise<Explained[]> => {
+  const explainRequest = async (request: ListRequest): Promise<ExplainedInput> => {
     const asked = requireResource(explainRequestOf(request));
     for (const text of requestAdvice(request)) warn(context, text);
-    return [explainList(asked, await inputs.facts())];
+    return { queries: [explainList(asked, await inputs.facts())], errors: [] };
   };
   if (subject.kind === 'list') return explainRequest(subject.request);
   const file = subject.kind === 'file' ? subject.file : STDIN;
   const text = subject.kind === 'file' ? await readQueryFile(file, context) : subject.text;
-  const words = file === STDIN ? argumentWords(text) : undefined;
+  const errors =
+    file === STDIN
+      ? await interruptible(() => explainErrors(text), context.signal, text.length)
+      : [];
+  // An error may begin with a resource: `pods "web" is forbidden`.
+  const words = file === STDIN && errors.length === 0 ? argumentWords(text) : undefined;
   if (words !== undefined) return explainRequest(listOfWords(words));
   const name = subject.kind === 'file' ? shownName(file) : 'the query';
   const namespace =
@@ -67,6 +80,7 @@ export async function explainQueries(
   const options = { namespace, root: plan.connection.root };
   const check = (): ((known: ServerFacts) => Explained)[] => {
     const document = openQueries({ uri: file, text }, options);
+    if (errors.length > 0 && document.queries().length === 0) return [];
     const queries = chooseQueries(document, subject.kind === 'file' ? subject.names : [], name);
     const { diagnostics } = document.analyze();
     const clusters = queries.flatMap(({ sent }) => sent?.cluster ?? []);
@@ -78,14 +92,25 @@ export async function explainQueries(
         `ignoring ${flags} in ${name}: to ask that cluster, start with explain ${flags}`,
       );
     }
-    return queries.map((query) => {
-      const explainer = explainQuery(query, diagnostics, text, { name, context });
-      return (known) => ({ ...explainer(known), name: query.name ?? '' });
+    return queries.flatMap((query) => {
+      const explainer = explainQuery(query, diagnostics, text, context);
+      if (explainer !== undefined) {
+        return (known: ServerFacts) => ({ ...explainer(known), name: query.name ?? '' });
+      }
+      if (errors.length > 0) return [];
+      const shown = { name, text, diagnostics: blockingErrors(diagnostics, query), omitted: {} };
+      const report = lintText(shown, 'error', context.style);
+      if (report !== '') context.notes.line(report.trimEnd());
+      throw usageError(`${name} cannot be explained: fix its errors first`);
     });
   };
   const explainers = await interruptible(check, context.signal, text.length);
+  if (explainers.length === 0) return { queries: [], errors };
   const known = await inputs.facts();
-  return mapInTurns(explainers, (explainer) => explainer(known), context);
+  return {
+    queries: await mapInTurns(explainers, (explainer) => explainer(known), context),
+    errors,
+  };
 }
 
 /** Without `--context`, the flag names no cluster and only has a diagnostic. */
@@ -137,22 +162,16 @@ function chooseQueries(document: QueryDocument, names: readonly string[], file: 
   return queries.filter((_, index) => wanted.has(index));
 }
 
-interface ErrorOutput {
-  readonly name: string;
-  readonly context: Context;
-}
-
-/** Throws `CliError` before any server is contacted if the query cannot be sent. */
+/** Undefined if the query cannot be sent. */
 function explainQuery(
   query: Query,
   diagnostics: readonly Diagnostic[],
   text: string,
-  { name, context }: ErrorOutput,
-): (facts: ServerFacts) => Explained {
+  context: Context,
+): ((facts: ServerFacts) => Explained) | undefined {
   const { sent, span, anchor } = query;
   const all = query.request === undefined ? queryErrors(diagnostics, query) : [];
-  // Nothing is run here, so a watch or a delete is no error.
-  const errors = all.filter(({ reason }) => reason !== 'notRun');
+  const errors = blockingErrors(all, query);
   const request = query.request ?? (all.length > 0 && errors.length === 0 ? sent : undefined);
   if (request !== undefined) {
     const asked = requireResource(explainRequestOfQuery(request));
@@ -163,13 +182,9 @@ function explainQuery(
   const [line = ''] = excerpt.split(/[\r\n]/, 1);
   const written = { line: maskSecrets(line), errors, ...(sent && { sent }) };
   const refused = refusedQuery(written, UNKNOWN_SERVER);
-  if (refused !== undefined) {
-    if (sent) printAdvice(sent, context);
-    return (facts) => ({ name: '', facts, explanation: refusedQuery(written, facts) ?? refused });
-  }
-  const report = lintText({ name, text, diagnostics: errors, omitted: {} }, 'error', context.style);
-  if (report !== '') context.notes.line(report.trimEnd());
-  throw usageError(`${name} cannot be explained: fix its errors first`);
+  if (refused === undefined) return undefined;
+  if (sent) printAdvice(sent, context);
+  return (facts) => ({ name: '', facts, explanation: refusedQuery(written, facts) ?? refused });
 }
 
 const MAX_LINE_LENGTH = 200;
@@ -178,6 +193,10 @@ function printAdvice(query: QueryRequest, context: Context): void {
   const continueToken = query.continue.kind === 'token' ? query.continue.token : '';
   for (const text of requestAdvice({ ...query, continueToken })) warn(context, text);
 }
+
+/** Nothing is run here, so a watch or a delete is no error. */
+const blockingErrors = (diagnostics: readonly Diagnostic[], query: Query): Diagnostic[] =>
+  queryErrors(diagnostics, query).filter(({ reason }) => reason !== 'notRun');
 
 function queryErrors(diagnostics: readonly Diagnostic[], { span }: Query): Diagnostic[] {
   return diagnostics.filter(

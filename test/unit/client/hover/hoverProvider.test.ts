@@ -101,6 +101,41 @@ describe('hovers of the extension host', () => {
   });
 });
 
+describe('hovers on errors', () => {
+  it.each([
+    'etcdserver: mvcc: database space exceeded',
+    'I0304 08:00:00.000000 1 request.go:697] Waited for 1.2s due to client-side throttling, not priority and fairness',
+    'time="2026-03-04T08:00:00Z" level=error msg="Compact failed: database is locked"',
+  ])('explain %s without the server', async (line) => {
+    for (const isRunning of [true, false]) {
+      const { server, hover } = setup({ isRunning });
+      expect(await hover('yaml', 5, line)).toBeDefined();
+      expect(server.asked).toEqual([]);
+    }
+  });
+
+  it.each([
+    'Unauthorized',
+    '  return new Response("Unauthorized", { status: 401 });',
+    'case http.StatusUnauthorized: // Unauthorized',
+    'Unauthorized copies are forbidden.',
+    'We should avoid client-side throttling, not priority and fairness.',
+    '## Slow SQL and what to do',
+  ])('leave %s alone', async (line) => {
+    expect(await setup().hover('log', 5, line)).toBeUndefined();
+  });
+
+  it('show a name as text, and allow no command', async () => {
+    const hover = await setup().hover('log', 5, 'failed calling webhook "www._a_.com": EOF');
+    expect(hover).toMatchObject({
+      contents: {
+        value: expect.stringContaining(String.raw`www\.\_a\_\.com`) as string,
+        isTrusted: undefined,
+      },
+    });
+  });
+});
+
 describe('hovers of the server', () => {
   it('are requested at tokens in the configured languages, and wherever selectors can be', () => {
     const { server, hovers, at } = setup({ isRunning: true });

@@ -1,0 +1,96 @@
+import { describe, expect, it } from 'vitest';
+import { runCommand } from '../../cli/inProcess';
+
+const EXPIRED = `I0304 08:14:00.000000 1 trace.go:236] Trace[7]: "Reflector ListAndWatch" name:reflector.go:229 (04-Mar-2026 08:00:00.000) (total time: 840000ms):
+Trace[7]: ---"Objects listed" error:The provided continue parameter is too old to display a consistent list result. 840000ms (08:14:00.000)
+`;
+const REQUEST = 'verb="GET" url="https://10.0.0.1/api/v1/pods?limit=500"';
+const THROTTLED = `I0304 08:00:00.000000 1 request.go:752] "Waited before sending request" delay="1.2s" reason="client-side throttling, not priority and fairness"`;
+const QUOTA = 'pods "web" is forbidden: exceeded quota: small, requested: pods=1';
+
+const explain = (input: string, ...flags: string[]) =>
+  runCommand(['explain', ...flags, '-'], { input });
+
+async function explainJson(input: string): Promise<Record<string, unknown>> {
+  const { stdout } = await explain(input, '-o', 'json');
+  return (JSON.parse(stdout) as Record<string, unknown>[])[0]!;
+}
+
+describe('etcd-list explain with an error', () => {
+  it('says how long an expired list took', async () => {
+    const { code, stdout, stderr } = await explain(EXPIRED);
+    expect(stdout).toMatch(
+      /^The list took 14 minutes, and its revision was compacted meanwhile\.\n/,
+    );
+    expect([code, stderr]).toEqual([0, '']);
+  });
+
+  it.each([
+    ['etcd-full', 'etcdserver: mvcc: database space exceeded'],
+    ['etcd-full', '{"kind":"Status","message":"etcdserver: mvcc: database space exceeded"}'],
+    ['etcd-timeout', 'error: etcdserver: request timed out\r\n'],
+    ['quota', QUOTA],
+    [
+      'missing-permission',
+      'pods is forbidden: User "ann" cannot list resource "pods" in API group ""',
+    ],
+    ['client-rate-limit', `${THROTTLED} verb="POST" URL="https://10.0.0.1/api/v1/namespaces"`],
+  ])('names %s for %s', async (reason, text) => {
+    expect(await explainJson(text)).toMatchObject({ basis: 'stated', reason });
+  });
+
+  it('takes the error as an argument', async () => {
+    const { stdout } = await runCommand(['explain', '-o', 'json', QUOTA]);
+    expect(JSON.parse(stdout)).toMatchObject({ reason: 'quota', errors: [{ name: 'small' }] });
+  });
+
+  it('says that the server cannot help a client that throttles itself', async () => {
+    expect((await explain(THROTTLED)).stdout).toMatch(
+      /no\schange\s(?:there|on\sthe\sserver)\shelps/,
+    );
+  });
+
+  it('adds the reason to the explanation of a request', async () => {
+    const text = `${THROTTLED} ${REQUEST}`;
+    const [reason, request] = [await explain(THROTTLED), await explain(REQUEST)];
+    expect((await explain(text)).stdout).toBe(`${reason.stdout}\n${request.stdout}`);
+    expect(await explainJson(text)).toMatchObject({
+      ...(await explainJson(REQUEST)),
+      reason: 'client-rate-limit',
+    });
+  });
+
+  it('names each reason of several lines once', async () => {
+    const { errors } = await explainJson([QUOTA, QUOTA, THROTTLED].join('\n'));
+    expect(errors).toMatchObject([{ reason: 'quota' }, { reason: 'client-rate-limit' }]);
+  });
+
+  it('names a webhook only if it took most of a trace', async () => {
+    const trace = (
+      ms: number,
+    ) => `Trace[7]: "Create" (04-Mar-2026 08:00:00.000) (total time: 2000ms):
+Trace[7]: ["Call validating webhook" configuration:policy,webhook:slow.example.com,UID:1 ${ms}ms (08:00:00.001)]`;
+    expect((await explain(trace(1900))).stdout).toContain('slow.example.com');
+    expect((await explain(trace(20))).stdout).toBe('');
+  });
+
+  it('prints no credentials', async () => {
+    const jwt = ['{"alg":"RS256"}', '{"sub":"ann"}', 'signature']
+      .map((part) => Buffer.from(part).toString('base64url'))
+      .join('.');
+    const text = `Authorization: Bearer hunter2 failed calling webhook "${jwt}": Post "https://a:hunter2@hook/?token=hunter2"`;
+    for (const format of ['text', 'json']) {
+      const { stdout, stderr } = await explain(text, '-o', format);
+      expect(stdout).toContain('admission webhook');
+      expect(stdout + stderr).not.toMatch(/hunter2|eyJ/);
+    }
+  });
+
+  it('ignores an error in the comment of a query', async () => {
+    expect(await explainJson(`# ${QUOTA}\nkubectl get pods`)).not.toHaveProperty('reason');
+  });
+
+  it('still refuses a text without a request or a known error', async () => {
+    expect((await explain('something else went wrong')).code).toBe(2);
+  });
+});
