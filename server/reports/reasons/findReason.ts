@@ -43,7 +43,7 @@ export function reasonOfAnswer({ code, message, uri }: Answer): StatedReason | u
 
 /** Takes a line of any log, or a pasted error. It may have escaped quotes. */
 export const reasonOfLine = (text: string): StatedReason | undefined =>
-  findMatch(text.slice(0, MAX_TEXT_LENGTH).replace(/\\+"/g, '"'), ({ message, line }) => [
+  findMatch(text.slice(0, MAX_TEXT_LENGTH).replace(/\\{1,7}"/g, '"'), ({ message, line }) => [
     message,
     line,
   ]);
@@ -53,6 +53,9 @@ export const reasonOfStep = (text: string): StatedReason | undefined =>
 
 export const reasonOfCheck = (name: string): StatedReason | undefined =>
   findMatch(name, ({ check }) => [check]);
+
+export const reasonOfAnnotation = (key: string, value: string): StatedReason | undefined =>
+  findMatch(`${key}=${value}`, ({ annotation }) => [annotation]);
 
 /** `msOf` gives the time of an annotation below `apiserver.latency.k8s.io/`. */
 export function reasonOfLatencies(

@@ -2,7 +2,7 @@
 
 /**
  * The part at fault. With `client`, the server rightly refuses a request. `flowControl` is only a
- * symptom of load. With all others, the clients that fail are victims.
+ * symptom of load. With all others, the clients that fail are victims. `etcd` includes what it stores.
  */
 export type Fault = 'etcd' | 'webhook' | 'aggregatedApi' | 'watchCache' | 'flowControl' | 'client';
 
@@ -21,6 +21,8 @@ export interface Reason {
   readonly step?: RegExp;
   /** Annotations below `apiserver.latency.k8s.io/`, if they have most of the request's time. */
   readonly latencies?: readonly string[];
+  /** An annotation of an audit event, as `KEY=VALUE`. */
+  readonly annotation?: RegExp;
   /** The name of a check of `/readyz` that failed. */
   readonly check?: RegExp;
   /** So many requests or lines make a finding. Default: as many as for any other symptom. */

@@ -1,4 +1,7 @@
-/** The table of reasons. The first entry that matches counts, since one message may quote another. */
+/**
+ * The table of reasons. The first entry that matches counts, since one message may quote another.
+ * The texts are those of Kubernetes 1.30 to 1.38, etcd 3.5 to 3.7 and kine.
+ */
 import type { Reason } from './model';
 
 const named = (kind: string, name: string): string =>
@@ -9,7 +12,7 @@ export const REASONS: readonly Reason[] = [
     id: 'admission-denied',
     fault: 'client',
     message:
-      /admission webhook "([^"]+)" denied the request|ValidatingAdmissionPolicy '([^']+)'.* denied request|violates PodSecurity/,
+      /admission webhook "([^"]+)" denied the request|olicy ['"]([^'" ]+)['"] (?:with binding \S+ )?denied request|violates PodSecurity/,
     title: (name) => `${named('admission policy', name)} denies the request`,
     meaning: 'The object breaks a rule of the cluster, so each new try fails too.',
     advice: 'Correct the object or the policy, and make the client wait between tries.',
@@ -17,16 +20,25 @@ export const REASONS: readonly Reason[] = [
   {
     id: 'conversion-webhook',
     fault: 'webhook',
-    message: /conversion webhook for [^ ,]+, Kind=(\w+) (?:failed|returned)/,
+    message: /conversion webhook for [^ ,]+, Kind=(\w+?)(?:List)? (?:failed|returned)/,
     title: (name) => `the conversion webhook of ${name || 'a custom resource'} fails`,
     meaning:
       'Objects that are stored in another version cannot be read or written, and their watch cache cannot start.',
     advice: 'Check the Pods, the Service and the certificate of the webhook that the CRD names.',
   },
   {
+    id: 'conversion-webhook-slow',
+    fault: 'webhook',
+    step: /"Call conversion webhook" custom-resource-definition:([^,]+)/,
+    title: (name) => `requests wait for the conversion webhook of ${name || 'a custom resource'}`,
+    meaning: 'The API server calls it for each object that is stored in another version.',
+    advice: 'Check the Pods of the webhook that the CRD names, or ask for the stored version.',
+  },
+  {
     id: 'admission-webhook-fails',
     fault: 'webhook',
     message: /failed calling webhook "([^"]+)"/,
+    annotation: /^failed-open\.\w+\.webhook\.admission\.k8s\.io\/\w+=(.+)/,
     title: (name) => `the API server cannot call ${named('admission webhook', name)}`,
     meaning: 'Each write that matches its rules fails, or passes unchecked after the wait.',
     advice: 'Check the Pods and the Service of the webhook, or narrow its rules.',
@@ -34,18 +46,37 @@ export const REASONS: readonly Reason[] = [
   {
     id: 'admission-webhook-slow',
     fault: 'webhook',
-    step: /"Call (?:mutating|validating) webhook" .*?\bwebhook:([^,]+)/,
+    step: /"Call (?:mutating|validating) webhook" configuration:[^,]*,webhook:([^,]+)/,
     latencies: ['mutating-webhook', 'validating-webhook'],
     title: (name) => `writes wait for ${named('admission webhook', name)}`,
     meaning: 'The API server calls it for each write that matches its rules.',
     advice: 'Check the Pods and the Service of the webhook, or narrow its rules.',
   },
   {
+    id: 'authorization-webhook-fails',
+    fault: 'webhook',
+    // A call is canceled when the client hangs up.
+    line: /(?:Failed to make webhook authorizer request|Internal Server Error: "[^"]*": Post ")(?!.*context canceled)/,
+    annotation: /^authorization\.k8s\.io\/reason=internal error$/,
+    title: (name) => `the API server cannot call ${named('authorization webhook', name)}`,
+    meaning: 'Requests that no other authorizer allows fail, whether they read or write.',
+    advice: 'Check the server of the authorization webhook, its address and its certificate.',
+  },
+  {
+    id: 'authentication-webhook-fails',
+    fault: 'webhook',
+    line: /(?:Failed to make webhook authenticator request|Unable to authenticate the request" err="[^"]*Post ")(?!.*context canceled)/,
+    title: () => 'the API server cannot call the authentication webhook',
+    meaning: 'Clients whose tokens it checks get 401, even with a valid token.',
+    advice: 'Check the server of the authentication webhook, its address and its certificate.',
+  },
+  {
     id: 'authorization-webhook-slow',
     fault: 'webhook',
     latencies: ['authorization'],
-    title: () => 'requests wait for authorization',
-    meaning: 'Only an authorization webhook takes that long. Reads wait for it too.',
+    title: (name) =>
+      `requests wait for ${name === '' ? 'authorization' : named('authorization webhook', name)}`,
+    meaning: 'Reads wait for an authorization webhook too. The built-in authorizers need only CPU.',
     advice: 'Check the server of the authorization webhook, or cache its answers for longer.',
   },
   {
@@ -53,13 +84,15 @@ export const REASONS: readonly Reason[] = [
     fault: 'webhook',
     latencies: ['authentication'],
     title: () => 'requests wait for authentication',
-    meaning: 'The API server asks a webhook or an identity provider about the token.',
+    meaning:
+      'The API server asks a webhook or an identity provider about a token, and etcd about a ServiceAccount that it does not know.',
     advice: 'Check that server, or cache its answers for longer.',
   },
   {
     id: 'aggregated-api',
     fault: 'aggregatedApi',
-    status: { code: 503, path: /^\/apis\/([^/?]*\.[^/?]*)\// },
+    status: { code: 503, path: /^\/apis\/([^/?.]+\.[^/?]+)\// },
+    line: /(?<![\w.-])v\d\w{0,12}\.([\w.-]{1,253})"? failed with: (?:failing or missing response|failed to (?:download|retrieve))|stale GroupVersion discovery: ([\w.-]+)|resource list for ([\w.-]+)\/\w+: the server is currently unable/,
     title: (name) => `${named('aggregated API', name)} is unavailable`,
     meaning: 'Its requests fail, and so do discovery and the deletion of namespaces.',
     advice: 'Check its Pods and its Service; "kubectl get apiservices" names them.',
@@ -68,6 +101,7 @@ export const REASONS: readonly Reason[] = [
     id: 'etcd-full',
     fault: 'etcd',
     message: /database space exceeded/,
+    line: /exceeded backend quota; raising alarm/,
     minCount: 1,
     title: () => 'etcd is full',
     meaning:
@@ -76,62 +110,136 @@ export const REASONS: readonly Reason[] = [
       'Find what fills it with "etcd-list usage", then compact, defragment and disarm the alarm.',
   },
   {
+    id: 'etcd-corrupt',
+    fault: 'etcd',
+    message: /etcdserver: corrupt cluster/,
+    minCount: 1,
+    title: () => 'etcd has raised its corruption alarm',
+    meaning: 'The data of its members differs, so etcd refuses reads and writes.',
+    advice: 'Find the member with "etcdctl alarm list", and replace it or restore a snapshot.',
+  },
+  {
     id: 'etcd-no-leader',
     fault: 'etcd',
     message: /etcdserver: (?:no leader|leader changed)/,
+    line: /raft\.node: \w+ lost leader /,
     title: () => 'etcd has no stable leader',
     meaning: 'Without a leader, etcd answers no write and no consistent read.',
     advice: 'Check that most members of etcd run and reach each other, and check their disks.',
   },
   {
+    id: 'etcd-unreachable',
+    fault: 'etcd',
+    message: /while dialing:? dial (?:tcp \S+:2379|unix \S*kine\.sock): (?:connect|i\/o timeout)/,
+    // A healthy server logs canceled connections. Port 4317 is for traces, and sockets are for KMS.
+    line: /(?:logging\.go:\d+\] \[core\]|"logger":"etcd-client").{0,600}?(?:while dialing:? dial tcp \S{1,260}(?<!:4317): (?:connect|i\/o timeout)|handshake failed: (?:tls|x509): )/,
+    title: () => 'the API server cannot connect to etcd',
+    meaning:
+      'Unless another member of etcd answers, every write and most reads wait, and then fail.',
+    advice: 'Check that etcd runs, and the addresses and certificates of --etcd-servers.',
+  },
+  {
+    id: 'etcd-check-fails',
+    fault: 'etcd',
+    check: /^etcd/,
+    title: () => 'the API server gets no answer from etcd',
+    meaning:
+      'etcd is down, frozen, cut off or without a leader, so every write and most reads fail.',
+    advice: 'Check the members of etcd with "etcdctl endpoint status", and read their logs.',
+  },
+  {
     id: 'etcd-timeout',
     fault: 'etcd',
     message: /etcdserver: request timed out/,
+    line: /"logger":"etcd-client".{0,600}?code = DeadlineExceeded/,
     title: () => 'requests to etcd time out',
     meaning: 'etcd could not commit or read in time.',
     advice: 'Look at the disk, the CPU and the network of the members of etcd.',
   },
   {
-    id: 'etcd-unreachable',
+    id: 'etcd-overloaded',
     fault: 'etcd',
-    line: /addrConn\.createTransport failed to connect/,
-    check: /^etcd/,
-    title: () => 'the API server cannot connect to etcd',
-    meaning: 'Every write and most reads wait, and then fail.',
-    advice: 'Check that etcd runs, and the addresses and certificates of --etcd-servers.',
+    message: /etcdserver: too many requests/,
+    title: () => 'etcd cannot keep up with its writes',
+    meaning: 'It has committed 5,000 more changes than it has applied, so it refuses new ones.',
+    advice: 'Find who writes most, and look at the disk and the CPU of the members of etcd.',
+  },
+  {
+    id: 'etcd-slow-disk',
+    fault: 'etcd',
+    line: /"msg":"slow fdatasync"/,
+    minCount: 2,
+    title: () => "etcd's disk is slow",
+    meaning: 'Saving its log took more than 1 s, and every write waits for that.',
+    advice: 'Give etcd a faster disk, or one that nothing else uses.',
   },
   {
     id: 'kine-compaction',
     fault: 'etcd',
-    line: /Compact failed: /,
+    line: /(?:msg="|"msg":"|\] |^)Compact failed: /,
     minCount: 2,
     title: () => 'kine cannot compact',
     meaning: 'Old revisions pile up in its database, so every query gets slower.',
-    advice: 'Stop the server, back up the database, and delete its old revisions.',
+    advice:
+      'Fix the database error in that line. If it is a timeout, back up the database and delete its old revisions while the server is stopped.',
   },
   {
     id: 'kine-slow-sql',
     fault: 'etcd',
-    line: /Slow SQL/,
+    line: /Slow SQL(?:: | \(started: )/,
     title: () => "kine's SQL queries are slow",
     meaning: 'Every request that needs the database waits for them.',
     advice: 'Check the disk and the size of the database, and that compaction works.',
+  },
+  {
+    id: 'encryption',
+    fault: 'etcd',
+    message:
+      /no matching (?:prefix found|key was found for)|failed to (?:de|en)crypt DEK|DEKSource with keyID hash \S+ expired/,
+    check: /^kms-provider/,
+    minCount: 2,
+    title: () => 'the API server cannot decrypt or encrypt stored objects',
+    meaning:
+      'A key is missing from its encryption configuration, or the KMS plugin fails. One unreadable object fails every list that includes it.',
+    advice: 'Check the KMS plugin, and that every API server has all keys that were ever used.',
+  },
+  {
+    id: 'undecodable-object',
+    fault: 'etcd',
+    message: /StorageError: corrupt object|unable to transform key "/,
+    minCount: 2,
+    title: () => 'the API server cannot decode a stored object',
+    meaning:
+      'One such object fails every list that includes it, and keeps the watch cache from starting.',
+    advice:
+      'Find its key with "etcd-list get --skip-unreadable" against etcd, and repair or delete it.',
   },
   {
     id: 'cache-behind',
     fault: 'watchCache',
     message: /Too large resource version: \d+, current: (\d+)/,
     title: (name) => `the watch cache is behind etcd${name === '' ? '' : `, at revision ${name}`}`,
-    meaning: 'Reads that need a newer revision wait for 3 s, and then fail.',
-    advice: 'If it does not catch up, restart that API server.',
+    meaning:
+      'Reads that ask for a newer revision wait for 3 s, and then fail. A client also causes this if it keeps a revision from before a restore of etcd.',
+    advice:
+      'If etcd has that revision and the cache does not catch up, restart that API server; otherwise restart the client.',
   },
   {
     id: 'cache-not-ready',
     fault: 'watchCache',
     message: /storage is \(re\)initializing/,
-    title: () => 'the watch cache is not ready',
+    line: /cacher \(([^) ]+)\): unexpected ListAndWatch error/,
+    title: (name) => `the watch cache${name === '' ? '' : ` of ${name}`} is not ready`,
     meaning: 'Until it has read all objects, the server rejects watches and most lists with 429.',
     advice: "Look for the cache's error in the API server's log. More seats do not help.",
+  },
+  {
+    id: 'roles-not-loaded',
+    fault: 'watchCache',
+    message: /"system:(?:basic-user|discovery|public-info-viewer)" not found/,
+    title: () => 'the API server has not loaded its roles',
+    meaning: 'Until it has, it answers 403 to clients that have the permission.',
+    advice: 'Send requests only to API servers that pass /readyz.',
   },
   {
     id: 'list-expired',
@@ -154,7 +262,9 @@ export const REASONS: readonly Reason[] = [
   {
     id: 'flow-control',
     fault: 'flowControl',
+    message: /Too many requests, please try again later/,
     status: { code: 429 },
+    line: /the server has received too many requests and has asked us/,
     title: () => 'flow control rejects requests',
     meaning: 'Their priority level has no free seat, and no room in its queues.',
     advice: 'Find who takes the seats of that priority level.',
@@ -162,10 +272,46 @@ export const REASONS: readonly Reason[] = [
   {
     id: 'quota',
     fault: 'client',
-    message: /(?:exceeded|failed) quota: ([^,: ]+)/,
+    message: /forbidden: (?:exceeded|failed) quota: ([^,: ]+)/,
     title: (name) => `${named('quota', name)} refuses the object`,
-    meaning: 'The namespace has no room for it, so each new try fails too.',
+    meaning:
+      'The namespace has no room for it, or it lacks a request or a limit that the quota counts.',
     advice: 'Raise the quota or delete what it counts, and make the client wait between tries.',
+  },
+  {
+    id: 'limit-range',
+    fault: 'client',
+    message: /imum \S+ usage per (?:Container|Pod|PersistentVolumeClaim) is /,
+    title: () => 'a LimitRange refuses the object',
+    meaning:
+      'Its requests or limits are outside the range of the namespace, so each new try fails too.',
+    advice: 'Correct the object or the LimitRange, and make the client wait between tries.',
+  },
+  {
+    id: 'namespace-terminating',
+    fault: 'client',
+    message: /new content in namespace \S+ because it is being terminated/,
+    title: () => 'it creates objects in a namespace that is being deleted',
+    meaning: 'Such a namespace takes no new objects.',
+    advice: 'Stop the client. If the namespace stays, its conditions say what it waits for.',
+  },
+  {
+    id: 'too-large',
+    fault: 'client',
+    message:
+      /entity too large: limit is|etcdserver: request is too large|larger than max \(\d+ vs\. 2097152\)/,
+    title: () => 'the object is too large',
+    meaning:
+      'By default, etcd takes at most 1.5 MiB for one object, and the API server 3 MiB for one request.',
+    advice: 'Split the object, or keep its data elsewhere.',
+  },
+  {
+    id: 'service-range-full',
+    fault: 'client',
+    message: /failed to allocate a (?:serviceIP|nodePort): range is full/,
+    title: () => 'no address or port is left for a new Service',
+    meaning: 'Other Services have taken the whole range.',
+    advice: 'Delete unused Services, add a ServiceCIDR, or widen --service-node-port-range.',
   },
   {
     id: 'missing-permission',
@@ -180,8 +326,10 @@ export const REASONS: readonly Reason[] = [
     fault: 'client',
     message: /^Unauthorized$/,
     status: { code: 401 },
-    title: () => 'its credentials are not valid',
-    meaning: 'The token or the certificate has expired, or the server does not know it.',
+    line: /logged in to the server \(Unauthorized\)|Unable to authenticate the request" err=.{0,300}?(?:(?:has|is) expired|been invalidated|unknown authority|invalid bearer token")/,
+    title: () => 'the server does not accept its credentials',
+    meaning:
+      'The token or the certificate has expired or is unknown. An authentication webhook that is down gives the same 401.',
     advice: 'Renew its credentials, and make it wait between tries.',
   },
   {
@@ -195,7 +343,8 @@ export const REASONS: readonly Reason[] = [
   {
     id: 'client-rate-limit',
     fault: 'client',
-    line: /client-side throttling|client rate limiter Wait returned an error/,
+    // The limiter also returns the error of a context that had ended before.
+    line: /client-side throttling, not priority|rate limiter Wait returned an error: rate: Wait/,
     title: () => 'the client waits for its own rate limit',
     meaning: 'The request had not reached the server, so no change there helps.',
     advice: "Raise the client's QPS and burst, or send fewer requests.",

@@ -1,0 +1,151 @@
+import { describe, expect, it } from 'vitest';
+import {
+  reasonOfAnnotation,
+  reasonOfAnswer,
+  reasonOfCheck,
+  reasonOfLatencies,
+  reasonOfLine,
+  reasonOfStep,
+} from '../../../../server/reports/reasons/findReason';
+import type { StatedReason } from '../../../../server/reports/reasons/model';
+import { REASONS } from '../../../../server/reports/reasons/reasons';
+
+type Found = StatedReason | undefined;
+
+const message = (text: string): Found => reasonOfAnswer({ code: 500, message: text, uri: '/' });
+const status = (code: number, uri: string): Found => reasonOfAnswer({ code, message: '', uri });
+const line = reasonOfLine;
+const latency = (name: string, ms: number): Found =>
+  reasonOfLatencies((each) => ({ total: 2000, [name]: ms })[each]);
+const grpcLine = (error: string): Found =>
+  line(
+    `W0908 09:00:00.000000 1 logging.go:55] [core] [Channel #1 SubChannel #2]grpc: addrConn.createTransport failed to connect to {Addr: "10.0.0.1:2379", ServerName: "10.0.0.1:2379", }. Err: connection error: desc = "transport: ${error}"`,
+  );
+const etcdClientLine = (error: string): Found =>
+  line(
+    `{"level":"warn","logger":"etcd-client","caller":"v3@v3.6.4/retry_interceptor.go:65","msg":"retrying of unary invoker failed","target":"etcd-endpoints://0xc000/10.0.0.1:4001","attempt":0,"error":"rpc error: ${error}"}`,
+  );
+
+const REFUSED = 'dial tcp 10.0.0.7:443: connect: connection refused';
+
+/** The id of a reason, the name that it must give, and what the table finds in a text of upstream. */
+// prettier-ignore
+const TEXTS: readonly (readonly [string, string, Found])[] = [
+  ['admission-denied', 'owner.example.com', message('admission webhook "owner.example.com" denied the request: etcdserver: no leader')],
+  ['admission-denied', 'frozen', message(`configmaps "a" is forbidden: ValidatingAdmissionPolicy 'frozen' with binding 'frozen-all' denied request: failed expression: false`)],
+  ['admission-denied', 'sidecar', message('pods "a" is forbidden: policy "sidecar" denied request: no such key')],
+  ['admission-denied', '', message('pods "a" is forbidden: violates PodSecurity "restricted:latest": runAsNonRoot != true')],
+  ['conversion-webhook', 'Gadget', message('storage is (re)initializing: failed to list example.com/v2, Kind=Gadget: conversion webhook for example.com/v1, Kind=Gadget failed: Post "https://10.0.0.7/convert?timeout=30s": EOF')],
+  ['conversion-webhook', 'Gadget', message('conversion webhook for example.com/v1, Kind=GadgetList returned 0 objects, expected 2')],
+  ['conversion-webhook-slow', 'gadgets.example.com', reasonOfStep('["Call conversion webhook" custom-resource-definition:gadgets.example.com,desired-api-version:example.com/v2,object-count:1,UID:1 2003ms')],
+  ['admission-webhook-fails', 'check.example.com', message(`Internal error occurred: failed calling webhook "check.example.com": failed to call webhook: Post "https://check.policy.svc:443/v?timeout=10s": ${REFUSED}`)],
+  ['admission-webhook-fails', 'open.example.com', line('E0908 dispatcher.go:214] "Unhandled Error" err="failed calling webhook \\"open.example.com\\": failed to call webhook: context deadline exceeded"')],
+  ['admission-webhook-fails', 'open.example.com', reasonOfAnnotation('failed-open.mutation.webhook.admission.k8s.io/round_0_index_1', 'open.example.com')],
+  ['admission-webhook-slow', 'slow.example.com', reasonOfStep('["Call validating webhook" configuration:policy,webhook:slow.example.com,resource:/v1, Resource=configmaps,subresource:,operation:UPDATE,UID:1 2033ms')],
+  ['admission-webhook-slow', '', latency('mutating-webhook', 1900)],
+  ['authorization-webhook-fails', '', line(`E0908 webhook.go:269] Failed to make webhook authorizer request: Post "https://10.0.0.7/authz?timeout=30s": ${REFUSED}`)],
+  ['authorization-webhook-fails', '', line(`Error from server (InternalError): an error on the server ("Internal Server Error: \\"/api\\": Post \\"https://10.0.0.7/authz?timeout=30s\\": ${REFUSED}") has prevented the request from succeeding`)],
+  ['authorization-webhook-fails', '', reasonOfAnnotation('authorization.k8s.io/reason', 'internal error')],
+  ['authentication-webhook-fails', '', line(`E0908 webhook.go:154] Failed to make webhook authenticator request: Post "https://10.0.0.7/authn?timeout=30s": ${REFUSED}`)],
+  ['authentication-webhook-fails', '', line(`E0908 authentication.go:75] "Unable to authenticate the request" err="[invalid bearer token, Post \\"https://10.0.0.7/authn?timeout=30s\\": x509: certificate has expired]"`)],
+  ['authorization-webhook-slow', '', latency('authorization', 1900)],
+  ['authentication-webhook-slow', '', latency('authentication', 1900)],
+  ['aggregated-api', 'metrics.k8s.io', status(503, '/apis/metrics.k8s.io/v1beta1/pods')],
+  ['aggregated-api', 'metrics.k8s.io', line(`E0908 remote_available_controller.go:462] "Unhandled Error" err="v1beta1.metrics.k8s.io failed with: failing or missing response from https://10.0.0.7:443/apis/metrics.k8s.io/v1beta1: ${REFUSED}"`)],
+  ['aggregated-api', 'metrics.k8s.io', line('E0908 controller.go:102] loading OpenAPI spec for "v1beta1.metrics.k8s.io" failed with: failed to download v1beta1.metrics.k8s.io: failed to retrieve openAPI spec, http error: ResponseCode: 503')],
+  ['aggregated-api', 'metrics.k8s.io', line('unable to retrieve the complete list of server APIs: metrics.k8s.io/v1beta1: stale GroupVersion discovery: metrics.k8s.io/v1beta1')],
+  ['etcd-full', '', message('etcdserver: mvcc: database space exceeded')],
+  ['etcd-full', '', line('{"level":"warn","msg":"message exceeded backend quota; raising alarm","quota-size":"2.1 GB"}')],
+  ['etcd-corrupt', '', message('etcdserver: corrupt cluster')],
+  ['etcd-no-leader', '', message('etcdserver: leader changed')],
+  ['etcd-no-leader', '', line('{"level":"info","logger":"raft","msg":"raft.node: 8e9e05c52164694d lost leader 8e9e05c52164694d at term 2"}')],
+  ['etcd-unreachable', '', message('rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: dial tcp 10.0.0.1:2379: connect: connection refused"')],
+  ['etcd-unreachable', '', grpcLine('Error while dialing: dial tcp 10.0.0.1:4001: i/o timeout')],
+  ['etcd-unreachable', '', grpcLine('authentication handshake failed: tls: failed to verify certificate: x509: certificate has expired or is not yet valid')],
+  ['etcd-unreachable', '', etcdClientLine('code = DeadlineExceeded desc = latest balancer error: last connection error: connection error: desc = \\"transport: Error while dialing: dial tcp 10.0.0.1:4001: connect: connection refused\\"')],
+  ['etcd-check-fails', '', reasonOfCheck('etcd-readiness')],
+  ['etcd-timeout', '', message('etcdserver: request timed out, possibly due to connection lost')],
+  ['etcd-timeout', '', etcdClientLine('code = DeadlineExceeded desc = context deadline exceeded')],
+  ['etcd-overloaded', '', message('etcdserver: too many requests')],
+  ['etcd-slow-disk', '', line('{"level":"warn","caller":"wal/wal.go:845","msg":"slow fdatasync","took":"2.1s","expected-duration":"1s"}')],
+  ['kine-compaction', '', line('time="2026-09-08T09:00:00Z" level=error msg="Compact failed: failed to compact to revision 9: database is locked"')],
+  ['kine-slow-sql', '', line('level=info msg="Slow SQL (started: 2026-09-08 09:00:00.0 +0000 UTC m=+900.1) (total time: 1.61s): SELECT 1"')],
+  ['kine-slow-sql', '', line('level=warning msg="Slow SQL: SELECT 1" duration=6s')],
+  ['encryption', '', message('storage is (re)initializing: failed to list *core.Secret: unable to transform key "/registry/secrets/a/b": no matching prefix found')],
+  ['encryption', '', message('Internal error occurred: failed to decrypt DEK, error: rpc error: code = Unavailable')],
+  ['encryption', '', message('Internal error occurred: encryptedDEKSource with keyID hash "sha256:1" expired at 2026-09-08T09:00:00Z')],
+  ['encryption', '', reasonOfCheck('kms-providers')],
+  ['undecodable-object', '', message('StorageError: corrupt object, Code: 7, Key: /registry/pods/a/b, ResourceVersion: 0, AdditionalErrorMsg: object not decodable revision=7: unexpected EOF')],
+  ['cache-behind', '6120', message('Timeout: Too large resource version: 7000, current: 6120')],
+  ['cache-not-ready', '', message('storage is (re)initializing')],
+  ['cache-not-ready', 'pods', line('E0908 cacher.go:482] cacher (pods): unexpected ListAndWatch error: failed to list *core.Pod: context deadline exceeded; reinitializing...')],
+  ['roles-not-loaded', '', message('pods is forbidden: User "a" cannot list resource "pods" in API group "" at the cluster scope: RBAC: [clusterrole.rbac.authorization.k8s.io "system:basic-user" not found, clusterrole.rbac.authorization.k8s.io "view" not found]')],
+  ['list-expired', '', message('The provided continue parameter is too old to display a consistent list result.')],
+  ['disruption-budget', '', message("Cannot evict pod as it would violate the pod's disruption budget.")],
+  ['flow-control', '', status(429, '/api/v1/pods')],
+  ['flow-control', '', line('Error from server (TooManyRequests): the server has received too many requests and has asked us to try again later (get pods)')],
+  ['quota', 'few-pods', message('pods "a" is forbidden: exceeded quota: few-pods, requested: pods=1, used: pods=0, limited: pods=0')],
+  ['quota', 'compute', message('pods "a" is forbidden: failed quota: compute: must specify limits.cpu for: c')],
+  ['limit-range', '', message('pods "a" is forbidden: maximum cpu usage per Container is 1, but limit is 2')],
+  ['namespace-terminating', '', message('pods "a" is forbidden: unable to create new content in namespace old because it is being terminated')],
+  ['too-large', '', message('Request entity too large: limit is 3145728')],
+  ['too-large', '', message('etcdserver: request is too large')],
+  ['too-large', '', message('rpc error: code = ResourceExhausted desc = trying to send message larger than max (2500700 vs. 2097152)')],
+  ['service-range-full', '', message('Internal error occurred: failed to allocate a serviceIP: range is full')],
+  ['missing-permission', '', message('secrets is forbidden: User "a" cannot list resource "secrets" in API group "" at the cluster scope: RBAC: clusterrole.rbac.authorization.k8s.io "reader" not found')],
+  ['unauthorized', '', status(401, '/api')],
+  ['unauthorized', '', message('Unauthorized')],
+  ['unauthorized', '', line('E0908 authentication.go:75] "Unable to authenticate the request" err="[invalid bearer token, service account token has expired]"')],
+  ['conflict', '', message('Operation cannot be fulfilled on configmaps "a": the object has been modified; please apply your changes to the latest version and try again')],
+  ['client-rate-limit', '', line('I0908 request.go:697] Waited for 1.1s due to client-side throttling, not priority and fairness, request: GET:https://10.0.0.1/api')],
+  ['client-rate-limit', '', line('I0908 request.go:752] "Waited before sending request" delay="1.1s" reason="client-side throttling, not priority and fairness" verb="GET"')],
+  ['client-rate-limit', '', line('client rate limiter Wait returned an error: rate: Wait(n=1) would exceed context deadline')],
+];
+
+// prettier-ignore
+const LOOK_ALIKES: readonly (readonly [string, Found])[] = [
+  ['a canceled connection of a healthy server', grpcLine('Error while dialing: dial tcp 10.0.0.1:2379: operation was canceled')],
+  ['a canceled handshake', grpcLine('authentication handshake failed: context canceled')],
+  ['a dead collector of traces', grpcLine('Error while dialing: dial tcp 10.0.0.2:4317: connect: connection refused')],
+  ['a dead socket', grpcLine('Error while dialing: dial unix /run/csi.sock: connect: no such file or directory')],
+  ["another program's gRPC server", line(`rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: ${REFUSED}"`)],
+  ['a canceled request to etcd', etcdClientLine('code = Canceled desc = context canceled')],
+  ['a dead kubelet', message('Get "https://10.0.0.9:10250/containerLogs/a/b/c": dial tcp 10.0.0.9:10250: connect: connection refused')],
+  ['a proxy to a dead Pod', message('error trying to reach service: dial tcp 10.0.0.1:2379: connect: connection refused')],
+  ['a 503 of a Service', status(503, '/api/v1/namespaces/a/services/b.c/proxy/')],
+  ['a client that hangs up during authorization', line('Failed to make webhook authorizer request: Post "https://10.0.0.7/authz?timeout=30s": context canceled')],
+  ['a client that hangs up during authentication', line('"Unable to authenticate the request" err="[invalid bearer token, context canceled]"')],
+  ['an ended context', line('client rate limiter Wait returned an error: context deadline exceeded')],
+  ["a wait for the server's Retry-After", line('Waited for 1.0s, retries: 1, retry-after: 1s - retry-reason: 429 - request: GET:https://10.0.0.1/api')],
+  ['a warning of PodSecurity', line('Warning: would violate PodSecurity "restricted:latest": runAsNonRoot != true')],
+  ['an expired watch', message('too old resource version: 5 (9)')],
+  ['a timeout without a reason', message('Timeout: request did not complete within the allotted timeout')],
+  ["another program's compaction", line('level=error msg="TSDB Compact failed: no space left"')],
+  ['an allowed request', reasonOfAnnotation('authorization.k8s.io/reason', 'RBAC: allowed by ClusterRoleBinding "internal error"')],
+  ['a webhook that takes a small part of the time', latency('validating-webhook', 900)],
+];
+
+describe('the table of reasons', () => {
+  it.each(TEXTS)('recognizes %s %s (row %#)', (id, name, found) => {
+    expect([found?.reason.id, found?.name]).toEqual([id, name]);
+  });
+
+  it.each(LOOK_ALIKES)('finds no reason in %s', (_, found) => {
+    expect(found?.reason.id).toBeUndefined();
+  });
+
+  it('has a text for each entry, and each id once', () => {
+    expect(REASONS.map(({ id }) => id).sort()).toEqual(
+      [...new Set(TEXTS.map(([id]) => id))].sort(),
+    );
+  });
+
+  it('keeps the patterns of queries within RE2, which cannot look around or back', () => {
+    const sources = REASONS.flatMap((each) => [each.message?.source, each.status?.path?.source]);
+    expect(sources.filter((source = '') => /\(\?[=!<]|\\\d/.test(source))).toEqual([]);
+  });
+
+  it('drops a name that no object can have', () => {
+    expect(message('failed calling webhook "a\u001b[2J b"')?.name).toBe('');
+  });
+});
