@@ -27,12 +27,10 @@ export function describeMetrics(
   const { headline, findings, notes } = report.verdict;
   const shown = isVerbose ? findings : findings.slice(0, MAX_SHOWN_FINDINGS);
   const more = findings.length - shown.length;
+  const figures = [coverageText(report)];
+  if (findings.length === 0) figures.push(totalText(report.resources));
   return {
-    verdict: [
-      headline,
-      coverageText(report),
-      ...(findings.length === 0 ? [totalText(report.resources)] : []),
-    ].map(shortenNames),
+    verdict: [headline, ...(report.servers.length > 0 ? figures : [])].map(shortenNames),
     findings: shown.map(({ sentence, evidence = [], advice, program }, i) => {
       // The headline has said what the first cause is.
       const isSaid = i === 0 && program !== undefined && evidence.length > 0;
