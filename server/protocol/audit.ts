@@ -37,6 +37,10 @@ export interface AuditAdvice {
 
 export interface AuditFinding {
   readonly kind: FindingKind;
+  /** The input says it, its figures show it, or neither. */
+  readonly basis: 'stated' | 'measured' | 'guessed';
+  /** The id of a stated reason, such as `etcd-full`. */
+  readonly reason?: string;
   /** The user agent's name without its version; or the webhook's name, `etcd` or `kube-apiserver`. */
   readonly program: string;
   /** The `name` of its entry in `programs`. */

@@ -28,7 +28,8 @@ export async function runAudit(plan: AuditPlan, context: Context): Promise<void>
   const cutError =
     cut.length > 0 ? usageError('a log is cut off, so requests are missing') : undefined;
   for (const text of report.warnings) warn(context, text);
-  if (report.total.requests === 0) throw cutError ?? nothingFound(audit, plan);
+  if (report.total.requests === 0 && report.findings.length === 0)
+    throw cutError ?? nothingFound(audit, plan);
   await context.rows.write(
     plan.output === 'html'
       ? await auditPage(audit, plan)

@@ -53,7 +53,7 @@ export async function readAudit(
   const reading = { ...sources, facts: keepVersion };
   const audit = await readLogs(params, reading, parts.clock, work);
   const { report } = audit;
-  if (report.total.requests === 0) {
+  if (report.total.requests === 0 && report.findings.length === 0) {
     throw badRequest(range ? 'This time range has no request.' : noRequests(report.warnings));
   }
   return pageReport(audit, {

@@ -7,6 +7,7 @@ import {
   type SelectorPart,
 } from '../../kube/selectors';
 import { fieldValues } from '../../language/selectors/selectableFields';
+import type { StatedReason } from '../reasons/model';
 import { callerName } from './count/identifyCaller';
 import type { RequestShape } from './count/requestShape';
 import {
@@ -55,8 +56,10 @@ export class Anonymizer {
     return this.replace('object', name);
   }
 
-  webhook(name: string): string {
-    return this.replace('webhook', name);
+  /** A watch cache has its revision for a name. */
+  stated({ reason: { fault }, name }: StatedReason): string {
+    if (fault === 'watchCache' && /^\d+$/.test(name)) return name;
+    return this.replace(fault === 'webhook' ? fault : 'name', name, PUBLIC_GROUPS);
   }
 
   address(address: string): string {

@@ -34,6 +34,10 @@ export async function auditLogs(
     onRequest: (request) => {
       (request.slowLog === 'etcd' ? etcdLog : server).add(request);
     },
+    onStatedLine: (line) => {
+      server.addLine(line);
+      etcdLog.addLine(line);
+    },
   });
   server.end();
   etcdLog.end();
@@ -83,6 +87,9 @@ async function findWindow(paths: readonly string[], options: AuditOptions): Prom
     onRequest: (request) => {
       start = Math.min(start, endOf(request) || Infinity);
       end = Math.max(end, endOf(request));
+    },
+    onStatedLine: ({ at }) => {
+      [start, end] = [Math.min(start, at), Math.max(end, at)];
     },
   });
   const absolute = (at: number | undefined): number | undefined => {

@@ -16,7 +16,9 @@ import type { CutExport, LogReport, SkipKind } from './log/logReport';
 const TRACES =
   'Traces show only requests of over 500 ms, without their user, selectors and status. The audit log has all requests.';
 const ETCD_LOG =
-  "etcd's log shows only slow requests, names no client, and lacks all that the watch cache answers. The audit log has all requests.";
+  "etcd's log shows only slow requests, names no client, and lacks all that the watch cache answers. etcd 3.7 does not log slow streams. The audit log has the clients, except those of keys-only reads.";
+const NO_REQUESTS =
+  'This log has no requests, so it cannot show who loads the server or who suffers. The audit log has them.';
 
 /** `missed` has the resources whose lists a scrape counts and the log lacks. */
 export function findBlindSpots(
@@ -27,6 +29,7 @@ export function findBlindSpots(
   const rows = [...tally.table.rows.values()];
   if (rows.length === 0 && tally.hasWindow)
     return [{ sentence: 'This time range has no requests.' }];
+  if (rows.length === 0) return [{ sentence: NO_REQUESTS }];
   const hasReads = rows.some(({ shape }) => isRead(shape)) || tally.table.dropped.reads.total() > 0;
   const ending = rows.filter(({ shape }) => !staysOpen(shape));
   const slow = (log: 'trace' | 'etcd'): number => sum(rows.map((row) => row.slow[log]));

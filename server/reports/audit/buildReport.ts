@@ -7,7 +7,9 @@ import { mapInTurns } from '../../common/turns';
 import type { AuditFinding, AuditReport, AuditSelection } from '../../protocol/audit';
 import type { ServerFacts } from '../facts/serverFacts';
 import { diagnose, trafficOf } from '../diagnosis/diagnose';
-import type { Span } from '../diagnosis/model';
+import type { CountedRow, Span } from '../diagnosis/model';
+import { countOf } from '../diagnosis/periods';
+import { findStatedCauses } from '../diagnosis/statedCauses';
 import { quietVerdict, statusOf } from '../diagnosis/verdict';
 import { anonymizeProgram, Anonymizer } from './anonymize';
 import { askFacts, sampleSelectors, type FactSources } from './askFacts';
@@ -78,12 +80,15 @@ export async function buildReport(tally: Tally, options: ReportOptions): Promise
     priced,
     price: pricer.price(priced, priced.worked, priced.row.namespaces),
   });
-  const input = loggedTraffic(await mapInTurns(rows, withPrice, options), span);
+  const input = {
+    ...loggedTraffic(await mapInTurns(rows, withPrice, options), span),
+    statedLines: tally.statedLines.rows(span.timeline),
+  };
   const { etcdLog } = options;
   // A diagnosis needs senders, and etcd's log names none.
   const diagnosis = {
     ...diagnose(input),
-    ...(tally === etcdLog && { causes: [], largest: undefined }),
+    ...(tally === etcdLog && { causes: findStatedCauses(input, []), largest: undefined }),
   };
   const ranked = rankPrograms(input.traffic, diagnosis);
   const names = anonymize ? new Anonymizer() : undefined;
@@ -95,7 +100,7 @@ export async function buildReport(tally: Tally, options: ReportOptions): Promise
     diagnosis,
     model,
     shown: findShown(all),
-    webhookName: (name) => names?.webhook(name) ?? name,
+    anonymizer: names,
     isNarrowed: tally.hasWindow,
   };
   const ofEtcd = etcdLog ? etcdLogFindings(etcdLog, names) : [];
@@ -121,7 +126,10 @@ export async function buildReport(tally: Tally, options: ReportOptions): Promise
       findings[0]?.summary ??
       (causes > 0
         ? elsewhereText(what)
-        : quietVerdict({ what, largest: largestText(context) }, blindSpots)),
+        : quietVerdict(
+            { what, largest: largestText(context), failedShare: failedShare(input.traffic) },
+            blindSpots,
+          )),
     blindSpots: blindSpots.map(({ sentence }) => sentence),
     ...timesOf(span),
     total,
@@ -149,6 +157,14 @@ function spanOf({ span: { timeline, hasTimes, from, to } }: Tally): Span {
 function timesOf({ times, timeline }: Span): Pick<AuditReport, 'from' | 'to' | 'timeline'> {
   if (times === undefined) return { from: null, to: null, timeline: null };
   return { from: Math.floor(times.since), to: Math.floor(times.until), timeline };
+}
+
+/** A missing object and a conflict are ordinary answers. */
+function failedShare(traffic: readonly LoggedTraffic[]): number {
+  const rows = traffic.flatMap((each) => each.rows);
+  const hasFailed = ({ outcome, status }: CountedRow): boolean =>
+    outcome !== 'served' && status !== 404 && status !== 409;
+  return countOf(rows.filter(hasFailed)) / Math.max(1, countOf(rows));
 }
 
 const elsewhereText = (what: string): string =>

@@ -3,7 +3,7 @@
  * on a calm server. It is not the time that they took, since victims wait longest.
  */
 import { sum } from '../../common/sum';
-import type { CountedRow, Span, Traffic } from './model';
+import { blamesServer, type CountedRow, type Span, type Traffic } from './model';
 import { byPeriod, meanMs, periodOf, quantile, rowsWithin, type Range } from './periods';
 import type { Pace } from './symptoms';
 import { CALM_MS, HUGE_LIST_MS, QUANTILE, REPEATS, RISE, SLOWDOWN } from './tuning';
@@ -35,8 +35,9 @@ export function estimateDemand(traffic: Traffic, pace: Pace, span: ThrottledSpan
     kind === 'list'
       ? row.outcome === 'served' || (row.outcome === 'lost' && listCost?.isWide === true)
       : !isRejected(row);
+  // The retries of a victim are no demand.
   const seconds = byPeriod(
-    rows,
+    rows.filter((row) => row.outcome === 'served' || !blamesServer(row)),
     span,
     (row) => (row.count * (didWork(row) ? eachMs : CALM_MS.rejected)) / 1000,
   );
@@ -55,7 +56,9 @@ function costMs(traffic: Traffic, pace: Pace, span: ThrottledSpan): number {
   const { kind, rows, listCost, repeats } = traffic;
   if (kind === 'write') return CALM_MS.write + (traffic.bodyMs ?? 0);
   if (kind !== 'get' && kind !== 'list') return CALM_MS[kind === 'healthCheck' ? 'other' : kind];
-  const timed = rows.filter((row) => row.outcome === 'served' && row.timed > 0);
+  const timed = rows.filter(
+    (row) => row.outcome === 'served' && row.timed > 0 && !blamesServer(row),
+  );
   const calm = timed.filter((row) => pace.isSlow[periodOf(row, span)] !== true);
   if (kind === 'get') {
     const ms = calm.length === 0 ? 0 : ownMs(calm, traffic, pace, span);

@@ -2,17 +2,23 @@
 import { counted, thousands } from '../../common/text/numbers';
 import { upperFirst } from '../../common/text/sentences';
 import { duration } from '../../common/text/time';
+import type { Basis, Fault, StatedReason } from '../reasons/model';
 import type { ServerCause } from './diagnose';
+import type { Location } from './locate';
 import type { Traffic } from './model';
 import type { Episode } from './periods';
 import type { Restart } from './restart';
-import type { Symptom } from './symptoms';
-import { CALM_MS } from './tuning';
+import type { StatedCause } from './statedCauses';
+import { commonestMessage, type Symptom } from './symptoms';
+import { CALM_MS, SLOWDOWN } from './tuning';
 
 /** How a report names things. It may replace names. */
 export interface Names<T> {
   readonly resource: (traffic: T) => string;
-  readonly webhook: (name: string) => string;
+  /** The name in a stated reason, such as that of a webhook. */
+  readonly stated: (stated: StatedReason) => string;
+  /** The report may quote the server's messages. */
+  readonly quotes: boolean;
   /** Such as `, since 10:00:20 UTC`; empty if that is unknown. */
   readonly when: (episode: Episode) => string;
   /** Such as `10:00:20`. */
@@ -27,6 +33,9 @@ export interface DescribedCause {
   readonly evidence: readonly string[];
   /** What to look at, as a sentence. */
   readonly advice: string;
+  readonly basis: Basis;
+  /** The id of its entry in the table of reasons. */
+  readonly reason?: string;
 }
 
 const MAX_RESOURCES = 2;
@@ -53,7 +62,7 @@ export function symptomText<T extends Traffic>(
       throttled: 'are rejected with 429',
       refused: 'are refused',
     }[kind];
-    return `${thousands(count)}${of === undefined ? '' : ` of ${thousands(of)}`} ${requests} ${fate}`;
+    return `${thousands(count)}${of === undefined ? '' : ` of ${thousands(of)}`} ${requests} ${fate}${quoteText(symptom, names)}`;
   }
   if (affected.some(({ traffic }) => traffic.kind === 'list'))
     return `${requests} take ${duration(meanMs)}`;
@@ -62,6 +71,12 @@ export function symptomText<T extends Traffic>(
       ? `about ${roughRatio(meanMs / CALM_MS.write)} times as long as on a calm server`
       : `${roughRatio(meanMs / calmMs)} times as long as usual`;
   return `${requests} take ${duration(meanMs)}, ${times}`;
+}
+
+/** Such as ` (most often "boom")`; empty if the errors have no message of their own. */
+export function quoteText<T extends Traffic>(symptom: Symptom<T>, names: Names<T>): string {
+  const message = names.quotes ? commonestMessage(symptom) : undefined;
+  return message === undefined ? '' : ` (most often "${message}")`;
 }
 
 const roughRatio = (ratio: number): string => thousands(Number(ratio.toPrecision(2)));
@@ -76,64 +91,94 @@ function countLine(symptom: Symptom<Traffic>): string {
   return `${affectedText(symptom)}${kinds} ${fate} at that time.`;
 }
 
+const FIND_WEBHOOK =
+  'Find it with "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations", or with "etcd-list metrics".';
+
+export const titleOf = (stated: StatedReason, names: Pick<Names<never>, 'stated'>): string =>
+  stated.reason.title(names.stated(stated));
+
+const PROGRAMS: Partial<Record<Fault, string>> = { etcd: 'etcd', client: 'unknown' };
+
+export function describeStatedCause<T extends Traffic>(
+  { stated, symptom, lines, episode, effects }: StatedCause<T>,
+  calmMs: number | undefined,
+  names: Names<T>,
+): DescribedCause {
+  const { id, fault, meaning, advice } = stated.reason;
+  const name = names.stated(stated);
+  const isCalled = fault === 'webhook' || fault === 'aggregatedApi';
+  const title = titleOf(stated, names);
+  const subject = fault === 'client' ? `A client fails or waits because ${title}` : title;
+  const logged = `${counted(lines, 'line')} of the log ${lines === 1 ? 'says' : 'say'} so`;
+  const effect = symptom === undefined ? logged : suffersText(symptom, calmMs, names);
+  const others = new Set(effects.map((each) => titleOf(each, names)));
+  const evidence = [meaning];
+  if (symptom?.kind === 'slow') evidence.push(countLine(symptom));
+  if (symptom !== undefined && lines > 0) evidence.push(`${logged}.`);
+  for (const other of others) evidence.push(`The input also says that ${other}.`);
+  return {
+    program: isCalled ? name || fault : (PROGRAMS[fault] ?? 'kube-apiserver'),
+    sentence: `${/^(?:etcd|kine)\b/.test(subject) ? subject : upperFirst(subject)}${names.when(episode)}, and ${effect}`,
+    evidence,
+    advice: name === '' && id.startsWith('admission-webhook') ? FIND_WEBHOOK : advice,
+    basis: 'stated',
+    reason: id,
+  };
+}
+
+/** A webhook with `failurePolicy: Ignore` may fail at once, and the writes pass. */
+function suffersText<T extends Traffic>(
+  symptom: Symptom<T>,
+  calmMs: number | undefined,
+  names: Names<T>,
+): string {
+  return symptom.kind === 'slow' && !(symptom.meanMs >= SLOWDOWN * CALM_MS.write)
+    ? `${affectedText(symptom)} are affected`
+    : symptomText(symptom, calmMs, { ...names, quotes: false });
+}
+
 const ADVICE = {
-  webhook: 'Check the Pods and the Service of the webhook, or narrow its rules.',
-  anyWebhook:
-    'Find it with "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations", or with "etcd-list metrics".',
+  webhook: FIND_WEBHOOK,
   etcd: 'Look at the disk, the CPU, the leader and the alarms of etcd.',
   apiServer: "Look at the CPU and the memory of the API server's machine, and at its limits.",
 } as const;
 
-const BASIS = {
-  webhook: {
-    named: 'The errors name the webhook.',
-    measured: 'The server measured most of that time in admission webhooks.',
-    compared: 'Reads and other writes are not affected, which points to an admission webhook.',
-    guessed: '',
-  },
-  etcd: {
-    named: '',
-    measured: 'The server measured most of that time in etcd.',
-    compared: 'Requests that do not wait for etcd in the same way are not affected.',
-    guessed: 'No request shows whether the API server is fine without etcd, so look at both.',
-  },
-  apiServer: {
-    named: '',
-    measured: '',
-    compared: 'Requests that need no etcd are affected too.',
-    guessed: 'No request shows whether etcd is fine, so look at both.',
-  },
-} as const;
+function clueText({ kind, clue, unaffected }: Location): string {
+  if (clue === 'measured')
+    return `The server measured most of that time in ${kind === 'etcd' ? kind : 'admission webhooks'}.`;
+  if (kind === 'webhook')
+    return `Most ${unaffected === 'reads' ? 'reads' : 'other writes'} were fast meanwhile, which points to an admission webhook.`;
+  if (clue === 'compared') {
+    return kind === 'etcd'
+      ? 'Requests that do not wait for etcd in the same way are not affected.'
+      : 'Requests that need no etcd are affected too.';
+  }
+  return kind === 'etcd'
+    ? 'No request shows whether the API server is fine without etcd, so look at both.'
+    : 'No request shows whether etcd is fine, so look at both.';
+}
 
 export function describeServerCause<T extends Traffic>(
-  { kind, basis, symptom, ...cause }: ServerCause<T>,
+  cause: ServerCause<T>,
   calmMs: number | undefined,
   names: Names<T>,
 ): DescribedCause {
+  const { kind, clue, symptom } = cause;
   const what = `${upperFirst(symptomText(symptom, calmMs, names))}${names.when(symptom.episode)}`;
-  const evidence = [countLine(symptom), BASIS[kind][basis]];
-  if (kind !== 'webhook') {
-    const place =
-      kind === 'etcd' ? `etcd is ${symptom.kind}` : 'the API server is short of CPU or memory';
-    const other = kind === 'etcd' ? 'the API server' : 'etcd';
-    const hedge = basis === 'measured' ? '' : 'probably ';
-    const orElse = basis === 'guessed' ? `, or else ${other}` : '';
-    return {
-      program: kind === 'etcd' ? 'etcd' : 'kube-apiserver',
-      sentence: `${what}, and no client explains it; ${hedge}${place}${orElse}`,
-      evidence,
-      advice: ADVICE[kind],
-    };
-  }
-  const name = cause.webhook === undefined ? undefined : names.webhook(cause.webhook);
-  const webhook = name === undefined ? 'an admission webhook' : `the webhook ${name}`;
-  const why =
-    symptom.kind === 'slow' ? `they wait for ${webhook}` : `the API server cannot call ${webhook}`;
+  const hedge = clue === 'measured' ? '' : 'probably ';
+  const place =
+    kind === 'etcd' ? `etcd is ${symptom.kind}` : 'the API server is short of CPU or memory';
+  const orElse =
+    clue === 'guessed' ? `, or else ${kind === 'etcd' ? 'the API server' : 'etcd'}` : '';
   return {
-    program: name ?? 'webhook',
-    sentence: `${what}, ${basis === 'compared' ? 'probably ' : ''}because ${why}`,
-    evidence,
-    advice: name === undefined ? ADVICE.anyWebhook : ADVICE.webhook,
+    program: kind === 'apiServer' ? 'kube-apiserver' : kind,
+    sentence:
+      kind === 'webhook'
+        ? `${what}, ${hedge}because they wait for an admission webhook`
+        : `${what}, and no client explains it; ${hedge}${place}${orElse}`,
+    evidence: [countLine(symptom), clueText(cause)],
+    advice: ADVICE[kind],
+    basis: clue === 'measured' ? 'measured' : 'guessed',
   };
 }
 
@@ -150,12 +195,15 @@ export function describeRestart(
   return {
     program: 'kube-apiserver',
     sentence:
-      startedAt === undefined ? `The API server ${silence ?? ''}, as in a restart` : started,
+      startedAt === undefined
+        ? `The API server ${silence ?? ''}, probably because it restarted`
+        : started,
     evidence: [
       startedAt === undefined
         ? 'It was down or hung, or the input lacks that time.'
         : 'Slow and rejected requests, and informers that list again, are normal just after a start.',
     ],
     advice: 'Look at why it stopped, such as the memory limit or a failed liveness probe.',
+    basis: startedAt === undefined ? 'guessed' : 'measured',
   };
 }

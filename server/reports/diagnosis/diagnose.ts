@@ -7,11 +7,12 @@ import { groupBy } from '../../common/groupBy';
 import { estimateDemand, type Demand } from './demand';
 import { findExplanation, type Measured } from './explain';
 import { locate, type Location } from './locate';
-import type { CountedInput, CountedRow, Period, Span, Traffic } from './model';
+import type { CountedInput, Period, Span, Traffic } from './model';
 import { lengthOf } from './periods';
 import { findRestart, interruptsInput, isPartOf, ledTo, outlasts, type Restart } from './restart';
 import { addUpSenders, type SenderDemand } from './senders';
-import { findSymptom, findSymptoms, measurePace, type Symptom } from './symptoms';
+import { explains, findRefused, findStatedCauses, type StatedCause } from './statedCauses';
+import { commonestMessage, findSymptom, findSymptoms, measurePace, type Symptom } from './symptoms';
 import { BRIEF, HUGE_LIST_MS, MOMENT_MS, OBJECTIVE_MS, RISE, ROUTINE_FACTOR } from './tuning';
 
 export interface ClientCause<T extends Traffic> {
@@ -34,13 +35,14 @@ export interface Victim<T extends Traffic> {
   readonly neighbor?: SenderDemand<T> | undefined;
 }
 
-export type Cause<T extends Traffic> = ClientCause<T> | ServerCause<T> | Restart | Victim<T>;
+export type Cause<T extends Traffic> =
+  StatedCause<T> | ClientCause<T> | ServerCause<T> | Restart | Victim<T>;
 
 /** The requests that a cause is about, whether they do harm or suffer. */
 export function trafficOf<T extends Traffic>(cause: Cause<T>): readonly T[] {
   if (cause.kind === 'restart') return [];
   if (cause.kind === 'client') return cause.demand.traffic;
-  return cause.symptom.affected.map(({ traffic }) => traffic);
+  return cause.symptom?.affected.map(({ traffic }) => traffic) ?? [];
 }
 
 export interface Diagnosis<T extends Traffic> {
@@ -68,7 +70,13 @@ export function diagnose<T extends Traffic>(input: CountedInput<T>): Diagnosis<T
   const all = addUpSenders(input, demandOf);
   const senders = all.filter((each) => each.isLarge && (isNews(each) || outlasts(restart, each)));
   const measured = { ...input, wasCalm: pace.calmMs !== undefined, demandOf };
-  const symptoms = [...failing, ...(slow ? [slow] : []), ...throttled].filter(isNews);
+  const unexplained = [failing, slow, ...throttled].filter((each) => each !== undefined);
+  const stated = findStatedCauses(input, unexplained).filter(
+    (each) => isNews(each) || each.stated.reason.fault === 'etcd',
+  );
+  const isExplained = (symptom: Symptom<T>): boolean =>
+    stated.some((cause) => explains(cause, symptom));
+  const symptoms = unexplained.filter((each) => isNews(each) && !isExplained(each));
   const { clients, servers, victims } = assignSymptoms(symptoms, senders, measured);
 
   const refused = findRefused(input)
@@ -78,6 +86,10 @@ export function diagnose<T extends Traffic>(input: CountedInput<T>): Diagnosis<T
   const isAccused = ({ symptom }: Victim<T>): boolean =>
     symptom.affected.every(({ traffic }) => accused.has(traffic.sender));
   const causes: Cause<T>[] = [
+    ...stated.map((cause) => ({
+      ...cause,
+      symptom: cause.symptom ?? unexplained.find((each) => explains(cause, each)),
+    })),
     ...byHarm(clients, (cause) => harmOf(cause, demandOf)),
     ...oneOfEach(servers),
     ...(restart && interruptsInput(restart, input) ? [restart] : []),
@@ -113,7 +125,9 @@ function assignSymptoms<T extends Traffic>(
     } else if (location) {
       servers.push({ ...location, symptom });
     } else if (symptom !== slow && !isTimeOut(symptom, slow)) {
-      victims.push(...victimsOf(symptom, undefined, input));
+      const isOneError = symptom.kind === 'failing' && commonestMessage(symptom) !== undefined;
+      if (isOneError) victims.push({ kind: 'victim', symptom });
+      else victims.push(...victimsOf(symptom, undefined, input));
     }
   }
   const clients = senders
@@ -173,36 +187,10 @@ function victimsOf<T extends Traffic>(
   }));
 }
 
-/** Not 404 or 409: healthy programs look for objects that may not exist, and meet conflicts. */
-const isHopeless = ({ status }: CountedRow): boolean =>
-  status === 401 || status === 403 || status === 410;
-
-/** Nothing was served around the last refusal. */
-function neverWorks({ rows, kind }: Traffic): boolean {
-  const end = rows.findLast(isHopeless)?.last;
-  if (kind === 'healthCheck' || end === undefined) return false;
-  return !rows.some(
-    ({ outcome, first, last }) =>
-      outcome === 'served' && first <= end && last >= end - MOMENT_MS / 2,
-  );
-}
-
-/** A program that keeps sending what never works, such as an informer that is forbidden. */
-function findRefused<T extends Traffic>(input: CountedInput<T>): Symptom<T>[] {
-  const bySender = groupBy(input.traffic.filter(neverWorks), ({ sender }) => sender);
-  return [...bySender.values()]
-    .flatMap((traffic) => findSymptom('refused', traffic, (_, row) => isHopeless(row), input) ?? [])
-    .filter(({ episode }) => input.times === undefined || lengthOf(episode) >= MOMENT_MS)
-    .sort((a, b) => b.count - a.count);
-}
-
 /** Slow and failing requests often point to the same place. The one that affects more stays. */
 function oneOfEach<T extends Traffic>(causes: readonly ServerCause<T>[]): ServerCause<T>[] {
-  const isNamed = causes.some(({ basis }) => basis === 'named');
-  const sorted = causes
-    .filter(({ kind, basis }) => !isNamed || kind !== 'webhook' || basis === 'named')
-    .sort((a, b) => b.symptom.count - a.symptom.count);
-  const byPlace = groupBy(sorted, ({ kind, webhook = '' }) => `${kind} ${webhook}`);
+  const sorted = causes.toSorted((a, b) => b.symptom.count - a.symptom.count);
+  const byPlace = groupBy(sorted, ({ kind }) => kind);
   return [...byPlace.values()].flatMap((same) => same.slice(0, 1));
 }
 
@@ -229,7 +217,7 @@ function harmOf<T extends Traffic>(
 
 /** What explains suffering comes first, then needless work, then those who only suffer. */
 const ORDER = [
-  'sureWebhook',
+  'stated',
   'harmfulClient',
   'server',
   'needlessClient',
@@ -247,16 +235,18 @@ function rankOf<T extends Traffic>(
       return hurtsOthers(cause) || ledTo(restart, cause.demand)
         ? 'harmfulClient'
         : 'needlessClient';
+    case 'stated':
+      return cause.stated.reason.fault === 'client' ? 'victim' : 'stated';
     case 'restart':
       return 'server';
     case 'victim':
       return 'victim';
     default: {
-      if (cause.kind === 'webhook' && cause.basis !== 'compared') return 'sureWebhook';
+      if (cause.kind === 'webhook' && cause.clue !== 'compared') return 'stated';
       const briefMs = times ? Math.min(BRIEF.ms, BRIEF.ofInput * lengthOf(times)) : 0;
       const isBrief = lengthOf(cause.symptom.episode) < briefMs;
       // Without a calm stretch, nothing shows that a needless load is not the cause.
-      const mayBeLoad = !wasCalm && cause.basis !== 'measured';
+      const mayBeLoad = !wasCalm && cause.clue !== 'measured';
       return isBrief || mayBeLoad ? 'unsureServer' : 'server';
     }
   }

@@ -8,11 +8,12 @@ import { BURST_MS, CALM_MS, OBJECTIVE_MS, RISE, SLOWDOWN, SUFFERING_ONE_IN } fro
 export interface Location {
   readonly kind: 'webhook' | 'etcd' | 'apiServer';
   /**
-   * How we know. `named`: an error names the webhook. `measured`: the input has the time spent there.
-   * `compared`: other requests were fine, or not. `guessed`: the input has no such other requests.
+   * How we know. `measured`: the input has the time spent there. `compared`: other requests were
+   * fine, or not. `guessed`: the input has no such other requests.
    */
-  readonly basis: 'named' | 'measured' | 'compared' | 'guessed';
-  readonly webhook?: string | undefined;
+  readonly clue: 'measured' | 'compared' | 'guessed';
+  /** For a webhook that is only suspected: the requests that were fine meanwhile. */
+  readonly unaffected?: 'reads' | 'writes';
 }
 
 /** Undefined for server errors that point nowhere. */
@@ -21,32 +22,28 @@ export function locate<T extends Traffic>(
   input: CountedInput<T>,
 ): Location | undefined {
   const { affected, kind } = symptom;
-  const webhook = affected.find(({ traffic }) => traffic.webhook !== undefined)?.traffic.webhook;
-  if (kind === 'failing' && webhook !== undefined)
-    return { kind: 'webhook', basis: 'named', webhook };
-
   const ms = sum(affected.flatMap(({ rows }) => rows.map((row) => row.ms)));
   const spentMostIn = (part: 'etcd' | 'webhook'): boolean =>
     kind === 'slow' && sum(affected.map(({ traffic }) => traffic.waits[part])) > ms / 2;
-  if (spentMostIn('webhook')) return { kind: 'webhook', basis: 'measured', webhook };
+  if (spentMostIn('webhook')) return { kind: 'webhook', clue: 'measured' };
 
   const compared = compareRequests(symptom, input);
   const { reads, others, othersNearby } = compared;
   const slowsAll = reads !== 'fine' && (others === 'suffer' || othersNearby === 'suffer');
-  if (slowsAll) return { kind: 'apiServer', basis: 'compared' };
-  if (spentMostIn('etcd')) return { kind: 'etcd', basis: 'measured' };
-  if (reads === 'suffer' && others === 'fine') return { kind: 'etcd', basis: 'compared' };
+  if (slowsAll) return { kind: 'apiServer', clue: 'compared' };
+  if (spentMostIn('etcd')) return { kind: 'etcd', clue: 'measured' };
+  if (reads === 'suffer' && others === 'fine') return { kind: 'etcd', clue: 'compared' };
   const writes = whichWrites(symptom, compared);
-  if (writes === 'all' && reads === 'fine') return { kind: 'etcd', basis: 'compared' };
+  if (writes === 'all' && reads === 'fine') return { kind: 'etcd', clue: 'compared' };
   // A webhook that fails is named in the error, so only etcd is left.
   if (kind === 'failing') {
     const failsWidely = writes === 'all' || (reads === 'suffer' && compared.writes !== 'fine');
-    return failsWidely ? { kind: 'etcd', basis: 'guessed' } : undefined;
+    return failsWidely ? { kind: 'etcd', clue: 'guessed' } : undefined;
   }
   if (writes === 'some' && (reads === 'fine' || compared.writes === 'fine'))
-    return { kind: 'webhook', basis: 'compared', webhook };
+    return { kind: 'webhook', clue: 'compared', unaffected: reads === 'fine' ? 'reads' : 'writes' };
   // A stalled etcd holds requests for seconds. A starved server slows them all by a factor.
-  return { kind: symptom.meanMs < OBJECTIVE_MS.object ? 'apiServer' : 'etcd', basis: 'guessed' };
+  return { kind: symptom.meanMs < OBJECTIVE_MS.object ? 'apiServer' : 'etcd', clue: 'guessed' };
 }
 
 /** How most resources of a class of requests fared. `unseen` if none was asked for. */

@@ -1,5 +1,6 @@
 /** What a diagnosis reads: requests that were counted, from a log, a log service or a scrape. */
 import type { AuditTimeline } from '../../protocol/audit';
+import type { StatedReason } from '../reasons/model';
 
 /** `failed` got 5xx at once. `lost` timed out, or has no end. */
 export const OUTCOMES = ['served', 'throttled', 'refused', 'failed', 'lost'] as const;
@@ -17,6 +18,14 @@ export interface CountedRow {
   /** When the first and the last one began. 0 if that is unknown. */
   readonly first: number;
   readonly last: number;
+  /** Why they failed or waited, if the input says it. */
+  readonly stated?: StatedReason | undefined;
+}
+
+/** The fault is in the server or in something that it calls, so the senders are victims. */
+export function blamesServer({ stated }: CountedRow): boolean {
+  const fault = stated?.reason.fault;
+  return fault !== undefined && fault !== 'client' && fault !== 'flowControl';
 }
 
 /** Equal senders are the same object. */
@@ -75,8 +84,8 @@ export interface Traffic {
   readonly namespaces: ReadonlyMap<string, number>;
   /** The object that most of its writes go to. */
   readonly target?: string | undefined;
-  /** The webhook that failed, or that the writes waited for. */
-  readonly webhook?: string | undefined;
+  /** How often its 5xx and 429 answers had each message that the table of reasons lacks. */
+  readonly messages?: ReadonlyMap<string, number> | undefined;
 }
 
 /** Milliseconds since 1970, including both. */
@@ -94,6 +103,8 @@ export interface Span {
 
 export interface CountedInput<T extends Traffic> extends Span {
   readonly traffic: readonly T[];
+  /** Lines of a log that state a reason, and are no request. */
+  readonly statedLines?: readonly CountedRow[];
   /** Nodes of the cluster; 0 if that is unknown. */
   readonly nodes: number;
   /** When an API server started, if the input shows it. */

@@ -59,6 +59,10 @@ export const meanMs = (rows: readonly CountedRow[]): number =>
 
 export const lengthOf = ({ since, until }: Period): number => until - since;
 
+/** Within a moment: a line of a log comes when its request ends. */
+export const overlaps = (a: Period, b: Period): boolean =>
+  a.since <= b.until + MOMENT_MS && b.since <= a.until + MOMENT_MS;
+
 /** The lower one of two in the middle. Undefined without values. */
 export function quantile(values: readonly number[], share = 0.5): number | undefined {
   return values.toSorted((a, b) => a - b)[Math.floor(share * (values.length - 1))];

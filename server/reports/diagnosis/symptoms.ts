@@ -1,7 +1,14 @@
 /** Step 2 of a diagnosis: does the server suffer, and since when? */
 import { groupBy } from '../../common/groupBy';
 import { sum } from '../../common/sum';
-import type { CountedInput, CountedRow, Period, Span, Traffic } from './model';
+import {
+  blamesServer,
+  type CountedInput,
+  type CountedRow,
+  type Period,
+  type Span,
+  type Traffic,
+} from './model';
 import {
   byPeriod,
   countOf,
@@ -126,12 +133,13 @@ export function findSymptom<T extends Traffic>(
   traffic: readonly T[],
   isAffected: (traffic: T, row: CountedRow) => boolean,
   span: Span,
+  minCount: number = AFFECTED.count,
 ): Symptom<T> | undefined {
   const all = traffic
     .map((each) => ({ traffic: each, rows: each.rows.filter((row) => isAffected(each, row)) }))
     .filter(({ rows }) => rows.length > 0);
   const allRows = all.flatMap(({ rows }) => rows);
-  if (countOf(allRows) < AFFECTED.count) return undefined;
+  if (countOf(allRows) < minCount) return undefined;
   const episode = findEpisode(allRows, span);
   const affected = all
     .map((each) => ({ ...each, rows: rowsWithin(each.rows, episode, span) }))
@@ -145,10 +153,20 @@ export function findSymptom<T extends Traffic>(
   const count = countOf(rows);
   const sentNearby =
     sentIn(first - margin, last + margin) * filledShare(episode, span, AFFECTED.windowMs);
-  if (count < Math.max(AFFECTED.count, AFFECTED.share * sentNearby)) return undefined;
+  const minShare = minCount < AFFECTED.count ? 0 : AFFECTED.share;
+  if (count < Math.max(minCount, minShare * sentNearby)) return undefined;
   const fillsItsPeriods = filledShare(episode, span, MOMENT_MS) >= 0.5;
   const of = fillsItsPeriods ? sentIn(first, last) : undefined;
   return { kind, affected, count, of, meanMs: meanMs(rows), episode };
+}
+
+/** Of the messages that the table of reasons lacks. */
+export function commonestMessage({ kind, affected }: Symptom<Traffic>): string | undefined {
+  if (kind === 'slow' || kind === 'refused') return undefined;
+  const all = affected.flatMap(({ traffic }) => [...(traffic.messages ?? [])]);
+  return [...groupBy(all, ([message]) => message)]
+    .map(([message, same]) => ({ message, count: sum(same.map(([, count]) => count)) }))
+    .sort((a, b) => b.count - a.count)[0]?.message;
 }
 
 export const hasFailed = ({ outcome }: CountedRow): boolean =>
@@ -165,14 +183,15 @@ function findSlowness<T extends Traffic>(
     isForOneObject(traffic) && showsPace(row) && row.ms / row.timed >= SLOWDOWN * calmMsOf(traffic);
   const isInSlowTime = (row: CountedRow): boolean => lasts && isSlow[periodOf(row, input)] === true;
   const isAffected = (traffic: T, row: CountedRow): boolean =>
-    missesObjective(traffic, row) || (isInSlowTime(row) && isSlowed(traffic, row));
+    !blamesServer(row) &&
+    (missesObjective(traffic, row) || (isInSlowTime(row) && isSlowed(traffic, row)));
   return findSymptom('slow', input.traffic, isAffected, input);
 }
 
+/** Of the requests that state no fault of the server. */
 export interface Symptoms<T extends Traffic> {
   readonly slow: Symptom<T> | undefined;
-  /** One for each webhook that is named, and one for all other server errors. */
-  readonly failing: readonly Symptom<T>[];
+  readonly failing: Symptom<T> | undefined;
   /** One for each sender. */
   readonly throttled: readonly Symptom<T>[];
   /** The server answered nothing. */
@@ -182,22 +201,19 @@ export interface Symptoms<T extends Traffic> {
 export function findSymptoms<T extends Traffic>(input: CountedInput<T>, pace: Pace): Symptoms<T> {
   // A server that starts fails its health checks.
   const traffic = input.traffic.filter(({ kind }) => kind !== 'healthCheck');
-  const inGroups = (
-    kind: Symptom<T>['kind'],
-    keyOf: (each: T) => unknown,
-    isAffected: (row: CountedRow) => boolean,
-  ): Symptom<T>[] =>
-    [...groupBy(traffic, keyOf).values()]
-      .flatMap((some) => findSymptom(kind, some, (_, row) => isAffected(row), input) ?? [])
-      .sort((a, b) => b.count - a.count);
+  const isThrottled = (_: T, { outcome, stated }: CountedRow): boolean =>
+    outcome === 'throttled' && (stated === undefined || stated.reason.fault === 'flowControl');
   return {
     slow: findSlowness(input, pace),
-    failing: inGroups('failing', ({ webhook }) => webhook, hasFailed),
-    throttled: inGroups(
-      'throttled',
-      ({ sender }) => sender,
-      ({ outcome }) => outcome === 'throttled',
+    failing: findSymptom(
+      'failing',
+      traffic,
+      (_, row) => hasFailed(row) && !blamesServer(row),
+      input,
     ),
+    throttled: [...groupBy(traffic, ({ sender }) => sender).values()]
+      .flatMap((own) => findSymptom('throttled', own, isThrottled, input) ?? [])
+      .sort((a, b) => b.count - a.count),
     gap: findGap(input),
   };
 }

@@ -1,5 +1,7 @@
 /** Step 1 of a diagnosis, and its end: all is well only as far as the input could show it. */
+import { shareText } from '../../common/text/figures';
 import type { Status } from '../../protocol/report';
+import { AFFECTED } from './tuning';
 
 export interface BlindSpot {
   /** What the input cannot show, and how to get it. */
@@ -23,18 +25,24 @@ export interface Checked {
   readonly largest: string;
   /** The input cannot show a few slow answers among many fast ones. */
   readonly hasOnlyMeans?: boolean;
+  /** The share of the requests that failed, or got 401, 403 or 429. */
+  readonly failedShare?: number;
 }
 
 /** The first paragraph of a report without findings. */
 export function quietVerdict(
-  { what, largest, hasOnlyMeans }: Checked,
+  { what, largest, hasOnlyMeans, failedShare = 0 }: Checked,
   blindSpots: readonly BlindSpot[],
 ): string {
   const spots = blindSpots.map(({ sentence }) => sentence);
+  const failed =
+    failedShare > AFFECTED.share
+      ? `but ${shareText(failedShare, 1)} of the requests fail, or are refused or throttled`
+      : `and few ${hasOnlyMeans ? 'requests ' : ''}fail or are throttled`;
   const sentences =
     statusOf(0, blindSpots) === 'healthy'
       ? [
-          `Nothing stands out in ${what}: ${hasOnlyMeans ? 'mean times are low' : 'answers are fast'}, and few ${hasOnlyMeans ? 'requests ' : ''}fail or are throttled.`,
+          `Nothing stands out in ${what}: ${hasOnlyMeans ? 'mean times are low' : 'answers are fast'}, ${failed}.`,
           largest,
           ...spots,
         ]

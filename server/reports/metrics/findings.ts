@@ -9,6 +9,7 @@ import { webhookCalls } from '../../metrics/scrape/webhooks';
 import {
   describeRestart,
   describeServerCause,
+  describeStatedCause,
   symptomText,
   type Names,
 } from '../diagnosis/describeCause';
@@ -120,7 +121,8 @@ export function findingsOf(groups: readonly ServerGroup[]): Findings {
     const when = whenText(group);
     const names: Names<ScrapedTraffic> = {
       resource: ({ resource }) => resource,
-      webhook: (name) => name,
+      stated: ({ name }) => name,
+      quotes: false,
       when: () => when,
       time: utcClock,
     };
@@ -265,6 +267,28 @@ function findWaste({ input, diagnosis, senders }: Context): ClientCause<ScrapedT
 function describeCause(cause: Cause<ScrapedTraffic>, context: Context): Found[] {
   if (cause.kind === 'client') return describeClient(cause, context);
   if (cause.kind === 'victim') return [describeSymptom(cause.symptom, context)];
+  if (cause.kind === 'stated') {
+    const { advice, ...described } = describeStatedCause(
+      cause,
+      context.diagnosis.calmMs,
+      context.names,
+    );
+    const sentence = `${described.sentence}.`;
+    const resource = cause.symptom ? resourceOf(cause.symptom) : '';
+    const calls = webhookCalls(context.servers).filter(({ name }) => name === described.program);
+    const evidence = calls.map(webhookText);
+    return [
+      {
+        ...described,
+        kind: 'webhook',
+        resource,
+        sentence,
+        headline: sentence,
+        evidence,
+        advice: [advice],
+      },
+    ];
+  }
   const { program, sentence, evidence, advice } =
     cause.kind === 'restart'
       ? describeRestart(cause, context.names)

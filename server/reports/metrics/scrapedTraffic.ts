@@ -29,6 +29,8 @@ import {
   ROUTINE_RATE,
 } from '../diagnosis/tuning';
 import type { ServerFacts } from '../facts/serverFacts';
+import { reasonById, stated } from '../reasons/findReason';
+import type { StatedReason } from '../reasons/model';
 import { isFrequent } from './countedFaults';
 import { countedRequests, countSlow, type CountedRequests } from './countedRequests';
 import { listWork, MS_PER, SHORT_WATCH_SECONDS, watchStartWork } from './listWork';
@@ -182,7 +184,7 @@ function toTraffic(all: readonly CountedRequests[], setting: Setting): ScrapedTr
       copies: copiesOf(own, load, setting),
     };
     return own.flatMap((requests): ScrapedTraffic[] => {
-      const { kind, resource, subresource, needsEtcd, webhook, late, bodyBytes, opened } = requests;
+      const { kind, resource, subresource, needsEtcd, late, bodyBytes, opened } = requests;
       // A starting server rejects watches until its cache is ready.
       const rows = rowsOf(requests, setting).filter(
         ({ outcome }) => kind !== 'watch' || outcome !== 'throttled' || hasFlowRejections,
@@ -208,7 +210,6 @@ function toTraffic(all: readonly CountedRequests[], setting: Setting): ScrapedTr
         repeats: totalOf(requests) + opened,
         isStartUp: false,
         namespaces: new Map(),
-        webhook,
       };
       if (load === undefined) return [traffic];
       if (kind === 'list') return [asLists(traffic, load, setting)];
@@ -265,7 +266,13 @@ function outcomeOf(status: number): Outcome {
  * that miss the objective, these get a row of their own, with the least time that they can have taken.
  */
 function rowsOf(requests: CountedRequests, { first, last, isStalling }: Setting): CountedRow[] {
-  const { byStatus, timed, ms, opened } = requests;
+  const { byStatus, timed, ms, opened, webhook } = requests;
+  const statedOf = (status: number, eachMs = 0): StatedReason | undefined => {
+    const isSlow = eachMs >= OBJECTIVE_MS.object && 2 * requests.webhookMs > ms;
+    if (webhook === undefined || (status < 500 && !isSlow)) return undefined;
+    const reason = reasonById(status >= 500 ? 'admission-webhook-fails' : 'admission-webhook-slow');
+    return reason && stated(reason, webhook);
+  };
   const row = (status: number, count: number, eachMs: number | undefined): CountedRow => ({
     outcome: outcomeOf(status),
     status,
@@ -274,6 +281,7 @@ function rowsOf(requests: CountedRequests, { first, last, isStalling }: Setting)
     ms: count * (eachMs ?? 0),
     first,
     last,
+    stated: statedOf(status, eachMs),
   });
   const mean = timed > 0 ? ms / timed : undefined;
   const isHidden = isStalling && mean !== undefined && mean < OBJECTIVE_MS.object;

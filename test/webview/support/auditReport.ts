@@ -66,6 +66,7 @@ export function finishedAudit(culprit = 'crawler'): AuditReport {
   const headline = `${culprit} loads the API server most.`;
   const finding = {
     kind: 'apiServerLoad',
+    basis: 'measured',
     program: culprit,
     caller: culprit,
     summary: headline,

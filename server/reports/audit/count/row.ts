@@ -41,6 +41,7 @@ export interface Group extends Pick<Caller, 'user' | 'agent'> {
 
 export const MAX_NAMESPACES = 1000;
 const MAX_OBJECTS = 64;
+const MAX_MESSAGES = 8;
 /** Base64 of JSON. Some logs have a placeholder instead. */
 const TOKEN = /[?&]continue=(eyJ[^&]{1,1000})(?:&|$)/;
 
@@ -58,8 +59,8 @@ export class Row {
   /** Watches that ended within a minute, and the time for which they were open. */
   shortWatches = 0;
   shortWatchMs = 0;
-  /** The last one that failed. */
-  webhook: string | undefined;
+  /** See `Traffic`. Undefined until there is one. */
+  messages: Map<string, number> | undefined;
   /** The longest run of requests with the same continue token. */
   maxSamePage = 0;
   private page = { token: '', count: 0 };
@@ -89,6 +90,13 @@ export class Row {
     this.objects.set(before === undefined ? copied(name) : name, (before ?? 0) + writes);
   }
 
+  addMessage(message: string, count: number): void {
+    const messages = (this.messages ??= new Map<string, number>());
+    const before = messages.get(message);
+    if (before === undefined && messages.size >= MAX_MESSAGES) dropLighter(messages, (n) => n);
+    messages.set(before === undefined ? copied(message) : message, (before ?? 0) + count);
+  }
+
   addPage(uri: string): void {
     const token = TOKEN.exec(uri)?.[1];
     if (token === undefined) return;
@@ -113,7 +121,7 @@ export class Row {
     }
     this.shortWatches += other.shortWatches;
     this.shortWatchMs += other.shortWatchMs;
-    this.webhook ??= other.webhook;
+    for (const [message, count] of other.messages ?? []) this.addMessage(message, count);
     this.maxSamePage = Math.max(this.maxSamePage, other.maxSamePage);
     this.countedNamespaces = Math.max(this.countedNamespaces, other.countedNamespaces);
     this.weight += other.weight;

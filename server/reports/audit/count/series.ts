@@ -48,7 +48,7 @@ const isSlow = ({ ms, timed }: CountedRow): boolean =>
 
 type Counting = { -readonly [Name in keyof CountedRow]: CountedRow[Name] };
 
-/** One counted row for each bucket and status that has requests. Those without a time are in bucket 0. */
+/** One counted row for each bucket, status and reason that has requests. Those without a time are in bucket 0. */
 export class Series {
   private counted: Counting[] = [];
   private bucketMs = 0;
@@ -106,7 +106,7 @@ export class Series {
       const known = counted[i] as Counting;
       if (known.first < start || known.first >= start + bucketMs) continue;
       if (known.status !== row.status || known.outcome !== row.outcome) continue;
-      if (isSlow(known) !== isSlow(row)) continue;
+      if (isSlow(known) !== isSlow(row) || known.stated !== row.stated) continue;
       known.count += row.count;
       known.timed += row.timed;
       known.ms += row.ms;

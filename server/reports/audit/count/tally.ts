@@ -1,7 +1,9 @@
 /** Counts the requests of a log by program, shape and time. Memory does not grow with the log. */
 import { sum } from '../../../common/sum';
 import type { Outcome } from '../../diagnosis/model';
-import type { CountedRequests, LoggedRequest } from '../log/loggedRequest';
+import { reasonById } from '../../reasons/findReason';
+import type { Reason, StatedReason } from '../../reasons/model';
+import type { CountedRequests, LoggedRequest, StatedLine } from '../log/loggedRequest';
 import { StageJoiner, type JoinedRequests } from './joinStages';
 import { copied, limited } from './keep';
 import {
@@ -15,7 +17,7 @@ import {
 } from './requestShape';
 import { MAX_NAMESPACES, type Row } from './row';
 import { RowTable, type Sender } from './rowTable';
-import { TimeSpan } from './series';
+import { Series, TimeSpan } from './series';
 
 export interface TimeWindow {
   readonly since?: number | undefined;
@@ -29,6 +31,7 @@ const MIN_OVERDUE_MS = 2000;
 /** An error that comes later than this has cost the server something. */
 const SLOW_ERROR_MS = 1000;
 const MAX_ADDRESSES = 5;
+const MAX_NAMES_OF_REASON = 30;
 /** Earlier times are placeholders. */
 const FIRST_RELEASE = Date.UTC(2014, 0);
 
@@ -43,6 +46,8 @@ export class Tally implements JoinedRequests {
   withoutTime = 0;
   /** Requests by the user agent of the API server itself. */
   readonly serverAgents = new Map<string, number>();
+  readonly statedLines = new Series();
+  private readonly reasons = new Map<Reason, Map<string, StatedReason>>();
   private readonly joiner = new StageJoiner(this);
   private logEnd = 0;
   /** Requests without an answer from the last minute of the log. */
@@ -62,6 +67,22 @@ export class Tally implements JoinedRequests {
   add(request: LoggedRequest): void {
     this.logEnd = Math.max(this.logEnd, endOf(request));
     this.joiner.add(request);
+  }
+
+  addLine({ stated, at }: StatedLine): void {
+    if (plausible(at) === 0 || !this.isInWindow(at)) return;
+    this.span.add(at);
+    const line = { outcome: 'failed', status: 0, count: 1, timed: 0, ms: 0 } as const;
+    this.statedLines.add(this.span, { ...line, first: at, last: at, stated: this.shared(stated) });
+  }
+
+  /** Equal reasons become the same object. */
+  private shared({ reason, name }: StatedReason): StatedReason {
+    const byName = this.reasons.get(reason) ?? new Map<string, StatedReason>();
+    const kept = byName.has(name) || byName.size < MAX_NAMES_OF_REASON ? name : '';
+    const known = byName.get(kept) ?? { reason, name: copied(kept) };
+    this.reasons.set(reason, byName.set(known.name, known));
+    return known;
   }
 
   /** Call it after the last event. */
@@ -177,7 +198,8 @@ export class Tally implements JoinedRequests {
 
   private addToRow(row: Row, counted: Counted): void {
     const { request, shaped, at, ms, outcome, count } = counted;
-    const { code: status = 0, latencies, webhook } = request;
+    const { code: status = 0, latencies, message } = request;
+    const stated = request.stated ?? expiredList(shaped.shape, status);
     const timed = ms === undefined ? 0 : count;
     row.series.add(this.span, {
       outcome,
@@ -187,9 +209,10 @@ export class Tally implements JoinedRequests {
       ms: (ms ?? 0) * count,
       first: at,
       last: request.counted ? endOf(request) : at,
+      stated: stated && this.shared(stated),
     });
     row.weight += count * weightOf(shaped.shape, outcome, ms);
-    if (webhook !== undefined && webhook !== row.webhook) row.webhook = copied(limited(webhook));
+    if (message !== undefined) row.addMessage(message, count);
     if (latencies !== undefined && ms !== undefined) {
       row.waits.queue += latencies.queue ?? 0;
       row.waits.sending += latencies.write ?? 0;
@@ -258,6 +281,12 @@ interface Counted {
 const countOf = ({ counted }: LoggedRequest): number => counted?.count ?? 1;
 
 const didWork = (outcome: Outcome): boolean => outcome === 'served' || outcome === 'lost';
+
+/** A later page gets 410 for one reason only, so a log needs no message to state it. */
+function expiredList({ isContinued }: RequestShape, status: number): StatedReason | undefined {
+  const reason = isContinued && status === 410 ? reasonById('list-expired') : undefined;
+  return reason && { reason, name: '' };
+}
 
 function weightOf(shape: RequestShape, outcome: Outcome, ms: number | undefined): number {
   if (!didWork(outcome)) return 1;

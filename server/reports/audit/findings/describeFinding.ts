@@ -9,7 +9,10 @@ import {
   affectedText,
   describeRestart,
   describeServerCause,
+  describeStatedCause,
+  quoteText,
   symptomText,
+  titleOf,
   type DescribedCause,
   type Names,
 } from '../../diagnosis/describeCause';
@@ -24,6 +27,10 @@ import {
   type Episode,
 } from '../../diagnosis/periods';
 import type { SenderDemand } from '../../diagnosis/senders';
+import { reasonOf, type StatedCause } from '../../diagnosis/statedCauses';
+import { reasonById, stated as named } from '../../reasons/findReason';
+import type { Basis, StatedReason } from '../../reasons/model';
+import type { Anonymizer } from '../anonymize';
 import { hasSelector, isWrite } from '../count/requestShape';
 import { mostCounted } from '../count/row';
 import type { CostModel } from '../rank/costModel';
@@ -47,7 +54,7 @@ export interface FindingContext extends Span {
   readonly model: CostModel;
   /** With the names that the report may show. */
   readonly shown: (traffic: LoggedTraffic) => { row: RankedRow; program: RankedProgram };
-  readonly webhookName: (name: string) => string;
+  readonly anonymizer: Anonymizer | undefined;
   /** The report is about a time range of the log. */
   readonly isNarrowed: boolean;
 }
@@ -69,16 +76,36 @@ export function describeFinding(
       const period = { since: startedAt, until: startedAt, ...gap, isFromStart: false };
       return serverFinding(cause.kind, describeRestart(cause, names), period, context);
     }
+    case 'stated':
+      return describeStated(cause, context);
     default: {
-      const webhook = cause.webhook ?? context.model.facts.slowWebhook;
-      return serverFinding(
-        cause.kind,
-        describeServerCause({ ...cause, webhook }, context.diagnosis.calmMs, names),
-        cause.symptom.episode,
-        context,
-      );
+      const { symptom, kind } = cause;
+      const reason = reasonById('admission-webhook-slow');
+      if (kind === 'webhook' && reason && context.model.facts.slowWebhook !== undefined) {
+        const slow = { stated: named(reason), symptom, lines: 0, episode: symptom.episode };
+        return describeStated({ ...slow, kind: 'stated', effects: [] }, context);
+      }
+      const described = describeServerCause(cause, context.diagnosis.calmMs, names);
+      return serverFinding(kind, described, symptom.episode, context);
     }
   }
+}
+
+function describeStated(cause: StatedCause<LoggedTraffic>, context: FindingContext): AuditFinding {
+  const { reason, name } = cause.stated;
+  // An annotation does not name the webhook, but a scrape does.
+  const isUnnamed = reason.id === 'admission-webhook-slow' && name === '';
+  const stated = isUnnamed ? named(reason, context.model.facts.slowWebhook) : cause.stated;
+  const { calmMs } = context.diagnosis;
+  const described = describeStatedCause({ ...cause, stated }, calmMs, namesOf(context));
+  return serverFinding(kindOfStated(cause), described, cause.episode, context);
+}
+
+function kindOfStated({ stated, symptom }: StatedCause<LoggedTraffic>): FindingKind {
+  const { fault } = stated.reason;
+  if (fault === 'etcd' || fault === 'webhook') return fault;
+  if (fault === 'client') return 'refused';
+  return fault === 'flowControl' || symptom?.kind === 'throttled' ? 'throttled' : 'unfinished';
 }
 
 /** A sentence about the client that asks for the most; empty if only Kubernetes itself calls. */
@@ -94,7 +121,7 @@ export function largestText(context: FindingContext): string {
 }
 
 function namesOf(context: FindingContext): Names<LoggedTraffic> {
-  const { times, shown, webhookName } = context;
+  const { times, shown, anonymizer } = context;
   const time = clockFor(times);
   const when = ({ since, until, isFromStart, isToEnd }: Episode): string => {
     if (times === undefined) return '';
@@ -108,7 +135,8 @@ function namesOf(context: FindingContext): Names<LoggedTraffic> {
   return {
     time,
     when,
-    webhook: webhookName,
+    stated: (stated) => anonymizer?.stated(stated) ?? stated.name,
+    quotes: anonymizer === undefined,
     resource: (traffic) => shown(traffic).row.shape.resource,
   };
 }
@@ -135,10 +163,12 @@ function serverFinding(
   dated: Dated,
   context: FindingContext,
 ): AuditFinding {
-  const { program, sentence, evidence } = described;
+  const { program, sentence, evidence, basis, reason } = described;
   const isAboutLoad = kind === 'etcd' || kind === 'apiServer';
   return {
     kind,
+    basis,
+    ...(reason !== undefined && { reason }),
     program,
     caller: program,
     summary: `${sentence}: ${lowerFirst(described.advice)}`,
@@ -157,6 +187,9 @@ interface Described {
   readonly effect?: string;
   readonly evidence: readonly string[];
   readonly advice: AuditAdvice;
+  /** Default: `measured`, or `stated` with a reason. */
+  readonly basis?: Basis;
+  readonly stated?: StatedReason | undefined;
 }
 
 function programFinding(
@@ -166,9 +199,11 @@ function programFinding(
   context: FindingContext,
 ): AuditFinding {
   const { program, row } = context.shown(top);
-  const { kind, does, effect = '', evidence } = described;
+  const { kind, does, effect = '', evidence, stated } = described;
   return {
     kind,
+    basis: described.basis ?? (stated ? 'stated' : 'measured'),
+    ...(stated && { reason: stated.reason.id }),
     program: program.program,
     caller: program.name,
     summary: `${program.name} ${does}${namesOf(context).when(episode)}${effect}: ${lowerFirst(described.advice.change)}`,
@@ -232,6 +267,7 @@ function describeClient(
   const rows = rowsWithin(top.rows, episode, context);
   const described = describeRequests(demand, rows, context);
   const isWhole = episode.isFromStart && episode.isToEnd;
+  const isGuess = context.diagnosis.demandOf(top).mayReadSlowly;
   const effects = symptoms
     .filter(({ kind }) => kind !== 'failing' || described.kind !== 'unfinished')
     .map((each) => symptomText(each, context.diagnosis.calmMs, namesOf(context)));
@@ -240,7 +276,8 @@ function describeClient(
     episode,
     {
       ...described,
-      does: `${described.does} (${shareText(share, 1)} of the load${isWhole ? '' : ' then'})`,
+      ...(isGuess && { basis: 'guessed' }),
+      does: `${isGuess ? 'probably ' : ''}${described.does} (${shareText(share, 1)} of the load${isWhole ? '' : ' then'})`,
       effect: effects.length === 0 ? '' : `, and ${effects[0] ?? ''}`,
       evidence: [
         requestLine(row, countOf(rows), episode, traffic.length - 1),
@@ -292,7 +329,9 @@ function describeRequests(
   const { row, program } = context.shown(top);
   const { shape } = row;
   const count = countOf(rows);
-  const refused = having(rows, 'refused');
+  const refused = rows.filter(
+    ({ outcome, stated }) => outcome === 'refused' || stated?.reason.fault === 'client',
+  );
   if (top.hasExpired) {
     const does = `reopens a watch of ${rangeText(row)} ${counted(count, 'time')} that cannot work`;
     return { kind: 'apiServerLoad', does, evidence: [], advice: adviseRefused(410, row) };
@@ -300,7 +339,11 @@ function describeRequests(
   if (2 * countOf(refused) > count) {
     const [status = 400] = mostCounted(countsByStatus(refused)) ?? [];
     const does = `sends ${thousands(countOf(refused))} × ${shape.verb} ${targetText(shape)} that the server refuses with ${status}`;
-    return { kind: 'refused', does, evidence: [], advice: adviseRefused(status, row) };
+    return withReason(
+      { kind: 'refused', does, evidence: [], advice: adviseRefused(status, row) },
+      refused,
+      context,
+    );
   }
   if (2 * countOf(having(rows, 'throttled')) > count && top.kind !== 'list') {
     const does = `sends ${thousands(count)} × ${shape.verb} ${targetText(shape)}`;
@@ -325,6 +368,23 @@ function describeRequests(
     does: what,
     evidence: [],
     advice: adviseSmallReads(row, program),
+  };
+}
+
+/** If the refusals state their reason, it decides the advice. */
+function withReason(
+  described: Described,
+  refused: readonly CountedRow[],
+  context: FindingContext,
+): Described {
+  const stated = reasonOf(refused);
+  if (stated === undefined) return described;
+  return {
+    ...described,
+    stated,
+    does: `${described.does} because ${titleOf(stated, namesOf(context))}`,
+    evidence: [stated.reason.meaning, ...described.evidence],
+    advice: advice(stated.reason.advice),
   };
 }
 
@@ -469,13 +529,16 @@ function describeVictim(
     // If it leads the report, nothing else names the largest client.
     context.diagnosis.causes[0]?.kind === 'victim' ? largestText(context) : '',
   ];
+  const quote = quoteText(symptom, namesOf(context));
+  const senders = new Set(symptom.affected.map(({ traffic }) => traffic.sender)).size;
   const finding = (described: Described) =>
     programFinding(most.traffic, episode, described, context);
   if (symptom.kind === 'throttled') {
     const isStorm = count >= RETRY_RATE * program.instances * Math.max(1, lengthOf(episode) / 1000);
     return finding({
       kind: 'throttled',
-      does: `is throttled in ${share}`,
+      does: `is throttled in ${share}${quote}`,
+      stated: reasonOf(most.rows),
       evidence: [
         ...evidence,
         'They read nothing. The log does not show who shares its priority level.',
@@ -487,13 +550,18 @@ function describeVictim(
     const [status = 400] = mostCounted(countsByStatus(most.rows)) ?? [];
     const requests = most.traffic.hasExpired ? 'end at once' : `get ${status}`;
     const does = `cannot ${row.shape.verb} ${targetText(row.shape)}, as ${share} ${requests}`;
-    return finding({ kind: 'refused', does, evidence, advice: adviseRefused(status, row) });
+    const refusal = {
+      kind: 'refused',
+      does,
+      evidence,
+      advice: adviseRefused(status, row),
+    } as const;
+    return finding(withReason(refusal, most.rows, context));
   }
-  const look =
-    "Look for the reason in the API server's log, such as an aggregated API or a webhook.";
+  const look = `Look for ${quote === '' ? 'the reason' : 'that message'} in the API server's log.`;
   return finding({
     kind: 'unfinished',
-    does: `gets a server error or no answer for ${share}`,
+    does: `${senders > 1 ? `and ${counted(senders - 1, 'other program')} get` : 'gets'} a server error or no answer for ${share}${quote}`,
     evidence,
     advice: advice(beside === undefined ? look : `Reduce the load of ${beside} first.`),
   });

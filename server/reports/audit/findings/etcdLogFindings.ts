@@ -8,10 +8,11 @@ import type { AuditFinding } from '../../../protocol/audit';
 import type { CountedRow, Period } from '../../diagnosis/model';
 import { countOf, datesOf, meanMs } from '../../diagnosis/periods';
 import { AFFECTED, OBJECTIVE_MS } from '../../diagnosis/tuning';
+import { reasonById } from '../../reasons/findReason';
 import type { Anonymizer } from '../anonymize';
 import type { Row } from '../count/row';
 import type { Tally } from '../count/tally';
-import { DISK_SYNC } from '../log/forms/etcdLines';
+import { DISK_SYNC, KEYS_ONLY } from '../log/forms/etcdLines';
 import { advice } from './advise';
 import { betweenText, clockFor } from './words';
 
@@ -19,7 +20,9 @@ import { betweenText, clockFor } from './words';
 const LARGE_RANGE_BYTES = 1e6;
 
 const isLarge = ({ shape, slow }: Row): boolean =>
-  shape.kind === 'list' && slow.sized > 0 && slow.bytes >= LARGE_RANGE_BYTES * slow.sized;
+  (shape.kind === 'list' || shape.verb === KEYS_ONLY) &&
+  slow.sized > 0 &&
+  slow.bytes >= LARGE_RANGE_BYTES * slow.sized;
 
 export function etcdLogFindings({ table, span }: Tally, names?: Anonymizer): AuditFinding[] {
   const all = [...table.rows.values()];
@@ -28,7 +31,7 @@ export function etcdLogFindings({ table, span }: Tally, names?: Anonymizer): Aud
   const totalMs = (rows: readonly Row[]): number => sum(countedRows(rows).map(({ ms }) => ms));
   const byRange = groupBy(
     all.filter(isLarge),
-    ({ shape }) => `${shape.resource} ${shape.scope} ${String(shape.limit === '0')}`,
+    ({ shape }) => `${shape.verb} ${shape.resource} ${shape.scope} ${String(shape.limit === '0')}`,
   );
   const findings = [...byRange.values()]
     .filter((rows) => totalMs(rows) >= OBJECTIVE_MS.object)
@@ -38,10 +41,11 @@ export function etcdLogFindings({ table, span }: Tally, names?: Anonymizer): Aud
   const small = countedRows(
     all.filter((row) => row.shape.verb !== DISK_SYNC && !isLarge(row)),
   ).filter(({ ms, timed }) => timed > 0 && ms / timed >= OBJECTIVE_MS.object);
-  if (syncs.length > 0) {
+  const disk = reasonById('etcd-slow-disk');
+  if (disk !== undefined && syncs.length > 0) {
     const what = `etcd logged ${counted(countOf(syncs), 'slow write')} to disk`;
-    const change = 'Give etcd a faster disk, or one that nothing else uses.';
-    findings.push(finding('etcd', what, syncs, change, 'Every write to the cluster waits for it.'));
+    const found = finding('etcd', what, syncs, disk.advice, disk.meaning);
+    findings.push({ ...found, basis: 'stated', reason: disk.id });
   } else if (countOf(small) >= AFFECTED.count) {
     const what = `etcd was slow to answer ${counted(countOf(small), 'small request')}`;
     const change = 'Look at the disk, the CPU and the leader of etcd.';
@@ -55,18 +59,22 @@ function rangeFinding(
   counts: readonly CountedRow[],
   names: Anonymizer | undefined,
 ): AuditFinding {
-  const { resource = '', scope, limit } = rows[0]?.shape ?? {};
+  const { verb, resource = '', scope, limit } = rows[0]?.shape ?? {};
   const total = (name: keyof Row['slow']): number => sum(rows.map(({ slow }) => slow[name]));
   const size = (ranges: number): string =>
     `${counted(Math.round(total('keys') / ranges), 'key')} and ${bytesText(total('bytes') / ranges)}`;
   const name = names?.resource(resource) ?? resource;
   const whole = scope === 'all' ? `all ${name}` : `the ${name} of a namespace`;
-  const ranges = counted(countOf(counts), limit === '0' ? 'slow range' : 'slow page');
+  const noun =
+    verb === KEYS_ONLY ? 'slow keys-only range' : limit === '0' ? 'slow range' : 'slow page';
+  const ranges = counted(countOf(counts), noun);
   return finding(
     'etcdLoad',
     `etcd read ${ranges} of ${whole}, with ${size(total('sized'))} each`,
     counts,
-    "Find the client in the audit log, or in the API server's traces of that time.",
+    verb === KEYS_ONLY
+      ? 'No audit log has its client: the API server reads keys for its size estimates, and so do tools that reach etcd directly.'
+      : "Find the client in the audit log, or in the API server's traces of that time.",
     `Together, they returned ${size(1)}.`,
   );
 }
@@ -89,6 +97,7 @@ function finding(
   const program = kind === 'etcd' ? 'etcd' : 'unknown';
   return {
     kind,
+    basis: 'measured',
     program,
     caller: program,
     summary: `${what}${dates ? whenText(dates) : ''}: ${lowerFirst(change)}`,

@@ -108,7 +108,11 @@ export class CsvReader {
     const names = cells.filter((cell) => cell.length < 100).map(columnName);
     if (names.some((name) => FIELD_COLUMN.test(name)) || (!columns && isCountedTable(names))) {
       this.columns = columnsOf(cells);
-    } else if (columns === undefined) this.finder.search(cells, 0);
-    else this.finder.search(rowFields(columns, cells), 0);
+    } else if (columns === undefined) {
+      const { tally } = this.finder;
+      const { marks } = tally;
+      this.finder.search(cells, 0);
+      if (tally.marks === marks) tally.readLine(cells.join(' '));
+    } else this.finder.search(rowFields(columns, cells), 0);
   }
 }

@@ -1,9 +1,19 @@
 /** Passes on the requests of one file without their credentials, and counts what is skipped in it. */
+import { reasonOfLine } from '../../reasons/findReason';
 import { addToResult } from './countedResult';
 import { ExportCheck } from './exportCheck';
-import type { LoggedRequest } from './loggedRequest';
+import { lineTime } from './forms/logLines';
+import type { LoggedRequest, StatedLine } from './loggedRequest';
 import type { CountedResult, FileName, LogForm, ReadFile, SkipKind, Skipped } from './logReport';
 import { RequestCleaner } from './requestCleaner';
+
+export interface LogListener {
+  readonly onRequest: (request: LoggedRequest) => void;
+  readonly onStatedLine?: (line: StatedLine) => void;
+}
+
+/** A time comes no later in a line. */
+const MAX_HEADER_LENGTH = 300;
 
 export class FileTally {
   /** Where the reader is, from 1. */
@@ -14,6 +24,7 @@ export class FileTally {
   marks = 0;
   events = 0;
   hasLocalTimes = false;
+  private statedLines = 0;
   readonly exportCheck = new ExportCheck();
   private readonly cleaner = new RequestCleaner();
   private counted: CountedResult | undefined;
@@ -21,7 +32,7 @@ export class FileTally {
   private readonly skips = new Map<SkipKind, { count: number; line: number }>();
 
   constructor(
-    private readonly onRequest: (request: LoggedRequest) => void,
+    private readonly listener: LogListener,
     /** For times that have no year. */
     readonly now: number,
   ) {}
@@ -33,7 +44,17 @@ export class FileTally {
     else if ((request.receivedAt ?? request.stageAt) === undefined) this.skip('no-time');
     if (this.events++ === 0) this.form = form;
     this.marks++;
-    this.onRequest(this.cleaner.clean(request));
+    this.listener.onRequest(this.cleaner.clean(request));
+  }
+
+  /** Takes a line that is no request. Without a time it is no line of a log, but perhaps of a runbook. */
+  readLine(text: string, time?: number): void {
+    const at = time ?? lineTime(text.slice(0, MAX_HEADER_LENGTH), this.now);
+    const stated = at === undefined ? undefined : reasonOfLine(text);
+    if (at === undefined || stated === undefined) return;
+    this.marks++;
+    this.statedLines++;
+    this.listener.onStatedLine?.({ stated, at });
   }
 
   skip(kind: SkipKind): void {
@@ -64,7 +85,10 @@ export class FileTally {
     if (this.events === 0 && this.skips.has('not-text')) return [{ ...whole, kind: 'binary-file' }];
     const parts = [...this.skips].map(([kind, where]) => ({ ...name, kind, ...where }));
     const hasReason =
-      this.isCutOff || this.skips.has('gcloud-yaml') || this.skips.has('few-columns');
+      this.isCutOff ||
+      this.statedLines > 0 ||
+      this.skips.has('gcloud-yaml') ||
+      this.skips.has('few-columns');
     return this.events > 0 || hasReason ? parts : [{ ...whole, kind: 'no-requests' }, ...parts];
   }
 }

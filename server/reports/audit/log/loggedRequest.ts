@@ -1,4 +1,5 @@
 /** One audit event or log line. A request has one for each stage that was logged. */
+import type { StatedReason } from '../../reasons/model';
 
 /** A log without stages has one entry when the request ends: `ResponseComplete`. */
 export type Stage = 'RequestReceived' | 'ResponseStarted' | 'ResponseComplete' | 'Panic';
@@ -52,6 +53,12 @@ export interface CountedRequests {
   readonly allRequests: number;
 }
 
+/** A line of a log that states a reason, and is no request. */
+export interface StatedLine {
+  readonly stated: StatedReason;
+  readonly at: number;
+}
+
 /** The texts may be slices of a large text: copy those that are kept for long. */
 export interface LoggedRequest {
   /** The same for all stages of one request; empty where the log has none. */
@@ -79,8 +86,10 @@ export interface LoggedRequest {
   readonly code: number | undefined;
   /** Who logged in, if `user` is impersonated. */
   readonly impersonator?: string | undefined;
-  /** The admission webhook that could not be called. */
-  readonly webhook?: string | undefined;
+  /** Why it failed or waited, if the log says it. */
+  readonly stated?: StatedReason | undefined;
+  /** Of a 5xx or 429 answer whose reason we do not know; shortened and masked. */
+  readonly message?: string | undefined;
   readonly latencies?: Latencies | undefined;
   readonly flow?: Flow | undefined;
   /** It is from a log that has only slow requests. */

@@ -9,10 +9,9 @@ import { GzipError, unpackGzip } from '../../../common/unpackGzip';
 import { UnpackLimit, UnpackLimitError } from '../../../common/unpackLimit';
 import { isZip, zipEntries, ZipError } from '../../../common/zipEntries';
 import { collect, isGzip, isTar, peek, withLaterGzip, type Pieces } from './bytes';
-import { FileTally } from './fileTally';
+import { FileTally, type LogListener } from './fileTally';
 import { MAX_ARCHIVE_DEPTH, MAX_HELD_ZIP_BYTES } from './limits';
 import { listLogFiles, STDIN_PATH, whyNotOpened, type LogFile } from './logFiles';
-import type { LoggedRequest } from './loggedRequest';
 import { UnreadableLog, type FileName, type LogReport, type SkipKind } from './logReport';
 import { readText } from './readText';
 import { ReportBuilder } from './reportBuilder';
@@ -25,8 +24,7 @@ export interface LogProgress {
   readonly path: string;
 }
 
-export interface ReadLogs {
-  readonly onRequest: (request: LoggedRequest) => void;
+export interface ReadLogs extends LogListener {
   /** Called up to a hundred times a second. */
   readonly onProgress?: (progress: LogProgress) => void;
   readonly signal: AbortSignal;
@@ -122,7 +120,7 @@ class LogReader {
   }
 
   private async readPlain(pieces: Pieces, name: FileName): Promise<void> {
-    const tally = new FileTally(this.how.onRequest, this.how.clock.now());
+    const tally = new FileTally(this.how, this.how.clock.now());
     try {
       await readText(this.inTurns(pieces, name.path), tally);
     } finally {

@@ -8,7 +8,7 @@ import { fromEtcdJson } from './forms/etcdLines';
 import { isFields, nestFields, parseJson, type Fields } from './forms/fields';
 import { fromGkeEntry, isGkePayload } from './forms/gkeEntry';
 import { fromServerJson } from './forms/logLines';
-import { isKibanaTime } from './forms/times';
+import { isKibanaTime, parseTime } from './forms/times';
 import { MAX_DEPTH } from './limits';
 import type { LoggedRequest } from './loggedRequest';
 import type { LogForm } from './logReport';
@@ -63,6 +63,7 @@ export class RequestFinder {
         this.tally.hasLocalTimes = true;
       }
       this.tally.add(request, form, isCut);
+      if (form === 'etcd' && fields.error !== undefined) this.readAsLine(fields);
       return true;
     }
     this.tally.exportCheck.read(fields);
@@ -76,6 +77,15 @@ export class RequestFinder {
     if (this.tally.marks !== marks) return;
     if (isCounted(fields)) this.tally.skip('few-columns');
     else if (seemsRequest(fields)) this.tally.skip('unreadable');
+    else this.readAsLine(fields);
+  }
+
+  /** A record of a log in JSON, or a log service's record around a line. */
+  private readAsLine(fields: Fields): void {
+    const plain = Object.entries(fields).filter(([, value]) => !isFields(value));
+    if (plain.length === 0) return;
+    const time = parseTime(fields.ts ?? fields.time ?? fields.timestamp ?? fields['@timestamp']);
+    this.tally.readLine(JSON.stringify(Object.fromEntries(plain)), time);
   }
 
   private takeCounted(fields: Fields): boolean {

@@ -110,7 +110,9 @@ export class TextReader {
     else if (line === 'protoPayload:') this.tally.skip('gcloud-yaml');
     else if (!this.readSlowLine(line)) {
       const mayBeFragment = this.isBeforeRecords();
+      const [{ marks }, wasInDocument] = [this.tally, this.isInDocument()];
       this.scan(line, true);
+      if (this.tally.marks === marks && !wasInDocument) this.tally.readLine(line);
       if (mayBeFragment && this.tally.marks === 0 && endsUnopenedObject(line)) {
         this.tally.skip('unreadable');
       }

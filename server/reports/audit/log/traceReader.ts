@@ -2,6 +2,7 @@
  * Reads the `Trace[…]` blocks that kube-apiserver logs for requests of over 500 ms. Upstream:
  * `k8s.io/utils/trace`, and `traceFields` in `endpoints/handlers/trace_util.go`.
  */
+import { reasonOfLine, reasonOfStep } from '../../reasons/findReason';
 import type { FileTally } from './fileTally';
 import { auditVerb } from './forms/logLines';
 import { objectRefOfPath } from './forms/pathRef';
@@ -17,6 +18,8 @@ const END = / \((\d\d-\w{3}-\d{4} [\d:.]+)\) \(total time: (\d+)ms\)/;
 const FIELD_START =
   /,(?=(?:accept|audit-id|client|api-group|api-version|name|subresource|namespace|protocol|resource|scope|url|user-agent|verb):)/;
 const SENT = /"Writing http response done" count:(\d+)/;
+const STEP_MS = / (\d+)ms \([\d:.]+\)\]*$/;
+const ETCD_STEP = /"(?:Txn call completed|List\(recursive=\w+\) etcd3)"/;
 
 /** A log service may keep each line as a record of its own, so one reader serves a whole file. */
 export class TraceReader {
@@ -36,10 +39,7 @@ export class TraceReader {
       else this.open = { number, request };
       this.tally.hasLocalTimes = true;
     } else if (this.open?.number === number) {
-      const objects = SENT.exec(text)?.[1];
-      if (objects !== undefined) {
-        this.open.request = { ...this.open.request, returned: { keys: Number(objects), bytes: 0 } };
-      }
+      this.open.request = withStep(this.open.request, text);
       if (text.endsWith(' END')) this.end();
     }
     return true;
@@ -49,6 +49,19 @@ export class TraceReader {
     if (this.open !== undefined) this.tally.add(this.open.request, 'trace');
     this.open = undefined;
   }
+}
+
+function withStep(request: LoggedRequest, step: string): LoggedRequest {
+  const objects = SENT.exec(step)?.[1];
+  if (objects !== undefined) return { ...request, returned: { keys: Number(objects), bytes: 0 } };
+  const ms = Number(STEP_MS.exec(step)?.[1] ?? 0);
+  const tookMost = 2 * ms > (request.stageAt ?? Infinity) - (request.receivedAt ?? 0);
+  // The error of a step says more than its time.
+  const stated =
+    reasonOfLine(step) ?? request.stated ?? (tookMost ? reasonOfStep(step) : undefined);
+  if (!ETCD_STEP.test(step)) return { ...request, stated };
+  const latencies = { etcd: ms, queue: undefined, serialize: undefined, write: undefined };
+  return { ...request, stated, latencies };
 }
 
 function fromHeader(handler: string, text: string): LoggedRequest | undefined {

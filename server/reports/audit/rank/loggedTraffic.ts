@@ -78,7 +78,7 @@ export function loggedTraffic(
             kind === 'list' && isStartUp(priced, { instances: sender.copies, rows: siblings }),
           namespaces: row.namespaces,
           target: 2 * writes > priced.worked ? target : undefined,
-          webhook: row.webhook,
+          messages: row.messages,
         };
       });
     },

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { failedWebhook } from '../../../../server/reports/audit/log/forms/answer';
 import { callerName, identifyCaller } from '../../../../server/reports/audit/count/identifyCaller';
 import { shapeOf } from '../../../../server/reports/audit/count/requestShape';
 import { SeenIds } from '../../../../server/reports/audit/count/seenIds';
@@ -219,7 +220,7 @@ it('leaves no name in an anonymized report with findings of every kind', async (
       ...acme,
       program: 'acme-3',
       request: `create ${objects}`,
-      more: { code: 500, webhook: 'acme.io' },
+      more: { code: 500, stated: failedWebhook('acme.io') },
     },
     { ...acme, program: 'acme-4', request: `get ${objects}/acme`, every: 1, more: { code: 503 } },
     {

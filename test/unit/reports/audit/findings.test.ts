@@ -125,7 +125,7 @@ describe('the first finding', () => {
       'server errors',
       { request: `create ${MAPS}`, every: 2, more: { code: 500 } },
       'unfinished',
-      /30 of 30.*webhook/,
+      /30 of 30.*server's log/,
     ],
   ])('names %s, when it began and what to change', async (_, habit, kind, words) => {
     const culprit = { program: 'culprit', request: PODS, from: 60, to: 120, every: 0.5, ...habit };

@@ -1,5 +1,6 @@
 /** Logs of an hour or a week, whose periods are longer than many incidents. */
 import { describe, expect, it } from 'vitest';
+import { failedWebhook } from '../../../../server/reports/audit/log/forms/answer';
 import { auditHabits, START, type Habit } from './traffic';
 
 const [HOUR, DAY, WEEK] = [3600, 86_400, 604_800];
@@ -37,7 +38,7 @@ describe('a log of a week', () => {
 
   it('judges a minute of errors against five minutes, not against its whole period', async () => {
     const write = { program: 'saver', request: `create ${SPACE}/configmaps`, every: 2 };
-    const more = { code: 500, webhook: 'policy.example.com' };
+    const more = { code: 500, stated: failedWebhook('policy.example.com') };
     const { findings } = await reportOf([
       ...week,
       { ...write, to: 600 },
@@ -110,7 +111,7 @@ describe('one caller', () => {
       request: `create ${SPACE}/secrets`,
       to: 120,
       every: 1,
-      more: { code: 500, webhook: 'policy.example.com' },
+      more: { code: 500, stated: failedWebhook('policy.example.com') },
     },
   ];
 

@@ -1,5 +1,6 @@
 /** Trouble that no client causes, and clients that only the four steps together find. */
 import { describe, expect, it } from 'vitest';
+import { failedWebhook } from '../../../../server/reports/audit/log/forms/answer';
 import { gatherFacts } from '../../../../server/reports/facts/gatherFacts';
 import { read } from '../../metrics/scrape/texts';
 import { atRest, auditHabits, START, type Habit } from './traffic';
@@ -58,7 +59,7 @@ describe('the first finding', () => {
       [
         ...atRest(END),
         writer({ to: 60 }),
-        writer({ from: 60, more: { code: 500, webhook: 'check.example.com' } }),
+        writer({ from: 60, more: { code: 500, stated: failedWebhook('check.example.com') } }),
       ],
       { kind: 'webhook', program: 'check.example.com' },
     ],

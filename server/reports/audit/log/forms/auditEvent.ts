@@ -1,7 +1,8 @@
 /** Reads Kubernetes' audit event, and the rows of Azure's table AKSAudit, which renames its fields. */
 import type { Latencies, LoggedRequest, ObjectRef, Stage } from '../loggedRequest';
+import { latencyOf, readAnswer } from './answer';
 import { fieldsOf, numberOf, textOf, type Fields } from './fields';
-import { parseGoDuration, parseTime } from './times';
+import { parseTime } from './times';
 
 export function fromAuditEvent(event: Fields): LoggedRequest | undefined {
   const { requestURI: uri, verb } = event;
@@ -9,6 +10,9 @@ export function fromAuditEvent(event: Fields): LoggedRequest | undefined {
   const impersonated = userOf(event.impersonatedUser);
   const status = fieldsOf(event.responseStatus);
   const annotations = fieldsOf(event.annotations);
+  const [code, message] = [numberOf(status.code), textOf(status.message)];
+  // A table may have only the column of the code.
+  const hasAnswer = code !== undefined && (message !== '' || 'metadata' in status);
   return {
     id: textOf(event.auditID),
     stage: stageOf(event.stage),
@@ -22,8 +26,8 @@ export function fromAuditEvent(event: Fields): LoggedRequest | undefined {
     address: firstAddress(event.sourceIPs),
     receivedAt: parseTime(event.requestReceivedTimestamp),
     stageAt: parseTime(event.stageTimestamp),
-    code: numberOf(status.code),
-    webhook: failedWebhook(textOf(status.message), annotations),
+    code,
+    ...readAnswer(hasAnswer ? { code, message, uri } : undefined, annotations),
     latencies: latenciesOf(annotations),
   };
 }
@@ -77,21 +81,9 @@ function objectRefOf(ref: Fields): ObjectRef | undefined {
   };
 }
 
-/** A webhook with `failurePolicy: Ignore` fails without an error, and is named in an annotation. */
-function failedWebhook(message: string, annotations: Fields): string | undefined {
-  const name =
-    /failed calling webhook "([^"]+)"/.exec(message)?.[1] ??
-    Object.entries(annotations).find(([key]) => key.startsWith('failed-open.'))?.[1];
-  return webhookName(name);
-}
-
-export const webhookName = (name: unknown): string | undefined =>
-  typeof name === 'string' && /^[\w.-]{1,253}$/.test(name) ? name : undefined;
-
 export function latenciesOf(annotations: Fields): Latencies | undefined {
   if (annotations['apiserver.latency.k8s.io/total'] === undefined) return undefined;
-  const latency = (name: string): number | undefined =>
-    parseGoDuration(annotations[`apiserver.latency.k8s.io/${name}`]);
+  const latency = (name: string): number | undefined => latencyOf(annotations, name);
   return {
     etcd: latency('etcd'),
     queue: latency('apf-queue-wait'),

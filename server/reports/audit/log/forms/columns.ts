@@ -6,7 +6,8 @@ export const spelling = (name: string): string => name.toLowerCase().replace(/[\
 
 const FIELD_NAMES: ReadonlyMap<string, string> = new Map([
   ...`auditID stage verb requestURI user user.username impersonatedUser impersonatedUser.username
-    userAgent sourceIPs objectRef responseStatus responseStatus.code requestReceivedTimestamp
+    userAgent sourceIPs objectRef responseStatus responseStatus.code responseStatus.message
+    requestReceivedTimestamp
     stageTimestamp annotations`
     .split(/\s+/)
     .map((name) => [spelling(name), name] as const),

@@ -1,7 +1,8 @@
 /** Reads a row that stands for many requests: from our queries, or from anyone's with a count. */
 import type { Column } from '../../query/columns';
 import type { CountedRequests, LoggedRequest } from '../loggedRequest';
-import { stageOf, webhookName } from './auditEvent';
+import { failedWebhook } from './answer';
+import { stageOf } from './auditEvent';
 import { spelling } from './columns';
 import { fieldsOf, numberOf, textOf, type Fields } from './fields';
 import { auditVerb } from './logLines';
@@ -59,7 +60,7 @@ export function fromCountedRow(row: Fields): LoggedRequest | undefined {
     receivedAt: firstAt,
     stageAt: lastAt,
     code: numberOf(cell('code') ?? status ?? cell('statusCode')),
-    webhook: webhookName(cell('webhook')),
+    stated: text('webhook') === '' ? undefined : failedWebhook(text('webhook')),
     latencies: {
       queue: figure('queueMs'),
       etcd: figure('etcdMs'),

@@ -12,6 +12,9 @@ import { parseGoDuration, parseTime } from './times';
 /** The verb of a slow write to disk. */
 export const DISK_SYNC = 'fdatasync';
 
+/** The verb of a range without values. */
+export const KEYS_ONLY = 'keys';
+
 const QUOTED = String.raw`"([^"\\]*(?:\\.[^"\\]*)*)"`;
 const SLOW_REQUEST = new RegExp(
   String.raw`^[^"]*request ${QUOTED} with result ${QUOTED} took too long \(([^)]+)\)`,
@@ -64,6 +67,7 @@ function requestOf(text: string): Pick<LoggedRequest, 'verb' | 'uri'> {
   if (range === undefined) return { verb: 'apply', uri };
   if (range.isCount) return { verb: 'count', uri };
   if (range.prefix === undefined) return { verb: 'get', uri };
+  if (text.includes('keys_only:true')) return { verb: KEYS_ONLY, uri };
   return { verb: 'list', uri: range.limit === undefined ? uri : `${uri}?limit=${range.limit}` };
 }
 

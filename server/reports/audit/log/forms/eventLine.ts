@@ -3,6 +3,7 @@
  * It gives the same as `fromAuditEvent`, which takes every line that does not match.
  */
 import type { LoggedRequest, ObjectRef } from '../loggedRequest';
+import { isErrorCode, readAnswer } from './answer';
 import { latenciesOf, stageOf } from './auditEvent';
 import { fieldsOf, unescapeText } from './fields';
 
@@ -29,7 +30,10 @@ const EVENT = new RegExp(
     optional('resourceVersion', PLAIN),
     optional('subresource', `(${PLAIN})`),
     '\\})?',
-    `(?:,"responseStatus":\\{"metadata":\\{\\}(?:,"(?:status|message|reason)":"${TEXT}")*`,
+    `(?:,"responseStatus":\\{"metadata":\\{\\}`,
+    optional('status', PLAIN),
+    optional('message', `(${TEXT})`),
+    optional('reason', PLAIN),
     `(?:,"details":\\{${FLAT}\\})?,"code":(\\d+)\\})?`,
     `,"requestReceivedTimestamp":${TIME},"stageTimestamp":${TIME}`,
     `(?:,"annotations":(\\{${FLAT}\\}))?\\}$`,
@@ -42,23 +46,32 @@ const MAX_LINE_LENGTH = 32 * 1024;
 export function fromEventLine(line: string): LoggedRequest | undefined {
   const found = line.length > MAX_LINE_LENGTH ? null : EVENT.exec(line);
   if (found === null) return undefined;
-  const annotations = part(found, 16);
-  // Both may name a webhook.
-  if (found[13] === '500' || annotations.includes('failed-open.')) return undefined;
+  const uri = unescapeText(part(found, 3));
+  const code = found[14] === undefined ? undefined : Number(found[14]);
+  const isError = code !== undefined && isErrorCode(code);
+  const text = part(found, 17);
+  const annotations =
+    isError || text.includes('.latency.') || text.includes('failed-open.')
+      ? fieldsOf(text)
+      : undefined;
+  const answer = isError ? { code, message: unescapeText(part(found, 13)), uri } : undefined;
+  const { stated, message } = readAnswer(answer, annotations);
   return {
     id: part(found, 1),
     stage: stageOf(found[2]),
     verb: part(found, 4),
-    uri: unescapeText(part(found, 3)),
+    uri,
     hasQuery: true,
     objectRef: objectRefOf(found),
     user: part(found, 5),
     agent: part(found, 7),
     address: part(found, 6),
-    receivedAt: parseMicroTime(part(found, 14)),
-    stageAt: parseMicroTime(part(found, 15)),
-    code: found[13] === undefined ? undefined : Number(found[13]),
-    latencies: annotations.includes('.latency.') ? latenciesOf(fieldsOf(annotations)) : undefined,
+    receivedAt: parseMicroTime(part(found, 15)),
+    stageAt: parseMicroTime(part(found, 16)),
+    code,
+    stated,
+    message,
+    latencies: annotations && latenciesOf(annotations),
   };
 }
 

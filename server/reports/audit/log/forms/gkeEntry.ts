@@ -1,5 +1,6 @@
 /** Reads an entry of Google's Cloud Logging. It has one time, a gRPC status, and no query. */
 import type { LoggedRequest, Stage } from '../loggedRequest';
+import { readAnswer } from './answer';
 import { fieldsOf, numberOf, textOf, type Fields } from './fields';
 import { objectRefOfPath } from './pathRef';
 import { parseTime } from './times';
@@ -17,6 +18,9 @@ export function fromGkeEntry(entry: Fields): LoggedRequest | undefined {
   const operation = fieldsOf(entry.operation);
   const caller = fieldsOf(payload.requestMetadata);
   const uri = pathOf(payload.resourceName, method);
+  const status = fieldsOf(payload.status);
+  const code = HTTP_CODES[numberOf(status.code) ?? 0];
+  const answer = code === undefined ? undefined : { code, message: textOf(status.message), uri };
   return {
     id: textOf(operation.id ?? entry.insertId),
     stage: stageOf(operation),
@@ -29,7 +33,8 @@ export function fromGkeEntry(entry: Fields): LoggedRequest | undefined {
     address: textOf(caller.callerIp),
     receivedAt: parseTime(entry.timestamp),
     stageAt: undefined,
-    code: HTTP_CODES[numberOf(fieldsOf(payload.status).code) ?? 0],
+    code,
+    ...readAnswer(answer, fieldsOf(entry.labels)),
   };
 }
 

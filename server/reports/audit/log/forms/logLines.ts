@@ -16,7 +16,7 @@ export function fromServerLine(line: string, now: number): LoggedRequest | undef
   const pairs = parsePairs(line, start + '"HTTP"'.length);
   // Without it, the line is cut off before the caller.
   if (pairs.userAgent === undefined) return undefined;
-  return fromServerFields(pairs, endTime(line.slice(0, start), now));
+  return fromServerFields(pairs, lineTime(line.slice(0, start), now));
 }
 
 export const fromServerJson = (entry: Fields): LoggedRequest | undefined =>
@@ -73,10 +73,10 @@ function flowOf({ apf_fs: schema, apf_pl: level, apf_iseats: seats }: Fields): F
 const DAY = 86_400_000;
 
 /** klog writes no year and no zone, so a time that a container runtime put before it is better. */
-function endTime(header: string, now: number): number | undefined {
+export function lineTime(header: string, now: number): number | undefined {
   const full = parseTime(header.match(FULL_TIME)?.[0]);
   if (full !== undefined) return full;
-  const time = /I(\d\d)(\d\d) ([\d:.]+)/.exec(header)?.slice(1) ?? [];
+  const time = /[IWEF](\d\d)(\d\d) ([\d:.]+)/.exec(header)?.slice(1) ?? [];
   const [month = '', day = '', clock = ''] = time;
   const year = new Date(now + DAY).getUTCFullYear();
   return [year, year - 1]

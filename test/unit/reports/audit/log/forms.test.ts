@@ -44,11 +44,11 @@ describe('an audit event', () => {
     ],
   ])('names the webhook that failed from %s', async (_, more) => {
     const { requests } = await read(line('a', more), 3);
-    expect(requests[0]?.webhook).toBe('a.example');
+    expect(requests[0]?.stated?.name).toBe('a.example');
   });
 
   it('takes no annotation with an empty key for a webhook', () => {
-    expect(fromAuditEvent(event('a', { annotations: { '': 'a' } }))?.webhook).toBeUndefined();
+    expect(fromAuditEvent(event('a', { annotations: { '': 'a' } }))?.stated?.name).toBeUndefined();
   });
 
   it('has the latencies of a slow request', async () => {

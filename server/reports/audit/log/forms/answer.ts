@@ -1,0 +1,58 @@
+/** What an audit event says about why its request failed or waited. */
+import { maskMessage } from '../../../../common/maskSecrets';
+import { truncate } from '../../../../common/text/escape';
+import {
+  reasonById,
+  reasonOfAnnotation,
+  reasonOfAnswer,
+  reasonOfLatencies,
+  stated,
+  type Answer,
+} from '../../../reasons/findReason';
+import type { StatedReason } from '../../../reasons/model';
+import type { LoggedRequest } from '../loggedRequest';
+import { textOf, type Fields } from './fields';
+import { parseGoDuration } from './times';
+
+const MAX_READ_LENGTH = 4000;
+const MAX_QUOTED_LENGTH = 200;
+const SECRETS = /\/secrets(?:[/?]|$)/;
+
+export const latencyOf = (annotations: Fields, name: string): number | undefined =>
+  parseGoDuration(annotations[`apiserver.latency.k8s.io/${name}`]);
+
+/** A missing object is an ordinary answer. */
+export const isErrorCode = (code: number): boolean => code >= 400 && code !== 404;
+
+export function failedWebhook(name: string): StatedReason | undefined {
+  const reason = reasonById('admission-webhook-fails');
+  return reason && stated(reason, name);
+}
+
+/** `answer` is undefined if the log does not keep messages, so that a missing one means nothing. */
+export function readAnswer(
+  answer: Answer | undefined,
+  annotations: Fields | undefined,
+): Pick<LoggedRequest, 'stated' | 'message'> {
+  const isError = answer !== undefined && isErrorCode(answer.code);
+  const found =
+    (isError ? reasonOfAnswer(answer) : undefined) ??
+    (annotations && reasonOfAnnotations(annotations, isError));
+  return { stated: found, message: isError && found === undefined ? quoted(answer) : undefined };
+}
+
+function reasonOfAnnotations(annotations: Fields, isError: boolean): StatedReason | undefined {
+  for (const [key, value] of Object.entries(annotations)) {
+    // Nearly every event has the authorizer's decision, which matters only for an error.
+    if (!isError && key.startsWith('authorization.k8s.io/')) continue;
+    const found = reasonOfAnnotation(key, textOf(value));
+    if (found !== undefined) return found;
+  }
+  return reasonOfLatencies((name) => latencyOf(annotations, name));
+}
+
+/** An error about a Secret may quote its data. */
+function quoted({ code, message, uri }: Answer): string | undefined {
+  if (message === '' || (code < 500 && code !== 429) || SECRETS.test(uri)) return undefined;
+  return truncate(maskMessage(message.slice(0, MAX_READ_LENGTH)), MAX_QUOTED_LENGTH);
+}
