@@ -12,7 +12,7 @@ import { lengthOf } from './periods';
 import { findRestart, interruptsInput, isPartOf, ledTo, outlasts, type Restart } from './restart';
 import { addUpSenders, type SenderDemand } from './senders';
 import { explains, findRefused, findStatedCauses, type StatedCause } from './statedCauses';
-import { commonestMessage, findSymptom, findSymptoms, measurePace, type Symptom } from './symptoms';
+import { findSymptom, findSymptoms, measurePace, type Symptom } from './symptoms';
 import { BRIEF, HUGE_LIST_MS, MOMENT_MS, OBJECTIVE_MS, RISE, ROUTINE_FACTOR } from './tuning';
 
 export interface ClientCause<T extends Traffic> {
@@ -125,8 +125,7 @@ function assignSymptoms<T extends Traffic>(
     } else if (location) {
       servers.push({ ...location, symptom });
     } else if (symptom !== slow && !isTimeOut(symptom, slow)) {
-      const isOneError = symptom.kind === 'failing' && commonestMessage(symptom) !== undefined;
-      if (isOneError) victims.push({ kind: 'victim', symptom });
+      if (symptom.kind === 'failing') victims.push({ kind: 'victim', symptom });
       else victims.push(...victimsOf(symptom, undefined, input));
     }
   }

@@ -5,7 +5,7 @@ import { REASONS } from '../reasons/reasons';
 import { blamesServer, type CountedInput, type CountedRow, type Span, type Traffic } from './model';
 import { countOf, findEpisode, lengthOf, overlaps, type Episode } from './periods';
 import { findSymptom, type Symptom } from './symptoms';
-import { AFFECTED, MOMENT_MS } from './tuning';
+import { AFFECTED, MOMENT_MS, OBJECTIVE_MS } from './tuning';
 
 /** The input names the part at fault. */
 export interface StatedCause<T extends Traffic> {
@@ -66,8 +66,15 @@ function kindOf(rows: readonly CountedRow[]): Symptom<Traffic>['kind'] {
   return most('served') ? 'slow' : most('throttled') ? 'throttled' : 'failing';
 }
 
-/** Whether `cause` is also why the same resources suffer in `symptom`. Everything needs etcd. */
+/** Whether `cause` is also why these requests suffer, although they do not say so. */
 export function explains<T extends Traffic>(cause: StatedCause<T>, symptom: Symptom<T>): boolean {
+  // An error that comes at once would name a webhook or an API too.
+  const failsAtOnce = symptom.kind === 'failing' && symptom.meanMs < OBJECTIVE_MS.object;
+  return (cause.stated.reason.fault === 'etcd' || !failsAtOnce) && reaches(cause, symptom);
+}
+
+/** The symptom is of the same time and the same resources. Everything needs etcd. */
+function reaches<T extends Traffic>(cause: StatedCause<T>, symptom: Symptom<T>): boolean {
   if (!overlaps(cause.episode, symptom.episode)) return false;
   const resources = new Set(cause.symptom?.affected.map(({ traffic }) => traffic.resource));
   // One damaged object stops only the requests for its resource.
@@ -84,7 +91,7 @@ function isEffectOf<T extends Traffic>(effect: StatedCause<T>, cause: StatedCaus
     return name === cause.stated.name;
   if (fault !== causeFault && fault !== 'watchCache') return false;
   return (
-    effect.symptom === undefined || cause.symptom === undefined || explains(cause, effect.symptom)
+    effect.symptom === undefined || cause.symptom === undefined || reaches(cause, effect.symptom)
   );
 }
 

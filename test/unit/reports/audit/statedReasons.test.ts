@@ -234,7 +234,7 @@ describe('a log without requests', () => {
     [0, 'a stated reason', klog(1)],
     [1, 'no reason', 'I0506 10:00:00.000000 1 server.go:1] starting'],
     [1, 'the words of a runbook', `If you see "${FULL}", call us.`],
-  ])('exits with %i if it has %s', async (code, _, stdin) => {
-    expect((await runCommand(['audit', '-'], { stdin })).code).toBe(code);
+  ])('exits with %i if it has %s', async (code, _, input) => {
+    expect((await runCommand(['audit', '-'], { input })).code).toBe(code);
   });
 });
