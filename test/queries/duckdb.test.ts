@@ -37,6 +37,8 @@ const verdict = ({ status, headline, total, findings: [first] }: AuditReport) =>
   requests: total.requests,
   kind: first?.kind,
   caller: first?.caller,
+  basis: first?.basis,
+  reason: first?.reason,
 });
 
 const START = Date.UTC(2026, 2, 4, 8);
@@ -58,6 +60,10 @@ function writeLog(name: string, events: readonly object[], stepMs = 1000): strin
   writeFileSync(join(folder, name), lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
   return join(folder, name);
 }
+
+const failed = (code: number, message?: string) => ({
+  responseStatus: { metadata: {}, code, message },
+});
 
 const rowsOf = (input: DuckdbInput) =>
   JSON.parse(count(input, '-json')) as Record<string, unknown>[];
@@ -137,6 +143,62 @@ describe.skipIf(requireOrSkip('DuckDB', duckdb, 'run node test/programs.mjs'))('
       { requests: 1, totalMs: 1500, etcdMs: 1200, webhookMs: 50 },
       { requests: 2, totalMs: 10, etcdMs: 0 },
     ]);
+  });
+
+  it('names the reason of each answer, and never its message', () => {
+    const events = [
+      failed(
+        403,
+        `pods "hunter2" is forbidden: ValidatingAdmissionPolicy 'tags' with binding 'b' denied request: hunter2`,
+      ),
+      failed(403, 'pods "a" is forbidden: exceeded quota: hunter2=x, requested: pods=1'),
+      failed(403, 'hunter2'),
+      failed(403),
+      failed(404, 'pods "database space exceeded" not found'),
+    ];
+    const rows = rowsOf({ files: [writeLog('reasons.log', events, 1)] });
+    expect(rows.map((row) => [row['reason'], row['reasonName']])).toEqual([
+      ['admission-denied', 'tags'],
+      ['quota', null],
+      ['other', null],
+      ['none', null],
+      ['none', null],
+    ]);
+    expect(JSON.stringify(rows)).not.toContain('hunter2');
+  });
+
+  it.each([
+    ['etcd-full', failed(500, 'etcdserver: mvcc: database space exceeded')],
+    ['admission-webhook-fails', failed(500, 'failed calling webhook "check.example.com": EOF')],
+    [
+      'disruption-budget',
+      failed(429, "Cannot evict pod as it would violate the pod's disruption budget."),
+    ],
+    ['unauthorized', failed(401)],
+    ['aggregated-api', { ...failed(503), requestURI: '/apis/metrics.k8s.io/v1beta1/pods' }],
+    [
+      'authorization-webhook-fails',
+      { ...failed(500), annotations: { 'authorization.k8s.io/reason': 'internal error' } },
+    ],
+    [
+      'authorization-webhook-slow',
+      {
+        annotations: {
+          'apiserver.latency.k8s.io/total': '2.1s',
+          'apiserver.latency.k8s.io/authorization': '2s',
+        },
+      },
+    ],
+  ])('gives the first finding of a log that states %s', async (reason, event) => {
+    const tookMs = 'responseStatus' in event ? 5 : 2100;
+    const events = Array.from({ length: 1200 }, (_, i) => ({
+      ...event,
+      stageTimestamp: new Date(START + i * 100 + tookMs).toISOString(),
+    }));
+    const log = writeLog(`${reason}.log`, events, 100);
+    const counted = verdict(await audit('-', count({ files: [log] })));
+    expect(counted).toEqual(verdict(await audit(log)));
+    expect(counted.reason).toBe(reason);
   });
 
   it('keeps the heaviest 10,000 rows, and the report says so', async () => {

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runApp } from '../../../server/cli/app';
+import { REASONS } from '../../../server/reports/reasons/reasons';
 import { keptContext } from './support';
 
 const NOW = Date.parse('2026-03-04T10:00Z');
@@ -62,7 +63,7 @@ describe('etcd-list audit --print-query', () => {
     expect((await print(engine)).query).toMatch(/verb != .watch. and (?:ms|tookMs) >= 1000/i);
   });
 
-  it('names every group of the patterns for Logs Insights, and fits its limit of length', async () => {
+  it('names every group of the patterns for Logs Insights', async () => {
     const { query } = await print('insights');
     const patterns = [...query.matchAll(/^\| parse requestURI \/(.*)\/$/gm)];
     const uri = '/apis/apps/v1/namespaces/web/deployments/shop/scale?key=1&limit=5&continue=abc';
@@ -77,10 +78,33 @@ describe('etcd-list audit --print-query', () => {
       sub: '/scale',
       pathStart: '/apis',
       pageToken: 'abc',
-      limitValue: '5',
+      o3: 'limit=5',
     });
-    expect(query.length).toBeLessThan(10_000);
   });
+
+  it('fits the limit of Logs Insights even if the table of reasons grows by half', async () => {
+    const { query } = await print('insights');
+    const reasons = query.slice(query.indexOf('if(m like'), query.indexOf(' as reason'));
+    expect(query.length + reasons.length / 2).toBeLessThan(10_000);
+  });
+
+  it.each([
+    ['etcdserver: mvcc: database space exceeded', 'etcd-full'],
+    ['admission webhook "a.b" denied the request: database space exceeded', 'admission-denied'],
+    ['something else', undefined],
+  ])('finds the reason of %s in Logs Insights', async (message, id) => {
+    const { query } = await print('insights');
+    const cases = [...query.matchAll(/if\(m like \/(.*)\/,"([\w-]+)",$/gm)];
+    expect(cases.find(([, pattern = '']) => new RegExp(pattern).test(message))?.[2]).toBe(id);
+  });
+
+  it.each(['athena', 'kql', 'insights'])(
+    'has every reason with a message in %s',
+    async (engine) => {
+      const { query } = await print(engine);
+      for (const { id, message } of REASONS) if (message) expect(query).toContain(id);
+    },
+  );
 
   it.each([
     [['duck'], 'must be one of duckdb, insights, kql, athena'],

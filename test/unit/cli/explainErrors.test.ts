@@ -39,6 +39,11 @@ describe('etcd-list explain with an error', () => {
     expect(await explainJson(text)).toMatchObject({ basis: 'stated', reason });
   });
 
+  it('says whose credentials are refused', async () => {
+    const { stdout } = await explain('error: You must be logged in to the server (Unauthorized)');
+    expect(stdout).toContain("the client's credentials");
+  });
+
   it('takes the error as an argument', async () => {
     const { stdout } = await runCommand(['explain', '-o', 'json', QUOTA]);
     expect(JSON.parse(stdout)).toMatchObject({ reason: 'quota', errors: [{ name: 'small' }] });

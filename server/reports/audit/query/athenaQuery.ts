@@ -1,7 +1,8 @@
 /** The query for Amazon Athena and Trino. Its steps are those of `duckdbQuery.ts`. */
 import type { TimeWindow } from '../count/tally';
-import { COLUMNS, MAX_RESULT_ROWS, PERIOD_COUNT, PERIODS, SLOW_MS } from './columns';
+import { COLUMNS, MAX_RESULT_ROWS, NO_MESSAGE, PERIOD_COUNT, PERIODS, SLOW_MS } from './columns';
 import * as re from './patterns';
+import { REASON_ID, REASON_LATENCIES, REASON_NAME, sqlReason, sqlText } from './reasonColumns';
 
 const field = (path: string): string => `json_extract_scalar(event, '$.${path}')`;
 
@@ -11,14 +12,21 @@ const millis = (path: string): string =>
 const time = (at: number): string =>
   at < 0 ? `(SELECT max(stageMs) FROM events) - ${Math.round(-at)}` : String(at);
 
-const NOTES = re.LATENCIES.flatMap(([, names]) => names);
+const NOTES = [...new Set([...re.LATENCIES.flatMap(([, names]) => names), ...REASON_LATENCIES])];
+const wait = (name: string): string => `waits[${NOTES.indexOf(name) + 1}]`;
 const DURATION = re.DURATION_PARTS.map(
   ([part, ms]) => `coalesce(try_cast(regexp_extract(note, '${part}', 1) AS double), 0) * ${ms}`,
 ).join('\n        + ');
 const LATENCY_SUMS = re.LATENCIES.map(([column, names]) => {
-  const parts = names.map((name) => `waits[${NOTES.indexOf(name) + 1}]`);
+  const parts = names.map(wait);
   return `max(${parts.join(' + ')}) AS ${column}`;
 }).join(', ');
+
+const REASON = sqlReason({
+  matches: (text, pattern) => `regexp_like(${text}, ${sqlText(pattern)})`,
+  group: (text, pattern, i) => `regexp_extract(${text}, ${sqlText(pattern)}, ${i})`,
+  millis: wait,
+});
 
 /** A negative time is that long before the end of the log. */
 export function athenaQuery({ since, until }: TimeWindow): string {
@@ -46,6 +54,10 @@ WITH lines AS (
     ${millis('stageTimestamp')} AS stageMs,
     coalesce(regexp_extract(${field('responseStatus.message')}, '${re.WEBHOOK}', 1),
       regexp_extract(event, '${re.FAILED_OPEN}', 1)) AS webhook,
+    if(${field('responseStatus.code')} >= '400' AND ${field('responseStatus.code')} != '404',
+      ${field('responseStatus.message')}) AS message,
+    array_join(map_values(transform_values(try_cast(json_extract(event, '$.annotations') AS map(varchar, varchar)),
+      (k, v) -> k || '=' || v)), chr(10)) AS notes,
     transform(transform(ARRAY['${NOTES.join("', '")}'],
         name -> regexp_extract(event, '"apiserver.latency.k8s.io/' || name || '": ?"([^"]*)', 1)),
       note -> ${DURATION}) AS waits
@@ -58,7 +70,8 @@ WITH lines AS (
     CASE WHEN bool_and(stage = 'RequestReceived') THEN 'RequestReceived' WHEN bool_or(stage = 'Panic') THEN 'Panic' END AS stage,
     min(if(stage != 'RequestReceived', stageMs)) AS answerMs,
     max(if(stage != 'RequestReceived' AND (stage != 'ResponseStarted' OR verb != 'watch'), stageMs)) - startMs AS ms,
-    ${LATENCY_SUMS}
+    ${LATENCY_SUMS},
+    max(${REASON}) AS stated
   FROM events WHERE uri IS NOT NULL AND verb IS NOT NULL GROUP BY id, verb, uri, userAgent, startMs
 ), parsed AS (
   SELECT *, regexp_replace(account, '^system:node:.*', 'system:node:*') AS username,
@@ -66,7 +79,8 @@ WITH lines AS (
     if(answerMs - startMs > 60000 AND (verb = 'watch' OR regexp_like(uri, '${re.STREAM}')), answerMs, startMs) AS atMs,
     transform(sequence(1, 5), i -> regexp_extract(uri, '${re.PLACE}', i)) AS place,
     array_join(array_sort(regexp_extract_all(uri, '${re.OPTION}', 1)), '&') AS options,
-    regexp_extract(uri, '${re.TOKEN}', 1) AS token
+    regexp_extract(uri, '${re.TOKEN}', 1) AS token,
+    coalesce(regexp_extract(stated, '${REASON_ID}', 1), '${NO_MESSAGE}') AS reason, regexp_extract(stated, '${REASON_NAME}', 1) AS reasonName
   FROM joined
 ), cleaned AS (
   SELECT *, if(place[1] IS NULL, regexp_extract(uri, '${re.PATH_START}', 1),
@@ -88,7 +102,7 @@ WITH lines AS (
     count(token) OVER alike / nullif(approx_distinct(token) OVER alike, 0) AS samePage
   FROM shaped WINDOW sender AS (PARTITION BY userAgent, username, impersonator), alike AS (PARTITION BY shape)
 ), keyed AS (
-  SELECT *, concat_ws(' ', shape, if(variants <= 20, selector), cast(code AS varchar), stage,
+  SELECT *, concat_ws(' ', shape, if(variants <= 20, selector), cast(code AS varchar), stage, reason,
     if(verb != 'watch' AND ms >= ${SLOW_MS}, 'slow')) AS series FROM measured
 ), chosen AS (
   -- The shortest period with which all rows fit, or else the longest that shows enough.
@@ -107,9 +121,10 @@ WITH lines AS (
     count_if(verb = 'watch' AND ms < 60000) AS shortWatches,
     round(sum(if(verb = 'watch' AND ms < 60000, ms)), 3) AS shortWatchMs,
     array_join(slice(array_sort(map_keys(histogram(place[2]))), 1, 20), ' ') AS namespaceNames,
-    max(namespaces) AS namespaces, histogram(written) AS writes, max(samePage) AS samePage, max(webhook) AS webhook
+    max(namespaces) AS namespaces, histogram(written) AS writes, max(samePage) AS samePage, max(webhook) AS webhook,
+    reason, max(reasonName) AS reasonName
   FROM keyed CROSS JOIN chosen
-  GROUP BY series, floor(atMs / 1000 / period), period, userAgent, username, impersonator, verb, code, stage
+  GROUP BY series, floor(atMs / 1000 / period), period, userAgent, username, impersonator, verb, code, stage, reason
 ), totalled AS (
   SELECT *, sum(requests) OVER () AS allRequests, array_max(map_values(writes)) AS targetWrites,
     element_at(map_keys(writes), cast(array_position(map_values(writes), array_max(map_values(writes))) AS integer)) AS target

@@ -1,7 +1,7 @@
 import { OBJECTIVE_MS } from '../../diagnosis/tuning';
 
 /**
- * What every engine's query returns: one row for each period, sender, request shape and status.
+ * What every engine's query returns: one row for each period, sender, request shape, status and reason.
  * Only `requestURI`, `verb`, `userAgent` and `requests` are required; an empty cell is unknown.
  * Figures "of the sender" or "of the shape" cover all periods if the engine can, else the row.
  */
@@ -58,7 +58,17 @@ export const COLUMNS = [
   'webhook',
   /** The sum of `requests` before the lightest rows were dropped, plus lines that the engine could not read. */
   'allRequests',
+  /** The id of the stated reason, `OTHER_REASON` or `NO_MESSAGE`. Results of 0.2.0 lack it. */
+  'reason',
+  /** The webhook, kind or quota that one request of the row names with that reason. */
+  'reasonName',
 ] as const;
+
+/** The `reason` of an error whose message is not in the table of reasons. */
+export const OTHER_REASON = 'other';
+
+/** The `reason` of all other rows. It is not empty, since readers take an empty cell for a missing column. */
+export const NO_MESSAGE = 'none';
 
 export type Column = (typeof COLUMNS)[number];
 

@@ -1,6 +1,7 @@
 /** The query for DuckDB. It follows `count/`, and is the reference for the other engines. */
-import { COLUMNS, MAX_RESULT_ROWS, PERIOD_COUNT, PERIODS, SLOW_MS } from './columns';
+import { COLUMNS, MAX_RESULT_ROWS, NO_MESSAGE, PERIOD_COUNT, PERIODS, SLOW_MS } from './columns';
 import * as re from './patterns';
+import { REASON_ID, REASON_NAME, sqlReason, sqlText } from './reasonColumns';
 
 export interface DuckdbInput {
   /** Paths or patterns of files with one audit event in each line. */
@@ -10,18 +11,23 @@ export interface DuckdbInput {
   readonly until?: number | undefined;
 }
 
-const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`;
-
 const time = (at: number): string =>
   at < 0 ? `(SELECT max(endMs) FROM joined) - ${Math.round(-at)}` : String(at);
 
 const DURATION = re.DURATION_PARTS.map(
   ([part, ms]) => `coalesce(try_cast(regexp_extract(note, '${part}', 1) AS DOUBLE), 0) * ${ms}`,
 ).join('\n  + ');
+const millis = (name: string): string => `millis(annotations['apiserver.latency.k8s.io/${name}'])`;
 const LATENCY_SUMS = re.LATENCIES.map(([column, names]) => {
-  const parts = names.map((name) => `millis(annotations['apiserver.latency.k8s.io/${name}'])`);
+  const parts = names.map(millis);
   return `max(${parts.join(' + ')}) AS ${column}`;
 }).join(',\n    ');
+
+const REASON = sqlReason({
+  matches: (field, pattern) => `regexp_matches(${field}, ${sqlText(pattern)})`,
+  group: (field, pattern, i) => `nullif(regexp_extract(${field}, ${sqlText(pattern)}, ${i}), '')`,
+  millis,
+});
 
 export function duckdbQuery({ files, since, until }: DuckdbInput): string {
   const conditions = [
@@ -40,8 +46,10 @@ CREATE TEMP TABLE shaped AS
 WITH events AS (
   SELECT *, epoch_us(try_cast(requestReceivedTimestamp AS TIMESTAMP)) / 1000 AS startMs,
     epoch_us(try_cast(stageTimestamp AS TIMESTAMP)) / 1000 AS stageMs,
-    stage IS DISTINCT FROM 'RequestReceived' AS isAnswer
-  FROM read_ndjson([${files.map(literal).join(', ')}], ignore_errors = true, columns = {
+    stage IS DISTINCT FROM 'RequestReceived' AS isAnswer,
+    if(responseStatus.code >= 400 AND responseStatus.code != 404, responseStatus.message, NULL) AS message,
+    array_to_string([entry.key || '=' || entry.value FOR entry IN map_entries(annotations)], chr(10)) AS notes
+  FROM read_ndjson([${files.map(sqlText).join(', ')}], ignore_errors = true, columns = {
     auditID: 'VARCHAR', stage: 'VARCHAR', verb: 'VARCHAR', requestURI: 'VARCHAR', userAgent: 'VARCHAR',
     "user": 'STRUCT(username VARCHAR)', impersonatedUser: 'STRUCT(username VARCHAR)', sourceIPs: 'VARCHAR[]',
     objectRef: 'STRUCT(name VARCHAR)', responseStatus: 'STRUCT(code INTEGER, message VARCHAR)',
@@ -59,6 +67,7 @@ WITH events AS (
       AND (verb = 'watch' OR regexp_matches(uri, '${re.STREAM}'))
       THEN min(stageMs) FILTER (isAnswer) ELSE startMs END AS atMs,
     ${LATENCY_SUMS},
+    max(${REASON}) AS stated,
     max(coalesce(nullif(regexp_extract(responseStatus.message, '${re.WEBHOOK}', 1), ''),
       annotations[[key FOR key IN map_keys(annotations) IF starts_with(key, 'failed-open.')][1]])) AS webhook
   FROM events GROUP BY auditID, verb, requestURI, userAgent, startMs
@@ -67,7 +76,8 @@ WITH events AS (
       '${re.PLACE}',
       ['api', 'namespace', 'resource', 'name', 'subresource']) AS place,
     array_to_string(list_sort(regexp_extract_all(uri, '${re.OPTION}', 1)), '&') AS options,
-    nullif(regexp_extract(uri, '${re.TOKEN}', 1), '') AS token
+    nullif(regexp_extract(uri, '${re.TOKEN}', 1), '') AS token,
+    coalesce(regexp_extract(stated, '${REASON_ID}', 1), '${NO_MESSAGE}') AS reason, nullif(regexp_extract(stated, '${REASON_NAME}', 1), '') AS reasonName
   FROM joined WHERE uri IS NULL OR verb IS NULL OR (${conditions.join(' AND ')})
 ), cleaned AS (
   SELECT *, regexp_replace(account, '^system:node:.*', 'system:node:*') AS username,
@@ -78,7 +88,7 @@ WITH events AS (
       '${re.FIELD_NAME}', '\1*') AS selector
   FROM parsed
 )
-SELECT * EXCLUDE (uri, place, options, objectName, token, selector), nullif(place.namespace, '') AS namespace,
+SELECT * EXCLUDE (uri, place, options, objectName, token, selector, stated), nullif(place.namespace, '') AS namespace,
   hash(selector) AS selector, if(token IS NULL, NULL, hash(token)) AS token,
   CASE WHEN verb IN ('create', 'update', 'patch', 'delete')
     THEN place.namespace || '/' || coalesce(nullif(place.name, ''), objectName) END AS object,
@@ -99,7 +109,7 @@ WITH senders AS (
     count(token) // nullif(count(DISTINCT token), 0) AS samePage
   FROM shaped GROUP BY ALL
 ), keyed AS NOT MATERIALIZED (
-  SELECT *, hash(shape, if(variants > 20, 0, selector), code, lastStage, verb != 'watch' AND ms >= ${SLOW_MS}) AS series
+  SELECT *, hash(shape, if(variants > 20, 0, selector), code, lastStage, reason, verb != 'watch' AND ms >= ${SLOW_MS}) AS series
   FROM shaped JOIN shapes USING (shape)
 ), lengths AS (
   SELECT period, (SELECT max(atMs) - min(atMs) FROM shaped) / 1000 / period AS periods
@@ -121,10 +131,11 @@ WITH senders AS (
     array_to_string(list_sort(list(DISTINCT namespace))[:20], ' ') AS namespaceNames, namespaces,
     list_max([{writes: entry.value, name: entry.key} FOR entry IN map_entries(histogram(object))]) AS most,
     most['name'] AS target, most['writes'] AS targetWrites, samePage, max(webhook) AS webhook,
+    reason, max(reasonName) AS reasonName,
     sum(count(*)) OVER () + (SELECT lines FROM unread) AS allRequests
   FROM keyed JOIN senders USING (sender), chosen
   GROUP BY series, floor(atMs / 1000 / period), period, userAgent, username, impersonator, copies, verb,
-    variants, code, lastStage, namespaces, samePage
+    variants, code, lastStage, reason, namespaces, samePage
   ORDER BY coalesce(totalMs, 0) + requests * if(verb = 'watch' OR lastStage IS NOT NULL OR code >= 429, 20, 2) DESC, firstAt
   LIMIT ${MAX_RESULT_ROWS}
 )

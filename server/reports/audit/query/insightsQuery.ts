@@ -1,40 +1,63 @@
 /**
  * The query for CloudWatch Logs Insights, which has no joins and returns no totals. EKS logs no
  * `RequestReceived`, so one `stats` can count a watch at its start and other requests at their end.
+ * A query may have 10,000 characters, so its own fields have short names.
  */
-import { MAX_RESULT_ROWS, PERIOD_COUNT, PERIODS, SHAPE_OPTIONS, SLOW_MS } from './columns';
+import {
+  MAX_RESULT_ROWS,
+  NO_MESSAGE,
+  OTHER_REASON,
+  PERIOD_COUNT,
+  PERIODS,
+  SHAPE_OPTIONS,
+  SLOW_MS,
+} from './columns';
 import * as re from './patterns';
+import { latencyCases, MESSAGE_REASONS, patternText, REASON_LATENCIES } from './reasonColumns';
 
-/** Insights names each group of a pattern, and a slash ends the pattern. */
+const regex = (pattern: string): string => `/${pattern.replaceAll('/', '\\/')}/`;
+
+/** Insights names each group of a pattern. */
 function parse(field: string, pattern: string, ...names: string[]): string {
   let group = 0;
   const named = pattern.replace(/\((?!\?)/g, () => `(?<${names[group++] ?? ''}>`);
-  return `| parse ${field} /${named.replaceAll('/', '\\/')}/`;
+  return `| parse ${field} ${regex(named)}`;
 }
 
 const orEmpty = (field: string): string => `coalesce(${field}, "")`;
 const around = (before: string, field: string, after = ''): string =>
   `if(isempty(${field}) = 1, "", concat("${before}", ${field}, "${after}"))`;
 
-const OPTIONS = SHAPE_OPTIONS.map((name) =>
-  parse('requestURI', `[?&]${name}=([^&?;#]*)`, `${name}Value`),
+const OPTIONS = SHAPE_OPTIONS.map((name, i) =>
+  parse('requestURI', `[?&](${name}=[^&?;#]*)`, `o${i}`),
 ).join('\n');
-const KEPT_OPTIONS = SHAPE_OPTIONS.map((name) => around(`&${name}=`, `${name}Value`)).join(
-  ',\n    ',
-);
+const KEPT_OPTIONS = SHAPE_OPTIONS.map(
+  (_, i) => `if(ispresent(o${i}), concat("&", o${i}), "")`,
+).join(', ');
 
-const NOTES = re.LATENCIES.flatMap(([, names]) => names);
-const note = (name: string): string => `wait${NOTES.indexOf(name)}`;
+const NOTES = [...new Set([...re.LATENCIES.flatMap(([, names]) => names), ...REASON_LATENCIES])];
+const wait = (name: string): string => `w${NOTES.indexOf(name)}`;
 /** A request times out after a minute, so seconds and milliseconds are enough. */
-const WAITS = NOTES.map((name) =>
-  parse('@message', `k8s.io/${name}":"([0-9.]+)(m?s)"`, note(name), `${note(name)}Unit`),
+const WAIT_PARTS = NOTES.map((name, i) =>
+  parse('@message', `io/${name}":"([0-9.]+)(m?s)"`, `n${i}`, `u${i}`),
 ).join('\n');
-const WAIT_SUMS = re.LATENCIES.map(([column, names]) => {
-  const parts = names
-    .map(note)
-    .map((each) => `coalesce(${each}, 0) * if(${each}Unit = "s", 1000, 1)`);
-  return `sum(${parts.join(' + ')}) as ${column}`;
-}).join(',\n    ');
+const WAITS = NOTES.map(
+  (name, i) => `coalesce(n${i}, 0) * if(u${i} = "s", 1000, 1) as ${wait(name)}`,
+).join(', ');
+const WAIT_SUMS = re.LATENCIES.map(
+  ([column, names]) => `sum(${names.map(wait).join(' + ')}) as ${column}`,
+).join(', ');
+
+/** It has no names and no other annotations, which would not fit. */
+const REASON_CASES = [
+  ...MESSAGE_REASONS.map(({ id, pattern }) => ({
+    id,
+    condition: `m like ${regex(patternText(pattern))}`,
+  })),
+  ...latencyCases(wait),
+  { id: OTHER_REASON, condition: 'm != ""' },
+];
+const REASON = `${REASON_CASES.map(({ id, condition }) => `if(${condition},"${id}",`).join('\n')}"${NO_MESSAGE}"${')'.repeat(REASON_CASES.length)}`;
 
 const TIME_FORMAT = "yyyy-MM-dd'T'HH:mm:ss.SSSSSSX";
 
@@ -55,7 +78,10 @@ filter @logStream like "kube-apiserver-audit" and ispresent(requestURI) and stag
 ${parse('@message', '"requestReceivedTimestamp":"([^"]+)","stageTimestamp":"([^"]+)"', 'began', 'ended')}
 ${parse('@message', re.WEBHOOK, 'failedHook')}
 ${parse('@message', re.FAILED_OPEN, 'ignoredHook')}
-${WAITS}
+${WAIT_PARTS}
+| fields ${WAITS},
+    if(responseStatus.code >= 400 and responseStatus.code != 404, ${orEmpty('responseStatus.message')}, "") as m
+| fields coalesce(failedHook, ignoredHook, "") as webhook, ${REASON} as reason
 | fields parseDate(began, "${TIME_FORMAT}", "UTC") as atMs, parseDate(ended, "${TIME_FORMAT}", "UTC") - atMs as tookMs
 | filter atMs >= ${since} and atMs <= ${until}
 # A request that fails to authenticate has only the stage ResponseStarted.
@@ -83,9 +109,8 @@ ${OPTIONS}
     count_distinct(selector) as selectors, count_distinct(ns) as namespaces, sum(tookMs) as totalMs,
     sum(isWatchEnd) as shortWatches, sum(isWatchEnd * tookMs) as shortWatchMs,
     ${WAIT_SUMS},
-    sortsLast(coalesce(failedHook, ignoredHook, "")) as webhook,
     sum(if(verb = "watch", 20, tookMs + if(code >= 429, 20, 2))) as weight
-  by period, slot, userAgent, username, impersonator, verb, shape, code, isSlow
+  by period, slot, userAgent, username, impersonator, verb, shape, code, isSlow, reason, webhook
 | sort weight desc
 | limit ${MAX_RESULT_ROWS}
 `;

@@ -1,6 +1,7 @@
 /** The query for Log Analytics' table AKSAudit. Its steps are those of `duckdbQuery.ts`. */
-import { COLUMNS, MAX_RESULT_ROWS, PERIOD_COUNT, PERIODS, SLOW_MS } from './columns';
+import { COLUMNS, MAX_RESULT_ROWS, NO_MESSAGE, PERIOD_COUNT, PERIODS, SLOW_MS } from './columns';
 import * as re from './patterns';
+import { REASON_ID, REASON_NAME, reasonCases, sqlText } from './reasonColumns';
 
 /** AKSAudit has no column for the impersonated user. */
 const RESULT = COLUMNS.filter((column) => column !== 'impersonator');
@@ -8,12 +9,22 @@ const RESULT = COLUMNS.filter((column) => column !== 'impersonator');
 const DURATION = re.DURATION_PARTS.map(
   ([part, ms]) => `coalesce(todouble(extract('${part}', 1, note)), 0.0) * ${ms}`,
 ).join('\n  + ');
+const millis = (name: string): string =>
+  `millis(tostring(Annotations['apiserver.latency.k8s.io/${name}']))`;
 const LATENCY_SUMS = re.LATENCIES.map(([column, names]) => {
-  const parts = names.map(
-    (name) => `millis(tostring(Annotations['apiserver.latency.k8s.io/${name}']))`,
-  );
+  const parts = names.map(millis);
   return `${column} = max(${parts.join(' + ')})`;
 }).join(',\n      ');
+
+/** A verbatim string has the quotes of SQL. */
+const REASON_CASES = reasonCases({
+  matches: (field, pattern) => `${field} matches regex @${sqlText(pattern)}`,
+  group: (field, pattern, i) => `extract(@${sqlText(pattern)}, ${i}, ${field})`,
+  concat: 'strcat',
+  millis,
+})
+  .map(({ condition, value }) => `${condition}, ${value},`)
+  .join('\n      ');
 
 /** Times are milliseconds since 1970. */
 export function kqlQuery(since: number, until: number): string {
@@ -29,14 +40,18 @@ let millis = (note: string) { ${DURATION} };
 let shaped = materialize(AKSAudit
   // The margin is for the later stages of a request.
   | where TimeGenerated between (since .. (until + 5m)) and _ResourceId =~ clusterId
-  | extend isAnswer = Stage != 'RequestReceived'
+  | extend isAnswer = Stage != 'RequestReceived',
+      message = iff(toint(ResponseStatus.code) >= 400 and toint(ResponseStatus.code) != 404, tostring(ResponseStatus.message), ''),
+      notes = replace_string(replace_regex(tostring(Annotations), '^[{]"|","|"[}]$', '\n'), '":"', '=')
+  | extend stated = case(
+      ${REASON_CASES} '')
   | summarize hint.strategy = shuffle account = max(tostring(User.username)), address = max(tostring(SourceIps[0])),
       objectName = max(tostring(ObjectRef.name)), code = max(toint(ResponseStatus.code)),
       answers = countif(isAnswer), panics = countif(Stage == 'Panic'), answeredAt = minif(StageReceivedTime, isAnswer),
       endedAt = maxif(StageReceivedTime, isAnswer and (Stage != 'ResponseStarted' or Verb != 'watch')),
       webhook = max(coalesce(extract('${re.WEBHOOK}', 1, tostring(ResponseStatus.message)),
         extract('${re.FAILED_OPEN}', 1, tostring(Annotations)))),
-      ${LATENCY_SUMS}
+      stated = max(stated), ${LATENCY_SUMS}
     by AuditId, verb = Verb, uri = RequestUri, userAgent = UserAgent, startedAt = RequestReceivedTime
   // A watch that is first seen at its end may have begun long before.
   | extend began = iff(answeredAt - startedAt > 1m and (verb == 'watch' or uri matches regex '${re.STREAM}'), answeredAt, startedAt)
@@ -46,14 +61,15 @@ let shaped = materialize(AKSAudit
       username = iff(account startswith 'system:node:', 'system:node:*', account),
       place = extract_all('${re.PLACE}', uri)[0],
       options = strcat_array(array_sort_asc(extract_all('${re.OPTION}', uri)), '&'),
-      token = extract('${re.TOKEN}', 1, uri)
+      token = extract('${re.TOKEN}', 1, uri),
+      reason = coalesce(extract('${REASON_ID}', 1, stated), '${NO_MESSAGE}'), reasonName = extract('${REASON_NAME}', 1, stated)
   | extend api = tostring(place[0]), ns = tostring(place[1]), resource = tostring(place[2]), name = tostring(place[3]), sub = tostring(place[4]),
       selector = replace_regex(replace_regex(options, '${re.VERSION}', @'\1N'),
         '${re.FIELD_NAME}', @'\1*')
   | extend cleanPath = iff(api == '', extract('${re.PATH_START}', 1, uri),
         strcat(api, iff(ns == '', '', strcat('namespaces/', ns, '/')), resource, iff(name == '', '', strcat('/', name)), sub)),
       cleanQuery = trim_start('&', strcat(options, iff(token == '', '', '&continue=x')))
-  | project atMs, ms, stage, code, verb, userAgent, username, account, address, ns, webhook, ${re.LATENCIES.map(([column]) => column).join(', ')},
+  | project atMs, ms, stage, code, verb, userAgent, username, account, address, ns, webhook, reason, reasonName, ${re.LATENCIES.map(([column]) => column).join(', ')},
       requestURI = iff(cleanQuery == '', cleanPath, strcat(cleanPath, '?', cleanQuery)),
       page = iff(token == '', long(null), hash(token)), variant = hash(selector),
       written = iff(verb in ('create', 'update', 'patch', 'delete') and coalesce(name, objectName) != '', strcat(ns, '/', coalesce(name, objectName)), ''),
@@ -65,7 +81,7 @@ let shapes = shaped
   | summarize namespaces = dcountif(ns, ns != ''), variants = dcount(variant),
       pages = countif(isnotnull(page)), tokens = dcountif(page, isnotnull(page)) by shape;
 let keyed = shaped | lookup shapes on shape
-  | extend series = hash(strcat_delim(' ', shape, iff(variants > 20, 0, variant), code, stage, verb != 'watch' and ms >= ${SLOW_MS}));
+  | extend series = hash(strcat_delim(' ', shape, iff(variants > 20, 0, variant), code, stage, reason, verb != 'watch' and ms >= ${SLOW_MS}));
 // The shortest period with which all rows fit, or else the longest that shows enough.
 let chosen = toscalar(keyed | summarize by series, second = atMs / 1000
   | mv-expand length = dynamic([${PERIODS.join(', ')}]) to typeof(long)
@@ -76,14 +92,14 @@ let chosen = toscalar(keyed | summarize by series, second = atMs / 1000
 let counted = materialize(keyed
   | extend isShort = verb == 'watch' and ms < 60000
   | summarize n = count(), firstAt = min(atMs), lastAt = max(atMs), sourceIP = min(address), requestURI = take_any(requestURI),
-      totalMs = sum(ms), shortWatches = countif(isShort), shortWatchMs = sumif(ms, isShort), webhook = max(webhook),
+      totalMs = sum(ms), shortWatches = countif(isShort), shortWatchMs = sumif(ms, isShort), webhook = max(webhook), reasonName = max(reasonName),
       ${re.LATENCIES.map(([column]) => `${column} = sum(${column})`).join(', ')}
-    by series, slot = atMs / 1000 / chosen, userAgent, username, verb, code, stage, namespaces, variants, pages, tokens, ns, written
+    by series, slot = atMs / 1000 / chosen, userAgent, username, verb, code, stage, reason, namespaces, variants, pages, tokens, ns, written
   | summarize requests = sum(n), firstAt = min(firstAt), lastAt = max(lastAt), sourceIP = min(sourceIP), requestURI = take_any(requestURI),
-      totalMs = sum(totalMs), shortWatches = sum(shortWatches), shortWatchMs = sum(shortWatchMs), webhook = max(webhook),
+      totalMs = sum(totalMs), shortWatches = sum(shortWatches), shortWatchMs = sum(shortWatchMs), webhook = max(webhook), reasonName = max(reasonName),
       ${re.LATENCIES.map(([column]) => `${column} = sum(${column})`).join(', ')},
       names = make_set_if(ns, ns != '', 20), (targetWrites, target) = arg_max(iff(written == '', 0, n), written)
-    by series, slot, userAgent, username, verb, code, stage, namespaces, variants, pages, tokens);
+    by series, slot, userAgent, username, verb, code, stage, reason, namespaces, variants, pages, tokens);
 let total = toscalar(counted | summarize sum(requests));
 counted
 | extend weight = iff(verb == 'watch', 0.0, coalesce(totalMs, 0.0)) + requests * iff(verb == 'watch' or stage != '' or code >= 429, 20, 2)

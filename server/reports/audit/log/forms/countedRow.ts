@@ -1,5 +1,7 @@
 /** Reads a row that stands for many requests: from our queries, or from anyone's with a count. */
-import type { Column } from '../../query/columns';
+import { reasonById, reasonOfAnswer, stated } from '../../../reasons/findReason';
+import type { StatedReason } from '../../../reasons/model';
+import { NO_MESSAGE, type Column } from '../../query/columns';
 import type { CountedRequests, LoggedRequest } from '../loggedRequest';
 import { failedWebhook } from './answer';
 import { stageOf } from './auditEvent';
@@ -45,6 +47,7 @@ export function fromCountedRow(row: Fields): LoggedRequest | undefined {
   const firstAt = readTime(cell('firstAt'));
   const lastAt = firstAt && Math.max(firstAt, readTime(cell('lastAt')) ?? 0);
   const status = fieldsOf(cell('responseStatus')).code ?? cells.get('responsestatuscode');
+  const code = numberOf(cell('code') ?? status ?? cell('statusCode'));
   return {
     id: '',
     stage: stageOf(cell('stage')),
@@ -59,8 +62,8 @@ export function fromCountedRow(row: Fields): LoggedRequest | undefined {
     address: (figure('copies') ?? 1) > 1 ? '' : (/^[\da-f.:]+$/i.exec(text('sourceIP'))?.[0] ?? ''),
     receivedAt: firstAt,
     stageAt: lastAt,
-    code: numberOf(cell('code') ?? status ?? cell('statusCode')),
-    stated: text('webhook') === '' ? undefined : failedWebhook(text('webhook')),
+    code,
+    stated: readReason(row, text, code),
     latencies: {
       queue: figure('queueMs'),
       etcd: figure('etcdMs'),
@@ -80,6 +83,25 @@ export function fromCountedRow(row: Fields): LoggedRequest | undefined {
       target: text('target'),
     },
   };
+}
+
+/** As in a log, a message says more than the status, and the status more than an annotation. */
+function readReason(
+  row: Fields,
+  text: (name: Column) => string,
+  code = 0,
+): StatedReason | undefined {
+  const reason = reasonById(text('reason'));
+  const webhook = text('webhook') === '' ? undefined : failedWebhook(text('webhook'));
+  const named = reason && stated(reason, text('reasonName'));
+  // A result may name a webhook only in its own column.
+  const found =
+    named === undefined || (named.name === '' && reason === webhook?.reason) ? webhook : named;
+  // Without the column, a 429 may have had any message.
+  const lacksMessage =
+    row.reason === NO_MESSAGE || (reason !== undefined && reason.message === undefined);
+  const answer = { code, message: '', uri: text('requestURI') };
+  return (lacksMessage ? reasonOfAnswer(answer) : undefined) ?? found;
 }
 
 function figuresOf(

@@ -177,3 +177,28 @@ describe("other people's counted results", () => {
     expect((await audit(JSON.stringify(event))).total.requests).toBe(1);
   });
 });
+
+describe('the reason of counted rows', () => {
+  const failing = (change: Row) =>
+    audit(csv(changed({ verb: 'create', requests: 200, allRequests: 2400, ...change })));
+
+  it.each([
+    ['a result without the column', { webhook: 'check.example.com' }],
+    ['a result without names', { webhook: 'check.example.com', reason: 'admission-webhook-fails' }],
+    ['a result with names', { reason: 'admission-webhook-fails', reasonName: 'check.example.com' }],
+  ])('names the webhook in %s', async (_, cells) => {
+    const [first] = (await failing({ code: 500, ...cells })).findings;
+    expect(first).toMatchObject({ basis: 'stated', reason: 'admission-webhook-fails' });
+    expect(first?.summary).toContain('check.example.com');
+  });
+
+  it.each([
+    ['none', 'aggregated-api'],
+    ['other', undefined],
+    ['a-later-reason', undefined],
+    [null, undefined],
+  ])('comes from the status only if there was no message: %s', async (reason, id) => {
+    const requestURI = '/apis/metrics.k8s.io/v1beta1/pods';
+    expect((await failing({ code: 503, requestURI, reason })).findings[0]?.reason).toBe(id);
+  });
+});
