@@ -22,7 +22,12 @@ export interface RowOutput {
   readonly isTTY: boolean;
   readonly columns: number | undefined;
   /** Resolves once the text is written; rejects with `StoppedError` when the reader has closed the stream. */
-  write(text: string): Promise<void>;
+  write(text: string, options?: WriteOptions): Promise<void>;
+}
+
+interface WriteOptions {
+  /** Write although Ctrl-C has stopped the command. A second Ctrl-C still ends the process. */
+  readonly afterStop?: boolean;
 }
 
 interface StandardOutput extends RowOutput {
@@ -82,12 +87,13 @@ export function rowOutput(
   return {
     isTTY: stream.isTTY ?? false,
     columns: widthOf(stream),
-    async write(text) {
+    async write(text, { afterStop = false } = {}) {
       // Writes to a file never wait: without this yield, Ctrl-C would have no effect.
       if (turns.due()) await turns.give();
       if (text === '' || (isClosed && !stop.signal.aborted)) return;
       beforeWrite();
-      await writeAndWait(stream, text, stop.signal, onError);
+      const { signal } = afterStop ? new AbortController() : stop;
+      await writeAndWait(stream, text, signal, onError);
     },
     outliveReader() {
       outlivesReader = true;

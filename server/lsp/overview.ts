@@ -40,7 +40,9 @@ export function registerOverview(
         });
       try {
         // Our label samples wait, since the API server would count them as load.
-        return overviewRead(await (turns?.list(read, signal) ?? read()));
+        const reading = await (turns?.list(read, signal) ?? read());
+        signal.throwIfAborted();
+        return overviewRead(reading);
       } catch (error) {
         throw signal.aborted ? cancelled() : error;
       }
@@ -50,7 +52,7 @@ export function registerOverview(
 
 function overviewRead(reading: OverviewReading): OverviewRead {
   const overview = overviewReport(reading);
-  const scrapes = 'serverUsage' in reading ? reading.scrapes : undefined;
+  const scrapes = 'scrapes' in reading ? reading.scrapes : undefined;
   if (scrapes === undefined || 'why' in scrapes) return overview;
   const { newer, older, ...between } = scrapes;
   return { ...overview, metrics: metricsRead(newer, older, { byServer: false, ...between }) };

@@ -1,13 +1,21 @@
 /** The answers of `metrics` and `usage` about one cluster. */
 import { plainText } from '../common/text/escape';
 import type { MetricsRead } from './metrics';
-import type { Advice, Report, Status } from './report';
+import type { Advice, Finding, Report, Status } from './report';
 import { anyOf, MAX_NAME_LENGTH, oneOf, record, text, whole, type TypeOf } from './schema';
+
+export interface OverviewFinding extends Finding {
+  /** These three are as in the JSON of `metrics`. */
+  readonly kind?: string;
+  readonly basis?: 'stated' | 'measured' | 'guessed' | undefined;
+  readonly reason?: string | undefined;
+}
 
 /** The beginning of a report. It has at most one finding with details, and one short table. */
 export interface OverviewPart extends Report {
   readonly question: 'load' | 'usage';
   readonly status: Status;
+  readonly findings: readonly OverviewFinding[];
 }
 
 export interface Overview {

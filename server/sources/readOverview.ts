@@ -3,18 +3,28 @@ import type { Clock } from '../common/clock';
 import { cellText } from '../common/text/escape';
 import { bytesText } from '../common/text/numbers';
 import { ScrapeError } from '../metrics/scrape/errors';
-import type { ClusterScrapes, UnreadScrapes } from '../metrics/scrape/model';
+import type { UnreadScrapes } from '../metrics/scrape/model';
 import { readScrape } from '../metrics/scrape/readScrape';
 import { DUMP_PATH, ruleText } from '../metrics/scrape/requestsInFlight';
+import type { LiveScrapes, ServerHealth } from '../metrics/scrape/serverHealth';
 import type { ServerUsage } from '../metrics/scrape/serverUsage';
 import type { EtcdUsage } from '../protocol/etcdUsage';
 import { ClusterError, StatusError } from './apiServer/client/errors';
+import { isServerFault } from './apiServer/healthMonitor';
 import type { Source } from './source';
 
-export type OverviewReading = { readonly name: string } & (
-  | { readonly etcdUsage: EtcdUsage }
-  | { readonly serverUsage: ServerUsage; readonly scrapes?: ClusterScrapes | UnreadScrapes }
-);
+/** While the servers are still watched, it has no `scrapes`, and may have their `health` so far. */
+interface ServerReading {
+  readonly name: string;
+  readonly serverUsage?: ServerUsage;
+  /** Why `serverUsage` is missing for good. */
+  readonly whyNoUsage?: string;
+  readonly health?: ServerHealth;
+  readonly scrapes?: LiveScrapes | UnreadScrapes;
+}
+
+export type OverviewReading =
+  ServerReading | { readonly name: string; readonly etcdUsage: EtcdUsage };
 
 export interface OverviewOptions {
   /** Of the source, unless it is a context, which knows its own. */
@@ -28,19 +38,19 @@ export interface OverviewOptions {
   /** Gets a short phrase in lower case. */
   readonly onProgress: (text: string) => void;
   /** Gets what is known while the API servers are still watched. */
-  readonly onPart?: (reading: OverviewReading) => void;
+  readonly onPart?: (reading: ServerReading) => void;
 }
 
 const isForbidden = (error: unknown): error is StatusError =>
   error instanceof StatusError && error.status === 403;
 
-/** Throws if nothing can be read. Usage comes first, so that its lists do not count as load. */
+/** Throws if nothing can be read. Of API servers, it returns what is known when the signal aborts. */
 export async function readOverview(
   source: Source,
   options: OverviewOptions,
 ): Promise<OverviewReading> {
-  const { seconds, isExact = false, clock, signal, onProgress, onPart } = options;
-  if (source.reportedUsage === undefined || source.scrapeServers === undefined) {
+  const { isExact = false, signal, onProgress } = options;
+  if (!isApiServer(source)) {
     const etcdUsage = await source.measureUsage({
       signal,
       isExact,
@@ -50,21 +60,62 @@ export async function readOverview(
     });
     return { name: options.name, etcdUsage };
   }
-  onProgress('reading what is stored');
-  const serverUsage = await source.reportedUsage(signal).catch((error: unknown) => {
-    if (!isForbidden(error)) throw error;
-    const message = `${error.message}. This account needs ${ruleText('/metrics', DUMP_PATH)}`;
-    throw new StatusError(message, error);
-  });
-  const known = { name: source.contextName ?? options.name, serverUsage };
-  if (!serverUsage.hasMetrics) return { ...known, scrapes: { isForbidden: true, why: '' } };
-  onPart?.(known);
-  const read = (text: AsyncIterable<string>) => readScrape(known.name, text, options);
-  const scrapes = await source
-    .scrapeServers({ seconds, clock, signal, onProgress, read })
-    .catch((error: unknown): UnreadScrapes => {
-      if (!(error instanceof ClusterError || error instanceof ScrapeError)) throw error;
-      return { isForbidden: isForbidden(error), why: error.message };
+  return readServers(source, options);
+}
+
+type ApiServer = Source & Required<Pick<Source, 'reportedUsage' | 'scrapeServers'>>;
+
+const isApiServer = (source: Source): source is ApiServer =>
+  source.reportedUsage !== undefined && source.scrapeServers !== undefined;
+
+async function readServers(source: ApiServer, options: OverviewOptions): Promise<ServerReading> {
+  const name = (): string => source.contextName ?? options.name;
+  let known: Omit<ServerReading, 'name'> = {};
+  const learn = (part: typeof known): void => {
+    known = { ...known, ...part };
+    options.onPart?.({ ...known, name: name() });
+  };
+  const readUsage = async (signal: AbortSignal): Promise<void> => {
+    try {
+      const serverUsage = await source.reportedUsage(signal).catch((error: unknown) => {
+        if (!isServerFault(error) || error.kind === 'timeout') throw error;
+        return source.reportedUsage(signal);
+      });
+      learn({ serverUsage });
+    } catch (error) {
+      const whyNoUsage = signal.aborted ? 'the answer had not arrived yet' : usageFailure(error);
+      known = { ...known, whyNoUsage };
+    }
+  };
+  try {
+    const scrapes = await source.scrapeServers({
+      ...options,
+      read: (text) => readScrape(name(), text, options).catch(explainRefusal),
+      onReadiness: (health) => {
+        learn({ health });
+      },
+      alongside: readUsage,
     });
-  return { ...known, scrapes };
+    return { ...known, name: name(), scrapes };
+  } catch (error) {
+    if (known.serverUsage === undefined) throw error;
+    return { ...known, name: name(), scrapes: unread(error) };
+  }
+}
+
+function explainRefusal(error: unknown): never {
+  if (!isForbidden(error)) throw error;
+  const message = `${error.message}. This account needs ${ruleText('/metrics', DUMP_PATH)}`;
+  throw new StatusError(message, error);
+}
+
+function usageFailure(error: unknown): string {
+  const { isForbidden, why } = unread(error);
+  return isForbidden ? 'this account may neither read /metrics nor list objects' : why;
+}
+
+/** Throws an error that is not the cluster's. */
+function unread(error: unknown): UnreadScrapes {
+  if (!(error instanceof ClusterError || error instanceof ScrapeError)) throw error;
+  return { isForbidden: isForbidden(error), why: error.message };
 }

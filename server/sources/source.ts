@@ -7,7 +7,7 @@ import type { ListConnection, ListEngine, PreparedList, PrepareOptions } from '.
 import type { ListRequest } from '../lists/request';
 import type { SampleRequest, ServedSample } from '../lists/servedSample';
 import type { RunOptions } from '../lists/run';
-import type { ClusterScrapes } from '../metrics/scrape/model';
+import type { LiveScrapes } from '../metrics/scrape/serverHealth';
 import type { ServerUsage } from '../metrics/scrape/serverUsage';
 import type { EtcdUsage, UsageScope } from '../protocol/etcdUsage';
 import type { StoredResource } from '../protocol/explorer';
@@ -59,8 +59,8 @@ export interface Source extends Pick<ListConnection, 'root' | 'definitions' | 's
   measureUsage(options: UsageRequest): Promise<EtcdUsage>;
   /** API servers only: the usage that the metrics report. */
   reportedUsage?(signal: AbortSignal): Promise<ServerUsage>;
-  /** API servers only: the metrics of each, and during an interval the requests in flight. */
-  scrapeServers?(options: ScrapeOptions): Promise<ClusterScrapes>;
+  /** API servers only: the readiness and the metrics of each, and during an interval the requests in flight. */
+  scrapeServers?(options: ScrapeOptions): Promise<LiveScrapes>;
   checkToken(token: TokenPosition, search: TokenSearch, signal: AbortSignal): Promise<TokenOnEtcd>;
   /** With their counts, largest first. */
   resources(signal: AbortSignal, options?: ResourceOptions): Promise<CountedResource[]>;

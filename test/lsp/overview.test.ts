@@ -21,6 +21,7 @@ apiserver_storage_list_total{resource="pods"} 1
 const REPLIES: Readonly<Record<string, string>> = {
   '/version': '{"gitVersion":"v1.37.1"}',
   '/metrics': METRICS,
+  '/readyz': 'ok',
   '/api/v1/pods': JSON.stringify({ apiVersion: 'v1', kind: 'PodList', metadata: {}, items: [] }),
 };
 
@@ -60,10 +61,13 @@ it("gives the command line's answer for an etcd", async () => {
   expect(overview.parts[0]?.verdict).toEqual((JSON.parse(stdout) as Overview).parts[0]?.verdict);
 });
 
-it('sends the usage of a context before its load is known', async () => {
+it('sends the readiness and the usage of a context before its load is known', async () => {
   const { client, partial } = await connectContext();
   const overview = await client.request('etcdList/overview', { runId: 'a', seconds: 1 });
-  expect(partial.map(questions)).toEqual([['usage']]);
+  expect(partial.at(-1)?.parts).toMatchObject([
+    { status: 'unknown', verdict: ['The API server is ready. Its load is not known yet.'] },
+    { question: 'usage' },
+  ]);
   expect(questions(overview)).toEqual(['load', 'usage']);
   expect(overview.metrics?.verdict[0]).toBe(overview.parts[0]?.verdict[0]);
 });

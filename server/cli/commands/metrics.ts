@@ -1,7 +1,8 @@
 /** `metrics`: which lists cost most, from the metrics of API servers. */
 import { thousands } from '../../common/text/numbers';
 import { reportJson } from '../../reports/metrics/reportJson';
-import type { ClusterScrapes, Scrape } from '../../metrics/scrape/model';
+import type { Scrape } from '../../metrics/scrape/model';
+import type { LiveScrapes } from '../../metrics/scrape/serverHealth';
 import { ScrapeError } from '../../metrics/scrape/scrapeReader';
 import {
   metricsReport,
@@ -16,6 +17,7 @@ import type { ContextPlan, MetricsPlan } from '../args/plan';
 import { note, warn, type Context } from '../context';
 import { ExitCode, failure } from '../exit';
 import { interruptible } from '../interruptible';
+import { warnIfNotReady, writeAnswer } from '../liveServer';
 import { readScrapeFile } from '../readScrapeFile';
 import { shownName } from '../readText';
 import { streamText } from '../streamText';
@@ -31,9 +33,12 @@ export async function runMetrics(plan: MetricsPlan, context: Context): Promise<E
           newer: await readScrapeFiles(plan.files, context),
         }
       : await scrapeContext(plan.context, plan.seconds, context);
+  // After Ctrl-C, a context still gets a report of what is known.
+  const isCutShort = plan.context !== undefined && context.signal.aborted;
+  const { signal } = isCutShort ? new AbortController() : context;
   const report = await interruptible(
     () => buildReport(scrapes.newer, scrapes.older, { ...plan, ...scrapes }),
-    context.signal,
+    signal,
   );
   for (const text of report.notes) warn(context, text);
   const others = thousands(report.others);
@@ -46,7 +51,7 @@ export async function runMetrics(plan: MetricsPlan, context: Context): Promise<E
     const described = describeMetrics(report, { top, isVerbose });
     return printReport(described, { isVerbose, showMore: '--top=0 shows all' });
   };
-  await context.rows.write(await interruptible(print, context.signal));
+  await writeAnswer(await interruptible(print, signal), context);
   return ExitCode.done;
 }
 
@@ -74,7 +79,7 @@ async function scrapeContext(
   plan: ContextPlan,
   seconds: number | undefined,
   context: Context,
-): Promise<ClusterScrapes> {
+): Promise<LiveScrapes> {
   const { openSource } = await import('../../sources/openSource');
   const { contextAddress } = await import('../sourceAddress');
   const source = await openSource(contextAddress(plan, context), context);
@@ -85,6 +90,7 @@ async function scrapeContext(
       clock,
       signal,
       read: (text) => readListMetrics(contextLabel(plan), context, text),
+      onReadiness: warnIfNotReady(context),
       onProgress: (text) => {
         notes.status(`${text} …`);
       },

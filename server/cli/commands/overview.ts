@@ -4,7 +4,8 @@ import { overviewReport } from '../../reports/overview/overviewReport';
 import { printOverview } from '../../reports/overview/printOverview';
 import { readOverview } from '../../sources/readOverview';
 import type { OverviewPlan } from '../args/plan';
-import type { Context } from '../context';
+import { note, type Context } from '../context';
+import { warnIfNotReady, writeAnswer } from '../liveServer';
 import { pageHtml } from '../pageHtml';
 import { sourceName, withSource } from '../session';
 import { shellWord } from '../shell';
@@ -14,6 +15,8 @@ type Commands = Readonly<Record<OverviewPart['question'], string>>;
 export async function runOverview(plan: OverviewPlan, context: Context): Promise<void> {
   const { connection, seconds } = plan;
   const { clock, signal, notes } = context;
+  const onReadiness = warnIfNotReady(context);
+  let isReady = false;
   const reading = await withSource(connection, context, (source) =>
     readOverview(source, {
       name: plan.isDemo ? 'the demo cluster' : sourceName(source, connection),
@@ -25,8 +28,16 @@ export async function runOverview(plan: OverviewPlan, context: Context): Promise
       onProgress: (text) => {
         notes.status(`${text} …`);
       },
+      onPart: ({ health }) => {
+        if (health !== undefined) onReadiness(health);
+        isReady = health?.readiness.isReady === true;
+      },
     }),
-  );
+  ).catch((error: unknown) => {
+    // An account that may read nothing else still learns this.
+    if (isReady) note(context, 'the API server is ready');
+    throw error;
+  });
   notes.clearStatus();
   const overview = overviewReport(reading);
   const commands = commandsFor(plan, context);
@@ -35,7 +46,7 @@ export async function runOverview(plan: OverviewPlan, context: Context): Promise
     json: () => overviewJson(overview, commands),
     html: () => overviewHtml(overview, reading.name),
   };
-  await context.rows.write(await formats[plan.output]());
+  await writeAnswer(await formats[plan.output](), context);
 }
 
 function commandsFor(plan: OverviewPlan, { invocation }: Context): Commands {

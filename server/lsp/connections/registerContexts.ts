@@ -71,6 +71,7 @@ async function readMetrics(
     const { newer, older, ...between } = await (waits
       ? turns.list(scrape, client.signal)
       : scrape());
+    client.signal.throwIfAborted();
     const notes = seconds === 0 ? turns?.sampleNotes : undefined;
     return metricsRead(newer, older, { byServer: false, ...between, notes });
   } finally {

@@ -7,6 +7,7 @@ import { escapeMarkdown } from '../../language/tokenMarkdown';
 import { explainLine } from '../../reports/metrics/explainLine';
 import type { ClusterScrapes, Scrape } from '../../metrics/scrape/model';
 import { ScrapeError } from '../../metrics/scrape/scrapeReader';
+import type { ServerHealth } from '../../metrics/scrape/serverHealth';
 import { metricsReport, type MetricsReport } from '../../reports/metrics/report';
 import { describeMetrics } from '../../reports/metrics/describeMetrics';
 import { rankingOf } from '../../reports/metrics/resourceTable';
@@ -57,6 +58,7 @@ async function readAll(
 
 interface ReportOptions
   extends Pick<ReadMetricsParams, 'sort' | 'byServer'>, Omit<ClusterScrapes, 'older' | 'newer'> {
+  readonly health?: ServerHealth;
   readonly notes?: readonly string[] | undefined;
 }
 

@@ -1,5 +1,6 @@
 /** Adds up samples of the requests that an API server is serving, as flow control dumps them. */
 import { qualifiedName } from '../../common/groupResource';
+import { groupBy } from '../../common/groupBy';
 
 export const DUMP_PATH = '/debug/api_priority_and_fairness/dump_requests';
 
@@ -7,7 +8,7 @@ export const DUMP_PATH = '/debug/api_priority_and_fairness/dump_requests';
 export const ruleText = (...paths: string[]): string =>
   `a binding to a ClusterRole with the rule {verbs: [get], nonResourceURLs: [${paths.join(', ')}]}`;
 
-/** The requests of one user, verb and resource. */
+/** The requests of one user, verb and resource, without those that stalled. */
 export interface SeenRequests {
   /** All Nodes are `system:node:*`. */
   readonly user: string;
@@ -24,6 +25,39 @@ export interface SeenRequests {
   ageMs: number;
   /** How often one waited in a queue. */
   waiting: number;
+}
+
+/** The requests of one user, verb and resource at one moment. */
+export interface InFlight extends Pick<SeenRequests, 'user' | 'verb' | 'resource'> {
+  readonly count: number;
+  /** How long the oldest one had been served. */
+  readonly ageMs: number;
+}
+
+interface Running extends Omit<InFlight, 'count'> {
+  readonly id: string;
+}
+
+/** A request that is served for longer waits for something else, so it is not its client's load. */
+const STALLED_MS = { object: 5000, collection: 30_000 };
+/** Fewer stalled requests at once may be slow downloads. */
+const MIN_STALLED = 3;
+const RECENT_SAMPLES = 10;
+
+const isOfCollection = (verb: string): boolean => /^(?:list|watch|deletecollection)$/.test(verb);
+
+const isStalled = ({ verb, ageMs }: Running): boolean =>
+  ageMs >= (isOfCollection(verb) ? STALLED_MS.collection : STALLED_MS.object);
+
+/** The most frequent first. */
+function addUp(requests: readonly Running[]): InFlight[] {
+  const groups = groupBy(requests, ({ user, verb, resource }) => `${verb} ${resource} ${user}`);
+  return [...groups.values()]
+    .map((all) => {
+      const { user, verb, resource, ageMs } = all.reduce((a, b) => (b.ageMs > a.ageMs ? b : a));
+      return { user, verb, resource, ageMs, count: all.length };
+    })
+    .sort((a, b) => b.count - a.count);
 }
 
 export interface RequestSample {
@@ -53,11 +87,25 @@ export class RequestCounter implements RequestSample {
   samples = 0;
   failure: RequestSample['failure'];
   private readonly entries = new Map<string, SeenRequests>();
-  /** The latest requests that were being served. */
-  private readonly served = new Set<string>();
+  /** What each of the latest requests has added to its entry. */
+  private readonly served = new Map<string, { readonly samples: number[]; ageMs: number }>();
+  private latest: readonly (readonly Running[])[] = [];
+  private mostStalled: readonly Running[] = [];
 
   get seen(): SeenRequests[] {
-    return [...this.entries.values()];
+    return [...this.entries.values()]
+      .filter(({ sightings, waiting }) => sightings + waiting > 0)
+      .map((entry) => ({ ...entry, samples: [...new Set(entry.samples)] }));
+  }
+
+  /** The different requests of the last few samples. */
+  get recent(): InFlight[] {
+    return addUp([...new Map(this.latest.flat().map((each) => [each.id, each])).values()]);
+  }
+
+  /** Of the sample that had the most. Empty if they are too few to be a symptom. */
+  get stalled(): InFlight[] {
+    return this.mostStalled.length < MIN_STALLED ? [] : addUp(this.mostStalled);
   }
 
   /** Returns false for a text that is no dump, or lacks the running requests, as before Kubernetes 1.28. */
@@ -69,6 +117,7 @@ export class RequestCounter implements RequestSample {
       .filter((row) => row !== undefined);
     // Our own request is among them, so this is about the server's time.
     const now = rows.reduce((at, { arrived = '' }) => Math.max(at, Date.parse(arrived) || 0), 0);
+    const running: Running[] = [];
     for (const row of rows.filter(
       ({ resource, path = '' }) => resource !== '' || DISCOVERY.test(path),
     )) {
@@ -77,16 +126,42 @@ export class RequestCounter implements RequestSample {
         entry.waiting++;
         continue;
       }
-      const id = `${row.arrived ?? ''} ${entry.user}`;
-      entry.sightings++;
-      if (!this.served.delete(id)) entry.requests++;
-      this.served.add(id);
-      entry.ageMs += Math.max(0, now - Date.parse(row.started ?? '')) || 0;
-      if (entry.samples.at(-1) !== this.samples) entry.samples.push(this.samples);
+      const { user, verb, resource } = entry;
+      const ageMs = Math.max(0, now - Date.parse(row.started ?? '')) || 0;
+      const id = `${row.arrived ?? ''} ${user} ${verb} ${resource} ${entry.subresource}`;
+      const request = { id, user, verb, resource, ageMs };
+      running.push(request);
+      if (!isStalled(request)) this.count(request, entry);
+      // A list may have been real work until now.
+      else if (!isOfCollection(verb)) this.takeBack(request, entry);
     }
-    for (const id of this.served) if (this.served.size > MAX_ENTRIES) this.served.delete(id);
+    for (const id of this.served.keys()) if (this.served.size > MAX_ENTRIES) this.served.delete(id);
+    const stalled = running.filter(isStalled);
+    if (stalled.length >= this.mostStalled.length) this.mostStalled = stalled;
+    this.latest = [...this.latest, running].slice(-RECENT_SAMPLES);
     this.samples++;
     return true;
+  }
+
+  private count({ id, ageMs }: Running, entry: SeenRequests): void {
+    const added = this.served.get(id) ?? { samples: [], ageMs: 0 };
+    if (!this.served.delete(id)) entry.requests++;
+    this.served.set(id, added);
+    entry.sightings++;
+    for (const each of [entry, added]) {
+      each.ageMs += ageMs;
+      each.samples.push(this.samples);
+    }
+  }
+
+  private takeBack({ id }: Running, entry: SeenRequests): void {
+    const added = this.served.get(id);
+    if (added === undefined) return;
+    this.served.delete(id);
+    entry.requests--;
+    entry.sightings -= added.samples.length;
+    entry.ageMs -= added.ageMs;
+    for (const sample of added.samples) entry.samples.splice(entry.samples.lastIndexOf(sample), 1);
   }
 
   private entryOf(row: Readonly<Record<string, string | undefined>>): SeenRequests {

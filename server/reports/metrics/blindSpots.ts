@@ -9,6 +9,7 @@ import {
   presentRoles,
   type ResourceLoad,
 } from '../../metrics/scrape/resourceLoads';
+import type { ServerHealth } from '../../metrics/scrape/serverHealth';
 import { DATABASE_SIZES } from '../../metrics/scrape/storageRoles';
 import { MIN_INPUT_MS, type BlindSpot } from '../diagnosis/verdict';
 import { isFrequent } from './countedFaults';
@@ -44,6 +45,11 @@ export function findBlindSpots(
     ...sentences.map((sentence) => ({ sentence })),
     ...minor.map((sentence) => ({ sentence, isMinor: true })),
   ];
+}
+
+export function unknownReadiness(health: ServerHealth | undefined): BlindSpot[] {
+  if (health === undefined || health.readiness.answers > 0) return [];
+  return [{ sentence: 'Whether the API server is ready is unknown: /readyz could not be read.' }];
 }
 
 /** In a log, their times would show whether the server stalled. */

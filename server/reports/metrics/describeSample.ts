@@ -2,7 +2,12 @@
 import { groupBy } from '../../common/groupBy';
 import { sum } from '../../common/sum';
 import { counted, thousands } from '../../common/text/numbers';
-import { DUMP_PATH, ruleText, type RequestSample } from '../../metrics/scrape/requestsInFlight';
+import {
+  DUMP_PATH,
+  ruleText,
+  type InFlight,
+  type RequestSample,
+} from '../../metrics/scrape/requestsInFlight';
 import { SAMPLED } from '../diagnosis/tuning';
 import { isSeenAs, type SeenAccount } from './sampledSenders';
 import type { ScrapedTraffic } from './scrapedTraffic';
@@ -53,6 +58,30 @@ export function waitingText(
     .sort((a, b) => b.waiting - a.waiting);
   if (most === undefined || most.user === '' || most.waiting < SAMPLED.samples) return '';
   return `In samples of the requests in flight, ${accountName({ users: [most.user] })} waited most in the queues.`;
+}
+
+type Requests = Pick<InFlight, 'user' | 'verb' | 'resource' | 'count'>;
+
+/** Such as `12 lists of pods by shop/inventory and 3 other requests`. */
+export function inFlightText(all: readonly Requests[]): string {
+  const parts = all.slice(0, MAX_NAMED).map(({ user, verb, resource, count }) => {
+    const what = count === 1 ? verb : verb.replace(/(ch)?$/, (end) => (end ? 'ches' : 's'));
+    const who = user === '' ? 'other accounts' : accountName({ users: [user] });
+    return `${thousands(count)} ${what} of ${resource || 'discovery'} by ${who}`;
+  });
+  const others = sum(all.slice(MAX_NAMED).map(({ count }) => count));
+  if (others > 0) parts.push(counted(others, 'other request'));
+  return parts.length === 0 ? 'no request' : new Intl.ListFormat('en').format(parts);
+}
+
+/** A sentence about the samples alone, if no counters cover their time. Empty without samples. */
+export function sampleText(sample: RequestSample | undefined): string {
+  if (sample === undefined || sample.samples === 0) return '';
+  const served = sample.seen
+    .filter(({ requests }) => requests > 0)
+    .sort((a, b) => b.sightings - a.sightings)
+    .map((seen) => ({ ...seen, count: seen.requests }));
+  return `The ${counted(sample.samples, 'sample')} of the requests in flight show ${inFlightText(served)}.`;
 }
 
 /** The blind spot about clients. */

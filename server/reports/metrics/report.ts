@@ -1,13 +1,15 @@
 /** The report on scrapes, in display order. */
 import type { Note, Scrape, ServerScrape } from '../../metrics/scrape/model';
 import type { RequestSample } from '../../metrics/scrape/requestsInFlight';
+import type { ServerHealth } from '../../metrics/scrape/serverHealth';
 import { serversOf } from '../../metrics/scrape/servers';
 import { increases, uptime } from '../../metrics/scrape/increases';
 import { presentRoles, resourceLoads } from '../../metrics/scrape/resourceLoads';
 import { counted } from '../../common/text/numbers';
 import type { Status } from '../../protocol/report';
 import { quietVerdict, statusOf } from '../diagnosis/verdict';
-import { findBlindSpots } from './blindSpots';
+import { findBlindSpots, unknownReadiness } from './blindSpots';
+import { judgeWithoutCounters, withLiveFindings } from './liveFindings';
 import { findingsOf, type Finding } from './findings';
 import type { ServerGroup } from './scrapedTraffic';
 import { factsOf } from './typicalReads';
@@ -36,6 +38,8 @@ export interface ReportOptions {
   readonly isBalanced?: boolean;
   /** Of the requests in flight between the scrapes, on all servers. */
   readonly sample?: RequestSample | undefined;
+  /** Of a live server. */
+  readonly health?: ServerHealth;
 }
 
 export interface EtcdRow extends EtcdLists {
@@ -99,6 +103,20 @@ export function metricsReport(
   older: readonly Scrape[],
   options: ReportOptions,
 ): MetricsReport {
+  const { health, sample } = options;
+  if (health === undefined || (health.whyIncomplete === undefined && newer.length > 0))
+    return reportOnCounters(newer, older, options);
+  // The first scrapes still give figures, but these are not about the time that was watched.
+  const figures = reportOnCounters(newer, [], { ...options, sample: undefined });
+  const resources = figures.resources.map((row) => ({ ...row, standsOut: false }));
+  return { ...figures, resources, ...judgeWithoutCounters(health, sample) };
+}
+
+function reportOnCounters(
+  newer: readonly Scrape[],
+  older: readonly Scrape[],
+  options: ReportOptions,
+): MetricsReport {
   const now = serversOf(newer);
   const before = serversOf(older.length > 0 ? older : startsOf(newer));
   const isBetween = before.servers.length > 0;
@@ -136,14 +154,18 @@ export function metricsReport(
   const groups = options.byServer
     ? servers.map((one) => groupOf([one], one.name))
     : [groupOf(servers, '')];
-  const { findings, headline, largest, minor, requests } = findingsOf(groups);
+  const { largest, minor, requests, ...ofCounters } = findingsOf(groups);
+  const { findings, headline } = withLiveFindings(ofCounters, options.health);
   const checked = {
     what: counted(requests, 'request'),
     largest: [largest, ...minor].join(' ').trim(),
     hasOnlyMeans: !presentRoles(servers).has('otherWithin'),
   };
   const isBalanced = options.isBalanced === true || fell.size > restarted.size;
-  const blindSpots = findBlindSpots(groups, period, isBalanced);
+  const blindSpots = [
+    ...unknownReadiness(options.health),
+    ...findBlindSpots(groups, period, isBalanced),
+  ];
   const rows = groups.flatMap((group) =>
     group.loads.map((load) => resourceCosts(load, group.server)),
   );

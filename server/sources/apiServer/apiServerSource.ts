@@ -15,7 +15,8 @@ import {
 } from '../../lists/prepare';
 import { isPrefix, type ListRequest } from '../../lists/request';
 import type { SampleRequest, ServedSample } from '../../lists/servedSample';
-import type { ClusterScrapes, Scrape } from '../../metrics/scrape/model';
+import type { Scrape } from '../../metrics/scrape/model';
+import type { LiveScrapes } from '../../metrics/scrape/serverHealth';
 import { readScrape } from '../../metrics/scrape/readScrape';
 import type { ServerUsage } from '../../metrics/scrape/serverUsage';
 import type { StoredResource } from '../../protocol/explorer';
@@ -254,7 +255,7 @@ export class ApiServerSource implements Source {
     return reportedUsage({ get: this.getter(signal), clock: this.clock, signal });
   }
 
-  async scrapeServers(options: ScrapeOptions): Promise<ClusterScrapes> {
+  async scrapeServers(options: ScrapeOptions): Promise<LiveScrapes> {
     const { scrapeServers } = await import('./scrapeServers');
     return scrapeServers(this.getter(options.signal), options);
   }

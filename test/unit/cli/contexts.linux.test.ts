@@ -103,9 +103,9 @@ describe('--context', () => {
   it('finds the same API server again behind a load balancer', async () => {
     const count = join(folder, 'count');
     const [first, other, again] = [lists(5, 1000), lists(90, 2000), lists(8, 1000)].map(scrape);
-    const script = `case "$*" in *dump_requests*) touch ${count}; exit 1;; esac
-      [ -e ${count} ] || { ${first}\nexit; }
-      echo >> ${count}; case $(wc -l < ${count}) in *1) ${other}\n;; *) ${again}\n;; esac`;
+    // The search sends five scrapes before the interval.
+    const script = `case "$*" in */metrics) echo >> ${count};; *) exit 1;; esac
+      case $(($(wc -l < ${count}))) in [1-5]) ${first}\n;; 6) ${other}\n;; *) ${again}\n;; esac`;
     const args = ['metrics', '--context', 'prod', '--interval', '10ms', '-o', 'json'];
     const { code, printed } = await run(script, ...args);
     expect(code).toBe(0);

@@ -6,7 +6,12 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { runApp } from '../../../server/cli/app';
 import { systemClock } from '../../../server/common/clock';
+import type { Overview } from '../../../server/protocol/overview';
+import { reasonOfCheck } from '../../../server/reports/reasons/findReason';
+// Loaded now, so that compiling it does not use up the time limit of a reading.
+import '../../../server/sources/apiServer/reportedUsage';
 import { kubeconfigText, startFakeApiServer } from '../../support/fakeApiServer';
+import { readyzText } from '../../support/readyzText';
 import { requestDump } from '../../support/requestDump';
 import { keptContext } from './support';
 
@@ -16,8 +21,9 @@ afterAll(() => {
 });
 
 interface Cluster {
-  /** The start time of the server that answers the nth connection. */
-  readonly startOf?: (connection: number, hasSampled: boolean) => number;
+  /** The start time of the server that answers the nth connection with a scrape. */
+  readonly startOf?: (connection: number, isAfter: boolean) => number;
+  readonly isNotReady?: (connection: number) => boolean;
   readonly forbidden?: RegExp;
   readonly databaseBytes?: number;
   /** That each server answers between two scrapes. */
@@ -26,14 +32,22 @@ interface Cluster {
 
 async function run(cluster: Cluster, ...args: string[]) {
   const { startOf = () => 1000, forbidden, databaseBytes = 5e7, lists = 100 } = cluster;
+  const { isNotReady = () => false } = cluster;
   const sockets: Socket[] = [];
-  let hasSampled = false;
+  let isAfter = false;
   const { url, requests } = await startFakeApiServer(({ url = '', socket }, response) => {
-    if (!sockets.includes(socket)) sockets.push(socket);
-    hasSampled ||= url.startsWith('/debug');
+    // The interval has begun when a connection that has carried a scrape takes a sample.
+    isAfter ||= url.startsWith('/debug') && sockets.includes(socket);
+    // Without samples, a connection's second scrape shows it.
+    isAfter ||= url === '/metrics' && sockets.includes(socket);
     if (forbidden?.test(url)) return void response.writeHead(403).end();
     if (url.startsWith('/debug')) return void response.end(requestDump(Date.now(), []));
-    const count = 1 + (hasSampled ? lists : 0);
+    if (url.startsWith('/readyz')) {
+      const isReady = !isNotReady(sockets.indexOf(socket));
+      return void response.writeHead(isReady ? 200 : 500).end(readyzText(isReady ? [] : ['etcd']));
+    }
+    if (!sockets.includes(socket)) sockets.push(socket);
+    const count = 1 + (isAfter ? lists : 0);
     const of = 'group="",resource="pods",subresource="",verb="LIST"';
     response.end(`apiserver_resource_objects{group="",resource="pods"} 3000
 apiserver_storage_size_bytes{storage_cluster_id="etcd-0"} ${databaseBytes}
@@ -45,7 +59,7 @@ apiserver_cache_list_total{group="",resource="pods"} ${count}
 apiserver_cache_list_fetched_objects_total{group="",resource="pods"} ${3000 * count}
 apiserver_cache_list_returned_objects_total{group="",resource="pods"} ${3000 * count}
 go_memstats_last_gc_time_seconds 5000
-process_start_time_seconds ${startOf(sockets.indexOf(socket), hasSampled)}
+process_start_time_seconds ${startOf(sockets.indexOf(socket), isAfter)}
 `);
   });
   const file = join(folder, 'kubeconfig');
@@ -94,6 +108,40 @@ describe('overview', () => {
     ]);
   });
 
+  it('leads with a failed check, and gives no part an all-clear', async () => {
+    const { code, printed, said } = await overview({ isNotReady: () => true }, '-o', 'json');
+    expect([code, said]).toEqual([
+      0,
+      'warning: the API server is not ready: its check etcd failed',
+    ]);
+    const { status, parts } = JSON.parse(printed) as Overview & { status: string };
+    expect([status, ...parts.map((part) => part.status)]).toEqual([
+      'trouble',
+      'trouble',
+      'unknown',
+    ]);
+    expect(parts[0]?.findings[0]).toMatchObject({
+      kind: 'etcd',
+      basis: 'stated',
+      reason: reasonOfCheck('etcd')?.reason.id,
+    });
+    expect(parts[0]?.verdict[0]).toMatch(/^The API server is not ready.* 100 lists of pods/);
+  });
+
+  it.each([
+    [true, 0, /^warning: the API server is not ready/],
+    [false, 1, /^note: the API server is ready error: /],
+  ])(
+    'shows the readiness to an account that may read nothing else (%s)',
+    async (isDown, exit, text) => {
+      const { code, said } = await overview({
+        forbidden: /^(?!\/readyz)/,
+        isNotReady: () => isDown,
+      });
+      expect([code, said]).toEqual([exit, expect.stringMatching(text)]);
+    },
+  );
+
   it('asks once for the requests in flight if that is forbidden, and prints the rule', async () => {
     const { text, requests } = await run({ forbidden: /debug/ }, 'overview', '--interval=1s');
     expect(text).toMatch(/^Clients load .* nonResourceURLs: \[\/debug\/api_priority_and_fairness/);
@@ -106,7 +154,16 @@ describe('several API servers behind one address', () => {
     const { text, requests } = await overview({ startOf: (n) => 1000 * (1 + (n % 3)) });
     expect(text).toMatch(/300 lists of pods.* 3 API servers/);
     const sampled = requests.filter(({ url }) => url?.startsWith('/debug'));
-    expect(new Set(sampled.map(({ socket }) => socket)).size).toBe(3);
+    // One more connection takes samples during the search.
+    expect(new Set(sampled.map(({ socket }) => socket)).size).toBe(4);
+  });
+
+  it('are each asked whether they are ready', async () => {
+    const cluster = {
+      startOf: (n: number) => 1000 * (1 + (n % 2)),
+      isNotReady: (n: number) => n > 0 && n % 2 === 1,
+    };
+    expect((await run(cluster, 'metrics')).text).toMatch(/^The API server is not ready/);
   });
 
   it('are found if the first four connections lead to the same one', async () => {
@@ -116,17 +173,18 @@ describe('several API servers behind one address', () => {
 
   it('are searched for with at most 13 connections', async () => {
     const { text, requests } = await run({ startOf: (n) => 100 * (n + 1) }, 'metrics');
-    expect([text, requests.length]).toEqual([expect.stringContaining('13 API servers'), 13]);
+    const scrapes = requests.filter(({ url }) => url === '/metrics');
+    expect([text, scrapes.length]).toEqual([expect.stringContaining('13 API servers'), 13]);
   });
 
   it('may restart during the interval', async () => {
-    const startOf = (_: number, hasSampled: boolean) => (hasSampled ? 6000 : 1000);
+    const startOf = (_: number, isAfter: boolean) => (isAfter ? 6000 : 1000);
     const { code, text } = await overview({ startOf });
     expect([code, text]).toEqual([0, expect.stringContaining('has a different start time')]);
   });
 
   it('are not compared with each other', async () => {
-    const startOf = (_: number, hasSampled: boolean) => (hasSampled ? 2000 : 1000);
+    const startOf = (_: number, isAfter: boolean) => (isAfter ? 2000 : 1000);
     expect((await overview({ startOf })).text).toMatch(
       /Who loads the cluster is unknown: the API server that answered first did not answer again/,
     );
@@ -144,10 +202,10 @@ describe('several API servers behind one address', () => {
   });
 
   it('are not scraped 20 times because one has gone', async () => {
-    const startOf = (n: number, hasSampled: boolean) => (hasSampled || n % 2 ? 1000 : 2000);
+    const startOf = (n: number, isAfter: boolean) => (isAfter || n % 2 ? 1000 : 2000);
     const { requests } = await overview({ startOf });
     const last = requests.findLastIndex(({ url }) => url?.startsWith('/debug'));
-    expect(requests.length - 1 - last).toBeLessThan(10);
+    expect(requests.slice(last).filter(({ url }) => url === '/metrics').length).toBeLessThan(10);
   });
 });
 

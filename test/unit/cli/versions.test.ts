@@ -235,7 +235,8 @@ describe.each([
 
   it(`of the overview names it ${times} times, with and without the load`, async () => {
     const reading = { name: 'prod', serverUsage: serverUsage(await scrapeOf(text, STORAGE_ROLES)) };
-    const scrapes = { older: [], newer: [await scrapeOf(text)] };
+    const health = { readiness: { answers: 1, failures: 0, failedChecks: [] }, stalled: [] };
+    const scrapes = { older: [], newer: [await scrapeOf(text)], health };
     for (const { parts } of [overviewReport(reading), overviewReport({ ...reading, scrapes })]) {
       expect(timesIn(parts.flatMap(({ verdict }) => verdict).join(' '))).toBe(times);
     }

@@ -56,6 +56,7 @@ interface Request {
   readonly path: string;
   readonly accept: string;
   readonly connection: number;
+  readonly onSend: GetOptions['onSend'];
 }
 
 export class HttpTransport {
@@ -75,14 +76,14 @@ export class HttpTransport {
   /** Throws `ClusterError`. */
   async *get(path: string, options: GetOptions, call: Call): AsyncGenerator<Uint8Array, void> {
     const { signal } = call.deadline;
-    const { accept = 'application/json, */*', connection = 0 } = options;
+    const { accept = 'application/json, */*', connection = 0, alsoStatus = 200, onSend } = options;
     const now = this.options.clock.now();
     if (now - this.usedAt > MAX_IDLE_MS) this.login.disconnect();
     this.usedAt = now;
     try {
-      const response = await this.sendWithRetries({ path, accept, connection }, call);
+      const response = await this.sendWithRetries({ path, accept, connection, onSend }, call);
       const body = readBody(response, signal);
-      if (response.statusCode !== 200) {
+      if (response.statusCode !== 200 && response.statusCode !== alsoStatus) {
         throw statusError(this.cannotRead(path), response, await shortOutput(body));
       }
       yield* body;
@@ -101,6 +102,7 @@ export class HttpTransport {
     let hasRenewed = false;
     for (let retries = 0; ; retries++) {
       const login = await this.login.current(call);
+      request.onSend?.();
       const response = await this.send(request, login, signal);
       this.hasAnswered = true;
       if (response.statusCode === 200) this.login.accepted(login);

@@ -18,6 +18,10 @@ export interface GetOptions {
   readonly needsAccept?: boolean;
   /** Requests with the same number share a connection, and so an API server. kubectl always opens a new one. */
   readonly connection?: number;
+  /** Read the body of a reply with this status too. With kubectl, the `StatusError` has it. */
+  readonly alsoStatus?: number;
+  /** Called when the login is done and the wait for the server begins. kubectl does not show that. */
+  readonly onSend?: () => void;
 }
 
 /** Reads a path of one API server, in pieces. Throws `ClusterError`. */

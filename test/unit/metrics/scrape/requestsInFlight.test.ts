@@ -38,6 +38,23 @@ describe('samples of the requests in flight', () => {
     ]);
   });
 
+  it("take back what a stalled request has added to its client's load", () => {
+    const counter = new RequestCounter();
+    const gets = (ageMs: number) =>
+      [0, 1, 2].map((i) => ({ user: 'bo', verb: 'get', target: 'pods', ageMs: ageMs + i }));
+    counter.add(requestDump(NOW, gets(100)));
+    expect([counter.seen.length, counter.stalled]).toEqual([1, []]);
+    counter.add(requestDump(NOW + 9000, gets(9100)));
+    expect(counter.seen).toEqual([]);
+    expect(counter.stalled).toEqual([
+      { user: 'bo', verb: 'get', resource: 'pods', count: 3, ageMs: 9102 },
+    ]);
+  });
+
+  it('count a list of ten seconds as load', () => {
+    expect(count([{ user: 'bo', target: 'pods', ageMs: 10_000 }])).toMatchObject([{ requests: 1 }]);
+  });
+
   it('count all Nodes as one user', () => {
     const nodes = ['a', 'b'].map((name) => ({ user: `system:node:${name}`, target: 'pods' }));
     expect(count(nodes)).toMatchObject([{ user: 'system:node:*', sightings: 2, samples: [0] }]);

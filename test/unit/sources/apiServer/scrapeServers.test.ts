@@ -11,7 +11,7 @@ it('leaves out the samples of a server whose counters are left out', async () =>
     await Promise.resolve();
     const isSecond = connection % 2 === 0;
     if (path.startsWith('/debug')) {
-      isGone = true;
+      isGone ||= connection > 0;
       yield requestDump(Date.now(), isSecond ? [{ user: 'bo', target: 'pods' }] : []);
     } else {
       yield `apiserver_request_total{code="200",resource="pods",verb="LIST"} 1
@@ -26,8 +26,8 @@ process_start_time_seconds ${isSecond && !isGone ? 2000 : 1000}\n`;
 
 it('can end the search for more servers while one of them hangs', async () => {
   const signals: (AbortSignal | undefined)[] = [];
-  const get: GetPath = async function* (_, options) {
-    signals.push(options?.signal);
+  const get: GetPath = async function* (path, options) {
+    if (path === '/metrics') signals.push(options?.signal);
     yield await Promise.resolve(`apiserver_request_total{code="200",resource="pods",verb="LIST"} 1
 process_start_time_seconds 1000\n`);
   };

@@ -1,0 +1,173 @@
+/** The findings that only a live server shows: failed checks, outages, and requests that do not end. */
+import { sum } from '../../common/sum';
+import { counted, thousands } from '../../common/text/numbers';
+import { asSentence } from '../../common/text/sentences';
+import { duration } from '../../common/text/time';
+import { utcClock } from '../../common/text/utcTime';
+import type { InFlight, RequestSample } from '../../metrics/scrape/requestsInFlight';
+import type {
+  Outage,
+  Readiness,
+  ServerHealth,
+  SlowRequest,
+} from '../../metrics/scrape/serverHealth';
+import { reasonOfCheck } from '../reasons/findReason';
+import { unknownReadiness } from './blindSpots';
+import { inFlightText, sampleText } from './describeSample';
+import type { Described, Finding } from './findings';
+import type { MetricsReport } from './report';
+
+const MAX_NAMED_CHECKS = 3;
+/** After a shorter outage, only single requests have failed. */
+const MIN_DOWN_MS = 3000;
+const API_SERVER = { kind: 'apiServer', program: 'kube-apiserver' } as const;
+
+interface Judged {
+  readonly findings: readonly Finding[];
+  /** Undefined without findings. */
+  readonly headline: string | undefined;
+}
+
+/** The counters' findings about the server itself, which a failed check says better. */
+const isAboutServer = ({ kind }: Finding): boolean => kind === 'etcd' || kind === 'apiServer';
+
+/** A failed check or an outage comes before what the counters show, and a mere wait after it. */
+export function withLiveFindings(ofCounters: Judged, health: ServerHealth | undefined): Judged {
+  if (health === undefined) return ofCounters;
+  const live = findLive(health);
+  const isNotReady = health.readiness.failures > 0;
+  const kept = ofCounters.findings.filter((each) => !(isNotReady && isAboutServer(each)));
+  const headline = kept[0] === ofCounters.findings[0] ? ofCounters.headline : undefined;
+  const counters = { findings: kept, headline };
+  const leads = isNotReady || health.outage !== undefined;
+  const both = leads ? [live, counters] : [counters, live];
+  const sentences = both.flatMap((each) => each.headline ?? []);
+  return {
+    findings: both.flatMap((each) => each.findings),
+    headline: sentences.length > 0 ? sentences.join(' ') : undefined,
+  };
+}
+
+/** The verdict on a reading that is still running, or that ended without its last scrapes. */
+export function judgeWithoutCounters(
+  health: ServerHealth,
+  sample: RequestSample | undefined,
+): Pick<MetricsReport, 'status' | 'blindSpots' | 'verdict'> {
+  const { readiness, outage, stalled, whyIncomplete } = health;
+  const { findings, headline } = findLive(health);
+  const blindSpots = [
+    whyIncomplete === undefined
+      ? 'Its load is not known yet.'
+      : `The load is not judged: ${whyIncomplete}.`,
+    ...unknownReadiness(health).map(({ sentence }) => sentence),
+  ];
+  const sentences = headline === undefined ? [readinessText(readiness), ...blindSpots] : [headline];
+  // These two findings have named the requests in flight.
+  if (outage === undefined && stalled.length === 0) sentences.push(sampleText(sample));
+  return {
+    status: findings.length > 0 ? 'trouble' : 'unknown',
+    blindSpots,
+    verdict: { headline: sentences.join(' ').trim(), findings, notes: [] },
+  };
+}
+
+function findLive({ readiness, outage, stalled, slowest }: ServerHealth): Judged {
+  const notReady = readiness.failures > 0 ? describeNotReady(readiness) : undefined;
+  const down = outage && describeOutage(outage);
+  const waits: Described[] = [];
+  if (stalled.length > 0) waits.push(describeStalled(stalled));
+  if (slowest !== undefined) waits.push(describeSlow(slowest));
+  const [first, ...rest] = [notReady, down, ...waits].filter((each) => each !== undefined);
+  if (first === undefined) return { findings: [], headline: undefined };
+  // The waits are evidence of the first finding, not faults of their own.
+  const proof = rest.filter((each) => each !== down).map(({ sentence }) => sentence);
+  const findings: Described[] = [{ ...first, evidence: [...(first.evidence ?? []), ...proof] }];
+  if (down !== undefined && down !== first) findings.push(down);
+  const leading = down === undefined ? [first] : [down, notReady];
+  return {
+    findings: findings.map((each) => ({ ...each, server: '', resource: '' })),
+    headline: leading.flatMap((each) => each?.sentence ?? []).join(' '),
+  };
+}
+
+/** Empty before the first answer of `/readyz`. */
+export function readinessText(readiness: Readiness): string {
+  if (readiness.failures > 0) return describeNotReady(readiness).sentence;
+  return readiness.answers > 0 ? 'The API server is ready.' : '';
+}
+
+function describeNotReady(readiness: Readiness): Described {
+  const { isReady, answers, failures, failedChecks, failedAt = 0 } = readiness;
+  const stated = failedChecks.map(reasonOfCheck).find((each) => each !== undefined);
+  const named = failedChecks.slice(0, MAX_NAMED_CHECKS);
+  if (failedChecks.length > named.length) named.push(`${failedChecks.length - named.length} more`);
+  const checks = `${failedChecks.length > 1 ? 'checks' : 'check'} ${new Intl.ListFormat('en').format(named)}`;
+  const state = isReady === true ? 'was not ready for a while' : 'is not ready';
+  const found = {
+    ...API_SERVER,
+    basis: 'stated',
+    sentence: `The API server ${state}: its ${checks} failed.`,
+    evidence: [
+      `/readyz first failed at ${utcClock(failedAt)} UTC (${thousands(failures)} of ${counted(answers, 'answer')}).`,
+    ],
+    advice: ["Look for the check's name in the API server's log, which has the reason."],
+  } as const;
+  if (stated === undefined) return found;
+  const { id, fault, title, meaning, advice } = stated.reason;
+  return {
+    ...found,
+    ...(fault === 'etcd' && { kind: 'etcd', program: 'etcd' }),
+    reason: id,
+    evidence: [`${asSentence(title(stated.name))} ${meaning}`, ...found.evidence],
+    advice: [advice],
+  };
+}
+
+function describeOutage({ at, ms, failedRequests, path, error, before }: Outage): Described {
+  const time = `${utcClock(at)} UTC`;
+  const event =
+    ms === undefined
+      ? `The API server stopped answering at ${time}.`
+      : ms >= MIN_DOWN_MS
+        ? `The API server did not answer for ${duration(ms)}, from ${time}.`
+        : `Our request for ${path} failed at ${time}, but the API server answered again.`;
+  const inFlight =
+    before?.length === 0
+      ? 'The last samples show no request in flight.'
+      : before && `In flight just before: ${inFlightText(before)}.`;
+  return {
+    ...API_SERVER,
+    basis: 'measured',
+    sentence: `${event} ${inFlight ?? ''}`.trim(),
+    evidence: [
+      error === undefined
+        ? `${thousands(failedRequests)} of our requests got no answer.`
+        : `${thousands(failedRequests)} of our requests failed; the first: ${error}.`,
+    ],
+    advice: [
+      'Check whether the API server restarted or ran out of memory, and the load balancer and the network in front of it.',
+    ],
+  };
+}
+
+function describeStalled(stalled: readonly InFlight[]): Described {
+  const count = sum(stalled.map((each) => each.count));
+  const oldest = stalled.reduce((ms, { ageMs }) => Math.max(ms, ageMs), 0);
+  return {
+    ...API_SERVER,
+    basis: 'measured',
+    sentence: `${counted(count, 'request')} are stalled in the API server, for up to ${duration(oldest)}: ${inFlightText(stalled)}.`,
+    evidence: ["The wait of a stalled request does not count as its client's load."],
+    advice: [
+      "Find what they wait for, such as etcd or a webhook, in the traces of the API server's log.",
+    ],
+  };
+}
+
+const describeSlow = ({ path, ms, isAnswered }: SlowRequest): Described => ({
+  ...API_SERVER,
+  basis: 'measured',
+  sentence: `Our own request for ${path} ${isAnswered ? 'was answered only after' : 'got no answer in'} ${duration(ms)}.`,
+  evidence: ['A healthy server begins to answer it within a second or two.'],
+  advice: ['Check the CPU and the memory of the API server, etcd, and your network to the server.'],
+});

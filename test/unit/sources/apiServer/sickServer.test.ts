@@ -1,0 +1,172 @@
+/** The reading of a live API server that is sick, and the report on it. Time is faked. */
+import { once } from 'node:events';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { readScrape } from '../../../../server/metrics/scrape/readScrape';
+import { metricsReport } from '../../../../server/reports/metrics/report';
+import { ClusterError } from '../../../../server/sources/apiServer/client/errors';
+import type { GetPath } from '../../../../server/sources/apiServer/client/kubectl';
+import { scrapeServers } from '../../../../server/sources/apiServer/scrapeServers';
+import { pause } from '../../../../server/sources/apiServer/timers';
+import { readyzText } from '../../../support/readyzText';
+import { requestDump, type DumpedRequest } from '../../../support/requestDump';
+
+const START = Date.UTC(2026, 4, 4, 12);
+const clock = { now: () => Date.now(), monotonic: () => Date.now() };
+
+beforeEach(() => {
+  vi.useFakeTimers({ now: START, toFake: ['setTimeout', 'clearTimeout', 'Date'] });
+});
+afterEach(() => {
+  vi.useRealTimers();
+});
+
+/** Each function gets the seconds since the start. */
+interface Server {
+  /** Seconds until the answer, or how the request ends. */
+  readonly reply?: (path: string, at: number) => number | 'refused' | 'silent';
+  readonly failedChecks?: (at: number) => string[];
+  readonly inFlight?: (at: number) => DumpedRequest[];
+  readonly stopAt?: number;
+}
+
+const secondsNow = (): number => (Date.now() - START) / 1000;
+
+function answer(path: string, { failedChecks = () => [], inFlight = () => [] }: Server): string {
+  if (path.startsWith('/readyz')) return readyzText(failedChecks(secondsNow()));
+  if (path.startsWith('/debug')) return requestDump(Date.now(), inFlight(secondsNow()));
+  const of = 'group="",resource="pods",subresource="",verb="GET"';
+  const count = 1 + Math.floor(secondsNow());
+  return `apiserver_request_total{code="200",${of}} ${count}
+apiserver_request_duration_seconds_count{${of}} ${count}
+apiserver_request_duration_seconds_sum{${of}} ${count / 1000}
+apiserver_cache_list_total{group="",resource="pods"} 1
+process_start_time_seconds 1000
+`;
+}
+
+async function watch(server: Server) {
+  const paths: string[] = [];
+  const stop = new AbortController();
+  const get: GetPath = async function* (path, { signal = stop.signal, onSend } = {}) {
+    signal.throwIfAborted();
+    paths.push(path.replace(/\?.*/, ''));
+    onSend?.();
+    const reply = server.reply?.(path, secondsNow()) ?? 0;
+    if (reply === 'refused') throw new ClusterError('connection refused', { kind: 'unreachable' });
+    await (reply === 'silent' ? once(signal, 'abort') : pause(1000 * reply, signal));
+    signal.throwIfAborted();
+    yield answer(path, server);
+  };
+  const { signal } = stop;
+  if (server.stopAt !== undefined) setTimeout(() => stop.abort(), 1000 * server.stopAt);
+  const frozenClock = { ...clock, monotonic: () => 0 };
+  const read = (text: AsyncIterable<string>) =>
+    readScrape('prod', text, { clock: frozenClock, signal });
+  const [result] = await Promise.allSettled([
+    scrapeServers(get, { seconds: 30, clock, signal, read }),
+    vi.advanceTimersByTimeAsync(50_000),
+  ]);
+  if (result.status === 'rejected') throw result.reason;
+  const scrapes = result.value;
+  const options = { sort: undefined, top: undefined, byServer: false, seconds: undefined };
+  const report = metricsReport(scrapes.newer, scrapes.older, { ...options, ...scrapes });
+  return { ...report, ...report.verdict, paths };
+}
+
+const lister = (): DumpedRequest[] => [
+  { user: 'system:serviceaccount:shop:inventory', target: 'pods' },
+];
+const stuck = (at: number): DumpedRequest[] =>
+  [1, 2, 3].map((i) => ({ user: 'bo', verb: 'get', target: 'pods', ageMs: 1000 * at + i }));
+
+it('asks for the readiness first, and takes a sample before any scrape has arrived', async () => {
+  const { status, paths } = await watch({ reply: (path) => (path === '/metrics' ? 1 : 0) });
+  expect(status).toBe('healthy');
+  expect(paths[0]).toBe('/readyz');
+  expect(paths.slice(1, 3).join()).toContain('dump_requests');
+});
+
+it('names etcd, and the stalled requests as its victims, although a scrape is slow', async () => {
+  const { findings, blindSpots } = await watch({
+    reply: (path) => (path === '/metrics' ? 25 : 0),
+    failedChecks: () => ['etcd'],
+    inFlight: stuck,
+  });
+  expect(findings).toMatchObject([{ kind: 'etcd', basis: 'stated' }]);
+  expect(findings[0]?.evidence?.join(' ')).toMatch(/3 gets of pods by bo.*answered only after/);
+  expect(blindSpots[0]).toContain('no time for a second one');
+});
+
+it('reports a check that fails only for a part of the interval', async () => {
+  const { headline } = await watch({
+    failedChecks: (at) => (at > 8 && at < 18 ? ['shutdown'] : []),
+  });
+  expect(headline).toBe('The API server was not ready for a while: its check shutdown failed.');
+});
+
+it('reports stalled requests on a server that says it is ready', async () => {
+  const { findings } = await watch({ inFlight: stuck });
+  expect(findings).toMatchObject([
+    { basis: 'measured', sentence: expect.stringMatching(/^3 requests are stalled/) as unknown },
+  ]);
+});
+
+it.each(['refused', 'silent'] as const)('leads with a server that dies (%s)', async (end) => {
+  const { status, headline } = await watch({
+    reply: (_, at) => (at < 10 ? 0 : end),
+    inFlight: lister,
+  });
+  expect(status).toBe('trouble');
+  expect(headline).toMatch(
+    /^The API server stopped answering at 12:00:1\d UTC\. In flight just before: \d+ lists of pods by shop\/inventory\.$/,
+  );
+});
+
+it('keeps the counters of a server that answers again', async () => {
+  const { span, headline } = await watch({
+    reply: (_, at) => (at > 10 && at < 20 ? 'refused' : 0),
+  });
+  expect([span, headline]).toEqual(['between', expect.stringContaining('did not answer for')]);
+});
+
+it('sends a failed scrape again, and says so', async () => {
+  let failures = 0;
+  const { span, headline } = await watch({
+    reply: (path, at) => (path === '/metrics' && at > 20 && failures++ === 0 ? 'refused' : 0),
+  });
+  expect([span, headline]).toEqual([
+    'between',
+    expect.stringMatching(/^Our request for \/metrics failed/),
+  ]);
+});
+
+it('ignores one lost sample', async () => {
+  let failures = 0;
+  const { status } = await watch({
+    reply: (path, at) => (path.startsWith('/debug') && at > 5 && failures++ === 0 ? 'refused' : 0),
+  });
+  expect(status).toBe('healthy');
+});
+
+it('does not call a slow server dead', async () => {
+  const { headline } = await watch({ reply: () => 20 });
+  expect(headline).toMatch(/^Our own request for \S+ was answered only after/);
+});
+
+it('gives no all-clear without the readiness', async () => {
+  const { status, blindSpots } = await watch({
+    reply: (path) => (path.startsWith('/readyz') ? 'refused' : 0),
+  });
+  expect(status).not.toBe('healthy');
+  expect(blindSpots[0]).toContain('/readyz could not be read');
+});
+
+it.each(['refused', 'silent'] as const)('fails if the server never answers (%s)', async (end) => {
+  await expect(watch({ reply: () => end })).rejects.toBeInstanceOf(ClusterError);
+});
+
+it('reports the readiness and the samples when it is stopped', async () => {
+  const { status, headline } = await watch({ stopAt: 10, inFlight: lister });
+  expect(status).toBe('unknown');
+  expect(headline).toMatch(/^The API server is ready\..*stopped early.*by shop\/inventory\.$/);
+});
