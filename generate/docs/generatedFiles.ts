@@ -11,6 +11,7 @@ import { editorLimits, fileLimits } from './limits';
 import { manifest, texts } from './manifest';
 import { connectionFields, diagnostics, settings } from './settings';
 import { querySchema } from './querySchema';
+import { reasons } from './reasons';
 import { diagnosis, usageCauses, verdicts } from './thresholds';
 import { decisions, gates, releases } from './versions';
 
@@ -18,6 +19,7 @@ const root = resolve(import.meta.dirname, '../..');
 
 /** By the file, and by the name in the comment above the part. */
 const PAGES: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {
+  'docs/cli.md': { reasons },
   'docs/cli-reference.md': commands,
   'docs/limits.md': {
     inputLimits,

@@ -47,6 +47,27 @@ export type Role =
   | 'webhookSeconds'
   | 'webhookRejections'
   | 'webhookFailOpen'
+  /** The same under the names that 1.38 deprecates. */
+  | 'webhookRejectionsOld'
+  | 'webhookFailOpenOld'
+  /** Of conversion and authorization webhooks, with their name as `index` and the result as `status`. */
+  | 'conversionCalls'
+  | 'conversionSeconds'
+  | 'authorizerCalls'
+  | 'authorizerSeconds'
+  /** Checks of tokens that were not cached. No counter names an authentication webhook. */
+  | 'tokenChecks'
+  | 'tokenSeconds'
+  /** Writes that admission refused, with the plugin as `index`. */
+  | 'admissionRejections'
+  /** Requests that the aggregator could not pass on, with their group as `index`. */
+  | 'aggregatorErrors'
+  /** Requests that flow control answered with 429. `faultCounters` derives the other 429s. */
+  | 'terminations'
+  | 'otherRejections'
+  /** Reads that waited for a watch cache to reach their revision. */
+  | 'cacheWaits'
+  | 'cacheWaitSeconds'
   /** Rejections by flow control, with their FlowSchema as `index`. */
   | 'flowRejections'
   | 'initialEvents'
@@ -80,12 +101,20 @@ const REQUEST_SECONDS = [
 /** A gauge of watches and other requests that stay open. */
 export const OPEN_REQUESTS = 'apiserver_longrunning_requests';
 
+/** A gauge that is 1 for each APIService that is unavailable. */
+export const UNAVAILABLE_APIS = 'aggregator_unavailable_apiservice';
+
 /** Only a server with an encryption configuration counts these. */
 export const TRANSFORMATIONS = 'apiserver_storage_transformation_operations_total';
 export const COMPRESSIONS = 'apiserver_storage_compression_operations_total';
 
 /** The only buckets that are kept. The second is Kubernetes' objective for one object. */
 export const BUCKET_SECONDS = { fast: 0.2, objective: 1 } as const;
+
+const timed = (name: string, count: Role, seconds: Role): [string, Role][] => [
+  [`${name}_seconds_count`, count],
+  [`${name}_seconds_sum`, seconds],
+];
 
 /** By sample name. */
 export const ROLES: ReadonlyMap<string, Role> = new Map<string, Role>([
@@ -121,8 +150,17 @@ export const ROLES: ReadonlyMap<string, Role> = new Map<string, Role>([
   ['authorization_attempts_total', 'authorizations'],
   [`${WEBHOOK}admission_duration_seconds_count`, 'webhookCalls'],
   [`${WEBHOOK}admission_duration_seconds_sum`, 'webhookSeconds'],
-  [`${WEBHOOK}rejection_count`, 'webhookRejections'],
-  [`${WEBHOOK}fail_open_count`, 'webhookFailOpen'],
+  [`${WEBHOOK}rejection_total`, 'webhookRejections'],
+  [`${WEBHOOK}fail_open_total`, 'webhookFailOpen'],
+  [`${WEBHOOK}rejection_count`, 'webhookRejectionsOld'],
+  [`${WEBHOOK}fail_open_count`, 'webhookFailOpenOld'],
+  ...timed('apiserver_crd_conversion_webhook_duration', 'conversionCalls', 'conversionSeconds'),
+  ...timed('apiserver_authorization_webhook_duration', 'authorizerCalls', 'authorizerSeconds'),
+  ...timed('authentication_token_cache_request_duration', 'tokenChecks', 'tokenSeconds'),
+  ...timed('apiserver_watch_cache_read_wait', 'cacheWaits', 'cacheWaitSeconds'),
+  ['apiserver_admission_controller_admission_duration_seconds_count', 'admissionRejections'],
+  ['apiserver_request_terminations_total', 'terminations'],
+  [UNAVAILABLE_APIS, 'sample'],
   ['apiserver_flowcontrol_rejected_requests_total', 'flowRejections'],
   ['apiserver_init_events_total', 'initialEvents'],
   ['apiserver_watch_events_sizes_count', 'watchEvents'],
@@ -177,6 +215,11 @@ export function roleOfSeries(role: Role | undefined, labels: Labels): Role | und
     const isKept = labels.get('phase') === 'executing' && labels.get('request_kind') === 'readOnly';
     return isKept ? role : undefined;
   }
+  if (role === 'admissionRejections') return labels.get('rejected') === 'true' ? role : undefined;
+  if (role === 'terminations' && labels.get('code') !== '429') {
+    const isKept = labels.get('component') === 'aggregator' && labels.get('code') === '503';
+    return isKept ? 'aggregatorErrors' : undefined;
+  }
   return role !== undefined && isOtherRequest(role, labels) ? OTHER_ROLES.get(role) : role;
 }
 
@@ -223,6 +266,7 @@ const REQUEST_ROLES: ReadonlySet<Role> = new Set<Role>([
   'otherWithin',
   'bodyBytes',
   'selfRequests',
+  'terminations',
 ]);
 
 const STATUS_LABELS: Partial<Record<Role, string>> = {
@@ -232,14 +276,30 @@ const STATUS_LABELS: Partial<Record<Role, string>> = {
   authentications: 'result',
   authorizations: 'result',
   webhookRejections: 'error_type',
+  webhookRejectionsOld: 'error_type',
+  conversionCalls: 'succeeded',
+  conversionSeconds: 'succeeded',
+  authorizerCalls: 'result',
+  authorizerSeconds: 'result',
+  tokenChecks: 'status',
+  tokenSeconds: 'status',
 };
+
+/** For the counters of a webhook, a plugin or an API: the label that has its name. */
+function nameLabel(role: Role): string | undefined {
+  if (role.startsWith('conversion')) return 'crd_name';
+  if (role === 'aggregatorErrors') return 'group';
+  return /^(?:webhook|authorizer|admission)/.test(role) ? 'name' : undefined;
+}
 
 export function counterOf(role: Role, labels: Labels, value: number): Counter {
   const label = (name: string): string => labels.get(name) ?? '';
-  if (role.startsWith('webhook')) {
-    // Their label `type` is no resource.
+  const named = nameLabel(role);
+  if (named !== undefined) {
+    // Their label `type` is no resource. A CRD has the name of its resource.
+    const resource = new Map([['resource', label('crd_name')]]);
     const status = label(STATUS_LABELS[role] ?? '');
-    return { ...counterOf('sample', new Map(), value), role, index: label('name'), status };
+    return { ...counterOf('sample', resource, value), role, index: label(named), status };
   }
   const isApi = REQUEST_ROLES.has(role);
   return {

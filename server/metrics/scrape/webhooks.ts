@@ -1,5 +1,6 @@
 /** What API servers count about each admission webhook. */
 import { groupBy } from '../../common/groupBy';
+import { faultCounters } from './faultCounters';
 import { Tally } from './listCounts';
 import type { ServerScrape } from './model';
 
@@ -15,9 +16,7 @@ export interface WebhookCalls {
 
 /** The one that took the most time first. */
 export function webhookCalls(servers: readonly ServerScrape[]): WebhookCalls[] {
-  const counters = servers
-    .flatMap((server) => [...server.counters.values()])
-    .filter(({ role }) => role.startsWith('webhook'));
+  const counters = faultCounters(servers).filter(({ role }) => role.startsWith('webhook'));
   return [...groupBy(counters, ({ index }) => index)]
     .map(([name, own]) => {
       const tally = new Tally(own);

@@ -3,32 +3,44 @@ import { counted, thousands } from '../../common/text/numbers';
 import { duration } from '../../common/text/time';
 import type { ResourceLoad } from '../../metrics/scrape/resourceLoads';
 import type { WebhookCalls } from '../../metrics/scrape/webhooks';
-import { AFFECTED, OBJECTIVE_MS } from '../diagnosis/tuning';
+import { AFFECTED } from '../diagnosis/tuning';
+import { reasonById } from '../reasons/findReason';
 import type { Described } from './findings';
 import { cacheVerdictText } from './verdictText';
 
 export const isFrequent = (count: number, of: number): boolean =>
   count >= Math.max(AFFECTED.count, AFFECTED.share * of);
 
-export function storageFaults({ resource, own, etcd, cache }: ResourceLoad): Described[] {
-  const errors = etcd?.all.decodeErrors ?? 0;
+/** The server counts an object that its conversion webhook fails on as one that it cannot decode. */
+export function storageFaults(
+  { resource, own, etcd, cache }: ResourceLoad,
+  failsToConvert: boolean,
+): Described[] {
+  const errors = failsToConvert ? 0 : (etcd?.all.decodeErrors ?? 0);
+  const undecodable = reasonById('undecodable-object');
   const { fellBack = 0, consistent = 0 } = { ...cache?.clients };
   const faults: (Described | false)[] = [
     own.failedChecks > 0 && {
       kind: 'damaged',
       sentence: `The watch cache of ${resource} differed from etcd in ${thousands(own.failedChecks)} of ${counted(own.checks, 'check')}.`,
       advice: ['Search the API server\'s log for "Cache consistency check failed".'],
+      basis: 'stated',
     },
-    errors > 0 && {
-      kind: 'damaged',
-      sentence: `The server failed ${counted(errors, 'time')} to decode a stored object of ${resource}.`,
-      advice: ['"etcd-list get --skip-unreadable" against etcd names the keys.'],
-    },
+    errors > 0 &&
+      undecodable !== undefined && {
+        kind: 'damaged',
+        sentence: `The server failed ${counted(errors, 'time')} to decode a stored object of ${resource}.`,
+        advice: [undecodable.advice],
+        basis: 'stated',
+        reason: undecodable.id,
+      },
     cache !== undefined &&
       isFrequent(fellBack, consistent) && {
         kind: 'fallbacks',
         sentence: `${thousands(fellBack)} of ${thousands(consistent)} consistent reads of ${resource} fell back to etcd, because the watch cache did not catch up within 3 s.`,
         advice: cacheVerdictText({ ...cache.clients, consistent: 0 }).advice,
+        basis: 'stated',
+        reason: 'cache-behind',
       },
   ];
   return faults.filter((fault) => fault !== false);
@@ -42,8 +54,3 @@ export function webhookText({ name, calls, ms, failed, ignored }: WebhookCalls):
   ];
   return `${parts.filter((part) => part !== false).join(', and ')}.`;
 }
-
-/** Among many fast writes of the same resource, the means hide such a webhook. */
-export const isFaulty = ({ calls, ms, failed, ignored }: WebhookCalls): boolean =>
-  isFrequent(failed + ignored, calls) ||
-  (calls >= AFFECTED.count && ms / calls >= OBJECTIVE_MS.object);

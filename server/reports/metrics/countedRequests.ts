@@ -33,7 +33,6 @@ export interface CountedRequests {
   /** Parts of `ms`. The server counts them by resource and by webhook, so they are shared out. */
   readonly etcdMs: number;
   readonly webhookMs: number;
-  readonly webhook?: string | undefined;
 }
 
 const REQUESTS = /^(?:api|other|self)(?:Requests|Seconds|Timed|Within)$|^otherBytes$/;
@@ -182,10 +181,7 @@ function ofResource(
 const shareOf = (part: number, whole: number): number =>
   whole > 0 ? Math.min(1, part / whole) : 0;
 
-const failuresOf = ({ byStatus }: CountedRequests): number =>
-  sum([...byStatus].map(([status, count]) => (status >= 500 ? count : 0)));
-
-/** The counters of a webhook name no resource. It explains the writes that fail, or wait outside etcd. */
+/** The counters of a webhook name no resource. It explains the writes that wait outside etcd. */
 function withWebhooks(
   all: readonly CountedRequests[],
   webhooks: readonly WebhookCalls[],
@@ -195,13 +191,7 @@ function withWebhooks(
     sum(webhooks.map(({ ms }) => ms)),
     sum(writes.map(({ ms, etcdMs }) => ms - etcdMs)),
   );
-  const [failing] = webhooks.toSorted((a, b) => b.failed - a.failed);
-  const explainsFailures = 2 * (failing?.failed ?? 0) > sum(writes.map(failuresOf));
-  return all.map((each) => {
-    if (each.kind !== 'write') return each;
-    const webhookMs = (each.ms - each.etcdMs) * share;
-    const slow = 2 * webhookMs > each.ms ? webhooks[0] : undefined;
-    const named = explainsFailures && failuresOf(each) > 0 ? failing : slow;
-    return { ...each, webhookMs, webhook: named?.name };
-  });
+  return all.map((each) =>
+    each.kind === 'write' ? { ...each, webhookMs: (each.ms - each.etcdMs) * share } : each,
+  );
 }

@@ -9,9 +9,11 @@ import { isAnyPositive, type ResourceLoad } from '../../metrics/scrape/resourceL
 import { LEASES } from '../diagnosis/model';
 import { countOf, meanMs } from '../diagnosis/periods';
 import type { SenderDemand } from '../diagnosis/senders';
+import { reasonOf } from '../diagnosis/statedCauses';
 import { CALM_MS, LARGE, OBJECTIVE_MS } from '../diagnosis/tuning';
 import type { ServerFacts } from '../facts/serverFacts';
 import { REVIEWS } from './countedRequests';
+import { describeRefusal } from './describeReasons';
 import type { Described } from './findings';
 import { listWork } from './listWork';
 import { resourceCosts, type ResourceCosts } from './resourceRows';
@@ -22,6 +24,9 @@ import { cacheAdvice, cacheVerdictText, etcdVerdictText } from './verdictText';
 import { watchReads } from './watchReads';
 
 type Demand = SenderDemand<ScrapedTraffic>;
+
+/** Its basis is `measured`, unless it says otherwise. */
+type Part = Omit<Described, 'basis'> & Partial<Pick<Described, 'basis'>>;
 
 interface Subject extends Pick<ServerGroup, 'loads'> {
   readonly load: ResourceLoad;
@@ -49,7 +54,7 @@ export function shapeText({ top, traffic }: Pick<Demand, 'top' | 'traffic'>, cou
   const target = [top.resource, isOfPart ? top.subresource : ''].filter((part) => part !== '');
   const what = `${count === 0 ? many : counted(count, one, many)}${target.length === 0 ? '' : ` of ${target.join('/')}`}`;
   const denial = denialOf(top);
-  return denial === undefined ? what : `${what} that are ${denial.word}`;
+  return denial === undefined ? what : `${what} that are ${denial}`;
 }
 
 const shapeOf = ({ kind, isWatchStart, resource }: ScrapedTraffic): string =>
@@ -75,26 +80,16 @@ export function requestsText(demand: Demand, { period }: ServerGroup): string {
 }
 
 const DENIALS = [
-  {
-    status: 401,
-    word: 'unauthorized',
-    advice:
-      'A client keeps sending a token or a certificate that is not valid (401). Renew it, and make the client back off.',
-  },
-  {
-    status: 403,
-    word: 'forbidden',
-    advice:
-      'A client keeps sending what it may not (403). Grant what it needs, and make it back off.',
-  },
+  [401, 'unauthorized'],
+  [403, 'forbidden'],
 ] as const;
 
 /** Undefined unless all of the requests got 401, or all got 403. */
-export const denialOf = ({ rows }: ScrapedTraffic): (typeof DENIALS)[number] | undefined =>
-  DENIALS.find((denial) => rows.length > 0 && rows.every(({ status }) => status === denial.status));
+export const denialOf = ({ rows }: ScrapedTraffic): string | undefined =>
+  DENIALS.find(([code]) => rows.length > 0 && rows.every(({ status }) => status === code))?.[1];
 
 /** The largest part first. */
-export function describeDemand(demand: Demand, group: ServerGroup): Described[] {
+export function describeDemand(demand: Demand, group: ServerGroup): Part[] {
   const { kind, load, isWatchStart } = demand.top;
   if (kind !== 'list' || load === undefined) return [smallRequests(demand, group)];
   const subject = { ...group, load, row: resourceCosts(load, group.server) };
@@ -137,12 +132,15 @@ const WRITE_ADVICE: ReadonlyMap<string, string> = new Map([
   ],
 ]);
 
-function smallRequests(demand: Demand, group: ServerGroup): Described {
+function smallRequests(demand: Demand, group: ServerGroup): Part {
   const { kind, resource, rows, bodyBytes, opened } = demand.top;
-  const denial = denialOf(demand.top);
-  if (denial !== undefined) {
-    const sentence = `The server refused ${requestsText(demand, group)}.`;
-    return { kind: 'refused', sentence, advice: [denial.advice] };
+  const stated = reasonOf(rows);
+  if (stated?.reason.fault === 'client') {
+    const { why, ...refusal } = describeRefusal(stated);
+    const refused = countOf(rows.filter((row) => row.stated?.reason === stated.reason));
+    const part = refused < countOf(rows) ? `${thousands(refused)} of ` : '';
+    const sentence = `The server refused ${part}${requestsText(demand, group)}. ${why}`;
+    return { ...refusal, kind: 'refused', sentence };
   }
   const isLarge = (demand.top.bodyMs ?? 0) >= CALM_MS[kind === 'get' ? 'get' : 'write'];
   const size = isLarge
@@ -184,7 +182,7 @@ function smallRequests(demand: Demand, group: ServerGroup): Described {
   };
 }
 
-function heavy(subject: Subject): Described {
+function heavy(subject: Subject): Part {
   const { resource, lists, bytesSent, seconds } = subject.row;
   const all = (name: 'bytes' | 'seconds'): number =>
     sum(subject.loads.map(({ api }) => api[name] ?? 0));
@@ -215,12 +213,12 @@ function heavyAdvice({ load, row: { resource, returned, stored }, facts }: Subje
 }
 
 /** What lists of this resource waste in etcd, however little load that is. */
-export function describeWaste(load: ResourceLoad, group: ServerGroup): Described | undefined {
+export function describeWaste(load: ResourceLoad, group: ServerGroup): Part | undefined {
   const subject = { ...group, load, row: resourceCosts(load, group.server) };
   return load.etcd && etcdWaste(load.etcd.clients, subject);
 }
 
-function etcdWaste(clients: EtcdLists, subject: Subject): Described | undefined {
+function etcdWaste(clients: EtcdLists, subject: Subject): Part | undefined {
   const { row } = subject;
   const kind = etcdVerdict(clients);
   const { returned = 0, requests, lists } = clients;
@@ -258,7 +256,7 @@ function bypassAdvice(clients: EtcdLists, { load, facts }: Subject): string {
   return `On this server, ${UNCACHED[reads]} reads etcd. With resourceVersion=0 none does, but the result may be stale and comes in one response.`;
 }
 
-function etcdLoad(clients: EtcdLists, subject: Subject): Described {
+function etcdLoad(clients: EtcdLists, subject: Subject): Part {
   const { fetchedBytes } = clients;
   const size = fetchedBytes === undefined ? '' : ` (about ${roughBytes(fetchedBytes)})`;
   return {
@@ -268,7 +266,7 @@ function etcdLoad(clients: EtcdLists, subject: Subject): Described {
   };
 }
 
-function watchesAtEtcd({ load, row, facts }: Subject): Described | undefined {
+function watchesAtEtcd({ load, row, facts }: Subject): Part | undefined {
   const reads = watchReads(load, facts);
   if (reads === undefined) return undefined;
   const watches = `${reads.isCertain ? '' : 'Up to '}${thousands(reads.watches)} watches`;
@@ -281,7 +279,7 @@ function watchesAtEtcd({ load, row, facts }: Subject): Described | undefined {
   };
 }
 
-function initialEvents({ row }: Subject): Described {
+function initialEvents({ row }: Subject): Part {
   const { initialEvents: events, initialBytes: bytes, resource } = row;
   const size = bytes === undefined ? 'size unknown' : `about ${bytesText(bytes)} sent`;
   return {
@@ -293,7 +291,7 @@ function initialEvents({ row }: Subject): Described {
   };
 }
 
-function cacheScan({ load: { resource, cache } }: Subject): Described {
+function cacheScan({ load: { resource, cache } }: Subject): Part {
   const { fetched, returned } = { ...cache?.clients };
   return {
     kind: 'cacheScan',

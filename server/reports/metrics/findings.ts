@@ -9,7 +9,6 @@ import { webhookCalls } from '../../metrics/scrape/webhooks';
 import {
   describeRestart,
   describeServerCause,
-  describeStatedCause,
   symptomText,
   type Names,
 } from '../diagnosis/describeCause';
@@ -17,12 +16,16 @@ import { diagnose, type Cause, type ClientCause, type Diagnosis } from '../diagn
 import { LEASES, type CountedInput } from '../diagnosis/model';
 import { countOf, meanMs } from '../diagnosis/periods';
 import { addUpSenders, type SenderDemand } from '../diagnosis/senders';
+import { reasonOf } from '../diagnosis/statedCauses';
 import type { Symptom } from '../diagnosis/symptoms';
 import { LARGE, OBJECTIVE_MS, REPEATS } from '../diagnosis/tuning';
-import type { Basis } from '../reasons/model';
-import { isFaulty, storageFaults, webhookText } from './countedFaults';
+import { reasonById, stated } from '../reasons/findReason';
+import type { Basis, StatedReason } from '../reasons/model';
+import { storageFaults } from './countedFaults';
+import { countedReasons, type CountedReason } from './countedReasons';
 import { meanEtcdMs } from './countedRequests';
 import { denialOf, describeDemand, describeWaste, requestsText, shapeText } from './describeDemand';
+import { describeReason, describeRefusal, faultyServers } from './describeReasons';
 import { accountName, isPlural, seenText, sendersText, waitingText } from './describeSample';
 import { periodText } from './period';
 import { blamedAccount, isOfKubernetes } from './sampledSenders';
@@ -74,7 +77,7 @@ export interface Described {
   /** If no client is the cause: the webhook's name, `etcd` or `kube-apiserver`. */
   readonly program?: string;
   readonly evidence?: readonly string[];
-  readonly basis?: Basis;
+  readonly basis: Basis;
   /** The id of its entry in the table of reasons. */
   readonly reason?: string;
 }
@@ -104,10 +107,13 @@ export interface Findings {
   /** Sentences about waste that is too little load for a finding. */
   readonly minor: readonly string[];
   readonly requests: number;
+  /** The share of these that failed, or got 401, 403 or 429. */
+  readonly failedShare: number;
 }
 
 interface Context extends ServerGroup {
   readonly input: CountedInput<ScrapedTraffic>;
+  readonly reasons: readonly CountedReason[];
   readonly diagnosis: Diagnosis<ScrapedTraffic>;
   readonly senders: readonly SenderDemand<ScrapedTraffic>[];
   readonly names: Names<ScrapedTraffic>;
@@ -117,7 +123,8 @@ interface Context extends ServerGroup {
 
 export function findingsOf(groups: readonly ServerGroup[]): Findings {
   const results = groups.map((group) => {
-    const input = scrapedTraffic(group);
+    const reasons = countedReasons(group.servers);
+    const input = scrapedTraffic(group, reasons);
     const when = whenText(group);
     const names: Names<ScrapedTraffic> = {
       resource: ({ resource }) => resource,
@@ -128,10 +135,12 @@ export function findingsOf(groups: readonly ServerGroup[]): Findings {
     };
     const diagnosis = diagnose(input);
     const senders = addUpSenders(input, diagnosis.demandOf);
-    const context = { ...group, input, diagnosis, senders, names, when };
+    const context = { ...group, input, reasons, diagnosis, senders, names, when };
     const rows = input.traffic.flatMap((each) => (each.isWatchStart ? [] : each.rows));
-    return { context, found: findInGroup(context), requests: countOf(rows) };
+    return { context, found: findInGroup(context), rows };
   });
+  const rows = results.flatMap((each) => each.rows);
+  const failed = rows.filter(({ status }) => status >= 500 || [401, 403, 429].includes(status));
   const named = (server: string, text: string): string =>
     server === '' ? text : `${server}: ${text}`;
   // The first finding of each server comes before the second one of any.
@@ -159,7 +168,8 @@ export function findingsOf(groups: readonly ServerGroup[]): Findings {
     minor: results.flatMap(({ context, found }) =>
       minorWaste(context, found).map((text) => named(context.server, text)),
     ),
-    requests: results.reduce((total, { requests }) => total + requests, 0),
+    requests: countOf(rows),
+    failedShare: countOf(failed) / Math.max(1, countOf(rows)),
   };
 }
 
@@ -205,8 +215,6 @@ function largestSenderText(context: Context): string {
   return top?.sightings?.owner === undefined ? '' : sendersText(top, context.sample);
 }
 
-const WEBHOOK_ADVICE = 'Check the Pods and the Service of the webhook, or narrow its rules.';
-
 function findInGroup(context: Context): Found[] {
   const causes = [...context.diagnosis.causes, ...findWaste(context)].flatMap((cause) =>
     describeCause(cause, context),
@@ -216,27 +224,33 @@ function findInGroup(context: Context): Found[] {
     resource,
     headline: `${upperFirst(context.when.slice(2))}: ${fault.sentence}`,
   });
-  const storage = context.loads.flatMap((load) =>
-    storageFaults(load).map((fault) => dated(fault, load.resource)),
+  const unconverted = new Set(
+    context.reasons.flatMap((each) =>
+      each.stated.reason.id === 'conversion-webhook' ? each.resource : [],
+    ),
   );
-  const webhooks = webhookCalls(context.servers)
-    .filter((each) => isFaulty(each) && !causes.some(({ program }) => program === each.name))
-    .map((each) =>
-      dated(
-        {
-          kind: 'webhook',
-          program: each.name,
-          sentence: webhookText(each),
-          advice: [WEBHOOK_ADVICE],
-        },
-        '',
-      ),
-    );
+  const storage = context.loads.flatMap((load) =>
+    storageFaults(load, unconverted.has(load.resource)).map((fault) => dated(fault, load.resource)),
+  );
+  const named = new Set(causes.map(({ program }) => program));
+  const called = faultyServers(context)
+    .filter(({ reason, name }) => !named.has(name || reason.fault))
+    .map((each) => describeStated(each, undefined, context));
   const isDamage = ({ kind }: Found): boolean => kind === 'damaged';
+  const counted = [...storage, ...called];
+  // A cache cannot start without its objects, and a webhook without a name is one of the named ones.
+  const isCovered = ({ reason, resource, program }: Found): boolean =>
+    counted.some((other) =>
+      other.reason === reason
+        ? reason !== undefined &&
+          (other.kind === 'webhook' ? program === 'webhook' : other.resource === resource)
+        : reason === 'cache-not-ready' && other.resource === resource,
+    );
+  const rest = causes.filter((each) => !isCovered(each));
+  const firstGuess = rest.findIndex(({ basis }) => basis === 'guessed');
   return [
     ...storage.filter(isDamage),
-    ...causes,
-    ...webhooks,
+    ...rest.toSpliced(firstGuess < 0 ? rest.length : firstGuess, 0, ...called),
     ...storage.filter((each) => !isDamage(each)),
   ];
 }
@@ -267,29 +281,10 @@ function findWaste({ input, diagnosis, senders }: Context): ClientCause<ScrapedT
 function describeCause(cause: Cause<ScrapedTraffic>, context: Context): Found[] {
   if (cause.kind === 'client') return describeClient(cause, context);
   if (cause.kind === 'victim') return [describeSymptom(cause.symptom, context)];
-  if (cause.kind === 'stated') {
-    const { advice, ...described } = describeStatedCause(
-      cause,
-      context.diagnosis.calmMs,
-      context.names,
-    );
-    const sentence = `${described.sentence}.`;
-    const resource = cause.symptom ? resourceOf(cause.symptom) : '';
-    const calls = webhookCalls(context.servers).filter(({ name }) => name === described.program);
-    const evidence = calls.map(webhookText);
-    return [
-      {
-        ...described,
-        kind: 'webhook',
-        resource,
-        sentence,
-        headline: sentence,
-        evidence,
-        advice: [advice],
-      },
-    ];
-  }
-  const { program, sentence, evidence, advice } =
+  if (cause.kind === 'stated') return [describeStated(cause.stated, cause.symptom, context)];
+  const slow = reasonById('admission-webhook-slow');
+  const [slowest] = webhookCalls(context.servers);
+  const { program, sentence, evidence, advice, basis } =
     cause.kind === 'restart'
       ? describeRestart(cause, context.names)
       : describeServerCause(
@@ -297,17 +292,16 @@ function describeCause(cause: Cause<ScrapedTraffic>, context: Context): Found[] 
           context.diagnosis.calmMs,
           { ...context.names, when: () => `${lateText(cause.symptom)}${context.when}` },
         );
-  const webhook = webhookCalls(context.servers).find(({ name }) => name === program);
+  if (cause.kind === 'webhook' && basis === 'measured' && slow && slowest)
+    return [describeStated(stated(slow, slowest.name), cause.symptom, context)];
   const etcdMs =
     cause.kind === 'etcd' || cause.kind === 'apiServer' ? meanEtcdMs(context.servers) : undefined;
-  const lines = webhook
-    ? [webhookText(webhook)]
-    : [
-        etcdMs === undefined ? '' : `A request to etcd takes ${duration(etcdMs)} on average.`,
-        // The first line counts slow requests, which means cannot.
-        ...evidence.slice(cause.kind === 'restart' ? 0 : 1),
-        cause.kind === 'restart' ? '' : largestText(context),
-      ];
+  const lines = [
+    etcdMs === undefined ? '' : `A request to etcd takes ${duration(etcdMs)} on average.`,
+    // The first line counts slow requests, which means cannot.
+    ...evidence.slice(cause.kind === 'restart' ? 0 : 1),
+    cause.kind === 'restart' ? '' : largestText(context),
+  ];
   return [
     {
       kind: cause.kind,
@@ -317,8 +311,21 @@ function describeCause(cause: Cause<ScrapedTraffic>, context: Context): Found[] 
       sentence: `${sentence}.`,
       evidence: lines.filter((line) => line !== ''),
       advice: [advice],
+      basis,
     },
   ];
+}
+
+function describeStated(
+  found: StatedReason,
+  symptom: Symptom<ScrapedTraffic> | undefined,
+  context: Context,
+): Found {
+  const { when, diagnosis, names } = context;
+  const effect = symptom && symptomText(withCountedMean(symptom), diagnosis.calmMs, names);
+  const described = describeReason(found, effect ? `${when}, and ${effect}` : when, context);
+  const resource = symptom ? resourceOf(symptom) : described.resource;
+  return { ...described, resource, headline: described.sentence };
 }
 
 /** Rows of late requests have only a lower limit of their time. The mean of all is counted. */
@@ -373,6 +380,7 @@ function describeClient(
     ...rejections.map((each) => ({ ...describeSymptom(each, context), ...accounts, headline })),
     ...parts.map((part) => ({
       ...part,
+      basis: part.basis ?? 'measured',
       ...accounts,
       resource: demand.top.resource,
       headline,
@@ -397,27 +405,43 @@ function describeSymptom(symptom: Symptom<ScrapedTraffic>, context: Context): Fo
   const denial = first && resource === '' ? denialOf(first.traffic) : undefined;
   const text =
     denial !== undefined
-      ? `${counted(symptom.count, 'request')} are ${denial.word}`
+      ? `${counted(symptom.count, 'request')} are ${denial}`
       : upperFirst(symptomText(symptom, context.diagnosis.calmMs, context.names));
   const found = { resource, sentence: `${text}.`, headline: `${text}${context.when}.` };
+  const stated = reasonOf(symptom.affected.flatMap(({ rows }) => rows));
   if (symptom.kind === 'throttled') {
     const traffic = symptom.affected.map((each) => each.traffic);
     const sentence = `${found.sentence} ${waitingText(traffic, context.sample)}`.trim();
-    return { ...found, sentence, kind: 'rejected', advice: [rejectionAdvice(context)] };
+    return { ...found, sentence, kind: 'rejected', ...describeRejection(stated, context) };
   }
-  if (symptom.kind === 'refused') {
-    const advice =
-      'A client keeps sending what cannot work. After a 403, check its permissions and, for writes, quotas and admission policies. After 410 Gone, it must list again.';
-    return { ...found, kind: 'refused', advice: [denial?.advice ?? advice] };
+  if (stated !== undefined && symptom.kind === 'refused') {
+    const { why, ...refusal } = describeRefusal(stated);
+    const kind = first?.rows[0]?.status === 429 ? 'rejected' : 'refused';
+    const [sentence, headline] = [`${found.sentence} ${why}`, `${found.headline} ${why}`];
+    return { ...refusal, kind, resource, sentence, headline };
   }
-  const advice =
-    "Look for the reason in the API server's log, such as an aggregated API or a webhook.";
-  return { ...found, kind: 'failed', advice: [advice] };
+  const kind = symptom.kind === 'refused' ? 'refused' : 'failed';
+  return { ...found, kind, advice: [GUESSES[kind]], basis: 'guessed' };
 }
 
-function rejectionAdvice({ servers }: ServerGroup): string {
+const GUESSES = {
+  refused:
+    'The counters do not say why; probably a client keeps sending what cannot work. After 410 Gone, it must list again. "etcd-list audit" names the client and the reason.',
+  failed:
+    'The counters do not say why; the reason is probably in the log of the API server or in the audit log. "etcd-list audit" reads both.',
+  rejected:
+    'The counters do not say why; probably flow control rejects them, or a watch cache that is not ready. Make the client back off and ask less often.',
+} as const;
+
+function describeRejection(
+  stated: StatedReason | undefined,
+  { servers }: ServerGroup,
+): Pick<Described, 'advice' | 'basis' | 'reason'> {
   const schema = rejectingSchema(servers);
-  return schema === undefined
-    ? 'Flow control rejects requests, and so does a watch cache that is not ready. Make the client back off and ask less often.'
-    : `Flow control rejected most in FlowSchema "${schema}". Make its clients back off and ask less often. More seats would end the 429s, but let that load in.`;
+  const advice =
+    schema === undefined
+      ? (stated?.reason.advice ?? GUESSES.rejected)
+      : `Flow control rejected most in FlowSchema "${schema}". Make its clients back off and ask less often. More seats would end the 429s, but let that load in.`;
+  if (stated) return { advice: [advice], basis: 'stated', reason: stated.reason.id };
+  return { advice: [advice], basis: schema === undefined ? 'guessed' : 'measured' };
 }

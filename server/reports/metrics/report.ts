@@ -154,11 +154,12 @@ function reportOnCounters(
   const groups = options.byServer
     ? servers.map((one) => groupOf([one], one.name))
     : [groupOf(servers, '')];
-  const { largest, minor, requests, ...ofCounters } = findingsOf(groups);
+  const { largest, minor, requests, failedShare, ...ofCounters } = findingsOf(groups);
   const { findings, headline } = withLiveFindings(ofCounters, options.health);
   const checked = {
     what: counted(requests, 'request'),
     largest: [largest, ...minor].join(' ').trim(),
+    failedShare,
     hasOnlyMeans: !presentRoles(servers).has('otherWithin'),
   };
   const isBalanced = options.isBalanced === true || fell.size > restarted.size;

@@ -29,9 +29,8 @@ import {
   ROUTINE_RATE,
 } from '../diagnosis/tuning';
 import type { ServerFacts } from '../facts/serverFacts';
-import { reasonById, stated } from '../reasons/findReason';
-import type { StatedReason } from '../reasons/model';
 import { isFrequent } from './countedFaults';
+import { explainAnswers, type CountedReason } from './countedReasons';
 import { countedRequests, countSlow, type CountedRequests } from './countedRequests';
 import { listWork, MS_PER, SHORT_WATCH_SECONDS, watchStartWork } from './listWork';
 import type { Period } from './period';
@@ -76,7 +75,10 @@ export const isStarting = ({ older, restartedAt, period }: ServerGroup): boolean
   (older.length === 0 || restartedAt !== undefined) &&
   (period?.seconds ?? Infinity) < STARTING_SECONDS;
 
-export function scrapedTraffic(group: ServerGroup): CountedInput<ScrapedTraffic> {
+export function scrapedTraffic(
+  group: ServerGroup,
+  reasons: readonly CountedReason[],
+): CountedInput<ScrapedTraffic> {
   const { servers, period, older, restartedAt, sample } = group;
   // Only a restart has a time of day. Requests are dated after its aftermath, unless that is all there is.
   const start = restartedAt ?? AFFECTED.windowMs;
@@ -88,13 +90,22 @@ export function scrapedTraffic(group: ServerGroup): CountedInput<ScrapedTraffic>
     times: { since, until: first + length },
   };
   const nodes = group.loads.find(({ resource }) => resource === 'nodes')?.stored ?? 0;
-  const trafficOf = (requests: readonly CountedRequests[]): ScrapedTraffic[] => {
+  const trafficOf = (
+    requests: readonly CountedRequests[],
+    stated: readonly CountedReason[],
+  ): ScrapedTraffic[] => {
     const { late, timed } = countSlow(requests);
     const isStalling = isFrequent(late, timed);
-    return toTraffic(requests, { ...group, nodes, first, last: first + length, isStalling });
+    return toTraffic(requests, stated, {
+      ...group,
+      nodes,
+      first,
+      last: first + length,
+      isStalling,
+    });
   };
-  const earlier = { ...span, nodes, traffic: trafficOf(countedRequests(older)) };
-  const traffic = trafficOf(withUncounted(countedRequests(servers), group));
+  const earlier = { ...span, nodes, traffic: trafficOf(countedRequests(older), []) };
+  const traffic = trafficOf(withUncounted(countedRequests(servers), group), reasons);
   return {
     ...span,
     traffic: sample?.samples ? withSampledSenders(traffic, sample) : traffic,
@@ -136,8 +147,8 @@ function withUncounted(
     ].filter(({ kind }) => !known.has(`${kind} ${resource}`));
   });
   const tally = new Tally(servers.flatMap(({ counters }) => [...counters.values()]));
-  const denials = DENIALS.flatMap(([code, role, passed]): CountedRequests[] => {
-    const count = tally.sum(role, ({ status }) => status !== passed) ?? 0;
+  const denials = DENIALS.flatMap(([code, role, results]): CountedRequests[] => {
+    const count = tally.sum(role, ({ status }) => results.test(status)) ?? 0;
     if (count <= AFFECTED.share * (tally.sum(role) ?? 0)) return [];
     return [{ ...blank, kind: 'other', resource: '', byStatus: new Map([[code, count]]) }];
   });
@@ -152,10 +163,10 @@ function withUncounted(
   return all;
 }
 
-/** The status, the counter that has it, and the result of a request that passed. */
+/** The status, the counter that has it, and its results. An authorizer's error gives 500. */
 const DENIALS = [
-  [401, 'authentications', 'success'],
-  [403, 'authorizations', 'allowed'],
+  [401, 'authentications', /^(?:error|failure)$/],
+  [403, 'authorizations', /^(?:denied|no-opinion)$/],
 ] as const;
 
 /** Requests of unknown shape that got 401 or 403. */
@@ -168,9 +179,24 @@ interface Setting extends ServerGroup, Pick<CountedRow, 'first' | 'last'> {
   readonly isStalling: boolean;
 }
 
-function toTraffic(all: readonly CountedRequests[], setting: Setting): ScrapedTraffic[] {
+function toTraffic(
+  all: readonly CountedRequests[],
+  reasons: readonly CountedReason[],
+  setting: Setting,
+): ScrapedTraffic[] {
   const loads = new Map(setting.loads.map((load) => [load.resource, load]));
   const hasFlowRejections = rejectingSchema(setting.servers) !== undefined;
+  const answers = all.flatMap((requests) =>
+    rowsOf(requests, setting).map((row) => ({ requests, row })),
+  );
+  const explained = explainAnswers(answers, reasons);
+  const answersOf = groupBy(answers, ({ requests }) => requests);
+  const isRunning = setting.older.length > 0 && setting.restartedAt === undefined;
+  // A watch cache rejects a few watches when the server starts, and after a CRD is created.
+  const isNews = ({ stated, count }: CountedRow): boolean =>
+    stated?.reason.fault === 'watchCache'
+      ? isRunning && count >= AFFECTED.count
+      : hasFlowRejections;
   const isKubernetes = ({ isOwn, resource, subresource }: CountedRequests): boolean =>
     isOwn || OF_KUBERNETES.test(`${resource}/${subresource}`);
   const senders = groupBy(
@@ -185,10 +211,9 @@ function toTraffic(all: readonly CountedRequests[], setting: Setting): ScrapedTr
     };
     return own.flatMap((requests): ScrapedTraffic[] => {
       const { kind, resource, subresource, needsEtcd, late, bodyBytes, opened } = requests;
-      // A starting server rejects watches until its cache is ready.
-      const rows = rowsOf(requests, setting).filter(
-        ({ outcome }) => kind !== 'watch' || outcome !== 'throttled' || hasFlowRejections,
-      );
+      const rows = (answersOf.get(requests) ?? [])
+        .map(({ row }) => ({ ...row, stated: explained.get(row) }))
+        .filter((row) => kind !== 'watch' || row.outcome !== 'throttled' || isNews(row));
       // A stall holds every request, so that much of a read's time says nothing about its size.
       const queue = setting.isStalling
         ? Math.min(requests.ms, requests.timed * OBJECTIVE_MS.object)
@@ -266,13 +291,7 @@ function outcomeOf(status: number): Outcome {
  * that miss the objective, these get a row of their own, with the least time that they can have taken.
  */
 function rowsOf(requests: CountedRequests, { first, last, isStalling }: Setting): CountedRow[] {
-  const { byStatus, timed, ms, opened, webhook } = requests;
-  const statedOf = (status: number, eachMs = 0): StatedReason | undefined => {
-    const isSlow = eachMs >= OBJECTIVE_MS.object && 2 * requests.webhookMs > ms;
-    if (webhook === undefined || (status < 500 && !isSlow)) return undefined;
-    const reason = reasonById(status >= 500 ? 'admission-webhook-fails' : 'admission-webhook-slow');
-    return reason && stated(reason, webhook);
-  };
+  const { byStatus, timed, ms, opened } = requests;
   const row = (status: number, count: number, eachMs: number | undefined): CountedRow => ({
     outcome: outcomeOf(status),
     status,
@@ -281,7 +300,6 @@ function rowsOf(requests: CountedRequests, { first, last, isStalling }: Setting)
     ms: count * (eachMs ?? 0),
     first,
     last,
-    stated: statedOf(status, eachMs),
   });
   const mean = timed > 0 ? ms / timed : undefined;
   const isHidden = isStalling && mean !== undefined && mean < OBJECTIVE_MS.object;

@@ -1,10 +1,29 @@
 /** Why requests fail or wait, in the words of the server, of etcd or of a client library. */
+import type { Counter, Role } from '../../metrics/scrape/families';
 
 /**
  * The part at fault. With `client`, the server rightly refuses a request. `flowControl` is only a
  * symptom of load. With all others, the clients that fail are victims. `etcd` includes what it stores.
  */
 export type Fault = 'etcd' | 'webhook' | 'aggregatedApi' | 'watchCache' | 'flowControl' | 'client';
+
+/** A counter of an API server's metrics that shows a reason. */
+export interface CounterRule {
+  readonly role: Role;
+  readonly where?: (counter: Counter) => boolean;
+  /** The counter of all calls or requests, of which these are a part. */
+  readonly of?: Role;
+  /** The counter of their time. With it, the reason holds only if they are slow. */
+  readonly seconds?: Role;
+  /** The counter's `index` is the name. */
+  readonly isNamed?: true;
+  /** It explains only the requests for its own resource. */
+  readonly isByResource?: true;
+  readonly minResources?: number;
+  /** The statuses and the kinds of the requests that it explains. By default, slow ones of any kind. */
+  readonly codes?: readonly number[];
+  readonly kinds?: readonly ('write' | 'list' | 'watch' | 'other')[];
+}
 
 /** In each pattern, the first group that matches is the name: of a webhook, an API or a quota. */
 export interface Reason {
@@ -25,6 +44,7 @@ export interface Reason {
   readonly annotation?: RegExp;
   /** The name of a check of `/readyz` that failed. */
   readonly check?: RegExp;
+  readonly counters?: readonly CounterRule[];
   /** So many requests or lines make a finding. Default: as many as for any other symptom. */
   readonly minCount?: number;
   /** What is wrong, as a clause such as `etcd is full`. `name` is empty if it is unknown. */

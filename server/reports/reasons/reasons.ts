@@ -2,10 +2,32 @@
  * The table of reasons. The first entry that matches counts, since one message may quote another.
  * The texts are those of Kubernetes 1.30 to 1.38, etcd 3.5 to 3.7 and kine.
  */
-import type { Reason } from './model';
+import type { Counter } from '../../metrics/scrape/families';
+import type { CounterRule, Reason } from './model';
 
 const named = (kind: string, name: string): string =>
   name === '' ? `${/^[aeiou]/.test(kind) ? 'an' : 'a'} ${kind}` : `the ${kind} ${name}`;
+
+const hasStatus =
+  (...statuses: string[]) =>
+  ({ status }: Counter): boolean =>
+    statuses.includes(status);
+
+const refusedBy = (...plugins: string[]): CounterRule => ({
+  role: 'admissionRejections',
+  where: ({ index }) => plugins.includes(index),
+  codes: [403],
+  kinds: ['write'],
+});
+
+const ADMISSION = { of: 'webhookCalls', isNamed: true, kinds: ['write'] } as const;
+const CONVERSION = {
+  role: 'conversionCalls',
+  of: 'conversionCalls',
+  isNamed: true,
+  isByResource: true,
+} as const;
+const AUTHORIZER = { role: 'authorizerCalls', of: 'authorizerCalls', isNamed: true } as const;
 
 export const REASONS: readonly Reason[] = [
   {
@@ -13,6 +35,15 @@ export const REASONS: readonly Reason[] = [
     fault: 'client',
     message:
       /admission webhook "([^"]+)" denied the request|olicy ['"]([^'" ]+)['"] (?:with binding \S+ )?denied request|violates PodSecurity/,
+    counters: [
+      {
+        ...ADMISSION,
+        role: 'webhookRejections',
+        where: hasStatus('no_error'),
+        codes: [400, 403, 422],
+      },
+      { ...refusedBy('ValidatingAdmissionPolicy', 'PodSecurity'), codes: [403, 422] },
+    ],
     title: (name) => `${named('admission policy', name)} denies the request`,
     meaning: 'The object breaks a rule of the cluster, so each new try fails too.',
     advice: 'Correct the object or the policy, and make the client wait between tries.',
@@ -21,6 +52,7 @@ export const REASONS: readonly Reason[] = [
     id: 'conversion-webhook',
     fault: 'webhook',
     message: /conversion webhook for [^ ,]+, Kind=(\w+?)(?:List)? (?:failed|returned)/,
+    counters: [{ ...CONVERSION, where: hasStatus('false'), codes: [500] }],
     title: (name) => `the conversion webhook of ${name || 'a custom resource'} fails`,
     meaning:
       'Objects that are stored in another version cannot be read or written, and their watch cache cannot start.',
@@ -30,6 +62,7 @@ export const REASONS: readonly Reason[] = [
     id: 'conversion-webhook-slow',
     fault: 'webhook',
     step: /"Call conversion webhook" custom-resource-definition:([^,]+)/,
+    counters: [{ ...CONVERSION, seconds: 'conversionSeconds' }],
     title: (name) => `requests wait for the conversion webhook of ${name || 'a custom resource'}`,
     meaning: 'The API server calls it for each object that is stored in another version.',
     advice: 'Check the Pods of the webhook that the CRD names, or ask for the stored version.',
@@ -39,6 +72,15 @@ export const REASONS: readonly Reason[] = [
     fault: 'webhook',
     message: /failed calling webhook "([^"]+)"/,
     annotation: /^failed-open\.\w+\.webhook\.admission\.k8s\.io\/\w+=(.+)/,
+    counters: [
+      {
+        ...ADMISSION,
+        role: 'webhookRejections',
+        where: hasStatus('calling_webhook_error'),
+        codes: [500],
+      },
+      { ...ADMISSION, role: 'webhookFailOpen' },
+    ],
     title: (name) => `the API server cannot call ${named('admission webhook', name)}`,
     meaning: 'Each write that matches its rules fails, or passes unchecked after the wait.',
     advice: 'Check the Pods and the Service of the webhook, or narrow its rules.',
@@ -48,6 +90,7 @@ export const REASONS: readonly Reason[] = [
     fault: 'webhook',
     step: /"Call (?:mutating|validating) webhook" configuration:[^,]*,webhook:([^,]+)/,
     latencies: ['mutating-webhook', 'validating-webhook'],
+    counters: [{ ...ADMISSION, role: 'webhookCalls', seconds: 'webhookSeconds' }],
     title: (name) => `writes wait for ${named('admission webhook', name)}`,
     meaning: 'The API server calls it for each write that matches its rules.',
     advice: 'Check the Pods and the Service of the webhook, or narrow its rules.',
@@ -58,6 +101,7 @@ export const REASONS: readonly Reason[] = [
     // A call is canceled when the client hangs up.
     line: /(?:Failed to make webhook authorizer request|Internal Server Error: "[^"]*": Post ")(?!.*context canceled)/,
     annotation: /^authorization\.k8s\.io\/reason=internal error$/,
+    counters: [{ ...AUTHORIZER, where: hasStatus('error', 'timeout') }],
     title: (name) => `the API server cannot call ${named('authorization webhook', name)}`,
     meaning: 'Requests that no other authorizer allows fail, whether they read or write.',
     advice: 'Check the server of the authorization webhook, its address and its certificate.',
@@ -74,6 +118,7 @@ export const REASONS: readonly Reason[] = [
     id: 'authorization-webhook-slow',
     fault: 'webhook',
     latencies: ['authorization'],
+    counters: [{ ...AUTHORIZER, seconds: 'authorizerSeconds' }],
     title: (name) =>
       `requests wait for ${name === '' ? 'authorization' : named('authorization webhook', name)}`,
     meaning: 'Reads wait for an authorization webhook too. The built-in authorizers need only CPU.',
@@ -83,6 +128,7 @@ export const REASONS: readonly Reason[] = [
     id: 'authentication-webhook-slow',
     fault: 'webhook',
     latencies: ['authentication'],
+    counters: [{ role: 'tokenChecks', where: hasStatus('miss'), seconds: 'tokenSeconds' }],
     title: () => 'requests wait for authentication',
     meaning:
       'The API server asks a webhook or an identity provider about a token, and etcd about a ServiceAccount that it does not know.',
@@ -93,6 +139,7 @@ export const REASONS: readonly Reason[] = [
     fault: 'aggregatedApi',
     status: { code: 503, path: /^\/apis\/([^/?.]+\.[^/?]+)\// },
     line: /(?<![\w.-])v\d\w{0,12}\.([\w.-]{1,253})"? failed with: (?:failing or missing response|failed to (?:download|retrieve))|stale GroupVersion discovery: ([\w.-]+)|resource list for ([\w.-]+)\/\w+: the server is currently unable/,
+    counters: [{ role: 'aggregatorErrors', of: 'authentications', isNamed: true }],
     title: (name) => `${named('aggregated API', name)} is unavailable`,
     meaning: 'Its requests fail, and so do discovery and the deletion of namespaces.',
     advice: 'Check its Pods and its Service; "kubectl get apiservices" names them.',
@@ -150,10 +197,11 @@ export const REASONS: readonly Reason[] = [
   {
     id: 'etcd-timeout',
     fault: 'etcd',
-    message: /etcdserver: request timed out/,
-    line: /"logger":"etcd-client".{0,600}?code = DeadlineExceeded/,
+    message:
+      /etcdserver: request timed out|^rpc error: code = Unavailable desc = keepalive ping failed/,
+    line: /"logger":"etcd-client".{0,600}?(?:code = DeadlineExceeded|keepalive ping failed)/,
     title: () => 'requests to etcd time out',
-    meaning: 'etcd could not commit or read in time.',
+    meaning: 'etcd did not commit, read or answer a ping in time.',
     advice: 'Look at the disk, the CPU and the network of the members of etcd.',
   },
   {
@@ -163,6 +211,26 @@ export const REASONS: readonly Reason[] = [
     title: () => 'etcd cannot keep up with its writes',
     meaning: 'It has committed 5,000 more changes than it has applied, so it refuses new ones.',
     advice: 'Find who writes most, and look at the disk and the CPU of the members of etcd.',
+  },
+  {
+    id: 'etcd-write-errors',
+    fault: 'etcd',
+    // An object that is too large fails in etcd too, but only for its own resource.
+    counters: [
+      {
+        role: 'requestErrors',
+        where: ({ operation, status }) =>
+          /^(?:create|update)$/.test(operation) && !/Conflict|Canceled/.test(status),
+        minResources: 2,
+        codes: [500],
+        kinds: ['write'],
+      },
+    ],
+    title: () => 'writes to etcd fail',
+    meaning:
+      'The counter does not say why. If reads work and the writes fail at once, etcd is probably full.',
+    advice:
+      'Check the members and the alarms of etcd with "etcdctl endpoint status", and its size with "etcd-list usage".',
   },
   {
     id: 'etcd-slow-disk',
@@ -195,7 +263,7 @@ export const REASONS: readonly Reason[] = [
     id: 'encryption',
     fault: 'etcd',
     message:
-      /no matching (?:prefix found|key was found for)|failed to (?:de|en)crypt DEK|DEKSource with keyID hash \S+ expired/,
+      /no matching (?:prefix found|key was found for)|tried to read encrypted data|failed to (?:de|en)crypt DEK|DEKSource with keyID hash \S+ expired/,
     check: /^kms-provider/,
     minCount: 2,
     title: () => 'the API server cannot decrypt or encrypt stored objects',
@@ -207,7 +275,9 @@ export const REASONS: readonly Reason[] = [
     id: 'undecodable-object',
     fault: 'etcd',
     message: /StorageError: corrupt object|unable to transform key "/,
+    line: /failed to prepare current and previous objects: /,
     minCount: 2,
+    counters: [{ role: 'decodeErrors', isByResource: true, codes: [500] }],
     title: () => 'the API server cannot decode a stored object',
     meaning:
       'One such object fails every list that includes it, and keeps the watch cache from starting.',
@@ -218,7 +288,11 @@ export const REASONS: readonly Reason[] = [
     id: 'cache-behind',
     fault: 'watchCache',
     message: /Too large resource version: \d+, current: (\d+)/,
-    title: (name) => `the watch cache is behind etcd${name === '' ? '' : `, at revision ${name}`}`,
+    counters: [
+      { role: 'cacheWaits', seconds: 'cacheWaitSeconds', isByResource: true, codes: [504] },
+    ],
+    title: (name) =>
+      `the watch cache is ${name === '' ? '' : `at revision ${name}, `}behind what clients ask for`,
     meaning:
       'Reads that ask for a newer revision wait for 3 s, and then fail. A client also causes this if it keeps a revision from before a restore of etcd.',
     advice:
@@ -229,6 +303,15 @@ export const REASONS: readonly Reason[] = [
     fault: 'watchCache',
     message: /storage is \(re\)initializing/,
     line: /cacher \(([^) ]+)\): unexpected ListAndWatch error/,
+    counters: [
+      {
+        role: 'otherRejections',
+        where: ({ operation }) => operation === 'LIST' || operation === 'WATCH',
+        isByResource: true,
+        codes: [429],
+        kinds: ['list', 'watch'],
+      },
+    ],
     title: (name) => `the watch cache${name === '' ? '' : ` of ${name}`} is not ready`,
     meaning: 'Until it has read all objects, the server rejects watches and most lists with 429.',
     advice: "Look for the cache's error in the API server's log. More seats do not help.",
@@ -255,6 +338,15 @@ export const REASONS: readonly Reason[] = [
     id: 'disruption-budget',
     fault: 'client',
     message: /would violate the pod's disruption budget/,
+    counters: [
+      {
+        role: 'otherRejections',
+        where: ({ index }) => index === 'eviction',
+        isByResource: true,
+        codes: [429],
+        kinds: ['write'],
+      },
+    ],
     title: () => 'a disruption budget refuses the eviction',
     meaning: 'This 429 is not flow control: the budget allows no disruption now.',
     advice: 'Find the budget with "kubectl get pdb -A", and add healthy Pods or relax it.',
@@ -265,6 +357,10 @@ export const REASONS: readonly Reason[] = [
     message: /Too many requests, please try again later/,
     status: { code: 429 },
     line: /the server has received too many requests and has asked us/,
+    counters: [
+      { role: 'terminations', isByResource: true, codes: [429] },
+      { role: 'flowRejections', codes: [429] },
+    ],
     title: () => 'flow control rejects requests',
     meaning: 'Their priority level has no free seat, and no room in its queues.',
     advice: 'Find who takes the seats of that priority level.',
@@ -273,6 +369,7 @@ export const REASONS: readonly Reason[] = [
     id: 'quota',
     fault: 'client',
     message: /forbidden: (?:exceeded|failed) quota: ([^,: ]+)/,
+    counters: [refusedBy('ResourceQuota')],
     title: (name) => `${named('quota', name)} refuses the object`,
     meaning:
       'The namespace has no room for it, or it lacks a request or a limit that the quota counts.',
@@ -282,6 +379,7 @@ export const REASONS: readonly Reason[] = [
     id: 'limit-range',
     fault: 'client',
     message: /imum \S+ usage per (?:Container|Pod|PersistentVolumeClaim) is /,
+    counters: [refusedBy('LimitRanger')],
     title: () => 'a LimitRange refuses the object',
     meaning:
       'Its requests or limits are outside the range of the namespace, so each new try fails too.',
@@ -291,15 +389,28 @@ export const REASONS: readonly Reason[] = [
     id: 'namespace-terminating',
     fault: 'client',
     message: /new content in namespace \S+ because it is being terminated/,
+    counters: [refusedBy('NamespaceLifecycle')],
     title: () => 'it creates objects in a namespace that is being deleted',
     meaning: 'Such a namespace takes no new objects.',
     advice: 'Stop the client. If the namespace stays, its conditions say what it waits for.',
+  },
+  {
+    id: 'write-forbidden',
+    fault: 'client',
+    // The request counters lack the 403 of a missing permission.
+    counters: [{ role: 'otherRequests', where: hasStatus('403'), codes: [403], kinds: ['write'] }],
+    title: () => 'the server forbids the object that it writes',
+    meaning:
+      'Its account may send the request, so a quota or an admission policy may be the reason.',
+    advice:
+      "Read the reason in the client's log or in the audit log, and make the client wait between tries.",
   },
   {
     id: 'too-large',
     fault: 'client',
     message:
       /entity too large: limit is|etcdserver: request is too large|larger than max \(\d+ vs\. 2097152\)/,
+    counters: [{ role: 'otherRequests', where: hasStatus('413'), codes: [413] }],
     title: () => 'the object is too large',
     meaning:
       'By default, etcd takes at most 1.5 MiB for one object, and the API server 3 MiB for one request.',
@@ -317,6 +428,14 @@ export const REASONS: readonly Reason[] = [
     id: 'missing-permission',
     fault: 'client',
     message: /forbidden: User "[^"]*" cannot /,
+    counters: [
+      {
+        role: 'authorizations',
+        where: hasStatus('denied', 'no-opinion'),
+        codes: [403],
+        kinds: ['other'],
+      },
+    ],
     title: () => 'its account lacks the permission',
     meaning: 'No role allows this request, so each new try fails too.',
     advice: 'Grant the permission or stop the request, and make the client wait between tries.',
@@ -327,6 +446,7 @@ export const REASONS: readonly Reason[] = [
     message: /^Unauthorized$/,
     status: { code: 401 },
     line: /logged in to the server \(Unauthorized\)|Unable to authenticate the request" err=.{0,300}?(?:(?:has|is) expired|been invalidated|unknown authority|invalid bearer token")/,
+    counters: [{ role: 'authentications', where: hasStatus('error', 'failure'), codes: [401] }],
     title: () => 'the server does not accept its credentials',
     meaning:
       'The token or the certificate has expired or is unknown. An authentication webhook that is down gives the same 401.',
@@ -336,6 +456,14 @@ export const REASONS: readonly Reason[] = [
     id: 'conflict',
     fault: 'client',
     message: /the object has been modified; please apply/,
+    counters: [
+      {
+        role: 'otherRequests',
+        where: ({ status, operation }) => status === '409' && /^(?:PUT|PATCH)$/.test(operation),
+        isByResource: true,
+        codes: [409],
+      },
+    ],
     title: () => 'its writes conflict with those of others',
     meaning: 'The object changed after the client read it.',
     advice: 'Read the object again after a conflict, and wait between tries.',

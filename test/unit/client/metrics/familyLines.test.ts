@@ -15,7 +15,10 @@ describe('familyLines', () => {
       const isOther =
         /^(?:start|build|gate|lastGc|selfRequests|auth.*|nanoseconds|bodyBytes|webhook.*)$/.test(
           role,
-        ) || /_bytes$|longrunning|transformation|compression/.test(name);
+        ) ||
+        /_bytes$|longrunning|transformation|compression|conversion|admission|terminations|read_wait|^(?:aggregator|authentication)_/.test(
+          name,
+        );
       expect(isFamilyLine(`${name}{resource="x",verb="LIST"} 1`), name).toBe(!isOther);
     }
     expect(isFamilyLine('etcd_request_duration_seconds_bucket{le="1"} 2')).toBe(true);

@@ -173,6 +173,183 @@ describe('a server that suffers', () => {
   });
 });
 
+describe('a reason that the counters state', () => {
+  const GADGETS = 'gadgets.example.org';
+  const timed = (name: string, of: string, count: number, ms: number): string[] => [
+    `${name}_seconds_count{${of}} ${count}`,
+    `${name}_seconds_sum{${of}} ${(count * ms) / 1000}`,
+  ];
+  const conversions = (succeeded: boolean, ms: number): string[] =>
+    timed(
+      'apiserver_crd_conversion_webhook_duration',
+      `crd_name="${GADGETS}",succeeded="${succeeded}"`,
+      60,
+      ms,
+    );
+  const authorizer = (result: string, ms: number): string[] =>
+    timed('apiserver_authorization_webhook_duration', `name="iam",result="${result}"`, 40, ms);
+  const failedCalls = (suffix: string, count: number, hook = HOOK): string =>
+    `apiserver_admission_webhook_rejection_${suffix}{${hook},error_type="calling_webhook_error"} ${count}`;
+  const refusedBy = (plugin: string, count: number): string =>
+    `apiserver_admission_controller_admission_duration_seconds_count{name="${plugin}",rejected="true"} ${count}`;
+  const etcdErrors = (resource: string): string =>
+    `etcd_request_errors_total{${labels(resource)},operation="update"} 30`;
+  const FLOW_CONTROL =
+    'apiserver_flowcontrol_read_vs_write_current_requests_count{phase="executing",request_kind="readOnly"} 6e10';
+  const throttled = (verb: string, resource: string): string[] => [
+    ...sent(verb, resource, 30, { code: 429 }),
+    `apiserver_request_terminations_total{code="429",${labels(resource)},verb="${verb}"} 30`,
+  ];
+  const found = (lines: Lines): string[] =>
+    during([...background(), ...lines]).verdict.findings.map(
+      ({ kind, basis, reason, program, resource }) =>
+        `${kind} ${basis} ${reason ?? '-'} ${program ?? resource}`,
+    );
+
+  it.each<[string, Lines, string[]]>([
+    [
+      'a dead conversion webhook, not damaged objects or the cache',
+      [
+        conversions(false, 5),
+        sent('GET', GADGETS, 30, { code: 500 }),
+        sent('LIST', GADGETS, 30, { code: 429 }),
+        `apiserver_storage_decode_errors_total{${labels(GADGETS)}} 50`,
+        FLOW_CONTROL,
+      ],
+      [`webhook stated conversion-webhook ${GADGETS}`],
+    ],
+    [
+      'a dead conversion webhook that only keeps the cache from starting',
+      [conversions(false, 5), sent('WATCH', GADGETS, 30, { code: 429 }), FLOW_CONTROL],
+      [`webhook stated conversion-webhook ${GADGETS}`],
+    ],
+    [
+      'a slow authorization webhook',
+      [authorizer('success', 2000), sent('GET', 'configmaps', 40, { ms: 2005 })],
+      ['webhook stated authorization-webhook-slow iam'],
+    ],
+    [
+      'a dead authorization webhook, not a missing permission',
+      [authorizer('error', 5), 'authorization_attempts_total{result="error"} 40'],
+      ['webhook stated authorization-webhook-fails iam'],
+    ],
+    [
+      'a webhook that times out once, for all its victims',
+      [
+        webhook(60, 10_000),
+        failedCalls('total', 60),
+        sent('PUT', 'configmaps', 30, { code: 500, ms: 10_000 }),
+        sent('POST', 'pods', 30, { code: 500, ms: 10_000 }),
+      ],
+      ['webhook stated admission-webhook-fails policy.example.org'],
+    ],
+    [
+      'each of two dead webhooks',
+      [
+        failedCalls('count', 30),
+        failedCalls('count', 20, 'name="other.example.org"'),
+        sent('POST', 'pods', 50, { code: 500 }),
+      ],
+      ['policy', 'other'].map(
+        (name) => `webhook stated admission-webhook-fails ${name}.example.org`,
+      ),
+    ],
+    [
+      'an aggregated API that is unavailable',
+      [
+        'aggregator_unavailable_apiservice{name="v1.apps"} 0',
+        'aggregator_unavailable_apiservice{name="v1beta1.metrics.k8s.io"} 1',
+        'apiserver_request_terminations_total{code="503",component="aggregator",group="metrics.k8s.io",resource="pods",verb="LIST"} 40',
+      ],
+      ['failed stated aggregated-api metrics.k8s.io'],
+    ],
+    [
+      'errors of etcd',
+      ['configmaps', 'secrets'].flatMap((resource) => [
+        etcdErrors(resource),
+        ...sent('PUT', resource, 30, { code: 500 }),
+      ]),
+      ['etcd stated etcd-write-errors etcd'],
+    ],
+    [
+      'a watch cache that is behind',
+      [
+        timed('apiserver_watch_cache_read_wait', labels('secrets'), 30, 3000),
+        sent('LIST', 'secrets', 30, { code: 504, ms: 3000 }),
+      ],
+      ['failed stated cache-behind kube-apiserver'],
+    ],
+    [
+      'three kinds of 429',
+      [
+        throttled('PUT', 'configmaps'),
+        sent('LIST', 'secrets', 30, { code: 429 }),
+        sent('POST', 'pods/eviction', 30, { code: 429 }),
+      ],
+      [
+        'rejected stated cache-not-ready kube-apiserver',
+        'rejected stated flow-control configmaps',
+        'rejected stated disruption-budget pods',
+      ],
+    ],
+    [
+      "only a guess for 429 without flow control's counters",
+      [sent('LIST', 'secrets', 30, { code: 429 })],
+      ['rejected guessed - secrets'],
+    ],
+    [
+      'a quota',
+      [refusedBy('ResourceQuota', 40), sent('POST', 'pods', 40, { code: 403 })],
+      ['refused stated quota pods'],
+    ],
+    [
+      'no quota if it refuses only some of the writes',
+      [refusedBy('ResourceQuota', 20), sent('POST', 'pods', 40, { code: 403 })],
+      ['refused stated write-forbidden pods'],
+    ],
+    [
+      'a flood of forbidden writes, although others pass',
+      [
+        'apiserver_request_total{code="403",resource="pods",verb="POST"} 2400',
+        sent('POST', 'pods', 400),
+      ],
+      ['refused stated write-forbidden pods'],
+    ],
+    [
+      'nothing for the few refusals of a deleted namespace',
+      [
+        refusedBy('NamespaceLifecycle', 12),
+        'apiserver_request_total{code="403",resource="pods",verb="POST"} 12',
+        sent('POST', 'pods', 50),
+      ],
+      [],
+    ],
+    [
+      'only a guess for errors that no counter explains',
+      [sent('GET', GADGETS, 30, { code: 500 })],
+      [`failed guessed - ${GADGETS}`],
+    ],
+  ])('names %s', (_, lines, findings) => {
+    expect(found(lines)).toEqual(findings);
+  });
+
+  it('counts a failed call once where 1.38 has both names of the counter', () => {
+    const { verdict } = during([
+      ...background(),
+      webhook(50, 4),
+      failedCalls('count', 30),
+      failedCalls('total', 30),
+    ]);
+    expect(verdict.findings[0]?.evidence?.[0]).toMatch(/^50 calls .* and 30 failed\.$/);
+  });
+
+  it('says that few requests fail only if the counts show it', () => {
+    const refused = 'apiserver_request_total{code="403",resource="pods",verb="POST"} 12';
+    const { headline } = during([...background(), refused, sent('POST', 'pods', 50)]).verdict;
+    expect(headline).toMatch(/but 5.* % of the requests fail/);
+  });
+});
+
 describe('the demand of clients', () => {
   it.each([
     ['writes', 'PUT', 'configmaps'],

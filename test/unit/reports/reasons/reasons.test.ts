@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { countedReasons } from '../../../../server/reports/metrics/countedReasons';
 import {
   reasonOfAnnotation,
   reasonOfAnswer,
@@ -9,6 +10,7 @@ import {
 } from '../../../../server/reports/reasons/findReason';
 import type { StatedReason } from '../../../../server/reports/reasons/model';
 import { REASONS } from '../../../../server/reports/reasons/reasons';
+import { read } from '../../metrics/scrape/texts';
 
 type Found = StatedReason | undefined;
 
@@ -17,6 +19,9 @@ const status = (code: number, uri: string): Found => reasonOfAnswer({ code, mess
 const line = reasonOfLine;
 const latency = (name: string, ms: number): Found =>
   reasonOfLatencies((each) => ({ total: 2000, [name]: ms })[each]);
+/** Takes lines of a scrape. */
+const counter = (...lines: string[]): Found =>
+  countedReasons(read(`${lines.join('\n')}\n`).servers)[0]?.stated;
 const grpcLine = (error: string): Found =>
   line(
     `W0908 09:00:00.000000 1 logging.go:55] [core] [Channel #1 SubChannel #2]grpc: addrConn.createTransport failed to connect to {Addr: "10.0.0.1:2379", ServerName: "10.0.0.1:2379", }. Err: connection error: desc = "transport: ${error}"`,
@@ -66,7 +71,9 @@ const TEXTS: readonly (readonly [string, string, Found])[] = [
   ['etcd-check-fails', '', reasonOfCheck('etcd-readiness')],
   ['etcd-timeout', '', message('etcdserver: request timed out, possibly due to connection lost')],
   ['etcd-timeout', '', etcdClientLine('code = DeadlineExceeded desc = context deadline exceeded')],
+  ['etcd-timeout', '', message('rpc error: code = Unavailable desc = keepalive ping failed to receive ACK within timeout')],
   ['etcd-overloaded', '', message('etcdserver: too many requests')],
+  ['etcd-write-errors', '', counter('etcd_request_errors_total{operation="create",resource="pods"} 9', 'etcd_request_errors_total{operation="update",resource="nodes"} 9')],
   ['etcd-slow-disk', '', line('{"level":"warn","caller":"wal/wal.go:845","msg":"slow fdatasync","took":"2.1s","expected-duration":"1s"}')],
   ['kine-compaction', '', line('time="2026-09-08T09:00:00Z" level=error msg="Compact failed: failed to compact to revision 9: database is locked"')],
   ['kine-slow-sql', '', line('level=info msg="Slow SQL (started: 2026-09-08 09:00:00.0 +0000 UTC m=+900.1) (total time: 1.61s): SELECT 1"')],
@@ -74,8 +81,10 @@ const TEXTS: readonly (readonly [string, string, Found])[] = [
   ['encryption', '', message('storage is (re)initializing: failed to list *core.Secret: unable to transform key "/registry/secrets/a/b": no matching prefix found')],
   ['encryption', '', message('Internal error occurred: failed to decrypt DEK, error: rpc error: code = Unavailable')],
   ['encryption', '', message('Internal error occurred: encryptedDEKSource with keyID hash "sha256:1" expired at 2026-09-08T09:00:00Z')],
+  ['encryption', '', message('Internal error occurred: identity transformer tried to read encrypted data')],
   ['encryption', '', reasonOfCheck('kms-providers')],
   ['undecodable-object', '', message('StorageError: corrupt object, Code: 7, Key: /registry/pods/a/b, ResourceVersion: 0, AdditionalErrorMsg: object not decodable revision=7: unexpected EOF')],
+  ['undecodable-object', '', line('E0908 watcher.go:567] failed to prepare current and previous objects: illegal base64 data at input byte 4')],
   ['cache-behind', '6120', message('Timeout: Too large resource version: 7000, current: 6120')],
   ['cache-not-ready', '', message('storage is (re)initializing')],
   ['cache-not-ready', 'pods', line('E0908 cacher.go:482] cacher (pods): unexpected ListAndWatch error: failed to list *core.Pod: context deadline exceeded; reinitializing...')],
@@ -91,6 +100,7 @@ const TEXTS: readonly (readonly [string, string, Found])[] = [
   ['too-large', '', message('Request entity too large: limit is 3145728')],
   ['too-large', '', message('etcdserver: request is too large')],
   ['too-large', '', message('rpc error: code = ResourceExhausted desc = trying to send message larger than max (2500700 vs. 2097152)')],
+  ['write-forbidden', '', counter('apiserver_request_total{code="403",resource="pods",verb="POST"} 9')],
   ['service-range-full', '', message('Internal error occurred: failed to allocate a serviceIP: range is full')],
   ['missing-permission', '', message('secrets is forbidden: User "a" cannot list resource "secrets" in API group "" at the cluster scope: RBAC: clusterrole.rbac.authorization.k8s.io "reader" not found')],
   ['unauthorized', '', status(401, '/api')],
@@ -118,6 +128,8 @@ const LOOK_ALIKES: readonly (readonly [string, Found])[] = [
   ['an ended context', line('client rate limiter Wait returned an error: context deadline exceeded')],
   ["a wait for the server's Retry-After", line('Waited for 1.0s, retries: 1, retry-after: 1s - retry-reason: 429 - request: GET:https://10.0.0.1/api')],
   ['a warning of PodSecurity', line('Warning: would violate PodSecurity "restricted:latest": runAsNonRoot != true')],
+  ['errors of etcd for one resource', counter('etcd_request_errors_total{operation="create",resource="pods"} 9')],
+  ['conflicts in etcd', counter(...['pods', 'nodes'].map((name) => `etcd_request_errors_total{operation="update",reason="Conflict",resource="${name}"} 9`))],
   ['an expired watch', message('too old resource version: 5 (9)')],
   ['a timeout without a reason', message('Timeout: request did not complete within the allotted timeout')],
   ["another program's compaction", line('level=error msg="TSDB Compact failed: no space left"')],

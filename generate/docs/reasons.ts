@@ -1,0 +1,23 @@
+/** The table of reasons, for docs/cli.md. */
+import type { Reason } from '../../server/reports/reasons/model';
+import { REASONS } from '../../server/reports/reasons/reasons';
+import { table } from './markdown';
+
+function sourcesOf(reason: Reason): string {
+  const { message, status, annotation, latencies, line, step, counters, check } = reason;
+  const sources = {
+    'audit log': message ?? status ?? annotation ?? latencies,
+    'other logs': message ?? line ?? step,
+    metrics: counters,
+    '`/readyz`': check,
+  };
+  return Object.entries(sources)
+    .flatMap(([name, recognizer]) => (recognizer === undefined ? [] : name))
+    .join(', ');
+}
+
+export const reasons = (): string =>
+  table(
+    ['`reason`', 'means', 'found in'],
+    REASONS.map((each) => [`\`${each.id}\``, each.title(''), sourcesOf(each)]),
+  );

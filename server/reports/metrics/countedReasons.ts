@@ -1,0 +1,136 @@
+/** Looks up the counters of a scrape in the table of reasons. */
+import { groupBy } from '../../common/groupBy';
+import { qualifiedName } from '../../common/groupResource';
+import { sum } from '../../common/sum';
+import type { Counter, Role } from '../../metrics/scrape/families';
+import { faultCounters } from '../../metrics/scrape/faultCounters';
+import type { ServerScrape } from '../../metrics/scrape/model';
+import { nameResolver } from '../../metrics/scrape/resourceNames';
+import type { CountedRow } from '../diagnosis/model';
+import { AFFECTED, CALM_MS, OBJECTIVE_MS, SLOWDOWN, SUFFERING_ONE_IN } from '../diagnosis/tuning';
+import { stated } from '../reasons/findReason';
+import type { CounterRule, Reason, StatedReason } from '../reasons/model';
+import { REASONS } from '../reasons/reasons';
+import { isFrequent } from './countedFaults';
+import type { CountedRequests } from './countedRequests';
+
+export interface CountedReason {
+  readonly stated: StatedReason;
+  readonly rule: CounterRule;
+  /** Empty unless the rule is for one resource at a time. */
+  readonly resource: string;
+  readonly count: number;
+  /** All calls or requests that could have been counted; 0 if the rule names none. */
+  readonly of: number;
+  readonly ms: number;
+}
+
+const totalOf = (counters: readonly Counter[]): number => sum(counters.map(({ value }) => value));
+
+/** In the order of the table, and the largest count of each rule first. */
+export function countedReasons(servers: readonly ServerScrape[]): CountedReason[] {
+  const byRole = groupBy(faultCounters(servers), ({ role }) => role);
+  const resolve = nameResolver(servers);
+  const apply = (reason: Reason, rule: CounterRule): CountedReason[] => {
+    const nameOf = ({ index }: Counter): string => (rule.isNamed ? index : '');
+    const resourceOf = (counter: Counter): string =>
+      rule.isByResource ? resolve(qualifiedName(counter)) : '';
+    const grouped = (role: Role | undefined, wants: (counter: Counter) => boolean = () => true) =>
+      groupBy(
+        (role && byRole.get(role)?.filter(wants)) ?? [],
+        (counter) => `${nameOf(counter)} ${resourceOf(counter)}`,
+      );
+    const [all, seconds] = [grouped(rule.of), grouped(rule.seconds, rule.where)];
+    return [...grouped(rule.role, rule.where)]
+      .flatMap(([key, counters]): CountedReason[] => {
+        const [first] = counters;
+        const resources = new Set(counters.filter(({ value }) => value > 0).map(qualifiedName));
+        if (first === undefined || resources.size < (rule.minResources ?? 1)) return [];
+        return [
+          {
+            stated: stated(reason, nameOf(first)),
+            rule,
+            resource: resourceOf(first),
+            count: totalOf(counters),
+            of: totalOf(all.get(key) ?? []),
+            ms: 1000 * totalOf(seconds.get(key) ?? []),
+          },
+        ];
+      })
+      .filter((each) => each.count > 0 && (rule.seconds === undefined || isSlow(each)))
+      .sort((a, b) => b.count - a.count);
+  };
+  const found = REASONS.flatMap((reason) =>
+    (reason.counters ?? []).flatMap((rule) => apply(reason, rule)),
+  );
+  const failing = groupBy(found.filter(isFinding), ({ stated: { name } }) => name);
+  // A webhook that times out is slow too. That is one fault.
+  return found.map((each) => {
+    const [first] =
+      each.rule.seconds && each.stated.name ? (failing.get(each.stated.name) ?? []) : [];
+    return first ? { ...each, stated: first.stated } : each;
+  });
+}
+
+const isSlow = ({ count, ms }: CountedReason): boolean => ms / count >= OBJECTIVE_MS.object;
+
+/** A server that the API server calls is a finding even if no request shows its trouble. */
+export function isFinding({ stated: { reason }, count, of }: CountedReason): boolean {
+  const isCalled = reason.fault === 'webhook' || reason.fault === 'aggregatedApi';
+  return isCalled && isFrequent(count, of);
+}
+
+/** Requests of one shape that ended alike. */
+export interface Answers {
+  readonly requests: CountedRequests;
+  readonly row: CountedRow;
+}
+
+/** Two counters of one scrape are not read at the same moment. */
+const NEARLY_ALL = 0.9;
+
+function fits({ rule, resource }: CountedReason, { requests, row }: Answers): boolean {
+  if (rule.isByResource && requests.resource !== resource) return false;
+  if (rule.kinds?.every((kind) => kind !== requests.kind)) return false;
+  if (rule.codes) return rule.codes.includes(row.status);
+  const isSlowed = row.timed > 0 && row.ms / row.timed >= SLOWDOWN * CALM_MS.write;
+  return rule.seconds !== undefined && isSlowed && requests.kind !== 'watch';
+}
+
+/** Controllers meet a few refusals in any rollout, and whenever a namespace is deleted. */
+const isRepeated = ({ requests, row }: Answers): boolean =>
+  row.count >= AFFECTED.count && SUFFERING_ONE_IN * row.count >= sum(requests.byStatus.values());
+
+/**
+ * The counter of a reason seldom names the requests that it hit. It explains those that fit it, if
+ * it has counted as many, or most of their time.
+ */
+export function explainAnswers(
+  all: readonly Answers[],
+  reasons: readonly CountedReason[],
+): Map<CountedRow, StatedReason> {
+  const explained = new Map<CountedRow, StatedReason>();
+  const byResource = groupBy(all, ({ requests }) => requests.resource);
+  for (const ofRule of groupBy(reasons, ({ rule }) => rule).values()) {
+    for (const [resource, same] of groupBy(ofRule, (each) => each.resource)) {
+      const [largest] = same;
+      if (largest === undefined) continue;
+      const answers = (resource === '' ? all : (byResource.get(resource) ?? [])).filter(
+        (each) => !explained.has(each.row) && fits(largest, each),
+      );
+      const isExplained = largest.rule.codes
+        ? sum(same.map(({ count }) => count)) >=
+          NEARLY_ALL * sum(answers.map(({ row }) => row.count))
+        : 2 * sum(same.map(({ ms }) => ms)) > sum(answers.map(({ row }) => row.ms));
+      if (!isExplained) continue;
+      const { reason } = largest.stated;
+      // With several names, it is unknown which of them hit which request.
+      const isOneName = largest.count >= NEARLY_ALL * sum(same.map(({ count }) => count));
+      for (const each of answers) {
+        if (reason.fault !== 'client' || each.requests.resource === '' || isRepeated(each))
+          explained.set(each.row, isOneName ? largest.stated : stated(reason));
+      }
+    }
+  }
+  return explained;
+}

@@ -1,0 +1,80 @@
+/** The findings that the counters of a scrape state, one for each fault. */
+import { groupBy } from '../../common/groupBy';
+import { counted, thousands } from '../../common/text/numbers';
+import { upperFirst } from '../../common/text/sentences';
+import { duration } from '../../common/text/time';
+import { unavailableGroups } from '../../metrics/scrape/faultCounters';
+import { webhookCalls } from '../../metrics/scrape/webhooks';
+import { reasonById, stated } from '../reasons/findReason';
+import type { StatedReason } from '../reasons/model';
+import { webhookText } from './countedFaults';
+import { isFinding, type CountedReason } from './countedReasons';
+import type { Described, FindingKind } from './findings';
+import type { ServerGroup } from './scrapedTraffic';
+
+interface Subject extends Pick<ServerGroup, 'servers'> {
+  readonly reasons: readonly CountedReason[];
+}
+
+const isSame = (a: StatedReason, b: StatedReason): boolean =>
+  a.reason === b.reason && (a.name === b.name || b.name === '');
+
+/** The webhooks and aggregated APIs that are in trouble, whatever the requests show. */
+export function faultyServers({ servers, reasons }: Subject): StatedReason[] {
+  const api = reasonById('aggregated-api');
+  const all = [
+    ...reasons.filter(isFinding).map((each) => each.stated),
+    ...[...unavailableGroups(servers)].flatMap((group) => (api ? stated(api, group) : [])),
+  ];
+  return [...groupBy(all, ({ reason, name }) => `${reason.id} ${name}`).values()].flatMap(
+    ([first]) => first ?? [],
+  );
+}
+
+function kindOf({ reason: { id, fault } }: StatedReason): FindingKind {
+  if (fault === 'webhook' || fault === 'etcd') return fault;
+  return id === 'cache-not-ready' ? 'rejected' : 'failed';
+}
+
+function countText({ stated: { reason }, rule, count, of, ms }: CountedReason): string {
+  if (rule.seconds) return `${counted(count, 'call')} took ${duration(ms / count)} on average.`;
+  if (reason.fault === 'aggregatedApi') return `${counted(count, 'request')} to it got 503.`;
+  if (reason.fault === 'etcd') return `${counted(count, 'request')} to etcd failed.`;
+  return of > 0 ? `${thousands(count)} of ${counted(of, 'call')} failed.` : '';
+}
+
+/** `rest` follows the title, such as `, in 60.0 s between the scrapes`. */
+export function describeReason(
+  found: StatedReason,
+  rest: string,
+  { servers, reasons }: Subject,
+): Described & { readonly resource: string } {
+  const { id, fault, title, meaning, advice } = found.reason;
+  const own = reasons.filter((each) => isSame(each.stated, found));
+  const webhook = id.startsWith('admission')
+    ? webhookCalls(servers).find(({ name }) => name === found.name)
+    : undefined;
+  const counts = webhook ? [webhookText(webhook)] : own.slice(0, 1).map(countText);
+  const clause = title(found.name);
+  return {
+    kind: kindOf(found),
+    program: fault === 'watchCache' ? 'kube-apiserver' : found.name || fault,
+    resource: own[0]?.resource ?? '',
+    sentence: `${clause.startsWith('etcd') ? clause : upperFirst(clause)}${rest}.`,
+    evidence: [...counts.filter((text) => text !== ''), meaning],
+    advice: [advice],
+    basis: 'stated',
+    reason: id,
+  };
+}
+
+/** What a finding about refused requests adds, if the counters state why. */
+export function describeRefusal({ reason, name }: StatedReason) {
+  return {
+    why: `A client fails because ${reason.title(name)}.`,
+    evidence: [reason.meaning],
+    advice: [reason.advice],
+    basis: 'stated',
+    reason: reason.id,
+  } as const;
+}
