@@ -4,7 +4,7 @@ import type { MetricsRead } from './metrics';
 import type { Advice, Finding, Report, Status } from './report';
 import { anyOf, MAX_NAME_LENGTH, oneOf, record, text, whole, type TypeOf } from './schema';
 
-export interface OverviewFinding extends Finding {
+interface OverviewFinding extends Finding {
   /** These three are as in the JSON of `metrics`. */
   readonly kind?: string;
   readonly basis?: 'stated' | 'measured' | 'guessed' | undefined;

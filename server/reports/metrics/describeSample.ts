@@ -81,7 +81,7 @@ export function sampleText(sample: RequestSample | undefined): string {
     .filter(({ requests }) => requests > 0)
     .sort((a, b) => b.sightings - a.sightings)
     .map((seen) => ({ ...seen, count: seen.requests }));
-  return `The ${counted(sample.samples, 'sample')} of the requests in flight show ${inFlightText(served)}.`;
+  return `In ${counted(sample.samples, 'sample')}, we saw ${inFlightText(served)} in flight.`;
 }
 
 /** The blind spot about clients. */

@@ -5,6 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { runApp } from '../../../server/cli/app';
+import { StoppedError } from '../../../server/cli/exit';
+import { rowOutput } from '../../../server/cli/outputStreams';
 import { systemClock } from '../../../server/common/clock';
 import type { Overview } from '../../../server/protocol/overview';
 import { reasonOfCheck } from '../../../server/reports/reasons/findReason';
@@ -25,6 +27,8 @@ interface Cluster {
   readonly startOf?: (connection: number, isAfter: boolean) => number;
   readonly isNotReady?: (connection: number) => boolean;
   readonly forbidden?: RegExp;
+  /** The user presses Ctrl-C when the interval has begun. */
+  readonly isInterrupted?: boolean;
   readonly databaseBytes?: number;
   /** That each server answers between two scrapes. */
   readonly lists?: number;
@@ -34,12 +38,14 @@ async function run(cluster: Cluster, ...args: string[]) {
   const { startOf = () => 1000, forbidden, databaseBytes = 5e7, lists = 100 } = cluster;
   const { isNotReady = () => false } = cluster;
   const sockets: Socket[] = [];
+  const stop = new AbortController();
   let isAfter = false;
   const { url, requests } = await startFakeApiServer(({ url = '', socket }, response) => {
     // The interval has begun when a connection that has carried a scrape takes a sample.
     isAfter ||= url.startsWith('/debug') && sockets.includes(socket);
     // Without samples, a connection's second scrape shows it.
     isAfter ||= url === '/metrics' && sockets.includes(socket);
+    if (isAfter && cluster.isInterrupted) stop.abort(new StoppedError('interrupt'));
     if (forbidden?.test(url)) return void response.writeHead(403).end();
     if (url.startsWith('/debug')) return void response.end(requestDump(Date.now(), []));
     if (url.startsWith('/readyz')) {
@@ -66,9 +72,17 @@ process_start_time_seconds ${startOf(sockets.indexOf(socket), isAfter)}
   writeFileSync(file, kubeconfigText({ server: url }));
   const argv = [...args, '--kubeconfig', file];
   const invocation = { program: 'etcd-list', argv };
-  const kept = keptContext({ clock: systemClock, env: { PATH: folder }, invocation });
+  const written: string[] = [];
+  const write = (text: string, done?: () => void): boolean => {
+    written.push(text);
+    done?.();
+    return true;
+  };
+  const rows = rowOutput({ write, on: () => undefined }, stop, () => undefined);
+  const { signal } = stop;
+  const kept = keptContext({ clock: systemClock, env: { PATH: folder }, invocation, rows, signal });
   const code = await runApp(argv, kept.context, '0');
-  const printed = kept.rows.join('');
+  const printed = written.join('');
   return {
     code,
     printed,
@@ -212,4 +226,9 @@ describe('several API servers behind one address', () => {
 it('prints the rule for the requests in flight on a quiet cluster too', async () => {
   const { text } = await overview({ forbidden: /debug/, lists: 0 });
   expect(text).toContain('nonResourceURLs');
+});
+
+it.each(['overview', 'metrics'])('%s prints what is known after Ctrl-C', async (command) => {
+  const { code, text } = await run({ isInterrupted: true }, command, '--interval=10m');
+  expect([code, text]).toEqual([130, expect.stringContaining('the reading was stopped early')]);
 });

@@ -58,7 +58,10 @@ async function watch(server: Server) {
     yield answer(path, server);
   };
   const { signal } = stop;
-  if (server.stopAt !== undefined) setTimeout(() => stop.abort(), 1000 * server.stopAt);
+  if (server.stopAt !== undefined)
+    setTimeout(() => {
+      stop.abort();
+    }, 1000 * server.stopAt);
   const frozenClock = { ...clock, monotonic: () => 0 };
   const read = (text: AsyncIterable<string>) =>
     readScrape('prod', text, { clock: frozenClock, signal });
@@ -168,5 +171,7 @@ it.each(['refused', 'silent'] as const)('fails if the server never answers (%s)'
 it('reports the readiness and the samples when it is stopped', async () => {
   const { status, headline } = await watch({ stopAt: 10, inFlight: lister });
   expect(status).toBe('unknown');
-  expect(headline).toMatch(/^The API server is ready\..*stopped early.*by shop\/inventory\.$/);
+  expect(headline).toMatch(
+    /^The API server is ready\..*stopped early.*by shop\/inventory in flight\.$/,
+  );
 });
