@@ -4,7 +4,7 @@ import { counted, thousands } from '../../common/text/numbers';
 import { upperFirst } from '../../common/text/sentences';
 import { duration } from '../../common/text/time';
 import { unavailableGroups } from '../../metrics/scrape/faultCounters';
-import { webhookCalls } from '../../metrics/scrape/webhooks';
+import type { WebhookCalls } from '../../metrics/scrape/webhooks';
 import { reasonById, stated } from '../reasons/findReason';
 import type { StatedReason } from '../reasons/model';
 import { webhookText } from './countedFaults';
@@ -12,15 +12,17 @@ import { isFinding, type CountedReason } from './countedReasons';
 import type { Described, FindingKind } from './findings';
 import type { ServerGroup } from './scrapedTraffic';
 
-interface Subject extends Pick<ServerGroup, 'servers'> {
+export interface CountedFaults extends Pick<ServerGroup, 'servers'> {
   readonly reasons: readonly CountedReason[];
+  /** The admission webhooks by name. The one that took the most time is first. */
+  readonly webhooks: ReadonlyMap<string, WebhookCalls>;
 }
 
 const isSame = (a: StatedReason, b: StatedReason): boolean =>
   a.reason === b.reason && (a.name === b.name || b.name === '');
 
 /** The webhooks and aggregated APIs that are in trouble, whatever the requests show. */
-export function faultyServers({ servers, reasons }: Subject): StatedReason[] {
+export function faultyServers({ servers, reasons }: CountedFaults): StatedReason[] {
   const api = reasonById('aggregated-api');
   const all = [
     ...reasons.filter(isFinding).map((each) => each.stated),
@@ -47,21 +49,19 @@ function countText({ stated: { reason }, rule, count, of, ms }: CountedReason): 
 export function describeReason(
   found: StatedReason,
   rest: string,
-  { servers, reasons }: Subject,
+  { reasons, webhooks }: CountedFaults,
 ): Described & { readonly resource: string } {
   const { id, fault, title, meaning, advice } = found.reason;
-  const own = reasons.filter((each) => isSame(each.stated, found));
-  const webhook = id.startsWith('admission')
-    ? webhookCalls(servers).find(({ name }) => name === found.name)
-    : undefined;
-  const counts = webhook ? [webhookText(webhook)] : own.slice(0, 1).map(countText);
+  const own = reasons.find((each) => isSame(each.stated, found));
+  const webhook = id.startsWith('admission') ? webhooks.get(found.name) : undefined;
+  const counts = webhook ? webhookText(webhook) : own && countText(own);
   const clause = title(found.name);
   return {
     kind: kindOf(found),
     program: fault === 'watchCache' ? 'kube-apiserver' : found.name || fault,
-    resource: own[0]?.resource ?? '',
+    resource: own?.resource ?? '',
     sentence: `${clause.startsWith('etcd') ? clause : upperFirst(clause)}${rest}.`,
-    evidence: [...counts.filter((text) => text !== ''), meaning],
+    evidence: counts ? [counts, meaning] : [meaning],
     advice: [advice],
     basis: 'stated',
     reason: id,

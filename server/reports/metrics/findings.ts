@@ -22,10 +22,15 @@ import { LARGE, OBJECTIVE_MS, REPEATS } from '../diagnosis/tuning';
 import { reasonById, stated } from '../reasons/findReason';
 import type { Basis, StatedReason } from '../reasons/model';
 import { storageFaults } from './countedFaults';
-import { countedReasons, type CountedReason } from './countedReasons';
+import { countedReasons } from './countedReasons';
 import { meanEtcdMs } from './countedRequests';
 import { denialOf, describeDemand, describeWaste, requestsText, shapeText } from './describeDemand';
-import { describeReason, describeRefusal, faultyServers } from './describeReasons';
+import {
+  describeReason,
+  describeRefusal,
+  faultyServers,
+  type CountedFaults,
+} from './describeReasons';
 import { accountName, isPlural, seenText, sendersText, waitingText } from './describeSample';
 import { periodText } from './period';
 import { blamedAccount, isOfKubernetes } from './sampledSenders';
@@ -111,9 +116,8 @@ export interface Findings {
   readonly failedShare: number;
 }
 
-interface Context extends ServerGroup {
+interface Context extends ServerGroup, CountedFaults {
   readonly input: CountedInput<ScrapedTraffic>;
-  readonly reasons: readonly CountedReason[];
   readonly diagnosis: Diagnosis<ScrapedTraffic>;
   readonly senders: readonly SenderDemand<ScrapedTraffic>[];
   readonly names: Names<ScrapedTraffic>;
@@ -135,7 +139,8 @@ export function findingsOf(groups: readonly ServerGroup[]): Findings {
     };
     const diagnosis = diagnose(input);
     const senders = addUpSenders(input, diagnosis.demandOf);
-    const context = { ...group, input, reasons, diagnosis, senders, names, when };
+    const webhooks = new Map(webhookCalls(group.servers).map((each) => [each.name, each]));
+    const context = { ...group, input, reasons, webhooks, diagnosis, senders, names, when };
     const rows = input.traffic.flatMap((each) => (each.isWatchStart ? [] : each.rows));
     return { context, found: findInGroup(context), rows };
   });
@@ -283,7 +288,7 @@ function describeCause(cause: Cause<ScrapedTraffic>, context: Context): Found[] 
   if (cause.kind === 'victim') return [describeSymptom(cause.symptom, context)];
   if (cause.kind === 'stated') return [describeStated(cause.stated, cause.symptom, context)];
   const slow = reasonById('admission-webhook-slow');
-  const [slowest] = webhookCalls(context.servers);
+  const [slowest] = context.webhooks.keys();
   const { program, sentence, evidence, advice, basis } =
     cause.kind === 'restart'
       ? describeRestart(cause, context.names)
@@ -293,7 +298,7 @@ function describeCause(cause: Cause<ScrapedTraffic>, context: Context): Found[] 
           { ...context.names, when: () => `${lateText(cause.symptom)}${context.when}` },
         );
   if (cause.kind === 'webhook' && basis === 'measured' && slow && slowest)
-    return [describeStated(stated(slow, slowest.name), cause.symptom, context)];
+    return [describeStated(stated(slow, slowest), cause.symptom, context)];
   const etcdMs =
     cause.kind === 'etcd' || cause.kind === 'apiServer' ? meanEtcdMs(context.servers) : undefined;
   const lines = [
