@@ -53,6 +53,7 @@ export type Role =
   /** Of conversion and authorization webhooks, with their name as `index` and the result as `status`. */
   | 'conversionCalls'
   | 'conversionSeconds'
+  | 'auditErrors'
   | 'authorizerCalls'
   | 'authorizerSeconds'
   /** Checks of tokens that were not cached. No counter names an authentication webhook. */
@@ -155,6 +156,7 @@ export const ROLES: ReadonlyMap<string, Role> = new Map<string, Role>([
   [`${WEBHOOK}rejection_count`, 'webhookRejectionsOld'],
   [`${WEBHOOK}fail_open_count`, 'webhookFailOpenOld'],
   ...timed('apiserver_crd_conversion_webhook_duration', 'conversionCalls', 'conversionSeconds'),
+  ['apiserver_audit_error_total', 'auditErrors'],
   ...timed('apiserver_authorization_webhook_duration', 'authorizerCalls', 'authorizerSeconds'),
   ...timed('authentication_token_cache_request_duration', 'tokenChecks', 'tokenSeconds'),
   ...timed('apiserver_watch_cache_read_wait', 'cacheWaits', 'cacheWaitSeconds'),
@@ -289,6 +291,7 @@ const STATUS_LABELS: Partial<Record<Role, string>> = {
 function nameLabel(role: Role): string | undefined {
   if (role.startsWith('conversion')) return 'crd_name';
   if (role === 'aggregatorErrors') return 'group';
+  if (role === 'auditErrors') return 'plugin';
   return /^(?:webhook|authorizer|admission)/.test(role) ? 'name' : undefined;
 }
 

@@ -34,7 +34,7 @@ export async function auditLogs(
     onRequest: (request) => {
       (request.slowLog === 'etcd' ? etcdLog : server).add(request);
     },
-    onStatedLine: (line) => {
+    onLine: (line) => {
       server.addLine(line);
       etcdLog.addLine(line);
     },
@@ -88,8 +88,8 @@ async function findWindow(paths: readonly string[], options: AuditOptions): Prom
       start = Math.min(start, endOf(request) || Infinity);
       end = Math.max(end, endOf(request));
     },
-    onStatedLine: ({ at }) => {
-      [start, end] = [Math.min(start, at), Math.max(end, at)];
+    onLine: ({ at, stated }) => {
+      if (stated !== undefined) [start, end] = [Math.min(start, at), Math.max(end, at)];
     },
   });
   const absolute = (at: number | undefined): number | undefined => {

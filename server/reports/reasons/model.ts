@@ -5,7 +5,8 @@ import type { Counter, Role } from '../../metrics/scrape/families';
  * The part at fault. With `client`, the server rightly refuses a request. `flowControl` is only a
  * symptom of load. With all others, the clients that fail are victims. `etcd` includes what it stores.
  */
-export type Fault = 'etcd' | 'webhook' | 'aggregatedApi' | 'watchCache' | 'flowControl' | 'client';
+export type Fault =
+  'etcd' | 'webhook' | 'aggregatedApi' | 'watchCache' | 'apiServer' | 'flowControl' | 'client';
 
 /** A counter of an API server's metrics that shows a reason. */
 export interface CounterRule {

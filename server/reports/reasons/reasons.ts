@@ -135,6 +135,15 @@ export const REASONS: readonly Reason[] = [
     advice: 'Check that server, or cache its answers for longer.',
   },
   {
+    id: 'audit-webhook-fails',
+    fault: 'webhook',
+    line: /Error in audit plugin 'webhook' affecting /,
+    counters: [{ role: 'auditErrors', where: ({ index }) => index === 'webhook' }],
+    title: () => 'the API server cannot send events to the audit webhook',
+    meaning: 'These events are lost. In a blocking mode, every request also waits for the retries.',
+    advice: 'Check the server of the audit webhook, or set --audit-webhook-mode=batch.',
+  },
+  {
     id: 'aggregated-api',
     fault: 'aggregatedApi',
     status: { code: 503, path: /^\/apis\/([^/?.]+\.[^/?]+)\// },
@@ -264,6 +273,7 @@ export const REASONS: readonly Reason[] = [
     fault: 'etcd',
     message:
       /no matching (?:prefix found|key was found for)|tried to read encrypted data|failed to (?:de|en)crypt DEK|DEKSource with keyID hash \S+ expired/,
+    line: /"failed to (?:de|en)crypt data" err=/,
     check: /^kms-provider/,
     minCount: 2,
     title: () => 'the API server cannot decrypt or encrypt stored objects',
@@ -323,6 +333,14 @@ export const REASONS: readonly Reason[] = [
     title: () => 'the API server has not loaded its roles',
     meaning: 'Until it has, it answers 403 to clients that have the permission.',
     advice: 'Send requests only to API servers that pass /readyz.',
+  },
+  {
+    id: 'open-files',
+    fault: 'apiServer',
+    line: /http: Accept error: .{0,200}?too many open files/,
+    title: () => 'the server has too many open files',
+    meaning: 'New connections hang, and are in no audit log. Open ones keep working.',
+    advice: 'Raise its limit of open files, and find the client that holds the most connections.',
   },
   {
     id: 'list-expired',
@@ -445,7 +463,7 @@ export const REASONS: readonly Reason[] = [
     fault: 'client',
     message: /^Unauthorized$/,
     status: { code: 401 },
-    line: /logged in to the server \(Unauthorized\)|Unable to authenticate the request" err=.{0,300}?(?:(?:has|is) expired|been invalidated|unknown authority|invalid bearer token")/,
+    line: /logged in to the server \(Unauthorized\)|Unable to authenticate the request" err=.{0,300}?(?:(?:has|is) expired|been invalidated|unknown authority|invalid bearer token"|does not match claim|serviceaccounts? "[^"]*" not found)/,
     counters: [{ role: 'authentications', where: hasStatus('error', 'failure'), codes: [401] }],
     title: () => 'the server does not accept its credentials',
     meaning:

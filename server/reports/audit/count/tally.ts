@@ -3,7 +3,7 @@ import { sum } from '../../../common/sum';
 import type { Outcome } from '../../diagnosis/model';
 import { reasonById } from '../../reasons/findReason';
 import type { Reason, StatedReason } from '../../reasons/model';
-import type { CountedRequests, LoggedRequest, StatedLine } from '../log/loggedRequest';
+import type { CountedRequests, LoggedRequest, LoggedLine } from '../log/loggedRequest';
 import { StageJoiner, type JoinedRequests } from './joinStages';
 import { copied, limited } from './keep';
 import {
@@ -47,6 +47,7 @@ export class Tally implements JoinedRequests {
   /** Requests by the user agent of the API server itself. */
   readonly serverAgents = new Map<string, number>();
   readonly statedLines = new Series();
+  private readonly lineTimes = new TimeSpan();
   private readonly reasons = new Map<Reason, Map<string, StatedReason>>();
   private readonly joiner = new StageJoiner(this);
   private logEnd = 0;
@@ -69,8 +70,10 @@ export class Tally implements JoinedRequests {
     this.joiner.add(request);
   }
 
-  addLine({ stated, at }: StatedLine): void {
+  addLine({ stated, at }: LoggedLine): void {
     if (plausible(at) === 0 || !this.isInWindow(at)) return;
+    this.lineTimes.add(at);
+    if (stated === undefined) return;
     this.span.add(at);
     const line = { outcome: 'failed', status: 0, count: 1, timed: 0, ms: 0 } as const;
     this.statedLines.add(this.span, { ...line, first: at, last: at, stated: this.shared(stated) });
@@ -102,6 +105,10 @@ export class Tally implements JoinedRequests {
       for (const request of alike) this.count(request, isStuck ? 'lost' : 'served');
     }
     this.table.joinAccounts();
+    // Without ordinary requests, only its other lines show how long a log is.
+    if (this.hasEnds || this.statedLines.total() === 0) return;
+    this.span.add(this.lineTimes.from);
+    this.span.add(this.lineTimes.to);
   }
 
   answered(request: LoggedRequest): void {

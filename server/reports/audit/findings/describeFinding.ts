@@ -103,7 +103,7 @@ function describeStated(cause: StatedCause<LoggedTraffic>, context: FindingConte
 
 function kindOfStated({ stated, symptom }: StatedCause<LoggedTraffic>): FindingKind {
   const { fault } = stated.reason;
-  if (fault === 'etcd' || fault === 'webhook') return fault;
+  if (fault === 'etcd' || fault === 'webhook' || fault === 'apiServer') return fault;
   if (fault === 'client') return 'refused';
   return fault === 'flowControl' || symptom?.kind === 'throttled' ? 'throttled' : 'unfinished';
 }

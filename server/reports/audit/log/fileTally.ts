@@ -3,13 +3,13 @@ import { reasonOfLine } from '../../reasons/findReason';
 import { addToResult } from './countedResult';
 import { ExportCheck } from './exportCheck';
 import { lineTime } from './forms/logLines';
-import type { LoggedRequest, StatedLine } from './loggedRequest';
+import type { LoggedRequest, LoggedLine } from './loggedRequest';
 import type { CountedResult, FileName, LogForm, ReadFile, SkipKind, Skipped } from './logReport';
 import { RequestCleaner } from './requestCleaner';
 
 export interface LogListener {
   readonly onRequest: (request: LoggedRequest) => void;
-  readonly onStatedLine?: (line: StatedLine) => void;
+  readonly onLine?: (line: LoggedLine) => void;
 }
 
 /** A time comes no later in a line. */
@@ -25,6 +25,7 @@ export class FileTally {
   events = 0;
   hasLocalTimes = false;
   private statedLines = 0;
+  private lastLineAt: number | undefined;
   readonly exportCheck = new ExportCheck();
   private readonly cleaner = new RequestCleaner();
   private counted: CountedResult | undefined;
@@ -47,14 +48,16 @@ export class FileTally {
     this.listener.onRequest(this.cleaner.clean(request));
   }
 
-  /** Takes a line that is no request. Without a time it is no line of a log, but perhaps of a runbook. */
+  /** Takes a line that is no request. Some have no time of their own, but a text without any is no log. */
   readLine(text: string, time?: number): void {
-    const at = time ?? lineTime(text.slice(0, MAX_HEADER_LENGTH), this.now);
-    const stated = at === undefined ? undefined : reasonOfLine(text);
-    if (at === undefined || stated === undefined) return;
+    const at = time ?? lineTime(text.slice(0, MAX_HEADER_LENGTH), this.now) ?? this.lastLineAt;
+    this.lastLineAt = at;
+    if (at === undefined) return;
+    const stated = reasonOfLine(text);
+    this.listener.onLine?.({ stated, at });
+    if (stated === undefined) return;
     this.marks++;
     this.statedLines++;
-    this.listener.onStatedLine?.({ stated, at });
   }
 
   skip(kind: SkipKind): void {

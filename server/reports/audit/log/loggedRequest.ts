@@ -53,9 +53,9 @@ export interface CountedRequests {
   readonly allRequests: number;
 }
 
-/** A line of a log that states a reason, and is no request. */
-export interface StatedLine {
-  readonly stated: StatedReason;
+/** A line of a log that is no request. */
+export interface LoggedLine {
+  readonly stated: StatedReason | undefined;
   readonly at: number;
 }
 

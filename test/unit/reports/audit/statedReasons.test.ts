@@ -230,6 +230,21 @@ describe('a log without requests', () => {
     expect(warnings).toEqual([]);
   });
 
+  it('does not say that a reason holds for the whole log if it has calm lines too', async () => {
+    const calmLine = (clock: string) => `I0506 ${clock}.000000 1 server.go:1] synced`;
+    const { headline } = await audit([
+      calmLine('09:55:00'),
+      ...times(3, klog),
+      calmLine('10:05:00'),
+    ]);
+    expect(headline).toContain('from 10:00:00 to 10:00:02 UTC');
+  });
+
+  it('dates a line without a time by the line before it', async () => {
+    const { findings } = await audit(['I0506 10:00:07.000000 1 server.go:1] starting', FULL]);
+    expect(new Date(findings[0]!.since!).toISOString()).toContain('-05-06T10:00:07');
+  });
+
   it.each([
     [0, 'a stated reason', klog(1)],
     [1, 'no reason', 'I0506 10:00:00.000000 1 server.go:1] starting'],
