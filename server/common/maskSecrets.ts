@@ -29,6 +29,11 @@ export function maskMessage(message: string): string {
   return mask(withoutWebTokens(message), URL_SECRETS);
 }
 
+/** Masks the value in `password=…` and the like, wherever it is. */
+export function maskNamedSecrets(text: string): string {
+  return text.replace(/((?:token|key|secret|password)=)[^\s&;,)]+/gi, '$1***');
+}
+
 function mask(text: string, patterns: readonly RegExp[]): string {
   return patterns.reduce(
     (masked, pattern) =>

@@ -1,6 +1,6 @@
 /** Removes credentials from a request before anything counts or keeps it. */
 import { unescape } from 'node:querystring';
-import { maskSecrets } from '../../../common/maskSecrets';
+import { maskNamedSecrets, maskSecrets } from '../../../common/maskSecrets';
 import { replaceWebTokens } from '../../../common/webTokens';
 import type { LoggedRequest } from './loggedRequest';
 
@@ -17,7 +17,6 @@ const PLAIN_URI = new RegExp(
 /** Clients also append a credential behind these, in the path or in an option's value. */
 const APPENDED = /[?;#].*/s;
 const ORIGIN = /^\w+:\/\/[^/]*/;
-const NAMED_SECRET = /((?:token|key|secret|password)=)[^\s&;,)]+/gi;
 const SECRET_NAME = /(?:token|key|secret|password)(?:=|%3D)/i;
 /** Client libraries escape what is appended to a name or a value, and `objectRef` unescapes it. */
 const ESCAPED_SECRET = new RegExp(
@@ -61,7 +60,7 @@ export class RequestCleaner {
     if (known !== undefined) return known === '' ? name : known;
     // A slice would keep the whole piece of the log in memory.
     const copy = structuredClone(name);
-    const masked = maskSecrets(maskTokens(copy)).replace(NAMED_SECRET, `$1${MASK}`);
+    const masked = maskNamedSecrets(maskSecrets(maskTokens(copy)));
     if (this.names.size >= MAX_CACHED_NAMES) this.names.clear();
     // An empty text means "unchanged", which saves comparing the two.
     if (copy.length <= MAX_CACHED_LENGTH) this.names.set(copy, masked === copy ? '' : masked);

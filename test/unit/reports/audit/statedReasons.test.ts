@@ -166,6 +166,18 @@ describe('a message that the table lacks', () => {
   });
 
   it.each([
+    'the gremlin refused Authorization: Bearer hunter2',
+    'the gremlin refused host=db password=hunter2',
+    'the gremlin refused {"token":"hunter2"}',
+    'failed to create typed patch object: .data.pw: expected string, got &value.valueUnstructured{Value:hunter2}',
+    'the gremlin cannot read the Secret "db": hunter2',
+  ])('shows no credential or body of: %s', async (text) => {
+    const report = await audit([...calm, ...ofTwo(`get ${MAPS}/a`, { code: 500, message: text })]);
+    expect(report.findings).toHaveLength(1);
+    expect(JSON.stringify(report)).not.toContain('hunter2');
+  });
+
+  it.each([
     ['for Secrets', '/api/v1/namespaces/shop/secrets/a', false],
     ['in an anonymized report', `${MAPS}/a`, true],
   ])('is not quoted %s', async (_, uri, anonymize) => {

@@ -1,5 +1,5 @@
 /** What an audit event says about why its request failed or waited. */
-import { maskMessage } from '../../../../common/maskSecrets';
+import { maskMessage, maskNamedSecrets, maskSecrets } from '../../../../common/maskSecrets';
 import { truncate } from '../../../../common/text/escape';
 import {
   reasonById,
@@ -17,6 +17,9 @@ import { parseGoDuration } from './times';
 const MAX_READ_LENGTH = 4000;
 const MAX_QUOTED_LENGTH = 200;
 const SECRETS = /\/secrets(?:[/?]|$)/;
+const MENTIONS_SECRET = /\bsecrets?\b/i;
+/** JSON or a value as Go prints it, which may be a part of the request's body. */
+const PRINTED_VALUE = /(?:\{|\bmap\[).*/s;
 
 export const latencyOf = (annotations: Fields, name: string): number | undefined =>
   parseGoDuration(annotations[`apiserver.latency.k8s.io/${name}`]);
@@ -54,5 +57,8 @@ function reasonOfAnnotations(annotations: Fields, isError: boolean): StatedReaso
 /** An error about a Secret may quote its data. */
 function quoted({ code, message, uri }: Answer): string | undefined {
   if (message === '' || (code < 500 && code !== 429) || SECRETS.test(uri)) return undefined;
-  return truncate(maskMessage(message.slice(0, MAX_READ_LENGTH)), MAX_QUOTED_LENGTH);
+  const start = message.slice(0, MAX_READ_LENGTH);
+  if (MENTIONS_SECRET.test(start)) return undefined;
+  const masked = maskNamedSecrets(maskSecrets(maskMessage(start.replace(PRINTED_VALUE, '…'))));
+  return truncate(masked, MAX_QUOTED_LENGTH);
 }
