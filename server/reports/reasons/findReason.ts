@@ -1,10 +1,19 @@
 /** Looks up the words of an input in the table of reasons. */
+import { BUILT_IN_GROUPS } from '../../kube/resources/builtIn';
 import type { Reason, StatedReason } from './model';
 import { REASONS } from './reasons';
 
 /** A longer text is an object or a stack. Its beginning has the reason. */
 const MAX_TEXT_LENGTH = 4000;
 const NAME = /^[\w./-]{1,253}$/;
+/** What follows is the client's own value, which may be any text. */
+const ECHO = /: Invalid value: .*/s;
+/** The status of these requests comes from a Pod or a Node. */
+const PROXIED = /^\/api\/v1\/(?:namespaces\/[^/]+\/(?:pods|services)|nodes)\/[^/]+\/proxy\b/;
+
+/** `BUILT_IN_GROUPS` has only the groups that store something. */
+const isServedLocally = (group: string): boolean =>
+  BUILT_IN_GROUPS.has(group) || /^auth(?:entic|oriz)ation\.k8s\.io$/.test(group);
 
 /** Drops a name that no object can have. */
 export const stated = (reason: Reason, name = ''): StatedReason => ({
@@ -19,11 +28,13 @@ function findMatch(
   text: string,
   patternsOf: (reason: Reason) => readonly (RegExp | undefined)[],
 ): StatedReason | undefined {
-  const start = text.slice(0, MAX_TEXT_LENGTH);
+  const start = text.slice(0, MAX_TEXT_LENGTH).replace(ECHO, '');
   for (const reason of REASONS) {
     for (const pattern of patternsOf(reason)) {
       const groups: (string | undefined)[] | undefined = pattern?.exec(start)?.slice(1);
-      if (groups !== undefined) return stated(reason, groups.find(Boolean));
+      if (groups === undefined) continue;
+      const found = stated(reason, groups.find(Boolean));
+      if (reason.fault !== 'aggregatedApi' || !isServedLocally(found.name)) return found;
     }
   }
   return undefined;
@@ -38,6 +49,7 @@ export interface Answer {
 
 export function reasonOfAnswer({ code, message, uri }: Answer): StatedReason | undefined {
   if (message !== '') return findMatch(message, (reason) => [reason.message]);
+  if (PROXIED.test(uri)) return undefined;
   return findMatch(uri, ({ status }) => (status?.code === code ? [status.path ?? /^/] : []));
 }
 

@@ -147,7 +147,7 @@ export const REASONS: readonly Reason[] = [
     id: 'aggregated-api',
     fault: 'aggregatedApi',
     status: { code: 503, path: /^\/apis\/([^/?.]+\.[^/?]+)\// },
-    line: /(?<![\w.-])v\d\w{0,12}\.([\w.-]{1,253})"? failed with: (?:failing or missing response|failed to (?:download|retrieve))|stale GroupVersion discovery: ([\w.-]+)|resource list for ([\w.-]+)\/\w+: the server is currently unable/,
+    line: /(?<![\w.-])v\d\w{0,12}\.([\w.-]{1,253})"? failed with: (?:failing or missing response|failed to (?:download|retrieve))|stale GroupVersion discovery: ([\w.-]+)|resource list for ([\w.-]+)\/\w+: the server is currently unable|unable to handle the request \(get [\w-]+\.((?:\w+\.)?metrics\.k8s\.io)/,
     counters: [{ role: 'aggregatorErrors', of: 'authentications', isNamed: true }],
     title: (name) => `${named('aggregated API', name)} is unavailable`,
     meaning: 'Its requests fail, and so do discovery and the deletion of namespaces.',

@@ -153,6 +153,15 @@ describe('a client that repeats a refused request is the program', () => {
   });
 });
 
+it.each([
+  [500, 'etcd-full'],
+  [422, undefined],
+])('reads a counted %i with the words of a full etcd as %s', async (code, found) => {
+  const row = { requests: 3, verb: 'create', requestURI: MAPS, userAgent: 'heron/1', code };
+  const { findings } = await audit([JSON.stringify({ ...row, reason: 'etcd-full' })]);
+  expect(findings[0]?.reason).toBe(found);
+});
+
 describe('a message that the table lacks', () => {
   const message = `the gremlin at https://ann:hunter2@db.example says no ${'!'.repeat(900)}`;
   const errors = (uri: string) => [...calm, ...ofTwo(`get ${uri}`, { code: 500, message })];

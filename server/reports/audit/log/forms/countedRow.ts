@@ -92,6 +92,8 @@ function readReason(
   code = 0,
 ): StatedReason | undefined {
   const reason = reasonById(text('reason'));
+  // A query also matches the client's own value, which the message of a 422 repeats.
+  if (code === 422 && reason?.message !== undefined && reason.fault !== 'client') return undefined;
   const webhook = text('webhook') === '' ? undefined : failedWebhook(text('webhook'));
   const named = reason && stated(reason, text('reasonName'));
   // A result may name a webhook only in its own column.
