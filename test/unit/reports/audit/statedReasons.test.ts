@@ -266,6 +266,11 @@ describe('a log without requests', () => {
     expect(new Date(findings[0]!.since!).toISOString()).toContain('-05-06T10:00:07');
   });
 
+  it('takes the time of a line from its header, not from its message', async () => {
+    const { findings } = await audit(times(3, (i) => `${klog(i)} since 2020-01-01T09:00:00Z`));
+    expect(new Date(findings[0]?.since ?? 0).toISOString()).toContain('-05-06T10:00:00');
+  });
+
   it.each([
     [0, 'a stated reason', klog(1)],
     [1, 'no reason', 'I0506 10:00:00.000000 1 server.go:1] starting'],

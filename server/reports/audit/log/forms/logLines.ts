@@ -74,10 +74,11 @@ const DAY = 86_400_000;
 
 /** klog writes no year and no zone, so a time that a container runtime put before it is better. */
 export function lineTime(header: string, now: number): number | undefined {
-  const full = parseTime(header.match(FULL_TIME)?.[0]);
+  const klog = /[IWEF](\d\d)(\d\d) ([\d:.]+)/.exec(header);
+  // A later time is a part of the message.
+  const full = parseTime(header.slice(0, klog?.index).match(FULL_TIME)?.[0]);
   if (full !== undefined) return full;
-  const time = /[IWEF](\d\d)(\d\d) ([\d:.]+)/.exec(header)?.slice(1) ?? [];
-  const [month = '', day = '', clock = ''] = time;
+  const [, month = '', day = '', clock = ''] = klog ?? [];
   const year = new Date(now + DAY).getUTCFullYear();
   return [year, year - 1]
     .map((each) => parseTime(`${each}-${month}-${day} ${clock}`))
