@@ -196,7 +196,8 @@ export class HealthMonitor {
       if (options.signal?.aborted === true) {
         if (isSilent) this.noteFailure(path, undefined, clock.now() - ms);
         else this.noteWait({ path, ms, isAnswered: firstByteAt !== undefined });
-      } else if (isServerFault(error)) this.noteFailure(path, error.message, clock.now());
+      } else if (isServerFault(error) && !isThrottled(error))
+        this.noteFailure(path, error.message, clock.now());
       else if (error instanceof StatusError) this.noteAnswer(startedAt);
       throw error;
     }
@@ -223,6 +224,10 @@ export class HealthMonitor {
     this.outages.push({ at, path, error, failedRequests: 1, before });
   }
 }
+
+/** Flow control has answered, so the server is up. */
+const isThrottled = (error: unknown): boolean =>
+  error instanceof StatusError && error.status === 429;
 
 const isRefusal = (error: unknown): boolean =>
   error instanceof StatusError && (error.status === 403 || error.status === 404);

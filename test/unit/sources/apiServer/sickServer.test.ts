@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { readScrape } from '../../../../server/metrics/scrape/readScrape';
 import { metricsReport } from '../../../../server/reports/metrics/report';
-import { ClusterError } from '../../../../server/sources/apiServer/client/errors';
+import { ClusterError, StatusError } from '../../../../server/sources/apiServer/client/errors';
 import type { GetPath } from '../../../../server/sources/apiServer/client/kubectl';
 import { scrapeServers } from '../../../../server/sources/apiServer/scrapeServers';
 import { pause } from '../../../../server/sources/apiServer/timers';
@@ -23,7 +23,7 @@ afterEach(() => {
 /** Each function gets the seconds since the start. */
 interface Server {
   /** Seconds until the answer, or how the request ends. */
-  readonly reply?: (path: string, at: number) => number | 'refused' | 'silent';
+  readonly reply?: (path: string, at: number) => number | 'refused' | 'throttled' | 'silent';
   readonly failedChecks?: (at: number) => string[];
   readonly inFlight?: (at: number) => DumpedRequest[];
   readonly stopAt?: number;
@@ -53,6 +53,8 @@ async function watch(server: Server) {
     onSend?.();
     const reply = server.reply?.(path, secondsNow()) ?? 0;
     if (reply === 'refused') throw new ClusterError('connection refused', { kind: 'unreachable' });
+    if (reply === 'throttled')
+      throw new StatusError('429', { status: 429, reason: '', upstream: '', continueToken: '' });
     await (reply === 'silent' ? once(signal, 'abort') : pause(1000 * reply, signal));
     signal.throwIfAborted();
     yield answer(path, server);
@@ -149,6 +151,13 @@ it('ignores one lost sample', async () => {
     reply: (path, at) => (path.startsWith('/debug') && at > 5 && failures++ === 0 ? 'refused' : 0),
   });
   expect(status).toBe('healthy');
+});
+
+it('reports no outage if flow control rejects the samples', async () => {
+  const { findings } = await watch({
+    reply: (path) => (path.startsWith('/debug') ? 'throttled' : 0),
+  });
+  expect(findings).toEqual([]);
 });
 
 it('does not call a slow server dead', async () => {
