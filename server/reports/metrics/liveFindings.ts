@@ -28,15 +28,18 @@ interface Judged {
   readonly headline: string | undefined;
 }
 
-/** The counters' findings about the server itself, which a failed check says better. */
-const isAboutServer = ({ kind }: Finding): boolean => kind === 'etcd' || kind === 'apiServer';
+/** A failed check replaces a finding about the same part, and a guess about etcd or the API server. */
+const replaces = (check: Finding | undefined, { kind, basis }: Finding): boolean =>
+  kind === check?.kind || (basis === 'guessed' && (kind === 'etcd' || kind === 'apiServer'));
 
 /** A failed check or an outage comes before what the counters show, and a mere wait after it. */
 export function withLiveFindings(ofCounters: Judged, health: ServerHealth | undefined): Judged {
   if (health === undefined) return ofCounters;
   const live = findLive(health);
   const isNotReady = health.readiness.failures > 0;
-  const kept = ofCounters.findings.filter((each) => !(isNotReady && isAboutServer(each)));
+  const kept = ofCounters.findings.filter(
+    (each) => !(isNotReady && replaces(live.findings[0], each)),
+  );
   const headline = kept[0] === ofCounters.findings[0] ? ofCounters.headline : undefined;
   const counters = { findings: kept, headline };
   const leads = isNotReady || health.outage !== undefined;

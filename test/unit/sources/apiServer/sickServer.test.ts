@@ -26,12 +26,15 @@ interface Server {
   readonly reply?: (path: string, at: number) => number | 'refused' | 'throttled' | 'silent';
   readonly failedChecks?: (at: number) => string[];
   readonly inFlight?: (at: number) => DumpedRequest[];
+  /** More lines of a scrape. */
+  readonly counters?: (at: number) => string;
   readonly stopAt?: number;
 }
 
 const secondsNow = (): number => (Date.now() - START) / 1000;
 
-function answer(path: string, { failedChecks = () => [], inFlight = () => [] }: Server): string {
+function answer(path: string, server: Server): string {
+  const { failedChecks = () => [], inFlight = () => [], counters = () => '' } = server;
   if (path.startsWith('/readyz')) return readyzText(failedChecks(secondsNow()));
   if (path.startsWith('/debug')) return requestDump(Date.now(), inFlight(secondsNow()));
   const of = 'group="",resource="pods",subresource="",verb="GET"';
@@ -41,7 +44,7 @@ apiserver_request_duration_seconds_count{${of}} ${count}
 apiserver_request_duration_seconds_sum{${of}} ${count / 1000}
 apiserver_cache_list_total{group="",resource="pods"} 1
 process_start_time_seconds 1000
-`;
+${counters(secondsNow())}`;
 }
 
 async function watch(server: Server) {
@@ -107,6 +110,23 @@ it('reports a check that fails only for a part of the interval', async () => {
     failedChecks: (at) => (at > 8 && at < 18 ? ['shutdown'] : []),
   });
   expect(headline).toBe('The API server was not ready for a while: its check shutdown failed.');
+});
+
+it('keeps a stated fault of etcd if another check fails', async () => {
+  const { findings } = await watch({
+    failedChecks: () => ['shutdown'],
+    counters: (at) =>
+      ['pods', 'configmaps']
+        .map(
+          (
+            resource,
+          ) => `apiserver_request_total{code="500",group="",resource="${resource}",subresource="",verb="POST"} ${Math.floor(9 * at)}
+etcd_request_errors_total{operation="create",group="",resource="${resource}"} ${Math.floor(9 * at)}
+`,
+        )
+        .join(''),
+  });
+  expect(findings).toMatchObject([{ kind: 'apiServer' }, { reason: 'etcd-write-errors' }]);
 });
 
 it('reports stalled requests on a server that says it is ready', async () => {
