@@ -193,11 +193,12 @@ export class HealthMonitor {
         firstByteAt === undefined &&
         this.answeredAt <= startedAt &&
         ms >= SLOW_MS + this.slowestAnswerMs;
+      const failedAt = clock.now() - (isSilent ? ms : 0);
       if (options.signal?.aborted === true) {
-        if (isSilent) this.noteFailure(path, undefined, clock.now() - ms);
+        if (isSilent) this.noteFailure(path, undefined, failedAt);
         else this.noteWait({ path, ms, isAnswered: firstByteAt !== undefined });
       } else if (isServerFault(error) && !isThrottled(error))
-        this.noteFailure(path, error.message, clock.now());
+        this.noteFailure(path, error.message, failedAt);
       else if (error instanceof StatusError) this.noteAnswer(startedAt);
       throw error;
     }

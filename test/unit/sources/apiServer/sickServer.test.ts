@@ -23,7 +23,10 @@ afterEach(() => {
 /** Each function gets the seconds since the start. */
 interface Server {
   /** Seconds until the answer, or how the request ends. */
-  readonly reply?: (path: string, at: number) => number | 'refused' | 'throttled' | 'silent';
+  readonly reply?: (
+    path: string,
+    at: number,
+  ) => number | 'refused' | 'throttled' | 'timeout' | 'silent';
   readonly failedChecks?: (at: number) => string[];
   readonly inFlight?: (at: number) => DumpedRequest[];
   /** More lines of a scrape. */
@@ -56,6 +59,11 @@ async function watch(server: Server) {
     onSend?.();
     const reply = server.reply?.(path, secondsNow()) ?? 0;
     if (reply === 'refused') throw new ClusterError('connection refused', { kind: 'unreachable' });
+    if (reply === 'timeout') {
+      await pause(15_000, signal);
+      signal.throwIfAborted();
+      throw new ClusterError('no answer in 15 s', { kind: 'timeout' });
+    }
     if (reply === 'throttled')
       throw new StatusError('429', { status: 429, reason: '', upstream: '', continueToken: '' });
     await (reply === 'silent' ? once(signal, 'abort') : pause(1000 * reply, signal));
@@ -136,16 +144,19 @@ it('reports stalled requests on a server that says it is ready', async () => {
   ]);
 });
 
-it.each(['refused', 'silent'] as const)('leads with a server that dies (%s)', async (end) => {
-  const { status, headline } = await watch({
-    reply: (_, at) => (at < 10 ? 0 : end),
-    inFlight: lister,
-  });
-  expect(status).toBe('trouble');
-  expect(headline).toMatch(
-    /^The API server stopped answering at 12:00:1\d UTC\. In flight just before: \d+ lists of pods by shop\/inventory\.$/,
-  );
-});
+it.each(['refused', 'timeout', 'silent'] as const)(
+  'leads with a server that dies (%s)',
+  async (end) => {
+    const { status, headline } = await watch({
+      reply: (_, at) => (at < 10 ? 0 : end),
+      inFlight: lister,
+    });
+    expect(status).toBe('trouble');
+    expect(headline).toMatch(
+      /^The API server stopped answering at 12:00:1\d UTC\. In flight just before: \d+ lists of pods by shop\/inventory\.$/,
+    );
+  },
+);
 
 it('keeps the counters of a server that answers again', async () => {
   const { span, headline } = await watch({
