@@ -24,3 +24,15 @@ export function typographic(character: string): Typographic | undefined {
 }
 
 export const TYPOGRAPHIC = new RegExp(KINDS.map(([{ source }]) => source).join('|'));
+
+const EACH_TYPOGRAPHIC = new RegExp(TYPOGRAPHIC, 'g');
+
+export const withPlainCharacters = (text: string): string =>
+  text.replace(EACH_TYPOGRAPHIC, (character) => typographic(character)?.plain ?? character);
+
+/** Keeps quotes and dashes, whose plain forms could change how the text is parsed. */
+export const withPlainSpaces = (text: string): string =>
+  text.replace(EACH_TYPOGRAPHIC, (character) => {
+    const plain = typographic(character)?.plain ?? character;
+    return plain.trim() === '' ? plain : character;
+  });

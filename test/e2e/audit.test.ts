@@ -6,7 +6,12 @@ import { pictures, treeRow } from './support/explorer';
 import { ListPanel } from './support/panel';
 
 const lines = sampleAuditLog().split(/(?<=\n)/);
-const files = { 'a.log': lines.slice(0, 1000).join(''), 'b.log': lines.slice(1000).join('') };
+const FULL = '{"level":"warn","ts":"2026-03-04T08:00:00Z","error":"etcdserver: no space"}\n';
+const files = {
+  'a.log': lines.slice(0, 1000).join(''),
+  'b.log': lines.slice(1000).join(''),
+  'etcd.log': FULL,
+};
 
 describeVSCode([newestVSCode], { name: 'audit', files, newWindow: false }, (workbench) => {
   it('reads the selected logs, narrows to a range, and explains a request', async () => {
@@ -33,6 +38,21 @@ describeVSCode([newestVSCode], { name: 'audit', files, newWindow: false }, (work
     await panel.tab('Explain').and(panel.frame.locator('[aria-selected=true]')).waitFor();
     expect(await panel.field('labels').inputValue()).toBe('tier=frontend');
     await code.screenshot('beside Explain');
+    expect(code.panelErrors).toEqual([]);
+  });
+
+  it('names the reason in a log without requests', async () => {
+    const code = workbench();
+    await code.palette('View: Show Explorer');
+    await treeRow(code, /^etcd\.log/).click({ button: 'right' });
+    await code.page.getByRole('menuitem', { name: 'Analyze audit log…' }).hover();
+    await code.page.keyboard.press('Enter');
+    const page = await code.panelFrame('Audit log: etcd.log');
+    await page
+      .getByRole('status')
+      .getByText(/^etcd is full/i)
+      .waitFor();
+    await code.screenshot('without requests');
     expect(code.panelErrors).toEqual([]);
   });
 });

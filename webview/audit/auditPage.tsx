@@ -31,9 +31,13 @@ export function AuditPage(page: AuditPageProps & { readonly isSaved?: boolean })
   const send = page.isSaved ? undefined : page.send;
   const buttons = send && report && !isRunning && (
     <>
-      <button onClick={() => send({ kind: report.cluster === null ? 'addSizes' : 'removeSizes' })}>
-        {report.cluster === null ? 'Add sizes…' : 'Remove sizes'}
-      </button>
+      {report.total.requests > 0 && (
+        <button
+          onClick={() => send({ kind: report.cluster === null ? 'addSizes' : 'removeSizes' })}
+        >
+          {report.cluster === null ? 'Add sizes…' : 'Remove sizes'}
+        </button>
+      )}
       <button onClick={() => send({ kind: 'export' })}>Export…</button>
     </>
   );
@@ -58,13 +62,16 @@ function Content({ report, send }: ContentProps): VNode {
   const wanted = [chosen, measureOf(report.findings[0]), 'load' as const];
   const measure = wanted.find((each) => each !== undefined && total[each] > 0) ?? 'requests';
   const choices = MEASURES.filter((each) => each === measure || total[each] > 0);
+  const hasRequests = total.requests > 0;
+  // The timeline has the button that leads back to the whole log.
+  const showsTimeline = hasRequests || (report.isNarrowed && send !== undefined);
   return (
     <>
       <Paragraphs texts={verdict} />
       <Findings
         findings={shown.findings}
         answer={answer}
-        isFirstOpen={false}
+        isFirstOpen={!hasRequests}
         buttons={(finding) => {
           const request = report.findings[shown.findings.indexOf(finding)];
           return request && requestButtons(request, `the request of ${request.caller}`, send);
@@ -72,12 +79,14 @@ function Content({ report, send }: ContentProps): VNode {
       />
       <Warnings report={report} />
       <p class="coverage">{cellText(report.coverage)}</p>
-      <RankBy
-        choices={choices.map((value) => ({ value, title: MEASURE_TITLES[value] }))}
-        chosen={measure}
-        onChoose={choose}
-      />
-      {report.timeline && (
+      {hasRequests && (
+        <RankBy
+          choices={choices.map((value) => ({ value, title: MEASURE_TITLES[value] }))}
+          chosen={measure}
+          onChoose={choose}
+        />
+      )}
+      {showsTimeline && report.timeline && (
         <Timeline
           report={report}
           timeline={report.timeline}

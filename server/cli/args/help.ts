@@ -329,7 +329,9 @@ export const auditHelp: HelpText = {
   notes: `
 Reads audit logs, also as a log service exports them, kube-apiserver's own log (traces, or -v=3)
 and etcd's. It names the programs that cause load, when they began, and what to change. TIME is
-measured. LOAD estimates the API server's work, without the time that requests waited.`,
+measured. LOAD estimates the API server's work, without the time that requests waited.
+In any log of the API server, etcd, kine or a client, it also finds the lines that say why
+requests fail, such as a full etcd or a webhook that is down.`,
 };
 
 export const demoHelp: HelpText = {

@@ -27,10 +27,10 @@ export function auditText(audit: AuditReport, layout: TerminalLayout): string {
 }
 
 function timelineLines(
-  { timeline, programs, findings }: AuditReport,
+  { timeline, total, programs, findings }: AuditReport,
   isVerbose: boolean,
 ): string[] {
-  if (timeline === null || timeline.length < 3) return [];
+  if (timeline === null || timeline.length < 3 || total.requests === 0) return [];
   const charts = (isVerbose ? findings : chooseFindings(findings)).flatMap((finding) => {
     const program = programs.find(({ name }) => name === finding.caller);
     if (program === undefined) return [];

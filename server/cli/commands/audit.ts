@@ -99,7 +99,7 @@ function nothingFound({ logs, nearCallers }: AuditOfLogs, { selection }: AuditPl
   }
   if (logs.files.length === 0 || given.length === 0) {
     return failure(
-      'no request was found: audit needs an audit log, a log of kube-apiserver with -v=3 or traces, or one of etcd with slow requests',
+      'no request was found, and no line states a known reason for a failure: audit needs an audit log, a log of kube-apiserver with -v=3 or traces, one of etcd with slow requests, or any log with such a line and its time',
     );
   }
   const flags = given.map(([name]) => `--${name}`).join(' and ');
@@ -117,6 +117,7 @@ function printed(audit: AuditOfLogs, { output, top, isVerbose }: AuditPlan): str
 }
 
 function notesOf({ report, facts }: AuditOfLogs, { output, anonymizes }: AuditPlan): string[] {
+  if (report.total.requests === 0) return [...report.notes];
   return [
     ...(facts.stored.size === 0 && output === 'table' ? [NO_COUNTS] : []),
     ...report.notes,

@@ -1,6 +1,7 @@
 /** Explains the queries of `explain`: the one in the arguments, or those of a file. */
 import { maskSecrets } from '../../common/maskSecrets';
 import { mapInTurns } from '../../common/turns';
+import { withPlainSpaces } from '../../common/typography';
 import {
   explainRequestOfQuery,
   explainRequestOf,
@@ -32,6 +33,7 @@ import { ignoredContextFlags, readContextNamespace } from '../run/queryContext';
 import { readQueryFile } from '../run/readQueryFile';
 import { findQueryIndexes } from '../run/selectQueries';
 import { shownName, STDIN } from '../readText';
+import { startsErrorOrLog, unknownError } from './unknownError';
 
 export interface Explained {
   /** Empty for an unnamed query. */
@@ -65,13 +67,16 @@ export async function explainQueries(
   };
   if (subject.kind === 'list') return explainRequest(subject.request);
   const file = subject.kind === 'file' ? subject.file : STDIN;
-  const text = subject.kind === 'file' ? await readQueryFile(file, context) : subject.text;
+  const given = subject.kind === 'file' ? await readQueryFile(file, context) : subject.text;
+  // In a query, a no-break space may be the mistake that the user is looking for.
+  const isLog = file === STDIN && startsErrorOrLog(given);
+  const text = isLog ? withPlainSpaces(given) : given;
   const errors =
     file === STDIN
       ? await interruptible(() => explainErrors(text), context.signal, text.length)
       : [];
   // An error may begin with a resource: `pods "web" is forbidden`.
-  const words = file === STDIN && errors.length === 0 ? argumentWords(text) : undefined;
+  const words = file === STDIN && !isLog && errors.length === 0 ? argumentWords(text) : undefined;
   if (words !== undefined) return explainRequest(listOfWords(words));
   const name = subject.kind === 'file' ? shownName(file) : 'the query';
   const namespace =
@@ -80,7 +85,10 @@ export async function explainQueries(
   const options = { namespace, root: plan.connection.root };
   const check = (): ((known: ServerFacts) => Explained)[] => {
     const document = openQueries({ uri: file, text }, options);
-    if (errors.length > 0 && document.queries().length === 0) return [];
+    if (document.queries().length === 0) {
+      if (errors.length > 0) return [];
+      if (isLog) throw unknownError(text);
+    }
     const queries = chooseQueries(document, subject.kind === 'file' ? subject.names : [], name);
     const { diagnostics } = document.analyze();
     const clusters = queries.flatMap(({ sent }) => sent?.cluster ?? []);
@@ -98,6 +106,8 @@ export async function explainQueries(
         return (known: ServerFacts) => ({ ...explainer(known), name: query.name ?? '' });
       }
       if (errors.length > 0) return [];
+      const isError = isLog || (file === STDIN && startsErrorOrLog(text.slice(query.anchor.start)));
+      if (isError && query.sent === undefined) throw unknownError(text);
       const shown = { name, text, diagnostics: blockingErrors(diagnostics, query), omitted: {} };
       const report = lintText(shown, 'error', context.style);
       if (report !== '') context.notes.line(report.trimEnd());

@@ -65,7 +65,7 @@ export async function readAudit(
 
 const noRequests = (warnings: readonly string[]): string =>
   [
-    'Found no request. Choose an audit log, or a log of kube-apiserver or etcd.',
+    'Found no request, and no line that states a known reason for a failure. Choose an audit log, or a log of kube-apiserver, etcd or kine.',
     ...warnings.map((text) => `${cellText(text)}.`),
   ].join(' ');
 

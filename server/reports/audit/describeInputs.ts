@@ -31,9 +31,10 @@ function factNotes({ version, origins, notes = [] }: ServerFacts, anonymize: boo
   return [`this is for Kubernetes ${version}, ${origin}`, ...others];
 }
 
-export function inputNotes({ facts, anonymize, sampled }: Inputs): string[] {
+export function inputNotes({ rows, facts, anonymize, sampled }: Inputs): string[] {
   return [
-    ...factNotes(facts, anonymize),
+    // Only the cost of requests depends on the version.
+    ...(rows.length > 0 ? factNotes(facts, anonymize) : []),
     sampled > 0 && `read a sample of stored objects for ${counted(sampled, 'selector')}`,
     anonymize && ANONYMIZED_NOTE,
   ].filter((text) => text !== false);

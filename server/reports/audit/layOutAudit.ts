@@ -80,7 +80,7 @@ export function terminalReport(audit: AuditReport, layout: TerminalLayout): Repo
     verdict: verdictOf(audit),
     findings: findings.map(findingOf),
     tables: [requestTable(audit, layout)],
-    notes: layout.isVerbose ? [KEY] : hint,
+    notes: layout.isVerbose && audit.total.requests > 0 ? [KEY] : hint,
   };
 }
 
@@ -94,6 +94,7 @@ export function pageReport(
   const given = isGiven(origin)
     ? [`This is for Kubernetes ${facts.version}, ${originText(origin)}`]
     : [];
+  const notes = audit.total.requests > 0 ? [...given, ...audit.notes, PAGE_KEY] : audit.notes;
   const sizes = cluster === null ? '' : ` Counts and sizes are from ${cluster}, not from the log.`;
   return {
     ...audit,
@@ -103,7 +104,7 @@ export function pageReport(
       verdict: verdictOf(audit),
       findings: audit.findings.map(findingOf),
       tables: [programTable(audit)],
-      notes: [...given, ...audit.notes, PAGE_KEY].map(asSentence),
+      notes: notes.map(asSentence),
     },
   };
 }
@@ -132,7 +133,8 @@ export function coverageText({ total, from, to }: AuditReport): string {
   const writes = total.writes > 0 ? [counted(total.writes, 'write')] : [];
   const requests = withRemarks(counted(total.requests, 'request'), [...writes, ...failures(total)]);
   if (from === null || to === null) return requests;
-  return `${requests}, ${utcSpan(from, to)} (${printAge(to - from)})`;
+  const times = `${utcSpan(from, to)} (${printAge(to - from)})`;
+  return total.requests === 0 ? times : `${requests}, ${times}`;
 }
 
 const failures = (counts: AuditCounts): string[] =>

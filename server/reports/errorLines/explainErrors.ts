@@ -1,9 +1,11 @@
 /** Explains the errors in lines that a user pastes or hovers over. The extension's host loads this too. */
+import { findFailedChecks } from '../../common/findFailedChecks';
 import { maskSecrets } from '../../common/maskSecrets';
 import { counted } from '../../common/text/numbers';
 import { asSentence } from '../../common/text/sentences';
 import { duration } from '../../common/text/time';
-import { reasonOfAnswer, reasonOfLine, reasonOfStep } from '../reasons/findReason';
+import { withPlainCharacters } from '../../common/typography';
+import { reasonOfAnswer, reasonOfCheck, reasonOfLine, reasonOfStep } from '../reasons/findReason';
 import type { Fault, StatedReason } from '../reasons/model';
 
 /** Of the user's text, it has only `name`. */
@@ -24,19 +26,25 @@ const MINUTE_MS = 60_000;
 const TRACE_TIME = /\(total time: (\d{1,12})ms\)/;
 const STEP_TIME = / (\d{1,12})ms \(\d\d:\d\d:/;
 
+const plainLine = (whole: string): string =>
+  withPlainCharacters(whole.slice(0, MAX_LINE_LENGTH)).trim();
+
+const reasonsOfChecks = (line: string): StatedReason[] =>
+  findFailedChecks(line).flatMap((name) => reasonOfCheck(name) ?? []);
+
 /** One for each reason, in the order of the text. Skips the comments of a query file. */
 export function explainErrors(text: string): ExplainedError[] {
   const errors = new Map<string, ExplainedError>();
   let traceMs: number | undefined;
   for (const whole of text.split('\n')) {
-    const line = whole.slice(0, MAX_LINE_LENGTH).trim();
+    const line = plainLine(whole);
     if (line.startsWith('#')) continue;
     traceMs = readMillis(TRACE_TIME, line) ?? traceMs;
     const stepMs = readMillis(STEP_TIME, line);
     const isMostOfTrace = traceMs !== undefined && stepMs !== undefined && 2 * stepMs > traceMs;
     const found = reasonOfLine(line) ?? (isMostOfTrace ? reasonOfStep(line) : undefined);
-    if (found !== undefined && !errors.has(found.reason.id)) {
-      errors.set(found.reason.id, describeError(found, line));
+    for (const each of found === undefined ? reasonsOfChecks(line) : [found]) {
+      if (!errors.has(each.reason.id)) errors.set(each.reason.id, describeError(each, line));
     }
   }
   return [...errors.values()];
@@ -48,9 +56,9 @@ const LOGGED =
 
 /** For a line of any file. Prose and source code may have the same words as an error. */
 export function explainLoggedError(whole: string): ExplainedError | undefined {
-  const line = whole.slice(0, MAX_LINE_LENGTH).trim();
+  const line = plainLine(whole);
   const found = line.includes(' ') ? reasonOfLine(line) : undefined;
-  if (found === undefined) return undefined;
+  if (found === undefined) return reasonsOfChecks(line).map((each) => describeError(each, line))[0];
   const quotesServer = reasonOfAnswer({ code: 0, message: line, uri: '' }) !== undefined;
   return quotesServer || LOGGED.test(line) ? describeError(found, line) : undefined;
 }

@@ -1,5 +1,6 @@
 /** Looks up the words of an input in the table of reasons. */
 import { BUILT_IN_GROUPS } from '../../kube/resources/builtIn';
+import { withPlainCharacters } from '../../common/typography';
 import type { Reason, StatedReason } from './model';
 import { REASONS } from './reasons';
 
@@ -53,12 +54,11 @@ export function reasonOfAnswer({ code, message, uri }: Answer): StatedReason | u
   return findMatch(uri, ({ status }) => (status?.code === code ? [status.path ?? /^/] : []));
 }
 
-/** Takes a line of any log, or a pasted error. It may have escaped quotes. */
-export const reasonOfLine = (text: string): StatedReason | undefined =>
-  findMatch(text.slice(0, MAX_TEXT_LENGTH).replace(/\\{1,7}"/g, '"'), ({ message, line }) => [
-    message,
-    line,
-  ]);
+/** Takes a line of any log, or a pasted error. It may have escaped quotes and no-break spaces. */
+export function reasonOfLine(text: string): StatedReason | undefined {
+  const plain = withPlainCharacters(text.slice(0, MAX_TEXT_LENGTH)).replace(/\\{1,7}"/g, '"');
+  return findMatch(plain, ({ message, line }) => [message, line]);
+}
 
 export const reasonOfStep = (text: string): StatedReason | undefined =>
   findMatch(text, ({ step }) => [step]);

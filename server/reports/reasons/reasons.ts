@@ -56,7 +56,7 @@ export const REASONS: readonly Reason[] = [
     title: (name) => `the conversion webhook of ${name || 'a custom resource'} fails`,
     meaning:
       'Objects that are stored in another version cannot be read or written, and their watch cache cannot start.',
-    advice: 'Check the Pods, the Service and the certificate of the webhook that the CRD names.',
+    advice: 'Check the server of the webhook that the CRD names, its address and its certificate.',
   },
   {
     id: 'conversion-webhook-slow',
@@ -65,7 +65,7 @@ export const REASONS: readonly Reason[] = [
     counters: [{ ...CONVERSION, seconds: 'conversionSeconds' }],
     title: (name) => `requests wait for the conversion webhook of ${name || 'a custom resource'}`,
     meaning: 'The API server calls it for each object that is stored in another version.',
-    advice: 'Check the Pods of the webhook that the CRD names, or ask for the stored version.',
+    advice: 'Check the server of the webhook that the CRD names, or ask for the stored version.',
   },
   {
     id: 'admission-webhook-fails',
@@ -83,7 +83,8 @@ export const REASONS: readonly Reason[] = [
     ],
     title: (name) => `the API server cannot call ${named('admission webhook', name)}`,
     meaning: 'Each write that matches its rules fails, or passes unchecked after the wait.',
-    advice: 'Check the Pods and the Service of the webhook, or narrow its rules.',
+    advice:
+      'Check the server of the webhook, its address and its certificate, or narrow its rules.',
   },
   {
     id: 'admission-webhook-slow',
@@ -93,7 +94,7 @@ export const REASONS: readonly Reason[] = [
     counters: [{ ...ADMISSION, role: 'webhookCalls', seconds: 'webhookSeconds' }],
     title: (name) => `writes wait for ${named('admission webhook', name)}`,
     meaning: 'The API server calls it for each write that matches its rules.',
-    advice: 'Check the Pods and the Service of the webhook, or narrow its rules.',
+    advice: 'Find out why the server of the webhook is slow, or narrow its rules.',
   },
   {
     id: 'authorization-webhook-fails',
@@ -157,7 +158,8 @@ export const REASONS: readonly Reason[] = [
     id: 'etcd-full',
     fault: 'etcd',
     message: /database space exceeded/,
-    line: /exceeded backend quota; raising alarm/,
+    // etcd logs the request that disarms an alarm too.
+    line: /etcdserver: no space(?! left)|exceeded backend quota|"alarm raised".{0,9}"alarm":\s?"NOSPACE"|alarm NOSPACE raised|ALARM NOSPACE|(?<!DEACTIVATE\s{1,2})memberID:\d+\s{1,2}alarm:NOSPACE/,
     minCount: 1,
     title: () => 'etcd is full',
     meaning:
@@ -169,6 +171,7 @@ export const REASONS: readonly Reason[] = [
     id: 'etcd-corrupt',
     fault: 'etcd',
     message: /etcdserver: corrupt cluster/,
+    line: /"msg":\s?"(?:found hash mismatch"|Detected compaction hash mismatch)|"alarm raised".{0,9}"alarm":\s?"CORRUPT"|alarm CORRUPT raised|(?:ALARM|alarm activated:) CORRUPT|(?<!DEACTIVATE\s{1,2})memberID:\d+\s{1,2}alarm:CORRUPT/,
     minCount: 1,
     title: () => 'etcd has raised its corruption alarm',
     meaning: 'The data of its members differs, so etcd refuses reads and writes.',
@@ -178,7 +181,7 @@ export const REASONS: readonly Reason[] = [
     id: 'etcd-no-leader',
     fault: 'etcd',
     message: /etcdserver: (?:no leader|leader changed)/,
-    line: /raft\.node: \w+ lost leader /,
+    line: /raft\.node: \w+ lost leader | no leader at term \d+; dropping |stepped down to follower since quorum is not active|serving \/health false; no leader|RAFT NO LEADER/,
     title: () => 'etcd has no stable leader',
     meaning: 'Without a leader, etcd answers no write and no consistent read.',
     advice: 'Check that most members of etcd run and reach each other, and check their disks.',
@@ -208,7 +211,7 @@ export const REASONS: readonly Reason[] = [
     fault: 'etcd',
     message:
       /etcdserver: request timed out|^rpc error: code = Unavailable desc = keepalive ping failed/,
-    line: /"logger":"etcd-client".{0,600}?(?:code = DeadlineExceeded|keepalive ping failed)/,
+    line: /"logger":"etcd-client".{0,600}?(?:code = DeadlineExceeded|keepalive ping failed)|timed out waiting for read index response/,
     title: () => 'requests to etcd time out',
     meaning: 'etcd did not commit, read or answer a ping in time.',
     advice: 'Look at the disk, the CPU and the network of the members of etcd.',
@@ -244,7 +247,7 @@ export const REASONS: readonly Reason[] = [
   {
     id: 'etcd-slow-disk',
     fault: 'etcd',
-    line: /"msg":"slow fdatasync"/,
+    line: /"msg":\s?"slow fdatasync"|sync duration of [^\s,]+, expected less than/,
     minCount: 2,
     title: () => "etcd's disk is slow",
     meaning: 'Saving its log took more than 1 s, and every write waits for that.',

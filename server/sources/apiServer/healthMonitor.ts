@@ -1,5 +1,6 @@
 /** Asks API servers for their readiness and their requests in flight, and notes how they answer us. */
 import type { Clock } from '../../common/clock';
+import { findFailedChecks } from '../../common/findFailedChecks';
 import {
   DUMP_PATH,
   RequestCounter,
@@ -22,7 +23,6 @@ const PAUSE_MS = 500;
 const READINESS_EVERY_MS = 5000;
 /** A longer wait for the first byte of an answer is a symptom. */
 const SLOW_MS = 5000;
-const FAILED_CHECK = /\[-\]([\w./-]{1,100}) failed/g;
 const MAX_FAILED_CHECKS = 100;
 
 /** The server or the way to it failed, so another try may work. */
@@ -32,9 +32,6 @@ export const isServerFault = (error: unknown): error is ClusterError =>
     : error instanceof ClusterError &&
       !error.duringLogin &&
       (error.kind === 'unreachable' || error.kind === 'timeout');
-
-const findFailedChecks = (text: string): string[] =>
-  [...text.matchAll(FAILED_CHECK)].map(([, name = '']) => name);
 
 /** Every other request would fail in the same way. */
 const isFatal = (error: unknown): boolean =>

@@ -313,12 +313,39 @@ describe('etcd-list audit', () => {
     expect(result.said).toContain(text);
   });
 
+  const runLines = (lineAt: (second: string) => string, ...flags: string[]) => {
+    const path = join(folder, 'lines.log');
+    writeFileSync(path, Array.from({ length: 12 }, (_, i) => `${lineAt(`${10 + i}`)}\n`).join(''));
+    return run(path, ...flags);
+  };
+
+  it.each([
+    (s: string) =>
+      `{"level":"warn","ts":"2026-03-04T08:00:${s}Z","msg":"failed to apply request","error":"etcdserver: no space"}`,
+    (s: string) =>
+      `2026-03-04 08:00:${s}.000000 W | etcdserver: failed to apply request "header:<ID:1 >" with response "" took (9µs) to execute, err is etcdserver: no space`,
+  ])("names a full etcd in etcd's log, and nothing about requests (form %#)", async (lineAt) => {
+    const { code, printed, said } = await runLines(lineAt, '--verbose');
+    expect(printed).toMatch(/^etcd is full/i);
+    expect(printed).toMatch(/\n\n2026-03-04 08:00:10 to 08:00:21 UTC \(11s\)\n$/);
+    expect([code, said]).toEqual([0, '']);
+  });
+
+  it.each([
+    'status.go:71] etcdserver: mvcc: database space exceeded',
+    'httplog.go:134] "HTTP" verb="LIST" URI="/api/v1/pods" latency="9ms" userAgent="hog" resp=200',
+  ])('reads no-break spaces as spaces in %s', async (text) => {
+    const lineAt = (s: string) => `I0304 08:00:${s}.000000 1 ${text}`;
+    const pasted = await runLines((s) => lineAt(s).replaceAll(' ', '\u00a0'));
+    expect(pasted).toEqual({ ...(await runLines(lineAt)), code: 0 });
+  });
+
   it('says what is missing', async () => {
     const empty = join(folder, 'empty.log');
     writeFileSync(empty, 'nothing\n');
     expect(await run(empty)).toMatchObject({
       code: 1,
-      said: expect.stringContaining('no request was found') as unknown,
+      said: expect.stringContaining('no request was found, and no line states') as unknown,
     });
     expect(await run(join(folder, 'none'))).toMatchObject({
       code: 2,

@@ -7,6 +7,8 @@ Trace[7]: ---"Objects listed" error:The provided continue parameter is too old t
 const REQUEST = 'verb="GET" url="https://10.0.0.1/api/v1/pods?limit=500"';
 const THROTTLED = `I0304 08:00:00.000000 1 request.go:752] "Waited before sending request" delay="1.2s" reason="client-side throttling, not priority and fairness"`;
 const QUOTA = 'pods "web" is forbidden: exceeded quota: small, requested: pods=1';
+const READYZ =
+  '[+]ping ok\n[-]etcd failed: reason withheld\n[-]kms-providers failed: reason withheld\nreadyz check failed';
 
 const explain = (input: string, ...flags: string[]) =>
   runCommand(['explain', ...flags, '-'], { input });
@@ -94,6 +96,54 @@ Trace[7]: ["Call validating webhook" configuration:policy,webhook:slow.example.c
   it('ignores an error in the comment of a query', async () => {
     expect(await explainJson(`# ${QUOTA}\nkubectl get pods`)).not.toHaveProperty('reason');
   });
+
+  it.each([
+    READYZ,
+    `Error from server (InternalError): an error on the server (${JSON.stringify(READYZ)}) has prevented the request from succeeding`,
+  ])('names the reason of each failed check in %s', async (text) => {
+    expect((await explainJson(text)).errors).toMatchObject([
+      { reason: 'etcd-check-fails' },
+      { reason: 'encryption' },
+    ]);
+  });
+
+  it('says where to look for a failed check that it does not know', async () => {
+    const { code, stderr } = await explain('[+]ping ok\n[-]informer-sync failed: reason withheld');
+    expect(stderr).toMatch(/^error: explain knows no reason for the failed check informer-sync: /);
+    expect(code).toBe(2);
+  });
+
+  it.each([
+    'error: failed to create secret Internal error occurred: hunter2',
+    'Error from server (NotFound): pods "hunter2" not found',
+    'pods "hunter2" not found',
+    'The connection to the server hunter2:8080 was refused - did you specify the right host or port?',
+    'Unable to connect to the server: hunter2',
+    'E0304\u00a008:00:00.000000 1 sync.go:12] hunter2',
+    '2026-03-04T08:00:00Z ERROR hunter2',
+    'time="2026-03-04T08:00:00Z" level=error msg="hunter2"',
+    '{"level":"warn","ts":"2026-03-04T08:00:00Z","msg":"hunter2"}',
+    '{"kind":"Status","apiVersion":"v1","message":"hunter2"}',
+  ])('says that it knows no reason for %s', async (text) => {
+    const { code, stdout, stderr } = await explain(text);
+    expect(stderr).toMatch(/^error: explain knows no reason for this error.*etcd-list audit/);
+    expect(stderr).not.toContain('hunter2');
+    expect([code, stdout]).toEqual([2, '']);
+  });
+
+  it.each(['kubctl get pods -l level=error', 'resorce: pods\nlabelSelector: error'])(
+    'still shows the mistake in the query %s',
+    async (text) => {
+      expect((await explain(text)).stderr).toContain('fix its errors first');
+    },
+  );
+
+  it.each([QUOTA, EXPIRED, READYZ, `${THROTTLED} ${REQUEST}`])(
+    'reads no-break spaces as spaces in %s',
+    async (text) => {
+      expect(await explain(text.replaceAll(' ', '\u00a0'))).toEqual(await explain(text));
+    },
+  );
 
   it('still refuses a text without a request or a known error', async () => {
     expect((await explain('something else went wrong')).code).toBe(2);

@@ -56,6 +56,16 @@ describe.skipIf(noBrowser)('the audit page', () => {
   const openSaved = (report: AuditPageReport, title = 'Audit log') =>
     openSavedPage(browser, 'audit', { title, report }, report.headline);
 
+  it('shows no chart and no ranking without requests, but keeps the way back from a range', async () => {
+    const audit = finishedAudit();
+    const empty = { ...audit, total: { ...audit.total, requests: 0 }, programs: [], notes: [] };
+    const { page } = await open(auditReport(empty));
+    expect(await page.locator('body').innerText()).not.toMatch(/0 requests|Rank by|sizes|Load est/);
+    expect(await page.locator('canvas').count()).toBe(0);
+    const narrowed = await open(auditReport(empty, { isNarrowed: true }));
+    await button(narrowed.page, 'Show whole log').waitFor();
+  });
+
   it('fits into every width, and passes axe in every theme', async () => {
     const { page, faults } = await open();
     await page.getByText('Evidence and advice').click();

@@ -2,6 +2,7 @@
  * Finds the requests in text that arrives in pieces. A line is JSON, a line of the server's log, or
  * any text with JSON in it, which may go on over many lines.
  */
+import { withPlainSpaces } from '../../../common/typography';
 import type { FileTally } from './fileTally';
 import { fromEtcdLine } from './forms/etcdLines';
 import { fromEventLine } from './forms/eventLine';
@@ -104,15 +105,21 @@ export class TextReader {
   private readOtherLine(line: string): void {
     const isObject = line.startsWith('{') && line.endsWith('}') && line.length <= MAX_WHOLE_LINE;
     const value = isObject ? parseJson(line) : undefined;
-    if (value !== undefined) this.finder.search(value, this.depth);
-    else if (line.includes(SERVER_MARK)) this.readPairs(line, 'server');
-    else if (line.includes(LEGACY_MARK)) this.readPairs(line, 'legacy');
-    else if (line === 'protoPayload:') this.tally.skip('gcloud-yaml');
-    else if (!this.readSlowLine(line)) {
+    if (value === undefined) this.readPlainLine(line);
+    else this.finder.search(value, this.depth);
+  }
+
+  /** A line that was pasted from a chat or a web page may have no-break spaces. */
+  private readPlainLine(line: string): void {
+    const plain = line.length > MAX_WHOLE_LINE ? line : withPlainSpaces(line);
+    if (plain.includes(SERVER_MARK)) this.readPairs(plain, 'server');
+    else if (plain.includes(LEGACY_MARK)) this.readPairs(plain, 'legacy');
+    else if (plain === 'protoPayload:') this.tally.skip('gcloud-yaml');
+    else if (!this.readSlowLine(plain)) {
       const mayBeFragment = this.isBeforeRecords();
       const [{ marks }, wasInDocument] = [this.tally, this.isInDocument()];
       this.scan(line, true);
-      if (this.tally.marks === marks && !wasInDocument) this.tally.readLine(line);
+      if (this.tally.marks === marks && !wasInDocument) this.tally.readLine(plain);
       if (mayBeFragment && this.tally.marks === 0 && endsUnopenedObject(line)) {
         this.tally.skip('unreadable');
       }
@@ -126,6 +133,7 @@ export class TextReader {
     if (request === undefined) return this.finder.traces.read(line);
     this.tally.hasLocalTimes ||= !/^\S+T\S+ /.test(line);
     this.tally.add(request, 'etcd');
+    if (request.code !== 200) this.tally.readLine(line, request.stageAt);
     return true;
   }
 

@@ -67,6 +67,21 @@ const TEXTS: readonly (readonly [string, string, Found])[] = [
   ['aggregated-api', 'metrics.k8s.io', line('Error from server (ServiceUnavailable): the server is currently unable to handle the request (get pods.metrics.k8s.io)')],
   ['etcd-full', '', message('etcdserver: mvcc: database space exceeded')],
   ['etcd-full', '', line('{"level":"warn","msg":"message exceeded backend quota; raising alarm","quota-size":"2.1 GB"}')],
+  ['etcd-full', '', line('{"level":"warn","msg":"failed to apply request","response":"","error":"etcdserver: no space"}')],
+  ['etcd-full', '', line('{"level":"warn","msg":"alarm raised","alarm":"NOSPACE","from":"8e9e05c52164694d"}')],
+  ['etcd-full', '', line('{"level":"warn","msg":"serving /health false due to an alarm","alarm":"memberID:1654818993570247861 alarm:NOSPACE "}')],
+  ['etcd-full', '', line('{"health":"false","reason":"ALARM NOSPACE"}')],
+  ['etcd-full', '', line('etcdserver:\u00a0mvcc:\u00a0database\u00a0space\u202fexceeded')],
+  ['etcd-corrupt', '', line('{"level":"warn","msg":"found hash mismatch","revision-1":7}')],
+  ['etcd-corrupt', '', line('{"level":"error","msg":"Detected compaction hash mismatch","leader-revision":7}')],
+  ['etcd-corrupt', '', line('{"level":"warn","msg":"alarm raised","alarm":"CORRUPT","from":"0"}')],
+  ['etcd-corrupt', '', line('[-]data_corruption failed: alarm activated: CORRUPT')],
+  ['etcd-no-leader', '', line('{"level":"info","logger":"raft","msg":"8e9e05c52164694d no leader at term 2; dropping index reading msg"}')],
+  ['etcd-no-leader', '', line('{"level":"warn","logger":"raft","msg":"8e9e05c52164694d stepped down to follower since quorum is not active"}')],
+  ['etcd-no-leader', '', line('{"level":"warn","msg":"serving /health false; no leader"}')],
+  ['etcd-timeout', '', line('{"level":"warn","msg":"timed out waiting for read index response (local node might have slow network)","timeout":"7s"}')],
+  ['etcd-slow-disk', '', line('2026-09-08 09:00:00.000000 W | wal: sync duration of 2.1s, expected less than 1s')],
+  ['admission-webhook-fails', 'a-b.example.com', line('failed calling webhook \u201ca\u2011b.example.com\u201d: EOF')],
   ['etcd-corrupt', '', message('etcdserver: corrupt cluster')],
   ['etcd-no-leader', '', message('etcdserver: leader changed')],
   ['etcd-no-leader', '', line('{"level":"info","logger":"raft","msg":"raft.node: 8e9e05c52164694d lost leader 8e9e05c52164694d at term 2"}')],
@@ -121,6 +136,9 @@ const TEXTS: readonly (readonly [string, string, Found])[] = [
 // prettier-ignore
 const LOOK_ALIKES: readonly (readonly [string, Found])[] = [
   ['a canceled connection of a healthy server', grpcLine('Error while dialing: dial tcp 10.0.0.1:2379: operation was canceled')],
+  ['a disarmed alarm', line('{"level":"warn","msg":"alarm disarmed","alarm":"NOSPACE","from":"8e9e05c52164694d"}')],
+  ['a request that disarms an alarm', line('{"msg":"apply request took too long","request":"header:<ID:1 > alarm:<action:DEACTIVATE memberID:16 alarm:NOSPACE > "}')],
+  ['a full disk', line('etcdserver: no space left on device')],
   ['a canceled handshake', grpcLine('authentication handshake failed: context canceled')],
   ['a dead collector of traces', grpcLine('Error while dialing: dial tcp 10.0.0.2:4317: connect: connection refused')],
   ['a dead socket', grpcLine('Error while dialing: dial unix /run/csi.sock: connect: no such file or directory')],
@@ -167,6 +185,11 @@ describe('the table of reasons', () => {
   it('keeps the patterns of queries within RE2, which cannot look around or back', () => {
     const sources = REASONS.flatMap((each) => [each.message?.source, each.status?.path?.source]);
     expect(sources.filter((source = '') => /\(\?[=!<]|\\\d/.test(source))).toEqual([]);
+  });
+
+  it('does not assume that a webhook runs in the cluster, since it may have a URL', () => {
+    const advice = REASONS.filter(({ fault }) => fault === 'webhook').map((each) => each.advice);
+    expect(advice.filter((text) => /Pod|Service/.test(text))).toEqual([]);
   });
 
   it('drops a name that no object can have', () => {

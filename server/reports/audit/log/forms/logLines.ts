@@ -72,11 +72,15 @@ function flowOf({ apf_fs: schema, apf_pl: level, apf_iseats: seats }: Fields): F
 /** A server in another time zone may be ahead by up to this. */
 const DAY = 86_400_000;
 
+/** As etcd 3.4 starts a line, without a zone. */
+const LEADING_TIME = /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d+(?= [A-Z] \|)/;
+
 /** klog writes no year and no zone, so a time that a container runtime put before it is better. */
 export function lineTime(header: string, now: number): number | undefined {
   const klog = /[IWEF](\d\d)(\d\d) ([\d:.]+)/.exec(header);
   // A later time is a part of the message.
-  const full = parseTime(header.slice(0, klog?.index).match(FULL_TIME)?.[0]);
+  const start = header.slice(0, klog?.index);
+  const full = parseTime((LEADING_TIME.exec(start) ?? start.match(FULL_TIME))?.[0]);
   if (full !== undefined) return full;
   const [, month = '', day = '', clock = ''] = klog ?? [];
   const year = new Date(now + DAY).getUTCFullYear();

@@ -116,7 +116,7 @@ describe('a folder', () => {
     expect(report.ids).toEqual(['a', 'b']);
     expect(warnings(report).filter((text) => !/^pod-[1-4]/.test(text))).toEqual([
       'loop: skipped, because it is a link to a folder',
-      'pod-0.yaml: skipped, because it has no audit events and no requests of kube-apiserver',
+      'pod-0.yaml: skipped, because it has no requests and no known reason for a failure',
       'the same for 2 more files',
     ]);
   });
