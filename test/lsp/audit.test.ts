@@ -124,7 +124,9 @@ it('says which file is missing, and when there is no request', async () => {
   const refusal = async (name: string) =>
     JSON.stringify(await refusalOf(audit(client, { paths: [join(folder, name)] })));
   expect(await refusal('gone.log')).toContain('gone.log cannot be read: there is no such file.');
-  expect(await refusal('acme-notes.txt')).toContain('Found no request, and no line that states');
+  expect(await refusal('acme-notes.txt')).toContain(
+    'Found no request, and no log line that states',
+  );
 });
 
 it('reports progress, and stops when it is cancelled', async () => {

@@ -92,14 +92,22 @@ async function checkRereadable(
 /** An abridged report has this many rows of each program. */
 const MAX_ABRIDGED_TOP = 50;
 
-function nothingFound({ logs, nearCallers }: AuditOfLogs, { selection }: AuditPlan): CliError {
+function nothingFound(
+  { logs, nearCallers, statedLines }: AuditOfLogs,
+  { selection }: AuditPlan,
+): CliError {
   const given = Object.entries(selection).filter(([, value]) => value !== undefined);
   if (logs.files.length === 0 && logs.skipped.some(({ kind }) => kind === 'few-columns')) {
     return failure('too little to judge: run the query from --print-query, and audit its result');
   }
-  if (logs.files.length === 0 || given.length === 0) {
+  if (statedLines > 0 && given.length === 0) {
     return failure(
-      'no request was found, and no line states a known reason for a failure: audit needs an audit log, a log of kube-apiserver with -v=3 or traces, one of etcd with slow requests, or any log with such a line and its time',
+      'no request was found, and too few lines state a reason for a finding: pass the log to "etcd-list explain -" to see their reasons',
+    );
+  }
+  if ((logs.files.length === 0 && statedLines === 0) || given.length === 0) {
+    return failure(
+      'no request was found, and no log line states a known reason for a failure: audit needs an audit log, a log of kube-apiserver with -v=3 or traces, or one of etcd with slow requests; for an error without a time, use "etcd-list explain"',
     );
   }
   const flags = given.map(([name]) => `--${name}`).join(' and ');
@@ -117,7 +125,7 @@ function printed(audit: AuditOfLogs, { output, top, isVerbose }: AuditPlan): str
 }
 
 function notesOf({ report, facts }: AuditOfLogs, { output, anonymizes }: AuditPlan): string[] {
-  if (report.total.requests === 0) return [...report.notes];
+  if (report.total.requests === 0) return [...report.notes, ...(output === 'csv' ? [NO_ROWS] : [])];
   return [
     ...(facts.stored.size === 0 && output === 'table' ? [NO_COUNTS] : []),
     ...report.notes,
@@ -127,5 +135,7 @@ function notesOf({ report, facts }: AuditOfLogs, { output, anonymizes }: AuditPl
   ];
 }
 
+const NO_ROWS =
+  'the CSV lists requests, and this log has none: to see its findings, leave out -o csv';
 const NO_VERSION = 'for another version of Kubernetes, add --kubernetes-version';
 const NO_COUNTS = 'to see the keys and bytes, add --endpoints, --snapshot, --context or --metrics';

@@ -54,7 +54,7 @@ export async function readAudit(
   const audit = await readLogs(params, reading, parts.clock, work);
   const { report } = audit;
   if (report.total.requests === 0 && report.findings.length === 0) {
-    throw badRequest(range ? 'This time range has no request.' : noRequests(report.warnings));
+    throw badRequest(range ? 'This time range has no request.' : noRequests(audit));
   }
   return pageReport(audit, {
     ...shown,
@@ -63,9 +63,11 @@ export async function readAudit(
   });
 }
 
-const noRequests = (warnings: readonly string[]): string =>
+const noRequests = ({ report: { warnings }, statedLines }: AuditOfLogs): string =>
   [
-    'Found no request, and no line that states a known reason for a failure. Choose an audit log, or a log of kube-apiserver, etcd or kine.',
+    statedLines > 0
+      ? 'Found no request, and too few lines state a reason for a finding. Hover over an error in the log to see its reason.'
+      : 'Found no request, and no log line that states a known reason for a failure. Choose an audit log, or a log of kube-apiserver, etcd or kine.',
     ...warnings.map((text) => `${cellText(text)}.`),
   ].join(' ');
 

@@ -16,6 +16,8 @@ export interface AuditOptions
 
 export interface AuditOfLogs extends Audit {
   readonly logs: LogReport;
+  /** Lines that state a reason, also outside the selected time. */
+  readonly statedLines: number;
 }
 
 /**
@@ -29,12 +31,14 @@ export async function auditLogs(
   const window = await findWindow(paths, options);
   // etcd's lines repeat requests that an API server's log has too.
   const [server, etcdLog] = [new Tally(window), new Tally(window)];
+  let statedLines = 0;
   const logs = await readLogs(paths, {
     ...options,
     onRequest: (request) => {
       (request.slowLog === 'etcd' ? etcdLog : server).add(request);
     },
     onLine: (line) => {
+      if (line.stated !== undefined) statedLines++;
       server.addLine(line);
       etcdLog.addLine(line);
     },
@@ -60,7 +64,7 @@ export async function auditLogs(
     warnings: [...logWarnings(logs, nameLog), ...audit.report.warnings],
     notes: [...logNotes(logs, nameLog), ...audit.report.notes],
   };
-  return { ...audit, report, logs };
+  return { ...audit, report, logs, statedLines };
 }
 
 /** Paths often name a cluster or a person, so an anonymized report numbers the files. */

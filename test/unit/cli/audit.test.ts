@@ -340,12 +340,21 @@ describe('etcd-list audit', () => {
     expect(pasted).toEqual({ ...(await runLines(lineAt)), code: 0 });
   });
 
+  it('does not deny a reason that the log states', async () => {
+    const hook = (s: string) => `2026-03-04T08:00:${s}Z failed calling webhook "a.example.com"`;
+    const once = await runLines((s) => (s === '10' ? hook(s) : ''));
+    expect(once.printed + once.said).toMatch(/too few lines state a reason|a\.example\.com/);
+    const later = await runLines(hook, '--since=2026-03-05T00:00:00Z');
+    expect(later.said).toContain('no request matches --since');
+    expect((await runLines(hook, '-o', 'csv')).said).toContain('leave out -o csv');
+  });
+
   it('says what is missing', async () => {
     const empty = join(folder, 'empty.log');
     writeFileSync(empty, 'nothing\n');
     expect(await run(empty)).toMatchObject({
       code: 1,
-      said: expect.stringContaining('no request was found, and no line states') as unknown,
+      said: expect.stringContaining('no request was found, and no log line states') as unknown,
     });
     expect(await run(join(folder, 'none'))).toMatchObject({
       code: 2,

@@ -34,7 +34,7 @@ const SENTENCES: Readonly<Record<SkipKind, (count: number, why: string) => strin
   'gcloud-yaml': (count) =>
     `skipped ${counted(count, 'entry', 'entries')} in YAML; add --format=json to "gcloud logging read"`,
   'binary-file': () => 'skipped, because it is not text, gzip, tar or zip',
-  'no-requests': () => 'skipped, because it has no requests and no known reason for a failure',
+  'no-requests': () => 'skipped, because it has no requests and no log line with a known reason',
 };
 
 const LACKS: Readonly<Partial<Record<LogForm, string>>> = {
