@@ -7,7 +7,10 @@ import * as verdict from '../../server/reports/metrics/verdict';
 import * as causes from '../../server/reports/usage/findCauses';
 import { count, megabytes, percent, seconds, table } from './markdown';
 
-const { AFFECTED, CALM_MS, LARGE, OBJECTIVE_MS, ROUTINE_RATE } = figures;
+const { AFFECTED, CALM_MS, NEEDLESS, OBJECTIVE_MS, REPEATS, ROUTINE_RATE, SHARE } = figures;
+
+const bar = ({ rate, ms }: { rate: number; ms: number }): string =>
+  `${rate * 1000} ms of work a second for ${seconds(ms)}`;
 
 export const diagnosis = (): string =>
   table(
@@ -15,41 +18,36 @@ export const diagnosis = (): string =>
     [
       [
         'slow',
-        `${seconds(OBJECTIVE_MS.object)} for one object or ${seconds(OBJECTIVE_MS.list)} for a list; or, for ${seconds(figures.MOMENT_MS)}, ${figures.SLOWDOWN} times as long as in the calmest stretch and at least ${figures.SLOWDOWN * CALM_MS.write} ms`,
+        `An answer takes ${seconds(OBJECTIVE_MS.object)} for one object, or ${seconds(OBJECTIVE_MS.list)} for a list. Or most kinds of request take ${figures.SLOWDOWN} times as long as in the calmest stretch, and at least ${figures.SLOWDOWN * CALM_MS.write} ms, for ${seconds(figures.MOMENT_MS)}.`,
       ],
       [
-        'suffers',
-        `${AFFECTED.count} requests that are ${percent(AFFECTED.share)} of their kind within ${seconds(AFFECTED.windowMs)}`,
+        'incident',
+        `At least ${AFFECTED.count} requests suffer, and they are ${percent(AFFECTED.share)} of their kind within ${seconds(figures.CALM_BEFORE_MS)}. A pause of ${seconds(figures.PAUSE_MS)} ends it.`,
       ],
       [
-        'suffers in a scrape',
-        `${percent(AFFECTED.share)} of the requests for one object take over ${BUCKET_SECONDS.objective} s; over ${BUCKET_SECONDS.fast} s, there is no all-clear`,
+        'incident in a scrape',
+        `${percent(AFFECTED.share)} of the requests for one object take over ${BUCKET_SECONDS.objective} s. Over ${BUCKET_SECONDS.fast} s, there is no all-clear.`,
+      ],
+      [
+        'rose',
+        `Requests are ${figures.RISE} times as frequent as in the ${seconds(figures.CALM_BEFORE_MS)} before. They explain an incident from ${percent(SHARE.explains)} of its time, and are shown from ${percent(SHARE.named)}. A second cause needs ${percent(SHARE.second)}, or requests that are slower than the others.`,
       ],
       [
         'cost',
-        `${CALM_MS.get} ms for a get, ${CALM_MS.write} ms for a write, ${CALM_MS.watch} ms for a resumed watch; for a list or a large object its time, divided by the server's slowdown`,
+        `A get costs ${CALM_MS.get} ms, a write ${CALM_MS.write} ms and a resumed watch ${CALM_MS.watch} ms. A list or a large object costs its time, divided by the server's slowdown.`,
       ],
       [
         'cost in a scrape',
-        `a list at least ${MS_PER.key} ms a key, ${MS_PER.event} ms an initial event and ${MS_PER.scanned * 1000} µs a scanned object; ${MS_PER.byte * 1e6} ms for each MB read, ${MS_PER.writtenByte * 1e6} ms for each MB written`,
+        `A list costs at least ${MS_PER.key} ms a key, ${MS_PER.event} ms an initial event and ${MS_PER.scanned * 1000} µs a scanned object. Each MB costs ${MS_PER.byte * 1e6} ms to read, and ${MS_PER.writtenByte * 1e6} ms to write.`,
       ],
       [
-        'large',
-        `${LARGE.rate * 1000} ms of work a second for ${seconds(figures.BURST_MS)}, and ${percent(LARGE.share)} of all load beyond the routine`,
-      ],
-      [
-        'larger',
-        `${figures.ROUTINE_FACTOR} times that for Kubernetes' components and informers that start; ${figures.ORDINARY_FACTOR} times for small reads, and for a burst of small requests that ends`,
+        'needless',
+        `A request comes ${REPEATS.usual} times (a huge list ${REPEATS.few} times), takes ${bar(NEEDLESS.repeated)}, and is ${percent(figures.NEEDLESS_SHARE)} of all load. Small reads and writes of different objects need ${bar(NEEDLESS.ordinary)}. Kubernetes' components and informers that start need ${bar(NEEDLESS.routine)}, and a rollout must last for ${seconds(figures.CALM_BEFORE_MS)}.`,
       ],
       [
         'routine',
-        `for each copy, ${ROUTINE_RATE.lease} Lease requests and ${ROUTINE_RATE.other} others of a kind a second; for each Node, ${figures.WORK_PER_NODE * 1000} ms of work a second`,
+        `Each copy of a program may send ${ROUTINE_RATE.lease} Lease requests a second, and ${ROUTINE_RATE.other} of each other kind. Each Node may cause ${figures.WORK_PER_NODE * 1000} ms of work a second.`,
       ],
-      [
-        'again and again',
-        `${figures.REPEATS} times; half as often for a list of ${seconds(figures.HUGE_LIST_MS / 2)}, or a write that sets off more`,
-      ],
-      ['began', `its first request, or where its rate rose ${figures.RISE} times`],
     ],
   );
 

@@ -35,6 +35,15 @@ export interface AuditAdvice {
   readonly isSurprising?: true;
 }
 
+/** Requests that became more frequent when a finding began. They need not be to blame. */
+export interface AuditChange {
+  readonly caller: string;
+  readonly request: string;
+  /** Requests a second. */
+  readonly before: number;
+  readonly during: number;
+}
+
 export interface AuditFinding {
   readonly kind: FindingKind;
   /** The input says it, its figures show it, or neither. */
@@ -49,11 +58,17 @@ export interface AuditFinding {
   readonly summary: string;
   /** Short lines with the figures that prove it. */
   readonly evidence: readonly string[];
-  /** When the behavior began and ended. Null if the log has no times. */
+  /** When its first episode began and its last one ended. Null if the log has no times. */
   readonly since: number | null;
   readonly until: number | null;
   /** It was already going on when the log begins. */
   readonly isFromStart: boolean;
+  /** It is not over when the log ends. */
+  readonly isOngoing: boolean;
+  /** The earliest first; of very many, the first and the last ones. Empty if the log has no times. */
+  readonly episodes: readonly { readonly since: number; readonly until: number }[];
+  /** Of its worst episode, with the most time first. */
+  readonly changes: readonly AuditChange[];
   readonly advice: AuditAdvice | null;
   /** The request to pass to Explain, as in `AuditRow`. */
   readonly uri: string | null;

@@ -81,6 +81,31 @@ export function fromTheMiddle(log: Log, isCulprit: IsCulprit, random: Random): L
   return log.filter((request) => startOf(request) >= since);
 }
 
+export function shifted(log: Log, ms: number): Log {
+  return log.map((request) => ({
+    ...request,
+    id: `${request.id} ${ms}`,
+    receivedAt: request.receivedAt! + ms,
+    stageAt: request.stageAt! + ms,
+  }));
+}
+
+/** The log begins at each of these offsets. A quiet log fills the rest of the time, again and again. */
+export function amid(log: Log, quiet: Log, offsets: readonly number[], totalMs: number): Log {
+  const [own, calm] = [spanOf(log), spanOf(quiet)];
+  const begin = own.from - offsets[0]!;
+  const isFree = (request: LoggedRequest) =>
+    offsets.every(
+      (at) => startOf(request) < begin + at || startOf(request) > begin + at + own.to - own.from,
+    );
+  const parts = offsets.map((at) => shifted(log, begin + at - own.from));
+  const steady = quiet.filter((request) => startOf(request) >= calm.from);
+  for (let at = 0; at < totalMs; at += calm.to - calm.from) {
+    parts.push(shifted(steady, begin + at - calm.from).filter(isFree));
+  }
+  return parts.flat();
+}
+
 const NODES = 2000;
 const OPERATORS = 80;
 const LEASES = '/apis/coordination.k8s.io/v1/namespaces';

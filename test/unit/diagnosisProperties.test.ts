@@ -5,6 +5,7 @@ import type { AuditFinding } from '../../server/protocol/audit';
 import type { LoggedRequest } from '../../server/reports/audit/log/loggedRequest';
 import { readLogs } from '../../server/reports/audit/log/readLogs';
 import {
+  amid,
   DEFAULT_AGENT,
   disguised,
   fromTheMiddle,
@@ -19,7 +20,7 @@ import { seeded } from '../support/seeded';
 import { bySize } from '../support/testSize';
 import { auditEvents } from './reports/audit/traffic';
 
-async function read(incident: Incident): Promise<LoggedRequest[]> {
+async function read(incident: Pick<Incident, 'name'>): Promise<LoggedRequest[]> {
   const log: LoggedRequest[] = [];
   const signal = new AbortController().signal;
   await readLogs([recordedLog(incident)], {
@@ -40,6 +41,9 @@ const isAccusation = ({ kind, advice }: AuditFinding) =>
 const accusedIn = async (log: readonly LoggedRequest[]) =>
   (await reportOn(log)).findings.filter(isAccusation).map(({ program }) => program);
 
+const MINUTE = 60_000;
+/** A little more than one window. */
+const CLOSE_MS = 6000;
 const SEEDS = bySize([1], [1, 2, 3, 4]);
 
 describe.each(INCIDENTS.filter(({ culprit }) => culprit))('the culprit of $name', (incident) => {
@@ -61,6 +65,33 @@ describe.each(INCIDENTS.filter(({ culprit }) => culprit))('the culprit of $name'
   });
 
   describe.each(SEEDS)('with seed %i', (seed) => {
+    it('has the same times inside hours of quiet traffic, and two episodes if it happens twice', async () => {
+      const [log, quiet] = [await read(incident), await read({ name: 'idle' })];
+      const [alone] = (await reportOn(log)).findings;
+      const first = Math.round((20 + 40 * seeded(seed)()) * MINUTE);
+      const long = amid(log, quiet, [first, first + 30 * MINUTE], bySize(100, 360) * MINUTE);
+      const { findings } = await reportOn(long);
+      expect(findings.filter(isAccusation)).toMatchObject([
+        { kind: alone!.kind, caller: alone!.caller },
+      ]);
+      const { episodes, isOngoing } = findings[0]!;
+      expect([findings[0]?.caller, episodes.length, isOngoing]).toEqual([alone!.caller, 2, false]);
+      episodes.forEach(({ since, until }, i) => {
+        expect(Math.abs(since - alone!.since! - i * 30 * MINUTE)).toBeLessThan(CLOSE_MS);
+        expect(Math.abs(until - alone!.until! - i * 30 * MINUTE)).toBeLessThan(CLOSE_MS);
+      });
+    });
+
+    it('stays if sizes are added', async () => {
+      const count = () => Math.round(10 ** (1 + 4 * random()));
+      const random = seeded(seed);
+      const keys = { pods: count(), secrets: count(), events: count(), configmaps: count() };
+      const { findings } = (await auditEvents(await read(incident), { keys })).report;
+      expect(findings.map(({ program }) => program).join()).toMatch(
+        new RegExp(incident.culprit!.source.replaceAll(/[$^]/g, '')),
+      );
+    });
+
     it('stays if the server stalls for a moment', async () => {
       await expectOnly(stalled(await read(incident), seeded(seed)));
     });

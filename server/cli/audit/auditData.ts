@@ -65,6 +65,10 @@ export function auditJson(audit: Audit): string {
       ...finding,
       since: timeOf(finding.since),
       until: timeOf(finding.until),
+      episodes: finding.episodes.map(({ since, until }) => ({
+        since: timeOf(since),
+        until: timeOf(until),
+      })),
     })),
     requests: reads,
     ungrouped: reads - sum(groups.map(({ requests }) => requests)),

@@ -4,7 +4,7 @@ import { alignTable } from '../../common/text/table';
 import type { AuditReport } from '../../protocol/audit';
 import { measureOf } from '../../protocol/auditMeasures';
 import { sum } from '../../common/sum';
-import { addUp } from '../../reports/diagnosis/periods';
+import { addUp } from '../../reports/audit/count/series';
 import {
   chooseFindings,
   coverageText,

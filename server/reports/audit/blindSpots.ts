@@ -4,7 +4,7 @@ import { counted, thousands } from '../../common/text/numbers';
 import { duration } from '../../common/text/time';
 import type { Span } from '../diagnosis/model';
 import { lengthOf } from '../diagnosis/periods';
-import { AFFECTED } from '../diagnosis/tuning';
+import { PAUSE_MS } from '../diagnosis/tuning';
 import { MIN_INPUT_MS, type BlindSpot } from '../diagnosis/verdict';
 import type { ServerFacts } from '../facts/serverFacts';
 import type { Anonymizer } from './anonymize';
@@ -23,7 +23,7 @@ const NO_REQUESTS =
 /** `missed` has the resources whose lists a scrape counts and the log lacks. */
 export function findBlindSpots(
   tally: Tally,
-  { times, timeline }: Span,
+  { times, bucketMs }: Span,
   missed: readonly string[],
 ): BlindSpot[] {
   const rows = [...tally.table.rows.values()];
@@ -70,8 +70,8 @@ export function findBlindSpots(
           'This log has no request for Events, whose lists cost etcd most. EKS, GKE and OpenShift do not log them; "etcd-list metrics" counts them.',
         isMinor: true,
       },
-    timeline.bucketMs >= AFFECTED.windowMs && {
-      sentence: `This ${tally.hasWindow ? 'time range' : 'log'} is judged in periods of ${duration(timeline.bucketMs)}, so shorter slowness or silence may not show. Choose a shorter time range to see it.`,
+    bucketMs > PAUSE_MS && {
+      sentence: `This ${tally.hasWindow ? 'time range' : 'log'} is judged in periods of ${duration(bucketMs)}, so shorter slowness or silence may not show. Choose a shorter time range to see it.`,
       isMinor: true,
     },
     missed.length > 0 && {

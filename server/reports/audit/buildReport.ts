@@ -7,16 +7,15 @@ import { mapInTurns } from '../../common/turns';
 import type { AuditFinding, AuditReport, AuditSelection } from '../../protocol/audit';
 import type { ServerFacts } from '../facts/serverFacts';
 import { diagnose, trafficOf } from '../diagnosis/diagnose';
-import type { CountedRow, Span } from '../diagnosis/model';
+import type { CountedRow } from '../diagnosis/model';
 import { countOf } from '../diagnosis/periods';
-import { findStatedCauses } from '../diagnosis/statedCauses';
 import { quietVerdict, statusOf } from '../diagnosis/verdict';
 import { anonymizeProgram, Anonymizer } from './anonymize';
 import { askFacts, sampleSelectors, type FactSources } from './askFacts';
 import { findBlindSpots, findMissingInput, missedLists } from './blindSpots';
 import { isRead } from './count/requestShape';
 import type { Row } from './count/row';
-import { Series } from './count/series';
+import { Series, type TimeSpan } from './count/series';
 import type { Tally } from './count/tally';
 import { describeGroups, type ShownGroup } from './describeGroups';
 import { inputNotes, inputWarnings } from './describeInputs';
@@ -68,7 +67,7 @@ const MAX_FINDINGS = 50;
 export async function buildReport(tally: Tally, options: ReportOptions): Promise<Audit> {
   const { anonymize = false, caller } = options;
   const { table } = tally;
-  const span = spanOf(tally);
+  const span = tally.span.covered;
   const walks = countWalks([...table.rows.values()]);
   const facts = await askFacts(tally, walks, options);
   const model = new CostModel(facts);
@@ -81,16 +80,17 @@ export async function buildReport(tally: Tally, options: ReportOptions): Promise
     price: pricer.price(priced, priced.worked, priced.row.namespaces),
   });
   const input = {
-    ...loggedTraffic(await mapInTurns(rows, withPrice, options), span),
-    statedLines: tally.statedLines.rows(span.timeline),
+    ...loggedTraffic(await mapInTurns(rows, withPrice, options), tally.span),
+    statedLines: tally.statedLines.rows(tally.span),
   };
   const { etcdLog } = options;
   // A diagnosis needs senders, and etcd's log names none.
-  const diagnosis = {
-    ...diagnose(input),
-    ...(tally === etcdLog && { causes: findStatedCauses(input, []), largest: undefined }),
-  };
-  const ranked = rankPrograms(input.traffic, diagnosis);
+  const found = diagnose(input);
+  const diagnosis =
+    tally === etcdLog
+      ? { ...found, causes: found.causes.filter(({ kind }) => kind === 'stated'), senders: [] }
+      : found;
+  const ranked = rankPrograms(input.traffic, diagnosis, tally.span.timeline);
   const names = anonymize ? new Anonymizer() : undefined;
   const all = names ? ranked.map((program) => anonymizeProgram(program, names)) : ranked;
   const isSelected = selectPrograms(ranked, caller);
@@ -127,11 +127,16 @@ export async function buildReport(tally: Tally, options: ReportOptions): Promise
       (causes > 0
         ? elsewhereText(what)
         : quietVerdict(
-            { what, largest: largestText(context), failedShare: failedShare(input.traffic) },
+            {
+              what,
+              largest: largestText(context),
+              slowRollouts: diagnosis.slowRollouts.length,
+              failedShare: failedShare(input.traffic),
+            },
             blindSpots,
           )),
     blindSpots: blindSpots.map(({ sentence }) => sentence),
-    ...timesOf(span),
+    ...timesOf(tally.span),
     total,
     findings,
     programs,
@@ -150,11 +155,10 @@ export async function buildReport(tally: Tally, options: ReportOptions): Promise
   };
 }
 
-function spanOf({ span: { timeline, hasTimes, from, to } }: Tally): Span {
-  return { timeline, times: hasTimes ? { since: from, until: to } : undefined };
-}
-
-function timesOf({ times, timeline }: Span): Pick<AuditReport, 'from' | 'to' | 'timeline'> {
+function timesOf({
+  covered: { times },
+  timeline,
+}: TimeSpan): Pick<AuditReport, 'from' | 'to' | 'timeline'> {
   if (times === undefined) return { from: null, to: null, timeline: null };
   return { from: Math.floor(times.since), to: Math.floor(times.until), timeline };
 }
@@ -242,16 +246,16 @@ async function describeSelected(
   { tally, advise, options }: Describing,
 ): Promise<AuditReport['programs']> {
   const { isUnabridged = false, caller } = options;
-  const { timeline } = tally.span;
+  const { span } = tally;
   const named = new Set(findings.map((finding) => finding.caller));
   const isShown = ({ name }: RankedProgram, i: number): boolean =>
     isUnabridged || i < MAX_PROGRAMS || named.has(name);
-  const layout = { timeline, advise, maxRows: isUnabridged ? Infinity : MAX_ROWS };
+  const layout = { span, advise, maxRows: isUnabridged ? Infinity : MAX_ROWS };
   const describe = (program: RankedProgram) => describeProgram(program, layout);
   const shown = await mapInTurns(selected.filter(isShown), describe, options);
   const none = { reads: new Series(), writes: new Series(), others: new Series() };
   const lighter = selected.filter((program, i) => !isShown(program, i));
-  const rest = describeRest(lighter, caller === undefined ? tally.table.dropped : none, timeline);
+  const rest = describeRest(lighter, caller === undefined ? tally.table.dropped : none, span);
   return rest === undefined ? shown : [...shown, rest];
 }
 

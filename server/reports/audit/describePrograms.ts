@@ -1,18 +1,11 @@
 /** The figures of programs and their rows, as a report has them. */
 import { sum } from '../../common/sum';
-import type {
-  AuditCounts,
-  AuditFigures,
-  AuditProgram,
-  AuditRow,
-  AuditTimeline,
-} from '../../protocol/audit';
-import { OUTCOMES, type Outcome } from '../diagnosis/model';
-import { addUp, byPeriod } from '../diagnosis/periods';
+import type { AuditCounts, AuditFigures, AuditProgram, AuditRow } from '../../protocol/audit';
+import { OUTCOMES, type CountedRow, type Outcome } from '../diagnosis/model';
 import type { Way } from '../serving/model';
 import { isWrite } from './count/requestShape';
 import type { DroppedRows } from './count/rowTable';
-import type { Series } from './count/series';
+import { addUp, byBucket, type Series, type TimeSpan } from './count/series';
 import { objectText, requestText } from './findings/words';
 import { readsEtcd, sendsObjects } from './rank/priceRows';
 import type { RankedProgram, RankedRow } from './rank/rankPrograms';
@@ -57,15 +50,16 @@ function countsOf<T>(
 const totalsOf = (rows: readonly Counted[]): Counts<number> =>
   countsOf(rows, (all, outcomes) => sum(all.map((series) => series.total(...outcomes))));
 
-const timedRows = (all: readonly Series[], timeline: AuditTimeline) =>
-  all.flatMap((series) => series.rows(timeline).filter(({ first }) => first > 0));
+const timedRows = (all: readonly Series[], span: TimeSpan): CountedRow[] =>
+  all.flatMap((series) => series.rows(span).filter(({ first }) => first > 0));
 
-const bucketsOf = (rows: readonly Counted[], timeline: AuditTimeline): Counts<number[]> =>
-  countsOf(rows, (all, outcomes) =>
-    byPeriod(timedRows(all, timeline), { timeline }, ({ outcome, count }) =>
+const bucketsOf = (rows: readonly Counted[], span: TimeSpan): Counts<number[]> =>
+  countsOf(rows, (all, outcomes) => {
+    const having = all.filter((series) => series.total(...outcomes) > 0);
+    return byBucket(timedRows(having, span), span.timeline, ({ outcome, count }) =>
       outcomes.includes(outcome) ? count : 0,
-    ),
-  );
+    );
+  });
 
 const countedOf = ({ row }: RankedRow): Counted => ({
   series: row.series,
@@ -145,13 +139,13 @@ function describeRow(ranked: RankedRow, advice: string): AuditRow {
 function overTime(
   rows: readonly RankedRow[],
   dropped: readonly Counted[],
-  timeline: AuditTimeline,
+  span: TimeSpan,
 ): Pick<AuditProgram, 'from' | 'to' | 'buckets'> {
   const counted = [...rows.map(countedOf), ...dropped];
   let [from, to] = [Infinity, 0];
   for (const { first, last } of timedRows(
     counted.map(({ series }) => series),
-    timeline,
+    span,
   )) {
     [from, to] = [Math.min(from, first), Math.max(to, last)];
   }
@@ -159,12 +153,12 @@ function overTime(
   return {
     from: to > 0 ? Math.floor(from) : null,
     to: to > 0 ? Math.floor(to) : null,
-    buckets: { ...bucketsOf(counted, timeline), load: addUp(loads, timeline.length).map(rounded) },
+    buckets: { ...bucketsOf(counted, span), load: addUp(loads, span.timeline.length).map(rounded) },
   };
 }
 
 export interface ProgramLayout {
-  readonly timeline: AuditTimeline;
+  readonly span: TimeSpan;
   readonly maxRows: number;
   readonly advise: (row: RankedRow, program: RankedProgram) => string;
 }
@@ -181,7 +175,7 @@ export function describeProgram(ranked: RankedProgram, layout: ProgramLayout): A
     userCount: isCounted && users.includes('system:node:*') ? null : users.length,
     addressCount: isCounted ? null : addresses.length,
     ...addRows(rows),
-    ...overTime(rows, [], layout.timeline),
+    ...overTime(rows, [], layout.span),
     rows: shown.map((row) => describeRow(row, layout.advise(row, ranked))),
     moreRows: rows.length - shown.length,
   };
@@ -191,7 +185,7 @@ export function describeProgram(ranked: RankedProgram, layout: ProgramLayout): A
 export function describeRest(
   programs: readonly RankedProgram[],
   { reads, writes, others }: DroppedRows,
-  timeline: AuditTimeline,
+  span: TimeSpan,
 ): AuditProgram | undefined {
   const rows = programs.flatMap((program) => program.rows);
   const dropped = [reads, writes, others].map((series) => ({ series, writes: series === writes }));
@@ -208,7 +202,7 @@ export function describeRest(
     userCount: 0,
     addressCount: 0,
     ...addFigures([addRows(rows), ...unranked]),
-    ...overTime(rows, dropped, timeline),
+    ...overTime(rows, dropped, span),
     rows: [],
     moreRows: rows.length,
   };

@@ -6,7 +6,7 @@ import type { Basis, Fault, StatedReason } from '../reasons/model';
 import type { ServerCause } from './diagnose';
 import type { Location } from './locate';
 import type { Traffic } from './model';
-import type { Episode } from './periods';
+import type { Episode } from './episodes';
 import type { Restart } from './restart';
 import type { StatedCause } from './statedCauses';
 import { commonestMessage, type Symptom } from './symptoms';
@@ -94,6 +94,8 @@ function countLine(symptom: Symptom<Traffic>): string {
 const FIND_WEBHOOK =
   'Find it with "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations", or with "etcd-list metrics".';
 
+const FIND_OTHER_WEBHOOK = 'Find it with "etcd-list metrics", which has the time of each webhook.';
+
 export const titleOf = (stated: StatedReason, names: Pick<Names<never>, 'stated'>): string =>
   stated.reason.title(names.stated(stated));
 
@@ -108,7 +110,7 @@ export function describeStatedCause<T extends Traffic>(
   const name = names.stated(stated);
   const isCalled = fault === 'webhook' || fault === 'aggregatedApi';
   const title = titleOf(stated, names);
-  const subject = fault === 'client' ? `A client fails or waits because ${title}` : title;
+  const subject = fault === 'client' ? `For at least one client, ${title}` : title;
   const logged = `${counted(lines, 'line')} of the log ${lines === 1 ? 'says' : 'say'} so`;
   const effect = symptom === undefined ? logged : suffersText(symptom, calmMs, names);
   const others = new Set(effects.map((each) => titleOf(each, names)));
@@ -146,6 +148,8 @@ const ADVICE = {
 function clueText({ kind, clue, unaffected }: Location): string {
   if (clue === 'measured')
     return `The server measured most of that time in ${kind === 'etcd' ? kind : 'admission webhooks'}.`;
+  if (unaffected === 'others')
+    return 'Other requests were fast meanwhile, so these wait for something that only they need.';
   if (kind === 'webhook')
     return `Most ${unaffected === 'reads' ? 'reads' : 'other writes'} were fast meanwhile, which points to an admission webhook.`;
   if (clue === 'compared') {
@@ -174,10 +178,10 @@ export function describeServerCause<T extends Traffic>(
     program: kind === 'apiServer' ? 'kube-apiserver' : kind,
     sentence:
       kind === 'webhook'
-        ? `${what}, ${hedge}because they wait for an admission webhook`
+        ? `${what}, ${hedge}because they wait for ${cause.unaffected === 'others' ? 'a webhook for authentication, authorization or conversion' : 'an admission webhook'}`
         : `${what}, and no client explains it; ${hedge}${place}${orElse}`,
     evidence: [countLine(symptom), clueText(cause)],
-    advice: ADVICE[kind],
+    advice: cause.unaffected === 'others' ? FIND_OTHER_WEBHOOK : ADVICE[kind],
     basis: clue === 'measured' ? 'measured' : 'guessed',
   };
 }

@@ -1,19 +1,42 @@
 /**
- * Asks four questions of counted requests. What can the input show (`blindSpots.ts`)? Does the server
- * suffer (`symptoms.ts`)? Who asks for how much (`senders.ts`)? Does that explain the suffering
- * (`explain.ts`, and else `locate.ts`)?
+ * Asks five questions of counted requests. What can the input show (`blindSpots.ts`)? When did the
+ * server suffer (`symptoms.ts`)? What does it say (`statedCauses.ts`)? What changed when it began, or
+ * who asks for most of the work throughout (`senders.ts`, `explain.ts`)? Else `locate.ts` guesses.
  */
 import { groupBy } from '../../common/groupBy';
+import {
+  findConfigurationWrites,
+  isOfFlowControl,
+  withPrices,
+  type ConfigurationWrite,
+  type PricedInput,
+} from './changes';
 import { estimateDemand, type Demand } from './demand';
-import { findExplanation, type Measured } from './explain';
+import type { Episode } from './episodes';
+import { findSuspects, risesIn, type Incident, type Rise } from './explain';
 import { locate, type Location } from './locate';
-import type { CountedInput, Period, Span, Traffic } from './model';
-import { lengthOf } from './periods';
-import { findRestart, interruptsInput, isPartOf, ledTo, outlasts, type Restart } from './restart';
-import { addUpSenders, type SenderDemand } from './senders';
-import { explains, findRefused, findStatedCauses, type StatedCause } from './statedCauses';
-import { findSymptom, findSymptoms, measurePace, type Symptom } from './symptoms';
-import { BRIEF, HUGE_LIST_MS, MOMENT_MS, OBJECTIVE_MS, RISE, ROUTINE_FACTOR } from './tuning';
+import type { CountedInput, Span, Traffic } from './model';
+import { measurePace, type Pace } from './pace';
+import { countOf, lengthOf, overlaps, rowsWithin } from './periods';
+import {
+  downtime,
+  findRestarts,
+  interruptsInput,
+  isPartOf,
+  ledTo,
+  outlasts,
+  type Restart,
+} from './restart';
+import { addUpSenders, intensityOf, type SenderDemand } from './senders';
+import {
+  explains,
+  findRefused,
+  findStatedCauses,
+  reasonOf,
+  type StatedCause,
+} from './statedCauses';
+import { findSymptoms, findUnexplained, type Symptom } from './symptoms';
+import { OBJECTIVE_MS, REACTION_MS, REPEATS, RISE, SHARE } from './tuning';
 
 export interface ClientCause<T extends Traffic> {
   readonly kind: 'client';
@@ -35,8 +58,18 @@ export interface Victim<T extends Traffic> {
   readonly neighbor?: SenderDemand<T> | undefined;
 }
 
+/** Of one episode. */
 export type Cause<T extends Traffic> =
   StatedCause<T> | ClientCause<T> | ServerCause<T> | Restart | Victim<T>;
+
+/** A cause as it was in its worst episode. */
+export type RecurringCause<T extends Traffic> = Cause<T> & {
+  /** All of them, the earliest first. */
+  readonly episodes: readonly Episode[];
+  /** Whose requests rose when the worst one began, with the most time first. They need not be to blame. */
+  readonly risen: readonly Rise<T>[];
+  readonly configurationWrites: readonly ConfigurationWrite<T>[];
+};
 
 /** The requests that a cause is about, whether they do harm or suffer. */
 export function trafficOf<T extends Traffic>(cause: Cause<T>): readonly T[] {
@@ -45,11 +78,19 @@ export function trafficOf<T extends Traffic>(cause: Cause<T>): readonly T[] {
   return cause.symptom?.affected.map(({ traffic }) => traffic) ?? [];
 }
 
+export function episodeOfCause(cause: Cause<Traffic>): Episode {
+  if (cause.kind === 'restart') return { ...downtime(cause), isFromStart: false, isToEnd: false };
+  if (cause.kind === 'stated') return cause.episode;
+  return cause.kind === 'client' ? cause.demand.episode : cause.symptom.episode;
+}
+
 export interface Diagnosis<T extends Traffic> {
   /** The most harmful first. */
-  readonly causes: readonly Cause<T>[];
-  /** The client with the most demand, whether or not it is a cause. */
-  readonly largest: SenderDemand<T> | undefined;
+  readonly causes: readonly RecurringCause<T>[];
+  /** Every episode of a sender that is not tiny, with the most work first. */
+  readonly senders: readonly SenderDemand<T>[];
+  /** Answers that were slower than usual during a rollout, but only briefly and within the objective. */
+  readonly slowRollouts: readonly Symptom<T>[];
   /** Of the calmest stretch; see `Pace`. */
   readonly calmMs: number | undefined;
   /** Multiply demand by it to show it: a server that is faster than usual works less. */
@@ -57,118 +98,184 @@ export interface Diagnosis<T extends Traffic> {
   readonly demandOf: (traffic: T) => Demand;
 }
 
-export function diagnose<T extends Traffic>(input: CountedInput<T>): Diagnosis<T> {
-  const pace = measurePace(input);
-  const { slow, failing, throttled, gap } = findSymptoms(input, pace);
-  const span = { ...input, throttled: throttled.map(({ episode }) => episode) };
-  const demands = new Map(input.traffic.map((each) => [each, estimateDemand(each, pace, span)]));
-  const demandOf = (traffic: T): Demand =>
-    demands.get(traffic) ?? estimateDemand(traffic, pace, span);
-  const restart = findRestart(gap, input.startedAt);
-  const isNews = ({ episode }: { readonly episode: Period }): boolean =>
-    !isPartOf(restart, episode);
-  const all = addUpSenders(input, demandOf);
-  const senders = all.filter((each) => each.isLarge && (isNews(each) || outlasts(restart, each)));
-  const measured = { ...input, wasCalm: pace.calmMs !== undefined, demandOf };
-  const unexplained = [failing, slow, ...throttled].filter((each) => each !== undefined);
+const MAX_RISEN = 5;
+
+export function diagnose<T extends Traffic>(counted: CountedInput<T>): Diagnosis<T> {
+  const pace = measurePace(counted);
+  const unexplained = findUnexplained(counted, pace);
+  const throttled = unexplained
+    .filter(({ kind }) => kind === 'throttled')
+    .map(({ episode }) => episode);
+  const input = withPrices(counted, (each) =>
+    estimateDemand(each, pace, { ...counted, throttled }),
+  );
+
+  const restarts = findRestarts(input);
+  const isNews = ({ episode }: { readonly episode: Episode }): boolean =>
+    !isPartOf(restarts, episode);
   const stated = findStatedCauses(input, unexplained).filter(
     (each) => isNews(each) || each.stated.reason.fault === 'etcd',
   );
-  const isExplained = (symptom: Symptom<T>): boolean =>
-    stated.some((cause) => explains(cause, symptom));
-  const symptoms = unexplained.filter((each) => isNews(each) && !isExplained(each));
-  const { clients, servers, victims } = assignSymptoms(symptoms, senders, measured);
+  const symptoms = unexplained.filter(
+    (each) => isNews(each) && !stated.some((cause) => explains(cause, each)),
+  );
+  const incidents = [
+    ...[...stated, ...symptoms].map(({ episode }) => episode),
+    ...restarts.map(downtime),
+  ];
+  const senders = addUpSenders(input, incidents);
+  const suspects = senders.filter((each) => isNews(each) || outlasts(restarts, each));
+  const { clients, servers, victims, slowRollouts } = assignSymptoms(symptoms, stated, suspects, {
+    input,
+    pace,
+  });
 
   const refused = findRefused(input)
     .filter(isNews)
     .map((symptom): Victim<T> => ({ kind: 'victim', symptom }));
-  const accused = new Set(clients.map(({ demand }) => demand.sender));
-  const isAccused = ({ symptom }: Victim<T>): boolean =>
-    symptom.affected.every(({ traffic }) => accused.has(traffic.sender));
-  const causes: Cause<T>[] = [
-    ...stated.map((cause) => ({
-      ...cause,
-      symptom: cause.symptom ?? unexplained.find((each) => explains(cause, each)),
-    })),
-    ...byHarm(clients, (cause) => harmOf(cause, demandOf)),
-    ...oneOfEach(servers),
-    ...(restart && interruptsInput(restart, input) ? [restart] : []),
+  // The finding about a client already says how its own requests fare.
+  const isAccused = ({ symptom, neighbor }: Victim<T>): boolean =>
+    symptom.affected.every(({ traffic }) => traffic.sender === neighbor?.sender) ||
+    clients.some(
+      ({ demand: { top, episode } }) =>
+        top === symptom.affected[0]?.traffic &&
+        overlaps(episode, symptom.episode) &&
+        2 * symptom.count > countOf(rowsWithin(top.rows, episode, input)) &&
+        !followsChange(symptom, input),
+    );
+  const all: Cause<T>[] = [
+    ...stated,
+    ...clients.sort((a, b) => harmOf(b, input) - harmOf(a, input)),
+    ...servers.sort((a, b) => b.symptom.count - a.symptom.count),
+    ...restarts.filter((restart) => interruptsInput(restart, input)),
     ...[...victims, ...refused].filter((each) => !isAccused(each)),
   ];
-  const placeOf = (cause: Cause<T>): number => ORDER.indexOf(rankOf(cause, restart, measured));
+  const places = new Map(
+    all.map((cause) => [cause, ORDER.indexOf(rankOf(cause, { restarts, servers, pace, input }))]),
+  );
+  const sorted = all.sort((a, b) => (places.get(a) ?? 0) - (places.get(b) ?? 0));
   return {
-    causes: causes.sort((a, b) => placeOf(a) - placeOf(b)),
-    largest: all.find(({ sender }) => !sender.isKubernetes),
+    causes: joinEpisodes(sorted).map(({ worst, episodes }) => ({
+      ...worst,
+      episodes,
+      ...findChanges(worst, senders, input),
+    })),
+    senders: senders.sort((a, b) => b.work - a.work),
+    slowRollouts,
     calmMs: pace.calmMs,
     scale: Math.min(1, pace.calmest),
-    demandOf,
+    demandOf: input.demandOf,
   };
 }
 
-/** Gives each symptom to a client, or else to a part of the server. Needless work is a cause without any. */
-function assignSymptoms<T extends Traffic>(
-  symptoms: readonly Symptom<T>[],
+function findChanges<T extends Traffic>(
+  cause: Cause<T>,
   senders: readonly SenderDemand<T>[],
-  input: CountedInput<T> & Measured<T>,
-): { clients: ClientCause<T>[]; servers: ServerCause<T>[]; victims: Victim<T>[] } {
-  const slow = symptoms.find(({ kind }) => kind === 'slow');
-  const explained = new Map<SenderDemand<T>, Symptom<T>[]>();
-  const servers: ServerCause<T>[] = [];
-  const victims: Victim<T>[] = [];
-  for (const symptom of symptoms) {
-    const location = symptom.kind === 'throttled' ? undefined : locate(symptom, input);
-    const client =
-      location?.kind === 'webhook' ? undefined : findExplanation(symptom, senders, input);
-    if (client) {
-      explained.set(client, [...(explained.get(client) ?? []), symptom]);
-      if (symptom !== slow) victims.push(...victimsOf(symptom, client, input));
-    } else if (location) {
-      servers.push({ ...location, symptom });
-    } else if (symptom !== slow && !isTimeOut(symptom, slow)) {
-      if (symptom.kind === 'failing') victims.push({ kind: 'victim', symptom });
-      else victims.push(...victimsOf(symptom, undefined, input));
-    }
-  }
-  const clients = senders
-    .filter((each) => each.isNeedless || explained.has(each))
-    .map((demand): ClientCause<T> => ({
-      kind: 'client',
-      demand,
-      symptoms: explained.get(demand) ?? [],
-    }));
-  return { clients, servers, victims };
+  input: PricedInput<T>,
+): Pick<RecurringCause<T>, 'risen' | 'configurationWrites'> {
+  const episode = episodeOfCause(cause);
+  const isWorthNaming = ({ demand, timeShare }: Rise<T>): boolean =>
+    (cause.kind !== 'client' || cause.symptoms.length > 0 || demand === cause.demand) &&
+    demand.episode.since <= episode.since + REACTION_MS &&
+    timeShare >=
+      (countOf(demand.changes[0].rows) >= REPEATS.few ? SHARE.named : 2 * SHARE.explains);
+  return {
+    risen: risesIn(episode, senders, input).filter(isWorthNaming).slice(0, MAX_RISEN),
+    configurationWrites: findConfigurationWrites(episode.since, input),
+  };
 }
 
-/** The requests failed because the server was slow, which is a finding of its own. */
-const isTimeOut = (
-  { kind, episode, meanMs }: Symptom<Traffic>,
-  slow: Symptom<Traffic> | undefined,
-): boolean =>
-  kind === 'failing' &&
-  meanMs >= OBJECTIVE_MS.object &&
-  slow !== undefined &&
-  episode.first <= slow.episode.last &&
-  episode.last >= slow.episode.first;
+/** The first of each cause is its worst episode. Those that overlap become one. */
+function joinEpisodes<T extends Traffic>(
+  causes: readonly Cause<T>[],
+): { worst: Cause<T>; episodes: Episode[] }[] {
+  const numbers = new Map<unknown, number>();
+  const numberOf = (thing: unknown): number =>
+    numbers.get(thing) ?? numbers.set(thing, numbers.size).size - 1;
+  const keyOf = (cause: Cause<T>): string => {
+    if (cause.kind === 'client')
+      return `client ${numberOf(cause.demand.sender)} ${cause.demand.top.kind}`;
+    if (cause.kind === 'stated') {
+      const { reason, name } = cause.stated;
+      return `${reason.id} ${reason.fault === 'watchCache' ? '' : name}`;
+    }
+    if (cause.kind !== 'victim') return cause.kind;
+    const { kind, affected } = cause.symptom;
+    const reason = reasonOf(affected.flatMap(({ rows }) => rows))?.reason.id ?? '';
+    return `${kind} ${reason} ${numberOf(affected[0]?.traffic.sender)}`;
+  };
+  return [...groupBy(causes, keyOf).values()].map((same) => {
+    const episodes: Episode[] = [];
+    for (const episode of same.map(episodeOfCause).sort((a, b) => a.since - b.since)) {
+      const last = episodes.at(-1);
+      if (last === undefined || !overlaps(last, episode)) episodes.push(episode);
+      else if (episode.until > last.until)
+        episodes[episodes.length - 1] = {
+          ...episode,
+          since: last.since,
+          isFromStart: last.isFromStart,
+        };
+    }
+    return { worst: same[0] as Cause<T>, episodes };
+  });
+}
 
-/** The most harmful first. But if Kubernetes' load began just after a like one, it probably reacts to that. */
-function byHarm<T extends Traffic>(
-  clients: readonly ClientCause<T>[],
-  harm: (cause: ClientCause<T>) => number,
-): ClientCause<T>[] {
-  const sorted = clients.toSorted((a, b) => harm(b) - harm(a));
-  const [top, next, ...rest] = sorted;
-  if (top === undefined || next === undefined) return sorted;
-  const delayMs = top.demand.episode.since - next.demand.episode.since;
-  const beganJustAfter = delayMs > 0 && delayMs < MOMENT_MS;
-  const isAlike = RISE * harm(next) >= harm(top);
-  if (!top.demand.sender.isKubernetes || !beganJustAfter || !isAlike) return sorted;
-  const origin = { ...next, symptoms: [...next.symptoms, ...top.symptoms] };
-  return [origin, { ...top, symptoms: [] }, ...rest];
+interface Assigned<T extends Traffic> {
+  readonly clients: ClientCause<T>[];
+  readonly servers: ServerCause<T>[];
+  readonly victims: Victim<T>[];
+  readonly slowRollouts: Symptom<T>[];
+}
+
+/** Gives each symptom to its clients, or else to a part of the server. Needless work is a cause without any. */
+function assignSymptoms<T extends Traffic>(
+  symptoms: readonly Symptom<T>[],
+  stated: readonly StatedCause<T>[],
+  senders: readonly SenderDemand<T>[],
+  { input, pace }: Pick<Incident<T>, 'input' | 'pace'>,
+): Assigned<T> {
+  const explained = new Map<SenderDemand<T>, Symptom<T>[]>();
+  const assigned: Assigned<T> = { clients: [], servers: [], victims: [], slowRollouts: [] };
+  for (const symptom of symptoms) {
+    const { kind, episode, meanMs } = symptom;
+    const location = kind === 'throttled' ? undefined : locate(symptom, input);
+    const suspects = findSuspects(senders, { symptom, location, input, pace });
+    const [client] = suspects;
+    // The requests failed because the server was slow, which is a finding of its own.
+    const isTimeOut =
+      kind === 'failing' &&
+      meanMs >= OBJECTIVE_MS.object &&
+      symptoms.some((each) => each.kind === 'slow' && overlaps(each.episode, episode));
+    const isMild =
+      kind === 'slow' && meanMs < OBJECTIVE_MS.object && lengthOf(episode) < REACTION_MS;
+    if (client?.isRollout === true && !client.isNeedless && isMild) {
+      assigned.slowRollouts.push(symptom);
+    } else if (client !== undefined) {
+      for (const each of suspects) explained.set(each, [...(explained.get(each) ?? []), symptom]);
+      if (kind !== 'slow') assigned.victims.push(...victimsOf(symptom, client, input));
+    } else if (location !== undefined) assigned.servers.push({ ...location, symptom });
+    else if (!isTimeOut) assigned.victims.push({ kind: 'victim', symptom });
+  }
+  for (const {
+    symptom,
+    stated: { reason },
+  } of stated) {
+    if (symptom === undefined || reason.mayBeLoad !== true) continue;
+    for (const each of findSuspects(senders, { symptom, location: undefined, input, pace })) {
+      const othersSuffer = symptom.affected.some(({ traffic }) => traffic.sender !== each.sender);
+      if (each.isNeedless && othersSuffer)
+        explained.set(each, [...(explained.get(each) ?? []), symptom]);
+    }
+  }
+  for (const demand of senders.filter((each) => each.isNeedless || explained.has(each))) {
+    assigned.clients.push({ kind: 'client', demand, symptoms: explained.get(demand) ?? [] });
+  }
+  return assigned;
 }
 
 function victimsOf<T extends Traffic>(
   symptom: Symptom<T>,
-  neighbor: SenderDemand<T> | undefined,
+  neighbor: SenderDemand<T>,
   span: Span,
 ): Victim<T>[] {
   const rows = new Set(symptom.affected.flatMap((each) => each.rows));
@@ -176,8 +283,8 @@ function victimsOf<T extends Traffic>(
     symptom.affected.map(({ traffic }) => traffic),
     ({ sender }) => sender,
   );
-  const own = [...bySender.values()].flatMap(
-    (traffic) => findSymptom(symptom.kind, traffic, (_, row) => rows.has(row), span) ?? [],
+  const own = [...bySender.values()].flatMap((traffic) =>
+    findSymptoms(symptom.kind, traffic, (_, row) => rows.has(row), span),
   );
   return (own.length > 0 ? own : [symptom]).map((each) => ({
     kind: 'victim',
@@ -186,12 +293,12 @@ function victimsOf<T extends Traffic>(
   }));
 }
 
-/** Slow and failing requests often point to the same place. The one that affects more stays. */
-function oneOfEach<T extends Traffic>(causes: readonly ServerCause<T>[]): ServerCause<T>[] {
-  const sorted = causes.toSorted((a, b) => b.symptom.count - a.symptom.count);
-  const byPlace = groupBy(sorted, ({ kind }) => kind);
-  return [...byPlace.values()].flatMap((same) => same.slice(0, 1));
-}
+/** Flow control began to reject it just after somebody changed flow control. */
+const followsChange = (
+  { kind, episode }: Symptom<Traffic>,
+  input: CountedInput<Traffic>,
+): boolean =>
+  kind === 'throttled' && findConfigurationWrites(episode.since, input).some(isOfFlowControl);
 
 /** Flow control that rejects only the sender itself protects the others. */
 const hurtsOthers = ({ demand, symptoms }: ClientCause<Traffic>): boolean =>
@@ -200,18 +307,12 @@ const hurtsOthers = ({ demand, symptoms }: ClientCause<Traffic>): boolean =>
       kind !== 'throttled' || affected.some(({ traffic }) => traffic.sender !== demand.sender),
   );
 
-/** Queues grow with the square of the load, so a storm does more harm than a long drizzle. */
-function harmOf<T extends Traffic>(
-  cause: ClientCause<T>,
-  demandOf: (traffic: T) => Demand,
-): number {
-  const { demand } = cause;
-  const { mayReadSlowly, each } = demandOf(demand.top);
-  // A client that may only read slowly gets the price of an ordinary list.
-  const sureShare = mayReadSlowly ? HUGE_LIST_MS / ROUTINE_FACTOR / 1000 / each : 1;
-  const forChange = demand.episode.isFromStart ? 1 : ROUTINE_FACTOR;
-  const forVictims = hurtsOthers(cause) ? ROUTINE_FACTOR : 1;
-  return demand.rate * demand.work * sureShare ** 2 * forChange * forVictims;
+/** Where others suffer, the time that its requests took decides. Else their load does. */
+function harmOf<T extends Traffic>(cause: ClientCause<T>, { demandOf }: PricedInput<T>): number {
+  const { work, extraTime, episode, top } = cause.demand;
+  if (hurtsOthers(cause)) return intensityOf({ work: extraTime, episode });
+  if (demandOf(top).mayReadSlowly) return 0;
+  return intensityOf({ work: episode.isFromStart ? work / RISE : work, episode });
 }
 
 /** What explains suffering comes first, then needless work, then those who only suffer. */
@@ -224,28 +325,46 @@ const ORDER = [
   'victim',
 ] as const;
 
-function rankOf<T extends Traffic>(
-  cause: Cause<T>,
-  restart: Restart | undefined,
-  { times, wasCalm }: Measured<T>,
+interface Ranking {
+  readonly restarts: readonly Restart[];
+  readonly servers: readonly ServerCause<Traffic>[];
+  readonly pace: Pace;
+  readonly input: CountedInput<Traffic>;
+}
+
+function rankOf(
+  cause: Cause<Traffic>,
+  { restarts, servers, pace, input }: Ranking,
 ): (typeof ORDER)[number] {
   switch (cause.kind) {
     case 'client':
-      return hurtsOthers(cause) || ledTo(restart, cause.demand)
+      return hurtsOthers(cause) || ledTo(restarts, cause.demand)
         ? 'harmfulClient'
         : 'needlessClient';
-    case 'stated':
-      return cause.stated.reason.fault === 'client' ? 'victim' : 'stated';
+    case 'stated': {
+      const { fault, mayBeLoad } = cause.stated.reason;
+      if (mayBeLoad) return 'server';
+      if (fault === 'client' || fault === 'flowControl') return 'victim';
+      // A cache starts over when etcd stands still.
+      const isEffect =
+        fault === 'watchCache' &&
+        servers.some(({ symptom }) => overlaps(symptom.episode, cause.episode));
+      return isEffect ? 'unsureServer' : 'stated';
+    }
     case 'restart':
       return 'server';
     case 'victim':
-      return 'victim';
+      return cause.neighbor === undefined && followsChange(cause.symptom, input)
+        ? 'server'
+        : 'victim';
     default: {
-      if (cause.kind === 'webhook' && cause.clue !== 'compared') return 'stated';
-      const briefMs = times ? Math.min(BRIEF.ms, BRIEF.ofInput * lengthOf(times)) : 0;
-      const isBrief = lengthOf(cause.symptom.episode) < briefMs;
+      if (cause.kind === 'webhook' && cause.clue === 'measured') return 'stated';
+      const isBrief =
+        input.times !== undefined &&
+        !input.isSummed &&
+        lengthOf(cause.symptom.episode) < REACTION_MS;
       // Without a calm stretch, nothing shows that a needless load is not the cause.
-      const mayBeLoad = !wasCalm && cause.clue !== 'measured';
+      const mayBeLoad = pace.calmMs === undefined && cause.clue !== 'measured';
       return isBrief || mayBeLoad ? 'unsureServer' : 'server';
     }
   }

@@ -1,94 +1,175 @@
-/** Step 4 of a diagnosis: does the demand of one sender explain a symptom? */
+/** Steps 4 and 5 of a diagnosis: whose requests explain a symptom? */
 import { sum } from '../../common/sum';
-import type { Demand } from './demand';
-import type { Span, Traffic } from './model';
-import { countOf, periodOf, rowsWithin, type Range } from './periods';
+import { compare, secondsOf, type PricedInput } from './changes';
+import type { Location } from './locate';
+import type { Period, Traffic } from './model';
+import type { Pace } from './pace';
+import { countOf, lengthOf, meanMs, overlaps, quantile, rowsWithin, widened } from './periods';
 import type { SenderDemand } from './senders';
 import type { Symptom } from './symptoms';
-import { EXPLAINING_SHARE, MOMENT_MS, OVERWHELMING_RATE } from './tuning';
+import {
+  AFFECTED,
+  CALM_BEFORE_MS,
+  MOMENT_MS,
+  NEEDLESS,
+  OVERWHELMING_RATE,
+  REPEATS,
+  SHARE,
+  WINDOW_MS,
+} from './tuning';
+import { repeatsOf } from './weigh';
 
-export interface Measured<T extends Traffic> extends Span {
-  /** The server was calm for some of the time. */
-  readonly wasCalm: boolean;
-  readonly demandOf: (traffic: T) => Demand;
+export interface Incident<T extends Traffic> {
+  readonly symptom: Symptom<T>;
+  readonly location: Location | undefined;
+  readonly input: PricedInput<T>;
+  readonly pace: Pace;
 }
 
-/** The sender whose demand rose most when the symptom began. Needless work comes first. */
-export function findExplanation<T extends Traffic>(
-  symptom: Symptom<T>,
-  senders: readonly SenderDemand<T>[],
-  measured: Measured<T>,
-): SenderDemand<T> | undefined {
+/** A sender whose requests became much more frequent. */
+export interface Rise<T extends Traffic> {
+  readonly demand: SenderDemand<T>;
+  /** What its extra requests took of the time of all requests in the incident. */
+  readonly timeShare: number;
+}
+
+/** Those that began shortly before the period or in it, with the most time first. */
+export function risesIn<T extends Traffic>(
+  period: Period,
+  demands: readonly SenderDemand<T>[],
+  input: PricedInput<T>,
+): Rise<T>[] {
+  const roseWithIt = ({ changes: [top], episode }: SenderDemand<T>): boolean =>
+    top.hasRisen &&
+    !episode.isFromStart &&
+    overlaps(episode, period) &&
+    episode.since >= period.since - CALM_BEFORE_MS;
+  return demands
+    .filter(roseWithIt)
+    .map((demand) => {
+      const { episode, extraTime } = demand;
+      const compared = {
+        since: Math.min(episode.since, period.since),
+        until: Math.max(episode.since, period.until),
+      };
+      const own =
+        extraTime *
+        Math.min(1, secondsOf({ ...compared, since: episode.since }) / secondsOf(episode));
+      return { demand, timeShare: own / Math.max(own, input.totalOf(compared, 'time')) || 0 };
+    })
+    .sort((a, b) => b.timeShare - a.timeShare);
+}
+
+/** The sender that explains it comes first. Others that came and went with it are causes too. */
+export function findSuspects<T extends Traffic>(
+  demands: readonly SenderDemand<T>[],
+  incident: Incident<T>,
+): SenderDemand<T>[] {
+  const { symptom, location, input, pace } = incident;
   const hasLost = symptom.affected.some(({ rows }) =>
     rows.some(({ outcome }) => outcome === 'lost'),
   );
   // An error that comes at once has nothing to do with load.
-  if (symptom.kind === 'failing' && !hasLost) return undefined;
-  const [best] = senders
-    .filter((each) => isEnough(each, symptom, measured))
-    .filter((each) => coversMost(each, symptom, measured) && fitsOnset(each, symptom, measured))
-    .map((suspect) => ({ suspect, rise: riseOf(suspect.byPeriod, symptom.episode) }))
-    .sort((a, b) => Number(b.suspect.isNeedless) - Number(a.suspect.isNeedless) || b.rise - a.rise);
-  return best?.suspect;
-}
-
-const isThrottledItself = (
-  { sender }: SenderDemand<Traffic>,
-  { kind, affected }: Symptom<Traffic>,
-): boolean => kind === 'throttled' && affected.some(({ traffic }) => traffic.sender === sender);
-
-function isEnough<T extends Traffic>(
-  suspect: SenderDemand<T>,
-  symptom: Symptom<T>,
-  { demandOf }: Measured<T>,
-): boolean {
-  if (isThrottledItself(suspect, symptom)) return suspect.isNeedless;
-  if (!suspect.isNeedless && suspect.share < EXPLAINING_SHARE) return false;
-  if (symptom.kind !== 'throttled') return true;
-  // A throttled sender that asks for more than any other has only itself to blame.
-  const rejected = symptom.affected.map(
-    ({ traffic, rows }) => demandOf(traffic).each * countOf(rows),
+  if (location?.kind === 'webhook' || (symptom.kind === 'failing' && !hasLost)) return [];
+  const present = demands
+    .filter((each) => overlaps(each.episode, symptom.episode) && coversMost(each, incident))
+    .filter((each) => symptom.kind !== 'throttled' || mayThrottle(each, incident));
+  const fitOf = ({ demand }: Rise<T>): number => sharedTime(demand.episode, symptom.episode);
+  const risen = risesIn(symptom.episode, present, input)
+    .filter(({ demand }) => demand.isNeedless || mayHaveBegunIt(demand, incident))
+    .sort(
+      (a, b) =>
+        Number(a.demand.isRollout) - Number(b.demand.isRollout) ||
+        b.timeShare * fitOf(b) - a.timeShare * fitOf(a),
+    );
+  const first = risen.find(
+    ({ demand, timeShare }) => demand.isNeedless || timeShare >= SHARE.explains,
   );
-  return sum(split(suspect.byPeriod, symptom.episode).inside) >= sum(rejected);
+  if (first !== undefined) {
+    const others = risen.filter((rise) => {
+      const { sender, isRollout } = rise.demand;
+      const isOwnWork = sender !== first.demand.sender && !isRollout && !sender.isKubernetes;
+      const [{ rows }] = rise.demand.changes;
+      const isHeavy = meanMs(rows) > 2 * (quantile(rows.map((row) => pace.during(row).ms)) ?? 0);
+      return (
+        isOwnWork && rise.timeShare >= SHARE[isHeavy ? 'named' : 'second'] && fitOf(rise) > 0.5
+      );
+    });
+    return [first, ...others].map(({ demand }) => demand);
+  }
+  // One that did the same while the server was calm does not explain why that changed.
+  const wasBorne = pace.calmMs !== undefined && !symptom.episode.isFromStart;
+  return present
+    .filter(({ isNeedless, rate }) => isNeedless && (!wasBorne || rate >= OVERWHELMING_RATE))
+    .sort((a, b) => b.rate - a.rate)
+    .slice(0, 1);
 }
+
+/** 1 if two periods are the same, and near 0 if they hardly meet. */
+function sharedTime(a: Period, b: Period): number {
+  const both = { since: Math.max(a.since, b.since), until: Math.min(a.until, b.until) };
+  return (
+    secondsOf(both) /
+    secondsOf({ since: Math.min(a.since, b.since), until: Math.max(a.until, b.until) })
+  );
+}
+
+const ownCount = ({ sender }: SenderDemand<Traffic>, { affected }: Symptom<Traffic>): number =>
+  sum(affected.map(({ traffic, rows }) => (traffic.sender === sender ? countOf(rows) : 0)));
+
+/** A throttled sender is its own cause only if its work is needless. Another must have asked for more than it. */
+function mayThrottle<T extends Traffic>(
+  suspect: SenderDemand<T>,
+  { symptom, input }: Incident<T>,
+): boolean {
+  if (ownCount(suspect, symptom) > 0) return suspect.isNeedless;
+  const rejected = symptom.affected.map(
+    ({ traffic, rows }) => input.demandOf(traffic).each * countOf(rows),
+  );
+  const meanwhile = [...suspect.changes, ...suspect.setOff].map(
+    ({ traffic }) => compare(traffic, widened(symptom.episode, WINDOW_MS, 0), input).work,
+  );
+  return sum(meanwhile) >= sum(rejected);
+}
+
+const countIn = <T extends Traffic>(period: Period, { symptom, input }: Incident<T>): number =>
+  sum(symptom.affected.map(({ rows }) => countOf(rowsWithin(rows, period, input))));
 
 /** Half of the affected requests came while the server worked for the suspect. */
 function coversMost<T extends Traffic>(
-  { episode, top }: SenderDemand<T>,
-  { affected, count }: Symptom<T>,
-  measured: Measured<T>,
+  { episode, changes: [top] }: SenderDemand<T>,
+  incident: Incident<T>,
 ): boolean {
-  const lingersMs = Math.max(MOMENT_MS / 2, measured.demandOf(top).each * 1000);
-  const end = periodOf({ first: episode.until + lingersMs }, measured);
-  const range = { first: episode.first - 1, last: Math.max(end, episode.last) };
-  const covered = affected.map(({ rows }) => countOf(rowsWithin(rows, range, measured)));
-  return 2 * sum(covered) >= count;
+  const lingersMs = Math.max(MOMENT_MS, (1000 * top.time) / countOf(top.rows));
+  return 2 * countIn(widened(episode, WINDOW_MS, lingersMs), incident) >= incident.symptom.count;
 }
 
-/** One that did the same while the server was calm does not explain why that changed. */
-function fitsOnset<T extends Traffic>(
+/** Tells a cause from a victim or a bystander whose requests rose too. */
+function mayHaveBegunIt<T extends Traffic>(
   suspect: SenderDemand<T>,
-  symptom: Symptom<T>,
-  { wasCalm }: Measured<T>,
+  incident: Incident<T>,
 ): boolean {
-  const didSameWhileCalm = wasCalm && suspect.episode.isFromStart && !symptom.episode.isFromStart;
+  const { symptom, location } = incident;
+  const { episode, changes, top, setOff } = suspect;
+  const before = { since: symptom.episode.since, until: episode.since - MOMENT_MS };
+  const cameLater =
+    symptom.episode.isFromStart ||
+    (lengthOf(before) > 0 && countIn(before, incident) >= AFFECTED.count);
+  const isMoment = symptom.kind === 'slow' && lengthOf(symptom.episode) < MOMENT_MS;
+  const wasMostlyBorne = secondsOf(symptom.episode) < secondsOf(episode) / 4;
+  const othersSuffer = symptom.count - ownCount(suspect, symptom) >= REPEATS.few;
+  const sparesEtcd = location?.kind === 'etcd' && location.clue !== 'guessed' && !top.needsEtcd;
+  // A few small requests take most of the time of an idle server that stalls.
+  const isWideList = top.listCost?.isWide === true && repeatsOf(changes[0]) >= REPEATS.few;
+  const extraWork = sum([...changes, ...setOff].map(({ work, extra }) => work * extra));
+  const isFrequent =
+    extraWork / Math.max(MOMENT_MS / 1000, secondsOf(episode)) >= NEEDLESS.repeated.rate / 2;
   return (
-    !didSameWhileCalm || isThrottledItself(suspect, symptom) || suspect.rate >= OVERWHELMING_RATE
+    !cameLater &&
+    !isMoment &&
+    !wasMostlyBorne &&
+    othersSuffer &&
+    !sparesEtcd &&
+    (isWideList || isFrequent)
   );
-}
-
-function split(
-  values: readonly number[],
-  { first, last }: Range,
-): Record<'inside' | 'outside', number[]> {
-  return {
-    inside: values.slice(first, last + 1),
-    outside: [...values.slice(0, first), ...values.slice(last + 1)],
-  };
-}
-
-function riseOf(values: readonly number[], range: Range): number {
-  const mean = (some: readonly number[]): number => sum(some) / Math.max(1, some.length);
-  const { inside, outside } = split(values, range);
-  return mean(inside) - mean(outside);
 }

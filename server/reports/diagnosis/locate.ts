@@ -1,9 +1,10 @@
 /** Part of step 4: if no client explains a symptom, which requests suffer shows where it comes from. */
 import { sum } from '../../common/sum';
-import { LEASES, type CountedInput, type Traffic } from './model';
-import { countOf, periodOf } from './periods';
-import { hasFailed, isForOneObject, type Symptom } from './symptoms';
-import { BURST_MS, CALM_MS, OBJECTIVE_MS, RISE, SLOWDOWN, SUFFERING_ONE_IN } from './tuning';
+import { LEASES, type CountedInput, type CountedRow, type Period, type Traffic } from './model';
+import { isForOneObject } from './pace';
+import { bucketStart, countOf, rowsWithin, widened } from './periods';
+import { hasFailed, type Symptom } from './symptoms';
+import { CALM_MS, OBJECTIVE_MS, REACTION_MS, RISE, SLOWDOWN } from './tuning';
 
 export interface Location {
   readonly kind: 'webhook' | 'etcd' | 'apiServer';
@@ -13,7 +14,7 @@ export interface Location {
    */
   readonly clue: 'measured' | 'compared' | 'guessed';
   /** For a webhook that is only suspected: the requests that were fine meanwhile. */
-  readonly unaffected?: 'reads' | 'writes';
+  readonly unaffected?: 'reads' | 'writes' | 'others';
 }
 
 /** Undefined for server errors that point nowhere. */
@@ -32,6 +33,8 @@ export function locate<T extends Traffic>(
   const slowsAll = reads !== 'fine' && (others === 'suffer' || othersNearby === 'suffer');
   if (slowsAll) return { kind: 'apiServer', clue: 'compared' };
   if (spentMostIn('etcd')) return { kind: 'etcd', clue: 'measured' };
+  if (kind === 'slow' && compared.waitsAlone)
+    return { kind: 'webhook', clue: 'compared', unaffected: 'others' };
   if (reads === 'suffer' && others === 'fine') return { kind: 'etcd', clue: 'compared' };
   const writes = whichWrites(symptom, compared);
   if (writes === 'all' && reads === 'fine') return { kind: 'etcd', clue: 'compared' };
@@ -47,26 +50,38 @@ export function locate<T extends Traffic>(
 }
 
 /** How most resources of a class of requests fared. `unseen` if none was asked for. */
-type Fate = 'suffer' | 'fine' | 'unseen';
+type Health = 'suffer' | 'fine' | 'unseen';
 
 /** `others` are reads that need no etcd. */
-type Comparison = Readonly<Record<'reads' | 'writes' | 'others' | 'othersNearby', Fate>>;
+type Comparison = Readonly<Record<'reads' | 'writes' | 'others' | 'othersNearby', Health>> & {
+  /** Reads wait for seconds, while those of other senders or resources are fast. */
+  readonly waitsAlone: boolean;
+};
 
 function compareRequests<T extends Traffic>(
   symptom: Symptom<T>,
   input: CountedInput<T>,
 ): Comparison {
-  const periods = new Set(
-    symptom.affected.flatMap(({ rows }) => rows.map((row) => periodOf(row, input))),
-  );
-  const meanwhile = fateIn(symptom, input, (period) => periods.has(period));
-  // Reads without etcd are rare, so one that stalls between or shortly before slow periods counts too.
-  const { first, last } = symptom.episode;
-  const before = first - BURST_MS / input.timeline.bucketMs;
-  const nearby = fateIn(symptom, input, (period) => period >= before && period <= last);
+  const { episode, affected } = symptom;
+  const bucketOf = ({ first }: CountedRow): number => bucketStart(first, input.bucketMs);
+  const buckets = new Set(affected.flatMap(({ rows }) => rows.map(bucketOf)));
+  const isMeanwhile = (row: CountedRow): boolean => buckets.has(bucketOf(row));
+  const meanwhile = healthIn(symptom, input, episode, isMeanwhile);
+  // Reads without etcd are rare, so one that stalls between or shortly before slow buckets counts too.
+  const nearby = healthIn(symptom, input, widened(episode, REACTION_MS, 0), () => true);
+  const slow = new Set(affected.map(({ traffic }) => traffic));
+  const needsEtcdToRead = ({ kind, needsEtcd }: T): boolean => kind === 'get' && needsEtcd;
+  const restIsFine = (isOfClass: (traffic: T) => boolean): boolean =>
+    meanwhile((each) => isOfClass(each) && !slow.has(each)) === 'fine';
   const needsNoEtcd = ({ kind, needsEtcd }: T): boolean => kind === 'get' && !needsEtcd;
   return {
-    reads: meanwhile(({ kind, needsEtcd }) => kind === 'get' && needsEtcd),
+    waitsAlone:
+      symptom.meanMs >= OBJECTIVE_MS.object &&
+      slow.size <= RISE &&
+      [...slow].some(needsEtcdToRead) &&
+      restIsFine(needsEtcdToRead) &&
+      restIsFine(({ kind }) => kind === 'write'),
+    reads: meanwhile(needsEtcdToRead),
     writes: meanwhile(({ kind }) => kind === 'write'),
     others: meanwhile(needsNoEtcd),
     othersNearby: nearby(needsNoEtcd),
@@ -87,17 +102,20 @@ function whichWrites(
   return writes === 'suffer' && isWide ? 'all' : 'some';
 }
 
-function fateIn<T extends Traffic>(
+function healthIn<T extends Traffic>(
   symptom: Symptom<T>,
   input: CountedInput<T>,
-  isCompared: (period: number) => boolean,
-): (isOfClass: (traffic: T) => boolean) => Fate {
+  period: Period,
+  isCompared: (row: CountedRow) => boolean,
+): (isOfClass: (traffic: T) => boolean) => Health {
   // Nearer to the suffering requests than to calm ones, as a ratio.
   const slowMs = Math.min(symptom.meanMs / SLOWDOWN, Math.sqrt(symptom.meanMs * CALM_MS.write));
   return (isOfClass) => {
     const counts = new Map<string, readonly [bad: number, all: number]>();
     for (const traffic of input.traffic.filter((each) => isForOneObject(each) && isOfClass(each))) {
-      const rows = traffic.rows.filter((row) => row.timed > 0 && isCompared(periodOf(row, input)));
+      const rows = rowsWithin(traffic.rows, period, input).filter(
+        (row) => row.timed > 0 && row.outcome !== 'throttled' && isCompared(row),
+      );
       if (rows.length === 0) continue;
       const limit = traffic.needsEtcd ? slowMs : (slowMs * CALM_MS.get) / CALM_MS.write;
       const bad = rows.filter((row) =>
@@ -109,7 +127,7 @@ function fateIn<T extends Traffic>(
       counts.set(traffic.resource, [before + weight * countOf(bad), all + countOf(rows)]);
     }
     if (counts.size === 0) return 'unseen';
-    const suffering = [...counts.values()].filter(([bad, all]) => SUFFERING_ONE_IN * bad >= all);
+    const suffering = [...counts.values()].filter(([bad, all]) => RISE * bad >= all);
     return 2 * suffering.length > counts.size ? 'suffer' : 'fine';
   };
 }

@@ -1,12 +1,11 @@
 /** What a diagnosis reads: requests that were counted, from a log, a log service or a scrape. */
-import type { AuditTimeline } from '../../protocol/audit';
 import type { StatedReason } from '../reasons/model';
 
 /** `failed` got 5xx at once. `lost` timed out, or has no end. */
 export const OUTCOMES = ['served', 'throttled', 'refused', 'failed', 'lost'] as const;
 export type Outcome = (typeof OUTCOMES)[number];
 
-/** The requests of one sender, shape, period and status. */
+/** The requests of one sender, shape, bucket of time and status. */
 export interface CountedRow {
   readonly outcome: Outcome;
   /** The HTTP status; 0 without an answer. */
@@ -20,6 +19,10 @@ export interface CountedRow {
   readonly last: number;
   /** Why they failed or waited, if the input says it. */
   readonly stated?: StatedReason | undefined;
+  /** What most of these writes are about, as `NAMESPACE/NAME`: a workload, or an object of `CONFIGURATION`. */
+  readonly subject?: string | undefined;
+  /** By how many requests the subject outnumbers all others, at least. */
+  readonly subjectLead?: number | undefined;
 }
 
 /** The fault is in the server or in something that it calls, so the senders are victims. */
@@ -67,9 +70,13 @@ export interface Traffic {
   readonly kind: RequestKind;
   /** `PLURAL.GROUP`. */
   readonly resource: string;
+  readonly subresource: string;
   /** It waits when etcd is slow. */
   readonly needsEtcd: boolean;
+  /** In the order of their buckets. */
   readonly rows: readonly CountedRow[];
+  /** Our own samples and scrapes, which are nobody's load. */
+  readonly isOurs?: boolean;
   /** The input lacks its fast requests, so it shows neither the server's pace nor a silence. */
   readonly isSlowOnly?: boolean;
   readonly waits: Waits;
@@ -84,6 +91,8 @@ export interface Traffic {
   readonly namespaces: ReadonlyMap<string, number>;
   /** The object that most of its writes go to. */
   readonly target?: string | undefined;
+  /** The share of its writes or gets that go to the commonest object. Undefined if the input has no names. */
+  readonly targetShare?: number | undefined;
   /** How often its 5xx and 429 answers had each message that the table of reasons lacks. */
   readonly messages?: ReadonlyMap<string, number> | undefined;
 }
@@ -94,11 +103,14 @@ export interface Period {
   readonly until: number;
 }
 
-/** The time that an input covers, in periods of equal length. */
+/** The time that an input covers. */
 export interface Span {
-  readonly timeline: AuditTimeline;
-  /** Undefined if the input has no times. It then has one period. */
+  /** Each row is within one bucket. Buckets begin at the multiples of their length. */
+  readonly bucketMs: number;
+  /** Undefined if the input has no times. */
   readonly times: Period | undefined;
+  /** Each row covers all of that time, as in a scrape, so nothing shows when something began. */
+  readonly isSummed?: boolean;
 }
 
 export interface CountedInput<T extends Traffic> extends Span {
@@ -107,8 +119,8 @@ export interface CountedInput<T extends Traffic> extends Span {
   readonly statedLines?: readonly CountedRow[];
   /** Nodes of the cluster; 0 if that is unknown. */
   readonly nodes: number;
-  /** When an API server started, if the input shows it. */
-  readonly startedAt?: number | undefined;
+  /** When API servers started, as far as the input shows it. */
+  readonly starts?: readonly number[];
   /** How long a request for one object took before the input begins. */
   readonly earlierMs?: number | undefined;
 }

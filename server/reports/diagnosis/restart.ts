@@ -1,7 +1,16 @@
-/** A restart of the API server, and what is normal around one. */
-import type { Period, Span, Traffic } from './model';
+/** Restarts of the API server, and what is normal around one. */
+import type { CountedInput, CountedRow, Period, Span, Traffic } from './model';
+import { byTime, lengthOf, quantile, rowsWithin, widened } from './periods';
 import type { SenderDemand } from './senders';
-import { BURST_MS, MOMENT_MS, WARM_UP_MS } from './tuning';
+import {
+  CALM_BEFORE_MS,
+  MOMENT_MS,
+  OBJECTIVE_MS,
+  REACTION_MS,
+  SLOWDOWN,
+  WARM_UP_MS,
+  WINDOW_MS,
+} from './tuning';
 
 export interface Restart {
   readonly kind: 'restart';
@@ -11,46 +20,102 @@ export interface Restart {
   readonly startedAt: number | undefined;
 }
 
-export function findRestart(
-  gap: Period | undefined,
-  startedAt: number | undefined,
-): Restart | undefined {
-  if (gap === undefined && startedAt === undefined) return undefined;
-  const isUnrelated =
-    gap !== undefined && startedAt !== undefined && Math.abs(startedAt - gap.until) > BURST_MS;
-  return { kind: 'restart', gap, startedAt: isUnrelated ? undefined : startedAt };
+/** Only the longest silences are examined. */
+const MAX_SILENCES = 50;
+
+export function findRestarts(input: CountedInput<Traffic>): Restart[] {
+  const { traffic, starts = [] } = input;
+  const startAfter = ({ since, until }: Period, withinMs: number): number | undefined =>
+    starts.find((at) => at > since && Math.abs(at - until) <= withinMs);
+  const isMissedByTwo = (gap: Period): boolean => {
+    const missed = traffic.filter(
+      ({ rows, isSlowOnly = false }) => !isSlowOnly && wouldCall(rows, gap, input),
+    );
+    return new Set(missed.map(({ sender }) => sender)).size >= 2;
+  };
+  const restarts: Restart[] = [];
+  const silences = findSilences(traffic)
+    .filter((gap) => lengthOf(gap) >= WINDOW_MS || startAfter(gap, WINDOW_MS) !== undefined)
+    .sort((a, b) => lengthOf(b) - lengthOf(a));
+  for (const gap of silences.slice(0, MAX_SILENCES)) {
+    if (
+      restarts.some((each) => isPartOf([each], gap) || isPartOf([{ ...each, gap }], downtime(each)))
+    )
+      continue;
+    if (startAfter(gap, WINDOW_MS) !== undefined || isMissedByTwo(gap))
+      restarts.push({ kind: 'restart', gap, startedAt: startAfter(gap, REACTION_MS) });
+  }
+  const unseen = starts.filter((at) => !restarts.some(({ startedAt }) => startedAt === at));
+  return [
+    ...restarts,
+    ...unseen.map((startedAt): Restart => ({ kind: 'restart', gap: undefined, startedAt })),
+  ];
 }
 
-const downtime = ({ gap, startedAt = 0 }: Restart): Period =>
+function findSilences(traffic: readonly Traffic[]): Period[] {
+  const busy = traffic.flatMap(({ rows }) => rows.filter(({ first }) => first > 0)).sort(byTime);
+  const silences: Period[] = [];
+  let end = busy[0]?.first ?? 0;
+  // A server that stops still ends its watches for a while.
+  let answered = end;
+  for (const { first, last, ms, timed } of busy) {
+    if (first - end >= OBJECTIVE_MS.object) {
+      silences.push({ since: end - answered < WINDOW_MS ? answered : end, until: first });
+    }
+    end = Math.max(end, last + ms / Math.max(1, timed));
+    if (timed > 0) answered = end;
+  }
+  return silences;
+}
+
+/** It calls before and after the gap, and nearly all of its pauses are far shorter. */
+function wouldCall(all: readonly CountedRow[], gap: Period, span: Span): boolean {
+  const rows = rowsWithin(all, widened(gap, CALM_BEFORE_MS), span).sort(byTime);
+  const pauses = rows.flatMap(({ first, last, count }, i) => {
+    const next = rows[i + 1];
+    const insideMs = (last - first) / Math.max(1, count - 1);
+    return next === undefined ? [] : Math.max(insideMs, next.first - last);
+  });
+  const callsBefore = rows.some(({ first }) => first <= gap.since);
+  const callsAfter = rows.some(({ first }) => first >= gap.until);
+  return (
+    callsBefore && callsAfter && SLOWDOWN * (quantile(pauses, 0.9) ?? Infinity) < lengthOf(gap)
+  );
+}
+
+export const downtime = ({ gap, startedAt = 0 }: Restart): Period =>
   gap ?? { since: startedAt, until: startedAt };
 
 /** An input may well begin with the start of its server. */
 export function interruptsInput({ gap, startedAt = 0 }: Restart, { times }: Span): boolean {
   const begin = times?.since ?? 0;
-  return gap === undefined ? startedAt > begin + MOMENT_MS / 2 : gap.since >= begin;
+  return gap === undefined ? startedAt > begin + WINDOW_MS : gap.since >= begin;
 }
 
 /** A server that stops fails requests. One that starts is slow, and every informer lists again. */
-export function isPartOf(restart: Restart | undefined, { since, until }: Period): boolean {
-  if (restart === undefined) return false;
-  const down = downtime(restart);
-  const beginsWithIt = since >= down.since - MOMENT_MS / 2 && since <= down.until + BURST_MS;
-  return beginsWithIt && until <= down.until + WARM_UP_MS;
-}
+export const isPartOf = (restarts: readonly Restart[], { since, until }: Period): boolean =>
+  restarts
+    .map(downtime)
+    .some(
+      (down) =>
+        since >= down.since - WINDOW_MS &&
+        since <= down.until + REACTION_MS &&
+        until <= down.until + WARM_UP_MS,
+    );
 
-/** Needless work that began before the restart, or goes on after it, is not due to it. */
-export function outlasts(
-  restart: Restart | undefined,
+/** Needless work that began before a restart, or goes on after it, is not due to it. */
+export const outlasts = (
+  restarts: readonly Restart[],
   { episode, isNeedless }: SenderDemand<Traffic>,
-): boolean {
-  if (restart === undefined || !isNeedless) return false;
-  const down = downtime(restart);
-  return episode.since < down.since || episode.until > down.until + BURST_MS;
-}
+): boolean =>
+  isNeedless &&
+  restarts
+    .map(downtime)
+    .every((down) => episode.since < down.since || episode.until > down.until + REACTION_MS);
 
 /** The load began in the input, and lasted until the server went down. */
-export function ledTo(restart: Restart | undefined, { episode }: SenderDemand<Traffic>): boolean {
-  if (restart === undefined || episode.isFromStart) return false;
-  const { since } = downtime(restart);
-  return episode.since < since && episode.until >= since - BURST_MS;
-}
+export const ledTo = (restarts: readonly Restart[], { episode }: SenderDemand<Traffic>): boolean =>
+  !episode.isFromStart &&
+  restarts
+    .map(downtime)
+    .some(({ since }) => episode.since < since && episode.until >= since - MOMENT_MS - REACTION_MS);

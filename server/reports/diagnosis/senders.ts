@@ -1,74 +1,214 @@
-/** The end of step 3: the demand of each sender, when it was highest, and whether it is needless. */
+/** Steps 4 and 5 of a diagnosis: what each sender asked for, in each of its episodes. */
 import { groupBy } from '../../common/groupBy';
 import { sum } from '../../common/sum';
-import { creditControllers, type ControllerWork } from './creditControllers';
-import type { Demand } from './demand';
-import { LEASES, type CountedInput, type Sender, type Span, type Traffic } from './model';
-import { addUp, filledShare, findEpisode, within, type Episode } from './periods';
-import { BURST_MS, EDGE, LARGE, MOMENT_MS, REPEATS } from './tuning';
+import { compare, type Change, type PricedInput } from './changes';
+import { Controllers, isControlled, type ControllerWork } from './creditControllers';
+import { episodeOf, findRises, type Episode } from './episodes';
+import { LEASES, type CountedRow, type Period, type Sender, type Traffic } from './model';
+import { byTime, filledShare, lengthOf, overlaps, rowsWithin, widened } from './periods';
+import { CALM_BEFORE_MS, NEEDLESS, REACTION_MS, REPEATS } from './tuning';
 import { weigh, type Weight } from './weigh';
 
-/** What one sender asked for during its episode. */
+/** What one sender asked for during an episode. */
 export interface SenderDemand<T extends Traffic> extends Weight {
   readonly sender: Sender;
   /** What it asks for most, and all that it asks for, with the most work first. That includes the writes of its rivals. */
   readonly top: T;
   readonly traffic: readonly T[];
-  /** Of `top`. */
+  /** The same, compared with the time before. */
+  readonly changes: readonly [Change<T>, ...Change<T>[]];
   readonly episode: Episode;
   /** The controllers' work that its writes set off. */
-  readonly setOff: readonly ControllerWork<T>[];
-  /** Seconds of work, for each period and in the episode. */
-  readonly byPeriod: readonly number[];
+  readonly setOff: readonly Change<T>[];
+  /** Seconds of work, and their share of all demand at that time. */
   readonly work: number;
-  /** Of all demand at that time. */
   readonly share: number;
+  /** Seconds that its extra requests took. */
+  readonly extraTime: number;
 }
 
-interface Part<T> {
-  readonly traffic: T;
-  readonly work: readonly number[];
+/** Requests of one sender, and a stretch in which they rose; or else all of their time. */
+interface Stretch<T> {
+  readonly traffic: readonly [T, ...T[]];
+  readonly episode: Episode;
+  readonly work: number;
 }
 
-/** The largest first. Leaves out senders that ask for nothing but the heartbeats of Kubernetes. */
+/** The most intense first. `incidents` are the times in which even a small rise is of interest. */
 export function addUpSenders<T extends Traffic>(
-  input: CountedInput<T>,
-  demandOf: (traffic: T) => Demand,
+  input: PricedInput<T>,
+  incidents: readonly Period[],
 ): SenderDemand<T>[] {
-  const { length } = input.timeline;
-  const total = addUp(
-    input.traffic.map((each) => demandOf(each).byPeriod),
-    length,
-  );
-  const controllers = creditControllers(input, demandOf);
-  const byTrigger = groupBy(controllers, ({ trigger }) => trigger);
-  const parts: Part<T>[] = [
-    ...input.traffic
-      .filter(({ sender }) => !sender.isKubernetes)
-      .map((traffic) => {
-        const setOff = (byTrigger.get(traffic) ?? []).map(({ work }) => work);
-        const own = demandOf(traffic).byPeriod;
-        return { traffic, work: setOff.length === 0 ? own : addUp([own, ...setOff], length) };
-      }),
-    ...(byTrigger.get(undefined) ?? []),
-  ];
-  const leaders = findRivals(input.traffic);
-  const groups = groupBy(parts, ({ traffic }) => leaders.get(traffic) ?? traffic.sender);
-  return [...groups]
-    .flatMap(([sender, own]) => {
-      const found = addUpSender(own, total, input, demandOf);
-      if (found === undefined) return [];
-      const setOff = found.traffic.flatMap((each) => byTrigger.get(each) ?? []);
-      return [{ ...found, sender, setOff }];
+  const adder = new SenderAdder(input);
+  const bySender = groupBy(input.traffic, ({ sender }) => sender);
+  const stretches = [...bySender.values()]
+    .flatMap((own) => {
+      // A crawler asks for each of many resources only a few times.
+      const lists = own.filter(({ kind }) => kind === 'list');
+      return [...own.map((each) => [each]), ...(lists.length > 1 ? [lists] : [])];
     })
-    .sort((a, b) => b.work - a.work);
+    .flatMap((traffic) => stretchesOf(traffic, input, incidents))
+    .sort((a, b) => intensityOf(b) - intensityOf(a));
+  const demands: SenderDemand<T>[] = [];
+  const taken = new Map<T, Period[]>();
+  const isTaken = (traffic: T, episode: Period): boolean =>
+    taken
+      .get(traffic)
+      ?.some((other) => other.since <= episode.until && episode.since <= other.until) === true;
+  for (const stretch of stretches) {
+    if (stretch.traffic.every((each) => isTaken(each, stretch.episode))) continue;
+    const demand = adder.add(stretch);
+    if (demand === undefined || isTaken(demand.top, demand.episode)) continue;
+    demands.push(demand);
+    // What the sender does all along keeps its own, longer stretch.
+    const own = demand.changes.filter(
+      (each, i) => i === 0 || each.before === undefined || each.hasRisen,
+    );
+    for (const { traffic } of [...own, ...demand.setOff]) {
+      const periods = taken.get(traffic) ?? [];
+      taken.set(traffic, periods);
+      periods.push(demand.episode);
+    }
+  }
+  return demands;
+}
+
+/** Queues grow with the square of the load, so a storm does more harm than a long drizzle. */
+export function intensityOf({ work, episode }: Pick<Stretch<unknown>, 'work' | 'episode'>): number {
+  const ms = Math.max(NEEDLESS.repeated.ms, lengthOf(episode));
+  return (work / ms) ** 2 * Math.min(ms, CALM_BEFORE_MS);
+}
+
+function stretchesOf<T extends Traffic>(
+  [first, ...others]: readonly T[],
+  input: PricedInput<T>,
+  incidents: readonly Period[],
+): Stretch<T>[] {
+  if (first === undefined) return [];
+  const traffic = [first, ...others] as const;
+  const rows = others.length === 0 ? first.rows : traffic.flatMap((each) => each.rows).sort(byTime);
+  const workIn = (period: Period): number =>
+    sum(
+      traffic.map((each) =>
+        sum(rowsWithin(each.rows, period, input).map(input.demandOf(each).workOf)),
+      ),
+    );
+  const minWork = input.isSummed
+    ? 0
+    : (NEEDLESS.repeated.rate * NEEDLESS.repeated.ms) / 1000 / REPEATS.few;
+  const matters = ({ episode, work }: Pick<Stretch<T>, 'episode' | 'work'>): boolean =>
+    work > minWork || (work > 0 && incidents.some((incident) => overlaps(incident, episode)));
+  const whole = {
+    traffic,
+    episode: episodeOf(rows, input),
+    work: sum(traffic.map((each) => input.demandOf(each).total)),
+  };
+  if (!matters(whole)) return [];
+  const rises = findRises(rows, input).map((rise) => ({
+    traffic,
+    episode: episodeOf(rowsWithin(rows, rise, input), input),
+    work: workIn(rise),
+  }));
+  // Bursts that are each too small may still add up.
+  return [
+    ...rises,
+    ...(2 * sum(rises.map(({ work }) => work)) > whole.work && rises.length < REPEATS.few
+      ? []
+      : [whole]),
+  ].filter(matters);
+}
+
+class SenderAdder<T extends Traffic> {
+  private readonly controllers: Controllers<T>;
+  private readonly leaders: ReadonlyMap<T, Sender>;
+  private readonly bySender: ReadonlyMap<Sender, readonly T[]>;
+
+  constructor(private readonly input: PricedInput<T>) {
+    this.controllers = new Controllers(input);
+    this.leaders = findRivals(input.traffic);
+    this.bySender = groupBy(input.traffic, (each) => this.senderOf(each));
+  }
+
+  private senderOf(traffic: T): Sender {
+    return this.leaders.get(traffic) ?? traffic.sender;
+  }
+
+  /** Undefined if it is only the routine of Kubernetes. */
+  add({ traffic: [anchor], episode: stretch }: Stretch<T>): SenderDemand<T> | undefined {
+    const { input } = this;
+    const { isKubernetes } = anchor.sender;
+    const controllers =
+      isKubernetes || isControlled(anchor) ? this.controllers.during(stretch) : [];
+    const trigger = controllers.find(({ traffic }) => traffic === anchor)?.trigger;
+    const origin = controllers.find(({ traffic }) => traffic === trigger)?.trigger ?? trigger;
+    const sender = this.senderOf(origin ?? anchor);
+    const episode = origin === undefined ? stretch : this.fromFirstWrite(origin, stretch);
+    const setOff = creditedTo(sender, controllers);
+    const setOffBy = (traffic: T): number =>
+      sum(setOff.map((each) => (each.trigger === traffic ? each.work * each.extra : 0)));
+    const own = sender.isKubernetes
+      ? controllers.filter(
+          (each) =>
+            each.traffic.sender === sender &&
+            !setOff.includes(each) &&
+            (each.trigger === undefined || each.traffic === origin),
+        )
+      : (this.bySender.get(sender) ?? []).map((each) => compare(each, episode, input));
+    const weightOf = ({ traffic, work, extra }: Change<T>): number =>
+      work * extra + setOffBy(traffic);
+    const [top, ...others] = own
+      .filter(({ work }) => work > 0)
+      .sort((a, b) => weightOf(b) - weightOf(a));
+    if (top === undefined) return undefined;
+    const changes = [top, ...others] as const;
+    const beyond = (some: readonly Change<T>[], name: 'work' | 'time'): number =>
+      sum(some.map((each) => each[name] * each.extra));
+    const work =
+      (sender.isKubernetes ? beyond(changes, 'work') : sum(changes.map((each) => each.work))) +
+      beyond(setOff, 'work');
+    const extraTime = beyond(
+      [...changes.filter((each) => each.hasRisen || each.before === undefined), ...setOff],
+      'time',
+    );
+    const othersWork = Math.max(0, input.totalOf(episode, 'work') - work);
+    const share = work / (work + othersWork * filledShare(episode, input));
+    const demand = { sender, changes, setOff, episode, work, share };
+    return {
+      ...demand,
+      top: top.traffic,
+      traffic: changes.map(({ traffic }) => traffic),
+      extraTime,
+      ...weigh(demand, input),
+    };
+  }
+
+  private fromFirstWrite({ rows }: T, stretch: Episode): Episode {
+    const isServed = ({ outcome }: CountedRow): boolean => outcome === 'served';
+    const first = rowsWithin(rows, widened(stretch, REACTION_MS, 0), this.input).find(
+      isServed,
+    )?.first;
+    return { ...stretch, since: Math.min(stretch.since, first ?? Infinity) };
+  }
+}
+
+/** Also what follows the component that a client's writes set off. */
+function creditedTo<T extends Traffic>(
+  sender: Sender,
+  all: readonly ControllerWork<T>[],
+): ControllerWork<T>[] {
+  const originOf = ({ trigger }: ControllerWork<T>): T | undefined =>
+    all.find(({ traffic }) => traffic === trigger)?.trigger ?? trigger;
+  return all.filter((each) => originOf(each)?.sender === sender && each.traffic.sender !== sender);
 }
 
 /** Clients that keep writing the same object undo each other. Maps their writes to the busiest one. */
 function findRivals<T extends Traffic>(all: readonly T[]): Map<T, Sender> {
   const writers = all.filter(
     ({ target, resource, sender, repeats }) =>
-      target !== undefined && resource !== LEASES && !sender.isKubernetes && repeats >= REPEATS,
+      target !== undefined &&
+      resource !== LEASES &&
+      !sender.isKubernetes &&
+      repeats >= REPEATS.usual,
   );
   const groups = groupBy(writers, ({ resource, target = '' }) => `${resource} ${target}`);
   const leaders = new Map<T, Sender>();
@@ -78,85 +218,4 @@ function findRivals<T extends Traffic>(all: readonly T[]): Map<T, Sender> {
     for (const rival of others) leaders.set(rival, busiest.sender);
   }
   return leaders;
-}
-
-function addUpSender<T extends Traffic>(
-  parts: readonly Part<T>[],
-  total: readonly number[],
-  input: CountedInput<T>,
-  demandOf: (traffic: T) => Demand,
-): Omit<SenderDemand<T>, 'sender' | 'setOff'> | undefined {
-  const byPeriod = addUp(
-    parts.map(({ work }) => work),
-    input.timeline.length,
-  );
-  const top = findTop(parts, byPeriod, input);
-  if (top === undefined) return undefined;
-  const episode = dateOf(top, input, demandOf);
-  const asked = parts
-    .map(({ traffic, work }) => ({ traffic, work: within(work, episode), own: demandOf(traffic) }))
-    .filter(({ work }) => work > 0)
-    .sort((a, b) => b.work - a.work);
-  const work = sum(asked.map((each) => each.work));
-  const othersWork = within(aroundBursts(total, byPeriod, input), episode) - work;
-  const allWork = work + othersWork * filledShare(episode, input, 0);
-  return {
-    top: top.traffic,
-    traffic: asked.map(({ traffic }) => traffic),
-    episode,
-    byPeriod,
-    work,
-    share: work / allWork,
-    ...weigh(asked, {
-      top: top.traffic,
-      topDemand: demandOf(top.traffic),
-      episode,
-      allWork,
-      input,
-    }),
-  };
-}
-
-/** What the sender asked for most while it was busiest. Undefined if it asked for nothing. */
-function findTop<T extends Traffic>(
-  parts: readonly Part<T>[],
-  byPeriod: readonly number[],
-  span: Span,
-): Part<T> | undefined {
-  if (sum(byPeriod) === 0) return undefined;
-  // Dating is slow, and most senders of a large cluster are far too small for it to matter.
-  const mayBeLarge = sum(byPeriod) >= (LARGE.rate * BURST_MS) / 1000;
-  const rows = parts.flatMap(({ traffic }) => traffic.rows);
-  const whole = { first: 0, last: byPeriod.length - 1 };
-  const busiest = mayBeLarge ? findEpisode(rows, span, byPeriod) : whole;
-  return parts.toSorted((a, b) => within(b.work, busiest) - within(a.work, busiest))[0];
-}
-
-/** A sender that comes in bursts is compared with the others only around its bursts. */
-function aroundBursts(total: readonly number[], own: readonly number[], span: Span): number[] {
-  const reach = Math.floor(MOMENT_MS / 2 / span.timeline.bucketMs);
-  const isNearBurst = (period: number): boolean =>
-    within(own, { first: Math.max(0, period - reach), last: period + reach }) > 0;
-  return total.map((value, period) => (isNearBurst(period) ? value : 0));
-}
-
-/** By its own requests, but the work that they set off may go on after the last one. */
-function dateOf<T extends Traffic>(
-  { traffic, work }: Part<T>,
-  span: Span,
-  demandOf: (traffic: T) => Demand,
-): Episode {
-  if (traffic.sender.isKubernetes) return findEpisode(traffic.rows, span, work);
-  const episode = findEpisode(traffic.rows, span);
-  const own = demandOf(traffic).byPeriod;
-  const last = work.findLastIndex((value, i) => value > (own[i] ?? 0));
-  if (last <= episode.last || span.times === undefined) return episode;
-  const { start, bucketMs } = span.timeline;
-  const until = Math.min(span.times.until, start + (last + 1) * bucketMs);
-  return {
-    ...episode,
-    last,
-    until,
-    isToEnd: span.times.until - until <= EDGE.minMs || episode.isToEnd,
-  };
 }

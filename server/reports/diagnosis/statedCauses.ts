@@ -3,9 +3,10 @@ import { groupBy } from '../../common/groupBy';
 import type { Reason, StatedReason } from '../reasons/model';
 import { REASONS } from '../reasons/reasons';
 import { blamesServer, type CountedInput, type CountedRow, type Span, type Traffic } from './model';
-import { countOf, findEpisode, lengthOf, overlaps, type Episode } from './periods';
-import { findSymptom, type Symptom } from './symptoms';
-import { AFFECTED, MOMENT_MS, OBJECTIVE_MS } from './tuning';
+import { episodeOf, splitRows, type Episode } from './episodes';
+import { byTime, countOf, datesOf, lengthOf, overlaps, rowsWithin, widened } from './periods';
+import { findSymptoms, type Symptom } from './symptoms';
+import { AFFECTED, MIN_STATED_LINES, MOMENT_MS, OBJECTIVE_MS, WINDOW_MS } from './tuning';
 
 /** The input names the part at fault. */
 export interface StatedCause<T extends Traffic> {
@@ -20,9 +21,6 @@ export interface StatedCause<T extends Traffic> {
   readonly effects: readonly StatedReason[];
 }
 
-/** A reason that fewer lines state is chance, even while requests suffer. */
-const MIN_LINES = 3;
-
 /** A cache has no name: its errors have its revision instead. */
 const keyOf = ({ stated }: CountedRow): string =>
   stated?.reason.fault === 'watchCache'
@@ -35,29 +33,81 @@ function statedIn(rows: readonly CountedRow[], reason: Reason): StatedReason {
   return { reason, name: names.size === 1 ? [...names].join() : '' };
 }
 
-/** One cause for each fault. `unexplained` are the symptoms whose requests state no reason. */
+/** One cause for each fault and episode. `unexplained` are the symptoms whose requests state no reason. */
 export function findStatedCauses<T extends Traffic>(
   input: CountedInput<T>,
   unexplained: readonly Symptom<T>[],
 ): StatedCause<T>[] {
-  const traffic = input.traffic.filter(({ kind }) => kind !== 'healthCheck');
-  const lines = new Set(input.statedLines);
+  const causes = findCauses(input, unexplained, false);
+  // A log without requests has nothing else to show.
+  return joinEffects(
+    causes.length === 0 && input.traffic.length === 0 ? findCauses(input, [], true) : causes,
+  );
+}
+
+function findCauses<T extends Traffic>(
+  input: CountedInput<T>,
+  unexplained: readonly Symptom<T>[],
+  isOneLineEnough: boolean,
+): StatedCause<T>[] {
+  const traffic = input.traffic.filter(
+    ({ kind, rows }) => kind !== 'healthCheck' && rows.some(blamesServer),
+  );
+  const allLines = new Set(input.statedLines);
   const answers = traffic.flatMap(({ rows }) => rows.filter(blamesServer));
-  const causes = [...groupBy([...answers, ...lines], keyOf)].flatMap(([key, rows]) => {
+  return [...groupBy([...answers, ...allLines], keyOf)].flatMap(([key, rows]) => {
     const reason = rows[0]?.stated?.reason;
     if (reason === undefined) return [];
-    const answered = rows.filter((row) => !lines.has(row));
+    const lines = rows.filter((row) => allLines.has(row)).sort(byTime);
     const isOwn = (_: T, row: CountedRow): boolean => blamesServer(row) && keyOf(row) === key;
-    const symptom = findSymptom(kindOf(answered), traffic, isOwn, input, reason.minCount);
-    const logged = rows.filter((row) => lines.has(row));
-    const episode = symptom?.episode ?? findEpisode(rows, input);
-    const cause = { stated: statedIn(rows, reason), symptom, lines: countOf(logged), episode };
-    const suffers = unexplained.some((each) => overlaps(each.episode, episode));
-    const minLines = reason.minCount ?? (suffers ? MIN_LINES : AFFECTED.count);
-    const isFound = symptom !== undefined || cause.lines >= minLines;
-    return isFound ? [{ ...cause, kind: 'stated' as const, effects: [] }] : [];
+    const kind = kindOf(rows.filter((row) => !allLines.has(row)));
+    const symptoms = findSymptoms(kind, traffic, isOwn, input, reason.minCount);
+    const causeOf = (
+      symptom: Symptom<T> | undefined,
+      own: readonly CountedRow[],
+    ): StatedCause<T> => ({
+      kind: 'stated',
+      stated: statedIn([...own, ...(symptom?.affected.flatMap((each) => each.rows) ?? [])], reason),
+      symptom,
+      lines: countOf(own),
+      episode: symptom?.episode ?? episodeOf(own, input),
+      effects: [],
+    });
+    const isEnough = ({ lines: count, episode }: StatedCause<T>): boolean => {
+      if (isOneLineEnough) return true;
+      if (reason.minCount !== undefined) return countOf(rows) >= reason.minCount;
+      const suffers = unexplained.some((each) => overlaps(each.episode, episode));
+      return count >= (suffers ? MIN_STATED_LINES : AFFECTED.count);
+    };
+    return [
+      ...symptoms.map((each) =>
+        causeOf(each, rowsWithin(lines, widened(each.episode, MOMENT_MS), input)),
+      ),
+      // Answers that are too few for a symptom still say why others suffer.
+      ...splitRows(reason.fault === 'etcd' ? rows : lines)
+        .map((run) => causeOf(undefined, run))
+        .filter(
+          (cause) =>
+            isEnough(cause) && !symptoms.some(({ episode }) => overlaps(episode, cause.episode)),
+        )
+        .map((cause) => withSymptom(cause, unexplained)),
+    ];
   });
-  return joinEffects(causes);
+}
+
+/** A few lines tell why, and the requests show for how long. */
+function withSymptom<T extends Traffic>(
+  cause: StatedCause<T>,
+  unexplained: readonly Symptom<T>[],
+): StatedCause<T> {
+  const symptom = unexplained.find((each) => explains(cause, each));
+  if (symptom === undefined) return cause;
+  const [first, last] = [cause.episode, symptom.episode].sort((a, b) => a.since - b.since) as [
+    Episode,
+    Episode,
+  ];
+  const { until, isToEnd } = first.until > last.until ? first : last;
+  return { ...cause, symptom, episode: { ...first, until, isToEnd } };
 }
 
 function kindOf(rows: readonly CountedRow[]): Symptom<Traffic>['kind'] {
@@ -124,16 +174,7 @@ const isRefusal = ({ status, stated }: CountedRow): boolean =>
     ? status === 401 || status === 403 || status === 410
     : stated.reason.fault === 'client';
 
-/** Nothing was served around the last refusal. */
-function neverWorks({ rows }: Traffic): boolean {
-  const end = rows.findLast(isRefusal)?.last ?? 0;
-  return !rows.some(
-    ({ outcome, first, last }) =>
-      outcome === 'served' && first <= end && last >= end - MOMENT_MS / 2,
-  );
-}
-
-/** One for each program and reason: it keeps sending what the server rightly refuses. */
+/** One for each program, reason and episode: it keeps sending what the server rightly refuses. */
 export function findRefused<T extends Traffic>(input: CountedInput<T>): Symptom<T>[] {
   const refused = input.traffic.filter(
     ({ kind, rows }) => kind !== 'healthCheck' && rows.some(isRefusal),
@@ -142,24 +183,31 @@ export function findRefused<T extends Traffic>(input: CountedInput<T>): Symptom<
     .flatMap((own) => {
       const refusals = own.flatMap(({ rows }) => rows.filter(isRefusal));
       const reasons = new Set(refusals.map(({ stated }) => stated?.reason));
-      return [...reasons].flatMap((reason) => findRefusal(own, reason, input) ?? []);
+      return [...reasons].flatMap((reason) => findRefusals(own, reason, input));
     })
     .sort((a, b) => b.count - a.count);
 }
 
-function findRefusal<T extends Traffic>(
+function findRefusals<T extends Traffic>(
   own: readonly T[],
   reason: Reason | undefined,
   span: Span,
-): Symptom<T> | undefined {
-  const isOwn = (row: CountedRow): boolean => isRefusal(row) && row.stated?.reason === reason;
-  // A conflict is solved by the next try. Other reasons hold for their objects, whatever else works.
-  const isLasting = ({ rows }: T): boolean =>
-    reason !== undefined && !rows.some((row) => isOwn(row) && row.status === 409);
-  const traffic = own.filter((each) => isLasting(each) || neverWorks(each));
-  const symptom = findSymptom('refused', traffic, (_, row) => isOwn(row), span, reason?.minCount);
-  const lasts = symptom && (span.times === undefined || lengthOf(symptom.episode) >= MOMENT_MS);
-  return lasts ? symptom : undefined;
+): Symptom<T>[] {
+  const isServedNearby = ({ rows }: T, { first, last }: CountedRow): boolean =>
+    rowsWithin(rows, widened({ since: first, until: last }, WINDOW_MS), span).some(
+      (row) =>
+        row.outcome === 'served' && row.first <= last + WINDOW_MS && row.last >= first - WINDOW_MS,
+    );
+  // The next try solves a conflict. Other stated reasons hold for their objects, whatever else works.
+  const isOwn = (traffic: T, row: CountedRow): boolean =>
+    isRefusal(row) &&
+    row.stated?.reason === reason &&
+    ((reason !== undefined && row.status !== 409) || !isServedNearby(traffic, row));
+  const lasts = ({ affected }: Symptom<T>): boolean => {
+    const dates = datesOf(affected.flatMap(({ rows }) => rows));
+    return dates === undefined || reason?.minCount !== undefined || lengthOf(dates) >= MOMENT_MS;
+  };
+  return findSymptoms('refused', own, isOwn, span, reason?.minCount).filter(lasts);
 }
 
 /** The reason that most of these requests state, if there is one. */

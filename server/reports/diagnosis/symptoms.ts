@@ -1,6 +1,7 @@
-/** Step 2 of a diagnosis: does the server suffer, and since when? */
+/** Step 2 of a diagnosis: when did the server suffer? Each run of bad requests is a symptom of its own. */
 import { groupBy } from '../../common/groupBy';
 import { sum } from '../../common/sum';
+import { episodeOf, findRises, splitAtPauses, type Episode } from './episodes';
 import {
   blamesServer,
   type CountedInput,
@@ -9,28 +10,18 @@ import {
   type Span,
   type Traffic,
 } from './model';
+import { calmMsOf, isForOneObject, showsPace, type Pace } from './pace';
 import {
-  byPeriod,
+  byTime,
   countOf,
+  datesOf,
   filledShare,
-  findEpisode,
   lengthOf,
   meanMs,
-  periodOf,
-  quantile,
   rowsWithin,
-  within,
-  type Episode,
+  widened,
 } from './periods';
-import {
-  AFFECTED,
-  CALM_MS,
-  FASTEST_CALM,
-  MOMENT_MS,
-  OBJECTIVE_MS,
-  QUANTILE,
-  SLOWDOWN,
-} from './tuning';
+import { AFFECTED, CALM_BEFORE_MS, MOMENT_MS, OBJECTIVE_MS, PAUSE_MS, SLOWDOWN } from './tuning';
 
 export interface Affected<T> {
   readonly traffic: T;
@@ -42,122 +33,140 @@ export interface Symptom<T extends Traffic> {
   /** During the episode; the most requests first. */
   readonly affected: readonly Affected<T>[];
   readonly count: number;
-  /** With the requests of the same shapes that went well at that time. Undefined if the periods are too long to tell. */
+  /** With the requests of the same shapes that went well at that time. Undefined if the buckets are too long to tell. */
   readonly of: number | undefined;
   /** NaN without durations. */
   readonly meanMs: number;
   readonly episode: Episode;
 }
 
-/** How fast the server answered requests for one object, which cost nearly the same everywhere. */
-export interface Pace {
-  /** For each period: 1 on a calm server, 20 if they took 20 times as long. */
-  readonly slowdown: readonly number[];
-  /** The same for the calmest stretch. */
-  readonly calmest: number;
-  /** For each period: whether most kinds of request were slow. */
-  readonly isSlow: readonly boolean[];
-  /** Of the calmest stretch, or of the time before the input. Undefined if that was slow too. */
-  readonly calmMs: number | undefined;
+/** A row that is affected. A failure lasts until the next one if nothing was served between them. */
+interface Hit<T> extends Period {
+  readonly traffic: T;
+  readonly row: CountedRow;
 }
 
-export const isForOneObject = ({ kind }: Traffic): boolean => kind === 'get' || kind === 'write';
+/** A refusal holds until somebody acts. Errors of the server come and go. */
+const MAX_PAUSE_MS = {
+  slow: 0,
+  failing: CALM_BEFORE_MS,
+  throttled: CALM_BEFORE_MS,
+  refused: Infinity,
+};
 
-const calmMsOf = ({ kind }: Traffic): number => CALM_MS[kind === 'write' ? 'write' : 'get'];
+type IsAffected<T> = (traffic: T, row: CountedRow) => boolean;
 
-/** A rejection comes at once, however slow the server is. */
-const showsPace = ({ timed, outcome }: CountedRow): boolean =>
-  timed > 0 && (outcome === 'served' || outcome === 'lost');
-
-interface Vote {
-  readonly ms: number;
-  readonly slowdown: number;
-}
-
-/** A server that is a little faster than our figures is an ordinary one. */
-const slowdownOf = (ratio: number): number =>
-  ratio >= 1 ? ratio : Math.min(1, ratio / FASTEST_CALM);
-
-/** For each period, one vote of each kind of request, so that no client or webhook decides alone. */
-function collectVotes(input: CountedInput<Traffic>, reach: number): Vote[][] {
-  const votes = Array.from({ length: input.timeline.length }, (): Vote[] => []);
-  for (const traffic of input.traffic) {
-    if (!isForOneObject(traffic) || !traffic.needsEtcd || traffic.isSlowOnly === true) continue;
-    const rows = traffic.rows.filter(showsPace);
-    const total = byPeriod(rows, input, ({ ms }) => ms);
-    const timed = byPeriod(rows, input, (row) => row.timed);
-    for (const [i, cast] of votes.entries()) {
-      const near = { first: Math.max(0, i - reach), last: i + reach };
-      const ms = within(total, near) / within(timed, near);
-      if (ms > 0) cast.push({ ms, slowdown: slowdownOf(ms / calmMsOf(traffic)) });
-    }
+function hitsOf<T extends Traffic>(
+  traffic: T,
+  isAffected: IsAffected<T>,
+  maxPauseMs: number,
+): Hit<T>[] {
+  const hits: (Omit<Hit<T>, 'until'> & { until: number })[] = [];
+  let servedAt = 0;
+  for (const row of traffic.rows) {
+    if (isAffected(traffic, row)) {
+      const before = hits.at(-1);
+      const goesOn = before !== undefined && servedAt < before.row.last;
+      if (goesOn && row.first - before.row.last <= maxPauseMs) before.until = row.first;
+      hits.push({ traffic, row, since: row.first, until: row.last });
+    } else if (row.outcome === 'served') servedAt = Math.max(servedAt, row.last);
   }
-  return votes;
+  return hits;
 }
 
-export function measurePace(input: CountedInput<Traffic>): Pace {
-  const reach = Math.floor(MOMENT_MS / 4 / input.timeline.bucketMs);
-  const own = collectVotes(input, 0);
-  const near = reach === 0 ? own : collectVotes(input, reach);
-  const median = (votes: readonly Vote[] = [], name: keyof Vote): number | undefined =>
-    quantile(votes.map((vote) => vote[name]));
-  const slowdowns = near.flatMap((votes) => median(votes, 'slowdown') ?? []);
-  const typicalMs = near.flatMap((votes) => median(votes, 'ms') ?? []);
-  const calmestMs = Math.min(
-    input.earlierMs ?? Infinity,
-    quantile(typicalMs, QUANTILE.calm) ?? Infinity,
-  );
-  const slowMs = SLOWDOWN * Math.min(Math.max(calmestMs, CALM_MS.write), 2 * CALM_MS.write);
-  const usual = quantile(slowdowns) ?? 1;
+/** One for each episode, unless so few requests are affected that it may be chance. */
+export function findSymptoms<T extends Traffic>(
+  kind: Symptom<T>['kind'],
+  traffic: readonly T[],
+  isAffected: IsAffected<T>,
+  span: Span,
+  /** A reason that is grave or rare counts from so many requests in the whole input. */
+  minCount?: number,
+): Symptom<T>[] {
+  const hits = traffic
+    .flatMap((each) => hitsOf(each, isAffected, MAX_PAUSE_MS[kind]))
+    .filter(({ since }) => since > 0 || span.times === undefined)
+    .sort((a, b) => a.since - b.since);
+  const countIn = (some: readonly Hit<T>[]): number => countOf(some.map(({ row }) => row));
+  if (countIn(hits) < (minCount ?? AFFECTED.count)) return [];
+  // A list that outlasts compaction fails only every few minutes.
+  if (kind === 'refused' && minCount !== undefined) return [symptomOf(kind, hits, span)];
+  return splitAtPauses(hits)
+    .filter((run) => minCount !== undefined || countIn(run) >= AFFECTED.count)
+    .flatMap((run) => {
+      const whole = symptomOf(kind, run, span);
+      // A steady trickle of bad requests must not stretch an incident.
+      const isTrickle = 2 * whole.count < (whole.of ?? 0);
+      const rises = isTrickle
+        ? findRises(
+            run.map(({ row }) => row),
+            { ...span, times: whole.episode },
+          )
+        : [];
+      const inRise = ({ since, until }: Period): Hit<T>[] =>
+        run.filter(({ row }) => row.first >= since && row.first <= until);
+      return rises.length === 0
+        ? [whole]
+        : rises.map((rise) => symptomOf(kind, inRise(rise), span));
+    })
+    .filter((symptom) => minCount !== undefined || isFrequent(symptom, span));
+}
+
+const sentIn = (affected: readonly Affected<Traffic>[], period: Period, span: Span): number =>
+  sum(affected.map(({ traffic }) => countOf(rowsWithin(traffic.rows, period, span))));
+
+function isFrequent({ affected, count, episode }: Symptom<Traffic>, span: Span): boolean {
+  const around = widened(episode, Math.max(0, CALM_BEFORE_MS - lengthOf(episode)) / 2);
+  const sent = sentIn(affected, around, span) * filledShare(around, span);
+  return count >= Math.max(AFFECTED.count, AFFECTED.share * sent);
+}
+
+function symptomOf<T extends Traffic>(
+  kind: Symptom<T>['kind'],
+  hits: readonly Hit<T>[],
+  span: Span,
+): Symptom<T> {
+  const affected = [...groupBy(hits, ({ traffic }) => traffic)]
+    .map(([traffic, own]) => ({ traffic, rows: own.map(({ row }) => row) }))
+    .sort((a, b) => countOf(b.rows) - countOf(a.rows));
+  const rows = hits.map(({ row }) => row).sort(byTime);
+  const dated = datesOf(rows) ?? { since: 0, until: 0 };
+  const fillsItsBuckets = filledShare(dated, span, MOMENT_MS) >= 0.5;
   return {
-    slowdown: near.map((votes, i) =>
-      Math.max(median(votes, 'slowdown') ?? usual, median(own[i], 'slowdown') ?? 0),
+    kind,
+    affected,
+    count: countOf(rows),
+    of: fillsItsBuckets ? sentIn(affected, dated, span) : undefined,
+    meanMs: meanMs(rows),
+    episode: episodeOf(
+      rows,
+      span,
+      kind === 'slow' ? undefined : endOfFailures(affected, dated, span),
     ),
-    calmest: quantile(slowdowns, QUANTILE.calm) ?? 1,
-    isSlow: near.map((votes) => votes.length > 1 && (median(votes, 'ms') ?? 0) >= slowMs),
-    calmMs: calmestMs < slowMs / 2 ? calmestMs : undefined,
   };
 }
 
-/** A client that reads slowly is not the server's fault. */
-export function missesObjective(traffic: Traffic, row: CountedRow): boolean {
-  if (!showsPace(row) || !(isForOneObject(traffic) || traffic.kind === 'list')) return false;
-  const { sending } = traffic.waits;
-  const share = sending === 0 ? 1 : 1 - sending / sum(traffic.rows.map(({ ms }) => ms));
-  return (share * row.ms) / row.timed >= OBJECTIVE_MS[traffic.kind === 'list' ? 'list' : 'object'];
-}
-
-/** Undefined if so few requests are affected that it may be chance. */
-export function findSymptom<T extends Traffic>(
-  kind: Symptom<T>['kind'],
-  traffic: readonly T[],
-  isAffected: (traffic: T, row: CountedRow) => boolean,
+/**
+ * A client that backs off still fails, until its next success or the end of the input. Undefined if
+ * it only stopped trying, or if some of its requests were served all along.
+ */
+function endOfFailures(
+  affected: readonly Affected<Traffic>[],
+  failures: Period,
   span: Span,
-  minCount: number = AFFECTED.count,
-): Symptom<T> | undefined {
-  const all = traffic
-    .map((each) => ({ traffic: each, rows: each.rows.filter((row) => isAffected(each, row)) }))
-    .filter(({ rows }) => rows.length > 0);
-  const allRows = all.flatMap(({ rows }) => rows);
-  if (countOf(allRows) < minCount) return undefined;
-  const episode = findEpisode(allRows, span);
-  const affected = all
-    .map((each) => ({ ...each, rows: rowsWithin(each.rows, episode, span) }))
-    .filter(({ rows }) => rows.length > 0)
-    .sort((a, b) => countOf(b.rows) - countOf(a.rows));
-  const rows = affected.flatMap((each) => each.rows);
-  const sentIn = (first: number, last: number): number =>
-    sum(affected.map((each) => countOf(rowsWithin(each.traffic.rows, { first, last }, span))));
-  const { first, last } = episode;
-  const margin = Math.max(0, AFFECTED.windowMs - lengthOf(episode)) / 2 / span.timeline.bucketMs;
-  const count = countOf(rows);
-  const sentNearby =
-    sentIn(first - margin, last + margin) * filledShare(episode, span, AFFECTED.windowMs);
-  const minShare = minCount < AFFECTED.count ? 0 : AFFECTED.share;
-  if (count < Math.max(minCount, minShare * sentNearby)) return undefined;
-  const fillsItsPeriods = filledShare(episode, span, MOMENT_MS) >= 0.5;
-  const of = fillsItsPeriods ? sentIn(first, last) : undefined;
-  return { kind, affected, count, of, meanMs: meanMs(rows), episode };
+): number | undefined {
+  const { until } = failures;
+  const backOff = { since: until, until: until + Math.max(PAUSE_MS, lengthOf(failures)) };
+  const served = affected.flatMap(({ traffic }) =>
+    rowsWithin(traffic.rows, backOff, span).filter(
+      ({ outcome, last }) => outcome === 'served' && last >= until,
+    ),
+  );
+  const next = datesOf(served)?.since;
+  if (next !== undefined) return next - until > MOMENT_MS / 2 ? next : undefined;
+  return span.times !== undefined && span.times.until <= backOff.until
+    ? span.times.until
+    : undefined;
 }
 
 /** Of the messages that the table of reasons lacks. */
@@ -174,89 +183,51 @@ export const hasFailed = ({ outcome }: CountedRow): boolean =>
 
 /** Answers that miss the objective, or a slow pace that lasts for more than a moment. */
 function findSlowness<T extends Traffic>(
+  traffic: readonly T[],
+  pace: Pace,
+  span: Span,
+): Symptom<T>[] {
+  // A client that reads slowly is not the server's fault.
+  const serverShare = (each: T): number =>
+    each.waits.sending === 0 ? 1 : 1 - each.waits.sending / sum(each.rows.map(({ ms }) => ms));
+  const shares = new Map(traffic.map((each) => [each, serverShare(each)]));
+  const missesObjective = (each: T, { ms, timed }: CountedRow): boolean =>
+    ((shares.get(each) ?? 1) * ms) / timed >=
+    OBJECTIVE_MS[each.kind === 'list' ? 'list' : 'object'];
+  const isSlowed = (each: T, { ms, timed, first }: CountedRow): boolean =>
+    isForOneObject(each) && ms / timed >= SLOWDOWN * calmMsOf(each) && pace.at(first).isSlow;
+  const isAffected = (each: T, row: CountedRow): boolean =>
+    showsPace(row) && !blamesServer(row) && (missesObjective(each, row) || isSlowed(each, row));
+  const timed = traffic.filter((each) => isForOneObject(each) || each.kind === 'list');
+  return findSymptoms('slow', timed, isAffected, span).filter(({ affected, episode }) => {
+    const rows = affected.flatMap((each) => each.rows);
+    const windows = new Set(rows.map(({ first }) => pace.at(first)).filter(({ isSlow }) => isSlow));
+    const lasts =
+      span.times === undefined ||
+      (lengthOf(episode) >= MOMENT_MS && (windows.size > 1 || span.bucketMs >= MOMENT_MS));
+    const late = affected.flatMap((each) =>
+      each.rows.filter((row) => missesObjective(each.traffic, row)),
+    );
+    return lasts || countOf(late) >= AFFECTED.count;
+  });
+}
+
+/** Of the requests that state no fault of the server. A throttled sender has symptoms of its own. */
+export function findUnexplained<T extends Traffic>(
   input: CountedInput<T>,
-  { isSlow }: Pace,
-): Symptom<T> | undefined {
-  const slowForMs = isSlow.filter(Boolean).length * input.timeline.bucketMs;
-  const lasts = slowForMs >= MOMENT_MS || input.times === undefined;
-  const isSlowed = (traffic: T, row: CountedRow): boolean =>
-    isForOneObject(traffic) && showsPace(row) && row.ms / row.timed >= SLOWDOWN * calmMsOf(traffic);
-  const isInSlowTime = (row: CountedRow): boolean => lasts && isSlow[periodOf(row, input)] === true;
-  const isAffected = (traffic: T, row: CountedRow): boolean =>
-    !blamesServer(row) &&
-    (missesObjective(traffic, row) || (isInSlowTime(row) && isSlowed(traffic, row)));
-  return findSymptom('slow', input.traffic, isAffected, input);
-}
-
-/** Of the requests that state no fault of the server. */
-export interface Symptoms<T extends Traffic> {
-  readonly slow: Symptom<T> | undefined;
-  readonly failing: Symptom<T> | undefined;
-  /** One for each sender. */
-  readonly throttled: readonly Symptom<T>[];
-  /** The server answered nothing. */
-  readonly gap: Period | undefined;
-}
-
-export function findSymptoms<T extends Traffic>(input: CountedInput<T>, pace: Pace): Symptoms<T> {
+  pace: Pace,
+): Symptom<T>[] {
   // A server that starts fails its health checks.
   const traffic = input.traffic.filter(({ kind }) => kind !== 'healthCheck');
+  const isFailure = (_: T, row: CountedRow): boolean =>
+    hasFailed(row) && !blamesServer(row) && row.stated?.reason.fault !== 'client';
   const isThrottled = (_: T, { outcome, stated }: CountedRow): boolean =>
     outcome === 'throttled' && (stated === undefined || stated.reason.fault === 'flowControl');
-  return {
-    slow: findSlowness(input, pace),
-    failing: findSymptom(
-      'failing',
-      traffic,
-      (_, row) => hasFailed(row) && !blamesServer(row),
-      input,
-    ),
-    throttled: [...groupBy(traffic, ({ sender }) => sender).values()]
-      .flatMap((own) => findSymptom('throttled', own, isThrottled, input) ?? [])
+  return [
+    ...findSymptoms('failing', traffic, isFailure, input),
+    ...findSlowness(traffic, pace, input),
+    ...[...groupBy(traffic, ({ sender }) => sender).values()]
+      .flatMap((own) => findSymptoms('throttled', own, isThrottled, input))
       .sort((a, b) => b.count - a.count),
-    gap: findGap(input),
-  };
-}
-
-const MAX_SILENCES = 10;
-
-/** The longest silence before a start, or in which two senders would have called several times. */
-function findGap({ traffic, startedAt = Infinity }: CountedInput<Traffic>): Period | undefined {
-  const busy = traffic
-    .flatMap(({ rows }) => rows.filter(({ first }) => first > 0))
-    .sort((a, b) => a.first - b.first);
-  const silences: Period[] = [];
-  let end = busy[0]?.first ?? 0;
-  // A server that stops still ends its watches for a while.
-  let answered = end;
-  for (const { first, last, ms, timed } of busy) {
-    if (first - end >= OBJECTIVE_MS.object) {
-      silences.push({ since: end - answered < MOMENT_MS / 2 ? answered : end, until: first });
-    }
-    end = Math.max(end, last + ms / Math.max(1, timed));
-    if (timed > 0) answered = end;
-  }
-  const longest = silences.sort((a, b) => lengthOf(b) - lengthOf(a)).slice(0, MAX_SILENCES);
-  return longest.find((gap) => {
-    if (Math.abs(startedAt - gap.until) <= MOMENT_MS / 2) return true;
-    if (lengthOf(gap) < MOMENT_MS / 2) return false;
-    const missed = traffic.filter(
-      ({ rows, isSlowOnly = false }) => !isSlowOnly && wouldCall(rows, gap),
-    );
-    return new Set(missed.map(({ sender }) => sender)).size >= 2;
-  });
-}
-
-/** It calls before and after the gap, and its usual pauses are far shorter. */
-function wouldCall(rows: readonly CountedRow[], gap: Period): boolean {
-  const sorted = rows.toSorted((a, b) => a.first - b.first);
-  const pauses = sorted.flatMap(({ first, last, count }, i) => {
-    const next = sorted[i + 1];
-    const insideMs = (last - first) / Math.max(1, count - 1);
-    return next === undefined ? [] : Math.max(insideMs, next.first - last);
-  });
-  const callsBefore = sorted.some(({ first }) => first <= gap.since);
-  const callsAfter = sorted.some(({ first }) => first >= gap.until);
-  const usualMs = quantile(pauses, QUANTILE.pause) ?? Infinity;
-  return callsBefore && callsAfter && SLOWDOWN * usualMs < lengthOf(gap);
+  ];
 }

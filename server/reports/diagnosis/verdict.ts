@@ -27,11 +27,13 @@ export interface Checked {
   readonly hasOnlyMeans?: boolean;
   /** The share of the requests that failed, or got 401, 403 or 429. */
   readonly failedShare?: number;
+  /** How often answers were slower than usual during a rollout. */
+  readonly slowRollouts?: number;
 }
 
 /** The first paragraph of a report without findings. */
 export function quietVerdict(
-  { what, largest, hasOnlyMeans, failedShare = 0 }: Checked,
+  { what, largest, hasOnlyMeans, failedShare = 0, slowRollouts = 0 }: Checked,
   blindSpots: readonly BlindSpot[],
 ): string {
   const spots = blindSpots.map(({ sentence }) => sentence);
@@ -42,7 +44,7 @@ export function quietVerdict(
   const sentences =
     statusOf(0, blindSpots) === 'healthy'
       ? [
-          `Nothing stands out in ${what}: ${hasOnlyMeans ? 'mean times are low' : 'answers are fast'}, ${failed}.`,
+          `Nothing stands out in ${what}: ${hasOnlyMeans ? 'mean times are low' : `answers are fast${slowRollouts > 0 ? ' except during rollouts' : ''}`}, ${failed}.`,
           largest,
           ...spots,
         ]

@@ -1,128 +1,118 @@
-/** Part of step 3: is the demand of a sender large, and is it needless? */
+/** Is the demand of a sender large, and would it be needless even on a calm server? */
 import { sum } from '../../common/sum';
-import type { Demand } from './demand';
-import { LEASES, type CountedInput, type Traffic } from './model';
-import { countOf, lengthOf, type Episode } from './periods';
+import type { Change, PricedInput } from './changes';
+import { LEASES, type Traffic } from './model';
+import { countOf, lengthOf } from './periods';
+import type { SenderDemand } from './senders';
 import {
-  AFFECTED,
-  BURST_MS,
-  CALM_MS,
+  CALM_BEFORE_MS,
   HUGE_LIST_MS,
-  LARGE,
-  LONG_INPUT_SHARE,
   MOMENT_MS,
-  ORDINARY_FACTOR,
+  NEEDLESS,
+  PAUSE_MS,
   REPEATS,
   RISE,
-  ROUTINE_FACTOR,
   ROUTINE_RATE,
-  WORK_PER_NODE,
+  NEEDLESS_SHARE,
+  SMALL_READ_MS,
 } from './tuning';
 
 export interface Weight {
   /** Seconds of work per second, without what healthy programs do too. */
   readonly rate: number;
-  /** It may explain why others suffer. */
-  readonly isLarge: boolean;
-  /** It is large for an input of this length, and made of the same requests again and again. */
+  /** It is large, and made of the same requests again and again. */
   readonly isNeedless: boolean;
+  /** A few writes of different objects, and the controllers' work that follows them. */
+  readonly isRollout: boolean;
 }
 
-/** One kind of request of the sender. */
-interface TrafficWork {
-  readonly traffic: Traffic;
-  /** Seconds in the episode, with the controllers' work that it set off. */
-  readonly work: number;
-  /** In the whole input, without the controllers' work. */
-  readonly own: Demand;
-}
+type Asked<T extends Traffic> = Pick<
+  SenderDemand<T>,
+  'sender' | 'changes' | 'setOff' | 'episode' | 'work' | 'share'
+>;
 
-interface Setting {
-  /** What the sender asks for most. */
-  readonly top: Traffic;
-  readonly topDemand: Demand;
-  readonly episode: Episode;
-  /** Of all senders, in the episode. */
-  readonly allWork: number;
-  readonly input: CountedInput<Traffic>;
-}
+type Bar = keyof typeof NEEDLESS;
 
-export function weigh(asked: readonly TrafficWork[], setting: Setting): Weight {
-  const { times } = setting.input;
-  const longMs = times === undefined ? 0 : LONG_INPUT_SHARE * lengthOf(times);
-  const rate = rateOf(asked, setting, 0);
-  const repeatsMuch = rateOf(asked.filter(isRepeated), setting, longMs) >= LARGE.rate;
+export function weigh<T extends Traffic>(asked: Asked<T>, input: PricedInput<T>): Weight {
+  const { sender, changes, setOff, episode, work, share } = asked;
+  const [top] = changes;
+  const lengthMs = input.times === undefined ? CALM_BEFORE_MS : lengthOf(episode);
+  /** How many times the bar it is. A shorter burst is spread over `minMs`. */
+  const against = (seconds: number, bar: Bar, minMs: number = NEEDLESS[bar].ms): number =>
+    seconds / (Math.max(minMs, lengthMs) / 1000) / NEEDLESS[bar].rate;
+  const beyondRoutine = (change: Change<T>): number =>
+    sender.isKubernetes
+      ? change.work * change.extra
+      : change.work - routineWork(change, lengthMs, input);
+  // Work on one object that is spread over hours is no loop.
+  const isLoop = ({ traffic, rows }: Change<T>): boolean =>
+    !sender.isKubernetes &&
+    countOf(rows) * (traffic.targetShare ?? 1) * Math.min(1, CALM_BEFORE_MS / lengthMs) >=
+      REPEATS.few;
+  const own = sum(
+    changes.map((change) => {
+      const bar = barOf(change, input);
+      const isOfOneObject = bar === 'ordinary' && (change.traffic.targetShare ?? 1) > 0.5;
+      return bar === undefined
+        ? 0
+        : against(beyondRoutine(change), bar, isOfOneObject ? NEEDLESS.repeated.ms : undefined);
+    }),
+  );
+  const followed = sum(setOff.map((each) => each.work * each.extra));
+  const isRollout = !sender.isKubernetes && followed > work / 2 && !isLoop(top) && own < 1;
+  // A rollout ends, and so does whatever else keeps Kubernetes' components busy.
+  const minMs = isRollout
+    ? CALM_BEFORE_MS
+    : sender.isKubernetes && !input.isSummed
+      ? PAUSE_MS - MOMENT_MS
+      : 0;
+  const unusualShare = (share * (followed + sum(changes.map(beyondRoutine)))) / work;
+  const standsOut = unusualShare > NEEDLESS_SHARE || isHuge(top.traffic, input);
+  const size = own + against(followed, isLoop(top) ? 'repeated' : 'routine');
   return {
-    rate,
-    isLarge: rate >= LARGE.rate,
-    isNeedless: repeatsMuch || keepsControllersBusy(asked, setting, longMs),
+    rate: standsOut ? work / (Math.max(NEEDLESS.repeated.ms, lengthMs) / 1000) : 0,
+    isNeedless: standsOut && size >= 1 && lengthMs >= minMs,
+    isRollout,
   };
 }
 
-const workOf = (asked: readonly TrafficWork[]): number => sum(asked.map(({ work }) => work));
-
 /** Such a list stands out in a cluster of any size. */
-const isHuge = ({ each }: Demand): boolean => each * 1000 >= HUGE_LIST_MS / 2;
+const isHuge = <T extends Traffic>(traffic: T, { demandOf }: PricedInput<T>): boolean =>
+  1000 * demandOf(traffic).each >= HUGE_LIST_MS / 2;
 
-const setsOffMore = (work: number, own: Demand): boolean => work > 2 * own.total;
-
-function isRepeated({ traffic, work, own }: TrafficWork): boolean {
-  const fewerAreEnough = isHuge(own) || setsOffMore(work, own);
-  return traffic.repeats >= (fewerAreEnough ? REPEATS / 2 : REPEATS);
+/** Undefined if it is not repeated. */
+function barOf<T extends Traffic>(change: Change<T>, input: PricedInput<T>): Bar | undefined {
+  const { traffic, rows, rate } = change;
+  if (traffic.sender.isKubernetes || traffic.isStartUp) return 'routine';
+  if (repeatsOf(change) < (isHuge(traffic, input) ? REPEATS.few : REPEATS.usual)) return undefined;
+  const served = countOf(rows.filter(({ outcome }) => outcome === 'served' || outcome === 'lost'));
+  const isRefused =
+    2 * countOf(rows.filter(({ outcome }) => outcome === 'refused')) > countOf(rows);
+  if (isRefused || traffic.kind === 'watch' || RISE * served < countOf(rows)) return 'repeated';
+  // A leader renews its Lease half as often.
+  if (traffic.kind === 'write')
+    return rate * (traffic.targetShare ?? 1) > 2 * ROUTINE_RATE.lease ? 'repeated' : 'ordinary';
+  // Helm polls the Pods of a namespace while it waits for a rollout.
+  const smallMs =
+    traffic.listCost?.isWide === false && !input.isSummed ? SMALL_READ_MS.list : SMALL_READ_MS.get;
+  return 1000 * input.demandOf(traffic).each >= smallMs ? 'repeated' : 'ordinary';
 }
 
-/** One write is enough if the controllers then work as hard as a cause of their own would, without an end. */
-function keepsControllersBusy(
-  asked: readonly TrafficWork[],
-  setting: Setting,
-  minMs: number,
-): boolean {
-  const { top, topDemand, episode } = setting;
-  const setsOffWork = top.kind === 'write' && setsOffMore(workOf(asked), topDemand);
-  const goesOn = episode.isToEnd && lengthOf(episode) >= MOMENT_MS;
-  return setsOffWork && goesOn && rateOf(asked, setting, minMs) >= ROUTINE_FACTOR * LARGE.rate;
-}
-
-/** Seconds of work per second, over at least `minMs`. 0 if it hardly exceeds the routine. */
-function rateOf(asked: readonly TrafficWork[], setting: Setting, minMs: number): number {
-  const { top, topDemand, episode, allWork, input } = setting;
-  const work = workOf(asked);
-  const rate = sum(asked.map((each) => each.work / spreadSeconds(each.traffic, setting, minMs)));
-  const standsOut = (beyondRoutine: number): boolean => beyondRoutine > LARGE.share * allWork;
-  if (top.sender.isKubernetes) {
-    const beyondNodes = work - (input.nodes * WORK_PER_NODE * lengthOf(episode)) / 1000;
-    return standsOut(beyondNodes) ? (rate * beyondNodes) / work : 0;
-  }
-  const routine = sum(asked.map((each) => routineWork(each, episode)));
-  if (!standsOut(work - routine) && !isHuge(topDemand)) return 0;
-  // Many healthy programs poll, and on an idle cluster that is most of the load.
-  return isPolling(top, topDemand) ? rate / ORDINARY_FACTOR : rate;
-}
-
-function isPolling({ kind, rows }: Traffic, { each }: Demand): boolean {
-  const isSmallRead = kind !== 'write' && kind !== 'watch' && each * 1000 < RISE * CALM_MS.get;
-  const served = rows.filter(({ outcome }) => outcome === 'served');
-  return isSmallRead && 2 * countOf(served) > countOf(rows);
+/** How often it asks for the same thing in its episode. A walk through pages counts once. */
+export function repeatsOf({ traffic, rows }: Change<Traffic>): number {
+  return rows.length === traffic.rows.length
+    ? traffic.repeats
+    : (traffic.repeats * countOf(rows)) / countOf(traffic.rows);
 }
 
 /** The part that the copies of a healthy program would ask for too, such as leader election. */
-function routineWork({ traffic, work, own }: TrafficWork, episode: Episode): number {
+function routineWork<T extends Traffic>(
+  { traffic, work }: Change<T>,
+  lengthMs: number,
+  input: PricedInput<T>,
+): number {
   const { kind, resource, sender } = traffic;
   if (kind === 'list') return 0;
   const perSecond = sender.copies * ROUTINE_RATE[resource === LEASES ? 'lease' : 'other'];
-  return Math.min(work, (perSecond * own.each * lengthOf(episode)) / 1000);
-}
-
-/** The time that its work is judged over: the more ordinary a burst is, the longer. */
-function spreadSeconds(
-  { kind, sender, isStartUp }: Traffic,
-  { episode, input }: Setting,
-  minMs: number,
-): number {
-  // A deployment or an installation is a burst of small requests that ends.
-  const isOrdinaryBurst = kind !== 'list' && !episode.isToEnd;
-  const burstMs = isOrdinaryBurst ? ORDINARY_FACTOR * BURST_MS : BURST_MS;
-  const ms = input.times ? Math.max(lengthOf(episode), burstMs, minMs) : AFFECTED.windowMs;
-  const isRoutine = sender.isKubernetes || isStartUp;
-  return (ms / 1000) * (isRoutine ? ROUTINE_FACTOR : 1);
+  return Math.min(work, (perSecond * input.demandOf(traffic).each * Math.max(1, lengthMs)) / 1000);
 }

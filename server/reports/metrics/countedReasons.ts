@@ -7,7 +7,7 @@ import { faultCounters } from '../../metrics/scrape/faultCounters';
 import type { ServerScrape } from '../../metrics/scrape/model';
 import { nameResolver } from '../../metrics/scrape/resourceNames';
 import type { CountedRow } from '../diagnosis/model';
-import { AFFECTED, CALM_MS, OBJECTIVE_MS, SLOWDOWN, SUFFERING_ONE_IN } from '../diagnosis/tuning';
+import { AFFECTED, CALM_MS, OBJECTIVE_MS, SLOWDOWN } from '../diagnosis/tuning';
 import { stated } from '../reasons/findReason';
 import type { CounterRule, Reason, StatedReason } from '../reasons/model';
 import { REASONS } from '../reasons/reasons';
@@ -99,7 +99,7 @@ function fits({ rule, resource }: CountedReason, { requests, row }: Answers): bo
 
 /** Controllers meet a few refusals in any rollout, and whenever a namespace is deleted. */
 const isRepeated = ({ requests, row }: Answers): boolean =>
-  row.count >= AFFECTED.count && SUFFERING_ONE_IN * row.count >= sum(requests.byStatus.values());
+  row.count >= AFFECTED.count && 3 * row.count >= sum(requests.byStatus.values());
 
 /**
  * The counter of a reason seldom names the requests that it hit. It explains those that fit it, if

@@ -10,7 +10,7 @@ import { LEASES } from '../diagnosis/model';
 import { countOf, meanMs } from '../diagnosis/periods';
 import type { SenderDemand } from '../diagnosis/senders';
 import { reasonOf } from '../diagnosis/statedCauses';
-import { CALM_MS, LARGE, OBJECTIVE_MS } from '../diagnosis/tuning';
+import { CALM_MS, NEEDLESS, OBJECTIVE_MS } from '../diagnosis/tuning';
 import type { ServerFacts } from '../facts/serverFacts';
 import { REVIEWS } from './countedRequests';
 import { describeRefusal } from './describeReasons';
@@ -110,7 +110,7 @@ export function describeDemand(demand: Demand, group: ServerGroup): Part[] {
   ];
   if (parts.length === 0 || isAnyPositive(load.api.bytes, load.api.seconds))
     parts.push({ ms: isOnlyOfEtcd ? sending : rest, described: heavy(subject) });
-  const largeMs = (1000 * demand.work * LARGE.rate) / demand.rate;
+  const largeMs = (1000 * demand.work * NEEDLESS.repeated.rate) / demand.rate;
   return parts
     .sort((a, b) => b.ms - a.ms)
     .filter(({ ms }, i) => i === 0 || ms >= largeMs)

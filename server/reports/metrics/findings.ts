@@ -15,10 +15,10 @@ import {
 import { diagnose, type Cause, type ClientCause, type Diagnosis } from '../diagnosis/diagnose';
 import { LEASES, type CountedInput } from '../diagnosis/model';
 import { countOf, meanMs } from '../diagnosis/periods';
-import { addUpSenders, type SenderDemand } from '../diagnosis/senders';
+import type { SenderDemand } from '../diagnosis/senders';
 import { reasonOf } from '../diagnosis/statedCauses';
 import type { Symptom } from '../diagnosis/symptoms';
-import { LARGE, OBJECTIVE_MS, REPEATS } from '../diagnosis/tuning';
+import { NEEDLESS, OBJECTIVE_MS, REPEATS } from '../diagnosis/tuning';
 import { reasonById, stated } from '../reasons/findReason';
 import type { Basis, StatedReason } from '../reasons/model';
 import { storageFaults } from './countedFaults';
@@ -138,7 +138,7 @@ export function findingsOf(groups: readonly ServerGroup[]): Findings {
       time: utcClock,
     };
     const diagnosis = diagnose(input);
-    const senders = addUpSenders(input, diagnosis.demandOf);
+    const { senders } = diagnosis;
     const webhooks = new Map(webhookCalls(group.servers).map((each) => [each.name, each]));
     const context = { ...group, input, reasons, webhooks, diagnosis, senders, names, when };
     const rows = input.traffic.flatMap((each) => (each.isWatchStart ? [] : each.rows));
@@ -265,17 +265,19 @@ function findInGroup(context: Context): Found[] {
  * "kubectl describe" does that to Events, so these must be the largest demand.
  */
 function findWaste({ input, diagnosis, senders }: Context): ClientCause<ScrapedTraffic>[] {
-  const { causes, largest } = diagnosis;
+  const { causes } = diagnosis;
+  const largest = senders.find(({ sender }) => !sender.isKubernetes);
   const named = new Set(causes.map((cause) => cause.kind === 'client' && cause.demand.sender));
-  const seconds = input.timeline.bucketMs / 1000;
+  const seconds = input.bucketMs / 1000;
   return senders
     .filter(({ sender, top: { kind, load, isWatchStart, repeats }, work }) => {
       if (kind !== 'list' || isWatchStart || load?.etcd === undefined) return false;
       const isLarge =
-        sender === largest?.sender || (load.resource !== 'events' && work / seconds >= LARGE.rate);
+        sender === largest?.sender ||
+        (load.resource !== 'events' && work / seconds >= NEEDLESS.repeated.rate);
       return (
         isLarge &&
-        repeats >= REPEATS &&
+        repeats >= REPEATS.usual &&
         isWasteful(etcdVerdict(load.etcd.clients)) &&
         !named.has(sender)
       );

@@ -5,6 +5,7 @@
 import { groupBy } from '../../common/groupBy';
 import { sum } from '../../common/sum';
 import type { RequestSample, SeenRequests } from '../../metrics/scrape/requestsInFlight';
+import { isKubernetes } from '../diagnosis/isKubernetes';
 import { LEASES, type RequestKind } from '../diagnosis/model';
 import { countOf, meanMs } from '../diagnosis/periods';
 import { AFFECTED, SAMPLED } from '../diagnosis/tuning';
@@ -35,10 +36,7 @@ interface Shape {
   readonly seen: readonly SeenRequests[];
 }
 
-export const isOfKubernetes = (user: string): boolean =>
-  /^system:(?:apiserver$|kube-|node:|serviceaccount:kube-system:(?:.*-controller|generic-garbage-collector|.*-(?:autoscaler|binder|publisher))$)/.test(
-    user,
-  );
+export const isOfKubernetes = (user: string): boolean => isKubernetes({ user });
 
 function kindOf({ verb, resource }: SeenRequests): RequestKind {
   if (verb === 'list' || verb === 'watch' || verb === 'get') return verb;

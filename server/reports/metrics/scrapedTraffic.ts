@@ -6,6 +6,7 @@ import type { ServerScrape } from '../../metrics/scrape/model';
 import { addedWatches } from '../../metrics/scrape/openWatches';
 import type { RequestSample } from '../../metrics/scrape/requestsInFlight';
 import type { ResourceLoad } from '../../metrics/scrape/resourceLoads';
+import { isKubernetes } from '../diagnosis/isKubernetes';
 import {
   LEASES,
   type CountedInput,
@@ -17,15 +18,16 @@ import {
   type Traffic,
 } from '../diagnosis/model';
 import { meanMs } from '../diagnosis/periods';
-import { measurePace } from '../diagnosis/symptoms';
+import { measurePace } from '../diagnosis/pace';
 import {
   AFFECTED,
-  BURST_MS,
+  CALM_BEFORE_MS,
+  REACTION_MS,
+  WARM_UP_MS,
   CALM_MS,
   MOMENT_MS,
   OBJECTIVE_MS,
   REPEATS,
-  ROUTINE_FACTOR,
   ROUTINE_RATE,
 } from '../diagnosis/tuning';
 import type { ServerFacts } from '../facts/serverFacts';
@@ -53,7 +55,6 @@ export interface ServerGroup {
 
 export interface ScrapedTraffic
   extends Traffic, Pick<CountedRequests, 'late' | 'bodyBytes' | 'opened'> {
-  readonly subresource: string;
   readonly load: ResourceLoad | undefined;
   /** It stands for the objects that watches began with. */
   readonly isWatchStart: boolean;
@@ -61,15 +62,15 @@ export interface ScrapedTraffic
 }
 
 /** A server that is younger is still starting, and its counters show mostly that. */
-const STARTING_SECONDS = (4 * BURST_MS) / 1000;
+const STARTING_SECONDS = WARM_UP_MS / 1000;
 /** Without a period, the totals of lists are judged like those of a short measurement. */
-const ASSUMED_SECONDS = (2 * BURST_MS) / 1000;
+const ASSUMED_SECONDS = 60;
 /** Healthy Leases are renewed at just the routine rate, and the period may be rough. */
 const LEASE_MARGIN = 1.5;
 /** client-go's pager and kubectl ask for this many objects. */
 const PAGE_SIZE = 500;
-/** Kubelets and the scheduler send these. */
-const OF_KUBERNETES = /^(?:nodes\/status|pods\/(?:status|binding)|serviceaccounts\/token)$/;
+/** A list that takes this many times as long as its objects explain waits for something. */
+const MAX_ESTIMATE_ERROR = 10;
 
 export const isStarting = ({ older, restartedAt, period }: ServerGroup): boolean =>
   (older.length === 0 || restartedAt !== undefined) &&
@@ -81,12 +82,13 @@ export function scrapedTraffic(
 ): CountedInput<ScrapedTraffic> {
   const { servers, period, older, restartedAt, sample } = group;
   // Only a restart has a time of day. Requests are dated after its aftermath, unless that is all there is.
-  const start = restartedAt ?? AFFECTED.windowMs;
-  const first = start + (isStarting(group) ? 0 : 2 * BURST_MS);
+  const start = restartedAt ?? CALM_BEFORE_MS;
+  const first = start + (isStarting(group) ? 0 : 2 * REACTION_MS);
   const length = 1000 * (period?.seconds ?? ASSUMED_SECONDS);
   const since = restartedAt === undefined ? first : start - MOMENT_MS;
   const span: Span = {
-    timeline: { start: first, bucketMs: length, length: 1 },
+    bucketMs: length,
+    isSummed: true,
     times: { since, until: first + length },
   };
   const nodes = group.loads.find(({ resource }) => resource === 'nodes')?.stored ?? 0;
@@ -110,7 +112,7 @@ export function scrapedTraffic(
     ...span,
     traffic: sample?.samples ? withSampledSenders(traffic, sample) : traffic,
     nodes,
-    startedAt: restartedAt ?? (isStarting(group) ? start : undefined),
+    starts: restartedAt !== undefined || isStarting(group) ? [start] : [],
     earlierMs: measurePace(earlier).calmMs,
   };
 }
@@ -197,16 +199,16 @@ function toTraffic(
     stated?.reason.fault === 'watchCache'
       ? isRunning && count >= AFFECTED.count
       : hasFlowRejections;
-  const isKubernetes = ({ isOwn, resource, subresource }: CountedRequests): boolean =>
-    isOwn || OF_KUBERNETES.test(`${resource}/${subresource}`);
+  const isOfKubernetes = ({ isOwn, resource, subresource }: CountedRequests): boolean =>
+    isOwn || isKubernetes({ target: `${resource}/${subresource}` });
   const senders = groupBy(
     all,
-    (each) => `${each.kind} ${each.resource} ${isKubernetes(each)} ${isDenial(each)}`,
+    (each) => `${each.kind} ${each.resource} ${isOfKubernetes(each)} ${isDenial(each)}`,
   );
   return [...senders.values()].flatMap((own) => {
     const load = loads.get(own[0]?.resource ?? '');
     const sender: Sender = {
-      isKubernetes: own.some(isKubernetes),
+      isKubernetes: own.some(isOfKubernetes),
       copies: copiesOf(own, load, setting),
     };
     return own.flatMap((requests): ScrapedTraffic[] => {
@@ -336,7 +338,10 @@ function asLists(traffic: ScrapedTraffic, load: ResourceLoad, setting: Setting):
   const repeats = isWhole ? Infinity : Math.max(lists / perPass, stored ? objects / stored : 0);
   return {
     ...traffic,
-    listCost: listCostOf(each, objects > 0 ? ROUTINE_FACTOR * (each + CALM_MS.write) : Infinity),
+    listCost: listCostOf(
+      each,
+      objects > 0 ? MAX_ESTIMATE_ERROR * (each + CALM_MS.write) : Infinity,
+    ),
     repeats,
     isStartUp: isStartUp(repeats, setting),
   };
@@ -349,7 +354,7 @@ function asWatchStarts(
 ): ScrapedTraffic[] {
   const { objects, ms } = watchStartWork(load, setting.facts);
   if (objects === 0) return [];
-  const repeats = load.stored ? objects / load.stored : REPEATS;
+  const repeats = load.stored ? objects / load.stored : REPEATS.usual;
   const count = Math.ceil(repeats);
   const { first, last } = setting;
   return [
@@ -375,4 +380,4 @@ const listCostOf = (minMs: number, maxMs: number): ListCost => ({
 /** Every informer lists again when the server starts. */
 const isStartUp = (repeats: number, group: ServerGroup): boolean =>
   isStarting(group) ||
-  (repeats < REPEATS && (group.older.length === 0 || group.restartedAt !== undefined));
+  (repeats < REPEATS.usual && (group.older.length === 0 || group.restartedAt !== undefined));

@@ -46,6 +46,8 @@ export interface Reason {
   /** The name of a check of `/readyz` that failed. */
   readonly check?: RegExp;
   readonly counters?: readonly CounterRule[];
+  /** The load of a client can cause it too. */
+  readonly mayBeLoad?: true;
   /** So many requests or lines make a finding. Default: as many as for any other symptom. */
   readonly minCount?: number;
   /** What is wrong, as a clause such as `etcd is full`. `name` is empty if it is unknown. */

@@ -118,6 +118,7 @@ export const REASONS: readonly Reason[] = [
   {
     id: 'authorization-webhook-slow',
     fault: 'webhook',
+    mayBeLoad: true,
     latencies: ['authorization'],
     counters: [{ ...AUTHORIZER, seconds: 'authorizerSeconds' }],
     title: (name) =>
@@ -128,6 +129,7 @@ export const REASONS: readonly Reason[] = [
   {
     id: 'authentication-webhook-slow',
     fault: 'webhook',
+    mayBeLoad: true,
     latencies: ['authentication'],
     counters: [{ role: 'tokenChecks', where: hasStatus('miss'), seconds: 'tokenSeconds' }],
     title: () => 'requests wait for authentication',
@@ -209,6 +211,7 @@ export const REASONS: readonly Reason[] = [
   {
     id: 'etcd-timeout',
     fault: 'etcd',
+    mayBeLoad: true,
     message:
       /etcdserver: request timed out|^rpc error: code = Unavailable desc = keepalive ping failed/,
     line: /"logger":"etcd-client".{0,600}?(?:code = DeadlineExceeded|keepalive ping failed)|timed out waiting for read index response/,
@@ -219,6 +222,7 @@ export const REASONS: readonly Reason[] = [
   {
     id: 'etcd-overloaded',
     fault: 'etcd',
+    mayBeLoad: true,
     message: /etcdserver: too many requests/,
     title: () => 'etcd cannot keep up with its writes',
     meaning: 'It has committed 5,000 more changes than it has applied, so it refuses new ones.',
@@ -266,6 +270,7 @@ export const REASONS: readonly Reason[] = [
   {
     id: 'kine-slow-sql',
     fault: 'etcd',
+    mayBeLoad: true,
     line: /Slow SQL(?:: | \(started: )/,
     title: () => "kine's SQL queries are slow",
     meaning: 'Every request that needs the database waits for them.',

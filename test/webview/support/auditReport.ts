@@ -67,6 +67,9 @@ export function finishedAudit(culprit = 'crawler'): AuditReport {
   const finding = {
     kind: 'apiServerLoad',
     basis: 'measured',
+    isOngoing: false,
+    episodes: [],
+    changes: [],
     program: culprit,
     caller: culprit,
     summary: headline,

@@ -1,6 +1,6 @@
 /** Which program sent a request. */
 import { counted, thousands } from '../../../common/text/numbers';
-import { PUBLIC_PROGRAMS } from '../publicNames';
+import { isKubernetes } from '../../diagnosis/isKubernetes';
 
 export interface Caller {
   /** The user agent's name, such as `kubectl`. */
@@ -30,9 +30,6 @@ const MANAGERS = words('cloud-controller-manager kube-controller-manager');
 
 export const isTool = (program: string): boolean => TOOLS.has(program.toLowerCase());
 
-export const isKubernetes = (program: string): boolean =>
-  PUBLIC_PROGRAMS.has(program) && !isTool(program);
-
 export function identifyCaller(loggedUser: string, userAgent: string): Caller {
   const user = loggedUser.startsWith('system:node:') ? 'system:node:*' : loggedUser;
   const agent = userAgent.split(' ', 1)[0] ?? '';
@@ -42,6 +39,8 @@ export function identifyCaller(loggedUser: string, userAgent: string): Caller {
 
 function accountOf(program: string, user: string, userAgent: string): string {
   const word = program.toLowerCase().split(' ', 1)[0] ?? '';
+  const isBorrowed = isKubernetes({ program }) && !isKubernetes({ program, user });
+  if (isBorrowed) return user;
   if (!MANAGERS.has(word)) return isTool(word) || DEFAULT_AGENTS.has(word) ? user : '';
   // The server's own log has no users, but the agent ends in the account.
   const account = /\/(system:serviceaccount:[^/]+)$/.exec(userAgent)?.[1] ?? user;

@@ -4,7 +4,6 @@
  */
 import { groupBy } from '../../../common/groupBy';
 import { sum } from '../../../common/sum';
-import { isKubernetes } from './identifyCaller';
 import { shapeKey, withAnyValues } from './requestShape';
 import type { Program, Row } from './row';
 
@@ -21,9 +20,7 @@ const MIN_ACCOUNTS = 3;
 const weightOf = (rows: readonly Row[]): number => sum(rows.map(({ weight }) => weight));
 
 export function findPools(rows: readonly Row[]): Pool[] {
-  const ofAccounts = rows.filter(
-    ({ program }) => program.account !== '' && !isKubernetes(program.program),
-  );
+  const ofAccounts = rows.filter(({ program }) => program.account !== '' && !program.isKubernetes);
   const alike = groupBy(
     ofAccounts,
     ({ program, shape }) => `${program.program}\n${shapeKey(withAnyValues(shape))}`,

@@ -8,6 +8,7 @@ import { Series, type TimeSpan } from './series';
 
 export interface Program extends Pick<Caller, 'program' | 'account'> {
   readonly id: number;
+  readonly isKubernetes: boolean;
   /** Only the first names; their counts mean nothing. */
   readonly users: Map<string, number>;
   readonly agents: Map<string, number>;
@@ -54,7 +55,7 @@ export class Row {
   readonly namespaces = new Map<string, number>();
   /** Their number, where a query names only some. */
   countedNamespaces = 0;
-  /** Writes by `NAMESPACE/NAME`. Only the most written stay, so a count may be too low. */
+  /** Writes or gets by `NAMESPACE/NAME`. Only the commonest stay, so a count may be too low. */
   readonly objects = new Map<string, number>();
   /** Watches that ended within a minute, and the time for which they were open. */
   shortWatches = 0;

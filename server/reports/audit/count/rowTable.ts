@@ -1,5 +1,6 @@
 /** Finds the row and the group of a request. A full table drops its lighter half. */
 import { sum } from '../../../common/sum';
+import { isKubernetes } from '../../diagnosis/isKubernetes';
 import { identifyCaller, type Caller } from './identifyCaller';
 import { copied, dropLighter, limited, NameCounter } from './keep';
 import { findPools } from './pools';
@@ -155,6 +156,7 @@ export class RowTable {
       id: ++this.lastId,
       program: name,
       account,
+      isKubernetes: isKubernetes({ program: name, user: account }),
       users: new Map(),
       agents: new Map(),
       addresses: new Map(),

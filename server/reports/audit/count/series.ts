@@ -1,45 +1,75 @@
-/** Figures over time. Buckets grow wider as the log grows longer, so their number has a limit. */
+/** Figures over time, in buckets of a few seconds. Only a log that would not fit in memory gets longer ones. */
 import type { AuditTimeline } from '../../../protocol/audit';
-import type { CountedRow, Outcome } from '../../diagnosis/model';
-import { OBJECTIVE_MS } from '../../diagnosis/tuning';
+import type { CountedRow, Outcome, Span } from '../../diagnosis/model';
+import { bucketStart, indexFrom } from '../../diagnosis/periods';
+import { OBJECTIVE_MS, WINDOW_MS } from '../../diagnosis/tuning';
 import { PERIOD_COUNT, PERIODS } from '../query/columns';
+
+/** Counted rows of all series together. Each takes about 170 bytes. */
+export const MAX_COUNTED_ROWS = 500_000;
+
+const longer = (ms: number): number =>
+  1000 * (PERIODS.find((seconds) => 1000 * seconds > ms) ?? ms / 500);
 
 export class TimeSpan {
   from = Infinity;
   to = -Infinity;
+  /** Of the counted rows. It divides the buckets of the timeline. */
   bucketMs = 1000;
+  /** How many counted rows were made since the buckets grew. */
+  rowCount = 0;
+  private timelineMs = 1000;
 
   add(at: number): void {
     if (at >= this.from && at <= this.to) return;
     this.from = Math.min(this.from, at);
     this.to = Math.max(this.to, at);
-    while (this.length > PERIOD_COUNT.max) this.widen();
+    while (this.length > PERIOD_COUNT.max) this.timelineMs = longer(this.timelineMs);
+    this.widenTo(Math.min(this.timelineMs, WINDOW_MS));
   }
 
-  /** For rows that were counted in periods of this length. */
   widenTo(ms: number): void {
-    while (this.bucketMs < ms) this.widen();
+    while (this.bucketMs < ms) [this.bucketMs, this.rowCount] = [longer(this.bucketMs), 0];
+    this.timelineMs = Math.max(this.timelineMs, this.bucketMs);
   }
 
-  get hasTimes(): boolean {
-    return this.from <= this.to;
+  get covered(): Span {
+    const { from: since, to: until, bucketMs } = this;
+    return { bucketMs, times: since <= until ? { since, until } : undefined };
   }
 
-  /** A log without times has one bucket. */
+  /** What a chart shows. A log without times has one bucket. */
   get timeline(): AuditTimeline {
-    const { bucketMs, hasTimes } = this;
-    if (!hasTimes) return { start: 0, bucketMs, length: 1 };
-    return { start: Math.floor(this.from / bucketMs) * bucketMs, bucketMs, length: this.length };
-  }
-
-  private widen(): void {
-    const seconds = this.bucketMs / 1000;
-    this.bucketMs = 1000 * (PERIODS.find((width) => width > seconds) ?? 2 * seconds);
+    const { timelineMs: bucketMs, from, to } = this;
+    if (from > to) return { start: 0, bucketMs, length: 1 };
+    return { start: bucketStart(from, bucketMs), bucketMs, length: this.length };
   }
 
   private get length(): number {
-    return Math.floor(this.to / this.bucketMs) - Math.floor(this.from / this.bucketMs) + 1;
+    return Math.floor(this.to / this.timelineMs) - Math.floor(this.from / this.timelineMs) + 1;
   }
+}
+
+/** One value for each bucket of the timeline. A row without a time is in the first one. */
+export function byBucket(
+  rows: Iterable<CountedRow>,
+  { start, bucketMs, length }: AuditTimeline,
+  valueOf: (row: CountedRow) => number,
+): number[] {
+  const totals = new Array<number>(length).fill(0);
+  for (const row of rows) {
+    const bucket = Math.max(0, Math.floor((row.first - start) / bucketMs));
+    totals[bucket] = (totals[bucket] ?? 0) + valueOf(row);
+  }
+  return totals;
+}
+
+export function addUp(series: Iterable<readonly number[]>, length: number): number[] {
+  const totals = new Array<number>(length).fill(0);
+  for (const values of series) {
+    for (let i = 0; i < length; i++) totals[i] = (totals[i] ?? 0) + (values[i] ?? 0);
+  }
+  return totals;
 }
 
 /** Slow requests have rows of their own, so that the mean of a long bucket does not hide them. */
@@ -48,34 +78,40 @@ const isSlow = ({ ms, timed }: CountedRow): boolean =>
 
 type Counting = { -readonly [Name in keyof CountedRow]: CountedRow[Name] };
 
-/** One counted row for each bucket, status and reason that has requests. Those without a time are in bucket 0. */
+/** One counted row for each bucket, status and reason that has requests, in the order of the buckets. Those without a time come first. */
 export class Series {
   private counted: Counting[] = [];
   private bucketMs = 0;
-  /** No row begins later. */
-  private latest = 0;
+  private readonly totals: Record<Outcome, number> = {
+    served: 0,
+    throttled: 0,
+    refused: 0,
+    failed: 0,
+    lost: 0,
+  };
 
-  add({ bucketMs }: TimeSpan, row: CountedRow): void {
-    this.widen(bucketMs);
-    this.merge(row);
+  add(span: TimeSpan, row: CountedRow): void {
+    this.totals[row.outcome] += row.count;
+    this.widen(span);
+    this.merge(span, row);
   }
 
   addAll(span: TimeSpan, other: Series): void {
     for (const row of other.counted) this.add(span, row);
   }
 
-  rows({ bucketMs }: AuditTimeline): readonly CountedRow[] {
-    this.widen(bucketMs);
+  rows(span: TimeSpan): readonly CountedRow[] {
+    this.widen(span);
     return this.counted;
   }
 
   /** Requests with one of these outcomes; without any, all. */
   total(...outcomes: readonly Outcome[]): number {
-    let total = 0;
-    for (const { outcome, count } of this.counted) {
-      if (outcomes.length === 0 || outcomes.includes(outcome)) total += count;
-    }
-    return total;
+    const counts =
+      outcomes.length === 0
+        ? Object.values(this.totals)
+        : outcomes.map((each) => this.totals[each]);
+    return counts.reduce((total, count) => total + count, 0);
   }
 
   /** The mean duration of served requests in each bucket that has one. */
@@ -86,35 +122,50 @@ export class Series {
 
   /** Of all outcomes, with waiting. Undefined without durations. */
   get measuredMs(): number | undefined {
-    const timed = this.counted.filter((row) => row.timed > 0);
-    return timed.length === 0 ? undefined : timed.reduce((total, { ms }) => total + ms, 0);
+    let total: number | undefined;
+    for (const { timed, ms } of this.counted) if (timed > 0) total = (total ?? 0) + ms;
+    return total;
   }
 
-  private widen(bucketMs: number): void {
-    if (bucketMs === this.bucketMs) return;
+  private widen(span: TimeSpan): void {
+    if (span.bucketMs === this.bucketMs) return;
     const { counted } = this;
-    this.bucketMs = bucketMs;
+    this.bucketMs = span.bucketMs;
     this.counted = [];
-    for (const row of counted) this.merge(row);
+    for (const row of counted) this.merge(span, row);
   }
 
-  private merge(row: CountedRow): void {
+  private merge(span: TimeSpan, row: CountedRow): void {
     const { counted, bucketMs } = this;
-    const start = row.first - (row.first % bucketMs);
-    // Logs are nearly in order, so the row is among the last ones, or begins a bucket.
-    for (let i = start > this.latest ? -1 : counted.length - 1; i >= 0; i--) {
+    const start = bucketStart(row.first, bucketMs);
+    // Logs are nearly in order, so the row is mostly in the last bucket, or begins a new one.
+    const isLast = (counted[counted.length - 1]?.first ?? 0) < start + bucketMs;
+    const end = isLast ? counted.length : indexFrom(counted, start + bucketMs);
+    for (let i = end - 1; i >= 0 && (counted[i] as Counting).first >= start; i--) {
       const known = counted[i] as Counting;
-      if (known.first < start || known.first >= start + bucketMs) continue;
       if (known.status !== row.status || known.outcome !== row.outcome) continue;
       if (isSlow(known) !== isSlow(row) || known.stated !== row.stated) continue;
-      known.count += row.count;
-      known.timed += row.timed;
-      known.ms += row.ms;
-      known.first = Math.min(known.first, row.first);
-      known.last = Math.max(known.last, row.last);
+      addTo(known, row);
       return;
     }
-    this.latest = Math.max(this.latest, row.first);
-    counted.push({ ...row });
+    span.rowCount++;
+    const { outcome, status, count, timed, ms, first, last, stated, subject, subjectLead } = row;
+    const copy = { outcome, status, count, timed, ms, first, last, stated, subject, subjectLead };
+    if (isLast) counted.push(copy);
+    else counted.splice(end, 0, copy);
   }
+}
+
+function addTo(known: Counting, row: CountedRow): void {
+  known.count += row.count;
+  known.timed += row.timed;
+  known.ms += row.ms;
+  if (row.first < known.first) known.first = row.first;
+  if (row.last > known.last) known.last = row.last;
+  if (row.subject === undefined) return;
+  // Boyer and Moore's majority vote.
+  const lead =
+    (known.subjectLead ?? 0) + (row.subjectLead ?? 0) * (known.subject === row.subject ? 1 : -1);
+  if (lead < 0) known.subject = row.subject;
+  known.subjectLead = Math.abs(lead);
 }

@@ -17,7 +17,8 @@ import {
 } from './requestShape';
 import { MAX_NAMESPACES, type Row } from './row';
 import { RowTable, type Sender } from './rowTable';
-import { Series, TimeSpan } from './series';
+import { MAX_COUNTED_ROWS, Series, TimeSpan } from './series';
+import { Subjects } from './subjects';
 
 export interface TimeWindow {
   readonly since?: number | undefined;
@@ -31,6 +32,8 @@ const MIN_OVERDUE_MS = 2000;
 /** An error that comes later than this has cost the server something. */
 const SLOW_ERROR_MS = 1000;
 const MAX_ADDRESSES = 5;
+/** These show how long such requests take. */
+const MAX_RECENT_ROWS = 120;
 const MAX_NAMES_OF_REASON = 30;
 /** Earlier times are placeholders. */
 const FIRST_RELEASE = Date.UTC(2014, 0);
@@ -49,6 +52,7 @@ export class Tally implements JoinedRequests {
   readonly statedLines = new Series();
   private readonly lineTimes = new TimeSpan();
   private readonly reasons = new Map<Reason, Map<string, StatedReason>>();
+  private readonly subjects = new Subjects();
   private readonly joiner = new StageJoiner(this);
   private logEnd = 0;
   /** Requests without an answer from the last minute of the log. */
@@ -74,7 +78,6 @@ export class Tally implements JoinedRequests {
     if (plausible(at) === 0 || !this.isInWindow(at)) return;
     this.lineTimes.add(at);
     if (stated === undefined) return;
-    this.span.add(at);
     const line = { outcome: 'failed', status: 0, count: 1, timed: 0, ms: 0 } as const;
     this.statedLines.add(this.span, { ...line, first: at, last: at, stated: this.shared(stated) });
   }
@@ -143,7 +146,11 @@ export class Tally implements JoinedRequests {
   }
 
   private isOverdue(request: LoggedRequest): boolean {
-    const usual = Math.max(0, ...(this.findRow(request)?.series.servedMs ?? []));
+    const rows = this.findRow(request)?.series.rows(this.span).slice(-MAX_RECENT_ROWS) ?? [];
+    const usual = Math.max(
+      0,
+      ...rows.map(({ outcome, ms, timed }) => (outcome === 'served' && timed > 0 ? ms / timed : 0)),
+    );
     return this.logEnd - endOf(request) > Math.max(MIN_OVERDUE_MS, 2 * usual);
   }
 
@@ -165,6 +172,7 @@ export class Tally implements JoinedRequests {
     }
     if (at > 0) this.addTime(at, isOpen && !request.counted ? at : endOf(request));
     this.table.makeRoom();
+    if (this.span.rowCount > MAX_COUNTED_ROWS) this.widen();
     const sender = this.table.sender(request.user, request.agent, request.address);
     if (request.impersonator) {
       this.table.names.add(sender.program.impersonators, request.impersonator, MAX_ADDRESSES);
@@ -177,6 +185,11 @@ export class Tally implements JoinedRequests {
     this.addToRow(row, counted);
     if (shape.isContinued && didWork(outcome)) row.addPage(request.uri);
     if (isRead(shape)) this.addToGroup(row, sender, counted);
+  }
+
+  private widen(): void {
+    this.span.widenTo(this.span.bucketMs + 1);
+    for (const { series } of this.table.rows.values()) series.rows(this.span);
   }
 
   /** What a query has found out, and a log shows in its single events. */
@@ -217,6 +230,9 @@ export class Tally implements JoinedRequests {
       first: at,
       last: request.counted ? endOf(request) : at,
       stated: stated && this.shared(stated),
+      // The URI of a query's row is only an example.
+      subject: count === 1 ? this.subjects.of(shaped, row.program.isKubernetes) : undefined,
+      subjectLead: 1,
     });
     row.weight += count * weightOf(shaped.shape, outcome, ms);
     if (message !== undefined) row.addMessage(message, count);
@@ -240,7 +256,7 @@ export class Tally implements JoinedRequests {
     const { shape, namespace, name } = shaped;
     if (shape.scope !== 'object' || shape.kind === 'write')
       this.addNamespaces(row.namespaces, counted);
-    if (outcome !== 'served' || shape.kind !== 'write') return;
+    if (outcome !== 'served' || (shape.kind !== 'write' && shape.kind !== 'get')) return;
     // The URI of our queries' rows is only an example.
     if (request.counted?.isJoined === true) {
       const { target, targetWrites } = request.counted;

@@ -6,7 +6,7 @@ import { resourceOf } from '../../serving/parseRequest';
 import type { CostModel } from '../rank/costModel';
 import { readsEtcd } from '../rank/priceRows';
 import type { RankedProgram, RankedRow } from '../rank/rankPrograms';
-import { hasInformer, informersOf, isStartUp, readsAgain } from './informers';
+import { hasInformers, informersOf, isOfInformer, isStartUp, readsAgain } from './informers';
 import { workText } from './words';
 
 /** A caller that lists this often should watch. */
@@ -173,7 +173,7 @@ const isRepeated = ({ ranked, program, isHarmful }: AdviceInput): boolean =>
 
 function stopRelisting(input: AdviceInput): AuditAdvice | undefined {
   const { ranked, program } = input;
-  if (program.sort === 'tool' || !isRepeated(input) || !hasInformer(ranked, program))
+  if (program.sort === 'tool' || !isRepeated(input) || !isOfInformer(ranked, program))
     return undefined;
   return advice(
     'Find out why its informer keeps starting over, such as a crash loop or an expired watch.',
@@ -217,7 +217,9 @@ function useInformer(input: AdviceInput): AuditAdvice | undefined {
   const { ranked, program } = input;
   if (program.sort !== 'other' || !isRepeated(input)) return undefined;
   return advice(
-    'Use an informer instead of listing again.',
+    hasInformers(program)
+      ? 'Read these objects from a cache, as it does for others, instead of listing again.'
+      : 'Use an informer instead of listing again.',
     saving(ranked, informersOf(ranked, program)),
     'It lists once and then watches, and keeps the objects in its own memory.',
   );

@@ -51,7 +51,7 @@ function writeChange(
       ? 'Read a few of these Events, and fix what they report.'
       : FIND_WORKLOAD.change;
   }
-  if (setsOff && worked < REPEATS / 2)
+  if (setsOff && worked < REPEATS.few)
     return 'Look at why the controllers cannot finish this change, such as Pods that fail at once.';
   if (setsOff) return 'Make these changes less often, or in smaller steps.';
   if (isEvents(shape)) return 'Record fewer Events, and count repeats in one Event.';
@@ -60,6 +60,10 @@ function writeChange(
     ? 'Write only when something has changed, and limit its rate.'
     : 'Check that it needs these objects, and limit its rate.';
 }
+
+export const UNDO_FLOW_CONTROL = advice(
+  'Undo that change of flow control, or give the priority level more seats and queues.',
+);
 
 export function adviseThrottled(
   { sort }: RankedProgram,

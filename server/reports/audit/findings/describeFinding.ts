@@ -5,6 +5,7 @@ import { counted, roughBytes, thousands } from '../../../common/text/numbers';
 import { lowerFirst } from '../../../common/text/sentences';
 import { duration } from '../../../common/text/time';
 import type { AuditAdvice, AuditFinding, FindingKind } from '../../../protocol/audit';
+import { isOfFlowControl, type Change } from '../../diagnosis/changes';
 import {
   affectedText,
   describeRestart,
@@ -16,38 +17,44 @@ import {
   type DescribedCause,
   type Names,
 } from '../../diagnosis/describeCause';
-import type { Cause, ClientCause, Diagnosis, Victim } from '../../diagnosis/diagnose';
-import type { CountedRow, Outcome, Span } from '../../diagnosis/model';
 import {
-  countOf,
-  lengthOf,
-  meanMs,
-  rowsWithin,
-  within,
-  type Episode,
-} from '../../diagnosis/periods';
+  episodeOfCause,
+  type ClientCause,
+  type Diagnosis,
+  type RecurringCause,
+  type Victim,
+} from '../../diagnosis/diagnose';
+import type { CountedRow, Outcome, Span } from '../../diagnosis/model';
+import { countOf, lengthOf, meanMs } from '../../diagnosis/periods';
 import type { SenderDemand } from '../../diagnosis/senders';
 import { reasonOf, type StatedCause } from '../../diagnosis/statedCauses';
 import { reasonById, stated as named } from '../../reasons/findReason';
 import type { Basis, StatedReason } from '../../reasons/model';
 import type { Anonymizer } from '../anonymize';
-import { hasSelector, isWrite } from '../count/requestShape';
+import { hasSelector, isWrite, shapeKey, withAnyValues } from '../count/requestShape';
 import { mostCounted } from '../count/row';
 import type { CostModel } from '../rank/costModel';
 import type { LoggedTraffic } from '../rank/loggedTraffic';
 import { readsEtcd } from '../rank/priceRows';
 import type { RankedProgram, RankedRow } from '../rank/rankPrograms';
 import { advice, adviseRead, adviseStuckList, SLOW_DOWN } from './advise';
-import { adviseRefused, adviseSmallReads, adviseThrottled, adviseWrites } from './adviseOthers';
 import {
-  betweenText,
-  clockFor,
-  frequencyText,
-  objectText,
-  requestText,
-  targetText,
-  workText,
-} from './words';
+  adviseRefused,
+  adviseSmallReads,
+  adviseThrottled,
+  adviseWrites,
+  UNDO_FLOW_CONTROL,
+} from './adviseOthers';
+import {
+  ratesText,
+  subjectText,
+  timeLines,
+  timesOf,
+  whenText,
+  wholeText,
+  writeText,
+} from './describeTimes';
+import { clockFor, frequencyText, objectText, requestText, targetText, workText } from './words';
 
 export interface FindingContext extends Span {
   readonly diagnosis: Diagnosis<LoggedTraffic>;
@@ -61,44 +68,63 @@ export interface FindingContext extends Span {
 
 type Demand = SenderDemand<LoggedTraffic>;
 
+/** The context of one finding. */
+interface Context extends FindingContext {
+  readonly cause: RecurringCause<LoggedTraffic>;
+}
+
+type Untimed = Omit<AuditFinding, keyof ReturnType<typeof timesOf>>;
+
 export function describeFinding(
-  cause: Cause<LoggedTraffic>,
+  cause: RecurringCause<LoggedTraffic>,
   context: FindingContext,
 ): AuditFinding {
+  const { evidence, advice: advised, uri, ...finding } = describeCause({ ...context, cause });
+  const lines = [...evidence, ...timeLines(cause, context)].filter((line) => line !== '');
+  return { ...finding, evidence: lines, ...timesOf(cause, context), advice: advised, uri };
+}
+
+function describeCause(context: Context): Untimed {
+  const { cause } = context;
   const names = namesOf(context);
   switch (cause.kind) {
     case 'client':
       return describeClient(cause, context);
     case 'victim':
       return describeVictim(cause, context);
-    case 'restart': {
-      const { gap, startedAt = 0 } = cause;
-      const period = { since: startedAt, until: startedAt, ...gap, isFromStart: false };
-      return serverFinding(cause.kind, describeRestart(cause, names), period, context);
-    }
+    case 'restart':
+      return serverFinding(cause.kind, describeRestart(cause, names), context);
     case 'stated':
       return describeStated(cause, context);
     default: {
-      const { symptom, kind } = cause;
+      const { symptom, kind, unaffected } = cause;
       const reason = reasonById('admission-webhook-slow');
-      if (kind === 'webhook' && reason && context.model.facts.slowWebhook !== undefined) {
+      if (
+        kind === 'webhook' &&
+        unaffected !== 'others' &&
+        reason &&
+        context.model.facts.slowWebhook !== undefined
+      ) {
         const slow = { stated: named(reason), symptom, lines: 0, episode: symptom.episode };
         return describeStated({ ...slow, kind: 'stated', effects: [] }, context);
       }
-      const described = describeServerCause(cause, context.diagnosis.calmMs, names);
-      return serverFinding(kind, described, symptom.episode, context);
+      return serverFinding(
+        kind,
+        describeServerCause(cause, context.diagnosis.calmMs, names),
+        context,
+      );
     }
   }
 }
 
-function describeStated(cause: StatedCause<LoggedTraffic>, context: FindingContext): AuditFinding {
+function describeStated(cause: StatedCause<LoggedTraffic>, context: Context): Untimed {
   const { reason, name } = cause.stated;
   // An annotation does not name the webhook, but a scrape does.
   const isUnnamed = reason.id === 'admission-webhook-slow' && name === '';
   const stated = isUnnamed ? named(reason, context.model.facts.slowWebhook) : cause.stated;
   const { calmMs } = context.diagnosis;
   const described = describeStatedCause({ ...cause, stated }, calmMs, namesOf(context));
-  return serverFinding(kindOfStated(cause), described, cause.episode, context);
+  return serverFinding(kindOfStated(cause), described, context);
 }
 
 function kindOfStated({ stated, symptom }: StatedCause<LoggedTraffic>): FindingKind {
@@ -110,61 +136,50 @@ function kindOfStated({ stated, symptom }: StatedCause<LoggedTraffic>): FindingK
 
 /** A sentence about the client that asks for the most; empty if only Kubernetes itself calls. */
 export function largestText(context: FindingContext): string {
-  const { largest } = context.diagnosis;
+  const largest = context.diagnosis.senders.find(({ sender }) => !sender.isKubernetes);
   if (largest === undefined) return '';
   const { program, row } = context.shown(largest.top);
-  const requests = countOf(rowsWithin(largest.top.rows, largest.episode, context));
   const withControllers =
     largest.setOff.length > 0 ? " with the controllers' work that follows" : '';
-  const share = `${shareText(largest.share, 1)} of the load at that time${withControllers}`;
-  return `Of the clients, ${program.name} asks for the most: ${thousands(requests)} × ${requestText(row)}, ${share}.`;
+  const share = `${shareText(mainShare(largest), 1)} of the load at that time${withControllers}`;
+  return `Of the clients, ${program.name} asks for the most: ${thousands(countOf(mainRows(largest)))} × ${requestText(row)}, ${share}.`;
 }
 
-function namesOf(context: FindingContext): Names<LoggedTraffic> {
-  const { times, shown, anonymizer } = context;
-  const time = clockFor(times);
-  const when = ({ since, until, isFromStart, isToEnd }: Episode): string => {
-    if (times === undefined) return '';
-    const [from, to] = [time(since), time(until)];
-    if (isFromStart && isToEnd)
-      return `, for the whole ${wholeText(context)} (since ${from} UTC or earlier)`;
-    if (isFromStart) return `, from the start of the ${wholeText(context)} until ${to} UTC`;
-    if (isToEnd) return `, since ${from} UTC`;
-    return betweenText(from, to);
-  };
+/** Its heaviest requests, with those that differ only in the values of their selectors. */
+function mainRequests({ changes }: Demand): Change<LoggedTraffic>[] {
+  const keyOf = ({ traffic }: Change<LoggedTraffic>): string =>
+    `${traffic.priced.row.program.id} ${shapeKey(withAnyValues(traffic.priced.row.shape))}`;
+  return changes.filter((each) => keyOf(each) === keyOf(changes[0]));
+}
+
+const mainRows = (demand: Demand): CountedRow[] => mainRequests(demand).flatMap(({ rows }) => rows);
+
+/** Of these, with the work that they set off. */
+function mainShare(demand: Demand): number {
+  const { changes, setOff, work, share } = demand;
+  const workOf = (some: readonly Change<LoggedTraffic>[]): number =>
+    sum(some.map((each) => each.work));
+  const followed = sum(setOff.map((each) => each.work * each.extra));
+  return (
+    (share * (followed + ((work - followed) * workOf(mainRequests(demand))) / workOf(changes))) /
+    work
+  );
+}
+
+function namesOf(context: Context): Names<LoggedTraffic> {
+  const { times, shown, anonymizer, cause } = context;
   return {
-    time,
-    when,
+    time: clockFor(times),
+    when: (episode) => whenText(episode, cause.episodes, context),
     stated: (stated) => anonymizer?.stated(stated) ?? stated.name,
     quotes: anonymizer === undefined,
     resource: (traffic) => shown(traffic).row.shape.resource,
   };
 }
 
-const wholeText = ({ isNarrowed }: FindingContext): string =>
-  isNarrowed ? 'selected time' : 'log';
-
-type Dated = Pick<Episode, 'since' | 'until' | 'isFromStart'>;
-
-function datesOf(
-  { since, until, isFromStart }: Dated,
-  { times }: Span,
-): Pick<AuditFinding, keyof Dated> {
-  return {
-    since: times ? Math.floor(since) : null,
-    until: times ? Math.floor(until) : null,
-    isFromStart,
-  };
-}
-
-function serverFinding(
-  kind: FindingKind,
-  described: DescribedCause,
-  dated: Dated,
-  context: FindingContext,
-): AuditFinding {
+function serverFinding(kind: FindingKind, described: DescribedCause, context: Context): Untimed {
   const { program, sentence, evidence, basis, reason } = described;
-  const isAboutLoad = kind === 'etcd' || kind === 'apiServer';
+  const isAboutLoad = (kind === 'etcd' || kind === 'apiServer') && context.cause.risen.length === 0;
   return {
     kind,
     basis,
@@ -172,8 +187,7 @@ function serverFinding(
     program,
     caller: program,
     summary: `${sentence}: ${lowerFirst(described.advice)}`,
-    evidence: [...evidence, isAboutLoad ? largestText(context) : ''].filter((line) => line !== ''),
-    ...datesOf(dated, context),
+    evidence: [...evidence, isAboutLoad ? largestText(context) : ''],
     advice: advice(described.advice),
     uri: null,
   };
@@ -192,12 +206,7 @@ interface Described {
   readonly stated?: StatedReason | undefined;
 }
 
-function programFinding(
-  top: LoggedTraffic,
-  episode: Episode,
-  described: Described,
-  context: FindingContext,
-): AuditFinding {
+function programFinding(top: LoggedTraffic, described: Described, context: Context): Untimed {
   const { program, row } = context.shown(top);
   const { kind, does, effect = '', evidence, stated } = described;
   return {
@@ -206,9 +215,8 @@ function programFinding(
     ...(stated && { reason: stated.reason.id }),
     program: program.program,
     caller: program.name,
-    summary: `${program.name} ${does}${namesOf(context).when(episode)}${effect}: ${lowerFirst(described.advice.change)}`,
-    evidence: [...evidence, whoText(program)].filter((line) => line !== ''),
-    ...datesOf(episode, context),
+    summary: `${program.name} ${does}${namesOf(context).when(episodeOfCause(context.cause))}${effect}: ${lowerFirst(described.advice.change)}`,
+    evidence: [...evidence, whoText(program)],
     advice: described.advice,
     uri: row.uri ?? null,
   };
@@ -229,9 +237,13 @@ function whoText({ users, addresses, impersonators }: RankedProgram): string {
 }
 
 /** Such as `40 × list pods -A, 5.7 a second`. */
-function requestLine(row: RankedRow, count: number, episode: Episode, others: number): string {
-  const seconds = lengthOf(episode) / 1000;
-  const rate = seconds >= 1 && count > 1 ? `, ${frequencyText((count - 1) / seconds)}` : '';
+function requestLine(
+  row: RankedRow,
+  count: number,
+  rates: string | undefined,
+  others: number,
+): string {
+  const rate = rates === undefined ? '' : `, ${rates}`;
   const more =
     others > 0 ? `, and ${counted(others, 'other kind of request', 'other kinds of request')}` : '';
   return `${thousands(count)} × ${requestText(row)}${rate}${more}.`;
@@ -255,16 +267,21 @@ function statusLine(rows: readonly CountedRow[]): string {
   return parts.length === 0 ? '' : `Of these, ${parts.join(', ')}.`;
 }
 
+const MAX_EFFECTS = 3;
+
 const EXPIRED =
   'Each ends at once, as a watch does whose resourceVersion has expired. The log has 200 for the 410 Gone inside it.';
 
 function describeClient(
   { demand, symptoms }: ClientCause<LoggedTraffic>,
-  context: FindingContext,
-): AuditFinding {
+  context: Context,
+): Untimed {
   const { top, episode, traffic, share } = demand;
   const { row } = context.shown(top);
-  const rows = rowsWithin(top.rows, episode, context);
+  const [main, rows] = [mainRequests(demand), mainRows(demand)];
+  const before =
+    main[0]?.before === undefined ? undefined : sum(main.map((each) => each.before ?? 0));
+  const change = { before, rate: sum(main.map(({ rate }) => rate)) };
   const described = describeRequests(demand, rows, context);
   const isWhole = episode.isFromStart && episode.isToEnd;
   const isGuess = context.diagnosis.demandOf(top).mayReadSlowly;
@@ -273,18 +290,22 @@ function describeClient(
     .map((each) => symptomText(each, context.diagnosis.calmMs, namesOf(context)));
   return programFinding(
     top,
-    episode,
     {
       ...described,
       ...(isGuess && { basis: 'guessed' }),
-      does: `${isGuess ? 'probably ' : ''}${described.does} (${shareText(share, 1)} of the load${isWhole ? '' : ' then'})`,
+      does: `${isGuess ? 'probably ' : ''}${described.does} (${shareText(mainShare(demand), 1)} of the load${isWhole ? '' : ' then'}${mainShare(demand) < 0.8 * share ? `, ${shareText(share, 1)} with its other requests` : ''})`,
       effect: effects.length === 0 ? '' : `, and ${effects[0] ?? ''}`,
       evidence: [
-        requestLine(row, countOf(rows), episode, traffic.length - 1),
+        requestLine(
+          row,
+          countOf(rows),
+          context.times && ratesText(change),
+          traffic.length - main.length,
+        ),
         top.hasExpired ? EXPIRED : statusLine(rows),
         loadLine(demand, rows, context),
         ...described.evidence,
-        ...effects.slice(1).map((text) => `At that time, ${text}.`),
+        ...[...new Set(effects)].slice(1, MAX_EFFECTS).map((text) => `At that time, ${text}.`),
       ],
     },
     context,
@@ -323,7 +344,7 @@ function rangeText({ shape, namespaces, row }: RankedRow): string {
 function describeRequests(
   demand: Demand,
   rows: readonly CountedRow[],
-  context: FindingContext,
+  context: Context,
 ): Described {
   const { top } = demand;
   const { row, program } = context.shown(top);
@@ -356,13 +377,10 @@ function describeRequests(
   }
   if (top.kind === 'list') return describeLists(demand, rows, context);
   if (isWrite(shape)) return describeWrites(demand, rows, context);
-  const all = sum(
-    demand.traffic.map((each) => countOf(rowsWithin(each.rows, demand.episode, context))),
-  );
   const what =
     top.kind === 'watch'
       ? `opens ${counted(count, 'watch', 'watches')} of ${rangeText(row)}`
-      : `loads the API server with ${counted(all, 'request')}, mostly ${shape.verb} ${targetText(shape)}`;
+      : `loads the API server with ${counted(count, 'request')} to ${shape.verb} ${targetText(shape)}`;
   return {
     kind: 'apiServerLoad',
     does: what,
@@ -375,7 +393,7 @@ function describeRequests(
 function withReason(
   described: Described,
   refused: readonly CountedRow[],
-  context: FindingContext,
+  context: Context,
 ): Described {
   const stated = reasonOf(refused);
   if (stated === undefined) return described;
@@ -391,7 +409,7 @@ function withReason(
 function describeLists(
   { top, traffic }: Demand,
   rows: readonly CountedRow[],
-  context: FindingContext,
+  context: Context,
 ): Described {
   const { row, program } = context.shown(top);
   const request = { ranked: row, program, model: context.model, isHarmful: true };
@@ -426,7 +444,7 @@ function describeLists(
   };
 }
 
-function objectsLine(traffic: readonly LoggedTraffic[], context: FindingContext): string {
+function objectsLine(traffic: readonly LoggedTraffic[], context: Context): string {
   const prices = traffic.map(({ price }) => price).filter(({ isWorstCase }) => !isWorstCase);
   const total = (name: 'keys' | 'bytes' | 'sentBytes'): number =>
     sum(prices.map((price) => price[name] ?? 0));
@@ -446,13 +464,10 @@ const WRITE_COST =
 const CREDITED =
   'Their writes count as its load, since they follow its own in the same namespaces.';
 
-function describeWrites(
-  demand: Demand,
-  rows: readonly CountedRow[],
-  context: FindingContext,
-): Described {
+function describeWrites(demand: Demand, rows: readonly CountedRow[], context: Context): Described {
   const { row, program } = context.shown(demand.top);
   const count = countOf(rows);
+  const subject = demand.sender.isKubernetes ? subjectText(rows, context) : '';
   const rivals = rivalNames(demand, context);
   const hasRivals = rivals.length > 0;
   const fight = hasRivals ? `, in turn with ${new Intl.ListFormat('en').format(rivals)}` : '';
@@ -466,7 +481,7 @@ function describeWrites(
     : '';
   return {
     kind: 'writes',
-    does: `${writesText(demand.top, row, count)}${fight}${effect}`,
+    does: `${writesText(demand.top, row, count)}${subject && `, mostly for ${subject}`}${fight}${effect}`,
     evidence: [setsOff ? CREDITED : WRITE_COST],
     advice: adviseWrites(row, program, {
       count: setsOff ? count + followedCount : count,
@@ -480,7 +495,13 @@ function describeWrites(
 function writesText(top: LoggedTraffic, row: RankedRow, count: number): string {
   const { shape, mostWritten: object } = row;
   const plain = `sends ${counted(count, 'write')}, ${shape.verb} ${targetText(shape)}`;
-  if (top.target === undefined || object === undefined || object.writes <= 1) return plain;
+  if (
+    top.sender.isKubernetes ||
+    top.target === undefined ||
+    object === undefined ||
+    object.writes <= 1
+  )
+    return plain;
   const isOnlyObject = object.writes === row.worked;
   // The count of an object is that of the whole log.
   if (!isOnlyObject && count !== countOf(top.rows)) return plain;
@@ -497,12 +518,12 @@ function rivalNames({ top, traffic }: Demand, { shown }: FindingContext): string
 }
 
 /** The controllers' writes in the episode, by resource. */
-function writesSetOff({ setOff, episode }: Demand, { shown }: FindingContext): Map<string, number> {
+function writesSetOff({ setOff }: Demand, { shown }: FindingContext): Map<string, number> {
   const counts = new Map<string, number>();
-  for (const { traffic, requests } of setOff) {
+  for (const { traffic, rows, extra } of setOff) {
     if (!isWrite(traffic.priced.row.shape)) continue;
     const { resource } = shown(traffic).row.shape;
-    counts.set(resource, (counts.get(resource) ?? 0) + within(requests, episode));
+    counts.set(resource, (counts.get(resource) ?? 0) + countOf(rows) * extra);
   }
   return counts;
 }
@@ -510,10 +531,7 @@ function writesSetOff({ setOff, episode }: Demand, { shown }: FindingContext): M
 /** More rejections a second than this, for each copy, mean that it does not wait. */
 const RETRY_RATE = 5;
 
-function describeVictim(
-  { symptom, neighbor }: Victim<LoggedTraffic>,
-  context: FindingContext,
-): AuditFinding {
+function describeVictim({ symptom, neighbor }: Victim<LoggedTraffic>, context: Context): Untimed {
   const {
     affected: [most, ...others],
     count,
@@ -524,26 +542,35 @@ function describeVictim(
   const beside = neighbor && context.shown(neighbor.top).program.name;
   const share = `${affectedText(symptom)}${beside === undefined ? '' : `, beside ${beside}`}`;
   const evidence = [
-    requestLine(row, countOf(most.rows), episode, others.length),
+    requestLine(
+      row,
+      countOf(most.rows),
+      lengthOf(episode) >= 1000
+        ? frequencyText((1000 * countOf(most.rows)) / lengthOf(episode))
+        : undefined,
+      others.length,
+    ),
     most.traffic.hasExpired ? EXPIRED : statusLine(most.rows),
     // If it leads the report, nothing else names the largest client.
     context.diagnosis.causes[0]?.kind === 'victim' ? largestText(context) : '',
   ];
   const quote = quoteText(symptom, namesOf(context));
   const senders = new Set(symptom.affected.map(({ traffic }) => traffic.sender)).size;
-  const finding = (described: Described) =>
-    programFinding(most.traffic, episode, described, context);
+  const finding = (described: Described) => programFinding(most.traffic, described, context);
   if (symptom.kind === 'throttled') {
     const isStorm = count >= RETRY_RATE * program.instances * Math.max(1, lengthOf(episode) / 1000);
+    const write =
+      beside === undefined ? context.cause.configurationWrites.find(isOfFlowControl) : undefined;
     return finding({
       kind: 'throttled',
       does: `is throttled in ${share}${quote}`,
+      effect: write ? `, just after ${writeText(write, context)}` : '',
       stated: reasonOf(most.rows),
       evidence: [
         ...evidence,
         'They read nothing. The log does not show who shares its priority level.',
       ],
-      advice: adviseThrottled(program, { isStorm, neighbor: beside }),
+      advice: write ? UNDO_FLOW_CONTROL : adviseThrottled(program, { isStorm, neighbor: beside }),
     });
   }
   if (symptom.kind === 'refused') {

@@ -5,6 +5,7 @@ import { bytesText, counted } from '../../../common/text/numbers';
 import { lowerFirst } from '../../../common/text/sentences';
 import { duration } from '../../../common/text/time';
 import type { AuditFinding } from '../../../protocol/audit';
+import { splitRows } from '../../diagnosis/episodes';
 import type { CountedRow, Period } from '../../diagnosis/model';
 import { countOf, datesOf, meanMs } from '../../diagnosis/periods';
 import { AFFECTED, OBJECTIVE_MS } from '../../diagnosis/tuning';
@@ -27,7 +28,7 @@ const isLarge = ({ shape, slow }: Row): boolean =>
 export function etcdLogFindings({ table, span }: Tally, names?: Anonymizer): AuditFinding[] {
   const all = [...table.rows.values()];
   const countedRows = (rows: readonly Row[]): CountedRow[] =>
-    rows.flatMap(({ series }) => series.rows(span.timeline));
+    rows.flatMap(({ series }) => series.rows(span));
   const totalMs = (rows: readonly Row[]): number => sum(countedRows(rows).map(({ ms }) => ms));
   const byRange = groupBy(
     all.filter(isLarge),
@@ -92,6 +93,7 @@ function finding(
   evidence: string,
 ): AuditFinding {
   const dates = datesOf(rows);
+  const runs = splitRows(rows);
   const ms = meanMs(rows);
   const took = Number.isNaN(ms) ? [] : [`Each took ${duration(ms)} on average.`];
   const program = kind === 'etcd' ? 'etcd' : 'unknown';
@@ -105,6 +107,11 @@ function finding(
     since: dates ? Math.floor(dates.since) : null,
     until: dates ? Math.floor(dates.until) : null,
     isFromStart: false,
+    isOngoing: false,
+    episodes: runs
+      .flatMap((run) => datesOf(run) ?? [])
+      .map(({ since, until }) => ({ since: Math.floor(since), until: Math.floor(until) })),
+    changes: [],
     advice: advice(change),
     uri: null,
   };

@@ -18,9 +18,20 @@ export const readsAgain = (priced: PricedRow, owner: Owner): boolean =>
 const watchesOf = ({ row: { shape } }: PricedRow, { rows }: Owner): PricedRow[] =>
   rows.filter(({ row }) => row.shape.verb === 'watch' && row.shape.resource === shape.resource);
 
-/** An informer follows each list with a watch. */
-export const hasInformer = (priced: PricedRow, owner: Owner): boolean =>
-  sum(watchesOf(priced, owner).map(({ worked }) => worked)) >= 0.8 * priced.repeats;
+/** An informer follows its list with a watch, unless it stops before. Only client-go's sends a limit that has no effect. */
+export function isOfInformer(priced: PricedRow, owner: Owner): boolean {
+  const { limit, resourceVersion } = priced.row.shape;
+  const watches = sum(watchesOf(priced, owner).map(({ worked }) => worked));
+  return (
+    (watches > 0 && limit === '500' && resourceVersion === '0') || 2 * watches >= priced.repeats
+  );
+}
+
+/** It resumes watches, as informers do. */
+export const hasInformers = ({ rows }: Owner): boolean =>
+  rows.some(
+    ({ row: { shape } }) => shape.kind === 'watch' && shape.scope !== 'object' && shape.hasQuery,
+  );
 
 /** Each copy reads once, and its watch stays open. */
 export function isStartUp(priced: PricedRow, owner: Owner): boolean {

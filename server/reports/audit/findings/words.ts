@@ -45,7 +45,7 @@ function scopeWords({ shape, namespaces, row }: Named): string[] {
   return [`in ${counted(count, 'namespace')}${more}`];
 }
 
-export const objectText = ({ namespace, name }: WrittenObject): string =>
+export const objectText = ({ namespace, name }: Omit<WrittenObject, 'writes'>): string =>
   namespace === '' ? name : `${namespace}/${name}`;
 
 /** Writes a time, with its day if the period has several. */

@@ -41,7 +41,7 @@ export class TraceReader {
     } else if (this.open?.number === number) {
       this.open.request = withStep(this.open.request, text);
       if (text.endsWith(' END')) this.end();
-    }
+    } else this.tally.readLine(line);
     return true;
   }
 

@@ -1,6 +1,7 @@
 /** The rows of a log, as a diagnosis reads them. */
 import { groupBy } from '../../../common/groupBy';
 import { sum } from '../../../common/sum';
+import { DUMP_PATH } from '../../../metrics/scrape/requestsInFlight';
 import {
   LEASES,
   type CountedInput,
@@ -11,10 +12,10 @@ import {
   type Traffic,
 } from '../../diagnosis/model';
 import { lengthOf, quantile } from '../../diagnosis/periods';
-import { HUGE_LIST_MS, MOMENT_MS, OBJECTIVE_MS, REPEATS } from '../../diagnosis/tuning';
-import { isKubernetes } from '../count/identifyCaller';
+import { CALM_MS, HUGE_LIST_MS, MOMENT_MS, OBJECTIVE_MS, REPEATS } from '../../diagnosis/tuning';
 import { hasSelector, readsCollection, type RequestShape } from '../count/requestShape';
 import { copiesOf, mostCounted, type Row } from '../count/row';
+import type { TimeSpan } from '../count/series';
 import { isStartUp } from '../findings/informers';
 import { readsEtcd, usesNodeIndex, type Price, type PricedRow } from './priceRows';
 
@@ -32,14 +33,15 @@ export interface RowWithPrice {
 
 export function loggedTraffic(
   all: readonly RowWithPrice[],
-  span: Span,
+  time: TimeSpan,
 ): CountedInput<LoggedTraffic> {
+  const span = time.covered;
   const listMs = wholeListMs(all.map(({ priced }) => priced.row));
   const waitMs = tracedWaitMs(all.map(({ priced }) => priced.row));
   const traffic = [...groupBy(all, ({ priced }) => priced.row.program)].flatMap(
     ([program, own]) => {
       const sender: Sender = {
-        isKubernetes: isKubernetes(program.program),
+        isKubernetes: program.isKubernetes,
         copies: copiesOf(program),
       };
       const byResource = groupBy(
@@ -51,7 +53,7 @@ export function loggedTraffic(
         const kind = kindOf(row.shape);
         const siblings = byResource.get(row.shape.resource) ?? [];
         const hasExpired = endsAtOnce(row, siblings);
-        const rows = row.series.rows(span.timeline);
+        const rows = row.series.rows(time);
         const [target, writes = 0] = mostCounted(row.objects) ?? [];
         return {
           priced,
@@ -60,6 +62,10 @@ export function loggedTraffic(
           sender,
           kind,
           resource: row.shape.resource,
+          subresource: row.shape.subresource,
+          isOurs:
+            row.shape.resource === '' &&
+            (program.program === 'etcd-list' || row.uri.startsWith(DUMP_PATH)),
           needsEtcd:
             kind === 'write' || (row.shape.kind !== 'other' && row.shape.resourceVersion !== '0'),
           rows: hasExpired
@@ -77,13 +83,17 @@ export function loggedTraffic(
           isStartUp:
             kind === 'list' && isStartUp(priced, { instances: sender.copies, rows: siblings }),
           namespaces: row.namespaces,
-          target: 2 * writes > priced.worked ? target : undefined,
+          target: kind === 'write' && 2 * writes > priced.worked ? target : undefined,
+          targetShare:
+            target === undefined && kind === 'get'
+              ? undefined
+              : writes / Math.max(1, priced.worked),
           messages: row.messages,
         };
       });
     },
   );
-  return { ...span, traffic, nodes: countNodes(traffic, span), startedAt: findStart(traffic) };
+  return { ...span, traffic, nodes: countNodes(traffic, span), starts: findStarts(traffic) };
 }
 
 const HEALTH_CHECKS = /^(?:healthz|livez|readyz)$/;
@@ -109,7 +119,7 @@ function endsAtOnce(
   if (
     shape.kind !== 'watch' ||
     !shape.hasQuery ||
-    shortWatches < Math.max(REPEATS, series.total() / 2)
+    shortWatches < Math.max(REPEATS.usual, series.total() / 2)
   )
     return false;
   const lists = siblings.filter(
@@ -122,7 +132,7 @@ function endsAtOnce(
 }
 
 /** For lists that have no duration in the log. */
-const GUESSED_MS = { all: 100, part: 10, perObject: 0.05 } as const;
+const GUESSED_MS = { all: CALM_MS.wideList, part: CALM_MS.write, perObject: 0.05 } as const;
 /** If the size of a list is known: several times what a server needs. */
 const SLOWEST_MS = { perList: 500, perByte: 1e-4, perKey: 0.1 } as const;
 
@@ -216,8 +226,7 @@ function countNodes(traffic: readonly LoggedTraffic[], { times }: Span): number 
 /** A server that starts reads far more resources than this for its own informers. */
 const MIN_OWN_INFORMERS = 15;
 
-/** The last start of an API server. */
-function findStart(traffic: readonly LoggedTraffic[]): number | undefined {
+function findStarts(traffic: readonly LoggedTraffic[]): number[] {
   const reads = traffic
     .filter(
       ({ kind, priced }) => kind === 'list' && priced.row.program.program === 'kube-apiserver',
@@ -232,5 +241,5 @@ function findStart(traffic: readonly LoggedTraffic[]): number | undefined {
     return new Set(next.map(({ resource }) => resource)).size >= MIN_OWN_INFORMERS;
   };
   const starts = reads.filter(isStart).map(({ at }) => at);
-  return starts.find((at) => at >= (starts.at(-1) ?? 0) - MOMENT_MS);
+  return starts.filter((at, i) => at - (starts[i - 1] ?? 0) > MOMENT_MS);
 }

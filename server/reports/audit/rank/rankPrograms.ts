@@ -1,10 +1,12 @@
 /** Puts the rows of each program together, with their load and their price. */
 import { groupBy } from '../../../common/groupBy';
 import { sum } from '../../../common/sum';
+import type { AuditTimeline } from '../../../protocol/audit';
 import type { Diagnosis } from '../../diagnosis/diagnose';
-import { callerName, isKubernetes, isTool, type Named } from '../count/identifyCaller';
+import { callerName, isTool, type Named } from '../count/identifyCaller';
 import type { RequestShape } from '../count/requestShape';
 import { copiesOf, mostCounted, type Program } from '../count/row';
+import { byBucket } from '../count/series';
 import type { LoggedTraffic } from './loggedTraffic';
 import type { Price, PricedRow } from './priceRows';
 
@@ -50,22 +52,28 @@ const byLoad = (a: { load: number }, b: { load: number }): number => b.load - a.
 export function rankPrograms(
   traffic: readonly LoggedTraffic[],
   diagnosis: Diagnosis<LoggedTraffic>,
+  timeline: AuditTimeline,
 ): RankedProgram[] {
-  const ranked = traffic.map((each) => rankRow(each, diagnosis)).sort(byLoad);
+  const ranked = traffic.map((each) => rankRow(each, diagnosis, timeline)).sort(byLoad);
   const byProgram = groupBy(ranked, ({ row }) => row.program);
   return [...byProgram].map(([program, own]) => rankProgram(program, own)).sort(byLoad);
 }
 
-function rankRow(traffic: LoggedTraffic, { demandOf, scale }: Diagnosis<LoggedTraffic>): RankedRow {
+function rankRow(
+  traffic: LoggedTraffic,
+  { demandOf, scale }: Diagnosis<LoggedTraffic>,
+  timeline: AuditTimeline,
+): RankedRow {
   const { priced, price } = traffic;
   const { row, request } = priced;
-  const { total, byPeriod, mayReadSlowly } = demandOf(traffic);
-  const [object, writes = 0] = mostCounted(row.objects) ?? [];
+  const { total, workOf, mayReadSlowly } = demandOf(traffic);
+  const [object, writes = 0] =
+    (traffic.kind === 'write' ? mostCounted(row.objects) : undefined) ?? [];
   const [namespace = '', ...name] = object?.split('/') ?? [];
   return {
     ...priced,
     load: total * scale,
-    buckets: byPeriod.map((seconds) => seconds * scale),
+    buckets: byBucket(traffic.rows, timeline, (each) => workOf(each) * scale),
     mayReadSlowly,
     shape: row.shape,
     namespaces: [...row.namespaces.keys()].filter((each) => each !== ''),
@@ -99,7 +107,7 @@ function rankProgram(counted: Program, rows: readonly RankedRow[]): RankedProgra
     addresses: [...addresses.keys()],
     isCounted: counted.copies.size > 0,
     instances: copiesOf(counted),
-    sort: isKubernetes(program) ? 'kubernetes' : other,
+    sort: counted.isKubernetes ? 'kubernetes' : other,
     rows,
     load: sum(rows.map(({ load }) => load)),
   };

@@ -63,18 +63,6 @@ describe('harmless traffic gives no finding', () => {
     expect(await found([...atRest(60, 2000), status])).toEqual([]);
   });
 
-  it('a burst that would stand out in a minute, in the log of a week', async () => {
-    const burst = { program: 'job', request: PODS, from: 30, to: 40, every: 0.25, ms: 150 };
-    const probe = (to: number) => ({
-      program: 'probe',
-      request: 'get /version',
-      every: to / 50,
-      to,
-    });
-    expect(await found([probe(60), burst])).toEqual(['apiServerLoad job']);
-    expect(await found([probe(WEEK), burst])).toEqual([]);
-  });
-
   it('a policy that logs only the first stage', async () => {
     const report = await reportOn([
       { program: 'a', request: PODS, every: 20, to: 600, more: received },
@@ -109,7 +97,7 @@ describe('the first finding', () => {
       'a flood of gets',
       { request: `get ${MAPS}/a`, every: 0.02 },
       'apiServerLoad',
-      /3,000 requests, mostly get/,
+      /3,000 requests to get configmaps/,
     ],
     ['a write loop', { request: `update ${MAPS}/a`, every: 0.25 }, 'writes', /shop\/a 240 times/],
     [
@@ -196,8 +184,11 @@ describe('since when', () => {
     });
     const { findings } = await reportOn([...atRest(HOUR), ...[900, 1800, 2700].map(burst)]);
     expect(findings).toMatchObject([{ since: START + 900_000 }]);
+    expect(findings[0]?.episodes.map(({ since }) => (since - START) / 1000)).toEqual([
+      900, 1800, 2700,
+    ]);
     expect(findings[0]?.summary).toMatch(
-      /300 lists of all pods .* of the load then\), from 10:15:00 to 10:45:19 UTC/,
+      /100 lists of all pods .* UTC \(the worst of 3 episodes\)/,
     );
   });
 });

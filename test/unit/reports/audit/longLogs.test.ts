@@ -1,4 +1,4 @@
-/** Logs of an hour or a week, whose periods are longer than many incidents. */
+/** Logs of an hour or a week, in which an incident is a small part. */
 import { describe, expect, it } from 'vitest';
 import { failedWebhook } from '../../../../server/reports/audit/log/forms/answer';
 import { auditHabits, START, type Habit } from './traffic';
@@ -48,10 +48,10 @@ describe('a log of a week', () => {
     expect(findings[0]).toMatchObject({ kind: 'webhook', since: START + 600_000 });
   });
 
-  it('says that its periods may hide a short incident', async () => {
-    const { status, headline } = await reportOf(week);
-    expect(status).toBe('healthy');
-    expect(headline).toContain('is judged in periods of');
+  it('names a burst of ten seconds, as the log of a minute does', async () => {
+    const burst = { program: 'job', request: 'list /api/v1/pods', every: 0.25, ms: 150 };
+    const { findings } = await reportOf([...week, { ...burst, from: DAY, to: DAY + 10 }]);
+    expect(findings).toMatchObject([{ program: 'job', since: START + DAY * 1000 }]);
   });
 });
 

@@ -187,9 +187,10 @@ describe('a cause that is not the most frequent', () => {
 
   it('is one write that keeps the controllers busy without an end', async () => {
     const once = habit('deployer', `create ${WEB}`, { from: 95, every: 999 });
-    const pods = habit('kube-controller-manager', `create ${SHOP}/pods`, { from: 95, every: 0.01 });
-    expect(await programsIn(once, pods)).toEqual(['deployer']);
-    expect(await programsIn(once, { ...pods, to: 98 })).toEqual([]);
+    const pods = habit('kube-controller-manager', `create ${SHOP}/pods`, { from: 95, every: 0.03 });
+    const rest = atRest(600);
+    expect(await programsIn(once, { ...pods, to: 600 }, ...rest)).toEqual(['deployer']);
+    expect(await programsIn(once, { ...pods, to: 180 }, ...rest)).toEqual([]);
   });
 
   it('is the kubelet that began, and not the controller that answers each of its writes', async () => {
@@ -198,7 +199,7 @@ describe('a cause that is not the most frequent', () => {
       from: 60.1,
       every: 0.018,
     });
-    expect(await programsIn(flapping, answers)).toEqual(['kubelet', 'kube-controller-manager']);
+    expect(await programsIn(flapping, answers)).toEqual(['kubelet']);
   });
 });
 

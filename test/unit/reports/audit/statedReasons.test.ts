@@ -122,6 +122,15 @@ describe('a fault of the server is one finding, not one for each victim', () => 
   });
 });
 
+it('names a client first whose lists began when etcd timed out, and etcd after it', async () => {
+  const { findings } = await audit([
+    ...calm,
+    ...ofTwo(`create ${MAPS}`, { code: 500, ms: 7000, message: 'etcdserver: request timed out' }),
+    ...repeated('hog list /api/v1/events', { ms: 4000 }),
+  ]);
+  expect(findings).toMatchObject([{ program: 'hog' }, { reason: 'etcd-timeout' }]);
+});
+
 describe('a client that repeats a refused request is the program', () => {
   it.each<[string, string, Answer]>([
     ['quota', `create ${MAPS}`, { code: 403, message: 'is forbidden: exceeded quota: small, …' }],
@@ -273,6 +282,7 @@ describe('a log without requests', () => {
 
   it.each([
     [0, 'a stated reason', klog(1)],
+    [0, 'one line with a reason', 'E0506 10:00:00.000000 1 watcher.go:1] etcdserver: no leader'],
     [1, 'no reason', 'I0506 10:00:00.000000 1 server.go:1] starting'],
     [1, 'the words of a runbook', `If you see "${FULL}", call us.`],
   ])('exits with %i if it has %s', async (code, _, input) => {

@@ -37,7 +37,7 @@ export function traffic(habit: Habit): LoggedRequest[] {
       uri,
       hasQuery: true,
       objectRef: undefined,
-      user: `system:serviceaccount:tools:${program}-${copy}`,
+      user: `system:serviceaccount:${program.startsWith('kube') && program !== 'kubectl' ? 'kube-system' : 'tools'}:${program}-${copy}`,
       agent: `${program}/v1.2.3 (linux/amd64)`,
       address: `10.0.0.${copy}`,
       receivedAt,

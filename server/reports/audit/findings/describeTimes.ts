@@ -1,0 +1,164 @@
+/** When a finding held, what changed when it began, and whether it is over. */
+import { groupBy } from '../../../common/groupBy';
+import { sum } from '../../../common/sum';
+import { shareText } from '../../../common/text/figures';
+import { counted } from '../../../common/text/numbers';
+import type { AuditChange, AuditFinding } from '../../../protocol/audit';
+import { secondsOf, type Change, type ConfigurationWrite } from '../../diagnosis/changes';
+import { episodeOfCause, type RecurringCause } from '../../diagnosis/diagnose';
+import type { Episode } from '../../diagnosis/episodes';
+import type { CountedRow } from '../../diagnosis/model';
+import { bucketStart, countOf, lengthOf, rowsWithin } from '../../diagnosis/periods';
+import type { SenderDemand } from '../../diagnosis/senders';
+import { MOMENT_MS } from '../../diagnosis/tuning';
+import type { LoggedTraffic } from '../rank/loggedTraffic';
+import type { FindingContext } from './describeFinding';
+import { betweenText, clockFor, frequencyText, objectText, requestText } from './words';
+
+type Recurring = RecurringCause<LoggedTraffic>;
+
+const MAX_EPISODES = 100;
+const MAX_LISTED_EPISODES = 5;
+const MAX_LISTED_CHANGES = 3;
+
+export const wholeText = ({ isNarrowed }: FindingContext): string =>
+  isNarrowed ? 'selected time' : 'log';
+
+/** Such as `, since 10:00:20 UTC`. The figures of a finding are those of its worst episode. */
+export function whenText(
+  episode: Episode,
+  all: readonly Episode[],
+  context: FindingContext,
+): string {
+  if (context.times === undefined) return '';
+  const { since, until, isFromStart, isToEnd } = episode;
+  const time = clockFor(context.times);
+  const [from, to] = [time(since), time(until)];
+  const goesOn = !isToEnd && all.at(-1)?.isToEnd === true ? '; the last goes on' : '';
+  const more = all.length > 1 ? ` (the worst of ${counted(all.length, 'episode')}${goesOn})` : '';
+  if (isFromStart && isToEnd)
+    return `, for the whole ${wholeText(context)} (since ${from} UTC or earlier)`;
+  if (isFromStart) return `, from the start of the ${wholeText(context)} until ${to} UTC${more}`;
+  return (isToEnd ? `, since ${from} UTC` : betweenText(from, to)) + more;
+}
+
+type Timed = Pick<
+  AuditFinding,
+  'since' | 'until' | 'isFromStart' | 'isOngoing' | 'episodes' | 'changes'
+>;
+
+export function timesOf({ episodes, risen }: Recurring, context: FindingContext): Timed {
+  const [first, last] = [episodes[0], episodes.at(-1)];
+  const hasTimes = context.times !== undefined && first !== undefined && last !== undefined;
+  const kept = hasTimes ? [first, ...episodes.slice(1).slice(1 - MAX_EPISODES)] : [];
+  return {
+    since: hasTimes ? Math.floor(first.since) : null,
+    until: hasTimes ? Math.floor(last.until) : null,
+    isFromStart: first?.isFromStart === true,
+    isOngoing: hasTimes && last.isToEnd,
+    episodes: kept.map(({ since, until }) => ({
+      since: Math.floor(since),
+      until: Math.floor(until),
+    })),
+    changes: risen.map(({ demand }): AuditChange => {
+      const [{ traffic, before = 0, rate }] = demand.changes;
+      const { program, row } = context.shown(traffic);
+      const precise = (perSecond: number): number => Number(perSecond.toPrecision(3));
+      return {
+        caller: program.name,
+        request: requestText(row),
+        before: precise(before),
+        during: precise(rate),
+      };
+    }),
+  };
+}
+
+/** Such as `12 a second (2 a minute before)`. */
+export const ratesText = ({
+  rate,
+  before,
+}: Pick<Change<LoggedTraffic>, 'rate' | 'before'>): string =>
+  frequencyText(rate) +
+  (before === undefined ? '' : ` (${before === 0 ? 'none' : frequencyText(before)} before)`);
+
+/** Such as `shop/web`; empty unless most of the rows are about it. */
+export function subjectText(rows: readonly CountedRow[], { anonymizer }: FindingContext): string {
+  for (const [subject, own] of groupBy(rows, (row) => row.subject)) {
+    if (
+      subject === undefined ||
+      2 * sum(own.map(({ subjectLead = 0 }) => subjectLead)) <= countOf(rows)
+    )
+      continue;
+    const [namespace = '', ...parts] = subject.split('/');
+    const name = parts.join('/');
+    return objectText(
+      anonymizer
+        ? { namespace: anonymizer.namespace(namespace), name: anonymizer.object(name) }
+        : { namespace, name },
+    );
+  }
+  return '';
+}
+
+const PAST: Readonly<Record<string, string>> = { create: 'created', delete: 'deleted' };
+
+/** Such as `kubectl (ann) created flowschemas tenants`. */
+export function writeText(
+  { traffic, row: written }: ConfigurationWrite<LoggedTraffic>,
+  context: FindingContext,
+): string {
+  const { program, row } = context.shown(traffic);
+  const [plural = ''] = row.shape.resource.split('.');
+  return `${program.name} ${PAST[row.shape.verb] ?? 'changed'} ${plural} ${subjectText([written], context)}`.trimEnd();
+}
+
+/** Lines of evidence. */
+export function timeLines(cause: Recurring, context: FindingContext): string[] {
+  const { episodes, risen, configurationWrites } = cause;
+  const time = clockFor(context.times);
+  const lines = configurationWrites
+    .slice(0, MAX_LISTED_CHANGES)
+    .map(
+      (write) =>
+        `At ${time(write.row.last)} UTC, just before it began, ${writeText(write, context)}.`,
+    );
+  const others = risen.filter((each) => cause.kind !== 'client' || each.demand !== cause.demand);
+  for (const { demand, timeShare } of others.slice(0, MAX_LISTED_CHANGES)) {
+    const {
+      changes: [top],
+      setOff,
+    } = demand;
+    const { program, row } = context.shown(top.traffic);
+    const follows = setOff.length > 0 ? " with the controllers' work" : '';
+    lines.push(
+      `${cause.kind === 'client' ? 'Also rose' : 'Rose when it began'}: ${program.name}, ${requestText(row)}, ${ratesText(top)}; ${shareText(timeShare, 1)} of the time${follows}.`,
+    );
+  }
+  if (episodes.length > 1) {
+    const listed = episodes
+      .slice(-MAX_LISTED_EPISODES)
+      .map(({ since, until }) => `${time(since)} to ${time(until)}`);
+    lines.push(
+      `${listed.length < episodes.length ? 'The last episodes' : 'Episodes'}: ${listed.join(', ')} UTC.`,
+    );
+  }
+  if (cause.kind === 'client')
+    lines.push(afterText(cause.demand, episodes.at(-1) ?? episodeOfCause(cause), context));
+  return lines;
+}
+
+/** Whether a fix has worked. Empty while the episode goes on. */
+function afterText(
+  { changes: [{ traffic, rate }] }: SenderDemand<LoggedTraffic>,
+  last: Episode,
+  context: FindingContext,
+): string {
+  const { times, bucketMs } = context;
+  const after = { since: bucketStart(last.until, bucketMs) + bucketMs, until: times?.until ?? 0 };
+  if (last.isToEnd || lengthOf(after) < MOMENT_MS) return '';
+  const now = countOf(rowsWithin(traffic.rows, after, context)) / secondsOf(after);
+  const since = `Since ${clockFor(times)(last.until)} UTC, it sends`;
+  if (now === 0) return `${since} none of these.`;
+  return `${since} ${frequencyText(now)}${now < rate ? `, ${shareText(rate - now, rate)} less` : ''}.`;
+}

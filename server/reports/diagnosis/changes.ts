@@ -1,0 +1,123 @@
+/** Step 4 of a diagnosis: compares requests with the time before. */
+import type { Demand } from './demand';
+import type { CountedInput, CountedRow, Period, Traffic } from './model';
+import { bucketStart, byTime, countOf, lengthOf, rowsWithin, timeBefore, widened } from './periods';
+import { PAUSE_MS, RISE, WINDOW_MS } from './tuning';
+
+export interface PricedInput<T extends Traffic> extends CountedInput<T> {
+  readonly demandOf: (traffic: T) => Demand;
+  /** Of all senders, in seconds; see `Demand`. */
+  readonly totalOf: (period: Period, name: 'work' | 'time') => number;
+}
+
+export function withPrices<T extends Traffic>(
+  input: CountedInput<T>,
+  estimate: (traffic: T) => Demand,
+): PricedInput<T> {
+  const demands = new Map(input.traffic.map((each) => [each, estimate(each)]));
+  const byBucket = new Map<number, { first: number; work: number; time: number }>();
+  for (const [{ rows }, { workOf, timeOf }] of demands) {
+    for (const row of rows) {
+      const first = bucketStart(row.first, input.bucketMs);
+      const total = byBucket.get(first) ?? { first, work: 0, time: 0 };
+      byBucket.set(first, total);
+      total.work += workOf(row);
+      total.time += timeOf(row);
+    }
+  }
+  const totals = [...byBucket.values()].sort(byTime);
+  return {
+    ...input,
+    demandOf: (traffic) => demands.get(traffic) ?? estimate(traffic),
+    totalOf: (period, name) =>
+      rowsWithin(totals, period, input).reduce((all, each) => all + each[name], 0),
+  };
+}
+
+/** One kind of request of one sender, during a period. */
+export interface Change<T extends Traffic> {
+  readonly traffic: T;
+  readonly rows: readonly CountedRow[];
+  /** Requests a second. `before` is undefined if the input begins too late to show it. */
+  readonly rate: number;
+  readonly before: number | undefined;
+  /** More of them got through than before. Retries of requests that fail do not. */
+  readonly hasRisen: boolean;
+  /** The share of them that is beyond the rate before; 1 if that is unknown. */
+  readonly extra: number;
+  /** In seconds; see `Demand`. */
+  readonly work: number;
+  readonly time: number;
+}
+
+export const secondsOf = (period: Period): number => Math.max(WINDOW_MS, lengthOf(period)) / 1000;
+
+const gotThrough = ({ outcome }: CountedRow): boolean =>
+  outcome !== 'throttled' && outcome !== 'failed';
+
+export function compare<T extends Traffic>(
+  traffic: T,
+  period: Period,
+  input: PricedInput<T>,
+): Change<T> {
+  const { workOf, timeOf } = input.demandOf(traffic);
+  const rows = rowsWithin(traffic.rows, period, input);
+  let [work, time] = [0, 0];
+  for (const row of rows) [work, time] = [work + workOf(row), time + timeOf(row)];
+  const rate = countOf(rows) / secondsOf(period);
+  const calm = rows.length === 0 ? undefined : timeBefore(period, input);
+  const before = calm && countOf(rowsWithin(traffic.rows, calm, input)) / secondsOf(calm);
+  const hasRisen =
+    before !== undefined && countOf(rows.filter(gotThrough)) / secondsOf(period) > RISE * before;
+  const extra = before === undefined ? 1 : Math.max(0, 1 - before / rate);
+  return { traffic, rows, rate, before, hasRisen, extra, work, time };
+}
+
+/** A write of these changes how the server treats the requests of others. */
+export const CONFIGURATION: ReadonlySet<string> = new Set([
+  'apiservices.apiregistration.k8s.io',
+  'clusterrolebindings.rbac.authorization.k8s.io',
+  'customresourcedefinitions.apiextensions.k8s.io',
+  'flowschemas.flowcontrol.apiserver.k8s.io',
+  'mutatingwebhookconfigurations.admissionregistration.k8s.io',
+  'prioritylevelconfigurations.flowcontrol.apiserver.k8s.io',
+  'resourcequotas',
+  'validatingadmissionpolicybindings.admissionregistration.k8s.io',
+  'validatingwebhookconfigurations.admissionregistration.k8s.io',
+]);
+
+export interface ConfigurationWrite<T> {
+  readonly traffic: T;
+  readonly row: CountedRow;
+}
+
+export const isOfFlowControl = ({ traffic }: ConfigurationWrite<Traffic>): boolean =>
+  traffic.resource.endsWith('.flowcontrol.apiserver.k8s.io');
+
+/** The last write of each kind just before `onset`, unless it is a habit; the latest first. */
+export function findConfigurationWrites<T extends Traffic>(
+  onset: number,
+  input: CountedInput<T>,
+): ConfigurationWrite<T>[] {
+  if (input.times === undefined || input.isSummed === true) return [];
+  const justBefore = widened({ since: onset, until: onset }, PAUSE_MS, 0);
+  const earlier = timeBefore(justBefore, input);
+  return input.traffic
+    .filter(
+      ({ kind, resource, subresource, sender }) =>
+        kind === 'write' &&
+        subresource === '' &&
+        !sender.isKubernetes &&
+        CONFIGURATION.has(resource),
+    )
+    .flatMap((traffic) => {
+      const servedIn = (period: Period): CountedRow[] =>
+        rowsWithin(traffic.rows, period, input).filter(({ outcome }) => outcome === 'served');
+      const row = servedIn(justBefore).findLast(
+        ({ first, last }) => first <= onset && last >= justBefore.since,
+      );
+      const isHabit = earlier !== undefined && servedIn(earlier).length >= RISE;
+      return row === undefined || isHabit ? [] : [{ traffic, row }];
+    })
+    .sort((a, b) => b.row.last - a.row.last);
+}

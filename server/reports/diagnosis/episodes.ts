@@ -1,0 +1,178 @@
+/** Finds when something happened. Only the minutes around a stretch decide, so more log changes nothing. */
+import { sum } from '../../common/sum';
+import type { CountedRow, Period, Span } from './model';
+import { bucketStart, byTime, datesOf, indexFrom, lengthOf, meanMs } from './periods';
+import { CALM_BEFORE_MS, PAUSE_MS, RISE, RISE_EVIDENCE, WINDOW_MS } from './tuning';
+
+/** Its times are 0 if the input has none. */
+export interface Episode extends Period {
+  readonly isFromStart: boolean;
+  readonly isToEnd: boolean;
+}
+
+/** `rows` are its requests. It may go on beyond an end of the input if it only pauses there as usual. */
+export function episodeOf(rows: readonly CountedRow[], { times }: Span, until?: number): Episode {
+  const dated = datesOf(rows);
+  if (times === undefined || dated === undefined)
+    return { since: 0, until: 0, isFromStart: true, isToEnd: true };
+  // One long pause, as between two bursts, is not a usual one.
+  const slack = Math.min(usualPauseMs(rows), Math.max(WINDOW_MS / 2, lengthOf(dated) / RISE));
+  const end = until ?? dated.until;
+  return {
+    since: dated.since,
+    until: end,
+    isFromStart: dated.since - times.since <= slack,
+    // A log has a request only when it has ended.
+    isToEnd: times.until - end <= (until === undefined ? slack + (meanMs(rows) || 0) : 0),
+  };
+}
+
+/** A little more than the pause that half of the time between these requests lies in. */
+function usualPauseMs(rows: readonly CountedRow[]): number {
+  const pauses = new Float64Array(2 * rows.length);
+  rows.forEach(({ first, last, count }, i) => {
+    pauses[2 * i] = (last - first) / Math.max(1, count - 1);
+    pauses[2 * i + 1] = Math.max(0, first - (rows[i - 1]?.last ?? first));
+  });
+  let rest = sum(pauses) / 2;
+  return (pauses.sort().find((pause) => (rest -= pause) <= 0) ?? 0) + WINDOW_MS / 2;
+}
+
+/** Splits items, in the order of their times, wherever nothing goes on for a while. */
+export function splitAtPauses<T extends Period>(items: readonly T[]): T[][] {
+  const runs: T[][] = [];
+  let end = -Infinity;
+  for (const item of items) {
+    if (item.since - end > PAUSE_MS) runs.push([]);
+    runs.at(-1)?.push(item);
+    end = Math.max(end, item.until);
+  }
+  return runs;
+}
+
+export const splitRows = (rows: readonly CountedRow[]): CountedRow[][] =>
+  splitAtPauses(
+    rows.toSorted(byTime).map((row) => ({ row, since: row.first, until: row.last })),
+  ).map((run) => run.map(({ row }) => row));
+
+/** The requests of one bucket, and all before it. */
+interface Point {
+  first: number;
+  last: number;
+  count: number;
+  readonly before: number;
+}
+
+function pointsOf(rows: readonly CountedRow[], bucketMs: number): Point[] {
+  const points: Point[] = [];
+  for (const { first, last, count } of rows) {
+    const point = points.at(-1);
+    if (first === 0) continue;
+    if (point && bucketStart(point.first, bucketMs) === bucketStart(first, bucketMs)) {
+      point.first = Math.min(point.first, first);
+      point.last = Math.max(point.last, last);
+      point.count += count;
+    } else points.push({ first, last, count, before: point ? point.before + point.count : 0 });
+  }
+  return points;
+}
+
+/** The first and the last point of each stretch that has more than `rate` requests a millisecond. */
+function stretchesAbove(points: readonly Point[], rate: number): (readonly [Point, Point])[] {
+  const stretches: (readonly [Point, Point])[] = [];
+  const patienceMs = Math.max(PAUSE_MS, RISE / rate);
+  let [start, end] = [points[0] as Point, points[0] as Point];
+  let best = 0;
+  for (const point of points) {
+    const surplus = point.before - start.before - rate * (point.first - start.first);
+    if (point !== start && (surplus <= 0 || point.first - end.last > patienceMs)) {
+      stretches.push([start, end]);
+      [start, end, best] = [point, point, 0];
+    }
+    const total = point.before + point.count - start.before - rate * (point.last - start.first);
+    if (total > best) [end, best] = [point, total];
+  }
+  return [...stretches, [start, end]];
+}
+
+interface Candidate extends Period {
+  readonly count: number;
+  /** Requests a millisecond around it. */
+  readonly usual: number;
+  /** The logarithm of how much likelier it is that it has a rate of its own. */
+  readonly evidence: number;
+}
+
+const rateOf = ({ count, ...period }: Candidate): number =>
+  count / Math.max(WINDOW_MS, lengthOf(period));
+
+/** Undefined unless the stretch has clearly risen. */
+function compareWithSurroundings(
+  points: readonly Point[],
+  [start, end]: readonly [Point, Point],
+  span: Span,
+): Candidate | undefined {
+  const { times = { since: 0, until: 0 }, bucketMs } = span;
+  const count = end.before + end.count - start.before;
+  if (2 * count < RISE_EVIDENCE) return undefined;
+  const length = Math.max(WINDOW_MS, end.last - start.first);
+  // Rare requests need a longer time around them to show anything.
+  const aroundMs = Math.max(CALM_BEFORE_MS, bucketMs, (RISE * RISE_EVIDENCE * length) / count);
+  const from = Math.max(times.since, bucketStart(start.first - aroundMs, bucketMs));
+  const to = Math.min(times.until, bucketStart(end.last + aroundMs, bucketMs) + bucketMs);
+  const countUpTo = (at: number): number => {
+    const point = points[indexFrom(points, at) - 1];
+    return point === undefined ? 0 : point.before + point.count;
+  };
+  const [all, allMs] = [countUpTo(to + 1) - countUpTo(from), to - from];
+  const [rest, restMs] = [all - count, allMs - length];
+  if (restMs < WINDOW_MS || count / length < (RISE * rest) / restMs) return undefined;
+  const part = (some: number, ms: number): number =>
+    some === 0 ? 0 : some * Math.log(some / ms / (all / allMs));
+  const evidence = part(count, length) + part(rest, restMs);
+  const candidate = { since: start.first, until: end.last, count, usual: rest / restMs, evidence };
+  return evidence < RISE_EVIDENCE ? undefined : candidate;
+}
+
+/** A storm is often worst at its start. What follows belongs to it, unless that is far less or usual. */
+function continues(outer: Candidate, peak: Candidate): boolean {
+  const rest = outer.count - peak.count;
+  const rate = rest / (lengthOf(outer) - lengthOf(peak));
+  const contains = outer.since <= peak.since && outer.until >= peak.until;
+  return (
+    contains &&
+    rest >= RISE_EVIDENCE &&
+    rate >= RISE * outer.usual &&
+    RISE * RISE * rate >= rateOf(peak)
+  );
+}
+
+/** The stretches in which these requests were far more frequent than around them. */
+export function findRises(rows: readonly CountedRow[], span: Span): Period[] {
+  const points = pointsOf(rows, span.bucketMs);
+  if (span.isSummed === true || points.length === 0) return [];
+  const total = (points.at(-1) as Point).before + (points.at(-1) as Point).count;
+  const lowest = total / Math.max(1, lengthOf(span.times ?? { since: 0, until: 0 })) / 2;
+  const highest = points.reduce((most, { count }) => Math.max(most, count), 0) / 1000;
+  const candidates: Candidate[] = [];
+  // The rates are the same for every input, and so are the stretches.
+  for (let rate = 2 ** Math.floor(Math.log2(lowest)); rate <= highest; rate *= 2) {
+    for (const stretch of stretchesAbove(points, rate)) {
+      const candidate = compareWithSurroundings(points, stretch, span);
+      if (candidate !== undefined) candidates.push(candidate);
+    }
+  }
+  const rises: Candidate[] = [];
+  for (const candidate of candidates.sort((a, b) => b.evidence - a.evidence)) {
+    const [other, ...more] = rises.filter(
+      ({ since, until }) => since <= candidate.until && candidate.since <= until,
+    );
+    if (other === undefined) rises.push(candidate);
+    else if (more.length === 0 && continues(candidate, other))
+      rises[rises.indexOf(other)] = candidate;
+  }
+  return splitAtPauses(rises.sort((a, b) => a.since - b.since)).map((run) => ({
+    since: (run[0] as Period).since,
+    until: (run.at(-1) as Period).until,
+  }));
+}

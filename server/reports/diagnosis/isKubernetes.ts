@@ -1,0 +1,32 @@
+/** Whether requests come from a part of the control plane or of a node. */
+
+const COMPONENTS: ReadonlySet<string> = new Set([
+  'cloud-controller-manager',
+  'coredns',
+  'kube-apiserver',
+  'kube-controller-manager',
+  'kube-proxy',
+  'kube-scheduler',
+  'kubeadm',
+  'kubelet',
+]);
+const ACCOUNTS =
+  /^system:(?:apiserver$|kube-|node:|serviceaccount:kube-system:(?:.*-controller|generic-garbage-collector|.*-(?:autoscaler|binder|publisher))$)/;
+/** Distributions run the components with other users, but not with a workload's account. */
+const WORKLOAD_ACCOUNTS = /^system:serviceaccount:(?!kube-system:|openshift-)/;
+/** Kubelets and the scheduler send these. */
+const TARGETS = /^(?:nodes\/status|pods\/(?:status|binding)|serviceaccounts\/token)$/;
+
+/** What the input has of them. A log has the program and mostly the user, a sample the user, and a scrape the target. */
+export interface Origin {
+  readonly program?: string;
+  readonly user?: string;
+  /** `RESOURCE/SUBRESOURCE`. */
+  readonly target?: string;
+}
+
+/** A workload that runs a component's code sends its user agent too. */
+export function isKubernetes({ program, user, target = '' }: Origin): boolean {
+  if (program !== undefined) return COMPONENTS.has(program) && !WORKLOAD_ACCOUNTS.test(user ?? '');
+  return user === undefined ? TARGETS.test(target) : ACCOUNTS.test(user);
+}

@@ -1,0 +1,194 @@
+/** When an incident began and ended, and what changed when it began. */
+import { describe, expect, it } from 'vitest';
+import { atRest, auditHabits, START, type Habit } from './traffic';
+
+const END = 600;
+const SHOP = '/api/v1/namespaces/shop';
+const PODS = 'list /api/v1/pods';
+
+const habit = (program: string, request: string, more: Partial<Habit> = {}): Habit => ({
+  program,
+  request,
+  every: 1,
+  to: END,
+  ...more,
+});
+const reportOn = async (...habits: Habit[]) => (await auditHabits(habits)).report;
+const secondsOf = ({ since, until }: { since: number | null; until: number | null }) =>
+  [since!, until!].map((at) => Math.round((at - START) / 1000));
+
+const INCIDENT = { from: 300, to: 400 };
+const slowMs = (ms: number) => (at: number) => (at >= INCIDENT.from && at < INCIDENT.to ? ms : 4);
+/** Ordinary clients of a server that takes `ms` during the incident. */
+const suffering = (ms: number): Habit[] => [
+  ...atRest(END, 20, slowMs(ms)),
+  habit('portal', `get ${SHOP}/services/web`, { ms: slowMs(ms) }),
+  habit('prober', 'get /version', { every: 3, ms: slowMs(ms) }),
+];
+
+describe('a rise that comes with slow answers', () => {
+  it('is the cause however cheap one request is, with both rates', async () => {
+    const poller = habit('poller', `get ${SHOP}/configmaps/c#`, { copies: 9, ms: slowMs(300) });
+    const { findings } = await reportOn(...suffering(300), poller, {
+      ...poller,
+      ...INCIDENT,
+      every: 0.07,
+    });
+    expect(findings).toMatchObject([{ program: 'poller', basis: 'measured', isOngoing: false }]);
+    expect(secondsOf(findings[0]!)).toEqual([300, 400]);
+    expect(findings[0]?.changes).toMatchObject([
+      { caller: 'poller', before: 1, during: expect.closeTo(15, 0) as number },
+    ]);
+  });
+
+  it('is two findings if two clients rise', async () => {
+    const { findings } = await reportOn(
+      ...suffering(500),
+      habit('lister', PODS, { ...INCIDENT, every: 0.5, ms: 3000 }),
+      habit('reporter', `create ${SHOP}/configmaps`, { ...INCIDENT, every: 0.4, ms: 1500 }),
+    );
+    expect(findings.map(({ program }) => program)).toEqual(['lister', 'reporter']);
+  });
+
+  it('may be of the kubelets, and names the workload', async () => {
+    const status = `patch ${SHOP}/pods/front-7d9c5b6f4d-x2k7q/status`;
+    const flapping = habit('kubelet', status, { ...INCIDENT, every: 0.1, ms: 300 });
+    const { headline } = await reportOn(...suffering(300), flapping);
+    expect(headline).toMatch(
+      /^kubelet sends 1,000 writes, patch pods\/status, mostly for shop\/front /,
+    );
+  });
+
+  it('is not one of retries that fail', async () => {
+    const get = habit('retrier', `get ${SHOP}/pods/a`);
+    const { findings } = await reportOn(
+      ...suffering(300),
+      { ...get, to: INCIDENT.from },
+      { ...get, ...INCIDENT, every: 0.1, more: { code: 429 } },
+    );
+    expect(findings.map(({ kind }) => kind)).toEqual(['apiServer', 'throttled']);
+  });
+
+  it('is not one that begins later, but the report shows it', async () => {
+    const late = habit('late', `get ${SHOP}/pods/p#`, {
+      from: 325,
+      to: 400,
+      every: 0.1,
+      copies: 9,
+      ms: 300,
+    });
+    const { findings } = await reportOn(...suffering(300), late);
+    expect(findings).toMatchObject([{ kind: 'apiServer', changes: [{ caller: 'late' }] }]);
+  });
+
+  it('is not our own samples', async () => {
+    const dump = 'get /debug/api_priority_and_fairness/dump_requests';
+    const samples = habit('etcd-list', dump, { ...INCIDENT, every: 0.1, ms: 300 });
+    const report = await reportOn(...suffering(300), samples);
+    expect(report.findings).toMatchObject([{ kind: 'apiServer', changes: [] }]);
+    expect(report.programs.find(({ name }) => name === 'etcd-list')?.load).toBe(0);
+  });
+});
+
+it('does not accuse a client that starts with a slow webhook, and alone is slow', async () => {
+  const newcomer = habit('newcomer', `get ${SHOP}/configmaps/a`, {
+    ...INCIDENT,
+    every: 0.2,
+    ms: 2000,
+  });
+  expect((await reportOn(...suffering(4), newcomer)).findings).toMatchObject([{ kind: 'webhook' }]);
+});
+
+it('names the FlowSchema that starves a client, and does not accuse the client', async () => {
+  const patch = habit('volumes', `patch ${SHOP}/configmaps/v#`, { every: 0.2, copies: 12 });
+  const schema = 'update /apis/flowcontrol.apiserver.k8s.io/v1/flowschemas/tenants';
+  const habits = [
+    ...suffering(4),
+    { ...patch, to: 300 },
+    { ...patch, from: 300, more: { code: 429 } },
+    habit('gitops', schema, { from: 297, to: 298 }),
+  ];
+  const { findings } = await reportOn(...habits);
+  expect(findings).toMatchObject([{ kind: 'throttled', program: 'volumes' }]);
+  expect(findings[0]?.summary).toContain('just after gitops changed flowschemas tenants');
+  const { report } = await auditHabits(habits, { anonymize: true });
+  expect(JSON.stringify(report)).not.toMatch(/tenants|gitops/);
+});
+
+it("names a workload that borrows the scheduler's user agent", async () => {
+  const user = 'system:serviceaccount:batch:placer';
+  const placer = habit('kube-scheduler', PODS, { every: 2, ms: 150, more: { user } });
+  expect((await reportOn(...suffering(4), placer)).findings).toMatchObject([
+    { caller: 'kube-scheduler (batch/placer)' },
+  ]);
+});
+
+it('does not accuse a rollout, or the lists of the Helm that waits for it', async () => {
+  const rollouts = [100, 350].flatMap((from) => {
+    const short = { from, to: from + 7, copies: 7 };
+    return [
+      habit('Helm', 'patch /apis/apps/v1/namespaces/shop/deployments/d#', short),
+      habit('Helm', `list ${SHOP}/pods?labelSelector=app`, { ...short, every: 0.07, ms: 15 }),
+      habit('kube-controller-manager', `create ${SHOP}/pods`, { from, to: from + 30, every: 0.01 }),
+    ];
+  });
+  expect(await reportOn(...suffering(4), ...rollouts)).toMatchObject({ status: 'healthy' });
+});
+
+describe('a refusal', () => {
+  const list = habit('proxy', 'list /api/v1/secrets?limit=500');
+  const denied = { ...list, more: { code: 403 } };
+  const backingOff = [
+    { ...denied, from: 200, to: 210, every: 0.5 },
+    { ...denied, from: 240, to: 570, every: 45 },
+  ];
+
+  it('lasts to the end of the log although the client backs off', async () => {
+    const { findings } = await reportOn(...suffering(4), ...backingOff);
+    expect(findings).toMatchObject([{ since: START + 200_000, isOngoing: true }]);
+  });
+
+  it('lasts until the next success', async () => {
+    const { findings } = await reportOn(...suffering(4), ...backingOff, {
+      ...list,
+      from: 580,
+      to: 581,
+    });
+    expect(findings[0]?.episodes.map(secondsOf)).toEqual([[200, 580]]);
+  });
+});
+
+it('says what a client sends after its episode', async () => {
+  const lists = habit('inventory', PODS, { ms: 300 });
+  const { findings } = await reportOn(
+    ...suffering(4),
+    { ...lists, from: 100, to: 220, every: 2 },
+    { ...lists, from: 250, every: 30 },
+  );
+  expect(findings[0]?.evidence).toContain('Since 10:03:38 UTC, it sends 1.9 a minute, 94 % less.');
+});
+
+it('gives two restarts two episodes', async () => {
+  const parts = [{ to: 100 }, { from: 130, to: 400 }, { from: 430 }];
+  const clients = [
+    habit('portal', `get ${SHOP}/services/web`),
+    habit('saver', `get ${SHOP}/pods/a`),
+  ];
+  const { findings } = await reportOn(
+    ...clients.flatMap((each) => parts.map((part) => ({ ...each, ...part }))),
+  );
+  expect(findings.map(({ episodes }) => episodes.map(secondsOf))).toEqual([
+    [
+      [99, 130],
+      [399, 430],
+    ],
+  ]);
+});
+
+it('does not tell a program with informers to use one', async () => {
+  const { headline } = await reportOn(
+    ...atRest(END),
+    habit('elector', 'list /api/v1/nodes', { ms: 200 }),
+  );
+  expect(headline).toMatch(/^elector .*from a cache, as it does for others/);
+});
