@@ -100,11 +100,6 @@ function nothingFound(
   if (logs.files.length === 0 && logs.skipped.some(({ kind }) => kind === 'few-columns')) {
     return failure('too little to judge: run the query from --print-query, and audit its result');
   }
-  if (statedLines > 0 && given.length === 0) {
-    return failure(
-      'no request was found, and too few lines state a reason for a finding: pass the log to "etcd-list explain -" to see their reasons',
-    );
-  }
   if ((logs.files.length === 0 && statedLines === 0) || given.length === 0) {
     return failure(
       'no request was found, and no log line states a known reason for a failure: audit needs an audit log, a log of kube-apiserver with -v=3 or traces, or one of etcd with slow requests; for an error without a time, use "etcd-list explain"',

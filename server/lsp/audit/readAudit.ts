@@ -63,11 +63,9 @@ export async function readAudit(
   });
 }
 
-const noRequests = ({ report: { warnings }, statedLines }: AuditOfLogs): string =>
+const noRequests = ({ report: { warnings } }: AuditOfLogs): string =>
   [
-    statedLines > 0
-      ? 'Found no request, and too few lines state a reason for a finding. Hover over an error in the log to see its reason.'
-      : 'Found no request, and no log line that states a known reason for a failure. Choose an audit log, or a log of kube-apiserver, etcd or kine.',
+    'Found no request, and no log line that states a known reason for a failure. Choose an audit log, or a log of kube-apiserver, etcd or kine.',
     ...warnings.map((text) => `${cellText(text)}.`),
   ].join(' ');
 

@@ -343,7 +343,7 @@ describe('etcd-list audit', () => {
   it('does not deny a reason that the log states', async () => {
     const hook = (s: string) => `2026-03-04T08:00:${s}Z failed calling webhook "a.example.com"`;
     const once = await runLines((s) => (s === '10' ? hook(s) : ''));
-    expect(once.printed + once.said).toMatch(/too few lines state a reason|a\.example\.com/);
+    expect(once.printed).toContain('a.example.com');
     const later = await runLines(hook, '--since=2026-03-05T00:00:00Z');
     expect(later.said).toContain('no request matches --since');
     expect((await runLines(hook, '-o', 'csv')).said).toContain('leave out -o csv');
