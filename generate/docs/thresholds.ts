@@ -2,7 +2,7 @@
 import { BUCKET_SECONDS } from '../../server/metrics/scrape/families';
 import * as figures from '../../server/reports/diagnosis/tuning';
 import { FEW_BYTES, FEW_SECONDS, MUCH } from '../../server/reports/metrics/costs';
-import { MS_PER } from '../../server/reports/metrics/listWork';
+import { MS_PER } from '../../server/reports/cost/workPrices';
 import * as verdict from '../../server/reports/metrics/verdict';
 import * as causes from '../../server/reports/usage/findCauses';
 import { count, megabytes, percent, seconds, table } from './markdown';

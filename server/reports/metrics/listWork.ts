@@ -1,17 +1,8 @@
 /** What the reads of a whole resource cost a calm server, from what they fetched, scanned and sent. */
 import type { ResourceLoad } from '../../metrics/scrape/resourceLoads';
+import { MS_PER } from '../cost/workPrices';
 import type { ServerFacts } from '../facts/serverFacts';
 import { watchReads } from './watchReads';
-
-/** Milliseconds of work. A key is fetched and decoded; an event is copied and encoded. */
-export const MS_PER = {
-  key: 0.1,
-  event: 0.1,
-  scanned: 0.0005,
-  byte: 25e-6,
-  /** It is decoded, compared, stored and sent back. */
-  writtenByte: 100e-6,
-} as const;
 
 /** Mean seconds of a watch. An informer's lasts 5 to 10 minutes. */
 export const SHORT_WATCH_SECONDS = 60;

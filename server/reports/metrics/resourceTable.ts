@@ -4,6 +4,7 @@ import { bytesText, compactCount } from '../../common/text/numbers';
 import { shortened } from '../../common/text/shorten';
 import type { MetricsRead, ResourceItem } from '../../protocol/metrics';
 import type { Table } from '../../protocol/report';
+import { MS_PER } from '../cost/workPrices';
 import {
   estimated,
   measured,
@@ -13,7 +14,6 @@ import {
   type ColumnOf,
 } from '../layout/table';
 import { MAX_SHOWN_FINDINGS, type Finding, type FindingKind } from './findings';
-import { MS_PER } from './listWork';
 import type { MetricsReport } from './report';
 import { allBytes, isUsed, type ResourceRow } from './resourceRows';
 

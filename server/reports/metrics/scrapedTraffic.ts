@@ -6,6 +6,7 @@ import type { ServerScrape } from '../../metrics/scrape/model';
 import { addedWatches } from '../../metrics/scrape/openWatches';
 import type { RequestSample } from '../../metrics/scrape/requestsInFlight';
 import type { ResourceLoad } from '../../metrics/scrape/resourceLoads';
+import { MS_PER } from '../cost/workPrices';
 import { isKubernetes } from '../diagnosis/isKubernetes';
 import {
   LEASES,
@@ -34,7 +35,7 @@ import type { ServerFacts } from '../facts/serverFacts';
 import { isFrequent } from './countedFaults';
 import { explainAnswers, type CountedReason } from './countedReasons';
 import { countedRequests, countSlow, type CountedRequests } from './countedRequests';
-import { listWork, MS_PER, SHORT_WATCH_SECONDS, watchStartWork } from './listWork';
+import { listWork, SHORT_WATCH_SECONDS, watchStartWork } from './listWork';
 import type { Period } from './period';
 import { withSampledSenders, type Sightings } from './sampledSenders';
 

@@ -138,17 +138,20 @@ const SLOWEST_MS = { perList: 500, perByte: 1e-4, perKey: 0.1 } as const;
 
 function listCostOf(
   priced: PricedRow,
-  { minMs, sentBytes, keys }: Price,
+  { minMs, typicalMs, sentBytes, keys }: Price,
   wholeMs: number | undefined,
 ): ListCost {
   const { shape } = priced.row;
   const worked = Math.max(1, priced.worked);
   const isWide = shape.scope === 'all' && !usesNodeIndex(priced);
   // A watch starts with as much work as a list of the same objects.
-  const whole = wholeMs ?? (minMs > 0 ? 0 : GUESSED_MS[isWide ? 'all' : 'part']);
+  const whole = wholeMs ?? GUESSED_MS[isWide ? 'all' : 'part'];
   // The cache finds the matches far faster than the server sends them.
   const matching = hasSelector(shape) && !readsEtcd(priced) ? whole / 10 : whole;
   const isPage = shape.limit !== '0' && shape.resourceVersion !== '0' && !hasSelector(shape);
+  const withoutSize = isPage
+    ? Math.min(matching, Number(shape.limit) * GUESSED_MS.perObject)
+    : matching;
   // The size of one namespace may be far from the average.
   const hasSize = sentBytes !== undefined && keys !== undefined && shape.scope === 'all';
   // Sizes may be those of another cluster or time, so they only limit a time that is in doubt.
@@ -160,7 +163,7 @@ function listCostOf(
       hasSize && mayReadSlowly
         ? SLOWEST_MS.perList + (sentBytes * SLOWEST_MS.perByte + keys * SLOWEST_MS.perKey) / worked
         : Infinity,
-    guessMs: isPage ? Math.min(matching, Number(shape.limit) * GUESSED_MS.perObject) : matching,
+    guessMs: wholeMs === undefined && typicalMs > 0 ? typicalMs / worked : withoutSize,
   };
 }
 

@@ -2,6 +2,7 @@
 import { sum } from '../../../common/sum';
 import { knownFromCounts } from '../../cost/knownFromCounts';
 import type { KnownObjects } from '../../cost/model';
+import { MIN_MS_PER, MS_PER } from '../../cost/workPrices';
 import { quantile } from '../../diagnosis/periods';
 import type { Figure } from '../../cost/estimateModel';
 import type { ExplainRequest } from '../../serving/explainRequest';
@@ -20,6 +21,8 @@ export interface Price {
   readonly isWorstCase: boolean;
   /** The least time that the API server needs for these objects. */
   readonly minMs: number;
+  /** The time that it usually needs for them. 0 if their number is unknown. */
+  readonly typicalMs: number;
 }
 
 export interface PricedRow {
@@ -93,13 +96,10 @@ function walkOf(row: Row, walks: Walks): Partial<Pick<PricedRow, 'repeats' | 'pa
   return walk.later >= first && resourceVersion !== '0' ? { pages } : {};
 }
 
-/** Milliseconds of the API server for each object, at the least. Measured with `test/drill`. */
-const MS_PER_KEY = 0.025;
-const MS_PER_SENT_OBJECT = 0.005;
 /** No server reads and decodes a key faster. */
 const FASTEST_MS_PER_KEY = 0.004;
 
-const FREE: Price = { keys: 0, bytes: 0, sentBytes: 0, isWorstCase: false, minMs: 0 };
+const FREE: Price = { keys: 0, bytes: 0, sentBytes: 0, isWorstCase: false, minMs: 0, typicalMs: 0 };
 
 /** Prices rows, and the groups within them. */
 export class Pricer {
@@ -136,6 +136,7 @@ export class Pricer {
       sentBytes: total('sentBytes'),
       isWorstCase: parts.some(({ each }) => each.isWorstCase),
       minMs: sum(parts.map(({ each, count }) => each.minMs * count)),
+      typicalMs: sum(parts.map(({ each, count }) => each.typicalMs * count)),
     };
   }
 
@@ -177,12 +178,15 @@ function perRequest(cost: Cost, isWorstCase: boolean): Price {
   const each = (figure: Figure | undefined): number | undefined => figure && figure.likely / pages;
   const keys = isWorstCase ? 0 : (cost.etcd.keys?.low ?? 0);
   const sent = isWorstCase ? 0 : (cost.sent.objects?.low ?? 0);
+  const sentBytes = sent === 0 ? 0 : (cost.sent.json?.low ?? 0);
+  const sendingMs = Math.max(sent * MS_PER.event, sentBytes * MS_PER.byte);
   return {
     keys: each(cost.etcd.keys),
     bytes: each(cost.etcd.bytes),
     sentBytes: cost.sent.json?.doubt === 'noMatch' ? undefined : each(cost.sent.json),
     isWorstCase,
-    minMs: (keys * MS_PER_KEY + sent * MS_PER_SENT_OBJECT) / pages,
+    minMs: (keys * MIN_MS_PER.key + sent * MIN_MS_PER.sentObject) / pages,
+    typicalMs: (keys * MS_PER.key + sendingMs) / pages,
   };
 }
 

@@ -253,3 +253,32 @@ describe('cause and victim', () => {
     expect(await found(habits)).toEqual(['unfinished cause', 'unfinished victim']);
   });
 });
+
+describe('reads that have no duration in the log', () => {
+  const programs = async (
+    habit: Partial<Habit>,
+    keys: Record<string, number>,
+  ): Promise<string[]> => {
+    const reader = { program: 'reader', request: PODS, from: 60, to: 120, every: 2, ...habit };
+    // No list of all Pods shows how long one takes.
+    const calm = atRest(120).filter(({ request }) => !request.startsWith('list'));
+    const { report } = await auditHabits([...calm, reader], { keys });
+    return report.findings.map(({ program }) => program);
+  };
+  const watch: Partial<Habit> = {
+    request: 'watch /api/v1/pods?watch=1',
+    more: { stage: 'ResponseStarted' },
+  };
+
+  it.each<[string, Partial<Habit>]>([
+    ['restarts of a watch', watch],
+    ['lists', { more: { stageAt: undefined } }],
+  ])('names %s of all Pods with and without their count', async (_, habit) => {
+    expect(await programs(habit, {})).toEqual(['reader']);
+    expect(await programs(habit, { pods: 900 })).toEqual(['reader']);
+  });
+
+  it('does not name them if the count shows only a few Pods', async () => {
+    expect(await programs(watch, { pods: 5 })).toEqual([]);
+  });
+});
