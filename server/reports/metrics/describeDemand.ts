@@ -6,6 +6,7 @@ import { upperFirst } from '../../common/text/sentences';
 import { duration } from '../../common/text/time';
 import type { EtcdLists } from '../../metrics/scrape/listCounts';
 import { isAnyPositive, type ResourceLoad } from '../../metrics/scrape/resourceLoads';
+import { ADVICE } from '../cost/commonAdvice';
 import { LEASES } from '../diagnosis/model';
 import { countOf, meanMs } from '../diagnosis/periods';
 import type { SenderDemand } from '../diagnosis/senders';
@@ -118,14 +119,8 @@ export function describeDemand(demand: Demand, group: ServerGroup): Part[] {
 }
 
 const WRITE_ADVICE: ReadonlyMap<string, string> = new Map([
-  [
-    LEASES,
-    'Renew Leases less often, or hold fewer. A leader needs one renewal in 2 s, and a Node one in 10 s.',
-  ],
-  [
-    'events',
-    'Find what the Events are about, and fix that. Record Events with a recorder that merges repeats.',
-  ],
+  [LEASES, `${ADVICE.renewLess} A leader needs one renewal in 2 s, and a Node one in 10 s.`],
+  ['events', `${ADVICE.fixEvents} ${ADVICE.recordLess}`],
   [
     'pods',
     'Controllers write most Pods. Look for a client that keeps scaling workloads or creating Jobs, and for Pods that keep failing.',
@@ -150,13 +145,13 @@ function smallRequests(demand: Demand, group: ServerGroup): Part {
   if (kind === 'write') {
     const advice =
       WRITE_ADVICE.get(resource) ??
-      'Write only what has changed, and look for two programs that undo each other. Each change adds a revision to etcd and wakes its watchers.';
+      `${ADVICE.writeChanges} Look for two programs that undo each other. Each change adds a revision to etcd and wakes its watchers.`;
     return { kind: 'writes', sentence, advice: [advice] };
   }
   if (kind !== 'watch') {
     const advice =
       demand.top.needsEtcd && kind === 'get'
-        ? 'Read from an informer instead of asking again. It keeps the objects in memory.'
+        ? `${ADVICE.useInformer} An informer keeps the objects in memory.`
         : 'Keep the answers instead of asking again.';
     return { kind: 'gets', sentence, advice: [advice] };
   }
@@ -165,20 +160,16 @@ function smallRequests(demand: Demand, group: ServerGroup): Part {
       kind: 'watches',
       sentence: `${sentence} ${thousands(opened)} more are open than in the older scrape.`,
       advice: [
-        'Look for a client that opens watches and never closes them. Clients that moved here from another API server do this only once.',
+        `${ADVICE.closeWatches} Clients that moved here from another API server open theirs only once.`,
       ],
     };
   }
   const ms = meanMs(rows);
-  const expired =
-    'A watch ends at once if its resourceVersion has expired: list again after 410 Gone.';
+  const expired = `A watch ends at once if its resourceVersion has expired. ${ADVICE.listAgain}`;
   return {
     kind: 'watches',
     sentence: Number.isNaN(ms) ? sentence : `${sentence} Each lasted ${duration(ms)} on average.`,
-    advice: [
-      'Keep each watch open for minutes, as an informer does.',
-      ...(ms < OBJECTIVE_MS.object ? [expired] : []),
-    ],
+    advice: [ADVICE.keepWatches, ...(ms < OBJECTIVE_MS.object ? [expired] : [])],
   };
 }
 
@@ -197,19 +188,41 @@ function heavy(subject: Subject): Part {
   };
 }
 
-function heavyAdvice({ load, row: { resource, returned, stored }, facts }: Subject): string[] {
+function heavyAdvice(subject: Subject): string[] {
+  const { returned, stored } = subject.row;
   if (returned === undefined) {
     return ['No storage counter names this resource, so check the server that answers for it.'];
   }
   const passes = stored ? returned / stored : 0;
   const repeats = passes < 2 ? '' : `Clients got each object about ${thousands(passes)} times. `;
-  const way = stored && passes < 1 ? undefined : metadataOnly(load, facts);
+  const metadata = stored && passes < 1 ? undefined : metadataAdvice(subject, passes);
   return [
     `${repeats}An informer gets each once and then only changes, but keeps all in memory.`,
-    ...(way === undefined
-      ? []
-      : [`${way.title}: a list of all ${resource} saves ${way.saves}. ${way.changes}`]),
+    ...(metadata === undefined ? [] : [metadata]),
   ];
+}
+
+/** Helm stores its releases in these, and a scrape does not show whether the client is Helm. */
+const HELM_STORAGE: ReadonlySet<string> = new Set(['secrets', 'configmaps']);
+
+/** `passes` is how often clients got each object, or 0 if that is unknown. */
+function metadataAdvice({ load, row, facts }: Subject, passes: number): string | undefined {
+  const way = metadataOnly(load, facts);
+  const { resource, bytesSent } = row;
+  if (way === undefined || bytesSent === 0) return undefined;
+  const { json, metadata } = way.cost.sent;
+  let { saves } = way;
+  // The model assumes plain JSON, but clients may get protobuf or gzip, which are smaller.
+  if (json && metadata && json.likely > metadata.likely && bytesSent !== undefined) {
+    const sentPerPass = bytesSent / Math.max(1, passes);
+    const share = 1 - metadata.likely / json.likely;
+    if (sentPerPass < json.likely)
+      saves = `up to ${bytesText(Math.floor(sentPerPass * share))} sent`;
+  }
+  const limit = HELM_STORAGE.has(resource)
+    ? ' Helm cannot use this: it reads its releases from the data.'
+    : '';
+  return `${way.title}: a list of all ${resource} saves ${saves}. ${way.changes}${limit}`;
 }
 
 /** What lists of this resource waste in etcd, however little load that is. */
@@ -273,9 +286,7 @@ function watchesAtEtcd({ load, row, facts }: Subject): Part | undefined {
   return {
     kind: 'watchReads',
     sentence: `${watches} of ${row.resource} began by reading all ${figureText(row.stored)} objects from etcd: about ${thousands(reads.keys)} keys, which the list counters miss.`,
-    advice: [
-      'Resume each watch from the last resourceVersion. It then reads no keys, and gets only changes.',
-    ],
+    advice: [`${ADVICE.resumeWatch} It then reads no keys, and gets only changes.`],
   };
 }
 

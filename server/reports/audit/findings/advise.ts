@@ -1,6 +1,7 @@
 /** What a caller can change about a request. No text here has a name from the log. */
 import { counted, roughBytes } from '../../../common/text/numbers';
 import type { AuditAdvice } from '../../../protocol/audit';
+import { ADVICE } from '../../cost/commonAdvice';
 import { hasSelector, isEvents, readsCollection } from '../count/requestShape';
 import { resourceOf } from '../../serving/parseRequest';
 import type { CostModel } from '../rank/costModel';
@@ -125,7 +126,7 @@ function resumeWatch(input: AdviceInput): AuditAdvice | undefined {
   const repeats = isHarmful ? ranked.repeats : ranked.row.shortWatches;
   if (repeats < (isHarmful ? 2 : MANY_WATCHES) * informers) return undefined;
   return advice(
-    'Keep one watch open, and resume it from the last resourceVersion.',
+    ADVICE.resumeWatch,
     saving(ranked, informers),
     'Only later changes arrive. After 410 Gone the client must start over.',
   );

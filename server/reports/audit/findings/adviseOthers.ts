@@ -1,6 +1,7 @@
 /** What a caller can change about requests other than large lists. */
 import { counted } from '../../../common/text/numbers';
 import type { AuditAdvice } from '../../../protocol/audit';
+import { ADVICE } from '../../cost/commonAdvice';
 import { LEASES } from '../../diagnosis/model';
 import { REPEATS } from '../../diagnosis/tuning';
 import { isEvents } from '../count/requestShape';
@@ -12,14 +13,10 @@ export function adviseSmallReads(
   { sort }: RankedProgram,
 ): AuditAdvice {
   if (sort === 'kubernetes') return FIND_WORKLOAD;
-  if (shape.verb === 'watch' && 2 * shortWatches < worked)
-    return advice('Close the watches that it no longer needs, or share one informer.');
-  if (shape.verb === 'watch')
-    return advice('Keep its watches open, and wait before it opens one again.');
+  if (shape.verb === 'watch' && 2 * shortWatches < worked) return advice(ADVICE.closeWatches);
+  if (shape.verb === 'watch') return advice(ADVICE.keepWatches);
   if (shape.kind === 'other' || shape.kind === 'stream') return SLOW_DOWN;
-  return advice(
-    sort === 'tool' ? 'Run it less often.' : 'Read from an informer, or poll less often.',
-  );
+  return advice(sort === 'tool' ? 'Run it less often.' : ADVICE.useInformer);
 }
 
 interface Writes {
@@ -47,17 +44,15 @@ function writeChange(
 ): string {
   if (hasRivals) return 'They probably undo each other, so let only one of them own these fields.';
   if (sort === 'kubernetes') {
-    return isEvents(shape)
-      ? 'Read a few of these Events, and fix what they report.'
-      : FIND_WORKLOAD.change;
+    return isEvents(shape) ? ADVICE.fixEvents : FIND_WORKLOAD.change;
   }
   if (setsOff && worked < REPEATS.few)
     return 'Look at why the controllers cannot finish this change, such as Pods that fail at once.';
   if (setsOff) return 'Make these changes less often, or in smaller steps.';
-  if (isEvents(shape)) return 'Record fewer Events, and count repeats in one Event.';
-  if (shape.resource === LEASES) return 'Renew its Leases less often, or hold fewer.';
+  if (isEvents(shape)) return ADVICE.recordLess;
+  if (shape.resource === LEASES) return ADVICE.renewLess;
   return shape.verb === 'update' || shape.verb === 'patch'
-    ? 'Write only when something has changed, and limit its rate.'
+    ? ADVICE.writeChanges
     : 'Check that it needs these objects, and limit its rate.';
 }
 
@@ -89,7 +84,7 @@ export function adviseRefused(status: number, { row: { shape } }: RankedRow): Au
       shape.verb === 'create'
         ? 'The object already exists, so look it up in an informer before creating it.'
         : 'Read the object again after a conflict, and wait between tries.',
-    410: 'After 410 Gone it must list again, and go on from the new resourceVersion.',
+    410: ADVICE.listAgain,
   };
   return advice(changes[status] ?? 'Correct the request, and make it wait between tries.');
 }

@@ -63,6 +63,37 @@ describe('lists from the watch cache', () => {
     expect(kinds([server('v1.35.0', 3600), ...lines])).toEqual(['heavy pods']);
   });
 
+  /** The advice for 200 lists of 2,000 objects that etcd stores at 10 kB each. */
+  const metadataAdvice = (name: string, bytesPerList: number): string | undefined =>
+    reportOn([
+      server('v1.35.0', 600),
+      stored(name, 2000),
+      `apiserver_resource_size_estimate_bytes{${labels(name)}} 2e7`,
+      fromCache(labels(name), { lists: 200, fetched: 400_000 }),
+      requests(name, { count: 200, bytes: 200 * bytesPerList, seconds: 100 }),
+    ])
+      .verdict.findings.flatMap(({ advice }) => advice)
+      .find((line) => line.startsWith('Metadata only'));
+
+  it.each(['secrets', 'configmaps'])('say that Helm needs more than the metadata of %s', (name) => {
+    expect(metadataAdvice(name, 2e7)).toContain('Helm cannot use this');
+  });
+
+  it('do not mention Helm for other resources', () => {
+    expect(metadataAdvice('pods', 2e7)).toMatch(/without spec, status or data\.$/);
+  });
+
+  it.each([
+    ['gzip', 2e6],
+    ['protobuf', 2e7],
+    ['JSON', 3e7],
+  ])('never save more than a list sent as %s', (_, bytesPerList) => {
+    const [, megabytes] =
+      /([\d.]+) MB sent/.exec(metadataAdvice('secrets', bytesPerList) ?? '') ?? [];
+    expect(Number(megabytes) * 1e6).toBeGreaterThan(bytesPerList / 2);
+    expect(Number(megabytes) * 1e6).toBeLessThanOrEqual(bytesPerList);
+  });
+
   it('name paging and selectors as causes of a long scan', () => {
     const scan = fromCache(PODS, { lists: 900, fetched: 9e7, returned: 9000 });
     expect(reportOn([server('v1.35.0', 600), scan]).verdict.findings).toMatchObject([
