@@ -246,8 +246,8 @@ function assignSymptoms<T extends Traffic>(
       kind === 'failing' &&
       meanMs >= OBJECTIVE_MS.object &&
       symptoms.some((each) => each.kind === 'slow' && overlaps(each.episode, episode));
-    const isMild =
-      kind === 'slow' && meanMs < OBJECTIVE_MS.object && lengthOf(episode) < REACTION_MS;
+    const shortestMs = Math.min(lengthOf(episode), lengthOf(client?.episode ?? episode));
+    const isMild = kind === 'slow' && meanMs < OBJECTIVE_MS.object && shortestMs < REACTION_MS;
     if (client?.isRollout === true && !client.isNeedless && isMild) {
       assigned.slowRollouts.push(symptom);
     } else if (client !== undefined) {
@@ -267,7 +267,18 @@ function assignSymptoms<T extends Traffic>(
         explained.set(each, [...(explained.get(each) ?? []), symptom]);
     }
   }
-  for (const demand of senders.filter((each) => each.isNeedless || explained.has(each))) {
+  const starved = assigned.victims.filter(
+    ({ symptom, neighbor }) => neighbor === undefined && followsChange(symptom, input),
+  );
+  // The retries of a client that a change starves are no needless work.
+  const isStarved = ({ sender, episode }: SenderDemand<T>): boolean =>
+    starved.some(
+      ({ symptom }) =>
+        symptom.affected[0]?.traffic.sender === sender && overlaps(symptom.episode, episode),
+    );
+  for (const demand of senders.filter(
+    (each) => (each.isNeedless && !isStarved(each)) || explained.has(each),
+  )) {
     assigned.clients.push({ kind: 'client', demand, symptoms: explained.get(demand) ?? [] });
   }
   return assigned;

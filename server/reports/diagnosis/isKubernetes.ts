@@ -11,7 +11,7 @@ const COMPONENTS: ReadonlySet<string> = new Set([
   'kubelet',
 ]);
 const ACCOUNTS =
-  /^system:(?:apiserver$|kube-|node:|serviceaccount:kube-system:(?:.*-controller|generic-garbage-collector|.*-(?:autoscaler|binder|publisher))$)/;
+  /^system:(?:apiserver$|kube-|node:|serviceaccount:kube-system:(?:kube-.*|.*-(?:autoscaler|binder|cleaner|controller|garbage-collector|publisher|signer))$)/;
 /** Distributions run the components with other users, but not with a workload's account. */
 const WORKLOAD_ACCOUNTS = /^system:serviceaccount:(?!kube-system:|openshift-)/;
 /** Kubelets and the scheduler send these. */
@@ -27,6 +27,12 @@ export interface Origin {
 
 /** A workload that runs a component's code sends its user agent too. */
 export function isKubernetes({ program, user, target = '' }: Origin): boolean {
+  // Each controller has a known account, so another one in kube-system is an add-on's.
+  if (
+    program === 'kube-controller-manager' &&
+    user?.startsWith('system:serviceaccount:kube-system:') === true
+  )
+    return ACCOUNTS.test(user);
   if (program !== undefined) return COMPONENTS.has(program) && !WORKLOAD_ACCOUNTS.test(user ?? '');
   return user === undefined ? TARGETS.test(target) : ACCOUNTS.test(user);
 }

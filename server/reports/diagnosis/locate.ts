@@ -43,7 +43,9 @@ export function locate<T extends Traffic>(
     const failsWidely = writes === 'all' || (reads === 'suffer' && compared.writes !== 'fine');
     return failsWidely ? { kind: 'etcd', clue: 'guessed' } : undefined;
   }
-  if (writes === 'some' && (reads === 'fine' || compared.writes === 'fine'))
+  // Between short stalls most requests are fast, but the stalls catch Leases too.
+  const sparesLeases = affected.every(({ traffic }) => traffic.resource !== LEASES);
+  if (writes === 'some' && sparesLeases && (reads === 'fine' || compared.writes === 'fine'))
     return { kind: 'webhook', clue: 'compared', unaffected: reads === 'fine' ? 'reads' : 'writes' };
   // A stalled etcd holds requests for seconds. A starved server slows them all by a factor.
   return { kind: symptom.meanMs < OBJECTIVE_MS.object ? 'apiServer' : 'etcd', clue: 'guessed' };

@@ -198,11 +198,16 @@ function findRefusals<T extends Traffic>(
       (row) =>
         row.outcome === 'served' && row.first <= last + WINDOW_MS && row.last >= first - WINDOW_MS,
     );
-  // The next try solves a conflict. Other stated reasons hold for their objects, whatever else works.
+  // The next try solves a conflict, and a kubelet may not read a Pod that is gone. Other stated reasons
+  // hold for their objects, whatever else works.
+  const mayPass = ({ sender }: T, { status }: CountedRow): boolean =>
+    reason === undefined ||
+    status === 409 ||
+    (sender.isKubernetes && reason.id === 'missing-permission');
   const isOwn = (traffic: T, row: CountedRow): boolean =>
     isRefusal(row) &&
     row.stated?.reason === reason &&
-    ((reason !== undefined && row.status !== 409) || !isServedNearby(traffic, row));
+    !(mayPass(traffic, row) && isServedNearby(traffic, row));
   const lasts = ({ affected }: Symptom<T>): boolean => {
     const dates = datesOf(affected.flatMap(({ rows }) => rows));
     return dates === undefined || reason?.minCount !== undefined || lengthOf(dates) >= MOMENT_MS;

@@ -96,7 +96,8 @@ export function findSymptoms<T extends Traffic>(
     .flatMap((run) => {
       const whole = symptomOf(kind, run, span);
       // A steady trickle of bad requests must not stretch an incident.
-      const isTrickle = 2 * whole.count < (whole.of ?? 0);
+      const isTrickle =
+        lengthOf(whole.episode) > CALM_BEFORE_MS && 2 * whole.count < (whole.of ?? 0);
       const rises = isTrickle
         ? findRises(
             run.map(({ row }) => row),

@@ -10,6 +10,7 @@ import {
   MOMENT_MS,
   NEEDLESS,
   PAUSE_MS,
+  REACTION_MS,
   REPEATS,
   RISE,
   ROUTINE_RATE,
@@ -52,20 +53,23 @@ export function weigh<T extends Traffic>(asked: Asked<T>, input: PricedInput<T>)
   const own = sum(
     changes.map((change) => {
       const bar = barOf(change, input);
-      const isOfOneObject = bar === 'ordinary' && (change.traffic.targetShare ?? 1) > 0.5;
-      return bar === undefined
-        ? 0
-        : against(beyondRoutine(change), bar, isOfOneObject ? NEEDLESS.repeated.ms : undefined);
+      if (bar === undefined) return 0;
+      const { kind, targetShare = 1 } = change.traffic;
+      if (bar === 'ordinary' && targetShare > 0.5)
+        return against(beyondRoutine(change), bar, NEEDLESS.repeated.ms);
+      // A rollout makes the components write far more than it makes them get.
+      return against(
+        beyondRoutine(change),
+        bar,
+        kind === 'get' && bar === 'routine' ? NEEDLESS.ordinary.ms : undefined,
+      );
     }),
   );
   const followed = sum(setOff.map((each) => each.work * each.extra));
   const isRollout = !sender.isKubernetes && followed > work / 2 && !isLoop(top) && own < 1;
   // A rollout ends, and so does whatever else keeps Kubernetes' components busy.
-  const minMs = isRollout
-    ? CALM_BEFORE_MS
-    : sender.isKubernetes && !input.isSummed
-      ? PAUSE_MS - MOMENT_MS
-      : 0;
+  const busyMs = top.traffic.kind === 'get' ? REACTION_MS : PAUSE_MS - MOMENT_MS;
+  const minMs = isRollout ? CALM_BEFORE_MS : sender.isKubernetes && !input.isSummed ? busyMs : 0;
   const unusualShare = (share * (followed + sum(changes.map(beyondRoutine)))) / work;
   const standsOut = unusualShare > NEEDLESS_SHARE || isHuge(top.traffic, input);
   const size = own + against(followed, isLoop(top) ? 'repeated' : 'routine');

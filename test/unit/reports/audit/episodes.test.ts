@@ -105,7 +105,7 @@ it('names the FlowSchema that starves a client, and does not accuse the client',
   const habits = [
     ...suffering(4),
     { ...patch, to: 300 },
-    { ...patch, from: 300, more: { code: 429 } },
+    { ...patch, from: 300, every: 0.02, more: { code: 429 } },
     habit('gitops', schema, { from: 297, to: 298 }),
   ];
   const { findings } = await reportOn(...habits);
@@ -133,6 +133,49 @@ it('does not accuse a rollout, or the lists of the Helm that waits for it', asyn
     ];
   });
   expect(await reportOn(...suffering(4), ...rollouts)).toMatchObject({ status: 'healthy' });
+});
+
+it('does not accuse two rollouts that each slow the server a little for a moment', async () => {
+  const ms = (at: number) => ((at >= 300 && at < 315) || (at >= 345 && at < 350) ? 200 : 4);
+  const rollouts = ['a', 'b'].flatMap((space, i) => {
+    const from = 300 + 45 * i;
+    const patch = `patch /apis/apps/v1/namespaces/${space}/deployments/d#`;
+    const pods = `create /api/v1/namespaces/${space}/pods`;
+    return [
+      habit('Helm', patch, { from, to: from + 1, every: 0.15, copies: 7 }),
+      habit('kube-controller-manager', pods, {
+        from,
+        to: from + 15,
+        every: 0.02,
+        ms,
+        more: { user: `system:serviceaccount:kube-system:${space}-controller` },
+      }),
+    ];
+  });
+  const { findings } = await reportOn(...atRest(END, 20, ms), ...rollouts);
+  expect(findings.map(({ program }) => program)).not.toContain('Helm');
+});
+
+it('reports repeated stalls of etcd from the first to the last', async () => {
+  const ms = (at: number) => (at >= 300 && at < 345 && at % 10 < 4 ? 4000 : 4);
+  const saver = habit('saver', `update ${SHOP}/configmaps/c#`, { copies: 9, ms });
+  const { findings } = await reportOn(...atRest(END, 50, ms), saver);
+  expect(findings).toMatchObject([{ kind: 'etcd' }]);
+  expect(secondsOf(findings[0]!)).toEqual([300, 344]);
+});
+
+it('names kubelets that get in a tight loop on a calm server', async () => {
+  const get = `get ${SHOP}/persistentvolumeclaims/c#`;
+  const loop = habit('kubelet', get, { from: 300, to: 345, every: 0.005, copies: 60 });
+  expect((await reportOn(...suffering(4), loop)).findings).toMatchObject([{ program: 'kubelet' }]);
+});
+
+it("names an add-on in kube-system that borrows the controller manager's user agent", async () => {
+  const user = 'system:serviceaccount:kube-system:resizer';
+  const addOn = habit('kube-controller-manager', PODS, { ms: 60, more: { user } });
+  expect((await reportOn(...suffering(4), addOn)).findings).toMatchObject([
+    { caller: 'kube-controller-manager (resizer)' },
+  ]);
 });
 
 describe('a refusal', () => {
