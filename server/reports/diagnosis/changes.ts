@@ -1,13 +1,24 @@
 /** Step 4 of a diagnosis: compares requests with the time before. */
 import type { Demand } from './demand';
 import type { CountedInput, CountedRow, Period, Traffic } from './model';
-import { bucketStart, byTime, countOf, lengthOf, rowsWithin, timeBefore, widened } from './periods';
+import {
+  bucketStart,
+  byTime,
+  countOf,
+  indexFrom,
+  lengthOf,
+  rowsWithin,
+  timeBefore,
+  widened,
+} from './periods';
 import { PAUSE_MS, RISE, WINDOW_MS } from './tuning';
 
 export interface PricedInput<T extends Traffic> extends CountedInput<T> {
   readonly demandOf: (traffic: T) => Demand;
   /** Of all senders, in seconds; see `Demand`. */
   readonly totalOf: (period: Period, name: 'work' | 'time') => number;
+  /** The time before a period, from its first request on. A hole in the input shows no rate. */
+  readonly calmBefore: (period: Period) => Period | undefined;
 }
 
 export function withPrices<T extends Traffic>(
@@ -28,6 +39,14 @@ export function withPrices<T extends Traffic>(
   const totals = [...byBucket.values()].sort(byTime);
   return {
     ...input,
+    calmBefore: (period) => {
+      const calm = timeBefore(period, input);
+      const first =
+        calm && totals[indexFrom(totals, bucketStart(calm.since, input.bucketMs))]?.first;
+      if (calm === undefined || first === undefined || first > calm.until + 1 - WINDOW_MS)
+        return undefined;
+      return first - calm.since > PAUSE_MS ? { ...calm, since: first } : calm;
+    },
     demandOf: (traffic) => demands.get(traffic) ?? estimate(traffic),
     totalOf: (period, name) =>
       rowsWithin(totals, period, input).reduce((all, each) => all + each[name], 0),
@@ -65,7 +84,7 @@ export function compare<T extends Traffic>(
   let [work, time] = [0, 0];
   for (const row of rows) [work, time] = [work + workOf(row), time + timeOf(row)];
   const rate = countOf(rows) / secondsOf(period);
-  const calm = rows.length === 0 ? undefined : timeBefore(period, input);
+  const calm = rows.length === 0 ? undefined : input.calmBefore(period);
   const before = calm && countOf(rowsWithin(traffic.rows, calm, input)) / secondsOf(calm);
   const hasRisen =
     before !== undefined && countOf(rows.filter(gotThrough)) / secondsOf(period) > RISE * before;

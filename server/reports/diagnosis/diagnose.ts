@@ -194,7 +194,7 @@ function joinEpisodes<T extends Traffic>(
     numbers.get(thing) ?? numbers.set(thing, numbers.size).size - 1;
   const keyOf = (cause: Cause<T>): string => {
     if (cause.kind === 'client')
-      return `client ${numberOf(cause.demand.sender)} ${cause.demand.top.kind}`;
+      return `client ${numberOf(cause.demand.sender)} ${cause.demand.top.kind} ${cause.demand.top.resource}`;
     if (cause.kind === 'stated') {
       const { reason, name } = cause.stated;
       return `${reason.id} ${reason.fault === 'watchCache' ? '' : name}`;

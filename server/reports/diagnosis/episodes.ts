@@ -4,7 +4,7 @@ import type { CountedRow, Period, Span } from './model';
 import { bucketStart, byTime, datesOf, indexFrom, lengthOf, meanMs } from './periods';
 import { CALM_BEFORE_MS, PAUSE_MS, RISE, RISE_EVIDENCE, WINDOW_MS } from './tuning';
 
-/** Its times are 0 if the input has none. */
+/** Its times are 0 if its requests have none. */
 export interface Episode extends Period {
   readonly isFromStart: boolean;
   readonly isToEnd: boolean;
@@ -35,7 +35,9 @@ function usualPauseMs(rows: readonly CountedRow[]): number {
     pauses[2 * i + 1] = Math.max(0, first - (rows[i - 1]?.last ?? first));
   });
   let rest = sum(pauses) / 2;
-  return (pauses.sort().find((pause) => (rest -= pause) <= 0) ?? 0) + WINDOW_MS / 2;
+  const usual = pauses.sort().find((pause) => (rest -= pause) <= 0) ?? 0;
+  // The longest pause may be the only one of its kind.
+  return Math.min(usual, pauses.at(-2) ?? 0) + WINDOW_MS / 2;
 }
 
 /** Splits items, in the order of their times, wherever nothing goes on for a while. */

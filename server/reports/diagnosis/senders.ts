@@ -170,7 +170,8 @@ class SenderAdder<T extends Traffic> {
       [...changes.filter((each) => each.hasRisen || each.before === undefined), ...setOff],
       'time',
     );
-    const othersWork = Math.max(0, input.totalOf(episode, 'work') - work);
+    const compared = episode.until === 0 ? { since: 0, until: input.times?.until ?? 0 } : episode;
+    const othersWork = Math.max(0, input.totalOf(compared, 'work') - work);
     const share = work / (work + othersWork * filledShare(episode, input));
     const demand = { sender, changes, setOff, episode, work, share };
     return {

@@ -21,7 +21,15 @@ import {
   rowsWithin,
   widened,
 } from './periods';
-import { AFFECTED, CALM_BEFORE_MS, MOMENT_MS, OBJECTIVE_MS, PAUSE_MS, SLOWDOWN } from './tuning';
+import {
+  AFFECTED,
+  CALM_BEFORE_MS,
+  MOMENT_MS,
+  OBJECTIVE_MS,
+  PAUSE_MS,
+  RISE,
+  SLOWDOWN,
+} from './tuning';
 
 export interface Affected<T> {
   readonly traffic: T;
@@ -157,7 +165,9 @@ function endOfFailures(
   span: Span,
 ): number | undefined {
   const { until } = failures;
-  const backOff = { since: until, until: until + Math.max(PAUSE_MS, lengthOf(failures)) };
+  const [before, last] = affected[0]?.rows.slice(-2) ?? [];
+  const pauseMs = before && last ? Math.min(CALM_BEFORE_MS, last.first - before.last) : 0;
+  const backOff = { since: until, until: until + Math.max(PAUSE_MS, RISE * pauseMs) };
   const served = affected.flatMap(({ traffic }) =>
     rowsWithin(traffic.rows, backOff, span).filter(
       ({ outcome, last }) => outcome === 'served' && last >= until,

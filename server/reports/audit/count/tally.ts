@@ -1,4 +1,4 @@
-/** Counts the requests of a log by program, shape and time. Memory does not grow with the log. */
+/** Counts the requests of a log by program, shape and time. Its memory has a limit, however long the log is. */
 import { sum } from '../../../common/sum';
 import type { Outcome } from '../../diagnosis/model';
 import { reasonById } from '../../reasons/findReason';
@@ -78,6 +78,7 @@ export class Tally implements JoinedRequests {
     if (plausible(at) === 0 || !this.isInWindow(at)) return;
     this.lineTimes.add(at);
     if (stated === undefined) return;
+    if (this.span.rowCount > MAX_COUNTED_ROWS) this.widen();
     const line = { outcome: 'failed', status: 0, count: 1, timed: 0, ms: 0 } as const;
     this.statedLines.add(this.span, { ...line, first: at, last: at, stated: this.shared(stated) });
   }

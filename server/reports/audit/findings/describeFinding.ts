@@ -299,7 +299,7 @@ function describeClient(
         requestLine(
           row,
           countOf(rows),
-          context.times && ratesText(change),
+          episode.until === 0 ? undefined : ratesText(change),
           traffic.length - main.length,
         ),
         top.hasExpired ? EXPIRED : statusLine(rows),

@@ -30,7 +30,7 @@ export function whenText(
   all: readonly Episode[],
   context: FindingContext,
 ): string {
-  if (context.times === undefined) return '';
+  if (episode.until === 0) return '';
   const { since, until, isFromStart, isToEnd } = episode;
   const time = clockFor(context.times);
   const [from, to] = [time(since), time(until)];
@@ -49,7 +49,7 @@ type Timed = Pick<
 
 export function timesOf({ episodes, risen }: Recurring, context: FindingContext): Timed {
   const [first, last] = [episodes[0], episodes.at(-1)];
-  const hasTimes = context.times !== undefined && first !== undefined && last !== undefined;
+  const hasTimes = first !== undefined && last !== undefined && last.until > 0;
   const kept = hasTimes ? [first, ...episodes.slice(1).slice(1 - MAX_EPISODES)] : [];
   return {
     since: hasTimes ? Math.floor(first.since) : null,

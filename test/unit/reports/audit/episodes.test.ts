@@ -178,6 +178,38 @@ it("names an add-on in kube-system that borrows the controller manager's user ag
   ]);
 });
 
+it('does not take a hole in the log for a calm time', async () => {
+  const steady = habit('steady', `update ${SHOP}/configmaps/c#`, {
+    every: 0.2,
+    copies: 90,
+    ms: slowMs(300),
+  });
+  const stray = habit('stray', 'get /version', { from: -3600, to: -3599 });
+  const habits = [...suffering(300), steady].map((each) => ({ ...each, from: 200, to: 420 }));
+  expect((await reportOn(...habits, stray)).findings).toMatchObject([
+    { kind: 'apiServer', changes: [] },
+  ]);
+});
+
+it('does not join episodes of one client that are about different resources', async () => {
+  const { findings } = await reportOn(
+    ...suffering(4),
+    habit('crawler', PODS, { from: 100, to: 200, ms: 300 }),
+    habit('crawler', 'list /api/v1/secrets', { from: 500, ms: 200 }),
+  );
+  expect(findings.map(({ isOngoing }) => isOngoing)).toEqual([false, true]);
+});
+
+it('gives no times to a client whose requests have none', async () => {
+  const more = { receivedAt: undefined, stageAt: undefined };
+  const { findings } = await reportOn(
+    ...suffering(4),
+    habit('undated', PODS, { every: 0.5, more }),
+  );
+  expect(findings).toMatchObject([{ program: 'undated', since: null, episodes: [] }]);
+  expect(findings[0]?.summary).not.toMatch(/UTC|100 %/);
+});
+
 describe('a refusal', () => {
   const list = habit('proxy', 'list /api/v1/secrets?limit=500');
   const denied = { ...list, more: { code: 403 } };
@@ -189,6 +221,11 @@ describe('a refusal', () => {
   it('lasts to the end of the log although the client backs off', async () => {
     const { findings } = await reportOn(...suffering(4), ...backingOff);
     expect(findings).toMatchObject([{ since: START + 200_000, isOngoing: true }]);
+  });
+
+  it('is over if the client stopped trying long ago', async () => {
+    const { findings } = await reportOn(...suffering(4), { ...denied, to: 320, every: 2 });
+    expect(findings).toMatchObject([{ until: START + 318_000, isOngoing: false }]);
   });
 
   it('lasts until the next success', async () => {
