@@ -71,7 +71,13 @@ it('the extension host loads neither gRPC nor the engine', () => {
     /^node_modules\/(?:@grpc|etcd3)\/|^server\/(?!protocol\/|common\/)/.test(path);
   const inputs = inputsOf('client/extension.ts');
   expect(inputs).toContain('client/lsp/languageServer.ts');
-  expect(inputs.filter(isEngine)).toEqual([]);
+  // The hover on an error line needs only tables, so that it need not start the language server.
+  expect(inputs.filter(isEngine).sort()).toEqual([
+    'server/kube/resources/builtIn.ts',
+    'server/reports/errorLines/explainErrors.ts',
+    'server/reports/reasons/findReason.ts',
+    'server/reports/reasons/reasons.ts',
+  ]);
   expect(inputsOf('server/lsp/main.ts').some(isEngine)).toBe(true);
 });
 

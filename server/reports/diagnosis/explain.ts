@@ -98,9 +98,12 @@ export function findSuspects<T extends Traffic>(
     return [first, ...others].map(({ demand }) => demand);
   }
   // One that did the same while the server was calm does not explain why that changed.
-  const wasBorne = pace.calmMs !== undefined && !symptom.episode.isFromStart;
+  const wasBorne = ({ episode }: SenderDemand<T>): boolean =>
+    pace.calmMs !== undefined &&
+    !symptom.episode.isFromStart &&
+    episode.since < symptom.episode.since - MOMENT_MS;
   return present
-    .filter(({ isNeedless, rate }) => isNeedless && (!wasBorne || rate >= OVERWHELMING_RATE))
+    .filter((each) => each.isNeedless && (!wasBorne(each) || each.rate >= OVERWHELMING_RATE))
     .sort((a, b) => b.rate - a.rate)
     .slice(0, 1);
 }

@@ -13,7 +13,7 @@ describe('familyLines', () => {
   it('matches every list metric that is read', () => {
     for (const [name, role] of ROLES) {
       const isOther =
-        /^(?:start|build|gate|lastGc|selfRequests|auth.*|nanoseconds|bodyBytes|webhook.*)$/.test(
+        /^(?:start|build|gate|lastGc|selfRequests|auth.*|nanoseconds|bodyBytes|auditErrors|webhook.*)$/.test(
           role,
         ) ||
         /_bytes$|longrunning|transformation|compression|conversion|admission|terminations|read_wait|^(?:aggregator|authentication)_/.test(

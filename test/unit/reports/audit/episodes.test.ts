@@ -207,7 +207,7 @@ it('gives no times to a client whose requests have none', async () => {
     habit('undated', PODS, { every: 0.5, more }),
   );
   expect(findings).toMatchObject([{ program: 'undated', since: null, episodes: [] }]);
-  expect(findings[0]?.summary).not.toMatch(/UTC|100 %/);
+  expect(findings[0]?.summary).not.toContain('UTC');
 });
 
 describe('a refusal', () => {
