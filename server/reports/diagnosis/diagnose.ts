@@ -239,7 +239,10 @@ function assignSymptoms<T extends Traffic>(
   for (const symptom of symptoms) {
     const { kind, episode, meanMs } = symptom;
     const location = kind === 'throttled' ? undefined : locate(symptom, input);
-    const suspects = findSuspects(senders, { symptom, location, input, pace });
+    const starved = followsChange(symptom, input) ? symptom.affected[0]?.traffic.sender : undefined;
+    const suspects = findSuspects(senders, { symptom, location, input, pace }).filter(
+      ({ sender }) => sender !== starved,
+    );
     const [client] = suspects;
     // The requests failed because the server was slow, which is a finding of its own.
     const isTimeOut =
