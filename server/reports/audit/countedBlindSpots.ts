@@ -7,7 +7,7 @@ import { MAX_RESULT_ROWS } from './query/columns';
 
 /** If the query itself dropped less, the rest can still support an all-clear. */
 const MINOR_SHARE = 0.05;
-/** In seconds. An hour of a log is diagnosed in periods of this length too. */
+/** In seconds. A longer period can hide an incident. */
 const USUAL_PERIOD = 60;
 const SHORTER = 'Run the query for a shorter time.';
 
@@ -33,8 +33,7 @@ function ofOurs({ rows, requests, allRequests, period }: CountedResult): BlindSp
         sentence: `The query kept its ${thousands(rows)} heaviest rows, and may have dropped others. ${SHORTER}`,
       },
     period > USUAL_PERIOD && {
-      sentence: `The query counted in periods of ${duration(period * 1000)}, which may hide a shorter burst.`,
-      isMinor: true,
+      sentence: `The query counted in periods of ${duration(period * 1000)}, which may hide a shorter burst. ${SHORTER}`,
     },
   ].filter((spot) => spot !== false);
 }

@@ -90,6 +90,13 @@ describe('the rows of our queries', () => {
     expect(cut.blindSpots[0]).toContain('only 120 of 240 requests');
   });
 
+  it('give no all-clear if their periods can hide an incident', async () => {
+    const quiet = { verb: 'get', requestURI: '/api/v1/nodes/a', totalMs: 20, period: 1800 };
+    const { status, blindSpots } = await audit(csv(changed(quiet)));
+    expect(status).toBe('unknown');
+    expect(blindSpots[0]).toContain('may hide a shorter burst');
+  });
+
   it('give no all-clear at the limit of rows without a total, even if one is skipped', async () => {
     const quiet = changed({ verb: 'get', requestURI: '/version', requests: 1, totalMs: 1 });
     const rows = Array.from({ length: 10_000 }, (_, i) => ({
