@@ -79,8 +79,12 @@ export function timeBefore({ since }: Period, span: Span): Period | undefined {
 }
 
 /** The share of its buckets that a period fills, if it lasts for at least `minMs`. */
-export function filledShare(period: Period, { bucketMs, times }: Span, minMs = 0): number {
-  if (times === undefined) return 1;
+export function filledShare(
+  period: Period,
+  { bucketMs, times, isSummed }: Span,
+  minMs = 0,
+): number {
+  if (times === undefined || isSummed === true) return 1;
   const bucketsMs = bucketStart(period.until, bucketMs) - bucketStart(period.since, bucketMs);
   return Math.min(1, Math.max(minMs, lengthOf(period) + 1000) / (bucketsMs + bucketMs));
 }
