@@ -83,8 +83,9 @@ describe.each(INCIDENTS.filter(({ culprit }) => culprit))('the culprit of $name'
     });
 
     it('stays if sizes are added', async () => {
-      const count = () => Math.round(10 ** (1 + 4 * random()));
       const random = seeded(seed);
+      // A handful of objects would rightly show that a read without a duration is cheap.
+      const count = () => Math.round(10 ** (3 + 2 * random()));
       const keys = { pods: count(), secrets: count(), events: count(), configmaps: count() };
       const { findings } = (await auditEvents(await read(incident), { keys })).report;
       expect(findings.map(({ program }) => program).join()).toMatch(
