@@ -236,12 +236,17 @@ function assignSymptoms<T extends Traffic>(
 ): Assigned<T> {
   const explained = new Map<SenderDemand<T>, Symptom<T>[]>();
   const assigned: Assigned<T> = { clients: [], servers: [], victims: [], slowRollouts: [] };
+  const starved = symptoms.filter((symptom) => followsChange(symptom, input));
+  // The retries of a client that a change of flow control starves are no cause.
+  const isStarved = ({ sender, episode }: SenderDemand<T>): boolean =>
+    starved.some(
+      (each) => each.affected[0]?.traffic.sender === sender && overlaps(each.episode, episode),
+    );
   for (const symptom of symptoms) {
     const { kind, episode, meanMs } = symptom;
     const location = kind === 'throttled' ? undefined : locate(symptom, input);
-    const starved = followsChange(symptom, input) ? symptom.affected[0]?.traffic.sender : undefined;
     const suspects = findSuspects(senders, { symptom, location, input, pace }).filter(
-      ({ sender }) => sender !== starved,
+      (each) => !isStarved(each),
     );
     const [client] = suspects;
     // The requests failed because the server was slow, which is a finding of its own.
@@ -270,15 +275,6 @@ function assignSymptoms<T extends Traffic>(
         explained.set(each, [...(explained.get(each) ?? []), symptom]);
     }
   }
-  const starved = assigned.victims.filter(
-    ({ symptom, neighbor }) => neighbor === undefined && followsChange(symptom, input),
-  );
-  // The retries of a client that a change starves are no needless work.
-  const isStarved = ({ sender, episode }: SenderDemand<T>): boolean =>
-    starved.some(
-      ({ symptom }) =>
-        symptom.affected[0]?.traffic.sender === sender && overlaps(symptom.episode, episode),
-    );
   for (const demand of senders.filter(
     (each) => (each.isNeedless && !isStarved(each)) || explained.has(each),
   )) {

@@ -106,11 +106,13 @@ it('names the FlowSchema that starves a client, and does not accuse the client',
     ...suffering(4),
     { ...patch, to: 300 },
     { ...patch, from: 300, every: 0.02, more: { code: 429 } },
+    habit('elected', `get ${SHOP}/pods/a`, { from: 300, more: { code: 429 } }),
     habit('gitops', schema, { from: 297, to: 298 }),
   ];
   const { findings } = await reportOn(...habits);
-  expect(findings).toMatchObject([{ kind: 'throttled', program: 'volumes' }]);
-  expect(findings[0]?.summary).toContain('just after gitops changed flowschemas tenants');
+  expect(findings).toMatchObject([{ program: 'volumes' }, { program: 'elected' }]);
+  for (const { summary } of findings)
+    expect(summary).toContain('just after gitops changed flowschemas tenants');
   const { report } = await auditHabits(habits, { anonymize: true });
   expect(JSON.stringify(report)).not.toMatch(/tenants|gitops/);
 });
