@@ -62,8 +62,7 @@ export function describeCause(cause: UsageCause, usage: EtcdUsage): CauseText {
 
 /** `about 58 % of the data (60.3 MB)`. */
 export function shareOfData(bytes: number, isExact: boolean, usage: EtcdUsage): string {
-  const { all } = usage;
-  const share = `${isExact && !all.isSampled ? '' : 'about '}${shareText(bytes, all.bytes)}`;
+  const share = `${isExact && !usage.all.isSampled ? '' : 'about '}${shareText(bytes, usage.all.bytes)}`;
   return `${share} of the ${usage.isNarrowed ? 'selected ' : ''}data (${bytesText(bytes)})`;
 }
 
@@ -135,8 +134,9 @@ const writerFigure = (writer: string | undefined): string[] =>
 
 function rewrittenObject(history: RewrittenObject, usage: EtcdUsage): CauseText {
   const name = objectName(history);
-  const share = shareOfData(history.bytes, usage.isSnapshot, usage);
-  const clause = `the history of ${history.isDeleted ? 'the deleted ' : ''}${name} takes ${share}: ${writesText(history)}`;
+  const current = usage.largestObjects.find(({ key }) => key === history.key);
+  const share = shareOfData(history.bytes + (current?.bytes ?? 0), usage.isSnapshot, usage);
+  const clause = `the revisions of ${history.isDeleted ? 'the deleted ' : ''}${name} take ${share}: ${writesText(history)}`;
   const { writer, writes, fields = [] } = history;
   const figures = [share, counted(writes, 'write')];
   if (fields.length === 1) figures.push(`only ${plainText(fields.join(''))} changes`);

@@ -104,7 +104,7 @@ describe('the first sentence', () => {
 
   it('names a lease that really takes the space', async () => {
     times(2000, (i) => write('leases/kube-system/hot', 'Lease', { pad: `${i}`.padEnd(4000) }));
-    expect((await explain()).first).toMatch(/^The history of Lease kube-system\/hot takes/);
+    expect((await explain()).first).toMatch(/^The revisions of Lease kube-system\/hot take /);
   });
 
   it('names a rewritten object, the owner of the changing field, and that field', async () => {
@@ -112,9 +112,19 @@ describe('the first sentence', () => {
     times(300, (i) => (last = writeMap('ops/state', 20_000, i)));
     const { first, mostRewritten } = await explain();
     expect(first).toMatch(
-      /^The history of ConfigMap ops\/state takes about 9\d % .*: 300 writes of 20.3 kB by ticker, and only data.tick changes\.$/,
+      /^The revisions of ConfigMap ops\/state take about 9\d % .*: 300 writes of 20.3 kB by ticker, and only data.tick changes\.$/,
     );
     expect(mostRewritten[0]?.revisions).toEqual([String(last - 1n), String(last)]);
+  });
+
+  it('gives a rewritten object the same share in its card and its row', async () => {
+    times(12, (i) => writeMap('ops/state', 200_000, i));
+    const { first, report } = await explain();
+    const { findings, objects } = etcdReport(report, { top: 'page' });
+    const row = objects.find(({ cells }) => cells[0]?.text === 'state');
+    expect(row?.cells.map(({ text }) => text)).toContain('92 %');
+    expect(findings[0]?.figures[0]).toBe('about 92 % of the data (2.4 MB)');
+    expect(first).toContain('about 92 %');
   });
 
   it('names thousands of objects that are each rewritten a little', async () => {
