@@ -58,6 +58,7 @@ export async function readAtMost(
 
 interface OpenFile {
   readonly handle: FileHandle;
+  readonly isPipe: boolean;
   /** The pipe may have no writer yet. Until it does, reads look like end of file. */
   awaitsWriter: boolean;
 }
@@ -70,7 +71,8 @@ async function openFile(path: string, how: ReadSmallFile): Promise<OpenFile> {
   try {
     const found = await handle.stat();
     requireFile(found, how);
-    return { handle, awaitsWriter: found.isFIFO() && (await hasName(path)) };
+    const isPipe = found.isFIFO();
+    return { handle, isPipe, awaitsWriter: isPipe && (await hasName(path)) };
   } catch (error) {
     await handle.close();
     throw error;
@@ -103,11 +105,17 @@ export async function* readPieces(path: string, how: ReadSmallFile): AsyncGenera
   signal.throwIfAborted();
   const opened = await openFile(path, how);
   try {
-    const piece = Buffer.alloc(PIECE);
+    let [piece, spare] = [Buffer.alloc(PIECE), Buffer.alloc(PIECE)];
+    let ahead: Promise<number> | undefined;
     for (;;) {
-      const read = await readSome(opened, piece, signal);
+      const read = await (ahead ?? readSome(opened, piece, signal));
       if (read === 0) return;
+      // Read a file's next piece while the caller works. Its error matters only if the caller goes on.
+      if (!opened.isPipe) ahead = readSome(opened, spare, signal);
+      ahead?.catch(() => undefined);
       yield piece.subarray(0, read);
+      signal.throwIfAborted();
+      [piece, spare] = [spare, piece];
     }
   } finally {
     await opened.handle.close();

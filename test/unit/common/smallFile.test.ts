@@ -1,9 +1,11 @@
+import { randomBytes } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { isEncryptedKey } from '../../../client/connections/keyFile';
-import { MAX_FILE_BYTES, readSmallFile } from '../../../server/common/smallFile';
+import { MAX_FILE_BYTES, readPieces, readSmallFile } from '../../../server/common/smallFile';
 
 let dir: string;
 const at = (name: string): string => join(dir, name);
@@ -20,6 +22,27 @@ beforeAll(() => {
 
 afterAll(() => {
   rmSync(dir, { recursive: true });
+});
+
+describe('readPieces', () => {
+  it('leaves a piece unchanged while it reads the next', async () => {
+    const bytes = randomBytes(MAX_FILE_BYTES + 7);
+    writeFileSync(at('random'), bytes);
+    const copies = [];
+    for await (const piece of readPieces(at('random'), { signal: never })) {
+      await pause(5);
+      copies.push(Buffer.from(piece));
+    }
+    expect(Buffer.concat(copies).equals(bytes)).toBe(true);
+  });
+
+  it('gives no further piece after an abort', async () => {
+    const controller = new AbortController();
+    const pieces = readPieces(at('full'), { signal: controller.signal });
+    await pieces.next();
+    controller.abort(new Error('stopped'));
+    await expect(pieces.next()).rejects.toThrow('stopped');
+  });
 });
 
 describe('readSmallFile', () => {

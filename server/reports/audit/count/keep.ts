@@ -18,9 +18,9 @@ export const limited = (text: string): string =>
 
 /** Removes the lighter half of a map, and returns what it removed. */
 export function dropLighter<K, V>(map: Map<K, V>, weigh: (value: V) => number): V[] {
-  const sorted = [...map]
-    .map(([key, value]) => ({ key, value, weight: weigh(value) }))
-    .sort((a, b) => a.weight - b.weight);
+  const sorted: { key: K; value: V; weight: number }[] = [];
+  map.forEach((value, key) => sorted.push({ key, value, weight: weigh(value) }));
+  sorted.sort((a, b) => a.weight - b.weight);
   return sorted.slice(0, sorted.length >> 1).map(({ key, value }) => {
     map.delete(key);
     return value;

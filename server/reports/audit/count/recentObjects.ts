@@ -2,7 +2,7 @@
 import { LEASES, type RequestOutcome } from '../../diagnosis/model';
 import { CALM_BEFORE_MS, PAUSE_MS, REPEATS } from '../../diagnosis/tuning';
 import type { CountedRequests } from '../log/loggedRequest';
-import { flatKey } from './keep';
+import { copied } from './keep';
 import { isEvents, readsCollection, type RequestShape, type ShapedRequest } from './requestShape';
 import type { TallyRow } from './row';
 
@@ -11,8 +11,16 @@ const MAX_OBJECTS = 50_000;
 /** A leader renews its Lease every 2 s, and a Node every 10 s. Only a faster renewal is a loop. */
 const MIN_HEARTBEAT_MS = 1500;
 
+/** Requests for one object, without a long pause between them. */
+interface Run {
+  lastAt: number;
+  count: number;
+}
+
 export class RecentObjects {
-  private readonly runs = new Map<string, { lastAt: number; count: number }>();
+  /** By the row's id, then by object. */
+  private readonly runs = new Map<number, Map<string, Run>>();
+  private runCount = 0;
 
   /** 1 if the row has just asked for the same object several times, else 0. Lists are counted by walk. */
   countAgain(
@@ -46,8 +54,10 @@ export class RecentObjects {
     const { count, target, targetWrites, isJoined } = counted;
     if (readsCollection(shape)) return undefined;
     if (shape.resource === LEASES && row.program.isKubernetes) return 0;
-    if (shape.resource === LEASES && target !== '')
-      return this.extendRun(row, shape, target, at, targetWrites) >= REPEATS.object ? count : 0;
+    if (shape.resource === LEASES && target !== '') {
+      const length = this.extendRun(row, shape, copied(target), at, targetWrites);
+      return length >= REPEATS.object ? count : 0;
+    }
     if (shape.kind !== 'write')
       return this.extendRun(row, shape, object, at, 1) > 1 ? count : undefined;
     const hasGeneratedNames =
@@ -63,11 +73,11 @@ export class RecentObjects {
     at: number,
     count: number,
   ): number {
-    const key = flatKey(row.id, object);
-    const run = this.runs.get(key);
+    const run = this.runs.get(row.id)?.get(object);
     if (run === undefined) {
-      if (this.runs.size >= MAX_OBJECTS) this.runs.clear();
-      this.runs.set(key, { lastAt: at, count: 1 });
+      if (this.runCount++ % MAX_OBJECTS === 0) this.runs.clear();
+      const ofRow = this.runs.get(row.id) ?? new Map<string, Run>();
+      this.runs.set(row.id, ofRow.set(object, { lastAt: at, count: 1 }));
       return 1;
     }
     run.count = Math.abs(at - run.lastAt) < count * maxPauseMs(shape) ? run.count + count : 1;

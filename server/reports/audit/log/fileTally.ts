@@ -73,10 +73,12 @@ export class FileTally {
     }
     if (this.events++ === 0) this.form = form;
     this.marks++;
-    this.held.push({
-      request: this.cleaner.clean(request, this.listener.keepsMessages),
-      mayBeRounded,
-    });
+    const cleaned = this.cleaner.clean(request, this.listener.keepsMessages);
+    if (!this.hasRoundedTimes && this.held.length === 0) {
+      this.listener.onRequest(cleaned);
+      return;
+    }
+    this.held.push({ request: cleaned, mayBeRounded });
     if (!this.hasRoundedTimes || this.held.length >= MAX_HELD_REQUESTS) this.flush();
   }
 

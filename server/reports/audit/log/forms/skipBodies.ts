@@ -5,7 +5,8 @@
 import type { LoggedRequest } from '../loggedRequest';
 import { fromEventLine } from './eventLine';
 
-const LINE_START = '{"kind":"Event","apiVersion":"audit.k8s.io/v1","level":"Request';
+/** For so long a prefix, a pattern is much faster than `startsWith`. */
+const LINE_START = /^\{"kind":"Event","apiVersion":"audit\.k8s\.io\/v1","level":"Request/;
 const BODY_NAMES = [',"requestObject":', ',"responseObject":'];
 
 /** `fromEventLine` checks only the digits of a time, and an impossible one must be reported. */
@@ -17,7 +18,7 @@ const TIMES = new RegExp(`,"requestReceivedTimestamp":${TIME},"stageTimestamp":$
  * line, and for every line that `JSON.parse` would refuse, so that no damage is hidden.
  */
 export function fromLineWithBodies(line: string): LoggedRequest | undefined {
-  const bodies = line.startsWith(LINE_START) ? findBodies(line) : undefined;
+  const bodies = LINE_START.test(line) ? findBodies(line) : undefined;
   if (bodies === undefined || matchEnd(TIMES, line, bodies.end) === undefined) return undefined;
   return fromEventLine(line.slice(0, bodies.start) + line.slice(bodies.end));
 }
