@@ -108,6 +108,18 @@ describe.skipIf(requireOrSkip('DuckDB', duckdb, 'run node test/programs/getAll.m
       expect((await audit('-', input)).findings.map(({ program }) => program)).toEqual(programs);
     });
 
+    it('says that it cannot tell a loop from a backup that still runs', async () => {
+      const events = Array.from({ length: 12_000 }, (_, i) =>
+        i >= 10_000
+          ? { verb: 'get', requestURI: `/api/v1/namespaces/a/pods/p${i}` }
+          : { verb: 'get', requestURI: `/api/v1/nodes/n${i}`, userAgent: 'kubelet/v1.34.3' },
+      );
+      const input = count({ files: [writeLog('backup.log', events, 10)] });
+      const { findings } = await audit('-', input);
+      expect(findings).toMatchObject([{ program: 'scanner', basis: 'guessed' }]);
+      expect(findings[0]?.nextStep).toMatch(/^Run audit on the log itself/);
+    });
+
     it('drops tokens and unknown parts of URIs', () => {
       const uris = [
         '/api/v1/pods?access_token=hunter2&limit=5&continue=hunter2',

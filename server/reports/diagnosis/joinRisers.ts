@@ -14,6 +14,8 @@ type Burst<T extends Traffic> = Entry<T> & { readonly demand: SenderDemand<T> };
 
 /** Programs that share nothing must be this many, and must also stop together. */
 const MIN_UNRELATED = 3;
+/** This many programs with one address or user get a line, however little each one sends. */
+const MIN_SMALL = 3;
 
 const isRise = <T extends Traffic>(entry: Entry<T>): entry is Burst<T> =>
   entry.kind === 'burst' &&
@@ -39,7 +41,7 @@ export function joinRisers<T extends Traffic>(
       .near(worst.episode)
       .filter((each) => !replaced.has(each) && runTogether(each, worst));
     const { bursts, shared } = related(worst, near, traffic);
-    replaced.set(worst, [worst]);
+    replaced.set(worst, worst.isSmall ? [] : [worst]);
     if (bursts.length === 0) continue;
     const demands = [...groupBy(bursts, ({ demand }) => demand.sender).values()].map(
       (own) => (own[0] as Burst<T>).demand,
@@ -48,7 +50,7 @@ export function joinRisers<T extends Traffic>(
     for (const burst of bursts) replaced.set(burst, []);
     replaced.set(worst, [{ ...worst, episode, risers: { demands, shared } }]);
   }
-  return entries.flatMap((entry) => replaced.get(entry) ?? entry);
+  return entries.flatMap((entry) => replaced.get(entry) ?? (entry.isSmall ? [] : entry));
 }
 
 const distance = (a: Entry<Traffic>, b: Entry<Traffic>, end: 'since' | 'until'): number =>
@@ -64,6 +66,12 @@ function runTogether(a: Entry<Traffic>, b: Entry<Traffic>): boolean {
   );
 }
 
+/** Small bursts alone never join a finding: it would lose its program's name and its advice. */
+function areEnough(worst: Burst<Traffic>, bursts: readonly Burst<Traffic>[]): boolean {
+  if (sendersIn(bursts.filter(({ isSmall }) => !isSmall)) > 1) return true;
+  return worst.causes.length === 0 && sendersIn(bursts) >= MIN_SMALL;
+}
+
 function related<T extends Traffic>(
   worst: Burst<T>,
   near: readonly Burst<T>[],
@@ -73,7 +81,7 @@ function related<T extends Traffic>(
     const value = worst.demand.top.traits?.[kind];
     const hasValue = ({ traits }: T): boolean => traits?.[kind] === value;
     const bursts = near.filter(({ demand }) => hasValue(demand.top));
-    if (!value || sendersIn(bursts) < 2) continue;
+    if (!value || !areEnough(worst, bursts)) continue;
     // Behind a load balancer, all programs have the same address.
     const rest = traffic.filter(
       ({ sender, traits }) =>

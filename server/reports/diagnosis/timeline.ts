@@ -37,6 +37,8 @@ export interface Entry<T extends Traffic> extends Incident<T> {
   readonly isBesideIncident?: boolean;
   /** Set if several programs rose together. `demand` is the first of them. */
   readonly risers?: Risers<T>;
+  /** The burst is worth a line only if other programs rose with it. `joinRisers` drops the rest. */
+  readonly isSmall?: boolean;
 }
 
 /** All entries, the worst first. One without causes is a plain fact, and no finding. */
@@ -76,7 +78,13 @@ export function buildTimeline<T extends Traffic>(
     const causes: Cause<T>[] = isFinding ? [{ kind: 'client', demand, symptoms: [] }] : [];
     return [{ kind, episode, demand, symptoms: [], causes, isBesideIncident }];
   });
-  return sortEntries([...troubles, ...joinOrdinaryWork(loads)], input);
+  const small = others
+    .filter((demand) => !isWorthALine(demand))
+    .map((demand): Entry<T> => {
+      const { episode } = demand;
+      return { kind: 'burst', episode, demand, symptoms: [], causes: [], isSmall: true };
+    });
+  return [...sortEntries([...troubles, ...joinOrdinaryWork(loads)], input), ...small];
 }
 
 /** Whether a sender that rose may matter to an incident: nothing explains it, or a client may fill etcd. */

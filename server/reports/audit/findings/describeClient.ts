@@ -13,7 +13,7 @@ import { mostCounted } from '../count/row';
 import type { LoggedTraffic } from '../rank/loggedTraffic';
 import { readsEtcd } from '../rank/priceRows';
 import type { RankedRow } from '../rank/rankPrograms';
-import { adviseRead, adviseStuckList, SLOW_DOWN } from './advise';
+import { advice, adviseRead, adviseStuckList, SLOW_DOWN } from './advise';
 import {
   adviseRefused,
   adviseRelists,
@@ -81,6 +81,17 @@ function mainShare(demand: Demand): number {
 
 const MAX_EFFECTS = 3;
 
+const CHECK_REPEATS =
+  'Run audit on the log itself: a count cannot tell this from a backup that reads each object once.';
+
+/** Whether a query counted served gets, and its examples show no object twice. */
+function hasUnknownObjects(demand: Demand): boolean {
+  const [{ kind, resource, priced }, rows] = [demand.top, mainRows(demand)];
+  if (kind !== 'get' || resource === '' || priced.row.objects.size > 0) return false;
+  const areServed = 2 * countOf(having(rows, 'served')) > countOf(rows);
+  return areServed && rows.every(({ again }) => again === undefined);
+}
+
 export function describeClient(
   cause: ClientCause<LoggedTraffic>,
   context: ProgramContext,
@@ -95,6 +106,7 @@ export function describeClient(
   const effects = symptoms
     .filter(({ kind }) => kind !== 'failing' || described.kind !== 'unfinished')
     .map((each) => symptomText(each, context.diagnosis.calmMs, causeNamesOf(context)));
+  const mayBeBackup = hasUnknownObjects(demand);
   const harm = harmFigure(cause);
   const [count = '', ...others] = described.figures;
   return programFinding(
@@ -103,6 +115,7 @@ export function describeClient(
       ...described,
       figures: [count, shareFigure(demand, isGuess), ...(harm === undefined ? others : [harm])],
       ...(isGuess && { basis: 'guessed' }),
+      ...(mayBeBackup && { basis: 'guessed', advice: advice(CHECK_REPEATS) }),
       does: `${isGuess ? 'probably ' : ''}${described.does} (${loadText(demand)}${otherLoadText(demand)})`,
       effect: effects.length === 0 ? '' : `, and ${effects[0] ?? ''}`,
       evidence: [

@@ -1,4 +1,5 @@
 /** The finding about a program whose requests do not get through. */
+import { counted } from '../../../common/text/numbers';
 import { isOfFlowControl } from '../../diagnosis/changes';
 import { affectedText, quoteText, shareOfKindsText } from '../../diagnosis/describeCause';
 import { sendersOf, type Victim } from '../../diagnosis/causes';
@@ -67,7 +68,7 @@ export function describeVictim(
         write ? `after a change of ${changedObject(write, context)}` : byLoad,
       ],
       figures: [
-        `${affectedText(symptom)} got 429`,
+        `${counted(count, 'request')} got 429`,
         ...(write ? [writeFigure(write, context)] : []),
       ],
       does: `${is} throttled in ${share}${quote}`,
@@ -102,7 +103,7 @@ export function describeVictim(
     severity: 'error',
     title: [`${gets} server errors or no answer`, byLoad],
     figures: [
-      `${affectedText(symptom)} failed`,
+      `${counted(count, 'request')} failed`,
       ...(quote === '' ? [] : [`"${commonestMessage(symptom) ?? ''}"`]),
     ],
     does: `${gets} a server error or no answer for ${share}${quote}`,

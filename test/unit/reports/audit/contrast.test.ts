@@ -303,6 +303,7 @@ it('says who is throttled, and blames nobody for it', async () => {
   );
   const { findings } = await reportOn(habits);
   expect(findings).toMatchObject([{ kind: 'throttled', title: 'red is throttled' }]);
+  expect(findings[0]?.figures).toEqual(['72 requests got 429']);
   expect(findings[0]?.contrast?.text).toMatch(/^all 72 throttled requests were from red; none of/);
 });
 
@@ -327,6 +328,27 @@ describe('programs that rise in the same seconds', () => {
     expect(episodes).toHaveLength(1);
     const { report } = await auditHabits([...cluster(), ...habits], { caller: 'd' });
     expect(report.findings).toHaveLength(1);
+  });
+
+  const rewatch = (program: string, address = '10.9.9.9'): Habit => ({
+    ...relist(program, FROM, address),
+    request: 'watch /api/v1/pods?watch=true&resourceVersion=7',
+    ms: 3000,
+  });
+
+  it('get a plain line from three at one address, however little each sends', async () => {
+    const entries = async (...habits: Habit[]) =>
+      (await reportOn([...cluster(), ...habits])).episodes;
+    expect(await entries(rewatch('a'), rewatch('b'), rewatch('c'))).toMatchObject([
+      { severity: 'note', cause: '3 programs from the address 10.9.9.9 rose together: a, b, c' },
+    ]);
+    expect(await entries(rewatch('a'), rewatch('b'), rewatch('c', '10.9.9.1'))).toEqual([]);
+  });
+
+  it('leave one heavy program its own finding if the others send little', async () => {
+    expect(await titles(relist('a', FROM, '10.9.9.9'), rewatch('b'), rewatch('c'))).toEqual([
+      expect.stringMatching(/^a lists all Pods/),
+    ]);
   });
 
   it('stay apart if two share nothing, or if one comes later', async () => {
