@@ -1,9 +1,10 @@
 /** Measures the chosen groups of cases, and prints one table. */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { cpus, tmpdir, totalmem, type } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { Argument, Command, InvalidArgumentError } from 'commander';
 import { table, type Row } from '../../generate/docs/markdown';
+import { dist } from '../support/programs';
 import { audit, editor, lint, start } from './fileCases';
 import { measure, TIME, type Case, type Figures } from './measure';
 import { panel } from './panelCases';
@@ -63,6 +64,17 @@ export function resultRow({ name, floor, peers }: Case, figures: readonly Figure
   ];
 }
 
+/** Adds our command, as another checkout has built it, as the last peer. Its answer may differ. */
+export function withBaseline(subject: Case, checkout: string | undefined): Case {
+  const { ours, peers } = subject;
+  if (checkout === undefined || 'run' in ours) return subject;
+  const [program, ...args] = ours.command;
+  const moved = args.map((arg) => arg.replace(dist, () => resolve(checkout, 'dist')));
+  const command = [program, ...moved] as const;
+  const baseline = { name: 'baseline', command, exitCode: ours.exitCode ?? 0 };
+  return { ...subject, peers: [...peers, baseline] };
+}
+
 function positive(text: string): number {
   if (/^\d*\.?\d+$/.test(text) && Number(text) > 0) return Number(text);
   throw new InvalidArgumentError('Give a number above 0.');
@@ -81,8 +93,13 @@ export async function runBench(argv: readonly string[]): Promise<void> {
     .addArgument(new Argument('[groups...]', 'Default: all').choices(Object.keys(GROUPS)))
     .option('--scale <n>', 'Make all inputs n times as large, such as 0.1', positive, 1)
     .option('--rounds <n>', 'Measured runs of each side', whole, 3)
+    .option('--baseline <folder>', 'Also measure this built checkout, such as the last release')
     .parse(argv, { from: 'user' });
-  const { scale, rounds } = command.opts<{ scale: number; rounds: number }>();
+  const { scale, rounds, baseline } = command.opts<{
+    scale: number;
+    rounds: number;
+    baseline?: string;
+  }>();
   if (!existsSync(TIME)) throw new Error(`${TIME} is missing: install GNU time`);
   const dir = mkdtempSync(join(tmpdir(), 'etcd-list-bench-'));
   const rows: Row[] = [];
@@ -90,7 +107,8 @@ export async function runBench(argv: readonly string[]): Promise<void> {
     for (const group of command.args.length > 0 ? command.args : Object.keys(GROUPS)) {
       for await (const each of GROUPS[group]!(scale, dir)) {
         console.error(`Measuring ${each.name}`);
-        rows.push(resultRow(each, await measure(each, rounds, dir)));
+        const subject = withBaseline(each, baseline);
+        rows.push(resultRow(subject, await measure(subject, rounds, dir)));
       }
     }
   } finally {

@@ -1,7 +1,7 @@
 /** The programs in `dist/`. The global setup `build.mjs` builds them before the tests. */
 import { join } from 'node:path';
 
-const dist = join(import.meta.dirname, '..', '..', 'dist');
+export const dist = join(import.meta.dirname, '..', '..', 'dist');
 
 export const programs = {
   cli: join(dist, 'cli', 'main.js'),

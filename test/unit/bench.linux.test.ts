@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { digests, wholeText } from '../bench/answers';
-import { resultRow } from '../bench/main';
+import { resultRow, withBaseline } from '../bench/main';
 import { measure, TIME, type Side } from '../bench/measure';
+import { programs } from '../support/programs';
 import { requireOrSkip } from '../support/requireOrSkip';
 
 const dir = mkdtempSync(join(tmpdir(), 'etcd-list-bench-'));
@@ -66,6 +67,13 @@ describe.skipIf(requireOrSkip('GNU time', existsSync(TIME), 'install it'))('the 
     expect(resultRow(subject, [figures!, peer]).join('|')).toBe('x||peer|3.00||||1.50||1');
     const differing = measure({ ...subject, peers: [side('peer', 'echo 8')] }, 1, dir);
     await expect(differing).rejects.toThrow('the answers differ:\n  panel: 7\n  peer: 8');
+  });
+
+  it("runs our command from a baseline's build", () => {
+    const ours: Side = { name: 'ours', command: ['node', programs.cli, 'lint'], exitCode: 1 };
+    expect(withBaseline({ name: 'x', ours, peers: [] }, '/old').peers).toEqual([
+      { name: 'baseline', command: ['node', '/old/dist/cli/main.js', 'lint'], exitCode: 1 },
+    ]);
   });
 
   it('divides our times by those of the floor and of each peer', () => {
