@@ -30,6 +30,7 @@ export interface Remedies {
   /** Formats a limit, in the unit that it is set in. */
   readonly limitText: (bytes: number) => string;
   readonly setUser: string;
+  readonly setKubeconfig: string;
   readonly tls: Readonly<Record<Exclude<TlsFault, 'closedInHandshake'>, string>>;
   /** For an endpoint where nothing listens. */
   readonly checkEndpoint?: (endpoint: string) => string;

@@ -1,10 +1,12 @@
 /** The wording of an etcd, an API server or a snapshot that cannot be read. */
 import {
   AllNamespacesError,
+  MissingContextError,
   StatusError,
   type ClusterError,
   type ClusterErrorKind,
 } from '../sources/apiServer/client/errors';
+import { nearest } from '../common/nearest';
 import { bytesText } from '../common/text/numbers';
 import { upperFirst } from '../common/text/sentences';
 import type { ConnectionConfigError } from '../etcd/configError';
@@ -96,7 +98,8 @@ const CLUSTER_WIDE_ADVICE =
 /** The message of a timeout or of the byte budget already ends in the front end's advice. */
 export function clusterFailure(error: ClusterError, remedies: Remedies): FailureText {
   if (!(error instanceof StatusError)) {
-    return { code: CLUSTER_CODES[error.kind], text: error.message };
+    const next = error instanceof MissingContextError ? `: ${contextAdvice(error, remedies)}` : '';
+    return { code: CLUSTER_CODES[error.kind], text: error.message + next };
   }
   const { status, message } = error;
   const advice = statusAdvice(error, remedies);
@@ -107,6 +110,16 @@ export function clusterFailure(error: ClusterError, remedies: Remedies): Failure
     status,
     ...(contextNamespace !== undefined && { contextNamespace }),
   };
+}
+
+function contextAdvice({ contexts, wanted }: MissingContextError, remedies: Remedies): string {
+  const some = (names: readonly string[]) => names.slice(0, 3).map(plainMessage).join(' or ');
+  if (contexts.length === 0) return remedies.setKubeconfig;
+  if (wanted === undefined) return `name one with --context, such as ${some(contexts)}`;
+  // VS Code shows only a part of a long name, such as that of an EKS cluster.
+  const longer = contexts.filter((each) => each.includes(wanted));
+  const similar = some(longer.length > 0 ? longer : nearest(wanted, contexts));
+  return similar === '' ? `use another one, such as ${some(contexts)}` : `did you mean ${similar}?`;
 }
 
 function statusAdvice(error: StatusError, { inNamespace }: Remedies): string | undefined {

@@ -6,6 +6,7 @@ import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd
 import { kubeconfigText, startFakeApiServer } from '../support/fakeApiServer';
 import { connectMcp, type McpSession } from '../support/mcpClient';
 import { notReadOnly } from '../support/readOnly';
+import { cli } from './process';
 
 interface Schema {
   readonly properties?: Record<string, Schema>;
@@ -247,6 +248,13 @@ it('starts without a cluster if the kubeconfig has no current context', async ()
   const mcp = await connectMcp(['mcp', `--kubeconfig=${join(folder, 'empty')}`]);
   onTestFinished(() => mcp.client.close());
   expect((await mcp.call('usage', {})).json['error']).toContain('no cluster is connected');
+});
+
+it.each(['.', 'prod'])('warns once that the context %s has no kubeconfig', async (name) => {
+  const env = { PATH: folder, KUBECONFIG: join(folder, 'missing') };
+  const { code, stderr } = await cli.run(['mcp', `--context=${name}`], { env, input: '' });
+  expect(code).toBe(0);
+  expect(stderr).toMatch(/^warning: .*found no kubeconfig.*--kubeconfig.*\n$/);
 });
 
 it('keeps the smaller byte budget of the user', async () => {

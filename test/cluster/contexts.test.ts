@@ -155,9 +155,9 @@ describe.skipIf(under === undefined)('--context', () => {
     expect(tables[1]?.rows.map(({ cells }) => cells[0]?.text)).toContain('events');
   });
 
-  it("shows kubectl's error for an unknown context", async () => {
+  it('prints one error for an unknown context', async () => {
     const { code, stderr } = await run('usage', '--context', 'nowhere');
     expect(code).toBe(1);
-    expect(stderr).toMatch(/^error: .*context "?nowhere/m);
+    expect(stderr).toMatch(/^error: the kubeconfig has no context nowhere: .*\n$/);
   });
 });

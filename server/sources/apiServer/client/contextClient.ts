@@ -1,11 +1,10 @@
 /** Reads the API server of a kubeconfig context: directly, or else through kubectl. */
 import type { Clock } from '../../../common/clock';
 import { decodedText } from '../../../common/decodedText';
-import { nearest } from '../../../common/nearest';
 import { cellText } from '../../../common/text/escape';
 import { StartedPrograms, SharedWork, type Call, type ServerCallOptions } from './call';
 import { Deadline } from './deadline';
-import { ClusterError, NeedsKubectlError, ProgramStartError, StatusError } from './errors';
+import { bothFailed, ClusterError, NeedsKubectlError, StatusError } from './errors';
 import type { HttpTransport } from './httpTransport';
 import {
   getRaw,
@@ -17,11 +16,10 @@ import {
   type KubectlOptions,
   type KubectlTarget,
 } from './kubectl';
-import type { KubeconfigSource } from './kubeconfig';
 import { LoginWait, type ShowLogin } from './loginWait';
 
 /** Stands for the current context, unless a context has this name. */
-export const CURRENT_CONTEXT = '.';
+const CURRENT_CONTEXT = '.';
 
 export interface Limit {
   readonly value: number;
@@ -76,19 +74,6 @@ class TimedCall implements Call {
 /** A kubectl that only reads its kubeconfig needs far less. */
 const CONTEXT_NAMES_TIMEOUT_MS = 5000;
 
-/** The name of the current context. Runs no login plugin, and contacts no server. */
-export async function currentContextName(options: KubeconfigSource): Promise<string> {
-  const { loadKubeconfig } = await import('./kubeconfig');
-  const config = await loadKubeconfig(options).catch((error: unknown) => {
-    if (!(error instanceof NeedsKubectlError)) throw error;
-  });
-  if (config?.contexts.has(CURRENT_CONTEXT)) return CURRENT_CONTEXT;
-  return (
-    config?.currentContext ||
-    kubectlCurrentContext({ ...options, stdin: 'ignore', onStderr: () => undefined })
-  );
-}
-
 /**
  * The sorted names of all contexts. Runs no login plugin, and contacts no server. Throws only for a
  * kubeconfig that exists and cannot be read, or was named and is missing.
@@ -117,15 +102,6 @@ export async function contextNames(options: ClientOptions): Promise<string[]> {
   }
 }
 
-const KUBECTL_ERROR = /^(?:error: |Unable to connect |The connection to )/;
-
-/** VS Code shows only a part of a long name, such as that of an EKS cluster. */
-function similarNames(name: string, all: readonly string[]): string[] {
-  if (all.includes(name)) return [];
-  const longer = all.filter((each) => each.includes(name)).slice(0, 3);
-  return longer.length > 0 ? longer : nearest(name, all);
-}
-
 /** Reads nothing, and starts nothing, before the first `get`. Requests may overlap. */
 export class ContextClient {
   private readonly closing = new AbortController();
@@ -136,13 +112,10 @@ export class ContextClient {
   /** Until kubectl has reached the server, each request tries the direct way first. */
   private kubectlWorks = false;
   private directWorks = false;
-  /** Similar context names in the kubeconfig, to suggest if this one is missing. */
-  private similar: readonly string[] = [];
   private keepsKuberc = false;
   private contextName: string | undefined;
   private serverUrl: string | undefined;
   private contextNamespace: string | undefined;
-  private lastLine = '';
 
   constructor(
     context: string,
@@ -166,17 +139,22 @@ export class ContextClient {
     return this.contextNamespace === '' ? undefined : this.contextNamespace;
   }
 
-  /** Contacts no server, and does not log in. The first request reports a context that is unusable. */
-  async readContext(): Promise<void> {
+  /** Contacts no server, and does not log in. Returns why the context is unusable, if it is. */
+  async readContext(): Promise<ClusterError | undefined> {
     const { signal } = this.options;
     const call = new TimedCall(this.options, AbortSignal.any([signal, this.closing.signal]));
     try {
-      await this.opening.join(call).catch(async (error: unknown) => {
-        if (!(error instanceof NeedsKubectlError)) throw error;
-        if (this.contextNamespace === undefined) await this.targeting.join(call);
+      await this.opening.join(call).catch(async (direct: unknown) => {
+        if (!(direct instanceof NeedsKubectlError)) throw direct;
+        if (this.contextNamespace !== undefined) return;
+        await this.targeting.join(call).catch((error: unknown) => {
+          throw bothFailed(direct, error);
+        });
       });
+      return undefined;
     } catch (error) {
-      if (!(error instanceof ClusterError)) throw call.explain(error, 'the kubeconfig');
+      if (error instanceof ClusterError) return error;
+      throw call.explain(error, 'the kubeconfig');
     } finally {
       call.deadline.pause();
     }
@@ -238,34 +216,21 @@ export class ContextClient {
     try {
       yield* this.readWithKubectl(path, options, call);
     } catch (error) {
-      throw this.bothFailed(direct, error);
+      throw bothFailed(direct, error);
     }
-  }
-
-  private bothFailed({ message, kind }: NeedsKubectlError, error: unknown): unknown {
-    const isMissing = error instanceof ProgramStartError;
-    const isUnknown = isMissing || (error instanceof ClusterError && error.kind === 'config');
-    if (isUnknown && this.similar.length > 0) {
-      const names = this.similar.map(cellText).join(' or ');
-      return new ClusterError(`${message}: did you mean ${names}?`, { kind, cause: error });
-    }
-    return isMissing
-      ? new ClusterError(`${message}, and ${error.message}`, { kind, cause: error })
-      : error;
   }
 
   /** Loads the parsers and the library only now, for a fast start. */
   private async open(options: KubectlOptions): Promise<HttpTransport> {
-    const { loadKubeconfig, restrictsPlugins } = await import('./kubeconfig');
+    const { loadKubeconfig, missingContext, restrictsPlugins } = await import('./kubeconfig');
     const { contextNamespace, contextSettings } = await import('./contextSettings');
     this.keepsKuberc = await restrictsPlugins(options);
     const config = await loadKubeconfig(options);
     if (config.contexts.has(CURRENT_CONTEXT)) this.contextName ??= CURRENT_CONTEXT;
     this.contextName ??= config.currentContext || undefined;
-    if (this.contextName === undefined) {
-      throw new NeedsKubectlError('the kubeconfig has no current context');
+    if (this.contextName === undefined || !config.contexts.has(this.contextName)) {
+      throw missingContext(config, this.contextName);
     }
-    this.similar = similarNames(this.contextName, [...config.contexts.keys()]);
     this.contextNamespace ??= contextNamespace(config, this.contextName);
     const settings = contextSettings(config, this.contextName, options.env);
     this.serverUrl = settings.cluster.server;
@@ -319,13 +284,6 @@ export class ContextClient {
 
   private forKubectl(options: KubectlOptions): KubectlOptions {
     // A kuberc can set default flags that `get --raw` refuses.
-    const env = this.keepsKuberc ? options.env : { ...options.env, KUBERC: 'off' };
-    if (this.options.onStderr === undefined) return { ...options, env };
-    // Each request of a command would show the same error.
-    const onStderr = (line: string): void => {
-      if (line !== this.lastLine || !KUBECTL_ERROR.test(line)) options.onStderr(line);
-      this.lastLine = line;
-    };
-    return { ...options, env, onStderr };
+    return this.keepsKuberc ? options : { ...options, env: { ...options.env, KUBERC: 'off' } };
   }
 }

@@ -83,3 +83,23 @@ export class NeedsKubectlError extends ClusterError {
     super(message, { kind: 'config', ...options });
   }
 }
+
+export class MissingContextError extends NeedsKubectlError {
+  constructor(
+    message: string,
+    readonly contexts: readonly string[] = [],
+    readonly wanted?: string,
+  ) {
+    super(message);
+  }
+}
+
+/** The one error to show after the direct way and then kubectl failed. */
+export function bothFailed(direct: NeedsKubectlError, error: unknown): unknown {
+  const cannotStart = error instanceof ProgramStartError;
+  const lacksContext = /current-context is not set|cannot locate context/.test(String(error));
+  if (direct instanceof MissingContextError && (cannotStart || lacksContext)) return direct;
+  if (!cannotStart) return error;
+  const { message, kind } = direct;
+  return new ClusterError(`${message}, and ${error.message}`, { kind, cause: error });
+}

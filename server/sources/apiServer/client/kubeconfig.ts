@@ -10,10 +10,10 @@ import { kubeFolderPaths } from '../../../common/kubeFolder';
 import { readSmallFile } from '../../../common/smallFile';
 import { cellText } from '../../../common/text/escape';
 import { lineOfOffset, parseYamlData, YamlDataError } from '../../../kube/decode/yamlData';
-import { KubeconfigFileError, NeedsKubectlError } from './errors';
+import { KubeconfigFileError, MissingContextError, NeedsKubectlError } from './errors';
 import type { ProgramEnvironment } from './runProgram';
 
-export interface KubeconfigSource {
+interface KubeconfigSource {
   readonly env: ProgramEnvironment;
   readonly signal: AbortSignal;
   /** The file of `--kubeconfig`. */
@@ -27,6 +27,8 @@ export interface Entry {
 }
 
 export interface Kubeconfig {
+  /** Where we looked. These files need not exist. */
+  readonly paths: readonly string[];
   /** Empty if there is none. */
   currentContext: string;
   readonly contexts: Map<string, Entry>;
@@ -50,12 +52,13 @@ const KubeconfigFile = v.nullish(
 /** The first file that sets a name wins. Starts no program, and contacts no server. */
 export async function loadKubeconfig(source: KubeconfigSource): Promise<Kubeconfig> {
   const config: Kubeconfig = {
+    paths: kubeconfigPaths(source),
     currentContext: '',
     contexts: new Map(),
     clusters: new Map(),
     users: new Map(),
   };
-  for (const path of kubeconfigFiles(source)) {
+  for (const path of config.paths.filter(existsSync)) {
     const file = await readKubeconfigFile(path, source.signal);
     const folder = dirname(resolve(path));
     config.currentContext ||= file['current-context'];
@@ -69,20 +72,27 @@ export async function loadKubeconfig(source: KubeconfigSource): Promise<Kubeconf
   return config;
 }
 
-function kubeconfigFiles({ env, kubeconfig }: KubeconfigSource): string[] {
+/** The error for a context that the kubeconfig lacks. Without a name, that is the current one. */
+export function missingContext({ paths, contexts }: Kubeconfig, name?: string): Error {
+  const files = cellText(paths.join(', ') || '~/.kube/config');
+  if (!paths.some(existsSync)) return new MissingContextError(`found no kubeconfig at ${files}`);
+  if (contexts.size === 0) return new MissingContextError(`found no context in ${files}`);
+  const what = name === undefined ? 'current context' : `context ${cellText(name)}`;
+  return new MissingContextError(`the kubeconfig has no ${what}`, [...contexts.keys()], name);
+}
+
+function kubeconfigPaths({ env, kubeconfig }: KubeconfigSource): string[] {
   if (kubeconfig !== undefined) {
     if (existsSync(kubeconfig)) return [kubeconfig];
     throw new KubeconfigFileError(`the kubeconfig ${cellText(kubeconfig)} does not exist`);
   }
   const listed = env['KUBECONFIG'] ?? '';
-  const paths = listed === '' ? inKubeFolder('config', env) : listed.split(delimiter);
-  return paths.filter((path) => existsSync(path));
+  return listed === '' ? inKubeFolder('config', env) : listed.split(delimiter);
 }
 
 /** The file of this name in `~/.kube`, if it exists. */
 function inKubeFolder(name: string, env: ProgramEnvironment): string[] {
-  const paths = kubeFolderPaths(name, env);
-  return paths.filter((path) => existsSync(path)).slice(0, 1);
+  return kubeFolderPaths(name, env).filter(existsSync).slice(0, 1);
 }
 
 async function readKubeconfigFile(

@@ -1,12 +1,6 @@
 /** The fallback transport: the user's own kubectl. `kubectl get --raw` only sends GET requests. */
 import { cellText } from '../../../common/text/escape';
-import {
-  ClusterError,
-  ProgramStartError,
-  StatusError,
-  type ClusterErrorKind,
-  type StatusFields,
-} from './errors';
+import { ClusterError, StatusError, type ClusterErrorKind, type StatusFields } from './errors';
 import { runProgram, shortOutput, type ProgramOptions } from './runProgram';
 
 export interface GetOptions {
@@ -57,6 +51,7 @@ const OWN_LINE = /^(?:[Ee]rror\b|Warning: |Unable to connect |The connection to 
 
 export const mayBePluginLine = (line: string): boolean => !OWN_LINE.test(line);
 
+/** An error that `kubectl config` prints is not passed on: it becomes the `cause` of ours. */
 function runKubectl(
   args: readonly string[],
   what: string,
@@ -64,11 +59,14 @@ function runKubectl(
 ): AsyncGenerator<Uint8Array> {
   const file = options.kubeconfig === undefined ? [] : [`--kubeconfig=${options.kubeconfig}`];
   let kind: ClusterErrorKind = args[0] === 'config' ? 'config' : 'other';
+  let cause: string | undefined;
   const onStderr = (line: string): void => {
     kind = KIND_BY_LINE.find(([pattern]) => pattern.test(line))?.[1] ?? kind;
-    options.onStderr(line);
+    if (args[0] === 'config' && line.startsWith('error: ')) cause ??= line.replace('error: ', '');
+    else options.onStderr(line);
   };
-  const failure = (): ClusterError => new ClusterError(`kubectl could not read ${what}`, { kind });
+  const failure = (): ClusterError =>
+    new ClusterError(`kubectl could not read ${what}${cause ? `: ${cause}` : ''}`, { kind, cause });
   return runProgram(['kubectl', ...args, ...file], failure, { ...options, onStderr });
 }
 
@@ -103,8 +101,7 @@ export async function kubectlContexts(options: KubectlOptions): Promise<string[]
 export async function kubectlCurrentContext(options: KubectlOptions): Promise<string> {
   const args = ['config', 'current-context'];
   const name = (await shortOutput(runKubectl(args, 'the current context', options))).trim();
-  if (name === '')
-    throw new ClusterError('the kubeconfig has no current context', { kind: 'config' });
+  if (name === '') throw new ClusterError('current-context is not set', { kind: 'config' });
   return name;
 }
 
@@ -142,18 +139,13 @@ async function viewContext(
   const format =
     '--output=jsonpath=server={.clusters[*].cluster.server} namespace={.contexts[*].context.namespace}';
   const args = ['config', 'view', '--minify', `--context=${context}`, format];
-  const errors: string[] = [];
-  const onStderr = (line: string): void => {
-    if (line.startsWith('error: ')) errors.push(line);
-  };
   try {
     const what = `the server's URL in context ${cellText(context)}`;
-    const output = await shortOutput(runKubectl(args, what, { ...options, onStderr }));
+    const quiet = { ...options, onStderr: () => undefined };
+    const output = await shortOutput(runKubectl(args, what, quiet));
     return /^server=(?<url>.*?)(?: namespace=(?<namespace>.*))?$/m.exec(output)?.groups ?? {};
   } catch (error) {
-    const hasRun = error instanceof ClusterError && !(error instanceof ProgramStartError);
-    if (hasRun && errors.length === 0) return {};
-    for (const line of errors) options.onStderr(line);
+    if (error instanceof ClusterError && error.cause === undefined) return {};
     throw error;
   }
 }

@@ -180,13 +180,13 @@ describe('a context', () => {
     expect((await refusalOf(request)).failure.sentence).toMatch(why);
   });
 
-  it('says that kubectl is missing only when a context is read', async () => {
+  it('says that the kubeconfig is missing only when a context is read', async () => {
     vi.stubEnv('PATH', folder);
     const client = await server.start();
     expect(await client.request('etcdList/contexts', null)).toEqual([]);
     const { failure } = await refusalOf(client.request('etcdList/connectContext', prod));
     expect(failure.sentence).toMatch(
-      /kubectl was not found: install it, or add its folder to PATH/,
+      /^Found no kubeconfig at .*KUBECONFIG.*Connect to demo cluster/,
     );
   });
 

@@ -290,11 +290,6 @@ describe('the kubeconfig', () => {
     expect(await open({ env, kubeconfig: files[1] })()).toBe('/b/api');
   });
 
-  it.each(['pro', 'prdo'])('suggests a context for the unknown name %s', async (name) => {
-    useConfig({ server: (await startFakeApiServer(echo)).url });
-    await expect(open({}, name)()).rejects.toThrow(`no context ${name}: did you mean prod?`);
-  });
-
   it('asks kubectl for the contexts only if it has none', async () => {
     const calls = kubectl();
     expect(await contextNames(options())).toEqual(['k3s']);
@@ -335,11 +330,8 @@ describe('the kubeconfig', () => {
     ]);
   });
 
-  it.each([
-    ['prod', 'the kubeconfig has no context prod, and kubectl was not found'],
-    ['.', 'the kubeconfig has no current context, and kubectl was not found'],
-  ])('has no default server for %s', async (context, message) => {
-    await expect(open({}, context)()).rejects.toThrow(message);
+  it.each(['prod', '.'])('has no default server for %s', async (context) => {
+    await expect(open({}, context)()).rejects.toThrow('found no kubeconfig');
   });
 
   it('does not quote a broken file', async () => {
@@ -403,12 +395,11 @@ describe('kubectl', () => {
     await expect(open()()).rejects.toMatchObject({ kind: 'login', message });
   });
 
-  it('shows a repeated error once, without the password of a URL', async () => {
+  it('shows an error without the password of a URL', async () => {
     const line = 'error: invalid proxy-url ftp://ann:hunter2@proxy.test/a@b';
     script('bin/kubectl', `${CONFIG_VIEW}\necho "${line}" >&2; exit 1`);
     const lines: string[] = [];
     const get = open({ onStderr: (each) => lines.push(each) });
-    await expect(get()).rejects.toThrow('kubectl could not read');
     await expect(get()).rejects.toThrow('kubectl could not read');
     expect(lines).toEqual(['error: invalid proxy-url ftp://***@proxy.test/a@b']);
   });

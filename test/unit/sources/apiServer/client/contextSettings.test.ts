@@ -5,6 +5,7 @@ import type { ProgramEnvironment } from '../../../../../server/sources/apiServer
 function settings(cluster: object, env: ProgramEnvironment) {
   const only = (name: string, fields: object) => new Map([[name, { fields, folder: '' }]]);
   const config = {
+    paths: [],
     currentContext: '',
     contexts: only('prod', { cluster: 'c' }),
     clusters: only('c', cluster),
