@@ -37,14 +37,6 @@ describe('audit', () => {
     readonly groups: readonly { readonly user: string; readonly way: string }[];
   }
 
-  it('prints single requests with the same fields as JSON and CSV', async () => {
-    const args = ['audit', 'audit.jsonl', '--requests', '-o'];
-    const [request] = jsonOf(await run([...args, 'json'])) as object[];
-    expectShape(request, contract.auditRequest);
-    const { stdout } = await run([...args, 'csv']);
-    expect(stdout.split('\r\n')[0]).toContain(contract.csv.auditRequests);
-  });
-
   it('groups the reads in plain and gzipped logs, and counts each request once', async () => {
     const files = ['audit.jsonl', compress(dir, 'older-audit.jsonl')];
     const options = ['--keys=pods=2000', '--kubernetes-version=1.30', '-o', 'json'];
@@ -85,8 +77,14 @@ describe('audit', () => {
     'prints the counting query for %s',
     async (engine) => {
       const files = engine === 'duckdb' ? ['audit.jsonl'] : [];
-      const { code, stdout } = await run(['audit', `--print-query=${engine}`, ...files]);
+      const { code, stdout } = await run([
+        'audit',
+        `--print-query=${engine}`,
+        '--since=1h',
+        ...files,
+      ]);
       expect([code, stdout]).toEqual([exitCodes.done, expect.stringContaining('userAgent')]);
+      expect(stdout).toMatch(/\brequests\b/);
     },
   );
 
@@ -307,6 +305,74 @@ describe('audit of an incident', () => {
   });
 });
 
+describe('audit --requests', () => {
+  const write = { verb: 'patch', requestURI: '/api/v1/namespaces/shop/pods/till' };
+  const log = [
+    sent('quick', 0, { ...write, stageTimestamp: time(0.25), requestObject: { note: 'recipe' } }),
+    sent('slow', 10, { ...write, stageTimestamp: time(12) }),
+    sent('throttled', 20, { responseStatus: { code: 429 } }),
+    sent('failed', 30, { responseStatus: { code: 500 } }),
+    sent('refused', 40, { responseStatus: { code: 403 } }),
+  ].map((each) => JSON.stringify(each));
+  const requests = (...args: string[]) =>
+    run(['audit', '-', '--requests', ...args], log.join('\n'));
+
+  it('prints each request as JSON, without its body', async () => {
+    const result = await requests('-o', 'json');
+    expectShape(jsonOf(result), [contract.auditRequest]);
+    expect((jsonOf(result) as object[])[0]).toMatchObject({
+      time: time(0),
+      durationMs: 250,
+      status: 200,
+      user: 'quick-robot',
+      program: 'quick',
+      address: '10.0.0.7',
+      verb: 'patch',
+      uri: write.requestURI,
+      auditID: 'quick-0',
+    });
+    expect(result.stdout).not.toContain('recipe');
+  });
+
+  it('prints CSV and a page', async () => {
+    expect(csvRows(await requests('-o', 'csv'), contract.csv.auditRequests)).toHaveLength(5);
+    expect(htmlOf(await requests('-o', 'html'))).toContain(write.requestURI);
+  });
+
+  it.each([
+    ['--suffered', 'slow throttled failed'],
+    ['--slow=100ms', 'quick slow'],
+    ['--suffered --slow=5s', 'throttled failed'],
+    ['--status=403,429', 'throttled refused'],
+    ['--caller=failed', 'failed'],
+    [`--since=${time(5)} --until=${time(25)}`, 'slow throttled'],
+  ])('selects with %s', async (filter, programs) => {
+    const selected = jsonOf(await requests(...filter.split(' '), '-o', 'json'));
+    expect(selected).toMatchObject(programs.split(' ').map((program) => ({ program })));
+  });
+
+  it('leaves no name with --anonymize', async () => {
+    const result = await requests('--anonymize', '-o', 'json');
+    expect(jsonOf(result)).toHaveLength(5);
+    expect(result.stdout).not.toMatch(/quick|robot|shop|till|10\.0\.0\.7/);
+  });
+});
+
+it('audit says what sets the failed requests apart from the others', async () => {
+  const log = Array.from({ length: 1200 }, (_, i) => {
+    const [namespace, code] = i % 2 === 0 ? ['shop', 500] : ['billing', 200];
+    const requestURI = `/api/v1/namespaces/${namespace}/pods/till-${i}`;
+    const changes = { verb: 'patch', requestURI, responseStatus: { code } };
+    return JSON.stringify(sent(`deployer${i % 5}`, i / 4, changes));
+  });
+  const report = jsonOf(await run(['audit', '-', '-o', 'json'], log.join('\n')));
+  expectShape(report, contract.auditContrast);
+  const traits = [{ kind: 'namespace', values: ['shop'] }];
+  expect(report).toMatchObject({
+    findings: [{ contrast: { symptom: 'failing', traits, others: { matching: 0 } } }],
+  });
+});
+
 describe('a reason that the server states', () => {
   const message = 'etcdserver: no leader';
 
@@ -316,6 +382,9 @@ describe('a reason that the server states', () => {
     const report = jsonOf(await run(['audit', '-', '-o', 'json'], log.join('\n')));
     expectShape(report, contract.auditReasons);
     expectShape(report, contract.health);
+    expectShape(report, contract.auditFindings);
+    expectShape(report, { episodes: [{ since: 'string', until: 'string' }] });
+    expect(report).toMatchObject({ episodes: [{ kind: 'incident', findings: [0] }] });
     expect(report).toMatchObject({ findings: [{ reason: 'etcd-no-leader', basis: 'stated' }] });
   });
 

@@ -63,6 +63,9 @@ const header = ({ stdout }: CliResult) =>
     ?.split(/\s{2,}/)
     .join(' ');
 
+/** The `type` of each JSON line of the receipt, in order. */
+const recordTypes = ({ stderr }: CliResult) => stderr.match(/(?<=^\{"type":")\w+/gm);
+
 describe('get', () => {
   const firstPage = once(() =>
     ask(['get', 'pods', '-l', 'app=nginx', '--limit=2', '-o', 'json', '--receipt=json']),
@@ -100,11 +103,12 @@ describe('get', () => {
     for (const request of requests) expectShape(request, contract.receipt.request);
     expectShape(total, contract.receipt.total);
     expect(requests.slice(0, 3)).toMatchObject([
-      { n: 1, operation: 'list', endpoint, limit: 2, revision: '0' },
+      { n: 1, operation: 'list', endpoint, startKey: '/registry/pods/', limit: 2, revision: '0' },
       { n: 2, startKey: expect.stringContaining('\0') as string, limit: 4 },
       { n: 3, endKey: '/registry/pods0', limit: 8 },
     ]);
     expect(total).toMatchObject({ requests: requests.length, returned: 2, streamed: false });
+    expect(recordTypes(await firstPage())).toEqual([...requests.map(() => 'request'), 'total']);
   });
 
   it('continues a list from its token', async () => {
@@ -127,6 +131,20 @@ describe('get', () => {
     const pod = jsonOf(await ask(['get', 'pods', name, '-n', namespace, '-o', 'json']));
     expectShape(pod, { spec: 'object' });
     expect(pod).toMatchObject({ kind: 'Pod', metadata: { name, namespace } });
+  });
+
+  it('prints the number of remaining objects in JSON', async () => {
+    const list = jsonOf(await ask(['get', 'pods', '--limit=3', '-o', 'json']));
+    expect(list).toMatchObject({ metadata: { remainingItemCount: 397 } });
+  });
+
+  it('prints a wide table', async () => {
+    expect(header(await ask(['get', 'pods', '--limit=1', '-o', 'wide']))).toContain(tables.getWide);
+  });
+
+  it.each(['--limit=-1', '--chunk-size=-1'])('reads %s as no limit', async (flag) => {
+    const result = await ask(['get', 'pods', flag, '-o', 'name']);
+    expect([outcome(result), lines(result.stdout).length]).toEqual([0, 400]);
   });
 
   it('takes flags before the command, and prints labels without headers', async () => {
@@ -155,6 +173,8 @@ describe('get', () => {
     const result = await ask(['get', '/registry/pods/', '--limit=1']);
     expect(header(result)).toBe(tables.getPrefix);
     expect(lines(result.stdout)).toHaveLength(2);
+    const names = await ask(['get', '/registry/pods/', '--limit=1', '-o', 'name']);
+    expect([outcome(names), lines(names.stdout).length]).toEqual([0, 1]);
   });
 
   it('reads pages of 500 without a limit', async () => {
@@ -269,6 +289,7 @@ describe('run', () => {
     }
     expect((await textQueries()).code).toBe(exitCodes.failed);
     expectShape(recordsOf((await textQueries()).stderr)['query'], contract.receipt.query);
+    expect(recordTypes(await textQueries())?.[0]).toBe('query');
   });
 
   it('runs a query by its name, after the query whose token it needs', async () => {
@@ -281,6 +302,22 @@ describe('run', () => {
     expect(outcome(await yamlQueries())).toBe(0);
     expect(await lists()).toHaveLength(5);
     for (const list of await lists()) expectShape(list, contract.list);
+  });
+
+  it('returns the same pages for YAML queries as for text queries', async () => {
+    const page = { resource: 'pods', labelSelector: 'app=nginx', limit: 1 };
+    const pages = [
+      { ...page, name: 'a' },
+      { ...page, continue: '{{a.continue}}' },
+    ];
+    writeFileSync(
+      join(dir, 'pages.etcdlist.yaml'),
+      pages.map((one) => stringify(one)).join('---\n'),
+    );
+    const yaml = await ask(['run', 'pages.etcdlist.yaml', '-o', 'name']);
+    const text = await ask(['run', '-', '-o', 'name'], 'list pods -l app=nginx --limit=2\n');
+    expect(new Set(lines(yaml.stdout)).size).toBe(2);
+    expect(yaml.stdout).toBe(text.stdout);
   });
 
   it('masks Secrets by default', async () => {
@@ -390,6 +427,7 @@ it('compare reads a list in four ways', async () => {
   expect(outcome(result)).toBe(0);
   const compared = JSON.parse(result.stdout) as { ways: { way: string; returned: number }[] };
   expectShape(compared, contract.comparison);
+  expect(compared).not.toMatchObject({ agreed: 0 });
   expect(compared.ways.map(({ way }) => way)).toEqual(['pages', 'stream', 'naive', 'adaptive']);
   expect(new Set(compared.ways.map(({ returned }) => returned))).toEqual(new Set([4]));
   expectShape(recordsOf(result.stderr)['run'], contract.receipt.run);

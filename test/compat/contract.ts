@@ -49,7 +49,9 @@ export const flags = {
     -n web --namespace=web -A --all-namespaces -l app=nginx --selector=app=nginx
     --field-selector=metadata.name!=none --limit=100 --to-the-end
     --ways=pages,stream,naive,adaptive --repeat=2 -y --yes -o json --output=json --receipt=json`),
-  lint: words('-o json --output=json --severity=hint --ignore=more-findings'),
+  lint: words(
+    '-o json --output=json --severity=hint --ignore=more-findings --ignore=probably-misspelled',
+  ),
   metrics: words(`
     --since=older-scrape.txt --interval=5m -o json --output=json --sort=time --by-server --top=20
     --verbose`),
@@ -105,6 +107,14 @@ export const contextCommands = {
 
 export const shells = words('bash zsh fish powershell');
 
+/** How a printed command quotes `--snapshot=it's $5.gz`, by the value of `ETCD_LIST_SHELL`. */
+export const quotedByShell = {
+  bash: `'--snapshot=it'"'"'s $5.gz'`,
+  fish: `'--snapshot=it'"'"'s $5.gz'`,
+  powershell: `"--snapshot=it's $([char]36)5.gz"`,
+  cmd: `"--snapshot=it's $5.gz"`,
+};
+
 export const exitCodes = {
   done: 0,
   failed: 1,
@@ -119,6 +129,7 @@ export const failures = {
   'get pods --resource-version=987654321 --resource-version-match=Exact': exitCodes.failed,
   'get pods --selector=app=(': exitCodes.usage,
   'get pods --continue=?': exitCodes.usage,
+  'get pods --namespace=a%b': exitCodes.usage,
   'get unicorns': exitCodes.usage,
   'compare pods --limit=2': exitCodes.usage,
   'usage --exact': exitCodes.usage,
@@ -129,6 +140,8 @@ export const fileFailures = {
   'lint missing.yaml': exitCodes.usage,
   'audit missing.jsonl': exitCodes.usage,
   'audit findings.yaml': exitCodes.failed,
+  'audit counted.csv.gz --requests': exitCodes.failed,
+  'audit audit.jsonl --requests --status=418': exitCodes.failed,
   'metrics findings.yaml': exitCodes.failed,
 };
 
@@ -334,6 +347,11 @@ export const errorExplanations: Shape = [
   },
 ];
 
+/** The explanations of lines that say how long a request took. */
+export const measuredExplanations: Shape = [
+  { answer: 'string', measured: [each('string', 'summary meaning advice')] },
+];
+
 /** Resources of `samples/scrape.txt` with `verdict` of `metrics -o json`. */
 export const verdicts = {
   etcd: {
@@ -419,10 +437,11 @@ export const vscodeCommands = words(`
 export const viewContainer = 'etcdList';
 export const views = words('etcdList.connectionsView etcdList.queriesView etcdList.recentView');
 export const walkthrough = 'firstList';
+export const walkthroughSteps = words('list cost token stream selectors overview audit error own');
 export const mcpProvider = 'etcdList';
 
-/** VS Code restores an open report page by its view type. */
-export const reportPages = words('overview usage audit metrics compare diagnosis').map(
+/** VS Code restores the panel and the pages of reports by their view types. */
+export const viewTypes = words('panel overview usage audit metrics compare diagnosis').map(
   (name) => `etcdList.${name}`,
 );
 

@@ -104,12 +104,14 @@ describe('commands, keys and files', () => {
     expect(ids(Object.values(viewsContainers).flat())).toContain(contract.viewContainer);
     expect(ids(Object.values(views).flat())).toEqual(expect.arrayContaining(contract.views));
     expect(ids(walkthroughs)).toContain(contract.walkthrough);
+    const steps = walkthroughs.flatMap((one) => ids(one.steps));
+    expect(steps).toEqual(expect.arrayContaining(contract.walkthroughSteps));
   });
 
-  it('keeps the MCP provider, and restores the pages of reports', () => {
+  it('keeps the MCP provider, and restores the panel and the pages of reports', () => {
     const providers = contributes.mcpServerDefinitionProviders.map(({ id }) => id);
     expect(providers).toContain(contract.mcpProvider);
-    const events = contract.reportPages.map((type) => `onWebviewPanel:${type}`);
+    const events = contract.viewTypes.map((type) => `onWebviewPanel:${type}`);
     expect(manifest.activationEvents).toEqual(expect.arrayContaining(events));
   });
 
@@ -292,6 +294,12 @@ describe("the state of the panel's tab", () => {
     expect(sentenceOf(run!)).toBe('30 Pods took 1 request · 30 keys read · 60.0 kB · 12 ms');
     expect(chartContent(run!)?.drawing.pages.map(({ keys }) => keys)).toEqual([10, 20]);
     expect(figureTexts(pinned!)).toEqual(['2 requests', '0 keys', '40.0 kB']);
+  });
+
+  it('of 0.5.0 restores the number of skipped objects', () => {
+    const { run, ...state } = panelStates['0.4.0'];
+    const saved = { ...state, run: { ...run, entry: { ...run.entry, skipped: 3 } } };
+    expect(open(saved).run?.skipped).toBe(3);
   });
 });
 

@@ -4,7 +4,7 @@ import { cli } from '../cli/process';
 import { connectMcp, type McpSession } from '../support/mcpClient';
 import * as contract from './contract';
 import { expectShape } from './shape';
-import { copySamples } from './support';
+import { copySamples, expectCards } from './support';
 
 const dir = copySamples();
 
@@ -46,6 +46,7 @@ describe('mcp on an etcd', () => {
       expect(isError, text).toBe(false);
       expectShape(json, { command: 'string' });
       expectShape(json, answer);
+      if (name === 'audit') expectCards(json['findings']);
     });
   });
 

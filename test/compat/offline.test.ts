@@ -3,8 +3,9 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { cli } from '../cli/process';
+import { line as logLine } from '../unit/reports/audit/log/support';
 import * as contract from './contract';
-import { expectShape } from './shape';
+import { each, expectShape } from './shape';
 import { compress, copySamples, expectCards, jsonOf, lines, outcome, vectorOf } from './support';
 
 const { exitCodes, flags } = contract;
@@ -36,6 +37,22 @@ describe('flags', () => {
       await expectKnown([...command.split(' '), ...contract.contextFlags, ...more]);
     },
   );
+
+  it.each(Object.entries(flags))('%s --help names all of them', async (command, own) => {
+    const all: string[] = [...own];
+    if (contract.connectingCommands.some((name) => name === command)) {
+      all.push(...contract.connectionFlags);
+      if (command !== 'doctor') all.push('--snapshot');
+    }
+    const [, more] =
+      Object.entries(contract.contextCommands).find(([name]) => name === command) ?? [];
+    if (more) all.push(...contract.contextFlags, ...more);
+    const result = await run([command, '--help']);
+    expect(outcome(result)).toBe(0);
+    const named = new Set(result.stdout.split(/[\s,]+/));
+    const names = all.flatMap((word) => /^-[^=]+/.exec(word) ?? []);
+    expect(names.filter((name) => !named.has(name))).toEqual([]);
+  });
 
   it('help names every command', async () => {
     const { stdout } = await run(['help']);
@@ -179,6 +196,56 @@ it.each(Object.entries(contract.waysByVersion))(
   },
 );
 
+it('explain estimates the informer of a list with resourceVersion=0', async () => {
+  const figures = ['--keys=300', '--object-size=4kB', '-o', 'json'];
+  const result = await run(['explain', ...figures, 'GET', '/api/v1/nodes?resourceVersion=0']);
+  expectShape(jsonOf(result), contract.informer);
+});
+
+it('explain says what a pasted line measured', async () => {
+  const line =
+    'Trace[1]: "List" url:/api/v1/nodes,user-agent:crawler/2.0,verb:LIST (04-May-2026 09:00:00.000) (total time: 4000ms):\n';
+  expectShape(
+    jsonOf(await run(['explain', '-', '-o', 'json'], line)),
+    contract.measuredExplanations,
+  );
+});
+
+describe('explain of a file for another command', () => {
+  const status = { Endpoint: '198.51.100.4:2379', Status: { version: '3.6.5', dbSize: 1e9 } };
+  writeFileSync(join(dir, 'status.json'), JSON.stringify([status]));
+  writeFileSync(join(dir, 'keys.txt'), '    930 secrets\n     25 pods\n');
+  writeFileSync(
+    join(dir, 'long.jsonl'),
+    Array.from({ length: 200 }, (_, i) => `${logLine(String(i))}\n`).join(''),
+  );
+
+  it.each([
+    ['long.jsonl', 'audit'],
+    ['scrape.txt', 'metrics'],
+    ['status.json', 'usage --metrics'],
+    ['keys.txt', 'usage --metrics'],
+    ['history.db.gz', 'usage --snapshot'],
+    ['findings.yaml', 'lint'],
+  ])('gives %s the fields and the exit code of %s', async (file, command) => {
+    const answerOf = async (...args: string[]) => {
+      const { code, stdout } = await run([...args, file, '-o', 'json']);
+      return [code, Object.keys(JSON.parse(stdout) as object)];
+    };
+    expect(await answerOf('explain')).toEqual(await answerOf(...command.split(' ')));
+  });
+});
+
+it.each(Object.entries(contract.quotedByShell))(
+  'ETCD_LIST_SHELL=%s sets the quotes of printed commands',
+  async (shell, quoted) => {
+    cpSync(join(dir, 'snapshot.db.gz'), join(dir, "it's $5.gz"));
+    const args = ['overview', "--snapshot=it's $5.gz", '-o', 'json'];
+    const result = await cli.run(args, { cwd: dir, env: { ETCD_LIST_SHELL: shell } });
+    expect(jsonOf(result)).toMatchObject({ parts: [{ command: `etcd-list usage ${quoted}` }] });
+  },
+);
+
 it('metrics gives a verdict for each resource in a scrape', async () => {
   const { stdout } = await run(['metrics', 'scrape.txt', ...flags.metrics]);
   type Rows = { resource: string; verdict: string }[];
@@ -195,6 +262,10 @@ it('metrics gives a verdict for each resource in a scrape', async () => {
     contract.verdicts,
   );
   expect(report.etcd[0]).toMatchObject({ resource: 'pods', fetched: 3_000_000 });
+  expectShape(
+    report.etcd[0],
+    each('number', 'lists evaluated returned fetchedPerReturned requests requestsPerList'),
+  );
   expect(report).toMatchObject({ status: 'trouble' });
   expect(report.verdict.findings).toContainEqual(
     expect.objectContaining({ kind: 'spiral', resource: 'pods' }),
@@ -256,9 +327,9 @@ it("metrics reads etcd's own metrics", async () => {
 describe('usage --metrics', () => {
   async function usageOf(text: string) {
     writeFileSync(join(dir, 'pasted.txt'), text);
-    return jsonOf(await run(['usage', '--metrics=pasted.txt', '-o', 'json'])) as {
-      findings: unknown;
-    };
+    const usage = jsonOf(await run(['usage', '--metrics=pasted.txt', '-o', 'json']));
+    expectShape(usage, { findings: 'array' });
+    return usage as { findings: unknown };
   }
 
   it('reads the JSON of etcdctl endpoint status', async () => {
@@ -318,6 +389,7 @@ describe('token', () => {
     ['bm90aGluZw', exitCodes.failed],
   ])('check %s exits with %i', async (given, code) => {
     expect((await run(['token', 'check', given, '--prefix=/registry/pods/'])).code).toBe(code);
+    expect((await run(['token', 'check', given])).code).toBe(code);
   });
 });
 

@@ -182,13 +182,6 @@ export const audit: Shape = {
 };
 
 /** The same if a client is at fault. */
-/** A member of the array of `audit --requests`. */
-export const auditRequest: Shape = {
-  time: 'string|null',
-  ...each('number|null', 'durationMs status'),
-  ...each('string', 'message user program address verb uri auditID'),
-};
-
 export const auditFindings: Shape = {
   findings: [
     {
@@ -218,6 +211,22 @@ export const auditReasons: Shape = {
   findings: [{ ...card, reason: 'string', episodes: [each('string|null', 'since until')] }],
 };
 
+/** The same if something sets the requests of an incident apart from the others. */
+export const auditContrast: Shape = {
+  findings: [
+    {
+      contrast: {
+        ...each('string', 'text symptom'),
+        ...each('string|null', 'since until'),
+        slowMs: 'number|null',
+        traits: [{ kind: 'string', values: ['string'] }],
+        suffering: each('number', 'count matching'),
+        others: each('number', 'count matching'),
+      },
+    },
+  ],
+};
+
 /** The same for counted rows whose totals show a bad time. */
 export const auditStandouts: Shape = {
   standouts: [{ ...each('string', 'since until title evidence command'), signs: ['string'] }],
@@ -225,6 +234,13 @@ export const auditStandouts: Shape = {
 
 export const auditSkipped: Shape = {
   skipped: [{ ...each('string', 'file reason'), count: 'number' }],
+};
+
+/** A member of the array of `audit --requests`. */
+export const auditRequest: Shape = {
+  time: 'string|null',
+  ...each('number|null', 'durationMs status'),
+  ...each('string', 'message user program address verb uri auditID'),
 };
 
 export const overview: Shape = {
