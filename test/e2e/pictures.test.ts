@@ -4,59 +4,101 @@
  */
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { it } from 'vitest';
+import type { Locator } from 'playwright-core';
+import { it, onTestFinished } from 'vitest';
+import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
+import { seedCluster } from '../../server/sources/demo/seed';
+import { startFaultProxy } from '../support/faultProxy';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
-import { treeRow } from './support/explorer';
 import { ListPanel } from './support/panel';
-import { connectByPalette } from './support/parts';
+import { clearNotifications, connectByPalette, statusTooltip } from './support/parts';
 import { token } from './support/tokens';
 import type { Workbench } from './support/workbench';
-import { fill } from './support/waiting';
+import { fill, retry } from './support/waiting';
 
 const manifest = `apiVersion: v1
 kind: Service
-metadata:
-  name: nginx
-  namespace: checkout-prod
+metadata: { name: nginx, namespace: checkout-prod }
 spec:
   selector:
     app: nginx
-    tier: rare
 ---
-apiVersion: apps/v1
-kind: Deployment
-metadata:
-  name: nginx
-  namespace: checkout-prod
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: { name: nginx, namespace: checkout-prod }
 spec:
   selector:
     matchExpressions:
       - { key: app, operator: IN, values: [nginx] }
-      - { key: tier, operator: Exists }
-  template:
-    metadata:
-      labels:
-        app: nginx
-        tier: 1
 `;
 
-const queries = `# @name first
+const unfinished = `apiVersion: v1
+kind: Service
+metadata: { name: web, namespace: checkout-prod }
+spec:
+  selector:
+    app: ngnix
+    tier:${' '}
+`;
+
+/** The token that the demo's first list ends with. */
+const firstToken = token({ rv: 28_819, start: 'messaging-dev/feed-proxy-sxftb552pk-6shj4\u0000' });
+
+const queries = `### The first page
+# @name first
 list pods -l app=nginx --limit=100
 
 ### The next page
-list pods -l app=nginx --limit=100 --continue={{first.continue}}
+list pods -l app=nginx --limit=100 \\
+  --continue={{first.continue}}
 
 ### Out of an audit log
-GET /api/v1/pods?labelSelector=app%3Dnginx%2Ctier%20in%20(web%2Crare)&limit=100
+GET /api/v1/pods?labelSelector=tier%3Dcache&limit=500
+
+### As kubectl asks
+kubectl get pods -n checkout-prod
 `;
 
-const files = { 'nginx.yaml': manifest, 'nginx.etcdlist': queries };
-// The minimap would cover the ends of long lines.
-const settings = { 'editor.minimap.enabled': false };
-/** Hides everything but the editors. */
-async function alone(code: Workbench): Promise<void> {
-  await code.palette('View: Toggle Primary Side Bar Visibility');
-  await code.palette('Notifications: Clear All Notifications');
+const files = {
+  'nginx.yaml': manifest,
+  'web.yaml': unfinished,
+  'nginx.etcdlist': queries,
+  'client.log': `GET /api/v1/pods?limit=100&continue=${firstToken}\n`,
+};
+const settings = {
+  // The minimap would cover the ends of long lines.
+  'editor.minimap.enabled': false,
+  'editor.lightbulb.enabled': 'off',
+  'editor.hover.above': false,
+  'editor.occurrencesHighlight': 'off',
+  'editor.scrollBeyondLastLine': false,
+  'breadcrumbs.enabled': false,
+};
+
+/** GitHub shows a README about 840 pixels wide, and shrinks wider pictures. */
+const resize = (code: Workbench, width: number, height = 800): Promise<void> =>
+  code.page.setViewportSize({ width, height });
+
+const editors = (code: Workbench): Locator => code.page.locator('.part.editor');
+const tabs = (code: Workbench): Locator =>
+  editors(code).locator('.editor-group-container > .title');
+const statusBar = (code: Workbench): Locator => code.page.locator('.part.statusbar');
+
+/** Takes a picture of the smallest rectangle around the parts, and `below` pixels more. */
+async function crop(code: Workbench, name: string, parts: Locator[], below = 0): Promise<void> {
+  const elements = (await Promise.all(parts.map((part) => part.all()))).flat();
+  const found = await Promise.all(elements.map((element) => element.boundingBox()));
+  const boxes = found.filter((box) => box !== null);
+  const x = Math.min(...boxes.map((box) => box.x));
+  const y = Math.min(...boxes.map((box) => box.y));
+  const width = Math.max(...boxes.map((box) => box.x + box.width)) - x;
+  const height = Math.max(...boxes.map((box) => box.y + box.height)) - y + below;
+  await code.screenshot(name, { x, y, width, height });
+}
+
+async function openAlone(code: Workbench, file: string): Promise<void> {
+  await code.palette('View: Close All Editors');
+  await code.openFile(file);
 }
 
 describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench) => {
@@ -65,17 +107,55 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     await connectByPalette(code, /Connect to demo cluster/);
     await code.statusBarItem(/etcd demo/).waitFor();
     await code.openFile('nginx.yaml');
-    await alone(code);
+    await code.palette('View: Toggle Primary Side Bar Visibility');
+    await clearNotifications(code);
+    await resize(code, 820);
     await code.page.locator('.squiggly-error').first().waitFor();
     const lenses = code.page.locator('.codelens-decoration', { hasText: / Pods in / });
     await lenses.first().waitFor();
-    await code.hoverOver('IN', /not a valid selector operator/);
-    await code.screenshot('manifest');
+    const hover = await code.hoverOver('IN', /not a valid selector operator/);
+    await hover.getByText('Quick Fix...').waitFor();
+    await crop(code, 'manifest', [tabs(code), hover], 10);
+  });
+
+  it('shows completion below a misspelled label', async () => {
+    const code = workbench();
+    await resize(code, 700);
+    await openAlone(code, 'web.yaml');
+    await code.page.locator('.view-line', { hasText: 'tier:' }).click();
+    await code.page.keyboard.press('End');
+    const suggestions = code.page.locator('.suggest-widget');
+    await retry('a stored value among the suggestions', async (brief) => {
+      await code.page.keyboard.press('Escape');
+      await code.page.keyboard.press('Control+Space');
+      await suggestions.getByText('frontend').first().waitFor(brief);
+      return true;
+    });
+    await crop(code, 'completion', [tabs(code), suggestions], 10);
+    await code.page.keyboard.press('Escape');
+  });
+
+  it('shows the hover of a continue token', async () => {
+    const code = workbench();
+    await openAlone(code, 'client.log');
+    const hover = await code.hoverOver(firstToken.slice(0, 8), /Continues after/);
+    await crop(code, 'hover', [tabs(code), hover], 10);
+  });
+
+  it('shows the status bar item with its tooltip', async () => {
+    const code = workbench();
+    await statusTooltip(code, /etcd demo/, /RangeStream/);
+    const tooltip = code.page.locator('.workbench-hover');
+    await crop(code, 'status-bar', [
+      tooltip,
+      statusBar(code).locator('.left-items .statusbar-item'),
+    ]);
   });
 
   it('shows a query file with its lenses and the cost of the last run', async () => {
     const code = workbench();
-    await code.openFile('nginx.etcdlist');
+    await resize(code, 1280);
+    await openAlone(code, 'nginx.etcdlist');
     const run = code.page.locator('.codelens-decoration a').filter({ hasText: /^Run$/ });
     await run.first().click();
     const receipt = code.page.locator('.codelens-decoration', { hasText: /keys → 100/ });
@@ -85,27 +165,118 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     await panel.untilEnded(() => run.first().click());
     const [time] = /[\d,.]+\sm?s\b/.exec(await panel.totals.locator('.sentence').innerText())!;
     await receipt.filter({ hasText: time }).first().waitFor();
-    await code.screenshot('query file');
+    await crop(code, 'query-file', [tabs(code), panel.tab('Results')]);
   });
 
   it('shows the panel with a list, and with an invalid token', async () => {
     const code = workbench();
     const panel = await ListPanel.open(code);
     await code.palette('View: Close Editors in Other Groups');
-    await panel.grid.getByRole('columnheader', { name: 'RESTARTS' }).waitFor();
-    await code.screenshot('panel');
+    await resize(code, 900, 624);
+    await panel.grid.getByRole('columnheader', { name: 'STATUS' }).waitFor();
+    await panel.run();
+    await code.page.mouse.move(0, 0);
+    await crop(code, 'panel', [editors(code), statusBar(code)]);
+    await resize(code, 1000);
     await panel.tab('Token').click();
     await panel.frame.getByText('Still valid on demo.').waitFor();
-    await code.screenshot('token');
-    await panel.frame.getByText('Inspect another token').click();
+    const last = panel.frame.getByText('Inspect another token');
+    await crop(code, 'token', [panel.frame.getByRole('tablist'), last], 10);
+    await last.click();
     await fill(panel.field('Continue token'), token({ rv: 84_213, start: '../secrets/' }));
     await panel.frame.getByText('Invalid: the start key').waitFor();
     await code.screenshot('invalid token');
   });
 
-  it('shows the first list and Why? at three widths in three themes', async () => {
+  it('shows a pinned run beside a cheaper one', async () => {
     const code = workbench();
     const panel = await ListPanel.find(code);
+    await panel.frame.getByRole('button', { name: 'Pin' }).press('Enter');
+    await panel.run({ namespace: 'checkout-prod' });
+    await panel.frame.getByRole('row', { name: /^Difference/ }).waitFor();
+    await crop(code, 'pinned', [tabs(code), panel.tab('Results')]);
+    await panel.frame.getByRole('button', { name: 'Unpin' }).press('Enter');
+  });
+
+  it('shows a custom resource with its printer columns', async () => {
+    const code = workbench();
+    const panel = await ListPanel.find(code);
+    await panel.run({ resource: 'widgets', namespace: '', labels: '' });
+    await panel.grid.locator('.grid-body .cell.own').first().click({ button: 'right' });
+    await panel.frame.getByRole('menuitem', { name: 'Open as YAML' }).waitFor();
+    await code.screenshot('custom resource');
+  });
+
+  it('shows the demo audit log', async () => {
+    const code = workbench();
+    await code.palette('View: Close All Editors');
+    await resize(code, 1000);
+    await code.palette('etcd LIST: Analyze sample audit log');
+    const page = await code.panelFrame('Audit log: demo sample');
+    await page.getByText('Counts and sizes are from demo').waitFor();
+    await crop(code, 'audit', [tabs(code), page.getByText('in steps of 30 s').first()], 6);
+  });
+
+  it('shows a list that is still running', async () => {
+    const code = workbench();
+    const etcd = await startDemoEtcd({ logCalls: false });
+    onTestFinished(() => etcd.stop());
+    await seedCluster(etcd.store, { pods: 20_000 });
+    const proxy = await startFaultProxy(etcd.endpoint);
+    onTestFinished(() => proxy.close());
+    const connections = [{ name: 'test', endpoints: [proxy.endpoint] }];
+    code.server.changeSettings({ 'etcdList.connections': connections });
+    await code.palette('View: Close All Editors');
+    await resize(code, 900);
+    const panel = await ListPanel.open(code);
+    await panel.connect('test');
+    await panel.run({ resource: 'pods', namespace: '', labels: 'app=nginx' });
+    proxy.slow(4_000_000);
+    await panel.button('Run').click();
+    await panel.footerSays(/^(31|63) rows so far/);
+    proxy.stall();
+    await crop(code, 'live', [tabs(code), panel.tab('Results')]);
+    await panel.untilEnded(() => proxy.heal());
+    await code.palette('etcd LIST: Disconnect');
+    code.server.changeSettings({ 'etcdList.connections': undefined });
+  });
+
+  it('shows what fills etcd', async () => {
+    const code = workbench();
+    await code.palette('View: Close All Editors');
+    await resize(code, 1000);
+    await code.palette('etcd LIST: Show what fills etcd', /^Demo cluster/);
+    const page = await code.panelFrame('What fills etcd: Demo cluster');
+    await page.getByRole('row', { name: /^route-operator-state/ }).waitFor();
+    await page.getByText('Reading objects…').waitFor({ state: 'hidden' });
+    await crop(code, 'usage', [tabs(code), page.getByRole('row', { name: /^secrets/ })]);
+    await code.palette('etcd LIST: Disconnect');
+  });
+
+  it('shows the overview', async () => {
+    const code = workbench();
+    const kubeconfig = process.env['PICTURES_KUBECONFIG'];
+    if (kubeconfig) cpSync(kubeconfig, join(code.server.address.home, '.kube', 'config'));
+    const name = kubeconfig ? 'staging' : 'Demo cluster';
+    await code.palette('View: Close All Editors');
+    await resize(code, 1000);
+    if (await code.page.locator('.part.sidebar').isVisible())
+      await code.palette('View: Toggle Primary Side Bar Visibility');
+    await code.palette('etcd LIST: Show overview', new RegExp(`^${name}`));
+    const page = await code.panelFrame(`Overview: ${name}`);
+    await page.getByRole('button', { name: 'Again' }).waitFor();
+    await code.page.mouse.move(0, 0);
+    await crop(code, 'overview', [tabs(code), page.getByRole('button', { name: 'Usage' })], 22);
+  });
+
+  // Last, so that all pictures of the manual have the default theme.
+  it('shows the first list and Why? at three widths in three themes', async () => {
+    const code = workbench();
+    await code.palette('View: Close All Editors');
+    const panel = await ListPanel.open(code);
+    await panel.connect('Demo cluster');
+    await panel.run({ resource: 'pods', namespace: '', labels: 'app=nginx' });
+    await resize(code, 1280);
     const size = code.page.viewportSize()!;
     const border = size.width - (await panel.frame.evaluate(() => innerWidth));
     const show = async (tab: 'Results' | 'Explain', width: number): Promise<void> => {
@@ -125,69 +296,5 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     }
     await show('Results', size.width - border);
     code.server.changeSettings({ 'workbench.colorTheme': undefined });
-  });
-
-  it('shows a pinned run beside a cheaper one, in three themes', async () => {
-    const code = workbench();
-    const panel = await ListPanel.find(code);
-    await panel.frame.getByRole('button', { name: 'Pin' }).press('Enter');
-    await panel.run({ namespace: 'checkout-prod' });
-    await panel.frame.getByRole('row', { name: /^Difference/ }).waitFor();
-    for (const theme of ['dark', 'high contrast', 'light'] as const) {
-      await code.theme(theme);
-      await code.screenshot(`pinned ${theme}`);
-    }
-    code.server.changeSettings({ 'workbench.colorTheme': undefined });
-    await panel.frame.getByRole('button', { name: 'Unpin' }).press('Enter');
-  });
-
-  it('shows a custom resource with its printer columns', async () => {
-    const code = workbench();
-    const panel = await ListPanel.find(code);
-    await panel.run({ resource: 'widgets', namespace: '', labels: '' });
-    await panel.grid.locator('.grid-body .cell.own').first().click({ button: 'right' });
-    await panel.frame.getByRole('menuitem', { name: 'Open as YAML' }).waitFor();
-    await code.screenshot('custom resource');
-  });
-
-  it('shows the demo audit log', async () => {
-    const code = workbench();
-    await code.palette('View: Close All Editors');
-    await code.palette('etcd LIST: Analyze sample audit log');
-    const page = await code.panelFrame('Audit log: demo sample');
-    await page.getByText('Counts and sizes are from demo').waitFor();
-    await code.screenshot('audit');
-  });
-});
-
-/** With fewer Pods, the history of one ConfigMap fills the demo's etcd. */
-const fewPods = { 'etcdList.demoPods': 2000 };
-const smallDemo = { name: 'pictures', settings: fewPods, newWindow: false } as const;
-
-describeVSCode([newestVSCode], smallDemo, (workbench) => {
-  it('shows what fills etcd', async () => {
-    const code = workbench();
-    await code.palette('etcd LIST: Show what fills etcd', /^Demo cluster/);
-    const page = await code.panelFrame('What fills etcd: Demo cluster');
-    await page.getByRole('row', { name: /^route-operator-state/ }).waitFor();
-    await page.getByText('Reading objects…').waitFor({ state: 'hidden' });
-    await code.screenshot('usage');
-  });
-
-  it('shows the overview', async () => {
-    const code = workbench();
-    const kubeconfig = process.env['PICTURES_KUBECONFIG'];
-    if (kubeconfig) cpSync(kubeconfig, join(code.server.address.home, '.kube', 'config'));
-    const name = kubeconfig ? 'staging' : 'Demo cluster';
-    await code.palette('View: Close All Editors');
-    if (kubeconfig) await code.palette('etcd LIST: Disconnect');
-    await code.palette('View: Show LIST Explorer');
-    await treeRow(code, new RegExp(`^${name}`))
-      .getByText(name)
-      .click();
-    const page = await code.panelFrame(`Overview: ${name}`);
-    await page.getByRole('button', { name: 'Again' }).waitFor();
-    await code.page.mouse.move(200, 400);
-    await code.screenshot('overview');
   });
 });
