@@ -33,7 +33,7 @@ export interface Contrast extends Period {
   readonly kind: Symptom<Traffic>['kind'];
   /** From this duration on, a request counted as slow. Undefined if its duration did not decide. */
   readonly slowMs: number | undefined;
-  /** One or two traits, or none if all kinds of request suffer alike. */
+  /** Up to three traits, or none if all kinds of request suffer alike. */
   readonly traits: readonly Trait[];
   readonly suffering: Share;
   readonly others: Share;
@@ -232,6 +232,7 @@ function mayHoldUp(
 }
 
 const isWebhook = ({ kind }: Trait): boolean => kind === 'webhook';
+const isWrites = ({ kind, values }: Trait): boolean => kind === 'access' && values[0] === 'write';
 
 /** Reads the rows once, and returns a function that counts those with any choice of the candidates. */
 function counterOf(
@@ -260,7 +261,7 @@ const isVague = (traits: readonly Trait[]): boolean =>
     traits.length > 1 ? isOfSender(kind) : values.includes('system:serviceaccounts'),
   );
 
-/** Finds the trait, or else the pair of traits, whose shares on the two sides differ most. */
+/** Finds the trait, or else the few traits, whose shares on the two sides differ most. */
 function findTraits(
   suffering: readonly ComparedRow[],
   others: readonly ComparedRow[],
@@ -273,8 +274,12 @@ function findTraits(
   const pairs = candidates
     .flatMap((trait, i) => candidates.slice(0, i).map((first) => [first, trait]))
     .filter((pair) => !pair.some(isWebhook));
+  // An admission webhook selects writes by both resource and namespace.
+  const triples = pairs
+    .filter((pair) => pair.map(({ kind }) => kind).join() === 'resource,namespace')
+    .flatMap((pair) => candidates.filter(isWrites).map((writes) => [writes, ...pair]));
   const [among, elsewhere] = [counterOf(suffering, candidates), counterOf(others, candidates)];
-  const scored = [...candidates.map((trait) => [trait]), ...pairs].flatMap((traits) => {
+  const scored = [...candidates.map((trait) => [trait]), ...pairs, ...triples].flatMap((traits) => {
     const [missed, rest] = [1 - partOf(among(traits)), elsewhere(traits)];
     // Each further value must pay for itself, or any few requests would have something in common.
     const values = sum(traits.map((trait) => trait.values.length));

@@ -33,7 +33,15 @@ import {
   rowsWithin,
   widened,
 } from './periods';
-import { CALM_BEFORE_MS, MUCH_TIME, REACTION_MS, REPEATS, WINDOW_MS } from './tuning';
+import {
+  AFFECTED,
+  CALM_BEFORE_MS,
+  CALM_MS,
+  MUCH_TIME,
+  REACTION_MS,
+  REPEATS,
+  WINDOW_MS,
+} from './tuning';
 import type { SenderDemand } from './senderDemand';
 
 /**
@@ -102,6 +110,12 @@ export function intensityOf({ work, episode }: Pick<Stretch<unknown>, 'work' | '
   return (work / ms) ** 2 * Math.min(ms, CALM_BEFORE_MS);
 }
 
+function minWorkMs({ kind, sender }: Traffic): number {
+  // A healthy watch stays open for minutes, so even a few new ones may show a cut connection.
+  if (kind === 'watch' && !sender.isKubernetes) return AFFECTED.count * CALM_MS.watch;
+  return MUCH_TIME.client * REACTION_MS * MIN_SHARE_OF_MUCH;
+}
+
 /** The stretches of this traffic that have enough work, or any work during an incident. */
 function stretchesOf<T extends Traffic>(
   [first, ...others]: readonly T[],
@@ -113,9 +127,7 @@ function stretchesOf<T extends Traffic>(
   const rows = others.length === 0 ? first.rows : traffic.flatMap((each) => each.rows).sort(byTime);
   const workIn = (period: Period): number =>
     sum(traffic.map((each) => compare(each, period, input).work));
-  const minWork = input.isSummed
-    ? 0
-    : ((MUCH_TIME.client * REACTION_MS) / 1000) * MIN_SHARE_OF_MUCH;
+  const minWork = input.isSummed ? 0 : minWorkMs(first) / 1000;
   const matters = ({ episode, work }: Stretch<T>): boolean =>
     work > minWork || (work > 0 && incidents.during(episode).length > 0);
   const whole = {

@@ -171,6 +171,18 @@ export function onlyVictim<T extends Traffic>({ stated, symptom }: StatedCause<T
   return others.every(({ sender }) => sender === most?.sender) ? most : undefined;
 }
 
+/** If more programs get one error, the title is about the server. */
+const MAX_ASKERS = 3;
+
+/** The main requests of each of the few clients that ask for what the server lacks. Otherwise none. */
+export function fewAskers<T extends Traffic>({ stated, symptom }: StatedCause<T>): T[] {
+  if (symptom === undefined || stated.reason.askedFor === undefined) return [];
+  const traffic = symptom.affected.map((each) => each.traffic);
+  const askers = [...groupBy(traffic, ({ sender }) => sender).values()].map(([main]) => main as T);
+  const areClients = askers.every(({ sender }) => !sender.isKubernetes);
+  return askers.length <= (areClients ? MAX_ASKERS : 1) ? askers : [];
+}
+
 /** For two causes at the same time. */
 function isEffectOf<T extends Traffic>(effect: StatedCause<T>, cause: StatedCause<T>): boolean {
   const [{ fault }, name] = [effect.stated.reason, effect.stated.name];

@@ -72,8 +72,8 @@ export interface Reason {
   readonly minCount?: number;
   /** What is wrong, as a clause such as `etcd is full`. `name` is empty if it is unknown. */
   readonly title: (name: string, client?: ClientWords) => string;
-  /** The title after a program's name, if it alone gets this error of the server. */
-  readonly ofOneClient?: string;
+  /** What clients ask for in vain. If only a few programs get the error, the title names them. */
+  readonly askedFor?: string;
   /** What the reason means, in one or two sentences. */
   readonly meaning: string;
   /** What to do. It must be safe for every cause that gives the same text. */

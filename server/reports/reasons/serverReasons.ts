@@ -16,13 +16,13 @@ export const SERVER_REASONS: readonly Reason[] = [
     // A read from etcd fails with the same message.
     title: (name) =>
       `the server ${name === '' ? 'or its watch cache is' : `is at revision ${name},`} behind what clients ask for`,
-    ofOneClient: 'asks for a resourceVersion that the server does not have',
+    askedFor: 'a resourceVersion that the server does not have',
     meaning:
       'A client may keep a revision from another cluster, or from before a restore of etcd. Or a watch cache lags: reads then wait up to 3 s before they fail or go to etcd, and since 1.38 so do updates and deletes. kubectl and client-go only retry.',
     advice:
       "If it lasts for minutes, compare with etcd's revision. Restart the client if it asks for a newer one, and otherwise that API server.",
     nextStep:
-      'If it lasts, restart the client if etcd lacks its revision, and otherwise that API server.',
+      "If it lasts, check etcd's revision. Restart a client that is ahead of it, else the API server.",
   },
   {
     id: 'cache-not-ready',

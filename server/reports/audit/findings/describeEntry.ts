@@ -9,7 +9,7 @@ import { titleOf } from '../../diagnosis/describeCause';
 import { isolatedText } from '../../diagnosis/describeContrast';
 import type { RecurringCause, RecurringEntry } from '../../diagnosis/diagnose';
 import { countOf, meanMs } from '../../diagnosis/periods';
-import { onlyVictim, reasonOf } from '../../diagnosis/statedCauses';
+import { fewAskers, reasonOf } from '../../diagnosis/statedCauses';
 import { commonestMessage, type Symptom } from '../../diagnosis/symptoms';
 import type { StatedReason } from '../../reasons/model';
 import { mostCounted } from '../count/row';
@@ -134,8 +134,9 @@ function mainCauseText(
       return `${briefName(context.shown(cause.demand.top).program)}: ${titleOf(stated, names)}`;
     }
     case 'stated': {
-      const [only, { ofOneClient }] = [onlyVictim(cause), cause.stated.reason];
-      if (only && ofOneClient) return `${briefName(context.shown(only).program)} ${ofOneClient}`;
+      const askers = fewAskers(cause).map((each) => briefName(context.shown(each).program));
+      const asks = `${askers.length > 1 ? 'ask' : 'asks'} for ${cause.stated.reason.askedFor ?? ''}`;
+      if (askers.length > 0) return `${new Intl.ListFormat('en').format(askers)} ${asks}`;
       return titleOf(cause.stated, names, sendersOf(symptomsOf(cause)));
     }
     case 'restart':

@@ -12,11 +12,11 @@ import { episodeOfCause, symptomsOf } from '../../diagnosis/causes';
 import type { RecurringCause } from '../../diagnosis/diagnose';
 import { kindText } from '../../diagnosis/kindsText';
 import { byTime } from '../../diagnosis/periods';
-import { onlyVictim, type StatedCause } from '../../diagnosis/statedCauses';
+import { fewAskers, onlyVictim, type StatedCause } from '../../diagnosis/statedCauses';
 import { reasonById, stated as named } from '../../reasons/findReason';
 import type { LoggedTraffic } from '../rank/loggedTraffic';
 import { advice } from './advise';
-import { fitTitle } from './cardWords';
+import { briefName, fitTitle } from './cardWords';
 import { describeClient, largestThenText } from './describeClient';
 import { describeComparison } from './describeComparison';
 import { demandText } from './describeDemand';
@@ -113,27 +113,33 @@ function describeStated(cause: StatedCause<LoggedTraffic>, context: ProgramConte
   const stated = isUnnamed ? named(reason, context.model.facts.slowWebhook) : cause.stated;
   const { calmMs } = context.diagnosis;
   const described = describeStatedCause({ ...cause, stated }, calmMs, causeNamesOf(context));
-  return serverFinding(kindOfStated(cause), withOnlyProgram(described, cause, context), context);
+  return serverFinding(kindOfStated(cause), withPrograms(described, cause, context), context);
 }
 
-/** Names the program that alone gets a stated error. */
-function withOnlyProgram(
+/** Names the program, or the few, that alone get a stated error. */
+function withPrograms(
   described: DescribedCause,
   cause: StatedCause<LoggedTraffic>,
   context: ProgramContext,
 ): DescribedCause & { readonly caller?: string } {
+  const { askedFor = '' } = cause.stated.reason;
+  const askers = fewAskers(cause).map((each) => briefName(context.shown(each).program));
+  if (askers.length > 1) {
+    const names = new Intl.ListFormat('en').format(askers);
+    const sentence = `For ${names} alone, ${lowerFirst(described.sentence)}`;
+    return { ...described, sentence, title: fitTitle(names, `ask for ${askedFor}`) };
+  }
   const only = onlyVictim(cause);
   if (only === undefined) return described;
   const { name, program } = context.shown(only).program;
-  const { ofOneClient } = cause.stated.reason;
-  if (ofOneClient === undefined) {
+  if (askedFor === '') {
     const isNamed = context.contrast?.traits.some(({ kind }) => kind === 'program') === true;
     return isNamed
       ? described
       : { ...described, figures: [...described.figures, `only ${name} is affected`] };
   }
   const sentence = `For ${name} alone, ${lowerFirst(described.sentence)}`;
-  const title = fitTitle(name, `alone ${ofOneClient}`);
+  const title = fitTitle(name, `alone asks for ${askedFor}`);
   const steps = { nextStep: RESTART_CLIENT, advice: RESTART_CLIENT };
   return { ...described, ...steps, title, sentence, program, caller: name };
 }

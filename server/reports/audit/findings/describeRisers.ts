@@ -23,7 +23,8 @@ function risersTitle(
 export function risersText(risers: Risers<LoggedTraffic>, context: FindingContext): string {
   const names = risers.demands.map(({ top }) => briefName(context.shown(top).program));
   const more = names.length > MAX_FIGURES + 1 ? ', …' : '';
-  return `${risersTitle(risers, context)}: ${names.slice(0, MAX_FIGURES + 1).join(', ')}${more}`;
+  const what = risers.demands.every(({ top }) => top.kind === 'watch') ? 'new watches of ' : '';
+  return `${what}${risersTitle(risers, context)}: ${names.slice(0, MAX_FIGURES + 1).join(', ')}${more}`;
 }
 
 /** Makes the finding of the worst program the one of all that rose with it. */

@@ -66,6 +66,7 @@ describe('slow requests', () => {
     ['writes in the namespace shop', slowing(/patch .*shop/), 'webhook'],
     ['requests for Secrets', slowing(/secrets/), 'webhook'],
     ['writes for ConfigMaps or Secrets', slowing(/patch .*(?:secrets|configmaps)/), 'webhook'],
+    ['writes for Secrets in the namespace shop', slowing(/patch .*shop.secrets/), 'webhook'],
     ['requests from green', slowing(/^green/), 'kube-apiserver'],
     ['requests from the group ci', slowing(/^(?:blue|red)/, { groups: 'ci' }), 'kube-apiserver'],
   ])('are only %s, and nothing is guessed', async (requests, habits, program) => {
@@ -115,7 +116,7 @@ describe('slow requests', () => {
     );
     const report = await reportOn(habits);
     expect(report.findings).toMatchObject([
-      { title: 'Only writes in the namespace shop are slow' },
+      { title: 'Only writes for ConfigMaps or Secrets in the namespace shop are slow' },
     ]);
     expect(JSON.stringify(report)).not.toContain(WEBHOOK);
   });
@@ -236,6 +237,17 @@ describe('a stated error', () => {
     expect(rows?.map(({ advice }) => advice)).toEqual(['', '']);
   });
 
+  it.each([
+    [['a', 'b'], /^a and b ask for a resourceVersion that the server does not have$/],
+    [['a', 'b', 'c', 'd'], /^the server is at revision 4500/i],
+  ])('names the programs %s only if they are few', async (programs, title) => {
+    const habits = programs.map((program) => ({ ...stale, program }));
+    const { findings, episodes } = await reportOn([...cluster(), ...habits]);
+    expect(findings[0]?.title).toMatch(title);
+    expect(findings[0]?.nextStep).toMatch(/^If it lasts, check etcd's revision/);
+    expect(episodes[0]?.cause).toMatch(title);
+  });
+
   it('shows both revisions of one answer while the server moves on', async () => {
     const later = {
       ...timeout,
@@ -333,6 +345,7 @@ describe('programs that rise in the same seconds', () => {
   const rewatch = (program: string, address = '10.9.9.9'): Habit => ({
     ...relist(program, FROM, address),
     request: 'watch /api/v1/pods?watch=true&resourceVersion=7',
+    every: 3,
     ms: 3000,
   });
 
@@ -340,7 +353,10 @@ describe('programs that rise in the same seconds', () => {
     const entries = async (...habits: Habit[]) =>
       (await reportOn([...cluster(), ...habits])).episodes;
     expect(await entries(rewatch('a'), rewatch('b'), rewatch('c'))).toMatchObject([
-      { severity: 'note', cause: '3 programs from the address 10.9.9.9 rose together: a, b, c' },
+      {
+        severity: 'note',
+        cause: 'new watches of 3 programs from the address 10.9.9.9 rose together: a, b, c',
+      },
     ]);
     expect(await entries(rewatch('a'), rewatch('b'), rewatch('c', '10.9.9.1'))).toEqual([]);
   });
