@@ -250,9 +250,9 @@ it('starts without a cluster if the kubeconfig has no current context', async ()
   expect((await mcp.call('usage', {})).json['error']).toContain('no cluster is connected');
 });
 
-it.each(['.', 'prod'])('warns once that the context %s has no kubeconfig', async (name) => {
+it('warns once that there is no kubeconfig', async () => {
   const env = { PATH: folder, KUBECONFIG: join(folder, 'missing') };
-  const { code, stderr } = await cli.run(['mcp', `--context=${name}`], { env, input: '' });
+  const { code, stderr } = await cli.run(['mcp', '--context=.'], { env, input: '' });
   expect(code).toBe(0);
   expect(stderr).toMatch(/^warning: .*found no kubeconfig.*--kubeconfig.*\n$/);
 });

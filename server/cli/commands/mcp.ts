@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { McpServer, type ServerContext } from '@modelcontextprotocol/server';
 import { StdioServerTransport } from '@modelcontextprotocol/server/stdio';
-import { ContextClient } from '../../sources/apiServer/client/contextClient';
+import { ContextClient, CURRENT_CONTEXT } from '../../sources/apiServer/client/contextClient';
 import type { McpPlan } from '../args/plan';
 import { warn, type Context } from '../context';
 import { describeError } from '../describeError';
@@ -69,10 +69,12 @@ export async function runMcp(
 
 /** Names the current context, so that a later `kubectl config use-context` cannot redirect the tools. */
 async function withNamedContext(plan: McpPlan, context: Context): Promise<McpPlan> {
-  if (plan.context === undefined) return plan;
+  if (plan.context?.name !== CURRENT_CONTEXT) return plan;
   const { name, client: options } = contextAddress(plan.context, context);
   const client = new ContextClient(name, { ...options, stdin: 'ignore' });
-  const error = await client.readContext().finally(() => client.close());
+  const error = await client.readContext().catch((timeout: unknown) => timeout);
+  client.close();
+  context.signal.throwIfAborted();
   if (error) warn(context, `the tools have no cluster: ${describeError(error).text}`);
   if (client.name === undefined) return { ...plan, source: undefined, connectionWords: [] };
   const others = plan.connectionWords.filter((word) => !word.startsWith('--context='));

@@ -19,7 +19,7 @@ import {
 import { LoginWait, type ShowLogin } from './loginWait';
 
 /** Stands for the current context, unless a context has this name. */
-const CURRENT_CONTEXT = '.';
+export const CURRENT_CONTEXT = '.';
 
 export interface Limit {
   readonly value: number;
