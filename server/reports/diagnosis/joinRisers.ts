@@ -66,10 +66,10 @@ function runTogether(a: Entry<Traffic>, b: Entry<Traffic>): boolean {
   );
 }
 
-/** Small bursts alone never join a finding: it would lose its program's name and its advice. */
+/** Small bursts do not join a single large one: it would lose its requests and its advice. */
 function areEnough(worst: Burst<Traffic>, bursts: readonly Burst<Traffic>[]): boolean {
   if (sendersIn(bursts.filter(({ isSmall }) => !isSmall)) > 1) return true;
-  return worst.causes.length === 0 && sendersIn(bursts) >= MIN_SMALL;
+  return worst.isSmall === true && sendersIn(bursts) >= MIN_SMALL;
 }
 
 function related<T extends Traffic>(
@@ -83,18 +83,17 @@ function related<T extends Traffic>(
     const bursts = near.filter(({ demand }) => hasValue(demand.top));
     if (!value || !areEnough(worst, bursts)) continue;
     // Behind a load balancer, all programs have the same address.
-    const rest = traffic.filter(
-      ({ sender, traits }) =>
-        traits?.[kind] && bursts.every(({ demand }) => demand.sender !== sender),
-    );
+    const risen = new Set(bursts.map(({ demand }) => demand.sender));
+    const rest = traffic.filter(({ sender, traits }) => traits?.[kind] && !risen.has(sender));
     if (2 * rest.filter(hasValue).length <= rest.length)
       return { bursts, shared: { kind, values: [value] } };
   }
   const bursts = near.filter(
     (each) =>
-      each.causes.length > 0 &&
+      (worst.isSmall ? each.demand.top.kind === 'watch' : each.causes.length > 0) &&
       distance(each, worst, 'since') <= WINDOW_MS &&
       distance(each, worst, 'until') <= WINDOW_MS,
   );
-  return { bursts: sendersIn(bursts) < MIN_UNRELATED ? [] : bursts };
+  const isOutsider = worst.isSmall === true && !bursts.includes(worst);
+  return { bursts: isOutsider || sendersIn(bursts) < MIN_UNRELATED ? [] : bursts };
 }

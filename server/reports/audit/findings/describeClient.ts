@@ -114,8 +114,8 @@ export function describeClient(
     {
       ...described,
       figures: [count, shareFigure(demand, isGuess), ...(harm === undefined ? others : [harm])],
-      ...(isGuess && { basis: 'guessed' }),
-      ...(mayBeBackup && { basis: 'guessed', advice: advice(CHECK_REPEATS) }),
+      ...((isGuess || mayBeBackup) && { basis: 'guessed' }),
+      ...(mayBeBackup && symptoms.length === 0 && { advice: advice(CHECK_REPEATS) }),
       does: `${isGuess ? 'probably ' : ''}${described.does} (${loadText(demand)}${otherLoadText(demand)})`,
       effect: effects.length === 0 ? '' : `, and ${effects[0] ?? ''}`,
       evidence: [

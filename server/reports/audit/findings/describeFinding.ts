@@ -1,7 +1,7 @@
 /** The words of a finding: its card, a sentence, its evidence and its advice. */
 import { lowerFirst } from '../../../common/text/sentences';
 import type { AuditFinding, FindingKind } from '../../../protocol/audit';
-import { MAX_FIGURES } from '../../../protocol/cardText';
+import { MAX_FIGURES, MAX_TITLE_WORDS } from '../../../protocol/cardText';
 import {
   describeRestart,
   describeServerCause,
@@ -127,7 +127,11 @@ function withPrograms(
   if (askers.length > 1) {
     const names = new Intl.ListFormat('en').format(askers);
     const sentence = `For ${names} alone, ${lowerFirst(described.sentence)}`;
-    return { ...described, sentence, title: fitTitle(names, `ask for ${askedFor}`) };
+    const asks = `ask for ${askedFor}`;
+    if (`${names} ${asks}`.split(' ').length <= MAX_TITLE_WORDS)
+      return { ...described, sentence, title: `${names} ${asks}` };
+    const figures = [...described.figures, names];
+    return { ...described, sentence, figures, title: `${askers.length} programs ${asks}` };
   }
   const only = onlyVictim(cause);
   if (only === undefined) return described;

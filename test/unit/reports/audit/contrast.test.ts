@@ -248,6 +248,18 @@ describe('a stated error', () => {
     expect(episodes[0]?.cause).toMatch(title);
   });
 
+  it('moves names that are too long for the title to a figure', async () => {
+    const habits = ['ann', 'bob'].map((user, i) => ({
+      ...stale,
+      from: FROM + i / 10,
+      program: 'kubectl',
+      more: { ...timeout, user },
+    }));
+    const [finding] = (await reportOn([...cluster(), ...habits])).findings;
+    expect(finding?.title).toMatch(/^2 programs ask for a resourceVersion/);
+    expect(finding?.figures).toContain('kubectl (ann) and kubectl (bob)');
+  });
+
   it('shows both revisions of one answer while the server moves on', async () => {
     const later = {
       ...timeout,
@@ -349,7 +361,7 @@ describe('programs that rise in the same seconds', () => {
     ms: 3000,
   });
 
-  it('get a plain line from three at one address, however little each sends', async () => {
+  it('get a plain line if three reopen their watches, however little each sends', async () => {
     const entries = async (...habits: Habit[]) =>
       (await reportOn([...cluster(), ...habits])).episodes;
     expect(await entries(rewatch('a'), rewatch('b'), rewatch('c'))).toMatchObject([
@@ -358,13 +370,27 @@ describe('programs that rise in the same seconds', () => {
         cause: 'new watches of 3 programs from the address 10.9.9.9 rose together: a, b, c',
       },
     ]);
-    expect(await entries(rewatch('a'), rewatch('b'), rewatch('c', '10.9.9.1'))).toEqual([]);
+    expect(await entries(rewatch('a'), rewatch('b'), rewatch('c', '10.9.9.1'))).toMatchObject([
+      { cause: 'new watches of 3 programs rose together: a, b, c' },
+    ]);
+    expect(await entries(rewatch('a'), rewatch('b'))).toEqual([]);
   });
 
   it('leave one heavy program its own finding if the others send little', async () => {
     expect(await titles(relist('a', FROM, '10.9.9.9'), rewatch('b'), rewatch('c'))).toEqual([
       expect.stringMatching(/^a lists all Pods/),
     ]);
+  });
+
+  it('leave a backup its own line if the others send little', async () => {
+    const backup = { ...relist('a', FROM, '10.9.9.9'), request: `get ${SHOP}/pods/p#` };
+    const habits = [
+      { ...backup, every: 0.05, copies: 1200, ms: 4, more: { ...backup.more, user: 'a' } },
+      rewatch('b'),
+      rewatch('c'),
+    ];
+    const { episodes } = await reportOn([...cluster(), ...habits]);
+    expect(episodes.map(({ cause }) => cause)).toEqual([expect.stringMatching(/^a gets Pods/)]);
   });
 
   it('stay apart if two share nothing, or if one comes later', async () => {
