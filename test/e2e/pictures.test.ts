@@ -181,7 +181,7 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     await panel.tab('Token').click();
     await panel.frame.getByText('Still valid on demo.').waitFor();
     const last = panel.frame.getByText('Inspect another token');
-    await crop(code, 'token', [panel.frame.getByRole('tablist'), last], 10);
+    await crop(code, 'token', [tabs(code), last], 10);
     await last.click();
     await fill(panel.field('Continue token'), token({ rv: 84_213, start: '../secrets/' }));
     await panel.frame.getByText('Invalid: the start key').waitFor();
