@@ -132,7 +132,7 @@ function storedItems(
     isReleaseLabel(label, names.index?.labelValues(label)?.find('', 1).texts[0]?.text ?? '');
   const items = found.items
     .filter((item) => !isOfRelease(item))
-    .map((item) => ({ ...item, detail: `${item.detail} in the cluster` }));
+    .map((item) => ({ ...item, detail: `${item.detail}, from the cluster` }));
   return { ...found, items };
 }
 

@@ -60,10 +60,11 @@ export function contrastText(found: Contrast, name: TraitNamer): string {
   if (traits.length === 0) return `nothing sets the ${all} apart from ${rest}`;
   const some =
     suffering.matching === suffering.count ? 'all' : `${thousands(suffering.matching)} of the`;
-  const few = others.matching === 0 ? 'none' : thousands(others.matching);
   const verb = traits[0]?.kind === 'webhook' ? 'went' : 'were';
   const again = verb === 'went' ? 'did' : others.matching === 1 ? 'was' : verb;
-  return `${some} ${all} ${verb} ${traitsText(traits, name)}; ${few} of ${rest} ${again}`;
+  const shared = `${some} ${all} ${verb} ${traitsText(traits, name)}`;
+  if (others.matching === 0) return `${shared}; none of ${rest} ${again}`;
+  return `${shared}, as ${again} ${thousands(others.matching)} of ${rest} at that time`;
 }
 
 /** Such as `only writes in the namespace shop`. */

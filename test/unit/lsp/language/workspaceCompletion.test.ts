@@ -77,9 +77,9 @@ describe('order and sources', () => {
     const { shown } = await completeAt(`${SHOP}---\n${service('\n    app: |')}`, { files, stored });
     expect(shown).toEqual([
       'shop (Deployment shop, this file)',
-      'db (Deployment db, db.yaml; 1 of 2 Pods in the cluster)',
+      'db (Deployment db, db.yaml; 1 of 2 Pods, from the cluster)',
       'cart (Deployment cart, far/cart.yaml)',
-      'live (1 of 2 Pods in the cluster)',
+      'live (1 of 2 Pods, from the cluster)',
     ]);
   });
 
@@ -140,8 +140,8 @@ describe('in a query', () => {
   it('offers the workspace, then the cluster, and each label once', async () => {
     const stored = storedIn(indexOf([{ labels: { app: 'live' } }, { labels: { app: 'shop' } }]));
     expect((await completeAt('list pods -l app=|', { ...inQuery, stored })).shown).toEqual([
-      'shop (Deployment shop, app/shop.yaml; 1 of 2 Pods in the cluster)',
-      'live (1 of 2 Pods in the cluster)',
+      'shop (Deployment shop, app/shop.yaml; 1 of 2 Pods, from the cluster)',
+      'live (1 of 2 Pods, from the cluster)',
     ]);
   });
 
