@@ -39,7 +39,7 @@ const stages = [
     report: reportOf('e2e'),
   },
   projects('processes', ['package', 'programs'], 'store', 'fault', 'cli', 'lsp'),
-  { name: 'lint', needs: [], args: ['node_modules/eslint/bin/eslint.js', '.'] },
+  { name: 'lint', needs: [], args: ['node_modules/oxlint/bin/oxlint', '--type-aware'] },
   { name: 'wine', needs: ['programs'], args: ['test/wine/run.mjs'], report: reportOf('wine') },
   projects('large', [], 'large', 'large-mocked'),
   projects('referee', ['programs'], 'referee'),

@@ -97,7 +97,7 @@ function writeClipboard(texts: Readonly<Record<string, string>>): boolean {
     isWritten = true;
   };
   document.addEventListener('copy', write);
-  // eslint-disable-next-line @typescript-eslint/no-deprecated -- nothing else makes a copy event
+  // oxlint-disable-next-line typescript/no-deprecated -- nothing else makes a copy event
   document.execCommand('copy');
   document.removeEventListener('copy', write);
   return isWritten;

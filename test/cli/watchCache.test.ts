@@ -129,7 +129,7 @@ describe('while etcd compacts in the middle of the fill', () => {
   beforeAll(async () => {
     compacting = await startDemoEtcd({
       onCall: () => {
-        const { revision = 0n } = compacting.calls.at(-1)?.request as Partial<WireRangeRequest>;
+        const { revision = 0n } = compacting.calls.at(-1)!.request as Partial<WireRangeRequest>;
         if (revision === 0n || compactions > 0) return undefined;
         compactions++;
         compacting.store.compact(compacting.store.put(utf8('/other'), utf8('x')));

@@ -20,7 +20,7 @@ const installed = {
   expect: { poll: { timeout: TIMEOUT_MS } },
 };
 const projects = [
-  ...(base.test?.projects as TestProjectInlineConfiguration[]),
+  ...(base.test!.projects as TestProjectInlineConfiguration[]),
   { test: installed },
 ];
 

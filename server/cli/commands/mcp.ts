@@ -83,11 +83,11 @@ async function withNamedContext(plan: McpPlan, context: Context): Promise<McpPla
 
 /** The client's folders, or else the working folder. */
 async function findRoots({ server }: McpServer): Promise<string[]> {
-  /* eslint-disable @typescript-eslint/no-deprecated -- `connect` speaks the revisions of the protocol that have them. */
+  /* oxlint-disable typescript/no-deprecated -- `connect` speaks the revisions of the protocol that have them. */
   const { roots } = server.getClientCapabilities()?.roots
     ? await server.listRoots()
     : { roots: undefined };
-  /* eslint-enable @typescript-eslint/no-deprecated */
+  /* oxlint-enable typescript/no-deprecated */
   if (!roots?.length) return [process.cwd()];
   return roots.filter(({ uri }) => uri.startsWith('file:')).map(({ uri }) => fileURLToPath(uri));
 }

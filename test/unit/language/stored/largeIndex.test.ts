@@ -48,7 +48,7 @@ describe('an index of many objects and distinct values', () => {
 
   it('finds the nearest value to a misspelling in few steps for each value', () => {
     let near: string | undefined;
-    const taken = steps(({ similarValues: similarValues }) => {
+    const taken = steps(({ similarValues }) => {
       near = similarValues('instanec-77', values())[0]?.text;
     });
     expect(near).toBe('instance-77');

@@ -165,10 +165,7 @@ describe('the text of a scalar', () => {
         fc.constantFrom(20, 80),
         (value, type, crlf, width) => {
           fc.pre(value.trim() !== '');
-          const written = stringify(
-            { v: value },
-            { defaultStringType: type as 'PLAIN', lineWidth: width },
-          );
+          const written = stringify({ v: value }, { defaultStringType: type, lineWidth: width });
           const document = crlf ? written.replaceAll('\n', '\r\n') : written;
           const { tree, value: found } = valueIn(document);
           expect(isScalar(found.node)).toBe(true);

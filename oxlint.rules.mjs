@@ -1,9 +1,8 @@
-// The rules of ARCHITECTURE.md that ESLint checks. Its own `no-restricted-imports` misses `import()`,
+// The rules of ARCHITECTURE.md, as a plugin for oxlint. Its own `no-restricted-imports` misses `import()`,
 // and matches the text of a relative path instead of the folder that it leads to.
 import { readFileSync, statSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { basename, dirname, posix, relative, resolve } from 'node:path';
-import ts from 'typescript';
 
 const server = (folders) => folders.split(' ').map((name) => `server/${name}`);
 
@@ -70,7 +69,7 @@ function importError(path, specifier) {
     return `Only ${owners.join(', ')} may import ${specifier}.`;
   }
   const allowed = layer === TEXT ? [] : MAY_IMPORT[layer];
-  if (!allowed) return `No rule says what ${layer} may import: add it to eslint.rules.mjs.`;
+  if (!allowed) return `No rule says what ${layer} may import: add it to oxlint.rules.mjs.`;
   const target = posix.join(posix.dirname(path), specifier);
   const [from, ...above] = MAY_NOT_IMPORT.find(([folder]) => isIn(path, folder)) ?? [];
   const forbidden = above.find((folder) => isIn(target, folder));
@@ -113,14 +112,16 @@ function importedFile(importer, specifier) {
   return ['.ts', '.tsx', '/index.ts'].map((end) => resolve(path + end)).find(changedAt);
 }
 
+const RELATIVE_IMPORT = /\b(?:from|import|require)[\s(]*['"`](\.[^'"`]*)/g;
+
 const knownImports = new Map();
 
 /** Reads a file again only after it has changed, as it does while an editor runs the linter. */
 function importsOf(file) {
   const time = changedAt(file);
   if (knownImports.get(file)?.time !== time) {
-    const { importedFiles } = ts.preProcessFile(readFileSync(file, 'utf8'));
-    const files = importedFiles.flatMap(({ fileName }) => importedFile(file, fileName) ?? []);
+    const matches = [...readFileSync(file, 'utf8').matchAll(RELATIVE_IMPORT)];
+    const files = matches.flatMap(([, specifier]) => importedFile(file, specifier) ?? []);
     knownImports.set(file, { time, files });
   }
   return knownImports.get(file).files;
@@ -138,7 +139,7 @@ function importChain(file, goal, seen) {
   return undefined;
 }
 
-/** `no-cycle` of eslint-plugin-import ignores imports of types, which make most circles. */
+/** Unlike `import/no-cycle`, this follows `import()` too, in types and in code. */
 const noCircles = {
   create(context) {
     const seen = new Set();
@@ -185,6 +186,7 @@ const noModuleState = {
   },
 };
 
-export const architecture = {
+export default {
+  meta: { name: 'architecture' },
   rules: { imports, 'no-circles': noCircles, 'no-module-state': noModuleState },
 };

@@ -1,0 +1,144 @@
+import { spawnSync } from 'node:child_process';
+import { copyFileSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { beforeAll, describe, expect, it } from 'vitest';
+
+type Source = [path: string, text: string];
+
+const root = resolve(import.meta.dirname, '../..');
+
+const REJECTED: Source[] = [
+  ['server/common/a.ts', "import { x } from '../kube/x';"],
+  ['server/protocol/a.ts', "import type { x } from '../common/x';"],
+  ['server/common/text/a.ts', "import { x } from '../bytes';"],
+  ['server/common/text/a.ts', "import { x } from 'node:util';"],
+  ['server/kube/a.ts', "export * from '../store/x';"],
+  ['server/kube/sub/a.ts', "export { x } from '../../etcd/x';"],
+  ['server/metrics/a.ts', "const x = await import('../kube/x');"],
+  ['server/etcd/a.ts', "type X = import('../kube/x').X;"],
+  ['server/store/a.ts', "import { x } from '../etcdOfOthers/x';"],
+  ['server/store/cache/a.ts', "import { x } from '../../lists/run';"],
+  ['server/language/a.ts', "import { x } from '../etcd/interfaces';"],
+  ['server/reports/explain/a.ts', "import { x } from '../../etcd/interfaces';"],
+  ['server/lists/targets/a.ts', "import { x } from '../../sources/source';"],
+  ['server/lists/a.ts', "import type { x } from '../language/query/model';"],
+  ['server/sources/a.ts', "import { x } from '../language/x';"],
+  ['server/reports/cost/a.ts', "import type { x } from '../explain/x';"],
+  ['server/reports/serving/a.ts', "import { x } from '../cost/x';"],
+  ['server/reports/serving/a.ts', "import { x } from '../explain/x';"],
+  ['server/reports/facts/a.ts', "import { x } from '../serving/x';"],
+  ['server/reports/facts/a.ts', "import { x } from '../cost/x';"],
+  ['server/reports/facts/a.ts', "import { x } from '../explain/x';"],
+  ['server/language/manifest/a.ts', "import { x } from '../across/x';"],
+  ['server/sources/a.ts', "import { x } from '../notices/x';"],
+  ['server/sources/a.ts', "import { x } from '@grpc/grpc-js';"],
+  ['server/lsp/a.ts', "import { x } from '../cli/x';"],
+  ['server/cli/a.ts', "import { x } from '../lsp/x';"],
+  ['server/cli/a.ts', "import { x } from 'vscode-languageserver';"],
+  ['server/cli/a.ts', "import { x } from '../../test/support/x';"],
+  ['server/lsp/a.ts', "import { x } from '../../client/x';"],
+  ['server/main.ts', "import { x } from './common/x';"],
+  ['server/newcomer/a.ts', "import { x } from '../common/x';"],
+  ['client/a.ts', "import { x } from '../server/kube/x';"],
+  ['webview/a.ts', "import { x } from '../server/common/bytes';"],
+  ['webview/a.ts', "import { x } from '../client/x';"],
+  ['server/store/a.ts', "import { window } from 'vscode';"],
+  ['webview/a.ts', "import type { Uri } from 'vscode';"],
+  ['server/store/a.ts', "import { status } from '@grpc/grpc-js';"],
+  ['server/cli/a.ts', "const x = require('etcd3');"],
+  ['client/a.ts', "import x = require('etcd3/lib/errors');"],
+  ['server/kube/a.ts', 'await import(`../cli/x`);'],
+  ['server/kube/a.ts', 'const one = { a: 1 }; function f() { delete one?.a; }'],
+  ['server/kube/a.ts', 'class A { static accessor count = 0; }'],
+  ['server/kube/a.ts', 'const one = { a: 1 }; const next = () => one.a++;'],
+  ['server/kube/a.ts', 'let count = 0;'],
+  ['server/kube/a.ts', 'export var count = 0;'],
+  ['server/kube/a.ts', 'const seen = new Set<string>(); export const f = () => seen.add("a");'],
+  ['server/kube/a.ts', 'const all: number[] = []; function f() { all.push(1); }'],
+  ['server/kube/a.ts', 'const all: number[] = []; function f() { all[0] = 1; }'],
+  ['server/kube/a.ts', 'const one = { a: { b: 1 } }; function f() { one.a.b += 1; }'],
+  ['server/kube/a.ts', 'const one: Record<string, 1> = {}; function f() { delete one["a"]; }'],
+  ['server/kube/a.ts', 'class A { static count = 0; }'],
+];
+
+const ALLOWED: Source[] = [
+  ['server/kube/a.ts', "import { x } from '../common/x'; import { y } from './b/y';"],
+  ['server/store/a.ts', "import type { x } from '../etcd/interfaces'; import '../etcd/errors';"],
+  ['server/reports/a.ts', "import '../store/cache/serving'; import '../lists/run';"],
+  ['server/language/across/a.ts', "import '../manifest/x';"],
+  ['server/sources/demo/a.ts', "import '../../etcd/rpc/codec'; import '@grpc/grpc-js';"],
+  ['server/etcd/a.ts', "import { Etcd3 } from 'etcd3'; import 'etcd3/lib/errors';"],
+  [
+    'server/cli/a.ts',
+    "import '../store/x'; import '../etcd/x'; import '../sources/demo/x'; import 'yaml';",
+  ],
+  [
+    'server/lsp/main.ts',
+    "import './lists/x'; import '../etcd/x'; import 'vscode-languageserver/node';",
+  ],
+  ['client/a.ts', "import { window } from 'vscode'; import { x } from '../server/protocol/names';"],
+  ['webview/a.ts', "import '../server/common/text/numbers';"],
+  ['server/protocol/a.ts', "import '../common/text/numbers';"],
+  ['webview/a.ts', "import '@vscode/webview-ui-toolkit'; import './b';"],
+  ['server/kube/a.ts', 'declare const x: number; const all = new Set(["a"]); all.has("b");'],
+  ['server/kube/a.ts', 'function f() { let i = 0; const seen = new Set(); seen.add(i); }'],
+  ['server/kube/a.ts', 'class A { static readonly limit = 1; private count = 0; }'],
+];
+
+/** Lints these files in a project of their own, with our settings. Returns the findings of our rules in each. */
+function lint(sources: Source[]): string[][] {
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'etcd-list-oxlint-')));
+  try {
+    for (const name of ['.oxlintrc.json', 'oxlint.rules.mjs']) {
+      copyFileSync(join(root, name), join(folder, name));
+    }
+    for (const [path, text] of sources) {
+      mkdirSync(dirname(join(folder, path)), { recursive: true });
+      writeFileSync(join(folder, path), text);
+    }
+    const args = [join(root, 'node_modules/oxlint/bin/oxlint'), '--format=json'];
+    const { stdout } = spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8' });
+    const { diagnostics } = JSON.parse(stdout) as {
+      diagnostics: { filename: string; code?: string; message: string }[];
+    };
+    // A syntax error has no code, and would hide the findings of its file.
+    expect(diagnostics.filter(({ code }) => code === undefined)).toEqual([]);
+    return sources.map(([path]) =>
+      diagnostics
+        .filter(({ filename }) => resolve(folder, filename) === resolve(folder, path))
+        .flatMap(({ code, message }) => (code?.startsWith('architecture') ? message : [])),
+    );
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+it('rejects an import that leads back to its file, also through types', () => {
+  const [first, , , outside] = lint([
+    ['server/kube/a.ts', "import type { B } from './b';"],
+    ['server/kube/b.ts', "export type B = import('./c').C;"],
+    ['server/kube/c.ts', "export type {\n  C,\n} from './a';"],
+    ['server/kube/d.ts', "import './a'; import 'yaml';"],
+  ]);
+  expect(first).toEqual([expect.stringContaining('a.ts → b.ts → c.ts → a.ts')]);
+  expect(outside).toEqual([]);
+});
+
+describe("the linter's rules on imports and module state", () => {
+  const cases = [...REJECTED, ...ALLOWED];
+  let findings: string[][];
+  beforeAll(() => {
+    findings = lint(cases.map(([path, text], i) => [path.replace('.ts', `${i}.ts`), text]));
+  });
+  const findingsIn = (path: string, source: string) =>
+    findings[cases.findIndex((each) => each[0] === path && each[1] === source)];
+
+  it.each(REJECTED)('reject in %s: %s', (path, source) => {
+    expect(findingsIn(path, source)).toHaveLength(1);
+  });
+
+  it.each(ALLOWED)('allow in %s: %s', (path, source) => {
+    expect(findingsIn(path, source)).toEqual([]);
+  });
+});
