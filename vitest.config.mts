@@ -123,9 +123,9 @@ export default defineConfig({
       project('fault', ['test/fault/**/*.test.ts'], 160, programsWithEtcd),
       project('cli', ['test/cli/**/*.test.ts'], 160, programsWithEtcd),
       project('lsp', ['test/lsp/**/*.test.ts'], 160, programsWithEtcd),
-      project('cluster', ['test/cluster/**/*.test.ts'], 160, onCluster(kubernetesRelease)),
-      project('cluster-newest', ['test/cluster/**/*.test.ts'], 160, {
-        ...onCluster(newestRelease),
+      project('cluster', ['test/cluster/**/*.test.ts'], 160, onCluster(newestRelease)),
+      project('cluster-older', ['test/cluster/**/*.test.ts'], 160, {
+        ...onCluster(kubernetesRelease),
         exclude: sameOnEveryRelease,
       }),
       project('duckdb', ['test/duckdb/**/*.test.ts'], 160),

@@ -1,5 +1,5 @@
 // `npm test`: installs and builds what is missing, then runs the tests that need neither Go nor a real
-// etcd, except for the slowest files. Arguments go to vitest. `npm run test:all` runs everything.
+// etcd, except for the slowest files. Arguments go to vitest. `npm run check` runs the rest too.
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureBuilt, ensureInstalled, root, runNode } from '../setup.mjs';
@@ -8,7 +8,7 @@ import { startStopwatch, timeLine, totalLine } from './support/stopwatch.mjs';
 import { v8Flags } from './support/v8Flags.mjs';
 
 const projects = ['unit', 'mocked', 'page', 'vectors', 'smoke'];
-const report = join(root, 'build', 'reports', 'quick.json');
+const report = process.env.ETCD_LIST_REPORT || join(root, 'build', 'reports', 'quick.json');
 
 // A file that is named runs even if it is slow.
 if (process.argv.length === 2) process.env.TEST_SIZE ??= 'quick';

@@ -1,25 +1,76 @@
-# The checks that need only Node.js. `.ci/run` adds those with real programs.
+# Runs `.ci/run` on each change, and `.ci/run --all` each night. The stages are in test/stages.mjs.
 name: CI
 
 on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
 
 permissions:
   contents: read
 
+concurrency:
+  group: ${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
 jobs:
-  test:
-    name: Test on ${{ matrix.os }} with Node.js ${{ matrix.node }}
+  check:
+    name: Stages, part ${{ matrix.part }}
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest]
-        node: ['20.19.0', 22, 24]
+        part: [1, 2, 3]
+    runs-on: ubuntu-latest
+    # `.ci/run` installs Debian's packages as root. Tests that kill servers need an init to reap them.
+    container:
+      image: node:20-bookworm
+      options: --init --shm-size=1g
+    timeout-minutes: 90
+    env:
+      TIER: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '--all' || '' }}
+      ETCD_LIST_CACHE: /cache/programs
+      npm_config_cache: /cache/npm
+    steps:
+      - uses: actions/checkout@v5
+      # The tests run Git with a home of their own, in a clone that another user owns.
+      - run: git config --system --add safe.directory '*'
+      - uses: actions/setup-go@v6
+        with:
+          go-version: '1.27'
+          cache: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      # Each program's folder is named after its version or sources, so an older cache is safe.
+      - uses: actions/cache@v4
+        with:
+          path: |
+            /cache/programs
+            /cache/npm
+          key: part${{ matrix.part }}${{ env.TIER }}-${{ hashFiles('package-lock.json', 'test/stages.mjs', 'test/programs/**', 'test/*/*.mjs') }}
+          restore-keys: part${{ matrix.part }}${{ env.TIER }}-
+      - run: .ci/run ${TIER:+"$TIER"} --shard=${{ matrix.part }}/${{ strategy.job-total }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs-${{ matrix.part }}
+          path: |
+            build/logs
+            build/e2e
+            build/referee
+
+  systems:
+    name: npm test on ${{ matrix.os }} with Node.js ${{ matrix.node }}
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest, windows-latest]
+        node: [24]
         include:
-          - { os: macos-latest, node: 24 }
-          - { os: windows-latest, node: 24 }
+          - { os: ubuntu-latest, node: 22 }
     runs-on: ${{ matrix.os }}
     # Nobody has run the tests on macOS or Windows yet, so these jobs may fail.
     continue-on-error: ${{ matrix.os != 'ubuntu-latest' }}
@@ -31,18 +82,3 @@ jobs:
           node-version: ${{ matrix.node }}
           cache: npm
       - run: npm test
-
-  check:
-    name: Types, linter, format and packages
-    runs-on: ubuntu-latest
-    timeout-minutes: 30
-    steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
-        with:
-          node-version: 24
-          cache: npm
-      - run: npm run lint
-      - run: npm run fmt:check
-      - run: npm run package
-      - run: npm pack

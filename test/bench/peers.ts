@@ -10,7 +10,7 @@ import { programs } from '../support/programs';
 import type { Answer, Side } from './measure';
 
 function required(name: string, path: string | undefined): string {
-  if (path === undefined) throw new Error(`${name} is missing: run node test/programs/getAll.mjs`);
+  if (path === undefined) throw new Error(`${name} is missing: run node test/programs/get.mjs`);
   return path;
 }
 

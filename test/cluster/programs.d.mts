@@ -5,4 +5,4 @@ export const drillReleases: readonly string[];
 export function minorOf(release: string): number;
 export function findKubernetes(): string | undefined;
 export function findControlPlane(release: string): string | undefined;
-export function installKubernetes(): string[];
+export function installKubernetes(releases: readonly string[]): string[];

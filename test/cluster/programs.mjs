@@ -1,9 +1,8 @@
 // Finds the Kubernetes programs of the tests. Installs them from conda-forge, and builds the newest
-// API server with Go: node test/cluster/programs.mjs
+// API server with Go.
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { cacheDir } from '../programs/etcd/binaries.mjs';
 import { buildGo } from '../programs/oracle/build.mjs';
 import { condaInstall } from '../support/condaInstall.mjs';
@@ -100,9 +99,9 @@ function install(programs) {
 }
 
 /** Installs what is needed and prints one line for each folder. Returns the titles of those that failed. */
-export function installKubernetes() {
+export function installKubernetes(releases) {
   const missing = [];
-  for (const programs of [serverAndClient, ...drillReleases.map(controlPlane)]) {
+  for (const programs of [serverAndClient, ...releases.map(controlPlane)]) {
     try {
       console.log(`${programs.title}: ${find(programs) ?? install(programs)}`);
     } catch (error) {
@@ -111,8 +110,4 @@ export function installKubernetes() {
     }
   }
   return missing;
-}
-
-if (import.meta.url === pathToFileURL(process.argv[1]).href) {
-  if (installKubernetes().length > 0 && process.env.REQUIRE_ALL === '1') process.exitCode = 1;
 }

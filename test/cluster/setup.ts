@@ -86,7 +86,7 @@ export default async function setup(
 ): Promise<(() => Promise<void>) | undefined> {
   const { release } = project.getProvidedContext();
   const programs = findPrograms(release);
-  const why = 'see node test/cluster/programs.mjs';
+  const why = 'see node test/programs/get.mjs';
   if (requireOrSkip(`Kubernetes ${release}`, programs, why) || etcdMissing('3.7')) {
     project.provide('cluster', undefined);
     return undefined;

@@ -5,7 +5,14 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import type { Overview } from '../../server/protocol/overview';
 import type { RequestCost } from '../../server/reports/cost/model';
 import { runCommand } from '../cli/inProcess';
-import { drillReleases, findControlPlane, findKubernetes, minorOf } from '../cluster/programs.mjs';
+import {
+  drillReleases,
+  findControlPlane,
+  findKubernetes,
+  minorOf,
+  newestRelease,
+} from '../cluster/programs.mjs';
+import { chosenReleases } from '../support/releases.mjs';
 import { etcdMissing } from '../support/etcdServer';
 import { requireOrSkip } from '../support/requireOrSkip';
 import { CLIENTS, requestPath } from './clients';
@@ -17,7 +24,7 @@ import { record } from './recording';
 import { expectVerdict } from './verdict';
 import { fillCluster } from './workloads';
 
-const HINT = 'see node test/cluster/programs.mjs';
+const HINT = 'see node test/programs/get.mjs';
 const kubectlFolder = findKubernetes();
 
 const isMissing = (release: string): boolean =>
@@ -52,7 +59,7 @@ async function inContext<T>(plane: ControlPlane, command: string, argument: stri
 /** One list each, whose figures follow from the counts alone. */
 const UNFILTERED = ['inventory', 'team-reader', 'event-exporter', 'secret-scanner'];
 
-for (const release of drillReleases) {
+for (const release of chosenReleases(drillReleases, newestRelease)) {
   describe.skipIf(isMissing(release))(`the drill on Kubernetes ${release}`, () => {
     let plane: ControlPlane;
     let drill: Drill;

@@ -11,7 +11,7 @@ import { labelOf, scrapeApiServer } from './counters';
 import { create } from './workloads';
 
 const programs = findControlPlane(newestRelease);
-const HINT = 'see node test/cluster/programs.mjs';
+const HINT = 'see node test/programs/get.mjs';
 const isMissing = requireOrSkip(`Kubernetes ${newestRelease}`, programs, HINT);
 
 /** The API server never lists this resource by itself, so its counters show only our lists. */

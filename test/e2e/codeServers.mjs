@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { cacheDir } from '../programs/etcd/binaries.mjs';
+import { chosenReleases } from '../support/releases.mjs';
 
 /**
  * code-server is a VS Code that a browser can drive. Each release needs a specific Node.js, which
@@ -15,8 +16,10 @@ const releases = {
   1.93: { codeServer: '4.93.1', node: '20.20.2', ripgrep: '1.18.0' },
 };
 
-export const vscodeVersions = ['1.139', '1.93'];
 export const newestVSCode = '1.139';
+export const oldestVSCode = '1.93';
+/** The versions of this run. */
+export const vscodeVersions = chosenReleases([newestVSCode, oldestVSCode], newestVSCode);
 
 export function releaseOf(version) {
   return releases[version];

@@ -1,9 +1,8 @@
 // Installs the VS Code versions and tools that the end-to-end tests need, and reports any that are
-// missing. With REQUIRE_ALL=1, a missing one is an error.
+// missing.
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { makeFolder } from '../support/makeFolder.mjs';
 import { npm } from '../support/npm.mjs';
 import { findYamlServer } from '../programs/yamlServer/find.mjs';
@@ -15,7 +14,6 @@ import {
   nodePackage,
   onPath,
   releaseOf,
-  vscodeVersions,
 } from './codeServers.mjs';
 
 const hasLibrary = (name) =>
@@ -107,12 +105,12 @@ function attempt(name, action) {
 }
 
 /** Installs missing tools, prints one line for each, and returns the names of any still missing. */
-export function getCodeServers() {
+export function getCodeServers(versions) {
   const browser = attempt('Chromium', () => {
     ensure(browserNeeds);
     return findChromium();
   });
-  const missing = vscodeVersions.filter(
+  const missing = versions.filter(
     (version) =>
       !attempt(`VS Code ${version}`, () => {
         if (!findCodeServer(version)) build(version);
@@ -128,12 +126,4 @@ export function getCodeServers() {
     ...missing.map((version) => `VS Code ${version}`),
     ...(neighbour ? [] : [yamlServerName]),
   ];
-}
-
-if (import.meta.url === pathToFileURL(process.argv[1]).href) {
-  const missing = getCodeServers();
-  if (missing.length > 0 && process.env.REQUIRE_ALL === '1') {
-    console.error(`REQUIRE_ALL=1, and these are missing: ${missing.join(', ')}`);
-    process.exitCode = 1;
-  }
 }

@@ -209,7 +209,7 @@ function neighbourTests(workbench: () => Workbench): void {
   });
 }
 
-const missing = requireOrSkip(theirServer, findYamlServer(), 'see node test/e2e/get.mjs');
+const missing = requireOrSkip(theirServer, findYamlServer(), 'see node test/programs/get.mjs');
 
 describe.skipIf(missing)('next to a YAML extension', () => {
   const neighbours = async () => [await packNeighbour()];

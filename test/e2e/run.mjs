@@ -8,11 +8,12 @@ import { ensureInstalled, root, runNode } from '../../setup.mjs';
 import { getEtcds } from '../programs/etcd/get.mjs';
 import { failedFiles, replaceResults, reportTo } from '../support/reports.mjs';
 import { v8Flags } from '../support/v8Flags.mjs';
+import { vscodeVersions } from './codeServers.mjs';
 import { getCodeServers } from './get.mjs';
 
 const out = join(root, 'build', 'e2e');
 const vsix = process.env.ETCD_LIST_VSIX ?? join(out, 'etcd-list-explorer.vsix');
-const report = process.env.ETCD_LIST_E2E_REPORT ?? join(out, 'report.json');
+const report = process.env.ETCD_LIST_REPORT ?? join(out, 'report.json');
 
 /** Processes from this run that are still alive. They all inherit `mark` in their environment. */
 function leftBehind(mark) {
@@ -54,7 +55,10 @@ async function runAllTests() {
 ensureInstalled();
 rmSync(out, { recursive: true, force: true });
 mkdirSync(out, { recursive: true });
-const missing = [...getCodeServers(), ...getEtcds().map((version) => `etcd ${version}`)];
+const missing = [
+  ...getCodeServers(vscodeVersions),
+  ...getEtcds().map((version) => `etcd ${version}`),
+];
 must(
   `REQUIRE_ALL=1: getting ${missing.join(', ')}`,
   process.env.REQUIRE_ALL === '1' ? missing.length : 0,

@@ -6,6 +6,7 @@ import type { TestSpecification } from 'vitest/node';
 import { v8Flags } from '../support/v8Flags.mjs';
 
 const withPictures = process.env['PICTURES'] === '1';
+const isOlderOnly = process.env['TEST_RELEASES'] === 'older';
 
 /**
  * `tokens` needs a fresh window, `recovery` closes the window, and `workspaceTrust` needs its own.
@@ -27,7 +28,7 @@ class ByWindow extends BaseSequencer {
 export default defineConfig({
   test: {
     dir: import.meta.dirname,
-    include: ['**/*.test.ts'],
+    include: [isOlderOnly ? 'smoke.test.ts' : '**/*.test.ts'],
     exclude: [...configDefaults.exclude, ...(withPictures ? [] : ['**/pictures.test.ts'])],
     globalSetup: ['test/support/sharedEtcd.ts', 'test/e2e/support/globalSetup.ts'],
     sequence: { sequencer: ByWindow },

@@ -10,16 +10,17 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { homedir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect } from 'vitest';
+import { makeFolder } from '../support/makeFolder.mjs';
 import { npm } from '../support/npm.mjs';
 
 const root = join(import.meta.dirname, '..', '..');
 
 /** Runs npm in its own folder with a clean home. Only npm's cache is shared with this machine. */
 export function npmInBox(box: string, folder: string, args: string[]): string {
-  const dir = join(box, folder);
+  const dir = resolve(box, folder);
   mkdirSync(dir, { recursive: true });
   // Without a package.json, npm installs into the nearest parent folder that has one.
   const manifest = join(dir, 'package.json');
@@ -32,21 +33,21 @@ export function npmInBox(box: string, folder: string, args: string[]): string {
   return readFileSync(log, 'utf8');
 }
 
-/** Clones the last commit into the folder `clone`, and returns the path of its npm package. */
-export function packClone(box: string, ...gitFlags: string[]): string {
-  const clone = join(box, 'clone');
-  execFileSync('git', [
-    'clone',
-    '--quiet',
-    '--depth=1',
-    ...gitFlags,
-    pathToFileURL(root).href,
-    clone,
-  ]);
-  // `prepare` finds the packages there, as after the first command in a clone.
-  symlinkSync(join(root, 'node_modules'), join(clone, 'node_modules'));
-  npmInBox(box, 'clone', ['pack']);
+/**
+ * A clone of the last commit, with Git's Windows default for line ends, and its npm package. They are made
+ * once for all stages.
+ */
+export function packedClone(box: string): { clone: string; tarball: string } {
+  const commit = execFileSync('git', ['rev-parse', 'HEAD'], { cwd: root, encoding: 'utf8' });
+  const clone = join(root, 'build', 'clones', commit.trim());
+  makeFolder(clone, (dir) => {
+    const flags = ['--quiet', '--depth=1', '--config=core.autocrlf=true'];
+    execFileSync('git', ['clone', ...flags, pathToFileURL(root).href, dir]);
+    // `prepare` finds the packages there, as after the first command in a clone.
+    symlinkSync(join(root, 'node_modules'), join(dir, 'node_modules'));
+    npmInBox(box, dir, ['pack']);
+  });
   const packed = readdirSync(clone).filter((name) => name.endsWith('.tgz'));
   expect(packed).toHaveLength(1);
-  return join(clone, packed[0]!);
+  return { clone, tarball: join(clone, packed[0]!) };
 }

@@ -4,15 +4,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { npmInBox, packClone } from './box';
+import { npmInBox, packedClone } from './box';
 
 /** Tests every way to install the command line, from a clean clone into folders outside it. */
 const root = join(import.meta.dirname, '..', '..');
 const box = mkdtempSync(join(tmpdir(), 'etcd-list-install-'));
-const clone = join(box, 'clone');
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
   version: string;
 };
+let clone = '';
 let tarball = '';
 
 const npmIn = (folder: string, ...args: string[]): string => npmInBox(box, folder, args);
@@ -21,7 +21,7 @@ const runs = (program: string, ...args: string[]): string =>
   execFileSync(program, args, { encoding: 'utf8', cwd: box, stdio: 'pipe' });
 
 beforeAll(() => {
-  tarball = packClone(box);
+  ({ clone, tarball } = packedClone(box));
 });
 
 afterAll(() => {

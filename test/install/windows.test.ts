@@ -10,14 +10,14 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findProgram } from '../support/findProgram';
 import { requireOrSkip } from '../support/requireOrSkip';
-import { npmInBox, packClone } from './box';
+import { npmInBox, packedClone } from './box';
 import { findNode, nodeReleases } from './nodes.mjs';
 
 const box = mkdtempSync(join(tmpdir(), 'etcd-list-windows-'));
 const program = join(box, 'local/node_modules/etcd-list-explorer/dist/cli/main.js');
 
 beforeAll(() => {
-  npmInBox(box, 'local', ['install', packClone(box, '--config=core.autocrlf=true')]);
+  npmInBox(box, 'local', ['install', packedClone(box).tarball]);
   mkdirSync(join(box, 'queries'));
   for (const name of ['a', 'b']) {
     writeFileSync(join(box, 'queries', `${name}.etcdlist`), 'list pods -n web -l app=web\r\n');
@@ -32,7 +32,7 @@ const linesOf = (text: string): string[] => text.trim().split('\n');
 
 it('a clone with core.autocrlf=true has the committed line ends', () => {
   const files = linesOf(
-    execFileSync('git', ['ls-files', '--eol'], { cwd: join(box, 'clone'), encoding: 'utf8' }),
+    execFileSync('git', ['ls-files', '--eol'], { cwd: packedClone(box).clone, encoding: 'utf8' }),
   );
   expect(files.filter((line) => !/^i\/(\S+) +w\/\1 /.test(line))).toEqual([]);
 });
@@ -89,7 +89,7 @@ describe.skipIf(requireOrSkip('pwsh', pwsh, 'it is not in the PATH'))(
 describe.each(nodeReleases)('the package on Node.js %s', (release) => {
   const node = findNode(release);
   const test = it.skipIf(
-    requireOrSkip(`Node.js ${release}`, node, 'run node test/programs/getAll.mjs'),
+    requireOrSkip(`Node.js ${release}`, node, 'run node test/programs/get.mjs'),
   );
 
   function run(line: string): string {

@@ -72,11 +72,7 @@ export function etcdBinary(version: EtcdVersion): string | undefined {
 
 /** For `describe.skipIf(…)`: whether there is no etcd of this version. */
 export function etcdMissing(version: EtcdVersion): boolean {
-  return requireOrSkip(
-    `etcd ${version}`,
-    etcdBinary(version),
-    'see node test/programs/etcd/get.mjs',
-  );
+  return requireOrSkip(`etcd ${version}`, etcdBinary(version), 'see node test/programs/get.mjs');
 }
 
 /** A temporary data folder, in memory if there is enough room. */
@@ -334,6 +330,6 @@ export async function startEtcd(
 ): Promise<RunningEtcd> {
   const binary = etcdBinary(version);
   if (binary === undefined)
-    throw new Error(`there is no etcd ${version}: node test/programs/etcd/get.mjs`);
+    throw new Error(`there is no etcd ${version}: node test/programs/get.mjs`);
   return launch(version, binary, makeDataDir(), options);
 }

@@ -18,11 +18,11 @@ export interface RunningKine {
 
 /** For `describe.skipIf(…)`: whether there is no kine. */
 export const kineMissing = (): boolean =>
-  requireOrSkip('kine', findKine(), 'see node test/programs/etcd/get.mjs');
+  requireOrSkip('kine', findKine(), 'see node test/programs/get.mjs');
 
 export async function startKine(): Promise<RunningKine> {
   const binary = findKine();
-  if (binary === undefined) throw new Error('there is no kine: node test/programs/etcd/get.mjs');
+  if (binary === undefined) throw new Error('there is no kine: node test/programs/get.mjs');
   const folder = makeDataDir();
   const watcher = new Watcher(folder);
   const socket = join(folder, 'kine.sock');

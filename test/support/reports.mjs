@@ -23,10 +23,28 @@ export const failedFiles = (report) =>
 
 /** Puts the results of a later run in the place of those of the same test files. */
 export function replaceResults(report, laterReport) {
-  const later = new Map(resultsOf(laterReport).map((result) => [result.name, result]));
+  const later = new Map(
+    resultsOf(laterReport).map((result) => [result.name, { ...result, isSecondTry: true }]),
+  );
   const testResults = resultsOf(report).map((result) => later.get(result.name) ?? result);
   writeFileSync(report, JSON.stringify({ testResults }));
 }
+
+/** The paths of the test files that passed only when they ran again. */
+export const secondTries = (reports) =>
+  reports
+    .flatMap(resultsOf)
+    .flatMap((result) => (result.isSecondTry && hasPassed(result) ? result.name : []));
+
+/** The skipped tests, except for those in the files whose paths end as one of `expectedIn`. */
+export const unexpectedSkips = (report, expectedIn = []) =>
+  resultsOf(report)
+    .filter(({ name }) => !expectedIn.some((file) => name.endsWith(file)))
+    .flatMap(({ name, assertionResults }) =>
+      assertionResults
+        .filter(({ status }) => outcomes[status] === 'skipped')
+        .map(({ fullName }) => `${name}: ${fullName}`),
+    );
 
 /** A file that failed to load, or whose set-up failed, has no failed test of its own. */
 const brokenFiles = ({ testResults }) =>

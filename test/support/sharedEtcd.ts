@@ -20,7 +20,7 @@ const variableOf = (version: EtcdVersion): string => `TEST_ETCD_${version.replac
 const slowHeartbeat = ['--heartbeat-interval=100', '--election-timeout=500'];
 
 /**
- * The global setup of vitest and of `test/rest.mjs`: starts each installed version that the run does not
+ * The global setup of vitest and of `test/check.mjs`: starts each installed version that the run does not
  * have yet. Returns a function that stops them. If this process dies first, `Watcher` cleans up.
  */
 export async function setup(): Promise<() => Promise<void>> {

@@ -1,4 +1,4 @@
-// The times that `npm test` and `npm run test:rest` print.
+// The times that `npm test` and `npm run check` print.
 import { cpus } from 'node:os';
 
 /** For the whole machine: a process's own figure leaves out the browsers and servers that it kills. */
@@ -16,7 +16,7 @@ export function startStopwatch() {
 }
 
 export const timeLine = (name, { seconds }, remark = '') =>
-  `${name.padEnd(10)} ${seconds.toFixed(0).padStart(5)} s  ${remark}`.trimEnd();
+  `${name.padEnd(20)} ${seconds.toFixed(0).padStart(5)} s  ${remark}`.trimEnd();
 
 export const totalLine = (time) =>
   timeLine('total', time, `${time.cpu.toFixed(0)} CPU s (whole machine, ${cpus().length} cores)`);

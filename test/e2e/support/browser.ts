@@ -9,7 +9,7 @@ import { findChromium } from '../codeServers.mjs';
 export async function launchBrowserServer(): Promise<BrowserServer> {
   const executablePath = findChromium();
   if (executablePath === undefined)
-    throw new Error('Chromium is absent: see node test/e2e/get.mjs');
+    throw new Error('Chromium is absent: see node test/programs/get.mjs');
   return await chromium.launchServer({
     executablePath,
     chromiumSandbox: false,

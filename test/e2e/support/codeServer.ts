@@ -132,7 +132,7 @@ export class CodeServer {
     neighbours: readonly string[] = [],
   ): Promise<CodeServer> {
     const program = findCodeServer(version);
-    if (!program) throw new Error(`VS Code ${version} is missing: see node test/e2e/get.mjs`);
+    if (!program) throw new Error(`VS Code ${version} is missing: see node test/programs/get.mjs`);
     const home = mkdtempSync(join(tmpdir(), 'etcd-list-e2e-'));
     // VS Code takes PATH from a login shell, which may reset it.
     writeFiles(home, { '.bash_profile': 'PATH="$HOME/bin:$PATH"\n' });

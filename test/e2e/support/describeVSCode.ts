@@ -23,7 +23,7 @@ export interface SuiteOptions extends FolderOptions {
   readonly prepare?: () => Promise<Partial<Pick<FolderOptions, 'settings' | 'files'>>>;
 }
 
-const outcome = 'see node test/e2e/get.mjs';
+const outcome = 'see node test/programs/get.mjs';
 
 /**
  * Runs in each frame. A spinner is drawn sixty times a second, which takes most of the CPU time while a

@@ -26,7 +26,7 @@ export function installExtensions(
   packages: readonly string[],
 ): void {
   const program = findCodeServer(version);
-  if (!program) throw new Error(`VS Code ${version} is missing: see node test/e2e/get.mjs`);
+  if (!program) throw new Error(`VS Code ${version} is missing: see node test/programs/get.mjs`);
   const home = mkdtempSync(join(tmpdir(), 'etcd-list-install-'));
   try {
     mkdirSync(folder, { recursive: true });

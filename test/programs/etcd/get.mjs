@@ -1,12 +1,9 @@
-// Builds the etcd servers and kine for the tests, and reports any that it cannot build. With
-// REQUIRE_ALL=1 a missing one is an error.
+// Builds the etcd servers and kine for the tests, and reports any that it cannot build.
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { buildGo } from '../oracle/build.mjs';
 import {
-  allEtcdVersions,
   cachedBinary,
   etcdVersions,
   findEtcd,
@@ -51,14 +48,8 @@ function buildWithGo(version) {
   console.log(
     `${nameOf(version)}: building ${pinnedRelease(version)} with Go, minutes the first time`,
   );
-  return intoCache(version, (scratch) => {
-    const binary = join(scratch, 'etcd');
-    run('go', ['build', '-mod=readonly', '-trimpath', '-ldflags=-s -w', '-o', binary, '.'], {
-      cwd: moduleDir(version),
-      env: { CGO_ENABLED: '0', HOME: homedir(), ...process.env, GOWORK: 'off' },
-    });
-    return binary;
-  });
+  buildGo(moduleDir(version), cachedBinary(version));
+  return cachedBinary(version);
 }
 
 /** Debian still carries the old server; its package is unpacked, not installed. */
@@ -102,13 +93,5 @@ export function getKine() {
   } catch (error) {
     console.log(`kine: missing, its tests are skipped: ${error.message}`);
     return false;
-  }
-}
-
-if (import.meta.url === pathToFileURL(process.argv[1]).href) {
-  const missing = [...getEtcds(allEtcdVersions), ...(getKine() ? [] : [kine])];
-  if (missing.length > 0 && process.env.REQUIRE_ALL === '1') {
-    console.error(`REQUIRE_ALL=1, and these servers are missing: ${missing.join(', ')}`);
-    process.exitCode = 1;
   }
 }

@@ -1,6 +1,6 @@
 // Builds one of our Go programs into the cache of the tests.
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 
@@ -8,20 +8,21 @@ export function goMissing() {
   return spawnSync('go', ['version'], { timeout: 30_000 }).error !== undefined;
 }
 
-/** Go downloads this release for a module that needs a newer Go than the installed one. */
-const NEWER_GO = 'go1.27.3';
+/** All programs use this release, so that they share Go's build cache. Go downloads it if needed. */
+const GO_RELEASE = 'go1.27.3';
 
-function goEnvironment(source) {
-  const env = { HOME: homedir(), ...process.env, CGO_ENABLED: '0', GOWORK: 'off' };
-  const needed = /^go 1\.(\d+)/m.exec(readFileSync(join(source, 'go.mod'), 'utf8'));
-  const { stdout } = spawnSync('go', ['env', 'GOVERSION'], { encoding: 'utf8', env });
-  const installed = /go1\.(\d+)/.exec(stdout ?? '');
-  return Number(installed?.[1]) < Number(needed?.[1]) ? { ...env, GOTOOLCHAIN: NEWER_GO } : env;
-}
+const env = {
+  HOME: homedir(),
+  ...process.env,
+  CGO_ENABLED: '0',
+  GOWORK: 'off',
+  GOTOOLCHAIN: GO_RELEASE,
+  // The compiler is quicker if it collects garbage less often.
+  GOGC: '300',
+};
 
 /** Runs Go in a module's folder and returns its output. Throws with the last lines of its stderr. */
 export function runGo(source, ...words) {
-  const env = goEnvironment(source);
   const result = spawnSync('go', words, { cwd: source, encoding: 'utf8', env });
   if (result.error) throw result.error;
   if (result.status !== 0) throw new Error(result.stderr.trim().split('\n').slice(-3).join(' '));
@@ -39,7 +40,9 @@ export function buildGo(source, target, modules = 'readonly', main = '.', variab
   const scratch = mkdtempSync(join(dirname(target), 'making-'));
   try {
     const binary = join(scratch, 'binary');
-    runGo(source, 'build', `-mod=${modules}`, '-trimpath', linkerFlags, '-o', binary, main);
+    // The linker drops the debug information, so the compiler need not make it.
+    const flags = [`-mod=${modules}`, '-trimpath', '-gcflags=all=-dwarf=false', linkerFlags];
+    runGo(source, 'build', ...flags, '-o', binary, main);
     renameSync(binary, target);
   } finally {
     rmSync(scratch, { recursive: true, force: true });

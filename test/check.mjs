@@ -1,0 +1,133 @@
+// `npm run check`: runs the stages of stages.mjs, independent ones side by side. A stage prints its output
+// when it ends, and a table of times closes the run.
+//   STAGE…        only these, with what they need
+//   --all         also the stages of `BREADTH`, and all with fresh seeds
+//   --shard=I/N   the Ith of N parts, for N machines
+import { spawn } from 'node:child_process';
+import { randomInt } from 'node:crypto';
+import { once } from 'node:events';
+import { closeSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { ensureInstalled, root } from '../setup.mjs';
+import { BREADTH, EACH_COMMIT, vsix } from './stages.mjs';
+import { closingLine, failureLines, secondTries, unexpectedSkips } from './support/reports.mjs';
+import { startStopwatch, timeLine, totalLine } from './support/stopwatch.mjs';
+
+const logs = join(root, 'build', 'logs');
+const stages = [...EACH_COMMIT, ...BREADTH];
+
+/** Starts the etcds that the stages share; resolves with a function that stops them. */
+async function startEtcds() {
+  // Not a static import: the packages may have been installed only just now.
+  const { runnerImport } = await import('vite');
+  const { module } = await runnerImport(join(root, 'test/support/sharedEtcd.ts'), { root });
+  return module.setup();
+}
+let stopEtcds;
+
+/** Runs one stage to its end; resolves with its time, its unexpected skips and whether it passed. */
+async function run({ name, command: [program, ...args], env, report, skips }) {
+  console.log(`${name}: started`);
+  const log = join(logs, `${name}.log`);
+  const output = openSync(log, 'w');
+  const stopwatch = startStopwatch();
+  const child = spawn(program, args, {
+    cwd: root,
+    stdio: ['ignore', output, output],
+    env: {
+      ...process.env,
+      ETCD_LIST_VSIX: vsix,
+      TEST_SIZE: 'full',
+      TEST_RELEASES: 'newest',
+      ...env,
+    },
+  });
+  const [code] = await once(child, 'exit');
+  closeSync(output);
+  console.log(`\n=== ${name}\n${readFileSync(log, 'utf8').trimEnd()}\n`);
+  // Without REQUIRE_ALL, a missing program may skip tests.
+  const skipped = report && process.env.REQUIRE_ALL === '1' ? unexpectedSkips(report, skips) : [];
+  return { time: stopwatch(), skipped, passed: code === 0 && skipped.length === 0 };
+}
+
+/** Starts each stage once its dependencies have passed, at most one per core. */
+async function runAll(chosen) {
+  const results = new Map();
+  const running = new Set();
+  const waiting = new Set(chosen);
+  const isReady = ({ needs }) => needs.every((need) => results.get(need)?.passed);
+  while (waiting.size + running.size > 0) {
+    const next = [...waiting].find(isReady);
+    if (next && running.size < availableParallelism()) {
+      waiting.delete(next);
+      if (next.needs.includes('get-etcd')) stopEtcds ??= await startEtcds();
+      const end = run(next).then((result) => {
+        results.set(next.name, result);
+        running.delete(end);
+      });
+      running.add(end);
+    } else if (running.size > 0) await Promise.race(running);
+    else break;
+  }
+  return results;
+}
+
+function refuse(message) {
+  console.error(message);
+  process.exit(2);
+}
+
+function choose(names, { all, shard }) {
+  const known = stages.map(({ name }) => name);
+  const unknown = names.filter((name) => !known.includes(name));
+  if (unknown.length > 0)
+    refuse(`No such stage: ${unknown.join(', ')}. There are: ${known.join(', ')}`);
+  const [part, parts] = /^\d+\/\d+$/.test(shard) ? shard.split('/').map(Number) : [];
+  if (!(part >= 1 && part <= parts)) refuse(`--shard=${shard} is no part: write it like 1/3.`);
+  // A part gets only the programs that its own stages need.
+  const tier = (all ? stages : EACH_COMMIT).filter(({ name }) => !name.startsWith('get-'));
+  const asked = names.length > 0 ? names : tier.map(({ name }) => name);
+  const wanted = new Set(asked.filter((_, i) => i % parts === part - 1));
+  for (const { name, needs } of stages.toReversed())
+    if (wanted.has(name)) for (const need of needs) wanted.add(need);
+  return stages.filter(({ name }) => wanted.has(name));
+}
+
+/** Sets the seeds that the caller has not set. Returns a line that says how to repeat the run. */
+function chooseSeeds() {
+  const settings = ['REFEREE_SEED', 'PROPERTY_SEED'].map((name) => {
+    process.env[name] ||= String(randomInt(2 ** 31));
+    return `${name}=${process.env[name]}`;
+  });
+  return `To repeat a stage with these seeds: ${settings.join(' ')} npm run check -- STAGE`;
+}
+
+const stopwatch = startStopwatch();
+const options = { all: { type: 'boolean' }, shard: { type: 'string', default: '1/1' } };
+const { values, positionals } = parseArgs({ options, allowPositionals: true });
+const chosen = choose(positionals, values);
+const seeds = values.all ? chooseSeeds() : undefined;
+if (seeds) console.log(seeds);
+ensureInstalled();
+rmSync(join(root, 'build', 'etcd-logs'), { recursive: true, force: true });
+for (const folder of [logs, join(root, 'build', 'reports')]) mkdirSync(folder, { recursive: true });
+const reports = chosen.flatMap(({ report }) => report ?? []);
+for (const report of reports) rmSync(report, { force: true });
+
+const results = await runAll(chosen).finally(() => stopEtcds?.());
+for (const line of failureLines(reports).slice(0, 60)) console.log(line);
+for (const [name, { skipped }] of results)
+  for (const test of skipped.slice(0, 10))
+    console.log(`SKIPPED, which ${name} does not expect: ${test}`);
+for (const { name, needs } of chosen) {
+  const result = results.get(name);
+  if (result) console.log(timeLine(name, result.time, result.passed ? 'passed' : 'FAILED'));
+  else console.log(timeLine(name, { seconds: 0 }, `NOT RUN: needs ${needs.join(' and ')}`));
+}
+console.log(totalLine(stopwatch()));
+if (seeds) console.log(seeds);
+for (const file of secondTries(reports)) console.log(`Passed at the second try only: ${file}`);
+if (reports.length > 0) console.log(closingLine(reports));
+if (chosen.some(({ name }) => !results.get(name)?.passed)) process.exitCode = 1;

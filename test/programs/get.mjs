@@ -1,0 +1,37 @@
+// Gets the programs that the stages need, into a cache outside the clone: those that the arguments name,
+// or all. Prints which are missing, and fails for them under REQUIRE_ALL=1.
+import {
+  controlPlaneReleases,
+  installKubernetes,
+  kubernetesRelease,
+  newestRelease,
+} from '../cluster/programs.mjs';
+import { installDuckdb } from '../duckdb/duckdb.mjs';
+import { newestVSCode, oldestVSCode } from '../e2e/codeServers.mjs';
+import { getCodeServers } from '../e2e/get.mjs';
+import { installNodes } from '../install/nodes.mjs';
+import { allEtcdVersions } from './etcd/binaries.mjs';
+import { getEtcds, getKine } from './etcd/get.mjs';
+import { getOracle } from './oracle/binary.mjs';
+
+/** Each returns the names of the programs that it could not get. */
+const getters = {
+  etcd: () => [
+    ...getEtcds(allEtcdVersions).map((version) => `etcd ${version}`),
+    ...(getKine() ? [] : ['kine']),
+  ],
+  oracle: () => (getOracle() ? [] : ['the oracle']),
+  kubernetes: () => installKubernetes([kubernetesRelease, newestRelease]),
+  'older-kubernetes': () => installKubernetes(controlPlaneReleases),
+  vscode: () => getCodeServers([newestVSCode]),
+  'older-vscode': () => getCodeServers([oldestVSCode]),
+  nodes: installNodes,
+  duckdb: installDuckdb,
+};
+
+const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(getters);
+const missing = names.flatMap((name) => getters[name]());
+if (missing.length > 0) {
+  console.log(`Missing, so their tests are skipped: ${missing.join(', ')}`);
+  if (process.env.REQUIRE_ALL === '1') process.exitCode = 1;
+}

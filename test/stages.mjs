@@ -1,0 +1,96 @@
+// The stages of `npm run check`, and so of `.ci/run` and the workflow. Each list is in start order:
+// first what others need, then the longest.
+import { join } from 'node:path';
+import { root } from '../setup.mjs';
+import { reportTo } from './support/reports.mjs';
+import { v8Flags } from './support/v8Flags.mjs';
+
+export const vsix = join(root, 'build', 'etcd-list-explorer.vsix');
+const reportOf = (name) => join(root, 'build', 'reports', `${name}.json`);
+
+const node = (...args) => [process.execPath, ...v8Flags, ...args];
+const stage = (name, needs, command, options) => ({ name, needs, command, ...options });
+
+/** Installs or builds a program, unless the cache has it. */
+const get = (name, needs = []) => stage(`get-${name}`, needs, node('test/programs/get.mjs', name));
+
+/** A stage whose tests count in the closing line. Only the tests of the files in `skips` may be skipped. */
+function tests(name, needs, command, { env, skips } = {}) {
+  const report = reportOf(name);
+  return stage(name, needs, command, { report, skips, env: { ...env, ETCD_LIST_REPORT: report } });
+}
+
+function vitest(name, needs, args, options) {
+  const command = node(
+    'node_modules/vitest/vitest.mjs',
+    'run',
+    ...args,
+    ...reportTo(reportOf(name)),
+  );
+  return tests(name, needs, command, options);
+}
+
+const projects = (...names) => ['--maxWorkers=1', ...names.map((name) => `--project=${name}`)];
+
+const onKubernetes = ['package', 'get-etcd', 'get-kubernetes'];
+const older = { env: { TEST_RELEASES: 'older' } };
+const quick = { TEST_SIZE: 'quick' };
+
+/** What each commit must pass. */
+export const EACH_COMMIT = [
+  stage('package', [], ['npm', 'run', 'package', '--', '--out', vsix]),
+  get('etcd'),
+  get('vscode'),
+  get('oracle'),
+  // After the oracle, Go's build cache has half of the API server.
+  get('kubernetes', ['get-oracle']),
+  get('duckdb'),
+  tests('e2e', ['package', 'get-etcd', 'get-vscode'], node('test/e2e/run.mjs')),
+  vitest('processes', ['package', 'get-etcd'], projects('store', 'fault', 'cli', 'lsp')),
+  vitest('large', [], projects('large', 'large-mocked')),
+  tests('quick', ['package'], ['.ci/with-node', '20.19', 'npm', 'test'], {
+    env: quick,
+    // This Node.js has an older Unicode than Go. `large` runs the test.
+    skips: ['test/unit/common/goText.test.ts'],
+  }),
+  vitest('panel', ['package'], ['--config', 'test/webview/vitest.config.mts']),
+  vitest('referee', ['get-etcd', 'get-oracle'], projects('referee')),
+  vitest('cluster', onKubernetes, projects('cluster')),
+  vitest('drill', onKubernetes, projects('drill')),
+  vitest('install', [], projects('install')),
+  vitest('duckdb', ['get-duckdb'], projects('duckdb')),
+  vitest('compat', ['package'], projects('compat')),
+  vitest('linux', ['package'], projects('linux')),
+  stage('lint', [], ['npm', 'run', 'lint']),
+  stage('format', [], ['npm', 'run', 'fmt:check']),
+  stage('generated', [], node('generate/run.mjs', '--check')),
+  stage('unused', ['generated'], node('test/unused.mjs')),
+];
+
+/** What `--all` adds: other systems, older releases, and other projects' manifests. */
+export const BREADTH = [
+  get('nodes'),
+  get('older-vscode'),
+  get('older-kubernetes', ['get-kubernetes']),
+  stage('versions', [], ['npm', 'run', 'test:versions']),
+  tests('wine', ['get-etcd'], node('test/wine/run.mjs'), {
+    // Windows forbids the file name of one test.
+    skips: ['test/unit/cli/lint.test.ts'],
+  }),
+  tests('macos', ['package'], ['.ci/with-node', '24', '.ci/like-macos', 'npm', 'test'], {
+    env: quick,
+    // There is no Go on this PATH.
+    skips: ['test/unit/language/manifest/selectorFields.test.ts'],
+  }),
+  vitest(
+    'drill-older',
+    [...onKubernetes, 'get-older-kubernetes'],
+    [...projects('drill'), 'drill.test.ts'],
+    older,
+  ),
+  vitest('cluster-older', onKubernetes, projects('cluster-older')),
+  // After `e2e`, since both keep their logs in one folder.
+  tests('e2e-older', ['e2e', 'get-older-vscode'], node('test/e2e/run.mjs'), older),
+  vitest('windows', ['install', 'get-nodes'], projects('windows')),
+  stage('corpus', [], node('test/corpus/run.mjs')),
+];

@@ -1,0 +1,1 @@
+export function makeFolder(target: string, fill: (dir: string) => void): void;

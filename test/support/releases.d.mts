@@ -1,0 +1,1 @@
+export function chosenReleases<T>(releases: readonly T[], newest: T): T[];

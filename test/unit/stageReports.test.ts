@@ -1,0 +1,31 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { replaceResults, secondTries, unexpectedSkips } from '../support/reports.mjs';
+
+const folder = mkdtempSync(join(tmpdir(), 'etcd-list-reports-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** Writes a report in which each file has one test with this status. */
+function report(name: string, statuses: Record<string, string>): string {
+  const testResults = Object.entries(statuses).map(([file, status]) => ({
+    name: file,
+    status: status === 'failed' ? 'failed' : 'passed',
+    assertionResults: [{ status, fullName: 'works' }],
+  }));
+  writeFileSync(join(folder, name), JSON.stringify({ testResults }));
+  return join(folder, name);
+}
+
+it('lists the skipped tests that the stage does not expect', () => {
+  const file = report('skips', { '/p/a.ts': 'skipped', '/p/b.ts': 'todo', '/p/c.ts': 'passed' });
+  expect(unexpectedSkips(file)).toEqual(['/p/a.ts: works', '/p/b.ts: works']);
+  expect(unexpectedSkips(file, ['p/a.ts'])).toEqual(['/p/b.ts: works']);
+});
+
+it('lists the files that passed only at the second try', () => {
+  const first = report('first', { 'a.ts': 'failed', 'b.ts': 'failed', 'c.ts': 'passed' });
+  replaceResults(first, report('second', { 'a.ts': 'passed', 'b.ts': 'failed' }));
+  expect(secondTries([first])).toEqual(['a.ts']);
+});
