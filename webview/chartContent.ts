@@ -1,8 +1,10 @@
 /** What the chart of a run shows: the sizes of its etcd pages, or else the time of an API server's pages. */
 import { bytesText, counted, thousands } from '../server/common/text/numbers';
 import { duration } from '../server/common/text/time';
+import { MAX_PAGE_KEYS } from '../server/protocol/doublingPages';
+import type { PageRead } from '../server/protocol/estimate';
 import { isServed } from '../server/protocol/served';
-import { MAX_CHART_PAGE_SIZE, scaleFor, sizesText, type ChartPage } from './chartLayout';
+import { scaleFor, sizesText } from './chartLayout';
 import { derivePages } from './derivedPages';
 import type { PinnedFigures } from './pinnedRun';
 import { isRunning, requestsOf, type Run } from './run';
@@ -60,7 +62,7 @@ function summaryOf(run: Run, { pages, unit }: RunPages): string {
   return `Chart of ${barsText(run, pages.length, unit)}: ${totals}. Sizes: ${sizesText(pages)}. The Requests tab lists each request.`;
 }
 
-const pinnedText = (pinned: readonly ChartPage[], format?: (size: number) => string): string =>
+const pinnedText = (pinned: readonly PageRead[], format?: (size: number) => string): string =>
   pinned.length > 0 ? ` Pinned: ${sizesText(pinned, format)}.` : '';
 
 function barTitle({ unit, pages, reads }: RunPages, index: number, isCut: boolean): string {
@@ -73,12 +75,12 @@ function barTitle({ unit, pages, reads }: RunPages, index: number, isCut: boolea
 }
 
 /** One request needs no chart. A list that may make more gets it at once, so that rows do not jump. */
-function pageSizes(run: Run, pinned: readonly ChartPage[]): ChartContent | undefined {
+function pageSizes(run: Run, pinned: readonly PageRead[]): ChartContent | undefined {
   const shown = pagesOf(run);
   const { pages, unit, reads } = shown;
   const hasBars = Math.max(pages.length, pinned.length) > 1 && pages.some(({ keys }) => keys > 0);
   if (!mayDouble(run) && !hasBars) return undefined;
-  const growth = Math.min(MAX_CHART_PAGE_SIZE, (pages[0]?.asked ?? 0) * EXPECTED_GROWTH);
+  const growth = Math.min(MAX_PAGE_KEYS, (pages[0]?.asked ?? 0) * EXPECTED_GROWTH);
   return {
     name: 'Page sizes',
     caption: CAPTIONS[unit],
@@ -99,7 +101,7 @@ function pageSizes(run: Run, pinned: readonly ChartPage[]): ChartContent | undef
 
 const DERIVED = "derived from the API server's counters";
 
-function derivedSizes(run: Run, pinned: readonly ChartPage[]): ChartContent | undefined {
+function derivedSizes(run: Run, pinned: readonly PageRead[]): ChartContent | undefined {
   const { total, query } = run;
   if (!isServed(total) || isRunning(run)) return undefined;
   const pages = derivePages(total, Number(query.limit));
@@ -123,7 +125,7 @@ function derivedSizes(run: Run, pinned: readonly ChartPage[]): ChartContent | un
   };
 }
 
-function pageTimes(run: Run, pinned: readonly ChartPage[]): ChartContent | undefined {
+function pageTimes(run: Run, pinned: readonly PageRead[]): ChartContent | undefined {
   const ended = run.pages.filter((page) => page.ended);
   if (Math.max(run.pages.length, pinned.length) < 2 || ended.length === 0) return undefined;
   const pages = timeBars(run);

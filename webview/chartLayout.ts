@@ -1,13 +1,6 @@
 /** Where the bars of a page size chart go. The first pages and the last one always get a label. */
 import { thousands } from '../server/common/text/numbers';
-
-/** A request, or a chunk of a stream. */
-export interface ChartPage {
-  /** The limit of the request; 0 for none. */
-  readonly asked: number;
-  readonly keys: number;
-  readonly matched: number;
-}
+import type { PageRead } from '../server/protocol/estimate';
 
 export interface ChartBar {
   /** Position of its page. A narrow bar shows the largest of several pages. */
@@ -34,8 +27,6 @@ export interface Scale {
   readonly isLinear: boolean;
 }
 
-/** A list's pages stop doubling here (rule P1). */
-export const MAX_CHART_PAGE_SIZE = 10_000;
 export const BARS_HEIGHT = 84;
 /** High enough to show matches and dropped keys in the smallest page. */
 const SMALLEST_PAGE_HEIGHT = 8;
@@ -50,13 +41,13 @@ const NARROW_SLOT = 4;
 const MAX_FIRST_LABELS = 8;
 
 /** The size that a page is labelled with. */
-export const chartSizeOf = ({ asked, keys }: ChartPage): number => (asked > 0 ? asked : keys);
+export const chartSizeOf = ({ asked, keys }: PageRead): number => (asked > 0 ? asked : keys);
 
 /**
  * For each page, whether it may hold more matches than it shows: a list that is full does not check
  * the rest of its page. The first page has the size of the limit.
  */
-export function findCutPages(pages: readonly ChartPage[]): boolean[] {
+export function findCutPages(pages: readonly PageRead[]): boolean[] {
   const limit = pages[0]?.asked ?? 0;
   let sum = 0;
   return pages.map(({ keys, matched }) => {
@@ -69,7 +60,7 @@ export function findCutPages(pages: readonly ChartPage[]): boolean[] {
  * Linear where that leaves the smallest page visible. Otherwise a power scale that does, because a
  * page of 100 beside one of 6,400 would be a single pixel.
  */
-export function scaleFor(pages: readonly ChartPage[], minTop = 1): Scale {
+export function scaleFor(pages: readonly PageRead[], minTop = 1): Scale {
   const sizes = pages.map(chartSizeOf).filter((size) => size > 0);
   const top = sizes.reduce((max, size) => Math.max(max, size), minTop);
   // A stream's last chunk may be tiny, so only the first size counts.
@@ -84,7 +75,7 @@ export function scaleFor(pages: readonly ChartPage[], minTop = 1): Scale {
 }
 
 /** The matches' share of the bar. It is full only if all keys matched, and empty only if none did. */
-function matchedHeightOf({ keys, matched }: ChartPage, height: number): number {
+function matchedHeightOf({ keys, matched }: PageRead, height: number): number {
   if (matched === 0 || matched >= keys) return matched === 0 ? 0 : height;
   const share = Math.round((height * matched) / keys);
   return Math.min(Math.max(share, MIN_PART_HEIGHT), height - MIN_PART_HEIGHT);
@@ -94,7 +85,7 @@ type Place = Pick<ChartBar, 'index' | 'x' | 'width' | 'isLabelled'>;
 
 /** Pages `from` to `to` in narrow bars. Where they do not fit, a bar takes the largest of a group. */
 function narrowPlaces(
-  pages: readonly ChartPage[],
+  pages: readonly PageRead[],
   [from, to]: readonly [number, number],
   x: number,
   width: number,
@@ -111,7 +102,7 @@ function narrowPlaces(
 }
 
 function placePages(
-  pages: readonly ChartPage[],
+  pages: readonly PageRead[],
   width: number,
 ): { readonly places: readonly Place[] } & Pick<ChartLayout, 'middle'> {
   const labelled = (index: number, x: number, slot: number): Place => ({
@@ -140,7 +131,7 @@ function placePages(
   return { places, middle };
 }
 
-export function layoutChart(pages: readonly ChartPage[], width: number, scale: Scale): ChartLayout {
+export function layoutChart(pages: readonly PageRead[], width: number, scale: Scale): ChartLayout {
   const { places, middle } = placePages(pages, width);
   const bars = places.flatMap((place): ChartBar[] => {
     const page = pages[place.index];
@@ -155,10 +146,10 @@ export function layoutChart(pages: readonly ChartPage[], width: number, scale: S
 
 /** `100 → 200 → 400 → … → 6,400`. */
 export function sizesText(
-  pages: readonly ChartPage[],
+  pages: readonly PageRead[],
   format: (size: number) => string = thousands,
 ): string {
-  const text = (some: readonly ChartPage[]): string[] =>
+  const text = (some: readonly PageRead[]): string[] =>
     some.map((page) => format(chartSizeOf(page)));
   const isShort = pages.length <= 5;
   const parts = isShort ? text(pages) : [...text(pages.slice(0, 3)), '…', ...text(pages.slice(-1))];

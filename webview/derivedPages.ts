@@ -1,11 +1,12 @@
 /** The etcd pages of a list through an API server, derived from its counters. */
+import { nextPageKeys } from '../server/protocol/doublingPages';
+import type { PageRead } from '../server/protocol/estimate';
 import { etcdReadsOf, type EtcdReads, type ServedTotal } from '../server/protocol/served';
-import { MAX_CHART_PAGE_SIZE, type ChartPage } from './chartLayout';
 
 const MAX_PAGES = 1_000_000;
 
 /** A derived page's matches are unknown, and count as none. */
-export interface DerivedPage extends ChartPage {
+export interface DerivedPage extends PageRead {
   /** The number of the request to the API server that read it. */
   readonly request: number;
 }
@@ -14,7 +15,7 @@ export interface DerivedPage extends ChartPage {
 export function derivePages(total: ServedTotal, limit: number): DerivedPage[] {
   const { counts, returned } = total;
   const isAlone = counts?.otherLists === 0 && counts.etcd?.returned === returned;
-  if (!isAlone || counts.watchCache || !(limit > 0)) return [];
+  if (!isAlone || counts.watchCache || !(Number.isInteger(limit) && limit > 0)) return [];
   const all: DerivedPage[] = [];
   let sent = 0;
   for (const reads of etcdReadsOf(total)) {
@@ -34,14 +35,13 @@ function fitPages(reads: EtcdReads, limit: number, sent: number): DerivedPage[] 
   const isOne = pages === 1;
   // The counters do not show which of several requests doubled its pages.
   if (requests < 1 || (!isOne && requests !== pages)) return undefined;
-  let left = fetched;
-  const fitted = Array.from({ length: requests }, (_, index) => {
-    const asked = isOne
-      ? Math.max(limit, Math.min(limit * 2 ** index, MAX_CHART_PAGE_SIZE))
-      : limit;
+  const fitted: DerivedPage[] = [];
+  let [left, asked] = [fetched, limit];
+  for (let index = 0; index < requests; index++) {
     const keys = Math.min(asked, left);
+    fitted.push({ asked, keys, matched: 0, request: sent + (isOne ? 1 : index + 1) });
     left -= keys;
-    return { asked, keys, matched: 0, request: sent + (isOne ? 1 : index + 1) };
-  });
+    if (isOne) asked = nextPageKeys(asked);
+  }
   return left === 0 && fitted.every(({ keys }) => keys > 0) ? fitted : undefined;
 }

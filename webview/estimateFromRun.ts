@@ -1,7 +1,10 @@
 /** Fills in the estimate from a run, so that the two agree. */
+import { exactly } from '../server/common/text/estimatedFigure';
+import { actualCost } from '../server/protocol/compareWithReceipt';
+import type { CostRow, ListEstimate } from '../server/protocol/estimate';
+import { COST_FIGURES } from '../server/protocol/estimateNames';
 import { MAX_CHECKPOINTS } from '../server/protocol/explain';
-import type { CostFigure, CostRow, GivenCost, ListEstimate } from '../server/protocol/explain';
-import { listCost } from '../server/protocol/listCost';
+import type { GivenCost } from '../server/protocol/explain';
 import type { Measure, TotalEntry } from '../server/protocol/model';
 import { isServed } from '../server/protocol/served';
 import { isOneList, rowOf } from './compareWithEstimate';
@@ -68,22 +71,13 @@ export function givenByRun(ended: Run): GivenCost | undefined {
   return checkpoints && { ...given, matchRate, checkpoints };
 }
 
-const exactly = (value: number): CostFigure => ({ likely: value, low: value, high: value });
-
 function measuredRow(row: CostRow, run: Run, total: TotalEntry): CostRow {
-  const objects = (row.held?.likely ?? 0) - (row.largestReply?.likely ?? 0);
-  return {
-    ...row,
-    title: `${row.title} (measured)`,
-    requests: exactly(listCost(total).requests),
-    keys: exactly(total.fetched),
-    examined: exactly(total.examined),
-    returned: exactly(total.returned),
-    bytes: exactly(progressOf(run).bytes),
-    largestReply: exactly(total.largestReplyBytes),
-    held: exactly(total.largestReplyBytes + objects),
-    isPartial: false,
-  };
+  const objects = (row.cost.held?.likely ?? 0) - (row.cost.largestReply?.likely ?? 0);
+  const held = total.largestReplyBytes + objects;
+  const actual = { ...actualCost(total, progressOf(run).bytes), held };
+  const cost = { ...row.cost };
+  for (const { name } of COST_FIGURES) cost[name] = exactly(actual[name] ?? 0);
+  return { ...row, title: `${row.title} (measured)`, cost, isPartial: false };
 }
 
 /** Replaces the row that the run has measured. */

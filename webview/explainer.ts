@@ -1,10 +1,6 @@
 /** Sends the Explain tab's requests. Only Measure reads from etcd. */
-import type {
-  ExplainedList,
-  ExplainParams,
-  GivenCost,
-  ListEstimate,
-} from '../server/protocol/explain';
+import type { ListEstimate } from '../server/protocol/estimate';
+import type { ExplainedList, ExplainParams, GivenCost } from '../server/protocol/explain';
 import type { ConnectionStatus } from '../server/protocol/status';
 import { listCost } from '../server/protocol/listCost';
 import type { ListQuery } from '../server/protocol/model';

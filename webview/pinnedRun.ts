@@ -2,10 +2,10 @@
 import { ratioText, shareText, UNKNOWN } from '../server/common/text/figures';
 import { bytesText, counted, thousands } from '../server/common/text/numbers';
 import { timeText } from '../server/common/text/time';
+import type { PageRead } from '../server/protocol/estimate';
 import { queryText } from '../server/protocol/queryText';
 import { isServed } from '../server/protocol/served';
 import { sameSource } from '../server/protocol/sources';
-import type { ChartPage } from './chartLayout';
 import { derivePages } from './derivedPages';
 import { isRunning, type Run } from './run';
 import { pagesOf, timeBars } from './runPages';
@@ -20,8 +20,8 @@ export interface PinnedFigures {
   readonly keys: number | undefined;
   readonly bytes: number;
   readonly returned: number;
-  readonly pages: readonly ChartPage[];
-  readonly times: readonly ChartPage[];
+  readonly pages: readonly PageRead[];
+  readonly times: readonly PageRead[];
 }
 
 export const canPin = (run: Run | null): run is Run =>

@@ -1,6 +1,6 @@
 /** The pages of a run, as the chart and Why? show them. */
+import type { PageRead } from '../server/protocol/estimate';
 import { isOwnRead } from '../server/protocol/listCost';
-import type { ChartPage } from './chartLayout';
 import { requestsOf, type Run, type RunRequest } from './run';
 
 const READS: ReadonlySet<string> = new Set(['list', 'listStream', 'get']);
@@ -12,7 +12,7 @@ export const listReads = ({ requests }: Pick<Run, 'requests'>): RunRequest[] =>
 export interface RunPages {
   /** A list that is a single stream shows its chunks. */
   readonly unit: 'request' | 'chunk';
-  readonly pages: readonly ChartPage[];
+  readonly pages: readonly PageRead[];
   readonly reads: readonly RunRequest[];
 }
 
@@ -37,7 +37,7 @@ export const selectorsOf = ({ query }: Pick<Run, 'query'>): string[] =>
   [query.labelSelector.trim(), query.fieldSelector.trim()].filter((text) => text !== '');
 
 /** A bar for each finished request to an API server, as high as its duration. */
-export const timeBars = (run: Run): ChartPage[] =>
+export const timeBars = (run: Run): PageRead[] =>
   run.pages
     .filter((page) => page.ended)
     .map(({ durationMs }) => ({ asked: 0, keys: durationMs, matched: durationMs }));

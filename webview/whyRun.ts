@@ -1,10 +1,10 @@
 /** Explains the cost of a run from its own requests. */
 import { rateText } from '../server/common/text/figures';
 import { bytesText, counted, thousands } from '../server/common/text/numbers';
+import { MAX_PAGE_KEYS } from '../server/protocol/doublingPages';
 import { listCost } from '../server/protocol/listCost';
 import type { TotalEntry } from '../server/protocol/model';
 import { isServed } from '../server/protocol/served';
-import { MAX_CHART_PAGE_SIZE } from './chartLayout';
 import { completePages, isRunning, type Run, type RunRequest } from './run';
 import { listReads, requestsMade, selectorsOf } from './runPages';
 import { objectsText } from './totalsText';
@@ -61,9 +61,9 @@ function matchRateText(run: Run): string {
 function growthText(run: Run, total: TotalEntry, reads: readonly RunRequest[]): string {
   const limit = Number(run.query.limit);
   const size = thousands(limit);
-  const verb = 2 * limit > MAX_CHART_PAGE_SIZE ? 'grew' : 'doubled';
-  const growth = reads.some((read) => read.limit === MAX_CHART_PAGE_SIZE)
-    ? `So the pages ${verb} up to the cap of ${thousands(MAX_CHART_PAGE_SIZE)} keys, and the list read on`
+  const verb = 2 * limit > MAX_PAGE_KEYS ? 'grew' : 'doubled';
+  const growth = reads.some((read) => read.limit === MAX_PAGE_KEYS)
+    ? `So the pages ${verb} up to the cap of ${thousands(MAX_PAGE_KEYS)} keys, and the list read on`
     : 'So each page was twice as large as the one before,';
   if (hasSeveralLists(run, total)) {
     return `${growth} while fewer than ${size} had matched. With each continue token, the sizes started again at ${size}.`;
@@ -83,8 +83,8 @@ function pagesText(run: Run, total: TotalEntry, reads: readonly RunRequest[]): s
   const size = thousands(limit);
   if (!grew) {
     if (reads.length === 1) return [onePageText(run, total)];
-    const isCapped = limit >= MAX_CHART_PAGE_SIZE && selectorsOf(run).length > 0;
-    const cap = `Pages of ${thousands(MAX_CHART_PAGE_SIZE)} keys or more do not grow.`;
+    const isCapped = limit >= MAX_PAGE_KEYS && selectorsOf(run).length > 0;
+    const cap = `Pages of ${thousands(MAX_PAGE_KEYS)} keys or more do not grow.`;
     return [`Each request asked for ${counted(limit, 'key')}.`, isCapped ? cap : ''];
   }
   const fixed = fixedPagesText(run);

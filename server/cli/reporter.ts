@@ -1,6 +1,5 @@
 /** Prints the receipt of a list to standard error while it runs. */
-import type { ActualCost } from '../reports/explain/compareWithReceipt';
-import type { RequestRecord, TotalRecord } from '../store/interfaces';
+import type { RequestRecord } from '../store/interfaces';
 import type { ReceiptForm } from './args/plan';
 import { closedByReader, throttledStatus, type Context } from './context';
 import { requestJson, totalJson } from './receiptJson';
@@ -11,13 +10,14 @@ export class Reporter {
   private hasHeader = false;
   private matched = 0;
   private bytes = 0;
+  /** The size of the replies so far, without samples. */
+  listBytes = 0;
   private isSingleKey = false;
   /** Lines of failed requests, held back until another request succeeds. */
   private pendingLines: string[] = [];
   private nextNumber = 1;
   private readonly showStatus: (text: () => string) => void;
   private readonly ended = new Map<number, RequestRecord>();
-  readonly spent = new CostCounter();
 
   constructor(
     private readonly context: Context,
@@ -60,7 +60,7 @@ export class Reporter {
       this.nextNumber++;
       this.matched += record.matched;
       this.bytes += record.bytes;
-      this.spent.add(record);
+      if (!record.sample) this.listBytes += record.bytes;
       this.isSingleKey = record.endKey === undefined;
       this.pendingLines.push(this.line(record));
       if (this.form === 'json' || this.bytes > 0 || record.error === undefined) this.flush();
@@ -93,34 +93,5 @@ export class Reporter {
       bytes: this.bytes,
       style,
     });
-  }
-}
-
-/** Counts what a list costs etcd, without the reads that an API server would not make. */
-export class CostCounter {
-  private requests = 0;
-  private bytes = 0;
-  private largestReply = 0;
-  /** Requests not counted: samples, counts and refused streams. */
-  private leftOut = 0;
-
-  /** Call it when a request has ended. */
-  add(record: RequestRecord): void {
-    if (record.refused === true || record.sample === true || record.operation === 'listWithCount') {
-      this.leftOut++;
-      return;
-    }
-    this.requests++;
-    this.bytes += record.bytes;
-    const replies = record.chunks ?? 1;
-    this.largestReply = Math.max(this.largestReply, replies > 1 ? 0 : record.bytes);
-  }
-
-  /** Only the totals know the largest message of a stream. */
-  summarize(total: TotalRecord): { readonly spent: ActualCost; readonly leftOut: number } {
-    const largestReply = total.streamed ? total.largestReplyBytes : this.largestReply;
-    const { requests, bytes, leftOut } = this;
-    const { fetched: keys, examined, returned } = total;
-    return { spent: { requests, keys, examined, returned, bytes, largestReply }, leftOut };
   }
 }

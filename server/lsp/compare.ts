@@ -1,4 +1,3 @@
-import { prefixEnd } from '../common/bytes';
 import type { Clock } from '../common/clock';
 import { asSentence } from '../common/text/sentences';
 import { compareWays, type CompareHooks } from '../reports/compare/compare';
@@ -6,8 +5,7 @@ import { forecastOf } from '../reports/compare/forecast';
 import { describeComparison } from '../reports/compare/describeComparison';
 import { describeForecast } from '../reports/compare/describeForecast';
 import { ComparisonFailedError, wayNames } from '../reports/compare/model';
-import { sampleList } from '../reports/compare/sample';
-import { comparisonFailure } from '../reports/compare/words';
+import { comparisonFailure, type ComparedSubject } from '../reports/compare/words';
 import { probeRangeStream } from '../etcd/probe';
 import { prepareList, storeConfig, type PreparedList } from '../lists/prepare';
 import { createStoreMetrics } from '../metrics/storeMetrics';
@@ -18,6 +16,7 @@ import type {
   WaysForecast,
 } from '../protocol/compare';
 import type { Failure } from '../protocol/errors';
+import { sampleKeys } from '../reports/explain/measure';
 import { createStore } from '../store/list';
 import { isUnfiltered } from '../store/predicate';
 import { engineGates } from './engineGates';
@@ -96,30 +95,26 @@ async function forecast(
   connection: OpenConnection,
   signal: AbortSignal,
 ): Promise<WaysForecast> {
-  const { target, options, keyPrefix } = await prepareComparedList(params, connection, signal);
-  const { reader } = connection.requireEtcd('compare');
-  const sample = await sampleList({
-    etcd: reader,
-    decoder: target.decoder({ readsFields: true, onNonObject: () => undefined }),
-    predicate: options.predicate,
-    start: keyPrefix,
-    end: prefixEnd(keyPrefix),
-    signal,
-  });
-  const limit = Number(options.predicate.limit);
-  const { answer } = await probeRangeStream(reader, keyPrefix, { signal });
+  const list = await prepareComparedList(params, connection, signal);
+  const etcd = connection.requireEtcd('compare');
+  const sample = await sampleKeys(list, etcd, signal);
+  const limit = Number(list.options.predicate.limit);
+  const { answer } = await probeRangeStream(etcd.reader, list.keyPrefix, { signal });
   const lacksStream = answer === 'notSupported';
-  const ways = forecastOf(sample, {
-    ways: wayNames,
-    limit,
-    toTheEnd: params.toTheEnd,
-    lacksStream,
-  });
-  const subject = { source: connection.name, filtered: sample.filtered, toTheEnd: params.toTheEnd };
+  const subject = subjectOf(list, params, connection);
+  const ways = forecastOf(sample, { ...subject, ways: wayNames, limit, lacksStream });
   return {
     report: describeForecast(ways, sample, subject),
-    ways: ways.filter(({ unsupported }) => !unsupported).map(({ way }) => way),
+    ways: ways.filter(({ estimate }) => estimate).map(({ way }) => way),
   };
+}
+
+function subjectOf(
+  { options }: PreparedList,
+  { toTheEnd }: CompareParams,
+  { name }: OpenConnection,
+): ComparedSubject {
+  return { source: name, filtered: !isUnfiltered(options.predicate), toTheEnd };
 }
 
 async function compare(
@@ -133,8 +128,7 @@ async function compare(
   const gates = engineGates(holder, settings);
   const engine = { clock, log, gates, metrics: createStoreMetrics(), guardUnlimitedReads: true };
   const store = createStore(storeConfig(list, connection.requireEtcd('compare'), engine));
-  const filtered = !isUnfiltered(list.options.predicate);
-  const subject = { source: connection.name, filtered, toTheEnd };
+  const subject = subjectOf(list, params, connection);
   try {
     const comparison = await compareWays(
       {

@@ -1,33 +1,26 @@
 /** Explains a list for the panel. The cost is estimated from given numbers, or from a sample on request. */
+import type { ListEstimate } from '../protocol/estimate';
 import { explainRequestOf, type ExplainRequest } from '../reports/serving/explainRequest';
 import { estimateOf } from '../reports/explain/estimate';
 import { parseStoredKeys } from '../reports/explain/parseStoredKeys';
-import type { Estimate, EstimateRow, StoredKeys } from '../reports/cost/estimateModel';
+import { withoutPages, type Estimate, type StoredKeys } from '../reports/cost/estimateModel';
 import { pageSizeChart } from '../reports/explain/pageSizeChart';
-import { storedText, WAY_NAMES } from '../reports/explain/estimateText';
+import { storedText } from '../reports/explain/estimateText';
 import { etcdVerdict } from '../reports/explain/etcdVerdict';
 import { explain } from '../reports/explain/explain';
 import { measureSource } from '../reports/explain/measureSource';
-import { isFork, likelyPath, type Explanation, type Trail } from '../reports/serving/model';
+import { likelyPath, type Explanation } from '../reports/serving/model';
 import { whyNoResource, whyNotStored } from '../reports/explain/notAList';
 import { asSentence } from '../common/text/sentences';
 import { requestedResourceOf, type ServedResource } from '../reports/serving/parseRequest';
 import {
-  branchText,
-  endText,
   mostLikelyText,
   servedWords,
   notesOnSteps,
-  stepsTitle,
+  chainsOf,
 } from '../reports/explain/explanationText';
 import { RequestError } from '../lists/errors';
-import type {
-  ChainStep,
-  CostRow,
-  ExplainedList,
-  ExplainParams,
-  ListEstimate,
-} from '../protocol/explain';
+import type { ExplainedList, ExplainParams } from '../protocol/explain';
 import { badRequest } from './failures';
 import { listedTarget } from './knownTargets';
 import { withFileContext } from './language/fileContext';
@@ -110,21 +103,15 @@ function explanationResult(
   explanation: Explanation,
   estimate: Estimate | undefined,
 ): Omit<ExplainedList, 'summary'> {
-  const { request, trail, atEtcd, following, alternatives } = explanation;
+  const { request, trail, alternatives } = explanation;
   const { end } = likelyPath(trail);
-  const chain = (title: string, of: Trail | undefined) =>
-    of === undefined ? [] : [{ title, steps: likelySteps(of), end: endText(likelyPath(of).end) }];
   return {
     request,
     notes: notesOnSteps(explanation),
     way: end.way,
     verdict: etcdVerdict(explanation),
     served: mostLikelyText(explanation),
-    chains: [
-      ...chain(stepsTitle(explanation), trail),
-      ...chain('Where it goes to etcd', atEtcd),
-      ...chain('The requests after it', following),
-    ],
+    chains: chainsOf(explanation),
     alternatives: alternatives.map(({ title, meaning, trail: other }) => ({
       title,
       served: servedWords(other),
@@ -134,43 +121,12 @@ function explanationResult(
   };
 }
 
-/** The steps of the likely way, with what happens otherwise at each fork. */
-function likelySteps({ steps, end }: Trail): ChainStep[] {
-  if (!isFork(end)) return [...steps];
-  const { rule, source, about, likely, otherwise } = end;
-  const fork: ChainStep = {
-    rule,
-    source,
-    text: `Likely, ${likely.when} (${about}).`,
-    otherwise: `Otherwise ${otherwise.when}: ${branchText(otherwise.trail)}`,
-  };
-  return [...steps, fork, ...likelySteps(likely.trail)];
-}
-
 function estimateResult(estimate: Estimate): ListEstimate {
   const { stored, assumptions, rows } = estimate;
   return {
     stored: storedText(stored),
     assumptions,
-    rows: rows.map(costRow),
+    rows: rows.map(withoutPages),
     series: pageSizeChart(estimate),
-  };
-}
-
-function costRow({ name, title, way, cost, isPartial }: EstimateRow): CostRow {
-  const { requests, keys, examined, returned, bytes, largestReply, held } = cost;
-  return {
-    name,
-    title,
-    way,
-    served: WAY_NAMES[way],
-    requests,
-    keys,
-    examined,
-    returned,
-    ...(bytes && { bytes }),
-    ...(largestReply && { largestReply }),
-    ...(held && { held }),
-    isPartial,
   };
 }

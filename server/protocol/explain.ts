@@ -1,6 +1,6 @@
 /** Explain, as the panel shows it: the decision as a chain of rules, and what the list would cost. */
 import * as v from 'valibot';
-import type { Doubt } from '../common/text/sampleText';
+import type { ListEstimate, ServingWay } from './estimate';
 import { ListQuery } from './model';
 import { FileContext, RequestInLog } from './queryToExplain';
 import { ServedTotal } from './served';
@@ -46,9 +46,6 @@ export const ExplainParams = record({
 });
 export type ExplainParams = TypeOf<typeof ExplainParams>;
 
-export type ServedBy =
-  'watchCache' | 'etcdPages' | 'etcdStream' | 'etcdKey' | 'etcdCount' | 'otherServer' | 'refused';
-
 export interface ChainStep {
   /** The rule's letter in docs/rules.md. */
   readonly rule: string;
@@ -63,54 +60,6 @@ export interface Chain {
   readonly title: string;
   readonly steps: readonly ChainStep[];
   readonly end: string;
-}
-
-/** The likely value and its range; all equal if the value is exact. */
-export interface CostFigure {
-  readonly likely: number;
-  readonly low: number;
-  readonly high: number;
-  readonly doubt?: Doubt;
-}
-
-export interface CostRow {
-  readonly name: string;
-  readonly title: string;
-  readonly way: ServedBy;
-  /** `way` in words, such as `etcd, pages`. */
-  readonly served: string;
-  readonly requests: CostFigure;
-  readonly keys: CostFigure;
-  readonly examined: CostFigure;
-  readonly returned: CostFigure;
-  readonly bytes?: CostFigure;
-  readonly largestReply?: CostFigure;
-  readonly held?: CostFigure;
-  /** The figures are lower bounds. */
-  readonly isPartial: boolean;
-}
-
-/** Page sizes over round trips. */
-export interface PageSeries {
-  readonly name: 'doubling' | 'naive' | 'stream';
-  readonly title: string;
-  /** Only the first pages. */
-  readonly pages: readonly {
-    readonly asked: number;
-    readonly keys: number;
-    readonly matched: number;
-  }[];
-  /** The total number of pages. */
-  readonly count: number;
-  readonly keys: number;
-}
-
-export interface ListEstimate {
-  /** Describes what the estimate is based on. */
-  readonly stored: string;
-  readonly assumptions: readonly string[];
-  readonly rows: readonly CostRow[];
-  readonly series: readonly PageSeries[];
 }
 
 /** Where the Kubernetes version of an explanation came from. */
@@ -155,7 +104,7 @@ export interface ExplainedList {
   readonly summary: ListSummary;
   /** Absent for a key prefix, which no version lists. */
   readonly versionFrom?: VersionSource;
-  readonly way: ServedBy;
+  readonly way: ServingWay;
   /** Whether an API server would read etcd for the list, and when. */
   readonly verdict: {
     readonly answer: string;

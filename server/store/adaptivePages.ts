@@ -1,7 +1,7 @@
 /**
  * Not in upstream: sizes each page by the match rate so far. Used only on request, for comparison.
  */
-import { MAX_PAGE_SIZE } from './doublingPages';
+import { MAX_PAGE_KEYS, nextPageKeys } from '../protocol/doublingPages';
 
 /** Keys examined, and how many of them matched. */
 export interface MatchedSoFar {
@@ -15,7 +15,6 @@ const MAX_GROWTH = 4;
 const MARGIN_DEVIATIONS = 2;
 /** Match rates that differ by more standard deviations than this indicate clusters. */
 const CLUSTER_DEVIATIONS = 3;
-const MAX_PAGE_KEYS = Number(MAX_PAGE_SIZE);
 
 /**
  * Estimates how many keys hold `wanted` more matches. Adds half a match and one key to the counts,
@@ -64,7 +63,7 @@ export class AdaptivePages {
     const { keys, matched } = seen;
     const last = { keys: keys - this.before.keys, matched: matched - this.before.matched };
     const minSize = this.doubledKeys - keys;
-    this.doubled = Math.min(MAX_PAGE_KEYS, this.doubled * 2);
+    this.doubled = nextPageKeys(this.doubled);
     this.doubledKeys += this.doubled;
     const expected = isClustered(this.before, last)
       ? this.doubled

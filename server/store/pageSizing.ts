@@ -1,7 +1,7 @@
-/** Chooses the size of a list's next page. `doublingPages.ts` says why upstream doubles it. */
+/** Chooses the size of a list's next page. `protocol/doublingPages.ts` says why upstream doubles it. */
+import { MAX_PAGE_SIZE, nextPageSize } from '../protocol/doublingPages';
 import { AdaptivePages } from './adaptivePages';
 import type { PageSizing } from './interfaces';
-import { MAX_PAGE_SIZE, nextPageSize } from './doublingPages';
 
 /** Returns the next page's size, given the last one's. Called only when another page is needed. */
 export type PageSizer = (size: bigint) => bigint;

@@ -157,7 +157,7 @@ describe.skipIf(under === undefined)('a context in the language server', () => {
     const [stored, served] = await Promise.all(
       [etcd, reader].map(async (client) => {
         const { estimate } = await client.request('etcdList/explainList', params);
-        const { examined, returned } = estimate!.rows[0]!;
+        const { examined, returned } = estimate!.rows[0]!.cost;
         return [examined.likely, returned.likely];
       }),
     );

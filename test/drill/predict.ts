@@ -1,7 +1,7 @@
 /** The cost model's prediction for a client, given the true counts and stored sizes. */
+import { exactly } from '../../server/common/text/estimatedFigure';
 import { estimateCost } from '../../server/reports/cost/estimateCost';
 import type { KnownObjects, RequestCost } from '../../server/reports/cost/model';
-import { exactly } from '../../server/reports/cost/figures';
 import { explainRequestOf, type ExplainRequest } from '../../server/reports/serving/explainRequest';
 import { gatherFacts } from '../../server/reports/facts/gatherFacts';
 import { minorOf } from '../cluster/programs.mjs';

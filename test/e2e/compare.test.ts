@@ -34,7 +34,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await page.getByRole('row', { name: /^Stream ~1 .* [kM]B$/ }).waitFor();
     await pictures(code, 'question');
     await page.getByRole('button', { name: 'Read and compare' }).press('Enter');
-    await page.getByText(/^All 4 strategies returned the same 10 objects on demo, /).waitFor();
+    await page.getByText(/^All 4 ways returned the same 10 objects on demo, /).waitFor();
     expect(await page.getByRole('table', { name: 'Requests' }).locator('.fill').count()).toBe(4);
     expect(await accessibilityFaults(page)).toEqual([]);
     await pictures(code, 'compared');

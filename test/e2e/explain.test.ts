@@ -67,7 +67,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     const found = await says(panel, /500 of 20,000 keys were read for this: /);
     // etcd has been checked by now.
     expect(found).not.toContain('(etcd was not checked; ');
-    const cost = await lines(panel, 'Cost by strategy');
+    const cost = await lines(panel, 'Cost by way');
     expect(cost[2]).toMatch(
       /^The same from etcd \| etcd, pages \| [\d ]+\d+ to \d+ \| [\d,]+ [\d,]+ to/,
     );

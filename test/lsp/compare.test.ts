@@ -37,12 +37,12 @@ const rowNotes = ({ tables }: Report): string[] =>
 
 const asked = query({ labelSelector: 'app=nginx', limit: '5' });
 
-it('estimates a comparison from a bounded sample, then reports the cost of each strategy', async () => {
+it('estimates a comparison from a bounded sample, then reports the cost of each way', async () => {
   const { etcd, client } = await connected();
   const before = etcd.calls.length;
   const forecast = await client.request('etcdList/forecastWays', { query: asked, toTheEnd: false });
   expect(etcd.calls.length - before).toBeLessThan(510);
-  expect(forecast.report.notes[0]).toContain(' of 1,000 keys');
+  expect(forecast.report.notes[2]).toContain(' of 1,000 keys were read');
   expect(valuesOf(forecast.report, 3)).toEqual([
     ['Doubling pages', 4, 75],
     ['Stream', 1, 55],

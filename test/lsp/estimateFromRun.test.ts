@@ -1,7 +1,8 @@
 /** The estimate that is filled in from a run must agree with the run, wherever the matches are. */
 import { expect, it } from 'vitest';
+import { exactly } from '../../server/common/text/estimatedFigure';
+import type { CostRow, ListEstimate } from '../../server/protocol/estimate';
 import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
-import type { CostRow, ListEstimate } from '../../server/protocol/explain';
 import type { ListQuery, TotalEntry } from '../../server/protocol/model';
 import { givenByRun, withMeasuredRun } from '../../webview/estimateFromRun';
 import { freshRun, progressOf } from '../../webview/run';
@@ -46,7 +47,6 @@ async function clusteredPods() {
 
 const row = ({ rows }: ListEstimate, name: string): CostRow =>
   rows.find((each) => each.name === name)!;
-const exactly = (value: number) => ({ likely: value, low: value, high: value });
 
 it('bounds a sample without a match, and prefers a run to it', async () => {
   const { run } = await (await clusteredPods())({ limit: '100' });
@@ -68,15 +68,18 @@ it('agrees with one page of clustered matches, and covers the list to its end', 
   expect(whyRun(run)).toContain('Fixed pages of 7 would have taken 173 requests.');
   expect(row(estimate, 'naive')).toMatchObject({
     title: 'Fixed pages of 7',
-    requests: exactly(173),
+    cost: { requests: exactly(173) },
   });
-  expect(row(estimate, 'atEtcd')).toMatchObject({ requests: exactly(8), examined: exactly(1207) });
+  expect(row(estimate, 'atEtcd').cost).toMatchObject({
+    requests: exactly(8),
+    examined: exactly(1207),
+  });
   expect(estimate.series[0]?.pages.map(({ matched }) => matched)).toEqual([0, 0, 0, 0, 0, 0, 0, 7]);
   expect(estimate.stored).toMatch(/^1,300 keys .*, with 7 matches in the first 1,207$/);
   expect(estimate.assumptions[0]).toMatch(/^The run did not check the last 93 keys\. /);
 
   const { total } = await list({ limit: '7' }, true);
-  const toEnd = row(estimate, 'toEnd');
+  const toEnd = row(estimate, 'toEnd').cost;
   expect(toEnd.returned).toEqual({ likely: 7, low: 7, high: 100 });
   expect(toEnd.requests.low).toBeLessThanOrEqual(total.requests);
   expect(toEnd.requests.high).toBeGreaterThanOrEqual(total.requests);
@@ -85,12 +88,14 @@ it('agrees with one page of clustered matches, and covers the list to its end', 
 it.each(['7', '10', '30', '500'])('is exact after all pages with a limit of %s', async (limit) => {
   const list = await clusteredPods();
   const { total, estimate } = await list({ limit }, true);
-  expect(row(estimate, 'toEnd')).toMatchObject({
+  expect(row(estimate, 'toEnd').cost).toMatchObject({
     requests: exactly(total.requests),
     keys: exactly(total.fetched),
     returned: exactly(30),
   });
-  expect(row(estimate, 'naiveToEnd').requests.low).toBeGreaterThanOrEqual(total.naiveRequests!);
+  expect(row(estimate, 'naiveToEnd').cost.requests.low).toBeGreaterThanOrEqual(
+    total.naiveRequests!,
+  );
 });
 
 it.each([
@@ -105,8 +110,10 @@ it.each([
   expect(rows.filter((each) => each.title.includes('measured'))).toMatchObject([
     {
       title,
-      bytes: exactly(progressOf(run).bytes),
-      largestReply: exactly(total.largestReplyBytes),
+      cost: {
+        bytes: exactly(progressOf(run).bytes),
+        largestReply: exactly(total.largestReplyBytes),
+      },
     },
   ]);
   expect(series.some(({ name }) => name === 'stream')).toBe(!total.streamed);

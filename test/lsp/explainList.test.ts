@@ -23,7 +23,7 @@ it('explains a list without a connection, and estimates its cost from given figu
   expect(plain.chains.map(({ title }) => title)).toEqual([
     'Steps of Kubernetes 1.38 (k8s.io/apiserver v0.38.0)',
     'Where it goes to etcd',
-    'The requests after it',
+    'The requests after it, each with a continue token',
   ]);
   expect(plain.chains[0]?.steps.find(({ otherwise }) => otherwise !== undefined)?.text).toMatch(
     /^Likely, /,
@@ -34,7 +34,7 @@ it('explains a list without a connection, and estimates its cost from given figu
     'etcdList/explainList',
     params({ given, query: hundred }),
   );
-  expect(estimate?.rows.find(({ name }) => name === 'atEtcd')).toMatchObject({
+  expect(estimate?.rows.find(({ name }) => name === 'atEtcd')?.cost).toMatchObject({
     requests: { likely: 7, low: 7, high: 7 },
     keys: { likely: 12_700 },
   });
@@ -92,7 +92,7 @@ it('reads nothing by default, and only a bounded sample when asked to measure', 
   // The first request looks for the kube-apiserver Pod.
   expect(proxy.calls.map(({ method }) => method)).toEqual(['Range', 'Range', 'Range']);
   expect(estimate?.stored).toMatch(/^400 keys of about .*, of which 10 match$/);
-  expect(estimate?.rows.find(({ name }) => name === 'atEtcd')).toMatchObject({
+  expect(estimate?.rows.find(({ name }) => name === 'atEtcd')?.cost).toMatchObject({
     requests: { likely: 6, low: 6, high: 6 },
     examined: { likely: 200, low: 200, high: 200 },
   });

@@ -1,7 +1,7 @@
 /** Checks the estimate of an informer's heap on the demo's objects, which it was not fitted on. */
 import { beforeAll, describe, expect, it } from 'vitest';
 import { utf8 } from '../../server/common/bytes';
-import { exactly } from '../../server/reports/cost/figures';
+import { exactly } from '../../server/common/text/estimatedFigure';
 import { estimateHeap } from '../../server/reports/cost/informerHeap';
 import { requestOf } from '../../server/reports/audit/count/requestShape';
 import { requestedResourceOf } from '../../server/reports/serving/parseRequest';

@@ -3,25 +3,26 @@
  * embedded etcd, streamed ones also on a real etcd. Prints a table of the results.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { CostCounter } from '../../server/cli/reporter';
 import { prefixEnd, utf8 } from '../../server/common/bytes';
+import { exactly, type Figure } from '../../server/common/text/estimatedFigure';
 import { connect } from '../../server/etcd/connect';
 import type { EtcdReader } from '../../server/etcd/interfaces';
+import {
+  compareWithReceipt,
+  actualCost,
+  type ComparedFigure,
+  type ActualCost,
+} from '../../server/protocol/compareWithReceipt';
 import { UNKNOWN_SERVER, type ServerFacts } from '../../server/reports/facts/serverFacts';
 import type { ExplainRequest } from '../../server/reports/serving/explainRequest';
 import { estimateOf } from '../../server/reports/explain/estimate';
-import { exactly } from '../../server/reports/cost/figures';
-import type { EstimateRow, Figure, StoredKeys } from '../../server/reports/cost/estimateModel';
-import {
-  compareWithReceipt,
-  type ReceiptComparison,
-  type ActualCost,
-} from '../../server/reports/explain/compareWithReceipt';
+import type { EstimateRow, StoredKeys } from '../../server/reports/cost/estimateModel';
 import { measuredKeys } from '../../server/reports/explain/estimateSample';
 import { explain } from '../../server/reports/explain/explain';
 import { decodeContinue } from '../../server/store/continueToken';
 import { nextOptions } from '../../server/lists/pages';
 import type { TotalRecord } from '../../server/store/interfaces';
+import { totalToJson } from '../../server/store/receiptForm';
 import { spreadSample } from '../../server/store/spreadSample';
 import { Totals } from '../../server/lists/totals';
 import { encodeTestObject, testDecoder } from '../support/testObjects';
@@ -138,7 +139,7 @@ interface Outcome {
   readonly title: string;
   readonly on: string;
   readonly row: EstimateRow;
-  readonly held: readonly ReceiptComparison[];
+  readonly held: readonly ComparedFigure[];
   /** The chunks of the last list's first request. */
   readonly chunks: number | undefined;
 }
@@ -189,20 +190,18 @@ class Bench {
     const estimate = estimateOf(asked, explain(asked, facts), stored)!;
     const row = estimate.rows.find(({ name }) => name === (toEnd ? 'toEnd' : 'asked'))!;
 
-    const counter = new CostCounter();
     const totals = new Totals(BigInt(limit));
-    const onRequest = (record: Parameters<CostCounter['add']>[0], state: string): void => {
-      if (state === 'done') counter.add(record);
-    };
+    let bytes = 0;
     let chunks: number | undefined;
     for (let next = options; ;) {
-      const { receipt, continueToken } = await store.getList(next, { onRequest });
+      const { receipt, continueToken } = await store.getList(next);
       totals.add(receipt.total);
+      for (const request of receipt.requests) if (!request.sample) bytes += request.bytes;
       chunks = receipt.requests[0]?.chunks;
       if (!toEnd || continueToken === '') break;
       next = nextOptions(next, continueToken);
     }
-    const { spent } = counter.summarize(totals.total as TotalRecord);
+    const spent = actualCost(totalToJson(totals.total as TotalRecord, Number), bytes);
     const on = this.subject.name;
     const outcome = { title: one.title, on, row, held: compareWithReceipt(row, spent), chunks };
     this.outcomes.push(outcome);
@@ -276,11 +275,11 @@ describe.each(subjects)('estimates on %s', (name) => {
 
   it.each(cases)('$title', async (one) => {
     const { row, held, chunks } = await bench.run(one);
-    for (const figure of held) expect(figure, figure.name).toMatchObject({ isWithin: true });
+    for (const figure of held) expect(figure, figure.column.name).toMatchObject({ isWithin: true });
     if (one.share === undefined && one.exact !== true) return;
-    const counts = held.filter(({ name: figure }) => COUNTS.includes(figure));
-    for (const { name: figure, estimate, receipt } of counts) {
-      expect(exactly(receipt), figure).toEqual(estimate);
+    const counts = held.filter(({ column }) => COUNTS.includes(column.name));
+    for (const { column, estimate, receipt } of counts) {
+      expect(exactly(receipt), column.name).toEqual(estimate);
     }
     expect(row.isPartial).toBe(false);
     if (one.streams && one.limit === 0) expect(row.cost.chunks?.likely).toBe(chunks);

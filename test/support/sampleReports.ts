@@ -1,10 +1,12 @@
 /** Sample reports for the comparison and diagnosis pages. */
+import { exactly } from '../../server/common/text/estimatedFigure';
 import type { WayId, WaysCompared, WaysForecast } from '../../server/protocol/compare';
 import type { DiagnosedEndpoint } from '../../server/protocol/connections';
 import { describeComparison } from '../../server/reports/compare/describeComparison';
 import { describeForecast } from '../../server/reports/compare/describeForecast';
 import type { Forecast } from '../../server/reports/compare/forecast';
 import type { ComparedWay, RunFigures } from '../../server/reports/compare/model';
+import type { StoredKeys } from '../../server/reports/cost/estimateModel';
 
 const costs: readonly (readonly [way: WayId, requests: number, keys: number])[] = [
   ['pages', 7, 12_700],
@@ -14,14 +16,22 @@ const costs: readonly (readonly [way: WayId, requests: number, keys: number])[] 
 ];
 
 export const subject = { source: 'prod', filtered: true, toTheEnd: false };
-export const sample = { keys: 20_000, bytesPerKey: 2000, looked: 500, matched: 5, filtered: true };
-export const estimates: readonly Forecast[] = costs.map(([way, requests, keys]) => ({
-  way,
-  requests,
-  keys,
-  bytes: keys * 2000,
-  atLeast: false,
-}));
+export const sample: StoredKeys = {
+  keys: 20_000,
+  bytesPerKey: exactly(2000),
+  matches: { kind: 'share', share: { likely: 0.01, low: 0.004, high: 0.024 }, clustered: false },
+  source: {
+    kind: 'measured',
+    objects: 500,
+    places: 9,
+    unreadable: 0,
+    cost: { requests: 503, keys: 20_500, bytes: 2_200_000 },
+  },
+};
+export const estimates: readonly Forecast[] = costs.map(([way, requests, keys]) => {
+  const cost = { requests: exactly(requests), keys: exactly(keys), bytes: exactly(keys * 2000) };
+  return { way, estimate: { cost, isPartial: false } };
+});
 
 export const forecast: WaysForecast = {
   report: describeForecast(estimates, sample, subject),
@@ -30,7 +40,7 @@ export const forecast: WaysForecast = {
 
 export const forecastWithoutStream: WaysForecast = {
   report: describeForecast(
-    estimates.map((each) => (each.way === 'stream' ? { ...each, unsupported: true } : each)),
+    estimates.map((each) => (each.way === 'stream' ? { ...each, estimate: undefined } : each)),
     sample,
     subject,
   ),

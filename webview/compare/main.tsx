@@ -1,4 +1,4 @@
-/** The page that compares read strategies: first what it would read, then what each one took. */
+/** The page that compares ways to read a list: first what it would read, then what each one took. */
 import type { VNode } from 'preact';
 import type {
   CompareAction,

@@ -1,24 +1,16 @@
-/** Tables of the estimated cost of each strategy, and of estimated against actual cost. */
+/** Tables of the estimated cost of each way, and of estimated against actual cost. */
 import type { ComponentChildren, VNode } from 'preact';
-import { bytesText, thousands } from '../../server/common/text/numbers';
+import { rangeText, type Figure } from '../../server/common/text/estimatedFigure';
 import { doubtText } from '../../server/common/text/sampleText';
-import type { CostFigure, CostRow, ListEstimate } from '../../server/protocol/explain';
+import { verdictText } from '../../server/protocol/compareWithReceipt';
+import type { ListEstimate } from '../../server/protocol/estimate';
+import {
+  costColumns,
+  rowTitle,
+  WAY_NAMES,
+  type CostColumn,
+} from '../../server/protocol/estimateNames';
 import type { ComparedRun } from '../compareWithEstimate';
-
-interface Column {
-  readonly title: string;
-  readonly of: (row: CostRow) => CostFigure | undefined;
-  readonly text: (value: number) => string;
-}
-
-const COLUMNS: readonly Column[] = [
-  { title: 'Requests', of: ({ requests }) => requests, text: thousands },
-  { title: 'Keys', of: ({ keys }) => keys, text: thousands },
-  { title: 'Objects', of: ({ returned }) => returned, text: thousands },
-  { title: 'Bytes', of: (row) => row.bytes, text: bytesText },
-  { title: 'Largest reply', of: ({ largestReply }) => largestReply, text: bytesText },
-  { title: 'Memory', of: ({ held }) => held, text: bytesText },
-];
 
 interface CostTableProps {
   /** Names the region that scrolls sideways. Without it, the table has none. */
@@ -60,17 +52,17 @@ export function CostTable({ label, caption, head, foot, ...props }: CostTablePro
   );
 }
 
-export function StrategyTable({ rows, stored }: ListEstimate): VNode {
-  const columns = COLUMNS.filter(({ of }) => rows.some((row) => of(row) !== undefined));
-  const head = ['Strategy', 'Served by', ...columns.map(({ title }) => title)];
+export function WayTable({ rows, stored }: ListEstimate): VNode {
+  const columns = costColumns(rows);
+  const head = ['Way', 'Served by', ...columns.map(({ title }) => title)];
   return (
-    <CostTable label="Cost by strategy" caption={stored} head={head}>
+    <CostTable label="Cost by way" caption={stored} head={head}>
       {rows.map((row) => (
         <tr>
-          <th scope="row">{`${row.title}${row.isPartial ? ' (at least)' : ''}`}</th>
-          <td class="words">{row.served}</td>
-          {columns.map(({ of, text }) => (
-            <td>{figureOf(of(row), text)}</td>
+          <th scope="row">{rowTitle(row)}</th>
+          <td class="words">{WAY_NAMES[row.way]}</td>
+          {columns.map(({ name, format }) => (
+            <td>{figureOf(row.cost[name], format)}</td>
           ))}
         </tr>
       ))}
@@ -79,20 +71,12 @@ export function StrategyTable({ rows, stored }: ListEstimate): VNode {
 }
 
 /** The likely figure, and below it the range where there is one. */
-function figureOf(figure: CostFigure | undefined, text: Column['text']): ComponentChildren {
+function figureOf(figure: Figure | undefined, format: CostColumn['format']): ComponentChildren {
   if (figure === undefined) return null;
-  const [likely, range] = [text(figure.likely), rangeText(figure, text)];
+  const [likely, range] = [format(figure.likely), rangeText(figure, format)];
   return (
     doubtText(figure) ?? [likely, range !== likely && <span class="quiet range">{range}</span>]
   );
-}
-
-/** `17.2 to 54.9 MB`: a unit that both ends have stands once, or the widest table does not fit. */
-export function rangeText({ low, high }: CostFigure, text: (value: number) => string): string {
-  const [from, to] = [text(low), text(high)];
-  if (from === to) return from;
-  const [number = '', unit] = from.split(' ');
-  return `${to.split(' ')[1] === unit ? number : from} to ${to}`;
 }
 
 export function ComparisonTable({ row, figures }: ComparedRun): VNode {
@@ -103,12 +87,12 @@ export function ComparisonTable({ row, figures }: ComparedRun): VNode {
       caption={`Estimate and actual cost of this run: ${row.title.toLowerCase()}`}
       head={['Metric', 'Estimate', 'Actual', 'Result']}
     >
-      {figures.map(({ title, estimate, receipt, isSize, verdict }) => (
+      {figures.map((figure) => (
         <tr>
-          <th scope="row">{title}</th>
-          <td>{rangeText(estimate, isSize ? bytesText : thousands)}</td>
-          <td>{isSize ? bytesText(receipt) : thousands(receipt)}</td>
-          <td class="words">{verdict}</td>
+          <th scope="row">{figure.column.title}</th>
+          <td>{rangeText(figure.estimate, figure.column.format)}</td>
+          <td>{figure.column.format(figure.receipt)}</td>
+          <td class="words">{verdictText(figure)}</td>
         </tr>
       ))}
     </CostTable>

@@ -1,12 +1,12 @@
 /** The estimate for another size: its inputs, its tables and its picture. */
 import type { VNode } from 'preact';
 import { useLayoutEffect, useMemo } from 'preact/hooks';
-import type { ListEstimate } from '../../server/protocol/explain';
+import type { ListEstimate } from '../../server/protocol/estimate';
 import { compareWithEstimate } from '../compareWithEstimate';
 import { withMeasuredRun } from '../estimateFromRun';
 import type { ExplainState } from '../explainState';
 import { Button, Checkbox, TextField } from '../toolkit';
-import { ComparisonTable, StrategyTable } from './costTable';
+import { ComparisonTable, WayTable } from './costTable';
 import { PagesPicture } from './pagesPicture';
 import { focusById, type ViewProps } from './view';
 import type { PanelState } from '../panelState';
@@ -62,7 +62,7 @@ export function EstimateView({ state, controller: { explainer } }: ViewProps): V
       <p class="quiet" role="status" aria-live="polite">
         {statusText(explain, status)}
       </p>
-      {estimate && <StrategyTable {...estimate} />}
+      {estimate && <WayTable {...estimate} />}
       {estimate?.assumptions[0] !== undefined && (
         <ul class="quiet assumptions">
           {estimate.assumptions.map((text) => (

@@ -2,20 +2,15 @@
 import type { RefObject, VNode } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { thousands } from '../../server/common/text/numbers';
-import {
-  BARS_HEIGHT,
-  findCutPages,
-  GAP,
-  layoutChart,
-  MAX_CHART_PAGE_SIZE,
-  chartSizeOf,
-} from '../chartLayout';
-import type { ChartBar, ChartLayout, ChartPage, Scale } from '../chartLayout';
+import { MAX_PAGE_KEYS } from '../../server/protocol/doublingPages';
+import type { PageRead } from '../../server/protocol/estimate';
+import { BARS_HEIGHT, findCutPages, GAP, layoutChart, chartSizeOf } from '../chartLayout';
+import type { ChartBar, ChartLayout, Scale } from '../chartLayout';
 
 export interface Drawing {
-  readonly pages: readonly ChartPage[];
+  readonly pages: readonly PageRead[];
   /** The pages of a pinned run, drawn as outlines. */
-  readonly pinned?: readonly ChartPage[];
+  readonly pinned?: readonly PageRead[];
   readonly scale: Scale;
   readonly width: number;
   /** What the first row of labels counts. */
@@ -67,13 +62,12 @@ const rectangle = (name: string, { x, width }: ChartBar, height: number): VNode 
 /** A line at the cap, if pages grew up to it. */
 function capOf({ pages, scale }: Drawing, { extent }: ChartLayout): VNode | null {
   const first = pages[0]?.asked ?? 0;
-  if (first >= MAX_CHART_PAGE_SIZE || !pages.some(({ asked }) => asked === MAX_CHART_PAGE_SIZE))
-    return null;
-  const y = BASE - scale.heightOf(MAX_CHART_PAGE_SIZE) - 0.5;
+  if (first >= MAX_PAGE_KEYS || !pages.some(({ asked }) => asked === MAX_PAGE_KEYS)) return null;
+  const y = BASE - scale.heightOf(MAX_PAGE_KEYS) - 0.5;
   return (
     <>
       <line class="cap" x1={LEFT} x2={LEFT + extent} y1={y} y2={y} />
-      <text class="row-title" x={0} y={y + 9}>{`cap of ${thousands(MAX_CHART_PAGE_SIZE)}`}</text>
+      <text class="row-title" x={0} y={y + 9}>{`cap of ${thousands(MAX_PAGE_KEYS)}`}</text>
     </>
   );
 }

@@ -2,7 +2,8 @@
 import type { VNode } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
 import { counted, thousands } from '../../server/common/text/numbers';
-import type { PageSeries } from '../../server/protocol/explain';
+import type { PageSeries } from '../../server/protocol/estimate';
+import { seriesTitle } from '../../server/protocol/estimateNames';
 import { scaleFor, type Scale } from '../chartLayout';
 import { CostTable } from './costTable';
 import { PageBars, useWidth } from './pageBars';
@@ -32,28 +33,16 @@ export function PagesPicture({ series }: { readonly series: readonly PageSeries[
   );
 }
 
-function unitOf({ name }: PageSeries): string {
-  return name === 'stream' ? 'chunk' : 'request';
-}
-
-/** `doubling pages: 7 requests, 12,700 keys`. */
-function titleOf(series: PageSeries): string {
-  const { name, title, count, keys } = series;
-  const trips = counted(count, unitOf(series));
-  const inOne = name === 'stream' ? ' in one request' : '';
-  return `${title}: ${trips}${inOne}, ${counted(keys, 'key')}`;
-}
-
 function pictureOf(series: PageSeries, width: number, scale: Scale): VNode {
   const { name, pages, count } = series;
   const hasMatches = name !== 'stream';
   const sizeTitle = hasMatches ? 'keys asked for' : 'keys sent';
   return (
     <div class="pages-picture">
-      <p class="quiet">{titleOf(series)}</p>
+      <p class="quiet">{seriesTitle(series)}</p>
       <PageBars
         drawing={{ pages, scale, width, sizeTitle, hasMatches, omitted: count - pages.length }}
-        summary={`Chart of ${titleOf(series)}. The table below has the numbers.`}
+        summary={`Chart of ${seriesTitle(series)}. The table below has the numbers.`}
       />
     </div>
   );
@@ -65,9 +54,9 @@ function numbersOf(series: PageSeries): VNode {
   const rest = series.count - shown.length;
   return (
     <CostTable
-      caption={titleOf(series)}
+      caption={seriesTitle(series)}
       head={isStream ? ['Chunk', 'Keys'] : ['Request', 'Keys', 'Matched']}
-      foot={rest > 0 ? counted(rest, `more ${unitOf(series)}`) : undefined}
+      foot={rest > 0 ? counted(rest, isStream ? 'more chunk' : 'more request') : undefined}
     >
       {shown.map(({ keys, matched }, i) => (
         <tr>

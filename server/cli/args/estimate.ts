@@ -1,7 +1,7 @@
 /** The arguments of an estimate: given numbers, or a measurement. */
 import { cellText } from '../../common/text/escape';
+import { exactly } from '../../common/text/estimatedFigure';
 import { thousands } from '../../common/text/numbers';
-import { exactly } from '../../reports/cost/figures';
 import { MAX_KEYS, parseShare } from '../../reports/explain/parseStoredKeys';
 import type { Matches, StoredKeys } from '../../reports/cost/estimateModel';
 import { usageError } from '../exit';

@@ -1,7 +1,6 @@
 /** `compare`: one list in several ways at one revision, side by side. */
 import { counted } from '../../common/text/numbers';
 import { withoutWebTokens } from '../../common/webTokens';
-import { prefixEnd } from '../../common/bytes';
 import { indentedJson } from '../../kube/print/json';
 import { compareWays } from '../../reports/compare/compare';
 import { describeComparison, medianOf } from '../../reports/compare/describeComparison';
@@ -13,9 +12,9 @@ import {
   type Comparison,
   type RunFigures,
 } from '../../reports/compare/model';
-import { sampleList, type ComparisonSample } from '../../reports/compare/sample';
 import { describeForecast } from '../../reports/compare/describeForecast';
 import { comparisonFailure, hasFigures, type ComparedSubject } from '../../reports/compare/words';
+import { sampleKeys } from '../../reports/explain/measure';
 import { printReport } from '../../reports/layout/printReport';
 import type { Report } from '../../protocol/report';
 import { probeRangeStream } from '../../etcd/probe';
@@ -65,19 +64,19 @@ export async function runCompare(plan: ComparePlan, context: Context): Promise<E
 
 /** Counts the keys, prints what each way would read, and asks for confirmation. */
 async function confirmComparison(job: CompareJob): Promise<boolean> {
-  const { plan, context, prepared, session } = job;
+  const { plan, context, prepared, session, subject } = job;
   const { target } = prepared;
   context.notes.status('counting and sampling the keys …');
-  const sample = await readSample(job);
-  const { limit, toTheEnd, ways, rounds } = plan;
+  const sample = await sampleKeys(prepared, job.access, context.signal);
+  const { limit, ways, rounds } = plan;
   const lacksStream = ways.includes('stream') && (await refusesStream(job));
-  const forecasts = forecastOf(sample, { ways, limit: Number(limit), toTheEnd, lacksStream });
-  printAsNotes(describeForecast(forecasts, sample, job.subject, rounds), context);
+  const forecasts = forecastOf(sample, { ...subject, ways, limit: Number(limit), lacksStream });
+  printAsNotes(describeForecast(forecasts, sample, subject, rounds), context);
   if (sample.keys === 0 && mayBeKey(plan)) note(context, MAYBE_KEY);
   if (sample.keys === 0 && target.kind === 'objects') await noteEmptyRoot(session.source, context);
   if (plan.yes || context.confirm === undefined) return true;
   const times = rounds === 1 ? '' : `, each ${rounds} times`;
-  const possible = forecasts.filter(({ unsupported }) => !unsupported);
+  const possible = forecasts.filter(({ estimate }) => estimate);
   return context.confirm(`Read it in ${counted(possible.length, 'way')}${times}? [y/N] `);
 }
 
@@ -93,20 +92,6 @@ function mayBeKey({ request }: ComparePlan): boolean {
 }
 
 const MAYBE_KEY = 'no keys have this prefix; to read a single key, use "etcd-list get"';
-
-function readSample({ context, access, prepared }: CompareJob): Promise<ComparisonSample> {
-  const { target, options, keyPrefix } = prepared;
-  const { predicate } = options;
-  const readsFields = !(predicate.field?.empty() ?? true);
-  return sampleList({
-    etcd: access.reader,
-    decoder: target.decoder({ readsFields, onNonObject: () => undefined }),
-    predicate,
-    start: keyPrefix,
-    end: prefixEnd(keyPrefix),
-    signal: context.signal,
-  });
-}
 
 function printAsNotes(report: Report, { notes }: Context): void {
   for (const line of printReport(report).split('\n')) notes.line(line);

@@ -79,7 +79,7 @@ export async function getInSession(
       const outcome = await printList(listing);
       const { total } = outcome.totals;
       if (estimate !== undefined && total !== undefined) {
-        printEstimateComparison(estimate, reporter.spent, total, plan, context);
+        printEstimateComparison(estimate, reporter.listBytes, total, plan, context);
       }
       printFooter(outcome, listing);
       return outcome.last?.continueToken ?? '';

@@ -2,11 +2,17 @@
 import { counted } from '../../common/text/numbers';
 import { wrapText } from '../../common/text/wrapText';
 import type { EtcdReader } from '../../etcd/interfaces';
+import {
+  compareWithReceipt,
+  actualCost,
+  type ComparedFigure,
+} from '../../protocol/compareWithReceipt';
+import type { RowName } from '../../protocol/estimate';
+import { listCost } from '../../protocol/listCost';
 import { explainRequestOf } from '../../reports/serving/explainRequest';
 import type { ServerFacts } from '../../reports/facts/serverFacts';
 import { estimateOf } from '../../reports/explain/estimate';
-import type { Estimate, EstimateRow, RowName } from '../../reports/cost/estimateModel';
-import { compareWithReceipt } from '../../reports/explain/compareWithReceipt';
+import { withoutPages, type Estimate, type EstimateRow } from '../../reports/cost/estimateModel';
 import { comparisonLines } from '../../reports/explain/estimateText';
 import { explain } from '../../reports/explain/explain';
 import { measureList } from '../../reports/explain/measure';
@@ -16,10 +22,10 @@ import { MAX_SUMMARY_LINES, summaryLines } from '../../reports/explain/summaryTe
 import { gatherFacts } from '../../reports/facts/gatherFacts';
 import type { EtcdAccess } from '../../sources/source';
 import type { TotalRecord } from '../../store/interfaces';
+import { totalToJson } from '../../store/receiptForm';
 import type { GetPlan } from '../args/plan';
 import { checkRangeStream } from '../clusterInputs';
 import { note, type Context } from '../context';
-import type { CostCounter } from '../reporter';
 
 interface RunEstimate {
   readonly row: EstimateRow;
@@ -72,14 +78,7 @@ async function gatherRunFacts(
 }
 
 function estimateJson({ rows, ...rest }: Estimate): string {
-  const printed = rows.map(({ name, title, way, cost, isPartial }) => ({
-    name,
-    title,
-    way,
-    cost,
-    isPartial,
-  }));
-  return JSON.stringify({ type: 'estimate', ...rest, rows: printed });
+  return JSON.stringify({ type: 'estimate', ...rest, rows: rows.map(withoutPages) });
 }
 
 /** No API server takes part, so the answer names none. */
@@ -101,30 +100,35 @@ function addedByPace(subject: Subject, total: TotalRecord): string[] {
   return summarize({ ...subject, basis }).toTheEnd.filter((text) => !before.includes(text));
 }
 
-/** Printed after the totals. */
+function figureJson({ column, ...compared }: ComparedFigure): object {
+  return { name: column.name, title: column.shortTitle, ...compared };
+}
+
+/** Printed after the totals. `bytes` is the size of the list's replies. */
 export function printEstimateComparison(
   { row, subject }: RunEstimate,
-  counter: CostCounter,
+  bytes: number,
   total: TotalRecord,
   { receipt }: GetPlan,
   context: Context,
 ): void {
-  const { spent, leftOut } = counter.summarize(total);
-  const held = compareWithReceipt(row, spent);
+  const entry = totalToJson(total, Number);
+  const figures = compareWithReceipt(row, actualCost(entry, bytes));
+  const leftOut = total.requests - listCost(entry).requests;
   const toTheEnd = addedByPace(subject, total);
   if (receipt === 'json') {
     context.notes.line(
       JSON.stringify({
         type: 'estimateAgainstReceipt',
         row: row.name,
-        held,
+        held: figures.map(figureJson),
         leftOut,
         ...(toTheEnd.length > 0 && { toTheEnd }),
       }),
     );
     return;
   }
-  for (const line of comparisonLines(row, held)) context.notes.line(line);
+  for (const line of comparisonLines(row, figures)) context.notes.line(line);
   for (const line of toTheEnd.flatMap((text) => wrapText(text, '', ''))) context.notes.line(line);
   if (leftOut > 0) {
     note(

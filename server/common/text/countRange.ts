@@ -1,13 +1,8 @@
 /** What a simple random sample says about all objects, with 95 % confidence. */
+import type { Figure } from './estimatedFigure';
 
 /** The z-score for 95 % confidence. */
 export const Z95 = 1.959964;
-
-export interface Range {
-  readonly likely: number;
-  readonly low: number;
-  readonly high: number;
-}
 
 export interface SampleCounts {
   /** Objects that were read. */
@@ -18,7 +13,7 @@ export interface SampleCounts {
 }
 
 /** Wilson's interval of a share of `matched` in `objects`; neither needs to be whole. */
-export function wilson(matched: number, objects: number): Range {
+export function wilson(matched: number, objects: number): Figure {
   if (objects <= 0) return { likely: 0, low: 0, high: 1 };
   const share = Math.min(1, matched / objects);
   const z2 = Z95 * Z95;
@@ -29,7 +24,7 @@ export function wilson(matched: number, objects: number): Range {
 }
 
 /** How many of all objects match, in whole numbers. Exact if all were read. */
-export function countRange({ objects, matched, total }: SampleCounts): Range {
+export function countRange({ objects, matched, total }: SampleCounts): Figure {
   if (objects >= total) return { likely: matched, low: matched, high: matched };
   if (objects <= 0) return { likely: 0, low: 0, high: total };
   // A sample says more when it is a large part of all objects.

@@ -1,11 +1,11 @@
 /** The figures of programs and their rows, as a report has them. */
 import { sum } from '../../common/sum';
 import type { AuditCounts, AuditFigures, AuditProgram, AuditRow } from '../../protocol/audit';
+import type { ServingWay } from '../../protocol/estimate';
 import { OUTCOMES, type CountedRow, type RequestOutcome } from '../diagnosis/model';
 import { datesOf } from '../diagnosis/periods';
 import { reasonOf } from '../diagnosis/statedCauses';
 import { detailedTitle } from '../reasons/findReason';
-import type { ServingWay } from '../serving/model';
 import { isWrite, shapeKey } from './count/requestShape';
 import { mostCounted } from './count/row';
 import type { DroppedRows } from './count/rowTable';

@@ -1,6 +1,6 @@
 /** Notes on programs that watch all of a large resource. That costs their memory, and is no load. */
+import { exactly } from '../../common/text/estimatedFigure';
 import { counted, roughBytes, thousands } from '../../common/text/numbers';
-import { exactly } from '../cost/figures';
 import { estimateHeap } from '../cost/informerHeap';
 import { knownFromCounts } from '../cost/knownFromCounts';
 import type { ServerFacts } from '../facts/serverFacts';

@@ -33,7 +33,7 @@ const TIME = numberColumn<ComparedWay>('Time', ({ figures, broken, durationsMs }
 );
 
 const columnsOf = ({ toTheEnd }: ComparedSubject): ColumnOf<ComparedWay>[] => [
-  textColumn('Strategy', ({ way }) => wayTitles[way]),
+  textColumn('Way', ({ way }) => wayTitles[way]),
   ...(toTheEnd ? [figure('Lists', ({ lists }) => lists)] : []),
   REQUESTS,
   FETCHED,
@@ -81,16 +81,16 @@ export function describeComparison(
   };
 }
 
-/** Names a winner only if every strategy finished. */
+/** Names a winner only if every way finished. */
 function verdictText({ ways }: Comparison, subject: ComparedSubject, isFinished: boolean): string {
   const done = ways.flatMap(({ way, figures }) => (figures ? [{ way, ...figures }] : []));
   const [first] = done;
   if (!isFinished || first === undefined) {
     const planned = ways.filter(({ unsupported }) => !unsupported).length;
-    return `${done.length} of ${planned} strategies finished on ${subject.source}.`;
+    return `${done.length} of ${planned} ways finished on ${subject.source}.`;
   }
-  if (done.length === 1) return `Only one strategy could run on ${subject.source}.`;
-  const same = `All ${done.length} strategies returned the same ${counted(first.returned, 'object')} on ${subject.source}`;
+  if (done.length === 1) return `Only one way could run on ${subject.source}.`;
+  const same = `All ${done.length} ways returned the same ${counted(first.returned, 'object')} on ${subject.source}`;
   const fewest = Math.min(...done.map(({ requests }) => requests));
   const doubling = done.find(({ way }) => way === 'pages');
   if (fewest === doubling?.requests)

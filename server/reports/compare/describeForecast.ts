@@ -1,44 +1,50 @@
 /** What the terminal and the page say before a comparison reads anything. */
-import { sum } from '../../common/sum';
+import { exactly, rangeText, type Figure } from '../../common/text/estimatedFigure';
 import { bytesText, counted, thousands } from '../../common/text/numbers';
-import { sampleCountText } from '../../common/text/sampleText';
 import { wayTitles } from '../../protocol/compare';
+import type { EtcdCost } from '../../protocol/estimate';
 import type { Report } from '../../protocol/report';
-import { estimated, numberColumn, tableOf, textColumn, type ColumnOf } from '../layout/table';
-import { foldReads, type Forecast, type WayEstimate, type WayReads } from './forecast';
-import type { ComparisonSample } from './sample';
+import type { StoredKeys } from '../cost/estimateModel';
+import { sumOf } from '../cost/figures';
+import { matchText, sourceTexts } from '../explain/assumptions';
+import { keysText, storedText } from '../explain/estimateText';
+import {
+  estimated,
+  numberColumn,
+  tableOf,
+  textColumn,
+  UNKNOWN_CELL,
+  type ColumnOf,
+} from '../layout/table';
+import type { Forecast, WayEstimate } from './forecast';
 import { isOurWay, NO_STREAM, type ComparedSubject } from './words';
 
-interface Line {
+interface Line extends Pick<Forecast, 'estimate'> {
   readonly name: string;
-  /** Undefined if this etcd cannot be read this way. */
-  readonly estimate: WayEstimate | undefined;
 }
 
 export function describeForecast(
   forecasts: readonly Forecast[],
-  sample: ComparisonSample,
+  sample: StoredKeys,
   subject: ComparedSubject,
   rounds = 1,
 ): Report {
-  const possible = forecasts.filter(({ unsupported }) => !unsupported);
+  const possible = forecasts.flatMap(({ estimate }) => estimate ?? []);
   const runs = Array.from({ length: rounds }, () => possible).flat();
   const total = sumEstimates(runs);
-  const size = `${total.atLeast ? 'at least' : 'about'} ${readsText(total, 'bytes')}`;
+  const bytes = rangeText(figureOf(total, 'bytes'), bytesText);
+  const size = `${total.isPartial ? 'at least' : 'about'} ${bytes}`;
   const lines: Line[] = [
-    ...forecasts.map((each) => ({
-      name: wayTitles[each.way],
-      estimate: each.unsupported ? undefined : each,
-    })),
+    ...forecasts.map(({ way, estimate }) => ({ name: wayTitles[way], estimate })),
     { name: rounds === 1 ? 'Total' : `Total of ${rounds} rounds`, estimate: total },
   ];
   const table = tableOf(lines, {
     title: 'Estimated reads',
     columns: [
-      textColumn('Strategy', ({ name }) => name),
-      readsColumn('Requests', 'requests'),
-      readsColumn('Keys', 'keys'),
-      readsColumn('Bytes', 'bytes'),
+      textColumn('Way', ({ name }) => name),
+      costColumn('Requests', 'requests'),
+      costColumn('Keys', 'keys'),
+      costColumn('Bytes', 'bytes', bytesText),
     ],
     note: ({ estimate }) => (estimate === undefined ? NO_STREAM : undefined),
   });
@@ -52,46 +58,40 @@ export function describeForecast(
     findings: [],
     tables: [table],
     notes: [
-      sampleText(sample),
+      ...sampleTexts(sample, subject),
       ...(ours.length === 0 ? [] : [`Not in Kubernetes: ${ours.join(', ')}.`]),
     ],
   };
 }
 
-/** The two ends of a range, or one figure. */
-function readsTexts(estimate: WayEstimate, figure: keyof WayReads): string[] {
-  const { low = estimate, high = estimate } = estimate;
-  const format = figure === 'bytes' ? bytesText : thousands;
-  return [...new Set([format(low[figure]), format(high[figure])])];
+/** Only a sample of an empty range has no object size. */
+const figureOf = ({ cost }: WayEstimate, name: keyof EtcdCost): Figure => cost[name] ?? exactly(0);
+
+function costColumn(
+  header: string,
+  name: keyof EtcdCost,
+  format: (value: number) => string = thousands,
+): ColumnOf<Line> {
+  return numberColumn(header, ({ estimate }) => {
+    if (estimate === undefined) return UNKNOWN_CELL;
+    const figure = figureOf(estimate, name);
+    const isRange = format(figure.low) !== format(figure.high);
+    const mark = estimate.isPartial ? '≥ ' : isRange ? '' : '~';
+    return estimated(figure.likely, () => rangeText(figure, format), mark);
+  });
 }
 
-const readsText = (estimate: WayEstimate, figure: keyof WayReads): string =>
-  readsTexts(estimate, figure).join(' to ');
-
-const readsColumn = (header: string, figure: keyof WayReads): ColumnOf<Line> =>
-  numberColumn(header, ({ estimate }) => {
-    const texts = estimate ? readsTexts(estimate, figure) : [];
-    const mark = estimate?.atLeast ? '≥ ' : texts.length > 1 ? '' : '~';
-    return estimated(estimate?.[figure], () => texts.join(' to '), mark);
-  });
-
 function sumEstimates(estimates: readonly WayEstimate[]): WayEstimate {
-  const add = (all: readonly WayReads[]): WayReads => foldReads(all, (...values) => sum(values));
+  const add = (name: keyof EtcdCost): Figure => sumOf(estimates.map((one) => figureOf(one, name)));
   return {
-    ...add(estimates),
-    atLeast: estimates.some(({ atLeast }) => atLeast),
-    low: add(estimates.map((each) => each.low ?? each)),
-    high: add(estimates.map((each) => each.high ?? each)),
+    cost: { requests: add('requests'), keys: add('keys'), bytes: add('bytes') },
+    isPartial: estimates.some(({ isPartial }) => isPartial),
   };
 }
 
-function sampleText(sample: ComparisonSample): string {
-  const { keys, bytesPerKey, looked, matched, filtered, isFair } = sample;
-  if (keys === 0) return 'etcd has no keys for this list.';
-  const basis = `Estimated from ${thousands(looked)} of ${counted(keys, 'key')} (about ${bytesText(Math.round(bytesPerKey))} each)`;
-  if (!filtered) return `${basis}.`;
-  if (isFair === false) return `${basis}. How many match is unknown.`;
-  const count = sampleCountText({ objects: looked, matched, total: keys });
-  const inAll = looked < keys ? `, so ${count} in all` : '';
-  return `${basis}, with ${counted(matched, 'match', 'matches')}${inAll}. Assumes that matches are spread evenly.`;
+function sampleTexts(sample: StoredKeys, { filtered }: ComparedSubject): string[] {
+  if (sample.keys === 0) return ['etcd has no keys for this list.'];
+  const basis = `Estimated for ${filtered ? storedText(sample) : keysText(sample)}.`;
+  const matches = filtered ? matchText(sample) : undefined;
+  return [basis, ...(matches === undefined ? [] : [matches]), ...sourceTexts(sample)];
 }

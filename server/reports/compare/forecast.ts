@@ -1,44 +1,31 @@
-/** Estimates from a sample what each way would read, assuming evenly spread matches. */
-import { countRange } from '../../common/text/countRange';
-import { withDoubt } from '../../common/text/sampleText';
-import {
-  doubling,
-  naive,
-  simulatePages,
-  readToEnd,
-  type EstimatedRange,
-  type Pager,
-  type PagesRead,
-} from '../cost/estimatePages';
-import { ALL, at, even, type Placement } from '../cost/estimatePlacement';
+/** Estimates what each way would read, from the same sample and model as `explain`. */
+import { exactly } from '../../common/text/estimatedFigure';
+import { MAX_PAGE_KEYS } from '../../protocol/doublingPages';
+import type { EtcdCost } from '../../protocol/estimate';
 import { AdaptivePages } from '../../store/adaptivePages';
-import { MAX_PAGE_SIZE } from '../../store/doublingPages';
+import type { StoredKeys } from '../cost/estimateModel';
+import { doubling, naive, type Pager } from '../cost/estimatePages';
+import { times } from '../cost/figures';
+import { pagesReading, streamReading, toEndReading } from '../cost/readings';
 import type { WayName } from './model';
-import type { ComparisonSample } from './sample';
 
-export interface WayReads {
-  readonly requests: number;
-  readonly keys: number;
-  readonly bytes: number;
+export interface WayEstimate {
+  readonly cost: EtcdCost;
+  /** The simulation stopped early, so the figures are minimums. */
+  readonly isPartial: boolean;
 }
 
-export interface WayEstimate extends WayReads {
-  readonly atLeast: boolean;
-  /** The range of the figures, if the sample has few matches. */
-  readonly low?: WayReads;
-  readonly high?: WayReads;
-}
-
-export interface Forecast extends WayEstimate {
+export interface Forecast {
   readonly way: WayName;
-  /** This etcd cannot be read this way, so the way reads nothing. */
-  readonly unsupported?: true;
+  /** Undefined if this etcd cannot be read this way. */
+  readonly estimate: WayEstimate | undefined;
 }
 
 export interface ForecastRequest {
   readonly ways: readonly WayName[];
   /** The client's limit; above zero. */
   readonly limit: number;
+  readonly filtered: boolean;
   readonly toTheEnd: boolean;
   /** This etcd has no RangeStream. */
   readonly lacksStream?: boolean;
@@ -46,7 +33,7 @@ export interface ForecastRequest {
 
 /** Adaptive page sizes. Each LIST request starts again from the size of its first page. */
 function adaptive(limit: number): Pager {
-  if (limit >= Number(MAX_PAGE_SIZE)) return naive;
+  if (limit >= MAX_PAGE_KEYS) return naive;
   let pages = new AdaptivePages(limit);
   return {
     next: (page, seen) => {
@@ -57,63 +44,21 @@ function adaptive(limit: number): Pager {
   };
 }
 
-/** A sample without a match counts as half a match: objects outside it may match. */
-function placementOf({ looked, matched, filtered, at: known }: ComparisonSample): Placement {
-  if (!filtered) return ALL;
-  if (known !== undefined) return at(known);
-  return even(Math.max(matched, 0.5) / Math.max(looked, 1));
+function streamed(stored: StoredKeys, { limit, toTheEnd }: ForecastRequest): WayEstimate {
+  if (toTheEnd) return streamReading(stored, 0);
+  // The stream is closed when the list is full, so it reads the keys that any way examines.
+  const keys = pagesReading(stored, limit, doubling).cost.examined;
+  const bytes = times(keys, stored.bytesPerKey);
+  return { cost: { requests: exactly(1), keys, ...(bytes && { bytes }) }, isPartial: false };
 }
 
-type Reading = Pick<PagesRead, 'requests' | 'fetched' | 'isPartial'>;
-
-/** The fewest and the most matches that the sample allows; empty if they are close. */
-function otherPlacements(sample: ComparisonSample): Placement[] {
-  const { keys, looked, matched, filtered, isFair } = sample;
-  if (filtered && isFair === false) return [even(0), ALL];
-  const { low, high, doubt } = withDoubt(countRange({ objects: looked, matched, total: keys }));
-  return filtered && doubt ? [even(low / keys), even(high / keys)] : [];
-}
-
-/** Reduces each figure of these reads to one, such as their sum or their minimum. */
-export function foldReads(
-  all: readonly WayReads[],
-  fold: (...values: number[]) => number,
-): WayReads {
-  const of = (name: keyof WayReads): number => fold(...all.map((each) => each[name]));
-  return { requests: of('requests'), keys: of('keys'), bytes: of('bytes') };
-}
-
-export function forecastOf(sample: ComparisonSample, request: ForecastRequest): Forecast[] {
-  const others = otherPlacements(sample).map((each) => forecastFor(each, sample, request));
-  return forecastFor(placementOf(sample), sample, request).map((likely, i) => {
-    if (others.length === 0) return likely;
-    const all = [likely, ...others.flatMap((ways) => ways[i] ?? [])];
-    const atLeast = all.some((each) => each.atLeast);
-    return { ...likely, atLeast, low: foldReads(all, Math.min), high: foldReads(all, Math.max) };
-  });
-}
-
-function forecastFor(
-  placement: Placement,
-  sample: ComparisonSample,
-  request: ForecastRequest,
-): Forecast[] {
-  const { limit, toTheEnd } = request;
-  const range: EstimatedRange = { keys: sample.keys, placement, limit };
-  const paged = (pager: Pager): PagesRead =>
-    toTheEnd ? readToEnd(range, pager) : simulatePages(range, pager);
-  // A stream is closed when the list is full.
-  const streamed = toTheEnd ? sample.keys : Math.min(sample.keys, placement.nth(limit));
-  const read: Readonly<Record<WayName, () => Reading>> = {
-    pages: () => paged(doubling),
-    naive: () => paged(naive),
-    adaptive: () => paged(adaptive(limit)),
-    stream: () => ({ requests: 1, fetched: streamed, isPartial: false }),
-  };
-  return request.ways.map((way): Forecast => {
-    if (way === 'stream' && request.lacksStream === true)
-      return { way, requests: 0, keys: 0, bytes: 0, atLeast: false, unsupported: true };
-    const { requests, fetched: keys, isPartial: atLeast } = read[way]();
-    return { way, requests, keys, bytes: Math.round(keys * sample.bytesPerKey), atLeast };
+export function forecastOf(sample: StoredKeys, request: ForecastRequest): Forecast[] {
+  const { ways, limit, filtered, toTheEnd, lacksStream } = request;
+  const stored: StoredKeys = filtered ? sample : { ...sample, matches: { kind: 'all' } };
+  const paged = toTheEnd ? toEndReading : pagesReading;
+  const pagers = { pages: doubling, naive, adaptive: adaptive(limit) };
+  return ways.map((way) => {
+    if (way !== 'stream') return { way, estimate: paged(stored, limit, pagers[way]) };
+    return { way, estimate: lacksStream ? undefined : streamed(stored, request) };
   });
 }

@@ -1,7 +1,7 @@
 /** Similar requests that cost less: what each saves, and what it changes for the client. */
+import type { Figure } from '../../common/text/estimatedFigure';
 import { bytesText, counted } from '../../common/text/numbers';
 import { indexedFields } from '../../store/cache/fieldIndex';
-import type { Figure } from './estimateModel';
 import type { ExplainRequest } from '../serving/explainRequest';
 import type { ServerFacts } from '../facts/serverFacts';
 import { estimateCost } from './estimateCost';

@@ -1,10 +1,11 @@
 /** Prices a request for one API server, from what is known of its objects. Reads nothing. */
-import { exactly, onlyKnown, plus, times } from './figures';
-import type { Figure } from './estimateModel';
+import { exactly, type Figure } from '../../common/text/estimatedFigure';
+import type { EtcdCost } from '../../protocol/estimate';
+import { onlyKnown, plus, times } from './figures';
 import { nextPage, type ExplainRequest } from '../serving/explainRequest';
 import type { ServerFacts } from '../facts/serverFacts';
 import { knownWork, resourceKeysOf, type KnownWork } from './knownWork';
-import type { CostFigures, EtcdCost, KnownObjects, RequestCost, SentCost } from './model';
+import type { CostFigures, KnownObjects, RequestCost, SentCost } from './model';
 import { hidesOptions, requestKind, planRequest, type CostedPlan } from './plan';
 import { describeCosts, describeUnknownCosts } from './rules';
 import { estimateSeats, type SeatInputs } from './seats';
@@ -77,7 +78,7 @@ function sumSeats(
   return onlyKnown({ laterSeats, totalSeats });
 }
 
-function etcdCost(plan: CostedPlan, work: KnownWork, { stored }: Sizes): EtcdCost {
+function etcdCost(plan: CostedPlan, work: KnownWork, { stored }: Sizes): Partial<EtcdCost> {
   let requests = plus(work.etcdRequests, exactly(plan.asksRevision ? 1 : 0));
   let { keys } = work;
   if (plan.kind === 'deleteCollection') {

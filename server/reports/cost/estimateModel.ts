@@ -1,18 +1,8 @@
 /** The cost estimate of a list and its inputs, as plain data. */
-import type { Doubt } from '../../common/text/sampleText';
+import type { Figure } from '../../common/text/estimatedFigure';
 import type { ServedSample } from '../../lists/servedSample';
-import type { PageRead } from './estimatePages';
+import type { CostRow, PageRead } from '../../protocol/estimate';
 import type { Checkpoint } from './estimatePlacement';
-import type { ServingWay } from '../serving/model';
-
-/** A range with its likely value. All three are equal if the figure is exact. */
-export interface Figure {
-  readonly likely: number;
-  readonly low: number;
-  readonly high: number;
-  /** Set if the figure rests on a sample that is too small to show `likely` alone. */
-  readonly doubt?: Doubt;
-}
 
 /** How the matches are distributed over the keys. */
 export type Matches =
@@ -86,46 +76,12 @@ export interface MeasuringCost {
   readonly bytes: number;
 }
 
-export interface EstimatedCost {
-  readonly requests: Figure;
-  /** Keys that etcd sends. */
-  readonly keys: Figure;
-  /** Keys looked at before the list is full. */
-  readonly examined: Figure;
-  readonly returned: Figure;
-  /** Bytes of all replies. This and the next two are absent if the object size is unknown. */
-  readonly bytes?: Figure;
-  readonly largestReply?: Figure;
-  /** Held at once by the API server: the largest reply and all objects selected, as stored but not compressed. */
-  readonly held?: Figure;
-  /** Messages of a stream. */
-  readonly chunks?: Figure;
-  /** LIST requests of the client, where it follows its tokens to the end. */
-  readonly lists?: Figure;
-}
-
-export type RowName =
-  | 'asked'
-  | 'atEtcd'
-  | 'otherGate'
-  | 'toEnd'
-  | 'naive'
-  | 'naiveToEnd'
-  | 'withoutLimit'
-  | 'streamed'
-  | 'resourceVersion0'
-  | 'oneKey';
-
-export interface EstimateRow {
-  readonly name: RowName;
-  readonly title: string;
-  readonly way: ServingWay;
-  readonly cost: EstimatedCost;
+export interface EstimateRow extends CostRow {
   /** The first 2,000 of the likely pages, in order; none if etcd sends no keys. */
   readonly pages: readonly PageRead[];
-  /** The simulation stopped early, so the figures are minimums. */
-  readonly isPartial: boolean;
 }
+
+export const withoutPages = ({ pages: _, ...row }: EstimateRow): CostRow => row;
 
 export interface Estimate {
   readonly stored: StoredKeys;

@@ -1,5 +1,6 @@
 /** Simulates the pages that the engine reads (rules P1 to P7), given the positions of the matches. */
-import { nextPageSize } from '../../store/doublingPages';
+import { nextPageKeys } from '../../protocol/doublingPages';
+import type { PageRead } from '../../protocol/estimate';
 import type { Placement } from './estimatePlacement';
 
 export interface EstimatedRange {
@@ -9,15 +10,6 @@ export interface EstimatedRange {
   readonly limit: number;
 }
 
-export interface PageRead {
-  /** Keys asked for; 0 for all. */
-  readonly asked: number;
-  /** Keys received. */
-  readonly keys: number;
-  /** Matches taken from the page. A full list ignores the rest of its last page. */
-  readonly matched: number;
-}
-
 export interface Pager {
   /** Called only while the list is neither full nor at its end. */
   next(page: PageRead, soFar: { readonly keys: number; readonly matched: number }): number;
@@ -25,12 +17,10 @@ export interface Pager {
   isSettled(size: number): boolean;
 }
 
-const doubled = (size: number): number => Number(nextPageSize(BigInt(size)));
-
 /** Upstream's: twice as large each time, up to 10,000. */
 export const doubling: Pager = {
-  next: ({ asked }) => doubled(asked),
-  isSettled: (size) => doubled(size) === size,
+  next: ({ asked }) => nextPageKeys(asked),
+  isSettled: (size) => nextPageKeys(size) === size,
 };
 
 /** Fixed pages of the client's limit. */

@@ -1,5 +1,5 @@
 /** Arithmetic on figures. A result is unknown if one of its parts is. */
-import type { Figure } from './estimateModel';
+import { exactly, type Figure } from '../../common/text/estimatedFigure';
 
 type Maybe = Figure | undefined;
 
@@ -15,6 +15,9 @@ export function combine(a: Figure, b: Figure, by: (x: number, y: number) => numb
 
 export const plus = (a: Maybe, b: Maybe): Maybe => a && b && combine(a, b, (x, y) => x + y);
 
+export const sumOf = (figures: readonly Figure[]): Figure =>
+  figures.reduce((sum, figure) => combine(sum, figure, (x, y) => x + y), exactly(0));
+
 /** Multiplies a count by a size. Zero objects have zero bytes, even if their size is unknown. */
 export function times(count: Maybe, each: Maybe): Maybe {
   return count?.high === 0
@@ -29,8 +32,6 @@ export function onlyKnown<T extends object>(figures: T): Known<T> {
   const known = Object.entries(figures).filter(([, figure]) => figure !== undefined);
   return Object.fromEntries(known) as Known<T>;
 }
-
-export const exactly = (value: number): Figure => ({ likely: value, low: value, high: value });
 
 /** The first value is the likely one. */
 export function spanOf([likely = 0, ...others]: readonly number[]): Figure {

@@ -2,9 +2,9 @@
  * The live heap of an informer of client-go up to 0.37. Later ones share equal `managedFields`, and
  * need less. Measured with `test/programs/oracle/heap.go`: see docs/bench.md.
  */
+import { exactly, type Figure } from '../../common/text/estimatedFigure';
 import type { ListedResource } from '../serving/parseRequest';
-import type { Figure } from './estimateModel';
-import { exactly, onlyKnown, plus, times } from './figures';
+import { onlyKnown, plus, times } from './figures';
 import type { KnownObjects, InformerHeap } from './model';
 import { sizesOf } from './sizes';
 

@@ -1,9 +1,9 @@
 /** The work of a plan, as far as the known counts determine it. */
+import { exactly, type Figure } from '../../common/text/estimatedFigure';
 import { withDoubt } from '../../common/text/sampleText';
 import { isUnfiltered } from '../../store/predicate';
 import { shardShare } from '../serving/shards';
-import { exactly } from './figures';
-import type { Figure, Matches } from './estimateModel';
+import type { Matches } from './estimateModel';
 import type { KnownObjects } from './model';
 import type { CostedPlan } from './plan';
 import { countWork, type Work } from './work';

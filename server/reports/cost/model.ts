@@ -2,8 +2,9 @@
  * What one request costs etcd, the API server, the client and other clients. `estimateCost` prices a
  * request, and `cheaperWays` the similar ones that cost less. An unknown figure is absent, never 0.
  */
-import type { Figure, Matches, ResourceFacts } from './estimateModel';
-import type { ServingWay } from '../serving/model';
+import type { Figure } from '../../common/text/estimatedFigure';
+import type { EtcdCost, ServingWay } from '../../protocol/estimate';
+import type { Matches, ResourceFacts } from './estimateModel';
 
 /** What is known of the stored objects; any part may be missing. `StoredKeys` fits. */
 export interface KnownObjects extends ResourceFacts {
@@ -27,13 +28,6 @@ export type RequestKind =
   | 'watchWithObjects'
   | 'watch'
   | 'deleteCollection';
-
-export interface EtcdCost {
-  /** Includes the request for etcd's revision that precedes a consistent read from the cache. */
-  readonly requests?: Figure;
-  readonly keys?: Figure;
-  readonly bytes?: Figure;
-}
 
 export type Format = 'json' | 'protobuf' | 'metadata';
 
@@ -62,7 +56,7 @@ export interface CostRules {
 export interface CostFigures {
   /** Requests of the client: 1, or the pages of a walk. */
   readonly requests?: Figure;
-  readonly etcd: EtcdCost;
+  readonly etcd: Partial<EtcdCost>;
   /** Bytes of the largest page that etcd sends; 0 if it sends none. */
   readonly largestReply?: Figure;
   /** Objects taken from the watch cache, as `apiserver_cache_list_fetched_objects_total` counts. */

@@ -6,6 +6,7 @@
  * condition. Each branch ends in a way, such as the watch cache or pages from etcd. The plan follows
  * the likely branches.
  */
+import type { ServingWay } from '../../protocol/estimate';
 import { indexedFields } from '../../store/cache/fieldIndex';
 import { rulesForVersion } from '../../store/cache/versions/rulesByVersion';
 import { isAtLeast } from '../../store/cache/versions/version';
@@ -13,13 +14,7 @@ import { requestProblems } from '../../store/requestOptions';
 import { exploreRequest } from '../serving/decide';
 import { nextPage, type ExplainRequest } from '../serving/explainRequest';
 import type { ServerFacts } from '../facts/serverFacts';
-import {
-  isFork,
-  likelyPath,
-  type ServingBranch,
-  type Trail,
-  type ServingWay,
-} from '../serving/model';
+import { isFork, likelyPath, type ServingBranch, type Trail } from '../serving/model';
 import { parseRequest, type ServedRequest } from '../serving/parseRequest';
 import { isFiltered } from '../serving/requestText';
 import { withoutIgnoredShard } from '../serving/shards';

@@ -1,5 +1,7 @@
 /** What one way of reading costs, as figures with their range. */
-import type { EstimatedCost, EstimateRow, Figure, Matches, StoredKeys } from './estimateModel';
+import { exactly, type Figure } from '../../common/text/estimatedFigure';
+import type { EstimatedCost } from '../../protocol/estimate';
+import type { EstimateRow, Matches, StoredKeys } from './estimateModel';
 import {
   naive,
   readToEnd,
@@ -20,7 +22,7 @@ import {
   type Placement,
 } from './estimatePlacement';
 import { countedAmong, shareAmong } from './estimateShare';
-import { combine, exactly, spanOf } from './figures';
+import { combine, spanOf } from './figures';
 import { readStream, type StreamRead } from './estimateStream';
 
 export type Reading = Pick<EstimateRow, 'cost' | 'pages' | 'isPartial'>;

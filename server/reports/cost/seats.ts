@@ -2,10 +2,10 @@
  * The seats of API Priority and Fairness that a request takes (rules A1 to A5).
  * Upstream: `width.go` and `list_work_estimator.go` in `pkg/util/flowcontrol/request`.
  */
+import { exactly, type Figure } from '../../common/text/estimatedFigure';
 import { pathSegmentNameErrors } from '../../kube/selectors';
 import { isAtLeast } from '../../store/cache/versions/version';
-import { exactly, spanOf } from './figures';
-import type { Figure } from './estimateModel';
+import { spanOf } from './figures';
 import type { ExplainRequest } from '../serving/explainRequest';
 import type { ServerFacts } from '../facts/serverFacts';
 import { isWatch, readsEarlierState, type CostedPlan } from './plan';

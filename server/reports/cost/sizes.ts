@@ -1,5 +1,5 @@
 /** The mean size of an object in each format, from whichever size is known. */
-import type { Figure } from './estimateModel';
+import type { Figure } from '../../common/text/estimatedFigure';
 import type { ListedResource } from '../serving/parseRequest';
 import { times } from './figures';
 import type { Format, KnownObjects } from './model';

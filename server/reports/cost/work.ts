@@ -1,9 +1,10 @@
 /** Counts the requests, keys and objects of a plan, for a known number of keys. */
+import type { Figure } from '../../common/text/estimatedFigure';
+import type { ServingWay } from '../../protocol/estimate';
 import { placementsToTry } from './readings';
 import { spanOf } from './figures';
-import type { Figure, Matches } from './estimateModel';
+import type { Matches } from './estimateModel';
 import { doubling, simulatePages, type EstimatedRange } from './estimatePages';
-import type { ServingWay } from '../serving/model';
 import { INTERNAL_PAGE, isWatch, type CostedPlan } from './plan';
 
 export interface Work<T = number> {

@@ -1,10 +1,11 @@
 /** Similar requests, how each would be served, and what the client gets. */
+import type { ServingWay } from '../../protocol/estimate';
 import { gatesInVersion } from '../../store/cache/versions/gates';
 import { activeFilters } from '../../lists/request';
 import type { ExplainRequest } from '../serving/explainRequest';
 import type { ServerFacts } from '../facts/serverFacts';
 import { exploreRequest } from '../serving/decide';
-import { likelyPath, type Alternative, type Trail, type ServingWay } from '../serving/model';
+import { likelyPath, type Alternative, type Trail } from '../serving/model';
 import { requestedResourceOf } from '../serving/parseRequest';
 
 /** Empty for a refused request. */

@@ -1,21 +1,22 @@
 /** The first sentence of an explanation: who serves the request, and what it scans and sends. */
+import type { Figure } from '../../common/text/estimatedFigure';
 import { bytesText } from '../../common/text/numbers';
 import { asSentence } from '../../common/text/sentences';
 import { pluralKind } from '../../kube/resources/pluralKind';
 import { findResource, KNOWN_ROOTS } from '../../kube/resources/resources';
+import type { ServingWay } from '../../protocol/estimate';
 import type { RequestCost, RequestKind } from '../cost/model';
 import type { CostedPlan } from '../cost/plan';
 import { describeWork } from '../cost/rules';
 import { originText } from '../facts/origin';
 import type { ExplainRequest } from '../serving/explainRequest';
 import { MAX_REPLY_BYTES } from './assumptions';
-import type { Figure } from '../cost/estimateModel';
 import { whyNotCached } from './etcdVerdict';
 import type { ServerFacts } from '../facts/serverFacts';
 import { refusalText } from './explanationText';
 import { countText, etcdFigures, numberText } from './figureText';
 import { contradictionOf } from '../serving/contradiction';
-import { likelyPath, waysOf, type Explanation, type ServingWay } from '../serving/model';
+import { likelyPath, waysOf, type Explanation } from '../serving/model';
 
 export interface PricedRequest {
   readonly explanation: Explanation;

@@ -46,7 +46,7 @@ function tooLargeText(rows: readonly EstimateRow[]): string | undefined {
   return `A list fails when one reply of etcd is larger than gRPC's 2 GiB: ${large.join(', ')}. Read it in smaller pages.`;
 }
 
-function matchText({ matches, source, keys }: StoredKeys): string | undefined {
+export function matchText({ matches, source, keys }: StoredKeys): string | undefined {
   switch (matches.kind) {
     case 'all':
       return undefined;
@@ -102,7 +102,7 @@ function shareText(
   return `${rateText(share.likely)} match, or ${rateText(share.low)} to ${rateText(share.high)} with 95 % confidence. ${how}`;
 }
 
-function sourceTexts({ source, keys }: StoredKeys): string[] {
+export function sourceTexts({ source, keys }: StoredKeys): string[] {
   if (source.kind === 'given') return [];
   if (source.kind === 'served') return [servedText(source, keys)];
   const read = readText(source, keys);

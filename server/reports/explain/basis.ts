@@ -1,12 +1,11 @@
 /** Joins what is known of a list's objects, and says where it came from. */
 import { bytesText, counted, thousands } from '../../common/text/numbers';
 import { activeFilters } from '../../lists/request';
-import type { KnownObjects } from '../cost/model';
+import { knownFromCounts } from '../cost/knownFromCounts';
 import { originName } from '../facts/origin';
-import { exactly } from '../cost/figures';
 import type { StoredKeys } from '../cost/estimateModel';
 import { keysText, storedText } from './estimateText';
-import type { CountedObjects, ServerFacts } from '../facts/serverFacts';
+import type { ServerFacts } from '../facts/serverFacts';
 import type { ExplainRequest } from '../serving/explainRequest';
 import { requestedResourceOf } from '../serving/parseRequest';
 import type { EstimateBasis } from './summary';
@@ -24,24 +23,14 @@ export function findBasis(
   return { known: { ...base, ...stored }, text: sourceText(stored, asked) };
 }
 
-const meanSize = ({ keys, bytes }: CountedObjects): number | undefined =>
-  bytes === undefined || keys === 0 ? undefined : bytes / keys;
-
 function countedBasis(asked: ExplainRequest, { stored }: ServerFacts): EstimateBasis {
   const { name } = requestedResourceOf(asked);
   const all = stored.get(name);
   const own = asked.namespace === '' ? all : stored.get(`${name}/${asked.namespace}`);
   const count = own ?? all;
   if (count === undefined) return { known: {}, text: '' };
-  const size = meanSize(count);
-  const known: KnownObjects = {
-    keys: own?.keys,
-    resourceKeys: all?.keys,
-    bytesPerKey: size === undefined ? undefined : exactly(size),
-    namespaces: stored.get('namespaces')?.keys,
-    nodes: stored.get('nodes')?.keys,
-  };
-  const sized = size === undefined ? '' : ` of about ${bytesText(size)}`;
+  const known = knownFromCounts(stored, name, asked.namespace);
+  const sized = known.bytesPerKey ? ` of about ${bytesText(known.bytesPerKey.likely)}` : '';
   const average = own ? '' : ', and an average namespace';
   const text = `${counted(count.keys, 'object')}${sized} in ${originName(count.origin)}${average}`;
   return { known, text };

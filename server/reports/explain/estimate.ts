@@ -1,9 +1,10 @@
 /** Estimates what a list costs, as it would be served and in the other ways. Reads nothing. */
+import { exactly } from '../../common/text/estimatedFigure';
+import type { RowName } from '../../protocol/estimate';
 import { cacheLimit } from '../../store/cache/serving';
 import { thousands } from '../../common/text/numbers';
 import { isUnfiltered } from '../../store/predicate';
 import { mayStream } from '../../store/streamRule';
-import { exactly } from '../cost/figures';
 import type { ExplainRequest } from '../serving/explainRequest';
 import {
   cacheReading,
@@ -13,7 +14,7 @@ import {
   toEndReading,
   type Reading,
 } from '../cost/readings';
-import type { Estimate, EstimateRow, RowName, StoredKeys } from '../cost/estimateModel';
+import type { Estimate, EstimateRow, StoredKeys } from '../cost/estimateModel';
 import { doubling, naive } from '../cost/estimatePages';
 import { assumptionsOf } from './assumptions';
 import { likelyPath, type Explanation, type ServingOutcome } from '../serving/model';

@@ -1,7 +1,7 @@
 /** Turns a sample into the input of an estimate. */
+import { exactly, type Figure } from '../../common/text/estimatedFigure';
 import type { SpreadSample } from '../../store/spreadSample';
-import { exactly } from '../cost/figures';
-import type { Figure, Matches, StoredKeys } from '../cost/estimateModel';
+import type { Matches, StoredKeys } from '../cost/estimateModel';
 import { meanOf, shareOf, shareRange } from '../cost/estimateShare';
 
 export function measuredKeys(sampled: SpreadSample): StoredKeys {

@@ -1,27 +1,24 @@
 /** An estimate as plain text: a table, its assumptions, and a chart of page sizes. */
-import { estimateVerdict } from '../../common/text/estimateVerdict';
+import { rangeText, type Figure } from '../../common/text/estimatedFigure';
 import { bytesText, counted, thousands } from '../../common/text/numbers';
 import { doubtText, withDoubt } from '../../common/text/sampleText';
 import { lowerFirst } from '../../common/text/sentences';
 import { alignTable } from '../../common/text/table';
 import { wrapText } from '../../common/text/wrapText';
 import { rateText } from '../../common/text/figures';
-import type { Estimate, EstimateRow, Figure, StoredKeys } from '../cost/estimateModel';
-import type { PageRead } from '../cost/estimatePages';
+import { verdictText, type ComparedFigure } from '../../protocol/compareWithReceipt';
+import type { PageRead, PageSeries } from '../../protocol/estimate';
+import {
+  costColumns,
+  rowTitle,
+  seriesTitle,
+  toleranceOf,
+  WAY_NAMES,
+  type CostColumn,
+} from '../../protocol/estimateNames';
+import type { Estimate, EstimateRow, StoredKeys } from '../cost/estimateModel';
 import { START } from '../cost/estimatePlacement';
-import type { ReceiptComparison } from './compareWithReceipt';
-import { pageSizeChart, type ChartSeries } from './pageSizeChart';
-import type { ServingWay } from '../serving/model';
-
-export const WAY_NAMES: Readonly<Record<ServingWay, string>> = {
-  watchCache: 'watch cache',
-  etcdPages: 'etcd, pages',
-  etcdStream: 'etcd, stream',
-  etcdKey: 'etcd, one key',
-  etcdCount: 'etcd, a count',
-  otherServer: 'another server',
-  refused: 'refused',
-};
+import { pageSizeChart } from './pageSizeChart';
 
 export function estimateText(estimate: Estimate, width?: number): string {
   const { stored, rows, assumptions } = estimate;
@@ -83,61 +80,42 @@ export function costSummary({ rows }: Estimate): string {
 
 /** In one line: `5 to 7 etcd requests, 3,100 to 12,700 keys`. */
 export function costLine({ cost }: Pick<EstimateRow, 'cost'>): string {
-  const requests = spread(cost.requests, thousands);
+  const requests = rangeText(cost.requests, thousands);
   const one = requests === '1' ? 'request' : 'requests';
   const bytes = cost.bytes === undefined ? '' : `, ${bytesText(cost.bytes.likely)}`;
-  return `${requests} etcd ${one}, ${spread(cost.keys, thousands)} keys${bytes}`;
+  return `${requests} etcd ${one}, ${rangeText(cost.keys, thousands)} keys${bytes}`;
 }
-
-function spread({ low, high }: Figure, of: (value: number) => string): string {
-  return low === high ? of(low) : `${of(low)} to ${of(high)}`;
-}
-
-const COLUMNS = [
-  { title: 'requests', name: 'requests', text: thousands },
-  { title: 'keys', name: 'keys', text: thousands },
-  { title: 'objects', name: 'returned', text: thousands },
-  { title: 'bytes', name: 'bytes', text: bytesText },
-  { title: 'largest', name: 'largestReply', text: bytesText },
-  { title: 'held', name: 'held', text: bytesText },
-] as const;
-
-type Column = (typeof COLUMNS)[number];
 
 function tableLines(rows: readonly EstimateRow[]): string[] {
-  const columns = COLUMNS.filter(({ name }) => rows.some(({ cost }) => cost[name] !== undefined));
+  const columns = costColumns(rows);
   const cells = [
-    ['', 'served by', ...columns.map(({ title }) => title)],
+    ['', 'served by', ...columns.map(({ shortTitle }) => shortTitle)],
     ...rows.flatMap((row) => rowCells(row, columns)),
   ];
   return alignTable(cells, { isRight: (i) => i >= 2, gap: 2 }).map((line) => `  ${line}`);
 }
 
 /** The table lines of an estimate: one, or two for the least and the most. */
-function rowCells({ title, way, cost, isPartial }: EstimateRow, columns: readonly Column[]) {
+function rowCells(row: EstimateRow, columns: readonly CostColumn[]): string[][] {
+  const { way, cost } = row;
   const line = (label: string, served: string, pick: 'likely' | 'low' | 'high'): string[] => [
     label,
     served,
-    ...columns.map(({ name, text }) => {
+    ...columns.map(({ name, format }) => {
       const figure = cost[name];
       if (figure === undefined) return '';
-      return (pick === 'likely' ? doubtText(figure) : undefined) ?? text(figure[pick]);
+      return (pick === 'likely' ? doubtText(figure) : undefined) ?? format(figure[pick]);
     }),
   ];
-  const likely = line(`${title}${isPartial ? ' (at least)' : ''}`, WAY_NAMES[way], 'likely');
+  const likely = line(rowTitle(row), WAY_NAMES[way], 'likely');
   const differs = (pick: 'low' | 'high'): boolean =>
-    columns.some(({ name, text }) =>
-      isApart(cost[name], pick, text === bytesText ? SIZES_ALIKE : 0),
-    );
+    columns.some((column) => isApart(cost[column.name], pick, toleranceOf(column)));
   return [
     likely,
     ...(differs('low') ? [line('    at least', '', 'low')] : []),
     ...(differs('high') ? [line('    at most', '', 'high')] : []),
   ];
 }
-
-/** Sizes are averages: a smaller difference gets no second line. */
-const SIZES_ALIKE = 0.1;
 
 function isApart(figure: Figure | undefined, pick: 'low' | 'high', slack: number): boolean {
   if (figure === undefined) return false;
@@ -149,7 +127,7 @@ const BAR = 40;
 /** Maximum lines of one series; a longer one loses its middle. */
 const MAX_LINES = 8;
 
-function chartLines(series: readonly ChartSeries[]): string[] {
+function chartLines(series: readonly PageSeries[]): string[] {
   if (series.length === 0) return [];
   const most = Math.max(1, ...series.flatMap(({ pages }) => pages.map(({ keys }) => keys)));
   return [
@@ -159,9 +137,9 @@ function chartLines(series: readonly ChartSeries[]): string[] {
   ];
 }
 
-function seriesLines({ name, title, pages, count, keys }: ChartSeries, most: number): string[] {
-  const unit = name === 'stream' ? 'chunk' : 'request';
-  const head = `  ${title}: ${counted(count, unit)}${name === 'stream' ? ' in one request' : ''}, ${counted(keys, 'key')}`;
+function seriesLines(series: PageSeries, most: number): string[] {
+  const { name, pages, count } = series;
+  const head = `  ${seriesTitle(series)}`;
   const size = pages[0]?.keys;
   if (name === 'naive' && pages.length > 1 && pages.every(({ keys: each }) => each === size)) {
     return [`${head}, ${thousands(size ?? 0)} each`];
@@ -187,12 +165,12 @@ function barLine({ keys }: PageRead, index: number, most: number): string {
 /** `estimate against receipt`, one line for each number. */
 export function comparisonLines(
   { title }: Pick<EstimateRow, 'title'>,
-  comparisons: readonly ReceiptComparison[],
+  comparisons: readonly ComparedFigure[],
 ): string[] {
-  const cells = comparisons.map(({ name, title: figure, estimate, receipt, isWithin }) => {
-    const text = name === 'bytes' || name === 'largestReply' ? bytesText : thousands;
-    const verdict = estimateVerdict(estimate, receipt, isWithin);
-    return [figure, spread(estimate, text), text(receipt), verdict];
+  const cells = comparisons.map((figure) => {
+    const { column, estimate, receipt } = figure;
+    const { shortTitle, format } = column;
+    return [shortTitle, rangeText(estimate, format), format(receipt), verdictText(figure)];
   });
   const lines = [['', 'estimate', 'receipt', ''], ...cells];
   const table = alignTable(lines, { isRight: (i) => i === 1 || i === 2, gap: 2 });

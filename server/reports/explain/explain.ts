@@ -1,4 +1,5 @@
 /** Explains how an API server of one version would serve a request. Reads nothing. */
+import type { ServingWay } from '../../protocol/estimate';
 import { checkedRelease } from '../../store/cache/versions/version';
 import { contradictionOf } from '../serving/contradiction';
 import { nextPage, type ExplainRequest } from '../serving/explainRequest';
@@ -9,13 +10,7 @@ import { exploreRequest } from '../serving/decide';
 import { decideFromEtcd } from '../serving/fromEtcd';
 import { getFromEtcd } from '../serving/get';
 import { explore } from '../serving/decisionTree';
-import {
-  likelyPath,
-  waysOf,
-  type Explanation,
-  type Trail,
-  type ServingWay,
-} from '../serving/model';
+import { likelyPath, waysOf, type Explanation, type Trail } from '../serving/model';
 import { parseRequest, requestedResourceOf } from '../serving/parseRequest';
 import { requestLine } from '../serving/requestText';
 import { shardNote, withoutIgnoredShard } from '../serving/shards';

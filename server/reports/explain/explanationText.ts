@@ -2,6 +2,8 @@
 import { cellText } from '../../common/text/escape';
 import { lowerFirst } from '../../common/text/sentences';
 import { LINE_WIDTH, wrapText } from '../../common/text/wrapText';
+import type { ServingWay } from '../../protocol/estimate';
+import type { Chain, ChainStep } from '../../protocol/explain';
 import type { Estimate } from '../cost/estimateModel';
 import { costSummary, estimateText } from './estimateText';
 import {
@@ -9,11 +11,8 @@ import {
   likelyPath,
   type Alternative,
   type Explanation,
-  type Fork,
   type ServingOutcome,
-  type Step,
   type Trail,
-  type ServingWay,
 } from '../serving/model';
 
 const WAYS: Readonly<Record<ServingWay, string>> = {
@@ -36,7 +35,7 @@ export function explanationText(
   estimate?: Estimate,
   costs: readonly string[] = [],
 ): string {
-  const { request, trail, atEtcd, following, alternatives } = explanation;
+  const { request, alternatives } = explanation;
   const output: readonly Paragraph[] = [
     request,
     '',
@@ -45,9 +44,7 @@ export function explanationText(
     ...notesOnSteps(explanation).map((text): Paragraph => [`Note: ${text}`, '', '']),
     ...costs,
     ...(estimate === undefined ? [] : ['', estimateText(estimate, width).trimEnd()]),
-    ...section(stepsTitle(explanation), trail),
-    ...section('Where it goes to etcd', atEtcd),
-    ...section('The requests after it, each with the continue token of the one before', following),
+    ...chainsOf(explanation).flatMap(chainLines),
     ...(alternatives.length === 0 ? [] : ['', 'Alternatives']),
     ...alternatives.flatMap(alternativeLines),
     '',
@@ -65,7 +62,7 @@ export function mostLikelyText({ trail, following }: Explanation): string {
   return `${first} Later pages: ${endText(later)}`;
 }
 
-export function stepsTitle({ server }: Explanation): string {
+function stepsTitle({ server }: Explanation): string {
   if (server === undefined) return 'Steps';
   return `Steps of Kubernetes ${server.version} (k8s.io/apiserver ${server.release})`;
 }
@@ -81,39 +78,50 @@ function rulesOf({ steps, end }: Trail): string[] {
   return [...new Set([...here, ...rest])];
 }
 
-function section(title: string, trail: Trail | undefined): Paragraph[] {
-  const isEmpty = trail === undefined || (trail.steps.length === 0 && !isFork(trail.end));
-  return isEmpty ? [] : ['', title, ...trailLines(trail)];
+/** The steps of the list, of its way to etcd, and of its later pages. */
+export function chainsOf(explanation: Explanation): Chain[] {
+  const chain = (title: string, trail: Trail | undefined): Chain[] =>
+    trail ? [{ title, steps: likelySteps(trail), end: endText(likelyPath(trail).end) }] : [];
+  return [
+    ...chain(stepsTitle(explanation), explanation.trail),
+    ...chain('Where it goes to etcd', explanation.atEtcd),
+    ...chain('The requests after it, each with a continue token', explanation.following),
+  ];
 }
 
-function trailLines({ steps, end }: Trail): Paragraph[] {
-  const output = steps.flatMap(stepLines);
-  if (isFork(end)) return [...output, ...forkLines(end), ...trailLines(end.likely.trail)];
-  return [...output, [endText(end), '  =>  ', INNER]];
+/** The steps of the likely way, with what happens otherwise at each fork. */
+function likelySteps({ steps, end }: Trail): ChainStep[] {
+  if (!isFork(end)) return [...steps];
+  const { rule, source, about, likely, otherwise } = end;
+  const fork: ChainStep = {
+    rule,
+    source,
+    text: `Likely, ${likely.when} (${about}).`,
+    otherwise: `Otherwise ${otherwise.when}: ${branchText(otherwise.trail)}`,
+  };
+  return [...steps, fork, ...likelySteps(likely.trail)];
 }
 
 const INNER = ' '.repeat(6);
 
-function stepLines({ rule, source, text }: Step): Paragraph[] {
-  return [[text, `  ${rule.padEnd(4)}`, INNER], `${INNER}[${source}]`];
+function chainLines({ title, steps, end }: Chain): Paragraph[] {
+  if (steps.length === 0) return [];
+  return ['', title, ...steps.flatMap(stepLines), [end, '  =>  ', INNER]];
 }
 
-/** The likely branch goes on in the next steps. Of the other, only the end is printed. */
-function forkLines({ rule, source, about, likely, otherwise }: Fork): Paragraph[] {
-  return [
-    ...stepLines({ rule, source, text: `Likely, ${likely.when} (${about}).` }),
-    [`Otherwise ${otherwise.when}: ${branchText(otherwise.trail)}`, INNER, INNER],
-  ];
+function stepLines({ rule, source, text, otherwise }: ChainStep): Paragraph[] {
+  const lines: Paragraph[] = [[text, `  ${rule.padEnd(4)}`, INNER], `${INNER}[${source}]`];
+  return otherwise === undefined ? lines : [...lines, [otherwise, INNER, INNER]];
 }
 
-export function branchText(trail: Trail): string {
+function branchText(trail: Trail): string {
   const rules = rulesOf(trail);
   const by = rules.length === 0 ? '' : ` (${rules.join(', ')})`;
   const output = endText(likelyPath(trail).end).replace(/\.$/, '');
   return `${isFork(trail.end) ? 'most likely ' : ''}${lowerFirst(output)}${by}.`;
 }
 
-export function endText({ text, refusal }: ServingOutcome): string {
+function endText({ text, refusal }: ServingOutcome): string {
   return refusal === undefined ? text : `Refused with ${refusalText(refusal)}: ${text}`;
 }
 

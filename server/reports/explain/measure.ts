@@ -1,6 +1,11 @@
 /** Samples the stored keys of a list, for an estimate. */
 import { prefixEnd } from '../../common/bytes';
-import { prepareList, type ListConnection, type PrepareOptions } from '../../lists/prepare';
+import {
+  prepareList,
+  type ListConnection,
+  type PrepareOptions,
+  type PreparedList,
+} from '../../lists/prepare';
 import { validateListOptions } from '../../store/listOptions';
 import { spreadSample } from '../../store/spreadSample';
 import type { ListTarget } from '../../lists/targets/target';
@@ -36,18 +41,27 @@ export async function measureList(
     skipUnreadable: false,
   };
   const list = await prepareList(request, connection, options);
-  const found = { asked: withTarget(asked, list.target) };
-  if (!list.options.recursive) return { ...found, stored: ONE_KEY };
-  const { keyPrefix, target } = list;
+  const stored = list.options.recursive
+    ? await sampleKeys(list, connection, options.signal)
+    : ONE_KEY;
+  return { asked: withTarget(asked, list.target), stored };
+}
+
+/** Samples the list's range, from its continue token on. */
+export async function sampleKeys(
+  { target, keyPrefix, options }: PreparedList,
+  { reader }: ListConnection,
+  signal: AbortSignal,
+): Promise<StoredKeys> {
   const sample = await spreadSample({
-    etcd: connection.reader,
+    etcd: reader,
     decoder: target.decoder({ readsFields: true, onNonObject: () => undefined }),
-    predicate: list.options.predicate,
-    start: validateListOptions(keyPrefix, list.options).continueKey ?? keyPrefix,
+    predicate: options.predicate,
+    start: validateListOptions(keyPrefix, options).continueKey ?? keyPrefix,
     end: prefixEnd(keyPrefix),
-    signal: options.signal,
+    signal,
   });
-  return { ...found, stored: measuredKeys(sample) };
+  return measuredKeys(sample);
 }
 
 export function withTarget(

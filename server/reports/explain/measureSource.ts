@@ -1,14 +1,14 @@
 /** Measures the objects of a list on any source: etcd, a snapshot or an API server. */
 import { prefixEnd } from '../../common/bytes';
+import { exactly, type Figure } from '../../common/text/estimatedFigure';
 import { keyPrefixOf, type ListConnection, type PrepareOptions } from '../../lists/prepare';
 import type { ListRequest } from '../../lists/request';
 import type { SampleRequest, ServedSample, SizedPlace } from '../../lists/servedSample';
 import type { ListTarget } from '../../lists/targets/target';
-import { exactly } from '../cost/figures';
 import { planRequest, type CostedPlan } from '../cost/plan';
 import { contradictionOf } from '../serving/contradiction';
 import { isGiven } from '../facts/origin';
-import type { Figure, StoredKeys } from '../cost/estimateModel';
+import type { StoredKeys } from '../cost/estimateModel';
 import { indexedKeys } from './estimateSample';
 import { meanOf } from '../cost/estimateShare';
 import type { ExplainRequest } from '../serving/explainRequest';

@@ -1,8 +1,9 @@
 /** Input that looks like a list of stored objects and is none. */
 import { maskMessage } from '../../common/maskSecrets';
 import { isNotStored } from '../../language/query/resolveResource';
+import type { ServingWay } from '../../protocol/estimate';
 import { excerpt } from '../serving/excerpt';
-import type { Explanation, ServingWay } from '../serving/model';
+import type { Explanation } from '../serving/model';
 
 /** Last labels of the domains that API groups use. */
 const DOMAIN = /\.(?:[a-z]{2}|com|org|net|dev|app|cloud|tech|local|internal|example)$/;

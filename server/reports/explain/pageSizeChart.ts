@@ -1,19 +1,10 @@
 /** Chart of page sizes by round trip: doubling pages, pages of the limit, and the chunks of a stream. */
+import type { PageSeries } from '../../protocol/estimate';
 import type { Estimate, EstimateRow } from '../cost/estimateModel';
-import type { PageRead } from '../cost/estimatePages';
 import { chunksOf } from '../cost/estimateStream';
 
-export interface ChartSeries {
-  readonly name: 'doubling' | 'naive' | 'stream';
-  readonly title: string;
-  /** Sizes in order; at most the first 2,000. */
-  readonly pages: readonly PageRead[];
-  readonly count: number;
-  readonly keys: number;
-}
-
 /** One read needs no chart. Chunks are sized by their bytes, so a stream needs the object size. */
-export function pageSizeChart({ rows, stored }: Estimate): ChartSeries[] {
+export function pageSizeChart({ rows, stored }: Estimate): PageSeries[] {
   const own = rows.filter(({ name }) => OWN.has(name));
   const paged = own.find(({ way }) => way === 'etcdPages');
   const fixed = rows.find(({ name }) => name === 'naive');
@@ -39,11 +30,11 @@ function pagesSeries(
   name: 'doubling' | 'naive',
   title: string,
   { pages, cost }: EstimateRow,
-): ChartSeries {
+): PageSeries {
   return { name, title, pages, count: cost.requests.likely, keys: cost.keys.likely };
 }
 
-function streamSeries({ name, cost }: EstimateRow, size: number): ChartSeries {
+function streamSeries({ name, cost }: EstimateRow, size: number): PageSeries {
   const title = name === 'streamed' ? 'stream without a limit' : 'stream';
   const keys = cost.keys.likely;
   const chunks = chunksOf(keys, size);

@@ -1,6 +1,6 @@
 /** Parses the numbers that the user gives for an estimate. */
 import { parseByteSize } from '../../common/byteSize';
-import { exactly } from '../cost/figures';
+import { exactly } from '../../common/text/estimatedFigure';
 import type { Matches, StoredKeys } from '../cost/estimateModel';
 import { START, type Checkpoint } from '../cost/estimatePlacement';
 import { indexedKeys, type Indexed } from './estimateSample';

@@ -1,10 +1,10 @@
 /** What a list through an API server shows of its objects, and whether it contradicts the prediction. */
+import { exactly } from '../../common/text/estimatedFigure';
 import { counted } from '../../common/text/numbers';
 import { activeFilters } from '../../lists/request';
 import { planRequest, type CostedPlan } from '../cost/plan';
 import type { KnownObjects, RequestCost } from '../cost/model';
 import { findBasis } from './basis';
-import { exactly } from '../cost/figures';
 import type { Matches, StoredKeys } from '../cost/estimateModel';
 import type { ExplainRequest } from '../serving/explainRequest';
 import type { ServerFacts } from '../facts/serverFacts';

@@ -1,5 +1,7 @@
 /** The short answer of the command line, the panel and the hover: who serves a request, and its costs. */
+import { exactly } from '../../common/text/estimatedFigure';
 import { counted } from '../../common/text/numbers';
+import type { ServingWay } from '../../protocol/estimate';
 import { cheaperWays } from '../cost/cheaperWays';
 import { estimateCost } from '../cost/estimateCost';
 import type { CheaperWay, KnownObjects, RequestCost, InformerHeap } from '../cost/model';
@@ -13,12 +15,11 @@ import {
 } from './answerText';
 import { costLines, isLoggedRange, showsJsonEstimate, type CostLine } from './costLines';
 import { ESTIMATE_MARK } from './figureText';
-import { exactly } from '../cost/figures';
 import { explainInformer } from './informer';
 import { toTheEnd, type RunPace } from './toTheEnd';
 import type { ExplainRequest } from '../serving/explainRequest';
 import type { ServerFacts } from '../facts/serverFacts';
-import { likelyPath, type Explanation, type ServingWay } from '../serving/model';
+import { likelyPath, type Explanation } from '../serving/model';
 
 export interface EstimateBasis {
   readonly known: KnownObjects;

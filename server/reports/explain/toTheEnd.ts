@@ -1,7 +1,7 @@
 /** What follows the first page of a list: how many pages, and whether their tokens last. */
+import type { Figure } from '../../common/text/estimatedFigure';
 import { duration } from '../../common/text/time';
 import { estimateCost } from '../cost/estimateCost';
-import type { Figure } from '../cost/estimateModel';
 import type { KnownObjects, RequestCost } from '../cost/model';
 import { readsEarlierState, type CostedPlan } from '../cost/plan';
 import { countText } from './figureText';

@@ -1,17 +1,5 @@
 /** An explanation as plain data: which way an API server would serve a list, by which rules. */
-
-export type ServingWay =
-  | 'watchCache'
-  /** From etcd, page by page, or in one read where there is no limit. */
-  | 'etcdPages'
-  | 'etcdStream'
-  /** From etcd, one key. */
-  | 'etcdKey'
-  /** etcd counts keys, and reads no object. */
-  | 'etcdCount'
-  /** An aggregated API server answers, or the API server computes the objects. */
-  | 'otherServer'
-  | 'refused';
+import type { ServingWay } from '../../protocol/estimate';
 
 export interface Step {
   /** The rule's number in docs/rules.md, such as `C4`. */

@@ -198,16 +198,14 @@ describe('compare', () => {
     expect(notes.slice(0, 10)).toEqual([
       expect.stringMatching(/^The comparison reads this list 8 times from this etcd, about /),
       '',
-      expect.stringMatching(/^STRATEGY +REQUESTS +KEYS +BYTES$/),
+      expect.stringMatching(/^WAY +REQUESTS +KEYS +BYTES$/),
       expect.stringMatching(/^Doubling pages +(~4|\d to \d) +~?\d/),
       expect.stringMatching(/^Stream +~1 +~?\d/),
-      expect.stringMatching(/^Fixed pages +(\d+ to |~)1\d +~?\d/),
+      expect.stringMatching(/^Fixed pages +\d+ to \d\d +\d/),
       expect.stringMatching(/^Adaptive pages +(~3|\d to \d) +~?\d/),
       expect.stringMatching(/^Total of 2 rounds /),
       '',
-      expect.stringMatching(
-        /^Estimated from 5\d\d of 1,000 keys \(about \d+ B each\), with \d+ matches, /,
-      ),
+      expect.stringMatching(/^Estimated for 1,000 keys of about \d+ B, of which .* match\.$/),
     ]);
     expect(notes.at(-1)).toBe('not compared');
     // Only the sample was read: its first page, the keys, and 500 single objects.
@@ -235,10 +233,10 @@ describe('compare', () => {
     const { code, rows } = await run('compare pods -l app=nginx --limit=5 --yes');
     expect(code).toBe(0);
     const [verdict, table = '', notes] = rows.join('').split('\n\n');
-    expect(verdict).toMatch(/^All 4 strategies returned the same 5 objects/);
+    expect(verdict).toMatch(/^All 4 ways returned the same 5 objects/);
     const [header, ...ways] = table.split('\n');
     expect(header).toMatch(
-      /^STRATEGY +REQUESTS +FETCHED +OVER-FETCHED +EVALUATED +RETURNED +BYTES +LARGEST REPLY +TIME$/,
+      /^WAY +REQUESTS +FETCHED +OVER-FETCHED +EVALUATED +RETURNED +BYTES +LARGEST REPLY +TIME$/,
     );
     expect(ways.map((line) => line.split(/ {2,}/).slice(0, 6))).toEqual([
       ['Doubling pages', '4', '75', '25', '50', '5'],

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { nextPageSize } from '../../../server/protocol/doublingPages';
 import { AdaptivePages } from '../../../server/store/adaptivePages';
 import type { ListHooks, ListResult } from '../../../server/store/interfaces';
-import { nextPageSize } from '../../../server/store/doublingPages';
 import { scriptedError, scriptedEtcd, scriptedValue } from '../../support/scriptedEtcd';
 import { runs } from '../../support/testSize';
 import { listOptions, testStore } from '../../support/testStore';

@@ -1,3 +1,4 @@
+import type { ServingWay } from '../../../server/protocol/estimate';
 import {
   cacheHelper,
   shouldDelegateList,
@@ -17,7 +18,6 @@ import { UNKNOWN_SERVER } from '../../../server/reports/facts/serverFacts';
 import type { ExplainRequest } from '../../../server/reports/serving/explainRequest';
 import { decide } from '../../../server/reports/serving/decide';
 import type { Question } from '../../../server/reports/serving/decisionTree';
-import type { ServingWay } from '../../../server/reports/serving/model';
 import { parseFieldSelector, parseLabelSelector } from '../../../server/kube/selectors';
 import { encodeContinue, TokenError } from '../../../server/store/continueToken';
 import { expired, tooLargeResourceVersion } from '../../../server/store/errorTexts';

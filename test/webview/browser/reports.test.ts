@@ -101,7 +101,7 @@ describe.skipIf(noBrowser)('report pages', () => {
     await show(stopped, 'idle', 'Cancelled.');
     expect(await focused.innerText()).toBe('Compare again…');
     expect(await page.getByRole('status').innerText()).toBe(
-      'Cancelled. 1 of 3 strategies finished on prod.',
+      'Cancelled. 1 of 3 ways finished on prod.',
     );
     const cells = page.getByRole('table', { name: 'Requests' }).getByRole('cell');
     expect(await cells.allTextContents()).toEqual([

@@ -1,32 +1,24 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { MAX_PAGE_SIZE as ENGINE_MAX_PAGE_SIZE } from '../../../server/store/doublingPages';
-import {
-  BARS_HEIGHT,
-  findCutPages,
-  layoutChart,
-  MAX_CHART_PAGE_SIZE,
-} from '../../../webview/chartLayout';
-import { scaleFor, sizesText, type ChartPage } from '../../../webview/chartLayout';
+import { MAX_PAGE_KEYS } from '../../../server/protocol/doublingPages';
+import type { PageRead } from '../../../server/protocol/estimate';
+import { BARS_HEIGHT, findCutPages, layoutChart } from '../../../webview/chartLayout';
+import { scaleFor, sizesText } from '../../../webview/chartLayout';
 
-const page = (asked: number, over: Partial<ChartPage> = {}): ChartPage => ({
+const page = (asked: number, over: Partial<PageRead> = {}): PageRead => ({
   asked,
   keys: asked,
   matched: Math.floor(asked / 100),
   ...over,
 });
 
-const doubling = (first: number, count: number): ChartPage[] =>
-  Array.from({ length: count }, (_, i) => page(Math.min(first * 2 ** i, MAX_CHART_PAGE_SIZE)));
+const doubling = (first: number, count: number): PageRead[] =>
+  Array.from({ length: count }, (_, i) => page(Math.min(first * 2 ** i, MAX_PAGE_KEYS)));
 
-const layout = (pages: readonly ChartPage[], width = 800) =>
+const layout = (pages: readonly PageRead[], width = 800) =>
   layoutChart(pages, width, scaleFor(pages));
 
 describe('the chart', () => {
-  it("uses the engine's page size cap", () => {
-    expect(BigInt(MAX_CHART_PAGE_SIZE)).toBe(ENGINE_MAX_PAGE_SIZE);
-  });
-
   it('is linear where the first page stays visible', () => {
     const pages = doubling(100, 3);
     expect(scaleFor(pages).isLinear).toBe(true);

@@ -1,16 +1,17 @@
 /** What the Explain tab requests and shows, without a DOM. */
 import { describe, expect, it, vi } from 'vitest';
+import { rangeText } from '../../../server/common/text/estimatedFigure';
 import { bytesText, thousands } from '../../../server/common/text/numbers';
+import { verdictText } from '../../../server/protocol/compareWithReceipt';
 import { FailureError } from '../../../server/protocol/errors';
 import { PanelClient, type PanelListeners } from '../../../server/protocol/panelRpc';
 import type { ExplainParams } from '../../../server/protocol/explain';
 import type { ConnectionStatus } from '../../../server/protocol/status';
 import { Controller } from '../../../webview/controller';
-import { compareWithEstimate } from '../../../webview/compareWithEstimate';
+import { compareWithEstimate, type ComparedRun } from '../../../webview/compareWithEstimate';
 import { freshRun, type Run } from '../../../webview/run';
 import type { SavedState } from '../../../webview/savedState';
 import { initialState } from '../../../webview/state';
-import { rangeText } from '../../../webview/views/costTable';
 import { emptyQuery } from '../../../webview/query';
 import { Store } from '../../../webview/store';
 import { waitFor } from '../../support/waitFor';
@@ -355,14 +356,15 @@ describe('compareWithEstimate', () => {
     requests,
   };
 
-  it('compares a run with the estimate for the strategy that it used', () => {
+  const verdictsOf = (compared: ComparedRun | undefined) =>
+    compared?.figures.map((figure) => [figure.column.title, verdictText(figure)]);
+
+  it('compares a run with the estimate for the way that it used', () => {
     const held = compareWithEstimate(estimate, emptyQuery, run);
     expect(held?.row.name).toBe('atEtcd');
-    expect(held?.figures.find(({ title }) => title === 'Keys')).toMatchObject({
-      receipt: 12_700,
-      verdict: 'as estimated',
-    });
-    expect(held?.figures.find(({ title }) => title === 'Objects')?.verdict).toBe('exact');
+    expect(held?.figures.find(({ column }) => column.name === 'keys')?.receipt).toBe(12_700);
+    expect(verdictsOf(held)).toContainEqual(['Keys', 'as estimated']);
+    expect(verdictsOf(held)).toContainEqual(['Objects', 'exact']);
   });
 
   it('skips a run that is unfinished, failed, continued or of another query', () => {
@@ -386,7 +388,7 @@ describe('compareWithEstimate', () => {
     const total = data.total({ servedBy: 'watchcache', fetched: 20_000, requests: 1 });
     const held = compareWithEstimate(estimate, emptyQuery, { ...run, total });
     expect(held?.row.name).toBe('asked');
-    expect(held?.figures.map(({ title, verdict }) => [title, verdict])).toEqual([
+    expect(verdictsOf(held)).toEqual([
       ['Requests', 'exact'],
       ['Objects', 'exact'],
     ]);
@@ -396,9 +398,7 @@ describe('compareWithEstimate', () => {
 
   it('marks figures above and below the estimate', () => {
     const more = { ...run, total: data.total({ fetched: 30_000, returned: 99 }) };
-    const verdicts = compareWithEstimate(estimate, emptyQuery, more)?.figures.map(
-      ({ title, verdict }) => [title, verdict],
-    );
+    const verdicts = verdictsOf(compareWithEstimate(estimate, emptyQuery, more));
     expect(verdicts).toContainEqual(['Keys', 'more than estimated']);
     expect(verdicts).toContainEqual(['Objects', 'less than estimated']);
   });

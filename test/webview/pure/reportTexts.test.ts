@@ -1,11 +1,12 @@
 import { expect, it } from 'vitest';
+import { exactly } from '../../../server/common/text/estimatedFigure';
 import { describeForecast } from '../../../server/reports/compare/describeForecast';
 import { verdictText as diagnosisText } from '../../../webview/diagnosis/texts';
 import * as reports from '../../support/sampleReports';
 
 const { forecast, estimates, sample, subject, finishedWay, healthy, broken } = reports;
 
-it('counts only the strategies that this etcd supports in the question', () => {
+it('counts only the ways that this etcd supports in the question', () => {
   expect(forecast.report.verdict[0]).toBe(
     'The comparison reads this list 4 times from prod, about 88.7 MB in all.',
   );
@@ -15,8 +16,9 @@ it('counts only the strategies that this etcd supports in the question', () => {
 });
 
 it('says when the estimate is a lower bound, and what it is based on', () => {
-  const estimate = { requests: 1, keys: 1, bytes: 5e9, atLeast: true };
-  const bounds = estimates.map((way) => ({ ...way, ...estimate }));
+  const cost = { requests: exactly(1), keys: exactly(1), bytes: exactly(5e9) };
+  const estimate = { cost, isPartial: true };
+  const bounds = estimates.map((way) => ({ ...way, estimate }));
   const { verdict, tables, notes } = describeForecast(bounds, sample, subject);
   expect(verdict[0]).toContain('at least 20.0 GB');
   expect(tables[0]?.rows[0]?.cells[3]).toEqual({
@@ -24,15 +26,20 @@ it('says when the estimate is a lower bound, and what it is based on', () => {
     text: '≥ 5.0 GB',
     certainty: 'estimated',
   });
-  expect(notes[0]).toMatch(
-    /^Estimated from 500 of 20,000 keys .*, with 5 matches, so \d+ to \d+ in all\./,
-  );
-  expect(describeForecast(estimates, { ...sample, filtered: false }, subject).notes[0]).toBe(
-    'Estimated from 500 of 20,000 keys (about 2.0 kB each).',
-  );
+  const read = '500 of 20,000 keys were read for this: 503 requests, 20,500 keys, 2.2 MB.';
+  expect(notes.slice(0, 3)).toEqual([
+    'Estimated for 20,000 keys of about 2.0 kB, of which 80 to 480 match.',
+    '1 % match, or 0.4 % to 2.4 % with 95 % confidence. The estimate spreads them at random.',
+    read,
+  ]);
+  const unfiltered = describeForecast(estimates, sample, { ...subject, filtered: false });
+  expect(unfiltered.notes.slice(0, 2)).toEqual([
+    'Estimated for 20,000 keys of about 2.0 kB.',
+    read,
+  ]);
 });
 
-it('says that the strategy with the fewest requests read the most bytes', () => {
+it('says that the way with the fewest requests read the most bytes', () => {
   const ways = [finishedWay('pages', 7, 12_700), finishedWay('naive', 100, 10_000)];
   expect(reports.comparedOf(ways).report.verdict[0]).toContain(
     'But doubling pages read the most bytes: 25.4 MB, against 20.0 MB with fixed pages.',
@@ -51,19 +58,19 @@ it.each([
     'the stream (not in Kubernetes) and adaptive pages (not in Kubernetes) took the fewest requests: 2, against 7 with doubling pages. But the stream had the largest reply: 10.0 MB, against 2.9 MB with doubling pages; adaptive pages had the largest reply: 10.0 MB, against 2.9 MB with doubling pages.',
   ],
   [7, 7, 'none beat the 7 requests of doubling pages.'],
-])('names the strategies with the fewest requests: %i and %i', (stream, adaptive, end) => {
+])('names the ways with the fewest requests: %i and %i', (stream, adaptive, end) => {
   const ways = [
     finishedWay('pages', 7),
     finishedWay('stream', stream),
     finishedWay('adaptive', adaptive),
   ];
   expect(reports.comparedOf(ways).report.verdict[0]).toBe(
-    `All 3 strategies returned the same 100 objects on prod, and ${end}`,
+    `All 3 ways returned the same 100 objects on prod, and ${end}`,
   );
 });
 
 it('names no winner of an unfinished comparison', () => {
-  expect(reports.stopped.report.verdict[0]).toBe('1 of 3 strategies finished on prod.');
+  expect(reports.stopped.report.verdict[0]).toBe('1 of 3 ways finished on prod.');
 });
 
 it.each([

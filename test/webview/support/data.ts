@@ -1,11 +1,8 @@
 /** What the scripted host answers: a cluster of 12,700 pods, one in a hundred of them matching. */
+import { exactly, type Figure } from '../../../server/common/text/estimatedFigure';
 import type { Failure } from '../../../server/protocol/errors';
-import type {
-  CostFigure,
-  CostRow,
-  ExplainedList,
-  ExplainParams,
-} from '../../../server/protocol/explain';
+import type { CostRow, EstimatedCost } from '../../../server/protocol/estimate';
+import type { ExplainedList, ExplainParams } from '../../../server/protocol/explain';
 import type { CheckResult } from '../../../server/protocol/check';
 import type { ConnectionStatus } from '../../../server/protocol/status';
 import type {
@@ -351,21 +348,25 @@ export function tokenFacts(text: string): TokenFacts {
   };
 }
 
-const exactly = (value: number): CostFigure => ({ likely: value, low: value, high: value });
-const about = (likely: number, low: number, high: number): CostFigure => ({ likely, low, high });
+const about = (likely: number, low: number, high: number): Figure => ({ likely, low, high });
 
-const costRow = (over: Partial<CostRow> & Pick<CostRow, 'name' | 'title'>): CostRow => ({
+const costRow = (
+  row: Pick<CostRow, 'name' | 'title'> & Partial<Pick<CostRow, 'way'>>,
+  cost: Partial<EstimatedCost>,
+): CostRow => ({
   way: 'etcdPages',
-  served: 'etcd, pages',
-  requests: exactly(7),
-  keys: exactly(12_700),
-  examined: exactly(9901),
-  returned: exactly(100),
-  bytes: exactly(26_009_600),
-  largestReply: exactly(13_107_200),
-  held: exactly(13_312_000),
+  cost: {
+    requests: exactly(7),
+    keys: exactly(12_700),
+    examined: exactly(9901),
+    returned: exactly(100),
+    bytes: exactly(26_009_600),
+    largestReply: exactly(13_107_200),
+    held: exactly(13_312_000),
+    ...cost,
+  },
   isPartial: false,
-  ...over,
+  ...row,
 });
 
 const DOUBLING = [100, 200, 400, 800, 1600, 3200, 6400];
@@ -377,27 +378,27 @@ const ESTIMATE: NonNullable<ExplainedList['estimate']> = {
     'Memory is the largest reply and the selected objects, in their stored size. Decoded objects need more.',
   ],
   rows: [
-    costRow({
-      name: 'asked',
-      title: 'This query',
-      way: 'watchCache',
-      served: 'watch cache',
-      requests: exactly(1),
-      keys: exactly(0),
-      examined: exactly(0),
-      bytes: exactly(0),
-      largestReply: exactly(0),
-      held: exactly(204_800),
-    }),
-    costRow({
-      name: 'atEtcd',
-      title: 'The same from etcd',
-      requests: about(7, 6, 8),
-      keys: about(12_700, 6300, 22_700),
-      examined: about(10_000, 5200, 21_000),
-      bytes: about(26_009_600, 12_000_000, 47_000_000),
-    }),
-    costRow({ name: 'naive', title: 'Fixed pages of 100', requests: exactly(100) }),
+    costRow(
+      { name: 'asked', title: 'This query', way: 'watchCache' },
+      {
+        requests: exactly(1),
+        keys: exactly(0),
+        examined: exactly(0),
+        bytes: exactly(0),
+        largestReply: exactly(0),
+        held: exactly(204_800),
+      },
+    ),
+    costRow(
+      { name: 'atEtcd', title: 'The same from etcd' },
+      {
+        requests: about(7, 6, 8),
+        keys: about(12_700, 6300, 22_700),
+        examined: about(10_000, 5200, 21_000),
+        bytes: about(26_009_600, 12_000_000, 47_000_000),
+      },
+    ),
+    costRow({ name: 'naive', title: 'Fixed pages of 100' }, { requests: exactly(100) }),
   ],
   series: [
     {

@@ -1,12 +1,12 @@
 /** Asks the cost model who serves the reads of each row, and what they cost. */
 import { sum } from '../../../common/sum';
+import type { Figure } from '../../../common/text/estimatedFigure';
+import type { ServingWay } from '../../../protocol/estimate';
 import { knownFromCounts } from '../../cost/knownFromCounts';
 import type { KnownObjects } from '../../cost/model';
 import { fetchMs, MIN_MS_PER_SENT, MS_PER } from '../../cost/workPrices';
 import { quantile } from '../../diagnosis/periods';
-import type { Figure } from '../../cost/estimateModel';
 import type { ExplainRequest } from '../../serving/explainRequest';
-import type { ServingWay } from '../../serving/model';
 import { hasSelector, isRead, readsCollection, requestOf, shapeKey } from '../count/requestShape';
 import type { TallyRow } from '../count/row';
 import type { RowCost, CostModel } from './costModel';

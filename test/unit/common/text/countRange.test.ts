@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { countRange } from '../../../../server/common/text/countRange';
-import { sampleCountText } from '../../../../server/common/text/sampleText';
+import { doubtText, withDoubt } from '../../../../server/common/text/sampleText';
 
 /** The chance of each number of matches in a sample: the hypergeometric distribution. */
 function chances(objects: number, truth: number, total: number): number[] {
@@ -27,11 +27,14 @@ it.each([600, 9000, 1_000_000])('holds the true count of %i objects nine times i
 it.each([
   [0, 500, 9000, 'fewer than 66'],
   [3, 500, 9000, '14 to 167'],
-  [250, 500, 9000, 'about 4,500'],
+  [250, 500, 9000, undefined],
   [0, 999, 1000, 'fewer than 2'],
   [0, 0, 40, 'fewer than 41'],
-  [7, 40, 40, '7'],
-  [0, 0, 0, '0'],
-])('words %i matches in %i of %i objects as "%s"', (matched, objects, total, text) => {
-  expect(sampleCountText({ matched, objects, total })).toBe(text);
-});
+  [7, 40, 40, undefined],
+  [0, 0, 0, undefined],
+])(
+  'words its doubt about %i matches in %i of %i objects as %j',
+  (matched, objects, total, text) => {
+    expect(doubtText(withDoubt(countRange({ matched, objects, total })))).toBe(text);
+  },
+);

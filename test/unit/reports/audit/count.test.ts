@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { exactly } from '../../../../server/common/text/estimatedFigure';
 import { failedWebhook } from '../../../../server/reports/audit/log/forms/answer';
 import { callerName, identifyCaller } from '../../../../server/reports/audit/count/identifyCaller';
 import { requestShapeOf } from '../../../../server/reports/audit/count/requestShape';
 import { SeenIds } from '../../../../server/reports/audit/count/seenIds';
 import { sum } from '../../../../server/common/sum';
 import type { LoggedRequest } from '../../../../server/reports/audit/log/loggedRequest';
-import { exactly } from '../../../../server/reports/cost/figures';
 import { gatherFacts } from '../../../../server/reports/facts/gatherFacts';
 import { atRest, auditEvents, auditHabits, START, traffic } from './traffic';
 

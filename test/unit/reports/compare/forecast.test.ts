@@ -1,25 +1,38 @@
 import { describe, expect, it } from 'vitest';
-import { forecastOf } from '../../../../server/reports/compare/forecast';
+import { plainRequest } from '../../../../server/lists/request';
+import { forecastOf, type ForecastRequest } from '../../../../server/reports/compare/forecast';
 import { wayNames } from '../../../../server/reports/compare/model';
-import type { ComparisonSample } from '../../../../server/reports/compare/sample';
 import { medianOf } from '../../../../server/reports/compare/describeComparison';
 import { describeForecast } from '../../../../server/reports/compare/describeForecast';
+import type { StoredKeys } from '../../../../server/reports/cost/estimateModel';
+import { estimateOf } from '../../../../server/reports/explain/estimate';
+import { measuredKeys } from '../../../../server/reports/explain/estimateSample';
+import { explain } from '../../../../server/reports/explain/explain';
+import { UNKNOWN_SERVER } from '../../../../server/reports/facts/serverFacts';
+import { explainRequestOf } from '../../../../server/reports/serving/explainRequest';
+import type { SpreadSample } from '../../../../server/store/spreadSample';
 
-const sample: ComparisonSample = {
-  keys: 20_000,
-  bytesPerKey: 1000,
-  looked: 500,
-  matched: 5,
-  filtered: true,
-};
+/** 5 of 500 sampled objects match, spread over the whole range. */
+const sample = sampleOf([1, 1, 1, 1, 1]);
 
-const read = (of: ComparisonSample, limit = 100, toTheEnd = false) =>
-  forecastOf(of, { ways: wayNames, limit, toTheEnd }).map(({ way, requests, keys, bytes }) => [
-    way,
-    requests,
-    keys,
-    bytes,
-  ]);
+function sampleOf(matches: readonly number[], over: Partial<SpreadSample> = {}): StoredKeys {
+  return measuredKeys({
+    keys: 20_000,
+    places: matches.map((matched) => ({ objects: 100, matched, bytes: 100_000, addedBytes: 0 })),
+    isFair: true,
+    unreadable: 0,
+    cost: { requests: 503, keys: 20_500, bytes: 1_000_000 },
+    ...over,
+  });
+}
+
+const request = { ways: wayNames, limit: 100, filtered: true, toTheEnd: false };
+
+const read = (of: StoredKeys, over: Partial<ForecastRequest> = {}) =>
+  forecastOf(of, { ...request, ...over }).map(({ way, estimate }) => {
+    const { requests, keys, bytes } = estimate!.cost;
+    return [way, requests.likely, keys.likely, bytes?.likely];
+  });
 
 describe('the forecast of a comparison', () => {
   it('is estimated from the match rate of a sample', () => {
@@ -32,7 +45,7 @@ describe('the forecast of a comparison', () => {
   });
 
   it('adds up all lists of each way when following tokens to the end', () => {
-    expect(read(sample, 100, true).map((way) => way.slice(0, 3))).toEqual([
+    expect(read(sample, { toTheEnd: true }).map((way) => way.slice(0, 3))).toEqual([
       ['pages', 14, 22_700],
       ['stream', 1, 20_000],
       ['naive', 200, 20_000],
@@ -41,15 +54,15 @@ describe('the forecast of a comparison', () => {
   });
 
   it('is the same for every way without a selector, or without objects', () => {
-    const all = read({ ...sample, filtered: false, matched: 500 });
+    const all = read(sampleOf([100, 100, 100, 100, 100]), { filtered: false });
     expect(new Set(all.map((way) => way.slice(1).join()))).toEqual(new Set(['1,100,100000']));
-    const none = read({ keys: 0, bytesPerKey: 0, looked: 0, matched: 0, filtered: true, at: [] });
-    expect(new Set(none.map((way) => way.slice(1).join()))).toEqual(new Set(['1,0,0']));
+    const none = read(sampleOf([], { keys: 0, at: [] }));
+    expect(new Set(none.map((way) => way.slice(1, 3).join()))).toEqual(new Set(['1,0']));
   });
 
   it('uses exact positions when the sample covers every object', () => {
-    const few = { ...sample, keys: 400, looked: 400, matched: 3, at: [11, 12, 13] };
-    expect(read(few, 2).map((way) => way.slice(0, 3))).toEqual([
+    const few = sampleOf([3, 0, 0, 0], { keys: 400, at: [11, 12, 13] });
+    expect(read(few, { limit: 2 }).map((way) => way.slice(0, 3))).toEqual([
       ['pages', 3, 14],
       ['stream', 1, 12],
       ['naive', 6, 12],
@@ -57,19 +70,32 @@ describe('the forecast of a comparison', () => {
     ]);
   });
 
-  it('assumes half a match when nothing in the sample matched', () => {
-    const rare = read({ ...sample, matched: 0 });
+  it('expects to read every key when nothing in the sample matched', () => {
+    const rare = read(sampleOf([0, 0, 0, 0, 0]));
     expect(rare.map(([, , keys]) => keys)).toEqual([20_000, 20_000, 20_000, 20_000]);
   });
 
+  it.each([
+    [false, 'atEtcd', 'naive'],
+    [true, 'toEnd', 'naiveToEnd'],
+  ])('has the figures of explain, to the end: %s', (toTheEnd, ...names) => {
+    const list = { ...plainRequest('pods', '', 100n), labelSelector: 'app=web' };
+    const asked = { ...explainRequestOf(list), toEnd: toTheEnd };
+    const { rows } = estimateOf(asked, explain(asked, UNKNOWN_SERVER), sample)!;
+    const forecasts = forecastOf(sample, { ...request, ways: ['pages', 'naive'], toTheEnd });
+    expect(forecasts.map(({ estimate }) => estimate!.cost)).toEqual(
+      names.map((name) => rows.find((row) => row.name === name)!.cost),
+    );
+  });
+
   it('is shown as a table, with ranges if few objects match', () => {
-    const forecasts = forecastOf(sample, { ways: ['pages', 'naive'], limit: 100, toTheEnd: false });
+    const forecasts = forecastOf(sample, { ...request, ways: ['pages', 'naive'] });
     const subject = { source: 'prod', filtered: true, toTheEnd: false };
     const [table] = describeForecast(forecasts, sample, subject).tables;
     expect(table?.rows.map(({ cells }) => cells.map(({ text }) => text))).toEqual([
-      ['Doubling pages', '6 to 8', '6,300 to 20,000', '6.3 MB to 20.0 MB'],
-      ['Fixed pages', '42 to 200', '4,200 to 20,000', '4.2 MB to 20.0 MB'],
-      ['Total', '48 to 208', '10,500 to 40,000', '10.5 MB to 40.0 MB'],
+      ['Doubling pages', '6 to 8', '6,300 to 20,000', '6.3 to 20.0 MB'],
+      ['Fixed pages', '34 to 200', '3,400 to 20,000', '3.4 to 20.0 MB'],
+      ['Total', '40 to 208', '9,700 to 40,000', '9.7 to 40.0 MB'],
     ]);
   });
 });

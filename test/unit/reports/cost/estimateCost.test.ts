@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { exactly } from '../../../../server/common/text/estimatedFigure';
 import { estimateCost } from '../../../../server/reports/cost/estimateCost';
 import { knownFromCounts } from '../../../../server/reports/cost/knownFromCounts';
 import type { KnownObjects, RequestCost } from '../../../../server/reports/cost/model';
-import { exactly } from '../../../../server/reports/cost/figures';
 import { asked, PODS, server, share, WALK } from './support';
 
 const cost = (version: string, uri: string, known?: KnownObjects, more = {}): RequestCost =>

@@ -1,6 +1,6 @@
 import { utf8 } from '../../../../server/common/bytes';
+import { exactly } from '../../../../server/common/text/estimatedFigure';
 import { requestOf } from '../../../../server/reports/audit/count/requestShape';
-import { exactly } from '../../../../server/reports/cost/figures';
 import type { Matches } from '../../../../server/reports/cost/estimateModel';
 import type { ExplainRequest } from '../../../../server/reports/serving/explainRequest';
 import type { ServerFacts } from '../../../../server/reports/facts/serverFacts';

@@ -1,14 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { exactly } from '../../../../server/common/text/estimatedFigure';
+import type { RowName } from '../../../../server/protocol/estimate';
 import { explainRequestOfQuery } from '../../../../server/reports/serving/explainRequest';
 import { UNKNOWN_SERVER, type ServerFacts } from '../../../../server/reports/facts/serverFacts';
 import { estimateOf } from '../../../../server/reports/explain/estimate';
-import { exactly } from '../../../../server/reports/cost/figures';
-import type {
-  Estimate,
-  Matches,
-  RowName,
-  StoredKeys,
-} from '../../../../server/reports/cost/estimateModel';
+import type { Estimate, Matches, StoredKeys } from '../../../../server/reports/cost/estimateModel';
 import { explain } from '../../../../server/reports/explain/explain';
 import { nothing, request } from '../../language/query/support';
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { exactly } from '../../../../server/common/text/estimatedFigure';
+import { compareWithReceipt } from '../../../../server/protocol/compareWithReceipt';
 import { explainRequestOfQuery } from '../../../../server/reports/serving/explainRequest';
 import { UNKNOWN_SERVER } from '../../../../server/reports/facts/serverFacts';
 import { estimateOf } from '../../../../server/reports/explain/estimate';
-import { exactly } from '../../../../server/reports/cost/figures';
 import type { Matches, StoredKeys } from '../../../../server/reports/cost/estimateModel';
-import { compareWithReceipt } from '../../../../server/reports/explain/compareWithReceipt';
 import { estimateText, comparisonLines } from '../../../../server/reports/explain/estimateText';
 import { indexedKeys, measuredKeys } from '../../../../server/reports/explain/estimateSample';
 import { explain } from '../../../../server/reports/explain/explain';
@@ -28,7 +28,7 @@ it('shows a table of the ways, the assumptions, and a chart of the pages', () =>
   expect(textOf('list events -l app=nginx --limit=100', given(onePercent))).toBe(
     `Estimate: 50,000 keys of about 2.0 kB, of which 1 % match
 
-                             served by      requests    keys  objects     bytes   largest      held
+                             served by      requests    keys  objects     bytes   largest    memory
   This query                 etcd, pages           7  12,700      100   26.0 MB   13.1 MB   13.3 MB
   Fixed pages of 100         etcd, pages         100  10,000      100   20.5 MB  204.8 kB  409.6 kB
   Without a limit, one read  etcd, pages           1  50,000      500  102.4 MB  102.4 MB  103.4 MB

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
+import { exactly } from '../../../../server/common/text/estimatedFigure';
 import { findBasis } from '../../../../server/reports/explain/basis';
 import { estimateOf } from '../../../../server/reports/explain/estimate';
-import { exactly } from '../../../../server/reports/cost/figures';
 import { indexedKeys } from '../../../../server/reports/explain/estimateSample';
 import { estimateText } from '../../../../server/reports/explain/estimateText';
 import { explain } from '../../../../server/reports/explain/explain';

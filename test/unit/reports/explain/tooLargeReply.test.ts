@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { exactly } from '../../../../server/reports/cost/figures';
+import { exactly } from '../../../../server/common/text/estimatedFigure';
 import { explain } from '../../../../server/reports/explain/explain';
 import { summarize } from '../../../../server/reports/explain/summary';
 import { asked, server } from '../cost/support';

@@ -12,3 +12,7 @@ export function nextPageSize(limit: bigint): bigint {
   const doubled = limit * 2n;
   return doubled > MAX_PAGE_SIZE ? MAX_PAGE_SIZE : doubled;
 }
+
+/** The same rule for estimates and charts, which count in numbers. */
+export const MAX_PAGE_KEYS = Number(MAX_PAGE_SIZE);
+export const nextPageKeys = (keys: number): number => Number(nextPageSize(BigInt(keys)));
