@@ -2,6 +2,7 @@
 import { bytesText, counted, thousands } from '../server/common/text/numbers';
 import { receiptKeyText } from '../server/common/text/rows';
 import { duration } from '../server/common/text/time';
+import { retryText } from '../server/protocol/costText';
 import { isOwnRead } from '../server/protocol/listCost';
 import type { Run, RunPage, RunRequest } from './run';
 
@@ -22,16 +23,10 @@ const sampleOutcome = ({ error, operation }: RunRequest): string =>
   `sample, not counted (${error?.message ?? operation})`;
 
 function outcome(request: RunRequest): string {
-  if (request.refused) return `${request.operation} (not supported; reading pages instead)`;
-  const tooLarge = /larger than max \((\d+) /.exec(request.error?.message ?? '')?.[1];
-  if (tooLarge !== undefined && request.limit > 1 && request.chunks === undefined) {
-    const size = bytesText(Number(tooLarge));
-    return `${request.operation} (an API server would read ${size} at once; retrying with smaller pages)`;
-  }
-  if (request.error) return `${request.operation} (${request.error.message})`;
-  return request.chunks === undefined
-    ? request.operation
-    : `${request.operation} (${counted(request.chunks, 'chunk')})`;
+  const { operation, error, chunks } = request;
+  const chunksText = chunks === undefined ? undefined : counted(chunks, 'chunk');
+  const note = retryText(request) ?? error?.message ?? chunksText;
+  return note === undefined ? operation : `${operation} (${note})`;
 }
 
 const operationText = (request: RunRequest): string =>

@@ -1,7 +1,7 @@
 /** One run: a list and what was appended to it by Next page. */
-import { addSamples } from '../server/common/text/ownReads';
+import { addSamples, type OwnReads } from '../server/common/text/ownReads';
 import type { Failure } from '../server/protocol/errors';
-import { isOwnRead, ownReadsIn, type OwnReads } from '../server/protocol/listCost';
+import { isOwnRead, ownReadsIn } from '../server/protocol/listCost';
 import { isServed, type ServedPage } from '../server/protocol/served';
 import { sameSource, type SourceId } from '../server/protocol/sources';
 import type { ConnectionStatus } from '../server/protocol/status';

@@ -4,7 +4,7 @@ import { bytesText, counted } from '../server/common/text/numbers';
 import { isServed, type ServedTotal } from '../server/protocol/served';
 import { isRunning, type Run } from './run';
 import { ownReadsText } from './totalsText';
-import { fixedPagesText } from './whyRun';
+import { requestsWithFixedPages } from './whyRun';
 
 export type Detail = readonly [name: string, value: string];
 
@@ -21,7 +21,7 @@ export function runDetails(run: Run): Detail[] {
       total.returned === 0 ? '' : ratioText(total.fetched / total.returned),
     ],
     ['Largest reply', bytesText(total.largestReplyBytes)],
-    ['With fixed pages', fixedPagesText(run)],
+    ['With fixed pages', requestsWithFixedPages(run)],
     ['Read as', total.streamed ? 'stream' : 'pages'],
   ];
   const details: Detail[] = [

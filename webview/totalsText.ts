@@ -4,6 +4,7 @@ import { bytesText, counted, thousands } from '../server/common/text/numbers';
 import { rowCountText } from '../server/common/text/rows';
 import { joined } from '../server/common/text/sentences';
 import { duration } from '../server/common/text/time';
+import { revisionText } from '../server/protocol/costText';
 import { listCost, notCountedText } from '../server/protocol/listCost';
 import { isServed } from '../server/protocol/served';
 import { measuredText } from '../server/protocol/servedText';
@@ -30,9 +31,7 @@ export function countsOf(run: Run): RunProgress {
 
 /** What a run cost before it failed. */
 export function costText(run: Run): string {
-  const revision = run.total?.resourceVersion ?? null;
-  const name = run.served ? 'resourceVersion' : 'revision';
-  return joined([measuredText(countsOf(run)), revision === null ? '' : `${name} ${revision}`]);
+  return joined([measuredText(countsOf(run)), run.total ? revisionText(run.total) : '']);
 }
 
 /** Our size samples and refused streams, which the sentence leaves out; empty if none. */

@@ -1,6 +1,8 @@
 /** Explains the cost of a run from its own requests. */
 import { rateText } from '../server/common/text/figures';
 import { bytesText, counted, thousands } from '../server/common/text/numbers';
+import { asSentence } from '../server/common/text/sentences';
+import { fixedPagesRequests, fixedPagesText } from '../server/protocol/costText';
 import { MAX_PAGE_KEYS } from '../server/protocol/doublingPages';
 import { listCost } from '../server/protocol/listCost';
 import type { TotalEntry } from '../server/protocol/model';
@@ -29,16 +31,12 @@ export function hasSeveralLists(run: Run, total: TotalEntry): boolean {
   );
 }
 
-/**
- * `100 requests`; empty unless the run finished without a failed request. Each list of several
- * would end within a page, which the totals do not count.
- */
-export function fixedPagesText(run: Run): string {
+/** `100 requests`; empty unless the run finished without a failed request. */
+export function requestsWithFixedPages(run: Run): string {
   const { total } = run;
   const hasFailed = run.phase !== 'done' || listReads(run).some(({ error }) => error !== undefined);
-  if (!total || total.servedBy !== undefined || !total.naiveRequests || hasFailed) return '';
-  const isMinimum = hasSeveralLists(run, total) && total.examined > total.returned;
-  return `${isMinimum ? 'at least ' : ''}${counted(total.naiveRequests, 'request')}`;
+  if (!total || isServed(total) || hasFailed) return '';
+  return fixedPagesRequests(total, hasSeveralLists(run, total));
 }
 
 function matchRateText(run: Run): string {
@@ -80,19 +78,18 @@ function onePageText({ phase }: Run, total: TotalEntry): string {
 function pagesText(run: Run, total: TotalEntry, reads: readonly RunRequest[]): string[] {
   const limit = Number(run.query.limit);
   const grew = reads.some((read) => read.limit > limit);
-  const size = thousands(limit);
   if (!grew) {
     if (reads.length === 1) return [onePageText(run, total)];
     const isCapped = limit >= MAX_PAGE_KEYS && selectorsOf(run).length > 0;
     const cap = `Pages of ${thousands(MAX_PAGE_KEYS)} keys or more do not grow.`;
     return [`Each request asked for ${counted(limit, 'key')}.`, isCapped ? cap : ''];
   }
-  const fixed = fixedPagesText(run);
+  const fixed = requestsWithFixedPages(run);
   const hasSaved = fixed !== '' && (total.naiveRequests ?? 0) > listCost(total).requests;
   const unused = total.fetched - total.examined;
   return [
     growthText(run, total, reads),
-    hasSaved ? `Fixed pages of ${size} would have taken ${fixed}.` : '',
+    hasSaved ? asSentence(fixedPagesText(limit, fixed)) : '',
     unused > 0 && run.phase === 'done'
       ? `${hasSaved ? 'In return, doubling' : 'Doubling'} read ${counted(unused, 'key')} more than needed.`
       : '',

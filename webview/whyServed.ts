@@ -1,6 +1,7 @@
 /** Explains a list through an API server, from what we measured and what the server counted. */
 import { bytesText, counted, thousands } from '../server/common/text/numbers';
 import type { ServedTotal, ServerCounts } from '../server/protocol/served';
+import { etcdReadText, otherListsText } from '../server/protocol/servedText';
 import type { Run } from './run';
 import { selectorsOf } from './runPages';
 import { objectsText } from './totalsText';
@@ -28,12 +29,11 @@ function cacheText(run: Run, counts: ServerCounts, isExact: boolean): string[] {
 
 function etcdText(run: Run, { etcd }: ServerCounts, isExact: boolean): string[] {
   if (!etcd) return [];
-  const { fetched, requests, evaluated, returned } = etcd;
-  const keys = fetched === undefined ? '' : ` ${counted(fetched, 'key')}`;
+  const { requests, evaluated, returned } = etcd;
   const selectors = selectorsOf(run).join(' and ');
   const dropped = evaluated === undefined || returned === undefined ? 0 : evaluated - returned;
   return [
-    `It read${keys} from etcd${requests ? ` in ${counted(requests, 'request')}` : ''}.`,
+    `It ${etcdReadText(etcd)}.`,
     isExact && selectors !== '' && dropped > 0
       ? `etcd cannot filter by ${selectors}, so the API server checked ${objectsText(evaluated ?? 0, run)} and dropped ${thousands(dropped)}.`
       : '',
@@ -57,7 +57,7 @@ function countersText(run: Run, total: ServedTotal): string[] {
   }
   const { otherLists } = counts;
   const isExact = otherLists === 0;
-  const others = counted(otherLists, 'list of another client', 'lists of other clients');
+  const others = otherListsText(otherLists);
   return [
     isExact && counts.watchCache && counts.etcd
       ? 'It served some pages from its watch cache, and the others from etcd.'

@@ -2,11 +2,12 @@
 import { plainText } from '../../server/common/text/escape';
 import { bytesText, counted, thousands } from '../../server/common/text/numbers';
 import { timeOfDay } from '../../server/common/text/time';
-import { listCost, notCountedText } from '../../server/protocol/listCost';
+import { rowsCostText } from '../../server/protocol/costText';
+import { notCountedText } from '../../server/protocol/listCost';
 import type { HistoryEntry, ListTotal } from '../../server/protocol/model';
 import { selectionText } from '../../server/protocol/queryText';
 import { isServed } from '../../server/protocol/served';
-import { measuredText, serverCountsText } from '../../server/protocol/servedText';
+import { serverCountsText } from '../../server/protocol/servedText';
 
 export function runEnding({ failure }: HistoryEntry): 'done' | 'stopped' | 'failed' {
   if (failure === undefined) return 'done';
@@ -19,13 +20,6 @@ function figuresText(total: ListTotal): string {
     : `${thousands(total.fetched)} → ${thousands(total.returned)}`;
 }
 
-function costText(total: ListTotal): string {
-  const rows = counted(total.returned, 'row');
-  if (isServed(total)) return `${rows} in ${measuredText(total)}.`;
-  const requests = counted(listCost(total).requests, 'request');
-  return `${rows} from ${counted(total.fetched, 'key')} in ${requests}.`;
-}
-
 /** `12,700 → 100 · 18:31`: keys read and rows returned. Through an API server, rows and bytes. */
 export function runText(entry: HistoryEntry): string {
   const { at, total } = entry;
@@ -36,7 +30,7 @@ export function runText(entry: HistoryEntry): string {
 
 export function runTooltip(entry: HistoryEntry): string {
   const { at, connection, query, total, failure } = entry;
-  const cost = costText(total);
+  const cost = `${rowsCostText(total)}.`;
   const result = {
     done: cost,
     stopped: `Stopped after ${cost}`,

@@ -7,6 +7,7 @@ import type {
   ListTotal,
   RequestEntry,
   ListRow,
+  ListQuery,
 } from '../../server/protocol/model';
 import { isOwnRead } from '../../server/protocol/listCost';
 import type { Result } from './resultText';
@@ -15,7 +16,10 @@ import type { Result } from './resultText';
 const MAX_NOTICES = 20;
 
 export class Collected {
-  afterToken = false;
+  private afterToken = false;
+  private limit = 0;
+  /** Counted only while the list follows its tokens. */
+  private lists = 0;
   private readonly rows: ListRow[] = [];
   private rowCount = 0;
   private readonly bytesOf = new Map<number, number>();
@@ -33,6 +37,11 @@ export class Collected {
     private readonly room: number,
   ) {}
 
+  start({ continueToken, limit }: ListQuery): void {
+    this.afterToken = continueToken !== '';
+    this.limit = Number(limit);
+  }
+
   take(body: ListEvent['body']): void {
     switch (body.kind) {
       case 'rows':
@@ -47,6 +56,7 @@ export class Collected {
         return;
       case 'totals':
         this.total = body.total;
+        this.lists += 1 + (body.earlierTokens?.length ?? 0);
         return;
       case 'columns':
         return;
@@ -56,6 +66,8 @@ export class Collected {
   }
 
   private count(request: RequestEntry): void {
+    // A single key has no pages.
+    if (request.endKey === null) this.limit = 0;
     // A stream is known to be refused only after it has started.
     if (isOwnRead(request)) this.bytesOf.delete(request.n);
     else this.addBytes(request);
@@ -67,6 +79,8 @@ export class Collected {
   }
 
   done({ total, unreadable, moreUnreadable = 0, failure }: ListDone): void {
+    // A list that fails sends no totals of its own.
+    if (failure) this.lists++;
     this.total = total;
     this.unreadable = unreadable;
     this.moreUnreadable = moreUnreadable;
@@ -89,9 +103,11 @@ export class Collected {
 
   get result(): Result {
     const { title, rows, rowCount, bytes, notices, unreadable, total, ending, isRunning } = this;
-    const { afterToken, moreUnreadable } = this;
+    const { afterToken, limit, lists, moreUnreadable } = this;
     return {
       afterToken,
+      limit,
+      lists,
       title,
       rows,
       rowCount,

@@ -3,10 +3,10 @@ import { plainText } from '../../server/common/text/escape';
 import { counted, thousands } from '../../server/common/text/numbers';
 import { joined } from '../../server/common/text/sentences';
 import { duration, timeText } from '../../server/common/text/time';
-import type { ListTotal, TotalEntry } from '../../server/protocol/model';
+import { rowsCostText } from '../../server/protocol/costText';
+import type { ListTotal } from '../../server/protocol/model';
 import { listCost } from '../../server/protocol/listCost';
 import { isServed } from '../../server/protocol/served';
-import { measuredText } from '../../server/protocol/servedText';
 import type { LastRun } from './lastRuns';
 
 /** `now` tells whether the day has to be named; both in milliseconds since 1970. */
@@ -19,18 +19,9 @@ export function receiptText({ at, total, failure }: LastRun, now: number): strin
 }
 
 function lastCostText(total: ListTotal): string {
-  if (isServed(total)) return `${counted(total.returned, 'row')} in ${measuredText(total)}`;
+  if (isServed(total)) return rowsCostText(total);
   const { fetched, returned } = total;
   const { requests, durationMs } = listCost(total);
   const keys = `${counted(fetched, 'key')} → ${thousands(returned)}`;
   return joined([counted(requests, 'request'), keys, duration(durationMs)]);
-}
-
-export function countsText({ fetched, evaluated, returned }: TotalEntry): string {
-  return `${thousands(fetched)} fetched → ${thousands(evaluated)} evaluated → ${thousands(returned)} returned`;
-}
-
-export function receiptCostText(total: TotalEntry): string {
-  const { requests, durationMs } = listCost(total);
-  return joined([counted(requests, 'request'), duration(durationMs)]);
 }

@@ -5,11 +5,10 @@ import { labelsText, rowCountText } from '../../server/common/text/rows';
 import { joined } from '../../server/common/text/sentences';
 import { alignTable } from '../../server/common/text/table';
 import { age } from '../../server/common/text/time';
-import { notCountedText } from '../../server/protocol/listCost';
-import type { ListTotal, ListRow, TotalEntry, UnreadableEntry } from '../../server/protocol/model';
-import { isServed, type ServedTotal } from '../../server/protocol/served';
-import { measuredText, serverCountsText, uncountedText } from '../../server/protocol/servedText';
-import { receiptCostText, countsText } from './receiptText';
+import { receiptLines, servedLines, type ListFacts } from '../../server/protocol/costText';
+import type { ListTotal, ListRow, UnreadableEntry } from '../../server/protocol/model';
+import { isServed } from '../../server/protocol/served';
+import { uncountedText } from '../../server/protocol/servedText';
 
 /** Maximum number of rows in one results document. */
 export const MAX_ROWS = 10_000;
@@ -19,14 +18,12 @@ const MAX_CELL_LENGTH = 100;
 const MAX_UNREADABLE = 100;
 
 /** The results of one list so far. */
-export interface Result {
+export interface Result extends ListFacts {
   readonly title: string;
   /** Only the rows that are shown. */
   readonly rows: readonly ListRow[];
   /** The number of rows received. */
   readonly rowCount: number;
-  /** The size of the list's replies, without samples. */
-  readonly bytes: number;
   readonly notices: readonly string[];
   readonly unreadable: readonly UnreadableEntry[];
   readonly moreUnreadable: number;
@@ -85,35 +82,17 @@ function unreadableLines({ unreadable, moreUnreadable }: Result): string[] {
   ];
 }
 
-function totalLines({ total, bytes: received }: Result): string[] {
+function totalLines(result: Result): string[] {
+  const { total } = result;
   if (total === undefined) return [];
-  const lines = isServed(total) ? servedLines(total) : receiptLines(total, received);
+  const lines = isServed(total)
+    ? [...servedLines(total), uncountedText(total), total.returned > 0 ? JSON_SIZES : '']
+    : receiptLines(total, result);
   const token = total.continue === '' ? '' : `continue: ${total.continue}`;
   return [...lines, token].filter((line) => line !== '').map(cellText);
 }
 
-function servedLines(total: ServedTotal): string[] {
-  const { resourceVersion, returned } = total;
-  const version = resourceVersion === null ? '' : `resourceVersion ${resourceVersion}`;
-  return [
-    joined([measuredText(total), version]),
-    serverCountsText(total),
-    uncountedText(total),
-    returned > 0 ? "SIZE is that of the object's JSON, not of the stored value." : '',
-  ];
-}
-
-function receiptLines(total: TotalEntry, received: number): string[] {
-  const { resourceVersion, streamed, naiveRequests } = total;
-  const cost = joined([
-    receiptCostText(total),
-    bytesText(received),
-    resourceVersion === null ? '' : `revision ${resourceVersion}`,
-    streamed ? 'streamed' : '',
-    naiveRequests === null ? '' : `With a fixed page size: ${counted(naiveRequests, 'request')}`,
-  ]);
-  return [countsText(total), cost, notCountedText(total)];
-}
+const JSON_SIZES = "SIZE is that of the object's JSON, not of the stored value.";
 
 interface Column {
   readonly title: string;

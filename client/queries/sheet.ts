@@ -81,7 +81,7 @@ export class Sheet {
     collected: Collected,
   ): Promise<ListDone> {
     const { lists, token, report, connection } = this.parts;
-    collected.afterToken = options.query.continueToken !== '';
+    collected.start(options.query);
     this.write();
     const done = await lists.run(
       { ...options, isHere: () => connection().number === number },

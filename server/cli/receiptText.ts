@@ -1,13 +1,12 @@
-/** The receipt as text: a line for each request, then the totals. */
+/** The receipt as text: a line for each request. */
 import { sum } from '../common/sum';
-import { ratioText } from '../common/text/figures';
 import { bytesText, counted, thousands } from '../common/text/numbers';
-import { describeOwnReads } from '../common/text/ownReads';
 import { elideMiddle } from '../common/text/shorten';
 import { alignRow } from '../common/text/table';
 import { duration } from '../common/text/time';
 import { textWidth } from '../common/text/width';
 import { keyText } from '../kube/print/keyText';
+import { retryText } from '../protocol/costText';
 import type { RequestRecord } from '../store/interfaces';
 import type { CommandTotal } from '../lists/totals';
 import type { Style } from './style';
@@ -98,18 +97,8 @@ function sampleOutcome({ error }: RequestRecord): Outcome {
 }
 
 function outcome(record: RequestRecord): Outcome {
-  if (record.refused === true) {
-    const who = record.error === undefined ? 'this etcd has' : 'a learner serves';
-    return { text: `  refused: ${who} no RangeStream`, colour: 'yellow' };
-  }
-  const tooLarge = /larger than max \((\d+) /.exec(record.error?.message ?? '')?.[1];
-  if (tooLarge !== undefined && record.limit > 1n && record.chunks === undefined) {
-    const size = bytesText(Number(tooLarge));
-    return {
-      text: `  an API server would read ${size} at once; smaller pages follow`,
-      colour: 'yellow',
-    };
-  }
+  const retry = retryText(record);
+  if (retry !== undefined) return { text: `  ${retry}`, colour: 'yellow' };
   if (record.error !== undefined) return { text: `  ${record.error.code}`, colour: 'red' };
   return { text: record.chunks === undefined ? '' : `  ${counted(record.chunks, 'chunk')}` };
 }
@@ -130,76 +119,6 @@ function layOut(cells: readonly string[], columns: number | undefined): string {
     widths,
     { isRight, gap: 2 },
   );
-}
-
-export function totalLines(
-  total: CommandTotal,
-  context: {
-    /** The client's limit; zero for none, and for a single key, which has no pages. */
-    readonly limit: bigint;
-    /** LIST requests that the totals cover. */
-    readonly pages: number;
-    /** The size of all replies, including samples. */
-    readonly bytes: number;
-    readonly style: Style;
-  },
-): string[] {
-  const { style, limit, pages, bytes } = context;
-  const { samples, refusedStreams = 0 } = total;
-  const counts = [
-    `${thousands(total.fetched)} fetched`,
-    `${thousands(total.evaluated)} evaluated`,
-    `${thousands(total.returned)} returned`,
-  ].join(' : ');
-  const cost = [
-    ...servedBy(total),
-    counted(total.requests - refusedStreams - (samples?.requests ?? 0), 'request'),
-    ...(pages > 1 ? [`${thousands(pages)} LIST requests`] : []),
-    bytesText(bytes - (samples?.bytes ?? 0)),
-    duration(total.durationMs - (samples?.durationMs ?? 0)),
-    revisionText(total),
-  ];
-  return [
-    style.bold(counts) + amplification(total),
-    cost.join(' · '),
-    ...notCountedLine(total),
-    ...fixedPagesLine(total, limit, pages),
-    ...remainingLine(total),
-  ];
-}
-
-/** An API server takes no samples, and checks for RangeStream only once in ten minutes. */
-function notCountedLine(total: CommandTotal): string[] {
-  const reads = describeOwnReads(total);
-  return reads === '' ? [] : [`not counted: ${reads}`];
-}
-
-function servedBy({ servedBy: source }: CommandTotal): string[] {
-  if (source === undefined) return [];
-  return [source === 'mixed' ? 'partly from the watch cache' : 'from the watch cache'];
-}
-
-function revisionText(total: CommandTotal): string {
-  if (total.resourceVersion === null) return 'no revision';
-  return `revision ${total.resourceVersion}`;
-}
-
-/** Keys read per object returned. Objects that a watch cache scans do not count as read. */
-function amplification(total: CommandTotal): string {
-  if (total.servedBy === 'watchcache') return total.returned === 0 ? '   nothing matched' : '';
-  if (total.returned === 0) {
-    return total.fetched === 0 || total.error !== undefined ? '' : '   nothing matched';
-  }
-  return `   ${ratioText(total.fetched / total.returned)} keys read per object returned`;
-}
-
-/** Says "at least" for several pages with a selector: the totals miss their partial reads. */
-function fixedPagesLine(total: CommandTotal, limit: bigint, pages: number): string[] {
-  if (total.naiveRequests === null || limit <= 0n || total.error !== undefined) return [];
-  if (total.servedBy === 'watchcache') return [];
-  const requests = counted(total.naiveRequests, 'request');
-  const atLeast = pages > 1 && total.examined > total.returned ? 'at least ' : '';
-  return [`fixed pages of ${thousands(limit)} would have needed ${atLeast}${requests}`];
 }
 
 export function remainingLine(total: Pick<CommandTotal, 'remainingItemCount'>): string[] {

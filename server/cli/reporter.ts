@@ -1,9 +1,11 @@
 /** Prints the receipt of a list to standard error while it runs. */
+import { receiptLines } from '../protocol/costText';
 import type { RequestRecord } from '../store/interfaces';
+import { totalToJson } from '../store/receiptForm';
 import type { ReceiptForm } from './args/plan';
 import { closedByReader, throttledStatus, type Context } from './context';
 import { requestJson, totalJson } from './receiptJson';
-import { receiptHeader, roundTripLine, runningText, totalLines } from './receiptText';
+import { receiptHeader, roundTripLine, runningText, remainingLine } from './receiptText';
 import type { CommandTotal, Totals } from '../lists/totals';
 
 export class Reporter {
@@ -86,12 +88,8 @@ export class Reporter {
   private totalText(total: CommandTotal, pages: number): string[] {
     if (this.form === 'json') return [totalJson(total)];
     if (total.requests === 0 && total.servedBy === undefined) return [];
-    const { style } = this.context;
-    return totalLines(total, {
-      limit: this.isSingleKey ? 0n : this.limit,
-      pages,
-      bytes: this.bytes,
-      style,
-    });
+    const list = { limit: this.isSingleKey ? 0 : this.limit, lists: pages, bytes: this.listBytes };
+    const bold = (text: string): string => this.context.style.bold(text);
+    return [...receiptLines(totalToJson(total, Number), list, bold), ...remainingLine(total)];
   }
 }

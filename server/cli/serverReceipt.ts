@@ -1,10 +1,9 @@
 /** Prints the cost of a list through an API server, which has counters instead of a receipt. */
-import type { ServerCost, UnknownCost } from '../sources/apiServer/serverCost';
-import { bytesText, counted, thousands } from '../common/text/numbers';
-import { duration } from '../common/text/time';
+import { servedLines } from '../protocol/costText';
+import { toServerCounts, type ServerCost, type UnknownCost } from '../sources/apiServer/serverCost';
 import type { ListOutcome } from '../lists/run';
 import type { CommandError } from '../lists/totals';
-import type { ServedPage } from '../protocol/served';
+import type { ServedPage, ServedTotal } from '../protocol/served';
 import type { ServerCounters } from '../sources/source';
 import type { ReceiptForm } from './args/plan';
 import { warn, type Context } from './context';
@@ -37,26 +36,25 @@ export class ServerReceipt {
       );
     }
     const { resourceVersion, remainingItemCount, continueToken } = last ?? NO_PAGE;
+    const position = {
+      resourceVersion: resourceVersion === 0n ? null : resourceVersion.toString(),
+      continue: continueToken,
+      remainingItemCount: remainingItemCount === null ? null : Number(remainingItemCount),
+    };
     if (this.form === 'json') {
-      this.printJson(counters, rows, {
-        ...costJson(cost),
-        resourceVersion: resourceVersion === 0n ? null : resourceVersion.toString(),
-        continue: continueToken,
-        remainingItemCount: remainingItemCount === null ? null : Number(remainingItemCount),
-      });
+      this.printJson(counters, rows, { ...costJson(cost), ...position });
       return;
     }
-    const measured = [
-      `${counted(counters.requests(), 'request')} to the API server`,
-      bytesText(this.bytes),
-      duration(this.durationMs),
-      ...(resourceVersion === 0n ? [] : [`revision ${resourceVersion}`]),
-    ];
-    const lines = [
-      ...('unknown' in cost ? [] : costLines(cost)),
-      measured.join(' · '),
-      ...remainingLine({ remainingItemCount }),
-    ];
+    const total: ServedTotal = {
+      ...position,
+      servedBy: 'apiServer',
+      requests: counters.requests(),
+      returned: rows,
+      bytes: this.bytes,
+      durationMs: this.durationMs,
+      ...('unknown' in cost ? {} : { counts: toServerCounts(cost) }),
+    };
+    const lines = [...servedLines(total), ...remainingLine({ remainingItemCount })];
     for (const line of lines) this.context.notes.line(line);
   }
 
@@ -75,26 +73,6 @@ export class ServerReceipt {
 }
 
 const UNKNOWN = { etcd: null, watchCache: null } as const;
-
-function costLines({ etcd, cache, otherLists }: ServerCost): string[] {
-  const count = (value: number | undefined): string =>
-    value === undefined ? '?' : thousands(value);
-  const lines: string[] = [];
-  if (etcd !== undefined) {
-    lines.push(
-      `${count(etcd.fetched)} fetched : ${count(etcd.evaluated)} evaluated : ${count(etcd.returned)} returned   from etcd${etcd.requests === undefined ? '' : `, in ${counted(etcd.requests, 'request')}`}`,
-    );
-  }
-  if (cache !== undefined) {
-    lines.push(
-      `${count(cache.fetched)} evaluated : ${count(cache.returned)} returned   from the watch cache`,
-    );
-  }
-  if (otherLists > 0) {
-    lines.push(`includes ${counted(otherLists, 'other list')} that ran at the same time`);
-  }
-  return lines;
-}
 
 /** Null where a cost is unknown. A missing counter means zero. */
 function costJson(cost: ServerCost | UnknownCost): object {

@@ -1,4 +1,5 @@
 /** Sums the receipts of a list that is followed through its continue tokens. */
+import { addReceipts } from '../common/text/addReceipts';
 import { addSamples } from '../common/text/ownReads';
 import type { RequestRecord, TotalRecord } from '../store/interfaces';
 import { sampleCost } from '../store/sampleCost';
@@ -43,7 +44,8 @@ export class Totals {
   add(total: TotalRecord): void {
     this.lists++;
     const before = this.sum;
-    this.sum = before === undefined ? this.withSamples(total) : this.combine(before, total);
+    this.sum =
+      before === undefined ? this.withSamples(total) : addReceipts(before, total, this.limit);
   }
 
   /** The command failed; `resume` is the token to continue with, empty for none. */
@@ -67,33 +69,5 @@ export class Totals {
       }),
       samples ? { ...total, samples } : total,
     );
-  }
-
-  private combine(before: TotalRecord, next: TotalRecord): TotalRecord {
-    const examined = before.examined + next.examined;
-    const servedBy = before.servedBy === next.servedBy ? next.servedBy : 'mixed';
-    const refusedStreams = (before.refusedStreams ?? 0) + (next.refusedStreams ?? 0);
-    const samples = addSamples(before.samples, next.samples);
-    return {
-      ...next,
-      ...(servedBy === undefined ? {} : { servedBy }),
-      ...(refusedStreams === 0 ? {} : { refusedStreams }),
-      ...(samples && { samples }),
-      requests: before.requests + next.requests,
-      fetched: before.fetched + next.fetched,
-      examined,
-      evaluated: before.evaluated + next.evaluated,
-      returned: before.returned + next.returned,
-      resourceVersion: next.resourceVersion ?? before.resourceVersion,
-      naiveRequests: this.naiveRequests(examined),
-      streamed: before.streamed || next.streamed,
-      largestReplyBytes: Math.max(before.largestReplyBytes, next.largestReplyBytes),
-      durationMs: before.durationMs + next.durationMs,
-    };
-  }
-
-  private naiveRequests(examined: number): number | null {
-    if (this.limit <= 0n) return null;
-    return Math.max(1, Math.ceil(examined / Number(this.limit)));
   }
 }

@@ -1,9 +1,7 @@
 /** Separates what a list cost from our own reads: size samples, and streams that etcd refused. */
-import { describeOwnReads } from '../common/text/ownReads';
-import type { ListDone, ListTotal, RequestEntry, TotalEntry } from './model';
+import { describeOwnReads, type OwnReads } from '../common/text/ownReads';
+import type { ListDone, ListTotal, RequestEntry } from './model';
 import { isServed } from './served';
-
-export type OwnReads = Pick<TotalEntry, 'samples' | 'refusedStreams'>;
 
 export const isOwnRead = ({ sample, refused }: RequestEntry): boolean =>
   sample === true || refused === true;

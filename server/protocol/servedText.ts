@@ -1,4 +1,4 @@
-/** The cost of a list through an API server, in the words of the panel, History and query files. */
+/** The cost of a list through an API server, in sentences. */
 import { bytesText, counted } from '../common/text/numbers';
 import { duration } from '../common/text/time';
 import type { ServedTotal, ServerCounts } from './served';
@@ -14,19 +14,25 @@ function cacheText({ evaluated }: NonNullable<ServerCounts['watchCache']>): stri
     : `scanned ${counted(evaluated, 'object')} in its watch cache`;
 }
 
-function etcdText({ fetched, requests }: NonNullable<ServerCounts['etcd']>): string {
+export function etcdReadText({ fetched, requests }: NonNullable<ServerCounts['etcd']>): string {
   const keys = fetched === undefined ? '' : ` ${counted(fetched, 'key')}`;
   return `read${keys} from etcd${requests ? ` in ${counted(requests, 'request')}` : ''}`;
 }
+
+export const otherListsText = (count: number): string =>
+  counted(count, 'list of another client', 'lists of other clients');
 
 /** A sentence with the server's counters; empty if they are unknown or did not grow. */
 export function serverCountsText({ counts }: Pick<ServedTotal, 'counts'>): string {
   if (!counts) return '';
   const { watchCache, etcd, otherLists } = counts;
-  const work = [...(watchCache ? [cacheText(watchCache)] : []), ...(etcd ? [etcdText(etcd)] : [])];
+  const work = [
+    ...(watchCache ? [cacheText(watchCache)] : []),
+    ...(etcd ? [etcdReadText(etcd)] : []),
+  ];
   if (work.length === 0) return '';
-  const others = counted(otherLists, 'list of another client', 'lists of other clients');
-  return `The API server ${work.join(' and ')}${otherLists > 0 ? `, including ${others}` : ''}.`;
+  const others = otherLists > 0 ? `, including ${otherListsText(otherLists)}` : '';
+  return `The API server ${work.join(' and ')}${others}.`;
 }
 
 /** A sentence that says why the counters are unknown; empty if there is no reason. */

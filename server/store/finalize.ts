@@ -1,4 +1,5 @@
 /** Builds a finished list's token, receipt or error. Upstream: `finalizeList`. */
+import { naiveRequests } from '../common/text/addReceipts';
 import { NO_CONTINUE, prepareContinue, type PreparedContinue } from './continueToken';
 import { StoreError } from './errors';
 import { inconsistentReply } from './errorTexts';
@@ -28,11 +29,6 @@ export function prepareNext(
   } catch (error) {
     throw inconsistentReply((error as Error).message);
   }
-}
-
-/** How many requests fixed pages of the client's limit would take; null without a limit. */
-export function naiveRequests(limit: bigint, examined: number): number | null {
-  return limit > 0n ? Math.max(1, Math.ceil(examined / Number(limit))) : null;
 }
 
 function knownRevision({ revision, hasReply }: Position): bigint | null {

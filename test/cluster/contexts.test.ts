@@ -121,7 +121,7 @@ describe.skipIf(under === undefined)('--context', () => {
   it('shows the size of the replies and the number of remaining objects', async () => {
     const args = ['get', 'pods', '--limit=2', '--context=reader'];
     expect((await run(...args)).stderr).toMatch(
-      /^1 request to the API server · [\d.]+ kB · .* · revision \d+\n59 more objects follow$/m,
+      /^1 request to the API server · [\d.]+ kB · .* · resourceVersion \d+\n59 more objects follow$/m,
     );
     const line = (await run(...args, '--receipt=json')).stderr.trim().split('\n').at(-1);
     const receipt = JSON.parse(line ?? '') as { bytes: number };

@@ -191,7 +191,7 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
       const trips = await panel.roundTrips();
       expect(trips.map(([, operation, asked, keys]) => [operation, asked, keys])).toEqual([
         ['sample, not counted (list)', '100', '100'],
-        ['listStream (not supported; reading pages instead)', 'all', '0'],
+        ['listStream (refused: this etcd has no RangeStream)', 'all', '0'],
         ['list', 'all', '600'],
       ]);
       await code.screenshot('fallback');

@@ -61,6 +61,7 @@ async function inQueryFile(client: Client, asked: ListQuery, follow: boolean) {
   });
   const lists = new Lists({ ...client, listEvents } as ListServer, () => Promise.resolve(true));
   const collected = new Collected('pods', 0);
+  collected.start(asked);
   const done = await lists.run(
     { query: asked, follow, isHere: () => true },
     (body) => {
@@ -86,6 +87,13 @@ async function onCommandLine(etcd: DemoEtcd, asked: ListQuery, follow: boolean):
   ]);
   return stderr;
 }
+
+/** The counts, the cost without its time, and the requests with fixed pages. */
+const totalLines = (text: string): string[] =>
+  text
+    .split('\n')
+    .filter((line) => / fetched : | · revision |^fixed pages /.test(line))
+    .map((line) => line.replace(/ · [\d.,]+ m?s · /, ' · '));
 
 describe.each([true, false])('RangeStream: %s', (rangeStream) => {
   let etcd: DemoEtcd;
@@ -126,9 +134,7 @@ describe.each([true, false])('RangeStream: %s', (rangeStream) => {
     expect([took, read]).toEqual([`${returned} Pods took ${requests}`, `${keys} keys read`]);
     expect(file.lens).toMatch(new RegExp(`^${requests} · ${keys} keys → ${returned} · `));
     expect(file.progress).toBe(`${returned} rows · ${requests}`);
-    expect(file.results).toMatch(
-      new RegExp(`^${keys} fetched → .*\n${requests} · [^·]+ · ${size} · `, 'm'),
-    );
+    expect(totalLines(file.results)).toEqual(totalLines(line));
     expect(line).toMatch(
       new RegExp(`^${keys} fetched : .*\n${requests} · (\\d+ LIST requests · )?${size} · `, 'm'),
     );

@@ -1,11 +1,9 @@
 /** The last runs as a menu; choosing one shows its receipt and fills the query bar. */
-import { bytesText, counted } from '../../server/common/text/numbers';
 import { timeOfDay } from '../../server/common/text/time';
-import type { HistoryEntry, ListTotal } from '../../server/protocol/model';
+import { rowsCostText } from '../../server/protocol/costText';
+import type { HistoryEntry } from '../../server/protocol/model';
 import type { Controller } from '../controller';
-import { listCost } from '../../server/protocol/listCost';
 import { queryText } from '../../server/protocol/queryText';
-import { isServed } from '../../server/protocol/served';
 import type { MenuEntry } from './menuList';
 
 const most = 50;
@@ -17,19 +15,11 @@ function whenOf(at: number, now: number): string {
   return `${date.toLocaleDateString([], { month: 'short', day: 'numeric' })}, ${timeOfDay(at)}`;
 }
 
-function costText(total: ListTotal): string {
-  const rows = counted(total.returned, 'row');
-  const read = isServed(total)
-    ? `, ${bytesText(total.bytes)}`
-    : ` from ${counted(total.fetched, 'key')}`;
-  return `${rows}${read}, ${counted(listCost(total).requests, 'request')}`;
-}
-
 export function outcome(entry: HistoryEntry, now: number): string {
   const { total, at, connection, failure } = entry;
   const when = whenOf(at, now);
   const ended = failure?.code === 'cancelled' ? 'stopped, ' : '';
-  const what = failure && ended === '' ? 'failed' : `${ended}${costText(total)}`;
+  const what = failure && ended === '' ? 'failed' : `${ended}${rowsCostText(total)}`;
   return `${connection} · ${when} · ${what}`;
 }
 

@@ -10,7 +10,7 @@ export interface SampleCost {
   readonly durationMs: number;
 }
 
-interface OwnReads {
+export interface OwnReads {
   readonly samples?: SampleCost | undefined;
   readonly refusedStreams?: number | undefined;
 }

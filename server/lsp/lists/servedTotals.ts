@@ -1,8 +1,8 @@
 /** Sums the pages of a list through an API server, and adds the server's own counters. */
-import type { ServerCost } from '../../sources/apiServer/serverCost';
+import { toServerCounts } from '../../sources/apiServer/serverCost';
 import type { Page } from '../../lists/run';
 import type { Failure } from '../../protocol/failure';
-import type { ServedPage, ServedTotal, ServerCounts } from '../../protocol/served';
+import type { ServedPage, ServedTotal } from '../../protocol/served';
 import type { ServerCounters } from '../../sources/source';
 
 export class ServedTotals {
@@ -50,31 +50,4 @@ export class ServedTotals {
       ? { ...sum, whyUncounted: cost.unknown }
       : { ...sum, counts: toServerCounts(cost) };
   }
-}
-
-function toServerCounts({ etcd, cache, otherLists }: ServerCost): ServerCounts {
-  return {
-    ...(etcd && {
-      etcd: omitUndefined({
-        requests: etcd.requests,
-        fetched: etcd.fetched,
-        evaluated: etcd.evaluated,
-        returned: etcd.returned,
-      }),
-    }),
-    ...(cache && {
-      watchCache: omitUndefined({ evaluated: cache.fetched, returned: cache.returned }),
-    }),
-    otherLists,
-  };
-}
-
-function omitUndefined(
-  figures: Readonly<Record<string, number | undefined>>,
-): Record<string, number> {
-  return Object.fromEntries(
-    Object.entries(figures).flatMap(([name, count]) =>
-      count === undefined ? [] : [[name, count]],
-    ),
-  );
 }

@@ -7,6 +7,7 @@ import { resourceLoads, type ResourceLoad } from '../../metrics/scrape/resourceL
 import { nameResolver } from '../../metrics/scrape/resourceNames';
 import { ScrapeError } from '../../metrics/scrape/scrapeReader';
 import type { ListTarget } from '../../lists/targets/target';
+import type { ServerCounts } from '../../protocol/served';
 import { ClusterError, StatusError } from './client/errors';
 import type { GetPath } from './client/kubectl';
 
@@ -97,4 +98,31 @@ function clientCost({ etcd, cache, own }: ResourceLoad): Omit<ServerCost, 'other
 function withPointReads(etcd: EtcdLists): EtcdLists {
   const { lists = 0, fetched = 0, requests = 0 } = etcd;
   return requests < lists && fetched <= lists ? { ...etcd, requests: lists } : etcd;
+}
+
+export function toServerCounts({ etcd, cache, otherLists }: ServerCost): ServerCounts {
+  return {
+    ...(etcd && {
+      etcd: omitUndefined({
+        requests: etcd.requests,
+        fetched: etcd.fetched,
+        evaluated: etcd.evaluated,
+        returned: etcd.returned,
+      }),
+    }),
+    ...(cache && {
+      watchCache: omitUndefined({ evaluated: cache.fetched, returned: cache.returned }),
+    }),
+    otherLists,
+  };
+}
+
+function omitUndefined(
+  figures: Readonly<Record<string, number | undefined>>,
+): Record<string, number> {
+  return Object.fromEntries(
+    Object.entries(figures).flatMap(([name, count]) =>
+      count === undefined ? [] : [[name, count]],
+    ),
+  );
 }

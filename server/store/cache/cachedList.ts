@@ -1,10 +1,11 @@
 /** Serves one list from the cache's memory. */
+import { naiveRequests } from '../../common/text/addReceipts';
 import { checkListVersion } from '../resourceVersion';
 import { NO_CONTINUE, type PreparedContinue } from '../continueToken';
 import type { ListHooks, ListOptions, ListResult, TotalRecord } from '../interfaces';
 import { fullKey } from '../keys';
 import type { ReceiptBuilder } from '../receipt';
-import { naiveRequests, prepareNext } from '../finalize';
+import { prepareNext } from '../finalize';
 import { readRange, type CachedRange, type RangeSource } from './rangeRead';
 import { emptySelection, select, type CacheSelection } from './selection';
 import { cacheLimit } from './serving';

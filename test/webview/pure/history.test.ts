@@ -11,7 +11,7 @@ it('describes the query and the outcome of a history entry', () => {
   expect(queryText(entry.query)).toBe('pods in web -l app=nginx limit 100');
   expect(queryText(query)).toMatch(/ at 7 from a token$/);
   const today = outcome(entry, entry.at);
-  expect(today).toMatch(/^prod · \d\d:\d\d · 3 rows from 300 keys, 2 requests$/);
+  expect(today).toMatch(/^prod · \d\d:\d\d · 3 rows from 300 keys in 2 requests$/);
   const later = outcome(entry, entry.at + 3 * 86_400_000);
   expect(later.length).toBeGreaterThan(today.length);
   const stopped = { ...entry, failure: { code: 'cancelled', sentence: 'Stopped.' } } as const;

@@ -172,7 +172,7 @@ it('counts no keys before, during or after a list through an API server', () => 
   expect(announcement(running)).toBe('1 request, 0 rows so far.');
   expect(announcement(ran({}))).toBe('100 rows in 1 request. More rows are available.');
   const entry = { at: data.now, connection: 'eks', query, requests: [], total: servedTotal() };
-  expect(outcome(entry, data.now)).toMatch(/ · 100 rows, 230.0 kB, 1 request$/);
+  expect(outcome(entry, data.now)).toMatch(/ · 100 rows in 1 request · 230.0 kB · \d+ ms$/);
 });
 
 it.each([

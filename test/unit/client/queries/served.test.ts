@@ -29,10 +29,15 @@ const at = new Date(2026, 5, 1, 18, 31).getTime();
 const source = { kind: 'context', id: 'arn:eks/prod' } as const;
 const entry: HistoryEntry = { at, connection: 'prod', source, query, requests: [], total };
 
+const measured = '1 request to the API server · 4.6 kB · 45 ms · resourceVersion 84';
+
 it.each([
-  [{ counts }, 'The API server scanned 3,003 objects in its watch cache.'],
-  [{ whyUncounted: 'denied\n###' }, "The API server's own counters are unknown: denied\\n###."],
-])('writes what was measured below the rows: %j', (ending, line) => {
+  [{ counts }, ['3,003 evaluated : ? returned   from the watch cache', measured]],
+  [
+    { whyUncounted: 'denied\n###' },
+    [measured, "The API server's own counters are unknown: denied\\n###."],
+  ],
+])('writes what was measured below the rows: %j', (ending, lines) => {
   const collected = new Collected('pods', 10);
   collected.take({ kind: 'page', page: { ...page, bytes: 0 }, done: false });
   collected.take({ kind: 'rows', rows: [row('a'), row('b')] });
@@ -41,8 +46,7 @@ it.each([
   collected.done(done({ total: { ...total, ...ending } }));
   expect(resultsText([collected.result], at).trim().split('\n').slice(-5)).toEqual([
     '2 rows · more available',
-    '1 request · 4.6 kB · 45 ms · resourceVersion 84',
-    line,
+    ...lines,
     "SIZE is that of the object's JSON, not of the stored value.",
     'continue: eyJ2',
   ]);

@@ -94,6 +94,7 @@ const now = Date.parse('2026-11-30T02:00:00Z');
 
 function collected(title = 'first · pods · demo') {
   const all = new Collected(title, MAX_ROWS);
+  all.start({ ...request().query, limit: '100' });
   return { all, text: () => resultsText([all.result], now) };
 }
 
@@ -117,12 +118,29 @@ web        a     app=nginx  120m     84213  2.0 kB
 longer     bcd   app=nginx  120m     84213  2.0 kB
 
 2 rows · more available
-12,700 fetched → 9,901 evaluated → 100 returned
-7 requests · 312 ms · 2.5 kB · revision 84213 · With a fixed page size: 100 requests
+12,700 fetched : 9,901 evaluated : 100 returned   127 keys read per object returned
+7 requests · 2.5 kB · 312 ms · revision 84213
+fixed pages of 100 would have needed 100 requests
 continue: eyJ2
 `);
     const two = resultsText([all.result, new Collected('Query 2', 0).result], now);
     expect(two.split('\n\n\n')[1]).toBe('### Query 2\n\n0 rows · running\n');
+  });
+
+  it('compares with fixed pages only if etcd served a whole range', () => {
+    for (const over of [
+      { servedBy: 'watchcache' },
+      { servedBy: 'mixed' },
+      { error: { code: 'x', message: 'y' } },
+    ] as const) {
+      const { all, text } = collected();
+      all.done(done({ total: { ...big, ...over } }));
+      expect(text()).not.toContain('fixed pages');
+    }
+    const { all, text } = collected();
+    all.take({ kind: 'request', done: true, request: { n: 1, bytes: 9, endKey: null } } as never);
+    all.done(done({ total }));
+    expect(text()).not.toContain('fixed pages');
   });
 
   it('omits an empty namespace column, and escapes control characters', () => {

@@ -1,0 +1,127 @@
+/** What a list cost, in the words of the terminal, the panel and a query file's result. */
+import { ratioText } from '../common/text/figures';
+import { bytesText, counted, thousands } from '../common/text/numbers';
+import { describeOwnReads } from '../common/text/ownReads';
+import { joined } from '../common/text/sentences';
+import { duration } from '../common/text/time';
+import { listCost } from './listCost';
+import type { ListTotal, RequestEntry, TotalEntry } from './model';
+import { isServed, type ServedTotal } from './served';
+import { measuredText } from './servedText';
+
+/** What the totals of a receipt do not say. */
+export interface ListFacts {
+  /** The client's limit; zero for none, and for a single key, which has no pages. */
+  readonly limit: number | bigint;
+  /** LIST requests that the totals cover. */
+  readonly lists: number;
+  /** The size of the replies, without samples. */
+  readonly bytes: number;
+}
+
+const SERVED_BY = { watchcache: 'from the watch cache', mixed: 'partly from the watch cache' };
+
+/** The totals of a list on etcd. `emphasize` gets the counts. */
+export function receiptLines(
+  total: TotalEntry,
+  { limit, lists, bytes }: ListFacts,
+  emphasize = (text: string): string => text,
+): string[] {
+  const { requests, durationMs } = listCost(total);
+  const ownReads = describeOwnReads(total);
+  const fixedPages = limit > 0 ? fixedPagesRequests(total, lists > 1) : '';
+  const lines = [
+    emphasize(countsText(total)) + amplificationText(total),
+    joined([
+      total.servedBy ? SERVED_BY[total.servedBy] : '',
+      counted(requests, 'request'),
+      lists > 1 ? `${thousands(lists)} LIST requests` : '',
+      bytesText(bytes),
+      duration(durationMs),
+      revisionText(total) || 'no revision',
+      total.streamed ? 'streamed' : '',
+    ]),
+  ];
+  if (ownReads !== '') lines.push(`not counted: ${ownReads}`);
+  if (fixedPages !== '') lines.push(fixedPagesText(limit, fixedPages));
+  return lines;
+}
+
+/** The totals of a list through an API server: its counters, and what we measured. */
+export function servedLines(total: ServedTotal): string[] {
+  const { etcd, watchCache, otherLists = 0 } = total.counts ?? {};
+  const lines: string[] = [];
+  if (etcd) {
+    const requests = etcd.requests === undefined ? '' : `, in ${counted(etcd.requests, 'request')}`;
+    lines.push(`${countsText(etcd)}   from etcd${requests}`);
+  }
+  if (watchCache) lines.push(`${matchesText(watchCache)}   from the watch cache`);
+  if (otherLists > 0) {
+    lines.push(`includes ${counted(otherLists, 'other list')} that ran at the same time`);
+  }
+  const measured = [
+    `${counted(total.requests, 'request')} to the API server`,
+    bytesText(total.bytes),
+    duration(total.durationMs),
+    revisionText(total),
+  ];
+  return [...lines, joined(measured)];
+}
+
+/** An API server may not report all of them. */
+type Counts = Partial<Pick<TotalEntry, 'fetched' | 'evaluated' | 'returned'>>;
+
+const countText = (count?: number): string => (count === undefined ? '?' : thousands(count));
+
+const matchesText = ({ evaluated, returned }: Counts): string =>
+  `${countText(evaluated)} evaluated : ${countText(returned)} returned`;
+
+const countsText = (counts: Counts): string =>
+  `${countText(counts.fetched)} fetched : ${matchesText(counts)}`;
+
+/** Keys read per object returned. Objects that a watch cache scans do not count as read. */
+function amplificationText({ fetched, returned, servedBy, error }: TotalEntry): string {
+  if (servedBy === 'watchcache') return returned === 0 ? '   nothing matched' : '';
+  if (returned === 0) return fetched === 0 || error !== undefined ? '' : '   nothing matched';
+  return `   ${ratioText(fetched / returned)} keys read per object returned`;
+}
+
+/** `revision 84213`; through an API server `resourceVersion 84213`. Empty if it is unknown. */
+export function revisionText(total: ListTotal): string {
+  if (total.resourceVersion === null) return '';
+  return `${isServed(total) ? 'resourceVersion' : 'revision'} ${total.resourceVersion}`;
+}
+
+/**
+ * `100 requests`; empty unless etcd served the whole list. Several lists with a selector would each
+ * end within a page, which the totals do not count, so they get "at least".
+ */
+export function fixedPagesRequests(total: TotalEntry, hasSeveralLists: boolean): string {
+  const { naiveRequests, servedBy, error, examined, returned } = total;
+  if (!naiveRequests || servedBy !== undefined || error !== undefined) return '';
+  const isMinimum = hasSeveralLists && examined > returned;
+  return `${isMinimum ? 'at least ' : ''}${counted(naiveRequests, 'request')}`;
+}
+
+export const fixedPagesText = (limit: number | bigint, requests: string): string =>
+  `fixed pages of ${thousands(limit)} would have needed ${requests}`;
+
+/** `100 rows from 12,700 keys in 7 requests`, or `100 rows in 1 request · 230.0 kB · 45 ms`. */
+export function rowsCostText(total: ListTotal): string {
+  const rows = counted(total.returned, 'row');
+  if (isServed(total)) return `${rows} in ${measuredText(total)}`;
+  const requests = counted(listCost(total).requests, 'request');
+  return `${rows} from ${counted(total.fetched, 'key')} in ${requests}`;
+}
+
+interface RetriedRequest extends Pick<RequestEntry, 'refused' | 'error' | 'chunks'> {
+  readonly limit: number | bigint;
+}
+
+/** Why other requests take the place of this one; undefined if none do. */
+export function retryText({ refused, error, limit, chunks }: RetriedRequest): string | undefined {
+  if (refused) return `refused: ${error ? 'a learner serves' : 'this etcd has'} no RangeStream`;
+  const tooLarge = /larger than max \((\d+) /.exec(error?.message ?? '')?.[1];
+  if (tooLarge === undefined || limit <= 1 || chunks !== undefined) return undefined;
+  return `an API server would read ${bytesText(Number(tooLarge))} at once; smaller pages follow`;
+}
