@@ -2,6 +2,7 @@
 import type { Figure } from '../../common/text/estimatedFigure';
 import type { ServedSample } from '../../lists/servedSample';
 import type { CostRow, PageRead } from '../../protocol/estimate';
+import type { SpreadSample } from '../../store/spreadSample';
 import type { Checkpoint } from './estimatePlacement';
 
 /** How the matches are distributed over the keys. */
@@ -59,7 +60,7 @@ export interface StoredKeys extends ResourceFacts {
         readonly places: number;
         /** Sampled objects that cannot be read. They count as not matching. */
         readonly unreadable: number;
-        readonly cost: MeasuringCost;
+        readonly cost: SpreadSample['cost'];
       }
     /** Measured through an API server. `objects` were read whole, for their size. */
     | ({ readonly kind: 'served'; readonly objects: number } & Pick<
@@ -68,12 +69,6 @@ export interface StoredKeys extends ResourceFacts {
       >)
     /** Read before, for completion or for counts. */
     | { readonly kind: 'index'; readonly objects: number; readonly places: number };
-}
-
-export interface MeasuringCost {
-  readonly requests: number;
-  readonly keys: number;
-  readonly bytes: number;
 }
 
 export interface EstimateRow extends CostRow {

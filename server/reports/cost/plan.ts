@@ -88,7 +88,7 @@ export function planRequest(asked: ExplainRequest, facts: ServerFacts): Plans | 
   return isWatch(kind) ? { likely: planWatch(base, way) } : planList(base, trail);
 }
 
-const likelyWay = (trail: Trail): ServingWay => likelyPath(trail).end.way;
+export const likelyWay = (trail: Trail): ServingWay => likelyPath(trail).end.way;
 
 function isInvalidWatch(asked: ExplainRequest, { gates }: ServerFacts): boolean {
   const { sendInitialEvents, from } = asked;

@@ -1,7 +1,7 @@
 /** Similar requests, how each would be served, and what the client gets. */
-import type { ServingWay } from '../../protocol/estimate';
 import { gatesInVersion } from '../../store/cache/versions/gates';
 import { activeFilters } from '../../lists/request';
+import { likelyWay } from '../cost/plan';
 import type { ExplainRequest } from '../serving/explainRequest';
 import type { ServerFacts } from '../facts/serverFacts';
 import { exploreRequest } from '../serving/decide';
@@ -28,8 +28,6 @@ export function alternativesOf(
   ];
 }
 
-const wayOf = (trail: Trail): ServingWay => likelyPath(trail).end.way;
-
 function withoutLimit(asked: ExplainRequest, facts: ServerFacts): Alternative {
   return {
     name: 'withoutLimit',
@@ -51,7 +49,7 @@ function resourceVersion0(asked: ExplainRequest, facts: ServerFacts): Alternativ
   const ignored =
     !asked.named && asked.limit > 0n ? ` The limit of ${asked.limit} is ignored.` : '';
   const meaning =
-    wayOf(trail) === 'watchCache'
+    likelyWay(trail) === 'watchCache'
       ? `The client gets whatever the cache has, which may be older than its last answer.${ignored}`
       : 'Without a watch cache, etcd serves it like a request with no resourceVersion.';
   return { name: 'resourceVersion0', title: 'With resourceVersion=0', meaning, trail };
@@ -71,7 +69,7 @@ function streamed(asked: ExplainRequest, facts: ServerFacts): Alternative {
     ? 'Remove the limit to stream it. One answer then has all matching objects.'
     : 'The client sees no difference: the same objects and the same continue token.';
   const meaning =
-    wayOf(trail) === 'etcdStream'
+    likelyWay(trail) === 'etcdStream'
       ? changed
       : 'Only lists that reach etcd are streamed. This one usually does not, so nothing changes.';
   return { name: 'streamed', title: 'Streamed', meaning, trail };

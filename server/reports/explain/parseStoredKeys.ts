@@ -1,20 +1,11 @@
 /** Parses the numbers that the user gives for an estimate. */
 import { parseByteSize } from '../../common/byteSize';
 import { exactly } from '../../common/text/estimatedFigure';
+import type { GivenCost } from '../../protocol/explain';
 import type { Matches, StoredKeys } from '../cost/estimateModel';
 import { START, type Checkpoint } from '../cost/estimatePlacement';
-import { indexedKeys, type Indexed } from './estimateSample';
+import { indexedKeys } from './estimateSample';
 import { excerpt } from '../serving/excerpt';
-
-export interface StoredKeysTexts {
-  readonly keys: string;
-  readonly matchRate: string;
-  readonly objectSize: string;
-  readonly clustered: boolean;
-  /** Used instead of the match rate. */
-  readonly checkpoints?: readonly Checkpoint[];
-  readonly sample?: Pick<Indexed, 'objects' | 'matched' | 'isFair'>;
-}
 
 export const MAX_KEYS = 1_000_000_000_000;
 
@@ -27,7 +18,7 @@ export function parseShare(text: string): number | undefined {
 }
 
 /** Undefined when nothing is given; a string is an error message. */
-export function parseStoredKeys(given: StoredKeysTexts): StoredKeys | string | undefined {
+export function parseStoredKeys(given: GivenCost): StoredKeys | string | undefined {
   const [count, rate, size] = [given.keys, given.matchRate, given.objectSize].map(plain) as Three;
   if (count === '') {
     return rate + size === '' ? undefined : 'Enter the number of keys.';
@@ -59,7 +50,7 @@ type Three = [string, string, string];
 
 const plain = (text: string): string => text.trim().replaceAll(',', '');
 
-function matchesOf(rate: string, { matchRate, clustered }: StoredKeysTexts): Matches | string {
+function matchesOf(rate: string, { matchRate, clustered }: GivenCost): Matches | string {
   if (rate === '') return { kind: 'unknown' };
   const share = parseShare(rate);
   if (share === undefined)

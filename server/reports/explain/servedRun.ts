@@ -2,6 +2,7 @@
 import { exactly } from '../../common/text/estimatedFigure';
 import { counted } from '../../common/text/numbers';
 import { activeFilters } from '../../lists/request';
+import type { ServedTotal, ServerCounts } from '../../protocol/served';
 import { planRequest, type CostedPlan } from '../cost/plan';
 import type { KnownObjects, RequestCost } from '../cost/model';
 import { findBasis } from './basis';
@@ -10,34 +11,11 @@ import type { ExplainRequest } from '../serving/explainRequest';
 import type { ServerFacts } from '../facts/serverFacts';
 import type { EstimateBasis } from './summary';
 
-interface Counters {
-  readonly fetched?: number | undefined;
-  readonly evaluated?: number | undefined;
-}
-
-interface Counts {
-  readonly etcd?: Counters | undefined;
-  readonly watchCache?: Counters | undefined;
-  readonly otherLists: number;
-}
-
-/** A finished list, from its first object on. */
-export interface ServedRun {
-  readonly requests: number;
-  readonly returned: number;
-  /** The size of the JSON received. */
-  readonly bytes: number;
-  readonly continue: string;
-  readonly remainingItemCount: number | null;
-  /** How the server's counters grew meanwhile. */
-  readonly counts?: Counts | undefined;
-}
-
-/** `sample` adds the counts and sizes that the run does not show. */
+/** `run` is a finished list, from its first object on. `sample` adds the counts and sizes that the run does not show. */
 export function servedBasis(
   asked: ExplainRequest,
   facts: ServerFacts,
-  run: ServedRun,
+  run: ServedTotal,
   sample?: StoredKeys,
 ): EstimateBasis {
   const before = findBasis(asked, facts, sample);
@@ -63,14 +41,14 @@ export function servedBasis(
 }
 
 /** The counters, unless they include lists of other clients. */
-const ownCounts = ({ counts }: ServedRun): Counts | undefined =>
+const ownCounts = ({ counts }: ServedTotal): ServerCounts | undefined =>
   counts?.otherLists === 0 ? counts : undefined;
 
 /** The objects in the list's range; undefined if the run does not show them. */
 function keysOf(
   asked: ExplainRequest,
   plan: CostedPlan | undefined,
-  run: ServedRun,
+  run: ServedTotal,
 ): number | undefined {
   const isWhole = run.continue === '';
   if (activeFilters(asked).length === 0) {
@@ -88,7 +66,7 @@ function scansOwnRange(plan: CostedPlan | undefined): boolean {
 }
 
 function matchesOf(
-  run: ServedRun,
+  run: ServedTotal,
   keys: number,
   plan: CostedPlan | undefined,
 ): Matches | undefined {
@@ -103,13 +81,13 @@ function matchesOf(
   return { kind: 'run', checkpoints: [{ keys: checked, matched: returned }] };
 }
 
-function checkedInEtcd(run: ServedRun): number | undefined {
+function checkedInEtcd(run: ServedTotal): number | undefined {
   const { etcd, watchCache } = ownCounts(run) ?? {};
   return watchCache ? undefined : etcd?.evaluated;
 }
 
 /** Whether the run read etcd; undefined if the counters do not show it. */
-export function runHeading({ counts }: ServedRun): string | undefined {
+export function runHeading({ counts }: ServedTotal): string | undefined {
   const { etcd, watchCache, otherLists } = counts ?? {};
   if (etcd === undefined) return watchCache && 'This run read no keys from etcd.';
   if (otherLists === 0 && etcd.fetched)
@@ -121,7 +99,7 @@ const NO_SNAPSHOT =
   "Later pages come from etcd if the cache has no snapshot of the first page's revision. Before Kubernetes 1.38, it has none if nobody wrote to the resource since etcd's last compaction.";
 
 /** Why the run differs from `cost`. Other clients' lists can add to a counter, but cannot keep one from growing. */
-export function runContradiction(cost: RequestCost, run: ServedRun): string | undefined {
+export function runContradiction(cost: RequestCost, run: ServedTotal): string | undefined {
   const { counts, requests } = run;
   // The prediction for one page says nothing about several.
   if (counts === undefined || (requests > 1 && cost.kind !== 'walk')) return undefined;
