@@ -58,7 +58,10 @@ function closeReceipt<T>(
 /** Throws if objects were unreadable, or if the list has no revision. */
 export function finalizeList<T>(run: ListRun<T>): ListResult<T> {
   const { options, read, progress, position } = run;
-  const prepared = prepareNext(options.predicate, read.keyPrefix, progress.lastKey, position);
+  const next = prepareNext(options.predicate, read.keyPrefix, progress.lastKey, position);
+  // Upstream subtracts the limit from the count, which is wrong once we read on past a skipped object.
+  const hasReadOn = BigInt(progress.examined) > options.predicate.limit;
+  const prepared = hasReadOn ? { ...next, remainingItemCount: null } : next;
   const failure = run.errors.result();
   if (failure !== undefined) throw failure;
   checkListVersion(position.revision);
