@@ -2,7 +2,6 @@
 import type { ListEstimate } from '../server/protocol/estimate';
 import type { ExplainedList, ExplainParams, GivenCost } from '../server/protocol/explain';
 import type { ConnectionStatus } from '../server/protocol/status';
-import { listCost } from '../server/protocol/listCost';
 import type { ListQuery } from '../server/protocol/model';
 import type { FileContext, RequestInLog, QueryToExplain } from '../server/protocol/queryToExplain';
 import { sameQuery } from '../server/protocol/sameQuery';
@@ -68,8 +67,8 @@ export class Explainer {
    * for it.
    */
   changed(state: PanelState, previous?: PanelState): void {
-    if (!showsAnswer(state) || this.fillFromRun(state)) return;
-    const isOpened = !previous || !showsAnswer(previous);
+    if (state.tab !== 'explain' || this.fillFromRun(state)) return;
+    const isOpened = previous?.tab !== 'explain';
     const isKnown =
       this.asked !== undefined && isSame(this.asked, subjectOf(state, this.stillOpened(state)));
     if (!isKnown || (isOpened && this.isUnanswered)) this.ask(state, false, isOpened);
@@ -162,10 +161,6 @@ export class Explainer {
   }
 }
 
-/** The Token tab says whether a run's token lasts to the end of its list. */
-const showsAnswer = ({ tab, run }: PanelState): boolean =>
-  tab === 'explain' || (tab === 'token' && run?.phase === 'done' && Boolean(run.total?.continue));
-
 const isMeasured = ({ answer, given }: ExplainState): boolean =>
   answer?.estimate !== undefined && given.keys === '';
 
@@ -194,12 +189,10 @@ function runOf({ run: shown, query, explain, status }: PanelState): ExplainParam
   const isWhole = total.continue === '';
   if (!isServed(total)) {
     const isWalk = isWhole && hasSeveralLists(run, total);
-    const { durationMs } = listCost(total);
-    const pace = { returned: total.returned, durationMs, hasMore: !isWhole };
-    if (explain.givenBy === 'run') return { isWalk, pace };
+    if (explain.givenBy === 'run') return { isWalk };
     const hasTyped = explain.givenBy === 'user' && explain.given.keys !== '';
     const given = !hasTyped && isComparable(run, status) && givenByRun(run);
-    return given ? { isWalk, pace, given } : undefined;
+    return given ? { isWalk, given } : undefined;
   }
   return isComparable(run, status)
     ? { isWalk: isWhole && total.requests > 1, served: total }
@@ -215,7 +208,6 @@ const isComparable = ({ query, connectionNumber }: Run, status: ConnectionStatus
 const sameRun = (a: ExplainParams['run'], b: ExplainParams['run']): boolean =>
   a?.isWalk === b?.isWalk &&
   a?.served === b?.served &&
-  a?.pace?.durationMs === b?.pace?.durationMs &&
   JSON.stringify(a?.given) === JSON.stringify(b?.given);
 
 function isSame(a: Subject, b: Subject): boolean {

@@ -16,7 +16,7 @@ import type { PanelState } from './panelState';
 
 /** Undefined unless a token of the run is on the screen, so a hidden tab reads nothing. */
 function runQuestion({ tab, run, token, status }: PanelState): DecodeTokenParams | undefined {
-  const text = run?.tokens[shownIndex(run, token)];
+  const text = run?.tokens[shownIndex(run, token)]?.token;
   if (tab !== 'token' || !run || text === undefined) return undefined;
   // An API server would count a check during the list as part of the list.
   const askEtcd = status.state === 'connected' && !isElsewhere(run, status) && !isRunning(run);

@@ -11,6 +11,7 @@ import type {
   ListColumns,
   ListQuery,
   ListTotal,
+  PageEnd,
   QueryCommands,
   RequestDetails,
   RequestEntry,
@@ -42,7 +43,7 @@ export interface Snapshot {
   readonly before: string | null;
 }
 
-/** The end of the last complete page, where an interrupted list resumes. */
+/** The end of a complete page, where a list can resume. */
 export interface Resume {
   readonly token: string;
   /** Rows of the run up to there. */
@@ -91,7 +92,7 @@ export interface Run {
   /** Where the running or last list can resume; null before its first whole page. */
   readonly resume: Resume | null;
   /** The continue token of each page that had one, in order. A past run has only its last. */
-  readonly tokens: readonly string[];
+  readonly tokens: readonly Resume[];
   readonly notices: readonly string[];
   /** The first of the skipped objects. A past run has only their number. */
   readonly unreadable: readonly UnreadableEntry[];
@@ -288,7 +289,7 @@ export function pastRun(entry: HistoryEntry): Run {
     phase: isStopped ? 'stopped' : failure ? 'failed' : 'done',
     before: entry.isContinued ? total : null,
     total,
-    tokens: withTokens([], [total.continue]),
+    tokens: withTokens({ tokens: [], rowsBefore: 0 }, [total]),
     failure: isStopped ? null : failure,
     kind: entry.kind ?? null,
     skipped: entry.skipped ?? 0,
@@ -298,8 +299,15 @@ export function pastRun(entry: HistoryEntry): Run {
 }
 
 /** The end of a followed list repeats the token of its last page. */
-export function withTokens(tokens: readonly string[], added: readonly string[]): string[] {
-  return [...tokens, ...added.filter((token) => token !== '' && token !== tokens.at(-1))];
+export function withTokens(
+  { tokens, rowsBefore }: Pick<Run, 'tokens' | 'rowsBefore'>,
+  ends: readonly PageEnd[],
+): Resume[] {
+  const added = ends.map((end) => ({ token: end.continue, rows: rowsBefore + end.returned }));
+  return [
+    ...tokens,
+    ...added.filter(({ token }) => token !== '' && token !== tokens.at(-1)?.token),
+  ];
 }
 
 export const hasNextPage = (run: Run, status: ConnectionStatus): boolean =>

@@ -1,11 +1,11 @@
 /** How the events of a list, and its end, change the run. */
 import { addTotals } from '../server/protocol/addTotals';
 import type { Failure } from '../server/protocol/errors';
-import type { ListDone, ListEvent, ListTotal } from '../server/protocol/model';
+import type { ListDone, ListEvent } from '../server/protocol/model';
 import { skippedIn } from '../server/protocol/listCost';
 import { isServed } from '../server/protocol/served';
 import { isRunning, withTokens } from './run';
-import type { Resume, Run, RunPage, RunRequest, Snapshot } from './run';
+import type { Run, RunPage, RunRequest, Snapshot } from './run';
 
 type Draft = { -readonly [K in keyof Run]: Run[K] };
 
@@ -46,8 +46,8 @@ function take(draft: Draft, body: Exclude<ListEvent['body'], { kind: 'request' |
     case 'totals':
       draft.total = addTotals(draft.before, body.total, draft.query.limit);
       draft.complete = addTotals(draft.completeBefore, body.total, draft.query.limit);
-      draft.tokens = withTokens(draft.tokens, [...(body.earlierTokens ?? []), body.total.continue]);
-      draft.resume = resumeOf(body.total, draft.rowsBefore);
+      draft.tokens = withTokens(draft, [...(body.earlierPages ?? []), body.total]);
+      draft.resume = body.total.continue === '' ? null : (draft.tokens.at(-1) ?? null);
       draft.snapshots = named(draft.snapshots, body.total.resourceVersion);
       return;
     case 'columns':
@@ -58,9 +58,6 @@ function take(draft: Draft, body: Exclude<ListEvent['body'], { kind: 'request' |
       draft.notices = [...draft.notices, body.text];
   }
 }
-
-const resumeOf = ({ continue: token, returned }: ListTotal, before: number): Resume | null =>
-  token === '' ? null : { token, rows: before + returned };
 
 function withRequests<R extends { readonly n: number }>(
   before: readonly R[],
@@ -84,7 +81,7 @@ export function afterDone(run: Run, listId: string, done: ListDone): Run {
     served: isServed(done.total),
     total: addTotals(run.before, done.total, run.query.limit),
     ...(!done.failure && { complete: addTotals(run.completeBefore, done.total, run.query.limit) }),
-    tokens: withTokens(run.tokens, [done.total.continue]),
+    tokens: withTokens(run, [done.total]),
     unreadable: [...run.unreadable, ...done.unreadable],
     skipped: run.skipped + skippedIn(done),
     commands: done.commands,

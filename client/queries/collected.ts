@@ -56,7 +56,7 @@ export class Collected {
         return;
       case 'totals':
         this.total = body.total;
-        this.lists += 1 + (body.earlierTokens?.length ?? 0);
+        this.lists += 1 + (body.earlierPages?.length ?? 0);
         return;
       case 'columns':
         return;

@@ -17,7 +17,6 @@ import type { Explanation } from '../reports/serving/model';
 import { parseStoredKeys } from '../reports/explain/parseStoredKeys';
 import { runContradiction, runHeading, servedBasis } from '../reports/explain/servedRun';
 import { summarize, type EstimateBasis, type MissingInput } from '../reports/explain/summary';
-import type { RunPace } from '../reports/explain/toTheEnd';
 
 interface Explained {
   readonly explanation: Explanation;
@@ -38,7 +37,7 @@ export function listSummary(explained: Explained, finished: ExplainParams['run']
   // A run beats a sample, but given figures may be for another cluster.
   const run = finished?.given && isGiven(explained.stored) ? undefined : finished;
   const asked = { ...explained.asked, toEnd: run?.isWalk === true };
-  const basis = { ...chooseBasis({ ...explained, asked }, run), pace: paceOf(finished) };
+  const basis = chooseBasis({ ...explained, asked }, run);
   const summary = summarize({ ...explained, asked, basis });
   const { costs, cost, missing, toTheEnd } = summary;
   const answer = `${summary.answer} ${lookAheadText(cost, basis)}`.trim();
@@ -54,7 +53,8 @@ export function listSummary(explained: Explained, finished: ExplainParams['run']
         : answer,
     ...(contradiction && { contradiction }),
     costs,
-    toTheEnd,
+    // After a run, the Token tab counts the later pages, unless the user has typed other figures.
+    toTheEnd: run && !(run.served && isGiven(explained.stored)) ? [] : toTheEnd,
     basis: `${summary.basis} ${missingText(missing, run)}`.trim(),
     ...(cost && hasFigures && { figures: ownFigures(cost, basis) }),
     cheaper: summary.cheaper.map(({ name, title, saves, changes, cost: other, format }) => ({
@@ -84,12 +84,6 @@ function findContradiction(
 ): string | undefined {
   const needsWalk = run.requests > 1 && cost.kind === 'list';
   return runContradiction(needsWalk ? estimateCost({ ...asked, toEnd: true }, facts) : cost, run);
-}
-
-function paceOf(run: ExplainParams['run']): RunPace | undefined {
-  if (!run?.served) return run?.pace;
-  const { returned, durationMs } = run.served;
-  return { returned, durationMs, hasMore: run.served.continue !== '' };
 }
 
 function missingText(missing: MissingInput | undefined, run: ExplainParams['run']): string {

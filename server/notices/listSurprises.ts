@@ -1,5 +1,6 @@
 /** What surprises people about a list, one line each, for `get`, `explain` and the panel. */
 import { FILTERS } from '../common/listFilters';
+import { UNCOUNTED_REST } from '../common/text/laterPages';
 import { findResource } from '../kube/resources/resources';
 import type { ListRequest } from '../lists/request';
 
@@ -17,9 +18,7 @@ export function listSurprises(list: List, words: readonly string[] = []): string
       );
   }
   if (limit > 0n && !toEnd && `${labelSelector}${fieldSelector}`.trim() !== '')
-    lines.push(
-      'with a selector there is no remainingItemCount: the server would have to read all the rest',
-    );
+    lines.push(UNCOUNTED_REST);
   const isPods = findResource(resource)?.resource.resource === 'pods';
   if (isPods && /(?:^|,)status\.phase==?Running(?:,|$)/.test(fieldSelector))
     lines.push(

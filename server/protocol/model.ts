@@ -264,11 +264,14 @@ export interface ListEvent {
     | {
         readonly kind: 'totals';
         readonly total: ListTotal;
-        /** The tokens of the pages whose totals these replaced before they were sent. */
-        readonly earlierTokens?: readonly string[];
+        /** The ends of the pages whose totals these replaced before they were sent. */
+        readonly earlierPages?: readonly PageEnd[];
       }
     | { readonly kind: 'notice'; readonly text: string };
 }
+
+/** The token of a page, and the rows of its list up to there. */
+export type PageEnd = Pick<ListTotal, 'continue' | 'returned'>;
 
 /** Acknowledges all events of a list up to this number. */
 export const Taken = record({ listId: text(200), seq: whole(0, Number.MAX_SAFE_INTEGER) });

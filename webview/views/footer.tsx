@@ -1,5 +1,7 @@
 /** How many rows there are, whether more follow, and what to do with them. */
 import type { VNode } from 'preact';
+import { UNCOUNTED_REST } from '../../server/common/text/laterPages';
+import { asSentence } from '../../server/common/text/sentences';
 import type { ExportFormat, PanelTab } from '../../server/protocol/panel';
 import type { QueryCommands, ListRow } from '../../server/protocol/model';
 import { canResume, hasNextPage, isElsewhere, type Run } from '../run';
@@ -39,9 +41,6 @@ function hasCommand(run: Run, which: keyof QueryCommands): boolean {
 /** The tabs that show a list. */
 const ofLists: ReadonlySet<PanelTab> = new Set<PanelTab>(['rows', 'roundTrips']);
 
-const UNCOUNTED =
-  'With a selector there is no remainingItemCount: the server would have to read all the rest.';
-
 interface FooterProps extends ViewProps {
   readonly shownRows: () => Iterable<ListRow>;
 }
@@ -70,7 +69,7 @@ export function Footer({
       }));
   return (
     <section class="footer" aria-label="Row count and actions" hidden={!ofLists.has(tab)}>
-      <span class="rows-text" title={isUncounted ? UNCOUNTED : undefined}>
+      <span class="rows-text" title={isUncounted ? asSentence(UNCOUNTED_REST) : undefined}>
         {rowsText(run) + (elsewhere ? originOf(run, nameOf(status)) : '')}
       </span>
       <div class="footer-actions">

@@ -2,8 +2,8 @@
 import type { VNode } from 'preact';
 import { thousands } from '../../server/common/text/numbers';
 import { tokenPosition } from '../../server/common/text/tokenPosition';
-import { sameQuery } from '../../server/protocol/sameQuery';
 import type { TokenFacts } from '../../server/protocol/token';
+import { afterPageTexts } from '../afterPage';
 import { hasNextPage, isRunning, type Run } from '../run';
 import { shownIndex, type RunTokenAnswer } from '../tokenState';
 import { Button } from '../toolkit';
@@ -33,10 +33,10 @@ function answerText(answer: RunTokenAnswer, run: Run): string {
 }
 
 export function RunToken({ state, controller }: ViewProps): VNode | null {
-  const { run, token, status, explain } = state;
+  const { run, token, status } = state;
   if (!run) return null;
   const index = shownIndex(run, token);
-  const text = run.tokens[index];
+  const text = run.tokens[index]?.token;
   if (text === undefined && run.past && run.total?.continue)
     return <p class="quiet">The token of this run was not stored. Run it again for a new one.</p>;
   if (text === undefined)
@@ -64,8 +64,6 @@ export function RunToken({ state, controller }: ViewProps): VNode | null {
     );
   };
   const isLast = index + 1 === run.tokens.length;
-  const isExplained = explain.query !== null && sameQuery(explain.query, run.query);
-  const toTheEnd = isExplained && hasNextPage(run, status) ? explain.answer?.summary.toTheEnd : [];
   return (
     <section class="run-token" aria-label="Token of this run">
       <div class="actions">
@@ -84,7 +82,7 @@ export function RunToken({ state, controller }: ViewProps): VNode | null {
         </div>
       </div>
       <p role="status">{answer ? answerText(answer, run) : 'Decoding…'}</p>
-      {toTheEnd?.map((paragraph) => (
+      {afterPageTexts(run, index).map((paragraph) => (
         <p>{paragraph}</p>
       ))}
       <table class="facts">

@@ -88,7 +88,10 @@ export class ListEventSender {
   totals(total: ListTotal): void {
     const queued = this.queue.findLast((body) => body.kind === 'totals');
     const earlier = queued && {
-      earlierTokens: [...(queued.earlierTokens ?? []), queued.total.continue],
+      earlierPages: [
+        ...(queued.earlierPages ?? []),
+        { continue: queued.total.continue, returned: queued.total.returned },
+      ],
     };
     this.replace({ kind: 'totals', total, ...earlier }, (body) => body === queued);
   }

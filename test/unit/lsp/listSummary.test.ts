@@ -107,29 +107,10 @@ describe('the heading', () => {
   );
 });
 
-describe('the rest of the list', () => {
-  it.each([
-    [1000, '26 pages take 26 s. That leaves the client 4 min 34 s for its own work.'],
-    [15_000, '26 pages take 6 min 30 s: the list may end with 410 Gone.'],
-    [30_000, '26 pages take 13 min: expect 410 Gone.'],
-  ])('uses the pace of a first page that took %i ms', (durationMs, end) => {
-    const run = { returned: 500, remainingItemCount: 12_500, durationMs };
-    expect(afterRun('list pods --limit=500', run).toTheEnd).toEqual([
-      expect.stringMatching(/^12,500 more objects follow, in 26 pages in all/),
-      expect.stringContaining('about 12 s a page'),
-      expect.stringContaining(end),
-    ]);
-  });
-
-  it('has no figures if the run does not show how many objects match', () => {
-    expect(afterRun(NGINX, { counts: cache }).toTheEnd).toEqual([
-      'Any further objects follow only if the client sends the continue token.',
-    ]);
-  });
-
-  it('is empty after a page without a token', () => {
-    expect(afterRun(NGINX, { continue: '' }).toTheEnd).toEqual([]);
-  });
+it('does not estimate the later pages after a run, which counts them', () => {
+  const run = { requests: 2, returned: 1000, remainingItemCount: 12_000 };
+  expect(afterRun('list pods --limit=500', run).toTheEnd).toEqual([]);
+  expect(afterRun(NGINX, { requests: 2, returned: 200, counts: cache }).toTheEnd).toEqual([]);
 });
 
 it("shows an informer's heap after a list with resourceVersion 0", () => {

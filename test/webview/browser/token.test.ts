@@ -18,9 +18,14 @@ const paged: ListScript = ({ position, follow }, emit) => {
   const from = position?.rows ?? 0;
   const returned = follow ? PAGES - from : 1;
   const tokens = Array.from({ length: returned }, (_, index) => tokenAfter(from + index + 1));
-  const total = data.total({ returned, continue: tokens.at(-1) ?? '' });
+  const total = data.total({
+    returned,
+    continue: tokens.at(-1) ?? '',
+    remainingItemCount: PAGES - from - returned || null,
+  });
   emit({ kind: 'rows', rows: data.rows(from, returned) });
-  if (follow) emit({ kind: 'totals', total, earlierTokens: tokens.slice(0, -1) });
+  const ends = tokens.map((token, index) => ({ continue: token, returned: index + 1 }));
+  if (follow) emit({ kind: 'totals', total, earlierPages: ends.slice(0, -1) });
   return Promise.resolve(data.done({ total }));
 };
 
@@ -44,7 +49,7 @@ describe.skipIf(noBrowser)('the Token tab', () => {
 
   async function runAndShow(): Promise<void> {
     await panel.run();
-    await says('more available');
+    await says('1 of 4 rows');
     await panel.tab('Token').click();
   }
 
@@ -61,7 +66,7 @@ describe.skipIf(noBrowser)('the Token tab', () => {
   it('decodes the token for the list that ran, and only once the tab is open', async () => {
     await open();
     await panel.run();
-    await says('more available');
+    await says('1 of 4 rows');
     await panel.textbox('resource').fill('secrets');
     await panel.settled();
     expect(asked()).toEqual([]);
@@ -73,21 +78,17 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     ]);
   });
 
-  it('says how long the token lasts, until the list is complete', async () => {
+  it('counts the rest from the page that is shown, also after the query was edited', async () => {
     await open();
-    const warning = 'At this pace, the list may end with 410 Gone.';
-    panel.host.handlers.explain = (params) => {
-      const answer = data.explained(params);
-      return Promise.resolve({ ...answer, summary: { ...answer.summary, toTheEnd: [warning] } });
-    };
     await runAndShow();
-    const shown = panel.page.getByRole('region', { name: 'Token of this run' }).getByText(warning);
-    await shown.waitFor();
-    for (let page = 2; page <= PAGES; page++) {
-      await panel.button('Next page').click();
-      await panel.settled();
-    }
-    await shown.waitFor({ state: 'detached' });
+    await says('3 more objects follow');
+    await panel.button('Next page').click();
+    await says('2 more objects follow');
+    await panel.textbox('resource').fill('secrets');
+    await panel.button('Next page').click();
+    await says('1 more object follows');
+    await panel.button('Earlier token').click();
+    await says('2 more objects follow');
   });
 
   it('pages, steps back and copies with the keyboard', async () => {
@@ -150,7 +151,10 @@ describe.skipIf(noBrowser)('the Token tab', () => {
       },
     });
     panel.host.list = () => Promise.resolve(servedDone({ continue: tokenAfter(1) }));
-    await runAndShow();
+    await panel.run();
+    await says('more available');
+    await panel.tab('Token').click();
+    await says('How many more objects follow is unknown until the last page is read.');
     await says('starts after web/pod-1, at revision 77. Still valid on eks-prod.');
   });
 

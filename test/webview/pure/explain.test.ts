@@ -260,20 +260,6 @@ describe('the Explain tab', () => {
     expect(store.state.explain.failure).toBeNull();
   });
 
-  it("leaves our own samples out of a run's pace", async () => {
-    const samples = { requests: 1, keys: 10, bytes: 20_000, durationMs: 300 };
-    const { store, controller, asked } = await started((scripted) => {
-      scripted.list = (_, emit) => {
-        for (const body of data.pageEvents()) emit(body);
-        return Promise.resolve(data.done({ total: data.total({ samples, durationMs: 312 }) }));
-      };
-    });
-    await controller.run();
-    open(store);
-    await waitFor(() => asked().at(-1)?.run !== undefined);
-    expect(asked().at(-1)?.run?.pace?.durationMs).toBe(12);
-  });
-
   it('stops measuring without showing an error', async () => {
     const { store, controller, host } = await started((scripted) => {
       scripted.openEnded.add('explain');

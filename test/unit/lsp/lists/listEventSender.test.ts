@@ -71,9 +71,9 @@ describe('ListEventSender', () => {
     const totals = all.filter(({ body }) => body.kind === 'totals');
     expect(totals.at(-1)?.body).toMatchObject({ total: { requests: 3000 } });
     const tokens = all.flatMap(({ body }) =>
-      body.kind === 'totals' ? [...(body.earlierTokens ?? []), body.total.continue] : [],
+      body.kind === 'totals' ? [...(body.earlierPages ?? []), body.total] : [],
     );
-    expect(tokens).toEqual(done.map((n) => `T${n}`));
+    expect(tokens.map((end) => end.continue)).toEqual(done.map((n) => `T${n}`));
   });
 
   it('flushes on a timer, since the next event may take long', () => {

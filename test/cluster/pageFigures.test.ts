@@ -1,0 +1,81 @@
+/** Every figure about the rest of a list on a context is exact, or called unknown. */
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { expect, inject, it, vi } from 'vitest';
+import { query, useServer } from '../lsp/client';
+import { makeCertificates } from '../support/certificates';
+import { startEtcd } from '../support/etcdServer';
+import {
+  expectTruePages,
+  labelsOf,
+  nameAt,
+  pagedObjects,
+  pagings,
+  SELECTORS,
+} from '../support/pagedRun';
+import { ApiClient, startApiServer } from './apiServer';
+import { findControlPlane } from './programs.mjs';
+
+const server = useServer();
+
+/** The other files compare the objects of the shared cluster, so this one writes to its own. */
+async function ownCluster(): Promise<ApiClient> {
+  const certificates = makeCertificates();
+  server.after(() => certificates.remove());
+  const etcd = await startEtcd('3.7', { tls: { certificates, mode: 'mutual' } });
+  server.after(() => etcd.stop());
+  const binary = join(findControlPlane(inject('release'))!, 'kube-apiserver');
+  const apiServer = await startApiServer({ binary, etcdUrl: etcd.url, certificates });
+  server.after(apiServer.stop);
+  vi.stubEnv('KUBECONFIG', apiServer.kubeconfig);
+  server.after(() => vi.unstubAllEnvs());
+  const api = new ApiClient(apiServer);
+  server.after(() => api.close());
+  return api;
+}
+
+it.skipIf(inject('cluster') === undefined)(
+  'states true figures that never rise, for any data, selector and limit',
+  async () => {
+    const api = await ownCluster();
+    const create = async (path: string, metadata: object): Promise<void> =>
+      expect((await api.send('POST', `/api/v1/${path}`, {}, { metadata })).status).toBe(201);
+    const client = await server.start();
+    await client.request('etcdList/connectContext', { context: 'test' });
+    const seen = new Set<string>();
+    let cases = 0;
+    await fc.assert(
+      fc.asyncProperty(
+        pagedObjects,
+        pagings,
+        async (objects, { labelSelector, limit, followFrom }) => {
+          const namespace = `n${++cases}`;
+          await create('namespaces', { name: namespace });
+          await Promise.all(
+            objects.map((each, i) =>
+              create(`namespaces/${namespace}/configmaps`, {
+                name: nameAt(i),
+                labels: labelsOf(each),
+              }),
+            ),
+          );
+          const asked = query({
+            resource: 'configmaps',
+            namespace,
+            labelSelector,
+            limit: String(limit),
+          });
+          const matches = objects.flatMap((each, i) =>
+            SELECTORS[labelSelector]!(each) ? nameAt(i) : [],
+          );
+          for (const kind of await expectTruePages(client, asked, followFrom, matches)) {
+            expect(kind).toBe(labelSelector === '' ? 'exact' : 'unknown');
+            seen.add(kind);
+          }
+        },
+      ),
+      { numRuns: 20 },
+    );
+    expect([...seen].sort()).toEqual(['exact', 'unknown']);
+  },
+);

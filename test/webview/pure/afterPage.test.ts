@@ -1,0 +1,51 @@
+/** What the Token tab says about the objects and pages after a token. */
+import { expect, it } from 'vitest';
+import type { ListQuery, TotalEntry } from '../../../server/protocol/model';
+import { afterPageTexts } from '../../../webview/afterPage';
+import { emptyQuery } from '../../../webview/query';
+import { continuedRun, freshRun, type Run } from '../../../webview/run';
+import { afterDone } from '../../../webview/runEvents';
+import * as data from '../support/data';
+
+function firstPage(over: Partial<TotalEntry>, query: Partial<ListQuery> = {}): Run {
+  const total = data.total({ returned: 500, continue: 'A', remainingItemCount: 12_500, ...over });
+  const run = freshRun('1', { ...emptyQuery, limit: '500', ...query }, false);
+  return { ...afterDone(run, '1', data.done({ total })), rowCount: 500 };
+}
+
+it.each([
+  [1000, '26 pages take about 26 s. That leaves the client 4 min 34 s for its own work.'],
+  [15_000, '26 pages take about 6 min 30 s: the list may end with 410 Gone.'],
+  [30_000, '26 pages take about 13 min: expect 410 Gone.'],
+])('uses the pace of a first page that took %i ms', (durationMs, end) => {
+  expect(afterPageTexts(firstPage({ durationMs }), 0)).toEqual([
+    '12,500 more objects follow, in 26 pages in all.',
+    expect.stringContaining('about 12 s a page'),
+    expect.stringContaining(end),
+  ]);
+});
+
+it('leaves our own samples out of the pace', () => {
+  const samples = { requests: 1, keys: 10, bytes: 20_000, durationMs: 300 };
+  const run = firstPage({ samples, durationMs: 312 });
+  expect(afterPageTexts(run, 0).at(-1)).toMatch(/^At this run's 12 ms a page/);
+});
+
+it('does not count the pages before the token of the query', () => {
+  const [count, expiry] = afterPageTexts(firstPage({}, { continueToken: 'Z' }), 0);
+  expect(count).toBe("12,500 more objects follow, in 26 pages from the query's token on.");
+  expect(expiry).toContain('5 to 10 min after it was current');
+});
+
+it('does not say that the token of a snapshot expires', () => {
+  const run: Run = { ...firstPage({}), source: { kind: 'snapshot', id: 'a.db' } };
+  expect(afterPageTexts(run, 0)).toHaveLength(1);
+});
+
+it('has no figures for an expired token from the pages of a later revision', () => {
+  const next = { listId: '2', continueToken: 'L', follow: false, cause: 'laterSnapshot' } as const;
+  const total = data.total({ returned: 500, continue: 'B', remainingItemCount: 7 });
+  const run = afterDone(continuedRun(firstPage({}), next), '2', data.done({ total }));
+  expect(afterPageTexts(run, 0)).toEqual([]);
+  expect(afterPageTexts(run, 1)).toEqual(['7 more objects follow, in 3 pages in all.']);
+});
