@@ -70,11 +70,14 @@ export function allColumns(list: ListColumns | null, isJson = false): readonly G
 /** Columns that show an object's status, best first. */
 const states = ['=STATUS', '=PHASE', '=READY'];
 
-/** The columns shown at any width: name, status and age. */
-export function essentialColumns(columns: readonly GridColumn[]): readonly string[] {
+/** The columns shown at any width: name, status, and the namespace if it is wanted, or else the age. */
+function essentialColumns(
+  columns: readonly GridColumn[],
+  hasNamespace: boolean,
+): readonly string[] {
   const has = (id: string): boolean => columns.some((column) => column.id === id);
   const state = states.find(has) ?? columns.find(({ cell }) => cell !== undefined)?.id;
-  return ['name', ...(state === undefined ? [] : [state]), 'age'];
+  return ['name', ...(state === undefined ? [] : [state]), hasNamespace ? 'namespace' : 'age'];
 }
 
 const hasValue = (text: string): boolean => !/^(?:<none>|<unset>)?$/.test(text);
@@ -85,19 +88,21 @@ export function wantedColumns(
   sample: readonly ListRow[],
   inOneNamespace: boolean,
 ): readonly string[] {
-  const least = essentialColumns(columns);
   const saying = ({ copy }: GridColumn): boolean =>
     sample.length === 0 || sample.some((row) => hasValue(copy(row)));
-  const rest = columns.filter(({ id }) => !least.includes(id)).filter(saying);
-  const first = ['namespace', '=NODE', 'size'].filter((id) => rest.some((each) => each.id === id));
-  const ids = [...new Set([...least, ...first, ...rest.map(({ id }) => id)])];
-  return inOneNamespace ? ids.filter((id) => id !== 'namespace') : ids;
+  const all = columns.filter(saying).map(({ id }) => id);
+  const ids = inOneNamespace ? all.filter((id) => id !== 'namespace') : all;
+  const first = ['=NODE', 'size'].filter((id) => ids.includes(id));
+  const least = essentialColumns(columns, ids.includes('namespace'));
+  return [...new Set([...least, 'age', ...first, ...ids])];
 }
 
 /** Pixels that a column takes at most before the others have their room. */
 const most: Readonly<Record<string, number>> = { name: 420, labels: 170 };
 const MAX_CELL_WIDTH = 260;
 const least = 44;
+const MIN_NAME_WIDTH = 120;
+const NARROW_NAMESPACE_WIDTH = 104;
 
 export interface Room {
   /** Pixels for the row. */
@@ -131,7 +136,8 @@ export function layoutColumns(
 ): ColumnsLayout {
   const sized = all.map((column): Sized => {
     const own = choice?.widths.find(({ id }) => id === column.id)?.width;
-    const bound = most[column.id] ?? MAX_CELL_WIDTH;
+    const isTight = room.isNarrow && column.id === 'namespace';
+    const bound = isTight ? NARROW_NAMESPACE_WIDTH : (most[column.id] ?? MAX_CELL_WIDTH);
     const width = own ?? Math.max(least, Math.min(room.needs(column), bound));
     return { column, isFixed: own !== undefined, width };
   });
@@ -148,7 +154,10 @@ function shownIds(
   choice: ColumnChoice | undefined,
   room: Room,
 ): ReadonlySet<string> {
-  const always = essentialColumns(sized.map(({ column }) => column));
+  const always = essentialColumns(
+    sized.map(({ column }) => column),
+    wanted.includes('namespace'),
+  );
   if (room.isNarrow) return new Set(always);
   if (choice?.shown) return new Set(choice.shown);
   let left = room.width;
@@ -162,14 +171,17 @@ function shownIds(
   return shown;
 }
 
-/** The name column shrinks when room is short, and grows first when there is more. */
+/** The name shrinks when room is short, then a narrow grid's status. The name grows first when there is more. */
 function spread(shown: readonly Sized[], { width, isNarrow, needs }: Room): ColumnsLayout {
   const taken = shown.reduce((sum, each) => sum + each.width, 0);
   const left = width - taken;
+  const name = shown.find(({ column, isFixed }) => column.id === 'name' && !isFixed);
+  const lacking = Math.max(0, -left - (name ? name.width - MIN_NAME_WIDTH : 0));
   const widths = shown.map(({ column, isFixed, width: own }) => {
+    if (column.cell !== undefined && !isFixed && isNarrow) return Math.max(least, own - lacking);
     if (column.id !== 'name' || isFixed) return own;
     return left < 0
-      ? Math.max(120, own + left)
+      ? Math.max(MIN_NAME_WIDTH, own + left)
       : Math.min(own + left, Math.max(own, needs(column)));
   });
   const grows = shown.findIndex(

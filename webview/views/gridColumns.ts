@@ -16,7 +16,7 @@ import type { PanelState } from '../panelState';
 
 /** Number of rows measured for the column widths. */
 const sampleSize = 200;
-/** Below this width of the page only name, status and age are shown. */
+/** Below this width of the page only the essential columns are shown. */
 const narrowPx = 500;
 /** Padding of a cell, and the arrow that a head has when it sorts. */
 const paddingPx = 18;

@@ -91,8 +91,8 @@ describe.skipIf(noBrowser)('the layout', () => {
   );
 
   it.each([
-    [320, ['NAME', 'STATUS', 'AGE']],
-    [480, ['NAME', 'STATUS', 'AGE']],
+    [320, ['NAMESPACE', 'NAME', 'STATUS']],
+    [480, ['NAMESPACE', 'NAME', 'STATUS']],
     [640, ['NAMESPACE', 'NAME', 'STATUS', 'AGE']],
   ] as const)('shows only the columns that fit at %d', async (width, titles) => {
     await show(width);
@@ -103,7 +103,7 @@ describe.skipIf(noBrowser)('the layout', () => {
       expect((await box(header)).right, title).toBeLessThanOrEqual(width);
       expect(await isWider(header.locator('.head-title')), title).toBe(false);
     }
-    expect(await isCut('age')).toBe(false);
+    expect(await isCut(width < 640 ? 'namespace' : 'age')).toBe(false);
   });
 
   it.each([860, 922, 1280])(
@@ -220,7 +220,7 @@ describe.skipIf(noBrowser)('the layout', () => {
 
   it('shows the sort indicator in a narrow column', async () => {
     await show(463);
-    for (const title of ['NAME', 'STATUS', 'AGE']) {
+    for (const title of ['NAMESPACE', 'NAME', 'STATUS']) {
       const header = panel.page.getByRole('columnheader', { name: title, exact: true });
       await header.getByRole('button').click();
       await expect.poll(() => header.getAttribute('aria-sort')).not.toBe('none');

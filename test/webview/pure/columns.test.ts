@@ -12,11 +12,22 @@ describe('the columns of a list', () => {
     const wanted = wantedColumns(pods, data.rows(0, 3), false);
     const at = (width: number, isNarrow = false) =>
       titles(layoutColumns(pods, wanted, undefined, { width, isNarrow, needs }));
-    expect(at(300, true)).toEqual(['NAME', 'STATUS', 'AGE']);
+    expect(at(300, true)).toEqual(['NAMESPACE', 'NAME', 'STATUS']);
+    expect(at(300)).toEqual(['NAMESPACE', 'NAME', 'STATUS']);
+    expect(at(400)).toEqual(['NAMESPACE', 'NAME', 'STATUS', 'AGE']);
     expect(at(620)).toEqual(['NAMESPACE', 'NAME', 'STATUS', 'NODE', 'AGE', 'SIZE']);
     expect(at(2000)).not.toContain('NOMINATED NODE');
     expect(at(2000)).toHaveLength(11);
     expect(wantedColumns(pods, data.rows(0, 3), true)).not.toContain('namespace');
+  });
+
+  it('keeps the age in a narrow grid of one namespace, or of a resource without any', () => {
+    const rows = data.rows(0, 3);
+    const unscoped = rows.map((row) => ({ ...row, namespace: '' }));
+    for (const wanted of [wantedColumns(pods, rows, true), wantedColumns(pods, unscoped, false)]) {
+      const layout = layoutColumns(pods, wanted, undefined, { width: 300, isNarrow: true, needs });
+      expect(titles(layout)).toEqual(['NAME', 'STATUS', 'AGE']);
+    }
   });
 
   it('falls back to READY or TYPE in a narrow grid when there is no STATUS', () => {
