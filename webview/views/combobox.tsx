@@ -43,6 +43,8 @@ interface ComboboxProps {
 interface Wanted {
   readonly filter: string;
   readonly completions: readonly Suggestion[];
+  /** The completions are still those of the text before. */
+  readonly isStale: boolean;
   /** The chosen value, not its index, so that late suggestions do not change the choice. */
   readonly chosen?: string | undefined;
   /** Steps taken by arrow keys while there was nothing to step through yet; negative for upwards. */
@@ -62,6 +64,15 @@ function activeIndex({ chosen, ahead }: Wanted, shown: readonly Suggestion[]): n
   return (((ahead > 0 ? ahead - 1 : ahead) % length) + length) % length;
 }
 
+/** What Tab accepts if nothing is chosen: the best match of a typed text that is no suggestion itself. */
+function bestMatch(
+  wanted: Wanted | undefined,
+  shown: readonly Suggestion[],
+): Suggestion | undefined {
+  if (!wanted || wanted.filter === '' || wanted.isStale) return undefined;
+  return shown.some(({ value }) => value === wanted.filter) ? undefined : shown[0];
+}
+
 export function Combobox(props: ComboboxProps): VNode {
   const { label, shownLabel, placeholder, value, remark, problem, suggestions, complete } = props;
   const input = useRef<HTMLInputElement>(null);
@@ -69,6 +80,7 @@ export function Combobox(props: ComboboxProps): VNode {
   const all = wanted && (suggestions ? matching(suggestions(), wanted.filter) : wanted.completions);
   const shown = all?.slice(0, MAX_SHOWN) ?? [];
   const active = wanted ? activeIndex(wanted, shown) : -1;
+  const forTab = shown[active] ?? bestMatch(wanted, shown);
   const close = (): void => setWanted(undefined);
   // Set the value here: as an attribute, each render would put back the last frame's value.
   useLayoutEffect(() => {
@@ -82,10 +94,11 @@ export function Combobox(props: ComboboxProps): VNode {
   );
 
   const open = (filter: string, ahead = 0): void => {
-    setWanted((before) => ({ filter, completions: before?.completions ?? [], ahead }));
+    const isStale = complete !== undefined;
+    setWanted((before) => ({ filter, completions: before?.completions ?? [], isStale, ahead }));
     props.onUse?.(false);
     complete?.(input.current?.selectionEnd ?? 0, (completions) =>
-      setWanted((before) => before && { ...before, completions }),
+      setWanted((before) => before && { ...before, completions, isStale: false }),
     );
   };
   const choose = ({ value: text, cursor = text.length }: Suggestion): void => {
@@ -111,6 +124,7 @@ export function Combobox(props: ComboboxProps): VNode {
     if (key === 'ArrowDown' || key === 'ArrowUp') step(key === 'ArrowDown' ? 1 : -1);
     else if (key === ' ' && event.ctrlKey) open('');
     else if (key === 'Escape' && wanted) close();
+    else if (key === 'Tab' && !event.shiftKey && forTab) choose(forTab);
     else if (key !== 'Enter') return;
     else if (chosen) choose(chosen);
     else {
@@ -176,7 +190,10 @@ export function Combobox(props: ComboboxProps): VNode {
               aria-selected={index === active}
               onClick={() => choose(suggestion)}
             >
-              <span>{suggestion.text ?? suggestion.value}</span>
+              <span>
+                {suggestion.text ?? suggestion.value}
+                {suggestion === forTab && <kbd aria-hidden="true">Tab</kbd>}
+              </span>
               {suggestion.detail !== undefined && <span class="quiet">{suggestion.detail}</span>}
             </div>
           ))}

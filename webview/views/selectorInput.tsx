@@ -47,12 +47,12 @@ export function SelectorInput({
   );
 }
 
-/** Empty unless the selector is checked and valid. */
+/** Empty unless the selector is checked, and has neither an error nor a warning. */
 function remarkOn(state: PanelState, field: SelectorField): string {
   const count =
     state.check?.[field === 'labelSelector' ? 'labelRequirements' : 'fieldRequirements'];
-  const { refused } = problemOf(state, field);
-  if (refused || count === undefined || state.query[field].trim() === '') return '';
+  const hasProblem = problemsOf(state, [field]).length > 0;
+  if (hasProblem || count === undefined || state.query[field].trim() === '') return '';
   return count > 1 ? `all ${count} must match` : 'valid selector';
 }
 

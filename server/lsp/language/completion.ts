@@ -16,6 +16,7 @@ import type { ManifestCompletionContext } from '../../language/manifest/completi
 import { isTarget } from '../../language/manifest/summary';
 import {
   completionItems,
+  filterCandidates,
   type StoredNames,
   type CompletionItem,
   type CompletionItems,
@@ -87,7 +88,10 @@ export function usesWorkspace({
   return selects !== 'nothing' && wantsLabels && isTarget(target.resource);
 }
 
-/** The items of the workspace, then those of the cluster, and each label once. */
+/**
+ * Each label once, the best matches first. Among equal ones, a manifest prefers the workspace, and a
+ * query the cluster that it will run on.
+ */
 export function mergedItems(
   context: ManifestCompletionContext,
   places: readonly IndexedPath[],
@@ -100,7 +104,15 @@ export function mergedItems(
     const known = byLabel.get(item.label);
     byLabel.set(item.label, known ? { ...known, detail: `${known.detail}; ${item.detail}` } : item);
   }
-  return { items: [...byLabel.values()], complete: local.complete && stored.complete };
+  const complete = local.complete && stored.complete;
+  if (local.items.length === 0) return { items: [...byLabel.values()], complete };
+  const labels = new Set([
+    ...(context.selects ? [] : stored.items.map(({ label }) => label)),
+    ...byLabel.keys(),
+  ]);
+  const all = [...labels].map((text) => ({ text, detail: '' }));
+  const { candidates } = filterCandidates(all, context.typed, all.length);
+  return { items: candidates.flatMap(({ text }) => byLabel.get(text) ?? []), complete };
 }
 
 function workspaceItems(

@@ -61,6 +61,51 @@ describe.skipIf(noBrowser)('a selector input', () => {
     expect(await labels.getAttribute('aria-expanded')).toBe('false');
   });
 
+  it('accepts the best or the chosen suggestion with Tab, and then moves on', async () => {
+    const { labels, keyboard } = await open();
+    await labels.fill('app=ng');
+    await option(/^nginx/)
+      .getByText('Tab')
+      .waitFor();
+    await keyboard.press('Tab');
+    await holds('labels', 'app=nginx');
+    expect(await focused()).toBe('labels');
+    await labels.fill('app=');
+    await option(/^cart/).waitFor();
+    await keyboard.press('ArrowUp');
+    const chosen = await panel.page
+      .locator('[role=option][aria-selected=true] > *')
+      .first()
+      .innerText();
+    await keyboard.press('Tab');
+    await holds('labels', `app=${chosen.replace(/\s*Tab$/, '')}`);
+    await keyboard.press('Tab');
+    expect(await focused()).not.toBe('labels');
+  });
+
+  it.each([
+    ['app=nginx', 'Tab'],
+    ['app=ng', 'Shift+Tab'],
+  ])('leaves %s as it is with %s', async (text, key) => {
+    const { labels, keyboard } = await open();
+    await labels.fill(text);
+    await option(/^nginx/).waitFor();
+    await keyboard.press(key);
+    expect(await labels.inputValue()).toBe(text);
+    expect(await focused()).not.toBe('labels');
+  });
+
+  it('does not accept a suggestion for an earlier text with Tab', async () => {
+    const { labels, keyboard, host } = await open();
+    await labels.fill('app=');
+    await option(/^cart/).waitFor();
+    host.openEnded.add('completeSelector');
+    host.handlers.completeSelector = () => new Promise(() => undefined);
+    await keyboard.type('x');
+    await keyboard.press('Tab');
+    expect(await labels.inputValue()).toBe('app=x');
+  });
+
   it('closes its list with Escape or when the cursor moves, and opens it with Ctrl+Space', async () => {
     const { labels, keyboard } = await open();
     await labels.fill('app=');
@@ -91,6 +136,7 @@ describe.skipIf(noBrowser)('a selector input', () => {
     const { labels, keyboard } = await open();
     await labels.fill('app=ngnix');
     await warning().waitFor();
+    expect(await panel.page.getByText('valid selector').count()).toBe(0);
     if (how === 'key') await keyboard.press('Control+.');
     else await panel.button('Change to nginx (200 Pods)').click();
     await warning().waitFor({ state: 'detached' });

@@ -137,12 +137,24 @@ describe('in a query', () => {
     expect((await completeAt(text, { ...shopBeside, uri: uriOf(name) })).results).toEqual([wanted]);
   });
 
-  it('offers the workspace, then the cluster, and each label once', async () => {
+  it('offers the cluster, then the workspace, and each label once', async () => {
     const stored = storedIn(indexOf([{ labels: { app: 'live' } }, { labels: { app: 'shop' } }]));
-    expect((await completeAt('list pods -l app=|', { ...inQuery, stored })).shown).toEqual([
-      'shop (Deployment shop, app/shop.yaml; 1 of 2 Pods, from the cluster)',
+    const files = { 'app/shop.yaml': SHOP, 'app/db.yaml': DB };
+    expect((await completeAt('list pods -l app=|', { ...inQuery, files, stored })).shown).toEqual([
       'live (1 of 2 Pods, from the cluster)',
+      'shop (Deployment shop, app/shop.yaml; 1 of 2 Pods, from the cluster)',
+      'db (Deployment db, app/db.yaml)',
     ]);
+  });
+
+  it('offers matches at the start first, whatever their source', async () => {
+    const stored = storedIn(indexOf([{ labels: { app: 'nginx' } }, { labels: { app: 'mongo' } }]));
+    const files = {
+      'a.yaml': workload('a', 'app: billing'),
+      'b.yaml': workload('b', 'app: ngrok'),
+    };
+    const { labels } = await completeAt('list pods -l app=ng|', { ...inQuery, files, stored });
+    expect(labels).toEqual(['nginx', 'ngrok', 'mongo', 'billing']);
   });
 
   it('keeps to the resource, and to a namespace that is named', async () => {
