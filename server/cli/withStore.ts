@@ -3,9 +3,8 @@ import type { CacheEstimate, CacheStatus, WatchCache } from '../store/cache/inte
 import { createWatchCache } from '../store/cache/watchCache';
 import { bytesText, counted, thousands } from '../common/text/numbers';
 import { duration } from '../common/text/time';
-import type { FeatureChecker } from '../etcd/features';
 import { createCacheMetrics } from '../metrics/cacheMetrics';
-import type { OpenList } from '../sources/source';
+import type { OpenList, Source } from '../sources/source';
 import type { GetPlan } from './args/plan';
 import { note, throttledStatus, type Context } from './context';
 
@@ -14,8 +13,7 @@ export interface ServeRequest {
   readonly context: Context;
   /** The resource or prefix, for messages. */
   readonly name: string;
-  /** Undefined without a connection to etcd. */
-  readonly features: FeatureChecker | undefined;
+  readonly source: Pick<Source, 'etcd' | 'cannot'>;
 }
 
 /** Stops the cache after `work`, even if it fails. */
@@ -25,7 +23,7 @@ export async function withStore<R>(
   work: (served: OpenList) => Promise<R>,
 ): Promise<R> {
   const { serveFrom } = request.plan;
-  const [{ config }, { features }] = [opened, request];
+  const [{ config }, features] = [opened, request.source.etcd?.features];
   if (serveFrom.kind === 'etcd' || !config || !features) return work(opened);
   const { stream } = request.plan.request;
   const streams = stream === 'auto' ? config.gates.etcdRangeStream : stream !== 'off';
@@ -45,7 +43,10 @@ export async function withStore<R>(
   }
 }
 
-async function fillCache<T>(cache: WatchCache<T>, { context, name }: ServeRequest): Promise<void> {
+async function fillCache<T>(
+  cache: WatchCache<T>,
+  { context, name, source }: ServeRequest,
+): Promise<void> {
   const { clock, notes, signal } = context;
   const startedAt = clock.monotonic();
   const showStatus = throttledStatus(context);
@@ -69,7 +70,7 @@ async function fillCache<T>(cache: WatchCache<T>, { context, name }: ServeReques
     },
   });
   notes.clearStatus();
-  note(context, filledText(cache.status(), clock.monotonic() - startedAt));
+  note(context, filledText(cache.status(), clock.monotonic() - startedAt, source.cannot));
 }
 
 function estimateText(name: string, { objects, bytes, limitBytes }: CacheEstimate): string {
@@ -77,9 +78,11 @@ function estimateText(name: string, { objects, bytes, limitBytes }: CacheEstimat
   return `filling a watch cache of ${name}: ${counted(Number(objects), 'object')}, ${size} of at most ${bytesText(limitBytes)}`;
 }
 
-function filledText(status: CacheStatus, ms: number): string {
+function filledText(status: CacheStatus, ms: number, cannot: Source['cannot']): string {
   const { objects, bytes, revision, supportsProgress } = status;
   const what = `it holds ${counted(objects, 'object')} (${bytesText(bytes)}) as of revision ${revision}, after ${duration(ms)}`;
   if (supportsProgress) return what;
+  if (cannot.watchCache !== undefined)
+    return `${what}; lists without a resource version bypass it, because ${cannot.watchCache}`;
   return `${what}; lists without a resource version go to etcd, because this etcd version does not report watch progress reliably`;
 }

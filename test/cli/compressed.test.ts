@@ -156,17 +156,31 @@ describe('objects that compress well', () => {
   });
 });
 
-it.skipIf(etcdMissing('3.7'))('lists compressed values from a snapshot', async () => {
-  const etcd = await startEtcd('3.7');
-  const folder = mkdtempSync(join(tmpdir(), 'compressed-'));
-  onTestFinished(async () => {
-    await etcd.stop();
-    rmSync(folder, { recursive: true });
-  });
-  const value = largeMap('a', { labels: { app: 'web' } });
-  await etcd.writer.bulkLoad([['/registry/configmaps/web/a', value]]);
-  const file = join(folder, 'snapshot.db');
-  await saveSnapshot(`http://${etcd.endpoint}`, file);
-  const listed = await runCommand(['get', 'cm', '-l', 'app=web', '-o', 'name', '--snapshot', file]);
-  expect(listed.stdout).toBe('configmap/a\n');
-});
+it.skipIf(etcdMissing('3.7'))(
+  'lists compressed values from a snapshot, and says why its cache is bypassed',
+  async () => {
+    const etcd = await startEtcd('3.7');
+    const folder = mkdtempSync(join(tmpdir(), 'compressed-'));
+    onTestFinished(async () => {
+      await etcd.stop();
+      rmSync(folder, { recursive: true });
+    });
+    const value = largeMap('a', { labels: { app: 'web' } });
+    await etcd.writer.bulkLoad([['/registry/configmaps/web/a', value]]);
+    const file = join(folder, 'snapshot.db');
+    await saveSnapshot(`http://${etcd.endpoint}`, file);
+    const listed = await runCommand([
+      'get',
+      'cm',
+      '-l',
+      'app=web',
+      '-o',
+      'name',
+      '--snapshot',
+      file,
+    ]);
+    expect(listed.stdout).toBe('configmap/a\n');
+    const cached = await runCommand(['get', 'cm', '--serve-from=watch-cache', '--snapshot', file]);
+    expect(cached.stderr).toContain('bypass it, because a snapshot does not change');
+  },
+);

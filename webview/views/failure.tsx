@@ -188,7 +188,8 @@ export function FailureView({ controller, run, failure, cost }: FailureProps): V
         </p>
         {upstream !== undefined && upstream !== sentence && (
           <p class="quiet">
-            kube-apiserver says: <q>{upstream}</q>
+            {run.pages.length > 0 ? 'kube-apiserver says: ' : 'An API server would say: '}
+            <q>{upstream}</q>
           </p>
         )}
         {key !== undefined && !sentence.includes(key) && (

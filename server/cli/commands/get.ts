@@ -62,7 +62,7 @@ export async function getInSession(
   const estimate = plan.explain
     ? await estimateBefore(plan, requireEtcd(source), context)
     : undefined;
-  const storeRequest = { plan, context, name: list.target.name, features: source.etcd?.features };
+  const storeRequest = { plan, context, name: list.target.name, source };
   // A server does not count a get as a list, so its metrics would show nothing.
   const countsCost = request.name === undefined;
   const serverReceipt = new ServerReceipt(plan.receipt, countsCost, context);
