@@ -92,7 +92,7 @@ function expiredText(failure: Failure, hint: ContinueHint | undefined): string |
   if (token === undefined)
     return `${gone}\nthis revision is compacted: ${FLAG_REMEDIES.startAgain}`;
   const continueAdvice = hint
-    ? `\nto continue at the latest revision (objects may be missing or repeated): ${hint(token)}`
+    ? `\nto continue at the latest revision (may miss changes to the earlier pages): ${hint(token)}`
     : '';
   return `${gone}\ncontinue token: ${token}${continueAdvice}`;
 }

@@ -126,7 +126,7 @@ function meaningOf(revision: bigint): string {
     return 'All pages are read at this revision. The token expires (410) once etcd compacts it.';
   }
   if (revision < 0n) {
-    return 'The page is read at the latest revision: objects that changed since the earlier pages may be missing or repeated. An API server returns such a token with a 410 Gone.';
+    return 'The page is read at the latest revision: the list may miss changes to its earlier pages. An API server returns such a token with a 410 Gone.';
   }
   return '';
 }

@@ -1,4 +1,5 @@
 /** Notes and warnings about a list, as data. `notices/noticeText.ts` has their wording. */
+import { continuesAtLatest } from '../store/continueToken';
 import type { ListOptions } from '../store/interfaces';
 import { isUnfiltered } from '../store/predicate';
 import { mayStream } from '../store/streamRule';
@@ -12,6 +13,8 @@ export type ListNotice =
   | { readonly kind: 'notNamespaced'; readonly name: string }
   /** An API server would not ask etcd for this list. */
   | { readonly kind: 'forWatchCache'; readonly resourceVersion: string }
+  /** The token is one that a 410 offers. */
+  | { readonly kind: 'laterRevision' }
   /** The user asked for a stream, but pages are read. */
   | { readonly kind: 'notStreamed'; readonly because: 'oneKey' | 'limitAndSelector' }
   /** `reason` is the engine's log line. */
@@ -32,6 +35,7 @@ export function readingNotices(
   const { resourceVersion, recursive, predicate } = options;
   const notices: ListNotice[] = [];
   if (isForWatchCache(options)) notices.push({ kind: 'forWatchCache', resourceVersion });
+  if (continuesAtLatest(predicate.continueToken)) notices.push({ kind: 'laterRevision' });
   if (stream === 'auto' || stream === 'off') return notices;
   const { limit } = predicate;
   if (!recursive) notices.push({ kind: 'notStreamed', because: 'oneKey' });

@@ -50,7 +50,7 @@ const FAILURE_TEXTS: Readonly<Record<StoreErrorCode, FailureRule>> = {
   expiredWithContinue: {
     code: 'expiredWithContinue',
     text: () =>
-      'the revision of this list is compacted (410 Gone). Run it again, or continue at the latest revision, which may miss or repeat changed objects',
+      'the continue token has expired (410 Gone). Run the list again, or continue at the latest revision, which may miss changes to the earlier pages',
   },
   tooLargeResourceVersion: {
     code: 'tooLargeResourceVersion',

@@ -70,6 +70,15 @@ export function decodeContinue(token: string, keyPrefix: Uint8Array): DecodedTok
   return { key, resourceVersion: fields.rv, start: fields.start };
 }
 
+/** False for a token that cannot be read. */
+export function continuesAtLatest(token: string): boolean {
+  try {
+    return token !== '' && readFields(token).rv < 0n;
+  } catch {
+    return false;
+  }
+}
+
 export interface EncodedToken {
   readonly token: string;
   readonly json: string;

@@ -310,11 +310,12 @@ describe('compacted revisions exit with 3', () => {
     );
     expect(code).toBe(3);
     const next =
-      /to continue at the latest revision \(objects may be missing or repeated\): etcd-list (.*)/
+      /to continue at the latest revision \(may miss changes to the earlier pages\): etcd-list (.*)/
         .exec(stderr)?.[1]
         ?.split(' ') ?? [];
-    const { code: goneOn, stdout } = await runCommand(next);
+    const { code: goneOn, stdout, stderr: notes } = await runCommand(next);
     expect([goneOn, stdout.split('\n')[0]]).toEqual([0, 'pod/pod-011']);
+    expect(notes).toContain('note: This list mixes two revisions');
   });
 });
 

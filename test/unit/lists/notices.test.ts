@@ -34,6 +34,15 @@ const texts = (asked: Asked, stream: StreamMode): string[] =>
   readingNotices(options(asked), { stream }).map((notice) => noticeText(notice, ADVICE));
 
 describe('readingNotices', () => {
+  it('notes that a list mixes revisions only after a token for the latest one', () => {
+    const token = (rv: number): string =>
+      Buffer.from(JSON.stringify({ v: 'meta.k8s.io/v1', rv, start: 'a' })).toString('base64url');
+    expect(texts({ token: token(-1) }, 'auto')).toEqual([
+      expect.stringMatching(/^This list mixes two revisions/),
+    ]);
+    expect([token(7), 'damaged'].flatMap((each) => texts({ token: each }, 'auto'))).toEqual([]);
+  });
+
   it.each<Asked>([
     { version: '0' },
     { version: '0', limit: 500n },
