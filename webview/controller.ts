@@ -119,8 +119,11 @@ export class Controller {
 
   /** Applies the user's change to the query. */
   edit(patch: Partial<ListQuery>): void {
-    const before = this.store.state.query;
+    const { query: before, intended } = this.store.state;
     this.setQuery(patch);
+    // It is no longer the query that ran elsewhere.
+    if (intended?.by === 'history' && !sameQuery(before, this.store.state.query))
+      this.store.dispatch({ type: 'intended', intended: null });
     if (!sameSelection(before, this.store.state.query)) this.selectors.checkMatches();
   }
 

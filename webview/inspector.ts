@@ -11,7 +11,7 @@ import type { PanelClient } from '../server/protocol/panelRpc';
 import { Latest } from './latest';
 import { isElsewhere, isRunning } from './run';
 import type { Store } from './store';
-import { shownIndex, type RunTokenAnswer, type TokenForm } from './tokenState';
+import { shownIndex, type CheckedToken, type RunTokenAnswer, type TokenForm } from './tokenState';
 import type { PanelState } from './panelState';
 
 /** Undefined unless a token of the run is on the screen, so a hidden tab reads nothing. */
@@ -22,6 +22,8 @@ function runQuestion({ tab, run, token, status }: PanelState): DecodeTokenParams
   const askEtcd = status.state === 'connected' && !isElsewhere(run, status) && !isRunning(run);
   return { text, resource: run.query.resource, namespace: run.query.namespace, askEtcd };
 }
+
+const checkedNow = (facts: TokenFacts): CheckedToken => ({ ...facts, checkedAt: Date.now() });
 
 export class TokenInspector {
   private readonly questions: Latest<TokenForm | string, TokenFacts>;
@@ -36,14 +38,14 @@ export class TokenInspector {
     this.questions = new Latest<TokenForm | string, TokenFacts>(
       delayMs,
       (question, cancellation) => this.ask(question, cancellation),
-      (_, facts) => store.dispatch({ type: 'tokenFacts', facts }),
+      (_, facts) => store.dispatch({ type: 'tokenFacts', facts: checkedNow(facts) }),
       (error) => store.dispatch({ type: 'tokenFailed', failure: failureOfError(error) }),
     );
     this.runQuestions = new Latest<DecodeTokenParams, RunTokenAnswer>(
       delayMs,
       (params, cancellation) =>
         rpc.call('decodeToken', params, cancellation).then(
-          (facts) => ({ token: params.text, facts }),
+          (facts) => ({ token: params.text, facts: checkedNow(facts) }),
           (error: unknown) => ({ token: params.text, failure: failureOfError(error) }),
         ),
       (_, answer) => store.dispatch({ type: 'runToken', answer }),
@@ -52,13 +54,23 @@ export class TokenInspector {
     );
   }
 
-  /** Checks the run's token each time it comes into view, because it may have expired since. */
+  /** Checks a token each time it comes into view, because it may have expired since. */
   changed(state: PanelState, previous: PanelState): void {
+    if (state.tab === 'token' && previous.tab !== 'token') this.askAgain();
     const question = runQuestion(state);
     if (JSON.stringify(question) === JSON.stringify(runQuestion(previous))) return;
     this.store.dispatch({ type: 'runToken', answer: null });
     if (question) this.runQuestions.request(question, !isRunning(state.run));
     else this.runQuestions.cancel();
+  }
+
+  /** Call this when the panel is shown. The last verdicts stay until the new ones arrive. */
+  checkAgain(): void {
+    const { state } = this.store;
+    if (state.tab !== 'token' || isRunning(state.run)) return;
+    const question = runQuestion(state);
+    if (question) this.runQuestions.request(question, true);
+    this.askAgain();
   }
 
   dispose(): void {

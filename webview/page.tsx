@@ -40,6 +40,7 @@ function listeners(
     watchCaches: (watchCaches) => store.dispatch({ type: 'watchCaches', watchCaches }),
     history: (history) => store.dispatch({ type: 'history', history }),
     inspectToken: (given) => controller().inspector.inspect(given),
+    shown: () => controller().inspector.checkAgain(),
     runQuery: ({ query, follow }) => controller().runGiven(query, follow),
     showPast: (entry) => controller().showPast(entry),
     explainQuery: (given) => controller().explainGiven(given),

@@ -232,7 +232,7 @@ function afterStart(state: PanelState, given: PanelStart): PanelState {
   const { interrupted: isCut, keptQuery, ...start } = given;
   const query = queryAtStart(state.query, keptQuery, start.status);
   const trouble = isCut ? interrupted : null;
-  const intended = unmet(state.intended, start.status);
+  const intended = afterChoice(state.intended, start.status);
   const connection = withConnection(state, start);
   return { ...state, ...start, ...query, ...connection, intended, trouble, ready: true };
 }
@@ -327,6 +327,13 @@ function withConnection(
 const unmet = (intended: IntendedSource | null, status: ConnectionStatus): IntendedSource | null =>
   intended && isOpen(intended.source, status) ? null : intended;
 
+/** Choosing a connection settles where an earlier run repeats. A pasted command still names its own. */
+const afterChoice = (
+  intended: IntendedSource | null,
+  status: ConnectionStatus,
+): IntendedSource | null =>
+  intended?.by === 'history' && status.state === 'connected' ? null : unmet(intended, status);
+
 /** Applies a new status, and drops the suggestions that came from another cluster. */
 function afterStatus(state: PanelState, status: ConnectionStatus): PanelState {
   const isConnected = status.state === 'connected';
@@ -348,7 +355,7 @@ function afterStatus(state: PanelState, status: ConnectionStatus): PanelState {
     ...(isConnected && state.server === 'gone' ? afterRecovery(state) : state),
     ...stored,
     ...withConnection(state, { status }),
-    intended: unmet(state.intended, status),
+    intended: same ? state.intended : afterChoice(state.intended, status),
     trouble: same ? state.trouble : null,
   };
 }

@@ -1,6 +1,7 @@
 /** The token inspector's part of the state, and how each message changes it. */
+import { timeText } from '../server/common/text/time';
 import type { Failure } from '../server/protocol/errors';
-import type { TokenFacts, TokenOrigin } from '../server/protocol/token';
+import type { RevisionCheck, TokenFacts, TokenOrigin } from '../server/protocol/token';
 import type { Run } from './run';
 
 export interface TokenForm {
@@ -9,9 +10,18 @@ export interface TokenForm {
   readonly start: string;
 }
 
+export interface CheckedToken extends TokenFacts {
+  /** When the answer arrived, in milliseconds since 1970. */
+  readonly checkedAt: number;
+}
+
+/** The verdict of the connection. Only a valid token can change, so only it gets the time. */
+export const checkTitle = ({ kind, title }: RevisionCheck, checkedAt: number): string =>
+  kind === 'available' ? `${title} when checked at ${timeText(checkedAt, Date.now())}` : title;
+
 /** What the language server said about a token of the run. */
 export type RunTokenAnswer =
-  | { readonly token: string; readonly facts: TokenFacts }
+  | { readonly token: string; readonly facts: CheckedToken }
   | { readonly token: string; readonly failure: Failure };
 
 /** The token that the user stepped to. It holds until the next list starts. */
@@ -27,7 +37,7 @@ export interface TokenState {
   readonly text: string;
   /** Takes the place of the query's resource and namespace. */
   readonly origin: TokenOrigin | null;
-  readonly facts: TokenFacts | null;
+  readonly facts: CheckedToken | null;
   /** The fields as edited; null while they are those of the pasted token. */
   readonly edited: TokenForm | null;
   readonly failure: Failure | null;
@@ -38,7 +48,7 @@ export type TokenMessage =
   | { readonly type: 'runToken'; readonly answer: RunTokenAnswer | null }
   | { readonly type: 'tokenText'; readonly text: string; readonly origin: TokenOrigin | null }
   | { readonly type: 'tokenEdited'; readonly fields: TokenForm }
-  | { readonly type: 'tokenFacts'; readonly facts: TokenFacts }
+  | { readonly type: 'tokenFacts'; readonly facts: CheckedToken }
   | { readonly type: 'tokenFailed'; readonly failure: Failure };
 
 export const emptyToken = (saved?: {
@@ -88,7 +98,7 @@ export function reduceToken(token: TokenState, message: TokenMessage): TokenStat
   }
 }
 
-function withFacts(token: TokenState, facts: TokenFacts): TokenState {
+function withFacts(token: TokenState, facts: CheckedToken): TokenState {
   const known = { ...token, facts, failure: null };
   // The text is on the screen, and VS Code saves it to disk.
   if (facts.verdict === 'credential') return { ...known, text: '', origin: null, edited: null };

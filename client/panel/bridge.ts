@@ -139,6 +139,10 @@ export class Bridge {
     this.page?.notify('explainAnew', null);
   }
 
+  shown(): void {
+    this.page?.notify('shown', null);
+  }
+
   showPast(entry: HistoryEntry): void {
     this.whenReady('showPast', entry);
   }

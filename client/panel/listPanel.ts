@@ -138,6 +138,9 @@ export class ListPanel implements WebviewPanelSerializer {
       webview.onDidReceiveMessage((message: unknown) => {
         this.withBridge((loaded) => loaded.receive(message));
       }),
+      panel.onDidChangeViewState(() => {
+        if (panel.visible) this.withBridge((loaded) => loaded.shown());
+      }),
       panel.onDidDispose(() => {
         this.withBridge((loaded) => loaded.dispose());
         this.open = undefined;

@@ -155,6 +155,8 @@ export interface PanelNotifications {
   history: readonly HistoryEntry[];
   /** The Kubernetes version or the feature gates changed, so Explain is out of date. */
   explainAnew: null;
+  /** The panel has come into view, or got or lost the focus. */
+  shown: null;
   /** Opens the token inspector on this text. */
   inspectToken: TokenToInspect;
   /** Explains the errors, the request or the token in this text. Runs nothing. */

@@ -179,7 +179,7 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     await crop(code, 'panel', [editors(code), statusBar(code)]);
     await resize(code, 1000);
     await panel.tab('Token').click();
-    await panel.frame.getByText('Still valid on demo.').waitFor();
+    await panel.frame.getByText('Still valid on demo when checked').waitFor();
     const last = panel.frame.getByText('Inspect another token');
     await crop(code, 'token', [tabs(code), last], 10);
     await last.click();

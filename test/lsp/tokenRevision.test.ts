@@ -89,11 +89,11 @@ describe('the hover', () => {
     },
   );
 
-  it('does not claim that a token has expired because some etcd compacted its revision', async () => {
+  it('limits the verdict on an expired token to the etcd that was asked', async () => {
     const { client, store } = await staging();
     store.compact(5n);
     expect(await hover(client, allPods, tokenOf(4n, 'shop/cart'))).toContain(
-      '4. Compacted on staging. If the token is from there, it has expired',
+      '4. Expired on staging (410 Gone). If the token is from another cluster, it may still be valid there.',
     );
   });
 

@@ -5,7 +5,7 @@ import { tokenPosition } from '../../server/common/text/tokenPosition';
 import type { TokenFacts } from '../../server/protocol/token';
 import { afterPageTexts } from '../afterPage';
 import { hasNextPage, isRunning, type Run } from '../run';
-import { shownIndex, type RunTokenAnswer } from '../tokenState';
+import { checkTitle, shownIndex, type CheckedToken, type RunTokenAnswer } from '../tokenState';
 import { Button } from '../toolkit';
 import type { ViewProps } from './view';
 
@@ -18,13 +18,13 @@ function positionText({ verdict, start, resourceVersion }: TokenFacts): string {
   return `The next page starts ${where} ${key}, at ${revision}.`;
 }
 
-function validityText({ verdict, resourceVersion, onEtcd }: TokenFacts, run: Run): string {
+function validityText(facts: CheckedToken, run: Run): string {
+  const { verdict, resourceVersion, onEtcd, checkedAt } = facts;
   if (verdict !== 'ok' || resourceVersion.startsWith('-') || isRunning(run)) return '';
-  const { connection } = run;
-  if (!onEtcd) return `Not checked whether it has expired: this run is from ${connection}.`;
-  if (onEtcd.kind === 'available') return `Still valid on ${connection}.`;
-  if (onEtcd.kind === 'compacted') return `Expired on ${connection} (410 Gone).`;
-  return `${onEtcd.title}. ${onEtcd.detail}`;
+  if (!onEtcd) return `Not checked whether it has expired: this run is from ${run.connection}.`;
+  // The details are about tokens from elsewhere, which this is not.
+  const hasVerdict = onEtcd.kind === 'available' || onEtcd.kind === 'compacted';
+  return `${checkTitle(onEtcd, checkedAt)}. ${hasVerdict ? '' : onEtcd.detail}`;
 }
 
 function answerText(answer: RunTokenAnswer, run: Run): string {

@@ -3,7 +3,7 @@ import type { VNode } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { TokenVerdict } from '../../server/common/text/tokenVerdict';
 import type { RevisionCheck, TokenFacts } from '../../server/protocol/token';
-import type { TokenForm } from '../tokenState';
+import { checkTitle, type CheckedToken, type TokenForm } from '../tokenState';
 import { Button, TextField } from '../toolkit';
 import { RunToken } from './runToken';
 import { focusById, type ViewProps } from './view';
@@ -39,7 +39,7 @@ const checkKinds: Readonly<Record<RevisionCheck['kind'], Verdict['kind']>> = {
 };
 
 /** The most serious comes first. */
-function verdictsOf(facts: TokenFacts): Verdict[] {
+function verdictsOf(facts: CheckedToken): Verdict[] {
   const { verdict, advice = '', otherList, onEtcd, resourceVersion } = facts;
   if (verdict !== 'ok') {
     const isDamaged = verdict === 'notAToken' && advice !== '';
@@ -50,7 +50,10 @@ function verdictsOf(facts: TokenFacts): Verdict[] {
   if (otherList !== undefined) {
     verdicts.push({ kind: 'warning', title: 'Does not fit the query', detail: otherList });
   }
-  if (onEtcd) verdicts.push({ ...onEtcd, kind: checkKinds[onEtcd.kind] });
+  if (onEtcd) {
+    const title = checkTitle(onEtcd, facts.checkedAt);
+    verdicts.push({ kind: checkKinds[onEtcd.kind], title, detail: onEtcd.detail });
+  }
   if (verdicts.length > 0) return verdicts;
   return resourceVersion.startsWith('-')
     ? [{ kind: 'ok', title: 'Valid', detail: '' }]
@@ -82,7 +85,7 @@ function factRows(facts: TokenFacts, hasOrigin: boolean): VNode[] {
     ));
 }
 
-function verdictViews(facts: TokenFacts): VNode[] {
+function verdictViews(facts: CheckedToken): VNode[] {
   const hasWhy = facts.verdict !== 'ok' && facts.advice === undefined;
   return verdictsOf(facts).map(({ kind, title, detail }) => (
     <div class={`verdict ${kind}`}>

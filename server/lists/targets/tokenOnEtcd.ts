@@ -168,8 +168,8 @@ export function describeTokenOnEtcd(result: TokenOnEtcd, name: string): TokenOnE
       return { title: stillValid, detail: UNCONFIRMED_REASONS[result.because] };
     case 'compacted':
       return {
-        title: `Compacted on ${name}`,
-        detail: 'If the token is from there, it has expired (410 Gone).',
+        title: `Expired on ${name} (410 Gone)`,
+        detail: 'If the token is from another cluster, it may still be valid there.',
       };
     case 'future':
       return {

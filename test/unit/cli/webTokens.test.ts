@@ -78,7 +78,10 @@ describe.each([
   it('is recognized and removed by the inspector', () => {
     const facts = explainToken(pastedToken(text).token, undefined);
     expectHidden(JSON.stringify(facts));
-    const message = { type: 'tokenFacts', facts: { ...facts, token: '', foundIn: '' } } as const;
+    const message = {
+      type: 'tokenFacts',
+      facts: { ...facts, token: '', foundIn: '', checkedAt: 0 },
+    } as const;
     expect(reduceToken(emptyToken({ tokenText: text }), message).text).toBe('');
   });
 
@@ -112,7 +115,10 @@ it('shows no part of a JSON Web Token in a hover, wherever it is cut off', async
 
 it('removes a credential that was pasted together with a continue token', () => {
   const facts = { ...explainToken(continueToken, undefined), token: continueToken, foundIn: '' };
-  const message = { type: 'tokenFacts', facts: { ...facts, besideCredential: true } } as const;
+  const message = {
+    type: 'tokenFacts',
+    facts: { ...facts, besideCredential: true, checkedAt: 0 },
+  } as const;
   expect(reduceToken(emptyToken({ tokenText: `${jwt} ${continueToken}` }), message).text).toBe(
     continueToken,
   );

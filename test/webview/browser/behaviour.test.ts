@@ -536,12 +536,13 @@ describe.skipIf(noBrowser)('the panel', () => {
     await says('3 objects matched, but rows appear only after a page is complete.');
   });
 
+  const valid = `✓ On staging when checked at ${new Date(data.now).toISOString().slice(11, 16)}`;
   const onEtcd = (kind: RevisionCheck['kind']) => ({
     onEtcd: { kind, title: 'On staging', detail: 'The reason.' },
   });
 
   it.each([
-    [onEtcd('available'), ['✓ On staging'], 'The reason.'],
+    [onEtcd('available'), [valid], 'The reason.'],
     [onEtcd('compacted'), ['! On staging'], 'The reason.'],
     [onEtcd('elsewhere'), ['? On staging'], 'The reason.'],
     [onEtcd('failed'), ['? On staging'], 'The reason.'],
@@ -549,7 +550,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     [{ resourceVersion: '-1' }, ['✓ Valid'], 'for pods in all namespaces, as in the query'],
     [
       { ...onEtcd('available'), otherList: 'From elsewhere.' },
-      ['! Does not fit the query', '✓ On staging'],
+      ['! Does not fit the query', valid],
       'From elsewhere.',
     ],
   ])('shows only the verdicts known for a token: %j', async (known, titles, detail) => {

@@ -71,7 +71,9 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     await panel.settled();
     expect(asked()).toEqual([]);
     await panel.tab('Token').click();
-    await says('The next page starts after web/pod-1, at revision 77. Still valid on prod.');
+    await says(
+      'The next page starts after web/pod-1, at revision 77. Still valid on prod when checked at',
+    );
     await says('"rv":77');
     expect(asked()).toEqual([
       { text: tokenAfter(1), resource: 'pods', namespace: '', askEtcd: true },
@@ -125,15 +127,32 @@ describe.skipIf(noBrowser)('the Token tab', () => {
   it('says that the token has expired when the tab opens again, and shows the 410', async () => {
     await open();
     await runAndShow();
-    await says('Still valid on prod.');
+    await says('Still valid on prod when checked at');
     await panel.tab('Results').click();
     await panel.settled();
-    onEtcd = { kind: 'compacted', title: 'Compacted on prod', detail: '' };
+    onEtcd = { kind: 'compacted', title: 'Expired on prod (410 Gone)', detail: '' };
     await panel.tab('Token').click();
     await says('Expired on prod (410 Gone).');
     panel.host.list = data.failing(data.expired, 0);
     await panel.button('Next page').click();
     await says(data.expired.sentence);
+  });
+
+  it('checks the tokens again when the panel is shown, but not behind another tab', async () => {
+    await open();
+    await runAndShow();
+    await panel.page.getByText('Inspect another token').click();
+    await panel.textbox('Continue token').fill(tokenAfter(3));
+    await says('✓ Still valid on prod when checked at');
+    onEtcd = { kind: 'compacted', title: 'Expired on prod (410 Gone)', detail: '' };
+    panel.host.notify('shown', null);
+    await says('at revision 77. Expired on prod (410 Gone).');
+    await says('! Expired on prod (410 Gone)');
+    await panel.tab('Results').click();
+    const before = asked().length;
+    await panel.host.tell('shown', null);
+    await panel.settled();
+    expect(asked()).toHaveLength(before);
   });
 
   it('does not check the token on another connection', async () => {
@@ -155,7 +174,7 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     await says('more available');
     await panel.tab('Token').click();
     await says('How many more objects follow is unknown until the last page is read.');
-    await says('starts after web/pod-1, at revision 77. Still valid on eks-prod.');
+    await says('starts after web/pod-1, at revision 77. Still valid on prod when checked at');
   });
 
   it('shows the last token of a past run, without a page number', async () => {

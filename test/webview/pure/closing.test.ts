@@ -36,6 +36,7 @@ const listeners = {
   history: ignore,
   inspectToken: ignore,
   explainAnew: ignore,
+  shown: ignore,
   explainQuery: ignore,
   explainText: ignore,
   runQuery: ignore,

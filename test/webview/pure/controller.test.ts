@@ -1,6 +1,7 @@
 /** The requests that user actions send to the host: real messages, in Node, without a DOM. */
 import { describe, expect, it } from 'vitest';
 import { PanelClient, type PanelListeners } from '../../../server/protocol/panelRpc';
+import type { ConnectionStatus } from '../../../server/protocol/status';
 import { Controller } from '../../../webview/controller';
 import { explainText } from '../../../webview/paste';
 import { initialState } from '../../../webview/state';
@@ -32,6 +33,7 @@ async function started(
     watchCaches: nothing,
     inspectToken: nothing,
     explainAnew: nothing,
+    shown: nothing,
     explainQuery: nothing,
     explainText: nothing,
     runQuery: nothing,
@@ -452,5 +454,38 @@ describe('a list that would fill a watch cache', () => {
     controller.stopWatchCache('pods');
     await waitFor(() => host.called('stopWatchCache').length === 1);
     expect(host.called('stopWatchCache')).toEqual([{ resource: 'pods' }]);
+  });
+});
+
+describe('the question where a run of another source repeats', () => {
+  async function reloaded(status: ConnectionStatus) {
+    const before = await started();
+    await before.controller.run();
+    const saved = savedState(before.store.state);
+    return started((host) => (host.start = data.start(status)), saved);
+  }
+
+  it('ends when the user chooses a connection', async () => {
+    const { controller, store, host } = await reloaded({ state: 'disconnected' });
+    expect(store.state.intended).toMatchObject({ name: 'prod', isShown: true });
+    await host.tell('status', data.connected('staging'));
+    await controller.run();
+    expect(store.state.run).toMatchObject({ connection: 'staging', past: false });
+  });
+
+  it('is not asked if a connection was chosen before the panel loaded', async () => {
+    expect((await reloaded(data.connected('staging'))).store.state.intended).toBeNull();
+  });
+
+  it('ends when the user edits the query, but not with a new status of the connection', async () => {
+    const { controller, store, host } = await started();
+    controller.showPast({ ...data.history[0]!, connection: 'other' });
+    await host.tell('status', store.state.status);
+    controller.edit({ limit: store.state.query.limit });
+    await controller.run();
+    expect(host.called('list')).toEqual([]);
+    controller.edit({ limit: '7' });
+    await controller.run();
+    expect(host.called('list')).toHaveLength(1);
   });
 });

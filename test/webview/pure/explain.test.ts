@@ -43,6 +43,7 @@ async function started(
     connections: nothing,
     serverGone: nothing,
     trusted: nothing,
+    shown: nothing,
     explainAnew: () => {
       controller.explainer.again();
     },

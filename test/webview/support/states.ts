@@ -450,7 +450,7 @@ export const states: readonly PageState[] = [
     reach: async (panel) => {
       await runToEnd(panel);
       await panel.tab('Token').click();
-      await panel.page.getByText('Still valid on prod.').waitFor();
+      await panel.page.getByText('Still valid on prod when checked').waitFor();
     },
   },
   {

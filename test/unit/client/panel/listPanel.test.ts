@@ -125,7 +125,7 @@ describe('ListPanel', () => {
     await eventually(() => {
       expect(sizes()).not.toEqual(before);
     });
-    expect(panel.listeners).toBe(2);
+    expect(panel.listeners).toBe(3);
     panel.ask(0, 'ready', null);
     panel.ask(1, 'list', list);
     panel.ask(2, 'namespaces', null);

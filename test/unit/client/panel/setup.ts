@@ -78,6 +78,7 @@ const notifications: readonly (keyof PanelNotifications)[] = [
   'watchCaches',
   'history',
   'explainAnew',
+  'shown',
   'inspectToken',
   'explainText',
   'runQuery',
