@@ -3,6 +3,7 @@
  */
 import { beforeAll, describe, expect, it } from 'vitest';
 import { utf8 } from '../../server/common/bytes';
+import { detectEncoding } from '../../server/kube/decode/encoding';
 import { DecodeError } from '../../server/kube/decode/errors';
 import { decodeObject } from '../../server/kube/decode/object';
 import { metadataFields } from '../../server/kube/fields/selectableFields';
@@ -37,6 +38,12 @@ function refusal(decode: Decode, value: Uint8Array): string {
 const isOtherVersion = (ours: string, upstream: string): boolean =>
   ours === '' && /^no kind "\w+" is registered for version "[\w.]+\/v\d+(\w+\d+)?" /.test(upstream);
 
+/** Upstream reads JSON with a damaged first byte as YAML, and may find an object without a name (rule E3). */
+const isReadAsYaml = (value: Uint8Array, { undecodable, json }: Shown): boolean =>
+  !undecodable &&
+  detectEncoding(value).kind === 'unknown' &&
+  (JSON.parse(json) as { metadata: { name?: string } }).metadata.name === undefined;
+
 describe.skipIf(oracleMissing())(
   'an object with a flipped bit is unreadable exactly when upstream rejects it',
   () => {
@@ -63,9 +70,11 @@ describe.skipIf(oracleMissing())(
     ): Promise<number> {
       const answers = await oracle.open(values, '1', item);
       const different: unknown[] = [];
-      for (const [i, { undecodable, error, value }] of answers.entries()) {
+      for (const [i, answer] of answers.entries()) {
+        const { undecodable, error, value } = answer;
         const ours = refusal(decode, values[i]!);
         if ((ours !== '') === undecodable || isOtherVersion(ours, error)) continue;
+        if (isReadAsYaml(values[i]!, answer)) continue;
         different.push({ ours, upstream: undecodable ? error : '', kind: item.kind, value });
       }
       expect(different).toEqual([]);
@@ -92,6 +101,14 @@ describe.skipIf(oracleMissing())(
       }
       tell(context, `objects in ${form} with a flipped bit`, seen);
       mustBeShare(refused, seen, 0.1, 'refused');
+    });
+
+    it('but for damaged JSON that upstream reads as YAML, as an object without a name', async () => {
+      const item = { apiVersion: 'v1', kind: 'ConfigMap' };
+      const value = utf8('y"kind":"ConfigMap","metadata":{"name":"a"},"data":{"b":"c: d"}}');
+      const [answer] = await oracle.open([value], '1', { ...item, custom: false });
+      expect(isReadAsYaml(value, answer!)).toBe(true);
+      expect(() => decodeObject(value, metadataFields(true), item)).toThrow('no known encoding');
     });
 
     const tenth = Math.ceil(cases / 10);
