@@ -88,6 +88,14 @@ export const DIAGNOSTICS = {
     severity: 'warning',
     about: 'a version or chart label in the selector of a workload or a Service',
   },
+  'pod-labels-in-selector': {
+    severity: 'warning',
+    about: "in a chart, a selector that gets the user's podLabels",
+  },
+  'selector-lacks-release': {
+    severity: 'information',
+    about: 'in a chart, a selector that also matches the Pods of another release',
+  },
   'namespace-name-label': {
     severity: 'information',
     about: 'a namespace selector on the label name, which no known Namespace has',

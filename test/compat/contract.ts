@@ -284,6 +284,8 @@ export const findings = {
   'budget-selects-job': 'warning',
   'selects-other-workload': 'warning',
   'version-in-selector': 'warning',
+  'pod-labels-in-selector': 'warning',
+  'selector-lacks-release': 'information',
   'namespace-name-label': 'information',
   'probably-invalid': 'warning',
 };
