@@ -50,7 +50,11 @@ export class ObjectIndex {
   /** Increases with each change. */
   version = 0;
 
-  constructor(private readonly maxSize = MAX_INDEX_SIZE) {}
+  /** `folderOf` groups the files that are applied together, such as all templates of a chart. */
+  constructor(
+    private readonly maxSize = MAX_INDEX_SIZE,
+    readonly folderOf: (path: string) => string = dirname,
+  ) {}
 
   /**
    * Replaces or removes the file at an absolute path, and returns whether that changed anything. A
@@ -126,7 +130,7 @@ export class ObjectIndex {
   }
 
   private add(path: string, summary: FileSummary): void {
-    const folder = dirname(path);
+    const folder = this.folderOf(path);
     const entries = summary.objects.map((object) => {
       const entry = { path, folder, object };
       const keys = this.keysOf(entry);

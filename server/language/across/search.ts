@@ -1,5 +1,4 @@
 /** Searches the index from the viewpoint of one file. */
-import { dirname } from 'node:path';
 import { requirementMatcher } from '../../kube/selectors';
 import type { Diagnostic } from '../diagnostics';
 import type { AddedLabel } from '../manifest/kustomization';
@@ -44,7 +43,7 @@ export class Search {
     readonly index: ObjectIndex,
     readonly path: string,
   ) {
-    this.folder = dirname(path);
+    this.folder = index.folderOf(path);
   }
 
   distance({ path, folder }: IndexedObject): number {
