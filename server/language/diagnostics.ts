@@ -84,6 +84,22 @@ export const DIAGNOSTICS = {
     severity: 'warning',
     about: 'a Service that misses the workload of its name, and selects that of another Service',
   },
+  'selects-extra-pods': {
+    severity: 'warning',
+    about: 'a Service that also sends traffic to a Job, a CronJob or a workload without its port',
+  },
+  'lists-extra-pods': {
+    severity: 'information',
+    about: 'a Service that also selects Pods without its port, but is headless or names the port',
+  },
+  'scraped-twice': {
+    severity: 'warning',
+    about: 'a ServiceMonitor that reaches the same Pods through two Services',
+  },
+  'scaffold-selector': {
+    severity: 'information',
+    about: 'a Service or monitor that selects only control-plane=controller-manager',
+  },
   'version-in-selector': {
     severity: 'warning',
     about: 'a version or chart label in the selector of a workload or a Service',

@@ -19,6 +19,9 @@ const ACROSS_FILES: ReadonlySet<string> = new Set<Diagnostic['code']>([
   'selects-no-pod',
   'selects-no-service',
   'overlapping-budgets',
+  'selects-extra-pods',
+  'lists-extra-pods',
+  'scraped-twice',
   'namespace-name-label',
 ]);
 

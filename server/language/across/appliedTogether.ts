@@ -1,4 +1,5 @@
 /** Decides whether objects of several files meet in one cluster. */
+import { isJob } from '../manifest/roles';
 import { DELETION, type ObjectSelection } from '../manifest/summary';
 import type { IndexedObject } from './objectIndex';
 import { touchesKey, type Changes } from './overlays';
@@ -9,6 +10,7 @@ export function areAppliedTogether(
   search: Search,
   entries: readonly [IndexedObject, IndexedObject, IndexedObject],
   selections: readonly ObjectSelection[],
+  isOneNamespace = haveOneNamespace(entries),
 ): boolean {
   const { overlays } = search.index;
   const [first] = entries;
@@ -18,7 +20,6 @@ export function areAppliedTogether(
     changes.patches.some(({ kind }) => kind === first.object.kind);
   if (mayPatch(overlays.anywhere)) return false;
   const above = entries.map(({ path }) => overlays.above(path));
-  const isOneNamespace = entries.every(({ object }) => object.namespace === first.object.namespace);
   if (above.every(({ size }) => size === 0)) {
     return (
       isOneNamespace &&
@@ -42,19 +43,30 @@ export function areAppliedTogether(
   });
 }
 
+function haveOneNamespace(entries: readonly IndexedObject[]): boolean {
+  return new Set(entries.map(({ object }) => object.namespace)).size <= 1;
+}
+
 /** Like `areAppliedTogether` for a selector and two workloads, which must not be alternatives or patched. */
 export function runSideBySide(
   search: Search,
   entries: readonly [owner: IndexedObject, first: IndexedObject, second: IndexedObject],
   selection: ObjectSelection,
 ): boolean {
-  const [, { object: first }, { object: second }] = entries;
-  const areAlternatives =
-    first.name === second.name || (first.isConditional && second.isConditional);
+  const [, { object: first, path }, { object: second, path: other }] = entries;
+  // In one file, a Job may have the name of the workload that it serves.
+  const isHelper = path === other && isJob(first.kind) !== isJob(second.kind);
+  const isReplacement = first.name === second.name && !isHelper;
+  const areAlternatives = isReplacement || (first.isConditional && second.isConditional);
+  // A rendered chart often names the release's namespace in only some objects.
+  const isOneFile = entries.every((each) => each.path === path);
+  const placed = entries.filter(
+    ({ object }) => !isOneFile || object.namespace !== undefined || object.isNamespaceTemplated,
+  );
   return (
     !areAlternatives &&
-    areAppliedTogether(search, entries, [selection]) &&
-    !entries.some(({ path }) => search.index.overlays.buildsOf(path).mayChangeAnything)
+    areAppliedTogether(search, entries, [selection], haveOneNamespace(placed)) &&
+    !entries.some((each) => search.index.overlays.buildsOf(each.path).mayChangeAnything)
   );
 }
 

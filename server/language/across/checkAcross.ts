@@ -7,6 +7,7 @@ import { checkBudget, checkScale } from './checkBudgets';
 import { checkMonitorNamespaces } from './checkMonitorNamespaces';
 import { checkSelection } from './checkSelection';
 import { checkSibling } from './checkSibling';
+import { checkExtraPods, checkScaffoldLabel, checkScrapedTwice } from './checkTooMuch';
 import { MAX_INDEX_SIZE, nameStem, ObjectIndex, type IndexedObject } from './objectIndex';
 import { touchesKey } from './overlays';
 import { picksVersion } from './picksVersion';
@@ -94,8 +95,8 @@ const OWN_CHECKS: Readonly<
   Partial<Record<ObjectSelection['purpose'], readonly (typeof checkSelection)[]>>
 > = {
   budget: [checkBudget, checkScale],
-  service: [checkSibling],
-  monitor: [checkMonitorNamespaces],
+  service: [checkSibling, checkExtraPods, checkScaffoldLabel],
+  monitor: [checkMonitorNamespaces, checkScrapedTwice, checkScaffoldLabel],
 };
 
 /** Undefined if it takes too many comparisons. */

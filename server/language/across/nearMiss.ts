@@ -1,5 +1,6 @@
 /** Finds the object that a selector was probably meant for. */
 import { dirname } from 'node:path';
+import { isJob } from '../manifest/roles';
 import type { SelectorRequirement } from '../model';
 import { misspelledLabel, NAME_KEYS } from '../selectors/typos';
 import { nameStem, type IndexedObject } from './objectIndex';
@@ -150,6 +151,8 @@ function isConvincing(
     const isPlaced = selection.target === 'namespaces' || (isThere && !!selection.namespace);
     if (isPlaced) return failing.length > 0;
   }
+  // Budgets, Services and monitors are rarely meant for a Job.
+  if (isJob(entry.object.kind) && likeness > Likeness.spelling) return false;
   const isInNamespace = search.mayShareNamespace(selection.namespace, entry);
   // The namespace must be the only difference, or none.
   if (isInNamespace === (failing.length === 0)) return false;
@@ -162,13 +165,17 @@ function isConvincing(
   return distance <= Distance.folder && !isTaken(search, selection, entry);
 }
 
+const OWN_DOMAIN = /(?<!kubernetes\.io)\//;
+
 /** An object that has nothing in common with the selector but its file and namespace. */
 function isOnlyNeighbor(
   { object }: IndexedObject,
-  { purpose }: ObjectSelection,
+  { purpose, requirements }: ObjectSelection,
   miss: NearMiss,
 ): boolean {
   const other = miss.entry.object;
+  // A program labels the Pods that it creates with keys of its own domain.
+  if (requirements.every(({ key }) => OWN_DOMAIN.test(key) && !other.labels.has(key))) return false;
   const isTemplated = object.isNamespaceTemplated || other.isNamespaceTemplated;
   const isBeside = miss.distance === Distance.file && object.namespace === other.namespace;
   return isBeside && !isTemplated && purpose !== 'monitor';

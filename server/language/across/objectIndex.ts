@@ -186,7 +186,8 @@ function removeFrom<T>(groups: Map<string, Set<T>>, key: string, item: T): void 
 function sizeOf({ objects, editedKeys, overlay }: FileSummary): number {
   let size = editedKeys.length;
   if (overlay) size += overlay.resources.length + overlay.patches.length + overlay.labels.length;
-  for (const { labels, unknownKeys, addedKeys, selections } of objects) {
+  for (const { labels, unknownKeys, addedKeys, podPorts, selections } of objects) {
+    size += podPorts?.length ?? 0;
     size += OBJECT_SIZE + labels.size + (unknownKeys?.length ?? 0) + (addedKeys?.length ?? 0);
     for (const { requirements } of selections) {
       for (const { values } of requirements) size += 1 + values.length;

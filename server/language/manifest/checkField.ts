@@ -16,6 +16,7 @@ import {
   type LabelRules,
   type LabelEntry,
 } from './checkLabels';
+import { checkEmptyValues } from './checkEmptyValues';
 import { checkType, type ValueType } from './checkType';
 import { checkMatchLabelKeys } from './checkMatchLabelKeys';
 import { checkSpreadSelector, checkSpread } from './checkSpread';
@@ -186,7 +187,7 @@ class FieldChecker {
 
 /** Upstream: `sigs.k8s.io/kustomize/api/types/kustomization.go`. */
 const COMMON_LABELS =
-  "'commonLabels' is deprecated. Please use 'labels' instead. Run 'kustomize edit fix' to update your Kustomization automatically.";
+  "'commonLabels' is deprecated. Please use 'labels' instead. Run 'kustomize edit fix' to update your Kustomization automatically. Set includeSelectors: true there, or running workloads must be recreated.";
 
 // Selectors written as objects.
 
@@ -346,7 +347,7 @@ export class SelectorChecker {
     const goField = goFieldPath(this.object, path, holder);
     const { hasWildcards = false, isUnchecked = false, isLenient = false } = field.rule.options;
     const rules = { kind, path, goField, hasWildcards, isUnchecked, isLenient };
-    deprecatedExpressions(this.collector, field, list, path);
+    deprecatedExpressions(this.collector, this.object, field, list, path);
     return parseExpressions(this.collector, list, rules);
   }
 
@@ -364,7 +365,10 @@ export class SelectorChecker {
   private finishSelector(field: ManifestSelectorField, read: ParsedSelector): void {
     const { collector, object } = this;
     const { value, rule } = field;
-    this.checkRequirements(value, read.requirements);
+    const isImmutable = rule.options.kindInError !== undefined;
+    this.checkRequirements(value, read.requirements, isImmutable);
+    // A workload's own template shows which value is meant.
+    if (!isImmutable) checkEmptyValues(collector, value, read.requirements);
     const isEmpty = read.requirements.length === 0 && read.isComplete;
     if (isEmpty) this.reportEmptySelector(field);
     else {
@@ -394,11 +398,16 @@ export class SelectorChecker {
     });
   }
 
-  private checkRequirements(value: YamlValue, requirements: readonly SelectorRequirement[]): void {
+  private checkRequirements(
+    value: YamlValue,
+    requirements: readonly SelectorRequirement[],
+    isImmutable = false,
+  ): void {
     if (requirements.length < 2) return;
     for (const kind of ['label', 'field'] as const) {
       const own = requirements.filter((each) => each.kind === kind);
-      if (own.length > 1 || kind === 'label') this.checkRequirementsOfKind(value, own, kind);
+      if (own.length > 1 || kind === 'label')
+        this.checkRequirementsOfKind(value, own, kind, isImmutable);
     }
   }
 
@@ -406,6 +415,7 @@ export class SelectorChecker {
     value: YamlValue,
     requirements: readonly SelectorRequirement[],
     kind: SelectorRequirement['kind'],
+    isImmutable: boolean,
   ): void {
     const { collector } = this;
     for (const each of findContradictions(requirements, kind)) {
@@ -416,7 +426,8 @@ export class SelectorChecker {
       const edit = removeListItem(this.tree.text, span);
       const fixes =
         edit === undefined ? [] : [{ title: 'Remove', edits: [edit], isPreferred: true }];
-      collector.addIfCertain(value, span, 'duplicate-requirement', DUPLICATE, fixes);
+      const message = isImmutable ? `${DUPLICATE} ${NEEDS_RECREATING}` : DUPLICATE;
+      collector.addIfCertain(value, span, 'duplicate-requirement', message, fixes);
     }
   }
 
@@ -479,6 +490,8 @@ export class SelectorChecker {
     return { requirements, isComplete };
   }
 }
+
+const NEEDS_RECREATING = 'To change the selector of a running workload, you must recreate it.';
 
 /** The Go type of labels. */
 const LABELS_TYPE = 'map[string]string';

@@ -99,7 +99,12 @@ export function checkTemplateLabels(
   );
   const { key, span: anchor, typo, isOmission } = unmet.find((each) => !each.isOmission) ?? first;
   // Either side may have the typo, and the selector of a running workload cannot change.
-  const inSelector = typo?.fixes.map((fix) => ({ ...fix, isPreferred: false })) ?? [];
+  const inSelector =
+    typo?.fixes.map((fix) => ({
+      ...fix,
+      title: `${fix.title} (recreate the workload if it runs)`,
+      isPreferred: false,
+    })) ?? [];
   const fixes = [...labelFixes(tree, template, unmet), ...inSelector];
   const found = { ...diagnostic('template-labels', message, typo?.span ?? anchor, fixes), anchor };
   collector.push(isOmission ? { ...found, omission: { label: key } } : { ...found, label: key });

@@ -5,10 +5,12 @@
  * Upstream: `k8s.io/kubernetes/pkg/api/node/util.go`, `pkg/api/pod/warnings.go`,
  * `pkg/api/storage/util.go`.
  */
+import { isSeq } from 'yaml';
 import type { CodeAction } from '../diagnostics';
-import { stringValue, type YamlNode, type YamlValue } from '../yaml/yamlTree';
+import { stringValue, type YamlNode, type YamlTree, type YamlValue } from '../yaml/yamlTree';
 import type { LabelEntry } from './checkLabels';
 import type { DiagnosticCollector } from './diagnosticCollector';
+import type { KubeObject } from './kubeObject';
 import { replaceScalarFix } from './scalarFixes';
 import type { ManifestSelectorField } from './selectorFields';
 
@@ -35,12 +37,14 @@ const MESSAGES: ReadonlyMap<string, string> = new Map([
   ['node-role.kubernetes.io/master', 'use "node-role.kubernetes.io/control-plane" instead'],
 ]);
 
+const successorIn = (message = ''): string | undefined => /"(.*)"/.exec(message)?.[1];
+
 function fixes(
   collector: DiagnosticCollector,
   node: YamlNode | undefined,
   message: string,
 ): CodeAction[] {
-  const successor = /"(.*)"/.exec(message)?.[1];
+  const successor = successorIn(message);
   return successor === undefined ? [] : replaceScalarFix(collector.tree, node, successor);
 }
 
@@ -61,18 +65,40 @@ export function deprecatedLabels(
   }
 }
 
-/** Requirements on nodes. */
+/** Requirements on nodes. An old key beside its successor is there for older clusters. */
 export function deprecatedExpressions(
   collector: DiagnosticCollector,
+  object: KubeObject,
   field: ManifestSelectorField,
   list: YamlValue,
   path: string,
 ): void {
   if (field.rule.options.warns === undefined) return;
-  collector.tree.items(list).forEach((item, i) => {
-    const key = collector.tree.field(item, 'key');
-    if (key !== undefined) deprecatedKey(collector, field, key, `${path}[${i}].key`);
+  const { tree } = collector;
+  let keys: ReadonlySet<string | undefined> | undefined;
+  tree.items(list).forEach((item, i) => {
+    const key = tree.field(item, 'key');
+    const message = MESSAGES.get(stringValue(key) ?? '');
+    if (key === undefined || message === undefined) return;
+    keys ??= keysOfAllTerms(tree, object, path);
+    if (!keys.has(successorIn(message) ?? ''))
+      deprecatedKey(collector, field, key, `${path}[${i}].key`);
   });
+}
+
+const MAX_TERMS = 20;
+
+/** `path` leads to the expressions of one term in a list of required or preferred terms. */
+function keysOfAllTerms(
+  tree: YamlTree,
+  { value }: KubeObject,
+  path: string,
+): Set<string | undefined> {
+  const [, list = '', within = ''] = /^(.*)\[\d+\]\.(.*)$/.exec(path) ?? [];
+  const terms = tree.fieldAt(value, list);
+  if (!terms || !isSeq(terms.node) || terms.node.items.length > MAX_TERMS) return new Set();
+  const expressions = tree.items(terms).flatMap((term) => tree.itemsAt(term, within));
+  return new Set(expressions.map((each) => stringValue(tree.field(each, 'key'))));
 }
 
 /** Checks a field that holds just the key of a node label. */
@@ -86,6 +112,8 @@ export function deprecatedKey(
   const key = stringValue(value) ?? '';
   const message = warns === undefined ? undefined : MESSAGES.get(key);
   if (message === undefined) return;
-  const text = warns === 'whole' ? `${path}: ${message}` : `${path}: ${key} is ${message}`;
+  // Upstream writes "is use" for a key without a version.
+  const state = message.startsWith('deprecated') ? message : `deprecated; ${message}`;
+  const text = warns === 'whole' ? `${path}: ${message}` : `${path}: ${key} is ${state}`;
   collector.add(value.span, 'deprecated', text, fixes(collector, value.node, message));
 }

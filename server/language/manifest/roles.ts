@@ -59,6 +59,8 @@ export function templatePath(kind: string): string {
   return WORKLOADS.has(kind) ? 'spec.template.' : '';
 }
 
+export const isJob = (kind: string): boolean => kind === 'Job' || kind === 'CronJob';
+
 /** Whether a workload lacks so much that it is probably a patch. */
 export function isFragment(tree: YamlTree, value: YamlValue, kind: string): boolean {
   const template = templatePath(kind);

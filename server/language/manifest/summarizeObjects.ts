@@ -11,6 +11,7 @@ import {
   type YamlValue,
 } from '../yaml/yamlTree';
 import { isFragment, NAMESPACE_NAME_LABEL, roleOf, templatePath } from './roles';
+import { summarizePorts } from './summarizePorts';
 import {
   isTarget,
   wantedValues,
@@ -71,6 +72,7 @@ export function summarizeObject(
     isConditional: tree.overlapsTemplate({ start: 0, end: value.span.start }),
     selections,
     ...(ports.length > 0 && { ports }),
+    ...summarizePorts(tree, value, kind),
     ...(addedKeys.length > 0 && { addedKeys }),
     ...(moved.length > 0 && { movedFolders: moved }),
     span: place?.keySpan ?? { start: value.span.start, end: value.span.start },

@@ -47,6 +47,13 @@ export function isOfPolicy({ purpose }: ObjectSelection): boolean {
   return purpose === 'policy' || purpose === 'peer';
 }
 
+/** Either part is empty if it is not written. */
+export interface Port {
+  readonly name: string;
+  /** The port of the Pod: a number, or for a Service or monitor also a name. */
+  readonly target: string;
+}
+
 /** Offsets start at the object's YAML document. */
 export interface DocumentObject {
   readonly role: ObjectRole;
@@ -63,6 +70,11 @@ export interface DocumentObject {
   readonly selectorKeys?: readonly string[];
   /** The names of a Service's ports, or of those that a ServiceMonitor scrapes. */
   readonly ports?: readonly string[];
+  /** The ports that a workload declares, or a Service or ServiceMonitor uses. Absent if unknown. */
+  readonly podPorts?: readonly Port[];
+  readonly isHeadless?: boolean;
+  /** A Helm hook that runs only before the installation, or at its removal. */
+  readonly isIdleHook?: boolean;
   /** Label keys that Flux or Argo CD adds to the Namespaces that this object applies. */
   readonly addedKeys?: readonly string[];
   /** Folders such as `/apps/prod/` in which Flux or Argo CD replaces namespaces; `/` for any. */

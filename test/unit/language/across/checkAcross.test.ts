@@ -583,6 +583,14 @@ describe('a selector that matches the wrong thing', () => {
     [
       'the same name, as alternatives have',
       [],
+      {
+        'a.yaml': CART + limited('maxUnavailable: 1'),
+        'b.yaml': job.replace('name: backup', 'name: cart'),
+      },
+    ],
+    [
+      'the same name in one file',
+      ['a.yaml budget-selects-job'],
       { 'a.yaml': CART + job.replace('name: backup', 'name: cart') + limited('maxUnavailable: 1') },
     ],
     [

@@ -447,7 +447,7 @@ describe('a node selector', () => {
       ],
       [
         'deprecated',
-        `spec.template.${TERMS}[0].matchExpressions[0].key: node-role.kubernetes.io/master is use "node-role.kubernetes.io/control-plane" instead`,
+        `spec.template.${TERMS}[0].matchExpressions[0].key: node-role.kubernetes.io/master is deprecated; use "node-role.kubernetes.io/control-plane" instead`,
       ],
       [
         'deprecated',
