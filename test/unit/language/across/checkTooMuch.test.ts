@@ -103,6 +103,7 @@ describe('a Service that selects more Pods', () => {
       'a Job that leaves out the namespace',
       service('cart, namespace: a') + deployment('cart, namespace: a') + job('sweep'),
     ],
+    ['a Job with a variable in its script', SERVED + job('sweep', 'args: ["rm ${DIR}/old"]')],
     ['a worker without the port', SERVED + deployment('worker', APP, '')],
     [
       'a Job, if nothing declares the port',
