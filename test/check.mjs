@@ -57,7 +57,9 @@ async function runAll(chosen) {
   const results = new Map();
   const running = new Set();
   const waiting = new Set(chosen);
-  const isReady = ({ needs }) => needs.every((need) => results.get(need)?.passed);
+  const hasEnded = (name) => results.has(name) || !chosen.some((stage) => stage.name === name);
+  const isReady = ({ needs, after = [] }) =>
+    needs.every((need) => results.get(need)?.passed) && after.every(hasEnded);
   while (waiting.size + running.size > 0) {
     const next = [...waiting].find(isReady);
     if (next && running.size < availableParallelism()) {
@@ -121,10 +123,13 @@ for (const line of failureLines(reports).slice(0, 60)) console.log(line);
 for (const [name, { skipped }] of results)
   for (const test of skipped.slice(0, 10))
     console.log(`SKIPPED, which ${name} does not expect: ${test}`);
-for (const { name, needs } of chosen) {
+for (const { name, needs, after = [] } of chosen) {
   const result = results.get(name);
   if (result) console.log(timeLine(name, result.time, result.passed ? 'passed' : 'FAILED'));
-  else console.log(timeLine(name, { seconds: 0 }, `NOT RUN: needs ${needs.join(' and ')}`));
+  else
+    console.log(
+      timeLine(name, { seconds: 0 }, `NOT RUN: needs ${[...needs, ...after].join(', ')}`),
+    );
 }
 console.log(totalLine(stopwatch()));
 if (seeds) console.log(seeds);

@@ -1,5 +1,6 @@
 // The stages of `npm run check`, and so of `.ci/run` and the workflow. Each list is in start order:
-// first what others need, then the longest.
+// first what others need, then the longest. A stage starts when its `needs` have passed, and when the stages
+// in `after` have ended, if they are in the run.
 import { join } from 'node:path';
 import { root } from '../setup.mjs';
 import { reportTo } from './support/reports.mjs';
@@ -12,12 +13,17 @@ const node = (...args) => [process.execPath, ...v8Flags, ...args];
 const stage = (name, needs, command, options) => ({ name, needs, command, ...options });
 
 /** Installs or builds a program, unless the cache has it. */
-const get = (name, needs = []) => stage(`get-${name}`, needs, node('test/programs/get.mjs', name));
+const get = (name, after) =>
+  stage(`get-${name}`, [], node('test/programs/get.mjs', name), { after });
 
 /** A stage whose tests count in the closing line. Only the tests of the files in `skips` may be skipped. */
-function tests(name, needs, command, { env, skips } = {}) {
+function tests(name, needs, command, { env, ...options } = {}) {
   const report = reportOf(name);
-  return stage(name, needs, command, { report, skips, env: { ...env, ETCD_LIST_REPORT: report } });
+  return stage(name, needs, command, {
+    ...options,
+    report,
+    env: { ...env, ETCD_LIST_REPORT: report },
+  });
 }
 
 function vitest(name, needs, args, options) {
@@ -89,8 +95,11 @@ export const BREADTH = [
     older,
   ),
   vitest('cluster-older', onKubernetes, projects('cluster-older')),
-  // After `e2e`, since both keep their logs in one folder.
-  tests('e2e-older', ['e2e', 'get-older-vscode'], node('test/e2e/run.mjs'), older),
-  vitest('windows', ['install', 'get-nodes'], projects('windows')),
+  tests('e2e-older', ['package', 'get-etcd', 'get-older-vscode'], node('test/e2e/run.mjs'), {
+    ...older,
+    // Both keep their logs in one folder.
+    after: ['e2e'],
+  }),
+  vitest('windows', ['get-nodes'], projects('windows'), { after: ['install'] }),
   stage('corpus', [], node('test/corpus/run.mjs')),
 ];
