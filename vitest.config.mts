@@ -129,6 +129,7 @@ export default defineConfig({
         exclude: sameOnEveryRelease,
       }),
       project('duckdb', ['test/duckdb/**/*.test.ts'], 160),
+      project('helm', ['test/helm/**/*.test.ts'], 160, programs),
       project('drill', ['test/drill/**/*.test.ts'], 900),
       project('incidents', ['test/incidents/record.test.ts'], 900),
       project('referee', ['test/referee/**/*.test.ts'], 160, {

@@ -51,7 +51,8 @@ export const EACH_COMMIT = [
   // After the oracle, Go's build cache has half of the API server.
   get('kubernetes', ['get-oracle']),
   get('duckdb'),
-  tests('e2e', ['package', 'get-etcd', 'get-vscode'], node('test/e2e/run.mjs')),
+  get('helm'),
+  tests('e2e', ['package', 'get-etcd', 'get-vscode', 'get-helm'], node('test/e2e/run.mjs')),
   vitest('processes', ['package', 'get-etcd'], projects('store', 'fault', 'cli', 'lsp')),
   vitest('large', [], projects('large', 'large-mocked')),
   tests('quick', ['package'], ['.ci/with-node', '20.19', 'npm', 'test'], {
@@ -65,6 +66,7 @@ export const EACH_COMMIT = [
   vitest('drill', onKubernetes, projects('drill')),
   vitest('install', [], projects('install')),
   vitest('duckdb', ['get-duckdb'], projects('duckdb')),
+  vitest('helm', ['package', 'get-helm'], projects('helm'), { env: { TEST_RELEASES: 'newest' } }),
   vitest('compat', ['package'], projects('compat')),
   vitest('linux', ['package'], projects('linux')),
   stage('lint', [], ['npm', 'run', 'lint']),
@@ -77,6 +79,7 @@ export const EACH_COMMIT = [
 export const BREADTH = [
   get('nodes'),
   get('older-vscode'),
+  get('older-helm'),
   get('older-kubernetes', ['get-kubernetes']),
   stage('versions', [], ['npm', 'run', 'test:versions']),
   tests('wine', ['get-etcd'], node('test/wine/run.mjs'), {
@@ -101,5 +104,6 @@ export const BREADTH = [
     after: ['e2e'],
   }),
   vitest('windows', ['get-nodes'], projects('windows'), { after: ['install'] }),
+  vitest('helm-older', ['package', 'get-older-helm'], projects('helm'), older),
   stage('corpus', [], node('test/corpus/run.mjs')),
 ];

@@ -38,6 +38,7 @@ import { MAX_YAML_DEPTH } from '../../server/kube/decode/yamlDepth';
 import { MAX_BUDGETS, MAX_WORKLOADS } from '../../server/language/across/checkBudgets';
 import { MAX_FOLDERS } from '../../server/language/across/kustomizeContext';
 import { WORKSPACE_LIMITS } from '../../server/lsp/language/workspaceFiles';
+import { CHART_LIMITS } from '../../server/helm/model';
 import { binarySize, count, table, type Row } from './markdown';
 
 const OF_FILES: readonly Row[] = [
@@ -70,6 +71,14 @@ const OF_FILES: readonly Row[] = [
   [
     'query file',
     `${binarySize(MAX_FILE_LENGTH)}, or ${binarySize(MAX_YAML_LENGTH)} as YAML; ${count(MAX_BLOCKS)} queries`,
+  ],
+  [
+    'Helm chart',
+    `${count(CHART_LIMITS.files)} files, ${binarySize(CHART_LIMITS.bytes)}; ${CHART_LIMITS.renders} sets of values, ${CHART_LIMITS.retries} retries`,
+  ],
+  [
+    'one run of Helm',
+    `${CHART_LIMITS.ms / 1000} s, ${binarySize(CHART_LIMITS.outputBytes)} of output`,
   ],
   ['request in a query file', binarySize(MAX_REQUEST_LENGTH)],
 ];

@@ -1,7 +1,7 @@
 /** The cases that need no server. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { version } from '../../package.json';
 import { bytesText, thousands } from '../../server/common/text/numbers';
 import { getModules, pinnedModules } from '../corpus/modules.mjs';
@@ -9,7 +9,7 @@ import { programs } from '../support/programs';
 import { fromJson, wholeText } from './answers';
 import { writeAuditLog, type ApiObject } from './auditLog';
 import type { Answer, Case } from './measure';
-import { duckdb, etcdList, kubeconform, kubernetes } from './peers';
+import { duckdb, etcdList, helm, kubeconform, kubernetes } from './peers';
 
 export function* start(): Generator<Case> {
   yield {
@@ -111,6 +111,47 @@ export function* lint(_scale: number, dir: string): Generator<Case> {
           /found in (\d+ files)/.exec(readFileSync(file, 'utf8'))?.[1] ?? 'no summary',
       },
     ],
+  };
+}
+
+/** Off by default, so each chart needs a second render. It asks for the full name by mistake. */
+const MONITOR = `{{- if .Values.monitor.enabled }}
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: {{ include "CHART.fullname" . }}
+spec:
+  endpoints:
+    - port: http
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: {{ include "CHART.fullname" . }}
+{{- end }}
+`;
+
+/** The charts of `helm create`, each with an optional monitor. */
+export function* charts(scale: number, dir: string): Generator<Case> {
+  const [count, folder] = [Math.ceil(40 * scale), join(dir, 'charts')];
+  mkdirSync(folder);
+  for (let i = 0; i < count; i++) {
+    const name = `app${i}`;
+    execFileSync(helm(), ['create', name], { cwd: folder });
+    writeFileSync(join(folder, name, 'templates/monitor.yaml'), MONITOR.replaceAll('CHART', name));
+    writeFileSync(join(folder, name, 'values.yaml'), 'monitor: { enabled: false }\n', {
+      flag: 'a',
+    });
+  }
+  const warnings = fromJson(
+    (json) => `${(json as { counts: { warning: number } }).counts.warning} warnings`,
+  );
+  const ours = etcdList(['lint', '--helm', folder, '-ojson'], warnings);
+  const renderEach = 'for chart in "$1"/*; do "$0" template "$chart" || exit; done';
+  yield {
+    name: `lint --helm of ${count} charts`,
+    ours: { ...ours, command: ['env', `PATH=${dirname(helm())}`, ...ours.command] },
+    floor: { name: 'helm template of each', command: ['sh', '-c', renderEach, helm(), folder] },
+    peers: [],
+    expected: `${count} warnings`,
   };
 }
 

@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { Argument, Command, InvalidArgumentError } from 'commander';
 import { table, type Row } from '../../generate/docs/markdown';
 import { dist } from '../support/programs';
-import { audit, editor, lint, start } from './fileCases';
+import { audit, charts, editor, lint, start } from './fileCases';
 import { measure, TIME, type Case, type Figures } from './measure';
 import { panel } from './panelCases';
 import { context, json, lists, snapshots, yaml } from './serverCases';
@@ -21,6 +21,7 @@ const GROUPS: Readonly<Record<string, Group>> = {
   audit,
   snapshots,
   lint,
+  charts,
   editor,
   panel,
 };

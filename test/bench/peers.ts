@@ -6,6 +6,7 @@ import { cacheDir } from '../programs/etcd/binaries.mjs';
 import { findOracle } from '../programs/oracle/binary.mjs';
 import { buildGo } from '../programs/oracle/build.mjs';
 import { findDuckdb } from '../duckdb/duckdb.mjs';
+import { findHelm, newestHelm } from '../helm/helm.mjs';
 import { programs } from '../support/programs';
 import type { Answer, Side } from './measure';
 
@@ -21,6 +22,8 @@ export const kubernetes = (program: string): string =>
 export const oracle = (): string => required('The oracle', findOracle());
 
 export const duckdb = (): string => required('DuckDB', findDuckdb());
+
+export const helm = (): string => required('Helm', findHelm(newestHelm));
 
 export function etcdctl(): string {
   const binary = join(cacheDir(), 'etcdctl', '3.7', 'etcdctl');

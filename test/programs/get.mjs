@@ -9,6 +9,7 @@ import {
 import { installDuckdb } from '../duckdb/duckdb.mjs';
 import { newestVSCode, oldestVSCode } from '../e2e/codeServers.mjs';
 import { getCodeServers } from '../e2e/get.mjs';
+import { installHelm, newestHelm, olderHelm } from '../helm/helm.mjs';
 import { installNodes } from '../install/nodes.mjs';
 import { allEtcdVersions } from './etcd/binaries.mjs';
 import { getEtcds, getKine } from './etcd/get.mjs';
@@ -27,6 +28,8 @@ const getters = {
   'older-vscode': () => getCodeServers([oldestVSCode]),
   nodes: installNodes,
   duckdb: installDuckdb,
+  helm: () => installHelm(newestHelm),
+  'older-helm': () => installHelm(olderHelm),
 };
 
 const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(getters);

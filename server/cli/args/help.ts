@@ -194,6 +194,9 @@ export const lintHelp: HelpText = {
   etcd-list lint deployment.yaml
   etcd-list lint manifests
 
+  # Render a Helm chart, and mark the lines of its templates
+  etcd-list lint --helm ./chart --values prod.yaml
+
   # Check standard input
   kubectl get deploy -o yaml | etcd-list lint -
 
@@ -201,9 +204,9 @@ export const lintHelp: HelpText = {
   etcd-list lint -o sarif manifests > lint.sarif`,
   notes: `
 Finds selectors and labels that the API server refuses or that cannot match. Nothing is sent to a
-server. Text that a template fills in ({{ … }}, \${…}) is skipped.
-Exit codes: 0 no errors found, 1 errors, unreadable files or no files, 2 a missing path. A file that
-is binary or too large to check is not an error: the summary counts it as "not fully checked".`,
+server. Text that a template fills in ({{ … }}, \${…}) is skipped, unless --helm renders it.
+Exit codes: 0 no errors found, 1 errors, unreadable files or no files, 2 a missing path or helm. A
+binary or too large file, or a chart that does not render, is not an error: the summary counts it.`,
 };
 
 export const runHelp: HelpText = {

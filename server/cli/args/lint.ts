@@ -2,7 +2,7 @@
 import { DIAGNOSTICS, type DiagnosticCode } from '../../language/diagnostics';
 import { usageError } from '../exit';
 import { SEVERITIES } from '../lint/report';
-import { choice, oneOf, readFlags, repeated, type CommandSpec, type Values } from './flags';
+import { choice, oneOf, readFlags, repeated, toggle, type CommandSpec, type Values } from './flags';
 import { lintHelp } from './help';
 import { outputFlag } from './sharedFlags';
 
@@ -17,6 +17,9 @@ const FLAGS = {
     'information',
   ),
   ignore: repeated('--ignore <code>', 'Leave out diagnostics with this code; repeatable'),
+  helm: toggle('--helm', 'Render Helm charts with your helm, and check their selectors'),
+  values: repeated('--values <file>', 'Values file for --helm; repeatable'),
+  set: repeated('--set <key=value>', 'Value for --helm; repeatable'),
 };
 
 export interface LintPlan extends Values<typeof FLAGS> {
@@ -37,8 +40,10 @@ export const lintCommand: CommandSpec<typeof FLAGS, LintPlan> = {
         'FILE is missing: name files, folders, or - for standard input; see "etcd-list lint --help"',
       );
     }
-    const { output, severity, ignore } = readFlags(FLAGS, given);
-    const codes = ignore.map((code) => oneOf('--ignore', code, CODES));
-    return { command: 'lint', paths, output, severity, ignore: codes };
+    const flags = readFlags(FLAGS, given);
+    if (!flags.helm && flags.values.length + flags.set.length > 0)
+      throw usageError('--values and --set need --helm');
+    const codes = flags.ignore.map((code) => oneOf('--ignore', code, CODES));
+    return { command: 'lint', paths, ...flags, ignore: codes };
   },
 };

@@ -1,5 +1,8 @@
 /** `lint`: what the API server would refuse, and what cannot be meant, in the selectors of files. */
-import { resolve } from 'node:path';
+import { join, relative, resolve } from 'node:path';
+import { findChart, isInside } from '../../helm/find';
+import type { CheckedTemplate } from '../../helm/model';
+import { withRendered } from '../../helm/withRendered';
 import { withChecksAcross } from '../../language/across/checkAcross';
 import {
   diagnostic,
@@ -29,7 +32,7 @@ import {
   type UnreadFile,
 } from '../lint/report';
 import { sarif } from '../lint/sarif';
-import { hiddenLines, lintSummary, lintText } from '../lint/text';
+import { chartFailures, hiddenLines, lintSummary, lintText } from '../lint/text';
 import { STDIN, UnreadableFileError } from '../readText';
 import { EMPTY_ANALYSIS, type DocumentAnalysis } from '../../language/documentAnalysis';
 
@@ -47,16 +50,25 @@ export async function runLint(
   }
   if (plan.output === 'json') await context.rows.write(lintJson(report));
   if (plan.output === 'sarif') await context.rows.write(sarif(report, version));
-  for (const line of [...hiddenLines(files), lintSummary(report)]) context.notes.line(line);
+  for (const { text } of chartFailures(report)) warn(context, text);
+  const lines = [...hiddenLines(files, plan.helm), lintSummary(report)];
+  for (const line of lines) context.notes.line(line);
   const isClean = totalCounts(files).error === 0 && unread.length === 0;
   return isClean ? ExitCode.done : ExitCode.failed;
 }
 
 /** Lints one file after another, so that each text is freed before the next is read. */
 async function lintFiles(plan: LintPlan, context: Context): Promise<LintReport> {
+  const helm = plan.helm
+    ? await (await import('../lint/charts')).lintCharts(plan, context)
+    : undefined;
+  const templates = new Map(helm?.templates);
+  const charts = new Set(
+    helm?.charts.flatMap(({ chart, failure }) => (failure === null ? resolve(chart) : [])),
+  );
   const project = await readProject(plan.paths, context);
   const kustomize = new KustomizeContext(context.signal, context.confinement?.mayEnter);
-  const state = { project, kustomize, matched: new Set<DiagnosticCode>() };
+  const state = { project, kustomize, templates, charts, matched: new Set<DiagnosticCode>() };
   const files: LintedFile[] = [];
   const unread: UnreadFile[] = [];
   for await (const found of findFiles(plan.paths)) {
@@ -70,14 +82,25 @@ async function lintFiles(plan: LintPlan, context: Context): Promise<LintReport> 
       context.notes.line(`${context.style.red('error:')} ${error.message}`);
     }
   }
+  // A search of folders passes over links, and over templates with endings such as `.tpl`.
+  for (const [path, { selectors }] of templates) {
+    const given = plan.paths.find((each) => isInside(resolve(each), path));
+    if (given === undefined || selectors.length === 0) continue;
+    const found = { path: join(given, relative(given, path)), isNamed: false };
+    files.push(await lintFile(found, plan, context, state));
+  }
   const unused = plan.ignore.filter((code) => !state.matched.has(code));
   for (const code of unused) context.notes.line(`--ignore ${code} matches no diagnostic`);
-  return { files, unread };
+  return { files, unread, charts: helm?.charts };
 }
 
 interface LintState {
   readonly project: Project;
   readonly kustomize: KustomizeContext;
+  /** The rendered templates that are not reported yet, by absolute path. */
+  readonly templates: Map<string, CheckedTemplate>;
+  /** The folders of the charts that Helm has rendered. */
+  readonly charts: ReadonlySet<string>;
   /** Codes of `--ignore` that left something out. */
   readonly matched: Set<DiagnosticCode>;
 }
@@ -86,13 +109,15 @@ async function lintFile(
   { path, isNamed }: FoundFile,
   plan: LintPlan,
   context: Context,
-  { project, kustomize, matched }: LintState,
+  { project, kustomize, templates, charts, matched }: LintState,
 ): Promise<LintedFile> {
   const text = await readManifest(path, context);
   if (path === STDIN && text.trim() === '')
     warn(context, 'standard input is empty: did the command before the pipe fail?');
+  const rendered = templates.get(resolve(path));
+  templates.delete(resolve(path));
   const analysis = await interruptible(
-    () => analyze({ path, isNamed, text }, project),
+    () => analyze({ path, isNamed, text }, project, rendered),
     context.signal,
     text.length,
   );
@@ -113,8 +138,14 @@ async function lintFile(
   if (isPrinted) await context.rows.write(lintText(checked, plan.severity, context.rowStyle));
   return {
     name: checked.name,
-    selectors: selectorCount,
-    hidden: hiddenSelectors(path, selectorCount, summary, builds),
+    selectors: Math.max(
+      selectorCount,
+      new Set(rendered?.selectors.map(({ anchor }) => anchor.start)).size,
+    ),
+    hidden:
+      charts.size > 0 && charts.has(findChart(resolve(path)) ?? '')
+        ? { selectors: rendered?.hiddenSelectors ?? 0, commands: [], chart: 'rendered' }
+        : hiddenSelectors(path, selectorCount, summary, builds),
     isFullyChecked,
     counts: countBySeverity(checked),
     diagnostics: isPrinted ? [] : placedDiagnostics(checked, plan.severity),
@@ -134,6 +165,7 @@ const NOWHERE = { start: 0, end: 0 };
 function analyze(
   { path, isNamed, text }: FoundFile & { text: string },
   project: Project,
+  rendered: CheckedTemplate | undefined,
 ): DocumentAnalysis & Pick<LintedFile, 'isFullyChecked'> {
   if (!isText(text)) {
     const isUtf16 = /^(?:[^\0]\0){4}|^(?:\0[^\0]){4}/.test(text);
@@ -147,8 +179,11 @@ function analyze(
   const place = { index, path: resolve(nameOf(path)) };
   const analysis = withChecksAcross(analyzeAlone({ path, isNamed, text }, project), place);
   const isComplete = totalCount(analysis.omitted) === 0;
-  const diagnostics = withoutIgnored(text, analysis.diagnostics, isComplete);
-  const isFullyChecked = !analysis.diagnostics.some(({ code }) => code === 'not-checked');
+  const all = rendered
+    ? withRendered(analysis.diagnostics, rendered).concat(rendered.note ?? [])
+    : analysis.diagnostics;
+  const diagnostics = withoutIgnored(text, all, isComplete);
+  const isFullyChecked = !all.some(({ code }) => code === 'not-checked');
   return { ...analysis, diagnostics, isFullyChecked };
 }
 

@@ -1,17 +1,17 @@
 /** Counts the selectors of a file that only the rendered manifests show, and finds the commands for them. */
-import { existsSync } from 'node:fs';
 import { dirname, extname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { programWord } from '../../common/shellWord';
+import { findChart } from '../../helm/find';
 import type { FileSummary } from '../../language/manifest/summary';
 import { STDIN } from '../readText';
-import type { HiddenSelectors } from './report';
+import type { LintedFile } from './report';
 
 export function hiddenSelectors(
   path: string,
   selectorCount: number,
   summary: FileSummary | undefined,
   buildFolders: readonly string[] | undefined,
-): HiddenSelectors {
+): LintedFile['hidden'] {
   const templated = summary?.templatedSelectors ?? 0;
   const selectors = buildFolders === undefined ? templated : selectorCount;
   const chart = templated > 0 && path !== STDIN ? findChart(resolve(path)) : undefined;
@@ -21,7 +21,7 @@ export function hiddenSelectors(
     ...(chart === undefined ? [] : [command('helm template', chart)]),
     ...(buildFolders ?? []).map((folder) => command('kubectl kustomize', folder)),
   ];
-  return { selectors, commands };
+  return { selectors, commands, ...(chart !== undefined && { chart: 'unrendered' }) };
 }
 
 /** The folder of a kustomization that builds files outside of the run. */
@@ -38,12 +38,6 @@ export function partlyReadBuild(
   // A run on single files, as in a commit hook, names only the changed ones.
   const isFolder = (resource: string): boolean => extname(resource) === '';
   return overlay.resources.filter(isFolder).every(isRead) ? undefined : [dirname(resolve(path))];
-}
-
-function findChart(path: string): string | undefined {
-  const folder = dirname(path);
-  if (existsSync(join(folder, 'Chart.yaml'))) return folder;
-  return folder === path ? undefined : findChart(folder);
 }
 
 /** Without the dot, a name may be read as a flag or as a remote repository. */

@@ -29,7 +29,8 @@ export interface LintedFile {
   readonly name: string;
   /** Number of selectors checked. */
   readonly selectors: number;
-  readonly hidden: HiddenSelectors;
+  /** `chart` is set for a template, and says whether Helm has rendered its chart. */
+  readonly hidden: HiddenSelectors & { readonly chart?: 'rendered' | 'unrendered' };
   /** False if it got `not-checked`, even if that is hidden or ignored. */
   readonly isFullyChecked: boolean;
   /** Counts all diagnostics, including hidden ones. */
@@ -54,8 +55,16 @@ export interface UnreadFile {
   readonly reason: string;
 }
 
+export interface LintedChart {
+  readonly chart: string;
+  /** Why it was not checked. */
+  readonly failure: string | null;
+}
+
 /** The result of one `lint` run. */
 export interface LintReport {
+  /** Only with `--helm`. */
+  readonly charts?: readonly LintedChart[] | undefined;
   readonly files: readonly LintedFile[];
   readonly unread: readonly UnreadFile[];
 }

@@ -1,9 +1,9 @@
 /** Prints diagnostics as SARIF 2.1.0, for code reviews. */
-import { isAbsolute, normalize, parse, sep } from 'node:path';
+import { isAbsolute, join, normalize, parse, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { DIAGNOSTICS, type DiagnosticLevel } from '../../language/diagnostics';
 import type { LintReport, PlacedDiagnostic } from './report';
-import { hiddenLines } from './text';
+import { chartFailures, hiddenLines } from './text';
 
 const levels: Readonly<Record<DiagnosticLevel, 'error' | 'warning' | 'note'>> = {
   error: 'error',
@@ -18,10 +18,15 @@ const rules = Object.entries(DIAGNOSTICS).map(([id, { severity, about }]) => ({
   defaultConfiguration: { level: levels[severity] },
 }));
 
-export function sarif({ files, unread }: LintReport, version: string): string {
+export function sarif(report: LintReport, version: string): string {
+  const { files, unread } = report;
   const notes = [
+    ...chartFailures(report).map(({ chart, text }) => ({ name: join(chart, 'Chart.yaml'), text })),
     ...files.map(({ name, more }) => ({ name, text: more })),
-    ...files.map((file) => ({ name: file.name, text: hiddenLines([file]).join('\n') })),
+    ...files.map((file) => ({
+      name: file.name,
+      text: hiddenLines([file], report.charts !== undefined).join('\n'),
+    })),
   ].filter(({ text }) => text !== '');
   const notifications = [
     ...unread.map(({ file, reason }) => notification('error', file, `cannot be read: ${reason}`)),

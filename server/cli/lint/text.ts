@@ -75,7 +75,7 @@ function coloured(severity: DiagnosticLevel, style: Style): string {
 const MAX_COMMANDS = 5;
 
 /** The lines on the selectors that templates or overlays hide. */
-export function hiddenLines(files: readonly LintedFile[]): string[] {
+export function hiddenLines(files: readonly LintedFile[], hasHelm: boolean): string[] {
   const { selectors, commands } = totalHidden(files);
   if (selectors + commands.length === 0) return [];
   const reason =
@@ -83,16 +83,31 @@ export function hiddenLines(files: readonly LintedFile[]): string[] {
       ? 'Overlays may change labels'
       : `Templates or overlays hide ${counted(selectors, 'selector')}`;
   const more = commands.length - MAX_COMMANDS;
+  const charts = files.flatMap(({ hidden }) => (hidden.selectors > 0 && hidden.chart) || []);
+  const withoutCommand = charts.includes('rendered')
+    ? '  add --values or --set, and download missing dependencies'
+    : '  pipe them to etcd-list lint -';
   return [
     `${reason}. Check the rendered manifests:`,
     ...commands.slice(0, MAX_COMMANDS).map((command) => `  ${command}`),
-    ...(commands.length === 0 ? ['  pipe them to etcd-list lint -'] : []),
+    ...(commands.length === 0 ? [withoutCommand] : []),
     ...(more > 0 ? [`  and ${counted(more, 'more command')}, which -o json lists`] : []),
+    ...(charts.length > 0 && !hasHelm
+      ? ['Or add --helm, which marks the lines of the templates.']
+      : []),
   ];
 }
 
+export function chartFailures({ charts = [] }: LintReport): { chart: string; text: string }[] {
+  return charts.flatMap(({ chart, failure }) =>
+    failure === null ? [] : { chart, text: cellText(`Chart ${chart} was not checked: ${failure}`) },
+  );
+}
+
 /** One summary line for all files. */
-export function lintSummary({ files, unread }: LintReport): string {
+export function lintSummary(report: LintReport): string {
+  const { files, unread, charts } = report;
+  const failed = chartFailures(report).length;
   const counts = totalCounts(files);
   const selectors = selectorCount(files);
   const unchecked = files.filter(({ isFullyChecked }) => !isFullyChecked).length;
@@ -104,7 +119,9 @@ export function lintSummary({ files, unread }: LintReport): string {
     ...(counts.hint > 0 ? [counted(counts.hint, 'hint')] : []),
     ...(hidden > 0 ? [`${counted(hidden, 'selector')} not fully checked`] : []),
     ...(unchecked > 0 ? [`${counted(unchecked, 'file')} not fully checked`] : []),
+    ...(failed > 0 ? [`${counted(failed, 'chart')} not checked`] : []),
     ...(unread.length > 0 ? [`${counted(unread.length, 'file')} not read`] : []),
   ];
-  return `${counted(files.length, 'file')}, ${counted(selectors, 'selector')}: ${found.join(', ')}`;
+  const ofCharts = charts === undefined ? '' : `${counted(charts.length, 'chart')}, `;
+  return `${ofCharts}${counted(files.length, 'file')}, ${counted(selectors, 'selector')}: ${found.join(', ')}`;
 }

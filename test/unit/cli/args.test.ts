@@ -445,6 +445,9 @@ describe('lint', () => {
     expect(parse('lint a - b --severity warning')).toEqual({
       command: 'lint',
       paths: ['a', '-', 'b'],
+      helm: false,
+      values: [],
+      set: [],
       output: 'text',
       severity: 'warning',
       ignore: [],

@@ -1,0 +1,57 @@
+/** The mistakes that only a chart can make. Spans are in the rendered text. */
+import { diagnostic, type Diagnostic } from '../language/diagnostics';
+import type { ObjectSummary } from '../language/manifest/summary';
+import type { SelectorInfo } from '../language/model';
+import { RELEASE } from './model';
+import type { Output } from './output';
+
+const WORKLOAD = /^(?:Deployment|StatefulSet|DaemonSet)$/;
+
+const RECREATE =
+  'The selector cannot change, so an installed workload must be recreated: delete it with --cascade=orphan, and upgrade.';
+
+/** What an object does to the Pods of another release. */
+const EFFECTS: ReadonlyMap<string, string> = new Map([
+  ['Service', 'sends traffic to the Pods of both'],
+  ['PodDisruptionBudget', 'covers the Pods of both, which then cannot be evicted'],
+  ['ServiceMonitor', 'scrapes both'],
+  ['PodMonitor', 'scrapes both'],
+]);
+
+/** `selector` is the owner's `spec.selector`, and `selected` what it selects in the chart. */
+export function checkChartRules(
+  output: Output,
+  owner: ObjectSummary,
+  selector: SelectorInfo,
+  selected: readonly ObjectSummary[],
+): Diagnostic[] {
+  const { kind } = owner;
+  const { anchor, requirements, isComplete } = selector;
+  const found: Diagnostic[] = [];
+  const isWorkload = WORKLOAD.test(kind);
+  const [line = -1] = output.parents(anchor.start);
+  if (
+    (isWorkload || kind === 'Service') &&
+    output.probes.some((at) => output.parents(at).includes(line))
+  ) {
+    const message = isWorkload
+      ? `Keep podLabels out of this selector: when a user changes them, the upgrade fails with "field is immutable". Add them only to the Pod template. ${RECREATE}`
+      : 'Keep podLabels out of this selector: when a user changes them, the Service drops all old Pods at once, whether or not the new ones are ready.';
+    found.push(diagnostic('pod-labels-in-selector', message, anchor));
+  }
+  const hasRelease = (text: string | undefined): boolean => text?.includes(RELEASE.name) === true;
+  const effect = isWorkload ? 'has a selector that matches the Pods of both' : EFFECTS.get(kind);
+  const isShared =
+    isComplete &&
+    requirements.length > 0 &&
+    !requirements.some(({ values }) => values.some(hasRelease));
+  const arePerRelease =
+    selected.length > 0 && [owner, ...selected].every(({ name }) => hasRelease(name));
+  if (effect !== undefined && isShared && arePerRelease) {
+    const message = `This selector lacks the release, although the names have it. With two releases in one namespace, this ${kind} ${effect}. Add app.kubernetes.io/instance: {{ .Release.Name }} here and to the labels that it selects.`;
+    found.push(
+      diagnostic('selector-lacks-release', isWorkload ? `${message} ${RECREATE}` : message, anchor),
+    );
+  }
+  return found;
+}

@@ -1,0 +1,152 @@
+/** Runs the checks of plain manifests on one render of a chart, and places the results in its templates. */
+import { join } from 'node:path';
+import { LineIndex } from '../common/sourceText/lines';
+import { findSelected, withChecksAcross } from '../language/across/checkAcross';
+import { nameStem, ObjectIndex } from '../language/across/objectIndex';
+import { relatedTo } from '../language/across/places';
+import type { CodeAction, Diagnostic, RelatedPlace } from '../language/diagnostics';
+import type { DocumentAnalysis } from '../language/documentAnalysis';
+import { narrowestAt } from '../language/manifest/selectorInfo';
+import {
+  isTarget,
+  type FileSummary,
+  type ObjectSummary,
+  type Target,
+} from '../language/manifest/summary';
+import { checkChartRules } from './chartRules';
+import { RELEASE, type CheckedTemplate } from './model';
+import { blockOf, type Output } from './output';
+
+export interface Render {
+  readonly chart: string;
+  readonly analyses: ReadonlyMap<Output, DocumentAnalysis>;
+  /** Whether a template that failed may hold such objects. */
+  readonly isLeftOut: (target: Target) => boolean;
+  /** Whether a missing subchart, or a template that our switches did not reach, may hold such objects. */
+  readonly mayBeAbsent: (target: Target) => boolean;
+  /** The switches that the templates at these paths need. */
+  readonly switchesFor: (paths: readonly string[]) => string;
+}
+
+export type RenderedTemplate = Pick<CheckedTemplate, 'diagnostics' | 'selectors' | 'summary'>;
+
+/** Diagnostics that an object which was not rendered may disprove. */
+const MISSES: Readonly<Partial<Record<Diagnostic['code'], Target>>> = {
+  'selects-no-pod': 'pods',
+  'selects-other-workload': 'pods',
+  'selects-no-service': 'services',
+};
+
+/** Such output gets a note in place of an error: our own changes may be the cause. */
+export const isUnread = ({ code }: Diagnostic): boolean =>
+  code === 'syntax' || code === 'not-checked';
+
+export class RenderChecker {
+  /** Helm applies all templates together. */
+  private readonly index = new ObjectIndex(undefined, () => this.render.chart);
+
+  constructor(private readonly render: Render) {
+    for (const [output, { summary }] of render.analyses)
+      this.index.set(this.pathOf(output), summary && placedSummary(summary, output));
+  }
+
+  check(output: Output, alone: DocumentAnalysis): RenderedTemplate {
+    const place = { index: this.index, path: this.pathOf(output) };
+    const summary = this.index.summaryOf(place.path);
+    const found = [
+      ...withChecksAcross({ ...alone, ...(summary && { summary }) }, place).diagnostics,
+    ];
+    const switches = this.render.switchesFor([place.path]);
+    const selectors = alone.selectors.map((selector) => {
+      const entries = findSelected(place, selector);
+      const owner = ownerAt(summary, output, selector.anchor.start);
+      const isMain = output.parents(selector.anchor.start).length === 2;
+      if (owner && isMain)
+        found.push(
+          ...checkChartRules(
+            output,
+            owner,
+            selector,
+            entries.map(({ object }) => object),
+          ),
+        );
+      const anchor = output.nearestKey(selector.anchor.start);
+      const labels = selector.alternatives?.map((each) => each.labels).join(' or ');
+      const isCompared = isTarget(selector.target.resource) && labels !== undefined;
+      const selected = isCompared ? entries.map((entry) => relatedTo(entry, 'Labels')) : undefined;
+      return { anchor, span: blockOf(output.template.text, anchor), labels, selected, switches };
+    });
+    const diagnostics = found
+      .filter(
+        (each) =>
+          !isUnread(each) && this.isCertain(each, ownerAt(summary, output, each.span.start)),
+      )
+      .map((each) => this.placed(each, output, alone));
+    return { diagnostics, selectors, summary };
+  }
+
+  private pathOf({ template }: Output): string {
+    return join(this.render.chart, template.name);
+  }
+
+  private isCertain({ code, related }: Diagnostic, owner: ObjectSummary | undefined): boolean {
+    const target = MISSES[code];
+    const near = related?.[0] && this.objectAt(related[0]);
+    if (target === undefined || near === undefined || near === owner) return true;
+    if (this.render.isLeftOut(target)) return false;
+    return (
+      !this.render.mayBeAbsent(target) ||
+      nameStem(near.name ?? '') === nameStem(owner?.name ?? '\n')
+    );
+  }
+
+  private objectAt({ path, start }: RelatedPlace): ObjectSummary | undefined {
+    return this.index.summaryOf(path)?.objects.find(({ position }) => position === start);
+  }
+
+  private placed(found: Diagnostic, output: Output, { selectors }: DocumentAnalysis): Diagnostic {
+    const within = narrowestAt(selectors, found.span.start)?.anchor ?? found.anchor ?? found.span;
+    const anchor = output.nearestKey(within.start);
+    const paths = [this.pathOf(output), ...(found.related ?? []).map(({ path }) => path)];
+    const switches = this.render.switchesFor(paths);
+    return {
+      ...found,
+      message:
+        switches === ''
+          ? found.message
+          : `${found.message.replace(/\.$/, '')}. Found with ${switches}.`,
+      span: output.literal(found.span) ?? anchor,
+      anchor,
+      fixes: found.fixes.flatMap((fix) => literalFix(fix, output)),
+    };
+  }
+}
+
+/** Gives each object the release's namespace, as Helm does, and its position in the template. */
+function placedSummary(summary: FileSummary, output: Output): FileSummary {
+  const lines = new LineIndex(output.template.text);
+  const objects = summary.objects.map((object) => ({
+    ...object,
+    namespace: object.namespace ?? (object.isNamespaceTemplated ? undefined : RELEASE.namespace),
+    position: lines.positionAt(output.nearestKey(object.offset + object.span.start).start),
+  }));
+  return { ...summary, objects };
+}
+
+function ownerAt(
+  summary: FileSummary | undefined,
+  { text }: Output,
+  at: number,
+): ObjectSummary | undefined {
+  const object = summary?.objects.findLast(({ offset }) => offset <= at);
+  return object && object.offset >= text.lastIndexOf('\n---', at) ? object : undefined;
+}
+
+/** Only where the wrong word is in the template, and the right one is the same in every release. */
+function literalFix(fix: CodeAction, output: Output): CodeAction[] {
+  const edits = fix.edits.flatMap(({ span, text }) => {
+    const literal = output.literal(span);
+    return literal === undefined || text.includes(RELEASE.name) ? [] : { span: literal, text };
+  });
+  return edits.length === fix.edits.length ? [{ ...fix, edits }] : [];
+}

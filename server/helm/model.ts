@@ -1,0 +1,74 @@
+/** What goes into the check of a Helm chart, and what comes out. Spans are in a template's own text. */
+import type { Span } from '../common/sourceText/span';
+import type { Diagnostic, RelatedPlace } from '../language/diagnostics';
+import type { DocumentAnalysis } from '../language/documentAnalysis';
+import type { FileSummary } from '../language/manifest/summary';
+
+/** `ms` and `outputBytes` apply to each run of Helm. `renders` counts the sets of values. */
+export const CHART_LIMITS = {
+  files: 5_000,
+  bytes: 64 * 1024 ** 2,
+  ms: 20_000,
+  outputBytes: 16 * 1024 ** 2,
+  renders: 5,
+  retries: 20,
+};
+
+/** The names that `helm template` uses. */
+export const RELEASE = { name: 'release-name', namespace: 'default' } as const;
+
+export interface ChartRequest {
+  /** The absolute path of the program. */
+  readonly helm: string;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** The absolute path of the folder with Chart.yaml. */
+  readonly chart: string;
+  /** Nothing outside this folder is read. */
+  readonly root: string;
+  /** Texts that replace those of files, by absolute path. */
+  readonly unsaved?: ReadonlyMap<string, string>;
+  /** The texts of the user's values files, and the arguments of `--set`. They win over our switches. */
+  readonly values?: readonly string[];
+  readonly set?: readonly string[];
+  /** Analyzes rendered manifests, in a way that the front end can interrupt. */
+  readonly analyze: (text: string) => Promise<DocumentAnalysis>;
+  readonly signal: AbortSignal;
+  readonly limits?: Partial<typeof CHART_LIMITS>;
+}
+
+export interface RenderedSelector {
+  /** Its key, or the nearest key above it that is in the template. */
+  readonly anchor: Span;
+  /** That key with its block. */
+  readonly span: Span;
+  /** As kubectl takes it. Undefined if it is invalid, or partly unknown. */
+  readonly labels: string | undefined;
+  /** Undefined if it selects a resource whose labels are not compared, such as Nodes. */
+  readonly selected: readonly RelatedPlace[] | undefined;
+  /** Such as `metrics.enabled=true`. Empty if it is rendered without any. */
+  readonly switches: string;
+}
+
+export interface CheckedTemplate {
+  readonly text: string;
+  readonly diagnostics: readonly Diagnostic[];
+  readonly selectors: readonly RenderedSelector[];
+  /** Number of selectors that were not rendered, or only in part. */
+  readonly hiddenSelectors: number;
+  /** Says why the template was not checked, or only in part. */
+  readonly note: Diagnostic | undefined;
+  /** The rendered objects with their labels, placed in the template. */
+  readonly summary: FileSummary | undefined;
+}
+
+export interface CheckedChart {
+  /** Why nothing was checked. */
+  readonly failure?: string;
+  /** By absolute path. */
+  readonly templates: ReadonlyMap<string, CheckedTemplate>;
+}
+
+/** The message says why a chart cannot be rendered. */
+export class ChartError extends Error {
+  override readonly name = 'ChartError';
+}

@@ -1,0 +1,80 @@
+/** Changes the copy of a template, so that it renders without a cluster's values and shows its lines. */
+import type { Edit } from '../common/sourceText/span';
+import { isPartial, type Template } from './template';
+
+/** Words that stand for text that we cannot know. Each survives `quote`, `lower` and the like. */
+export class Unknowns {
+  /** What each stands for, by its number. */
+  readonly reasons: string[] = [];
+
+  word(reason: string): string {
+    if (!this.reasons.includes(reason)) this.reasons.push(reason);
+    return `zq${this.reasons.indexOf(reason)}unknown`;
+  }
+}
+
+export const UNKNOWN_WORD = /zq(\d+)unknown/g;
+
+/** Follows each key. The numbers are those of the template and of the key in it. */
+export const MARK = /__at(\d+)x(\d+)__/g;
+
+const STRING = /"(?:[^"\\\n]|\\.)*"|`[^`]*`/.source;
+const MESSAGE = String.raw`${STRING}|\$\w+(?=[\s)]|$)|\((?:${STRING}|[^()"\x60]|\([^()]*\)){0,500}\)`;
+const FRAGILE = new RegExp(
+  String.raw`${STRING}|(?<![\w.$)])(?:(fail)\b|(required)\s+(?:${MESSAGE})|((?:\$\w*)?(?:\.\w+)?\.Values\.\w+)((?:\.\w+)+))`,
+  'g',
+);
+
+/** Keeps all line numbers. */
+export function rewrite(
+  { name, text, actions, keys }: Template,
+  id: number,
+  unknowns: Unknowns,
+): string {
+  const required = unknowns.word('a required value is not set');
+  // A helper's output may be parsed and merged, which needs the real keys.
+  const marks = keys.flatMap(({ end, block }, i) =>
+    block?.helper === undefined && !isPartial(name)
+      ? { span: { start: end, end }, text: `__at${id}x${i}__` }
+      : [],
+  );
+  const disarmed = actions.map((span) => ({ span, text: disarm(span.code, required) }));
+  return applyEdits(text, [...marks, ...disarmed]);
+}
+
+/** Turns off `fail` and `required`, and lets `.Values.a.b` be empty if `a` is missing. */
+function disarm(code: string, unknown: string): string {
+  return code.replace(
+    FRAGILE,
+    (all, fail?: string, required?: string, head?: string, tail?: string) => {
+      if (fail !== undefined) return 'and ""';
+      if (required !== undefined) return `default "${unknown}"${all.replace(/[^\n]/g, '')}`;
+      if (head === undefined || tail === undefined) return all;
+      const fields = tail.split('.').slice(1);
+      return fields.reduce((chain, field) => `(${chain}).${field}`, head);
+    },
+  );
+}
+
+export function applyEdits(text: string, edits: readonly Edit[]): string {
+  const sorted = [...edits].sort((a, b) => a.span.start - b.span.start);
+  const parts = sorted.map(
+    (edit, i) => text.slice(sorted[i - 1]?.span.end, edit.span.start) + edit.text,
+  );
+  return parts.join('') + text.slice(sorted.at(-1)?.span.end);
+}
+
+/** Defines the helpers that the templates call and nobody defines, as those of a missing subchart. */
+export function missingHelpers(templates: readonly Template[], unknowns: Unknowns): string {
+  const actions = templates.flatMap(({ actions }) => actions);
+  const defined = new Set(actions.map(({ block }) => block?.helper));
+  const called = actions
+    .flatMap(({ code }) => [...code.matchAll(/\b(?:include|template)\s+"([\w./-]+)"/g)])
+    .map(([, name = '']) => name);
+  return [...new Set(called)]
+    .filter((name) => !defined.has(name) && !name.includes('/templates/'))
+    .map(
+      (name) => `{{ define "${name}" }}${unknowns.word(`the helper ${name} is missing`)}{{ end }}`,
+    )
+    .join('\n');
+}

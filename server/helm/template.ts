@@ -1,0 +1,103 @@
+/** Finds the actions and the YAML keys of a Go template. It evaluates nothing. */
+import type { Span } from '../common/sourceText/span';
+import { templatePath } from '../language/manifest/roles';
+import type { Target } from '../language/manifest/summary';
+
+/** An open `if`, `with`, `range` or `define`, or one of its `else` arms. */
+export interface Block {
+  readonly keyword: string;
+  /** Empty for a plain `else`. */
+  readonly condition: string;
+  /** The arm before this `else`. */
+  readonly previous: Block | undefined;
+  readonly parent: Block | undefined;
+  /** The name of the `define` around it. */
+  readonly helper: string | undefined;
+}
+
+export interface Action extends Span {
+  /** Without the braces and their dashes. The span is that of this text. */
+  readonly code: string;
+  /** The block that is open after it. */
+  readonly block: Block | undefined;
+}
+
+/** A key that starts a line outside of all actions. */
+export interface Key extends Span {
+  readonly name: string;
+  /** Only for a `kind` without indentation: its value, or the empty text if an action writes it. */
+  readonly kind: string | undefined;
+  readonly block: Block | undefined;
+}
+
+export interface Template {
+  /** Its path in the chart, such as `templates/service.yaml`. */
+  readonly name: string;
+  readonly text: string;
+  readonly actions: readonly Action[];
+  readonly keys: readonly Key[];
+}
+
+export const isSelectorKey = ({ name }: Key): boolean =>
+  /^(?:selector|(?:pod|label|namespace)Selector)$/.test(name);
+
+/** `kind` is empty if an action writes it. */
+export function mayBe(kind: string | undefined, target: Target): boolean {
+  if (kind === undefined || kind === '') return kind === '';
+  return target === 'services' ? kind === 'Service' : kind === 'Pod' || templatePath(kind) !== '';
+}
+
+export function mayHold({ keys }: Template, target: Target): boolean {
+  return (
+    keys.every(({ kind }) => kind === undefined) || keys.some(({ kind }) => mayBe(kind, target))
+  );
+}
+
+/** Whether the template may have a selector, or something to select. */
+export const isRelevant = (template: Template): boolean =>
+  template.keys.some(isSelectorKey) || mayHold(template, 'pods') || mayHold(template, 'services');
+
+/** Helm renders no file whose name starts with an underscore. */
+export const isPartial = (name: string): boolean => /(?:^|\/)_[^/]*$/.test(name);
+
+export function parseTemplate(name: string, text: string): Template {
+  const actions: Action[] = [];
+  const keys: Key[] = [];
+  let block: Block | undefined;
+  const next = /\{\{-?\s*|^([ \t]*(?:- +)?)([\w./-]+):(?=[ \t]*["']?(\w*))(?![^\s{])/gm;
+  for (let found = next.exec(text); found !== null; found = next.exec(text)) {
+    const [, indent = '', key, word] = found;
+    if (key === undefined) {
+      const start = next.lastIndex;
+      next.lastIndex = actionEnd(text, start);
+      const code = text.slice(start, next.lastIndex).replace(/\s-$/, '').trimEnd();
+      block = blockAfter(code, block);
+      actions.push({ start, end: start + code.length, code, block });
+    } else {
+      const start = found.index + indent.length;
+      const kind = key === 'kind' && indent === '' ? word : undefined;
+      keys.push({ start, end: start + key.length, name: key, kind, block });
+    }
+  }
+  return { name, text, actions, keys };
+}
+
+/** The offset of the closing braces, which may also be in a comment or a string. */
+function actionEnd(text: string, start: number): number {
+  const tokens = /\/\*[^]*?(?:\*\/|$)|"(?:[^"\\\n]|\\.)*"?|`[^`]*`?|'"'|\}\}/g;
+  tokens.lastIndex = start;
+  for (let found = tokens.exec(text); found !== null; found = tokens.exec(text))
+    if (found[0] === '}}') return found.index;
+  return text.length;
+}
+
+function blockAfter(code: string, open: Block | undefined): Block | undefined {
+  if (code === 'end') return open?.parent;
+  const [head = '', isElse, keyword = ''] =
+    /^(else\b\s*)?(?:(if|with|range|define|block)\b\s*)?/.exec(code) ?? [];
+  if (head === '') return open;
+  const condition = code.slice(head.length);
+  const helper = /define|block/.test(keyword) ? condition.split('"')[1] : open?.helper;
+  const [previous, parent] = isElse === undefined ? [undefined, open] : [open, open?.parent];
+  return { keyword, condition, previous, parent, helper };
+}

@@ -1,0 +1,283 @@
+/** `lint --helm` renders a chart, and marks the lines of its templates. */
+import { dirname, join } from 'node:path';
+import { expect, it } from 'vitest';
+import { runCommand } from '../cli/inProcess';
+import { sarifFaults } from '../support/sarif';
+import {
+  below,
+  budget,
+  deployment,
+  HELPERS,
+  LABELS,
+  METADATA,
+  OVEN,
+  service,
+  WRONG,
+  type Files,
+} from './charts';
+import { describeHelm, lintHelm, ovenWith, packed } from './support';
+
+const MISSES = { 'templates/service.yaml': service(WRONG) };
+const MISSED = ['service.yaml:6 selects-no-pod'];
+const needs = (name: string, repository = 'oci://charts.invalid'): Files => ({
+  'Chart.yaml': `${METADATA}dependencies:\n  - { name: ${name}, version: 1.0.0, repository: '${repository}' }\n`,
+});
+const LIBRARY = {
+  'Chart.yaml': 'apiVersion: v2\nname: shared\nversion: 1.0.0\ntype: library\n',
+  'templates/_helpers.tpl': HELPERS,
+};
+const withLine = (line: string): Files => ({
+  ...MISSES,
+  'templates/deployment.yaml': deployment({ more: `      hostname: ${line}\n` }),
+});
+
+describeHelm('lint --helm', (helm) => {
+  const lint = (files: Files, ...args: string[]) => lintHelm(helm, [ovenWith(files), ...args]);
+
+  it('finds nothing in a correct chart, and hides no selector', async () => {
+    const { found, stderr, code } = await lint({});
+    expect([found, code]).toEqual([[], 0]);
+    expect(stderr).toBe('1 chart, 4 files, 2 selectors: 0 errors, 0 warnings\n');
+  });
+
+  it('marks the selector, and names the template of the other object in another subfolder', async () => {
+    const { found, message, findings } = await lint({
+      'templates/service.yaml': '',
+      'templates/net/service.yaml': service(WRONG).replaceAll('\n', '\r\n'),
+    });
+    expect(found).toEqual(['net/service.yaml:6 selects-no-pod']);
+    expect(message).toContain(
+      'Deployment release-name-oven (../deployment.yaml:11) has no label tier=hot',
+    );
+    expect(findings[0]?.related?.[0]?.start).toEqual({ line: 11, column: 7 });
+  });
+
+  it('exits with 1 if the API server would refuse what a helper writes', async () => {
+    const { found, code } = await lint({
+      'templates/deployment.yaml': deployment({ selector: WRONG }),
+    });
+    expect([found, code]).toEqual([['deployment.yaml:6 template-labels'], 1]);
+  });
+
+  it.each([
+    ['is in the template', 'app: ovne', 8, ['Change to oven']],
+    ['comes from an action', 'app: {{ "ovne" }}', 6, []],
+  ])(
+    'offers a fix only for a word that is in the file: one that %s',
+    async (_, label, line, fixes) => {
+      const selector = `release: {{ .Release.Name }}\n        ${label}`;
+      const { findings } = await lint({ 'templates/service.yaml': service(selector) });
+      expect(findings).toMatchObject([{ code: 'selects-no-pod', start: { line }, fixes }]);
+    },
+  );
+
+  it('reports once what the template shows by itself too', async () => {
+    const labels = 'release: {{ .Release.Name }}\n        chart: {{ .Chart.Version }}';
+    const { found } = await lint({
+      'templates/deployment.yaml': deployment({ selector: labels, labels }),
+      'templates/service.yaml': '',
+    });
+    expect(found).toEqual(['deployment.yaml:9 version-in-selector']);
+  });
+
+  it('obeys an ignore comment, and does not call it unused without --helm', async () => {
+    const versioned = `${LABELS}\n        {{ "chart" }}: oven-{{ .Chart.Version }}`;
+    const text = deployment({ selector: versioned, labels: versioned });
+    const comment = '  # etcd-list-ignore version-in-selector\n  selector:';
+    const root = ovenWith({ 'templates/deployment.yaml': text.replace('  selector:', comment) });
+    expect((await lint({ 'templates/deployment.yaml': text })).found).toHaveLength(1);
+    expect((await lintHelm(helm, [root])).found).toEqual([]);
+    expect((await runCommand(['lint', root])).stdout).toBe('');
+  });
+
+  it('marks the call of a helper that writes the whole object, in a template of any name', async () => {
+    const { found } = await lint({
+      'templates/_service.tpl': `{{ define "oven.service" }}\n${service(WRONG)}{{ end }}`,
+      'templates/service.yaml': '',
+      'templates/service.tpl':
+        '{{ if .Values.service.enabled }}\n{{ include "oven.service" . }}\n{{ end }}',
+    });
+    expect(found).toEqual(['service.tpl:2 selects-no-pod']);
+  });
+
+  it.each([
+    [
+      'if and .Values.a.enabled .Values.b',
+      'a: { enabled: false }\n---\nb: false',
+      'a.enabled=true, b=true',
+    ],
+    ['with .Values.pdb.create', '', 'pdb.create=true'],
+    [
+      'if .Values.podDisruptionBudget',
+      'podDisruptionBudget: {}',
+      'podDisruptionBudget.maxUnavailable=1',
+    ],
+    ['if gt (int .Values.replicas) 1', 'replicas: 1', 'replicas=2'],
+    ['if lt 2 (.Values.size | int)', 'size: 1', 'size=3'],
+    ['if eq .Values.mode "cluster"', 'mode: single', 'mode=cluster'],
+    ['if not .Values.single', 'single: true', 'single=false'],
+    ['if not (empty .Values.zones)', 'zones: []', 'a value for zones'],
+    ['if index .Values "my-budget" "on"', 'my-budget: { "on": false }', 'my-budget.on=true'],
+    ['$b := .Values.b }}{{ if ($b).strict', 'b: { strict: false }', 'b.strict=true'],
+    ['if include "oven.enabled" .', 'ha: false', 'ha=true'],
+    ['if and (.Capabilities.APIVersions.Has "a.example/v1/B") .Values.ha', 'ha: false', 'ha=true'],
+  ])(
+    'switches on an object behind {{ %s }}, and names the switch',
+    async (condition, values, named) => {
+      const { found, message } = await lint({
+        'values.yaml': values,
+        'templates/_ha.tpl': '{{ define "oven.enabled" }}{{ if .Values.ha }}true{{ end }}{{ end }}',
+        'templates/budget.yaml': budget(condition)
+          .replace('include "oven.name" .', 'include "oven.name" $')
+          .replace('labels" .', 'labels" $'),
+      });
+      expect(found).toEqual(['budget.yaml:7 selects-no-pod']);
+      expect(message).toContain(`Found with ${named}.`);
+    },
+  );
+
+  it('switches on a selector below the kind', async () => {
+    const more = `      {{- if .Values.spread }}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: { app: {{ "ovne" }} }
+      {{- end }}\n`;
+    const { found } = await lint({
+      'values.yaml': 'spread: false',
+      'templates/deployment.yaml': deployment({ more }),
+    });
+    expect(found).toEqual(['deployment.yaml:23 selects-no-pod']);
+  });
+
+  it('counts a template that stays off as not checked, until --set or --values turns it on', async () => {
+    const root = ovenWith(
+      { 'templates/budget.yaml': budget('if hasPrefix "eu" (toString .Values.zone)') },
+      { 'eu.txt': 'zone: eu-1' },
+    );
+    const { found, stderr } = await lintHelm(helm, [root]);
+    expect(found).toEqual(['budget.yaml:7 not-checked']);
+    expect(stderr).toContain('add --values or --set');
+    for (const flag of ['--set=zone=eu-2', `--values=${join(root, 'eu.txt')}`])
+      expect((await lintHelm(helm, [root, flag])).found).toEqual(['budget.yaml:7 selects-no-pod']);
+  });
+
+  it.each([
+    ['a required value', '{{ required (printf "set %s" "it") .Values.host }}'],
+    ['a call of fail', 'a{{ fail "do not fail" }}'],
+    ['a helper of a missing subchart', '{{ include "cache.host" . }}'],
+    ['values of a missing subchart', 'a{{ .Values.cache.auth.host }}'],
+    ['an action that fails', '{{ b64enc .Values.cache.password }}'],
+  ])('checks a template in spite of %s', async (_, line) => {
+    expect((await lint({ ...needs('cache'), ...withLine(line) })).found).toEqual(MISSED);
+  });
+
+  it('takes a library chart from beside the chart, from file:// or from its package', async () => {
+    const without = { ...MISSES, 'templates/_helpers.tpl': '' };
+    for (const root of [
+      ovenWith({ ...without, ...needs('shared') }, below('shared', LIBRARY)),
+      ovenWith({ ...without, ...needs('shared', 'file://../a/b') }, below('a/b', LIBRARY)),
+      ovenWith({
+        ...without,
+        ...needs('shared'),
+        'charts/shared-1.0.0.tgz': await packed(below('shared', LIBRARY)),
+      }),
+    ])
+      expect((await lintHelm(helm, [root])).found).toEqual(MISSED);
+  });
+
+  it('names the missing helper that hides a selector, and guesses nothing', async () => {
+    const { found, findings } = await lint({
+      ...MISSES,
+      ...needs('shared'),
+      'templates/_helpers.tpl': '',
+    });
+    expect(found).toEqual(['deployment.yaml:6 not-checked', 'service.yaml:6 not-checked']);
+    expect(findings[1]?.message).toBe('Only partly checked: the helper oven.labels is missing.');
+  });
+
+  it.each([
+    ['cannot be parsed', '{{ nonsense }}', 'function "nonsense" not defined'],
+    ['fails in a condition', '{{ if lt "a" 1 }}a{{ end }}', 'incompatible types for comparison'],
+  ])(
+    'leaves out a workload that %s, and does not say that its Service selects nothing',
+    async (_, line, reason) => {
+      const { found, findings } = await lint({
+        ...MISSES,
+        'templates/hot.yaml': deployment({
+          suffix: '-hot',
+          labels: WRONG,
+          more: `      hostname: ${line}\n`,
+        }),
+        'templates/deployment.yaml': deployment({ selector: WRONG }),
+      });
+      expect(found).toEqual(['deployment.yaml:6 template-labels', 'hot.yaml:6 not-checked']);
+      expect(findings[1]?.message).toContain(reason);
+    },
+  );
+
+  it('checks the other templates if one renders invalid YAML', async () => {
+    const { found } = await lint({
+      'templates/deployment.yaml': deployment({ selector: WRONG }),
+      'templates/service.yaml': service('{{ "a: b: c" }}'),
+    });
+    expect(found).toEqual(['deployment.yaml:6 template-labels', 'service.yaml:6 not-checked']);
+  });
+
+  it('names a chart that does not render, in all formats, and checks the next', async () => {
+    const root = ovenWith(
+      { 'templates/_helpers.tpl': '{{ if }}' },
+      below('stove', { ...OVEN, ...MISSES }),
+    );
+    const { found, charts, stderr, code } = await lintHelm(helm, [root]);
+    expect([found, code]).toEqual([MISSED, 0]);
+    expect(charts).toEqual([
+      {
+        chart: join(root, 'oven'),
+        failure: expect.stringMatching(
+          /^parse error at .*_helpers.tpl:1.*missing value for if$/,
+        ) as string,
+      },
+      { chart: join(root, 'stove'), failure: null },
+    ]);
+    expect(stderr).toMatch(/oven was not checked: parse error[^]*1 chart not checked/);
+    const { stdout } = await runCommand(['lint', '--helm', '-osarif', root], {
+      env: { PATH: dirname(helm) },
+    });
+    expect(stdout).toContain('was not checked: parse error');
+    expect(sarifFaults(JSON.parse(stdout))).toEqual([]);
+  });
+
+  it('warns of podLabels in the selector of a workload or Service, but not on the Pods', async () => {
+    const labels = `${LABELS}\n        {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}`;
+    const files = {
+      'values.yaml': 'podLabels: {}',
+      'templates/deployment.yaml': deployment({ labels }),
+    };
+    expect((await lint(files)).found).toEqual([]);
+    const { found, message } = await lint({
+      ...files,
+      'templates/deployment.yaml': deployment({ labels, selector: labels }),
+      'templates/service.yaml': service(labels),
+    });
+    expect(found).toEqual([
+      'deployment.yaml:6 pod-labels-in-selector',
+      'service.yaml:6 pod-labels-in-selector',
+    ]);
+    expect(message).toContain('must be recreated');
+  });
+
+  it('notes a selector without the release, unless the names lack it too', async () => {
+    const helpers = HELPERS.replace('release: {{ .Release.Name }}\n', '');
+    const { found, message } = await lint({ 'templates/_helpers.tpl': helpers });
+    expect(found).toEqual([
+      'deployment.yaml:6 selector-lacks-release',
+      'service.yaml:6 selector-lacks-release',
+    ]);
+    expect(message).toContain('must be recreated');
+    const once = helpers.replace('{{ .Release.Name }}-', '');
+    expect((await lint({ 'templates/_helpers.tpl': once })).found).toEqual([]);
+  });
+});
