@@ -55,11 +55,7 @@ export const EACH_COMMIT = [
   tests('e2e', ['package', 'get-etcd', 'get-vscode', 'get-helm'], node('test/e2e/run.mjs')),
   vitest('processes', ['package', 'get-etcd'], projects('store', 'fault', 'cli', 'lsp')),
   vitest('large', [], projects('large', 'large-mocked')),
-  tests('quick', ['package'], ['.ci/with-node', '20.19', 'npm', 'test'], {
-    env: quick,
-    // This Node.js has an older Unicode than Go. `large` runs the test.
-    skips: ['test/unit/common/goText.test.ts'],
-  }),
+  tests('quick', ['package'], ['.ci/with-node', '20.19', 'npm', 'test'], { env: quick }),
   vitest('panel', ['package'], ['--config', 'test/webview/vitest.config.mts']),
   vitest('referee', ['get-etcd', 'get-oracle'], projects('referee')),
   vitest('cluster', onKubernetes, projects('cluster')),
@@ -78,13 +74,13 @@ export const EACH_COMMIT = [
 /** What `--all` adds: other systems, older releases, and other projects' manifests. */
 export const BREADTH = [
   get('nodes'),
-  get('older-vscode'),
+  get('older-vscode', ['get-vscode']),
   get('older-helm'),
   get('older-kubernetes', ['get-kubernetes']),
   stage('versions', [], ['npm', 'run', 'test:versions']),
   tests('wine', ['get-etcd'], node('test/wine/run.mjs'), {
-    // Windows forbids the file name of one test.
-    skips: ['test/unit/cli/lint.test.ts'],
+    // One test of each needs what Windows lacks: a file name, an open file without a name, a symbolic link.
+    skips: ['cli/lint.test.ts', 'snapshot/snapshotFiles.test.ts', 'audit/log/files.test.ts'],
   }),
   tests('macos', ['package'], ['.ci/with-node', '24', '.ci/like-macos', 'npm', 'test'], {
     env: quick,

@@ -28,7 +28,6 @@ jobs:
     container:
       image: node:20-bookworm
       options: --init --shm-size=1g
-    timeout-minutes: 90
     env:
       TIER: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '--all' || '' }}
       ETCD_LIST_CACHE: /cache/programs
@@ -45,14 +44,20 @@ jobs:
         with:
           init-shell: none
       # Each program's folder is named after its version or sources, so an older cache is safe.
-      - uses: actions/cache@v4
+      - id: cache
+        uses: actions/cache/restore@v4
         with:
-          path: |
-            /cache/programs
-            /cache/npm
+          path: /cache
           key: part${{ matrix.part }}${{ env.TIER }}-${{ hashFiles('package-lock.json', 'test/stages.mjs', 'test/programs/**', 'test/*/*.mjs') }}
           restore-keys: part${{ matrix.part }}${{ env.TIER }}-
       - run: .ci/run ${TIER:+"$TIER"} --shard=${{ matrix.part }}/${{ strategy.job-total }}
+        timeout-minutes: 90
+      # A failed run keeps what it has built, too.
+      - if: always() && steps.cache.outputs.cache-hit != 'true'
+        uses: actions/cache/save@v4
+        with:
+          path: /cache
+          key: ${{ steps.cache.outputs.cache-primary-key }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

@@ -53,7 +53,9 @@ async function runAllTests() {
 }
 
 ensureInstalled();
-rmSync(out, { recursive: true, force: true });
+// The logs of the other VS Code stay: they may be those of a stage that has just failed.
+for (const name of [...vscodeVersions, 'unhandled-errors.log', 'second-try.json', 'report.json'])
+  rmSync(join(out, name), { recursive: true, force: true });
 mkdirSync(out, { recursive: true });
 const missing = [
   ...getCodeServers(vscodeVersions),
