@@ -63,6 +63,7 @@ export function RunToken({ state, controller }: ViewProps): VNode | null {
       </button>
     );
   };
+  const isExpired = answer && 'facts' in answer && answer.facts.onEtcd?.kind === 'compacted';
   const isLast = index + 1 === run.tokens.length;
   return (
     <section class="run-token" aria-label="Token of this run">
@@ -82,9 +83,7 @@ export function RunToken({ state, controller }: ViewProps): VNode | null {
         </div>
       </div>
       <p role="status">{answer ? answerText(answer, run) : 'Decoding…'}</p>
-      {afterPageTexts(run, index).map((paragraph) => (
-        <p>{paragraph}</p>
-      ))}
+      {!isExpired && afterPageTexts(run, index).map((paragraph) => <p>{paragraph}</p>)}
       <table class="facts">
         <tr>
           <th scope="row">Token</th>

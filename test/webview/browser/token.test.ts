@@ -133,6 +133,7 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     onEtcd = { kind: 'compacted', title: 'Expired on prod (410 Gone)', detail: '' };
     await panel.tab('Token').click();
     await says('Expired on prod (410 Gone).');
+    expect(await panel.page.getByText('more objects follow').count()).toBe(0);
     panel.host.list = data.failing(data.expired, 0);
     await panel.button('Next page').click();
     await says(data.expired.sentence);
