@@ -16,12 +16,16 @@ const SIGN =
 /** Query files written as YAML, and kustomizations, which need not say what they are. */
 const BY_NAME = /\.etcdlist\.ya?ml$|(?:^|[\\/])(?:kustomization\.ya?ml|Kustomization)$/;
 
+/** A helper may write the whole object. */
+const CALLS_HELPER = /\{\{-? *include "/;
+
 /** True wherever the language server would find something: what it looks at, it is started for. */
 export function mayHoldSelectors({ languageId, uri, text }: DocumentPreview): boolean {
   if (languageId === queryLanguage) return true;
   if (!manifestLanguages.includes(languageId)) return false;
   if (BY_NAME.test(uri)) return true;
   const given = text();
+  if (uri.includes('/templates/') && CALLS_HELPER.test(given)) return true;
   // A template may write the version with its key.
   return SIGN.test(given) || (given.includes('{{') && /\bkind["']?[ \t]*:/.test(given));
 }

@@ -102,7 +102,11 @@ function makeClient(setup: ServerSetup, hooks: ServerHooks) {
     'etcd LIST',
     { run, debug },
     {
-      documentSelector: serverLanguages.map((language) => ({ language })),
+      documentSelector: [
+        ...serverLanguages.map((language) => ({ language })),
+        // A chart's helpers are plain text, unless another extension gives them a language.
+        { scheme: 'file', pattern: '**/templates/**/_*.tpl' },
+      ],
       // Do not send documents until they are visible.
       textSynchronization: { delayOpenNotifications: true },
       markdown: { isTrusted: { enabledCommands: [...hoverCommands] } },

@@ -148,16 +148,29 @@ class ChartCheck {
       mayBeAbsent: (target) =>
         this.chart.missing.length > 0 ||
         (guards.length > 0 && keys.some((key) => !printed.has(key) && mayBe(key.kind, target))),
-      switchesFor: (paths) => {
-        const own = guards.filter(({ template }) => paths.includes(this.pathOf(template)));
-        const ofObjects = own.filter(({ key }) => key?.kind !== undefined);
-        return describe([ofObjects, own].find(({ length }) => length > 0) ?? guards);
-      },
+      switchesFor: (paths) => describe(this.needed(guards, paths)),
     });
     for (const [output, analysis] of analyses)
       this.results
         .get(output.template)
         ?.push({ ...checker.check(output, analysis), output, analysis });
+  }
+
+  /** The switches of these templates' objects, or else those that the templates mention. */
+  private needed(guards: readonly Guard[], paths: readonly string[]): Switch[] {
+    const changesOf = (some: readonly Guard[]): Switch[] =>
+      some.flatMap(({ switches }) => switches).filter(({ isChange }) => isChange);
+    const involved = this.templates.filter((each) => paths.includes(this.pathOf(each)));
+    const own = guards.filter(({ template }) => involved.includes(template));
+    const mentioned = changesOf(guards).filter(({ path }) =>
+      involved.some(({ text }) => text.includes(`.Values.${path}`)),
+    );
+    const choices = [
+      changesOf(own.filter(({ key }) => key?.kind !== undefined)),
+      changesOf(own),
+      mentioned,
+    ];
+    return choices.find(({ length }) => length > 0) ?? changesOf(guards);
   }
 
   /** The first render that shows a finding or a selector counts, since it needs the fewest switches. */
@@ -220,8 +233,7 @@ function podLabelProbes(templates: readonly Template[], values: unknown): Switch
     .map(({ path }) => ({ path: `${path}.${PROBE}`, value: PROBE, isChange: true }));
 }
 
-function describe(guards: readonly Guard[]): string {
-  const changes = guards.flatMap(({ switches }) => switches).filter(({ isChange }) => isChange);
+function describe(changes: readonly Switch[]): string {
   const texts = changes.map(({ path, value }) =>
     /zq\d+unknown/.test(JSON.stringify(value)) ? `a value for ${path}` : `${path}=${String(value)}`,
   );

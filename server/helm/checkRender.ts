@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { LineIndex } from '../common/sourceText/lines';
 import { findSelected, withChecksAcross } from '../language/across/checkAcross';
 import { nameStem, ObjectIndex } from '../language/across/objectIndex';
-import { relatedTo } from '../language/across/places';
+import { relatedTo, titleOf } from '../language/across/places';
 import type { CodeAction, Diagnostic, RelatedPlace } from '../language/diagnostics';
 import type { DocumentAnalysis } from '../language/documentAnalysis';
 import { narrowestAt } from '../language/manifest/selectorInfo';
@@ -73,7 +73,9 @@ export class RenderChecker {
       const anchor = output.nearestKey(selector.anchor.start);
       const labels = selector.alternatives?.map((each) => each.labels).join(' or ');
       const isCompared = isTarget(selector.target.resource) && labels !== undefined;
-      const selected = isCompared ? entries.map((entry) => relatedTo(entry, 'Labels')) : undefined;
+      const selected = isCompared
+        ? entries.map((entry) => ({ ...relatedTo(entry, ''), message: titleOf(entry.object) }))
+        : undefined;
       return { anchor, span: blockOf(output.template.text, anchor), labels, selected, switches };
     });
     const diagnostics = found
@@ -109,12 +111,11 @@ export class RenderChecker {
     const anchor = output.nearestKey(within.start);
     const paths = [this.pathOf(output), ...(found.related ?? []).map(({ path }) => path)];
     const switches = this.render.switchesFor(paths);
+    // A label that the user copies from the message must be right for every release.
+    const message = found.message.replaceAll(`=${RELEASE.name}`, '={{ .Release.Name }}');
     return {
       ...found,
-      message:
-        switches === ''
-          ? found.message
-          : `${found.message.replace(/\.$/, '')}. Found with ${switches}.`,
+      message: switches === '' ? message : `${message.replace(/\.$/, '')}. Found with ${switches}.`,
       span: output.literal(found.span) ?? anchor,
       anchor,
       fixes: found.fixes.flatMap((fix) => literalFix(fix, output)),

@@ -30,9 +30,6 @@ const MAX_LOOKUPS = 50;
 /** In these kinds, ports and peers decide what a selector does, so every switch counts. */
 const SELECTING_KINDS = /^(?:Service|\w+Monitor|NetworkPolicy)$/;
 
-/** Helpers whose names say that they answer yes or no. */
-const ANSWERS = /enable|create|should|(?:^|\.)(?:is|has|use)/i;
-
 /** Functions whose result is set if one of their arguments is. */
 const PASSES_ON = /^(?:and|or|include|default|coalesce|int|int64|float64|len|toString|lower|tpl)$/;
 
@@ -57,7 +54,7 @@ const isPlain = ({ value, isChange }: Switch): boolean =>
   !isChange || value === true || typeof value === 'number';
 
 export class GuardReader {
-  /** The first condition of each helper that answers yes or no. */
+  /** The first condition of each helper. */
   private readonly helpers = new Map<string, string>();
   private variables = new Map<string, string>();
   private lookups = 0;
@@ -69,7 +66,7 @@ export class GuardReader {
     private readonly unknown: string,
   ) {
     for (const { block } of templates.flatMap(({ actions }) => actions).reverse())
-      if (block?.keyword === 'if' && !block.previous && ANSWERS.test(block.helper ?? ''))
+      if (block?.helper && block.keyword === 'if' && !block.previous)
         this.helpers.set(`"${block.helper}"`, block.condition);
   }
 

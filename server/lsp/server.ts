@@ -129,6 +129,7 @@ export function startServer({ connection, startDemo, startWorker, version }: Ser
     after,
     isTrusted: () => holder.isTrusted,
     severities: () => settings.current['diagnostics.severity'],
+    settings: () => settings.current,
     schemaCompletes: () => settings.current.schemaCompletion,
     // An editor that does not support a refresh updates them on its own schedule.
     refresh: () => {
@@ -197,6 +198,7 @@ function registerLifecycle(
   const trust = (): void => {
     holder.trust();
     port.trust();
+    onSettingsChanged();
   };
   let registerQueryFeatures = (): void => undefined;
   connection.onInitialize(({ initializationOptions, capabilities }) => {

@@ -253,6 +253,14 @@ export const settings = {
   ),
   /** Whether the chat of VS Code is offered our tools. */
   'mcp.enabled': setting(flag, true),
+  /** Whether Helm renders the charts that have an open file. */
+  'helm.enabled': setting(flag, true),
+  /** Relative to each chart. */
+  'helm.valuesFiles': listOfEach(
+    setting(v.array(v.unknown(), 'must be a list'), [], IGNORED),
+    [],
+    () => text(),
+  ),
   /** Maximum size of one etcd reply. */
   byteBudgetMiB: integer(1, 2047, 512),
   /** Timeout of one etcd call. */

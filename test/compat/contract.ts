@@ -234,6 +234,11 @@ export const totalError: Shape = { error };
 /** After 410 Expired, it also has a token that continues at a newer revision. */
 export const expiredError: Shape = { error: { ...error, continue: 'string' } };
 
+export const helmFlags = words('--helm --values=queries.etcdlist.yaml --set=a=b');
+
+/** Needs Helm, so `test/helm` checks it. `failure` is null for a chart that was checked. */
+export const lintedCharts: Shape = { charts: [each('string', 'chart failure')] };
+
 export const lint: Shape = {
   ...each('number', 'files selectors'),
   counts: each('number', 'error warning information hint'),
@@ -477,6 +482,8 @@ export const settings: Readonly<
   'etcdList.featureGates': { default: {} },
   'etcdList.hoverLanguages': { default: words('* yaml json jsonc log plaintext etcdlist') },
   'etcdList.mcp.enabled': { default: true },
+  'etcdList.helm.enabled': { default: true },
+  'etcdList.helm.valuesFiles': { default: [] },
   'etcdList.byteBudgetMiB': { default: 512, from: 1, to: 2047 },
   'etcdList.deadlineSeconds': { default: 60, from: 1, to: 3600 },
   'etcdList.demoPods': { default: 20_000, from: 1, to: 200_000 },

@@ -25,6 +25,10 @@ describe('flags', () => {
     });
   }
 
+  it('lint accepts those for Helm', async () => {
+    await expectKnown(['lint', ...contract.helmFlags]);
+  });
+
   it.each(contract.connectingCommands)('%s accepts all of them', async (command) => {
     const all = [...flags[command], ...contract.connectionFlags];
     if (command !== 'doctor') all.push('--snapshot=snapshot.db');

@@ -2,6 +2,8 @@
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { runCommand } from '../cli/inProcess';
+import { lintedCharts } from '../compat/contract';
+import { expectShape } from '../compat/shape';
 import { sarifFaults } from '../support/sarif';
 import {
   below,
@@ -50,6 +52,13 @@ describeHelm('lint --helm', (helm) => {
       'Deployment release-name-oven (../deployment.yaml:11) has no label tier=hot',
     );
     expect(findings[0]?.related?.[0]?.start).toEqual({ line: 11, column: 7 });
+  });
+
+  it('words a label for every release', async () => {
+    const { message } = await lint({
+      'templates/service.yaml': service('app: {{ .Release.Name }}-oven'),
+    });
+    expect(message).toContain('has app=oven instead of app={{ .Release.Name }}-oven');
   });
 
   it('exits with 1 if the API server would refuse what a helper writes', async () => {
@@ -233,6 +242,7 @@ describeHelm('lint --helm', (helm) => {
     );
     const { found, charts, stderr, code } = await lintHelm(helm, [root]);
     expect([found, code]).toEqual([MISSED, 0]);
+    expectShape({ charts: charts.slice(0, 1) }, lintedCharts);
     expect(charts).toEqual([
       {
         chart: join(root, 'oven'),

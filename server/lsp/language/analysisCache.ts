@@ -1,6 +1,8 @@
 /** The analyses of open documents, one for each version. */
+import { withRendered } from '../../helm/withRendered';
 import type { IndexedPath } from '../../language/across/checkAcross';
 import type { DocumentWorker, HeldDocument, NoResultReason } from './documentWorker';
+import type { OpenCharts } from './openCharts';
 import { WorkspaceObjects } from './workspaceObjects';
 import type { DocumentAnalysis } from '../../language/documentAnalysis';
 
@@ -23,6 +25,7 @@ export class AnalysisCache {
   constructor(
     private readonly worker: DocumentWorker,
     private readonly objects = new WorkspaceObjects(),
+    readonly charts?: OpenCharts,
   ) {}
 
   /** Never rejects. */
@@ -41,7 +44,11 @@ export class AnalysisCache {
       const analysis = { ...this.objects.checkAcross(result.analysis, place), inWorkspace };
       cached.checked = { indexVersion, result: this.objects.applyKustomize(analysis, place) };
     }
-    return { done: true, analysis: await cached.checked.result };
+    const analysis = await cached.checked.result;
+    const template = this.charts?.templateOf(document);
+    if (template === undefined) return { done: true, analysis };
+    const diagnostics = withRendered(analysis.diagnostics, template);
+    return { done: true, analysis: { ...analysis, diagnostics } };
   }
 
   /** Where the document is in the index, once it is analyzed. */
@@ -52,6 +59,8 @@ export class AnalysisCache {
   /** The indexes to search for a document. */
   async placesOf(document: HeldDocument): Promise<IndexedPath[]> {
     await this.get(document);
+    const inChart = this.charts?.placeOf(document);
+    if (inChart !== undefined) return [inChart];
     const place = this.placeOf(document.uri);
     return place === undefined ? [] : this.objects.placesFrom(place);
   }

@@ -1,13 +1,16 @@
 /** "Go to definition" on a selector leads to the labels of what it selects. */
+import { existsSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import type { Location, LocationLink, Position } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { localPath } from '../../common/localPath';
+import type { Span } from '../../common/sourceText/span';
 import { findSelected } from '../../language/across/checkAcross';
 import { relatedTo } from '../../language/across/places';
 import { isTarget } from '../../language/manifest/summary';
 import type { RelatedPlace } from '../../language/diagnostics';
 import type { AnalysisCache } from './analysisCache';
+import { renderedAt } from './chartFeatures';
 import { rangeOf } from './queryFeatures';
 import { NO_PATH } from './workspaceObjects';
 
@@ -20,6 +23,12 @@ export async function goToSelected(
 ): Promise<LocationLink[]> {
   const { version } = document;
   const offset = document.offsetAt(position);
+  const rendered = renderedAt(analyses.charts?.templateOf(document), offset);
+  // The templates of a packed subchart are no files.
+  const places = rendered
+    .flatMap(({ selected = [] }) => selected)
+    .filter(({ path }) => existsSync(path));
+  if (rendered[0] !== undefined) return linksTo(places, document, rendered[0].span);
   const result = await analyses.get(document);
   const selector = (result.done ? result.analysis.selectors : []).find(
     ({ span, target }) => span.start <= offset && offset <= span.end && isTarget(target.resource),
@@ -28,9 +37,22 @@ export async function goToSelected(
   await readWorkspace();
   if (document.version !== version) return [];
   const [place] = await analyses.placesOf(document);
-  const originSelectionRange = rangeOf(document, selector.span);
-  return (place ? findSelected(place, selector) : []).map((entry) => {
-    const { uri, range } = locationOf(relatedTo(entry, 'Labels'), document.uri);
+  const entries = place ? findSelected(place, selector) : [];
+  return linksTo(
+    entries.map((entry) => relatedTo(entry, 'Labels')),
+    document,
+    selector.span,
+  );
+}
+
+function linksTo(
+  places: readonly RelatedPlace[],
+  document: TextDocument,
+  from: Span,
+): LocationLink[] {
+  const originSelectionRange = rangeOf(document, from);
+  return places.map((place) => {
+    const { uri, range } = locationOf(place, document.uri);
     return {
       originSelectionRange,
       targetUri: uri,

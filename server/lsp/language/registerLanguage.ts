@@ -27,13 +27,15 @@ import { queryLenses } from './queryLenses';
 import { documentSymbols, foldingRanges, formatting, semanticTokens } from './queryFeatures';
 import { MatchCounts } from './matchCounts';
 import {
+  chartLens,
   hoverSelector,
   selectorInlayHints,
   selectorLenses,
   type SelectorParts,
 } from './selectorFeatures';
 import { goToSelected } from './goToSelected';
-import { watchWorkspace, type WorkspacePort } from './watchWorkspace';
+import { OpenCharts, type ChartParts } from './openCharts';
+import { watchWorkspace, workspaceFolders, type WorkspacePort } from './watchWorkspace';
 import { NO_PATH, WorkspaceObjects } from './workspaceObjects';
 
 export const languageCapabilities = {
@@ -67,6 +69,7 @@ export interface OpenDocuments {
 export interface LanguageParts extends Omit<CompletionParts, 'analyses' | 'readWorkspace'> {
   readonly documents: OpenDocuments;
   readonly severities: () => Severities;
+  readonly settings: ChartParts['settings'];
   readonly startProgress: StartProgress;
   readonly isTrusted: () => boolean;
   readonly after: (ms: number, action: () => void) => () => void;
@@ -90,13 +93,19 @@ export interface Language {
 export function registerLanguage(port: LanguagePort, parts: LanguageParts): Language {
   const { worker, documents, stored, severities, refresh } = parts;
   const counts = new MatchCounts();
-  const { analyses, diagnostics, objects, readWorkspace } = createDiagnostics(port, parts, counts);
+  const { analyses, diagnostics, charts, objects, readWorkspace } = createDiagnostics(
+    port,
+    parts,
+    counts,
+  );
   const selectors: SelectorParts = { worker, analyses, stored, counts };
   documents.onDidChangeContent(({ document }) => {
     worker.changed(document);
+    charts.changed(document);
     diagnostics.changed(document);
   });
   documents.onDidClose(({ document }) => {
+    charts.closed(document.uri);
     diagnostics.closed(document.uri);
     stored.forget(document.uri);
   });
@@ -122,11 +131,12 @@ export function registerLanguage(port: LanguagePort, parts: LanguageParts): Lang
   port.onCodeLens(
     answer<CodeLens[], DocumentParams>(async ({ document, signal }) => {
       // Counting selectors also finds the custom resources that the queries name.
-      const [ofQueries, ofSelectors] = await Promise.all([
+      const [ofQueries, ofSelectors, ofChart] = await Promise.all([
         queryLenses(worker, document, signal),
         selectorLenses(selectors, document),
+        chartLens(selectors, document),
       ]);
-      return ofQueries.length > 0 ? ofQueries : ofSelectors;
+      return ofQueries.length > 0 ? ofQueries : [...ofChart, ...ofSelectors];
     }),
   );
   port.languages.inlayHint.on(
@@ -149,7 +159,10 @@ export function registerLanguage(port: LanguagePort, parts: LanguageParts): Lang
   );
   return {
     workspace: { objects, readWorkspace },
-    settingsChanged: () => diagnostics.refresh(),
+    settingsChanged: () => {
+      charts.refresh();
+      diagnostics.refresh();
+    },
     // Queries and manifests without a namespace take that of the open context.
     statusChanged: (status) => {
       const context =
@@ -168,17 +181,32 @@ export function registerLanguage(port: LanguagePort, parts: LanguageParts): Lang
 interface Diagnostics extends Workspace {
   readonly analyses: AnalysisCache;
   readonly diagnostics: DiagnosticsPublisher;
+  readonly charts: OpenCharts;
 }
 
 /** Reads the workspace only after a document that needs other files has its first diagnostics. */
 function createDiagnostics(
   port: LanguagePort,
-  { worker, documents, stored, severities, after, isTrusted, startProgress }: LanguageParts,
+  parts: LanguageParts,
   counts: MatchCounts,
 ): Diagnostics {
+  const { worker, documents, stored, severities, after, isTrusted, startProgress } = parts;
   const objects = new WorkspaceObjects((uris) => diagnostics.refresh(uris), isTrusted);
   objects.awaitSearch();
-  const analyses = new AnalysisCache(worker, objects);
+  const charts = new OpenCharts({
+    ...parts,
+    folders: () => {
+      // The watchers report a chart's files that change outside the editor.
+      void readWorkspace();
+      return workspaceFolders(port);
+    },
+    checked: (uris) => {
+      diagnostics.refresh(uris);
+      parts.refresh();
+    },
+  });
+  const filesChanged = (paths: readonly string[]): void => charts.refresh(paths);
+  const analyses = new AnalysisCache(worker, objects, charts);
   const definitionsChanged = (): void => {
     analyses.clear();
     diagnostics.refresh();
@@ -186,8 +214,8 @@ function createDiagnostics(
   let reading: Promise<void> | undefined;
   const search = async (): Promise<void> => {
     const progress = startProgress('Checking selectors against the workspace', false);
-    await watchWorkspace(port, { worker, objects, definitionsChanged }).catch((error: unknown) =>
-      port.console.debug(`Cannot watch the workspace: ${String(error)}`),
+    await watchWorkspace(port, { worker, objects, definitionsChanged, filesChanged }).catch(
+      (error: unknown) => port.console.debug(`Cannot watch the workspace: ${String(error)}`),
     );
     objects.searchEnded();
     // The index knows only the open documents that are files.
@@ -212,7 +240,7 @@ function createDiagnostics(
       if (reading === undefined && needsWorkspace(params.uri)) void readWorkspace();
     },
   });
-  return { analyses, diagnostics, objects, readWorkspace };
+  return { analyses, diagnostics, charts, objects, readWorkspace };
 }
 
 interface DocumentParams {

@@ -1,6 +1,7 @@
 /** Hovers, code lenses and inlay hints of selectors. */
 import type { CodeLens, Command, InlayHint, Position, Range } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
+import type { Span } from '../../common/sourceText/span';
 import {
   selectorLensTitle,
   requirementInlayHint,
@@ -13,6 +14,7 @@ import type { SelectedObjects } from '../../protocol/explorer';
 import type { HoverText } from '../../protocol/model';
 import { commands } from '../../protocol/names';
 import type { AnalysisCache } from './analysisCache';
+import { renderedHover } from './chartFeatures';
 import type { DocumentWorker } from './documentWorker';
 import { currentResult, rangeOf } from './queryFeatures';
 import { storedIndex, storedResource, type MatchCounts } from './matchCounts';
@@ -29,7 +31,7 @@ const WAIT_MS = 500;
 
 /** Describes the selector at a position; null when there is none. */
 export async function hoverSelector(
-  { worker, stored }: SelectorParts,
+  { worker, stored, analyses }: SelectorParts,
   document: TextDocument,
   position: Position,
   signal: AbortSignal,
@@ -37,6 +39,12 @@ export async function hoverSelector(
   const { version } = document;
   const offset = document.offsetAt(position);
   const selector = await currentResult(worker, document, 'selectorAt', offset, signal);
+  const rendered = renderedHover(analyses.charts?.templateOf(document), offset);
+  const hover = (value: string, span: Span): HoverText => ({
+    contents: { kind: 'markdown', value },
+    range: rangeOf(document, span),
+  });
+  if (selector?.isComplete !== true && rendered) return hover(rendered.value, rendered.span);
   if (selector === undefined) return null;
   const { namespace } = selector.target;
   const resource = storedResource(selector.target, stored);
@@ -48,7 +56,19 @@ export async function hoverSelector(
   const read = resource === undefined ? undefined : stored.state(resource, namespace);
   const failure = read?.state === 'failed' ? `\n\n${escapeMarkdown(read.sentence)}` : '';
   const value = selectorHover(selector, index) + failure;
-  return { contents: { kind: 'markdown', value }, range: rangeOf(document, selector.span) };
+  return hover(rendered ? `${rendered.value}\n\n${value}` : value, selector.span);
+}
+
+/** Says once, above the first selector of a template, why it was not checked. */
+export async function chartLens(parts: SelectorParts, document: TextDocument): Promise<CodeLens[]> {
+  const { charts } = parts.analyses;
+  const note = charts?.templateOf(document)?.note;
+  if (note) return [lensAt(document, { anchor: note.span }, { title: note.message, command: '' })];
+  const failure = charts?.failureOf(document);
+  const [first] = failure === undefined ? [] : await selectorsOf(parts, document);
+  return first
+    ? [lensAt(document, first, { title: `Chart not checked: ${failure}`, command: '' })]
+    : [];
 }
 
 /** One lens above each selector whose objects were counted. */
@@ -82,7 +102,11 @@ export const MAX_WITH_LENSES = 1_000;
 
 const NO_MORE_LENSES = 'No counts from here on: more than 1,000 selectors';
 
-function lensAt(document: TextDocument, { anchor }: SelectorInfo, command: Command): CodeLens {
+function lensAt(
+  document: TextDocument,
+  { anchor }: Pick<SelectorInfo, 'anchor'>,
+  command: Command,
+): CodeLens {
   return { range: rangeOf(document, anchor), command };
 }
 

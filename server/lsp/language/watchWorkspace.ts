@@ -16,7 +16,7 @@ export type WorkspacePort = Pick<
 >;
 
 const WATCHERS = [
-  { globPattern: '**/*.{yaml,yml,json}', kind: WatchKind.Change },
+  { globPattern: '**/*.{yaml,yml,json,tpl}', kind: WatchKind.Change },
   // When a folder is moved or deleted, the editor reports the folder but not its files.
   { globPattern: '**/*', kind: WatchKind.Create | WatchKind.Delete },
 ];
@@ -25,6 +25,7 @@ export interface WatchParts {
   readonly worker: DocumentWorker;
   readonly objects: WorkspaceObjects;
   readonly definitionsChanged: () => void;
+  readonly filesChanged?: (paths: readonly string[]) => void;
 }
 
 /**
@@ -33,7 +34,7 @@ export interface WatchParts {
  */
 export async function watchWorkspace(
   port: WorkspacePort,
-  { worker, objects, definitionsChanged }: WatchParts,
+  { worker, objects, definitionsChanged, filesChanged }: WatchParts,
 ): Promise<void> {
   const files = new WorkspaceFiles({
     signal: worker.disposed,
@@ -48,8 +49,7 @@ export async function watchWorkspace(
     },
   });
   const readFolders = async (): Promise<void> => {
-    const folders = await port.workspace.getWorkspaceFolders().catch(() => null);
-    await files.setFolders(localPaths(folders ?? []));
+    await files.setFolders(await workspaceFolders(port));
     objects.flush();
   };
   const readAgain = async (paths: readonly string[]): Promise<void> => {
@@ -57,11 +57,18 @@ export async function watchWorkspace(
     objects.flush();
   };
   port.workspace.onDidChangeWorkspaceFolders(() => void readFolders());
-  port.onDidChangeWatchedFiles(({ changes }) => void readAgain(localPaths(changes)));
+  port.onDidChangeWatchedFiles(({ changes }) => {
+    filesChanged?.(localPaths(changes));
+    void readAgain(localPaths(changes));
+  });
   objects.onClosed((path) => void readAgain([path]));
   // Watch first, so that no change during the search is missed.
   await port.client.register(DidChangeWatchedFilesNotification.type, { watchers: WATCHERS });
   await readFolders();
+}
+
+export async function workspaceFolders({ workspace }: WorkspacePort): Promise<string[]> {
+  return localPaths((await workspace.getWorkspaceFolders().catch(() => null)) ?? []);
 }
 
 function localPaths(files: readonly { readonly uri: string }[]): string[] {

@@ -1,0 +1,177 @@
+/** Checks the Helm charts that have an open file, after a pause in typing and with unsaved edits. */
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { localPath } from '../../common/localPath';
+import { findChart, findHelm, isInside, NO_HELM, rootOf } from '../../helm/find';
+import { RELEASE, type CheckedChart, type CheckedTemplate } from '../../helm/model';
+import type { IndexedPath } from '../../language/across/checkAcross';
+import { ObjectIndex } from '../../language/across/objectIndex';
+import type { DocumentAnalysis } from '../../language/documentAnalysis';
+import type { Settings } from '../../protocol/settings';
+import type { DocumentWorker, HeldDocument } from './documentWorker';
+
+export const CHART_DELAY_MS = 500;
+
+export interface ChartParts {
+  readonly worker: DocumentWorker;
+  readonly settings: () => Pick<Settings, 'helm.enabled' | 'helm.valuesFiles'>;
+  readonly isTrusted: () => boolean;
+  readonly after: (ms: number, action: () => void) => () => void;
+  readonly folders: () => Promise<string[]>;
+  /** Receives the open documents of a chart that has a new result. */
+  readonly checked: (uris: readonly string[]) => void;
+}
+
+interface OpenChart {
+  /** Cancels the check that is scheduled or running. */
+  cancel: () => void;
+  result?: CheckedChart | undefined;
+  /** From the last render that worked: a selector that is half typed may break the next. */
+  labels?: ObjectIndex | undefined;
+}
+
+export class OpenCharts {
+  /** All open files, by path. */
+  private readonly files = new Map<string, { document: HeldDocument; chart: string | undefined }>();
+  private readonly charts = new Map<string, OpenChart>();
+  /** One chart at a time. */
+  private queue = Promise.resolve();
+
+  constructor(private readonly parts: ChartParts) {}
+
+  /** Call it when a document is opened or changed. */
+  changed(document: HeldDocument): void {
+    const path = localPath(document.uri);
+    if (path === undefined) return;
+    const { chart } = this.files.get(path) ?? { chart: findChart(path) };
+    this.files.set(path, { document, chart });
+    if (chart !== undefined && !this.charts.has(chart))
+      this.charts.set(chart, { cancel: () => undefined });
+    this.refresh([path]);
+  }
+
+  closed(uri: string): void {
+    const path = localPath(uri) ?? '';
+    const chart = this.files.get(path)?.chart;
+    this.files.delete(path);
+    if (chart !== undefined && this.urisOf(chart).length === 0) {
+      this.charts.get(chart)?.cancel();
+      this.charts.delete(chart);
+    }
+    // Its unsaved edits are gone.
+    this.refresh([path]);
+  }
+
+  /** Checks the charts that these files belong to again, or all charts. */
+  refresh(paths?: readonly string[]): void {
+    for (const [chart, open] of this.charts) {
+      const values = this.valuesFiles(chart);
+      if (paths?.some((path) => isInside(chart, path) || values.includes(path)) === false) continue;
+      open.cancel();
+      const stop = new AbortController();
+      const stopTimer = this.parts.after(CHART_DELAY_MS, () => {
+        const signal = AbortSignal.any([stop.signal, this.parts.worker.disposed]);
+        this.queue = this.queue.then(() => this.update(chart, open, signal));
+      });
+      open.cancel = () => {
+        stopTimer();
+        stop.abort();
+      };
+    }
+  }
+
+  /** Undefined unless this very text was rendered. */
+  templateOf(document: HeldDocument): CheckedTemplate | undefined {
+    const { path, open } = this.find(document);
+    const template = open?.result?.templates.get(path);
+    return template?.text === document.getText() ? template : undefined;
+  }
+
+  /** Why the chart of a template was not checked. */
+  failureOf(document: HeldDocument): string | undefined {
+    return this.find(document).open?.result?.failure;
+  }
+
+  /** The rendered objects of a template's chart. */
+  placeOf(document: HeldDocument): IndexedPath | undefined {
+    const { path, open } = this.find(document);
+    return open?.labels && { index: open.labels, path };
+  }
+
+  private find({ uri }: HeldDocument): { path: string; open: OpenChart | undefined } {
+    const path = localPath(uri) ?? '';
+    const chart = this.files.get(path)?.chart;
+    const isTemplate = chart !== undefined && isInside(join(chart, 'templates'), path);
+    return { path, open: isTemplate ? this.charts.get(chart) : undefined };
+  }
+
+  private urisOf(chart: string): string[] {
+    return [...this.files.values()].flatMap((each) =>
+      each.chart === chart ? each.document.uri : [],
+    );
+  }
+
+  private valuesFiles(chart: string): string[] {
+    return this.parts.settings()['helm.valuesFiles'].map((name) => resolve(chart, name));
+  }
+
+  private async update(chart: string, open: OpenChart, signal: AbortSignal): Promise<void> {
+    const isOn = this.parts.settings()['helm.enabled'] && !signal.aborted;
+    const result = isOn ? await this.check(chart, signal).catch(failed) : undefined;
+    if (signal.aborted) return;
+    open.result = result;
+    if (result?.failure === undefined) open.labels = result && indexOfLabels(chart, result);
+    this.parts.checked(this.urisOf(chart));
+  }
+
+  private async check(chart: string, signal: AbortSignal): Promise<CheckedChart> {
+    if (!this.parts.isTrusted()) return failed('trust this workspace to let Helm render it');
+    const folders = await this.parts.folders();
+    const helm = findHelm(process.env, [...folders, chart]);
+    if (helm === undefined) return failed(NO_HELM);
+    const root = rootOf(chart, folders);
+    const unsaved = new Map(
+      [...this.files].map(([path, { document }]) => [path, document.getText()]),
+    );
+    // The setting is for all charts, and not each has each file.
+    const values = this.valuesFiles(chart)
+      .filter((path) => isInside(root, path) && existsSync(path))
+      .filter((path) => isInside(realpathSync(root), realpathSync(path)))
+      .map((path) => unsaved.get(path) ?? readFileSync(path, 'utf8'));
+    const { checkChart } = await import('../../helm/checkChart');
+    const analyze = (text: string): Promise<DocumentAnalysis> => this.analyze(text);
+    return checkChart({ helm, env: process.env, chart, root, unsaved, values, analyze, signal });
+  }
+
+  /** The worker limits the time and memory that a chart's output may take. */
+  private async analyze(text: string): Promise<DocumentAnalysis> {
+    const { worker } = this.parts;
+    const document = { uri: 'rendered:', languageId: 'yaml', version: 0, getText: () => text };
+    const answer = await worker.request(document, 'analyze', null);
+    worker.forget(document.uri);
+    if (!answer.answered) throw new Error('its output is too large or nested too deeply');
+    return answer.value;
+  }
+}
+
+const failed = (why: unknown): CheckedChart => ({
+  failure: why instanceof Error ? why.message : String(why),
+  templates: new Map(),
+});
+
+/** What completion inserts must be right for every release. */
+function indexOfLabels(chart: string, { templates }: CheckedChart): ObjectIndex {
+  const index = new ObjectIndex(undefined, () => chart);
+  const general = ([key, value]: [string, string]): [string, string] => [
+    key,
+    value.replaceAll(RELEASE.name, '{{ .Release.Name }}'),
+  ];
+  for (const [path, { summary }] of templates) {
+    const objects = summary?.objects.map((each) => ({
+      ...each,
+      labels: new Map([...each.labels].map(general)),
+    }));
+    index.set(path, objects && { objects, editedKeys: [] });
+  }
+  return index;
+}

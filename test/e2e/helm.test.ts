@@ -1,0 +1,57 @@
+/** Selectors in a Helm chart, in VS Code. */
+import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { below, OVEN, service } from '../helm/charts';
+import { findHelm, newestHelm } from '../helm/helm.mjs';
+import { requireOrSkip } from '../support/requireOrSkip';
+import { describeVSCode, newestVSCode } from './support/describeVSCode';
+
+const helm = findHelm(newestHelm);
+const isMissing = requireOrSkip('Helm', helm, 'see node test/programs/get.mjs');
+
+const selector = 'app: {{ .Chart.Name }}\n    release: {{ .Release.Name }}';
+const text = service(selector).replace('        app', '    app');
+const files = below('oven', { ...OVEN, 'templates/service.yaml': text });
+const settings = { 'files.autoSave': 'off' };
+
+describeVSCode([newestVSCode], { name: 'helm', files, settings, newWindow: false }, (workbench) => {
+  it.skipIf(isMissing)(
+    'marks a selector while an unsaved template or helper breaks it',
+    async () => {
+      const code = workbench();
+      const { page } = code;
+      const bin = join(code.server.address.home, 'bin');
+      mkdirSync(bin, { recursive: true });
+      symlinkSync(helm ?? '', join(bin, 'helm'));
+      onTestFinished(() => rmSync(join(bin, 'helm')));
+      const append = async (line: RegExp, typed: string): Promise<void> => {
+        await page.locator('.view-line', { hasText: line }).click();
+        await page.keyboard.press('End');
+        await page.keyboard.insertText(typed);
+      };
+      const mark = page.locator('.squiggly-warning').first();
+
+      await code.openFile('oven/templates/service.yaml');
+      await code.hoverOver('selector', /Selects Deployment release-name-oven/);
+      await code.screenshot('hover');
+      await append(/Chart\.Name/, '-web');
+      await mark.waitFor();
+      const hover = await code.hoverOver('selector', /selects no Pod/);
+      expect(await hover.innerText()).toContain('has app=oven instead of app=oven-web');
+      await code.screenshot('marked');
+
+      await code.openFile('oven/templates/_helpers.tpl');
+      await append(/^app:\soven$/, '-web');
+      await code.openFile('oven/templates/service.yaml');
+      await code.hoverOver('selector', /app=oven-web[^]*Selects Deployment/);
+      await mark.waitFor({ state: 'detached' });
+      // The next suite closes all editors, which must not ask about them.
+      for (const name of ['service.yaml', '_helpers.tpl']) {
+        await code.openFile(`oven/templates/${name}`);
+        await page.keyboard.press('Control+S');
+        await page.locator('.tab.active:not(.dirty)').waitFor();
+      }
+    },
+  );
+});

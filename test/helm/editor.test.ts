@@ -1,0 +1,221 @@
+/** The language server checks the charts that have an open file. */
+import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { afterEach, expect, it, vi } from 'vitest';
+import type {
+  CodeAction,
+  CodeLens,
+  CompletionList,
+  Diagnostic,
+  LocationLink,
+  PublishDiagnosticsParams,
+} from 'vscode-languageserver/node';
+import { useServer } from '../lsp/client';
+import { budget, HELPERS, LABELS, service, WRONG } from './charts';
+import { describeHelm, folderWith, ovenWith } from './support';
+
+const server = useServer();
+afterEach(() => void vi.unstubAllEnvs());
+
+const SERVICE = 'templates/service.yaml';
+const IN_SELECTOR = { position: { line: 6, character: 14 } };
+
+/** Names are relative to the chart `oven` in `root`. */
+async function editor(root: string, options: object = {}) {
+  const client = await server.start({ initialize: false });
+  const pathOf = (name: string): string => join(root, 'oven', name);
+  const uriOf = (name: string): string => pathToFileURL(pathOf(name)).href;
+  const published = new Map<string, Diagnostic[]>();
+  client.rpc.onRequest('client/registerCapability', () => null);
+  client.rpc.onRequest('workspace/workspaceFolders', () => [{ uri: pathToFileURL(root).href }]);
+  client.rpc.onNotification('textDocument/publishDiagnostics', (p: PublishDiagnosticsParams) => {
+    published.set(p.uri, p.diagnostics);
+  });
+  await client.rpc.sendRequest('initialize', {
+    processId: null,
+    rootUri: null,
+    capabilities: { workspace: { workspaceFolders: true } },
+    initializationOptions: { trusted: true, ...options },
+  });
+  let version = 0;
+  const send = (method: string, name: string, document: object = {}, rest: object = {}) =>
+    client.notify(`textDocument/${method}`, {
+      textDocument: { uri: uriOf(name), version: ++version, ...document },
+      ...rest,
+    });
+  const ask = <T>(method: string, name: string, params: object = {}) =>
+    client.rpc.sendRequest<T>(`textDocument/${method}`, {
+      textDocument: { uri: uriOf(name) },
+      ...params,
+    });
+  return {
+    client,
+    uriOf,
+    ask,
+    open: (name: string) =>
+      send('didOpen', name, {
+        languageId: name.endsWith('.tpl') ? 'plaintext' : 'yaml',
+        text: readFileSync(pathOf(name), 'utf8'),
+      }),
+    type: (name: string, text: string) =>
+      send('didChange', name, {}, { contentChanges: [{ text }] }),
+    close: (name: string) => send('didClose', name),
+    marks: (name = SERVICE) =>
+      expect.poll(() =>
+        published.get(uriOf(name))?.map(({ code, range }) => `${range.start.line + 1} ${code}`),
+      ),
+    notes: (name = SERVICE) =>
+      expect.poll(async () =>
+        (await ask<CodeLens[]>('codeLens', name)).map(
+          ({ range, command }) => `${range.start.line + 1} ${command?.title}`,
+        ),
+      ),
+    hover: () =>
+      expect.poll(async () =>
+        JSON.stringify(await ask('hover', SERVICE, IN_SELECTOR)).replace(
+          /&#(\d+);/g,
+          (_, code: string) => String.fromCharCode(Number(code)),
+        ),
+      ),
+  };
+}
+
+const MARKED = ['6 selects-no-pod'];
+const BY_VALUE = {
+  'values.yaml': 'app: oven',
+  [SERVICE]: service('app: {{ .Values.app }}\n        release: {{ .Release.Name }}'),
+};
+
+describeHelm('the language server', (helm) => {
+  const start = (root: string, options?: object) => {
+    vi.stubEnv('PATH', dirname(helm));
+    return editor(root, options);
+  };
+
+  /** Puts a `helm` on the PATH that writes the id of its process into the returned file. */
+  const watchHelm = (): string => {
+    const bin = folderWith({ helm: `#!/bin/sh\necho $$ > "\${0%/*}/pid"\nexec '${helm}' "$@"\n` });
+    chmodSync(join(bin, 'helm'), 0o755);
+    vi.stubEnv('PATH', bin);
+    return join(bin, 'pid');
+  };
+
+  it('marks an unsaved mistake, offers its fix, and removes the mark', async () => {
+    const code = await start(ovenWith({}));
+    await code.open(SERVICE);
+    await code.type(SERVICE, service('app: ovne\n        release: {{ .Release.Name }}'));
+    await code.marks().toEqual(['7 selects-no-pod']);
+    const range = { start: IN_SELECTOR.position, end: IN_SELECTOR.position };
+    const [fix] = await code.ask<CodeAction[]>('codeAction', SERVICE, {
+      range,
+      context: { diagnostics: [] },
+    });
+    expect(fix?.edit?.changes?.[code.uriOf(SERVICE)]).toEqual([
+      {
+        newText: 'oven',
+        range: { start: { line: 6, character: 13 }, end: { line: 6, character: 17 } },
+      },
+    ]);
+    await code.type(SERVICE, service());
+    await code.hover().toContain('Selects Deployment');
+    await code.marks().toEqual([]);
+  });
+
+  it.each([
+    ['values.yaml', 'app: stove'],
+    ['templates/_helpers.tpl', HELPERS.replace('app: oven', 'app: stove')],
+  ])('uses unsaved edits of %s until it is closed', async (name, text) => {
+    const code = await start(ovenWith(BY_VALUE));
+    await code.open(SERVICE);
+    await code.open(name);
+    await code.type(name, text);
+    await code.marks().toEqual(MARKED);
+    await code.close(name);
+    await code.marks().toEqual([]);
+  });
+
+  it('follows the settings, and a values file that changes on disk', async () => {
+    const root = ovenWith({ ...BY_VALUE, 'prod.yaml': 'app: stove' });
+    const settings = { 'helm.valuesFiles': ['missing.yaml', 'prod.yaml'] };
+    const code = await start(root, settings);
+    await code.open(SERVICE);
+    await code.marks().toEqual(MARKED);
+    await code.client.notify('etcdList/settings', { ...settings, 'helm.enabled': false });
+    await code.marks().toEqual([]);
+    await code.client.notify('etcdList/settings', settings);
+    await code.marks().toEqual(MARKED);
+    writeFileSync(join(root, 'oven/prod.yaml'), 'app: oven');
+    await code.client.notify('workspace/didChangeWatchedFiles', {
+      changes: [{ uri: code.uriOf('prod.yaml'), type: 2 }],
+    });
+    await code.marks().toEqual([]);
+  });
+
+  it('shows the rendered labels and what they select, and goes there', async () => {
+    const code = await start(ovenWith({}));
+    await code.open(SERVICE);
+    await code
+      .hover()
+      .toMatch(
+        /`app=oven`, `release=release-name`.*Selects Deployment release-name-oven \(deployment.yaml:11\)/,
+      );
+    expect(await code.ask<LocationLink[]>('definition', SERVICE, IN_SELECTOR)).toMatchObject([
+      { targetUri: code.uriOf('templates/deployment.yaml'), targetRange: { start: { line: 10 } } },
+    ]);
+  });
+
+  it("completes the chart's labels for any release, and not those of other folders", async () => {
+    const pod = 'apiVersion: v1\nkind: Pod\nmetadata: { name: a, labels: { release: other } }';
+    const code = await start(ovenWith({}, { 'other/pod.yaml': pod }));
+    await code.open(SERVICE);
+    await code.hover().toContain('Selects Deployment');
+    await code.type(SERVICE, service('release: '));
+    const { items } = await code.ask<CompletionList>('completion', SERVICE, {
+      position: { line: 6, character: 17 },
+    });
+    expect(items.map(({ textEdit }) => textEdit?.newText)).toEqual(["'{{ .Release.Name }}'"]);
+  });
+
+  it('runs nothing until the workspace is trusted, and says so once', async () => {
+    const pid = watchHelm();
+    const code = await editor(
+      ovenWith({ [SERVICE]: `${service(WRONG)}---\n${service(LABELS, '-b')}` }),
+      { trusted: false },
+    );
+    await code.open(SERVICE);
+    await code.notes().toEqual(['6 Chart not checked: trust this workspace to let Helm render it']);
+    expect(existsSync(pid)).toBe(false);
+    await code.client.notify('etcdList/trustGranted', {});
+    await code.marks().toEqual(MARKED);
+    await code.notes().toEqual([]);
+  });
+
+  it('says why a template or a chart was not checked', async () => {
+    const off = 'templates/budget.yaml';
+    const code = await start(ovenWith({ [off]: budget('if false') }));
+    await code.open(off);
+    await code
+      .notes(off)
+      .toEqual([expect.stringContaining('7 Not checked: this template renders nothing')]);
+    vi.stubEnv('PATH', '');
+    await code.open(SERVICE);
+    await code
+      .notes()
+      .toEqual([expect.stringContaining('6 Chart not checked: helm was not found')]);
+  });
+
+  it('ends a render that an edit has made outdated', async () => {
+    const pid = watchHelm();
+    const endless = '{{ range until 99999 }}{{ range until 99999 }}{{ end }}{{ end }}';
+    const code = await editor(ovenWith({ [SERVICE]: service(endless) }));
+    await code.open(SERVICE);
+    await expect.poll(() => readFileSync(pid, 'utf8')).toMatch(/\n/);
+    const first = readFileSync(pid, 'utf8').trim();
+    await code.type(SERVICE, service(WRONG));
+    // An answer means that the server has read the edit.
+    await code.notes().toEqual([]);
+    await expect.poll(() => existsSync(`/proc/${first}`), { timeout: 15_000 }).toBe(false);
+    await code.marks().toEqual(MARKED);
+  });
+});
