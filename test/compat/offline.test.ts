@@ -90,11 +90,13 @@ describe('lint', () => {
     const report = JSON.parse(stdout) as { findings: { code: string; severity: string }[] };
     expectShape(report, contract.lint);
     const found = Object.fromEntries(report.findings.map((one) => [one.code, one.severity]));
-    // The first needs a file with thousands of findings, and the others an editor.
+    // The first needs a file with thousands of findings, the next two an editor, and the last two Helm.
     const others = {
       'more-findings': 'information',
       'selects-nothing': 'hint',
       'probably-misspelled': 'warning',
+      'selector-lacks-release': 'information',
+      'pod-labels-in-selector': 'warning',
     };
     expect({ ...found, ...others }).toEqual(contract.findings);
   });

@@ -10,7 +10,7 @@ import type { DocumentAnalysis } from '../../language/documentAnalysis';
 import type { Settings } from '../../protocol/settings';
 import type { DocumentWorker, HeldDocument } from './documentWorker';
 
-export const CHART_DELAY_MS = 500;
+const CHART_DELAY_MS = 500;
 
 export interface ChartParts {
   readonly worker: DocumentWorker;
