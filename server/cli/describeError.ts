@@ -92,7 +92,7 @@ function expiredText(failure: Failure, hint: ContinueHint | undefined): string |
   if (token === undefined)
     return `${gone}\nthis revision is compacted: ${FLAG_REMEDIES.startAgain}`;
   const continueAdvice = hint
-    ? `\nto continue at the latest revision (may miss changes to the earlier pages): ${hint(token)}`
+    ? `\nto continue at the latest revision (may miss changes to the earlier pages, and repeat the objects of a stream): ${hint(token)}`
     : '';
   return `${gone}\ncontinue token: ${token}${continueAdvice}`;
 }

@@ -50,7 +50,7 @@ const FAILURE_TEXTS: Readonly<Record<StoreErrorCode, FailureRule>> = {
   expiredWithContinue: {
     code: 'expiredWithContinue',
     text: () =>
-      'the continue token has expired (410 Gone). Run the list again, or continue at the latest revision, which may miss changes to the earlier pages',
+      'the continue token has expired (410 Gone). Run the list again, or continue at the latest revision, which may miss changes to the earlier pages, and repeat the objects of a stream that broke off',
   },
   tooLargeResourceVersion: {
     code: 'tooLargeResourceVersion',
