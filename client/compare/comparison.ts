@@ -1,4 +1,4 @@
-/** The pages that compare read strategies, one for each list. */
+/** The pages that compare ways to read, one for each list. */
 import type { Uri } from 'vscode';
 import type { CompareParams, CompareReport } from '../../server/protocol/compare';
 import type { ListQuery } from '../../server/protocol/model';
@@ -21,7 +21,7 @@ export class WaysComparison extends ReportPages<CompareParams, CompareReport> {
     if (!(await canRun(access))) return;
     const { status } = access.facts();
     const why = status.state === 'connected' ? status.cannot.compare : undefined;
-    if (why !== undefined) throw refused(`Cannot compare read strategies here: ${why}.`);
+    if (why !== undefined) throw refused(`Cannot compare ways to read here: ${why}.`);
     await this.show({ query, toTheEnd });
   }
 }

@@ -49,13 +49,13 @@ export async function readDefinitionNames(
 }
 
 function builtInEntry(resource: Resource, stored: boolean): ResourceEntry {
-  const { kind, namespaced = true } = resource;
-  return { name: qualifiedName(resource), kind, namespaced, stored };
+  const { kind, shortNames, namespaced = true } = resource;
+  return { name: qualifiedName(resource), kind, shortNames, namespaced, stored };
 }
 
 /** Kind and scope come from the definition, if it has been read. */
 function customEntry(connection: OpenConnection, name: string): ResourceEntry {
-  const { kind = '', namespaced } = connection.definitions.get(name) ?? {};
+  const { kind = '', shortNames = [], namespaced } = connection.definitions.get(name) ?? {};
   const byKeys = connection.discoveredResources.get(name)?.namespaced;
-  return { name, kind, namespaced: namespaced ?? byKeys ?? true, stored: true };
+  return { name, kind, shortNames, namespaced: namespaced ?? byKeys ?? true, stored: true };
 }

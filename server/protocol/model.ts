@@ -39,6 +39,7 @@ export interface ResourceEntry {
   readonly name: string;
   /** Empty if unknown, as for a custom resource that has not been listed yet. */
   readonly kind: string;
+  readonly shortNames?: readonly string[];
   /** True also when not known. */
   readonly namespaced: boolean;
   /** Whether objects of it are stored, where that is known. */

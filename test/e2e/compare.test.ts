@@ -1,4 +1,4 @@
-/** The pages of Compare read strategies and Diagnose connection. */
+/** The pages of Compare ways to read and Diagnose connection. */
 import { afterAll, expect, it } from 'vitest';
 import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd';
 import { accessibilityFaults } from './support/axe';
@@ -28,7 +28,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await connectByPalette(code, /Connect to demo cluster/);
     await code.statusBarItem(/^etcd demo · RangeStream ✓$/).waitFor();
     await code.openFile('ways.etcdlist');
-    await code.palette('etcd LIST: Compare read strategies');
+    await code.palette('etcd LIST: Compare ways to read');
     const page = await code.panelFrame(title);
     await page.getByText(/^The comparison reads this list 4 times from demo, about /).waitFor();
     await page.getByRole('row', { name: /^Stream ~1 .* [kM]B$/ }).waitFor();

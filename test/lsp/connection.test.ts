@@ -100,6 +100,7 @@ describe('a connection', () => {
     expect(builtIn.find(({ name }) => name === 'pods')).toEqual({
       name: 'pods',
       kind: 'Pod',
+      shortNames: ['po'],
       namespaced: true,
       stored: false,
     });

@@ -225,7 +225,7 @@ describe('with a connection', () => {
     expect(named('services')?.stored).toBe(true);
     expect(named('leases.coordination.k8s.io')?.stored).toBe(false);
     const widgets = { name: 'widgets.example.com', namespaced: true, stored: true };
-    expect(named('widgets.example.com')).toEqual({ ...widgets, kind: '' });
+    expect(named('widgets.example.com')).toEqual({ ...widgets, kind: '', shortNames: [] });
     const namespaces = await client.request('etcdList/namespaces', null);
     expect(namespaces).toEqual([...seeded.namespaces].sort());
     const unknown = await check({ resource: 'podz' });
@@ -258,7 +258,7 @@ describe('with a connection', () => {
     }
     const entries = await client.request('etcdList/resources', null);
     const entry = entries.find(({ name }) => name === 'widgets.example.com');
-    expect(entry).toMatchObject({ kind: 'Widget', stored: true });
+    expect(entry).toMatchObject({ kind: 'Widget', shortNames: ['wd'], stored: true });
     expect((await check({ resource: 'podz' })).problems[0]).toMatchObject({ severity: 'error' });
     const one = await list({ resource: 'nodes', fieldSelector: 'metadata.name=node-0' });
     expect(one.total.requests).toBe(1);

@@ -9,6 +9,8 @@ export interface Suggestion {
   readonly text?: string;
   /** A quieter second part. */
   readonly detail?: string;
+  /** Other names of the value, in lower case. */
+  readonly aliases?: readonly string[];
   /** Where the cursor goes in the value; at its end by default. */
   readonly cursor?: number;
 }
@@ -42,6 +44,8 @@ interface ComboboxProps {
 /** The user has asked for the list, which may have nothing to show yet. */
 interface Wanted {
   readonly filter: string;
+  /** The part of `filter` that a suggestion continues. */
+  readonly head: string;
   readonly completions: readonly Suggestion[];
   /** The completions are still those of the text before. */
   readonly isStale: boolean;
@@ -64,23 +68,27 @@ function activeIndex({ chosen, ahead }: Wanted, shown: readonly Suggestion[]): n
   return (((ahead > 0 ? ahead - 1 : ahead) % length) + length) % length;
 }
 
-/** What Tab accepts if nothing is chosen: the best match of a typed text that is no suggestion itself. */
-function bestMatch(
-  wanted: Wanted | undefined,
-  shown: readonly Suggestion[],
-): Suggestion | undefined {
-  if (!wanted || wanted.filter === '' || wanted.isStale) return undefined;
-  return shown.some(({ value }) => value === wanted.filter) ? undefined : shown[0];
+/** What Tab accepts if nothing is chosen: the first that continues the text, unless that is complete. */
+function bestMatch(wanted: Wanted, offered: readonly Suggestion[]): Suggestion | undefined {
+  const { filter, head, isStale } = wanted;
+  const isComplete = offered.some(
+    ({ value, aliases }) => value === filter || aliases?.includes(filter.toLowerCase()),
+  );
+  if (head === '' || isStale || isComplete) return undefined;
+  return offered.find(({ value }) => value.toLowerCase().startsWith(head.toLowerCase()));
 }
 
 export function Combobox(props: ComboboxProps): VNode {
   const { label, shownLabel, placeholder, value, remark, problem, suggestions, complete } = props;
   const input = useRef<HTMLInputElement>(null);
   const [wanted, setWanted] = useState<Wanted>();
-  const all = wanted && (suggestions ? matching(suggestions(), wanted.filter) : wanted.completions);
-  const shown = all?.slice(0, MAX_SHOWN) ?? [];
+  const offered = wanted ? (suggestions?.() ?? wanted.completions) : [];
+  const shown = (wanted && suggestions ? matching(offered, wanted.filter) : offered).slice(
+    0,
+    MAX_SHOWN,
+  );
   const active = wanted ? activeIndex(wanted, shown) : -1;
-  const forTab = shown[active] ?? bestMatch(wanted, shown);
+  const forTab = shown[active] ?? (wanted && bestMatch(wanted, offered));
   const close = (): void => setWanted(undefined);
   // Set the value here: as an attribute, each render would put back the last frame's value.
   useLayoutEffect(() => {
@@ -95,9 +103,17 @@ export function Combobox(props: ComboboxProps): VNode {
 
   const open = (filter: string, ahead = 0): void => {
     const isStale = complete !== undefined;
-    setWanted((before) => ({ filter, completions: before?.completions ?? [], isStale, ahead }));
+    const cursor = input.current?.selectionEnd ?? 0;
+    const head = complete ? filter.slice(0, cursor) : filter;
+    setWanted((before) => ({
+      filter,
+      head,
+      completions: before?.completions ?? [],
+      isStale,
+      ahead,
+    }));
     props.onUse?.(false);
-    complete?.(input.current?.selectionEnd ?? 0, (completions) =>
+    complete?.(cursor, (completions) =>
       setWanted((before) => before && { ...before, completions, isStale: false }),
     );
   };

@@ -116,7 +116,11 @@ export function QueryBar(view: ViewProps): VNode {
 const resourcesOf = ({ resources }: PanelState): Suggestion[] =>
   resources
     .toSorted((a, b) => Number(b.stored) - Number(a.stored))
-    .map(({ name, kind, stored }) => ({ value: name, detail: stored ? `${kind} · stored` : kind }));
+    .map(({ name, kind, shortNames = [], stored }) => ({
+      value: name,
+      aliases: [...shortNames, kind.toLowerCase()],
+      detail: stored ? `${kind} · stored` : kind,
+    }));
 
 const namespacesOf = ({ namespaces }: PanelState): Suggestion[] => [
   { value: '', text: 'all namespaces' },
@@ -216,7 +220,7 @@ function MoreOptions(view: ViewProps): VNode {
         onChange={(skipUnreadable) => controller.edit({ skipUnreadable })}
       />
       <Button hidden={lacks(status, 'compare')} onClick={() => controller.compare()}>
-        Compare read strategies…
+        Compare ways to read…
       </Button>
       <Menu
         text="History"

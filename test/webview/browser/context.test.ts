@@ -148,7 +148,7 @@ describe.skipIf(noBrowser)('the panel', () => {
         panel.page.getByRole('combobox', { name: 'Read mode' }),
         panel.page.getByRole('combobox', { name: 'Serve from', exact: true }),
         panel.page.getByRole('checkbox', { name: 'Skip unreadable objects' }),
-        panel.button('Compare read strategies…'),
+        panel.button('Compare ways to read…'),
       ];
       const shown = async () => {
         await panel.settled();

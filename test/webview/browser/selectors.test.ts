@@ -95,6 +95,38 @@ describe.skipIf(noBrowser)('a selector input', () => {
     expect(await focused()).not.toBe('labels');
   });
 
+  it('completes the start of a resource with Tab, but leaves its short name and kind alone', async () => {
+    const { keyboard } = await open((host) => {
+      const more = [
+        { name: 'serviceaccounts', kind: 'ServiceAccount', shortNames: ['sa'] },
+        { name: 'services', kind: 'Service', shortNames: ['svc'] },
+        { name: 'ingressclasses.networking.k8s.io', kind: 'IngressClass' },
+        { name: 'ingresses.networking.k8s.io', kind: 'Ingress', shortNames: ['ing'] },
+      ].map((each) => ({ ...each, namespaced: true, stored: false }));
+      host.handlers.resources = () => Promise.resolve([...data.resources, ...more]);
+    });
+    const results = [];
+    for (const text of ['ds', 'ing', 'Service', 'sec']) {
+      await panel.textbox('resource').fill(text);
+      await option(new RegExp(text, 'i')).first().waitFor();
+      await keyboard.press('Tab');
+      results.push(await panel.textbox('resource').inputValue());
+    }
+    expect(results).toEqual(['ds', 'ing', 'Service', 'secrets']);
+  });
+
+  it('accepts a suggestion in the middle of a selector with Tab', async () => {
+    const { labels, keyboard } = await open();
+    await labels.fill('app=,tier');
+    for (let left = ',tier'.length; left > 0; left--) await keyboard.press('ArrowLeft');
+    await keyboard.type('ng');
+    await option(/^nginx/)
+      .getByText('Tab')
+      .waitFor();
+    await keyboard.press('Tab');
+    await holds('labels', 'app=nginx,tier');
+  });
+
   it('does not accept a suggestion for an earlier text with Tab', async () => {
     const { labels, keyboard, host } = await open();
     await labels.fill('app=');
