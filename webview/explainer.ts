@@ -2,6 +2,7 @@
 import type { ListEstimate } from '../server/protocol/estimate';
 import type { ExplainedList, ExplainParams, GivenCost } from '../server/protocol/explain';
 import type { ConnectionStatus } from '../server/protocol/status';
+import { listCost } from '../server/protocol/listCost';
 import type { ListQuery } from '../server/protocol/model';
 import type { FileContext, RequestInLog, QueryToExplain } from '../server/protocol/queryToExplain';
 import { sameQuery } from '../server/protocol/sameQuery';
@@ -187,15 +188,16 @@ function runOf({ run: shown, query, explain, status }: PanelState): ExplainParam
   const total = run?.total;
   if (!run || !total || run.phase !== 'done' || !sameQuery(run.query, query)) return undefined;
   const isWhole = total.continue === '';
+  const pace = !isWhole && run.tokens.length === 1 && { firstPageMs: listCost(total).durationMs };
   if (!isServed(total)) {
     const isWalk = isWhole && hasSeveralLists(run, total);
-    if (explain.givenBy === 'run') return { isWalk };
+    if (explain.givenBy === 'run') return { isWalk, ...pace };
     const hasTyped = explain.givenBy === 'user' && explain.given.keys !== '';
     const given = !hasTyped && isComparable(run, status) && givenByRun(run);
-    return given ? { isWalk, given } : undefined;
+    return given ? { isWalk, given, ...pace } : undefined;
   }
   return isComparable(run, status)
-    ? { isWalk: isWhole && total.requests > 1, served: total }
+    ? { isWalk: isWhole && total.requests > 1, served: total, ...pace }
     : undefined;
 }
 
@@ -208,6 +210,7 @@ const isComparable = ({ query, connectionNumber }: Run, status: ConnectionStatus
 const sameRun = (a: ExplainParams['run'], b: ExplainParams['run']): boolean =>
   a?.isWalk === b?.isWalk &&
   a?.served === b?.served &&
+  a?.firstPageMs === b?.firstPageMs &&
   JSON.stringify(a?.given) === JSON.stringify(b?.given);
 
 function isSame(a: Subject, b: Subject): boolean {

@@ -38,7 +38,12 @@ export function listSummary(explained: Explained, finished: ExplainParams['run']
   const run = finished?.given && isGiven(explained.stored) ? undefined : finished;
   const asked = { ...explained.asked, toEnd: run?.isWalk === true };
   const basis = chooseBasis({ ...explained, asked }, run);
-  const summary = summarize({ ...explained, asked, basis });
+  const durationMs = finished?.firstPageMs;
+  const pace =
+    durationMs === undefined
+      ? undefined
+      : { returned: Number(asked.limit), durationMs, hasMore: true };
+  const summary = summarize({ ...explained, asked, basis: { ...basis, pace } });
   const { costs, cost, missing, toTheEnd } = summary;
   const answer = `${summary.answer} ${lookAheadText(cost, basis)}`.trim();
   const contradiction = cost && run?.served && findContradiction(explained, cost, run.served);
@@ -53,8 +58,8 @@ export function listSummary(explained: Explained, finished: ExplainParams['run']
         : answer,
     ...(contradiction && { contradiction }),
     costs,
-    // After a run, the Token tab counts the later pages, unless the user has typed other figures.
-    toTheEnd: run && !(run.served && isGiven(explained.stored)) ? [] : toTheEnd,
+    // From page 2 on, the Token tab counts the later pages, unless the user has typed other figures.
+    toTheEnd: run && !pace && !(run.served && isGiven(explained.stored)) ? [] : toTheEnd,
     basis: `${summary.basis} ${missingText(missing, run)}`.trim(),
     ...(cost && hasFigures && { figures: ownFigures(cost, basis) }),
     cheaper: summary.cheaper.map(({ name, title, saves, changes, cost: other, format }) => ({

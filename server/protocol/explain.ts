@@ -4,7 +4,7 @@ import type { ListEstimate, ServingWay } from './estimate';
 import { ListQuery } from './model';
 import { FileContext, RequestInLog } from './queryToExplain';
 import { ServedTotal } from './served';
-import { flag, listOf, record, text, whole, type TypeOf } from './schema';
+import { flag, listOf, number, record, text, whole, type TypeOf } from './schema';
 
 export const MAX_CHECKPOINTS = 50_000;
 
@@ -37,6 +37,8 @@ export const ExplainParams = record({
     record({
       isWalk: flag,
       served: v.exactOptional(ServedTotal),
+      /** Set while the run has only its first page, and more follow. */
+      firstPageMs: v.exactOptional(number),
       /** The figures of a run on etcd, if the inputs above are others. They replace a sample's. */
       given: v.exactOptional(GivenCost),
     }),
@@ -88,7 +90,7 @@ export interface ListSummary {
   /** Set if the server's counters of the run contradict the answer: how, and why. */
   readonly contradiction?: string;
   readonly costs: readonly { readonly payer: string; readonly text: string }[];
-  /** Sentences on the later pages, and on how long their tokens last. Empty after a run. */
+  /** Sentences on the later pages, and on how long their tokens last. Empty after a run's second page. */
   readonly toTheEnd: readonly string[];
   /** Where the figures come from, and how to get those that are missing. */
   readonly basis: string;

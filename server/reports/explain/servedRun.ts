@@ -22,17 +22,24 @@ export function servedBasis(
   const { requests, returned, bytes } = run;
   const plan = planRequest(asked, facts)?.likely;
   const shown = keysOf(asked, plan, run);
-  const keys = shown ?? before.known.keys;
+  const seen = shown ?? Math.max(returned, checkedInEtcd(run) ?? 0);
+  // The counts of the metrics may be old. Without its own, a namespace is taken to be average.
+  const { resourceKeys = Infinity, namespaces = 1 } = before.known;
+  const isStale = shown === undefined && (before.known.keys ?? resourceKeys / namespaces) < seen;
+  const keys = isStale ? undefined : (shown ?? before.known.keys);
+  const matches = keys === undefined ? undefined : matchesOf(run, keys, before.known.matches);
   const known: KnownObjects = {
     ...before.known,
     keys,
+    matches,
+    ...((isStale || resourceKeys < seen) && { resourceKeys: undefined }),
     ...(asked.namespace === '' && { resourceKeys: keys }),
-    matches: keys === undefined ? undefined : matchesOf(run, keys, plan),
     ...(returned > 0 && { jsonBytes: exactly(bytes / returned) }),
   };
   // After Next page, the run is neither the first page nor all of them.
   const isWholeRequest = requests === 1 || run.continue === '';
-  const others = shown === undefined && before.text !== '' ? `, and ${before.text}` : '';
+  const usesOthers = shown === undefined ? !isStale : matches && matches === before.known.matches;
+  const others = usesOthers && before.text !== '' ? `, and ${before.text}` : '';
   return {
     known,
     text: `this run${others}`,
@@ -57,7 +64,8 @@ function keysOf(
   }
   const watchCache = ownCounts(run)?.watchCache;
   if (watchCache === undefined) return isWhole ? checkedInEtcd(run) : undefined;
-  return run.requests === 1 && scansOwnRange(plan) ? watchCache.evaluated : undefined;
+  const scansAll = scansOwnRange(plan) && (isWhole || !plan?.stopsScan);
+  return run.requests === 1 && scansAll ? watchCache.evaluated : undefined;
 }
 
 function scansOwnRange(plan: CostedPlan | undefined): boolean {
@@ -68,17 +76,18 @@ function scansOwnRange(plan: CostedPlan | undefined): boolean {
 function matchesOf(
   run: ServedTotal,
   keys: number,
-  plan: CostedPlan | undefined,
+  sampled: Matches | undefined,
 ): Matches | undefined {
   const { returned } = run;
   if (keys === 0 || returned > keys) return undefined;
   if (run.continue === '') {
     return { kind: 'share', share: exactly(returned / keys), clustered: false, counted: true };
   }
-  // The cost of a page from the cache does not depend on where its matches are.
-  const checked = plan?.way === 'watchCache' ? keys : checkedInEtcd(run);
-  if (!checked || checked > keys) return undefined;
-  return { kind: 'run', checkpoints: [{ keys: checked, matched: returned }] };
+  const checked = checkedInEtcd(run);
+  if (checked) return { kind: 'run', checkpoints: [{ keys: checked, matched: returned }] };
+  // A page from the cache shows only that more objects match.
+  if (sampled?.kind === 'known') return sampled.at.length > returned ? sampled : undefined;
+  return sampled?.kind === 'share' && sampled.share.likely * keys > returned ? sampled : undefined;
 }
 
 function checkedInEtcd(run: ServedTotal): number | undefined {

@@ -5,7 +5,7 @@ import type { ServingWay } from '../../protocol/estimate';
 import { cheaperWays } from '../cost/cheaperWays';
 import { estimateCost } from '../cost/estimateCost';
 import type { CheaperWay, KnownObjects, RequestCost, InformerHeap } from '../cost/model';
-import { planRequest } from '../cost/plan';
+import { planRequest, type CostedPlan } from '../cost/plan';
 import {
   answerText,
   loggedRangeText,
@@ -97,7 +97,7 @@ export function summarize(subject: Subject): Summary {
     };
   // Figures and advice would be for a request that nobody sent.
   if (isOpen) return { ...plain, answer, costs, cost: undefined, ...summarizeTrace(asked, facts) };
-  const ways = cheaperWays(asked, facts, known).filter((way) => savesSomething(cost, way));
+  const ways = findWays(plan, basis).filter((way) => savesSomething(cost, way));
   const informer = explainInformer(plan, known, ways);
   const lines = informer ? [...costs, informer.line] : costs;
   return {
@@ -112,6 +112,20 @@ export function summarize(subject: Subject): Summary {
     missing: missingInput(informer && cost.kind === 'watch' ? informer.start : cost, known),
     cheaper: informer?.cheaper ?? ways,
   };
+}
+
+/** A run's full page has the same size in another format, however many more objects match. */
+function findWays(
+  { asked, facts, kind, limit }: CostedPlan,
+  { known, sent }: EstimateBasis,
+): CheaperWay[] {
+  const ways = cheaperWays(asked, facts, known);
+  if (known.matches || kind !== 'list' || sent?.objects !== limit) return ways;
+  const ofPage = cheaperWays(asked, facts, { ...known, matches: { kind: 'all' } });
+  return [
+    ...ways.filter(({ format }) => format === 'json'),
+    ...ofPage.filter(({ format }) => format !== 'json'),
+  ];
 }
 
 /** What a trace shows outweighs what the server's version would do. */

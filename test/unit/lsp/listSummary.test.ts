@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { listSummary } from '../../../server/lsp/listSummary';
 import type { ServedTotal } from '../../../server/protocol/served';
+import type { StoredKeys } from '../../../server/reports/cost/estimateModel';
 import { explain } from '../../../server/reports/explain/explain';
 import { explainRequestOfQuery } from '../../../server/reports/serving/explainRequest';
 import { gatherFacts } from '../../../server/reports/facts/gatherFacts';
@@ -11,8 +12,23 @@ const NGINX = 'list pods -l app=nginx --limit=100 --follow';
 const cache = { watchCache: { evaluated: 20_000, returned: 100 }, otherLists: 0 };
 const etcd = { requests: 7, fetched: 12_700, evaluated: 9901, returned: 100 };
 
-function afterRun(query: string, over: Partial<ServedTotal>, version = 'v1.34.3') {
-  const facts = gatherFacts([{ origin: { kind: 'context', name: 'prod' }, version }]);
+interface KnownBefore {
+  /** Objects by resource, as the metrics count them. */
+  readonly counts?: Readonly<Record<string, number>>;
+  readonly sample?: StoredKeys;
+}
+
+function afterRun(
+  query: string,
+  over: Partial<ServedTotal>,
+  version = 'v1.34.3',
+  { counts = {}, sample }: KnownBefore = {},
+) {
+  const origin = { kind: 'context', name: 'prod' } as const;
+  const stored = new Map(
+    Object.entries(counts).map(([name, keys]) => [name, { keys, bytes: undefined, origin }]),
+  );
+  const facts = { ...gatherFacts([{ origin, version }]), stored };
   const asked = explainRequestOfQuery(request(query)!);
   const served: ServedTotal = {
     servedBy: 'apiServer',
@@ -25,8 +41,14 @@ function afterRun(query: string, over: Partial<ServedTotal>, version = 'v1.34.3'
     remainingItemCount: null,
     ...over,
   };
-  const explained = { explanation: explain(asked, facts), facts, asked, stored: undefined };
-  return listSummary(explained, { isWalk: served.requests > 1 && served.continue === '', served });
+  const explained = { explanation: explain(asked, facts), facts, asked, stored: sample };
+  const pace = served.requests === 1 &&
+    served.continue !== '' && { firstPageMs: served.durationMs };
+  return listSummary(explained, {
+    isWalk: served.requests > 1 && served.continue === '',
+    served,
+    ...pace,
+  });
 }
 
 describe('the counts', () => {
@@ -107,7 +129,69 @@ describe('the heading', () => {
   );
 });
 
-it('does not estimate the later pages after a run, which counts them', () => {
+describe('counts that the run contradicts', () => {
+  const run = { requests: 3, returned: 60 };
+  const WEB = 'list pods -l app=web --limit=20';
+
+  it.each<[string, Record<string, number>]>([
+    [WEB, { pods: 0 }],
+    [WEB, { pods: 59 }],
+    [`${WEB} -n shop`, { pods: 0 }],
+    [`${WEB} -n shop`, { pods: 70, namespaces: 10 }],
+  ])('are dropped for %s: %j', (query, counts) => {
+    const { answer, basis } = afterRun(query, run, undefined, { counts });
+    expect(answer).toBe(afterRun(query, run).answer);
+    expect(basis).toBe('Based on this run. How many objects there are is unknown.');
+  });
+
+  it('do not include a larger one', () => {
+    const { answer, basis } = afterRun(WEB, run, undefined, { counts: { pods: 400 } });
+    expect(answer).toContain('it scans 400 Pods');
+    expect(basis).toContain('400 objects in context prod');
+  });
+});
+
+describe('an unfinished list from the cache', () => {
+  const sampleOf = (share: number): StoredKeys => ({
+    keys: 20_000,
+    matches: { kind: 'share', share: { likely: share, low: share, high: share }, clustered: false },
+    source: { kind: 'index', objects: 500, places: 10 },
+  });
+  const laterPages = (share: number): readonly string[] =>
+    afterRun(NGINX, { counts: cache, durationMs: 30_000 }, undefined, { sample: sampleOf(share) })
+      .toTheEnd;
+
+  it('does not show how many objects match', () => {
+    const { basis } = afterRun(NGINX, { requests: 2, returned: 200 }, undefined, {
+      counts: { pods: 400 },
+    });
+    expect(basis).toContain('How many objects match is unknown.');
+  });
+
+  it('does not show how many there are, if the scan stops at a full page', () => {
+    expect(afterRun(NGINX, { counts: cache }, 'v1.38.0').basis).toContain(
+      'How many objects there are is unknown.',
+    );
+  });
+
+  it("warns of 410 Gone after a slow first page, by a sample's matches", () => {
+    expect(laterPages(0.15).at(-1)).toMatch(/30 pages take about 15 min: expect 410 Gone\.$/);
+  });
+
+  it('overrules a sample with fewer matches', () => {
+    expect(laterPages(0.001)).toEqual([
+      'Any further objects follow only if the client sends the continue token.',
+    ]);
+  });
+});
+
+it('warns of 410 Gone after a slow first page from etcd with a selector', () => {
+  const run = { counts: { etcd, otherLists: 0 }, durationMs: 30_000 };
+  const { toTheEnd } = afterRun(NGINX, run, 'v1.30.1', { counts: { pods: 300_000 } });
+  expect(toTheEnd.at(-1)).toMatch(/^At this run's 30 s a page, .*: expect 410 Gone\.$/);
+});
+
+it('does not estimate the later pages after a second page, since the Token tab counts them', () => {
   const run = { requests: 2, returned: 1000, remainingItemCount: 12_000 };
   expect(afterRun('list pods --limit=500', run).toTheEnd).toEqual([]);
   expect(afterRun(NGINX, { requests: 2, returned: 200, counts: cache }).toTheEnd).toEqual([]);

@@ -18,6 +18,7 @@ import { waitFor } from '../../support/waitFor';
 import * as data from '../support/data';
 import { stubFrames } from '../support/frames';
 import { ScriptedHost } from '../support/host';
+import { servedDone } from '../support/served';
 
 stubFrames();
 
@@ -182,6 +183,26 @@ describe('the Explain tab', () => {
     await host.answered();
     expect(asked().at(-1)).toMatchObject({ measure: false, run: { given: { matchRate: '1%' } } });
     expect(store.state.explain.answer?.estimate).toBe(answer?.estimate);
+  });
+
+  it("sends the time of a run's first page, until a second one is read", async () => {
+    const { store, controller, asked } = await started();
+    controller.edit({ labelSelector: 'app=nginx' });
+    open(store);
+    for (const [listId, cause] of [
+      ['a', 'fresh'],
+      ['b', 'nextPage'],
+    ] as const) {
+      const start = { listId, query: store.state.query, follow: false, continueToken: '' };
+      store.dispatch({ type: 'run', at: 0, cause, ...start });
+      store.dispatch({
+        type: 'done',
+        listId,
+        done: servedDone({ continue: listId, durationMs: 9000 }),
+      });
+      await waitFor(() => asked().at(-1)?.run?.served?.continue === listId);
+      expect(asked().at(-1)?.run?.firstPageMs).toBe(cause === 'fresh' ? 9000 : undefined);
+    }
   });
 
   it('requests an explanation when the page reloads with this tab open', async () => {
