@@ -1,5 +1,10 @@
 /** What follows a page of a run. Only what the run has read counts, so nothing here is estimated. */
-import { expiryTexts, FOLLOWS, lifetimeText } from '../server/common/text/laterPages';
+import {
+  expiryTexts,
+  FOLLOWS,
+  lifetimeText,
+  readsEarlierState,
+} from '../server/common/text/laterPages';
 import { counted } from '../server/common/text/numbers';
 import { listCost } from '../server/protocol/listCost';
 import type { ListTotal } from '../server/protocol/model';
@@ -12,11 +17,12 @@ export function afterPageTexts(run: Run, index: number): string[] {
   const rows = tokens[index]?.rows;
   // The pages of a later revision do not show what followed this token.
   if (!total || rows === undefined || snapshots.some(({ at }) => at >= rows)) return [];
-  const readSince = total.returned - rows;
+  // `total` lacks the rows that a failed page delivered, but the tokens count them.
+  const readSince = (total.continue === '' ? run.rowCount : (tokens.at(-1)?.rows ?? rows)) - rows;
   const unread = countUnread(run, total);
   // The first revision of a list that continued at the latest one has expired already.
   const mayExpire = run.source?.kind !== 'snapshot' && snapshots.length === 0;
-  const isEarlier = query.continueToken !== '' || !/^0?$/.test(query.resourceVersion);
+  const isEarlier = readsEarlierState(query, query.continueToken !== '');
   if (unread === null) {
     const keys = keysLeft(run, total);
     const count =
@@ -45,7 +51,7 @@ function countUnread({ query }: Run, total: ListTotal): number | null {
 }
 
 /** The keys after the run's last page; null if its requests do not show them. */
-function keysLeft(run: Run, total: ListTotal): number | null {
+export function keysLeft(run: Run, total: ListTotal): number | null {
   const keys = listReads(run)[0]?.keysInRange;
   // Such a selector narrows only the first page (rule N1).
   const isNarrowed = run.query.fieldSelector.includes('metadata.namespace');

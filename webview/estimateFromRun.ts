@@ -6,7 +6,7 @@ import { COST_FIGURES } from '../server/protocol/estimateNames';
 import { MAX_CHECKPOINTS } from '../server/protocol/explain';
 import type { GivenCost } from '../server/protocol/explain';
 import type { Measure, TotalEntry } from '../server/protocol/model';
-import { isServed } from '../server/protocol/served';
+import { keysLeft } from './afterPage';
 import { isOneList, rowOf } from './compareWithEstimate';
 import { completePages, progressOf, type Run } from './run';
 import { listReads, requestsMade, selectorsOf } from './runPages';
@@ -24,9 +24,7 @@ function keysInRange(run: Run, total: TotalEntry): number | undefined {
 
 /** What the pages after the run's last one will read. Undefined if its source does not count them. */
 export function estimateRest(run: Run): Pick<Measure, 'keys' | 'bytes'> | undefined {
-  const { total } = run;
-  const all = listReads(run)[0]?.keysInRange;
-  const keys = all && total && !isServed(total) ? all - total.examined : total?.remainingItemCount;
+  const keys = run.complete && keysLeft(run, run.complete);
   const { fetched, returned, bytes } = progressOf(run);
   const read = run.served ? returned : fetched;
   return keys && read > 0 ? { keys: String(keys), bytes: (keys * bytes) / read } : undefined;

@@ -23,6 +23,8 @@ function runQuestion({ tab, run, token, status }: PanelState): DecodeTokenParams
   return { text, resource: run.query.resource, namespace: run.query.namespace, askEtcd };
 }
 
+const canCheck = ({ tab, run }: PanelState): boolean => tab === 'token' && !isRunning(run);
+
 const checkedNow = (facts: TokenFacts): CheckedToken => ({ ...facts, checkedAt: Date.now() });
 
 export class TokenInspector {
@@ -56,7 +58,7 @@ export class TokenInspector {
 
   /** Checks a token each time it comes into view, because it may have expired since. */
   changed(state: PanelState, previous: PanelState): void {
-    if (state.tab === 'token' && previous.tab !== 'token') this.askAgain();
+    if (canCheck(state) && !canCheck(previous)) this.askAgain();
     const question = runQuestion(state);
     if (JSON.stringify(question) === JSON.stringify(runQuestion(previous))) return;
     this.store.dispatch({ type: 'runToken', answer: null });
@@ -67,7 +69,7 @@ export class TokenInspector {
   /** Call this when the panel is shown. The last verdicts stay until the new ones arrive. */
   checkAgain(): void {
     const { state } = this.store;
-    if (state.tab !== 'token' || isRunning(state.run)) return;
+    if (!canCheck(state)) return;
     const question = runQuestion(state);
     if (question) this.runQuestions.request(question, true);
     this.askAgain();
@@ -111,11 +113,11 @@ export class TokenInspector {
   }
 
   private ask(question: TokenForm | string, cancellation: CancellationToken): Promise<TokenFacts> {
-    const { query, status, token } = this.store.state;
+    const { query, run, status, token } = this.store.state;
     const { resource, namespace } = { ...query, ...token.origin };
     if (typeof question !== 'string')
       return this.rpc.call('encodeToken', { ...question, resource, namespace });
-    const askEtcd = status.state === 'connected';
+    const askEtcd = status.state === 'connected' && !isRunning(run);
     return this.rpc.call(
       'decodeToken',
       { text: question, resource, namespace, askEtcd },

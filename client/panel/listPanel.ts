@@ -134,12 +134,14 @@ export class ListPanel implements WebviewPanelSerializer {
     );
     this.open = { panel, bridge };
     void this.setup.connections.contexts.find();
+    let wasVisible = panel.visible;
     const subscriptions = [
       webview.onDidReceiveMessage((message: unknown) => {
         this.withBridge((loaded) => loaded.receive(message));
       }),
       panel.onDidChangeViewState(() => {
-        if (panel.visible) this.withBridge((loaded) => loaded.shown());
+        if (panel.visible && !wasVisible) this.withBridge((loaded) => loaded.shown());
+        wasVisible = panel.visible;
       }),
       panel.onDidDispose(() => {
         this.withBridge((loaded) => loaded.dispose());

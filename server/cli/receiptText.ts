@@ -1,5 +1,6 @@
 /** The receipt as text: a line for each request. */
 import { sum } from '../common/sum';
+import { FOLLOWS } from '../common/text/laterPages';
 import { bytesText, counted, thousands } from '../common/text/numbers';
 import { elideMiddle } from '../common/text/shorten';
 import { alignRow } from '../common/text/table';
@@ -122,7 +123,5 @@ function layOut(cells: readonly string[], columns: number | undefined): string {
 }
 
 export function remainingLine(total: Pick<CommandTotal, 'remainingItemCount'>): string[] {
-  if (total.remainingItemCount === null) return [];
-  const { remainingItemCount: count } = total;
-  return [count === 1n ? '1 more object follows' : `${thousands(count)} more objects follow`];
+  return total.remainingItemCount === null ? [] : [counted(total.remainingItemCount, ...FOLLOWS)];
 }

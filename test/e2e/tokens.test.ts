@@ -137,7 +137,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await shown.getByText(/starts after \S+\/\S+, at revision \d+\. Still valid on demo/).waitFor();
     await shown.getByText('or the list may end with 410 Gone').waitFor();
     await panel.follow('Next page');
-    await shown.getByText('2 of 2').waitFor();
+    await shown.getByText('Token 2 of 2 so far').waitFor();
     await panel.button('Earlier token').click();
     await shown.getByText('Page 1 ends here.').waitFor();
   });

@@ -64,6 +64,7 @@ export function RunToken({ state, controller }: ViewProps): VNode | null {
     );
   };
   const isExpired = answer && 'facts' in answer && answer.facts.onEtcd?.kind === 'compacted';
+  const soFar = run.complete?.continue === '' ? '' : ' so far';
   const isLast = index + 1 === run.tokens.length;
   return (
     <section class="run-token" aria-label="Token of this run">
@@ -78,7 +79,7 @@ export function RunToken({ state, controller }: ViewProps): VNode | null {
         </Button>
         <div class="token-steps">
           {stepButton('‹', 'Earlier token', -1)}
-          <span>{`${thousands(index + 1)} of ${thousands(run.tokens.length)}`}</span>
+          <span>{`Token ${thousands(index + 1)} of ${thousands(run.tokens.length)}${soFar}`}</span>
           {stepButton('›', 'Later token', 1)}
         </div>
       </div>

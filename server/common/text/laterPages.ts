@@ -24,6 +24,16 @@ const MANY_PAGES = 10;
 
 export const FOLLOWS = ['more object follows', 'more objects follow'] as const;
 
+/** Whether a list continues another one, or asks for an exact revision. */
+export function readsEarlierState(
+  list: { limit: bigint | string; resourceVersion: string; resourceVersionMatch: string },
+  isContinued: boolean,
+): boolean {
+  const { limit, resourceVersion, resourceVersionMatch: match } = list;
+  if (isContinued || match === 'Exact') return true;
+  return match === '' && Number(limit) > 0 && !/^0?$/.test(resourceVersion);
+}
+
 /**
  * Paragraphs on a list that may outlast its revision; none for a short one.
  * @param pageMs The mean time of a page, if a run has measured it.

@@ -6,6 +6,7 @@
  * condition. Each branch ends in a way, such as the watch cache or pages from etcd. The plan follows
  * the likely branches.
  */
+import { readsEarlierState } from '../../common/text/laterPages';
 import type { ServingWay } from '../../protocol/estimate';
 import { indexedFields } from '../../store/cache/fieldIndex';
 import { rulesForVersion } from '../../store/cache/versions/rulesByVersion';
@@ -191,17 +192,11 @@ function snapshotBranch({ end }: Trail): ServingBranch | undefined {
 /** Snapshots have no indexes. Upstream: `listLatestRV` and `waitAndListExactRV` of the watch cache. */
 function indexedField({ list }: Base): string | undefined {
   const { asked, resource, predicate, narrowed } = list;
-  if (!narrowed.recursive || readsEarlierState(asked)) return undefined;
+  if (!narrowed.recursive || readsEarlierState(asked, asked.from.kind !== 'beginning'))
+    return undefined;
   return indexedFields(resource).find(
     (field) => predicate.field?.requiresExactMatch(field) !== undefined,
   );
-}
-
-/** Whether the list continues another one, or asks for an exact revision. */
-export function readsEarlierState(asked: ExplainRequest): boolean {
-  const { from, limit, resourceVersion, resourceVersionMatch: match } = asked;
-  if (from.kind !== 'beginning' || match === 'Exact') return true;
-  return match === '' && limit > 0n && !/^0?$/.test(resourceVersion);
 }
 
 /** In 1.30 only Pods are narrowed to a namespace, by an index (gate `StorageNamespaceIndex`). */

@@ -2,13 +2,14 @@
  * The seats of API Priority and Fairness that a request takes (rules A1 to A5).
  * Upstream: `width.go` and `list_work_estimator.go` in `pkg/util/flowcontrol/request`.
  */
+import { readsEarlierState } from '../../common/text/laterPages';
 import { exactly, type Figure } from '../../common/text/estimatedFigure';
 import { pathSegmentNameErrors } from '../../kube/selectors';
 import { isAtLeast } from '../../store/cache/versions/version';
 import { spanOf } from './figures';
 import type { ExplainRequest } from '../serving/explainRequest';
 import type { ServerFacts } from '../facts/serverFacts';
-import { isWatch, readsEarlierState, type CostedPlan } from './plan';
+import { isWatch, type CostedPlan } from './plan';
 
 const OBJECTS_PER_SEAT = 100;
 const BYTES_PER_SEAT = 100_000;
@@ -66,7 +67,7 @@ function selectsOneName({ list }: CostedPlan): boolean {
 /** Whether flow control expects the cache to serve the list. It ignores snapshots and missing caches. */
 function isExpectedFromCache(asked: ExplainRequest, facts: ServerFacts): boolean {
   const { version, gates, progress } = facts;
-  if (readsEarlierState(asked)) return false;
+  if (readsEarlierState(asked, asked.from.kind !== 'beginning')) return false;
   const isOld = !isAtLeast(version, '1.31');
   if (isOld && asked.limit > 0n && asked.resourceVersion !== '0') return false;
   if (asked.resourceVersion !== '') return true;

@@ -1,9 +1,14 @@
 /** Estimates what follows the first page of a list. */
 import type { Figure } from '../../common/text/estimatedFigure';
-import { expiryTexts, FOLLOWS, type PageCount } from '../../common/text/laterPages';
+import {
+  expiryTexts,
+  FOLLOWS,
+  readsEarlierState,
+  type PageCount,
+} from '../../common/text/laterPages';
 import { estimateCost } from '../cost/estimateCost';
 import type { KnownObjects, RequestCost } from '../cost/model';
-import { readsEarlierState, type CostedPlan } from '../cost/plan';
+import type { CostedPlan } from '../cost/plan';
 import { countText } from './figureText';
 
 /** What a run from the first object on has measured. */
@@ -32,7 +37,7 @@ export function toTheEnd(
   if (walk.requests === undefined) return texts;
   const pageMs = pace && pace.durationMs / Math.max(1, Math.ceil(pace.returned / limit));
   const pages = pageCount(walk, walk.requests);
-  return [...texts, ...expiryTexts(pages, pageMs, readsEarlierState(asked))];
+  return [...texts, ...expiryTexts(pages, pageMs, readsEarlierState(asked, false))];
 }
 
 function restText(

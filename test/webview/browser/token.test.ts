@@ -1,6 +1,7 @@
 /** The Token tab: the tokens of a run, and a token from a hover. */
 import type { Browser } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { Emitter } from '../../../client/common/emitter';
 import { encodeTokenFields, explainToken } from '../../../server/language/explainContinueToken';
 import { FailureError } from '../../../server/protocol/errors';
 import type { RevisionCheck } from '../../../server/protocol/token';
@@ -98,11 +99,11 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     await runAndShow();
     await panel.button('Next page').press('Enter');
     await says('starts after web/pod-2, at revision 77. Still valid');
-    await says('2 of 2');
+    await says('Token 2 of 2 so far');
     await panel.button('Earlier token').press('Enter');
     await panel.page.keyboard.press('Enter');
     await says('starts after web/pod-1');
-    await says('1 of 2');
+    await says('Token 1 of 2 so far');
     expect(await panel.button('Next page').isDisabled()).toBe(true);
     await panel.button('Copy token').press('Enter');
     await expect.poll(() => panel.host.called('copy')).toMatchObject([{ text: tokenAfter(1) }]);
@@ -116,12 +117,12 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     await panel.button('Fetch all pages').click();
     await says('4 rows');
     await panel.tab('Token').click();
-    await says('3 of 3');
+    await panel.page.getByText('Token 3 of 3', { exact: true }).waitFor();
     expect(await panel.button('Next page').isDisabled()).toBe(true);
     await panel.button('Earlier token').click();
     await says('starts after web/pod-2');
     await runAndShow();
-    await says('1 of 1');
+    await says('Token 1 of 1 so far');
   });
 
   it('says that the token has expired when the tab opens again, and shows the 410', async () => {
@@ -154,6 +155,25 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     await panel.host.tell('shown', null);
     await panel.settled();
     expect(asked()).toHaveLength(before);
+  });
+
+  it('checks a pasted token only after the list has ended', async () => {
+    await open();
+    const ending = new Emitter<undefined>();
+    panel.host.list = () =>
+      new Promise((resolve) =>
+        ending.on(() => resolve(data.done({ total: data.total({ continue: '' }) }))),
+      );
+    await panel.run();
+    await panel.button('Stop').waitFor();
+    panel.host.notify('inspectToken', {
+      text: tokenAfter(3),
+      origin: { resource: 'pods', namespace: '' },
+    });
+    await says('Not checked whether it has expired.');
+    expect(asked()).not.toContainEqual(expect.objectContaining({ askEtcd: true }));
+    ending.fire(undefined);
+    await says('✓ Still valid on prod when checked at');
   });
 
   it('does not check the token on another connection', async () => {

@@ -1,9 +1,11 @@
 /** What the Token tab says about the objects and pages after a token. */
 import { expect, it } from 'vitest';
+import type { Failure } from '../../../server/protocol/errors';
 import type { ListQuery, TotalEntry } from '../../../server/protocol/model';
 import { afterPageTexts } from '../../../webview/afterPage';
+import { estimateRest } from '../../../webview/estimateFromRun';
 import { emptyQuery } from '../../../webview/query';
-import { continuedRun, freshRun, type Run } from '../../../webview/run';
+import { continuedRun, freshRun, type Run, type RunCause } from '../../../webview/run';
 import { afterDone } from '../../../webview/runEvents';
 import * as data from '../support/data';
 
@@ -48,4 +50,44 @@ it('has no figures for an expired token from the pages of a later revision', () 
   const run = afterDone(continuedRun(firstPage({}), next), '2', data.done({ total }));
   expect(afterPageTexts(run, 0)).toEqual([]);
   expect(afterPageTexts(run, 1)).toEqual(['7 more objects follow, in 3 pages in all.']);
+});
+
+it('does not subtract the rows that a failed page delivered', () => {
+  const start = firstPage({ returned: 20, remainingItemCount: null }, { limit: '20' });
+  const read = (run: Run, cause: RunCause, over: Partial<TotalEntry>, failure?: Failure): Run => {
+    const listId = `${run.listId}+`;
+    const begun = continuedRun(run, { listId, continueToken: 'T', follow: false, cause });
+    const total = data.total({ remainingItemCount: null, ...over });
+    const done = afterDone(begun, listId, data.done({ total, ...(failure && { failure }) }));
+    return { ...done, rowCount: run.rowCount + total.returned };
+  };
+  const gone = read(
+    { ...start, rowCount: 20 },
+    'nextPage',
+    { returned: 5, continue: '' },
+    data.expired,
+  );
+  const later = read(gone, 'laterSnapshot', { returned: 20, continue: 'B', remainingItemCount: 3 });
+  const whole = read(later, 'nextPage', { returned: 3, continue: '' });
+  for (const run of [later, whole]) {
+    expect(afterPageTexts(run, 1)).toEqual(['3 more objects follow, in 3 pages in all.']);
+  }
+});
+
+it.each([
+  ['', true],
+  ['Exact', true],
+  ['NotOlderThan', false],
+] as const)('dates a revision with match "%s" back: %s', (resourceVersionMatch, isEarlier) => {
+  const run = firstPage({}, { resourceVersion: '7', resourceVersionMatch });
+  expect(afterPageTexts(run, 0)[1]?.includes('after it was current')).toBe(isEarlier);
+});
+
+it('does not take the keys of a narrowed first page for the rest of the list', () => {
+  const requests = [{ ...data.request(1, { keys: 500 }), keysInRange: 900, ended: true }];
+  const rest = (fieldSelector: string): string | undefined => {
+    const run = firstPage({ examined: 500, remainingItemCount: null }, { fieldSelector });
+    return estimateRest({ ...run, requests })?.keys;
+  };
+  expect([rest('spec.nodeName=a'), rest('metadata.namespace=a')]).toEqual(['400', undefined]);
 });

@@ -9,6 +9,7 @@ import { surroundings, untilCancelled } from './setup';
 class FakePanel {
   disposed = false;
   active = true;
+  visible = true;
   viewColumn = 1;
   readonly reveal = vi.fn();
   readonly posted: unknown[] = [];
@@ -167,6 +168,23 @@ describe('ListPanel', () => {
       expect(panel.posted).toHaveLength(3);
     });
     expect(panel.reveal).toHaveBeenCalledOnce();
+  });
+
+  it('tells the page when it comes back into view, but not when only the focus moves', async () => {
+    const { panel } = open(new FakeServer({}));
+    panel.ask(0, 'ready', null);
+    await eventually(() => {
+      expect(panel.posted).toHaveLength(1);
+    });
+    for (const visible of [true, false, true, true]) {
+      panel.visible = visible;
+      panel.viewState.fire(undefined);
+    }
+    panel.ask(1, 'confirmUnlimited', { text: '?' });
+    await eventually(() => {
+      expect(panel.posted.at(-1)).toMatchObject({ id: 1 });
+    });
+    expect(panel.posted).toMatchObject([{ id: 0 }, { method: 'shown' }, { id: 1 }]);
   });
 
   it('opens beside a query file, and leaves the focus in the file', async () => {
