@@ -277,6 +277,8 @@ export const settings = {
   'completion.maxAgeSeconds': integer(5, 86_400, 60),
   /** Objects whose labels are kept at a time, of all resources together. */
   'completion.maxKeys': integer(1000, 1_000_000, 200_000),
+  /** Whether files that are not open show their errors and warnings. */
+  'diagnostics.closedFiles': setting(flag, true),
   /** Severity by diagnostic code. Other codes keep their default. */
   'diagnostics.severity': objectOfEach<string, SeveritySetting>(() => severity),
   /** Port on the loopback on which the server's metrics are served; 0 for none. */

@@ -215,4 +215,17 @@ export function* editor(scale: number, dir: string): Generator<Case> {
     peers: [],
     expected: FINDING,
   };
+  const typing = [join(import.meta.dirname, 'typing.mjs'), programs.languageServer];
+  const files = [WRONG_FILE, 'app-0.yaml'].map((name) => join(folder, name));
+  yield {
+    name: `language server: from a keystroke in a label to its mark, with ${thousands(2 * apps)} files`,
+    ours: {
+      name: 'the language server',
+      command: [process.execPath, ...typing, ...files],
+      answer: wholeText,
+      isSelfTimed: true,
+    },
+    peers: [],
+    expected: 'template-labels',
+  };
 }

@@ -72,7 +72,8 @@ export function withBaseline(subject: Case, checkout: string | undefined): Case 
   const [program, ...args] = ours.command;
   const moved = args.map((arg) => arg.replace(dist, () => resolve(checkout, 'dist')));
   const command = [program, ...moved] as const;
-  const baseline = { name: 'baseline', command, exitCode: ours.exitCode ?? 0 };
+  const { exitCode = 0, isSelfTimed } = ours;
+  const baseline = { name: 'baseline', command, exitCode, ...(isSelfTimed && { isSelfTimed }) };
   return { ...subject, peers: [...peers, baseline] };
 }
 

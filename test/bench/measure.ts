@@ -16,6 +16,8 @@ export interface Side {
   readonly exitCode?: number;
   /** Absent for a side that does another job, such as a floor. */
   readonly answer?: Answer;
+  /** It writes its own seconds to standard error, to leave out its start and its pauses. */
+  readonly isSelfTimed?: true;
 }
 
 /** A side that is already running, such as the panel in VS Code. It measures its own time. */
@@ -63,7 +65,7 @@ export async function runSide(side: Side, dir: string): Promise<Run> {
   closeSync(output);
   child.stdin?.on('error', () => undefined).end(side.input);
   const [stderr] = await Promise.all([text(child.stderr!), once(child, 'exit')]);
-  const seconds = (performance.now() - started) / 1000;
+  const seconds = side.isSelfTimed ? Number(stderr) : (performance.now() - started) / 1000;
   if (child.exitCode !== (side.exitCode ?? 0))
     throw new Error(`${side.name} failed: ${stderr.trim().slice(-500)}`);
   const [user = 0, system = 0, kiB = 0] = readFileSync(usageFile, 'utf8').split(' ').map(Number);

@@ -492,6 +492,7 @@ export const settings: Readonly<
   'etcdList.completion.exactUpTo': { default: 5000, from: 0, to: 100_000 },
   'etcdList.completion.maxAgeSeconds': { default: 60, from: 5, to: 86_400 },
   'etcdList.completion.maxKeys': { default: 200_000, from: 1000, to: 1_000_000 },
+  'etcdList.diagnostics.closedFiles': { default: true },
   'etcdList.diagnostics.severity': { default: {} },
   'etcdList.metrics.port': { default: 0, from: 0, to: 65_535 },
   'etcdList.watchCache.memoryLimitMiB': { default: 256, from: 1, to: 2048 },

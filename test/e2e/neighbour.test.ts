@@ -56,6 +56,8 @@ const files = {
 const manifests = Object.keys(files).filter((name) => !name.includes('.etcdlist.'));
 const settings = {
   'etcdList.demoPods': 2000,
+  // The YAML extension checks only open files.
+  'etcdList.diagnostics.closedFiles': false,
   'yaml.schemas': { kubernetes: manifests },
   'yaml.schemaStore.enable': false,
   // Keeps documents open, so that their problems stay listed.

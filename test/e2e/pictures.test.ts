@@ -73,6 +73,8 @@ const settings = {
   'editor.occurrencesHighlight': 'off',
   'editor.scrollBeyondLastLine': false,
   'breadcrumbs.enabled': false,
+  // The status bar would count the faults of the other pictures' files.
+  'etcdList.diagnostics.closedFiles': false,
 };
 
 /** GitHub shows a README about 840 pixels wide, and shrinks wider pictures. */

@@ -1,15 +1,19 @@
 /** Selectors are compared with the objects in other files of the workspace. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { execFile } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type {
   CodeAction,
   CompletionList,
   Diagnostic,
+  Location,
   PublishDiagnosticsParams,
 } from 'vscode-languageserver/node';
+import type { HoverText } from '../../server/protocol/model';
+import { programs } from '../support/programs';
 import { waitFor } from '../support/waitFor';
 import { query, useServer } from './client';
 
@@ -23,17 +27,20 @@ const pod = (app: string): string =>
 
 const LABELS = { start: { line: 4, character: 2 }, end: { line: 4, character: 8 } };
 
-async function editor(files: Record<string, string>) {
+async function editor(files: Record<string, string>, root = '') {
   const folder = mkdtempSync(join(tmpdir(), 'work space-'));
   server.after(() => {
     rmSync(folder, { recursive: true });
   });
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), text);
+  }
   const client = await server.start({ initialize: false });
   const uriOf = (name: string): string => pathToFileURL(join(folder, name)).href;
   const published = new Map<string, Diagnostic[]>();
   client.rpc.onRequest('client/registerCapability', () => null);
-  client.rpc.onRequest('workspace/workspaceFolders', () => [{ uri: uriOf('') }]);
+  client.rpc.onRequest('workspace/workspaceFolders', () => [{ uri: uriOf(root) }]);
   client.rpc.onNotification('textDocument/publishDiagnostics', (p: PublishDiagnosticsParams) => {
     published.set(p.uri, p.diagnostics);
   });
@@ -48,6 +55,8 @@ async function editor(files: Record<string, string>) {
       ...rest,
     });
   return {
+    folder,
+    published,
     uriOf,
     client,
     progress: client.progress,
@@ -168,4 +177,196 @@ it('shows that the workspace is being read', async () => {
   await open('service.yaml', SERVICE);
   await waitFor(() => progress.length === 2, { what: 'the end of the search' });
   expect(progress).toMatchObject([{ kind: 'begin', cancellable: false }, { kind: 'end' }]);
+});
+
+const BUDGET = `apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: cart}
+spec:
+  selector:
+    matchExpressions: [{key: app, operator: In, values: [cart]}]
+`;
+
+const INVALID = BUDGET.replace('In', 'in');
+
+interface LintFinding {
+  readonly file: string;
+  readonly code: string;
+  readonly severity: string;
+  readonly message: string;
+  readonly start: { readonly line: number; readonly column: number };
+}
+
+function lint(folder: string): Promise<LintFinding[]> {
+  return new Promise((resolve) => {
+    execFile(process.execPath, [programs.cli, 'lint', folder, '-ojson'], (_, stdout) => {
+      resolve((JSON.parse(stdout) as { findings: LintFinding[] }).findings);
+    });
+  });
+}
+
+describe('closed files', () => {
+  it('have the errors and warnings of lint', async () => {
+    const { open, folder, published } = await editor({
+      'shop/pod.yaml': pod('carts'),
+      'shop/service.yaml': SERVICE.replaceAll('\n', '\r\n'),
+      'shop/ignored.yaml': SERVICE.replace('  selector', '  # etcd-list-ignore selects-no-pod\n$&'),
+      'shop/hint.yaml': BUDGET.replace(/selector:[^]*/, 'selector: {}\n'),
+      'invalid/budget.yaml': INVALID,
+      'invalid/syntax.yaml': 'apiVersion: v1\nkind: Pod\nmetadata: {\n',
+      'patched/kustomization.yaml': 'patches: [{path: web.yaml}]\n',
+      'patched/web.yaml': 'apiVersion: apps/v1\nkind: Deployment\nspec: {selector: {}}\n',
+      'other/ci.yaml': 'script: kubectl get gadgets --field-selector spec.size=1\n',
+      'other/comment.yaml': '# etcd-list-ignore operator\na: b\n',
+      'other/syntax.yaml': 'selector: {\nlabels: [\n',
+      'other/typo.etcdlist': "kubectl get pods -A -l 'app in (a'\n",
+      'z/crd.yaml':
+        'kind: CustomResourceDefinition\nspec:\n  group: example.com\n  names: {plural: gadgets}\n  versions: [{selectableFields: [{jsonPath: .spec.color}]}]\n',
+    });
+    await open('shop/pod.yaml', pod('carts'));
+    const all = await lint(folder);
+    const findings = all.filter(({ severity }) => ['error', 'warning'].includes(severity));
+    expect(all.length).toBeGreaterThan(findings.length);
+    expect(findings.map(({ code }) => code).sort()).toEqual([
+      'label-selector',
+      'no-effect',
+      'operator',
+      'selects-no-pod',
+      'syntax',
+      'unsupported-field',
+    ]);
+    const expected = findings.map(({ file, start, severity, code, message }) =>
+      [pathToFileURL(file).href, start.line, start.column, severity, code, message].join(' '),
+    );
+    const shown = (): string[] =>
+      [...published].flatMap(([uri, diagnostics]) =>
+        diagnostics.map(({ range: { start }, severity, code, message }) => {
+          const level = ['error', 'warning', 'information', 'hint'][(severity ?? 0) - 1];
+          return [uri, start.line + 1, start.character + 1, level, code, message as string].join(
+            ' ',
+          );
+        }),
+      );
+    await expect.poll(() => shown().sort(), { timeout: 20_000 }).toEqual(expected.sort());
+  });
+
+  it('follow unsaved edits, and files that are changed, deleted and added', async () => {
+    const files = { 'pod.yaml': pod('cart'), 'service.yaml': SERVICE, 'budget.yaml': INVALID };
+    const { open, type, close, save, shows } = await editor(files);
+    await open('pod.yaml', pod('cart'));
+    await shows('budget.yaml', /"operator"/);
+    await type('pod.yaml', pod('typed'));
+    await shows('service.yaml', /has app=typed/);
+    await close('pod.yaml');
+    await shows('service.yaml', NONE);
+    await save('pod.yaml', pod('saved'));
+    await shows('service.yaml', /has app=saved/);
+    await save('service.yaml', undefined);
+    await shows('service.yaml', NONE);
+    await save('ci.yaml', "script: kubectl get pods -l 'app in (a'\n");
+    await shows('ci.yaml', /label-selector/);
+    await save('ci.yaml', undefined);
+    await shows('ci.yaml', NONE);
+  });
+
+  it('get their saved problems back when they are closed', async () => {
+    const { open, close, shows } = await editor({ 'pod.yaml': pod('db'), 'budget.yaml': INVALID });
+    await open('pod.yaml', pod('db'));
+    await shows('budget.yaml', /"operator"/);
+    await open('budget.yaml', pod('fixed'));
+    await shows('budget.yaml', NONE);
+    await close('budget.yaml');
+    await shows('budget.yaml', /"operator"/);
+  });
+
+  it('follow the settings', async () => {
+    const { open, shows, client } = await editor({ 'budget.yaml': INVALID });
+    const set = (settings: object) => client.notify('etcdList/settings', settings);
+    await open('pod.yaml', pod('cart'));
+    await shows('budget.yaml', /"severity":1/);
+    await set({ 'diagnostics.closedFiles': false });
+    await shows('budget.yaml', NONE);
+    await set({ 'diagnostics.severity': { operator: 'warning' } });
+    await shows('budget.yaml', /"severity":2/);
+    await set({ 'diagnostics.severity': { operator: 'hint' } });
+    await shows('budget.yaml', NONE);
+  });
+
+  it('depend on a kustomization above the workspace only with trust', async () => {
+    const files = {
+      'kustomization.yaml': 'patches: [patches/web.yaml]\n',
+      'patches/web.yaml': 'apiVersion: apps/v1\nkind: Deployment\nspec: {selector: {}}\n',
+    };
+    const { open, shows, client } = await editor(files, 'patches');
+    await open('patches/pod.yaml', pod('cart'));
+    await shows('patches/web.yaml', /empty selector is invalid/);
+    await client.notify('etcdList/trustGranted', {});
+    await shows('patches/web.yaml', NONE);
+  });
+});
+
+describe('a label', () => {
+  const POD = pod('cart, team: shop');
+  const NAMESPACE = 'apiVersion: v1\nkind: Namespace\nmetadata:\n  name: a\n  labels: {team: a}\n';
+  const files = {
+    'shop/pod.yaml': POD,
+    'shop/service.yaml': SERVICE,
+    'shop/budget.yaml': BUDGET,
+    'shop/other.yaml': SERVICE.replace('app: cart', 'app: cart, tier: db'),
+    'copy/pod.yaml': POD,
+    'copy/service.yaml': SERVICE,
+    'policy.yaml': `${NAMESPACE}---\napiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: {name: b}\nspec:\n  ingress: [{from: [{namespaceSelector: {matchLabels: {team: a}}}]}]\n`,
+  };
+
+  async function editorOn(name: keyof typeof files) {
+    const code = await editor(files);
+    await code.open(name, files[name]);
+    await waitFor(() => code.progress.length === 2, { what: 'the end of the search' });
+    const at = (character: number) => ({ position: { line: 4, character } });
+    return {
+      ...code,
+      references: async (character: number) =>
+        (await code.ask<Location[]>('references', name, at(character))).map(
+          ({ uri, range }) => `${uri.slice(code.uriOf('').length + 1)}:${range.start.line + 1}`,
+        ),
+      hover: async (character: number) =>
+        (await code.ask<HoverText | null>('hover', name, at(character)))?.contents.value.replace(
+          /&#(\d+);/g,
+          (_, code: string) => String.fromCharCode(Number(code)),
+        ),
+    };
+  }
+
+  it('lists the selectors that use it to select this object, with unsaved edits', async () => {
+    const { references, open } = await editorOn('shop/pod.yaml');
+    expect(await references(12)).toEqual(['shop/budget.yaml:6', 'shop/service.yaml:5']);
+    expect(await references(24)).toEqual([]);
+    await open('shop/service.yaml', SERVICE.replace('app: cart', 'team: shop'));
+    expect(await references(12)).toEqual(['shop/budget.yaml:6']);
+    expect(await references(24)).toEqual(['shop/service.yaml:5']);
+  });
+
+  it('names them in a hover', async () => {
+    const { hover } = await editorOn('shop/pod.yaml');
+    expect(await hover(12)).toBe(
+      'Selected with this label by PodDisruptionBudget cart (budget.yaml:6), Service cart (service.yaml:5).',
+    );
+    expect(await hover(24)).toBe('Found no selector that selects this object with this label.');
+    expect(await hover(3)).toBeUndefined();
+  });
+
+  it('of a Namespace leads to the peer of a policy', async () => {
+    const { hover } = await editorOn('policy.yaml');
+    expect(await hover(12)).toBe('Selected with this label by NetworkPolicy b (line 11).');
+  });
+
+  it('is named with its object in the hover of a selector', async () => {
+    const { hover, type } = await editorOn('shop/service.yaml');
+    expect(await hover(14)).toBe('Selects Pod cart (pod.yaml:5).');
+    await type(
+      'shop/service.yaml',
+      SERVICE.replace('cart', 'mail').replace('app: cart', 'run: mail'),
+    );
+    expect(await hover(14)).toContain('Found no match in the workspace.');
+  });
 });

@@ -150,13 +150,13 @@ describe('a manifest', () => {
     expect(edit?.newText).toBe('matchExpressions');
   });
 
-  it('explains a selector on hover', async () => {
+  it('names what a selector selects on hover', async () => {
     const { client } = await open(deployment.replace('nginx!', 'nginx'));
     const hover = await client.request('textDocument/hover', {
       textDocument,
       position: { line: 7, character: 8 },
     });
-    expect(hover?.contents.value).toMatch(/^Selects .*Pods.* by:/);
+    expect(hover?.contents.value).toMatch(/^Selects Deployment web &#40;line \d+&#41;\.$/);
   });
 
   it('reads from etcd only while connected', async () => {

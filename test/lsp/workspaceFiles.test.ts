@@ -55,7 +55,7 @@ async function editor(folder: string, trusted = false) {
     processId: null,
     rootUri: null,
     capabilities,
-    initializationOptions: { trusted },
+    initializationOptions: { trusted, 'diagnostics.closedFiles': false },
   });
   return {
     events,

@@ -144,7 +144,7 @@ function checkNamespaceName(
 }
 
 /** Results of "Go to definition". */
-const MAX_SELECTED = 200;
+export const MAX_SELECTED = 200;
 
 /** What a selector selects: the objects that are applied with its file, or else those anywhere. */
 export function findSelected(

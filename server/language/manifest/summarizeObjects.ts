@@ -117,7 +117,7 @@ function readMovedFolders(tree: YamlTree, value: YamlValue, kind: string): strin
     .map((source) => join('/', untemplatedTextAt(tree, source, 'path') ?? '', '/'));
 }
 
-type Labels = Pick<DocumentObject, 'labels' | 'unknownKeys'> &
+type Labels = Pick<DocumentObject, 'labels' | 'labelSpans' | 'unknownKeys'> &
   Partial<Pick<DocumentObject, 'span'>>;
 
 function readLabels(tree: YamlTree, value: YamlValue, kind: string): Labels {
@@ -142,6 +142,7 @@ function readLabels(tree: YamlTree, value: YamlValue, kind: string): Labels {
   const isRelabeled = kind === 'Rollout' && ROLLOUT_LABELS.test(tree.text);
   return {
     labels: new Map(valid.map(({ key, value }) => [key, value])),
+    labelSpans: valid.map(({ key, span }) => ({ key, span })),
     unknownKeys:
       invalidKeys === undefined || isRelabeled ? undefined : [...invalidKeys, ...refused],
     ...(entry && { span: entry.keySpan }),

@@ -66,6 +66,8 @@ export interface DocumentObject {
   readonly labels: ReadonlyMap<string, string>;
   /** Keys with unknown values. Undefined if there may be more keys. */
   readonly unknownKeys: readonly string[] | undefined;
+  /** Where each of `labels` is written. */
+  readonly labelSpans?: readonly { readonly key: string; readonly span: Span }[];
   /** The keys of the labels by which to select this object. Absent if templates hide some. */
   readonly selectorKeys?: readonly string[];
   /** The names of a Service's ports, or of those that a ServiceMonitor scrapes. */

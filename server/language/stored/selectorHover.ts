@@ -1,4 +1,5 @@
 /** Hover, lens, inlay hints and diagnostic of a selector, with the counts of stored objects. */
+import { basename, dirname, relative } from 'node:path';
 import { thousands } from '../../common/text/numbers';
 import { upperFirst } from '../../common/text/sentences';
 import { findResource } from '../../kube/resources/resources';
@@ -9,7 +10,8 @@ import {
   type FieldRequirement,
   type LabelRequirement,
 } from '../../kube/selectors';
-import { diagnostic, type Diagnostic } from '../diagnostics';
+import { MAX_SELECTED } from '../across/checkAcross';
+import { diagnostic, type Diagnostic, type RelatedPlace } from '../diagnostics';
 import type { EmptyMeaning, SelectorInfo, SelectorRequirement } from '../model';
 import { escapeMarkdown } from '../tokenMarkdown';
 import { internalFieldName } from './completionItems';
@@ -108,6 +110,32 @@ export function selectorHover(selector: SelectorInfo, index: LabelIndex | undefi
     ...(selector.isComplete ? [] : ['', LEFT_OUT]),
     ...(index === undefined || index.isExact ? [] : ['', escapeMarkdown(coverageText(index))]),
   ].join('\n');
+}
+
+/** Objects that one line names. */
+const MAX_NAMED = 5;
+
+/** Markdown such as `Service web (../web.yaml:7)`, as seen from the file at `from`. */
+export function placesText(places: readonly RelatedPlace[], from?: string): string {
+  const names = places.slice(0, MAX_NAMED).map(({ message, path, start }) => {
+    const file = from === undefined ? basename(path) : relative(dirname(from), path);
+    return escapeMarkdown(`${message} (${path === from ? 'line ' : `${file}:`}${start.line})`);
+  });
+  const more = places.length - names.length;
+  const count = places.length < MAX_SELECTED ? more : 'many';
+  return names.join(', ') + (more > 0 ? ` and ${count} more` : '');
+}
+
+/** Names the selected objects of a workspace or chart. */
+export function selectsText(places: readonly RelatedPlace[], from?: string): string {
+  return `Selects ${placesText(places, from)}.`;
+}
+
+/** Whether `selectorHover` would only repeat the selector's text, unless it has counts. */
+export function isPlainSelector({ requirements }: SelectorInfo): boolean {
+  const isPlain = ({ operator, isNull }: SelectorRequirement): boolean =>
+    ['=', '==', 'in'].includes(operator) && isNull !== true;
+  return requirements.length > 0 && requirements.every(isPlain);
 }
 
 const NOT_READ = 'Contains errors or template expressions.';

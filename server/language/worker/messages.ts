@@ -4,7 +4,6 @@
  */
 import type { Span } from '../../kube/selectors';
 import type { ManifestCompletionContext } from '../manifest/completion';
-import type { FileSummary } from '../manifest/summary';
 import type { CodeAction } from '../diagnostics';
 import type { Edit } from '../../common/sourceText/span';
 import type { SelectorInfo } from '../model';
@@ -26,7 +25,6 @@ export interface WorkerRequests {
   selectorAt: { params: number; result: SelectorInfo | undefined };
   codeActionsAt: { params: number; result: readonly CodeAction[] };
   definitions: { params: null; result: readonly KnownCustomResource[] };
-  summary: { params: null; result: FileSummary | undefined };
   /** Empty for all documents but query files. */
   queries: { params: null; result: readonly Query[] };
   symbols: { params: null; result: readonly QuerySymbol[] };

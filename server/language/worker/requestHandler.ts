@@ -131,7 +131,6 @@ const handlers: Readonly<Record<WorkerMethod, Handler>> = {
   selectorAt: (document, offset, namespace) => inNamespace(document.selectorAt(offset), namespace),
   codeActionsAt: (document, offset) => document.codeActionsAt(offset),
   definitions: (document) => document.definitions?.() ?? [],
-  summary: (document) => document.analyze().summary,
   queries: ({ queryDocument }) => queryDocument?.queries() ?? [],
   symbols: ({ queryDocument }) => queryDocument?.symbols() ?? [],
   foldingRanges: ({ queryDocument }) => queryDocument?.folds() ?? [],

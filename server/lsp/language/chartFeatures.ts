@@ -1,10 +1,10 @@
 /** What the editor shows of a template's rendered selectors. */
-import { basename } from 'node:path';
 import { contains, type Span } from '../../common/sourceText/span';
 import type { CheckedTemplate, RenderedSelector } from '../../helm/model';
+import { selectsText } from '../../language/stored/selectorHover';
 import { escapeMarkdown } from '../../language/tokenMarkdown';
 
-/** Of the selectors that one line of a template renders, and of the objects that each selects. */
+/** Of the selectors that one line of a template renders. */
 const MAX_SHOWN = 5;
 
 /** The innermost selector at an offset, in each form in which it is rendered. */
@@ -32,11 +32,5 @@ function describe({ labels = '', selected, switches }: RenderedSelector): string
   const head = `${title}:\n\n\`${labels.replaceAll(/,(?![^(]*\))/g, '`, `')}\``;
   if (selected === undefined) return head;
   if (selected.length === 0) return `${head}\n\nSelects nothing in this chart.`;
-  const names = selected
-    .slice(0, MAX_SHOWN)
-    .map(({ message, path, start }) =>
-      escapeMarkdown(`${message} (${basename(path)}:${start.line})`),
-    );
-  const more = selected.length > MAX_SHOWN ? ` and ${selected.length - MAX_SHOWN} more` : '';
-  return `${head}\n\nSelects ${names.join(', ')}${more}.`;
+  return `${head}\n\n${selectsText(selected)}`;
 }

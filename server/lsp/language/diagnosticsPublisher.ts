@@ -132,31 +132,36 @@ export class DiagnosticsPublisher {
     const found = await documentDiagnostics(result, this.parts, isCurrent);
     if (!isCurrent()) return;
     open.tookMs = this.parts.now() - startedAt;
-    this.parts.publish({ uri, version, diagnostics: this.diagnostics(document, found) });
-  }
-
-  /** The most severe ones, and one that says how many more there are. */
-  private diagnostics(document: TextDocument, found: DocumentDiagnostics): LspDiagnostic[] {
-    const severities = this.parts.severities();
-    const isShown = (code: DiagnosticCode): boolean => lspSeverityOf(severities, code) !== 'off';
     const isComplete = totalCount(found.omitted) === 0;
-    const all = withoutIgnored(document.getText(), found.diagnostics, isComplete);
-    const shown = all.filter(({ code }) => isShown(code));
-    const shownAs = (code: DiagnosticCode): DiagnosticLevel => {
-      const severity = lspSeverityOf(severities, code);
-      return severity === 'off' ? 'hint' : severity;
-    };
-    const limited = limitDiagnostics(shown, MAX_DIAGNOSTICS, shownAs);
-    const omitted = totalCount(sumCounts([limited.omitted, found.omitted]), isShown);
-    const text = omittedText(limited.diagnostics.length, omitted);
-    const more =
-      omitted > 0 && isShown('more-findings')
-        ? [diagnostic('more-findings', text, FIRST_CHARACTER)]
-        : [];
-    return [...more, ...limited.diagnostics].map((each) =>
-      diagnosticOf(document, each, shownAs(each.code)),
-    );
+    const kept = withoutIgnored(document.getText(), found.diagnostics, isComplete);
+    const severities = this.parts.severities();
+    const diagnostics = lspDiagnostics(document, { ...found, diagnostics: kept }, severities);
+    this.parts.publish({ uri, version, diagnostics });
   }
+}
+
+/** The most severe ones, and one that says how many more there are. */
+export function lspDiagnostics(
+  document: TextDocument,
+  found: DocumentDiagnostics,
+  severities: Severities,
+): LspDiagnostic[] {
+  const isShown = (code: DiagnosticCode): boolean => lspSeverityOf(severities, code) !== 'off';
+  const shown = found.diagnostics.filter(({ code }) => isShown(code));
+  const shownAs = (code: DiagnosticCode): DiagnosticLevel => {
+    const severity = lspSeverityOf(severities, code);
+    return severity === 'off' ? 'hint' : severity;
+  };
+  const limited = limitDiagnostics(shown, MAX_DIAGNOSTICS, shownAs);
+  const omitted = totalCount(sumCounts([limited.omitted, found.omitted]), isShown);
+  const text = omittedText(limited.diagnostics.length, omitted);
+  const more =
+    omitted > 0 && isShown('more-findings')
+      ? [diagnostic('more-findings', text, FIRST_CHARACTER)]
+      : [];
+  return [...more, ...limited.diagnostics].map((each) =>
+    diagnosticOf(document, each, shownAs(each.code)),
+  );
 }
 
 const severityNumbers: Readonly<Record<DiagnosticLevel, DiagnosticSeverity>> = {

@@ -117,18 +117,25 @@ const EXPLAINS_NO_MATCH: ReadonlySet<DiagnosticCode> = new Set<DiagnosticCode>([
   'field-as-label',
 ]);
 
+export function isMissExplained(
+  selector: SelectorInfo,
+  diagnostics: readonly Diagnostic[],
+  severities: Severities = {},
+): boolean {
+  return diagnostics.some(
+    ({ code, span, anchor = span }) =>
+      (contains(selector.span, anchor.start) || anchor.start === selector.anchor.start) &&
+      EXPLAINS_NO_MATCH.has(code) &&
+      lspSeverityOf(severities, code) !== 'off',
+  );
+}
+
 function noMatchDiagnostics(
   selector: SelectorInfo,
   { diagnostics, inWorkspace }: DocumentAnalysis,
   { stored, counts, severities }: DiagnosticsSources,
 ): Diagnostic[] {
-  const isExplained = diagnostics.some(
-    ({ code, span, anchor = span }) =>
-      (contains(selector.span, anchor.start) || anchor.start === selector.anchor.start) &&
-      EXPLAINS_NO_MATCH.has(code) &&
-      lspSeverityOf(severities?.() ?? {}, code) !== 'off',
-  );
-  if (isExplained) return [];
+  if (isMissExplained(selector, diagnostics, severities?.())) return [];
   const index = storedIndex(selector, stored);
   return whyNoMatch(selector, index, inWorkspace, index && counts.of(selector, index));
 }

@@ -1,4 +1,5 @@
 /** Registers the language features with the editor. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type {
   CancellationToken,
   CodeAction,
@@ -6,6 +7,7 @@ import type {
   CompletionList,
   Connection,
   InlayHint,
+  Location,
   LocationLink,
   ServerCapabilities,
   CodeActionParams,
@@ -15,10 +17,13 @@ import type {
 } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { HAS_FIELD_SELECTOR } from '../../language/knownResources';
+import { isKubeObject } from '../../language/manifest/prefilter';
+import type { Settings } from '../../protocol/settings';
 import type { ConnectionStatus } from '../../protocol/status';
 import type { HoverOther } from '../hover';
 import type { StartProgress } from '../progress';
 import { AnalysisCache } from './analysisCache';
+import { ClosedProblems } from './closedProblems';
 import { ACTION_KINDS, codeActions } from './codeActions';
 import { complete, TRIGGERS, type CompletionParts } from './completion';
 import { DiagnosticsPublisher } from './diagnosticsPublisher';
@@ -31,10 +36,12 @@ import {
   hoverSelector,
   selectorInlayHints,
   selectorLenses,
+  WAIT_MS,
   type SelectorParts,
 } from './selectorFeatures';
 import { goToSelected } from './goToSelected';
-import { OpenCharts, type ChartParts } from './openCharts';
+import { hoverLabel, labelReferences } from './labelReferences';
+import { OpenCharts } from './openCharts';
 import { watchWorkspace, workspaceFolders, type WorkspacePort } from './watchWorkspace';
 import { NO_PATH, WorkspaceObjects } from './workspaceObjects';
 
@@ -43,6 +50,7 @@ export const languageCapabilities = {
   codeActionProvider: { codeActionKinds: ACTION_KINDS },
   codeLensProvider: {},
   definitionProvider: true,
+  referencesProvider: true,
   inlayHintProvider: true,
 } as const satisfies ServerCapabilities;
 
@@ -52,6 +60,7 @@ export type LanguagePort = Pick<
   | 'onCodeAction'
   | 'onCodeLens'
   | 'onDefinition'
+  | 'onReferences'
   | 'onDocumentSymbol'
   | 'onFoldingRanges'
   | 'onDocumentFormatting'
@@ -62,6 +71,7 @@ export type LanguagePort = Pick<
 
 export interface OpenDocuments {
   get(uri: string): TextDocument | undefined;
+  all(): TextDocument[];
   onDidChangeContent(listener: (event: { readonly document: TextDocument }) => void): unknown;
   onDidClose(listener: (event: { readonly document: TextDocument }) => void): unknown;
 }
@@ -69,7 +79,7 @@ export interface OpenDocuments {
 export interface LanguageParts extends Omit<CompletionParts, 'analyses' | 'readWorkspace'> {
   readonly documents: OpenDocuments;
   readonly severities: () => Severities;
-  readonly settings: ChartParts['settings'];
+  readonly settings: () => Settings;
   readonly startProgress: StartProgress;
   readonly isTrusted: () => boolean;
   readonly after: (ms: number, action: () => void) => () => void;
@@ -93,27 +103,13 @@ export interface Language {
 export function registerLanguage(port: LanguagePort, parts: LanguageParts): Language {
   const { worker, documents, stored, severities, refresh } = parts;
   const counts = new MatchCounts();
-  const { analyses, diagnostics, charts, objects, readWorkspace } = createDiagnostics(
-    port,
-    parts,
-    counts,
-  );
-  const selectors: SelectorParts = { worker, analyses, stored, counts };
-  documents.onDidChangeContent(({ document }) => {
-    worker.changed(document);
-    charts.changed(document);
-    diagnostics.changed(document);
-  });
-  documents.onDidClose(({ document }) => {
-    charts.closed(document.uri);
-    diagnostics.closed(document.uri);
-    stored.forget(document.uri);
-  });
-  stored.onChanged(() => {
-    if (worker.setCustomResources(stored.customResources)) analyses.clear();
-    refresh();
-    diagnostics.refresh();
-  });
+  const checks = createDiagnostics(port, parts, counts);
+  const { analyses, diagnostics, closed, charts, objects, readWorkspace } = checks;
+  const isWorkspaceRead = (): Promise<boolean> =>
+    Promise.race([readWorkspace().then(() => true), sleep(WAIT_MS, false, { ref: false })]);
+  const selectors: SelectorParts = { worker, analyses, stored, counts, isWorkspaceRead };
+  const references = { analyses, saved: closed.saved, documents, readWorkspace, isWorkspaceRead };
+  followChanges(parts, checks);
   const answer = answering(documents);
   port.onCompletion(
     answer<CompletionList>(({ document, params, signal }) =>
@@ -149,6 +145,11 @@ export function registerLanguage(port: LanguagePort, parts: LanguageParts): Lang
       goToSelected(analyses, readWorkspace, document, params.position),
     ),
   );
+  port.onReferences(
+    answer<Location[]>(({ document, params }) =>
+      labelReferences(references, document, params.position),
+    ),
+  );
   port.onDocumentSymbol(
     answer(({ document, signal }) => documentSymbols(worker, document, signal)),
   );
@@ -161,6 +162,7 @@ export function registerLanguage(port: LanguagePort, parts: LanguageParts): Lang
     workspace: { objects, readWorkspace },
     settingsChanged: () => {
       charts.refresh();
+      closed.refresh();
       diagnostics.refresh();
     },
     // Queries and manifests without a namespace take that of the open context.
@@ -170,29 +172,60 @@ export function registerLanguage(port: LanguagePort, parts: LanguageParts): Lang
           ? { name: status.source.id, namespace: status.contextNamespace }
           : undefined;
       if (!worker.setContext(context)) return;
-      analyses.clear();
+      checks.definitionsChanged();
       refresh();
-      diagnostics.refresh();
     },
-    hover: (document, position, signal) => hoverSelector(selectors, document, position, signal),
+    hover: async (document, position, signal) =>
+      (await hoverSelector(selectors, document, position, signal)) ??
+      hoverLabel(references, document, position),
   };
+}
+
+function followChanges(
+  { worker, documents, stored, refresh }: LanguageParts,
+  { diagnostics, closed, charts, definitionsChanged }: Diagnostics,
+): void {
+  documents.onDidChangeContent(({ document }) => {
+    worker.changed(document);
+    charts.changed(document);
+    closed.changed(document.uri);
+    diagnostics.changed(document);
+  });
+  documents.onDidClose(({ document }) => {
+    charts.closed(document.uri);
+    closed.closed(document.uri);
+    diagnostics.closed(document.uri);
+    stored.forget(document.uri);
+  });
+  stored.onChanged(() => {
+    if (worker.setCustomResources(stored.customResources)) definitionsChanged();
+    refresh();
+    diagnostics.refresh();
+  });
 }
 
 interface Diagnostics extends Workspace {
   readonly analyses: AnalysisCache;
   readonly diagnostics: DiagnosticsPublisher;
+  readonly closed: ClosedProblems;
   readonly charts: OpenCharts;
+  readonly definitionsChanged: () => void;
 }
 
-/** Reads the workspace only after a document that needs other files has its first diagnostics. */
+/** Reads the workspace once a manifest, or a document that needs other files, has diagnostics. */
 function createDiagnostics(
   port: LanguagePort,
   parts: LanguageParts,
   counts: MatchCounts,
 ): Diagnostics {
   const { worker, documents, stored, severities, after, isTrusted, startProgress } = parts;
-  const objects = new WorkspaceObjects((uris) => diagnostics.refresh(uris), isTrusted);
+  const objects = new WorkspaceObjects((uris) => {
+    diagnostics.refresh(uris);
+    closed.refresh();
+  }, isTrusted);
   objects.awaitSearch();
+  const isOn = (): boolean => parts.settings()['diagnostics.closedFiles'];
+  const closed: ClosedProblems = new ClosedProblems({ ...parts, port, objects, isOn });
   const charts = new OpenCharts({
     ...parts,
     folders: () => {
@@ -209,12 +242,14 @@ function createDiagnostics(
   const analyses = new AnalysisCache(worker, objects, charts);
   const definitionsChanged = (): void => {
     analyses.clear();
+    for (const [path, { text }] of closed.saved)
+      if (HAS_FIELD_SELECTOR.test(text) || path.includes('.etcdlist')) objects.readAgain?.(path);
     diagnostics.refresh();
   };
   let reading: Promise<void> | undefined;
   const search = async (): Promise<void> => {
     const progress = startProgress('Checking selectors against the workspace', false);
-    await watchWorkspace(port, { worker, objects, definitionsChanged, filesChanged }).catch(
+    await watchWorkspace(port, { worker, objects, closed, definitionsChanged, filesChanged }).catch(
       (error: unknown) => port.console.debug(`Cannot watch the workspace: ${String(error)}`),
     );
     objects.searchEnded();
@@ -226,7 +261,8 @@ function createDiagnostics(
   const needsWorkspace = (uri: string): boolean => {
     const place = analyses.placeOf(uri);
     if (place !== undefined && objects.needsOthers(place.path)) return true;
-    return HAS_FIELD_SELECTOR.test(documents.get(uri)?.getText() ?? '');
+    const text = documents.get(uri)?.getText() ?? '';
+    return HAS_FIELD_SELECTOR.test(text) || (isOn() && isKubeObject(text));
   };
   const diagnostics = new DiagnosticsPublisher({
     analyses,
@@ -240,7 +276,7 @@ function createDiagnostics(
       if (reading === undefined && needsWorkspace(params.uri)) void readWorkspace();
     },
   });
-  return { analyses, diagnostics, charts, objects, readWorkspace };
+  return { analyses, diagnostics, closed, charts, objects, readWorkspace, definitionsChanged };
 }
 
 interface DocumentParams {

@@ -2,7 +2,12 @@
 import type { CodeLens, Command, InlayHint, Position, Range } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import type { Span } from '../../common/sourceText/span';
+import { findSelected } from '../../language/across/checkAcross';
+import { relatedTo, titleOf } from '../../language/across/places';
+import { isTarget } from '../../language/manifest/summary';
 import {
+  isPlainSelector,
+  selectsText,
   selectorLensTitle,
   requirementInlayHint,
   selectorHover,
@@ -15,6 +20,7 @@ import type { HoverText } from '../../protocol/model';
 import { commands } from '../../protocol/names';
 import type { AnalysisCache } from './analysisCache';
 import { renderedHover } from './chartFeatures';
+import { isMissExplained } from './documentDiagnostics';
 import type { DocumentWorker } from './documentWorker';
 import { currentResult, rangeOf } from './queryFeatures';
 import { storedIndex, storedResource, type MatchCounts } from './matchCounts';
@@ -24,18 +30,21 @@ export interface SelectorParts {
   readonly analyses: AnalysisCache;
   readonly stored: StoredLabels;
   readonly counts: MatchCounts;
+  /** False if reading the workspace takes too long for a hover. */
+  readonly isWorkspaceRead?: () => Promise<boolean>;
 }
 
-/** Longest time that a hover waits for etcd. */
-const WAIT_MS = 500;
+/** Longest time that a hover waits for etcd, or for the workspace. */
+export const WAIT_MS = 500;
 
 /** Describes the selector at a position; null when there is none. */
 export async function hoverSelector(
-  { worker, stored, analyses }: SelectorParts,
+  parts: SelectorParts,
   document: TextDocument,
   position: Position,
   signal: AbortSignal,
 ): Promise<HoverText | null> {
+  const { worker, stored, analyses } = parts;
   const { version } = document;
   const offset = document.offsetAt(position);
   const selector = await currentResult(worker, document, 'selectorAt', offset, signal);
@@ -46,17 +55,43 @@ export async function hoverSelector(
   });
   if (selector?.isComplete !== true && rendered) return hover(rendered.value, rendered.span);
   if (selector === undefined) return null;
+  const inWorkspace = rendered ? undefined : selectedInWorkspace(parts, document, selector);
   const { namespace } = selector.target;
   const resource = storedResource(selector.target, stored);
   const index =
     resource === undefined
       ? undefined
       : await stored.whenReady(resource, namespace, signal, WAIT_MS);
+  const named = await inWorkspace;
   if (document.version !== version) return null;
   const read = resource === undefined ? undefined : stored.state(resource, namespace);
-  const failure = read?.state === 'failed' ? `\n\n${escapeMarkdown(read.sentence)}` : '';
-  const value = selectorHover(selector, index) + failure;
-  return hover(rendered ? `${rendered.value}\n\n${value}` : value, selector.span);
+  const failure = read?.state === 'failed' ? escapeMarkdown(read.sentence) : undefined;
+  const isEnough = named?.isMatch === true && index === undefined && isPlainSelector(selector);
+  const words = isEnough ? undefined : selectorHover(selector, index);
+  const paragraphs = [rendered?.value, words, named?.text, failure];
+  return hover(paragraphs.filter((each) => each !== undefined).join('\n\n'), selector.span);
+}
+
+/** Undefined if the workspace cannot tell, or if a diagnostic says that the selector misses. */
+async function selectedInWorkspace(
+  { analyses, isWorkspaceRead }: SelectorParts,
+  document: TextDocument,
+  selector: SelectorInfo,
+): Promise<{ readonly text: string; readonly isMatch: boolean } | undefined> {
+  const { isComplete, target, form } = selector;
+  if (!isComplete || !isTarget(target.resource) || !(await isWorkspaceRead?.())) return undefined;
+  const result = await analyses.get(document);
+  const place = analyses.placeOf(document.uri);
+  if (!result.done || place === undefined) return undefined;
+  if (isMissExplained(selector, result.analysis.diagnostics)) return undefined;
+  const selected = findSelected(place, selector).map((entry) => ({
+    ...relatedTo(entry, ''),
+    message: titleOf(entry.object),
+  }));
+  if (selected.length > 0) return { text: selectsText(selected, place.path), isMatch: true };
+  // A query or a command is meant for a cluster.
+  if (form === 'text' || selector.requirements.length === 0) return undefined;
+  return { text: 'Found no match in the workspace.', isMatch: false };
 }
 
 /** Says once, above the first selector of a template, why it was not checked. */

@@ -5,7 +5,10 @@ import {
   type Connection,
 } from 'vscode-languageserver/node';
 import { localPath } from '../../common/localPath';
+import { mayNeedAnalysis } from '../../language/manifest/prefilter';
+import { mayHaveSummary } from '../../language/manifest/summarizeFile';
 import type { WorkerRequests } from '../../language/worker/messages';
+import type { ClosedProblems } from './closedProblems';
 import type { DocumentWorker } from './documentWorker';
 import { WorkspaceFiles } from './workspaceFiles';
 import type { WorkspaceObjects } from './workspaceObjects';
@@ -16,7 +19,7 @@ export type WorkspacePort = Pick<
 >;
 
 const WATCHERS = [
-  { globPattern: '**/*.{yaml,yml,json,tpl}', kind: WatchKind.Change },
+  { globPattern: '**/*.{yaml,yml,json,tpl,etcdlist}', kind: WatchKind.Change },
   // When a folder is moved or deleted, the editor reports the folder but not its files.
   { globPattern: '**/*', kind: WatchKind.Create | WatchKind.Delete },
 ];
@@ -24,6 +27,7 @@ const WATCHERS = [
 export interface WatchParts {
   readonly worker: DocumentWorker;
   readonly objects: WorkspaceObjects;
+  readonly closed: ClosedProblems;
   readonly definitionsChanged: () => void;
   readonly filesChanged?: (paths: readonly string[]) => void;
 }
@@ -34,13 +38,19 @@ export interface WatchParts {
  */
 export async function watchWorkspace(
   port: WorkspacePort,
-  { worker, objects, definitionsChanged, filesChanged }: WatchParts,
+  { worker, objects, closed, definitionsChanged, filesChanged }: WatchParts,
 ): Promise<void> {
   const files = new WorkspaceFiles({
     signal: worker.disposed,
     urgent: () => objects.urgent(),
     parse: async (text) => (await askWorker(worker, 'definitions', 'definitions:', text)) ?? [],
-    summarize: (path, text) => askWorker(worker, 'summary', path, text),
+    summarize: async (path, text) => {
+      const isWanted = mayHaveSummary(path, text) || mayHaveFindings(path, text);
+      const analysis = isWanted ? await askWorker(worker, 'analyze', path, text) : undefined;
+      closed.setSaved(path, analysis && { text, analysis });
+      return analysis?.summary;
+    },
+    removed: (path) => closed.setSaved(path),
     indexed: (path, summary) => objects.setSaved(path, summary),
     warn: (text) => port.console.warn(text),
     changed: (resources) => {
@@ -71,12 +81,16 @@ export async function workspaceFolders({ workspace }: WorkspacePort): Promise<st
   return localPaths((await workspace.getWorkspaceFolders().catch(() => null)) ?? []);
 }
 
+function mayHaveFindings(path: string, text: string): boolean {
+  return mayNeedAnalysis(text) || path.includes('.etcdlist') || text.includes('etcd-list-ignore');
+}
+
 function localPaths(files: readonly { readonly uri: string }[]): string[] {
   return files.flatMap(({ uri }) => localPath(uri) ?? []);
 }
 
 /** The worker limits the time and memory that a file may take. `name` is no open document's URI. */
-async function askWorker<M extends 'definitions' | 'summary'>(
+async function askWorker<M extends 'definitions' | 'analyze'>(
   worker: DocumentWorker,
   method: M,
   name: string,

@@ -9,7 +9,6 @@ import {
   readAtOnce,
   SKIPPED_FOLDERS,
 } from '../../common/manifestFiles';
-import { mayHaveSummary } from '../../language/manifest/summarizeFile';
 import type { FileSummary } from '../../language/manifest/summary';
 import { HAS_DEFINITION, mergeDefinitions } from '../../language/knownResources';
 import type { KnownCustomResource } from '../../language/query/options';
@@ -34,6 +33,7 @@ export interface WorkspaceFilesParts {
   readonly summarize: (path: string, text: string) => Promise<FileSummary | undefined>;
   /** Called for each file that was read, and without a summary for each that is gone. */
   readonly indexed: (path: string, summary: FileSummary | undefined) => void;
+  readonly removed?: (path: string) => void;
   readonly parse: (text: string) => Promise<readonly KnownCustomResource[]>;
   readonly changed: (resources: readonly KnownCustomResource[]) => void;
   readonly warn: (text: string) => void;
@@ -45,7 +45,7 @@ export interface WorkspaceFilesParts {
 export class WorkspaceFiles {
   private folders: readonly string[] = [];
   private readonly byFile = new Map<string, readonly KnownCustomResource[]>();
-  private readonly summarized = new Set<string>();
+  private readonly known = new Set<string>();
   /** Files and folders to read again. */
   private readonly outdated = new Set<string>();
   private reading = Promise.resolve();
@@ -89,7 +89,10 @@ export class WorkspaceFiles {
       left.files -= 1;
       left.bytes -= await this.read(file, left.fileBytes);
     }
-    for (const file of gone) if (!this.summarized.has(file)) this.parts.indexed(file, undefined);
+    for (const file of gone.filter((each) => !this.known.has(each))) {
+      this.parts.indexed(file, undefined);
+      this.parts.removed?.(file);
+    }
     this.report();
   }
 
@@ -112,13 +115,13 @@ export class WorkspaceFiles {
     this.parts.warn(`Stopped reading manifests at ${path}: the workspace is too large.`);
   }
 
-  /** Returns the files that had a summary. They stay in the index until they are read again. */
+  /** Returns the files that were read. They stay in the index until they are read again. */
   private forget(paths: ReadonlySet<string>): string[] {
     const isBelow = (path: string): boolean =>
       paths.has(path) || (dirname(path) !== path && isBelow(dirname(path)));
     for (const file of [...this.byFile.keys()].filter(isBelow)) this.byFile.delete(file);
-    const gone = [...this.summarized].filter(isBelow);
-    for (const file of gone) this.summarized.delete(file);
+    const gone = [...this.known].filter(isBelow);
+    for (const file of gone) this.known.delete(file);
     return gone;
   }
 
@@ -154,11 +157,8 @@ export class WorkspaceFiles {
     const bytes = readAtOnce(file, largest) ?? new Uint8Array();
     const text = decodeText(bytes);
     if (HAS_DEFINITION.test(text)) this.byFile.set(file, await parse(text));
-    const summary = mayHaveSummary(file, text) ? await summarize(file, text) : undefined;
-    if (summary !== undefined) {
-      this.summarized.add(file);
-      indexed(file, summary);
-    }
+    this.known.add(file);
+    indexed(file, await summarize(file, text));
     return bytes.length;
   }
 

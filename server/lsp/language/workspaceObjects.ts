@@ -28,7 +28,8 @@ export class WorkspaceObjects {
   private reportedVersion = 0;
   /** Until the workspace is read: the open files whose needed files are read, with the words sought. */
   private served: Map<string, string> | undefined;
-  private readAgain: ((path: string) => void) | undefined;
+  /** Undefined until the workspace is watched. */
+  readAgain: ((path: string) => void) | undefined;
 
   /** `changed` receives the open documents whose diagnostics may be outdated. */
   constructor(
@@ -83,6 +84,10 @@ export class WorkspaceObjects {
     const met = verdicts.filter(([, verdict]) => verdict === 'met');
     if (place !== undefined && met.length < verdicts.length) this.dependent.add(place.path);
     return new Map(this.served === undefined ? verdicts : met);
+  }
+
+  get isComplete(): boolean {
+    return this.served === undefined;
   }
 
   /** The index counts as incomplete until `searchEnded`. */

@@ -173,6 +173,7 @@ describe('checkSettings', () => {
       'completion.exactUpTo': 'number',
       'completion.maxAgeSeconds': 'number',
       'completion.maxKeys': 'number',
+      'diagnostics.closedFiles': 'boolean',
       'diagnostics.severity': 'object',
       'metrics.port': 'number',
       'watchCache.memoryLimitMiB': 'number',

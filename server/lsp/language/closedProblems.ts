@@ -1,0 +1,129 @@
+/** Publishes the errors and warnings that `lint` reports for the files that are not open. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { pathToFileURL } from 'node:url';
+import type { Connection, Diagnostic } from 'vscode-languageserver/node';
+import { TextDocument } from 'vscode-languageserver-textdocument';
+import { localPath } from '../../common/localPath';
+import { totalCount, withoutCodes, type DiagnosticCode } from '../../language/diagnostics';
+import type { DocumentAnalysis } from '../../language/documentAnalysis';
+import { withoutIgnored } from '../../language/ignoreComments';
+import { isKubeObject } from '../../language/manifest/prefilter';
+import { lspDiagnostics } from './diagnosticsPublisher';
+import { lspSeverityOf, type Severities } from './documentDiagnostics';
+import type { DocumentWorker } from './documentWorker';
+import type { WorkspaceObjects } from './workspaceObjects';
+
+/** Longer than the usual delay of an open document, which comes first. */
+const DELAY_MS = 200;
+
+export interface ClosedParts {
+  readonly worker: DocumentWorker;
+  readonly objects: WorkspaceObjects;
+  readonly isOn: () => boolean;
+  readonly severities: () => Severities;
+  readonly port: Pick<Connection, 'sendDiagnostics' | 'console'>;
+  readonly after: (ms: number, action: () => void) => () => void;
+}
+
+export interface AnalyzedFile {
+  readonly text: string;
+  readonly analysis: DocumentAnalysis;
+}
+
+export class ClosedProblems {
+  /** By path, without the checks across files. */
+  readonly saved = new Map<string, AnalyzedFile>();
+  private readonly open = new Set<string>();
+  private readonly outdated = new Set<string>();
+  /** The published diagnostics as JSON, by path. Files without any have no entry. */
+  private readonly shown = new Map<string, string>();
+  /** Cancels the scheduled start. Undefined while files are checked, or none is outdated. */
+  private cancelStart: (() => void) | undefined;
+  private checking = Promise.resolve();
+
+  constructor(private readonly parts: ClosedParts) {}
+
+  /** Replaces or removes a saved file. One in which no check can find anything is not kept. */
+  setSaved(path: string, file?: AnalyzedFile): void {
+    if (file !== undefined && needsCheck(file)) this.saved.set(path, file);
+    else this.saved.delete(path);
+    this.refresh([path]);
+  }
+
+  /** Checks these files again, or all. */
+  refresh(paths: Iterable<string> = this.saved.keys()): void {
+    for (const path of paths) this.outdated.add(path);
+    this.postpone();
+  }
+
+  /** Call it when a document is opened or changed. The check of other files waits for a pause. */
+  changed(uri: string): void {
+    this.postpone();
+    const path = localPath(uri);
+    if (path === undefined) return;
+    this.open.add(path);
+    // The document's own diagnostics replace these.
+    this.shown.delete(path);
+  }
+
+  closed(uri: string): void {
+    const path = localPath(uri);
+    if (path !== undefined && this.open.delete(path)) this.refresh([path]);
+  }
+
+  private postpone(): void {
+    // A file that is not read yet may disprove a warning.
+    if (this.outdated.size === 0 || !this.parts.objects.isComplete) return;
+    this.cancelStart?.();
+    this.cancelStart = this.parts.after(DELAY_MS, () => {
+      this.cancelStart = undefined;
+      this.checking = this.checking.then(() => this.checkOutdated());
+    });
+  }
+
+  /** Answers the editor between two files, and stops at a keystroke. */
+  private async checkOutdated(): Promise<void> {
+    const { worker, isOn, port } = this.parts;
+    for (const path of this.outdated) {
+      await nextTurn();
+      if (this.cancelStart !== undefined || worker.disposed.aborted) return;
+      this.outdated.delete(path);
+      const file = isOn() && !this.open.has(path) ? this.saved.get(path) : undefined;
+      try {
+        const found = file === undefined ? [] : await this.check(path, file);
+        if (!this.open.has(path) && !this.outdated.has(path)) this.show(path, found);
+      } catch (error) {
+        port.console.error(`Cannot check ${path}: ${String(error)}`);
+      }
+    }
+  }
+
+  /** The same steps as in `lint`. */
+  private async check(path: string, { text, analysis }: AnalyzedFile): Promise<Diagnostic[]> {
+    const { objects } = this.parts;
+    const place = { index: objects.index, path };
+    const across = objects.checkAcross(analysis, place);
+    const kept = withoutIgnored(text, across.diagnostics, totalCount(across.omitted) === 0);
+    const built = await objects.applyKustomize({ ...across, diagnostics: kept }, place);
+    const severities = this.parts.severities();
+    const isLeftOut = (code: DiagnosticCode): boolean =>
+      !['error', 'warning'].includes(lspSeverityOf(severities, code)) ||
+      (code === 'syntax' && !isKubeObject(text));
+    const diagnostics = built.diagnostics.filter(({ code }) => !isLeftOut(code));
+    const omitted = withoutCodes(built.omitted, isLeftOut);
+    const document = TextDocument.create(pathToFileURL(path).href, '', 0, text);
+    return lspDiagnostics(document, { diagnostics, omitted }, severities);
+  }
+
+  private show(path: string, diagnostics: Diagnostic[]): void {
+    const json = JSON.stringify(diagnostics);
+    if (json === (this.shown.get(path) ?? '[]')) return;
+    if (diagnostics.length === 0) this.shown.delete(path);
+    else this.shown.set(path, json);
+    void this.parts.port.sendDiagnostics({ uri: pathToFileURL(path).href, diagnostics });
+  }
+}
+
+function needsCheck({ text, analysis }: AnalyzedFile): boolean {
+  return analysis.selectors.length > 0 || withoutIgnored(text, analysis.diagnostics).length > 0;
+}

@@ -1,0 +1,116 @@
+/** "Find All References" and the hover on a label: the selectors that use it to select its object. */
+import type { Location, Position } from 'vscode-languageserver/node';
+import type { TextDocument } from 'vscode-languageserver-textdocument';
+import { LineIndex } from '../../common/sourceText/lines';
+import { contains, type Span } from '../../common/sourceText/span';
+import { findSelected, type IndexedPath } from '../../language/across/checkAcross';
+import { titleOf } from '../../language/across/places';
+import { isMet } from '../../language/across/search';
+import type { RelatedPlace } from '../../language/diagnostics';
+import type { ObjectSummary } from '../../language/manifest/summary';
+import type { SelectorInfo } from '../../language/model';
+import { placesText } from '../../language/stored/selectorHover';
+import type { HoverText } from '../../protocol/model';
+import type { AnalysisCache } from './analysisCache';
+import type { AnalyzedFile } from './closedProblems';
+import { locationOf } from './goToSelected';
+import { rangeOf } from './queryFeatures';
+
+export interface ReferenceParts {
+  readonly analyses: AnalysisCache;
+  readonly saved: ReadonlyMap<string, AnalyzedFile>;
+  readonly documents: { all(): TextDocument[] };
+  readonly readWorkspace: () => Promise<void>;
+  readonly isWorkspaceRead: () => Promise<boolean>;
+}
+
+interface Label extends IndexedPath {
+  readonly object: ObjectSummary;
+  readonly key: string;
+  /** From the start of the object's YAML document. */
+  readonly span: Span;
+}
+
+export async function labelReferences(
+  parts: ReferenceParts,
+  document: TextDocument,
+  position: Position,
+): Promise<Location[]> {
+  const label = await labelAt(parts, document, position);
+  if (label === undefined) return [];
+  await parts.readWorkspace();
+  return (await referencesTo(parts, label)).map((place) => locationOf(place, document.uri));
+}
+
+export async function hoverLabel(
+  parts: ReferenceParts,
+  document: TextDocument,
+  position: Position,
+): Promise<HoverText | null> {
+  const label = await labelAt(parts, document, position);
+  if (label === undefined || !(await parts.isWorkspaceRead())) return null;
+  const found = await referencesTo(parts, label);
+  // Templates hide their selectors, and nothing selects a patch.
+  const isPartial = document.getText().includes('{{') || label.index.overlays.isPatch(label.path);
+  if (found.length === 0 && isPartial) return null;
+  const value =
+    found.length > 0
+      ? `Selected with this label by ${placesText(found, label.path)}.`
+      : 'Found no selector that selects this object with this label.';
+  const { offset } = label.object;
+  const span = { start: offset + label.span.start, end: offset + label.span.end };
+  return { contents: { kind: 'markdown', value }, range: rangeOf(document, span) };
+}
+
+async function labelAt(
+  { analyses }: ReferenceParts,
+  document: TextDocument,
+  position: Position,
+): Promise<Label | undefined> {
+  await analyses.get(document);
+  const place = analyses.placeOf(document.uri);
+  if (place === undefined) return undefined;
+  const at = document.offsetAt(position);
+  for (const { object } of place.index.entriesOf(place.path)) {
+    const label = object.labelSpans?.find(({ span }) => contains(span, at - object.offset));
+    if (label !== undefined) return { ...place, object, ...label };
+  }
+  return undefined;
+}
+
+/** Open documents replace their saved files. */
+async function referencesTo(parts: ReferenceParts, label: Label): Promise<RelatedPlace[]> {
+  const files = new Map(parts.saved);
+  for (const document of parts.documents.all()) {
+    const result = await parts.analyses.get(document);
+    const place = parts.analyses.placeOf(document.uri);
+    if (result.done && place?.index === label.index)
+      files.set(place.path, { text: document.getText(), analysis: result.analysis });
+  }
+  const found = [...files].flatMap(([path, file]) => referencesIn(path, file, label));
+  return found.sort((a, b) => a.path.localeCompare(b.path));
+}
+
+/** Each place is a requirement. Its message names the object that has the selector. */
+function referencesIn(path: string, file: AnalyzedFile, label: Label): RelatedPlace[] {
+  const { index, object } = label;
+  let lines: LineIndex | undefined;
+  return file.analysis.selectors.flatMap((selector) => {
+    // A kustomization may add the other labels.
+    const written = selector.requirements.filter(({ key }) => object.labels.has(key));
+    const used = written.find(({ key }) => key === label.key);
+    if (used === undefined || !written.every((each) => isMet(each, object))) return [];
+    if (!findSelected({ index, path }, selector).some((each) => each.object === object)) return [];
+    lines ??= new LineIndex(file.text);
+    const [start, end] = [lines.positionAt(used.span.start), lines.positionAt(used.span.end)];
+    return { path, start, end, message: ownerTitle(file, selector) };
+  });
+}
+
+/** The summary lacks most kinds, and the items of a List share one document. */
+function ownerTitle({ text, analysis }: AnalyzedFile, { anchor }: SelectorInfo): string {
+  const [owner, ...others] = (analysis.summary?.objects ?? []).filter(
+    ({ offset }) => offset <= anchor.start && !text.slice(offset, anchor.start).includes('\n---'),
+  );
+  return owner?.kind && others.length === 0 ? titleOf(owner) : 'a selector';
+}
