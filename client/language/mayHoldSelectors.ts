@@ -1,5 +1,5 @@
 /** Decides without parsing whether a document may contain selectors. */
-import { manifestLanguages, queryLanguage } from '../../server/protocol/names';
+import { manifestLanguages, queryLanguage, scriptLanguages } from '../../server/protocol/names';
 
 export interface DocumentPreview {
   readonly languageId: string;
@@ -19,9 +19,14 @@ const BY_NAME = /\.etcdlist\.ya?ml$|(?:^|[\\/])(?:kustomization\.ya?ml|Kustomiza
 /** A helper may write the whole object. */
 const CALLS_HELPER = /\{\{-? *include "/;
 
+/** A selector flag in the command itself, not in a `wc -l` behind it. */
+const SELECTING_COMMAND =
+  /(?:kubectl|KUBECTL|\boc\b)(?:\\\r?\n|[^|\n]){0,1000}?\s(?:[-–—][A-Za-z]{0,3}l|[-–—][a-z-]{0,7}selector)/;
+
 /** True wherever the language server would find something: what it looks at, it is started for. */
 export function mayHoldSelectors({ languageId, uri, text }: DocumentPreview): boolean {
   if (languageId === queryLanguage) return true;
+  if (scriptLanguages.includes(languageId)) return SELECTING_COMMAND.test(text());
   if (!manifestLanguages.includes(languageId)) return false;
   if (BY_NAME.test(uri)) return true;
   const given = text();

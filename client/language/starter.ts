@@ -32,8 +32,11 @@ const MAX_SEARCHED_LENGTH = 2_000_000;
 function changedLines({ document, contentChanges }: TextDocumentChangeEvent): string {
   return contentChanges
     .map(({ range, text }) => {
-      const first = range.start.line;
-      return lines(document, first, first + text.split('\n').length);
+      let first = range.start.line;
+      // A command may begin on an earlier line.
+      const last = first;
+      while (first > 0 && lines(document, first - 1, first).endsWith('\\')) first -= 1;
+      return lines(document, first, last + text.split('\n').length);
     })
     .join('\n');
 }

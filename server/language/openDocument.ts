@@ -1,8 +1,8 @@
-/** Chooses the language of a document: manifest, query file or YAML query file. */
+/** Chooses the language of a document: manifest, script, query file or YAML query file. */
 import { dirname, resolve } from 'node:path';
 import { localPath } from '../common/localPath';
 import type { CodeAction } from './diagnostics';
-import { withWorkspaceResources } from './knownResources';
+import { indexByName, withWorkspaceResources } from './knownResources';
 import type { ThrowIfCancelled, CompletionContext, SelectorInfo } from './model';
 import { isCopiedRequest } from './query/copiedRequest';
 import type { QueryDocument } from './query/model';
@@ -10,6 +10,8 @@ import type { KnownCustomResource, OpenContext, QueryFileOptions } from './query
 import { QueryFile } from './query/queryFile';
 import { YamlQueryFile } from './query/yamlQueryFile';
 import { ManifestFile } from './manifest/manifestFile';
+import { ScriptFile } from './manifest/scriptFile';
+import { customFieldsOf } from './query/resolveResource';
 import { normalizeLineBreaks } from './yaml/templates';
 import type { LanguageDocument } from './languageDocument';
 import type { DocumentAnalysis } from './documentAnalysis';
@@ -24,11 +26,11 @@ export interface DocumentInput {
   readonly isNamed?: boolean;
 }
 
-type DocumentKind = 'queries' | 'yamlQueries' | 'manifest';
+type DocumentKind = 'queries' | 'yamlQueries' | 'manifest' | 'shellscript' | 'makefile';
 
 type CustomResources = readonly KnownCustomResource[];
 
-/** Undefined if the document is neither a manifest nor a query file. */
+/** Undefined if the document is in none of these languages. */
 export function openDocument(
   document: DocumentInput,
   throwIfCancelled: ThrowIfCancelled = () => undefined,
@@ -49,6 +51,10 @@ export function openDocument(
       throwIfCancelled,
       customResources: allResources,
     });
+  }
+  if (kind === 'shellscript' || kind === 'makefile') {
+    const fields = (resource: string) => customFieldsOf(resource, indexByName(allResources()));
+    return new ScriptFile(text, kind === 'makefile', fields);
   }
   const File = kind === 'queries' ? QueryFile : YamlQueryFile;
   return new LazyQueryDocument(
@@ -106,13 +112,19 @@ const YAML_QUERIES = /\.etcdlist\.ya?ml$/i;
 /** Editor language ids. Other extensions use `helm` for templates. */
 const MANIFEST_LANGUAGES: ReadonlySet<string> = new Set(['yaml', 'helm', 'json', 'jsonc']);
 const MANIFEST = /\.(?:ya?ml|json|tpl)$/i;
+const SCRIPT = /\.(?:ba|k|z)?sh$/i;
+const SHEBANG = /^#!.{0,100}\b(?:ba|da|k|z)?sh\b/;
+const MAKEFILE = /(?:^|\\)(?:GNU)?makefile(?:\.\w+)?$|\.(?:mk|make?)$/i;
 
 function documentKind({ uri, languageId, text }: DocumentInput): DocumentKind | undefined {
   const name = baseName(uri);
   if (YAML_QUERIES.test(name)) return 'yamlQueries';
   if (languageId === 'etcdlist' || QUERIES.test(name)) return 'queries';
+  if (languageId === 'shellscript' || languageId === 'makefile') return languageId;
   if (MANIFEST_LANGUAGES.has(languageId) || MANIFEST.test(name)) return 'manifest';
   if (languageId !== '') return undefined;
+  if (SCRIPT.test(name) || SHEBANG.test(text)) return 'shellscript';
+  if (MAKEFILE.test(name)) return 'makefile';
   return /^(?:kubectl|GET|list)\s/.test(firstContent(text)) ? 'queries' : 'manifest';
 }
 

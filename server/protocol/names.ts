@@ -75,11 +75,18 @@ export const queryLanguage = 'etcdlist';
 /** Languages that manifests are written in; `helm` is what other extensions call its templates. */
 export const manifestLanguages: readonly string[] = ['yaml', 'helm', 'json', 'jsonc'];
 
+/** Languages whose kubectl commands are checked. */
+export const scriptLanguages: readonly string[] = ['shellscript', 'makefile'];
+
 /**
  * Languages whose documents the language server holds, looks for selectors in, and answers for itself
  * once it runs.
  */
-export const serverLanguages: readonly string[] = [...manifestLanguages, queryLanguage];
+export const serverLanguages: readonly string[] = [
+  ...manifestLanguages,
+  ...scriptLanguages,
+  queryLanguage,
+];
 
 /** Document selectors for both query file formats. */
 export const queryDocuments: readonly (

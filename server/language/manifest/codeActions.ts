@@ -61,7 +61,7 @@ export function codeActionsInDocument(
   return trees.flatMap((tree) => new ActionFinder(tree, at, near).find(options));
 }
 
-class ActionFinder {
+export class ActionFinder {
   private readonly found: CodeAction[] = [];
   /** Offsets of the text selectors that the table of kinds covers. */
   private readonly visited = new Set<number>();

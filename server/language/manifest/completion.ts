@@ -15,7 +15,7 @@ import {
   type YamlValue,
 } from '../yaml/yamlTree';
 import { NODE_FIELDS, operatorChoices, type RequirementKind } from './checkExpressions';
-import { findKubeObjects, type KubeObject } from './kubeObject';
+import { findKubeObjects, isKustomization, type KubeObject } from './kubeObject';
 import { withoutLongBody, type ManifestOptions } from './prefilter';
 import { visitSelectorFields, type ManifestSelectorField } from './selectorFields';
 import { selectorTarget } from './selectorInfo';
@@ -30,6 +30,8 @@ export interface ManifestCompletionContext extends CompletionContext {
    * defines labels. Absent in a query or a command.
    */
   readonly selects?: 'own' | 'any' | 'nothing';
+  /** The selector is in a kustomization, and selects from all that it builds. */
+  readonly isPatchTarget?: boolean;
   /** The object that has the selector, if it has labels that others may select. */
   readonly owner?: DocumentObject | undefined;
   readonly ownerName?: string | undefined;
@@ -108,7 +110,7 @@ function withoutCursor(texts: readonly string[]): string[] {
   return texts.filter((text) => !text.includes(CURSOR_MARK)).slice(0, MAX_USED);
 }
 
-class CompletionFinder {
+export class CompletionFinder {
   private found: ManifestCompletionContext | undefined;
 
   constructor(
@@ -125,7 +127,7 @@ class CompletionFinder {
         visitField: (field) => {
           if (this.found !== undefined || !this.isIn(field.value.region)) return;
           this.inField(field, selectorTarget(tree, object, field));
-          if (field.rule.form !== 'labels') this.addOwner(object, field);
+          if (field.rule.form !== 'labels') this.addOwner(object, field, fileName);
           else this.addDefinition();
         },
       });
@@ -143,11 +145,17 @@ class CompletionFinder {
   }
 
   /** The index may lack the owner, whose text is invalid until the key has its colon. */
-  private addOwner(object: KubeObject, { rule }: ManifestSelectorField): void {
+  private addOwner(object: KubeObject, { rule }: ManifestSelectorField, fileName = ''): void {
     const selects = rule.options.hasTemplate === true || rule.form === 'keys' ? 'own' : 'any';
     const owner = summarizeObject(this.tree, object, []);
     const ownerName = untemplatedTextAt(this.tree, object.value, 'metadata.name');
-    this.found &&= { ...this.found, selects, owner, ownerName };
+    this.found &&= {
+      ...this.found,
+      selects,
+      owner,
+      ownerName,
+      ...(isKustomization(fileName) && { isPatchTarget: true }),
+    };
   }
 
   private inField({ value, rule, anchor }: ManifestSelectorField, target: SelectorTarget): void {
@@ -337,7 +345,7 @@ class CompletionFinder {
 // A mark is inserted at the cursor before parsing. So even an empty value has a scalar to find.
 
 /** A private-use character: users do not type it, and YAML treats it as a letter. */
-const CURSOR_MARK = '\ue000';
+export const CURSOR_MARK = '\ue000';
 
 interface MarkedText {
   /** The text without the cursor mark. */

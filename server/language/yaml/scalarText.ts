@@ -19,14 +19,16 @@ export function mapScalarText(
   value: string,
 ): MappedText | undefined {
   if (range === null || range === undefined) return undefined;
+  // Only a script file has no YAML style.
+  if (type === undefined) return verbatimText(value, range[0]);
   const span: Span = { start: range[0], end: range[1] };
   const written = document.slice(span.start, span.end);
   if (type === 'PLAIN' && written === value) return verbatimText(value, span.start, 'yaml');
   const mapped =
     type === 'BLOCK_LITERAL' || type === 'BLOCK_FOLDED'
       ? mapBlockScalar(written, span.start, type === 'BLOCK_FOLDED', value)
-      : type && new FlowReader(written, span.start, type).read();
-  return mapped?.text === value ? mapped : unmappedText(value, span);
+      : new FlowReader(written, span.start, type).read();
+  return mapped.text === value ? mapped : unmappedText(value, span);
 }
 
 // Plain and quoted scalars: escapes and lines that are folded into one.

@@ -66,6 +66,22 @@ describe('mayHoldSelectors', () => {
     },
   );
 
+  it.each([
+    ['kubectl get pods -l app=web', true],
+    ['kubectl get pods \\\n  --field-selector a=b', true],
+    ['oc get pods -Al app=web', true],
+    ['kubectl get pods | wc -l\nls -l', false],
+    ['kubectl apply -f web.yaml', false],
+  ])('starts the server for the script %j only if it has a selector', (line, wanted) => {
+    for (const languageId of ['shellscript', 'makefile']) {
+      const text = `\t${line}\n`;
+      expect([starts(text, languageId, 'a'), finds(text, languageId, 'a')]).toEqual([
+        wanted,
+        wanted,
+      ]);
+    }
+  });
+
   it('does not start the server for other files', () => {
     expect(starts('name: x\nselector: y\n')).toBe(false);
     expect(starts('{"kind": "x", "selector": ".a"}', 'json', 'a.json')).toBe(false);

@@ -1,0 +1,79 @@
+/** A shell script or a Makefile. It is checked as the `run` step of a CI file is. */
+import { Pair, Scalar, YAMLMap } from 'yaml';
+import type { CodeAction } from '../diagnostics';
+import type { DocumentAnalysis } from '../documentAnalysis';
+import type { LanguageDocument } from '../languageDocument';
+import type { CompletionContext, SelectorInfo } from '../model';
+import { builtInSelectableFields } from '../selectors/selectableFields';
+import { YamlTree } from '../yaml/yamlTree';
+import { checkTextSelectors } from './checkTextSelectors';
+import { ActionFinder } from './codeActions';
+import { CompletionFinder, CURSOR_MARK } from './completion';
+import { DiagnosticCollector } from './diagnosticCollector';
+import { MANIFEST_LIMITS } from './limits';
+import { narrowestAt } from './selectorInfo';
+import type { SelectableFieldLookup } from './textSelectors';
+
+export class ScriptFile implements LanguageDocument {
+  constructor(
+    private text: string,
+    private readonly isMakefile: boolean,
+    private readonly customFields: SelectableFieldLookup['fields'],
+  ) {}
+
+  update(text: string): void {
+    this.text = text;
+  }
+
+  analyze(): DocumentAnalysis {
+    const { text } = this;
+    const collector = new DiagnosticCollector(
+      this.asStep(text),
+      MANIFEST_LIMITS.diagnosticsPerFile,
+    );
+    const fields = (name: string) => this.customFields(name) ?? builtInSelectableFields(name);
+    checkTextSelectors(collector, { text, objects: [], mayHaveTextSelectors: true, fields });
+    const { diagnostics, omitted, selectors } = collector;
+    return { diagnostics, omitted, selectors, selectorCount: selectors.length };
+  }
+
+  completionContextAt(offset: number): CompletionContext | undefined {
+    const marked = this.text.slice(0, offset) + CURSOR_MARK + this.text.slice(offset);
+    return new CompletionFinder(this.asStep(marked), offset, false).find({});
+  }
+
+  selectorAt(offset: number): SelectorInfo | undefined {
+    return narrowestAt(this.analyze().selectors, offset);
+  }
+
+  codeActionsAt(offset: number): CodeAction[] {
+    return new ActionFinder(this.asStep(this.text), offset, []).find({});
+  }
+
+  private asStep(written: string): YamlTree {
+    const text = this.isMakefile ? shellOfMakefile(written) : written;
+    const script = new Scalar(text);
+    script.range = [0, text.length, text.length];
+    const step = new YAMLMap();
+    step.items.push(new Pair(new Scalar('run'), script));
+    const syntax = { validUntil: text.length, fault: undefined };
+    return new YamlTree(step, { text, templates: [] }, syntax);
+  }
+}
+
+const blank = (text: string): string => ' '.repeat(text.length);
+
+/** Keeps the recipes and the calls of `shell`, each at its offset. */
+function shellOfMakefile(text: string): string {
+  return text
+    .split(/(?<!\\\r?)\n/)
+    .map((line) => {
+      const isRun = line.startsWith('\t') || line.includes('$(shell');
+      return isRun && !/\$\((?:info|warning|error)\s/.test(line)
+        ? line.replace(/^[\s@+-]+/, blank)
+        : blank(line);
+    })
+    .join('\n')
+    .replace(/\$[@<^*?%+\d]/g, () => '$_')
+    .replace(/\$[({]KUBECTL[)}]/g, (variable) => 'kubectl'.padEnd(variable.length));
+}

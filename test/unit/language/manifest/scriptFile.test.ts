@@ -1,0 +1,81 @@
+import { describe, expect, it } from 'vitest';
+import { applyEdits } from '../../../../server/common/sourceText/mappedText';
+import { openDocument } from '../../../../server/language/openDocument';
+
+const open = (uri: string, text: string, languageId = '') =>
+  openDocument({ uri, languageId, text, isNamed: true })!;
+
+/** Each diagnostic as its line and code. */
+function found(uri: string, text: string, languageId?: string): string[] {
+  const { diagnostics } = open(uri, text, languageId).analyze();
+  return diagnostics.map(
+    ({ span, code }) => `${text.slice(0, span.start).split('\n').length} ${code}`,
+  );
+}
+
+const BROKEN = "kubectl get pods -l 'app in (oven'";
+
+describe('a shell script', () => {
+  it.each([
+    ['bake.sh', '', ''],
+    ['bake', '#!/usr/bin/env bash', ''],
+    ['untitled:1', '', 'shellscript'],
+  ])('is recognized as %s', (uri, head, languageId) => {
+    expect(found(uri, `${head}\nset -e\n${BROKEN}\n`, languageId)).toEqual(['3 label-selector']);
+  });
+
+  it('gets no diagnostic for variables, comments, messages and here documents', () => {
+    const text = `kubectl get pods -l "app=$1"\n# ${BROKEN}\necho ${BROKEN}\ncat <<END\n${BROKEN}\nEND\n`;
+    expect(found('bake.sh', text)).toEqual([]);
+  });
+
+  it('gets a check of its field selectors, also with CRLF', () => {
+    const text = 'cd /\r\nkubectl get pods \\\r\n  --field-selector spec.oven=hot\r\n';
+    expect(found('bake.sh', text)).toEqual(['3 unsupported-field']);
+  });
+
+  it('gets fixes without the quotes of YAML', () => {
+    const text = `${BROKEN} -o name\n`;
+    const [first] = open('bake.sh', text).analyze().diagnostics;
+    expect(applyEdits(text, first!.fixes[0]!.edits)).toBe(text.replace('oven', 'oven)'));
+  });
+
+  it('gets completions in a selector', () => {
+    const text = 'kubectl get pods -l app=ov';
+    expect(open('bake.sh', text).completionContextAt(text.length)).toMatchObject({
+      kind: 'labelValue',
+      key: 'app',
+      typed: 'ov',
+    });
+  });
+});
+
+describe('a Makefile', () => {
+  it.each(['Makefile', 'GNUmakefile', 'rules.mk'])('is recognized as %s', (uri) => {
+    expect(found(uri, `pods: it's\n\t${BROKEN}\n`)).toEqual(['2 label-selector']);
+  });
+
+  it.each([
+    `\t@${BROKEN}`,
+    `\t-${BROKEN.replace('kubectl', '$(KUBECTL)')}`,
+    `PODS := $(shell ${BROKEN})`,
+  ])('gets an error for %j', (line) => {
+    expect(found('Makefile', `pods:\n\t@# don't\n${line}\n`)).toEqual(['3 label-selector']);
+  });
+
+  it('keeps the flag at the start of a continued line', () => {
+    const text = "pods:\n\tkubectl get pods \\\n\t-l 'app in (oven'\n";
+    expect(found('Makefile', text)).toEqual(['3 label-selector']);
+  });
+
+  it.each([
+    "\tkubectl get pods -l 'app=$(APP)'",
+    "\tkubectl get pods -l 'app=$*'",
+    '\tkubectl get pods -l app=$$APP',
+    `\t@echo ${BROKEN}`,
+    `\t$(info run ${BROKEN})`,
+    `HELP = ${BROKEN}`,
+  ])('gets no diagnostic for %j', (line) => {
+    expect(found('Makefile', `pods:\n${line}\n`)).toEqual([]);
+  });
+});
