@@ -48,7 +48,8 @@ export const DIAGNOSTICS = {
   },
   'probably-invalid': {
     severity: 'warning',
-    about: 'an invalid selector in Helm values or an unknown kind, recognized by its shape',
+    about:
+      'an invalid selector in Helm values or an unknown kind, or one that Kustomize may repair',
   },
   contradiction: { severity: 'warning', about: 'a selector that can match nothing' },
   'duplicate-requirement': { severity: 'hint', about: 'a requirement that appears twice' },
@@ -59,7 +60,8 @@ export const DIAGNOSTICS = {
   'selects-nothing': { severity: 'hint', about: 'a selector that matches nothing known' },
   'probably-misspelled': {
     severity: 'warning',
-    about: 'in the editor, a key or value that is almost one in the workspace or the cluster',
+    about:
+      'in the editor or in the target of a patch, a key or value that is almost one in the workspace or the cluster',
   },
   'selects-no-pod': {
     severity: 'warning',

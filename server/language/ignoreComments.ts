@@ -23,6 +23,7 @@ const ACROSS_FILES: ReadonlySet<string> = new Set<Diagnostic['code']>([
   'lists-extra-pods',
   'scraped-twice',
   'namespace-name-label',
+  'probably-invalid',
 ]);
 
 /** Diagnostics that depend on the editor's connection and workspace. A comment for one silences both. */

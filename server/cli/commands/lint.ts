@@ -121,10 +121,13 @@ async function lintFile(
     context.signal,
     text.length,
   );
-  const { diagnostics, omitted, selectorCount, isFullyChecked, summary, buildFolders } =
+  const built =
     path === STDIN
       ? analysis
       : await kustomize.apply(analysis, { index: project.index, path: resolve(path) });
+  const { omitted, selectorCount, isFullyChecked, summary, buildFolders } = built;
+  const isComplete = totalCount(omitted) === 0;
+  const diagnostics = withoutIgnored(isText(text) ? text : '', built.diagnostics, isComplete);
   const isIgnored = (code: DiagnosticCode): boolean => plan.ignore.includes(code);
   const checked = {
     name: nameOf(path),
@@ -145,7 +148,7 @@ async function lintFile(
     hidden:
       charts.size > 0 && charts.has(findChart(resolve(path)) ?? '')
         ? { selectors: rendered?.hiddenSelectors ?? 0, commands: [], chart: 'rendered' }
-        : hiddenSelectors(path, selectorCount, summary, builds),
+        : await hiddenSelectors(path, selectorCount, summary, builds, kustomize),
     isFullyChecked,
     counts: countBySeverity(checked),
     diagnostics: isPrinted ? [] : placedDiagnostics(checked, plan.severity),
@@ -178,12 +181,10 @@ function analyze(
   const { index } = project;
   const place = { index, path: resolve(nameOf(path)) };
   const analysis = withChecksAcross(analyzeAlone({ path, isNamed, text }, project), place);
-  const isComplete = totalCount(analysis.omitted) === 0;
-  const all = rendered
+  const diagnostics = rendered
     ? withRendered(analysis.diagnostics, rendered).concat(rendered.note ?? [])
     : analysis.diagnostics;
-  const diagnostics = withoutIgnored(text, all, isComplete);
-  const isFullyChecked = !all.some(({ code }) => code === 'not-checked');
+  const isFullyChecked = !diagnostics.some(({ code }) => code === 'not-checked');
   return { ...analysis, diagnostics, isFullyChecked };
 }
 

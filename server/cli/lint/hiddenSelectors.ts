@@ -2,25 +2,28 @@
 import { dirname, extname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { programWord } from '../../common/shellWord';
 import { findChart } from '../../helm/find';
+import type { KustomizeContext } from '../../language/across/kustomizeContext';
 import type { FileSummary } from '../../language/manifest/summary';
 import { STDIN } from '../readText';
 import type { LintedFile } from './report';
 
-export function hiddenSelectors(
+export async function hiddenSelectors(
   path: string,
   selectorCount: number,
   summary: FileSummary | undefined,
   buildFolders: readonly string[] | undefined,
-): LintedFile['hidden'] {
+  kustomize: KustomizeContext,
+): Promise<LintedFile['hidden']> {
   const templated = summary?.templatedSelectors ?? 0;
   const selectors = buildFolders === undefined ? templated : selectorCount;
   const chart = templated > 0 && path !== STDIN ? findChart(resolve(path)) : undefined;
   const command = (program: string, folder: string): string =>
     `${program} ${programWord(isAbsolute(path) ? folder : localPath(folder))} | etcd-list lint -`;
-  const commands = [
-    ...(chart === undefined ? [] : [command('helm template', chart)]),
-    ...(buildFolders ?? []).map((folder) => command('kubectl kustomize', folder)),
-  ];
+  const commands = chart === undefined ? [] : [command('helm template', chart)];
+  for (const folder of buildFolders ?? []) {
+    const flag = (await kustomize.hasCharts(folder)) ? ' --enable-helm' : '';
+    commands.push(command(`kubectl kustomize${flag}`, folder));
+  }
   return { selectors, commands, ...(chart !== undefined && { chart: 'unrendered' }) };
 }
 

@@ -10,10 +10,13 @@ import { checkSibling } from './checkSibling';
 import { checkExtraPods, checkScaffoldLabel, checkScrapedTwice } from './checkTooMuch';
 import { MAX_INDEX_SIZE, nameStem, ObjectIndex, type IndexedObject } from './objectIndex';
 import { touchesKey } from './overlays';
+import { checkPatchTargets, patchableObjects } from './patchTargets';
+import { checkOuterPeer } from './policies';
 import { picksVersion } from './picksVersion';
 import { replaceFix } from '../selectors/typos';
+import { isKustomization } from '../manifest/kubeObject';
 import { CONTROLLER_LABEL, NAMESPACE_NAME_LABEL } from '../manifest/roles';
-import { Distance, mayBeMet, Search, some, take, TooManyComparisonsError } from './search';
+import { Distance, isMet, mayBeMet, Search, some, take, TooManyComparisonsError } from './search';
 import {
   hasSelections,
   isTarget,
@@ -70,10 +73,14 @@ function notIndexed({ objects }: FileSummary): Diagnostic[] {
 const MAX_FOUND = 1_000;
 
 function checkFile(search: Search): Diagnostic[] {
-  const found: Diagnostic[] = [];
+  const found = unlessTooMany(() => checkPatchTargets(search)) ?? [];
   const isPatch = search.index.overlays.isPatch(search.path);
   for (const owner of search.index.entriesOf(search.path)) {
-    const { selections, offset } = owner.object;
+    const { selections, offset, outerPeers = [] } = owner.object;
+    const peers = unlessTooMany(() =>
+      outerPeers.flatMap((it) => checkOuterPeer(search, owner, it)),
+    );
+    found.push(...(peers ?? []).map((each) => shiftDiagnostic(each, offset)));
     const reported = new Set<number>();
     for (const selection of selections) {
       if (isPatch && selection.purpose !== 'namespaceName') continue;
@@ -105,10 +112,16 @@ function tryCheck(
   owner: IndexedObject,
   selection: ObjectSelection,
 ): Diagnostic[] | undefined {
-  try {
+  return unlessTooMany(() => {
     if (selection.purpose === 'namespaceName') return checkNamespaceName(search, selection);
     const checks = [checkSelection, ...(OWN_CHECKS[selection.purpose] ?? [])];
     return checks.flatMap((check) => check(search, owner, selection));
+  });
+}
+
+function unlessTooMany<T>(search: () => T): T | undefined {
+  try {
+    return search();
   } catch (error) {
     if (error instanceof TooManyComparisonsError) return undefined;
     throw error;
@@ -155,14 +168,22 @@ export function findSelected(
   const namespace = usesContextNamespace ? undefined : selector.target.namespace;
   const requirements = selector.requirements.filter(({ key }) => !CONTROLLER_LABEL.test(key));
   const isKnown = requirements.length > 0 || selector.alternatives?.[0]?.labels === '';
-  if (!isTarget(target) || !isKnown || requirements.some(({ kind }) => kind !== 'label')) return [];
+  if (!isKnown || requirements.some(({ kind }) => kind !== 'label')) return [];
   const search = new Search(index, path);
-  const query = { target, namespace, requirements };
-  try {
-    const near = take(search.matches(query, Distance.kustomization), MAX_SELECTED);
-    return near.length > 0 ? near : take(search.matches(query, Distance.far), MAX_SELECTED);
-  } catch (error) {
-    if (error instanceof TooManyComparisonsError) return [];
-    throw error;
-  }
+  const found = unlessTooMany(() => {
+    if (isKustomization(path)) {
+      const all = patchableObjects(search, target);
+      return all.filter(({ object }) => requirements.every((each) => isMet(each, object)));
+    }
+    if (!isTarget(target)) return [];
+    const query = { target, namespace, requirements };
+    const labelled = requirements.flatMap(({ key }) => [...search.labelledMatches(query, key)]);
+    const within = (reach: number): IndexedObject[] => [
+      ...take(search.matches(query, reach), MAX_SELECTED),
+      ...labelled.filter((entry) => search.distance(entry) <= reach),
+    ];
+    const near = within(Distance.kustomization);
+    return near.length > 0 ? near : within(Distance.far);
+  });
+  return take(new Set(found), MAX_SELECTED);
 }

@@ -10,6 +10,7 @@ import { describeEntry, relatedTo } from './places';
 import { CONTROLLER_LABEL, NAMESPACE_NAME_LABEL } from '../manifest/roles';
 import { Distance, isMet, isSameObject, mayBeMet, some, take, type Search } from './search';
 import {
+  isLostLabel,
   isOfPolicy,
   wantedValues,
   type ObjectSummary,
@@ -265,7 +266,7 @@ function labelFixes(
   { entry: { object }, likeness }: NearMiss,
 ): CodeAction[] {
   const { key, values, keyLocation, valueLocations } = requirement;
-  if (likeness > Likeness.spelling) return [];
+  if (likeness > Likeness.spelling || isLostLabel(requirement, object)) return [];
   const value = object.labels.get(key);
   if (value !== undefined) {
     if (values.length !== 1) return [...(findTypo(requirement, object)?.fixes ?? [])];

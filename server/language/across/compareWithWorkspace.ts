@@ -3,7 +3,7 @@ import { cellText } from '../../common/text/escape';
 import { labelSelectorOf } from '../../kube/selectors';
 import { diagnostic, type Diagnostic } from '../diagnostics';
 import { CONTROLLER_LABEL } from '../manifest/roles';
-import { isTarget, type Target } from '../manifest/summary';
+import { isLostLabel, isTarget, type Target } from '../manifest/summary';
 import type { SelectorInfo, SelectorRequirement } from '../model';
 import { findTypo, isSlip } from '../selectors/typos';
 import type { IndexedPath } from './checkAcross';
@@ -30,6 +30,8 @@ export function compareWithWorkspace(
   const judged = new Set(
     objects.flatMap(({ selections, offset }) => selections.map((it) => it.anchor.start + offset)),
   );
+  // `checkPatchTargets` judges these.
+  if (places[0]?.index.summaryOf(places[0].path)?.overlay) return verdicts;
   try {
     for (const selector of selectors) {
       const { target, requirements, anchor, isComplete } = selector;
@@ -82,8 +84,9 @@ function typoIn(
   const mayBeTemplated = searches.some((search) => some(search.uncertainMatches(query)));
   for (const search of searches) {
     for (const entry of search.scan([search.within(target, Distance.far)], cost)) {
-      const typo = findTypo(requirement, entry.object);
+      const typo = findTypo(requirement, search.withAddedLabels(entry, [requirement]));
       if (typo === undefined || !search.mayShareNamespace(namespace, entry)) continue;
+      if (isLostLabel(requirement, entry.object)) return undefined;
       if (search.mayBePatched(requirement, entry, entry, typo.part === 'value')) return undefined;
       search.count(SPELLING_COST * costOf(selector.requirements));
       const isOtherKey = typo.part === 'key' && !isSlip(requirement.key, typo.meant);

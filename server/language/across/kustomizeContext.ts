@@ -1,18 +1,21 @@
 /** Finds the kustomizations that build a file, and leaves out the diagnostics that they make wrong. */
+import { existsSync, realpathSync } from 'node:fs';
 import { readdir, realpath } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { dirname, join, sep } from 'node:path';
 import { decodeText } from '../../common/decodedText';
 import { readAtOnce, SKIPPED_FOLDERS } from '../../common/manifestFiles';
 import { MAX_FILE_BYTES, readSmallFile } from '../../common/smallFile';
 import { isVersionWarning, type IndexedPath } from './checkAcross';
 import { Overlays, touchesKey, type Changes } from './overlays';
+import { findRepair, Repair, type ReadEdits } from './repairs';
 import { foldersAbove } from './repository';
 import { versionText } from '../manifest/checkVersionLabels';
 import { summarizeFile } from '../manifest/summarizeFile';
 import type { FileSummary } from '../manifest/summary';
 import { DIAGNOSTICS, withoutCodes, type DiagnosticCode, type Omission } from '../diagnostics';
 import type { LabelDiagnostic } from '../manifest/diagnosticCollector';
-import type { AddedLabel } from '../manifest/kustomization';
+import { parseEdits, type EditFile, type FieldEdit } from '../manifest/patchEdits';
+import { MAX_HANDWRITTEN_LENGTH } from '../manifest/prefilter';
 import { isKustomization } from '../manifest/kubeObject';
 import type { DocumentAnalysis } from '../documentAnalysis';
 
@@ -36,7 +39,9 @@ export function dependsOnKustomize({ diagnostics }: Analysis, path: string): boo
 
 function hasFillable(diagnostics: Analysis['diagnostics'], path: string): boolean {
   return diagnostics.some(
-    ({ code, omission }) => omission !== undefined || isRepairable(code, path),
+    ({ code, omission, fault }: LabelDiagnostic) =>
+      omission !== undefined ||
+      (fault !== undefined && (code === 'probably-invalid' || isRepairable(code, path))),
   );
 }
 
@@ -47,35 +52,61 @@ function isRepairable(code: DiagnosticCode, path: string): boolean {
   return isError && /\.(?:ya?ml|json)$/i.test(path);
 }
 
-/** Leaves out what a patch may omit, and what a build may repair. */
+const MAY_REPAIR = 'Invalid, unless Kustomize repairs it: check the build.';
+
+/** Leaves out what a patch may omit, and what every build repairs. */
 export function withoutFilledIn<T extends Analysis>(
   analysis: T,
   overlays: Overlays,
   path: string,
+  read: ReadEdits = editReader(),
 ): T & Analysis {
   const { folders, labels, mayChangeAnything } = overlays.buildsOf(path);
   const mayFillSelector = mayChangeAnything || touchesKey(overlays.anywhere, 'namespaceSelector');
   const isFilledIn = (omission: Omission): boolean =>
-    overlays.isPatch(path) ||
     (omission.isNamespace === true && overlays.isMoved(path)) ||
     (omission.hasNamespaceSelector === true && mayFillSelector) ||
     overlays.changesTo(path).some((each) => addsLabel(each, omission));
-  const mayBeRepaired = (code: DiagnosticCode, label?: string): boolean => {
-    const replaces = ({ key, isInTemplates }: AddedLabel): boolean =>
-      key === label && (isInTemplates || code !== 'template-labels') && !isKustomization(path);
-    return isRepairable(code, path) && (mayChangeAnything || labels.some(replaces));
-  };
-  const diagnostics = analysis.diagnostics.filter(
-    ({ code, label, omission }: LabelDiagnostic) =>
-      !mayBeRepaired(code, label) && !(omission && isFilledIn(omission)),
-  );
+  const diagnostics = analysis.diagnostics.flatMap((found: LabelDiagnostic): LabelDiagnostic[] => {
+    const { code, omission, fault, message } = found;
+    if (omission && overlays.isPatch(path)) return [];
+    if (!fault || !isRepairable(code, path)) return omission && isFilledIn(omission) ? [] : [found];
+    const repair = isKustomization(path)
+      ? mayChangeAnything
+        ? Repair.maybe
+        : Repair.none
+      : findRepair(fault, path, overlays, read);
+    if (repair === Repair.maybe)
+      return [{ ...found, code: 'probably-invalid', message: `${MAY_REPAIR} ${message}` }];
+    return repair === Repair.none ? [found] : [];
+  });
   const isChanged =
     mayChangeAnything ||
     overlays.isPatch(path) ||
     labels.some(({ isInTemplates }) => isInTemplates) ||
     diagnostics.length < analysis.diagnostics.length;
-  const omitted = withoutCodes(analysis.omitted, mayBeRepaired);
+  const omitted = withoutCodes(
+    analysis.omitted,
+    (code) => isChanged && isRepairable(code, path) && diagnostics.every((it) => it.code !== code),
+  );
   return { ...analysis, diagnostics, omitted, ...(isChanged && { buildFolders: folders }) };
+}
+
+/** Parses each patch once. Like Kustomize, it reads none outside the kustomization's folder. */
+function editReader(): ReadEdits {
+  const known = new WeakMap<EditFile, readonly FieldEdit[]>();
+  const read: ReadEdits = ({ file, target }, kustomization) => {
+    const isInside =
+      existsSync(file) && realpathSync(file).startsWith(realpathSync(dirname(kustomization)) + sep);
+    const bytes = isInside ? readAtOnce(file, MAX_HANDWRITTEN_LENGTH) : undefined;
+    if (bytes === undefined) return [{ target: { ...target, isUnsure: true }, path: [] }];
+    return parseEdits(decodeText(bytes), target);
+  };
+  return (patch, kustomization) => {
+    const edits = known.get(patch) ?? read(patch, kustomization);
+    known.set(patch, edits);
+    return edits;
+  };
 }
 
 function addsLabel({ labels }: Changes, { label, isSelector }: Omission): boolean {
@@ -87,6 +118,8 @@ function addsLabel({ labels }: Changes, { label, isSelector }: Omission): boolea
 /** Searches the disk only for what the index does not explain, and reads each folder once. */
 export class KustomizeContext {
   private readonly folders = new Map<string, Promise<Folder>>();
+  private readonly charts = new Map<string, Promise<boolean>>();
+  private readonly edits = editReader();
 
   constructor(
     private readonly signal: AbortSignal = new AbortController().signal,
@@ -96,14 +129,36 @@ export class KustomizeContext {
   async apply<T extends Analysis>(analysis: T, place: IndexedPath): Promise<T & Analysis> {
     const { index, path } = place;
     const diagnostics = await this.withBuiltSelectors(analysis.diagnostics, place);
-    const left = withoutFilledIn({ ...analysis, diagnostics }, index.overlays, path);
+    const check = (overlays: Overlays): T & Analysis =>
+      withoutFilledIn({ ...analysis, diagnostics }, overlays, path, this.edits);
+    const left = check(index.overlays);
     if (!hasFillable(left.diagnostics, path)) return left;
     const found = (await this.foldersNear(path)).flatMap((each) => each.kustomizations);
     // The index has the unsaved edits.
-    const files = found.map(
-      ([at, saved]) => [at, { summary: index.summaryOf(at) ?? saved }] as const,
+    const more = found.flatMap(([at, summary]) =>
+      index.summaryOf(at) ? [] : [[at, { summary }] as const],
     );
-    return withoutFilledIn(left, new Overlays(new Map(files)), path);
+    if (more.length === 0) return left;
+    return check(new Overlays(new Map([...index.overlays.files, ...more])));
+  }
+
+  /** Whether the build of a folder renders a Helm chart. */
+  hasCharts(folder: string): Promise<boolean> {
+    const known = this.charts.get(folder) ?? this.findCharts(folder);
+    this.charts.set(folder, known);
+    return known;
+  }
+
+  private async findCharts(top: string): Promise<boolean> {
+    const folders = new Set([top]);
+    for (const folder of folders) {
+      const real = await realpath(folder).catch(() => undefined);
+      if (real === undefined || !this.mayEnter(real) || folders.size > MAX_FOLDERS) continue;
+      const overlay = (await this.read(folder)).kustomizations[0]?.[1].overlay;
+      if (overlay?.hasCharts === true) return true;
+      for (const each of overlay?.resources ?? []) folders.add(each);
+    }
+    return false;
   }
 
   /** A version in the labels of a kustomization harms only the selectors that it builds. */

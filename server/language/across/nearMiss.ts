@@ -31,9 +31,12 @@ export function findNearMiss(
   owner: IndexedObject,
   selection: ObjectSelection,
 ): NearMiss | undefined {
-  const misses = [...candidates(search, owner, selection)].flatMap((entry) => {
+  const misses = [...candidates(search, owner, selection)].flatMap((written) => {
+    if (written.object.role !== selection.target || written.object.isFragment) return [];
+    const built = search.withAddedLabels(written, selection.requirements);
+    const isStillMissed = selection.requirements.some((each) => !mayBeMet(each, built));
+    const entry = isStillMissed ? { ...written, object: built } : written;
     const { object } = entry;
-    if (object.role !== selection.target || object.isFragment) return [];
     search.count(costOf(selection.requirements) * (1 + object.labels.size));
     const failing = selection.requirements.filter((each) => !mayBeMet(each, object));
     const likeness = Math.min(

@@ -77,6 +77,13 @@ export class ObjectIndex {
     return true;
   }
 
+  /** Call it when a file is saved: patches are read from disk. Returns whether this is one. */
+  touchPatch(path: string): boolean {
+    const isPatch = this.knownOverlays?.editFiles.has(path) === true;
+    if (isPatch) this.version++;
+    return isPatch;
+  }
+
   summaryOf(path: string): FileSummary | undefined {
     return this.files.get(path)?.summary;
   }
@@ -186,8 +193,9 @@ function removeFrom<T>(groups: Map<string, Set<T>>, key: string, item: T): void 
 function sizeOf({ objects, editedKeys, overlay }: FileSummary): number {
   let size = editedKeys.length;
   if (overlay) size += overlay.resources.length + overlay.patches.length + overlay.labels.length;
-  for (const { labels, unknownKeys, addedKeys, podPorts, selections } of objects) {
-    size += podPorts?.length ?? 0;
+  size += overlay?.edits.length ?? 0;
+  for (const { labels, unknownKeys, addedKeys, podPorts, selections, ownLabels } of objects) {
+    size += (podPorts?.length ?? 0) + (ownLabels?.size ?? 0);
     size += OBJECT_SIZE + labels.size + (unknownKeys?.length ?? 0) + (addedKeys?.length ?? 0);
     for (const { requirements } of selections) {
       for (const { values } of requirements) size += 1 + values.length;

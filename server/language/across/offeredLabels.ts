@@ -9,6 +9,7 @@ import type { DocumentObject } from '../manifest/summary';
 import type { CompletionChoice } from '../model';
 import type { IndexedPath } from './checkAcross';
 import { nameStem, type IndexedObject } from './objectIndex';
+import { patchableObjects } from './patchTargets';
 import { titleOf } from './places';
 import { Distance, Search } from './search';
 
@@ -22,7 +23,7 @@ export function offeredLabels(
   context: ManifestCompletionContext,
   places: readonly IndexedPath[],
 ): OfferedLabel[] {
-  const { owner, target } = context;
+  const { owner, target, isPatchTarget = false } = context;
   const offers = new Map<string, OfferedLabel>();
   const addFrom = (object: DocumentObject, file: string): void => {
     const detail = cellText(`${titleOf(object)}, ${file}`);
@@ -31,21 +32,28 @@ export function offeredLabels(
   };
   if (owner !== undefined && owner.role === target.resource) addFrom(owner, 'this file');
   for (const place of places) {
-    for (const entry of selectable(place, context)) addFrom(entry.object, fileOf(entry, place));
+    const search = new Search(place.index, place.path);
+    const entries = isPatchTarget
+      ? patchableObjects(search, target.resource)
+      : selectable(search, context);
+    for (const entry of entries) addFrom(entry.object, fileOf(entry, place));
+    for (const entry of entries) {
+      for (const label of search.addedLabels(entry, isPatchTarget))
+        addFrom({ ...entry.object, labels: new Map([label]), selectorKeys: [] }, 'from an overlay');
+    }
   }
   return [...offers.values()];
 }
 
 /** Those of the same file first; then those that fit the rest of the selector, or its object's name. */
 function selectable(
-  { index, path }: IndexedPath,
+  search: Search,
   { target, selects, ownerName, otherLabels = [] }: ManifestCompletionContext,
 ): IndexedObject[] {
-  const search = new Search(index, path);
   // A query that names no namespace gets `default`, which rarely is what its author means.
   const isOpen = selects ? target.usesContextNamespace : target.namespace === 'default';
   const written = isOpen ? '' : target.namespace;
-  const namespaces = search.builtNamespaces(path, written);
+  const namespaces = search.builtNamespaces(search.path, written);
   const ranked = [...search.scan([search.within(target.resource ?? '', Distance.far)])]
     .filter((entry) => written === undefined || search.mayBeBuiltIn(namespaces, entry))
     .map((entry) => ({

@@ -7,12 +7,14 @@ import type { FileSummary, OverlaySummary } from '../manifest/summary';
 type Files = ReadonlyMap<string, { readonly summary: FileSummary }>;
 
 /** Maximum kustomizations to follow from one file. */
-const MAX_OVERLAYS = 500;
+export const MAX_OVERLAYS = 500;
 
 export class Overlays {
   /** By file or folder: the kustomizations that list it. */
   private readonly parents = new Listings();
   private readonly patches = new Listings();
+  /** The files of patches and replacements. */
+  readonly editFiles = new Set<string>();
   private readonly labelers = new Map<string, Set<string>>();
   private readonly components = new Map<string, string>();
   private readonly knownAbove = new Map<string, ReadonlySet<string>>();
@@ -23,7 +25,7 @@ export class Overlays {
   /** What Flux and Argo CD may change in any file. */
   readonly anywhere: Changes;
 
-  constructor(private readonly files: Files) {
+  constructor(readonly files: Files) {
     const keys = new Set<string>();
     this.anywhere = { setsNamespace: false, keys, labels: [], patches: [] };
     for (const [path, { summary }] of files) {
@@ -31,6 +33,7 @@ export class Overlays {
       if (summary.overlay === undefined) continue;
       for (const { key } of summary.overlay.labels) addTo(this.labelers, key, path);
       if (summary.overlay.isComponent) this.components.set(dirname(path), path);
+      for (const { file } of summary.overlay.editFiles) this.editFiles.add(file);
       for (const patch of this.listed(path, 'patches')) this.patches.add(patch, path);
       for (const resource of this.listed(path, 'resources')) this.parents.add(resource, path);
     }
@@ -64,15 +67,27 @@ export class Overlays {
     return found;
   }
 
+  /** The kustomizations that list a file, or the folder of a kustomization. */
+  usersOf(path: string): string[] {
+    const isOverlay = this.files.get(path)?.summary.overlay !== undefined;
+    return [...this.parents.of(isOverlay ? dirname(path) : path), ...this.patches.of(path)];
+  }
+
+  /** A kustomization after its components. One that we have not read is undefined. */
+  withComponents(kustomization: string): (readonly [string, OverlaySummary | undefined])[] {
+    const found = new Set([kustomization]);
+    for (const each of found) {
+      for (const folder of this.listed(each, 'components').toReversed())
+        found.add(this.components.get(folder) ?? folder);
+    }
+    return [...found].reverse().map((each) => [each, this.files.get(each)?.summary.overlay]);
+  }
+
   /** Like `above`, but also for a patch, and with the components of each kustomization. */
   private builders(path: string): Set<string> {
     const users = [path, ...this.patches.of(path).slice(0, MAX_OVERLAYS)];
-    const found = new Set(users.flatMap((each) => [...this.above(each)]));
-    for (const each of found) {
-      for (const folder of this.listed(each, 'components'))
-        found.add(this.components.get(folder) ?? folder);
-    }
-    return found;
+    const above = users.flatMap((each) => [...this.above(each)]);
+    return new Set(above.flatMap((each) => this.withComponents(each).map(([at]) => at)));
   }
 
   /** What the builds that use a file may do to it. */
@@ -84,8 +99,8 @@ export class Overlays {
     // A component that we have not read, such as a remote one, may do anything.
     const mayChange = (overlay: OverlaySummary | undefined): boolean =>
       overlay === undefined ||
-      overlay.hasOtherChanges ||
-      overlay.patches.some((patch) => !isSameFile(patch, path));
+      overlay.edits.length > 0 ||
+      overlay.editFiles.some(({ file }) => !isSameFile(file, path));
     return {
       folders: builders.filter(isTop).map((each) => dirname(each)),
       labels: overlays.flatMap((overlay) => overlay?.labels ?? []),

@@ -1,13 +1,17 @@
 /** What is special about the selectors of NetworkPolicies. */
+import { dirname, relative } from 'node:path';
+import { diagnostic, type Diagnostic } from '../diagnostics';
 import type { ObjectSelection } from '../manifest/summary';
 import type { SelectorRequirement } from '../model';
 import type { IndexedObject } from './objectIndex';
 import { describeEntry } from './places';
-import { Distance, mayBeMet, some, take, type Search } from './search';
+import { Distance, isMet, mayBeMet, some, take, type Search } from './search';
 
 /** Labels that platforms and deployment tools give to namespaces. */
 const MANAGED_LABEL =
   /(?:fluxcd|argoproj|openshift|cattle|x-k8s|clastix|kubesphere)\.io\/|gardener\.cloud\/|^app\.kubernetes\.io\/(?:instance|managed-by)$/;
+
+const MAX_PEERS = 100;
 
 /** Whether a tool or a template may give the label to this Namespace, or to one without a known name. */
 export function mayLabelNamespace(
@@ -23,6 +27,35 @@ export function mayLabelNamespace(
     templated,
     ({ object }) => (object.name ?? name) === name && mayBeMet(wanted, object),
   );
+}
+
+/** `includeSelectors` and `commonLabels` also change a peer whose Pods the overlay does not label. */
+export function checkOuterPeer(
+  search: Search,
+  owner: IndexedObject,
+  peer: ObjectSelection,
+): Diagnostic[] {
+  const { overlays } = search.index;
+  const { requirements, namespace, anchor } = peer;
+  const own = [owner.object.namespace, ...overlays.namespacesOf(owner.path)];
+  if (namespace !== undefined && own.includes(namespace)) return [];
+  const pods = take(search.matches(peer, Distance.far), MAX_PEERS, (entry) =>
+    search.mayBeBuiltIn([namespace ?? ''], entry),
+  );
+  for (const kustomization of overlays.above(owner.path)) {
+    for (const { key, value, isInSelectors } of overlays.changesBy(kustomization).labels) {
+      if (!isInSelectors || value === undefined) continue;
+      const added = { kind: 'label', span: anchor, key, operator: '=', values: [value] } as const;
+      const isMeant =
+        requirements.some((each) => each.key === key && each.values.includes(value)) ||
+        pods.some((entry) => isMet(added, search.withAddedLabels(entry, [added]))) ||
+        overlays.changesTo(owner.path).some(({ keys }) => keys.has(key) || keys.has('*'));
+      if (isMeant) continue;
+      const message = `This peer admits no Pod of ${namespace ?? 'another namespace'} that lacks ${key}=${value}, which ${relative(dirname(owner.path), kustomization)} adds to it. Write it with matchExpressions, which Kustomize leaves alone.`;
+      return [diagnostic('selects-no-pod', message, anchor)];
+    }
+  }
+  return [];
 }
 
 /** What happens to the traffic of the object that a selector misses. */

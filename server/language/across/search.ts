@@ -3,6 +3,7 @@ import { requirementMatcher } from '../../kube/selectors';
 import type { Diagnostic } from '../diagnostics';
 import type { AddedLabel } from '../manifest/kustomization';
 import type { SelectorRequirement } from '../model';
+import { misspelledLabel } from '../selectors/typos';
 import { nameStem, type IndexedObjects, type IndexedObject, type ObjectIndex } from './objectIndex';
 import { movesFile } from './repository';
 import { templatePath } from '../manifest/roles';
@@ -111,17 +112,48 @@ export class Search {
     const { target, namespace, requirements } = query;
     const { overlays } = this.index;
     for (const kustomization of overlays.adding(key)) {
-      const { labels } = overlays.changesBy(kustomization);
       for (const entry of this.scan([[this.index.builtBy(kustomization)]], costOf(requirements))) {
         const { object } = entry;
-        const added = labels
-          .filter(({ isInTemplates }) => isInTemplates || templatePath(object.kind) === '')
-          .map((label) => [label.key, label.value ?? ''] as const);
-        const built = { ...object, labels: new Map([...object.labels, ...added]) };
+        const built = this.withAddedLabels(entry, requirements);
         const isMatch = object.role === target && requirements.every((each) => isMet(each, built));
         if (isMatch && this.mayShareNamespace(namespace, entry)) yield entry;
       }
     }
+  }
+
+  /** What overlays add to the labels of an object's Pods, or with `isOwn` to its own. */
+  addedLabels({ path, object }: IndexedObject, isOwn = false): (readonly [string, string])[] {
+    const changes = this.index.overlays.changesTo(path, this.usedWith(this.path, path));
+    return changes
+      .flatMap(({ labels }) => labels)
+      .filter(({ isInTemplates }) => isOwn || isInTemplates || templatePath(object.kind) === '')
+      .flatMap(({ key, value }) => (value === undefined ? [] : [[key, value] as const]));
+  }
+
+  /** The object with those added labels that meet a requirement, or that one misspells. */
+  withAddedLabels(entry: IndexedObject, wanted: readonly SelectorRequirement[]): ObjectSummary {
+    const added = this.addedLabels(entry).map((label) => ({ labels: new Map([label]) }));
+    if (added.length === 0) return entry.object;
+    this.count(added.length * wanted.length);
+    const chosen = wanted
+      .filter((each) => !isMet(each, entry.object))
+      .map(
+        (each) =>
+          added.find(({ labels }) => labels.has(each.key) && requirementMatcher(each)(labels)) ??
+          added.find((label) => misspelledLabel(each, label)),
+      );
+    const labels = [entry.object, ...chosen].flatMap((each) => [...(each?.labels ?? [])]);
+    return { ...entry.object, labels: new Map(labels) };
+  }
+
+  /** Tests kustomizations: another environment's overlay of the same base changes nothing here. */
+  private usedWith(own: string, other: string): (kustomization: string) => boolean {
+    const { overlays } = this.index;
+    const isBuiltTogether = overlays.shared(own, other).length > 0;
+    return (kustomization) => {
+      this.count(overlays.above(kustomization).size);
+      return !isBuiltTogether || overlays.shared(kustomization, own).length > 0;
+    };
   }
 
   /** Objects of a role whose name has the same stem, up to a distance. */
@@ -223,15 +255,11 @@ export class Search {
     const { overlays } = this.index;
     const { key } = requirement;
     const isInMetadata = templatePath(selected.object.kind) === '';
-    const addsLabel = ({
-      key: added,
-      value,
-      isInSelectors,
-      isInTemplates,
-    }: AddedLabel): boolean => {
+    const addsLabel = (label: AddedLabel, path: string): boolean => {
+      const { key: added, value, isInSelectors, isInTemplates } = label;
       if (added !== key || !(isInTemplates || isInMetadata)) return false;
       return (
-        isInSelectors ||
+        (isInSelectors && path === this.path) ||
         value === undefined ||
         requirementMatcher(requirement)(new Map([[key, value]]))
       );
@@ -241,16 +269,12 @@ export class Search {
       (patch.labels.has(key) ? isMet(requirement, patch) : mayBeMet(requirement, patch));
     const changesSelector = (patch: ObjectSummary): boolean =>
       isSameObject(patch, owner.object) && patch.selections.length > 0;
-    const isBuiltTogether = overlays.shared(owner.path, selected.path).length > 0;
-    // Another environment's overlay of the same base changes nothing here.
-    const isUsed = (kustomization: string): boolean => {
-      this.count(overlays.above(kustomization).size);
-      return !isBuiltTogether || overlays.shared(kustomization, owner.path).length > 0;
-    };
+    const isUsed = this.usedWith(owner.path, selected.path);
     return [owner, selected].some(({ path }) =>
       overlays.changesTo(path, isUsed).some(({ keys, labels, patches }) => {
         this.count(1 + labels.length + patches.length);
-        if (labels.some(addsLabel) || (!isTypo && (keys.has(key) || keys.has('*')))) return true;
+        if (labels.some((label) => addsLabel(label, path))) return true;
+        if (!isTypo && (keys.has(key) || keys.has('*'))) return true;
         return patches.some((patch) => changesLabel(patch) || changesSelector(patch));
       }),
     );

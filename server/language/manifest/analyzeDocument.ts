@@ -11,6 +11,7 @@ import { builtInSelectableFields } from '../selectors/selectableFields';
 import { findControlCharacter, parseYaml } from '../yaml/parseYaml';
 import { checkSyntax } from './checkSyntax';
 import { DiagnosticCollector } from './diagnosticCollector';
+import { withFaults } from './faultyFields';
 import { findKubeObjects } from './kubeObject';
 import {
   CONTROL_CHARACTER,
@@ -126,5 +127,6 @@ function runRules(
   for (const rule of LINT_RULES) rule.checkDocument?.(collector, document);
   if (tree.isExhausted || tree.validUntil < tree.text.length) summaries.push(UNREAD_OBJECT);
   if (tree.isExhausted) diagnostics.push(diagnostic('not-checked', TOO_MUCH, firstLine(tree.text)));
-  return { diagnostics, omitted, selectors, summaries };
+  const placed = withFaults(tree, document.objects, diagnostics);
+  return { diagnostics: placed, omitted, selectors, summaries };
 }

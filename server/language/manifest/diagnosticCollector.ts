@@ -14,10 +14,18 @@ import {
 } from '../diagnostics';
 import type { SelectorInfo } from '../model';
 import type { YamlNode, YamlTree, YamlValue } from '../yaml/yamlTree';
+import type { FieldPath, ID_PARTS } from './patchEdits';
 
 export interface LabelDiagnostic extends Diagnostic {
   /** The key of the label that is wrong. Kustomize may replace it. */
   readonly label?: string;
+  readonly fault?: Fault | undefined;
+}
+
+/** The object that has an error. A change of any of the `paths` may repair it. */
+export interface Fault extends Record<(typeof ID_PARTS)[number], string | undefined> {
+  readonly labels: ReadonlyMap<string, string>;
+  readonly paths: readonly FieldPath[];
 }
 
 export class DiagnosticCollector {

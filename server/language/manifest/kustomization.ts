@@ -3,6 +3,14 @@ import { resolve } from 'node:path';
 import { tryParseYaml } from '../yaml/parseYaml';
 import { isTrue, stringValue, type YamlTree, type YamlValue } from '../yaml/yamlTree';
 import { DEFAULT_LABEL_RULES, parseLabels } from './checkLabels';
+import {
+  editsOf,
+  parseEdits,
+  parseTarget,
+  UNKNOWN_EDIT,
+  type EditFile,
+  type FieldEdit,
+} from './patchEdits';
 
 export interface Kustomization {
   readonly namespace: string | undefined;
@@ -14,21 +22,21 @@ export interface Kustomization {
   readonly patches: readonly string[];
   /** From `commonLabels` and `labels`. */
   readonly labels: readonly AddedLabel[];
-  /** Something besides `labels` and the patch files may change labels or selectors. */
-  readonly hasOtherChanges: boolean;
+  /** What its inline patches and replacements, and the fields that we do not read, may change. */
+  readonly edits: readonly FieldEdit[];
+  readonly editFiles: readonly EditFile[];
+  /** `namePrefix` and `nameSuffix`. */
+  readonly affixes: readonly string[];
+  readonly hasCharts: boolean;
   /** It may build objects that are in no file, or add its labels to the selectors of other kinds. */
   readonly hasUnknownSelectors: boolean;
 }
 
 const PATCH_FIELDS = ['patches', 'patchesStrategicMerge', 'patchesJson6902'];
 
-const OTHER_SELECTOR_FIELDS = [
-  'helmCharts',
-  'helmChartInflationGenerator',
-  'generators',
-  'transformers',
-  'configurations',
-];
+const CHART_FIELDS = ['helmCharts', 'helmChartInflationGenerator'];
+
+const OTHER_SELECTOR_FIELDS = [...CHART_FIELDS, 'generators', 'transformers', 'configurations'];
 
 /** The fields that we read, and those that change no label or selector of an object in a file. */
 const KNOWN_FIELDS: ReadonlySet<unknown> = new Set([
@@ -36,7 +44,7 @@ const KNOWN_FIELDS: ReadonlySet<unknown> = new Set([
   ...'resources bases components namespace commonLabels labels'.split(' '),
   ...'apiVersion kind metadata namePrefix nameSuffix commonAnnotations images replicas'.split(' '),
   ...'configMapGenerator secretGenerator generatorOptions helmCharts helmGlobals'.split(' '),
-  ...'sortOptions buildMetadata'.split(' '),
+  ...'sortOptions buildMetadata replacements'.split(' '),
 ]);
 
 export interface AddedLabel {
@@ -58,16 +66,29 @@ export function parseKustomization(text: string, folder: string): Kustomization 
   const paths = (values: readonly YamlValue[]): string[] =>
     values.flatMap((value) => pathIn(tree, value) ?? []).map((path) => resolve(folder, path));
   const hasLabelFields = items('labels').some((item) => tree.field(item, 'fields') !== undefined);
+  const isUnread =
+    !tree.hasCertainKeys(root) ||
+    tree.entries(root, (key) => !KNOWN_FIELDS.has(key)).length > 0 ||
+    hasLabelFields;
+  const edits = isUnread ? [UNKNOWN_EDIT] : [];
+  const editFiles: EditFile[] = [];
+  for (const item of items(...PATCH_FIELDS, 'replacements')) {
+    const written = tree.field(item, 'target');
+    const target = written && parseTarget(tree, written);
+    const [file] = paths([item]);
+    const patch = stringValue(tree.field(item, 'patch') ?? item);
+    if (file !== undefined) editFiles.push({ file, target });
+    else edits.push(...(patch === undefined ? editsOf(tree, item) : parseEdits(patch, target)));
+  }
   return {
     namespace: stringValue(tree.field(root, 'namespace')),
     resources: paths(items('resources', 'bases', 'components')),
     components: paths(items('components')),
     patches: paths(items(...PATCH_FIELDS)),
-    hasOtherChanges:
-      !tree.hasCertainKeys(root) ||
-      tree.entries(root, (key) => !KNOWN_FIELDS.has(key)).length > 0 ||
-      items(...PATCH_FIELDS).some((item) => pathIn(tree, item) === undefined) ||
-      hasLabelFields,
+    edits,
+    editFiles,
+    affixes: ['namePrefix', 'nameSuffix'].map((name) => stringValue(tree.field(root, name)) ?? ''),
+    hasCharts: items(...CHART_FIELDS).length > 0,
     hasUnknownSelectors:
       !tree.hasCertainKeys(root) || hasLabelFields || items(...OTHER_SELECTOR_FIELDS).length > 0,
     labels: [

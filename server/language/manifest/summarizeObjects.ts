@@ -53,7 +53,9 @@ export function summarizeObject(
   const { value, namespace, isNamespaceTemplated } = object;
   const kind = untemplatedTextAt(tree, value, 'kind') ?? '';
   const role = roleOf(tree, object, kind);
-  const selections = new SelectionReader(tree, object, selectors).read(kind, role);
+  const reader = new SelectionReader(tree, object, selectors);
+  const selections = reader.read(kind, role);
+  const { outerPeers } = reader;
   const addedKeys = (object.isBuiltIn ? [] : ADDED_LABELS)
     .flatMap((path) => tree.fieldAt(value, path) ?? [])
     .flatMap((map) => tree.entries(map).map(({ key }) => String(key.value)));
@@ -71,6 +73,8 @@ export function summarizeObject(
     isFragment: role === 'pods' && isFragment(tree, value, kind),
     isConditional: tree.overlapsTemplate({ start: 0, end: value.span.start }),
     selections,
+    ...(outerPeers.length > 0 && { outerPeers }),
+    ...((!isTarget(role) || templatePath(kind)) && { ownLabels: metadataLabels(tree, value) }),
     ...(ports.length > 0 && { ports }),
     ...summarizePorts(tree, value, kind),
     ...(addedKeys.length > 0 && { addedKeys }),
@@ -84,6 +88,10 @@ export function summarizeObject(
   return { ...summary, labels, selectorKeys: [NAMESPACE_NAME_LABEL] };
 }
 
+export function metadataLabels(tree: YamlTree, object: YamlValue): ReadonlyMap<string, string> {
+  return readLabels(tree, object, '').labels;
+}
+
 function readPorts(tree: YamlTree, value: YamlValue, kind: string): string[] {
   const [list, name] = kind === 'Service' ? ['spec.ports', 'name'] : ['spec.endpoints', 'port'];
   const items = tree.itemsAt(value, list).slice(0, MAX_PORTS);
@@ -95,7 +103,7 @@ function readSelectorKeys(
   tree: YamlTree,
   value: YamlValue,
   { role, labels, unknownKeys }: DocumentObject,
-): Pick<DocumentObject, 'selectorKeys'> {
+): Pick<DocumentObject, 'selectorKeys' | 'lostLabels'> {
   if (unknownKeys === undefined) return {};
   const selector = role === 'pods' ? tree.fieldAt(value, 'spec.selector') : undefined;
   const entries = selector ? tree.entries(tree.field(selector, 'matchLabels') ?? selector) : [];
@@ -103,7 +111,13 @@ function readSelectorKeys(
   const written = new Set(entries.map(({ key }) => key.value));
   const own = all.filter((key) => written.has(key));
   const selectorKeys = own.length > 0 ? own : all;
-  return selectorKeys.every((key) => labels.has(key)) ? { selectorKeys } : {};
+  const lostLabels = entries
+    .filter((entry) => labels.get(String(entry.key.value)) !== stringValue(entry))
+    .map((entry) => `${String(entry.key.value)}=${stringValue(entry) ?? ''}`);
+  return {
+    ...(selectorKeys.every((key) => labels.has(key)) && { selectorKeys }),
+    ...(lostLabels.length > 0 && { lostLabels }),
+  };
 }
 
 /** A HelmRelease's `targetNamespace` and Argo CD's `destination` only fill in a missing namespace. */
@@ -160,6 +174,8 @@ const MAIN_PURPOSES: ReadonlyMap<string, ObjectSelection['purpose']> = new Map([
 ]);
 
 class SelectionReader {
+  /** Filled by `read`. */
+  readonly outerPeers: ObjectSelection[] = [];
   private readonly byAnchor: ReadonlyMap<number, SelectorInfo>;
 
   constructor(
@@ -253,7 +269,10 @@ class SelectionReader {
     const [namespace, ...others] = namespaces
       .flatMap(({ requirements }) => requirements)
       .flatMap((each) => (each.key === NAMESPACE_NAME_LABEL ? wantedValues(each) : []));
-    if (namespace === undefined || others.length > 0) return namespaces;
+    const named = others.length > 0 ? undefined : namespace;
+    if (this.tree.fieldAt(peer, 'podSelector.matchLabels') !== undefined)
+      this.outerPeers.push(...pods.map((each) => ({ ...each, namespace: named })));
+    if (named === undefined) return namespaces;
     return [...namespaces, ...pods.map((each) => ({ ...each, namespace, namesNamespace: true }))];
   }
 

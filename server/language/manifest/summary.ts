@@ -1,6 +1,7 @@
 /** What the checks across files need to know of a file. Plain data, which may cross threads. */
 import type { Span } from '../../kube/selectors';
 import type { Kustomization } from './kustomization';
+import type { PatchTarget } from './patchEdits';
 import type { SelectorRequirement } from '../model';
 import type { LinePosition } from '../../common/sourceText/lines';
 
@@ -64,6 +65,10 @@ export interface DocumentObject {
   readonly isNamespaceTemplated: boolean;
   /** For a workload, the labels of its Pods. */
   readonly labels: ReadonlyMap<string, string>;
+  /** The labels in its own metadata, unless they are `labels`. */
+  readonly ownLabels?: ReadonlyMap<string, string>;
+  /** Labels such as `app=web` that a workload's selector asks for, and its Pods lack. */
+  readonly lostLabels?: readonly string[];
   /** Keys with unknown values. Undefined if there may be more keys. */
   readonly unknownKeys: readonly string[] | undefined;
   /** Where each of `labels` is written. */
@@ -86,6 +91,8 @@ export interface DocumentObject {
   /** A template may leave out the whole object. */
   readonly isConditional: boolean;
   readonly selections: readonly ObjectSelection[];
+  /** A NetworkPolicy's peers with `matchLabels` for the Pods of other namespaces. */
+  readonly outerPeers?: readonly ObjectSelection[];
   /** The key of its labels, or else of its kind or selector. */
   readonly span: Span;
 }
@@ -138,5 +145,19 @@ export const UNREAD_FILE: FileSummary = {
 
 /** Whether a file has selectors that are compared with other objects. */
 export function hasSelections(summary: FileSummary | undefined): boolean {
-  return summary?.objects.some(({ selections }) => selections.length > 0) ?? false;
+  const selects = ({ selections, outerPeers }: DocumentObject): boolean =>
+    selections.length > 0 || outerPeers !== undefined;
+  return summary?.objects.some(selects) === true || patchTargetsOf(summary).length > 0;
+}
+
+/** The targets of a kustomization that have a `labelSelector`. */
+export function patchTargetsOf(summary: FileSummary | undefined): PatchTarget[] {
+  const { edits = [], editFiles = [] } = summary?.overlay ?? {};
+  const targets = new Set([...edits, ...editFiles].flatMap(({ target }) => target ?? []));
+  return [...targets].filter(({ requirements = [], isUnsure }) => requirements[0] && !isUnsure);
+}
+
+/** Whether the workload's own selector agrees with the requirement, so that its Pods have the typo. */
+export function isLostLabel({ key, values }: SelectorRequirement, object: DocumentObject): boolean {
+  return values.some((value) => object.lostLabels?.includes(`${key}=${value}`));
 }

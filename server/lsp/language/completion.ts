@@ -83,9 +83,10 @@ export function usesWorkspace({
   target,
   kind,
   layout,
+  isPatchTarget = false,
 }: ManifestCompletionContext): boolean {
   const wantsLabels = kind === 'labelKey' || kind === 'labelValue' || layout !== undefined;
-  return selects !== 'nothing' && wantsLabels && isTarget(target.resource);
+  return selects !== 'nothing' && wantsLabels && (isPatchTarget || isTarget(target.resource));
 }
 
 /**

@@ -113,6 +113,7 @@ const EXPLAINS_NO_MATCH: ReadonlySet<DiagnosticCode> = new Set<DiagnosticCode>([
   'selects-no-namespace',
   'namespace-name-label',
   'template-labels',
+  'probably-invalid',
   'contradiction',
   'field-as-label',
 ]);

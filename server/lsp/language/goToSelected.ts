@@ -7,6 +7,7 @@ import { localPath } from '../../common/localPath';
 import type { Span } from '../../common/sourceText/span';
 import { findSelected } from '../../language/across/checkAcross';
 import { relatedTo } from '../../language/across/places';
+import { isKustomization } from '../../language/manifest/kubeObject';
 import { isTarget } from '../../language/manifest/summary';
 import type { RelatedPlace } from '../../language/diagnostics';
 import type { AnalysisCache } from './analysisCache';
@@ -31,7 +32,10 @@ export async function goToSelected(
   if (rendered[0] !== undefined) return linksTo(places, document, rendered[0].span);
   const result = await analyses.get(document);
   const selector = (result.done ? result.analysis.selectors : []).find(
-    ({ span, target }) => span.start <= offset && offset <= span.end && isTarget(target.resource),
+    ({ span, target }) =>
+      span.start <= offset &&
+      offset <= span.end &&
+      (isTarget(target.resource) || isKustomization(document.uri)),
   );
   if (selector === undefined) return [];
   await readWorkspace();

@@ -39,7 +39,8 @@ export class WorkspaceObjects {
 
   /** Call `flush` after the last of several files. */
   setSaved(path: string, summary: FileSummary | undefined): void {
-    if (isKustomization(path)) this.kustomize = new KustomizeContext();
+    if (isKustomization(path) || this.index.touchPatch(path))
+      this.kustomize = new KustomizeContext();
     if (!this.open.has(path)) this.index.set(path, summary);
   }
 

@@ -83,7 +83,7 @@ describe('lint', () => {
     expect(stderr.split('\n')).toEqual([
       'Templates or overlays hide 1 selector. Check the rendered manifests:',
       '  kubectl kustomize ./prod | etcd-list lint -',
-      '3 files, 1 selector: 0 errors, 0 warnings, 1 selector not fully checked',
+      '3 files, 1 selector: 0 errors, 1 warning, 1 selector not fully checked',
       '',
     ]);
     expect(stdout).toContain('kubectl kustomize ./prod');

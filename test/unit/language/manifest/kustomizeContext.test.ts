@@ -84,20 +84,24 @@ describe('an error that a build may repair', () => {
 
   it.each([
     'patches: [{path: other.yaml}]',
-    'patches: [{patch: "{}"}]',
     'replacements: [{path: r.yaml}]',
     'transformers: [t.yaml]',
     'fieldOfTheFuture: true',
     'components: [https://example.com/part]',
     'labels: [{pairs: {tier: db}, fields: [{path: spec/x}]}]',
-    'commonLabels: {app: shop}',
-  ])('is not reported with %s', async (rest) => {
-    expect(await codes(CONFLICT, listing(rest))).toEqual([]);
-    expect(await codes(deployment('{matchLabels: {app: _X_}}'), listing(rest))).toEqual([]);
+  ])('is a warning with %s', async (rest) => {
+    for (const text of [CONFLICT, deployment('{matchLabels: {app: _X_}}')])
+      expect(await codes(text, listing(rest))).toEqual(['probably-invalid']);
+  });
+
+  it('is not reported if the build replaces the label', async () => {
+    for (const text of [CONFLICT, deployment('{matchLabels: {app: _X_}}')])
+      expect(await codes(text, listing('commonLabels: {app: shop}'))).toEqual([]);
   });
 
   it.each([
     'namePrefix: a-\nimages: [{name: a}]',
+    'patches: [{patch: "{}"}]',
     'commonLabels: {tier: db}',
     'labels: [{pairs: {app: web}}]',
   ])('is reported with %j', async (rest) => {
@@ -141,14 +145,17 @@ it('takes a document with a $patch directive for a patch', () => {
   expect(marks(deployment('{$patch: replace, matchLabels: {app: web}}'))).toEqual([]);
 });
 
-it('reads the namespace and templated labels of a kustomization, and skips inline patches', () => {
+it('reads the namespace and templated labels of a kustomization, and its inline patches', () => {
   const text = 'namespace: web\npatches: [{patch: "a: b"}]\ncommonLabels:\n  env: ${ENV}\n';
   expect(parseKustomization(text, tmpdir())).toEqual({
     namespace: 'web',
     resources: [],
     components: [],
     patches: [],
-    hasOtherChanges: true,
+    edits: [{ target: { kind: '', name: '', namespace: '' }, path: ['a'] }],
+    editFiles: [],
+    affixes: ['', ''],
+    hasCharts: false,
     hasUnknownSelectors: false,
     labels: [{ key: 'env', value: undefined, isInSelectors: true, isInTemplates: true }],
   });

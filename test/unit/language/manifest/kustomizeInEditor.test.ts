@@ -6,7 +6,8 @@ import { WorkspaceObjects } from '../../../../server/lsp/language/workspaceObjec
 import { analyseYaml } from './support';
 
 it.each([
-  ['replacements: [{path: r.yaml}]', []],
+  ['replacements: [{targets: [{select: {kind: Pod}, fieldPaths: [metadata.labels.app]}]}]', []],
+  ['replacements: [{path: r.yaml}]', ['probably-invalid']],
   ['namePrefix: a-', ['label-value']],
 ])(
   'shows an invalid value in the editor only if no build may repair it: %s',
@@ -15,7 +16,9 @@ it.each([
     const file = { fileName: 'kustomization.yaml', folder: resolve('shop') };
     const summary = summarizeFile(`resources: [pod.yaml]\n${rest}`, file, []);
     objects.setSaved(resolve('shop/kustomization.yaml'), summary);
-    const analysis = analyseYaml('apiVersion: v1\nkind: Pod\nmetadata: {labels: {app: _X_}}\n');
+    const analysis = analyseYaml(
+      'apiVersion: v1\nkind: Pod\nmetadata: {name: a, labels: {app: _X_}}\n',
+    );
     const place = objects.setOpen(pathToFileURL('shop/pod.yaml').href, analysis.summary);
     const { diagnostics } = await objects.applyKustomize(analysis, place);
     expect(diagnostics.map(({ code }) => code)).toEqual(codes);

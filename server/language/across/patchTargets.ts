@@ -1,0 +1,42 @@
+/** The objects that the `labelSelector` of a patch or replacement selects from. */
+import { labelSelectorOf } from '../../kube/selectors';
+import { diagnostic, type Diagnostic } from '../diagnostics';
+import { resourceOfKind } from '../manifest/kubeObject';
+import { patchTargetsOf } from '../manifest/summary';
+import { findTypo } from '../selectors/typos';
+import type { IndexedObject } from './objectIndex';
+import { describeEntry, relatedTo } from './places';
+import { mayBeMet, type Search } from './search';
+
+/** What the searching kustomization builds, each with its own labels instead of those of its Pods. */
+export function patchableObjects(search: Search, resource: string | undefined): IndexedObject[] {
+  const { index, path } = search;
+  const isComponent = index.summaryOf(path)?.overlay?.isComponent === true;
+  const builds = isComponent ? [...index.overlays.above(path)] : [path];
+  return [...search.scan([builds.map((each) => index.builtBy(each))])].flatMap((entry) => {
+    const { kind, ownLabels, labels } = entry.object;
+    if (resource !== undefined && resourceOfKind(kind) !== resource) return [];
+    const all = new Map([...(ownLabels ?? labels), ...search.addedLabels(entry, true)]);
+    return [{ ...entry, object: { ...entry.object, labels: all } }];
+  });
+}
+
+/** Reports only typos, since the index lacks some kinds and all remote bases. */
+export function checkPatchTargets(search: Search): Diagnostic[] {
+  const { index, path } = search;
+  return patchTargetsOf(index.summaryOf(path)).flatMap(({ kind, requirements = [] }) => {
+    const objects = patchableObjects(search, undefined).filter(
+      ({ object }) => !kind || object.kind === kind,
+    );
+    search.count(objects.length * requirements.length);
+    return requirements.flatMap((wanted) => {
+      const entry = objects.find(({ object }) => findTypo(wanted, object));
+      const typo = entry && findTypo(wanted, entry.object);
+      if (!entry || !typo || objects.some(({ object }) => mayBeMet(wanted, object))) return [];
+      if (search.mayBePatched(wanted, entry, entry, true)) return [];
+      const message = `This target selects nothing with ${labelSelectorOf([wanted]).toString()}. Did you mean ${typo.meant}, as in ${describeEntry(entry, path)}?`;
+      const found = diagnostic('probably-misspelled', message, typo.span, typo.fixes);
+      return [{ ...found, related: [relatedTo(entry, 'Labels')] }];
+    });
+  });
+}

@@ -1,0 +1,57 @@
+/** Finds the fields that a build must change to repair an error. */
+import { DIAGNOSTICS } from '../diagnostics';
+import { firstIndex } from '../yaml/branches';
+import type { YamlTree, YamlValue } from '../yaml/yamlTree';
+import type { Fault, LabelDiagnostic } from './diagnosticCollector';
+import type { KubeObject } from './kubeObject';
+import type { FieldPath } from './patchEdits';
+import { metadataLabels, untemplatedTextAt } from './summarizeObjects';
+
+/** Adds `fault` to each error that lies in one of the objects. */
+export function withFaults(
+  tree: YamlTree,
+  objects: readonly KubeObject[],
+  diagnostics: readonly LabelDiagnostic[],
+): LabelDiagnostic[] {
+  const startOf = ({ anchor, span }: LabelDiagnostic): number => (anchor ?? span).start;
+  const errors = diagnostics
+    .filter(({ code }) => DIAGNOSTICS[code].severity === 'error')
+    .sort((a, b) => startOf(a) - startOf(b));
+  const within = ({ region }: YamlValue): LabelDiagnostic[] =>
+    errors.slice(
+      firstIndex(errors, (each) => startOf(each) >= region.start),
+      firstIndex(errors, (each) => startOf(each) >= region.end),
+    );
+  const faults = new Map<LabelDiagnostic, Fault>();
+  const visit = (value: YamlValue, path: FieldPath, object: Omit<Fault, 'paths'>): void => {
+    const here = value.isEditable ? within(value) : [];
+    if (here.length === 0) return;
+    for (const each of here) faults.set(each, { ...object, paths: repairingPaths(path, each) });
+    for (const entry of tree.entries(value))
+      visit(entry, [...path, String(entry.key.value)], object);
+    for (const [i, item] of tree.items(value).entries()) visit(item, [...path, String(i)], object);
+  };
+  for (const { value, namespace } of objects.filter((each) => within(each.value).length > 0)) {
+    const [kind, name] = ['kind', 'metadata.name'].map((at) => untemplatedTextAt(tree, value, at));
+    visit(value, [], { kind, name, namespace, labels: metadataLabels(tree, value) });
+  }
+  return diagnostics.map((each) =>
+    faults.has(each) ? { ...each, fault: faults.get(each) } : each,
+  );
+}
+
+function repairingPaths(path: FieldPath, { code, label, omission }: LabelDiagnostic): FieldPath[] {
+  if (omission?.isSelector === true)
+    return [
+      [...path, 'matchLabels', '*'],
+      [...path, 'matchExpressions'],
+    ];
+  // An operator, its values and its key are valid only together, as are the parts of a term.
+  const item = path.findLastIndex((step) => /^\d+$/.test(step));
+  const isJoint = item >= 0 && ['operator', 'values', 'request', 'template-labels'].includes(code);
+  const own = isJoint ? path.slice(0, item + 1) : path;
+  const beside = (...steps: string[]) => [...path.slice(0, path.indexOf('selector')), ...steps];
+  if (code === 'template-labels')
+    return [own, beside('template', 'metadata', 'labels', label ?? omission?.label ?? '*')];
+  return path.at(-1) === 'selector' ? [own, beside('manualSelector')] : [own];
+}

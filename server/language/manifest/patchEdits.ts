@@ -1,0 +1,108 @@
+/** Reads which fields of which objects a patch or a replacement changes. */
+import { isMap, isSeq } from 'yaml';
+import type { SelectorRequirement } from '../model';
+import { checkSelectorText } from '../selectors/checkSelector';
+import { tryParseYaml } from '../yaml/parseYaml';
+import { stringValue, type YamlTree, type YamlValue } from '../yaml/yamlTree';
+
+/** Keys and list indexes. `*` stands for any item. */
+export type FieldPath = readonly string[];
+
+export const ID_PARTS = ['kind', 'name', 'namespace'] as const;
+
+/** Upstream: `Selector` (`sigs.k8s.io/kustomize/api/types`). The parts of the id are patterns. */
+export interface PatchTarget extends Partial<Record<(typeof ID_PARTS)[number], string>> {
+  readonly requirements?: readonly SelectorRequirement[];
+  /** It has conditions that we do not evaluate. */
+  readonly isUnsure?: boolean;
+}
+
+export interface FieldEdit {
+  readonly target: PatchTarget;
+  readonly path: FieldPath;
+}
+
+/** A patch or replacement in a file of its own. */
+export interface EditFile {
+  readonly file: string;
+  readonly target: PatchTarget | undefined;
+}
+
+export const UNKNOWN_EDIT: FieldEdit = { target: { isUnsure: true }, path: [] };
+
+export function parseTarget(tree: YamlTree, value: YamlValue): PatchTarget {
+  const selector = tree.mappedText(tree.field(value, 'labelSelector')?.node);
+  const checked = selector && checkSelectorText('label', selector);
+  const isUnsure =
+    checked?.isSound === false ||
+    tree.field(value, 'annotationSelector') !== undefined ||
+    tree.entries(value).some((entry) => tree.isTemplated(stringValue(entry) ?? '', entry.span));
+  const id = ID_PARTS.map((part) => [part, stringValue(tree.field(value, part)) ?? ''] as const);
+  return { ...Object.fromEntries(id), requirements: checked?.requirements ?? [], isUnsure };
+}
+
+/** `text` holds strategic merge patches, a JSON patch or replacements. */
+export function parseEdits(text: string, target: PatchTarget | undefined): FieldEdit[] {
+  const trees = tryParseYaml(text);
+  const edits = trees?.flatMap((tree) => {
+    const root = tree.root();
+    const items = isSeq(root.node) ? tree.items(root) : [root];
+    const found = items.flatMap((item) => editsOf(tree, item, target));
+    return tree.syntaxFault || tree.isExhausted ? [UNKNOWN_EDIT] : found;
+  });
+  return edits ?? [UNKNOWN_EDIT];
+}
+
+export function editsOf(tree: YamlTree, item: YamlValue, target?: PatchTarget): FieldEdit[] {
+  const text = (path: string): string => stringValue(tree.fieldAt(item, path)) ?? '';
+  if (text('op') !== '') return jsonPatchEdits(text, target ?? {});
+  if (tree.field(item, 'targets') !== undefined)
+    return tree.itemsAt(item, 'targets').flatMap((each) => replacementEdits(tree, each));
+  const [name, namespace] = [text('metadata.name'), text('metadata.namespace')];
+  // Custom kinds have no schema, so their lists are replaced.
+  const mergesLists = !text('apiVersion').includes('.');
+  return mergedPaths(tree, item, mergesLists, [])
+    .filter((path) => !/^(?:kind|metadata\.name(?:space)?)$/.test(path.join('.')))
+    .map((path) => ({ target: target ?? { kind: text('kind'), name, namespace }, path }));
+}
+
+function jsonPatchEdits(field: (name: string) => string, target: PatchTarget): FieldEdit[] {
+  if (field('op') === 'test') return [];
+  return (field('op') === 'move' ? ['path', 'from'] : ['path']).flatMap((name) => {
+    const steps = field(name).split('/').slice(1);
+    const path = steps.map((step) => step.replaceAll('~1', '/').replaceAll('~0', '~'));
+    // Later operations reach the other items of the list by new indexes.
+    const shifts = field('op') !== 'replace' && /^\d+$/.test(path.at(-1) ?? '');
+    const list = { target: { ...target, isUnsure: true }, path: path.slice(0, -1) };
+    return shifts ? [list] : [{ target, path }];
+  });
+}
+
+function replacementEdits(tree: YamlTree, item: YamlValue): FieldEdit[] {
+  const select = parseTarget(tree, tree.field(item, 'select') ?? item);
+  const target = tree.field(item, 'reject') ? { ...select, isUnsure: true } : select;
+  const paths = tree.itemsAt(item, 'fieldPaths').flatMap((each) => stringValue(each) ?? []);
+  return (paths.length > 0 ? paths : ['metadata.name']).map((written) => {
+    const steps = written.match(/\[[^[\]]*\]|(?:\\\.|[^.])+/g) ?? [];
+    const path = steps.map((step) => (step.includes('=') ? '*' : step.replace(/[[\]\\]/g, '')));
+    return { target, path };
+  });
+}
+
+/** The lists of a Pod that may hold selectors, and whose items a patch merges by a key. */
+const MERGED_LIST = /^(?:containers|initContainers|volumes|topologySpreadConstraints)$/;
+
+/** No selector is nested deeper. Aliases may form a cycle. */
+const MAX_STEPS = 20;
+
+/** The fields that a strategic merge patch sets or deletes. */
+function mergedPaths(tree: YamlTree, at: YamlValue, lists: boolean, path: FieldPath): FieldPath[] {
+  if (isSeq(at.node) && lists && MERGED_LIST.test(path.at(-1) ?? ''))
+    return tree.items(at).flatMap((item) => mergedPaths(tree, item, lists, [...path, '*']));
+  const isReplaced = /^(?:replace|delete)$/.test(stringValue(tree.field(at, '$patch')) ?? '');
+  if (isReplaced || path.length > MAX_STEPS) return [path];
+  if (!isMap(at.node)) return path.length > 0 ? [path] : [];
+  return tree
+    .entries(at)
+    .flatMap((entry) => mergedPaths(tree, entry, lists, [...path, String(entry.key.value)]));
+}

@@ -1,0 +1,248 @@
+/** What `lint` and the editor make of a base with its overlays. */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import type { PlacedDiagnostic } from '../../../server/cli/lint/report';
+import { findSelected } from '../../../server/language/across/checkAcross';
+import { offeredLabels } from '../../../server/language/across/offeredLabels';
+import { openDocument } from '../../../server/language/openDocument';
+import { WorkspaceObjects } from '../../../server/lsp/language/workspaceObjects';
+import { runCommand } from '../../cli/inProcess';
+
+type Files = Readonly<Record<string, string>>;
+
+function write(files: Files): string {
+  const root = mkdtempSync(join(tmpdir(), 'overlays-'));
+  onTestFinished(() => {
+    rmSync(root, { recursive: true });
+  });
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(root, name)), { recursive: true });
+    writeFileSync(join(root, name), text);
+  }
+  return root;
+}
+
+async function lint(files: Files) {
+  const { stdout } = await runCommand(['lint', '-o', 'json', write(files)]);
+  return JSON.parse(stdout) as { findings: PlacedDiagnostic[]; hidden: { commands: string[] } };
+}
+
+const codes = async (files: Files): Promise<string[]> =>
+  (await lint(files)).findings.map(({ code }) => code);
+
+/** Opens one of the files in a workspace of all of them. */
+function inEditor(files: Files, name: string) {
+  const root = write(files);
+  const open = (at: string) =>
+    openDocument({
+      uri: pathToFileURL(join(root, at)).href,
+      languageId: 'yaml',
+      text: files[at]!,
+    })!;
+  const objects = new WorkspaceObjects();
+  for (const at of Object.keys(files)) objects.setSaved(join(root, at), open(at).analyze().summary);
+  return { objects, document: open(name), place: { index: objects.index, path: join(root, name) } };
+}
+
+const oven = (label = 'bakery'): string => `apiVersion: apps/v1
+kind: Deployment
+metadata: {name: oven, labels: {heat: electric}}
+spec:
+  selector: {matchLabels: {app: bakery}}
+  template: {metadata: {labels: {app: ${label}}}, spec: {containers: [{name: a, image: a}]}}
+`;
+const budget = (spec: string): string =>
+  `{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: oven, labels: {tier: hot}}, spec: ${spec}}`;
+const expression = (operator: string): string =>
+  `{selector: {matchExpressions: [{key: app, operator: ${operator}, values: [bakery]}]}}`;
+const policy = (spec: string): string =>
+  `apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: {name: door}\nspec: ${spec}\n`;
+
+const withOverlay = (base: string, overlay: string, more: Files = {}): Files => ({
+  'base/kustomization.yaml': 'resources: [all.yaml]',
+  'base/all.yaml': base,
+  'prod/kustomization.yaml': `resources: [../base]\n${overlay}`,
+  ...more,
+});
+
+describe('an invalid operator in a base', () => {
+  const BASE = budget(expression('in'));
+  const OPERATOR = '/spec/selector/matchExpressions/0/operator';
+  const patch = (target: string, path = OPERATOR): string =>
+    `patches: [{target: ${target}, patch: '[{op: replace, path: ${path}, value: In}]'}]`;
+
+  it.each([
+    patch('{kind: Deployment}'),
+    patch('{name: ove}'),
+    patch('{namespace: town}'),
+    patch('{labelSelector: tier=cold}'),
+    patch('{name: oven}', '/spec/minAvailable'),
+    patch('{name: oven}', OPERATOR.replace('0', '1')),
+    `patches: [{patch: '${budget('{selector: {matchLabels: {a: b}}}')}'}]`,
+    'replacements: [{targets: [{select: {name: oven}, fieldPaths: [spec.minAvailable]}]}]',
+    'labels: [{pairs: {app: bakery}, includeSelectors: true}]',
+  ])('is an error with %s', async (overlay) => {
+    expect(await codes(withOverlay(BASE, overlay))).toEqual(['operator']);
+  });
+
+  it.each([
+    patch('{kind: PodDisruptionBudget}'),
+    patch('{name: "ov.*"}'),
+    patch('{labelSelector: tier=hot}'),
+    patch('{name: oven}', '/spec/selector'),
+    `patches: [{patch: '${budget(expression('In'))}'}]`,
+    `patches: [{patch: '${budget('{$patch: delete}')}'}]`,
+    'replacements: [{targets: [{select: {name: oven}, fieldPaths: ["spec.selector.matchExpressions.[key=app].operator"]}]}]',
+  ])('is not reported with %s', async (overlay) => {
+    expect(await codes(withOverlay(BASE, overlay))).toEqual([]);
+  });
+
+  it.each([
+    'transformers: [t.yaml]',
+    patch('{annotationSelector: a=b}'),
+    patch('{name: "(o+)+x"}'),
+    'patches: [{path: ../base/all.yaml.patch}]',
+  ])('is a warning with %s', async (overlay) => {
+    const outside = { 'base/all.yaml.patch': budget(expression('In')) };
+    expect(await codes(withOverlay(BASE, overlay, outside))).toEqual(['probably-invalid']);
+  });
+
+  it('is a warning that a comment can silence', async () => {
+    const base = `# etcd-list-ignore probably-invalid\n${BASE}`;
+    expect(await codes(withOverlay(base, 'transformers: [t.yaml]'))).toEqual([]);
+  });
+
+  it('is repaired by the name that a base gives the object', async () => {
+    const renamed = { 'base/kustomization.yaml': 'resources: [all.yaml]\nnamePrefix: big-' };
+    expect(await codes(withOverlay(BASE, patch('{name: big-oven}'), renamed))).toEqual([]);
+  });
+
+  it('is repaired by a component', async () => {
+    const part = { 'part/kustomization.yaml': `kind: Component\n${patch('{name: oven}')}` };
+    expect(await codes(withOverlay(BASE, 'components: [../part]', part))).toEqual([]);
+  });
+
+  it('is an error if a second overlay does not repair it', async () => {
+    const test = { 'test/kustomization.yaml': 'resources: [../base]' };
+    const all = { ...test, 'kustomization.yaml': 'resources: [prod, test]' };
+    for (const more of [test, all])
+      expect(await codes(withOverlay(BASE, patch('{name: oven}'), more))).toEqual(['operator']);
+  });
+
+  it('follows a patch file in the editor when that is saved', async () => {
+    const more = { 'prod/fix.yaml': budget('{minAvailable: 1}') };
+    const files = withOverlay(BASE, 'patches: [{path: fix.yaml}]', more);
+    const { objects, document, place } = inEditor(files, 'base/all.yaml');
+    const check = async () => (await objects.applyKustomize(document.analyze(), place)).diagnostics;
+    expect(await check()).toMatchObject([{ code: 'operator' }]);
+    const [before, fix] = [objects.versionAt(place), join(place.path, '../../prod/fix.yaml')];
+    writeFileSync(fix, budget(expression('In')));
+    objects.setSaved(fix, objects.index.summaryOf(fix));
+    expect(objects.versionAt(place)).not.toBe(before);
+    expect(await check()).toEqual([]);
+  });
+});
+
+it('never offers to copy the typo of a Pod template into a selector', async () => {
+  const service =
+    'apiVersion: v1\nkind: Service\nmetadata: {name: oven}\nspec: {selector: {app: bakery}}';
+  const overlay = "patches: [{target: {name: oven}, patch: '[{op: add, path: /spec/replicas}]'}]";
+  const files = withOverlay(`${oven('bakerry')}---\n${service}`, overlay);
+  const { findings } = await lint(files);
+  expect(findings.map(({ code, fixes }) => [code, fixes[0]])).toEqual([
+    ['template-labels', 'Change template label to match'],
+    ['selects-no-pod', undefined],
+  ]);
+  const { objects, document, place } = inEditor(files, 'base/all.yaml');
+  const verdicts = objects.compare(document.analyze().selectors, place);
+  expect(new Set(verdicts.values())).toEqual(new Set(['unmet']));
+});
+
+describe('a label that an overlay adds', () => {
+  const files = (stage: string): Files => ({
+    ...withOverlay(oven(), ''),
+    'prod/kustomization.yaml':
+      'resources: [../base, door.yaml]\nlabels: [{pairs: {stage: production}, includeTemplates: true}]',
+    'prod/door.yaml': policy(`{podSelector: {matchLabels: {stage: ${stage}}}}`),
+    'test/kustomization.yaml':
+      'resources: [../base]\nlabels: [{pairs: {stage: test}, includeTemplates: true}]',
+  });
+
+  it('is checked for typos', async () => {
+    expect(await codes(files('production'))).toEqual([]);
+    expect((await lint(files('prodution'))).findings).toMatchObject([
+      { code: 'selects-no-pod', fixes: ['Change to production'] },
+    ]);
+  });
+
+  it('is completed and followed in its own overlay', () => {
+    const all = files('production');
+    const { document, place } = inEditor(all, 'prod/door.yaml');
+    const context = document.completionContextAt(all['prod/door.yaml']!.indexOf('duction'))!;
+    expect(offeredLabels(context, [place]).map(({ text }) => text)).toEqual(['production']);
+    const selected = findSelected(place, document.analyze().selectors[0]!);
+    expect(selected.map(({ object }) => object.name)).toEqual(['oven']);
+  });
+});
+
+describe('the labelSelector of a patch', () => {
+  const files = (selector: string): Files =>
+    withOverlay(
+      oven(),
+      `patches: [{path: p.yaml, target: {kind: Deployment, labelSelector: ${selector}}}]`,
+    );
+
+  it('is checked for typos', async () => {
+    expect(await codes(files('heat=electric'))).toEqual([]);
+    expect(await codes(files('heat=gas'))).toEqual([]);
+    expect((await lint(files('heat=eletric'))).findings).toMatchObject([
+      { code: 'probably-misspelled', fixes: ['Change to electric'] },
+    ]);
+  });
+
+  it("is completed and followed by the workload's own labels", () => {
+    const [all, name] = [files('heat=electric'), 'prod/kustomization.yaml'];
+    const { document, place } = inEditor(all, name);
+    const context = document.completionContextAt(all[name]!.indexOf('eat='))!;
+    expect(offeredLabels(context, [place]).map(({ text }) => text)).toEqual(['heat']);
+    const selected = findSelected(place, document.analyze().selectors[0]!);
+    expect(selected.map(({ object }) => object.name)).toEqual(['oven']);
+  });
+});
+
+describe('a peer that an overlay adds a label to', () => {
+  const MILL = '{matchLabels: {kubernetes.io/metadata.name: mill}}';
+  const FLOUR = '{matchLabels: {app: flour}}';
+  const files = (namespaces: string, pods: string, where = 'includeSelectors'): Files =>
+    withOverlay(
+      `${oven()}---\n${policy(`{podSelector: {}, ingress: [{from: [{namespaceSelector: ${namespaces}, podSelector: ${pods}}]}]}`)}`,
+      `namespace: town\nlabels: [{pairs: {team: bread}, ${where}: true}]`,
+    );
+
+  it.each([MILL, '{}'])('gets a warning in the namespaces %s', async (namespaces) => {
+    const { findings } = await lint(files(namespaces, FLOUR));
+    expect(findings.filter(({ severity }) => severity === 'warning')).toMatchObject([
+      { code: 'selects-no-pod', message: expect.stringContaining('team=bread') as string },
+    ]);
+  });
+
+  it.each([
+    [MILL, FLOUR, 'includeTemplates'],
+    [MILL, '{matchExpressions: [{key: app, operator: Exists}]}', undefined],
+    [MILL.replace('mill', 'town'), FLOUR, undefined],
+    ['{matchLabels: {a: b}}', '{matchLabels: {app: bakery}}', undefined],
+  ])('gets none in %s with %s and %s', async (namespaces, pods, where) => {
+    expect(await codes(files(namespaces, pods, where))).toEqual([]);
+  });
+});
+
+it('suggests --enable-helm if a base has a chart', async () => {
+  const chart = { 'base/kustomization.yaml': 'resources: [all.yaml]\nhelmCharts: [{name: a}]' };
+  const { hidden } = await lint(withOverlay(oven(), 'transformers: [t.yaml]', chart));
+  expect(hidden.commands).toEqual([
+    expect.stringMatching(/^kubectl kustomize --enable-helm .*prod/),
+  ]);
+});
