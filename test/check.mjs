@@ -1,8 +1,5 @@
 // `npm run check`: runs the stages of stages.mjs, independent ones side by side. A stage prints its output
 // when it ends, and a table of times closes the run.
-//   STAGE…        only these, with what they need
-//   --all         also the stages of `BREADTH`, and all with fresh seeds
-//   --shard=I/N   the Ith of N parts, for N machines
 import { spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
@@ -14,6 +11,12 @@ import { ensureInstalled, root } from '../setup.mjs';
 import { BREADTH, EACH_COMMIT, vsix } from './stages.mjs';
 import { closingLine, failureLines, secondTries, unexpectedSkips } from './support/reports.mjs';
 import { startStopwatch, timeLine, totalLine } from './support/stopwatch.mjs';
+
+const USAGE = `npm run check -- [STAGE…] [--all] [--shard=I/N]
+
+  STAGE…        only these, with what they need
+  --all         also other systems and older releases, and all with fresh seeds
+  --shard=I/N   the Ith of N parts, for N machines`;
 
 const logs = join(root, 'build', 'logs');
 const stages = [...EACH_COMMIT, ...BREADTH];
@@ -77,8 +80,17 @@ async function runAll(chosen) {
 }
 
 function refuse(message) {
-  console.error(message);
+  console.error(`${message}\n\n${USAGE}`);
   process.exit(2);
+}
+
+function readArguments() {
+  const options = { all: { type: 'boolean' }, shard: { type: 'string', default: '1/1' } };
+  try {
+    return parseArgs({ options, allowPositionals: true });
+  } catch (error) {
+    return refuse(error.message.split('. ')[0]);
+  }
 }
 
 function choose(names, { all, shard }) {
@@ -92,6 +104,7 @@ function choose(names, { all, shard }) {
   const tier = (all ? stages : EACH_COMMIT).filter(({ name }) => !name.startsWith('get-'));
   const asked = names.length > 0 ? names : tier.map(({ name }) => name);
   const wanted = new Set(asked.filter((_, i) => i % parts === part - 1));
+  if (wanted.size === 0) refuse(`The part ${shard} has no stage.`);
   for (const { name, needs } of stages.toReversed())
     if (wanted.has(name)) for (const need of needs) wanted.add(need);
   return stages.filter(({ name }) => wanted.has(name));
@@ -107,8 +120,7 @@ function chooseSeeds() {
 }
 
 const stopwatch = startStopwatch();
-const options = { all: { type: 'boolean' }, shard: { type: 'string', default: '1/1' } };
-const { values, positionals } = parseArgs({ options, allowPositionals: true });
+const { values, positionals } = readArguments();
 const chosen = choose(positionals, values);
 const seeds = values.all ? chooseSeeds() : undefined;
 if (seeds) console.log(seeds);
@@ -135,4 +147,8 @@ console.log(totalLine(stopwatch()));
 if (seeds) console.log(seeds);
 for (const file of secondTries(reports)) console.log(`Passed at the second try only: ${file}`);
 if (reports.length > 0) console.log(closingLine(reports));
-if (chosen.some(({ name }) => !results.get(name)?.passed)) process.exitCode = 1;
+const failed = chosen.flatMap(({ name }) => (results.get(name)?.passed ? [] : name));
+if (failed.length > 0) {
+  console.log(`These stages did not pass: ${failed.join(', ')}`);
+  process.exitCode = 1;
+}

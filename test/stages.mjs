@@ -62,7 +62,7 @@ export const EACH_COMMIT = [
   vitest('drill', onKubernetes, projects('drill')),
   vitest('install', [], projects('install')),
   vitest('duckdb', ['get-duckdb'], projects('duckdb')),
-  vitest('helm', ['package', 'get-helm'], projects('helm'), { env: { TEST_RELEASES: 'newest' } }),
+  vitest('helm', ['package', 'get-helm'], projects('helm')),
   vitest('compat', ['package'], projects('compat')),
   vitest('linux', ['package'], projects('linux')),
   stage('lint', [], ['npm', 'run', 'lint']),
@@ -79,7 +79,7 @@ export const BREADTH = [
   get('older-kubernetes', ['get-kubernetes']),
   stage('versions', [], ['npm', 'run', 'test:versions']),
   tests('wine', ['get-etcd'], node('test/wine/run.mjs'), {
-    // One test of each needs what Windows lacks: a file name, an open file without a name, a symbolic link.
+    // Windows forbids a file name in the first. The others are in test/wine/leftOut.ts.
     skips: ['cli/lint.test.ts', 'snapshot/snapshotFiles.test.ts', 'audit/log/files.test.ts'],
   }),
   tests('macos', ['package'], ['.ci/with-node', '24', '.ci/like-macos', 'npm', 'test'], {
