@@ -35,10 +35,10 @@ export function afterPageTexts(run: Run, index: number): string[] {
   const pagesRead = tokens.length + (total.continue === '' ? 1 : 0);
   const likely = pagesRead + Math.ceil(unread / Number(query.limit));
   const pages = { likely, text: counted(likely, 'page'), isMinimum: false };
-  const whole = query.continueToken === '' ? 'in all' : "from the query's token on";
+  const since = query.continueToken === '' ? '' : " from the query's token on";
   const pageMs = listCost(total).durationMs / pagesRead;
   return [
-    `${counted(readSince + unread, ...FOLLOWS)}, in ${pages.text} ${whole}.`,
+    `${counted(readSince + unread, ...FOLLOWS)}. The list has ${pages.text}${since}.`,
     ...(mayExpire ? expiryTexts(pages, pageMs, isEarlier) : []),
   ];
 }

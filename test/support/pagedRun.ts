@@ -59,7 +59,7 @@ async function readPages(client: Client, query: ListQuery, followFrom: number): 
   return runs;
 }
 
-const EXACT = /^(\d+) more objects? follows?, in (\d+) pages in all\.$/;
+const EXACT = /^(\d+) more objects? follows?\. The list has (\d+) pages\.$/;
 const BOUND = /^At most (\d+) more objects? follows?\. The exact number is unknown/;
 const UNKNOWN = /^How many more objects follow is unknown/;
 

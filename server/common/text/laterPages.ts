@@ -57,7 +57,7 @@ export function expiryTexts(
 
 export function lifetimeText(isEarlier: boolean): string {
   const since = isEarlier ? ' after it was current' : '';
-  return `All pages are read at the revision of the first. It lasts ${COMPACTION_MINUTES} to ${2 * COMPACTION_MINUTES} min${since}, assuming --etcd-compaction-interval=${COMPACTION_MINUTES}m.`;
+  return `All pages are read at the revision of the first. That revision lasts ${COMPACTION_MINUTES} to ${2 * COMPACTION_MINUTES} min${since}, assuming --etcd-compaction-interval=${COMPACTION_MINUTES}m.`;
 }
 
 function paceText(pageMs: number, pages: PageCount): string {

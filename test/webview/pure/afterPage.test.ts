@@ -21,7 +21,7 @@ it.each([
   [30_000, '26 pages take about 13 min: expect 410 Gone.'],
 ])('uses the pace of a first page that took %i ms', (durationMs, end) => {
   expect(afterPageTexts(firstPage({ durationMs }), 0)).toEqual([
-    '12,500 more objects follow, in 26 pages in all.',
+    '12,500 more objects follow. The list has 26 pages.',
     expect.stringContaining('about 12 s a page'),
     expect.stringContaining(end),
   ]);
@@ -35,7 +35,9 @@ it('leaves our own samples out of the pace', () => {
 
 it('does not count the pages before the token of the query', () => {
   const [count, expiry] = afterPageTexts(firstPage({}, { continueToken: 'Z' }), 0);
-  expect(count).toBe("12,500 more objects follow, in 26 pages from the query's token on.");
+  expect(count).toBe(
+    "12,500 more objects follow. The list has 26 pages from the query's token on.",
+  );
   expect(expiry).toContain('5 to 10 min after it was current');
 });
 
@@ -49,7 +51,7 @@ it('has no figures for an expired token from the pages of a later revision', () 
   const total = data.total({ returned: 500, continue: 'B', remainingItemCount: 7 });
   const run = afterDone(continuedRun(firstPage({}), next), '2', data.done({ total }));
   expect(afterPageTexts(run, 0)).toEqual([]);
-  expect(afterPageTexts(run, 1)).toEqual(['7 more objects follow, in 3 pages in all.']);
+  expect(afterPageTexts(run, 1)).toEqual(['7 more objects follow. The list has 3 pages.']);
 });
 
 it('does not subtract the rows that a failed page delivered', () => {
@@ -70,7 +72,7 @@ it('does not subtract the rows that a failed page delivered', () => {
   const later = read(gone, 'laterSnapshot', { returned: 20, continue: 'B', remainingItemCount: 3 });
   const whole = read(later, 'nextPage', { returned: 3, continue: '' });
   for (const run of [later, whole]) {
-    expect(afterPageTexts(run, 1)).toEqual(['3 more objects follow, in 3 pages in all.']);
+    expect(afterPageTexts(run, 1)).toEqual(['3 more objects follow. The list has 3 pages.']);
   }
 });
 
