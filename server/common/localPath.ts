@@ -1,4 +1,4 @@
-import { resolve } from 'node:path';
+import { isAbsolute, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** The absolute path of a `file:` URI. Undefined for other URIs, such as those of a virtual workspace. */
@@ -10,4 +10,10 @@ export function localPath(uri: string): string | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** Whether a path is the root or in it. Compares the texts, and follows no link. */
+export function isBelow(root: string, path: string): boolean {
+  const way = relative(root, path);
+  return way.split(sep)[0] !== '..' && !isAbsolute(way);
 }

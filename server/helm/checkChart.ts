@@ -3,8 +3,8 @@
  * again with the optional objects switched on; the checks of plain manifests read the output.
  */
 import { join } from 'node:path';
-import { contains } from '../common/sourceText/span';
-import { diagnostic } from '../language/diagnostics';
+import { contains, type Span } from '../common/sourceText/span';
+import { diagnostic, DIAGNOSTICS, type Diagnostic } from '../language/diagnostics';
 import type { DocumentAnalysis } from '../language/documentAnalysis';
 import { isUnread, RenderChecker, type RenderedTemplate } from './checkRender';
 import {
@@ -14,18 +14,10 @@ import {
   type CheckedChart,
   type CheckedTemplate,
 } from './model';
-import { mainPlace, Output, PROBE } from './output';
-import { ChartFiles } from './readChart';
+import { blockOf, mainPlace, Output, PROBE } from './output';
+import { ChartFiles, type Part } from './readChart';
 import { isNeeded, Renderer } from './renderer';
-import {
-  GuardReader,
-  nextGuards,
-  parseValues,
-  valueAt,
-  valuesFile,
-  type Guard,
-  type Switch,
-} from './switches';
+import { GuardReader, nextGuards, valuesFile, type Guard, type Switch } from './switches';
 import {
   isPartial,
   isRelevant,
@@ -33,29 +25,42 @@ import {
   mayBe,
   mayHold,
   parseTemplate,
+  type Action,
+  type Key,
   type Template,
 } from './template';
 
 const TEMPLATE = /^(?:charts\/[^/]+\/)*templates\//;
+/** Renders with a label in `podLabels`: for the defaults, and for the first switches. */
+const MAX_PROBES = 2;
+const POD_LABELS = /\.Values\.((?:\w+\.){0,9}\w{0,20}[pP]od(?:Extra)?Labels)\b/g;
 const MAX_NAMED_SWITCHES = 4;
 /** Not worth a note: the chart leaves such a value to its user. */
 const INVENTED = 'we made this value up';
+const REFUSED =
+  'Not checked: the chart calls fail with the values that were tried. Set values that it accepts.';
+const WITH_SECRET = 'Not checked: a List that holds a Secret is not read.';
+
+const isError = ({ code }: Diagnostic): boolean => DIAGNOSTICS[code].severity === 'error';
+const placeOf = ({ code, span }: Diagnostic): string => `${code} ${span.start}`;
 
 /** Rejects with the signal's reason. Leaves no process or folder behind. */
 export async function checkChart(request: ChartRequest): Promise<CheckedChart> {
   let renderer: Renderer | undefined;
+  const chart = new ChartFiles(request);
+  const { nearby } = chart;
   try {
-    const chart = new ChartFiles(request);
     await chart.read();
     if (chart.isLibrary) return { templates: new Map() };
-    renderer = new Renderer(request);
-    return { templates: await new ChartCheck(request, chart, renderer).run() };
+    renderer = new Renderer(request, chart);
+    return { templates: await new ChartCheck(request, chart, renderer).run(), nearby };
   } catch (error) {
     request.signal.throwIfAborted();
     // Whatever a chart's files cause, the other charts are still checked.
     return {
       failure: error instanceof Error ? error.message : String(error),
       templates: new Map(),
+      nearby,
     };
   } finally {
     renderer?.dispose();
@@ -63,6 +68,8 @@ export async function checkChart(request: ChartRequest): Promise<CheckedChart> {
 }
 
 interface Result extends RenderedTemplate {
+  /** Errors that do not count, since the chart refuses these values. */
+  readonly doubtful?: readonly Diagnostic[];
   readonly output: Output;
   readonly analysis: DocumentAnalysis;
 }
@@ -70,7 +77,7 @@ interface Result extends RenderedTemplate {
 class ChartCheck {
   /** Includes those of subcharts. */
   private readonly templates: readonly Template[];
-  /** The chart's own templates, with a result for each render in which they print something. */
+  /** The templates that the user edits, with a result for each render in which they print something. */
   private readonly results = new Map<Template, Result[]>();
   private readonly analyses = new Map<string, DocumentAnalysis>();
 
@@ -82,34 +89,33 @@ class ChartCheck {
     const names = [...chart.files.keys()].filter((name) => TEMPLATE.test(name));
     this.templates = names.map((name) => parseTemplate(name, chart.text(name)));
     for (const each of this.templates.filter(isNeeded))
-      if (each.name.startsWith('templates/') && !isPartial(each.name)) this.results.set(each, []);
+      if (chart.own.has(each.name) && !isPartial(each.name)) this.results.set(each, []);
   }
 
   async run(): Promise<Map<string, CheckedTemplate>> {
-    const { renderer, templates, results } = this;
-    renderer.copy(this.chart.files, templates);
-    const values = parseValues(this.chart.text('values.yaml'));
-    const probes = podLabelProbes(templates, values);
-    const reader = new GuardReader(templates, values, renderer.unknowns.word(INVENTED));
-    const all = [...results.keys()].flatMap((each) => reader.guardsOf(each));
-    const tried: Guard[] = [];
-    await this.check(probes, []);
-    for (let i = 1; i < CHART_LIMITS.renders; i++) {
-      const guards = nextGuards(
-        all.filter((guard) => !this.isRendered(guard)),
-        tried,
-      );
+    const { chart, renderer, templates, results } = this;
+    renderer.copy(templates);
+    const invented = renderer.unknowns.word(INVENTED);
+    const reader = new GuardReader(templates, (path) => chart.defaultOf(path), invented);
+    const all = [...results.keys()].flatMap((each) =>
+      partsOf(chart, each).flatMap((part) => reader.guardsOf(each, part.values, part.conditions)),
+    );
+    const sets: Guard[][] = [[]];
+    const probed: Result[] = [];
+    await this.add([]);
+    while (sets.length < CHART_LIMITS.renders - MAX_PROBES) {
+      const waiting = all.filter((guard) => !this.isRendered(guard));
+      const guards = nextGuards(waiting, sets.flat());
       if (guards.length === 0) break;
-      tried.push(...guards);
-      try {
-        await this.check(probes, guards);
-      } catch (error) {
-        // What our guesses were meant to render gets a note.
-        if (error instanceof ChartError) break;
-        throw error;
-      }
+      sets.push(guards);
+      if (!(await this.add(guards).then(() => true, ignoreChartError))) break;
     }
-    return new Map([...results].map(([each, all]) => [this.pathOf(each), this.merge(each, all)]));
+    const probes = podLabelProbes(chart, templates);
+    for (const guards of probes.length > 0 ? sets.slice(0, MAX_PROBES) : [])
+      probed.push(...((await this.check(guards, probes).catch(ignoreChartError)) ?? []));
+    return new Map(
+      [...results.keys()].map((each) => [this.pathOf(each), this.merge(each, probed)]),
+    );
   }
 
   private pathOf({ name }: Template): string {
@@ -118,12 +124,21 @@ class ChartCheck {
 
   private isRendered({ template, key }: Pick<Guard, 'template' | 'key'>): boolean {
     const all = this.results.get(template) ?? [];
-    return all.some(
-      ({ output }) => key === undefined || output.marks.some((mark) => mark.key === key),
-    );
+    return all.some(({ output }) => output.marks.some((mark) => mark.key === key));
   }
 
-  private async check(probes: readonly Switch[], guards: readonly Guard[]): Promise<void> {
+  private async add(guards: readonly Guard[]): Promise<void> {
+    const all = await this.check(guards);
+    const isRefused =
+      all.some(({ diagnostics }) => diagnostics.some(isError)) && (await this.renderer.isRefused());
+    for (const each of all) {
+      const doubtful = isRefused ? each.diagnostics.filter(isError) : [];
+      const diagnostics = each.diagnostics.filter((found) => !doubtful.includes(found));
+      this.results.get(each.output.template)?.push({ ...each, diagnostics, doubtful });
+    }
+  }
+
+  private async check(guards: readonly Guard[], probes: readonly Switch[] = []): Promise<Result[]> {
     const switches = guards.flatMap((guard) => guard.switches);
     const analyses = new Map<Output, DocumentAnalysis>();
     for (const [name, printed] of await this.renderer.render(
@@ -134,12 +149,14 @@ class ChartCheck {
       const analysis = this.analyses.get(output.text) ?? (await this.request.analyze(output.text));
       this.request.signal.throwIfAborted();
       this.analyses.set(output.text, analysis);
-      if (/^[^\s#-]/m.test(output.text)) analyses.set(output, analysis);
+      analyses.set(output, analysis);
     }
     const printed = new Set(
       [...analyses.keys()].flatMap(({ marks }) => marks.map(({ key }) => key)),
     );
-    const keys = [...this.results.keys()].flatMap((each) => each.keys);
+    const keys = [...this.results.keys()].flatMap(({ keys }) =>
+      keys.filter(({ isCall }) => !isCall),
+    );
     const leftOut = this.templates.filter(({ name }) => this.renderer.leftOut.has(name));
     const checker = new RenderChecker({
       chart: this.request.chart,
@@ -150,10 +167,9 @@ class ChartCheck {
         (guards.length > 0 && keys.some((key) => !printed.has(key) && mayBe(key.kind, target))),
       switchesFor: (paths) => describe(this.needed(guards, paths)),
     });
-    for (const [output, analysis] of analyses)
-      this.results
-        .get(output.template)
-        ?.push({ ...checker.check(output, analysis), output, analysis });
+    return [...analyses]
+      .filter(([{ template }]) => this.results.has(template))
+      .map(([output, analysis]) => ({ ...checker.check(output, analysis), output, analysis }));
   }
 
   /** The switches of these templates' objects, or else those that the templates mention. */
@@ -166,7 +182,7 @@ class ChartCheck {
       involved.some(({ text }) => text.includes(`.Values.${path}`)),
     );
     const choices = [
-      changesOf(own.filter(({ key }) => key?.kind !== undefined)),
+      changesOf(own.filter(({ key }) => key.kind !== undefined)),
       changesOf(own),
       mentioned,
     ];
@@ -174,46 +190,79 @@ class ChartCheck {
   }
 
   /** The first render that shows a finding or a selector counts, since it needs the fewest switches. */
-  private merge(template: Template, all: readonly Result[]): CheckedTemplate {
+  private merge(template: Template, probed: readonly Result[]): CheckedTemplate {
+    const all = this.results.get(template) ?? [];
     const keys = template.keys.filter((key) => isSelectorKey(key) && !key.block?.helper);
     const unrendered = keys.filter((key) => !this.isRendered({ template, key }));
-    const [first] = all;
-    const why = first ? this.whyPartly(first) : this.whyNot(template, keys.length);
-    const reason = isRelevant(template) ? why : undefined;
+    const first = all.find(({ output }) => output.hasObjects);
+    // The probe may change what a template does, so it shows nothing else.
+    const ofProbes = probed
+      .flatMap(({ output, diagnostics }) => (output.template === template ? diagnostics : []))
+      .filter(({ code }) => code === 'pod-labels-in-selector');
+    const diagnostics = firstOfEach(
+      [...all.flatMap((each) => each.diagnostics), ...ofProbes],
+      placeOf,
+    );
+    const places = new Set(diagnostics.map(placeOf));
+    const doubtful = all
+      .flatMap((each) => each.doubtful ?? [])
+      .find((each) => !places.has(placeOf(each)));
+    const off = unrendered.find((key) => this.isObjectOff(template, key));
+    const failure = first ? undefined : this.renderer.leftOut.get(template.name);
+    const main = mainPlace(template);
+    const notes: [string | false | undefined, Span][] = [
+      [
+        isRelevant(template) &&
+          failure &&
+          `Not checked: Helm fails on this template with "${failure}".`,
+        main,
+      ],
+      [all.some(({ output }) => output.hidesSelector) && WITH_SECRET, main],
+      [doubtful && REFUSED, doubtful?.anchor ?? main],
+      [isRelevant(template) && first && this.whyPartly(first), main],
+      [
+        off &&
+          `Not checked: this ${first ? 'object stays off' : 'template renders nothing'}. Set the values that turn it on.`,
+        off ? { start: off.start, end: off.end } : main,
+      ],
+    ];
+    const [reason, span = main] = notes.find(([text]) => text) ?? [];
     const objects = all.flatMap(({ summary }) => summary?.objects ?? []);
     return {
       text: template.text,
-      diagnostics: firstOfEach(
-        all.flatMap((each) => each.diagnostics),
-        ({ code, span }) => `${code} ${span.start}`,
-      ),
+      diagnostics,
       selectors: firstOfEach(
         all.flatMap((each) => each.selectors),
         ({ anchor, labels }) => `${anchor.start} ${labels}`,
       ),
       hiddenSelectors: unrendered.length + (first?.analysis.summary?.templatedSelectors ?? 0),
-      note:
-        reason === undefined ? undefined : diagnostic('not-checked', reason, mainPlace(template)),
+      note: reason ? diagnostic('not-checked', reason, span) : undefined,
       summary: first && { objects, editedKeys: [] },
     };
   }
 
-  private whyNot({ name }: Template, selectors: number): string | undefined {
-    const failure = this.renderer.leftOut.get(name);
-    if (failure !== undefined) return `Not checked: Helm fails on this template with "${failure}".`;
-    return selectors === 0
-      ? undefined
-      : 'Not checked: this template renders nothing. Set the values that turn it on.';
+  /** Whether nothing was rendered from the `kind` above a key down to it. */
+  private isObjectOff(template: Template, last: Key): boolean {
+    const keys = template.keys.filter(({ start }) => start <= last.start);
+    const first = keys.findLastIndex(({ kind }) => kind !== undefined);
+    return !keys.slice(Math.max(0, first)).some((key) => this.isRendered({ template, key }));
   }
 
   private whyPartly({ output, analysis }: Result): string | undefined {
     const { diagnostics, selectors, summary } = analysis;
     const isBroken = diagnostics.some(isUnread);
-    if (!isBroken && (summary?.templatedSelectors ?? 0) === 0) return undefined;
+    const inPodLabels = output.unknowns.find(({ at }) => {
+      const [, parent, ...above] = output.parents(at);
+      return above.length > 2 && /^ *labels:/.test(output.text.slice(parent));
+    });
+    if (!isBroken && !inPodLabels && (summary?.templatedSelectors ?? 0) === 0) return undefined;
     const inSelector = output.unknowns.find(({ at }) =>
       selectors.some(({ span }) => contains(span, at)),
     );
-    const reason = this.renderer.unknowns.reasons[(inSelector ?? output.unknowns[0])?.reason ?? -1];
+    const reason =
+      this.renderer.unknowns.reasons[
+        (inSelector ?? inPodLabels ?? output.unknowns[0])?.reason ?? -1
+      ];
     if (reason !== undefined && reason !== INVENTED) return `Only partly checked: ${reason}.`;
     return isBroken
       ? 'Only partly checked: what this template renders is too large, or not valid YAML.'
@@ -221,14 +270,38 @@ class ChartCheck {
   }
 }
 
-function podLabelProbes(templates: readonly Template[], values: unknown): Switch[] {
-  return templates
-    .filter(({ name }) => name.startsWith('templates/'))
-    .flatMap(({ text }) => [
-      ...text.matchAll(/\.Values\.((?:\w+\.){0,9}\w{0,20}[pP]od(?:Extra)?Labels)\b/g),
-    ])
-    .map(([, path = '']) => ({ path, current: valueAt(values, path) }))
-    .filter(({ path }) => !path.includes('.') || valueAt(values, path.replace(/\.\w+$/, '')))
+/** What our guesses were meant to render gets a note. */
+function ignoreChartError(error: unknown): undefined {
+  if (!(error instanceof ChartError)) throw error;
+}
+
+/** A subchart may be used under several aliases. */
+const partsOf = ({ parts }: ChartFiles, { name }: Template): Part[] =>
+  parts.filter(({ folder }) => name.startsWith(`${folder}templates/`));
+
+/** Only for the `podLabels` that a helper, a variable or a selector itself uses: a render takes time. */
+function podLabelProbes(chart: ChartFiles, templates: readonly Template[]): Switch[] {
+  const paths = templates.flatMap((template) => {
+    const { name, text, keys, actions } = template;
+    if (!chart.own.has(name)) return [];
+    const mayReachSelector = (action: Action): boolean => {
+      const key = keys.findLast((each) => isSelectorKey(each) && each.start < action.start);
+      const isPassedOn = action.block?.helper !== undefined || /^\$\w+\s*:?=/.test(action.code);
+      return isPassedOn || (key !== undefined && contains(blockOf(text, key), action.start));
+    };
+    return actions
+      .flatMap((action) =>
+        [...action.code.matchAll(POD_LABELS)].filter(() => mayReachSelector(action)),
+      )
+      .flatMap(([, path = '']) => partsOf(chart, template).map(({ values }) => values + path));
+  });
+  return [...new Set(paths)]
+    .map((path) => ({ path, current: chart.defaultOf(path) }))
+    .filter(
+      ({ path }) =>
+        chart.defaultOf(path.replace(/\.\w+$/, '')) ||
+        chart.parts.some(({ values }) => values === path.replace(/\w+$/, '')),
+    )
     .filter(({ current }) => typeof current !== 'string' && !Array.isArray(current))
     .map(({ path }) => ({ path: `${path}.${PROBE}`, value: PROBE, isChange: true }));
 }

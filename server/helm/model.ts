@@ -10,7 +10,7 @@ export const CHART_LIMITS = {
   bytes: 64 * 1024 ** 2,
   ms: 20_000,
   outputBytes: 16 * 1024 ** 2,
-  renders: 5,
+  renders: 7,
   retries: 20,
 };
 
@@ -33,7 +33,7 @@ export interface ChartRequest {
   /** Analyzes rendered manifests, in a way that the front end can interrupt. */
   readonly analyze: (text: string) => Promise<DocumentAnalysis>;
   readonly signal: AbortSignal;
-  readonly limits?: Partial<typeof CHART_LIMITS>;
+  readonly limits?: Partial<Omit<typeof CHART_LIMITS, 'renders' | 'retries'>>;
 }
 
 export interface RenderedSelector {
@@ -64,6 +64,8 @@ export interface CheckedTemplate {
 export interface CheckedChart {
   /** Why nothing was checked. */
   readonly failure?: string;
+  /** The folders in which its dependencies are looked for. */
+  readonly nearby?: readonly string[];
   /** By absolute path. */
   readonly templates: ReadonlyMap<string, CheckedTemplate>;
 }

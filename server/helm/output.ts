@@ -13,8 +13,14 @@ const INSERTED = new RegExp(
   'gm',
 );
 
-/** Nobody may see a Secret, and the Pods of `helm test` are no part of a release. */
-const DROPPED = /^kind\w*:\s*["']?Secret\b|helm\.sh\/hook\w*["']?:\s*["']?test/m;
+/** The Pods of `helm test` are no part of a release. */
+const TEST_HOOK = /helm\.sh\/hook\w*["']?:\s*["']?test/;
+
+/** Also in a List, or as JSON. What only refers to a Secret has no data. */
+const hasSecret = (document: string): boolean =>
+  /^kind\w*:\s*["']?Secret\b/m.test(document) ||
+  (/\bkind\w*["']?\s*:\s*["']?Secret\b/.test(document) &&
+    /\b(?:data|stringData)(?:__at\w+)?["']?\s*:/.test(document));
 
 export class Output {
   /** Plain manifests. What we cannot know looks like a template, which the checks skip. */
@@ -23,6 +29,8 @@ export class Output {
   readonly marks: { readonly at: number; readonly key: Key }[] = [];
   readonly unknowns: { readonly at: number; readonly reason: number }[] = [];
   readonly probes: number[] = [];
+  /** Whether a selector was dropped because it is in one List with a Secret. */
+  readonly hidesSelector: boolean;
 
   /** `id` is the number in this template's marks. */
   constructor(
@@ -30,7 +38,14 @@ export class Output {
     id: number,
     printed: string,
   ) {
-    const documents = printed.split(/^(?=---)/m).filter((each) => !DROPPED.test(each));
+    const parts = printed.split(/^(?=---)/m);
+    this.hidesSelector = parts.some(
+      (each) => hasSecret(each) && /\bitems/.test(each) && /selector/i.test(each),
+    );
+    // As comments, the keys of a test still count as rendered.
+    const documents = parts
+      .filter((each) => !hasSecret(each))
+      .map((each) => (TEST_HOOK.test(each) ? each.replace(/\n(?=.)/g, '\n#') : each));
     let shift = 0;
     this.text = documents.join('').replace(INSERTED, (all, ...groups: (string | undefined)[]) => {
       const [file, number, reason, probe, offset] = groups;
@@ -43,6 +58,10 @@ export class Output {
       shift += text.length - all.length;
       return text;
     });
+  }
+
+  get hasObjects(): boolean {
+    return /^[^\s#-]/m.test(this.text);
   }
 
   /** The same text in the template, if no action has a part in it. */
@@ -60,7 +79,10 @@ export class Output {
       const mark = this.markBefore(nextLineStart(this.text, line) - 1);
       if (mark !== undefined && mark.at >= line) return spanOf(mark.key);
     }
-    return mainPlace(this.template);
+    // A helper has written the object, and its `kind` has the mark of the call.
+    const next = this.text.indexOf('\n---', offset);
+    const mark = this.markBefore(next < 0 ? Infinity : next);
+    return mark?.key.isCall ? spanOf(mark.key) : mainPlace(this.template);
   }
 
   /** The starts of this line and of the lines that it is nested in, from the inside out. */
@@ -85,9 +107,8 @@ export class Output {
 const spanOf = ({ start, end }: Span): Span => ({ start, end });
 
 /** The first selector, or else the call that writes the object. */
-export function mainPlace({ keys, actions }: Template): Span {
-  const call = actions.findLast(({ code }) => /^(?:include|template)\b/.test(code));
-  return spanOf(keys.find(isSelectorKey) ?? keys[0] ?? call ?? { start: 0, end: 0 });
+export function mainPlace({ keys }: Template): Span {
+  return spanOf(keys.find(isSelectorKey) ?? keys[0] ?? { start: 0, end: 0 });
 }
 
 /** A key with the lines that are nested in it, and the actions between and after them. */

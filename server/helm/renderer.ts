@@ -1,14 +1,14 @@
 /** Runs `helm template` on a temporary copy of a chart, and works around the templates that fail. */
-import { execFile, type ExecFileException } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { maskMessage } from '../common/maskSecrets';
 import { contains } from '../common/sourceText/span';
 import { truncate } from '../common/text/escape';
-import { mebibytes } from '../common/text/numbers';
 import { CHART_LIMITS, ChartError, RELEASE, type ChartRequest } from './model';
-import { applyEdits, missingHelpers, rewrite, Unknowns } from './rewrite';
+import type { ChartFiles } from './readChart';
+import { applyEdits, FAIL, missingHelpers, rewrite, Unknowns } from './rewrite';
+import { runHelm } from './runHelm';
 import { isPartial, parseTemplate, type Template } from './template';
 
 /** Helm's own default depends on how it was built. */
@@ -35,29 +35,33 @@ export class Renderer {
   private readonly folder = mkdtempSync(join(tmpdir(), 'etcd-list-helm-'));
   private readonly texts = new Map<string, string>();
   private readonly failures: string[] = [];
-  private readonly limits: typeof CHART_LIMITS;
   private readonly args = ['template', RELEASE.name, './chart', '--values=switches.json'];
-  private kill = (): void => undefined;
 
-  constructor(private readonly request: ChartRequest) {
-    this.limits = { ...CHART_LIMITS, ...request.limits };
+  constructor(
+    private readonly request: ChartRequest,
+    private readonly chart: ChartFiles,
+  ) {
     process.once('exit', this.dispose);
   }
 
   readonly dispose = (): void => {
     process.off('exit', this.dispose);
-    this.kill();
-    rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
+    try {
+      rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
+    } catch {
+      // A virus scanner may hold a file. The result is right all the same.
+    }
   };
 
-  copy(files: ReadonlyMap<string, Buffer>, templates: readonly Template[]): void {
+  copy(templates: readonly Template[]): void {
     templates.forEach((template, id) => {
       this.setTemplate(template.name, rewrite(template, id, this.unknowns));
       if (!isNeeded(template)) this.empty(template.name);
     });
-    for (const [name, bytes] of files)
+    for (const [name, bytes] of this.chart.files)
       if (!this.texts.has(name)) this.write(`chart/${name}`, bytes);
     this.setTemplate('templates/_missing-helpers.tpl', missingHelpers(templates, this.unknowns));
+    this.defineFail('');
     const { values = [], set = [] } = this.request;
     // Helm would download a values file whose name is a URL.
     values.forEach((text, i) => this.write(`values-${i}.yaml`, text));
@@ -67,7 +71,6 @@ export class Renderer {
       ...apiVersions(templates).map((each) => `--api-versions=${each}`),
       `--kube-version=${KUBERNETES_VERSION}`,
       `--namespace=${RELEASE.namespace}`,
-      // Prints the manifests even if one of them is not valid YAML.
       '--debug',
     );
   }
@@ -77,25 +80,46 @@ export class Renderer {
     this.write('switches.json', switches);
     for (;;) {
       const { output, error } = await this.run();
-      if (error === undefined || error.startsWith('YAML parse error')) return splitOutput(output);
-      const isRepaired = this.failures.length < this.limits.retries && this.repair(error);
+      if (error === undefined) return this.split(output);
+      const isRepaired = this.failures.length < CHART_LIMITS.retries && this.repair(error);
       if (!isRepaired) throw new ChartError(this.shown(error));
     }
+  }
+
+  /** Whether the last render has reached a `fail`, so that Helm would refuse its values. */
+  async isRefused(): Promise<boolean> {
+    if (![...this.texts.values()].some((text) => text.includes(FAIL))) return false;
+    this.defineFail('{{ fail "" }}');
+    return (await this.run().finally(() => this.defineFail(''))).error !== undefined;
+  }
+
+  private defineFail(body: string): void {
+    this.write(`chart/templates/_${FAIL}.tpl`, `{{ define "${FAIL}" }}${body}{{ end }}`);
+  }
+
+  private split(output: string): Map<string, string> {
+    const outputs = new Map<string, string>();
+    const parts = output.split(/^---\n# Source: [^/\n]*\/(.*)\n/m);
+    for (let i = 1; i < parts.length; i += 2) {
+      const name = this.chart.fileOf(parts[i] ?? '');
+      outputs.set(name, `${outputs.get(name) ?? ''}---\n${parts[i + 1]}`);
+    }
+    return outputs;
   }
 
   /** Replaces the innermost failing action that only prints, or else leaves out the template. */
   private repair(error: string): boolean {
     const places = [
       ...error.matchAll(/[^\s/("]+\/((?:charts|templates)\/[^:\n"]+):(\d+)(?::(\d+))?/g),
-    ];
-    const name = places[0]?.[1] ?? '';
+    ].map(([, path = '', line, column]) => ({ file: this.chart.fileOf(path), line, column }));
+    const name = places[0]?.file ?? '';
     if (!this.texts.has(name) || isPartial(name)) return false;
     const reason = this.shown(error.split(/>:\s+/).at(-1) ?? '');
     const isSyntax = error.startsWith('parse error');
     const mayRepair =
       !isSyntax && this.failures.filter((each) => each === name).length < MAX_REPAIRS;
     this.failures.push(name);
-    for (const [, file = '', line, column] of mayRepair ? places.reverse() : []) {
+    for (const { file, line, column } of mayRepair ? places.reverse() : []) {
       const text = this.texts.get(file) ?? '';
       const offset =
         text.split('\n', Number(line) - 1).join('\n').length +
@@ -104,7 +128,8 @@ export class Renderer {
       const span = parseTemplate(file, text).actions.find((each) => contains(each, offset));
       if (span === undefined || /^(?:if|else|with|range|\$\w+\s*:?=)/.test(span.code)) continue;
       const word = `"${this.unknowns.word(`Helm fails with "${reason}"`)}"`;
-      this.setTemplate(file, applyEdits(text, [{ span, text: word }]));
+      const indents = [...span.code.matchAll(/\bn?indent\s+(?:\d+|\$\w+(?![.\w]))/g)].flat();
+      this.setTemplate(file, applyEdits(text, [{ span, text: [word, ...indents].join(' | ') }]));
       return true;
     }
     this.leftOut.set(name, reason);
@@ -137,49 +162,9 @@ export class Renderer {
     return truncate(maskMessage(line.replaceAll(this.folder, '.')), MAX_REASON_LENGTH);
   }
 
-  /** Settles only after the process has ended. */
-  private async run(): Promise<{ readonly output: string; readonly error: string | undefined }> {
-    const { helm, signal } = this.request;
-    const { ms, outputBytes } = this.limits;
-    signal.throwIfAborted();
-    const options = { cwd: this.folder, env: this.environment(), windowsHide: true };
-    const limits = { timeout: ms, maxBuffer: outputBytes, killSignal: 'SIGKILL' } as const;
-    const { failed, output, stderr } = await new Promise<Ended>((resolve) => {
-      const child = execFile(helm, this.args, { ...options, ...limits }, (failed, output, stderr) =>
-        resolve({ failed, output, stderr }),
-      );
-      this.kill = () => void child.kill('SIGKILL');
-      signal.addEventListener('abort', this.kill);
-    });
-    signal.removeEventListener('abort', this.kill);
-    signal.throwIfAborted();
-    if (failed === null) return { output, error: undefined };
-    if (failed.code === 'ERR_CHILD_PROCESS_STDIO_MAXBUFFER')
-      throw new ChartError(`Helm printed more than ${mebibytes(outputBytes)}`);
-    if (failed.killed === true) throw new ChartError(`Helm took more than ${ms / 1000} s`);
-    const [, error = `helm ended with ${failed.signal ?? failed.code}`] = stderr.split(/^Error: /m);
-    return { output, error: error.split(/\n\n|\n\S+: \d{4}-.*\[debug\]/)[0] };
+  private run(): ReturnType<typeof runHelm> {
+    return runHelm(this.request, this.args, this.folder);
   }
-
-  /** No cluster, plugins or settings. The rest stays, since `helm` may be a version manager's shim. */
-  private environment(): NodeJS.ProcessEnv {
-    const kept = Object.entries(this.request.env).filter(([name]) => !/^(?:HELM|KUBE)/i.test(name));
-    const empty = [
-      'KUBECONFIG',
-      'HELM_PLUGINS',
-      'HELM_CACHE_HOME',
-      'HELM_CONFIG_HOME',
-      'HELM_DATA_HOME',
-    ];
-    const own = empty.map((name) => [name, join(this.folder, name)] as const);
-    return { ...Object.fromEntries([...kept, ...own]), HELM_NO_PLUGINS: '1' };
-  }
-}
-
-interface Ended {
-  readonly failed: ExecFileException | null;
-  readonly output: string;
-  readonly stderr: string;
 }
 
 export function isNeeded({ name, keys }: Template): boolean {
@@ -194,14 +179,4 @@ function apiVersions(templates: readonly Template[]): string[] {
     .map(([, name = '']) => name)
     .filter((name) => !UNUSUAL_API.test(name));
   return [...new Set([...MONITORS, ...asked])].slice(0, MAX_API_VERSIONS);
-}
-
-function splitOutput(output: string): Map<string, string> {
-  const outputs = new Map<string, string>();
-  const parts = output.split(/^---\n# Source: [^/\n]*\/(.*)\n/m);
-  for (let i = 1; i < parts.length; i += 2) {
-    const [name = '', text = ''] = parts.slice(i, i + 2);
-    outputs.set(name, `${outputs.get(name) ?? ''}---\n${text}`);
-  }
-  return outputs;
 }

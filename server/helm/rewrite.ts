@@ -18,6 +18,9 @@ export const UNKNOWN_WORD = /zq(\d+)unknown/g;
 /** Follows each key. The numbers are those of the template and of the key in it. */
 export const MARK = /__at(\d+)x(\d+)__/g;
 
+/** The helper that is called in place of `fail`. */
+export const FAIL = 'zq0fail';
+
 const STRING = /"(?:[^"\\\n]|\\.)*"|`[^`]*`/.source;
 const MESSAGE = String.raw`${STRING}|\$\w+(?=[\s)]|$)|\((?:${STRING}|[^()"\x60]|\([^()]*\)){0,500}\)`;
 const FRAGILE = new RegExp(
@@ -33,12 +36,18 @@ export function rewrite(
 ): string {
   const required = unknowns.word('a required value is not set');
   // A helper's output may be parsed and merged, which needs the real keys.
-  const marks = keys.flatMap(({ end, block }, i) =>
-    block?.helper === undefined && !isPartial(name)
-      ? { span: { start: end, end }, text: `__at${id}x${i}__` }
-      : [],
+  const marked = keys.flatMap((key, i) =>
+    key.block?.helper === undefined && !isPartial(name) ? { key, mark: `__at${id}x${i}__` } : [],
   );
-  const disarmed = actions.map((span) => ({ span, text: disarm(span.code, required) }));
+  const calls = new Map(marked.map(({ key, mark }) => [key.start, mark]));
+  const marks = marked.flatMap(({ key: { end, isCall }, mark }) =>
+    isCall ? [] : { span: { start: end, end }, text: mark },
+  );
+  const disarmed = actions.map((span) => {
+    const [code, mark] = [disarm(span.code, required), calls.get(span.start)];
+    const call = code.replace(/^template/, 'include');
+    return { span, text: mark ? `regexReplaceAll "(?m)^kind:" (${call}) "kind${mark}:"` : code };
+  });
   return applyEdits(text, [...marks, ...disarmed]);
 }
 
@@ -47,7 +56,7 @@ function disarm(code: string, unknown: string): string {
   return code.replace(
     FRAGILE,
     (all, fail?: string, required?: string, head?: string, tail?: string) => {
-      if (fail !== undefined) return 'and ""';
+      if (fail !== undefined) return `include "${FAIL}"`;
       if (required !== undefined) return `default "${unknown}"${all.replace(/[^\n]/g, '')}`;
       if (head === undefined || tail === undefined) return all;
       const fields = tail.split('.').slice(1);

@@ -13,8 +13,7 @@ export interface Switch {
 /** A key that may not be rendered, and what its conditions ask for. */
 export interface Guard {
   readonly template: Template;
-  /** Undefined for a template that only calls helpers. */
-  readonly key: Key | undefined;
+  readonly key: Key;
   readonly switches: readonly Switch[];
 }
 
@@ -58,11 +57,12 @@ export class GuardReader {
   private readonly helpers = new Map<string, string>();
   private variables = new Map<string, string>();
   private lookups = 0;
+  private prefix = '';
 
   /** `unknown` fills the values that the user would have to invent. */
   constructor(
     templates: readonly Template[],
-    private readonly values: unknown,
+    private readonly defaultOf: (path: string) => unknown,
     private readonly unknown: string,
   ) {
     for (const { block } of templates.flatMap(({ actions }) => actions).reverse())
@@ -70,21 +70,22 @@ export class GuardReader {
         this.helpers.set(`"${block.helper}"`, block.condition);
   }
 
-  guardsOf(template: Template): Guard[] {
+  /** A subchart's values start with `prefix`, and its `conditions` turn it on. */
+  guardsOf(template: Template, prefix: string, conditions: readonly string[]): Guard[] {
     if (!isRelevant(template)) return [];
+    this.prefix = prefix;
+    const on = conditions
+      .filter((path) => this.defaultOf(path) === false)
+      .map((path) => this.turn(path, true));
     const assignments = template.actions.map(({ code }) => /^(\$\w+)\s*:=([^]*)/.exec(code) ?? []);
     this.variables = new Map(assignments.map(([, name = '', code = '']) => [name, code]));
     const keys = template.keys.filter(({ block }) => block?.helper === undefined);
-    if (keys.length === 0) {
-      const call = template.actions.findLast(({ code }) => /^(?:include|template)\b/.test(code));
-      return [{ template, key: undefined, switches: this.around(call?.block) }];
-    }
     const isSelecting = keys.some(({ kind }) => SELECTING_KINDS.test(kind ?? ''));
     const isMain = (key: Key): boolean => key.kind !== undefined || isSelectorKey(key);
     return keys
       .filter((key, i) => isMain(key) || (isSelecting && key.block !== keys[i - 1]?.block))
       .slice(0, MAX_GUARDS)
-      .map((key) => ({ template, key, switches: this.around(key.block) }))
+      .map((key) => ({ template, key, switches: [...on, ...this.around(key.block)] }))
       .filter(({ key, switches }) => isMain(key) || switches.every(isOptionalPart));
   }
 
@@ -143,7 +144,7 @@ export class GuardReader {
       return this.wanted(other, isEqual === (text === 'true'), scope);
     const path = this.pathOf(other, scope);
     if (path === undefined) return [];
-    const current = valueAt(this.values, path);
+    const current = this.defaultOf(path);
     if (name === 'eq' || name === 'ne') {
       const value = text === literal ? Number(text) : text;
       return isEqual ? [{ path, value, isChange: value !== current }] : [];
@@ -162,7 +163,8 @@ export class GuardReader {
     if (typeof term !== 'string') return term.map((each) => this.pathOf(each, scope)).find(Boolean);
     const direct = /\.Values\.([\w.-]+)$/.exec(term)?.[1];
     const [, variable, fields] = /^(\$\w+)?((?:\.[a-z][\w-]*)*)$/.exec(term) ?? [];
-    if (direct !== undefined || fields === undefined) return direct;
+    if (direct !== undefined) return direct.startsWith('global.') ? direct : this.prefix + direct;
+    if (fields === undefined) return undefined;
     let dot = scope;
     while (dot && dot.keyword !== 'with' && dot.keyword !== 'range') dot = dot.parent;
     const ofDot =
@@ -173,7 +175,7 @@ export class GuardReader {
   }
 
   private turn(path: string, isOn: boolean): Switch {
-    const current = valueAt(this.values, path);
+    const current = this.defaultOf(path);
     if (isSet(current) === isOn) return { path, value: isOn && current, isChange: false };
     const change = (value: unknown, at = path): Switch => ({ path: at, value, isChange: true });
     if (!isOn) return change(current === true ? false : null);
@@ -221,7 +223,7 @@ export function nextGuards(waiting: readonly Guard[], tried: readonly Guard[]): 
   const fresh = open.filter((guard) => !tried.includes(guard));
   const plain = fresh.filter(({ switches }) => switches.every(isPlain));
   const again = open.filter(
-    (guard) => guard.key?.kind && tried.filter((each) => each === guard).length === 1,
+    (guard) => guard.key.kind && tried.filter((each) => each === guard).length === 1,
   );
   const chosen = new Map<string, string>();
   return (tried.length === 0 && plain.length > 0 ? plain : [...fresh, ...again]).filter(

@@ -22,8 +22,10 @@ export interface Action extends Span {
   readonly block: Block | undefined;
 }
 
-/** A key that starts a line outside of all actions. */
+/** A key that starts a line outside of all actions, or a call that may write whole objects. */
 export interface Key extends Span {
+  /** A call stands for each `kind` that it writes. */
+  readonly isCall?: true;
   readonly name: string;
   /** Only for a `kind` without indentation: its value, or the empty text if an action writes it. */
   readonly kind: string | undefined;
@@ -37,6 +39,8 @@ export interface Template {
   readonly actions: readonly Action[];
   readonly keys: readonly Key[];
 }
+
+const MAX_LINE_START = 200;
 
 export const isSelectorKey = ({ name }: Key): boolean =>
   /^(?:selector|(?:pod|label|namespace)Selector)$/.test(name);
@@ -72,7 +76,10 @@ export function parseTemplate(name: string, text: string): Template {
       next.lastIndex = actionEnd(text, start);
       const code = text.slice(start, next.lastIndex).replace(/\s-$/, '').trimEnd();
       block = blockAfter(code, block);
-      actions.push({ start, end: start + code.length, code, block });
+      const end = start + code.length;
+      actions.push({ start, end, code, block });
+      if (block?.helper === undefined && mayWriteObjects(text, found.index, code))
+        keys.push({ start, end, name: 'kind', kind: '', block, isCall: true });
     } else {
       const start = found.index + indent.length;
       const kind = key === 'kind' && indent === '' ? word : undefined;
@@ -80,6 +87,14 @@ export function parseTemplate(name: string, text: string): Template {
     }
   }
   return { name, text, actions, keys };
+}
+
+/** Whether the action at `open` calls a helper, and prints the result without indentation. */
+function mayWriteObjects(text: string, open: number, code: string): boolean {
+  if (!/^(?:include|template)\s+\S+\s+\S/.test(code) || /indent\s+[^\s0]/.test(code)) return false;
+  const near = text.slice(Math.max(0, open - MAX_LINE_START), open);
+  const before = near.slice(near.lastIndexOf('\n') + 1).replace(/^--- *|\{\{.*?\}\}/g, '');
+  return (text[open + 2] === '-' ? before.trim() : before) === '';
 }
 
 /** The offset of the closing braces, which may also be in a comment or a string. */

@@ -57,9 +57,7 @@ export function withoutIgnored(
   const ignored = [...ignoredCodes(text)];
   const { silenced, used } = matchCodes(ignored, diagnostics);
   const unused = ignored.filter((each) => !used.has(each));
-  // A comment in a template may be meant for what only its rendered form shows.
-  const isPartial =
-    !isComplete || text.includes('{{') || diagnostics.some(({ code }) => code === 'not-checked');
+  const isPartial = !isComplete || diagnostics.some(({ code }) => code === 'not-checked');
   const mayMatch = ({ code, line }: IgnoredCode): boolean =>
     EDITOR_ONLY.has(code) ||
     (ACROSS_FILES.has(code) && line.start <= text.length) ||

@@ -12,7 +12,7 @@ import type {
   PublishDiagnosticsParams,
 } from 'vscode-languageserver/node';
 import { useServer } from '../lsp/client';
-import { budget, HELPERS, LABELS, service, WRONG } from './charts';
+import { below, budget, HELPERS, LABELS, METADATA, OVEN, service, WRONG } from './charts';
 import { describeHelm, folderWith, ovenWith } from './support';
 
 const server = useServer();
@@ -22,13 +22,15 @@ const SERVICE = 'templates/service.yaml';
 const IN_SELECTOR = { position: { line: 6, character: 14 } };
 
 /** Names are relative to the chart `oven` in `root`. */
-async function editor(root: string, options: object = {}) {
+async function editor(root: string, options: object = {}, workspace = root) {
   const client = await server.start({ initialize: false });
   const pathOf = (name: string): string => join(root, 'oven', name);
   const uriOf = (name: string): string => pathToFileURL(pathOf(name)).href;
   const published = new Map<string, Diagnostic[]>();
   client.rpc.onRequest('client/registerCapability', () => null);
-  client.rpc.onRequest('workspace/workspaceFolders', () => [{ uri: pathToFileURL(root).href }]);
+  client.rpc.onRequest('workspace/workspaceFolders', () => [
+    { uri: pathToFileURL(workspace).href },
+  ]);
   client.rpc.onNotification('textDocument/publishDiagnostics', (p: PublishDiagnosticsParams) => {
     published.set(p.uri, p.diagnostics);
   });
@@ -152,6 +154,36 @@ describeHelm('the language server', (helm) => {
     await code.marks().toEqual([]);
   });
 
+  it('follows a library chart beside the chart', async () => {
+    const library = {
+      'Chart.yaml': 'apiVersion: v2\nname: lib\nversion: 1.0.0\ntype: library',
+      'templates/_helpers.tpl': HELPERS,
+    };
+    const files = {
+      ...BY_VALUE,
+      'Chart.yaml': `${METADATA}dependencies: [{ name: lib, version: 1.0.0 }]`,
+      'templates/_helpers.tpl': '',
+    };
+    const code = await start(ovenWith(files, below('lib', library)));
+    await code.open(SERVICE);
+    await code.hover().toContain('Selects Deployment');
+    await code.open('../lib/templates/_helpers.tpl');
+    await code.type('../lib/templates/_helpers.tpl', HELPERS.replace('app: oven', 'app: stove'));
+    await code.marks().toEqual(MARKED);
+  });
+
+  it("marks a subchart that its parent's values break", async () => {
+    const parent = {
+      'Chart.yaml': METADATA.replace('oven', 'kitchen'),
+      'values.yaml': 'oven: { app: ovne }',
+    };
+    const root = folderWith({ ...parent, ...below('charts/oven', { ...OVEN, ...BY_VALUE }) });
+    vi.stubEnv('PATH', dirname(helm));
+    const code = await editor(join(root, 'charts'), {}, root);
+    await code.open(SERVICE);
+    await code.marks().toEqual(MARKED);
+  });
+
   it('shows the rendered labels and what they select, and goes there', async () => {
     const code = await start(ovenWith({}));
     await code.open(SERVICE);
@@ -190,6 +222,20 @@ describeHelm('the language server', (helm) => {
     await code.marks().toEqual(MARKED);
     await code.notes().toEqual([]);
   });
+
+  it.each(['other', 'oven/templates'])(
+    'runs nothing for a chart outside the workspace %s',
+    async (folder) => {
+      const pid = watchHelm();
+      const root = ovenWith({}, { 'other/a.txt': '' });
+      const code = await editor(root, {}, join(root, folder));
+      await code.open(SERVICE);
+      await code
+        .notes()
+        .toEqual([expect.stringContaining('outside the folders of this workspace')]);
+      expect(existsSync(pid)).toBe(false);
+    },
+  );
 
   it('says why a template or a chart was not checked', async () => {
     const off = 'templates/budget.yaml';

@@ -17,7 +17,7 @@ import {
   WRONG,
   type Files,
 } from './charts';
-import { describeHelm, lintHelm, ovenWith, packed } from './support';
+import { describeHelm, folderWith, lintHelm, ovenWith, packed } from './support';
 
 const MISSES = { 'templates/service.yaml': service(WRONG) };
 const MISSED = ['service.yaml:6 selects-no-pod'];
@@ -32,6 +32,22 @@ const withLine = (line: string): Files => ({
   ...MISSES,
   'templates/deployment.yaml': deployment({ more: `      hostname: ${line}\n` }),
 });
+
+/** The chart `kitchen`, with `oven` unpacked in it. */
+const kitchenWith = (files: Files, values: string, use = ''): string =>
+  folderWith({
+    'Chart.yaml': `${METADATA.replace('oven', 'kitchen')}dependencies: [{ name: oven, version: 1.2.0, ${use} }]`,
+    'values.yaml': values,
+    ...below('charts/sub', { ...OVEN, ...files }),
+  });
+const BY_VALUE = {
+  'values.yaml': 'app: oven',
+  'templates/service.yaml': service('app: {{ .Values.app }}\n        release: {{ .Release.Name }}'),
+};
+const CALLED = {
+  'templates/_objects.tpl': `{{ define "svc" }}\n${service(WRONG)}{{ end }}{{ define "dep" }}\n${deployment()}{{ end }}`,
+  'templates/service.yaml': '',
+};
 
 describeHelm('lint --helm', (helm) => {
   const lint = (files: Files, ...args: string[]) => lintHelm(helm, [ovenWith(files), ...args]);
@@ -277,6 +293,110 @@ describeHelm('lint --helm', (helm) => {
       'service.yaml:6 pod-labels-in-selector',
     ]);
     expect(message).toContain('must be recreated');
+  });
+
+  it('takes nothing else from the render that looks for podLabels', async () => {
+    const { found } = await lint({
+      'values.yaml': 'podLabels: {}',
+      'templates/_pod.tpl': `{{ define "pod" }}{{ with .Values.podLabels }}{{ toYaml . }}{{ else }}{{ include "oven.labels" . }}{{ end }}{{ end }}`,
+      'templates/deployment.yaml': deployment({ labels: '{{- include "pod" . | nindent 8 }}' }),
+    });
+    expect(found).toEqual([]);
+  });
+
+  it('finds no error in a subchart whose selector its parent fills', async () => {
+    const labels = '{{- toYaml .Values.labels | nindent 8 }}';
+    const files = {
+      'values.yaml': 'labels: {}',
+      'templates/deployment.yaml': deployment({ selector: labels, labels }),
+      'templates/service.yaml': '',
+    };
+    const root = kitchenWith(files, 'oven: { labels: { app: release-name } }');
+    for (const path of [root, join(root, 'charts/sub/templates/deployment.yaml')])
+      expect((await lintHelm(helm, [path])).found).toEqual([]);
+  });
+
+  it.each([
+    ['oven: { app: ovne }', '', [], MISSED],
+    ['', '', ['--set=oven.app=ovne'], MISSED],
+    ['', '', ['--set=app=ovne'], []],
+    ['hot: { app: ovne, enabled: false }', 'alias: hot, condition: hot.enabled', [], MISSED],
+  ])(
+    'renders a subchart with the values %j of its parent, %j and %j',
+    async (values, use, args, found) => {
+      expect((await lintHelm(helm, [kitchenWith(BY_VALUE, values, use), ...args])).found).toEqual(
+        found,
+      );
+    },
+  );
+
+  it('switches on the objects of a subchart, and leaves out one that fails under an alias', async () => {
+    const files = {
+      'values.yaml': 'ha: false',
+      'templates/budget.yaml': budget('if .Values.ha'),
+      'templates/service.yaml': service('{{ if lt "a" 1 }}a{{ end }}'),
+    };
+    const { found, message } = await lintHelm(helm, [kitchenWith(files, '', 'alias: hot')]);
+    expect(found).toEqual(['budget.yaml:7 selects-no-pod', 'service.yaml:6 not-checked']);
+    expect(message).toContain('Found with hot.ha=true.');
+  });
+
+  it.each([
+    ['{{ fail "set a tier" }}', 'not-checked'],
+    ['{{ $_ := include "validate" . }}', 'not-checked'],
+    ['{{ if false }}{{ fail "never" }}{{ end }}', 'template-labels'],
+  ])('reports an error only with values that the chart accepts: %s', async (action, code) => {
+    const { found } = await lint({
+      'values.yaml': 'hot: false',
+      'templates/_validate.tpl': '{{ define "validate" }}{{ fail "set a tier" }}{{ end }}',
+      'templates/hot.yaml': `{{ if .Values.hot }}${action}\n${deployment({ suffix: '-hot', selector: WRONG })}{{ end }}`,
+    });
+    expect(found).toEqual([`hot.yaml:7 ${code}`]);
+  });
+
+  it('keeps the indentation of an action that fails, and says that labels are unknown', async () => {
+    const labels = 'app: oven\n        {{- b64enc .Values.none | nindent 8 }}';
+    const { found, message } = await lint({ 'templates/deployment.yaml': deployment({ labels }) });
+    expect(found).toEqual(['deployment.yaml:6 not-checked']);
+    expect(message).toContain('Only partly checked: Helm fails with');
+  });
+
+  it.each([
+    ['kind: ConfigMap\napiVersion: v1\n---\n{{ include "svc" . }}', [4]],
+    ['{{ include "svc" . }}\n---\n{{ include "dep" . }}', [1]],
+    ['{{ template "svc" . }}\n---\n{{ include "svc" . }}', [1, 3]],
+  ])('marks the call that writes the Service in %j', async (text, lines) => {
+    const { found } = await lint({ ...CALLED, 'templates/all.yaml': text });
+    expect(found).toEqual(lines.map((line) => `all.yaml:${line} selects-no-pod`));
+  });
+
+  it('notes the second object of a template if it stays off', async () => {
+    const { found, message } = await lint({
+      'templates/service.yaml': `${service()}---\n${budget('if false')}`,
+    });
+    expect(found).toEqual(['service.yaml:16 not-checked']);
+    expect(message).toContain('this object stays off');
+  });
+
+  it('says nothing of the Service of a test, but notes one in a List with a Secret', async () => {
+    const { found, message } = await lint({
+      'templates/test.yaml': service(WRONG).replace(
+        'spec:',
+        '  annotations: { helm.sh/hook: test }\nspec:',
+      ),
+      'templates/list.yaml':
+        'kind: List\nitems:\n  - { kind: Secret, data: {} }\n  - { kind: Service, spec: { selector: {} } }',
+    });
+    expect(found).toEqual(['list.yaml:1 not-checked']);
+    expect(message).toContain('holds a Secret');
+  });
+
+  it('keeps the hint for an overlay below a chart', async () => {
+    const { stderr } = await lint({
+      'deploy/kustomization.yaml': 'resources: [service.yaml]\ncommonLabels: { a: b }',
+      'deploy/service.yaml': service('app: a').replace(/\{\{.*\}\}/, 'a'),
+    });
+    expect(stderr).toContain('kubectl kustomize');
   });
 
   it('notes a selector without the release, unless the names lack it too', async () => {

@@ -70,6 +70,20 @@ describeHelm('an untrusted chart', (helm) => {
     expect((await lintHelm(helm, [root])).message).toContain('seen=xinsidex');
   });
 
+  it('follows no link that leaves by the parent of another, or that is written as a share', async () => {
+    const outside = folderWith({ word: 'outside', 'sub/a': '' });
+    const root = ovenWith({
+      ...printing('.Files.Get "a" }}{{ .Files.Get "b" }}{{ .Files.Get "c"'),
+      word: 'inside',
+    });
+    symlinkSync(join(outside, 'sub'), join(root, 'oven/d'));
+    symlinkSync('d/../word', join(root, 'oven/a'));
+    symlinkSync(`/${root}/oven`, join(root, 'share'));
+    symlinkSync('../share/word', join(root, 'oven/b'));
+    symlinkSync('c', join(root, 'oven/c'));
+    expect((await lintHelm(helm, [root])).message).toContain('seen=xx');
+  });
+
   it('takes no dependency from outside the checked folder', async () => {
     const root = ovenWith(
       {
@@ -173,6 +187,34 @@ describeHelm('an untrusted chart', (helm) => {
   });
 
   it.each([
+    'apiVersion: v1\nkind: List\nitems:\n  - apiVersion: v1\n    kind: Secret\n    stringData: { a: sesame }',
+    '{"apiVersion":"v1","kind":"Secret","data":{"a":"sesame"}}',
+  ])('does not analyze the Secret in %j', async (text) => {
+    const texts: string[] = [];
+    const analyze: ChartRequest['analyze'] = (each) => {
+      texts.push(each);
+      return Promise.resolve(new ManifestFile(each).analyze());
+    };
+    await check(ovenWith({ 'templates/a.yaml': text }), { analyze });
+    expect(texts.join()).toContain('kind: Service');
+    expect(texts.join()).not.toContain('sesame');
+  });
+
+  it.each([
+    ['"sesame{{ x"', 'tpl .Values.password .'],
+    ['"a>: sesame{{ .sesame.b.c }}"', 'tpl .Values.password .'],
+    ['"{{ fail `sesame` }}"', 'tpl .Values.password .'],
+    ['sesame', 'mustToDate "2006" .Values.password'],
+    ['sesame', 'range .Values.password }}{{ end'],
+    ['*sesame', '.Values.password'],
+  ])("does not show the value %s in Helm's error about {{ %s }}", async (value, action) => {
+    const root = ovenWith({ ...printing(action), 'values.yaml': `password: ${value}` });
+    const { stdout, stderr } = await lintHelm(helm, [root]);
+    expect(stdout).toMatch(/Helm fails|YAML to JSON/);
+    expect(stdout + stderr).not.toContain('sesame');
+  });
+
+  it.each([
     [{ ms: 300 }, ENDLESS, 'Helm took more than 0.3 s'],
     [{ outputBytes: 1024 ** 2 }, 'a: {{ repeat 2000000 "a" }}', 'Helm printed more than 1 MiB'],
     [{ files: 3 }, '', 'it has more than 3 files or 64 MiB'],
@@ -184,12 +226,14 @@ describeHelm('an untrusted chart', (helm) => {
     expect([readdirSync(temporary), processesIn(temporary)]).toEqual([[], []]);
   });
 
-  it('can be cancelled, and leaves nothing behind', async () => {
+  it('can be cancelled behind a wrapper script, and leaves nothing behind', async () => {
     const [root, temporary] = [ovenWith({ 'templates/a.yaml': ENDLESS }), folderWith({})];
+    const wrapper = join(folderWith({ helm: `#!/bin/sh\n'${helm}' "$@"\nexit $?\n` }), 'helm');
+    chmodSync(wrapper, 0o755);
     vi.stubEnv('TMPDIR', temporary);
     const stop = new AbortController();
-    const checking = check(root, { signal: stop.signal });
-    await waitFor(() => processesIn(temporary).length > 0, { what: 'Helm to start' });
+    const checking = check(root, { helm: wrapper, signal: stop.signal });
+    await waitFor(() => processesIn(temporary).length > 1, { what: 'Helm to start' });
     stop.abort(new Error('cancelled'));
     await expect(checking).rejects.toThrow('cancelled');
     expect([readdirSync(temporary), processesIn(temporary)]).toEqual([[], []]);

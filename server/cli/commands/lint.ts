@@ -1,6 +1,7 @@
 /** `lint`: what the API server would refuse, and what cannot be meant, in the selectors of files. */
 import { join, relative, resolve } from 'node:path';
-import { findChart, isInside } from '../../helm/find';
+import { isBelow } from '../../common/localPath';
+import { isTemplate } from '../../helm/find';
 import type { CheckedTemplate } from '../../helm/model';
 import { withRendered } from '../../helm/withRendered';
 import { withChecksAcross } from '../../language/across/checkAcross';
@@ -17,6 +18,7 @@ import type { LintPlan } from '../args/lint';
 import { warn, type Context } from '../context';
 import { ExitCode, failure } from '../exit';
 import { interruptible } from '../interruptible';
+import type { LintedCharts } from '../lint/charts';
 import { findFiles, readManifest, type FoundFile } from '../lint/files';
 import { readProject, type Project } from '../lint/readProject';
 import { hiddenSelectors, partlyReadBuild } from '../lint/hiddenSelectors';
@@ -63,12 +65,9 @@ async function lintFiles(plan: LintPlan, context: Context): Promise<LintReport> 
     ? await (await import('../lint/charts')).lintCharts(plan, context)
     : undefined;
   const templates = new Map(helm?.templates);
-  const charts = new Set(
-    helm?.charts.flatMap(({ chart, failure }) => (failure === null ? resolve(chart) : [])),
-  );
   const project = await readProject(plan.paths, context);
   const kustomize = new KustomizeContext(context.signal, context.confinement?.mayEnter);
-  const state = { project, kustomize, templates, charts, matched: new Set<DiagnosticCode>() };
+  const state = { project, kustomize, templates, helm, matched: new Set<DiagnosticCode>() };
   const files: LintedFile[] = [];
   const unread: UnreadFile[] = [];
   for await (const found of findFiles(plan.paths)) {
@@ -84,7 +83,7 @@ async function lintFiles(plan: LintPlan, context: Context): Promise<LintReport> 
   }
   // A search of folders passes over links, and over templates with endings such as `.tpl`.
   for (const [path, { selectors }] of templates) {
-    const given = plan.paths.find((each) => isInside(resolve(each), path));
+    const given = plan.paths.find((each) => isBelow(resolve(each), path));
     if (given === undefined || selectors.length === 0) continue;
     const found = { path: join(given, relative(given, path)), isNamed: false };
     files.push(await lintFile(found, plan, context, state));
@@ -99,8 +98,7 @@ interface LintState {
   readonly kustomize: KustomizeContext;
   /** The rendered templates that are not reported yet, by absolute path. */
   readonly templates: Map<string, CheckedTemplate>;
-  /** The folders of the charts that Helm has rendered. */
-  readonly charts: ReadonlySet<string>;
+  readonly helm: LintedCharts | undefined;
   /** Codes of `--ignore` that left something out. */
   readonly matched: Set<DiagnosticCode>;
 }
@@ -109,7 +107,7 @@ async function lintFile(
   { path, isNamed }: FoundFile,
   plan: LintPlan,
   context: Context,
-  { project, kustomize, templates, charts, matched }: LintState,
+  { project, kustomize, templates, helm, matched }: LintState,
 ): Promise<LintedFile> {
   const text = await readManifest(path, context);
   if (path === STDIN && text.trim() === '')
@@ -126,7 +124,8 @@ async function lintFile(
       ? analysis
       : await kustomize.apply(analysis, { index: project.index, path: resolve(path) });
   const { omitted, selectorCount, isFullyChecked, summary, buildFolders } = built;
-  const isComplete = totalCount(omitted) === 0;
+  // A comment in a template may be meant for what only its rendered form shows.
+  const isComplete = totalCount(omitted) === 0 && !isTemplate(resolve(path));
   const diagnostics = withoutIgnored(isText(text) ? text : '', built.diagnostics, isComplete);
   const isIgnored = (code: DiagnosticCode): boolean => plan.ignore.includes(code);
   const checked = {
@@ -146,7 +145,7 @@ async function lintFile(
       new Set(rendered?.selectors.map(({ anchor }) => anchor.start)).size,
     ),
     hidden:
-      charts.size > 0 && charts.has(findChart(resolve(path)) ?? '')
+      helm?.isRendered(resolve(path)) === true
         ? { selectors: rendered?.hiddenSelectors ?? 0, commands: [], chart: 'rendered' }
         : await hiddenSelectors(path, selectorCount, summary, builds, kustomize),
     isFullyChecked,

@@ -1,14 +1,14 @@
 /** `lint --helm`: checks the charts of the given files, several at a time. */
 import { availableParallelism } from 'node:os';
-import { basename, isAbsolute, join, relative, resolve } from 'node:path';
+import { basename, isAbsolute, relative, resolve } from 'node:path';
 import { checkChart } from '../../helm/checkChart';
-import { findChart, findHelm, isInside, NO_HELM, rootOf } from '../../helm/find';
-import type { CheckedTemplate } from '../../helm/model';
+import { chartToRender, findHelm, isTemplate, rootOf } from '../../helm/find';
+import { ChartError, type CheckedTemplate } from '../../helm/model';
 import type { DocumentAnalysis } from '../../language/documentAnalysis';
 import { ManifestFile } from '../../language/manifest/manifestFile';
 import type { LintPlan } from '../args/lint';
 import type { Context } from '../context';
-import { usageError } from '../exit';
+import { StoppedError, usageError } from '../exit';
 import { interruptible } from '../interruptible';
 import { readText, STDIN, UnreadableFileError } from '../readText';
 import { findFiles } from './files';
@@ -20,19 +20,28 @@ export interface LintedCharts {
   readonly charts: readonly LintedChart[];
   /** By absolute path. */
   readonly templates: ReadonlyMap<string, CheckedTemplate>;
+  /** Whether an absolute path is among the templates of a chart that Helm has rendered. */
+  readonly isRendered: (path: string) => boolean;
 }
 
 export async function lintCharts(plan: LintPlan, context: Context): Promise<LintedCharts> {
-  const { env, signal } = context;
+  const { env } = context;
+  const stop = new AbortController();
+  const signal = AbortSignal.any([context.signal, stop.signal]);
   const folders = plan.paths.map((path) => resolve(path));
-  const helm = findHelm(env, folders);
-  if (helm === undefined) throw usageError(NO_HELM);
+  const helm = helmOf(env, folders);
   const values = await Promise.all(plan.values.map((path) => readValues(path, context)));
   const analyze = (text: string): Promise<DocumentAnalysis> =>
-    interruptible(() => new ManifestFile(text).analyze(), signal, text.length);
-  const names = await findCharts(plan.paths);
+    interruptible(() => new ManifestFile(text).analyze(), signal, text.length).catch(
+      (error: unknown) => {
+        // Ctrl-C during an analysis reaches no handler, and must end all runs of Helm.
+        if (error instanceof StoppedError) stop.abort(error);
+        throw error;
+      },
+    );
+  const names = await findCharts(plan.paths, folders);
   const waiting = [...names.keys()];
-  const failures = new Map<string, string | undefined>();
+  const failures = new Map<string, string | null>();
   const templates = new Map<string, CheckedTemplate>();
   const work = async (): Promise<void> => {
     for (let chart = waiting.shift(); chart !== undefined; chart = waiting.shift()) {
@@ -47,7 +56,7 @@ export async function lintCharts(plan: LintPlan, context: Context): Promise<Lint
         analyze,
         signal,
       });
-      failures.set(chart, checked.failure);
+      failures.set(chart, checked.failure ?? null);
       for (const [path, each] of checked.templates) templates.set(path, each);
     }
   };
@@ -59,7 +68,17 @@ export async function lintCharts(plan: LintPlan, context: Context): Promise<Lint
     chart,
     failure: failures.get(path) ?? null,
   }));
-  return { charts, templates };
+  const isRendered = (path: string): boolean =>
+    isTemplate(path) && failures.get(chartToRender(path, folders) ?? '') === null;
+  return { charts, templates, isRendered };
+}
+
+function helmOf(env: Context['env'], folders: readonly string[]): string {
+  try {
+    return findHelm(env, folders);
+  } catch (error) {
+    throw error instanceof ChartError ? usageError(error.message) : error;
+  }
 }
 
 function readValues(path: string, context: Context): Promise<string> {
@@ -69,14 +88,17 @@ function readValues(path: string, context: Context): Promise<string> {
 }
 
 /** The name to show for each chart whose Chart.yaml or templates are among the files. */
-async function findCharts(paths: readonly string[]): Promise<Map<string, string>> {
+async function findCharts(
+  paths: readonly string[],
+  folders: readonly string[],
+): Promise<Map<string, string>> {
   const names = new Map<string, string>();
   for await (const found of findFiles(paths)) {
     if (found instanceof UnreadableFileError || found.path === STDIN) continue;
     const path = resolve(found.path);
-    const chart = findChart(path);
-    if (chart === undefined) continue;
-    if (basename(path) === 'Chart.yaml' || isInside(join(chart, 'templates'), path))
+    const isPart = basename(path) === 'Chart.yaml' || isTemplate(path);
+    const chart = isPart ? chartToRender(path, folders) : undefined;
+    if (chart !== undefined)
       names.set(chart, isAbsolute(found.path) ? chart : relative('', chart) || '.');
   }
   return names;

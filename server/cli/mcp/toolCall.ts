@@ -1,7 +1,8 @@
 /** One call of a tool. It runs command lines in this process, so that both give the same answers. */
 import { realpath } from 'node:fs/promises';
-import { isAbsolute, relative, resolve, sep } from 'node:path';
+import { resolve } from 'node:path';
 import { Readable } from 'node:stream';
+import { isBelow } from '../../common/localPath';
 import { keepSlashes, shellWord } from '../../common/shellWord';
 import type { McpPlan } from '../args/plan';
 import type { Context } from '../context';
@@ -134,8 +135,3 @@ export class ToolCall {
 
 const realPathOf = (path: string): Promise<string | undefined> =>
   realpath(path).catch(() => undefined);
-
-function isBelow(root: string, path: string): boolean {
-  const way = relative(root, path);
-  return way.split(sep)[0] !== '..' && !isAbsolute(way);
-}

@@ -4,6 +4,7 @@ import { pathToFileURL } from 'node:url';
 import type { Connection, Diagnostic } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { localPath } from '../../common/localPath';
+import { isTemplate } from '../../helm/find';
 import { totalCount, withoutCodes, type DiagnosticCode } from '../../language/diagnostics';
 import type { DocumentAnalysis } from '../../language/documentAnalysis';
 import { withoutIgnored } from '../../language/ignoreComments';
@@ -103,7 +104,8 @@ export class ClosedProblems {
     const { objects } = this.parts;
     const place = { index: objects.index, path };
     const across = objects.checkAcross(analysis, place);
-    const kept = withoutIgnored(text, across.diagnostics, totalCount(across.omitted) === 0);
+    const isComplete = totalCount(across.omitted) === 0 && !isTemplate(path);
+    const kept = withoutIgnored(text, across.diagnostics, isComplete);
     const built = await objects.applyKustomize({ ...across, diagnostics: kept }, place);
     const severities = this.parts.severities();
     const isLeftOut = (code: DiagnosticCode): boolean =>

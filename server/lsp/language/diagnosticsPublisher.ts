@@ -6,6 +6,8 @@ import {
   type PublishDiagnosticsParams,
 } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
+import { localPath } from '../../common/localPath';
+import { isTemplate } from '../../helm/find';
 import {
   diagnostic,
   type Diagnostic,
@@ -132,7 +134,8 @@ export class DiagnosticsPublisher {
     const found = await documentDiagnostics(result, this.parts, isCurrent);
     if (!isCurrent()) return;
     open.tookMs = this.parts.now() - startedAt;
-    const isComplete = totalCount(found.omitted) === 0;
+    // A comment in a template may be meant for what only its rendered form shows.
+    const isComplete = totalCount(found.omitted) === 0 && !isTemplate(localPath(uri) ?? '');
     const kept = withoutIgnored(document.getText(), found.diagnostics, isComplete);
     const severities = this.parts.severities();
     const diagnostics = lspDiagnostics(document, { ...found, diagnostics: kept }, severities);

@@ -1,8 +1,8 @@
 /** Checks the Helm charts that have an open file, after a pause in typing and with unsaved edits. */
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { localPath } from '../../common/localPath';
-import { findChart, findHelm, isInside, NO_HELM, rootOf } from '../../helm/find';
+import { isBelow, localPath } from '../../common/localPath';
+import { chartToRender, findHelm, isTemplate, mayRead, rootOf } from '../../helm/find';
 import { RELEASE, type CheckedChart, type CheckedTemplate } from '../../helm/model';
 import type { IndexedPath } from '../../language/across/checkAcross';
 import { ObjectIndex } from '../../language/across/objectIndex';
@@ -43,7 +43,7 @@ export class OpenCharts {
   changed(document: HeldDocument): void {
     const path = localPath(document.uri);
     if (path === undefined) return;
-    const { chart } = this.files.get(path) ?? { chart: findChart(path) };
+    const { chart } = this.files.get(path) ?? { chart: chartToRender(path) };
     this.files.set(path, { document, chart });
     if (chart !== undefined && !this.charts.has(chart))
       this.charts.set(chart, { cancel: () => undefined });
@@ -62,11 +62,11 @@ export class OpenCharts {
     this.refresh([path]);
   }
 
-  /** Checks the charts that these files belong to again, or all charts. */
+  /** Checks the charts that use these files again, or all charts. */
   refresh(paths?: readonly string[]): void {
     for (const [chart, open] of this.charts) {
-      const values = this.valuesFiles(chart);
-      if (paths?.some((path) => isInside(chart, path) || values.includes(path)) === false) continue;
+      const read = [chart, ...this.valuesFiles(chart), ...(open.result?.nearby ?? [])];
+      if (paths?.some((path) => read.some((each) => isBelow(each, path))) === false) continue;
       open.cancel();
       const stop = new AbortController();
       const stopTimer = this.parts.after(CHART_DELAY_MS, () => {
@@ -101,8 +101,7 @@ export class OpenCharts {
   private find({ uri }: HeldDocument): { path: string; open: OpenChart | undefined } {
     const path = localPath(uri) ?? '';
     const chart = this.files.get(path)?.chart;
-    const isTemplate = chart !== undefined && isInside(join(chart, 'templates'), path);
-    return { path, open: isTemplate ? this.charts.get(chart) : undefined };
+    return { path, open: chart && isTemplate(path) ? this.charts.get(chart) : undefined };
   }
 
   private urisOf(chart: string): string[] {
@@ -127,16 +126,16 @@ export class OpenCharts {
   private async check(chart: string, signal: AbortSignal): Promise<CheckedChart> {
     if (!this.parts.isTrusted()) return failed('trust this workspace to let Helm render it');
     const folders = await this.parts.folders();
-    const helm = findHelm(process.env, [...folders, chart]);
-    if (helm === undefined) return failed(NO_HELM);
+    if (!folders.some((folder) => isBelow(folder, chart)))
+      return failed(`${join(chart, 'Chart.yaml')} is outside the folders of this workspace`);
+    const helm = findHelm(process.env, folders);
     const root = rootOf(chart, folders);
     const unsaved = new Map(
       [...this.files].map(([path, { document }]) => [path, document.getText()]),
     );
     // The setting is for all charts, and not each has each file.
     const values = this.valuesFiles(chart)
-      .filter((path) => isInside(root, path) && existsSync(path))
-      .filter((path) => isInside(realpathSync(root), realpathSync(path)))
+      .filter((path) => mayRead(root, path))
       .map((path) => unsaved.get(path) ?? readFileSync(path, 'utf8'));
     const { checkChart } = await import('../../helm/checkChart');
     const analyze = (text: string): Promise<DocumentAnalysis> => this.analyze(text);

@@ -33,6 +33,7 @@ describe('without Helm', () => {
   it('never takes a helm.exe from the workspace on Windows', () => {
     const Path = [workspace, tools].join(delimiter);
     expect(findHelm({ Path }, [workspace], true)).toBe(join(tools, 'helm.exe'));
+    expect(() => findHelm({ Path }, [root], true)).toThrow('lies inside the checked folder');
   });
 
   it('bounds a chart by the outermost checked folder, or else by itself', () => {
@@ -50,6 +51,14 @@ describe('without Helm', () => {
     expect([code, stderr]).toEqual([2, expect.stringContaining('need --helm')]);
   });
 
+  it('reports an unused ignore comment beside braces, but not in a template', async () => {
+    const text = '# etcd-list-ignore label-key\nsummary: "{{ $labels.pod }} is down"\n';
+    for (const name of ['alert.yaml', 'templates/alert.yaml'])
+      writeFileSync(join(workspace, name), text);
+    expect((await runCommand(['lint', 'alert.yaml'])).stdout).toContain('Remove this');
+    expect((await runCommand(['lint', 'templates/alert.yaml'])).stdout).toBe('');
+  });
+
   it('names --helm if a chart hides selectors', async () => {
     const { code, stderr } = await runCommand(['lint', '.'], { env: { PATH: tools } });
     expect([code, stderr]).toEqual([0, expect.stringContaining('Or add --helm')]);
@@ -61,7 +70,7 @@ describe('the copy of a template', () => {
     ['a:\n  - b: {{ .x }}', 'a__at0x0__:\n  - b__at0x1__: {{ .x }}'],
     ['{{/* "\na: }} */}}{{ `\nb: }}` }}', '{{/* "\na: }} */}}{{ `\nb: }}` }}'],
     ['{{ define "a" }}\nb: c\n{{ end }}\nd: e', '{{ define "a" }}\nb: c\n{{ end }}\nd__at0x1__: e'],
-    ['{{ "may fail" | fail }} {{ .fail }}', '{{ "may fail" | and "" }} {{ .fail }}'],
+    ['{{ "may fail" | fail }} {{ .fail }}', '{{ "may fail" | include "zq0fail" }} {{ .fail }}'],
     ['{{- required\n"a" $.Values.b.c -}}', '{{- default "zq0unknown"\n ($.Values.b).c -}}'],
   ])('of %j is %j', (text, copy) => {
     expect(rewrite(parseTemplate('templates/a.yaml', text), 0, new Unknowns())).toBe(copy);
