@@ -214,8 +214,11 @@ describe('closed files', () => {
       'shop/hint.yaml': BUDGET.replace(/selector:[^]*/, 'selector: {}\n'),
       'invalid/budget.yaml': INVALID,
       'invalid/syntax.yaml': 'apiVersion: v1\nkind: Pod\nmetadata: {\n',
-      'patched/kustomization.yaml': 'patches: [{path: web.yaml}]\n',
-      'patched/web.yaml': 'apiVersion: apps/v1\nkind: Deployment\nspec: {selector: {}}\n',
+      'patched/kustomization.yaml': 'resources: [base]\npatches: [{path: web.yaml}]\n',
+      'patched/web.yaml':
+        'apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec: {selector: {}}\n',
+      'patched/base/budget.yaml': INVALID,
+      'patched/base/kustomization.yaml': 'resources: [budget.yaml]\n',
       'other/ci.yaml': 'script: kubectl get gadgets --field-selector spec.size=1\n',
       'other/comment.yaml': '# etcd-list-ignore operator\na: b\n',
       'other/syntax.yaml': 'selector: {\nlabels: [\n',
@@ -230,6 +233,7 @@ describe('closed files', () => {
     expect(findings.map(({ code }) => code).sort()).toEqual([
       'label-selector',
       'no-effect',
+      'operator',
       'operator',
       'selects-no-pod',
       'syntax',
@@ -369,4 +373,18 @@ describe('a label', () => {
     );
     expect(await hover(14)).toContain('Found no match in the workspace.');
   });
+});
+
+it('names the target of a patch in the hover of its selector', async () => {
+  const text =
+    'resources: [pod.yaml]\npatches:\n  - path: patch.yaml\n    target:\n      labelSelector: app=cart\n';
+  const { open, ask, progress } = await editor({
+    'pod.yaml': pod('cart'),
+    'kustomization.yaml': text,
+  });
+  await open('kustomization.yaml', text);
+  await waitFor(() => progress.length === 2, { what: 'the end of the search' });
+  const position = { line: 4, character: 23 };
+  const hover = await ask<HoverText>('hover', 'kustomization.yaml', { position });
+  expect(hover.contents.value).toMatch(/^Selects Pod cart /);
 });

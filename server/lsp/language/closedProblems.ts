@@ -9,6 +9,7 @@ import { totalCount, withoutCodes, type DiagnosticCode } from '../../language/di
 import type { DocumentAnalysis } from '../../language/documentAnalysis';
 import { withoutIgnored } from '../../language/ignoreComments';
 import { isKubeObject } from '../../language/manifest/prefilter';
+import { hasSelections } from '../../language/manifest/summary';
 import { lspDiagnostics } from './diagnosticsPublisher';
 import { lspSeverityOf, type Severities } from './documentDiagnostics';
 import type { DocumentWorker } from './documentWorker';
@@ -103,15 +104,14 @@ export class ClosedProblems {
   private async check(path: string, { text, analysis }: AnalyzedFile): Promise<Diagnostic[]> {
     const { objects } = this.parts;
     const place = { index: objects.index, path };
-    const across = objects.checkAcross(analysis, place);
-    const isComplete = totalCount(across.omitted) === 0 && !isTemplate(path);
-    const kept = withoutIgnored(text, across.diagnostics, isComplete);
-    const built = await objects.applyKustomize({ ...across, diagnostics: kept }, place);
+    const built = await objects.applyKustomize(objects.checkAcross(analysis, place), place);
+    const isComplete = totalCount(built.omitted) === 0 && !isTemplate(path);
+    const kept = withoutIgnored(text, built.diagnostics, isComplete);
     const severities = this.parts.severities();
     const isLeftOut = (code: DiagnosticCode): boolean =>
       !['error', 'warning'].includes(lspSeverityOf(severities, code)) ||
       (code === 'syntax' && !isKubeObject(text));
-    const diagnostics = built.diagnostics.filter(({ code }) => !isLeftOut(code));
+    const diagnostics = kept.filter(({ code }) => !isLeftOut(code));
     const omitted = withoutCodes(built.omitted, isLeftOut);
     const document = TextDocument.create(pathToFileURL(path).href, '', 0, text);
     return lspDiagnostics(document, { diagnostics, omitted }, severities);
@@ -127,5 +127,6 @@ export class ClosedProblems {
 }
 
 function needsCheck({ text, analysis }: AnalyzedFile): boolean {
-  return analysis.selectors.length > 0 || withoutIgnored(text, analysis.diagnostics).length > 0;
+  if (analysis.selectors.length > 0 || hasSelections(analysis.summary)) return true;
+  return withoutIgnored(text, analysis.diagnostics).length > 0;
 }

@@ -4,6 +4,7 @@ import type { TextDocument } from 'vscode-languageserver-textdocument';
 import type { Span } from '../../common/sourceText/span';
 import { findSelected } from '../../language/across/checkAcross';
 import { relatedTo, titleOf } from '../../language/across/places';
+import { isKustomization } from '../../language/manifest/kubeObject';
 import { isTarget } from '../../language/manifest/summary';
 import {
   isPlainSelector,
@@ -79,7 +80,8 @@ async function selectedInWorkspace(
   selector: SelectorInfo,
 ): Promise<{ readonly text: string; readonly isMatch: boolean } | undefined> {
   const { isComplete, target, form } = selector;
-  if (!isComplete || !isTarget(target.resource) || !(await isWorkspaceRead?.())) return undefined;
+  const isIndexed = isTarget(target.resource) || isKustomization(document.uri);
+  if (!isComplete || !isIndexed || !(await isWorkspaceRead?.())) return undefined;
   const result = await analyses.get(document);
   const place = analyses.placeOf(document.uri);
   if (!result.done || place === undefined) return undefined;
