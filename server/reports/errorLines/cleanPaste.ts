@@ -22,10 +22,16 @@ const COMMAND = /^(?:# )?(?:sudo |\w+=\S+ )*(?:etcdctl|kubectl|oc|curl) /;
 const ENTRY_START =
   /^(?:\s*(?:[IWEF]\d{4} \d|\d{4}[-/]\d\d[-/]\d\d|[A-Z][a-z]{2} [ \d]\d \d\d:|(?:time|ts|level)=|(?:Error|error|ERROR|WARN|INFO)\b|Trace(?:\[| ")|---"|\[\d[\w.]*s\] (?:\[|END)|#)|[{[])|^[^"]{0,200}? [IWEF]\d{4} \d\d:/;
 
+/** klog prints a value with line breaks between `=<` and ` >`. Each line has the prefix of the log. */
+const LOG_PREFIX = /^(?:\[\S+\] )?(?:\d{4}-\d\d-\d\dT\S+ (?:std(?:out|err) [FP] )?)?/;
+const KLOG_HEADER = /\b[IWEF]\d{4} \d\d:/;
+
+export const withoutColors = (text: string): string =>
+  text.includes('\x1b') ? text.replace(COLOR, '') : text;
+
 /** Drops colors, the frames of k9s and Terraform, and Markdown's fences, quotes, backticks and bold. Line numbers stay. */
 export const withoutMarkup = (text: string): string =>
-  withoutBold(text)
-    .replace(COLOR, '')
+  withoutColors(withoutBold(text))
     .replace(/^(?:> ?)+/gm, '')
     .replace(/^│ (.*?)(?: │)?$/gm, (_, line: string) => line.trimEnd())
     .replace(FENCE, '')
@@ -43,8 +49,12 @@ export function* readEntries(text: string): Generator<PastedEntry> {
   const plain = withoutMarkup(text).replace(/(?:\\n|(?<=[:)\]]) )(?=Trace\[\d+\]: [ [-])/g, '\n');
   let lines: string[] = [];
   let length = 0;
+  let isInValue = false;
   for (const whole of plain.split(/\r\n?|\n/)) {
-    const line = withPlainCharacters(whole.slice(0, MAX_ENTRY_LENGTH));
+    const prefixed = withPlainCharacters(whole.slice(0, MAX_ENTRY_LENGTH));
+    isInValue &&= !KLOG_HEADER.test(prefixed);
+    const line: string = isInValue ? prefixed.replace(LOG_PREFIX, '') : prefixed;
+    isInValue = line.trimEnd().endsWith('=<') || (isInValue && !line.startsWith(' >'));
     const isEnd = line.trim() === '' || isCommand(line);
     if (isEnd || ENTRY_START.test(line) || length + line.length > MAX_ENTRY_LENGTH) {
       if (lines.length > 0) yield joinLines(lines);

@@ -16,15 +16,31 @@ const FIELD_COLUMN = /^(?:[\w.]+\.)?(?:requestURI|RequestUri|methodName|protoPay
 const LINE_COLUMN = /^(?:@?message|log_s|line|_raw)$/i;
 const QUOTED_CELL = /""(?:requestURI|RequestUri|protoPayload|HTTP)""|AUDIT: id=""/;
 
+const JSON_START = /[{[]\s*(?:["{]|$)/;
+const MARKDOWN_RULE = /^\|(?: ?:?-+:? ?\|)+\s*$/;
+
+function isHeaderLine(line: string, delimiter: string): boolean {
+  const names = line.includes(delimiter) ? line.split(delimiter).map(columnName) : [];
+  return (
+    names.some((name) => FIELD_COLUMN.test(name) || LINE_COLUMN.test(name)) || isCountedTable(names)
+  );
+}
+
+/** CloudWatch copies a result as Markdown, after its query, which may look like a header. Line numbers stay. */
+export function fromMarkdownTable(sample: string): string {
+  const lines = sample.split('\n');
+  const rule = lines.findIndex((line) => MARKDOWN_RULE.test(line));
+  const header = lines[rule - 1] ?? '';
+  const hasEventsBefore = lines.slice(0, rule).some((line) => line.startsWith('{'));
+  if (hasEventsBefore || !isHeaderLine(header, '|')) return sample;
+  return ['\n'.repeat(rule - 1) + header, '', ...lines.slice(rule + 1)].join('\n');
+}
+
 /** Takes the beginning of a file. Returns what separates its cells, if it is a table. */
 export function findDelimiters(sample: string): readonly string[] | undefined {
-  const isColumn = (name: string): boolean => FIELD_COLUMN.test(name) || LINE_COLUMN.test(name);
-  for (const line of sample.split('\n', MAX_TITLE_LINES + 1)) {
-    if (/[{[]\s*(?:["{]|$)/.test(line)) break;
-    const found = DELIMITERS.find((each) => {
-      const names = line.includes(each) ? line.split(each).map(columnName) : [];
-      return names.some(isColumn) || isCountedTable(names);
-    });
+  for (const line of sample.trimStart().split('\n', MAX_TITLE_LINES + 1)) {
+    if (JSON_START.test(line)) break;
+    const found = DELIMITERS.find((each) => isHeaderLine(line, each));
     if (found !== undefined) return [found];
   }
   return QUOTED_CELL.test(sample) ? DELIMITERS : undefined;

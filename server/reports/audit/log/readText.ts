@@ -1,6 +1,7 @@
 /** Finds the requests in the bytes of one unpacked file. */
 import { decodedText } from '../../../common/decodedText';
-import { CsvReader, findDelimiters } from './csvReader';
+import { withoutColors } from '../../errorLines/cleanPaste';
+import { CsvReader, findDelimiters, fromMarkdownTable } from './csvReader';
 import type { FileTally } from './fileTally';
 import { createFinder, TextReader } from './textReader';
 
@@ -16,13 +17,14 @@ export async function readLogText(
   let sample = '';
   let reader: CsvReader | TextReader | undefined;
   const begin = async (): Promise<CsvReader | TextReader> => {
+    sample = fromMarkdownTable(sample);
     const delimiters = findDelimiters(sample.slice(0, SAMPLE_LENGTH));
     reader = delimiters === undefined ? new TextReader(finder) : new CsvReader(finder, delimiters);
     await reader.push(sample);
     return reader;
   };
   try {
-    for await (const text of decodedText(inSmallPieces(pieces))) {
+    for await (const text of uncolored(decodedText(inSmallPieces(pieces)))) {
       if (reader !== undefined) await reader.push(text);
       else if ((sample += text).length >= SAMPLE_LENGTH) await begin();
     }
@@ -33,6 +35,21 @@ export async function readLogText(
     await (reader ?? (await begin())).end();
     finder.traces.end();
   }
+}
+
+/** An escape that sets a color has at most this many characters. */
+const MAX_ESCAPE_LENGTH = 40;
+
+/** `grep --color` writes escapes inside names, and a piece may end inside one. */
+async function* uncolored(texts: AsyncIterable<string>): AsyncGenerator<string> {
+  let held = '';
+  for await (const text of texts) {
+    const plain = withoutColors(held + text);
+    const cutEscape = plain.indexOf('\x1b', plain.length - MAX_ESCAPE_LENGTH);
+    held = cutEscape < 0 ? '' : plain.slice(cutEscape);
+    yield plain.slice(0, plain.length - held.length);
+  }
+  yield held;
 }
 
 /** V8 asks the system for fresh memory for each string of over 128 KiB, which is slow. */
