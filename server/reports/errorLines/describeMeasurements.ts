@@ -20,6 +20,7 @@ import { kindsOf, requestText, targetText } from './namedRequest';
 import type { Measurement } from './readMeasurements';
 
 const MAX_SHOWN = 3;
+const UNTIL = { open: ' to open', firstObjects: ' to send its first objects' } as const;
 
 const isSmall = (one: Measurement): boolean =>
   one.by === 'etcd' && one.verb !== 'compact' && !isLarge(one);
@@ -95,7 +96,11 @@ function othersText(first: Measurement, others: readonly Measurement[]): string 
 function figuresText(one: Measurement): string {
   const { by, verb, target, key, ms, code, objects, scanned, bytes, caller, hasFailed, text } = one;
   const time = ms === undefined ? '' : duration(ms);
-  if (by === 'etcd') return `etcd took ${time} ${etcdWork(one)}${hasFailed ? ', and failed' : ''}`;
+  const page = one.keysInRange
+    ? `, as one page of a range of ${counted(one.keysInRange, 'key')}`
+    : '';
+  if (by === 'etcd')
+    return `etcd took ${time} ${etcdWork(one)}${page}${hasFailed ? ', and failed' : ''}`;
   if (by === 'command') return `the command took ${time}`;
   if (by === 'handlers')
     return `an informer took ${time} to pass on a change${objects ? `, while ${thousands(objects)} more waited` : ''}`;
@@ -108,7 +113,7 @@ function figuresText(one: Measurement): string {
   const limit = limitOf(one);
   const isOpen = isStream(one) && by === 'server';
   const facts = [
-    time && (one.isOpening ? `took ${time} to open` : `${isOpen ? 'lasted' : 'took'} ${time}`),
+    time && `${isOpen ? 'lasted' : 'took'} ${time}${one.until ? UNTIL[one.until] : ''}`,
     /^\d+ [\w.-]+$/.test(`${seats} ${level}`) &&
       level !== 'exempt' &&
       `needed ${counted(Number(seats), 'seat')} of ${level}`,

@@ -171,7 +171,7 @@ function timedSummary(
   all: readonly string[],
 ): string | undefined {
   const stepMs = lines.map((line) => readMillis(STEP_TIME, line)).find(Boolean);
-  return summarizeWithTimes(reason.id, name, { stepMs, text: all.join('\n') });
+  return summarizeWithTimes(reason.id, name, { stepMs, lines, text: all.join('\n') });
 }
 
 /** `lines` state the reason, and `all` is the whole text. */

@@ -23,6 +23,8 @@ const SEE_USAGE = '"etcd-list usage" shows what is large.';
 const FIND_CLIENT = `Find the client in the audit log of that time ("etcd-list audit"). ${SEE_USAGE}`;
 const READ_LESS =
   'Make the client use an informer, resourceVersion=0 or one namespace. If small reads are slow too, check etcd.';
+const CHECK_SERVER = "Check the API server's CPU, and etcd's log of that time.";
+const CHECK_WEBHOOKS = 'Find the webhooks whose rules match this request, and check their servers.';
 const FIND_TRACE = "The API server's trace or audit event of this request shows the slow step.";
 
 /** Each meaning follows "Of that time, 2 s went into". */
@@ -31,6 +33,9 @@ const PHASES: Readonly<Record<Phase, Verdict>> = {
     'waiting for a seat of flow control: other requests filled its priority level',
     'Find who takes the seats of that priority level with "etcd-list audit".',
   ],
+  validating: ['validating webhooks', CHECK_WEBHOOKS],
+  mutating: ['mutating webhooks', CHECK_WEBHOOKS],
+  admission: ['mutating and validating webhooks', CHECK_WEBHOOKS],
   raft: [
     "waiting for etcd's members to agree, so this request is a victim of a slow disk, network or leader",
     CHECK_ETCD,
@@ -71,8 +76,9 @@ export const isLarge = ({ verb, bytes = 0 }: Measurement): boolean =>
   verb !== 'compact' && bytes >= LARGE_BYTES;
 
 /** These stay open by design. */
-export const isStream = ({ verb, target }: Measurement): boolean =>
-  verb === 'watch' || /^(?:log|exec|attach|portforward|proxy)$/.test(target?.subresource ?? '');
+export const isStream = ({ verb, target, until }: Measurement): boolean =>
+  (verb === 'watch' && until === undefined) ||
+  /^(?:log|exec|attach|portforward|proxy)$/.test(target?.subresource ?? '');
 
 /** The server's time limit, if it ended this list. */
 export const limitOf = ({ verb, query, ms = 0 }: Measurement): number | undefined =>
@@ -137,6 +143,7 @@ function adviseSender({ phase, verb, query, isOwn }: Measurement): string | unde
   if (verb === 'keys' && name === 'values') return SEE_USAGE;
   if (name === 'etcdList' && query === undefined)
     return `${isOwn ? SEE_USAGE : FIND_CLIENT} If small reads are slow too, check etcd.`;
+  if (isOwn) return CHECK_SERVER;
   if (verb === 'list') return name === 'etcd' || name === 'storage' ? READ_LESS : undefined;
   return name === 'send' ? "Check the API server's CPU, and the network to the client." : undefined;
 }
@@ -166,7 +173,7 @@ function judgeTime(one: Measurement): Verdict {
   const { by, verb, ms = 0, target } = one;
   const isSlow = ms >= SLOW_MS;
   if (by === 'client') {
-    if (one.code === undefined)
+    if (one.isUnanswered)
       return [
         'The line has no status, so probably no answer came.',
         "Read the client's error after it.",
@@ -181,7 +188,12 @@ function judgeTime(one: Measurement): Verdict {
       isSlow ? FIND_TRACE : '',
     ];
   }
-  if (one.isOpening)
+  if (one.until === 'firstObjects')
+    return [
+      'The trace ends when the current objects are sent, and the watch goes on. There are many objects, or the server, the network or the client is slow.',
+      `${HOLD_LESS} Check the CPU of the client and of the API server.`,
+    ];
+  if (one.until === 'open' && !one.isTrace)
     return [
       'Status 0 is no error: the server logged this watch as it opened, so the line does not show how long it lasted.',
       '',
@@ -192,9 +204,7 @@ function judgeTime(one: Measurement): Verdict {
       '',
     ];
   if (!isSlow) return NO_VERDICT;
-  const advice = one.isTrace
-    ? "Check the API server's CPU, and etcd's log of that time."
-    : FIND_TRACE;
+  const advice = one.isTrace ? CHECK_SERVER : FIND_TRACE;
   return judgePhase(one) ?? ['The text shows no step that took most of that time.', advice];
 }
 
@@ -204,6 +214,16 @@ function judgeBySize(one: Measurement): Verdict {
     return [
       'Compaction is routine, and lasts longer with more writes or a slower disk. It pauses between batches, so requests wait for only a part of that time.',
       SEE_USAGE,
+    ];
+  if (verb === 'write' && one.isApplyTime)
+    return [
+      'This member was slow to apply the write. The time starts after the members agreed on it.',
+      "Check this member's disk and CPU, and its log for large reads or a defragmentation at that time.",
+    ];
+  if (one.keysInRange !== undefined && (bytes ?? 0) < MIN_BYTES_PER_MS * ms)
+    return [
+      'The size of the page does not explain the time. etcd also counts the whole range for each page, or it waited.',
+      `${CHECK_ETCD} ${SEE_USAGE}`,
     ];
   if (verb === 'write') return ['A write waits for the disks of most members of etcd.', CHECK_ETCD];
   if (bytes === undefined && verb !== 'count' && verb !== 'get')

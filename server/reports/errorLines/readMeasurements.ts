@@ -3,6 +3,7 @@
  * `round_trippers.go`, and etcd's `txn/util.go`, `traceutil` and `v3rpc/interceptor.go`.
  */
 import { groupBy } from '../../common/groupBy';
+import { sum } from '../../common/sum';
 import { findResource, KNOWN_ROOTS } from '../../kube/resources/resources';
 import { parseGoDuration, parseTime } from '../audit/log/forms/times';
 import type { ObjectRef } from '../audit/log/loggedRequest';
@@ -10,7 +11,7 @@ import { readField } from './cleanPaste';
 import { findRequest, targetOfKey } from './namedRequest';
 
 /** Where most of the time went. */
-export type Phase = (typeof PHASES)[number][0] | 'cpu' | 'write' | 'other';
+export type Phase = (typeof PHASES)[number][0] | 'admission' | 'cpu' | 'write' | 'other';
 
 export interface Measurement {
   /** Who measured it. `handlers` are those of an informer. */
@@ -27,6 +28,8 @@ export interface Measurement {
   readonly code?: number | undefined;
   /** The objects of the answer, or those that wait for the handlers. */
   readonly objects?: number | undefined;
+  /** The keys of etcd's whole range, if the answer was one page of it. */
+  readonly keysInRange?: number | undefined;
   /** The objects that the watch cache went through. */
   readonly scanned?: number | undefined;
   readonly bytes?: number | undefined;
@@ -35,15 +38,21 @@ export interface Measurement {
     { readonly name: Phase; readonly ms: number; readonly step?: string } | undefined;
   readonly hasFailed?: boolean;
   readonly isTrace?: true;
-  /** A watch that the server logged with status 0, before it began to answer. */
-  readonly isOpening?: boolean;
-  /** The API server read etcd for itself, and not for a client. */
+  /** Where the time of a watch ends, if not with the watch. */
+  readonly until?: 'open' | 'firstObjects' | undefined;
+  /** etcd measured only how long this member took to apply the request. */
+  readonly isApplyTime?: boolean;
+  /** A client logged that it got no status. */
+  readonly isUnanswered?: boolean;
+  /** The API server read for itself, and not for a client. */
   readonly isOwn?: boolean;
 }
 
 /** Steps of traces, and fields with a time. An inner step comes before the one that contains it. */
 const PHASES = [
   ['queue', /fl_priorityandfairness|apf-queue-wait/],
+  ['validating', /latency\.k8s\.io\/validating-webhook/],
+  ['mutating', /latency\.k8s\.io\/mutating-webhook/],
   [
     'raft',
     /agreement among raft nodes|process raft request|read index received|applied index is now/,
@@ -71,6 +80,7 @@ const TRACE_ID = /\bTrace\[(\d+)\]/;
 const TRACE_LINE = /^(?:Trace "|---"|\[\d[\w.]*s\] (?:\[|END))/;
 const TRACE_NAME = /\bTrace(?:\[\d+\]:)? "([^"]+)"/;
 const STEP_NAME = /(?:---|\[)"([\w ()=.,-]{1,80})"/;
+const ANNOTATION_NAME = /^latency\.k8s\.io\/(?!total)([\w-]{1,80})/;
 export const STEP_TIME = / (\d{1,12})ms(?: \(\d\d:\d\d:|$(?<=---".*))/;
 /** A step of etcd's trace, or an annotation or a field with a time. */
 const TIMED_PART =
@@ -110,23 +120,28 @@ const isSameRequest = (a: Measurement, b: Measurement): boolean =>
   Math.abs((a.ms ?? NaN) - (b.ms ?? NaN)) < 0.02 * (b.ms ?? 0) &&
   !a.text.includes(ETCD_LINE.exec(b.text)?.[0].slice(0, 6) ?? '');
 
-function findPhase(steps: readonly string[], totalMs: number | undefined): Measurement['phase'] {
+const timeOfStep = (step: string): number =>
+  numberIn(STEP_TIME, step) ?? parseGoDuration(/[ "](\d\S*s)[")]$/.exec(step)?.[1]) ?? 0;
+
+const nameOfStep = (step: string): string | undefined =>
+  (STEP_NAME.exec(step) ?? ANNOTATION_NAME.exec(step))?.[1];
+
+function findPhase(steps: readonly string[], totalMs = Infinity): Measurement['phase'] {
+  const isMost = (ms: number): boolean => ms > totalMs / 2;
+  const timesOf = (pattern: RegExp): number[] =>
+    steps.filter((step) => pattern.test(step)).map(timeOfStep);
   for (const [name, pattern] of PHASES) {
-    const times = steps
-      .filter((step) => pattern.test(step))
-      .map(
-        (step) => numberIn(STEP_TIME, step) ?? parseGoDuration(/[ "](\d\S*s)[")]$/.exec(step)?.[1]),
-      );
-    const ms = Math.max(0, ...times.map((each) => each ?? 0));
-    if (2 * ms > (totalMs ?? Infinity)) return { name, ms };
+    const ms = Math.max(0, ...timesOf(pattern));
+    if (isMost(ms)) return { name, ms };
   }
-  const timeOf = (step: string): number => numberIn(STEP_TIME, step) ?? 0;
-  const long = steps.filter((step) => 2 * timeOf(step) > (totalMs ?? 0));
-  const slowest = long.findLast((step) => STEP_NAME.test(step) && !WRITE_STEP.test(step)) ?? '';
-  const step = STEP_NAME.exec(slowest)?.[1];
-  if (step !== undefined) return { name: 'other', ms: timeOf(slowest), step };
+  const webhooksMs = sum(timesOf(/^latency\.k8s\.io\/\w+-webhook/));
+  if (isMost(webhooksMs)) return { name: 'admission', ms: webhooksMs };
+  const long = steps.filter((step) => isMost(timeOfStep(step)));
+  const slowest = long.findLast((step) => nameOfStep(step) && !WRITE_STEP.test(step)) ?? '';
+  const step = nameOfStep(slowest);
+  if (step !== undefined) return { name: 'other', ms: timeOfStep(slowest), step };
   const write = long.find((each) => WRITE_STEP.test(each));
-  return write === undefined ? undefined : { name: 'write', ms: timeOf(write) };
+  return write === undefined ? undefined : { name: 'write', ms: timeOfStep(write) };
 }
 
 const ETCD_LINE =
@@ -156,16 +171,25 @@ function fromEtcd(text: string): Measurement | undefined {
     key,
     ms,
     target: root === undefined ? undefined : targetOfKey(key.slice(root.length), end !== undefined),
-    // A failed range, and the trace of a count, have 0 for figures that are unknown.
-    objects: isRead
-      ? numberIn(/response[_ ]count"?:([1-9]\d{0,14})|_count:(0) size/, text)
-      : undefined,
+    ...(isRead && countsOfRange(text)),
+    isApplyTime: text.includes('took too long'),
     bytes: isRead
       ? numberIn(/(?:_count:\d+ size|response size"|db-size-bytes"):([1-9]\d{0,14})/, text)
       : undefined,
     phase: findPhase(text.match(TIMED_PART) ?? [], ms),
     hasFailed: /"error":"\w|"error:/.test(text),
   };
+}
+
+/** A failed range, and the trace of a count, have 0 for figures that are unknown. */
+function countsOfRange(text: string): Pick<Measurement, 'objects' | 'keysInRange'> {
+  const returned = numberIn(/response_count:([1-9]\d{0,14})|_count:(0) size/, text);
+  // The statistics count the whole range, whatever the limit.
+  const inRange = numberIn(/response count":([1-9]\d{0,14})/, text);
+  if (inRange === undefined) return { objects: returned };
+  const objects =
+    returned ?? Math.min(inRange, numberIn(/\blimit:([1-9]\d{0,14})/, text) ?? inRange);
+  return { objects, keysInRange: objects < inRange ? inRange : undefined };
 }
 
 function etcdVerb(text: string, isRange: boolean): string {
@@ -199,8 +223,9 @@ function fromServer(text: string): Measurement | undefined {
   const caller = program && user ? `${program} (${user})` : (program ?? user);
   if ((ms ?? code ?? caller) === undefined) return undefined;
   const phase = findPhase(text.match(TIMED_PART) ?? [], ms);
-  const isOpening = request.verb === 'watch' && /\bresp(?:=|":)0\b/.test(text);
-  return { by: 'server', ...request, text, ms, code, caller, phase, isOpening };
+  // The server logs a watch with status 0 before it begins to answer.
+  const until = request.verb === 'watch' && /\bresp(?:=|":)0\b/.test(text) ? 'open' : undefined;
+  return { by: 'server', ...request, text, ms, code, caller, phase, until };
 }
 
 /** In the exceptions of the clients for Python, Java, JavaScript and .NET, and in client-go's retries. */
@@ -223,7 +248,8 @@ function fromClient(text: string, sent: string): Measurement | undefined {
   const key = DISCOVERY.exec(lines)?.[1];
   const request = findRequest(lines) ?? (key === undefined ? undefined : { verb: 'get', key });
   const code = numberIn(/ ([1-5]\d\d) [A-Z][A-Za-z ]{1,40} in \d|status"?[=:]"([1-5]\d\d)/, text);
-  return request && { by: 'client', ...request, text: lines, ms, code };
+  const isUnanswered = code === undefined && /status"?[=:]""| in \d+ milliseconds/.test(text);
+  return request && { by: 'client', ...request, text: lines, ms, code, isUnanswered };
 }
 
 /** The output of `time`, in bash or in zsh. */
@@ -236,6 +262,22 @@ function fromTime(text: string): Measurement | undefined {
   const phase = 2 * cpuMs > ms ? ({ name: 'cpu', ms: Math.min(cpuMs, ms) } as const) : undefined;
   return { by: 'command', verb: '', text: '', ms, phase };
 }
+
+/** What the name of a trace says. Any other name leaves the verb unknown. */
+const TRACE_KINDS: readonly (readonly [
+  name: RegExp,
+  verb: string,
+  until?: Measurement['until'],
+])[] = [
+  [/^(?:WatchList|WatchServer\.HandleHTTP)$/, 'watch', 'firstObjects'],
+  [/^cacher\.Watch$/, 'watch', 'open'],
+  [/^(?:Get|Get etcd3|cacher\.Get|List\(recursive=false\) etcd3)$/, 'get'],
+  [/^(?:List\b|cacher[. ](?:GetList|list)$|SerializeObject$)/, 'list'],
+  [/^Create\b/, 'create'],
+  [/^(?:Update|GuaranteedUpdate)\b/, 'update'],
+  [/^Patch$/, 'patch'],
+  [/^Delete\b/, 'delete'],
+];
 
 function fromTrace(lines: readonly string[]): Measurement | undefined {
   const text = lines.join('\n');
@@ -263,15 +305,16 @@ function fromTrace(lines: readonly string[]): Measurement | undefined {
       verb: 'list',
       hasFailed: /listed" error:(?!<nil>)/.test(text),
     };
-  const verb = /list|Serialize/i.test(name)
-    ? 'list'
-    : (/^(?:Get|Create|Delete)/.exec(name)?.[0].toLowerCase() ?? 'update');
+  const [, verb = 'request', until] = TRACE_KINDS.find(([pattern]) => pattern.test(name)) ?? [];
   const key =
     /\bkey:\/?([\w./:-]+)/.exec(header)?.[1] ??
     /\btype:([a-z][\w.-]*)/.exec(header)?.[1]?.replace(/^([\w-]+)\.(.*)/, '$2/$1');
-  const target = key === undefined ? undefined : targetOfKey(key, verb === 'list');
+  const target =
+    key === undefined ? undefined : targetOfKey(key, verb === 'list' || verb === 'watch');
+  const named = findRequest(header, verb);
+  const statesVerb = !until && (verb !== 'request' || /\b(?:verb|method):\w/.test(header));
   const request =
-    findRequest(header, name) ??
+    (named && (statesVerb ? named : { ...named, verb })) ??
     (/etcd3|^cacher/.test(name) ? { verb, target } : requestWithoutUrl(name, header, text));
   return (
     request && {
@@ -279,7 +322,8 @@ function fromTrace(lines: readonly string[]): Measurement | undefined {
       ...request,
       by: 'server',
       isTrace: true,
-      isOwn: header.includes('etcd3" audit-id:,'),
+      until,
+      isOwn: /(?:etcd3|"cacher\.\w+)" audit-id:[, ]/.test(header),
       scanned: numberIn(/"Listed items from cache" count:(\d{1,15})/, text),
       bytes: numberIn(/"Write call \w+" (?:writer:.{1,80}?,)?size:(\d{1,15})/, text),
       caller: programOf(/\buser-agent:([^,]*)/.exec(header)?.[1]),

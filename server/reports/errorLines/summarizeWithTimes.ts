@@ -1,6 +1,8 @@
 /** What an error means together with the times elsewhere in the same text. */
+import { groupBy } from '../../common/groupBy';
 import { counted } from '../../common/text/numbers';
 import { duration } from '../../common/text/time';
+import { parseTime } from '../audit/log/forms/times';
 import { REQUEST_TIMEOUT_MS } from '../audit/log/timeLimit';
 
 const MINUTE_MS = 60_000;
@@ -10,17 +12,36 @@ const KUBECTL_TIMEOUT =
   /\bkubectl\b.{0,400}?--request-timeout[= ]['"]?(\d{1,9})(ms|s|m|h|)(?![.a-z])/;
 const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, m: MINUTE_MS, h: 60 * MINUTE_MS };
 
-/** `stepMs` is the time in the error's own line. Undefined if the times add nothing. */
+/** `stepMs` is the time in the error's own `lines`. Undefined if the times add nothing. */
 export function summarizeWithTimes(
   id: string,
   name: string,
-  { stepMs, text }: { stepMs: number | undefined; text: string },
+  { stepMs, lines, text }: { stepMs: number | undefined; lines: readonly string[]; text: string },
 ): string | undefined {
+  if (id === 'cache-stalled') return summarizeStall(lines);
   if (id === 'list-expired' && stepMs !== undefined)
     return `the list took ${listTime(stepMs)}, and its revision was compacted meanwhile`;
   if (id === 'response-cut' && ENDED_AT_LIMIT.test(text))
     return `a list${name && ` of ${name} objects`} ran into the server's 60 s limit while it was being sent`;
   return id === 'server-timeout' ? summarizeTimeoutFlag(text) : undefined;
+}
+
+/** The lines do not name the resource, so those with the same revision count as one cache. */
+function summarizeStall(lines: readonly string[]): string | undefined {
+  const byRevision = groupBy(lines, (line) => /, current: (\d{1,20})/.exec(line)?.[1] ?? '');
+  const [longest] = [...byRevision]
+    .map(([revision, same]) => ({ revision, ms: klogTime(same.at(-1)) - klogTime(same[0]) }))
+    .filter(({ revision, ms }) => revision !== '' && ms >= MINUTE_MS)
+    .sort((a, b) => b.ms - a.ms);
+  if (longest === undefined) return undefined;
+  const minutes = counted(Math.floor(longest.ms / MINUTE_MS), 'minute');
+  return `a watch cache has stood at revision ${longest.revision} for at least ${minutes}, behind etcd`;
+}
+
+/** klog writes no year, so this is good only for differences. */
+function klogTime(line = ''): number {
+  const [, month = '', day = '', clock = ''] = /\b[IWEF](\d\d)(\d\d) ([\d:.]+)/.exec(line) ?? [];
+  return parseTime(`2001-${month}-${day} ${clock}`) ?? NaN;
 }
 
 function summarizeTimeoutFlag(text: string): string | undefined {

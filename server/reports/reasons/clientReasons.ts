@@ -39,9 +39,10 @@ export const CLIENT_REASONS: readonly Reason[] = [
     message: /^Too many requests, please try again later/,
     status: { code: 429 },
     line: orInformerError(
-      /the server has received too many requests and has asked us|(?:\(TooManyRequests\)|ailed to (?:list|watch) \S{1,200}): Too many requests, please/,
+      /the server has received too many requests and has asked us|(?:\(TooManyRequests\)|ailed to (?:list|watch) \S{1,200}): Too many requests, please|retry-reason: due to server-side throttling(?!.*\/eviction\b)/,
       /Too many requests, please/,
     ),
+    details: [[/due to server-side throttling/, 'client-go says so of any 429']],
     counters: [
       { role: 'terminations', isByResource: true, codes: [429] },
       { role: 'flowRejections', codes: [429] },

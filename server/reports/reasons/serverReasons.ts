@@ -3,6 +3,26 @@ import { CONNECTION_DETAILS } from './details';
 import type { Reason } from './model';
 
 export const SERVER_REASONS: readonly Reason[] = [
+  // The server's own reads come first: they quote errors that otherwise point to a client.
+  {
+    id: 'cache-check-fails',
+    fault: 'unknown',
+    line: /Cache consistency check error(?:.{0,600}?\bresource"?[=:] ?"([\w.-]+)")?/,
+    details: [[/message larger than max|message too large/, "etcd's reply is too large"]],
+    title: (name) => `the server cannot check its ${name || 'watch'} cache`,
+    meaning:
+      'It compares the cache with etcd for itself, and no client asked. The error does not say that they differ.',
+    advice: 'If it repeats, check etcd. "etcd-list usage" shows whether the resource is large.',
+  },
+  {
+    id: 'cache-stalled',
+    fault: 'watchCache',
+    line: /Error getting keys.{0,40}?Too large resource version: \d+, current: (\d+)/,
+    title: (name) => `a watch cache is ${name && `at revision ${name}, `}behind etcd`,
+    meaning:
+      "The API server itself asked for etcd's current revision, to estimate sizes. No client is involved, but reads from that cache may be stale or fail.",
+    advice: "If it lasts for minutes, check etcd's health, and then restart that API server.",
+  },
   {
     id: 'cache-behind',
     fault: 'watchCache',

@@ -1,0 +1,149 @@
+/** An answer says what a line states, and no more. */
+import { describe, expect, it } from 'vitest';
+import { explainPaste, paragraphsOf } from '../../../../server/reports/errorLines/explainErrors';
+import { line, read } from '../audit/log/support';
+
+const KLOG = 'I0304 08:00:00.000000 1';
+const answer = (text: string): string =>
+  paragraphsOf(explainPaste(text))
+    .map(({ summary, meaning, advice }) => `${summary} ${meaning} ${advice}`)
+    .join(' ');
+
+describe("an audit event's latencies", () => {
+  it.each([
+    [{ 'validating-webhook': '400ms' }, '400 ms went into validating webhooks'],
+    [{ 'mutating-webhook': '400ms' }, '400 ms went into mutating webhooks'],
+    [
+      { 'mutating-webhook': '200ms', 'validating-webhook': '200ms' },
+      '400 ms went into mutating and validating',
+    ],
+    [{ 'decode-response-object': '400ms' }, '400 ms went into the step "decode-response-object"'],
+    [{ etcd: '4ms' }, 'shows no step'],
+  ])('names the step of %o', (times, expected) => {
+    const annotations = Object.fromEntries(
+      Object.entries({ total: '500ms', ...times }).map(([name, time]) => [
+        `apiserver.latency.k8s.io/${name}`,
+        time,
+      ]),
+    );
+    expect(answer(line('a', { annotations }))).toContain(expected);
+  });
+});
+
+describe('the name of a trace', () => {
+  const trace = (header: string): string =>
+    `${KLOG} trace.go:236] Trace[7]: ${header} (04-Mar-2026 08:00:00.000) (total time: 7000ms):`;
+
+  it.each([
+    [
+      '"WatchList" url:/api/v1/nodes,verb:WATCH',
+      'A watch of Nodes took 7.0 s to send its first objects.',
+    ],
+    [
+      '"WatchServer.HandleHTTP" method:GET,url:/api/v1/nodes',
+      'A watch of Nodes took 7.0 s to send its first objects.',
+    ],
+    ['"cacher.Watch" audit-id:a,type:nodes', 'took 7.0 s to open.'],
+    ['"cacher.Feed" audit-id:a', 'A request took 7.0 s.'],
+    ['"Feed" url:/api/v1/nodes', 'A request of Nodes took 7.0 s.'],
+    ['"cacher.getKeys" audit-id:', 'the API server asked for itself'],
+  ])('decides what %s is', (header, expected) => {
+    expect(answer(trace(header))).toContain(expected);
+    expect(answer(trace(header))).not.toMatch(/no latency|Status 0|an update/i);
+  });
+});
+
+describe("etcd's lines", () => {
+  const stats = (type: string, content: string): string =>
+    JSON.stringify({
+      msg: 'request stats',
+      'time spent': '700ms',
+      'response type': `/etcdserverpb.KV/${type}`,
+      'response count': 9000,
+      'response size': 80_000,
+      'request content': content,
+    });
+  const RANGE = 'key:"/registry/minions/" range_end:"/registry/minions0" ';
+  const PUT = 'success:<request_put:<key:"/registry/minions/a" value_size:9 >>';
+
+  it('tells a page from its whole range', () => {
+    expect(answer(stats('Range', `${RANGE}limit:20 `))).toContain(
+      'read 20 Nodes, 80.0 kB, as one page of a range of 9,000 keys.',
+    );
+    expect(answer(stats('Range', `${RANGE}limit:10000 `))).toContain('read 9,000 Nodes, 80.0 kB.');
+  });
+
+  it('blames other members only for a time that includes their agreement', () => {
+    const applied = { msg: 'apply request took too long', took: '700ms', request: PUT };
+    expect(answer(JSON.stringify(applied))).toContain('This member was slow to apply the write.');
+    expect(answer(stats('Txn', PUT))).toContain('the disks of most members');
+  });
+});
+
+describe("a client's log at -v=8", () => {
+  const LINES = [
+    `${KLOG} round_trippers.go:527] "Request" verb="GET" url="https://192.0.2.1/api/v1/nodes" headers=<`,
+    '\tAccept: application/json',
+    ' >',
+    `${KLOG} round_trippers.go:632] "Response" status="200 OK" headers=<`,
+    '\tContent-Type: application/json',
+    ' > milliseconds=900',
+  ];
+
+  it.each(['', '2026-03-04T08:00:00.1Z ', '2026-03-04T08:00:00.1Z stderr F ', '[pod/a/b] '])(
+    'has the status with the prefix "%s"',
+    (prefix) => {
+      expect(answer(LINES.map((each) => prefix + each).join('\n'))).toContain(
+        'A list of Nodes took 900 ms and got status 200.',
+      );
+    },
+  );
+
+  it('does not take a status that was cut away for no answer', () => {
+    const cut = answer([...LINES.slice(0, 3), '', LINES[5]].join('\n'));
+    expect(cut).toContain('A list of Nodes took 900 ms.');
+    expect(cut).not.toContain('no answer came');
+  });
+});
+
+describe("the API server's own reads", () => {
+  const keys = (clock: string, revision: number): string =>
+    `I0304 ${clock}.000000 1 stats.go:143] "Error getting keys" err="Timeout: Too large resource version: 90, current: ${revision}"`;
+
+  it('says how long a cache stood still, unless it moves', () => {
+    expect(answer(`${keys('08:00:00', 61)}\n${keys('08:04:50', 61)}`)).toContain(
+      'has stood at revision 61 for at least 4 minutes',
+    );
+    expect(answer(`${keys('08:00:00', 61)}\n${keys('08:04:50', 70)}`)).not.toContain('has stood');
+  });
+
+  it('has no advice for a client if the check of a cache fails', () => {
+    const text = answer(
+      `${KLOG} delegator.go:337] "Cache consistency check error" err="grpc: trying to send message larger than max (3000000000 vs. 2147483647)" resource="nests"`,
+    );
+    expect(text).toContain('cannot check its nests cache');
+    expect(text).not.toContain('smaller pages');
+  });
+});
+
+describe('a log that was copied', () => {
+  it.each([65_536, 3])('is the same with colors, in pieces of %i bytes', async (size) => {
+    const plain = `${line('a')}\n${line('b')}\n`;
+    const colored = plain.replaceAll('deployments', '\x1b[01;31m\x1b[K$&\x1b[m\x1b[K');
+    const { requests } = await read(colored, size);
+    expect(requests).toHaveLength(2);
+    expect(requests).toEqual((await read(plain)).requests);
+  });
+
+  it('is the same as a Markdown table after its query, and as CSV', async () => {
+    const rows = ['userAgent,requestURI,calls', 'heron,/api/v1/nodes,70', 'egret,/api/v1/pods,9'];
+    const [header, ...cells] = rows.map((row) => `| ${row.replaceAll(',', ' | ')} |`);
+    const query = ['query-string:', '| stats count(*) as calls by userAgent, requestURI', '---'];
+    const markdown = await read(
+      [...query, header, '| --- | --- | --- |', ...cells, '---'].join('\n'),
+    );
+    expect(markdown.requests).toHaveLength(2);
+    expect(markdown.requests).toEqual((await read(rows.join('\n'))).requests);
+    expect(markdown.skips).toEqual([]);
+  });
+});
