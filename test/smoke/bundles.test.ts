@@ -74,6 +74,8 @@ it('the extension host loads neither gRPC nor the engine', () => {
   // The hover on an error line needs only tables and readers of lines, so that it need not start the language server.
   expect(inputs.filter(isEngine).sort()).toEqual([
     'server/kube/fields/fieldLabels.ts',
+    'server/kube/logLines/etcdLine.ts',
+    'server/kube/logLines/traceLine.ts',
     'server/kube/resources/builtIn.ts',
     'server/kube/resources/pluralKind.ts',
     'server/kube/resources/resources.ts',

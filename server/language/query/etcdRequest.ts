@@ -7,7 +7,7 @@ import {
   verbatimText,
   type MappedText,
 } from '../../common/sourceText/mappedText';
-import type { LoggedRange } from './model';
+import { prefixBefore, readEtcdResult, readEtcdTook } from '../../kube/logLines/etcdLine';
 import { type ParsedRequest, bareValue, type QueryOptions } from './parsedRequest';
 
 /** Quotes are escaped once more in JSON. */
@@ -18,37 +18,11 @@ const STORAGE_TRACE = /"List\(recursive=true\) etcd3"[^\n]*?\bkey:(\/[^,\s]+)([^
 
 const LIMIT = /\blimit:([1-9]\d*)/;
 
-export interface EtcdRange {
-  readonly key: string;
-  /** Undefined for a single key. */
-  readonly prefix: string | undefined;
-  readonly limit: string | undefined;
-  readonly isCount: boolean;
-}
-
-/** The first key or range in a request as etcd logs it. */
-export function parseEtcdRange(text: string): EtcdRange | undefined {
-  const [, key, , end, options = ''] = RANGE.exec(text) ?? [];
-  if (key === undefined) return undefined;
-  return {
-    key,
-    prefix: end === undefined ? undefined : prefixBefore(end),
-    limit: LIMIT.exec(options)?.[1],
-    isCount: /\bcount_only:true/.test(options),
-  };
-}
-
-/** The size of the answer to a range; undefined if the range failed. */
-export function parseEtcdResult(text: string): Pick<LoggedRange, 'keys' | 'bytes'> | undefined {
-  const [, keys, bytes] = /\brange_response_count:(\d{1,15}) size:(\d{1,15})/.exec(text) ?? [];
-  return keys === undefined ? undefined : { keys: Number(keys), bytes: Number(bytes) };
-}
-
 /** Reads only the line of the range at `at`, since the next one is another request. */
 function loggedRange(text: string, at: number): Pick<ParsedRequest, 'logged'> {
   const [line = ''] = text.slice(text.lastIndexOf('\n', at) + 1).split('\n', 1);
-  const result = parseEtcdResult(line);
-  const took = /(?:"took\\*": ?\\*"|took too long \()([\d.hmµuns]+)/.exec(line)?.[1];
+  const result = readEtcdResult(line);
+  const took = readEtcdTook(line);
   const form = line.includes('keys_only:true') && ({ isKeysOnly: true } as const);
   return result === undefined ? {} : { logged: { ...result, took, ...form } };
 }
@@ -88,12 +62,6 @@ export function parseEtcdRequest(
     unknown: ['selectors'],
     hasReadEtcd: true,
   };
-}
-
-/** A prefix's range ends at the prefix with its last character raised by one; this undoes that. */
-function prefixBefore(end: string): string {
-  const last = end.charCodeAt(end.length - 1);
-  return end.slice(0, -1) + String.fromCharCode(last - 1);
 }
 
 function optionsIn(written: string, at: number): QueryOptions {

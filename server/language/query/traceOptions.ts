@@ -4,6 +4,7 @@
  * `GetList` in `storage/etcd3`.
  */
 import { verbatimText } from '../../common/sourceText/mappedText';
+import { readTraceLine, traceIdOf } from '../../kube/logLines/traceLine';
 import {
   type OptionValue,
   type ParsedRequest,
@@ -13,7 +14,6 @@ import {
 
 const ETCD_STEP = /"List\(recursive=(?:true|false)\) etcd3"[^\n]*/;
 const CACHE_STEP = /"Listed items from cache"|"Filtered items"/;
-const SENT = /"Writing http response done" count:(\d{1,15})/;
 const OPTION = /,(limit|resourceVersion|resourceVersionMatch|continue):([\w-]+)/g;
 const NEXT_ENTRY = /\n[IWEF]\d{4} /;
 
@@ -27,11 +27,11 @@ export function withTraceOptions(
   const line = text.slice(text.lastIndexOf('\n', at) + 1, at);
   const { resource } = request;
   const isList = resource?.kind === 'path' && resource.name === undefined;
-  if (!isList || !/\bTrace\[\d+\]/.test(line)) return request;
+  if (!isList || traceIdOf(line) === undefined) return request;
   const [entry = ''] = text.slice(at, limit).split(NEXT_ENTRY, 1);
   const step = ETCD_STEP.exec(entry);
-  const count = SENT.exec(entry)?.[1];
-  const traced = { ...request, ...(count !== undefined && { sentObjects: Number(count) }) };
+  const { sent } = readTraceLine(entry);
+  const traced = { ...request, ...(sent !== undefined && { sentObjects: sent }) };
   if (step === null) {
     const unknown = ['limit', 'selectors', 'resourceVersion'] as const;
     return { ...traced, unknown, ...(CACHE_STEP.test(entry) && { hasReadCache: true }) };

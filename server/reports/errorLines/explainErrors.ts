@@ -4,7 +4,9 @@ import { maskSecrets } from '../../common/maskSecrets';
 import { asSentence } from '../../common/text/sentences';
 import { withPlainCharacters } from '../../common/typography';
 import { withoutWebTokens } from '../../common/webTokens';
+import { readTraceLine } from '../../kube/logLines/traceLine';
 import type { ErrorAdvice } from '../../protocol/errorAdvice';
+import { parseGoDuration } from '../audit/log/forms/times';
 import {
   detailedTitle,
   reasonById,
@@ -18,7 +20,7 @@ import { readEntries, unescapeQuotes, type PastedEntry } from './cleanPaste';
 import { describeMeasurements } from './describeMeasurements';
 import { adviseField, informerText, reasonOfUnknownCause, subjectText } from './errorContext';
 import { HOLD_LESS } from './judgeMeasurement';
-import { readMeasurements, STEP_TIME } from './readMeasurements';
+import { readMeasurements } from './readMeasurements';
 import { summarizeWithTimes } from './summarizeWithTimes';
 
 /** An explained error. Its texts may have names, or a masked cause, from the user's input. */
@@ -37,9 +39,6 @@ const MAX_LINE_LENGTH = 4000;
 const MAX_MEASURED_ENTRIES = 5000;
 const MAX_LINES_OF_REASON = 200;
 const SLOW_STEP_MS = 1000;
-
-/** Upstream: `k8s.io/utils/trace`. */
-const TRACE_TIME = /\(total time: (\d{1,12})ms\)/;
 
 const plainLine = (whole: string): string =>
   unescapeQuotes(withPlainCharacters(whole.slice(0, MAX_LINE_LENGTH))).trim();
@@ -106,8 +105,8 @@ function findReasons(entries: readonly PastedEntry[]): { found: StatedReason; li
   let traceMs: number | undefined;
   for (const entry of entries) {
     const { text } = entry;
-    traceMs = readMillis(TRACE_TIME, text) ?? traceMs;
-    const stepMs = readMillis(STEP_TIME, text);
+    const { total, stepMs } = readTraceLine(text);
+    traceMs = parseGoDuration(total) ?? traceMs;
     const isMostOfTrace = traceMs !== undefined && stepMs !== undefined && 2 * stepMs > traceMs;
     const stated = reasonsOfEntry(entry);
     const step = isMostOfTrace ? reasonOfStep(text) : undefined;
@@ -158,19 +157,14 @@ export function explainLoggedError(whole: string): ExplainedError | undefined {
 
 /** Without the trace's total time, only a step that is slow in itself says anything. */
 const reasonOfSlowStep = (line: string): StatedReason | undefined =>
-  (readMillis(STEP_TIME, line) ?? 0) >= SLOW_STEP_MS ? reasonOfStep(line) : undefined;
-
-function readMillis(pattern: RegExp, line: string): number | undefined {
-  const digits = pattern.exec(line)?.[1];
-  return digits === undefined ? undefined : Number(digits);
-}
+  (readTraceLine(line).stepMs ?? 0) >= SLOW_STEP_MS ? reasonOfStep(line) : undefined;
 
 function timedSummary(
   { reason, name }: StatedReason,
   lines: readonly string[],
   all: readonly string[],
 ): string | undefined {
-  const stepMs = lines.map((line) => readMillis(STEP_TIME, line)).find(Boolean);
+  const stepMs = lines.map((line) => readTraceLine(line).stepMs).find(Boolean);
   return summarizeWithTimes(reason.id, name, { stepMs, lines, text: all.join('\n') });
 }
 

@@ -4,6 +4,8 @@
  */
 import { groupBy } from '../../common/groupBy';
 import { sum } from '../../common/sum';
+import { readEtcdOperation, readEtcdResult, readEtcdTook } from '../../kube/logLines/etcdLine';
+import { readTraceLine, traceField, traceIdOf } from '../../kube/logLines/traceLine';
 import { findResource, KNOWN_ROOTS } from '../../kube/resources/resources';
 import { parseGoDuration, parseTime } from '../audit/log/forms/times';
 import type { ObjectRef } from '../audit/log/loggedRequest';
@@ -75,13 +77,9 @@ const PHASES = [
 const WRITE_STEP =
   /"GuaranteedUpdate etcd3"|"About to Encode"|"Write to database call |"Object stored in database"/;
 
-const TRACE_ID = /\bTrace\[(\d+)\]/;
 /** People shorten a trace by hand, and drop its ID. */
 const TRACE_LINE = /^(?:Trace "|---"|\[\d[\w.]*s\] (?:\[|END))/;
-const TRACE_NAME = /\bTrace(?:\[\d+\]:)? "([^"]+)"/;
-const STEP_NAME = /(?:---|\[)"([\w ()=.,-]{1,80})"/;
 const ANNOTATION_NAME = /^latency\.k8s\.io\/(?!total)([\w-]{1,80})/;
-export const STEP_TIME = / (\d{1,12})ms(?: \(\d\d:\d\d:|$(?<=---".*))/;
 /** A step of etcd's trace, or an annotation or a field with a time. */
 const TIMED_PART =
   /'[^']{1,80}' +\(duration: [^)]+\)|(?:fl_|latency\.k8s\.io\/)[\w-]+"?[=:] ?"[^"]+"/g;
@@ -95,7 +93,7 @@ export function readMeasurements(texts: readonly string[]): Measurement[] {
   let shortened = 0;
   const traces = groupBy(texts, (text) => {
     if (text.startsWith('Trace "')) shortened++;
-    return TRACE_ID.exec(text)?.[1] ?? (TRACE_LINE.test(text) ? `#${shortened}` : '');
+    return traceIdOf(text) ?? (TRACE_LINE.test(text) ? `#${shortened}` : '');
   });
   const found: Measurement[] = [];
   let sent = '';
@@ -120,89 +118,78 @@ const isSameRequest = (a: Measurement, b: Measurement): boolean =>
   Math.abs((a.ms ?? NaN) - (b.ms ?? NaN)) < 0.02 * (b.ms ?? 0) &&
   !a.text.includes(ETCD_LINE.exec(b.text)?.[0].slice(0, 6) ?? '');
 
-const timeOfStep = (step: string): number =>
-  numberIn(STEP_TIME, step) ?? parseGoDuration(/[ "](\d\S*s)[")]$/.exec(step)?.[1]) ?? 0;
+/** A step of a trace, or a part of a line that has a time. */
+interface Step {
+  readonly text: string;
+  readonly name: string | undefined;
+  readonly ms: number;
+}
 
-const nameOfStep = (step: string): string | undefined =>
-  (STEP_NAME.exec(step) ?? ANNOTATION_NAME.exec(step))?.[1];
+const timedParts = (line: string): Step[] =>
+  (line.match(TIMED_PART) ?? []).map((text) => ({
+    text,
+    name: ANNOTATION_NAME.exec(text)?.[1],
+    ms: parseGoDuration(/[ "](\d\S*s)[")]$/.exec(text)?.[1]) ?? 0,
+  }));
 
-function findPhase(steps: readonly string[], totalMs = Infinity): Measurement['phase'] {
-  const isMost = (ms: number): boolean => ms > totalMs / 2;
-  const timesOf = (pattern: RegExp): number[] =>
-    steps.filter((step) => pattern.test(step)).map(timeOfStep);
+function findPhase(steps: readonly Step[], totalMs = Infinity): Measurement['phase'] {
+  const long = steps.filter(({ ms }) => ms > totalMs / 2);
   for (const [name, pattern] of PHASES) {
-    const ms = Math.max(0, ...timesOf(pattern));
-    if (isMost(ms)) return { name, ms };
+    const times = long.filter(({ text }) => pattern.test(text)).map(({ ms }) => ms);
+    if (times.length > 0) return { name, ms: Math.max(...times) };
   }
-  const webhooksMs = sum(timesOf(/^latency\.k8s\.io\/\w+-webhook/));
-  if (isMost(webhooksMs)) return { name: 'admission', ms: webhooksMs };
-  const long = steps.filter((step) => isMost(timeOfStep(step)));
-  const slowest = long.findLast((step) => nameOfStep(step) && !WRITE_STEP.test(step)) ?? '';
-  const step = nameOfStep(slowest);
-  if (step !== undefined) return { name: 'other', ms: timeOfStep(slowest), step };
-  const write = long.find((each) => WRITE_STEP.test(each));
-  return write === undefined ? undefined : { name: 'write', ms: timeOfStep(write) };
+  const webhooksMs = sum(
+    steps.filter(({ name }) => name?.endsWith('-webhook')).map(({ ms }) => ms),
+  );
+  if (webhooksMs > totalMs / 2) return { name: 'admission', ms: webhooksMs };
+  const other = long.findLast(({ name, text }) => name && !WRITE_STEP.test(text));
+  if (other?.name !== undefined) return { name: 'other', ms: other.ms, step: other.name };
+  const write = long.find(({ text }) => WRITE_STEP.test(text));
+  return write && { name: 'write', ms: write.ms };
 }
 
 const ETCD_LINE =
   /apply request took too long|with result .{1,300}? took too long|trace\[\d+\] (?:range|transaction|put|delete_range|linearizableReadLoop)|"request stats"|"finished scheduled compaction"/;
-const ETCD_KEY = /\b(?:key:"|range_begin:)([\w./:@-]{1,300})/;
-const ETCD_END = /\brange_end:"?([\w./:@-]{1,300})/;
+const WRITES = /^(?:update|delete|write)$/;
 
 function fromEtcd(text: string): Measurement | undefined {
   if (!ETCD_LINE.test(text)) return undefined;
-  const ms = parseGoDuration(
-    /took too long \(([^)]+)\)/.exec(text)?.[1] ?? readField(text, 'took|time spent|duration'),
-  );
+  const ms = parseGoDuration(readEtcdTook(text) ?? readField(text, 'took|time spent|duration'));
   if (ms === undefined) return undefined;
-  const end = ETCD_END.exec(text)?.[1];
-  // A later page starts at any key, but the range's end is its prefix with the last character raised.
-  const key =
-    end?.replace(/.$/, (last) => String.fromCharCode(last.charCodeAt(0) - 1)) ??
-    ETCD_KEY.exec(text)?.[1] ??
-    '';
+  const { verb: stated = '', key: start = '', prefix, limit = Infinity } = readEtcdOperation(text);
+  // The key is shown, so it ends at the first character that no name has.
+  const key = /^[\w./:@-]{0,300}/.exec(prefix ?? start)?.[0] ?? '';
   const root = KNOWN_ROOTS.find((each) => key.startsWith(each));
-  const verb = etcdVerb(text, end !== undefined);
-  const isRead = verb !== 'write' && verb !== 'count';
+  const work = WRITES.test(stated) ? 'write' : stated;
+  const verb = text.includes('scheduled compaction') ? 'compact' : work;
   return {
     by: 'etcd',
     verb,
     text,
     key,
     ms,
-    target: root === undefined ? undefined : targetOfKey(key.slice(root.length), end !== undefined),
-    ...(isRead && countsOfRange(text)),
+    target:
+      root === undefined ? undefined : targetOfKey(key.slice(root.length), prefix !== undefined),
+    ...(verb !== 'write' && verb !== 'count' && sizeOfRange(text, limit)),
     isApplyTime: text.includes('took too long'),
-    bytes: isRead
-      ? numberIn(/(?:_count:\d+ size|response size"|db-size-bytes"):([1-9]\d{0,14})/, text)
-      : undefined,
-    phase: findPhase(text.match(TIMED_PART) ?? [], ms),
+    phase: findPhase(timedParts(text), ms),
     hasFailed: /"error":"\w|"error:/.test(text),
   };
 }
 
 /** A failed range, and the trace of a count, have 0 for figures that are unknown. */
-function countsOfRange(text: string): Pick<Measurement, 'objects' | 'keysInRange'> {
-  const returned = numberIn(/response_count:([1-9]\d{0,14})|_count:(0) size/, text);
+function sizeOfRange(
+  text: string,
+  limit: number,
+): Pick<Measurement, 'objects' | 'keysInRange' | 'bytes'> {
+  const result = readEtcdResult(text);
+  const bytes = result?.bytes ?? numberIn(/(?:response size|db-size-bytes)":([1-9]\d{0,14})/, text);
+  const returned = result?.keys ?? numberIn(/response_count:([1-9]\d{0,14})/, text);
   // The statistics count the whole range, whatever the limit.
   const inRange = numberIn(/response count":([1-9]\d{0,14})/, text);
-  if (inRange === undefined) return { objects: returned };
-  const objects =
-    returned ?? Math.min(inRange, numberIn(/\blimit:([1-9]\d{0,14})/, text) ?? inRange);
-  return { objects, keysInRange: objects < inRange ? inRange : undefined };
-}
-
-function etcdVerb(text: string, isRange: boolean): string {
-  if (text.includes('scheduled compaction')) return 'compact';
-  if (
-    /request_put:|request_delete_range:|\] (?:transaction|put|delete_range)|KV\/(?:Txn|Put)/.test(
-      text,
-    )
-  )
-    return 'write';
-  if (!isRange) return ETCD_KEY.test(text) ? 'get' : '';
-  if (text.includes('count_only:true')) return 'count';
-  return text.includes('keys_only:true') ? 'keys' : 'list';
+  if (inRange === undefined) return { objects: returned, bytes };
+  const objects = returned ?? Math.min(inRange, limit);
+  return { objects, bytes, keysInRange: objects < inRange ? inRange : undefined };
 }
 
 /** `kubectl/v1.30.1`, without the platform. */
@@ -222,7 +209,7 @@ function fromServer(text: string): Measurement | undefined {
   const [program, user] = ['userAgent', 'username'].map((name) => programOf(readField(text, name)));
   const caller = program && user ? `${program} (${user})` : (program ?? user);
   if ((ms ?? code ?? caller) === undefined) return undefined;
-  const phase = findPhase(text.match(TIMED_PART) ?? [], ms);
+  const phase = findPhase(timedParts(text), ms);
   // The server logs a watch with status 0 before it begins to answer.
   const until = request.verb === 'watch' && /\bresp(?:=|":)0\b/.test(text) ? 'open' : undefined;
   return { by: 'server', ...request, text, ms, code, caller, phase, until };
@@ -281,15 +268,21 @@ const TRACE_KINDS: readonly (readonly [
 
 function fromTrace(lines: readonly string[]): Measurement | undefined {
   const text = lines.join('\n');
-  const [, total, end] = /\(total time: ([\d.a-z]+)\)|\[(\d[\w.]*s)\] END/.exec(text) ?? [];
-  const ms = parseGoDuration(total ?? end);
+  const traced = lines.map((line) => ({ line, ...readTraceLine(line) }));
+  const ms = parseGoDuration(traced.find(({ total }) => total)?.total);
   if (ms === undefined) return undefined;
-  const title = TRACE_NAME.exec(text)?.[1];
   // Without the header, a nested trace may name the request.
-  const header = lines.find((line) => (title ? TRACE_NAME : /: +\["/).test(line)) ?? '';
-  const name = title ?? STEP_NAME.exec(header)?.[1] ?? '';
+  const first = traced.find(({ title }) => title) ?? traced.find(({ line }) => /: +\["/.test(line));
+  const header = first?.line ?? '';
+  const name = first?.title ?? first?.step ?? '';
+  const steps = traced.map(({ line, step, stepMs = 0 }) => ({
+    text: line,
+    name: step,
+    ms: stepMs,
+  }));
   // The trace of a storage's step has that step's name in its header.
-  const phase = findPhase([...lines, `"${title ?? ''}" ${Math.round(ms)}ms (00:00:`], ms);
+  const whole = { text: `"${first?.title ?? ''}"`, name: undefined, ms: Math.round(ms) };
+  const phase = findPhase([...steps, whole], ms);
   const base = {
     text,
     ms,
@@ -326,7 +319,7 @@ function fromTrace(lines: readonly string[]): Measurement | undefined {
       isOwn: /(?:etcd3|"cacher\.\w+)" audit-id:[, ]/.test(header),
       scanned: numberIn(/"Listed items from cache" count:(\d{1,15})/, text),
       bytes: numberIn(/"Write call \w+" (?:writer:.{1,80}?,)?size:(\d{1,15})/, text),
-      caller: programOf(/\buser-agent:([^,]*)/.exec(header)?.[1]),
+      caller: programOf(traceField(header, 'user-agent')),
       hasFailed: / failed"/.test(text),
     }
   );
@@ -339,7 +332,7 @@ function requestWithoutUrl(
   text: string,
 ): Pick<Measurement, 'verb' | 'target' | 'key' | 'query'> | undefined {
   const field = (label: string): string | undefined =>
-    new RegExp(String.raw`[ ,]${label}:([\w.-]*)`).exec(header)?.[1];
+    traceField(header, label)?.replace(/[^\w.-].*/, '');
   const [resource, namespace] = [field('resource'), field('namespace')];
   if (!resource || !/^(?:List|Get|Create|Update|Patch|Delete)$/.test(name))
     return /"Write call |"Writing http response done"/.test(text) ? { verb: 'request' } : undefined;

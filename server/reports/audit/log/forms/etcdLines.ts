@@ -4,7 +4,7 @@
  */
 import { utf8, utf8Lossy } from '../../../../common/bytes';
 import { discoverNextProbe, resourceOfPrefix } from '../../../../kube/resources/resources';
-import { parseEtcdRange, parseEtcdResult } from '../../../../language/query/etcdRequest';
+import { readEtcdOperation, readEtcdResult } from '../../../../kube/logLines/etcdLine';
 import type { LoggedRequest } from '../loggedRequest';
 import { textOf, unescapeText, type Fields } from './fields';
 import { parseGoDuration, parseTime } from './times';
@@ -53,22 +53,16 @@ export function fromEtcdJson(entry: Fields): LoggedRequest | undefined {
     stageAt: endedAt,
     code: entry.error === undefined ? 200 : 500,
     slowLog: 'etcd',
-    returned: parseEtcdResult(textOf(entry.response)),
+    returned: readEtcdResult(textOf(entry.response)),
   };
 }
 
 /** The request of the Kubernetes API that reads or writes the same keys. */
 function requestOf(text: string): Pick<LoggedRequest, 'verb' | 'uri'> {
-  const range = parseEtcdRange(text);
-  const path = range && pathOf(range.prefix ?? range.key, range.prefix !== undefined);
-  const uri = path ?? '/other';
-  if (text.includes('request_put:')) return { verb: 'update', uri };
-  if (text.includes('request_delete_range:')) return { verb: 'delete', uri };
-  if (range === undefined) return { verb: 'apply', uri };
-  if (range.isCount) return { verb: 'count', uri };
-  if (range.prefix === undefined) return { verb: 'get', uri };
-  if (text.includes('keys_only:true')) return { verb: KEYS_ONLY, uri };
-  return { verb: 'list', uri: range.limit === undefined ? uri : `${uri}?limit=${range.limit}` };
+  const { verb = 'apply', key, prefix, limit } = readEtcdOperation(text);
+  const uri =
+    (key === undefined ? undefined : pathOf(prefix ?? key, prefix !== undefined)) ?? '/other';
+  return { verb, uri: verb === 'list' && limit !== undefined ? `${uri}?limit=${limit}` : uri };
 }
 
 function pathOf(key: string, isPrefix: boolean): string | undefined {

@@ -1,0 +1,55 @@
+/**
+ * Reads one line of a `Trace[…]` block. Upstream: `k8s.io/utils/trace`, and `traceFields` in
+ * `endpoints/handlers/trace_util.go`.
+ */
+
+/** What the line does not state is undefined. */
+export interface TraceLine {
+  /** The same in all lines of a trace. People who shorten a trace by hand drop it. */
+  readonly id: string | undefined;
+  /** The trace's name, in its first line. */
+  readonly title: string | undefined;
+  /** Such as `04-Mar-2026 08:02:04.009`, without a zone. */
+  readonly startedAt: string | undefined;
+  /** As Go writes a duration. The first and the last line have it. */
+  readonly total: string | undefined;
+  /** The name of a step or of a nested trace. */
+  readonly step: string | undefined;
+  readonly stepMs: number | undefined;
+  /** The objects of the response. */
+  readonly sent: number | undefined;
+  readonly isEnd: boolean;
+}
+
+const TITLE = /\bTrace(?:\[\d+\]:)? "([^"]+)"/;
+const START = / \((\d\d-\w{3}-\d{4} [\d:.]+)\) \(total time: /;
+const TOTAL = /\(total time: ([\d.a-z]+)\)|\[(\d[\w.]*s)\] END/;
+const STEP = /(?:---|\[)"([\w ()=.,-]{1,80})"/;
+const STEP_MS = / (\d{1,12})ms(?: \(\d\d:\d\d:|$(?<=---".*))/;
+const SENT = /"Writing http response done" count:(\d{1,15})/;
+
+const numberOf = (digits: string | undefined): number | undefined =>
+  digits === undefined ? undefined : Number(digits);
+
+export const traceIdOf = (line: string): string | undefined => /\bTrace\[(\d+)\]/.exec(line)?.[1];
+
+export function readTraceLine(line: string): TraceLine {
+  const [, inHeader, atEnd] = TOTAL.exec(line) ?? [];
+  return {
+    id: traceIdOf(line),
+    title: TITLE.exec(line)?.[1],
+    startedAt: START.exec(line)?.[1],
+    total: inHeader ?? atEnd,
+    step: STEP.exec(line)?.[1],
+    stepMs: numberOf(STEP_MS.exec(line)?.[1]),
+    sent: numberOf(SENT.exec(line)?.[1]),
+    isEnd: line.endsWith(' END'),
+  };
+}
+
+/** A value may have commas and spaces, so it ends at the next known field or at the times. */
+const FIELD_END = String.raw`[, ](?:accept|audit-id|client|api-group|api-version|name|subresource|namespace|protocol|resource|scope|url|user-agent|verb):| \(\d\d-\w{3}-\d{4} | \(total time: |$`;
+
+/** A field of a request in the first line of its trace. */
+export const traceField = (header: string, name: string): string | undefined =>
+  new RegExp(`[ ,]${name}:(.*?)(?:${FIELD_END})`).exec(header)?.[1];
