@@ -273,6 +273,19 @@ describe('closed files', () => {
     await shows('ci.yaml', NONE);
   });
 
+  it('warn of a selector that an edit has left without Pods, however unlike their names and labels are', async () => {
+    const service = SERVICE.replace('name: cart', 'name: entrance');
+    const files = { 'apps/pod.yaml': pod('cart'), 'network/service.yaml': service };
+    const { open, type, close, save, shows } = await editor(files);
+    await open('apps/pod.yaml', pod('cart'));
+    await type('apps/pod.yaml', pod('payments'));
+    await shows('network/service.yaml', /has app=payments/);
+    await close('apps/pod.yaml');
+    await shows('network/service.yaml', NONE);
+    await save('apps/pod.yaml', pod('saved'));
+    await shows('network/service.yaml', /has app=saved/);
+  });
+
   it('get their saved problems back when they are closed', async () => {
     const { open, close, shows } = await editor({ 'pod.yaml': pod('db'), 'budget.yaml': INVALID });
     await open('pod.yaml', pod('db'));

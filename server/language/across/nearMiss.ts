@@ -73,6 +73,7 @@ function candidates(
     ...labels
       .slice(0, MAX_CANDIDATES)
       .map((label) => search.scan([[index.get(target, 'label', label)], near])),
+    search.scan([[index.get(target, 'relabelled')]]),
     search.scan([search.within(target, Distance.file)]),
     search.scan([target === 'namespaces' ? search.within(target, Distance.far) : near]),
   ];
@@ -101,6 +102,7 @@ function likenessOf(
   object: ObjectSummary,
   failing: readonly SelectorRequirement[],
 ): number {
+  if (wasSelected(selection, object)) return Likeness.name;
   const stem = (name: string): string => (object.role === 'namespaces' ? name : nameStem(name));
   const names = likelyNames(owner, selection).map(stem);
   if (object.name && names.includes(stem(object.name))) return Likeness.name;
@@ -147,6 +149,10 @@ function isConvincing(
   miss: NearMiss,
 ): boolean {
   const { entry, likeness, distance, failing } = miss;
+  if (failing.length > 0 && search.mayShareNamespace(selection.namespace, entry)) {
+    if (wasSelected(selection, entry.object) || hasUnwantedValue(search, selection, miss))
+      return true;
+  }
   if (isOfPolicy(selection)) {
     const isThere = entry.object.namespace === selection.namespace;
     if (likeness > Likeness.spelling || (selection.namesNamespace && !isThere)) return false;
@@ -166,6 +172,29 @@ function isConvincing(
   if (likeness <= Likeness.spelling) return true;
   if (likeness === Likeness.file && !isOnlyNeighbor(owner, selection, miss)) return false;
   return distance <= Distance.folder && !isTaken(search, selection, entry);
+}
+
+function wasSelected({ requirements }: ObjectSelection, object: ObjectSummary): boolean {
+  const labels = object.formerLabels;
+  return labels !== undefined && requirements.every((each) => isMet(each, { ...object, labels }));
+}
+
+/**
+ * Whether a workload of the same build differs only in a value that no other selector asks for, as after
+ * a change of that label. Another component of the same application has a selector of its own.
+ */
+function hasUnwantedValue(search: Search, selection: ObjectSelection, miss: NearMiss): boolean {
+  const { entry, likeness, distance, failing } = miss;
+  const key = failing[0]?.key ?? '';
+  const isClose = likeness === Likeness.labels && distance < Distance.far;
+  if (!isClose || selection.target !== 'pods' || isJob(entry.object.kind)) return false;
+  if (!entry.object.labels.has(key)) return false;
+  return (['service', 'budget', 'policy'] as const).every(
+    (purpose) =>
+      !some(search.selectorsOf(entry, purpose, search.near(purpose)), ([, { requirements }]) =>
+        requirements.some((each) => each.key === key),
+      ),
+  );
 }
 
 const OWN_DOMAIN = /(?<!kubernetes\.io)\//;

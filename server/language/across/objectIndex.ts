@@ -165,6 +165,7 @@ export class ObjectIndex {
     if (unknownKeys?.length !== 0) keys.push(`${role} uncertain`);
     for (const [key, value] of labels) keys.push(`${role} label ${key}=${value}`);
     for (const key of object.addedKeys ?? []) keys.push(`adds ${key}`);
+    if (object.formerLabels !== undefined) keys.push(`${role} relabelled`);
     if (object.movedFolders !== undefined) keys.push('moves');
     for (const selection of selections) {
       const { purpose } = selection;

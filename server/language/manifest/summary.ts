@@ -102,6 +102,8 @@ export interface ObjectSummary extends DocumentObject {
   readonly offset: number;
   /** Where `span` starts in the file. */
   readonly position: LinePosition;
+  /** In the editor, the labels that the object had when its file was first read, if they have changed. */
+  readonly formerLabels?: ReadonlyMap<string, string>;
 }
 
 export interface OverlaySummary extends Kustomization {

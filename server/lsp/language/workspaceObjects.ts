@@ -1,10 +1,15 @@
 /** The index of the workspace's objects, in which open documents replace their saved files. */
 import { dirname } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { localPath } from '../../common/localPath';
 import { indexAlone, withChecksAcross, type IndexedPath } from '../../language/across/checkAcross';
 import { compareWithWorkspace } from '../../language/across/compareWithWorkspace';
 import { ObjectIndex } from '../../language/across/objectIndex';
-import { hasSelections, type FileSummary } from '../../language/manifest/summary';
+import {
+  hasSelections,
+  type FileSummary,
+  type ObjectSummary,
+} from '../../language/manifest/summary';
 import { isKustomization } from '../../language/manifest/kubeObject';
 import {
   dependsOnKustomize,
@@ -18,12 +23,25 @@ import type { DocumentAnalysis, WorkspaceVerdicts } from '../../language/documen
 /** Stands for a document that is not a file, such as an untitled one or one side of a diff. */
 export const NO_PATH = '/';
 
+type LabelsByObject = ReadonlyMap<string, ObjectSummary['labels']>;
+
+const objectKey = ({ kind, namespace, name }: ObjectSummary): string =>
+  [kind, namespace, name].join('/');
+
+/** Leaves out the objects whose name is a template, since two of them cannot be told apart. */
+function labelsByObject({ objects }: FileSummary): LabelsByObject {
+  const named = objects.filter(({ name }) => name !== undefined);
+  return new Map(named.map((object) => [objectKey(object), object.labels]));
+}
+
 export class WorkspaceObjects {
   readonly index = new ObjectIndex();
   /** The URIs of the open documents, by path. */
   private readonly open = new Map<string, string>();
   /** The open files whose diagnostics depend on kustomizations, or on the labels in other files. */
   private readonly dependent = new Set<string>();
+  /** By path, the labels of a file's objects when it was first read from disk. */
+  private readonly firstRead = new Map<string, LabelsByObject>();
   private kustomize = new KustomizeContext();
   private reportedVersion = 0;
   /** Until the workspace is read: the open files whose needed files are read, with the words sought. */
@@ -41,7 +59,9 @@ export class WorkspaceObjects {
   setSaved(path: string, summary: FileSummary | undefined): void {
     if (isKustomization(path) || this.index.touchPatch(path))
       this.kustomize = new KustomizeContext();
-    if (!this.open.has(path)) this.index.set(path, summary);
+    if (summary && !this.firstRead.has(path)) this.firstRead.set(path, labelsByObject(summary));
+    const current = this.open.has(path) ? this.index.summaryOf(path) : summary;
+    this.index.set(path, this.withFormerLabels(path, current));
   }
 
   /** Returns where to check the document. */
@@ -49,8 +69,19 @@ export class WorkspaceObjects {
     const path = localPath(uri);
     if (path === undefined) return indexAlone(summary, NO_PATH);
     this.open.set(path, uri);
-    if (this.index.set(path, summary)) this.flush(uri);
+    if (this.index.set(path, this.withFormerLabels(path, summary))) this.flush(uri);
     return { index: this.index, path };
+  }
+
+  /** A selector that matched the former labels was meant for this object, however much they have changed. */
+  private withFormerLabels(path: string, summary?: FileSummary): FileSummary | undefined {
+    const first = this.firstRead.get(path);
+    if (first === undefined || summary === undefined) return summary;
+    const objects = summary.objects.map((object) => {
+      const formerLabels = first.get(objectKey(object)) ?? object.labels;
+      return isDeepStrictEqual(formerLabels, object.labels) ? object : { ...object, formerLabels };
+    });
+    return objects.some(({ formerLabels }) => formerLabels) ? { ...summary, objects } : summary;
   }
 
   /** Changes whenever the result of `checkAcross` may. */

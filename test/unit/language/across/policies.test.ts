@@ -42,6 +42,24 @@ const CART = object(
 );
 const PATCH = object('apps/v1', 'Deployment', 'mail, namespace: shop', `template: {${CONTAINERS}}`);
 
+describe('a selector that differs from a workload in one value', () => {
+  const files = {
+    'cart.yaml': CART.replace('labels: {app: cart}', 'labels: {app: cart, part: shop, tier: web}'),
+    'policy.yaml': policy(pods('part: shop, tier: payments')),
+  };
+
+  it('is reported if no other selector asks for the value of the workload', () => {
+    expect(check(files).map(({ message }) => message)).toEqual([
+      expect.stringContaining('has tier=web instead of tier=payments'),
+    ]);
+  });
+
+  it('is not reported if the workload is a component with a selector of its own', () => {
+    const service = object('v1', 'Service', 'web, namespace: shop', 'selector: {tier: web}');
+    expect(codes({ ...files, 'service.yaml': service })).toEqual([]);
+  });
+});
+
 describe('the podSelector of a NetworkPolicy', () => {
   const ALLOWS = policy(`${pods('app: crat')}, ingress: [{}]`);
 
