@@ -149,6 +149,8 @@ export type OmittedCounts = Readonly<Partial<Record<DiagnosticCode, number>>>;
 
 export interface Diagnostic {
   readonly code: DiagnosticCode;
+  /** The error that this warning stands for. A comment may name either. */
+  readonly doubtedCode?: DiagnosticCode;
   /** One sentence, upstream's own where it has one. */
   readonly message: string;
   readonly span: Span;

@@ -8,7 +8,8 @@ import { tokenAdvice, VARIABLE } from './query/repairToken';
 /** The message as it is shown. `document` is the text that the span belongs to. */
 export function shownMessage(shown: Diagnostic, document: string): string {
   const sentence = shown.advice ?? firstSentence(shown, document);
-  return withoutWebTokens(sentence === undefined ? shown.message : `${sentence} ${shown.message}`);
+  const caveat = shown.doubtedCode && 'Invalid, unless Kustomize repairs it: check the build.';
+  return withoutWebTokens([caveat, sentence, shown.message].filter(Boolean).join(' '));
 }
 
 const MAX_COVERED = 4096;

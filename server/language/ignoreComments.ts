@@ -80,13 +80,14 @@ function matchCodes(
       [found.span, found.anchor ?? []].flat().map(({ start }) => ({ found, start })),
     )
     .sort((a, b) => a.start - b.start);
-  for (const code of new Set(diagnostics.map((found) => found.code))) {
+  const codesOf = ({ code, doubtedCode = code }: Diagnostic): string[] => [code, doubtedCode];
+  for (const code of new Set(diagnostics.flatMap(codesOf))) {
     const comments = ignored.filter(
       (each) => each.code === code || (EDITOR_ONLY.has(each.code) && EDITOR_ONLY.has(code)),
     );
     let next = 0;
     let silencedUntil = -1;
-    for (const { found, start } of sorted.filter((each) => each.found.code === code)) {
+    for (const { found, start } of sorted.filter((each) => codesOf(each.found).includes(code))) {
       for (let each = comments[next]; each && each.line.start <= start; each = comments[++next]) {
         silencedUntil = each.line.end;
         if (start <= silencedUntil) used.add(each);

@@ -219,6 +219,9 @@ describe('closed files', () => {
         'apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec: {selector: {}}\n',
       'patched/base/budget.yaml': INVALID,
       'patched/base/kustomization.yaml': 'resources: [budget.yaml]\n',
+      'unsure/kustomization.yaml': 'resources: [a.yaml, b.yaml]\ntransformers: [t.yaml]\n',
+      'unsure/a.yaml': INVALID.replace('    match', '    # etcd-list-ignore probably-invalid\n$&'),
+      'unsure/b.yaml': INVALID.replace('    match', '    # etcd-list-ignore operator\n$&'),
       'other/ci.yaml': 'script: kubectl get gadgets --field-selector spec.size=1\n',
       'other/comment.yaml': '# etcd-list-ignore operator\na: b\n',
       'other/syntax.yaml': 'selector: {\nlabels: [\n',
@@ -330,6 +333,9 @@ describe('a label', () => {
     'shop/service.yaml': SERVICE,
     'shop/budget.yaml': BUDGET,
     'shop/other.yaml': SERVICE.replace('app: cart', 'app: cart, tier: db'),
+    'base/pod.yaml': pod('till'),
+    'base/kustomization.yaml':
+      'resources: [pod.yaml]\npatches:\n- path: p.yaml\n  target:\n    labelSelector: app=till\n',
     'copy/pod.yaml': POD,
     'copy/service.yaml': SERVICE,
     'policy.yaml': `${NAMESPACE}---\napiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: {name: b}\nspec:\n  ingress: [{from: [{namespaceSelector: {matchLabels: {team: a}}}]}]\n`,
@@ -370,6 +376,16 @@ describe('a label', () => {
     );
     expect(await hover(24)).toBe('Found no selector that selects this object with this label.');
     expect(await hover(3)).toBeUndefined();
+  });
+
+  it('leads to the target of a patch', async () => {
+    const { hover } = await editorOn('base/pod.yaml');
+    expect(await hover(12)).toContain('(kustomization.yaml:5)');
+  });
+
+  it('is named with its object in the hover of a target', async () => {
+    const { hover } = await editorOn('base/kustomization.yaml');
+    expect(await hover(21)).toContain('Selects Pod cart (pod.yaml:5).');
   });
 
   it('of a Namespace leads to the peer of a policy', async () => {

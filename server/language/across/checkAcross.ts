@@ -172,7 +172,7 @@ export function findSelected(
   const search = new Search(index, path);
   const found = unlessTooMany(() => {
     if (isKustomization(path)) {
-      const all = patchableObjects(search, target);
+      const all = patchableObjects(search, target, requirements[0]);
       return all.filter(({ object }) => requirements.every((each) => isMet(each, object)));
     }
     if (!isTarget(target)) return [];

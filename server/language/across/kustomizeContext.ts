@@ -1,7 +1,7 @@
 /** Finds the kustomizations that build a file, and leaves out the diagnostics that they make wrong. */
-import { existsSync, realpathSync } from 'node:fs';
+import { realpathSync } from 'node:fs';
 import { readdir, realpath } from 'node:fs/promises';
-import { dirname, join, sep } from 'node:path';
+import { dirname, join, parse, sep } from 'node:path';
 import { decodeText } from '../../common/decodedText';
 import { readAtOnce, SKIPPED_FOLDERS } from '../../common/manifestFiles';
 import { MAX_FILE_BYTES, readSmallFile } from '../../common/smallFile';
@@ -52,8 +52,6 @@ function isRepairable(code: DiagnosticCode, path: string): boolean {
   return isError && /\.(?:ya?ml|json)$/i.test(path);
 }
 
-const MAY_REPAIR = 'Invalid, unless Kustomize repairs it: check the build.';
-
 /** Leaves out what a patch may omit, and what every build repairs. */
 export function withoutFilledIn<T extends Analysis>(
   analysis: T,
@@ -68,16 +66,11 @@ export function withoutFilledIn<T extends Analysis>(
     (omission.hasNamespaceSelector === true && mayFillSelector) ||
     overlays.changesTo(path).some((each) => addsLabel(each, omission));
   const diagnostics = analysis.diagnostics.flatMap((found: LabelDiagnostic): LabelDiagnostic[] => {
-    const { code, omission, fault, message } = found;
+    const { code, omission, fault } = found;
     if (omission && overlays.isPatch(path)) return [];
     if (!fault || !isRepairable(code, path)) return omission && isFilledIn(omission) ? [] : [found];
-    const repair = isKustomization(path)
-      ? mayChangeAnything
-        ? Repair.maybe
-        : Repair.none
-      : findRepair(fault, path, overlays, read);
-    if (repair === Repair.maybe)
-      return [{ ...found, code: 'probably-invalid', message: `${MAY_REPAIR} ${message}` }];
+    const repair = findRepair(fault, path, overlays, read);
+    if (repair === Repair.maybe) return [{ ...found, code: 'probably-invalid', doubtedCode: code }];
     return repair === Repair.none ? [found] : [];
   });
   const isChanged =
@@ -96,9 +89,9 @@ export function withoutFilledIn<T extends Analysis>(
 function editReader(): ReadEdits {
   const known = new WeakMap<EditFile, readonly FieldEdit[]>();
   const read: ReadEdits = ({ file, target }, kustomization) => {
-    const isInside =
-      existsSync(file) && realpathSync(file).startsWith(realpathSync(dirname(kustomization)) + sep);
-    const bytes = isInside ? readAtOnce(file, MAX_HANDWRITTEN_LENGTH) : undefined;
+    const bytes = isInside(file, dirname(kustomization))
+      ? readAtOnce(file, MAX_HANDWRITTEN_LENGTH)
+      : undefined;
     if (bytes === undefined) return [{ target: { ...target, isUnsure: true }, path: [] }];
     return parseEdits(decodeText(bytes), target);
   };
@@ -107,6 +100,21 @@ function editReader(): ReadEdits {
     known.set(patch, edits);
     return edits;
   };
+}
+
+/** Tests the written path first, since Windows connects to the host of a path like `//host/share`. */
+function isInside(file: string, folder: string): boolean {
+  const { native } = realpathSync;
+  try {
+    return file.startsWith(join(folder, sep)) && native(file).startsWith(join(native(folder), sep));
+  } catch {
+    return false;
+  }
+}
+
+/** Undefined if it is missing, or on another drive or host than `from`. */
+async function realPathNear(path: string, from: string): Promise<string | undefined> {
+  return parse(path).root === parse(from).root ? realpath(path).catch(() => undefined) : undefined;
 }
 
 function addsLabel({ labels }: Changes, { label, isSelector }: Omission): boolean {
@@ -152,7 +160,7 @@ export class KustomizeContext {
   private async findCharts(top: string): Promise<boolean> {
     const folders = new Set([top]);
     for (const folder of folders) {
-      const real = await realpath(folder).catch(() => undefined);
+      const real = await realPathNear(folder, top);
       if (real === undefined || !this.mayEnter(real) || folders.size > MAX_FOLDERS) continue;
       const overlay = (await this.read(folder)).kustomizations[0]?.[1].overlay;
       if (overlay?.hasCharts === true) return true;
@@ -186,7 +194,7 @@ export class KustomizeContext {
     if (isComponent && builders.length === 1) yield UNKNOWN_KIND;
     const resources = new Set(builders.map((each) => dirname(each)));
     for (const resource of resources) {
-      const real = await realpath(resource).catch(() => undefined);
+      const real = await realPathNear(resource, path);
       if (real === undefined || !this.mayEnter(real) || resources.size > MAX_FOLDERS) {
         yield UNKNOWN_KIND;
         return;

@@ -194,7 +194,7 @@ function removeFrom<T>(groups: Map<string, Set<T>>, key: string, item: T): void 
 function sizeOf({ objects, editedKeys, overlay }: FileSummary): number {
   let size = editedKeys.length;
   if (overlay) size += overlay.resources.length + overlay.patches.length + overlay.labels.length;
-  size += overlay?.edits.length ?? 0;
+  size += (overlay?.edits.length ?? 0) + (overlay?.lateEdits.length ?? 0);
   for (const { labels, unknownKeys, addedKeys, podPorts, selections, ownLabels } of objects) {
     size += (podPorts?.length ?? 0) + (ownLabels?.size ?? 0);
     size += OBJECT_SIZE + labels.size + (unknownKeys?.length ?? 0) + (addedKeys?.length ?? 0);

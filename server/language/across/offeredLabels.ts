@@ -37,8 +37,8 @@ export function offeredLabels(
       ? patchableObjects(search, target.resource)
       : selectable(search, context);
     for (const entry of entries) addFrom(entry.object, fileOf(entry, place));
-    for (const entry of entries) {
-      for (const label of search.addedLabels(entry, isPatchTarget))
+    for (const entry of isPatchTarget ? [] : entries) {
+      for (const label of search.addedLabels(entry))
         addFrom({ ...entry.object, labels: new Map([label]), selectorKeys: [] }, 'from an overlay');
     }
   }

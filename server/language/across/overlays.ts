@@ -1,7 +1,7 @@
 /** Which kustomizations build a file, and what they may change in it. */
 import { statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { AddedLabel } from '../manifest/kustomization';
+import { allEdits, type AddedLabel } from '../manifest/kustomization';
 import type { FileSummary, OverlaySummary } from '../manifest/summary';
 
 type Files = ReadonlyMap<string, { readonly summary: FileSummary }>;
@@ -33,7 +33,7 @@ export class Overlays {
       if (summary.overlay === undefined) continue;
       for (const { key } of summary.overlay.labels) addTo(this.labelers, key, path);
       if (summary.overlay.isComponent) this.components.set(dirname(path), path);
-      for (const { file } of summary.overlay.editFiles) this.editFiles.add(file);
+      for (const it of allEdits(summary.overlay)) if ('file' in it) this.editFiles.add(it.file);
       for (const patch of this.listed(path, 'patches')) this.patches.add(patch, path);
       for (const resource of this.listed(path, 'resources')) this.parents.add(resource, path);
     }
@@ -99,8 +99,7 @@ export class Overlays {
     // A component that we have not read, such as a remote one, may do anything.
     const mayChange = (overlay: OverlaySummary | undefined): boolean =>
       overlay === undefined ||
-      overlay.edits.length > 0 ||
-      overlay.editFiles.some(({ file }) => !isSameFile(file, path));
+      allEdits(overlay).some((edit) => !('file' in edit && isSameFile(edit.file, path)));
     return {
       folders: builders.filter(isTop).map((each) => dirname(each)),
       labels: overlays.flatMap((overlay) => overlay?.labels ?? []),

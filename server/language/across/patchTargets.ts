@@ -3,20 +3,37 @@ import { labelSelectorOf } from '../../kube/selectors';
 import { diagnostic, type Diagnostic } from '../diagnostics';
 import { resourceOfKind } from '../manifest/kubeObject';
 import { patchTargetsOf } from '../manifest/summary';
+import type { SelectorRequirement } from '../model';
 import { findTypo } from '../selectors/typos';
 import type { IndexedObject } from './objectIndex';
 import { describeEntry, relatedTo } from './places';
 import { mayBeMet, type Search } from './search';
 
-/** What the searching kustomization builds, each with its own labels instead of those of its Pods. */
-export function patchableObjects(search: Search, resource: string | undefined): IndexedObject[] {
+/** What the kustomization builds, each with the labels that it has when `wanted` is tested. */
+export function patchableObjects(
+  search: Search,
+  resource: string | undefined,
+  wanted?: SelectorRequirement,
+): IndexedObject[] {
   const { index, path } = search;
-  const isComponent = index.summaryOf(path)?.overlay?.isComponent === true;
-  const builds = isComponent ? [...index.overlays.above(path)] : [path];
+  const { overlays } = index;
+  const { isComponent, lateEdits = [] } = index.summaryOf(path)?.overlay ?? {};
+  const builds = isComponent ? [...overlays.above(path)] : [path];
+  const isLate = lateEdits.some(({ target }) =>
+    target?.requirements?.some(({ span }) => span.start === wanted?.span.start),
+  );
+  const own = overlays
+    .withComponents(path)
+    .slice(0, isLate ? undefined : -1)
+    .map(([, it]) => it);
+  const isBase = (at: string): boolean =>
+    !overlays.above(path).has(at) && builds.some((each) => overlays.above(at).has(each));
   return [...search.scan([builds.map((each) => index.builtBy(each))])].flatMap((entry) => {
     const { kind, ownLabels, labels } = entry.object;
     if (resource !== undefined && resourceOfKind(kind) !== resource) return [];
-    const all = new Map([...(ownLabels ?? labels), ...search.addedLabels(entry, true)]);
+    const all = new Map(ownLabels ?? labels);
+    for (const each of [...overlays.changesTo(entry.path, isBase), ...own])
+      for (const { key, value } of each?.labels ?? []) if (value !== undefined) all.set(key, value);
     return [{ ...entry, object: { ...entry.object, labels: all } }];
   });
 }
@@ -25,7 +42,7 @@ export function patchableObjects(search: Search, resource: string | undefined): 
 export function checkPatchTargets(search: Search): Diagnostic[] {
   const { index, path } = search;
   return patchTargetsOf(index.summaryOf(path)).flatMap(({ kind, requirements = [] }) => {
-    const objects = patchableObjects(search, undefined).filter(
+    const objects = patchableObjects(search, undefined, requirements[0]).filter(
       ({ object }) => !kind || object.kind === kind,
     );
     search.count(objects.length * requirements.length);

@@ -51,7 +51,7 @@ export function checkOuterPeer(
         pods.some((entry) => isMet(added, search.withAddedLabels(entry, [added]))) ||
         overlays.changesTo(owner.path).some(({ keys }) => keys.has(key) || keys.has('*'));
       if (isMeant) continue;
-      const message = `This peer admits no Pod of ${namespace ?? 'another namespace'} that lacks ${key}=${value}, which ${relative(dirname(owner.path), kustomization)} adds to it. Write it with matchExpressions, which Kustomize leaves alone.`;
+      const message = `${relative(dirname(owner.path), kustomization)} adds ${key}=${value} to this peer, so Pods of ${namespace ?? 'other namespaces'} without that label are not admitted. Write it with matchExpressions, which Kustomize leaves alone.`;
       return [diagnostic('selects-no-pod', message, anchor)];
     }
   }

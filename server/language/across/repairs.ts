@@ -1,10 +1,10 @@
 /** Decides whether every build of a file repairs one of its errors. */
-import { requirementMatcher } from '../../kube/selectors';
+import { labelValueErrors, requirementMatcher } from '../../kube/selectors';
 import type { Fault } from '../manifest/diagnosticCollector';
-import type { AddedLabel } from '../manifest/kustomization';
+import { isKustomization } from '../manifest/kubeObject';
+import { allEdits, type AddedLabel, type Kustomization } from '../manifest/kustomization';
 import { ID_PARTS, UNKNOWN_EDIT } from '../manifest/patchEdits';
 import type { EditFile, FieldEdit, FieldPath, PatchTarget } from '../manifest/patchEdits';
-import type { OverlaySummary } from '../manifest/summary';
 import { MAX_OVERLAYS, type Overlays } from './overlays';
 
 export const Repair = { none: 0, maybe: 1, certain: 2 } as const;
@@ -14,10 +14,14 @@ export type ReadEdits = (patch: EditFile, kustomization: string) => readonly Fie
 
 /** The object on its way through a build. A target may use any id that it has had. */
 interface Built extends Record<(typeof ID_PARTS)[number], readonly string[]> {
-  readonly labels: ReadonlyMap<string, string>;
+  /** Undefined for a patch, which does not show them. */
+  readonly labels: ReadonlyMap<string, string> | undefined;
   /** Its id or labels may be others than these. */
   readonly isUnsure: boolean;
+  readonly repair: number;
 }
+
+type Step = FieldEdit | EditFile | AddedLabel | Pick<Kustomization, 'affixes' | 'namespace'>;
 
 /** The result of the build that repairs least. A base that an overlay includes is no build. */
 export function findRepair(
@@ -26,43 +30,76 @@ export function findRepair(
   overlays: Overlays,
   read: ReadEdits,
 ): number {
-  const { kind = '', name = '', namespace = 'default', labels, paths } = fault;
+  const overlayAt = (at: string) => overlays.files.get(at)?.summary.overlay;
+  const key = fault.paths[0]?.at(-1) ?? '';
+  const label = overlayAt(path)?.labels.findLast(
+    (each) => each.key === key && labelValueErrors(each.value ?? '').length > 0,
+  );
+  const isOwn = (step: Step): boolean => step === label || ('file' in step && step.file === path);
+  const [starts, written] = isKustomization(path)
+    ? [[path], { ...fault, kind: '', paths: [[...farthestMap(label), key]] }]
+    : [overlays.usersOf(path), fault];
   let left = MAX_OVERLAYS;
-  const inBuildsOf = (kustomizations: readonly string[], object: Built): number =>
-    kustomizations.length > 0 ? Math.min(...kustomizations.map((at) => from(at, object))) : 0;
+  const inBuildsOf = (users: readonly string[], object: Built): number =>
+    users.length > 0 ? Math.min(...users.map((at) => from(at, object))) : object.repair;
   const from = (kustomization: string, object: Built): number => {
     if (left-- <= 0) return Repair.maybe;
-    let [repair, built]: [number, Built] = [Repair.none, object];
-    for (const [at, overlay] of overlays.withComponents(kustomization)) {
-      const files = overlay?.editFiles.filter(({ file }) => file !== path) ?? [];
-      const edits = [...(overlay?.edits ?? [UNKNOWN_EDIT]), ...files.flatMap((it) => read(it, at))];
-      if (overlay !== undefined) built = afterOverlay(built, overlay);
-      const reach = (fields: readonly FieldPath[]): number =>
-        edits
-          .filter((edit) => fields.some((field) => overlaps(edit.path, field)))
-          .reduce((best, { target }) => Math.max(best, selects(target, built)), 0);
-      if (reach(ID_FIELDS) > Repair.none) built = { ...built, isUnsure: true };
-      const isLabelled = overlay?.labels.some((it) => paths.some((at) => sets(it, kind, at)));
-      repair = Math.max(repair, isLabelled === true ? Repair.certain : reach(paths));
-    }
-    if (repair === Repair.certain) return repair;
-    return Math.max(repair, inBuildsOf(overlays.usersOf(kustomization), built));
+    const users = overlays.usersOf(kustomization);
+    // The steps of a component are among those of its users.
+    if (overlayAt(kustomization)?.isComponent && users[0]) return inBuildsOf(users, object);
+    const steps = stepsOf(kustomization, overlays);
+    let built = object;
+    for (const { step, at } of steps.slice(steps.findLastIndex((it) => isOwn(it.step)) + 1))
+      for (const each of 'file' in step ? read(step, at) : [step])
+        built = after(each, built, written);
+    return inBuildsOf(users, built);
   };
-  // With a target, a patch may have any name.
-  const isUnsure = !kind || !name || overlays.isPatch(path);
-  const object = { kind: [kind], name: [name], namespace: [namespace], labels, isUnsure };
-  return inBuildsOf(overlays.usersOf(path), object);
+  // With a target, a patch may have any name, and change many objects.
+  const hasTarget = starts.some((at) => allEdits(overlayAt(at)).find(isOwn)?.target);
+  const { kind = '', name = '', namespace = 'default' } = written;
+  const id = { kind: [kind], name: [name], namespace: [namespace] };
+  const labels = overlays.isPatch(path) ? undefined : fault.labels;
+  const isUnsure = !kind || !name || hasTarget;
+  const repair = inBuildsOf(starts, { ...id, labels, isUnsure, repair: Repair.none });
+  return hasTarget || fault.isUnsure ? Math.min(repair, Repair.maybe) : repair;
+}
+
+/** A label that replaces another in this map does so everywhere. */
+function farthestMap(label: AddedLabel | undefined): FieldPath {
+  if (label?.isInSelectors) return ['spec', 'selector', 'matchLabels'];
+  return [...(label?.isInTemplates ? ['spec', 'template'] : []), 'metadata', 'labels'];
+}
+
+/** Upstream: `configureBuiltinTransformers` (`sigs.k8s.io/kustomize/api/internal/target`). */
+function stepsOf(kustomization: string, overlays: Overlays): { step: Step; at: string }[] {
+  return overlays.withComponents(kustomization).flatMap(([at, it]) => {
+    const steps: Step[] = it ? [...it.edits, it, ...it.labels, ...it.lateEdits] : [UNKNOWN_EDIT];
+    return steps.map((step) => ({ step, at }));
+  });
 }
 
 const ID_FIELDS = ['name', 'namespace', 'labels'].map((field) => ['metadata', field]);
 
-function afterOverlay(object: Built, { affixes, namespace, labels }: OverlaySummary): Built {
-  return {
-    ...object,
-    name: [...object.name, affixes.join(object.name.at(-1))],
-    namespace: [...object.namespace, ...(namespace === undefined ? [] : [namespace])],
-    labels: new Map([...object.labels, ...labels.map((it) => [it.key, it.value ?? ''] as const)]),
-  };
+function after(step: Exclude<Step, EditFile>, object: Built, { kind = '', paths }: Fault): Built {
+  if ('affixes' in step) {
+    const name = [...object.name, step.affixes.join(object.name.at(-1))];
+    return { ...object, name, namespace: object.namespace.concat(step.namespace ?? []) };
+  }
+  if ('key' in step) {
+    const labels = object.labels && new Map(object.labels).set(step.key, step.value ?? '');
+    if (paths.some((it) => sets(step, kind, it)))
+      return { ...object, labels, repair: Repair.certain };
+    // The real objects may lack the field that stays wrong.
+    const mayDo = paths.some((it) => it.length === 0 || (!kind && it.at(-1) === step.key));
+    return { ...object, labels, repair: Math.max(object.repair, mayDo ? Repair.maybe : 0) };
+  }
+  const touches = (all: readonly FieldPath[]) => all.some((path) => overlaps(step.path, path));
+  const reach = selects(step.target, object);
+  if (reach === Repair.none) return object;
+  // We do not know which item of a list a `*` stands for.
+  const best = Math.max(object.repair, step.path.includes('*') ? Repair.maybe : reach);
+  const repair = !touches(paths) ? object.repair : step.mayBeInvalid ? Repair.maybe : best;
+  return { ...object, repair, isUnsure: object.isUnsure || touches(ID_FIELDS) };
 }
 
 function overlaps(a: FieldPath, b: FieldPath): boolean {
@@ -86,10 +123,11 @@ function selects(target: PatchTarget, object: Built): number {
   };
   const [kind = 0, ...rest] = ID_PARTS.map((part) => matches(target[part] ?? '', object[part]));
   if (kind === Repair.none && object.kind[0] !== '') return kind;
-  const hasLabels = requirements.every((each) => requirementMatcher(each)(object.labels));
+  const { labels } = object;
+  const hasLabels = !labels || requirements.every((each) => requirementMatcher(each)(labels));
   const found = hasLabels ? Math.min(kind, ...rest) : Repair.none;
   if (found === Repair.none) return object.isUnsure ? Repair.maybe : found;
-  return isUnsure === true ? Repair.maybe : found;
+  return isUnsure === true || (!labels && requirements[0]) ? Repair.maybe : found;
 }
 
 /** Upstream: `commonLabelFieldSpecs` (`sigs.k8s.io/kustomize/api/internal/konfig`). */

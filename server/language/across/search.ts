@@ -122,11 +122,11 @@ export class Search {
   }
 
   /** What overlays add to the labels of an object's Pods, or with `isOwn` to its own. */
-  addedLabels({ path, object }: IndexedObject, isOwn = false): (readonly [string, string])[] {
+  addedLabels({ path, object }: IndexedObject): (readonly [string, string])[] {
     const changes = this.index.overlays.changesTo(path, this.usedWith(this.path, path));
     return changes
       .flatMap(({ labels }) => labels)
-      .filter(({ isInTemplates }) => isOwn || isInTemplates || templatePath(object.kind) === '')
+      .filter(({ isInTemplates }) => isInTemplates || templatePath(object.kind) === '')
       .flatMap(({ key, value }) => (value === undefined ? [] : [[key, value] as const]));
   }
 

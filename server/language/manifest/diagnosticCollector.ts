@@ -26,6 +26,8 @@ export interface LabelDiagnostic extends Diagnostic {
 export interface Fault extends Record<(typeof ID_PARTS)[number], string | undefined> {
   readonly labels: ReadonlyMap<string, string>;
   readonly paths: readonly FieldPath[];
+  /** No change of the `paths` is sure to be enough. */
+  readonly isUnsure?: boolean;
 }
 
 export class DiagnosticCollector {

@@ -23,17 +23,24 @@ export function withFaults(
       firstIndex(errors, (each) => startOf(each) >= region.end),
     );
   const faults = new Map<LabelDiagnostic, Fault>();
-  const visit = (value: YamlValue, path: FieldPath, object: Omit<Fault, 'paths'>): void => {
-    const here = value.isEditable ? within(value) : [];
+  const visit = (value: YamlValue, path: FieldPath, outer: Fault): void => {
+    const here = within(value.isEditable ? value : { ...value, region: value.span });
     if (here.length === 0) return;
-    for (const each of here) faults.set(each, { ...object, paths: repairingPaths(path, each) });
+    // An alias may copy the error to any field, and a new operator may need values.
+    const isCopied = !value.isEditable || value.node?.anchor !== undefined;
+    const lacksValues = tree.field(value, 'operator') && !tree.itemsAt(value, 'values')[0];
+    const paths = isCopied ? [[], ...outer.paths] : outer.paths;
+    const object = { ...outer, paths, ...((isCopied || lacksValues) && { isUnsure: true }) };
+    for (const each of here)
+      faults.set(each, { ...object, paths: [...repairingPaths(path, each), ...paths] });
+    if (!value.isEditable) return;
     for (const entry of tree.entries(value))
       visit(entry, [...path, String(entry.key.value)], object);
     for (const [i, item] of tree.items(value).entries()) visit(item, [...path, String(i)], object);
   };
   for (const { value, namespace } of objects.filter((each) => within(each.value).length > 0)) {
     const [kind, name] = ['kind', 'metadata.name'].map((at) => untemplatedTextAt(tree, value, at));
-    visit(value, [], { kind, name, namespace, labels: metadataLabels(tree, value) });
+    visit(value, [], { kind, name, namespace, labels: metadataLabels(tree, value), paths: [] });
   }
   return diagnostics.map((each) =>
     faults.has(each) ? { ...each, fault: faults.get(each) } : each,
@@ -46,9 +53,12 @@ function repairingPaths(path: FieldPath, { code, label, omission }: LabelDiagnos
       [...path, 'matchLabels', '*'],
       [...path, 'matchExpressions'],
     ];
-  // An operator, its values and its key are valid only together, as are the parts of a term.
+  // An operator and its values are valid only together, as are the parts of a term.
   const item = path.findLastIndex((step) => /^\d+$/.test(step));
-  const isJoint = item >= 0 && ['operator', 'values', 'request', 'template-labels'].includes(code);
+  if (item >= 0 && code === 'operator') return [[...path.slice(0, item + 1), 'operator']];
+  if (item >= 0 && code === 'values')
+    return ['operator', 'values'].map((field) => [...path.slice(0, item + 1), field]);
+  const isJoint = item >= 0 && ['request', 'template-labels'].includes(code);
   const own = isJoint ? path.slice(0, item + 1) : path;
   const beside = (...steps: string[]) => [...path.slice(0, path.indexOf('selector')), ...steps];
   if (code === 'template-labels')

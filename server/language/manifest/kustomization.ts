@@ -22,14 +22,19 @@ export interface Kustomization {
   readonly patches: readonly string[];
   /** From `commonLabels` and `labels`. */
   readonly labels: readonly AddedLabel[];
-  /** What its inline patches and replacements, and the fields that we do not read, may change. */
-  readonly edits: readonly FieldEdit[];
-  readonly editFiles: readonly EditFile[];
+  /** The patches that run before its own namespace, names and labels are set, in order. */
+  readonly edits: readonly (FieldEdit | EditFile)[];
+  /** What runs afterwards: `patchesJson6902`, replacements, and the fields that we do not read. */
+  readonly lateEdits: readonly (FieldEdit | EditFile)[];
   /** `namePrefix` and `nameSuffix`. */
   readonly affixes: readonly string[];
   readonly hasCharts: boolean;
   /** It may build objects that are in no file, or add its labels to the selectors of other kinds. */
   readonly hasUnknownSelectors: boolean;
+}
+
+export function allEdits(overlay: Kustomization | undefined): (FieldEdit | EditFile)[] {
+  return overlay ? [...overlay.edits, ...overlay.lateEdits] : [];
 }
 
 const PATCH_FIELDS = ['patches', 'patchesStrategicMerge', 'patchesJson6902'];
@@ -70,35 +75,35 @@ export function parseKustomization(text: string, folder: string): Kustomization 
     !tree.hasCertainKeys(root) ||
     tree.entries(root, (key) => !KNOWN_FIELDS.has(key)).length > 0 ||
     hasLabelFields;
-  const edits = isUnread ? [UNKNOWN_EDIT] : [];
-  const editFiles: EditFile[] = [];
-  for (const item of items(...PATCH_FIELDS, 'replacements')) {
+  const editsIn = (item: YamlValue): (FieldEdit | EditFile)[] => {
     const written = tree.field(item, 'target');
     const target = written && parseTarget(tree, written);
     const [file] = paths([item]);
     const patch = stringValue(tree.field(item, 'patch') ?? item);
-    if (file !== undefined) editFiles.push({ file, target });
-    else edits.push(...(patch === undefined ? editsOf(tree, item) : parseEdits(patch, target)));
-  }
+    if (file !== undefined) return [{ file, target }];
+    return patch === undefined ? editsOf(tree, item) : parseEdits(patch, target);
+  };
   return {
     namespace: stringValue(tree.field(root, 'namespace')),
     resources: paths(items('resources', 'bases', 'components')),
     components: paths(items('components')),
     patches: paths(items(...PATCH_FIELDS)),
-    edits,
-    editFiles,
+    edits: items('patchesStrategicMerge', 'patches').flatMap(editsIn),
+    lateEdits: items('patchesJson6902', 'replacements')
+      .flatMap(editsIn)
+      .concat(isUnread ? UNKNOWN_EDIT : []),
     affixes: ['namePrefix', 'nameSuffix'].map((name) => stringValue(tree.field(root, name)) ?? ''),
     hasCharts: items(...CHART_FIELDS).length > 0,
     hasUnknownSelectors:
       !tree.hasCertainKeys(root) || hasLabelFields || items(...OTHER_SELECTOR_FIELDS).length > 0,
     labels: [
-      ...addedLabels(tree, tree.field(root, 'commonLabels'), true, true),
       ...items('labels').flatMap((item) => {
         const isSet = (name: string): boolean => isTrue(tree.field(item, name));
         const isInSelectors = isSet('includeSelectors');
         const isInTemplates = isInSelectors || isSet('includeTemplates');
         return addedLabels(tree, tree.field(item, 'pairs'), isInSelectors, isInTemplates);
       }),
+      ...addedLabels(tree, tree.field(root, 'commonLabels'), true, true),
     ],
   };
 }

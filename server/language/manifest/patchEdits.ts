@@ -1,9 +1,10 @@
 /** Reads which fields of which objects a patch or a replacement changes. */
 import { isMap, isSeq } from 'yaml';
+import { labelKeyErrors, labelValueErrors, validateLabelExpression } from '../../kube/selectors';
 import type { SelectorRequirement } from '../model';
 import { checkSelectorText } from '../selectors/checkSelector';
 import { tryParseYaml } from '../yaml/parseYaml';
-import { stringValue, type YamlTree, type YamlValue } from '../yaml/yamlTree';
+import { scalarValue, stringValue, type YamlTree, type YamlValue } from '../yaml/yamlTree';
 
 /** Keys and list indexes. `*` stands for any item. */
 export type FieldPath = readonly string[];
@@ -20,6 +21,8 @@ export interface PatchTarget extends Partial<Record<(typeof ID_PARTS)[number], s
 export interface FieldEdit {
   readonly target: PatchTarget;
   readonly path: FieldPath;
+  /** What it writes is invalid or unknown. */
+  readonly mayBeInvalid?: boolean;
 }
 
 /** A patch or replacement in a file of its own. */
@@ -55,37 +58,42 @@ export function parseEdits(text: string, target: PatchTarget | undefined): Field
 
 export function editsOf(tree: YamlTree, item: YamlValue, target?: PatchTarget): FieldEdit[] {
   const text = (path: string): string => stringValue(tree.fieldAt(item, path)) ?? '';
-  if (text('op') !== '') return jsonPatchEdits(text, target ?? {});
+  if (text('op') !== '') return jsonPatchEdits(tree, item, target ?? {});
   if (tree.field(item, 'targets') !== undefined)
     return tree.itemsAt(item, 'targets').flatMap((each) => replacementEdits(tree, each));
   const [name, namespace] = [text('metadata.name'), text('metadata.namespace')];
   // Custom kinds have no schema, so their lists are replaced.
   const mergesLists = !text('apiVersion').includes('.');
-  return mergedPaths(tree, item, mergesLists, [])
-    .filter((path) => !/^(?:kind|metadata\.name(?:space)?)$/.test(path.join('.')))
-    .map((path) => ({ target: target ?? { kind: text('kind'), name, namespace }, path }));
+  return mergedFields(tree, item, mergesLists, [])
+    .filter(([path]) => !/^(?:kind|metadata\.name(?:space)?)$/.test(path.join('.')))
+    .map(([path, at]) => ({
+      target: target ?? { kind: text('kind'), name, namespace },
+      path,
+      mayBeInvalid: !isValid(tree, at, path),
+    }));
 }
 
-function jsonPatchEdits(field: (name: string) => string, target: PatchTarget): FieldEdit[] {
+function jsonPatchEdits(tree: YamlTree, item: YamlValue, target: PatchTarget): FieldEdit[] {
+  const field = (name: string): string => stringValue(tree.field(item, name)) ?? '';
   if (field('op') === 'test') return [];
-  return (field('op') === 'move' ? ['path', 'from'] : ['path']).flatMap((name) => {
+  return (field('op') === 'move' ? ['path', 'from'] : ['path']).map((name) => {
     const steps = field(name).split('/').slice(1);
     const path = steps.map((step) => step.replaceAll('~1', '/').replaceAll('~0', '~'));
     // Later operations reach the other items of the list by new indexes.
     const shifts = field('op') !== 'replace' && /^\d+$/.test(path.at(-1) ?? '');
+    const mayBeInvalid = field('from') !== '' || !isValid(tree, tree.field(item, 'value'), path);
     const list = { target: { ...target, isUnsure: true }, path: path.slice(0, -1) };
-    return shifts ? [list] : [{ target, path }];
+    return { ...(shifts ? list : { target, path }), mayBeInvalid };
   });
 }
 
 function replacementEdits(tree: YamlTree, item: YamlValue): FieldEdit[] {
-  const select = parseTarget(tree, tree.field(item, 'select') ?? item);
-  const target = tree.field(item, 'reject') ? { ...select, isUnsure: true } : select;
+  const target = parseTarget(tree, tree.field(item, 'select') ?? item);
   const paths = tree.itemsAt(item, 'fieldPaths').flatMap((each) => stringValue(each) ?? []);
-  return (paths.length > 0 ? paths : ['metadata.name']).map((written) => {
-    const steps = written.match(/\[[^[\]]*\]|(?:\\\.|[^.])+/g) ?? [];
+  return (paths.length > 0 ? paths : ['metadata.name']).map((text) => {
+    const steps = text.match(/\[[^[\]]*\]|(?:\\\.|[^.])+/g) ?? [];
     const path = steps.map((step) => (step.includes('=') ? '*' : step.replace(/[[\]\\]/g, '')));
-    return { target, path };
+    return { target, path, mayBeInvalid: true };
   });
 }
 
@@ -95,14 +103,37 @@ const MERGED_LIST = /^(?:containers|initContainers|volumes|topologySpreadConstra
 /** No selector is nested deeper. Aliases may form a cycle. */
 const MAX_STEPS = 20;
 
+type Field = readonly [FieldPath, YamlValue?];
+
 /** The fields that a strategic merge patch sets or deletes. */
-function mergedPaths(tree: YamlTree, at: YamlValue, lists: boolean, path: FieldPath): FieldPath[] {
+function mergedFields(tree: YamlTree, at: YamlValue, lists: boolean, path: FieldPath): Field[] {
   if (isSeq(at.node) && lists && MERGED_LIST.test(path.at(-1) ?? ''))
-    return tree.items(at).flatMap((item) => mergedPaths(tree, item, lists, [...path, '*']));
-  const isReplaced = /^(?:replace|delete)$/.test(stringValue(tree.field(at, '$patch')) ?? '');
-  if (isReplaced || path.length > MAX_STEPS) return [path];
-  if (!isMap(at.node)) return path.length > 0 ? [path] : [];
+    return tree.items(at).flatMap((item) => mergedFields(tree, item, lists, [...path, '*']));
+  const directive = stringValue(tree.field(at, '$patch'));
+  if (directive === 'delete') return [[path]];
+  if (directive === 'replace' || path.length > MAX_STEPS) return [[path, at]];
+  if (!isMap(at.node)) return path.length > 0 ? [[path, at]] : [];
   return tree
     .entries(at)
-    .flatMap((entry) => mergedPaths(tree, entry, lists, [...path, String(entry.key.value)]));
+    .flatMap((entry) => mergedFields(tree, entry, lists, [...path, String(entry.key.value)]));
+}
+
+/** True only for a removal, and for valid labels and expressions. */
+function isValid(tree: YamlTree, at: YamlValue | undefined, path: FieldPath): boolean {
+  const [name, text] = [path.at(-1) ?? '', stringValue(at)];
+  if (name === 'operator') return text === 'In' || text === 'NotIn';
+  if (name === 'key' || path.at(-2) === 'values' || path.length > MAX_STEPS) return false;
+  if (path.at(-2) === 'matchExpressions') return at === undefined;
+  if (!at || name === '$patch' || scalarValue(at.node)?.as === 'null') return true;
+  if (isMap(at.node))
+    return tree.entries(at).every((it) => isValid(tree, it, [...path, String(it.key.value)]));
+  if (name !== 'matchExpressions')
+    return text !== undefined && labelKeyErrors(name).length + labelValueErrors(text).length === 0;
+  return tree.items(at).every((item) => {
+    const [key = '', operator = ''] = ['key', 'operator'].map((it) =>
+      stringValue(tree.field(item, it)),
+    );
+    const values = tree.itemsAt(item, 'values').map((it) => stringValue(it) ?? '?');
+    return validateLabelExpression({ key, operator, values }, '').length === 0;
+  });
 }

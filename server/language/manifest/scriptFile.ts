@@ -63,14 +63,19 @@ export class ScriptFile implements LanguageDocument {
 
 const blank = (text: string): string => ' '.repeat(text.length);
 
+/** A rule up to the recipe on its own line. */
+const RULE = /^[^\t#=:;][^#=:;]*:[^#=;]*;/;
+/** What may come before a command, also a variable that stands for `@`. */
+const PREFIX = /^(?:[\s@+-]|\$[({](?!KUBECTL\b)\w+[)}](?=[\w$@]))+/;
+
 /** Keeps the recipes and the calls of `shell`, each at its offset. */
 function shellOfMakefile(text: string): string {
   return text
     .split(/(?<!\\\r?)\n/)
     .map((line) => {
-      const isRun = line.startsWith('\t') || line.includes('$(shell');
+      const isRun = line.startsWith('\t') || RULE.test(line) || line.includes('$(shell');
       return isRun && !/\$\((?:info|warning|error)\s/.test(line)
-        ? line.replace(/^[\s@+-]+/, blank)
+        ? line.replace(RULE, blank).replace(PREFIX, blank)
         : blank(line);
     })
     .join('\n')

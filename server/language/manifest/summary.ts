@@ -1,6 +1,6 @@
 /** What the checks across files need to know of a file. Plain data, which may cross threads. */
 import type { Span } from '../../kube/selectors';
-import type { Kustomization } from './kustomization';
+import { allEdits, type Kustomization } from './kustomization';
 import type { PatchTarget } from './patchEdits';
 import type { SelectorRequirement } from '../model';
 import type { LinePosition } from '../../common/sourceText/lines';
@@ -154,8 +154,7 @@ export function hasSelections(summary: FileSummary | undefined): boolean {
 
 /** The targets of a kustomization that have a `labelSelector`. */
 export function patchTargetsOf(summary: FileSummary | undefined): PatchTarget[] {
-  const { edits = [], editFiles = [] } = summary?.overlay ?? {};
-  const targets = new Set([...edits, ...editFiles].flatMap(({ target }) => target ?? []));
+  const targets = new Set(allEdits(summary?.overlay).flatMap(({ target }) => target ?? []));
   return [...targets].filter(({ requirements = [], isUnsure }) => requirements[0] && !isUnsure);
 }
 

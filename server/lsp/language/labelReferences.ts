@@ -7,6 +7,7 @@ import { findSelected, type IndexedPath } from '../../language/across/checkAcros
 import { titleOf } from '../../language/across/places';
 import { isMet } from '../../language/across/search';
 import type { RelatedPlace } from '../../language/diagnostics';
+import { isKustomization } from '../../language/manifest/kubeObject';
 import type { ObjectSummary } from '../../language/manifest/summary';
 import type { SelectorInfo } from '../../language/model';
 import { placesText } from '../../language/stored/selectorHover';
@@ -100,7 +101,10 @@ function referencesIn(path: string, file: AnalyzedFile, label: Label): RelatedPl
     const written = selector.requirements.filter(({ key }) => object.labels.has(key));
     const used = written.find(({ key }) => key === label.key);
     if (used === undefined || !written.every((each) => isMet(each, object))) return [];
-    if (!findSelected({ index, path }, selector).some((each) => each.object === object)) return [];
+    // A patch selects a copy of the object, and a workload not by the labels of its Pods.
+    if (isKustomization(path) && object.ownLabels) return [];
+    const selected = findSelected({ index, path }, selector);
+    if (!selected.some((each) => each.object.span === object.span)) return [];
     lines ??= new LineIndex(file.text);
     const [start, end] = [lines.positionAt(used.span.start), lines.positionAt(used.span.end)];
     return { path, start, end, message: ownerTitle(file, selector) };

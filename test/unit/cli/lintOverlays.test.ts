@@ -71,12 +71,16 @@ const withOverlay = (base: string, overlay: string, more: Files = {}): Files => 
 describe('an invalid operator in a base', () => {
   const BASE = budget(expression('in'));
   const OPERATOR = '/spec/selector/matchExpressions/0/operator';
-  const patch = (target: string, path = OPERATOR): string =>
-    `patches: [{target: ${target}, patch: '[{op: replace, path: ${path}, value: In}]'}]`;
+  const patch = (target: string, path = OPERATOR, value = 'In'): string =>
+    `patches: [{target: ${target}, patch: '[{op: replace, path: ${path}, value: ${value}}]'}]`;
 
   it.each([
     patch('{kind: Deployment}'),
     patch('{name: ove}'),
+    patch('{name: oven}', OPERATOR.replace('operator', 'values/-')).replace('replace', 'add'),
+    patch('{name: oven}', OPERATOR.replace('operator', 'key')),
+    `namePrefix: a-\n${patch('{name: a-oven}')}`,
+    `labels: [{pairs: {env: prod}}]\n${patch('{labelSelector: env=prod}')}`,
     patch('{namespace: town}'),
     patch('{labelSelector: tier=cold}'),
     patch('{name: oven}', '/spec/minAvailable'),
@@ -92,10 +96,10 @@ describe('an invalid operator in a base', () => {
     patch('{kind: PodDisruptionBudget}'),
     patch('{name: "ov.*"}'),
     patch('{labelSelector: tier=hot}'),
-    patch('{name: oven}', '/spec/selector'),
+    patch('{name: oven}', '/spec/selector', '{matchLabels: {a: b}}'),
     `patches: [{patch: '${budget(expression('In'))}'}]`,
     `patches: [{patch: '${budget('{$patch: delete}')}'}]`,
-    'replacements: [{targets: [{select: {name: oven}, fieldPaths: ["spec.selector.matchExpressions.[key=app].operator"]}]}]',
+    `namePrefix: a-\n${patch('{name: a-oven}').replace('patches', 'patchesJson6902')}`,
   ])('is not reported with %s', async (overlay) => {
     expect(await codes(withOverlay(BASE, overlay))).toEqual([]);
   });
@@ -103,6 +107,12 @@ describe('an invalid operator in a base', () => {
   it.each([
     'transformers: [t.yaml]',
     patch('{annotationSelector: a=b}'),
+    'replacements: [{targets: [{select: {name: oven}, fieldPaths: ["spec.selector.matchExpressions.[key=other].operator"]}]}]',
+    patch('{name: oven}', OPERATOR, 'notin'),
+    patch('{name: oven}', OPERATOR, 'Exists'),
+    patch('{name: oven}', '/spec/selector', '{matchLabels: {a: b c}}'),
+    `patches: [{patch: '${budget(expression('Exists'))}'}]`,
+    `${patch('{name: oven}')}\n${patch('{name: oven}', OPERATOR, 'notin').replace('patches', 'patchesJson6902')}`,
     patch('{name: "(o+)+x"}'),
     'patches: [{path: ../base/all.yaml.patch}]',
   ])('is a warning with %s', async (overlay) => {
@@ -110,10 +120,13 @@ describe('an invalid operator in a base', () => {
     expect(await codes(withOverlay(BASE, overlay, outside))).toEqual(['probably-invalid']);
   });
 
-  it('is a warning that a comment can silence', async () => {
-    const base = `# etcd-list-ignore probably-invalid\n${BASE}`;
-    expect(await codes(withOverlay(base, 'transformers: [t.yaml]'))).toEqual([]);
-  });
+  it.each(['probably-invalid', 'operator'])(
+    'is a warning that a comment with %s silences',
+    async (code) => {
+      const base = `# etcd-list-ignore ${code}\n${BASE}`;
+      expect(await codes(withOverlay(base, 'transformers: [t.yaml]'))).toEqual([]);
+    },
+  );
 
   it('is repaired by the name that a base gives the object', async () => {
     const renamed = { 'base/kustomization.yaml': 'resources: [all.yaml]\nnamePrefix: big-' };
@@ -143,6 +156,61 @@ describe('an invalid operator in a base', () => {
     objects.setSaved(fix, objects.index.summaryOf(fix));
     expect(objects.versionAt(place)).not.toBe(before);
     expect(await check()).toEqual([]);
+  });
+});
+
+describe('an invalid label value', () => {
+  const service = (app: string): string =>
+    `{apiVersion: v1, kind: Service, metadata: {name: oven}, spec: {selector: {app: ${app}}}}`;
+
+  it.each([
+    ['patches: [{path: good.yaml}, {path: bad.yaml}]', ['label-value']],
+    ['patches: [{path: bad.yaml}, {path: good.yaml}]', []],
+    ['patches: [{path: bad.yaml}]\npatchesStrategicMerge: [good.yaml]', ['label-value']],
+    ['patches: [{path: bad.yaml}]\ncomponents: [../part]', ['label-value']],
+    [
+      'patches: [{path: bad.yaml, target: {kind: Service}}, {path: good.yaml}]',
+      ['probably-invalid'],
+    ],
+  ])('in a patch is repaired only by later steps: %j', async (overlay, wanted) => {
+    const more = {
+      'prod/good.yaml': service('good'),
+      'prod/bad.yaml': service('bad value'),
+      'part/kustomization.yaml': 'kind: Component\ncommonLabels: {app: good}',
+    };
+    expect(await codes(withOverlay(service('a'), overlay, more))).toEqual(wanted);
+  });
+
+  it.each([
+    [
+      "patches: [{target: {name: oven}, patch: '[{op: add, path: /spec/replicas, value: 2}]'}]",
+      ['label-value'],
+    ],
+    ['commonLabels: {env: prod}', []],
+    ['labels: [{pairs: {env: prod}}]', ['probably-invalid']],
+  ])('in commonLabels is followed through %s', async (overlay, wanted) => {
+    const base = {
+      'base/kustomization.yaml': 'resources: [all.yaml]\ncommonLabels: {env: SET ME}',
+    };
+    const found = await codes(withOverlay(oven(), overlay, base));
+    expect(found.filter((code) => code !== 'deprecated')).toEqual(wanted);
+  });
+
+  it('is not excused where an alias copies it', async () => {
+    const base =
+      'apiVersion: v1\nkind: Service\nmetadata: {name: a, labels: &l {app: b c}}\nspec: {selector: *l}';
+    const { findings } = await lint(withOverlay(base, 'labels: [{pairs: {app: t}}]'));
+    expect(findings.map(({ code }) => code)).toEqual(['probably-invalid']);
+    expect(findings[0]!.message).toMatch(
+      /^Invalid, unless Kustomize .* build\. "b c" is not a valid/,
+    );
+  });
+
+  it('is not excused by another item of a merged list', async () => {
+    const spread = (key: string, app: string): string =>
+      `{apiVersion: v1, kind: Pod, metadata: {name: a}, spec: {topologySpreadConstraints: [{topologyKey: ${key}, labelSelector: {matchLabels: {app: ${app}}}}]}}`;
+    const overlay = `patches: [{patch: '${spread('host', 'a')}'}]`;
+    expect(await codes(withOverlay(spread('zone', 'b c'), overlay))).toContain('probably-invalid');
   });
 });
 
@@ -203,6 +271,15 @@ describe('the labelSelector of a patch', () => {
     ]);
   });
 
+  it.each([
+    ['patches', 0],
+    ['patchesJson6902', 1],
+  ])('in %s finds %i objects by a label of its own kustomization', (field, count) => {
+    const overlay = `labels: [{pairs: {env: prod}}]\n${field}: [{path: p.yaml, target: {labelSelector: env=prod}}]`;
+    const { document, place } = inEditor(withOverlay(oven(), overlay), 'prod/kustomization.yaml');
+    expect(findSelected(place, document.analyze().selectors.at(-1)!)).toHaveLength(count);
+  });
+
   it("is completed and followed by the workload's own labels", () => {
     const [all, name] = [files('heat=electric'), 'prod/kustomization.yaml'];
     const { document, place } = inEditor(all, name);
@@ -225,7 +302,10 @@ describe('a peer that an overlay adds a label to', () => {
   it.each([MILL, '{}'])('gets a warning in the namespaces %s', async (namespaces) => {
     const { findings } = await lint(files(namespaces, FLOUR));
     expect(findings.filter(({ severity }) => severity === 'warning')).toMatchObject([
-      { code: 'selects-no-pod', message: expect.stringContaining('team=bread') as string },
+      {
+        code: 'selects-no-pod',
+        message: expect.stringContaining('adds team=bread to this peer') as string,
+      },
     ]);
   });
 

@@ -6,7 +6,11 @@ import { WorkspaceObjects } from '../../../../server/lsp/language/workspaceObjec
 import { analyseYaml } from './support';
 
 it.each([
-  ['replacements: [{targets: [{select: {kind: Pod}, fieldPaths: [metadata.labels.app]}]}]', []],
+  [
+    'replacements: [{targets: [{select: {kind: Pod}, fieldPaths: [metadata.labels.app]}]}]',
+    ['probably-invalid'],
+  ],
+  ['labels: [{pairs: {app: a}}]', []],
   ['replacements: [{path: r.yaml}]', ['probably-invalid']],
   ['namePrefix: a-', ['label-value']],
 ])(

@@ -58,6 +58,9 @@ describe('a Makefile', () => {
   it.each([
     `\t@${BROKEN}`,
     `\t-${BROKEN.replace('kubectl', '$(KUBECTL)')}`,
+    `\t$(Q)${BROKEN}`,
+    `\t$(HIDE)${BROKEN.replace('kubectl', '$(KUBECTL)')}`,
+    `b: a ; @${BROKEN}`,
     `PODS := $(shell ${BROKEN})`,
   ])('gets an error for %j', (line) => {
     expect(found('Makefile', `pods:\n\t@# don't\n${line}\n`)).toEqual(['3 label-selector']);
@@ -74,6 +77,7 @@ describe('a Makefile', () => {
     '\tkubectl get pods -l app=$$APP',
     `\t@echo ${BROKEN}`,
     `\t$(info run ${BROKEN})`,
+    `HELP := a; ${BROKEN}`,
     `HELP = ${BROKEN}`,
   ])('gets no diagnostic for %j', (line) => {
     expect(found('Makefile', `pods:\n${line}\n`)).toEqual([]);
