@@ -4,6 +4,7 @@ import { shareText } from '../../common/text/figures';
 import { counted, thousands } from '../../common/text/numbers';
 import { duration } from '../../common/text/time';
 import type { HealthCheck } from '../../protocol/report';
+import { REQUEST_TIMEOUT_MS } from '../audit/log/timeLimit';
 import { symptomsOf, type Cause } from './causes';
 import { wasServed, type CountedRow, type RequestOutcome, type Traffic } from './model';
 import { isForOneObject, showsPace, slowMsAfter } from './pace';
@@ -51,7 +52,9 @@ export function checkHealth(
       ? { status: 'unknown', text: `${text} in these rows` }
       : { status: 'healthy', text };
   };
-  checks.push(check('failed', 'failed', 'lost'), check('throttled', 'throttled'));
+  const failures = check('failed', 'failed', 'lost');
+  const isInDoubt = failures.status !== 'trouble' && traffic.some(outlastsTimeLimit);
+  checks.push(isInDoubt ? PROBABLY_CUT_OFF : failures, check('throttled', 'throttled'));
   // Healthy programs get 404 and 409 all the time.
   const reported = new Set(
     symptoms
@@ -70,6 +73,15 @@ export function checkHealth(
     });
   return checks;
 }
+
+/** The server logs 200 for a list that it cuts off. No input shows whether its limit was raised. */
+const outlastsTimeLimit = ({ kind, rows }: Traffic): boolean =>
+  kind === 'list' && rows.some((row) => wasServed(row) && row.ms / row.timed >= REQUEST_TIMEOUT_MS);
+
+const PROBABLY_CUT_OFF: HealthCheck = {
+  status: 'unknown',
+  text: `lists over ${REQUEST_TIMEOUT_MS / 1000} s were probably cut off`,
+};
 
 /** Judges speed by requests for one object, since the time of a list depends on its size. */
 function checkSpeed(
