@@ -219,9 +219,9 @@ function endOfFailures(
   );
   const next = datesOf(served)?.since;
   if (next !== undefined) return next - until > MOMENT_MS / 2 ? next : undefined;
-  return span.times !== undefined && span.times.until <= backOff.until
-    ? span.times.until
-    : undefined;
+  // A silence far longer than the client's last pause is no back-off.
+  const nextTryBy = until + Math.max(MOMENT_MS, RISE * pauseMs);
+  return span.times !== undefined && span.times.until <= nextTryBy ? span.times.until : undefined;
 }
 
 /** The most frequent error message among those that the table of reasons lacks. */

@@ -1,8 +1,9 @@
 /** What `audit` says about failures agrees with what the log states. */
 import { describe, expect, it } from 'vitest';
-import { atRest, auditHabits, type Habit } from './traffic';
+import { atRest, auditHabits, START, type Habit } from './traffic';
 
 const END = 600;
+const SHOP = '/api/v1/namespaces/shop';
 
 const reportOn = async (...habits: Habit[]) =>
   (await auditHabits([...atRest(END), ...habits])).report;
@@ -22,5 +23,20 @@ describe('a list that is logged with 200', () => {
   it('has not failed if it ended before that limit', async () => {
     const { health } = await reportOn({ ...lists, ms: 55_000 });
     expect(health).toContainEqual({ status: 'healthy', text: 'none failed' });
+  });
+});
+
+describe('failures that stop before the log ends', () => {
+  const failing = { program: 'wren', request: `get ${SHOP}/services/web`, more: { code: 500 } };
+
+  it('are over if the client tried far more often than the silence since', async () => {
+    const { episodes } = await reportOn({ ...failing, from: 510, to: 556, every: 0.5 });
+    expect(episodes[0]).toMatchObject({ kind: 'incident', isOngoing: false });
+    expect(episodes[0]?.until).toBe(START + 555_500);
+  });
+
+  it('go on if the client may only be backing off', async () => {
+    const { episodes } = await reportOn({ ...failing, from: 196, to: 557, every: 30 });
+    expect(episodes[0]).toMatchObject({ kind: 'incident', isOngoing: true });
   });
 });
