@@ -69,7 +69,7 @@ export function checkHealth(
   if (denied > Math.max(AFFECTED.count, AFFECTED.share * total))
     checks.push({
       status: 'trouble',
-      text: `${thousands(denied)} refused (${shareText(denied, total)})`,
+      text: `${thousands(denied)} denied with 401 or 403 (${shareText(denied, total)})`,
     });
   return checks;
 }

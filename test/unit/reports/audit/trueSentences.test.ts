@@ -40,3 +40,13 @@ describe('failures that stop before the log ends', () => {
     expect(episodes[0]).toMatchObject({ kind: 'incident', isOngoing: true });
   });
 });
+
+it('does not call two different counts "refused"', async () => {
+  const gets = { request: `get ${SHOP}/secrets/token`, to: END, every: 2 };
+  const { health, total } = await reportOn(
+    { ...gets, program: 'wren', more: { code: 403 } },
+    { ...gets, program: 'heron', more: { code: 404 } },
+  );
+  expect(total.refused).toBe(600);
+  expect(health.at(-1)?.text).toMatch(/^300 denied with 401 or 403 /);
+});
