@@ -2,6 +2,7 @@
 import { sum } from '../../../common/sum';
 import { counted } from '../../../common/text/numbers';
 import type { RateChange } from '../../diagnosis/changes';
+import type { CountedRow } from '../../diagnosis/model';
 import { countOf } from '../../diagnosis/periods';
 import { hasRisen } from '../../diagnosis/suspects';
 import { FEW_REQUESTS } from '../../diagnosis/tuning';
@@ -29,11 +30,20 @@ export function demandText(demand: Demand, context: FindingContext): string {
   const workload = isKubernetes ? workloadText([...main, ...demand.setOff], context) : '';
   const dryRun = isDryRun(row.shape) ? ' (dry run)' : '';
   const follower = isKubernetes ? undefined : mainFollower(demand);
-  if (follower === undefined) return does + workload + dryRun + rateText(demand);
+  if (follower === undefined) return does + workload + dryRun + rateText(demand) + errorText(rows);
   const follows = createsPods(follower)
     ? counted(countOf(follower.rows), 'new Pod')
     : 'controllers follow';
   return `${does}${countOf(rows) > 1 ? ` ${paceText(rows)}` : ''}; ${follows}`;
+}
+
+/** Such as `; all got 404`. Empty unless most of the requests got an error. */
+function errorText(rows: readonly CountedRow[]): string {
+  const errors = rows.filter(({ status }) => status >= 400);
+  if (2 * countOf(errors) <= countOf(rows)) return '';
+  const statuses = new Set(errors.map(({ status }) => status));
+  const share = errors.length === rows.length ? 'all' : 'most';
+  return `; ${share} got ${statuses.size === 1 ? [...statuses].join() : 'errors'}`;
 }
 
 function rateText(demand: Demand): string {

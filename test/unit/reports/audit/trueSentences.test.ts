@@ -50,3 +50,13 @@ it('does not call two different counts "refused"', async () => {
   expect(total.refused).toBe(600);
   expect(health.at(-1)?.text).toMatch(/^300 denied with 401 or 403 /);
 });
+
+it.each([
+  [404, /^heron lists .*; all got 404$/],
+  [200, /^heron lists [^;]*$/],
+])('says on the line of a burst whether its requests got %d', async (code, cause) => {
+  const request = 'list /apis/example.org/v1/namespaces/shop-#/dials';
+  const burst = { program: 'heron', request, from: 300, to: 340, every: 0.02, copies: 2000 };
+  const { episodes } = await reportOn({ ...burst, ms: 10, more: { code, user: 'heron' } });
+  expect(episodes[0]?.cause).toMatch(cause);
+});
