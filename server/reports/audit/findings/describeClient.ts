@@ -32,6 +32,7 @@ import {
   subjectText,
   type Majority,
 } from './mainObject';
+import { findOwnTimeout, ownTimeoutText } from './ownTimeout';
 import {
   countsByStatus,
   EXPIRED,
@@ -285,15 +286,17 @@ function describeLists(demand: Demand, context: ProgramContext): DescribedProgra
   const count = countOf(having(rows, 'served', 'lost'));
   if (2 * countOf(lost) > count) {
     const mayHaveDied = lost.some(({ status, timed }) => status < 400 && timed === 0);
+    const limitMs = findOwnTimeout(mainRequests(demand));
+    const atLimit = limitMs === undefined ? '' : ` within ${ownTimeoutText(limitMs)}`;
     return {
       kind: 'unfinished',
       severity: 'error',
-      title: [`sends lists of ${rangeTitle(row)} that never finish`],
+      title: [`sends lists of ${rangeTitle(row)} that never finish`, atLimit],
       figures: [
         countFigure(demand, counted(count, 'list')),
-        `${thousands(countOf(lost))} never finished`,
+        `${thousands(countOf(lost))} never finished${atLimit}`,
       ],
-      does: `sent ${counted(countOf(lost), 'list')} of ${rangeText(row)} that never finished`,
+      does: `sent ${counted(countOf(lost), 'list')} of ${rangeText(row)} that never finished${atLimit}`,
       evidence: mayHaveDied
         ? ['The API server may have died while it served them, or the log lacks their end.']
         : [],

@@ -19,6 +19,7 @@ import { traitNamer } from './describeComparison';
 import { demandText } from './describeDemand';
 import { risersText } from './describeRisers';
 import { changedObject, keptEpisodes } from './describeTimes';
+import { findOwnTimeout, ownTimeoutText } from './ownTimeout';
 import { causeNamesOf, countsByStatus } from './programFinding';
 import type { FindingContext } from './findingContext';
 
@@ -147,6 +148,9 @@ function mainCauseText(
       const stated = statedRefusal(cause);
       const message = names.quotes ? commonestMessage(symptom) : undefined;
       const who = most && briefName(context.shown(most.traffic).program);
+      const limitMs = findOwnTimeout(symptom.affected);
+      if (limitMs !== undefined && sendersOf([symptom]) === 1)
+        return `${who ?? ''} reaches ${ownTimeoutText(limitMs)}`;
       const why = stated ? titleOf(stated, names) : message && `"${message}"`;
       if (why === undefined) return `${sendersOf([symptom]) > 1 ? 'mostly' : 'only'} ${who ?? ''}`;
       return sendersOf([symptom]) > 1 ? why : `${who ?? ''}: ${why}`;

@@ -8,7 +8,7 @@ import {
   describeStatedCause,
   type DescribedCause,
 } from '../../diagnosis/describeCause';
-import { episodeOfCause, symptomsOf } from '../../diagnosis/causes';
+import { episodeOfCause, sendersOf, symptomsOf } from '../../diagnosis/causes';
 import type { RecurringCause } from '../../diagnosis/diagnose';
 import { kindText } from '../../diagnosis/kindsText';
 import { byTime } from '../../diagnosis/periods';
@@ -24,6 +24,7 @@ import { withRisers } from './describeRisers';
 import { changeFigure, timeLines, timesOf } from './describeTimes';
 import { describeVictim } from './describeVictim';
 import { mainObject, mainRequests, mainRows } from './mainObject';
+import { findOwnTimeout, ownTimeoutText } from './ownTimeout';
 import { causeNamesOf, type Untimed } from './programFinding';
 import type { ProgramContext, FindingContext } from './findingContext';
 
@@ -101,9 +102,20 @@ function describeCause(context: ProgramContext): Untimed {
         return describeStated({ ...slow, kind: 'stated', effects: [] }, context);
       }
       const described = describeServerCause(cause, context.diagnosis.calmMs, names);
-      return serverFinding(kind, described, context);
+      const figures = [...timeoutFigures(context), ...described.figures];
+      return serverFinding(kind, { ...described, figures }, context);
     }
   }
+}
+
+/** Requests that end at their own timeout are slow too, so they may be on a card about the server. */
+function timeoutFigures({ cause, shown }: ProgramContext): string[] {
+  const failures = cause.entry.symptoms.find(({ kind }) => kind === 'failing');
+  const [most] = failures?.affected ?? [];
+  if (failures === undefined || most === undefined || sendersOf([failures]) > 1) return [];
+  const limitMs = findOwnTimeout(failures.affected);
+  if (limitMs === undefined) return [];
+  return [`${shown(most.traffic).program.name} reaches ${ownTimeoutText(limitMs)}`];
 }
 
 function describeStated(cause: StatedCause<LoggedTraffic>, context: ProgramContext): Untimed {

@@ -13,6 +13,7 @@ import { adviseRefused, adviseThrottled, UNDO_FLOW_CONTROL } from './adviseOther
 import { actionText } from './cardWords';
 import { largestThenText } from './describeClient';
 import { changedObject, writeFigure, writeText } from './describeTimes';
+import { findOwnTimeout, ownTimeoutText } from './ownTimeout';
 import {
   countsByStatus,
   EXPIRED,
@@ -29,6 +30,9 @@ import type { ProgramContext } from './findingContext';
 
 /** A copy of a program that gets more rejections a second than this is not backing off. */
 const RETRY_RATE = 5;
+
+const CHECK_TIMEOUT =
+  'Find out why these requests take that long, or raise the timeout that the client sets.';
 
 export function describeVictim(
   { symptom, neighbor }: Victim<LoggedTraffic>,
@@ -96,6 +100,22 @@ export function describeVictim(
       advice: adviseRefused(status, row),
     } as const;
     return finding(withStatedReason(refusal, most.rows, context));
+  }
+  const limitMs = findOwnTimeout(affected);
+  if (limitMs !== undefined) {
+    const reaches =
+      senders > 1
+        ? `reach ${ownTimeoutText(limitMs, 'their')}`
+        : `reaches ${ownTimeoutText(limitMs)}`;
+    return finding({
+      kind: 'unfinished',
+      severity: 'error',
+      title: [reaches, byLoad],
+      figures: [`${counted(count, 'request')} timed out`],
+      does: `${reaches} in ${share}`,
+      evidence,
+      advice: advice(beside === undefined ? CHECK_TIMEOUT : `Reduce the load of ${beside} first.`),
+    });
   }
   const look = `Look for ${quote === '' ? 'the reason' : 'that message'} in the API server's log.`;
   return finding({

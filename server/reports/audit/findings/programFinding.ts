@@ -1,4 +1,5 @@
 /** What the findings about a client and about a victim share. */
+import { groupBy } from '../../../common/groupBy';
 import { counted, thousands } from '../../../common/text/numbers';
 import { lowerFirst } from '../../../common/text/sentences';
 import type { AuditAdvice, AuditFinding, FindingKind } from '../../../protocol/audit';
@@ -6,6 +7,7 @@ import type { Basis, Severity } from '../../../protocol/report';
 import { titleOf, type CauseNames } from '../../diagnosis/describeCause';
 import { episodeOfCause } from '../../diagnosis/causes';
 import type { CountedRow, RequestOutcome } from '../../diagnosis/model';
+import { countOf } from '../../diagnosis/periods';
 import { reasonOf } from '../../diagnosis/statedCauses';
 import type { StatedReason } from '../../reasons/model';
 import type { LoggedTraffic } from '../rank/loggedTraffic';
@@ -115,9 +117,13 @@ export function countsByStatus(rows: readonly CountedRow[]): Map<number, number>
 
 /** Counts failures by status, such as `Of these, 20 got 403 and 3 have no end.` */
 export function statusEvidence(rows: readonly CountedRow[]): string {
-  const parts = [...countsByStatus(rows.filter(({ outcome }) => outcome !== 'served'))].map(
-    ([status, count]) =>
-      `${thousands(count)} ${status >= 400 ? `got ${status}` : 'have no end in the log'}`,
+  const fateOf = ({ status, timed }: CountedRow): string => {
+    if (status >= 400) return `got ${status}`;
+    return timed > 0 ? 'were cut off' : 'have no end in the log';
+  };
+  const unserved = rows.filter(({ outcome }) => outcome !== 'served');
+  const parts = [...groupBy(unserved, fateOf)].map(
+    ([fate, same]) => `${thousands(countOf(same))} ${fate}`,
   );
   return parts.length === 0 ? '' : `Of these, ${parts.join(', ')}.`;
 }

@@ -1,0 +1,31 @@
+/** Requests that end at the `timeout=` that their client sets. */
+import { duration } from '../../../common/text/time';
+import { hasFailed } from '../../diagnosis/model';
+import { countOf } from '../../diagnosis/periods';
+import type { Affected } from '../../diagnosis/symptoms';
+import { parseGoDuration } from '../log/forms/times';
+import { REQUEST_TIMEOUT_MS } from '../log/timeLimit';
+import type { LoggedTraffic } from '../rank/loggedTraffic';
+import { NEARLY_ALL } from './mainObject';
+
+/** A client's clock starts before the server's, and the server takes a moment to notice the end. */
+const TOLERANCE = { earlyShare: 0.1, lateMs: 2000 } as const;
+
+const askedMs = ({ priced }: LoggedTraffic): number | undefined =>
+  parseGoDuration(/[?&]timeout=([^&]+)/.exec(priced.row.uri)?.[1]);
+
+/** The client's limit in milliseconds, if nearly all of these failures came when it ran out. */
+export function findOwnTimeout(requests: readonly Affected<LoggedTraffic>[]): number | undefined {
+  const limitMs = requests[0] && askedMs(requests[0].traffic);
+  if (!limitMs || limitMs >= REQUEST_TIMEOUT_MS) return undefined;
+  const isAtLimit = (ms: number): boolean =>
+    ms >= (1 - TOLERANCE.earlyShare) * limitMs && ms <= limitMs + TOLERANCE.lateMs;
+  const failed = requests.flatMap(({ rows }) => rows.filter(hasFailed));
+  const timedOut = requests
+    .filter(({ traffic }) => askedMs(traffic) === limitMs)
+    .flatMap(({ rows }) => rows.filter((row) => hasFailed(row) && isAtLimit(row.ms / row.timed)));
+  return countOf(timedOut) > NEARLY_ALL * countOf(failed) ? limitMs : undefined;
+}
+
+export const ownTimeoutText = (limitMs: number, owner = 'its'): string =>
+  `${owner} own timeout of ${duration(limitMs)}`;
