@@ -305,7 +305,7 @@ function describeIsolated<T extends Traffic>(
   const [webhook] = isolated.traits.find((each) => each.kind === 'webhook')?.values ?? [];
   const part = kind === 'apiServer' ? 'kube-apiserver' : kind;
   const advice = isolatedAdvice(isolated);
-  const othersFine = 'Other requests that need etcd were fine at the same moments.';
+  const othersFine = `Other requests that need etcd were fine ${isolated.isIsolated ? 'at the same moments' : 'in that time'}.`;
   const message = names.quotes && commonestMessage(symptom);
   return {
     severity: 'error',

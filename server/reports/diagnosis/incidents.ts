@@ -11,7 +11,7 @@ import {
 } from './causes';
 import { findConfigurationWrites, isOfFlowControl, type PricedInput } from './changes';
 import { spanning, type Episode } from './episodes';
-import { locate, type Location } from './locate';
+import { checkGuess, locate, type Location } from './locate';
 import type { CountedInput, Traffic } from './model';
 import { byEpisode, type PeriodIndex } from './periodIndex';
 import { lengthOf, overlaps, widened } from './periods';
@@ -170,7 +170,8 @@ function symptomPart<T extends Traffic>(
     return { ...part, causes: [...suspects.map((each) => accuse(each, symptom)), ...victims] };
   }
   if (followsChange(symptom, input)) return { ...part, topic: 'flowControl', causes: [victim] };
-  return { ...part, causes: [location === undefined ? victim : { ...location, symptom }] };
+  if (location === undefined) return { ...part, causes: [victim] };
+  return { ...part, causes: [{ ...checkGuess(location, symptom, input), symptom }] };
 }
 
 /** Whether a client's load agrees with which requests suffer. */

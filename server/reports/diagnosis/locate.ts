@@ -12,7 +12,7 @@ import {
 import { isForOneObject } from './pace';
 import { bucketStart, countOf, rowsWithin, widened } from './periods';
 import { partsAroundPause, type Symptom } from './symptoms';
-import { CALM_MS, OBJECTIVE_MS, REACTION_MS, RISE } from './tuning';
+import { CALM_MS, FEW_REQUESTS, OBJECTIVE_MS, REACTION_MS, RISE } from './tuning';
 
 export interface Location {
   readonly kind: 'webhook' | 'etcd' | 'apiServer';
@@ -69,6 +69,29 @@ export function locate<T extends Traffic>(
     return { kind: 'webhook', clue: 'compared' };
   // A stalled etcd holds requests for seconds. A starved server slows them all by a factor.
   return { kind: symptom.meanMs < OBJECTIVE_MS.object ? 'apiServer' : 'etcd', clue: 'guessed' };
+}
+
+/**
+ * Replaces a guess about the whole server with the count that contradicts it: only certain clients
+ * were slow, while Kubernetes' own components used etcd without delay.
+ */
+export function checkGuess<T extends Traffic>(
+  location: Location,
+  symptom: Symptom<T>,
+  input: CountedInput<T>,
+): Location {
+  const { kind, clue } = location;
+  const isGuess = kind !== 'webhook' && (clue === 'compared' || clue === 'guessed');
+  const hitsKubernetes = symptom.affected.some(({ traffic }) => traffic.sender.isKubernetes);
+  if (!isGuess || symptom.kind !== 'slow' || hitsKubernetes) return location;
+  const fastOfKubernetes = input.traffic
+    .filter(({ sender, needsEtcd }) => sender.isKubernetes && needsEtcd)
+    .flatMap(({ rows }) => rowsWithin(rows, symptom.episode, input))
+    .filter(({ ms, timed }) => ms / timed < fastMs(symptom));
+  if (countOf(fastOfKubernetes) < FEW_REQUESTS) return location;
+  const isolated = contrast(symptom, input);
+  if (isolated?.traits.some((trait) => isOfSender(trait.kind)) !== true) return location;
+  return { kind: 'apiServer', clue: 'isolated', isolated };
 }
 
 /** Splits slowness at a short pause if only some requests suffer on one side, and others on the other. */

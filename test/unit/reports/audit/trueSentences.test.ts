@@ -89,3 +89,23 @@ describe('a client that sets a timeout', () => {
     expect(findings[0]?.evidence).toContain('Of these, 50 were cut off.');
   });
 });
+
+describe('slow answers that nothing explains', () => {
+  const ms = (second: number): number => (second >= 300 && second < 400 && second % 3 < 1 ? 2500 : 4);
+  const clients = ['wren', 'heron', 'crane', 'swift', 'finch'].map((program, i): Habit => {
+    const request = `${i % 2 ? 'update' : 'get'} /api/v1/namespaces/${program}/${['services', 'secrets', 'pods', 'configmaps', 'endpoints'][i]}/web`;
+    return { program, request, to: END, every: 1, ms, more: { user: program, address: `10.1.0.${i}` } };
+  });
+  const titleWith = async (leaseMs: Habit['ms']) => {
+    const habits = [atRest(END, 50, leaseMs)[0]!, ...clients];
+    return (await auditHabits(habits)).report.findings[0]?.title;
+  };
+
+  it("are not blamed on etcd if none of Kubernetes' components was slow", async () => {
+    expect(await titleWith(4)).toMatch(/^Only \w+ from clients other than Kubernetes' components/);
+  });
+
+  it("are blamed on etcd if Kubernetes' components were slow too", async () => {
+    expect(await titleWith(ms)).toMatch(/^etcd.* is probably slow$/);
+  });
+});
