@@ -50,6 +50,21 @@ function sufferingText({ kind, slowMs, suffering }: Contrast): string {
     : `${count} slow requests`;
 }
 
+/** Says that a sender is the victim: "all slow requests were from x" would read as blame. */
+function victimText(found: Contrast, name: TraitNamer): string {
+  const { traits, suffering, others } = found;
+  const own = `${thousands(suffering.matching)} of ${thousands(suffering.matching + others.matching)}`;
+  const exceptions = suffering.count - suffering.matching;
+  const rest = counted(exceptions + others.count - others.matching, 'other');
+  const ofRest = `${exceptions === 0 ? 'none' : thousands(exceptions)} of the ${rest}`;
+  return `${traitsText(traits, name, 'requests')} suffered: ${own} ${sufferedText(found)}, and ${ofRest}`;
+}
+
+function sufferedText({ kind, slowMs }: Contrast): string {
+  if (kind !== 'slow') return kind === 'failing' ? 'failed' : `were ${kind}`;
+  return slowMs === undefined ? 'were affected' : `took over ${duration(slowMs)}`;
+}
+
 /** Such as `all 84 slow requests went through the webhook x; none of the 538 others did`. */
 export function contrastText(found: Contrast, name: TraitNamer): string {
   const { traits, suffering, others } = found;
@@ -58,6 +73,7 @@ export function contrastText(found: Contrast, name: TraitNamer): string {
     return `${all}, and ${others.count === 0 ? 'no others' : `only ${counted(others.count, 'other')}`} at that time`;
   const rest = `the ${counted(others.count, 'other')}`;
   if (traits.length === 0) return `nothing sets the ${all} apart from ${rest}`;
+  if (traits.some(({ kind }) => isOfSender(kind))) return victimText(found, name);
   const some =
     suffering.matching === suffering.count ? 'all' : `${thousands(suffering.matching)} of the`;
   const verb = traits[0]?.kind === 'webhook' ? 'went' : 'were';

@@ -89,7 +89,7 @@ describe('the cards of an audit', () => {
 
   it('name the accounts of a crowded priority level, although most other requests are theirs too', async () => {
     expect((await audit('crowded-level')).findings[0]?.contrast?.text).toBe(
-      'all 97 throttled requests were from the group system:serviceaccounts:tools, as were 120 of the 154 others at that time',
+      'requests from the group system:serviceaccounts:tools suffered: 97 of 217 were throttled, and none of the 34 others',
     );
   });
 
