@@ -83,15 +83,22 @@ export function paceText(rows: readonly CountedRow[], count = countOf(rows)): st
 
 const HARMS = ['failing', 'throttled', 'slow'] as const;
 
-/** The worst that other programs suffered, such as `579 requests of others got 429`. */
-export function harmFigure({ demand, symptoms }: ClientCause<Traffic>): string | undefined {
+/** The worst that other programs suffered, such as `579 requests of others got 429 from 23:43`. */
+export function harmFigure(
+  { demand, symptoms }: ClientCause<Traffic>,
+  log: Period | undefined,
+): string | undefined {
   for (const kind of HARMS) {
     const rows = symptoms
       .filter((symptom) => symptom.kind === kind)
       .flatMap(({ affected }) => affected.filter(({ traffic }) => traffic.sender !== demand.sender))
       .flatMap((each) => each.rows);
-    if (rows.length > 0)
-      return `${counted(countOf(rows), 'request')} of others ${fateText(kind, meanMs(rows))}`;
+    if (rows.length === 0) continue;
+    // The card has the client's time, and the chart marks that of the harm, which may begin later.
+    const since = datesOf(rows)?.since ?? 0;
+    const isLater = since - demand.episode.since > MOMENT_MS;
+    const from = isLater ? ` from ${clockOf(demand.episode, log)(since)}` : '';
+    return `${counted(countOf(rows), 'request')} of others ${fateText(kind, meanMs(rows))}${from}`;
   }
   return undefined;
 }

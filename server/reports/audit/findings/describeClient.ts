@@ -108,7 +108,7 @@ export function describeClient(
     .filter(({ kind }) => kind !== 'failing' || described.kind !== 'unfinished')
     .map((each) => symptomText(each, context.diagnosis.calmMs, causeNamesOf(context)));
   const mayBeBackup = hasUnknownObjects(demand);
-  const harm = harmFigure(cause);
+  const harm = harmFigure(cause, context.times);
   const [count = '', ...others] = described.figures;
   return programFinding(
     top,

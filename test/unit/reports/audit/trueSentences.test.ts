@@ -109,3 +109,20 @@ describe('slow answers that nothing explains', () => {
     expect(await titleWith(ms)).toMatch(/^etcd.* is probably slow$/);
   });
 });
+
+it("says on a client's card when the harm began, if that was later than its load", async () => {
+  const { findings, episodes } = await reportOn(
+    { program: 'hog', request: 'list /api/v1/pods', from: 300, to: 500, every: 2, ms: 2400 },
+    {
+      program: 'wren',
+      request: `get ${SHOP}/services/web`,
+      from: 325,
+      to: 500,
+      every: 1,
+      more: { code: 429 },
+    },
+  );
+  expect(findings[0]?.when).toMatch(/^10:05:00–/);
+  expect(episodes[0]?.since).toBe(START + 325_000);
+  expect(findings[0]?.figures).toContain('175 requests of others got 429 from 10:05:25');
+});
