@@ -328,7 +328,9 @@ it('says who is throttled, and blames nobody for it', async () => {
   const { findings } = await reportOn(habits);
   expect(findings).toMatchObject([{ kind: 'throttled', title: 'red is throttled' }]);
   expect(findings[0]?.figures).toEqual(['72 requests got 429']);
-  expect(findings[0]?.contrast?.text).toMatch(/^requests from red suffered: 72 of 72 were throttled, and none of/);
+  expect(findings[0]?.contrast?.text).toMatch(
+    /^requests from red suffered: 72 of 72 were throttled, and none of/,
+  );
 });
 
 describe('programs that rise in the same seconds', () => {

@@ -91,10 +91,18 @@ describe('a client that sets a timeout', () => {
 });
 
 describe('slow answers that nothing explains', () => {
-  const ms = (second: number): number => (second >= 300 && second < 400 && second % 3 < 1 ? 2500 : 4);
+  const ms = (second: number): number =>
+    second >= 300 && second < 400 && second % 3 < 1 ? 2500 : 4;
   const clients = ['wren', 'heron', 'crane', 'swift', 'finch'].map((program, i): Habit => {
     const request = `${i % 2 ? 'update' : 'get'} /api/v1/namespaces/${program}/${['services', 'secrets', 'pods', 'configmaps', 'endpoints'][i]}/web`;
-    return { program, request, to: END, every: 1, ms, more: { user: program, address: `10.1.0.${i}` } };
+    return {
+      program,
+      request,
+      to: END,
+      every: 1,
+      ms,
+      more: { user: program, address: `10.1.0.${i}` },
+    };
   });
   const titleWith = async (leaseMs: Habit['ms']) => {
     const habits = [atRest(END, 50, leaseMs)[0]!, ...clients];

@@ -428,7 +428,9 @@ describe('a reason that the counters state', () => {
   it('says that few requests fail only if the counts show it', () => {
     const refused = 'apiserver_request_total{code="403",resource="pods",verb="POST"} 12';
     const { headline } = during([...background(), refused, sent('POST', 'pods', 50)]).verdict;
-    expect(headline).toMatch(/^Not all is well in 230 requests: 12 denied with 401 or 403 \(5\.2 %\)/);
+    expect(headline).toMatch(
+      /^Not all is well in 230 requests: 12 denied with 401 or 403 \(5\.2 %\)/,
+    );
   });
 });
 
