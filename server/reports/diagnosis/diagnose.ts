@@ -93,29 +93,31 @@ export function diagnose<T extends Traffic>(whole: CountedInput<T>): Diagnosis<T
   );
 
   const restarts = findRestarts(input);
-  const isNews = ({ episode }: { readonly episode: Episode }): boolean =>
+  // Errors and relists are normal while a server restarts, so they belong to the restart.
+  const isOutsideRestart = ({ episode }: { readonly episode: Episode }): boolean =>
     !isPartOf(restarts, episode);
   const stated = findStatedCauses(input, unexplained).filter(
-    (each) => isNews(each) || each.stated.reason.fault === 'etcd',
+    (each) => isOutsideRestart(each) || each.stated.reason.fault === 'etcd',
   );
   const statedIndex = byEpisode(stated);
   const symptoms = unexplained.filter(
     (each) =>
-      isNews(each) && !statedIndex.during(each.episode).some((cause) => explains(cause, each)),
+      isOutsideRestart(each) &&
+      !statedIndex.during(each.episode).some((cause) => explains(cause, each)),
   );
   const senders = addUpSenders(input, [
     ...[...stated, ...symptoms].map(({ episode }) => episode),
     ...restarts.map(downtime),
   ]);
-  const demands = senders.filter((each) => isNews(each) || outlasts(restarts, each));
-  const news = byEpisode(unexplained.filter(isNews));
+  const demands = senders.filter((each) => isOutsideRestart(each) || outlasts(restarts, each));
+  const unexplainedIndex = byEpisode(unexplained.filter(isOutsideRestart));
   const explainedBy = (cause: StatedCause<T>): Symptom<T>[] =>
-    news.during(cause.episode).filter((each) => explains(cause, each));
+    unexplainedIndex.during(cause.episode).filter((each) => explains(cause, each));
   const troubles = {
     stated: stated.map((cause) => withSlowness(cause, explainedBy(cause), input)),
     symptoms,
     restarts: restarts.filter((restart) => interruptsInput(restart, input)),
-    refusals: findRefused(input).filter(isNews),
+    refusals: findRefused(input).filter(isOutsideRestart),
   };
   const timeline = buildTimeline(findIncidents(troubles, demands, input), demands, input);
   const entries = joinRecurring(joinRisers(timeline, input.traffic), senders, input);

@@ -19,11 +19,11 @@ import type { Judgement, SenderDemand } from './senderDemand';
 
 type Asked<T extends Traffic> = Pick<
   SenderDemand<T>,
-  'sender' | 'changes' | 'setOff' | 'episode' | 'work' | 'share'
+  'sender' | 'changes' | 'controllerWork' | 'episode' | 'work' | 'share'
 >;
 
 export function judgeDemand<T extends Traffic>(asked: Asked<T>, input: PricedInput<T>): Judgement {
-  const { changes, setOff, episode, work, share } = asked;
+  const { changes, controllerWork, episode, work, share } = asked;
   const [top] = changes;
   const seconds = (input.times === undefined ? CALM_BEFORE_MS : lengthOf(episode)) / 1000;
   const unusualWork = (change: RateChange<T>): number => {
@@ -34,7 +34,7 @@ export function judgeDemand<T extends Traffic>(asked: Asked<T>, input: PricedInp
   const repeats = (change: RateChange<T>): boolean =>
     asksAgain(change, input) && !(isWaiting && isNarrowRead(change.traffic));
   // The controllers' work is repeated only if the writes that set it off are.
-  const followed = sum(setOff.map((each) => each.work * each.extra));
+  const followed = sum(controllerWork.map((each) => each.work * each.extra));
   const all = sum(changes.map(unusualWork)) + followed;
   const repeated = sum(changes.filter(repeats).map(unusualWork)) + (repeats(top) ? followed : 0);
   // Divide by a minimum time, so that a few heavy requests do not give a high rate.

@@ -23,8 +23,8 @@ export interface SenderDemand<T extends Traffic> extends Judgement {
   /** Each entry of `traffic`, compared with the time before. */
   readonly changes: readonly [RateChange<T>, ...RateChange<T>[]];
   readonly episode: Episode;
-  /** The controllers' work that the sender's writes set off. */
-  readonly setOff: readonly RateChange<T>[];
+  /** The controllers' work that the sender's writes trigger. */
+  readonly controllerWork: readonly RateChange<T>[];
   /** Seconds of work, and their share of all demand at that time. */
   readonly work: number;
   readonly share: number;

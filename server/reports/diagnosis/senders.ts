@@ -91,7 +91,7 @@ export function addUpSenders<T extends Traffic>(
     demands.push(demand);
     // Requests that did not rise stay free for their own, longer stretch.
     const own = demand.changes.filter((each, i) => i === 0 || mayBeNew(each));
-    for (const { traffic } of [...own, ...demand.setOff]) {
+    for (const { traffic } of [...own, ...demand.controllerWork]) {
       const periods = taken.get(traffic) ?? new PeriodIndex((period: Period) => period);
       taken.set(traffic, periods);
       periods.add(demand.episode);
@@ -184,19 +184,19 @@ class SenderAdder<T extends Traffic> {
     const origin = controllers.find(({ traffic }) => traffic === trigger)?.trigger ?? trigger;
     const sender = this.senderOf(origin ?? anchor);
     const episode = origin === undefined ? stretch : this.fromFirstWrite(origin, stretch);
-    const setOff = creditedTo(sender, controllers);
-    const setOffBy = (traffic: T): number =>
-      sum(setOff.map((each) => (each.trigger === traffic ? each.work * each.extra : 0)));
+    const controllerWork = creditedTo(sender, controllers);
+    const controllerWorkFor = (traffic: T): number =>
+      sum(controllerWork.map((each) => (each.trigger === traffic ? each.work * each.extra : 0)));
     const own = sender.isKubernetes
       ? controllers.filter(
           (each) =>
             each.traffic.sender === sender &&
-            !setOff.includes(each) &&
+            !controllerWork.includes(each) &&
             (each.trigger === undefined || each.traffic === origin),
         )
       : (this.bySender.get(sender) ?? []).map((each) => compare(each, episode, input));
     const weightOf = ({ traffic, work, extra }: RateChange<T>): number =>
-      work * extra + setOffBy(traffic);
+      work * extra + controllerWorkFor(traffic);
     const [top, ...others] = own
       .filter(({ work }) => work > 0)
       .sort((a, b) => weightOf(b) - weightOf(a));
@@ -207,12 +207,12 @@ class SenderAdder<T extends Traffic> {
       sum(some.map((each) => each[name] * each.extra));
     const work =
       (sender.isKubernetes ? beyond(changes, 'work') : sum(changes.map((each) => each.work))) +
-      beyond(setOff, 'work');
-    const extraTime = beyond([...changes.filter(mayBeNew), ...setOff], 'time');
+      beyond(controllerWork, 'work');
+    const extraTime = beyond([...changes.filter(mayBeNew), ...controllerWork], 'time');
     const compared = episode.until === 0 ? { since: 0, until: input.times?.until ?? 0 } : episode;
     const othersWork = Math.max(0, input.totalOf(compared, 'work') - work);
     const share = work / (work + othersWork * filledShare(episode, input));
-    const demand = { sender, changes, setOff, episode, work, share };
+    const demand = { sender, changes, controllerWork, episode, work, share };
     return {
       ...demand,
       top: top.traffic,

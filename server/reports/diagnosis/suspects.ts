@@ -105,7 +105,7 @@ function mayThrottle<T extends Traffic>(
   const rejected = symptom.affected.map(
     ({ traffic, rows }) => input.demandOf(traffic).each * countOf(rows),
   );
-  const meanwhile = [...suspect.changes, ...suspect.setOff].map(
+  const meanwhile = [...suspect.changes, ...suspect.controllerWork].map(
     ({ traffic }) => compare(traffic, widened(symptom.episode, WINDOW_MS, 0), input).work,
   );
   return sum(meanwhile) >= sum(rejected);

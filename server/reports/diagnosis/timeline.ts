@@ -134,10 +134,10 @@ function joinOrdinaryWork<T extends Traffic>(loads: readonly Entry<T>[]): Entry<
 
 /** Kubernetes' routine gets no line until it rises. Nor does a single list, unless it is huge. */
 function isWorthALine(demand: SenderDemand<Traffic>): boolean {
-  const { isNeedless, sender, rate, work, changes, setOff } = demand;
+  const { isNeedless, sender, rate, work, changes, controllerWork } = demand;
   if (isNeedless) return true;
   if (sender.isKubernetes && !hasRisen(demand)) return false;
-  const isFew = countOf(changes[0].rows) < FEW_REQUESTS && setOff.length === 0;
+  const isFew = countOf(changes[0].rows) < FEW_REQUESTS && controllerWork.length === 0;
   return isFew ? 1000 * work >= HUGE_LIST_MS : rate >= MUCH_TIME.client;
 }
 

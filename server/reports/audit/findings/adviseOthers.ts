@@ -23,7 +23,7 @@ export function adviseSmallReads(
 interface Writes {
   readonly count: number;
   /** Controllers do most of the writing. */
-  readonly setsOff: boolean;
+  readonly triggersControllers: boolean;
   readonly hasRivals: boolean;
 }
 
@@ -37,15 +37,15 @@ export const adviseWrites = (
 function writeChange(
   { row: { shape }, worked }: RankedRow,
   { sort }: RankedProgram,
-  { setsOff, hasRivals }: Writes,
+  { triggersControllers, hasRivals }: Writes,
 ): string {
   if (hasRivals) return 'They probably undo each other, so let only one of them own these fields.';
   if (sort === 'kubernetes') {
     return isEvents(shape) ? ADVICE.fixEvents : FIND_WORKLOAD.change;
   }
-  if (setsOff && worked < FEW_REQUESTS)
+  if (triggersControllers && worked < FEW_REQUESTS)
     return 'Look at why the controllers cannot finish this change, such as Pods that fail at once.';
-  if (setsOff) return 'Make these changes less often, or in smaller steps.';
+  if (triggersControllers) return 'Make these changes less often, or in smaller steps.';
   if (isEvents(shape)) return ADVICE.recordLess;
   if (shape.resource === LEASES) return ADVICE.renewLess;
   return shape.verb === 'update' || shape.verb === 'patch'

@@ -18,12 +18,12 @@ import { targetText } from './words';
 const wordsOf = (text: string): string[] => text.split(/\s+/).filter((word) => word !== '');
 
 /** Adds each detail that still fits. Shortens the name first: a user agent may be a whole sentence. */
-export function fitTitle(name: string, does: string, ...details: string[]): string {
-  const room = Math.max(1, MAX_TITLE_WORDS - wordsOf(does).length);
+export function fitTitle(name: string, action: string, ...details: string[]): string {
+  const room = Math.max(1, MAX_TITLE_WORDS - wordsOf(action).length);
   const named = wordsOf(name);
   const words = [
     ...wordsOf(named.length > room ? `${named.slice(0, room).join(' ')}…` : name),
-    ...wordsOf(does),
+    ...wordsOf(action),
   ];
   for (const detail of details.map(wordsOf))
     if (words.length + detail.length <= MAX_TITLE_WORDS) words.push(...detail);

@@ -57,7 +57,7 @@ export function largestText(context: FindingContext): string {
   if (largest === undefined) return '';
   const { program, row } = context.shown(largest.top);
   const withControllers =
-    largest.setOff.length > 0 ? " with the controllers' work that follows" : '';
+    largest.controllerWork.length > 0 ? " with the controllers' work that follows" : '';
   const share = `${shareText(mainShare(largest), 1)} of the load while it sent them${withControllers}`;
   return `Of the clients, ${program.name} asks for the most: ${thousands(countOf(mainRows(largest)))} × ${requestText(row)}, ${share}.`;
 }
@@ -72,10 +72,10 @@ export function largestThenText({ cause, diagnosis, shown }: ProgramContext): st
 
 /** The share of all demand that the main requests take, with the work that they set off. */
 function mainShare(demand: Demand): number {
-  const { changes, setOff, work, share } = demand;
+  const { changes, controllerWork, work, share } = demand;
   const workOf = (some: readonly RateChange<LoggedTraffic>[]): number =>
     sum(some.map((each) => each.work));
-  const followed = sum(setOff.map((each) => each.work * each.extra));
+  const followed = sum(controllerWork.map((each) => each.work * each.extra));
   const main = ((work - followed) * workOf(mainRequests(demand))) / workOf(changes);
   return (share * (followed + main)) / work;
 }
@@ -117,7 +117,7 @@ export function describeClient(
       figures: [count, shareFigure(demand, isGuess), ...(harm === undefined ? others : [harm])],
       ...((isGuess || mayBeBackup) && { basis: 'guessed' }),
       ...(mayBeBackup && symptoms.length === 0 && { advice: advice(CHECK_REPEATS) }),
-      does: `${isGuess ? 'probably ' : ''}${described.does} (${loadText(demand)}${otherLoadText(demand)})`,
+      behavior: `${isGuess ? 'probably ' : ''}${described.behavior} (${loadText(demand)}${otherLoadText(demand)})`,
       effect: effects.length === 0 ? '' : `, and ${effects[0] ?? ''}`,
       evidence: [
         evidenceLine(
@@ -152,7 +152,7 @@ const otherLoadText = (demand: Demand): string =>
 
 function shareFigure(demand: Demand, isGuess: boolean): string {
   const share = `${isGuess ? 'up to ' : ''}${loadText(demand)}`;
-  const followed = demand.setOff.length > 0 ? ", with the controllers' work" : '';
+  const followed = demand.controllerWork.length > 0 ? ", with the controllers' work" : '';
   return share + followed + otherLoadText(demand);
 }
 
@@ -223,7 +223,7 @@ function describeRequests(demand: Demand, context: ProgramContext): DescribedPro
       kind: 'apiServerLoad',
       title: [`reopens an expired watch of ${kindsText(shape.resource)}`, paceText(rows)],
       figures: [counted(count, 'watch', 'watches') + beforeText(rateBefore(demand))],
-      does: `reopens a watch of ${rangeText(row)} ${counted(count, 'time')} that cannot work`,
+      behavior: `reopens a watch of ${rangeText(row)} ${counted(count, 'time')} that cannot work`,
       advice: adviseRefused(410, row),
     };
   }
@@ -235,7 +235,7 @@ function describeRequests(demand: Demand, context: ProgramContext): DescribedPro
       kind: 'refused',
       title: [`keeps failing to ${actionText(shape)}`],
       figures: [requestsFigure(demand, 'request')],
-      does: `sends ${thousands(countOf(refused))} × ${shape.verb} ${targetText(shape)} that the server refuses with ${status}`,
+      behavior: `sends ${thousands(countOf(refused))} × ${shape.verb} ${targetText(shape)} that the server refuses with ${status}`,
       advice: isOwnConflict ? FIND_CHANGE : adviseRefused(status, row),
     };
     return withStatedReason(refusal, refused, context);
@@ -245,7 +245,7 @@ function describeRequests(demand: Demand, context: ProgramContext): DescribedPro
       kind: 'throttled',
       title: [`tries to ${actionText(shape)}`, paceText(rows), 'and is throttled'],
       figures: [requestsFigure(demand, 'request')],
-      does: `sends ${thousands(count)} × ${shape.verb} ${targetText(shape)}`,
+      behavior: `sends ${thousands(count)} × ${shape.verb} ${targetText(shape)}`,
       advice: adviseThrottled(program, { isStorm: true }),
     };
   }
@@ -257,7 +257,7 @@ function describeRequests(demand: Demand, context: ProgramContext): DescribedPro
       ...small,
       title: [`opens a watch of ${rangeTitle(row)}`, paceText(rows)],
       figures: [requestsFigure(demand, 'watch', 'watches')],
-      does: `opens ${counted(count, 'watch', 'watches')} of ${rangeText(row)}`,
+      behavior: `opens ${counted(count, 'watch', 'watches')} of ${rangeText(row)}`,
     };
   }
   const isSent = shape.verb === 'create';
@@ -267,7 +267,7 @@ function describeRequests(demand: Demand, context: ProgramContext): DescribedPro
     ...small,
     title: [smallRequestText(shape, what), paceText(rows, object?.count)],
     figures: [requestsFigure(demand, 'request')],
-    does: `loads the API server with ${counted(count, 'request')} to ${shape.verb} ${targetText(shape)}`,
+    behavior: `loads the API server with ${counted(count, 'request')} to ${shape.verb} ${targetText(shape)}`,
   };
 }
 
@@ -296,7 +296,7 @@ function describeLists(demand: Demand, context: ProgramContext): DescribedProgra
         countFigure(demand, counted(count, 'list')),
         `${thousands(countOf(lost))} never finished${atLimit}`,
       ],
-      does: `sent ${counted(countOf(lost), 'list')} of ${rangeText(row)} that never finished${atLimit}`,
+      behavior: `sent ${counted(countOf(lost), 'list')} of ${rangeText(row)} that never finished${atLimit}`,
       evidence: mayHaveDied
         ? ['The API server may have died while it served them, or the log lacks their end.']
         : [],
@@ -326,7 +326,7 @@ function describeLists(demand: Demand, context: ProgramContext): DescribedProgra
     figures: [
       countFigure(demand, repeats < count ? `${reads} in ${counted(count, 'page')}` : reads),
     ],
-    does: `loads ${readsEtcd(row) ? 'etcd' : 'the API server'} with ${what}`,
+    behavior: `loads ${readsEtcd(row) ? 'etcd' : 'the API server'} with ${what}`,
     evidence: [objectsLine(traffic, context)],
     advice: change
       ? adviseRelists(context.shown(change.traffic).program)
@@ -362,12 +362,12 @@ function describeWrites(demand: Demand, context: ProgramContext): DescribedProgr
   const hasRivals = rivals.length > 0;
   const rivalList = new Intl.ListFormat('en').format(rivals);
   const fight = hasRivals ? `, in turn with ${rivalList}` : '';
-  const followed = writesSetOff(demand, context);
+  const followed = countControllerWrites(demand, context);
   const followedCount = Math.round(sum(followed.values()));
-  const setsOff = followedCount > count;
+  const triggersControllers = followedCount > count;
   const [resource = ''] = mostCounted(followed) ?? [];
   const mostly = followed.size > 1 ? 'mostly ' : '';
-  const effect = setsOff
+  const effect = triggersControllers
     ? `, which sets off ${counted(followedCount, 'write')} of Kubernetes' controllers, ${mostly}of ${resource}`
     : '';
   const object =
@@ -379,21 +379,22 @@ function describeWrites(demand: Demand, context: ProgramContext): DescribedProgr
       ? `one ${cardObjectsText(row.shape, 'one')}`
       : cardObjectsText(row.shape);
   const figures = [requestsFigure(demand, 'write')];
-  if (setsOff) figures.push(`controllers follow with ${counted(followedCount, 'write')}`);
+  if (triggersControllers)
+    figures.push(`controllers follow with ${counted(followedCount, 'write')}`);
   return {
     kind: 'writes',
     title: [
       `${verbText(row.shape)} ${target}`,
       hasRivals ? `in turn with ${rivalList}` : pace,
-      setsOff ? 'and keeps controllers busy' : '',
+      triggersControllers ? 'and keeps controllers busy' : '',
       subject && `${subjectText(rows, context, NEARLY_ALL) ? '' : 'mostly '}for ${subject}`,
     ],
     figures,
-    does: `${writesText(row, object, count)}${subject && `, mostly for ${subject}`}${fight}${effect}`,
-    evidence: [setsOff ? CREDITED : WRITE_COST],
+    behavior: `${writesText(row, object, count)}${subject && `, mostly for ${subject}`}${fight}${effect}`,
+    evidence: [triggersControllers ? CREDITED : WRITE_COST],
     advice: adviseWrites(row, program, {
-      count: setsOff ? count + followedCount : count,
-      setsOff,
+      count: triggersControllers ? count + followedCount : count,
+      triggersControllers,
       hasRivals,
     }),
   };
@@ -402,9 +403,9 @@ function describeWrites(demand: Demand, context: ProgramContext): DescribedProgr
 function writesText({ shape }: RankedRow, object: Majority | undefined, count: number): string {
   if (object === undefined)
     return `sends ${counted(count, 'write')}, ${shape.verb} ${targetText(shape)}`;
-  const does =
+  const action =
     shape.subresource === 'scale' ? `scales ${shape.resource}` : `writes ${targetText(shape)}`;
-  return `${does} ${object.name} ${counted(object.count, 'time')}`;
+  return `${action} ${object.name} ${counted(object.count, 'time')}`;
 }
 
 function rivalNames({ top, traffic }: Demand, { shown }: FindingContext): string[] {
@@ -415,9 +416,12 @@ function rivalNames({ top, traffic }: Demand, { shown }: FindingContext): string
 }
 
 /** The controllers' writes in the episode, by resource. */
-function writesSetOff({ setOff }: Demand, { shown }: FindingContext): Map<string, number> {
+function countControllerWrites(
+  { controllerWork }: Demand,
+  { shown }: FindingContext,
+): Map<string, number> {
   const counts = new Map<string, number>();
-  for (const { traffic, rows, extra } of setOff) {
+  for (const { traffic, rows, extra } of controllerWork) {
     if (!isWrite(traffic.priced.row.shape)) continue;
     const { resource } = shown(traffic).row.shape;
     counts.set(resource, (counts.get(resource) ?? 0) + countOf(rows) * extra);

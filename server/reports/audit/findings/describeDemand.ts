@@ -26,15 +26,16 @@ export function demandText(demand: Demand, context: FindingContext): string {
   const what = object
     ? `${briefObjectsText(row.shape, 'one')} ${object}`
     : briefObjectsText(row.shape);
-  const does = `${briefName(program)} ${verbText(row.shape)} ${what}`;
-  const workload = isKubernetes ? workloadText([...main, ...demand.setOff], context) : '';
+  const action = `${briefName(program)} ${verbText(row.shape)} ${what}`;
+  const workload = isKubernetes ? workloadText([...main, ...demand.controllerWork], context) : '';
   const dryRun = isDryRun(row.shape) ? ' (dry run)' : '';
   const follower = isKubernetes ? undefined : mainFollower(demand);
-  if (follower === undefined) return does + workload + dryRun + rateText(demand) + errorText(rows);
+  if (follower === undefined)
+    return action + workload + dryRun + rateText(demand) + errorText(rows);
   const follows = createsPods(follower)
     ? counted(countOf(follower.rows), 'new Pod')
     : 'controllers follow';
-  return `${does}${countOf(rows) > 1 ? ` ${paceText(rows)}` : ''}; ${follows}`;
+  return `${action}${countOf(rows) > 1 ? ` ${paceText(rows)}` : ''}; ${follows}`;
 }
 
 /** Such as `; all got 404`. Empty unless most of the requests got an error. */
@@ -59,8 +60,8 @@ const createsPods = ({ traffic: { priced } }: Change): boolean =>
 /** The controllers' main requests, if they send more than the sender. New Pods say the most. */
 export function mainFollower(demand: Demand): Change | undefined {
   const extraOf = ({ rows, extra }: Change): number => countOf(rows) * extra;
-  if (sum(demand.setOff.map(extraOf)) <= countOf(mainRows(demand))) return undefined;
-  const sorted = demand.setOff.toSorted((a, b) => extraOf(b) - extraOf(a));
+  if (sum(demand.controllerWork.map(extraOf)) <= countOf(mainRows(demand))) return undefined;
+  const sorted = demand.controllerWork.toSorted((a, b) => extraOf(b) - extraOf(a));
   return sorted.find(createsPods) ?? sorted[0];
 }
 

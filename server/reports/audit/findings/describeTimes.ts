@@ -140,7 +140,7 @@ export function timeLines(cause: Recurring, context: FindingContext): string[] {
   for (const { demand, timeShare } of others.slice(0, MAX_LISTED_CHANGES)) {
     const [top] = demand.changes;
     const { program, row } = context.shown(top.traffic);
-    const follows = demand.setOff.length > 0 ? " with the controllers' work" : '';
+    const follows = demand.controllerWork.length > 0 ? " with the controllers' work" : '';
     lines.push(
       `${cause.kind === 'client' ? 'Also rose' : 'Rose when it began'}: ${program.name}, ${requestText(row)}, ${frequencyText(top.rate)}${beforeText(top.before)}; ${shareText(timeShare, 1)} of the time${follows}.`,
     );

@@ -75,7 +75,7 @@ export function describeVictim(
         `${counted(count, 'request')} got 429`,
         ...(write ? [writeFigure(write, context)] : []),
       ],
-      does: `${is} throttled in ${share}${quote}`,
+      behavior: `${is} throttled in ${share}${quote}`,
       effect: write ? `, just after ${writeText(write, context)}` : '',
       stated: reasonOf(most.rows),
       evidence: [
@@ -88,14 +88,14 @@ export function describeVictim(
   if (symptom.kind === 'refused') {
     const [status = 400] = mostCounted(countsByStatus(most.rows)) ?? [];
     const fate = most.traffic.hasExpired ? 'end at once' : `get ${status}`;
-    const does = `cannot ${row.shape.verb} ${targetText(row.shape)}, as ${share} ${fate}`;
+    const behavior = `cannot ${row.shape.verb} ${targetText(row.shape)}, as ${share} ${fate}`;
     const refusal = {
       kind: 'refused',
       title: [`${fails} to ${actionText(row.shape)}`],
       figures: [
         `${affectedText(symptom)} ${most.traffic.hasExpired ? 'ended at once' : `got ${status}`}`,
       ],
-      does,
+      behavior,
       evidence,
       advice: adviseRefused(status, row),
     } as const;
@@ -112,7 +112,7 @@ export function describeVictim(
       severity: 'error',
       title: [reaches, byLoad],
       figures: [`${counted(count, 'request')} timed out`],
-      does: `${reaches} in ${share}`,
+      behavior: `${reaches} in ${share}`,
       evidence,
       advice: advice(beside === undefined ? CHECK_TIMEOUT : `Reduce the load of ${beside} first.`),
     });
@@ -126,7 +126,7 @@ export function describeVictim(
       `${counted(count, 'request')} failed`,
       ...(quote === '' ? [] : [`"${commonestMessage(symptom) ?? ''}"`]),
     ],
-    does: `${gets} a server error or no answer for ${share}${quote}`,
+    behavior: `${gets} a server error or no answer for ${share}${quote}`,
     evidence,
     advice: advice(beside === undefined ? look : `Reduce the load of ${beside} first.`),
   });

@@ -42,7 +42,7 @@ export interface DescribedProgram {
   /** Default: `warning`. */
   readonly severity?: Severity;
   /** What the program does. Follows its name in the summary. */
-  readonly does: string;
+  readonly behavior: string;
   /** How many other programs fare the same. */
   readonly others?: number;
   /** The effect, which follows the time in the summary. */
@@ -60,7 +60,7 @@ export function programFinding(
   context: ProgramContext,
 ): Untimed {
   const { program, row } = context.shown(top);
-  const { kind, does, effect = '', evidence = [], stated, others = 0 } = described;
+  const { kind, behavior, effect = '', evidence = [], stated, others = 0 } = described;
   const name = others === 0 ? program.name : `${program.name} and ${counted(others, 'other')}`;
   return {
     kind,
@@ -72,7 +72,7 @@ export function programFinding(
     ...(stated && { reason: stated.reason.id }),
     program: program.program,
     caller: program.name,
-    summary: `${name} ${does}${causeNamesOf(context).when(episodeOfCause(context.cause))}${effect}: ${lowerFirst(described.advice.change)}`,
+    summary: `${name} ${behavior}${causeNamesOf(context).when(episodeOfCause(context.cause))}${effect}: ${lowerFirst(described.advice.change)}`,
     evidence: [...evidence, whoText(program)],
     advice: described.advice,
     uri: row.uri ?? null,
@@ -147,7 +147,7 @@ export function withStatedReason(
     // The title has no room for the detail.
     title: [described.title[0], `because ${reason.title(names.stated(stated))}`],
     figures: detail === undefined ? described.figures : [...described.figures, detail],
-    does: `${described.does} because ${titleOf(stated, names)}`,
+    behavior: `${described.behavior} because ${titleOf(stated, names)}`,
     evidence: [reason.meaning, ...(described.evidence ?? [])],
     advice: advice(reason.advice),
   };
