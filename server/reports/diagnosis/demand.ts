@@ -120,13 +120,15 @@ function costMs(traffic: Traffic, pace: Pace, ownShare: number, span: ThrottledS
   );
 }
 
+/** Costs are capped at this quantile, so that a few slow readers do not raise the mean. */
+const COST_CAP_QUANTILE = 0.8;
+
 /** The mean time of these rows, divided by how much slower than usual the server was meanwhile. */
 function calmMs(timed: readonly CountedRow[], pace: Pace): number {
   const costs = timed.map(
     (row) => row.ms / row.timed / Math.max(pace.calmest, pace.during(row).slowdown),
   );
-  // Cap each cost, so that one slow reader does not raise the mean.
-  const most = quantile(costs, 0.8) ?? 0;
+  const most = quantile(costs, COST_CAP_QUANTILE) ?? 0;
   const total = sum(timed.map((row, i) => Math.min(most, costs[i] ?? 0) * row.timed));
   return total / sum(timed.map((row) => row.timed));
 }

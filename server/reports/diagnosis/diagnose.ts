@@ -200,12 +200,10 @@ function causeKey(cause: Cause<Traffic>): unknown[] {
 /** The work of a Kubernetes component is the same only if it is for the same workload. */
 function demandKey({ sender, top, changes }: SenderDemand<Traffic>): unknown[] {
   const { rows } = changes[0];
-  return [
-    sender,
-    top.kind,
-    top.resource,
-    sender.isKubernetes && top.kind === 'write' && rows[rows.length >> 1]?.subject,
-  ];
+  // The first and the last rows may be about the work before and after the episode.
+  const middleRow = rows[Math.floor(rows.length / 2)];
+  const workload = sender.isKubernetes && top.kind === 'write' && middleRow?.subject;
+  return [sender, top.kind, top.resource, workload];
 }
 
 function findChanges<T extends Traffic>(

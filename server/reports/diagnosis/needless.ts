@@ -3,7 +3,7 @@ import { sum } from '../../common/sum';
 import { compare, type PricedInput, type RateChange } from './changes';
 import { isControlled, isRunaway } from './creditControllers';
 import { LEASES, wasServed, type Traffic } from './model';
-import { countOf, datesOf, lengthOf, widened } from './periods';
+import { countOf, datesOf, isMostOf, lengthOf, widened } from './periods';
 import {
   CALM_BEFORE_MS,
   CALM_MS,
@@ -72,7 +72,7 @@ function muchTimeFor<T extends Traffic>(
   if (sender.isKubernetes || isStartUp) return MUCH_TIME.kubernetes;
   const isSmallRead =
     kind !== 'write' && kind !== 'watch' && 1000 * demandOf(traffic).each < CALM_MS.write;
-  const isAnswered = 2 * countOf(rows.filter(wasServed)) > countOf(rows);
+  const isAnswered = isMostOf(rows.filter(wasServed), rows);
   return isSmallRead && isAnswered ? MUCH_TIME.smallReads : MUCH_TIME.client;
 }
 

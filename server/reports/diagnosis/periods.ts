@@ -40,6 +40,10 @@ export function countOf(rows: readonly Pick<CountedRow, 'count'>[]): number {
   return total;
 }
 
+/** Whether `part` has more than half of the requests. A finding describes what most of them do. */
+export const isMostOf = (part: readonly CountedRow[], all: readonly CountedRow[]): boolean =>
+  countOf(part) > countOf(all) / 2;
+
 /** The mean duration of the requests; NaN if none has one. */
 export const meanMs = (rows: readonly CountedRow[]): number =>
   sum(rows.map(({ ms }) => ms)) / sum(rows.map(({ timed }) => timed));

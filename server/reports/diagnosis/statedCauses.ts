@@ -11,7 +11,16 @@ import {
 } from './model';
 import { episodeOf, spanning, splitRows, type Episode } from './episodes';
 import { byEpisode, PeriodIndex } from './periodIndex';
-import { byTime, countOf, datesOf, lengthOf, overlaps, rowsWithin, widened } from './periods';
+import {
+  byTime,
+  countOf,
+  datesOf,
+  isMostOf,
+  lengthOf,
+  overlaps,
+  rowsWithin,
+  widened,
+} from './periods';
 import { findSymptoms, latePart, type Symptom } from './symptoms';
 import {
   AFFECTED,
@@ -48,7 +57,7 @@ const keyOf = ({ stated }: CountedRow): string =>
 function statedIn(rows: readonly CountedRow[], reason: Reason): StatedReason {
   const names = new Set(rows.flatMap(({ stated }) => stated?.name || []));
   const details = [...groupBy(rows, ({ stated }) => stated?.detail)];
-  const [detail] = details.find(([, same]) => 2 * countOf(same) > countOf(rows)) ?? [];
+  const [detail] = details.find(([, same]) => isMostOf(same, rows)) ?? [];
   return { reason, name: names.size === 1 ? [...names].join() : '', detail };
 }
 
@@ -140,7 +149,10 @@ export function withSlowness<T extends Traffic>(
 
 function kindOf(rows: readonly CountedRow[]): Symptom<Traffic>['kind'] {
   const most = (...outcomes: CountedRow['outcome'][]): boolean =>
-    2 * countOf(rows.filter(({ outcome }) => outcomes.includes(outcome))) > countOf(rows);
+    isMostOf(
+      rows.filter(({ outcome }) => outcomes.includes(outcome)),
+      rows,
+    );
   return most('served') ? 'slow' : most('throttled') ? 'throttled' : 'failing';
 }
 
@@ -281,7 +293,7 @@ function findRefusals<T extends Traffic>(
 /** The reason that most of these requests state, if there is one. */
 export function reasonOf(rows: readonly CountedRow[]): StatedReason | undefined {
   for (const [reason, same] of groupBy(rows, ({ stated }) => stated?.reason)) {
-    if (reason !== undefined && 2 * countOf(same) > countOf(rows)) return statedIn(same, reason);
+    if (reason !== undefined && isMostOf(same, rows)) return statedIn(same, reason);
   }
   return undefined;
 }

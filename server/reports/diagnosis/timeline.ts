@@ -7,7 +7,7 @@ import { spanning, splitAtPauses } from './episodes';
 import type { Incident } from './incidents';
 import { blamesServer, type Traffic } from './model';
 import { byEpisode } from './periodIndex';
-import { countOf, lengthOf } from './periods';
+import { countOf, isMostOf, lengthOf } from './periods';
 import { intensityOf } from './senders';
 import { hasRisen, risesIn } from './suspects';
 import type { Symptom } from './symptoms';
@@ -152,10 +152,8 @@ function isRetrying<T extends Traffic>(
       .flatMap(({ affected }) => affected.filter(({ traffic }) => traffic === top.traffic))
       .flatMap(({ rows }) => rows),
   );
-  return (
-    2 * countOf(top.rows.filter((row) => rejected.has(row) || blamesServer(row))) >
-    countOf(top.rows)
-  );
+  const retries = top.rows.filter((row) => rejected.has(row) || blamesServer(row));
+  return isMostOf(retries, top.rows);
 }
 
 /** Incidents, then bursts, then habits. Within each, findings come first, and then the most harm. */

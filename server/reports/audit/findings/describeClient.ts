@@ -7,7 +7,7 @@ import { causesRelists, type RateChange } from '../../diagnosis/changes';
 import { symptomText } from '../../diagnosis/describeCause';
 import { episodeOfCause, type ClientCause } from '../../diagnosis/causes';
 import { kindsText } from '../../diagnosis/kindsText';
-import { countOf, meanMs } from '../../diagnosis/periods';
+import { countOf, isMostOf, meanMs } from '../../diagnosis/periods';
 import { hasSelector, isDryRun, isWrite, type RequestShape } from '../count/requestShape';
 import { mostCounted } from '../count/row';
 import type { LoggedTraffic } from '../rank/loggedTraffic';
@@ -89,7 +89,7 @@ const CHECK_REPEATS =
 function hasUnknownObjects(demand: Demand): boolean {
   const [{ kind, resource, priced }, rows] = [demand.top, mainRows(demand)];
   if (kind !== 'get' || resource === '' || priced.row.objects.size > 0) return false;
-  const areServed = 2 * countOf(having(rows, 'served')) > countOf(rows);
+  const areServed = isMostOf(having(rows, 'served'), rows);
   return areServed && rows.every(({ again }) => again === undefined);
 }
 
@@ -145,8 +145,11 @@ function rateBefore(demand: Demand): number | undefined {
 const loadText = (demand: Demand): string =>
   `${shareText(mainShare(demand), 1)} of the load${demand.episode.isFromStart && demand.episode.isToEnd ? '' : ' then'}`;
 
+/** Below this share of a sender's load, its main requests alone would understate it. */
+const MAIN_SHARE = 0.8;
+
 const otherLoadText = (demand: Demand): string =>
-  mainShare(demand) < 0.8 * demand.share
+  mainShare(demand) < MAIN_SHARE * demand.share
     ? `, ${shareText(demand.share, 1)} with its other requests`
     : '';
 
@@ -227,7 +230,7 @@ function describeRequests(demand: Demand, context: ProgramContext): DescribedPro
       advice: adviseRefused(410, row),
     };
   }
-  if (2 * countOf(refused) > count) {
+  if (isMostOf(refused, rows)) {
     const [status = 400] = mostCounted(countsByStatus(refused)) ?? [];
     // Nobody can change how Kubernetes' own components retry.
     const isOwnConflict = program.sort === 'kubernetes' && status === 409;
@@ -240,7 +243,7 @@ function describeRequests(demand: Demand, context: ProgramContext): DescribedPro
     };
     return withStatedReason(refusal, refused, context);
   }
-  if (2 * countOf(having(rows, 'throttled')) > count && top.kind !== 'list') {
+  if (isMostOf(having(rows, 'throttled'), rows) && top.kind !== 'list') {
     return {
       kind: 'throttled',
       title: [`tries to ${actionText(shape)}`, paceText(rows), 'and is throttled'],
@@ -284,7 +287,7 @@ function describeLists(demand: Demand, context: ProgramContext): DescribedProgra
   const request = { ranked: row, program, model: context.model, isHarmful: true };
   const lost = having(rows, 'lost');
   const count = countOf(having(rows, 'served', 'lost'));
-  if (2 * countOf(lost) > count) {
+  if (isMostOf(lost, having(rows, 'served', 'lost'))) {
     const mayHaveDied = lost.some(({ status, timed }) => status < 400 && timed === 0);
     const limitMs = findOwnTimeout(mainRequests(demand));
     const atLimit = limitMs === undefined ? '' : ` within ${ownTimeoutText(limitMs)}`;

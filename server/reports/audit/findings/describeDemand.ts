@@ -3,7 +3,7 @@ import { sum } from '../../../common/sum';
 import { counted } from '../../../common/text/numbers';
 import type { RateChange } from '../../diagnosis/changes';
 import type { CountedRow } from '../../diagnosis/model';
-import { countOf } from '../../diagnosis/periods';
+import { countOf, isMostOf } from '../../diagnosis/periods';
 import { hasRisen } from '../../diagnosis/suspects';
 import { FEW_REQUESTS } from '../../diagnosis/tuning';
 import { isDryRun } from '../count/requestShape';
@@ -41,7 +41,7 @@ export function demandText(demand: Demand, context: FindingContext): string {
 /** Such as `; all got 404`. Empty unless most of the requests got an error. */
 function errorText(rows: readonly CountedRow[]): string {
   const errors = rows.filter(({ status }) => status >= 400);
-  if (2 * countOf(errors) <= countOf(rows)) return '';
+  if (!isMostOf(errors, rows)) return '';
   const statuses = new Set(errors.map(({ status }) => status));
   const share = errors.length === rows.length ? 'all' : 'most';
   return `; ${share} got ${statuses.size === 1 ? [...statuses].join() : 'errors'}`;

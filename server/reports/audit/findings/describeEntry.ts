@@ -8,7 +8,7 @@ import { sendersOf, symptomsOf } from '../../diagnosis/causes';
 import { titleOf } from '../../diagnosis/describeCause';
 import { isolatedText } from '../../diagnosis/describeContrast';
 import type { RecurringCause, RecurringEntry } from '../../diagnosis/diagnose';
-import { countOf, meanMs } from '../../diagnosis/periods';
+import { countOf, isMostOf, meanMs } from '../../diagnosis/periods';
 import { fewAskers, reasonOf } from '../../diagnosis/statedCauses';
 import { commonestMessage, type Symptom } from '../../diagnosis/symptoms';
 import type { StatedReason } from '../../reasons/model';
@@ -81,7 +81,7 @@ function symptomsText(
     const senders = sendersOf(symptoms);
     const { resource } = affected[0].traffic;
     const same = affected.flatMap((each) => (each.traffic.resource === resource ? each.rows : []));
-    const isOfOne = 2 * countOf(same) > countOf(rows);
+    const isOfOne = isMostOf(same, rows);
     const objects = isOfOne ? ` for ${briefObjectsText(shown(affected[0].traffic).row.shape)}` : '';
     return `${senders > 1 ? `${senders} senders` : count} got ${status}${objects}`;
   }
