@@ -169,30 +169,28 @@ function reaches<T extends Traffic>(cause: StatedCause<T>, symptom: Symptom<T>):
   const resources = new Set(cause.symptom?.affected.map(({ traffic }) => traffic.resource));
   // One damaged object stops only the requests for its resource.
   if (cause.stated.reason.fault === 'etcd' && resources.size !== 1) return true;
-  const victim = onlyVictim(cause)?.sender;
+  const victims = fewVictims(cause);
+  const victim = victims.length === 1 ? victims[0]?.sender : undefined;
   const same = symptom.affected.filter(
     ({ traffic }) => resources.has(traffic.resource) || traffic.sender === victim,
   );
   return 2 * countOf(same.flatMap(({ rows }) => rows)) > symptom.count;
 }
 
-/** The main requests of the one sender that gets a server's error; undefined if others get it too. */
-export function onlyVictim<T extends Traffic>({ stated, symptom }: StatedCause<T>): T | undefined {
-  if (symptom === undefined || stated.reason.fault === 'client') return undefined;
-  const [most, ...others] = symptom.affected.map(({ traffic }) => traffic);
-  return others.every(({ sender }) => sender === most?.sender) ? most : undefined;
-}
+/** If more clients ask for what the server lacks, the title is about the server. */
+const MAX_NAMED_CLIENTS = 3;
 
-/** If more programs get one error, the title is about the server. */
-const MAX_ASKERS = 3;
-
-/** The main requests of each of the few clients that ask for what the server lacks. Otherwise none. */
-export function fewAskers<T extends Traffic>({ stated, symptom }: StatedCause<T>): T[] {
-  if (symptom === undefined || stated.reason.askedFor === undefined) return [];
+/**
+ * The main requests of each sender that gets a server's error, if a finding can name them all: one
+ * sender, or a few clients that ask for what the server lacks. Otherwise none.
+ */
+export function fewVictims<T extends Traffic>({ stated, symptom }: StatedCause<T>): T[] {
+  if (symptom === undefined || stated.reason.fault === 'client') return [];
   const traffic = symptom.affected.map((each) => each.traffic);
-  const askers = [...groupBy(traffic, ({ sender }) => sender).values()].map(([main]) => main as T);
-  const areClients = askers.every(({ sender }) => !sender.isKubernetes);
-  return askers.length <= (areClients ? MAX_ASKERS : 1) ? askers : [];
+  const victims = [...groupBy(traffic, ({ sender }) => sender).values()].map(([main]) => main as T);
+  const areClients = victims.every(({ sender }) => !sender.isKubernetes);
+  const max = areClients && stated.reason.askedFor !== undefined ? MAX_NAMED_CLIENTS : 1;
+  return victims.length <= max ? victims : [];
 }
 
 /** For two causes at the same time. */

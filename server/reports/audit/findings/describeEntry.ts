@@ -9,7 +9,7 @@ import { titleOf } from '../../diagnosis/describeCause';
 import { isolatedText } from '../../diagnosis/describeContrast';
 import type { RecurringCause, RecurringEntry } from '../../diagnosis/diagnose';
 import { countOf, isMostOf, meanMs } from '../../diagnosis/periods';
-import { fewAskers, reasonOf } from '../../diagnosis/statedCauses';
+import { fewVictims, reasonOf } from '../../diagnosis/statedCauses';
 import { commonestMessage, type Symptom } from '../../diagnosis/symptoms';
 import type { StatedReason } from '../../reasons/model';
 import { mostCounted } from '../count/row';
@@ -135,10 +135,12 @@ function mainCauseText(
       return `${briefName(context.shown(cause.demand.top).program)}: ${titleOf(stated, names)}`;
     }
     case 'stated': {
-      const askers = fewAskers(cause).map((each) => briefName(context.shown(each).program));
-      const asks = `${askers.length > 1 ? 'ask' : 'asks'} for ${cause.stated.reason.askedFor ?? ''}`;
-      if (askers.length > 0) return `${new Intl.ListFormat('en').format(askers)} ${asks}`;
-      return titleOf(cause.stated, names, sendersOf(symptomsOf(cause)));
+      const { askedFor } = cause.stated.reason;
+      const askers = fewVictims(cause).map((each) => briefName(context.shown(each).program));
+      if (askedFor === undefined || askers.length === 0)
+        return titleOf(cause.stated, names, sendersOf(symptomsOf(cause)));
+      const ask = askers.length > 1 ? 'ask' : 'asks';
+      return `${new Intl.ListFormat('en').format(askers)} ${ask} for ${askedFor}`;
     }
     case 'restart':
       return `the API server ${cause.startedAt === undefined ? 'probably ' : ''}restarted`;

@@ -12,7 +12,7 @@ import { episodeOfCause, sendersOf, symptomsOf } from '../../diagnosis/causes';
 import type { RecurringCause } from '../../diagnosis/diagnose';
 import { kindText } from '../../diagnosis/kindsText';
 import { byTime } from '../../diagnosis/periods';
-import { fewAskers, onlyVictim, type StatedCause } from '../../diagnosis/statedCauses';
+import { fewVictims, type StatedCause } from '../../diagnosis/statedCauses';
 import { reasonById, stated as named } from '../../reasons/findReason';
 import type { LoggedTraffic } from '../rank/loggedTraffic';
 import { advice } from './advise';
@@ -135,7 +135,8 @@ function withPrograms(
   context: ProgramContext,
 ): DescribedCause & { readonly caller?: string } {
   const { askedFor = '' } = cause.stated.reason;
-  const askers = fewAskers(cause).map((each) => briefName(context.shown(each).program));
+  const victims = fewVictims(cause);
+  const askers = victims.map((each) => briefName(context.shown(each).program));
   if (askers.length > 1) {
     const names = new Intl.ListFormat('en').format(askers);
     const sentence = `For ${names} alone, ${lowerFirst(described.sentence)}`;
@@ -145,7 +146,7 @@ function withPrograms(
     const figures = [...described.figures, names];
     return { ...described, sentence, figures, title: `${askers.length} programs ${asks}` };
   }
-  const only = onlyVictim(cause);
+  const [only] = victims;
   if (only === undefined) return described;
   const { name, program } = context.shown(only).program;
   if (askedFor === '') {
