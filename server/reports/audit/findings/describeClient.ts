@@ -7,12 +7,13 @@ import { causesRelists, type RateChange } from '../../diagnosis/changes';
 import { symptomText } from '../../diagnosis/describeCause';
 import { episodeOfCause, type ClientCause } from '../../diagnosis/causes';
 import { kindsText } from '../../diagnosis/kindsText';
+import type { CountedRow } from '../../diagnosis/model';
 import { countOf, isMostOf, meanMs } from '../../diagnosis/periods';
 import { hasSelector, isDryRun, isWrite, type RequestShape } from '../count/requestShape';
 import { mostCounted } from '../count/row';
 import type { LoggedTraffic } from '../rank/loggedTraffic';
 import { readsEtcd } from '../rank/priceRows';
-import type { RankedRow } from '../rank/rankPrograms';
+import type { RankedProgram, RankedRow } from '../rank/rankPrograms';
 import { advice, adviseRead, adviseStuckList, SLOW_DOWN } from './advise';
 import {
   adviseRefused,
@@ -99,10 +100,11 @@ export function describeClient(
 ): Untimed {
   const { demand, symptoms } = cause;
   const { top, episode, traffic } = demand;
-  const { row } = context.shown(top);
+  const { row, program } = context.shown(top);
   const [main, rows] = [mainRequests(demand), mainRows(demand)];
   const rates = frequencyText(sum(main.map(({ rate }) => rate))) + beforeText(rateBefore(demand));
-  const described = describeRequests(demand, context);
+  const describe = DESCRIBE_PATTERN[findPattern(demand)];
+  const described = describe({ demand, rows, count: countOf(rows), row, program }, context);
   const isGuess = context.diagnosis.demandOf(top).mayReadSlowly;
   const effects = symptoms
     .filter(({ kind }) => kind !== 'failing' || described.kind !== 'unfinished')
@@ -212,65 +214,100 @@ function requestsFigure(demand: Demand, one: string, many?: string): string {
     : `${all}, of which ${thousands(count)} got ${status}`;
 }
 
-function describeRequests(demand: Demand, context: ProgramContext): DescribedProgram {
-  const rows = mainRows(demand);
+/** What a client's main requests are. The first pattern that fits wins. */
+function findPattern(demand: Demand): keyof typeof DESCRIBE_PATTERN {
   const { top } = demand;
-  const { row, program } = context.shown(top);
+  const rows = mainRows(demand);
+  if (top.hasExpired) return 'expiredWatches';
+  if (isMostOf(rows.filter(wasRefused), rows)) return 'refused';
+  if (top.kind === 'list')
+    return isMostOf(having(rows, 'lost'), having(rows, 'served', 'lost')) ? 'lostLists' : 'lists';
+  if (isMostOf(having(rows, 'throttled'), rows)) return 'throttled';
+  if (isWrite(top.priced.row.shape)) return 'writes';
+  return top.kind === 'watch' ? 'watches' : 'smallRequests';
+}
+
+const wasRefused = ({ outcome, stated }: CountedRow): boolean =>
+  outcome === 'refused' || stated?.reason.fault === 'client';
+
+const DESCRIBE_PATTERN = {
+  expiredWatches: describeExpiredWatches,
+  refused: describeRefused,
+  lostLists: describeLostLists,
+  lists: describeLists,
+  throttled: describeThrottled,
+  writes: describeWrites,
+  watches: describeWatches,
+  smallRequests: describeSmallRequests,
+};
+
+/** The facts that every pattern words: the client's main requests, with the names to show. */
+interface MainRequests {
+  readonly demand: Demand;
+  readonly rows: readonly CountedRow[];
+  readonly count: number;
+  readonly row: RankedRow;
+  readonly program: RankedProgram;
+}
+
+function describeExpiredWatches({ demand, rows, count, row }: MainRequests): DescribedProgram {
+  return {
+    kind: 'apiServerLoad',
+    title: [`reopens an expired watch of ${kindsText(row.shape.resource)}`, paceText(rows)],
+    figures: [counted(count, 'watch', 'watches') + beforeText(rateBefore(demand))],
+    behavior: `reopens a watch of ${rangeText(row)} ${counted(count, 'time')} that cannot work`,
+    advice: adviseRefused(410, row),
+  };
+}
+
+function describeRefused(main: MainRequests, context: ProgramContext): DescribedProgram {
+  const { demand, rows, row, program } = main;
+  const refused = rows.filter(wasRefused);
+  const [status = 400] = mostCounted(countsByStatus(refused)) ?? [];
+  // Nobody can change how Kubernetes' own components retry.
+  const isOwnConflict = program.sort === 'kubernetes' && status === 409;
+  const refusal: DescribedProgram = {
+    kind: 'refused',
+    title: [`keeps failing to ${actionText(row.shape)}`],
+    figures: [requestsFigure(demand, 'request')],
+    behavior: `sends ${thousands(countOf(refused))} × ${row.shape.verb} ${targetText(row.shape)} that the server refuses with ${status}`,
+    advice: isOwnConflict ? FIND_CHANGE : adviseRefused(status, row),
+  };
+  return withStatedReason(refusal, refused, context);
+}
+
+function describeThrottled({ demand, rows, count, row, program }: MainRequests): DescribedProgram {
+  return {
+    kind: 'throttled',
+    title: [`tries to ${actionText(row.shape)}`, paceText(rows), 'and is throttled'],
+    figures: [requestsFigure(demand, 'request')],
+    behavior: `sends ${thousands(count)} × ${row.shape.verb} ${targetText(row.shape)}`,
+    advice: adviseThrottled(program, { isStorm: true }),
+  };
+}
+
+function describeWatches({ demand, rows, count, row, program }: MainRequests): DescribedProgram {
+  return {
+    kind: 'apiServerLoad',
+    title: [`opens a watch of ${rangeTitle(row)}`, paceText(rows)],
+    figures: [requestsFigure(demand, 'watch', 'watches')],
+    behavior: `opens ${counted(count, 'watch', 'watches')} of ${rangeText(row)}`,
+    advice: adviseSmallReads(row, program),
+  };
+}
+
+function describeSmallRequests(main: MainRequests, context: ProgramContext): DescribedProgram {
+  const { demand, rows, count, row, program } = main;
   const { shape } = row;
-  const count = countOf(rows);
-  const refused = rows.filter(
-    ({ outcome, stated }) => outcome === 'refused' || stated?.reason.fault === 'client',
-  );
-  if (top.hasExpired) {
-    return {
-      kind: 'apiServerLoad',
-      title: [`reopens an expired watch of ${kindsText(shape.resource)}`, paceText(rows)],
-      figures: [counted(count, 'watch', 'watches') + beforeText(rateBefore(demand))],
-      behavior: `reopens a watch of ${rangeText(row)} ${counted(count, 'time')} that cannot work`,
-      advice: adviseRefused(410, row),
-    };
-  }
-  if (isMostOf(refused, rows)) {
-    const [status = 400] = mostCounted(countsByStatus(refused)) ?? [];
-    // Nobody can change how Kubernetes' own components retry.
-    const isOwnConflict = program.sort === 'kubernetes' && status === 409;
-    const refusal: DescribedProgram = {
-      kind: 'refused',
-      title: [`keeps failing to ${actionText(shape)}`],
-      figures: [requestsFigure(demand, 'request')],
-      behavior: `sends ${thousands(countOf(refused))} × ${shape.verb} ${targetText(shape)} that the server refuses with ${status}`,
-      advice: isOwnConflict ? FIND_CHANGE : adviseRefused(status, row),
-    };
-    return withStatedReason(refusal, refused, context);
-  }
-  if (isMostOf(having(rows, 'throttled'), rows) && top.kind !== 'list') {
-    return {
-      kind: 'throttled',
-      title: [`tries to ${actionText(shape)}`, paceText(rows), 'and is throttled'],
-      figures: [requestsFigure(demand, 'request')],
-      behavior: `sends ${thousands(count)} × ${shape.verb} ${targetText(shape)}`,
-      advice: adviseThrottled(program, { isStorm: true }),
-    };
-  }
-  if (top.kind === 'list') return describeLists(demand, context);
-  if (isWrite(shape)) return describeWrites(demand, context);
-  const small = { kind: 'apiServerLoad', advice: adviseSmallReads(row, program) } as const;
-  if (top.kind === 'watch') {
-    return {
-      ...small,
-      title: [`opens a watch of ${rangeTitle(row)}`, paceText(rows)],
-      figures: [requestsFigure(demand, 'watch', 'watches')],
-      behavior: `opens ${counted(count, 'watch', 'watches')} of ${rangeText(row)}`,
-    };
-  }
   const isSent = shape.verb === 'create';
   const object = isSent ? undefined : mainObject(mainRequests(demand), context, NEARLY_ALL);
   const what = object ? `${cardObjectsText(shape, 'one')} ${object.name}` : cardObjectsText(shape);
   return {
-    ...small,
+    kind: 'apiServerLoad',
     title: [smallRequestText(shape, what), paceText(rows, object?.count)],
     figures: [requestsFigure(demand, 'request')],
     behavior: `loads the API server with ${counted(count, 'request')} to ${shape.verb} ${targetText(shape)}`,
+    advice: adviseSmallReads(row, program),
   };
 }
 
@@ -280,32 +317,34 @@ function smallRequestText(shape: RequestShape, what: string): string {
   return `${shape.verb === 'create' ? 'sends' : 'reads'} ${what}`;
 }
 
-function describeLists(demand: Demand, context: ProgramContext): DescribedProgram {
-  const rows = mainRows(demand);
-  const { top, traffic } = demand;
-  const { row, program } = context.shown(top);
-  const request = { ranked: row, program, model: context.model, isHarmful: true };
+function describeLostLists(main: MainRequests, { model }: ProgramContext): DescribedProgram {
+  const { demand, rows, row, program } = main;
   const lost = having(rows, 'lost');
   const count = countOf(having(rows, 'served', 'lost'));
-  if (isMostOf(lost, having(rows, 'served', 'lost'))) {
-    const mayHaveDied = lost.some(({ status, timed }) => status < 400 && timed === 0);
-    const limitMs = findOwnTimeout(mainRequests(demand));
-    const atLimit = limitMs === undefined ? '' : ` within ${ownTimeoutText(limitMs)}`;
-    return {
-      kind: 'unfinished',
-      severity: 'error',
-      title: [`sends lists of ${rangeTitle(row)} that never finish`, atLimit],
-      figures: [
-        countFigure(demand, counted(count, 'list')),
-        `${thousands(countOf(lost))} never finished${atLimit}`,
-      ],
-      behavior: `sent ${counted(countOf(lost), 'list')} of ${rangeText(row)} that never finished${atLimit}`,
-      evidence: mayHaveDied
-        ? ['The API server may have died while it served them, or the log lacks their end.']
-        : [],
-      advice: adviseStuckList(request),
-    };
-  }
+  const mayHaveDied = lost.some(({ status, timed }) => status < 400 && timed === 0);
+  const limitMs = findOwnTimeout(mainRequests(demand));
+  const atLimit = limitMs === undefined ? '' : ` within ${ownTimeoutText(limitMs)}`;
+  return {
+    kind: 'unfinished',
+    severity: 'error',
+    title: [`sends lists of ${rangeTitle(row)} that never finish`, atLimit],
+    figures: [
+      countFigure(demand, counted(count, 'list')),
+      `${thousands(countOf(lost))} never finished${atLimit}`,
+    ],
+    behavior: `sent ${counted(countOf(lost), 'list')} of ${rangeText(row)} that never finished${atLimit}`,
+    evidence: mayHaveDied
+      ? ['The API server may have died while it served them, or the log lacks their end.']
+      : [],
+    advice: adviseStuckList({ ranked: row, program, model, isHarmful: true }),
+  };
+}
+
+function describeLists(main: MainRequests, context: ProgramContext): DescribedProgram {
+  const { demand, rows, row, program } = main;
+  const { top, traffic } = demand;
+  const request = { ranked: row, program, model: context.model, isHarmful: true };
+  const count = countOf(having(rows, 'served', 'lost'));
   const repeats = Math.max(1, Math.round((count * row.repeats) / Math.max(1, row.worked)));
   const isWatch = row.shape.verb === 'watch';
   const reads = isWatch ? counted(repeats, 'watch', 'watches') : counted(repeats, 'list');
@@ -356,10 +395,8 @@ const WRITE_COST =
 const CREDITED =
   'Their writes count as its load, since they follow its own in the same namespaces.';
 
-function describeWrites(demand: Demand, context: ProgramContext): DescribedProgram {
-  const rows = mainRows(demand);
-  const { row, program } = context.shown(demand.top);
-  const count = countOf(rows);
+function describeWrites(main: MainRequests, context: ProgramContext): DescribedProgram {
+  const { demand, rows, count, row, program } = main;
   const subject = demand.sender.isKubernetes ? subjectText(rows, context) : '';
   const rivals = rivalNames(demand, context);
   const hasRivals = rivals.length > 0;
