@@ -17,7 +17,7 @@ import {
 import { contrast, type Contrast } from './contrast';
 import { estimateDemand, type Demand } from './demand';
 import { mergeEpisodes, timesWithoutStrays, type Episode } from './episodes';
-import { findIncidents } from './incidents';
+import { findIncidents, type Troubles } from './incidents';
 import { largestDuring, type Largest } from './largestDuring';
 import { splitByTraits } from './locate';
 import { joinRisers } from './joinRisers';
@@ -92,6 +92,28 @@ export function diagnose<T extends Traffic>(whole: CountedInput<T>): Diagnosis<T
     estimateDemand(each, pace, { ...counted, throttled }),
   );
 
+  const { troubles, senders, demands } = findTroubles(unexplained, input);
+  const timeline = buildTimeline(findIncidents(troubles, demands, input), demands, input);
+  const entries = joinRecurring(joinRisers(timeline, input.traffic), senders, input);
+  return {
+    entries,
+    causes: sortCauses(entries),
+    senders: senders.sort((a, b) => b.work - a.work),
+    times: counted.times,
+    calmMs: pace.calmMs,
+    scale: Math.min(1, pace.calmest),
+    demandOf: input.demandOf,
+    contrast: (cause) => contrastOf(cause, input),
+    compare: (traffic, period) => compare(traffic, period, input),
+    largestDuring: (period) => largestDuring(period, input),
+  };
+}
+
+/** Sorts what went wrong by what explains it: a restart, a stated reason, or nothing yet. */
+function findTroubles<T extends Traffic>(
+  unexplained: readonly Symptom<T>[],
+  input: PricedInput<T>,
+): { troubles: Troubles<T>; senders: SenderDemand<T>[]; demands: SenderDemand<T>[] } {
   const restarts = findRestarts(input);
   // Errors and relists are normal while a server restarts, so they belong to the restart.
   const isOutsideRestart = ({ episode }: { readonly episode: Episode }): boolean =>
@@ -119,20 +141,7 @@ export function diagnose<T extends Traffic>(whole: CountedInput<T>): Diagnosis<T
     restarts: restarts.filter((restart) => interruptsInput(restart, input)),
     refusals: findRefused(input).filter(isOutsideRestart),
   };
-  const timeline = buildTimeline(findIncidents(troubles, demands, input), demands, input);
-  const entries = joinRecurring(joinRisers(timeline, input.traffic), senders, input);
-  return {
-    entries,
-    causes: sortCauses(entries),
-    senders: senders.sort((a, b) => b.work - a.work),
-    times: counted.times,
-    calmMs: pace.calmMs,
-    scale: Math.min(1, pace.calmest),
-    demandOf: input.demandOf,
-    contrast: (cause) => contrastOf(cause, input),
-    compare: (traffic, period) => compare(traffic, period, input),
-    largestDuring: (period) => largestDuring(period, input),
-  };
+  return { troubles, senders, demands };
 }
 
 /** Compares the kind of symptom that most requests have. A client or a restart takes its incident's. */
