@@ -48,8 +48,15 @@ export function readTraceLine(line: string): TraceLine {
 }
 
 /** A value may have commas and spaces, so it ends at the next known field or at the times. */
-const FIELD_END = String.raw`[, ](?:accept|audit-id|client|api-group|api-version|name|subresource|namespace|protocol|resource|scope|url|user-agent|verb):| \(\d\d-\w{3}-\d{4} | \(total time: |$`;
+const FIELD_START =
+  /[, ](accept|audit-id|client|api-group|api-version|name|subresource|namespace|protocol|resource|scope|url|user-agent|verb):/;
+const TIMES = / \((?:\d\d-\w{3}-\d{4} |total time: )/;
 
-/** A field of a request in the first line of its trace. */
-export const traceField = (header: string, name: string): string | undefined =>
-  new RegExp(`[ ,]${name}:(.*?)(?:${FIELD_END})`).exec(header)?.[1];
+/** The fields of a request in the first line of its trace. Of two with one name, the first counts. */
+export function readTraceFields(header: string): ReadonlyMap<string, string> {
+  const [beforeTimes = ''] = header.split(TIMES, 1);
+  const parts = beforeTimes.split(FIELD_START);
+  const fields = new Map<string, string>();
+  for (let i = parts.length - 2; i > 0; i -= 2) fields.set(parts[i] ?? '', parts[i + 1] ?? '');
+  return fields;
+}

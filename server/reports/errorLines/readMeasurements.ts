@@ -5,7 +5,7 @@
 import { groupBy } from '../../common/groupBy';
 import { sum } from '../../common/sum';
 import { readEtcdOperation, readEtcdResult, readEtcdTook } from '../../kube/logLines/etcdLine';
-import { readTraceLine, traceField, traceIdOf } from '../../kube/logLines/traceLine';
+import { readTraceFields, readTraceLine, traceIdOf } from '../../kube/logLines/traceLine';
 import { findResource, KNOWN_ROOTS } from '../../kube/resources/resources';
 import { parseGoDuration, parseTime } from '../audit/log/forms/times';
 import type { ObjectRef } from '../audit/log/loggedRequest';
@@ -319,7 +319,7 @@ function fromTrace(lines: readonly string[]): Measurement | undefined {
       isOwn: /(?:etcd3|"cacher\.\w+)" audit-id:[, ]/.test(header),
       scanned: numberIn(/"Listed items from cache" count:(\d{1,15})/, text),
       bytes: numberIn(/"Write call \w+" (?:writer:.{1,80}?,)?size:(\d{1,15})/, text),
-      caller: programOf(traceField(header, 'user-agent')),
+      caller: programOf(readTraceFields(header).get('user-agent')),
       hasFailed: / failed"/.test(text),
     }
   );
@@ -332,7 +332,9 @@ function requestWithoutUrl(
   text: string,
 ): Pick<Measurement, 'verb' | 'target' | 'key' | 'query'> | undefined {
   const field = (label: string): string | undefined =>
-    traceField(header, label)?.replace(/[^\w.-].*/, '');
+    readTraceFields(header)
+      .get(label)
+      ?.replace(/[^\w.-].*/, '');
   const [resource, namespace] = [field('resource'), field('namespace')];
   if (!resource || !/^(?:List|Get|Create|Update|Patch|Delete)$/.test(name))
     return /"Write call |"Writing http response done"/.test(text) ? { verb: 'request' } : undefined;

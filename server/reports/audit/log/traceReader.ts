@@ -1,5 +1,5 @@
 /** Makes requests of the `Trace[…]` blocks that kube-apiserver logs for those of over 500 ms. */
-import { readTraceLine, traceField, type TraceLine } from '../../../kube/logLines/traceLine';
+import { readTraceLine, readTraceFields, type TraceLine } from '../../../kube/logLines/traceLine';
 import { asCause, reasonOfLine, reasonOfStep } from '../../reasons/findReason';
 import type { FileTally } from './fileTally';
 import { auditVerb } from './forms/logLines';
@@ -21,7 +21,8 @@ export class TraceReader {
 
   /** Returns whether the line belongs to a trace. */
   read(line: string): boolean {
-    if (!LINE.test(line)) return false;
+    const start = LINE.exec(line)?.[0];
+    if (start === undefined) return false;
     const traced = readTraceLine(line);
     if (HANDLER.test(traced.title ?? '')) {
       this.end();
@@ -30,7 +31,7 @@ export class TraceReader {
       else this.open = { id: traced.id, request };
       this.tally.hasLocalTimes = true;
     } else if (this.open !== undefined && this.open.id === traced.id) {
-      this.open.request = withStep(this.open.request, traced, line);
+      this.open.request = withStep(this.open.request, traced, line.slice(start.length));
       if (traced.isEnd) this.end();
     } else this.tally.readLine(line);
     return true;
@@ -42,13 +43,13 @@ export class TraceReader {
   }
 }
 
-function withStep(request: LoggedRequest, traced: TraceLine, line: string): LoggedRequest {
+function withStep(request: LoggedRequest, traced: TraceLine, text: string): LoggedRequest {
   const { sent, step = '', stepMs: ms = 0 } = traced;
   if (sent !== undefined) return { ...request, returned: { keys: sent, bytes: 0 } };
   const tookMost = 2 * ms > (request.stageAt ?? Infinity) - (request.receivedAt ?? 0);
   // The error of a step says more than its time.
   const stated =
-    asCause(reasonOfLine(line)) ?? request.stated ?? (tookMost ? reasonOfStep(line) : undefined);
+    asCause(reasonOfLine(text)) ?? request.stated ?? (tookMost ? reasonOfStep(text) : undefined);
   if (!ETCD_STEP.test(step)) return { ...request, stated };
   const latencies = { etcd: ms, queue: undefined, serialize: undefined, write: undefined };
   return { ...request, stated, latencies };
@@ -60,7 +61,8 @@ function fromHeader(
 ): LoggedRequest | undefined {
   const ms = parseGoDuration(total);
   if (startedAt === undefined || ms === undefined) return undefined;
-  const field = (name: string): string => traceField(line, name) ?? '';
+  const fields = readTraceFields(line);
+  const field = (name: string): string => fields.get(name) ?? '';
   const uri = field('url');
   if (uri === '') return undefined;
   const objectRef = objectRefOfPath(uri);
