@@ -36,7 +36,7 @@ export function checkChartRules(
   ) {
     const message = isWorkload
       ? `Keep podLabels out of this selector: when a user changes them, the upgrade fails with "field is immutable". Add them only to the Pod template. ${RECREATE}`
-      : 'Keep podLabels out of this selector: when a user changes them, the Service drops all old Pods at once, whether or not the new ones are ready.';
+      : 'Keep podLabels out of this selector: when a user changes them, the Service drops all old Pods at once, whether or not the new ones are ready. A workload whose selector changes with it must be recreated.';
     found.push(diagnostic('pod-labels-in-selector', message, anchor));
   }
   const hasRelease = (text: string | undefined): boolean => text?.includes(RELEASE.name) === true;

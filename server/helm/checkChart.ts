@@ -3,6 +3,7 @@
  * again with the optional objects switched on; the checks of plain manifests read the output.
  */
 import { join } from 'node:path';
+import { LineIndex } from '../common/sourceText/lines';
 import { contains, type Span } from '../common/sourceText/span';
 import { diagnostic, DIAGNOSTICS, type Diagnostic } from '../language/diagnostics';
 import type { DocumentAnalysis } from '../language/documentAnalysis';
@@ -10,6 +11,7 @@ import { isUnread, RenderChecker, type RenderedTemplate } from './checkRender';
 import {
   CHART_LIMITS,
   ChartError,
+  ValuesError,
   type ChartRequest,
   type CheckedChart,
   type CheckedTemplate,
@@ -25,6 +27,7 @@ import {
   mayBe,
   mayHold,
   parseTemplate,
+  selectorHelpers,
   type Action,
   type Key,
   type Template,
@@ -34,7 +37,7 @@ const TEMPLATE = /^(?:charts\/[^/]+\/)*templates\//;
 /** Renders with a label in `podLabels`: for the defaults, and for the first switches. */
 const MAX_PROBES = 2;
 const POD_LABELS = /\.Values\.((?:\w+\.){0,9}\w{0,20}[pP]od(?:Extra)?Labels)\b/g;
-const MAX_NAMED_SWITCHES = 4;
+const MAX_NAMED_SWITCHES = 6;
 /** Not worth a note: the chart leaves such a value to its user. */
 const INVENTED = 'we made this value up';
 const REFUSED =
@@ -59,6 +62,7 @@ export async function checkChart(request: ChartRequest): Promise<CheckedChart> {
     // Whatever a chart's files cause, the other charts are still checked.
     return {
       failure: error instanceof Error ? error.message : String(error),
+      hasWrongValues: error instanceof ValuesError,
       templates: new Map(),
       nearby,
     };
@@ -70,6 +74,7 @@ export async function checkChart(request: ChartRequest): Promise<CheckedChart> {
 interface Result extends RenderedTemplate {
   /** Errors that do not count, since the chart refuses these values. */
   readonly doubtful?: readonly Diagnostic[];
+  readonly guards: readonly Guard[];
   readonly output: Output;
   readonly analysis: DocumentAnalysis;
 }
@@ -80,6 +85,7 @@ class ChartCheck {
   /** The templates that the user edits, with a result for each render in which they print something. */
   private readonly results = new Map<Template, Result[]>();
   private readonly analyses = new Map<string, DocumentAnalysis>();
+  private readonly selectorHelpers: ReadonlySet<string | undefined>;
 
   constructor(
     private readonly request: ChartRequest,
@@ -88,6 +94,7 @@ class ChartCheck {
   ) {
     const names = [...chart.files.keys()].filter((name) => TEMPLATE.test(name));
     this.templates = names.map((name) => parseTemplate(name, chart.text(name)));
+    this.selectorHelpers = selectorHelpers(this.templates);
     for (const each of this.templates.filter(isNeeded))
       if (chart.own.has(each.name) && !isPartial(each.name)) this.results.set(each, []);
   }
@@ -103,6 +110,8 @@ class ChartCheck {
     const sets: Guard[][] = [[]];
     const probed: Result[] = [];
     await this.add([]);
+    // Our own switches may stop Helm too, which is no fault of the chart.
+    const stopped = new Map(renderer.stopped);
     while (sets.length < CHART_LIMITS.renders - MAX_PROBES) {
       const waiting = all.filter((guard) => !this.isRendered(guard));
       const guards = nextGuards(waiting, sets.flat());
@@ -114,7 +123,7 @@ class ChartCheck {
     for (const guards of probes.length > 0 ? sets.slice(0, MAX_PROBES) : [])
       probed.push(...((await this.check(guards, probes).catch(ignoreChartError)) ?? []));
     return new Map(
-      [...results.keys()].map((each) => [this.pathOf(each), this.merge(each, probed)]),
+      [...results.keys()].map((each) => [this.pathOf(each), this.merge(each, probed, stopped)]),
     );
   }
 
@@ -165,35 +174,46 @@ class ChartCheck {
       mayBeAbsent: (target) =>
         this.chart.missing.length > 0 ||
         (guards.length > 0 && keys.some((key) => !printed.has(key) && mayBe(key.kind, target))),
-      switchesFor: (paths) => describe(this.needed(guards, paths)),
+      switchesFor: (paths) => this.describe(guards, paths),
     });
     return [...analyses]
       .filter(([{ template }]) => this.results.has(template))
-      .map(([output, analysis]) => ({ ...checker.check(output, analysis), output, analysis }));
+      .map(([output, analysis]) => ({
+        ...checker.check(output, analysis),
+        guards,
+        output,
+        analysis,
+      }));
   }
 
-  /** The switches of these templates' objects, or else those that the templates mention. */
-  private needed(guards: readonly Guard[], paths: readonly string[]): Switch[] {
+  /** Any switch may matter, so each is named or counted. Those that these templates use come first. */
+  private describe(guards: readonly Guard[], paths: readonly string[]): string {
     const changesOf = (some: readonly Guard[]): Switch[] =>
       some.flatMap(({ switches }) => switches).filter(({ isChange }) => isChange);
+    const all = changesOf(guards);
     const involved = this.templates.filter((each) => paths.includes(this.pathOf(each)));
     const own = guards.filter(({ template }) => involved.includes(template));
-    const mentioned = changesOf(guards).filter(({ path }) =>
-      involved.some(({ text }) => text.includes(`.Values.${path}`)),
-    );
-    const choices = [
-      changesOf(own.filter(({ key }) => key.kind !== undefined)),
-      changesOf(own),
-      mentioned,
+    const likely = [
+      ...changesOf(own.filter(({ key }) => key.kind !== undefined)),
+      ...changesOf(own),
+      ...all.filter(({ path }) => involved.some(({ text }) => text.includes(`.Values.${path}`))),
     ];
-    return choices.find(({ length }) => length > 0) ?? changesOf(guards);
+    const texts = new Set([...likely, ...all].map(switchText));
+    const named = [...texts].slice(0, MAX_NAMED_SWITCHES);
+    const more = texts.size - named.length;
+    return named.join(', ') + (more === 0 ? '' : ` and ${more} more`);
   }
 
   /** The first render that shows a finding or a selector counts, since it needs the fewest switches. */
-  private merge(template: Template, probed: readonly Result[]): CheckedTemplate {
+  private merge(
+    template: Template,
+    probed: readonly Result[],
+    stopped: ReadonlyMap<string, string>,
+  ): CheckedTemplate {
+    const stop = stopped.get(template.name);
     const all = this.results.get(template) ?? [];
-    const keys = template.keys.filter((key) => isSelectorKey(key) && !key.block?.helper);
-    const unrendered = keys.filter((key) => !this.isRendered({ template, key }));
+    const unrendered = this.unrendered(template);
+    const [off] = unrendered;
     const first = all.find(({ output }) => output.hasObjects);
     // The probe may change what a template does, so it shows nothing else.
     const ofProbes = probed
@@ -207,7 +227,6 @@ class ChartCheck {
     const doubtful = all
       .flatMap((each) => each.doubtful ?? [])
       .find((each) => !places.has(placeOf(each)));
-    const off = unrendered.find((key) => this.isObjectOff(template, key));
     const failure = first ? undefined : this.renderer.leftOut.get(template.name);
     const main = mainPlace(template);
     const notes: [string | false | undefined, Span][] = [
@@ -217,12 +236,17 @@ class ChartCheck {
           `Not checked: Helm fails on this template with "${failure}".`,
         main,
       ],
+      [
+        stop &&
+          `Helm stops on this template with "${stop}". It was checked as if that value were empty.`,
+        main,
+      ],
       [all.some(({ output }) => output.hidesSelector) && WITH_SECRET, main],
       [doubtful && REFUSED, doubtful?.anchor ?? main],
       [isRelevant(template) && first && this.whyPartly(first), main],
       [
         off &&
-          `Not checked: this ${first ? 'object stays off' : 'template renders nothing'}. Set the values that turn it on.`,
+          `Not checked: this ${first ? 'part stays off' : 'template renders nothing'}. Set the values that turn it on.`,
         off ? { start: off.start, end: off.end } : main,
       ],
     ];
@@ -241,21 +265,26 @@ class ChartCheck {
     };
   }
 
-  /** Whether nothing was rendered from the `kind` above a key down to it. */
-  private isObjectOff(template: Template, last: Key): boolean {
-    const keys = template.keys.filter(({ start }) => start <= last.start);
-    const first = keys.findLastIndex(({ kind }) => kind !== undefined);
-    return !keys.slice(Math.max(0, first)).some((key) => this.isRendered({ template, key }));
+  /** For each selector that is not wholly rendered: its key, its helper's call, or a label in a branch. */
+  private unrendered(template: Template): Key[] {
+    const keys = template.keys.filter(({ block }) => !block?.helper);
+    const isOff = (key: Key): boolean => !this.isRendered({ template, key });
+    return keys.flatMap((key) => {
+      if (key.isCall) return this.selectorHelpers.has(key.name) && isOff(key) ? key : [];
+      if (!isSelectorKey(key)) return [];
+      const block = blockOf(template.text, key);
+      return keys.find((each) => !each.isCall && contains(block, each.start) && isOff(each)) ?? [];
+    });
   }
 
-  private whyPartly({ output, analysis }: Result): string | undefined {
+  private whyPartly({ output, analysis, guards }: Result): string | undefined {
     const { diagnostics, selectors, summary } = analysis;
-    const isBroken = diagnostics.some(isUnread);
+    const fault = diagnostics.find(isUnread);
     const inPodLabels = output.unknowns.find(({ at }) => {
       const [, parent, ...above] = output.parents(at);
       return above.length > 2 && /^ *labels:/.test(output.text.slice(parent));
     });
-    if (!isBroken && !inPodLabels && (summary?.templatedSelectors ?? 0) === 0) return undefined;
+    if (!fault && !inPodLabels && (summary?.templatedSelectors ?? 0) === 0) return undefined;
     const inSelector = output.unknowns.find(({ at }) =>
       selectors.some(({ span }) => contains(span, at)),
     );
@@ -264,9 +293,14 @@ class ChartCheck {
         (inSelector ?? inPodLabels ?? output.unknowns[0])?.reason ?? -1
       ];
     if (reason !== undefined && reason !== INVENTED) return `Only partly checked: ${reason}.`;
-    return isBroken
-      ? 'Only partly checked: what this template renders is too large, or not valid YAML.'
-      : undefined;
+    if (fault === undefined) return undefined;
+    const { line } = new LineIndex(output.template.text).positionAt(
+      output.nearestKey(fault.span.start).start,
+    );
+    const values = this.describe(guards, [this.pathOf(output.template)]) || 'the given values';
+    const cause =
+      reason === undefined ? fault.message : 'A value that we made up may be the cause.';
+    return `Only partly checked: with ${values}, what is rendered near line ${line} cannot be read. ${cause}`;
   }
 }
 
@@ -306,14 +340,8 @@ function podLabelProbes(chart: ChartFiles, templates: readonly Template[]): Swit
     .map(({ path }) => ({ path: `${path}.${PROBE}`, value: PROBE, isChange: true }));
 }
 
-function describe(changes: readonly Switch[]): string {
-  const texts = changes.map(({ path, value }) =>
-    /zq\d+unknown/.test(JSON.stringify(value)) ? `a value for ${path}` : `${path}=${String(value)}`,
-  );
-  const all = [...new Set(texts)];
-  const more = all.splice(MAX_NAMED_SWITCHES).length;
-  return all.join(', ') + (more === 0 ? '' : ` and ${more} more`);
-}
+const switchText = ({ path, value }: Switch): string =>
+  /zq\d+unknown/.test(JSON.stringify(value)) ? `a value for ${path}` : `${path}=${String(value)}`;
 
 function firstOfEach<T>(items: readonly T[], keyOf: (item: T) => string): T[] {
   const seen = new Set<string>();

@@ -14,7 +14,7 @@ import {
   type Target,
 } from '../language/manifest/summary';
 import { checkChartRules } from './chartRules';
-import { RELEASE, type CheckedTemplate } from './model';
+import { RELEASE, type CheckedTemplate, type Finding } from './model';
 import { blockOf, type Output } from './output';
 
 export interface Render {
@@ -24,7 +24,7 @@ export interface Render {
   readonly isLeftOut: (target: Target) => boolean;
   /** Whether a missing subchart, or a template that our switches did not reach, may hold such objects. */
   readonly mayBeAbsent: (target: Target) => boolean;
-  /** The switches that the templates at these paths need. */
+  /** The switches of this render, first those of the templates at these paths. */
   readonly switchesFor: (paths: readonly string[]) => string;
 }
 
@@ -106,16 +106,16 @@ export class RenderChecker {
     return this.index.summaryOf(path)?.objects.find(({ position }) => position === start);
   }
 
-  private placed(found: Diagnostic, output: Output, { selectors }: DocumentAnalysis): Diagnostic {
+  private placed(found: Diagnostic, output: Output, { selectors }: DocumentAnalysis): Finding {
     const within = narrowestAt(selectors, found.span.start)?.anchor ?? found.anchor ?? found.span;
     const anchor = output.nearestKey(within.start);
     const paths = [this.pathOf(output), ...(found.related ?? []).map(({ path }) => path)];
-    const switches = this.render.switchesFor(paths);
     // A label that the user copies from the message must be right for every release.
     const message = found.message.replaceAll(`=${RELEASE.name}`, '={{ .Release.Name }}');
     return {
       ...found,
-      message: switches === '' ? message : `${message.replace(/\.$/, '')}. Found with ${switches}.`,
+      message,
+      switches: this.render.switchesFor(paths),
       span: output.literal(found.span) ?? anchor,
       anchor,
       fixes: found.fixes.flatMap((fix) => literalFix(fix, output)),

@@ -27,8 +27,8 @@ export interface ChartRequest {
   readonly root: string;
   /** Texts that replace those of files, by absolute path. */
   readonly unsaved?: ReadonlyMap<string, string>;
-  /** The texts of the user's values files, and the arguments of `--set`. They win over our switches. */
-  readonly values?: readonly string[];
+  /** The user's values files, and the arguments of `--set`. They win over our switches. */
+  readonly values?: readonly { readonly name: string; readonly text: string }[];
   readonly set?: readonly string[];
   /** Analyzes rendered manifests, in a way that the front end can interrupt. */
   readonly analyze: (text: string) => Promise<DocumentAnalysis>;
@@ -49,9 +49,12 @@ export interface RenderedSelector {
   readonly switches: string;
 }
 
+/** `switches` is such as `metrics.enabled=true`, if the defaults do not show it. */
+export type Finding = Diagnostic & { readonly switches?: string };
+
 export interface CheckedTemplate {
   readonly text: string;
-  readonly diagnostics: readonly Diagnostic[];
+  readonly diagnostics: readonly Finding[];
   readonly selectors: readonly RenderedSelector[];
   /** Number of selectors that were not rendered, or only in part. */
   readonly hiddenSelectors: number;
@@ -64,6 +67,8 @@ export interface CheckedTemplate {
 export interface CheckedChart {
   /** Why nothing was checked. */
   readonly failure?: string;
+  /** Whether the user's own values are the cause. */
+  readonly hasWrongValues?: boolean;
   /** The folders in which its dependencies are looked for. */
   readonly nearby?: readonly string[];
   /** By absolute path. */
@@ -74,3 +79,6 @@ export interface CheckedChart {
 export class ChartError extends Error {
   override readonly name = 'ChartError';
 }
+
+/** Helm cannot read the user's own values. */
+export class ValuesError extends ChartError {}

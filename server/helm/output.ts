@@ -13,6 +13,9 @@ const INSERTED = new RegExp(
   'gm',
 );
 
+/** `HOST:PORT` of a missing subchart, which is not valid YAML without the port. */
+const WITHOUT_PORT = /(: \S{0,99}zq\d+unknown\S{0,99}):(?=\r?$)/gm;
+
 /** The Pods of `helm test` are no part of a release. */
 const TEST_HOOK = /helm\.sh\/hook\w*["']?:\s*["']?test/;
 
@@ -45,13 +48,15 @@ export class Output {
     // As comments, the keys of a test still count as rendered.
     const documents = parts
       .filter((each) => !hasSecret(each))
+      .map((each) => each.replace(WITHOUT_PORT, '$1'))
       .map((each) => (TEST_HOOK.test(each) ? each.replace(/\n(?=.)/g, '\n#') : each));
     let shift = 0;
     this.text = documents.join('').replace(INSERTED, (all, ...groups: (string | undefined)[]) => {
       const [file, number, reason, probe, offset] = groups;
       const at = Number(offset) + shift;
       const key = Number(file) === id ? template.keys[Number(number)] : undefined;
-      if (key !== undefined) this.marks.push({ at: at - key.name.length, key });
+      if (key !== undefined)
+        this.marks.push({ at: at - (key.isCall ? 'kind' : key.name).length, key });
       if (reason !== undefined) this.unknowns.push({ at, reason: Number(reason) });
       if (probe !== undefined) this.probes.push(at);
       const text = file !== undefined ? '' : probe === undefined ? '{{ unknown }}' : '#';

@@ -5,9 +5,9 @@ import { dirname, join } from 'node:path';
 import { maskMessage } from '../common/maskSecrets';
 import { contains } from '../common/sourceText/span';
 import { truncate } from '../common/text/escape';
-import { CHART_LIMITS, ChartError, RELEASE, type ChartRequest } from './model';
+import { CHART_LIMITS, ChartError, RELEASE, ValuesError, type ChartRequest } from './model';
 import type { ChartFiles } from './readChart';
-import { applyEdits, FAIL, missingHelpers, rewrite, Unknowns } from './rewrite';
+import { allowMissing, applyEdits, FAIL, missingHelpers, rewrite, Unknowns } from './rewrite';
 import { runHelm } from './runHelm';
 import { isPartial, parseTemplate, type Template } from './template';
 
@@ -32,6 +32,9 @@ export class Renderer {
   readonly unknowns = new Unknowns();
   /** Helm's reason for each template that is left out. */
   readonly leftOut = new Map<string, string>();
+  /** Helm's reason for the template on which a missing value has stopped it. */
+  readonly stopped = new Map<string, string>();
+  private allowsMissing = false;
   private readonly folder = mkdtempSync(join(tmpdir(), 'etcd-list-helm-'));
   private readonly texts = new Map<string, string>();
   private readonly failures: string[] = [];
@@ -62,9 +65,11 @@ export class Renderer {
       if (!this.texts.has(name)) this.write(`chart/${name}`, bytes);
     this.setTemplate('templates/_missing-helpers.tpl', missingHelpers(templates, this.unknowns));
     this.defineFail('');
+    // A missing subchart would have brought values.
+    if (this.chart.missing.length > 0) this.allowMissing();
     const { values = [], set = [] } = this.request;
     // Helm would download a values file whose name is a URL.
-    values.forEach((text, i) => this.write(`values-${i}.yaml`, text));
+    values.forEach(({ text }, i) => this.write(`values-${i}.yaml`, text));
     this.args.push(
       ...values.map((_, i) => `--values=values-${i}.yaml`),
       ...set.map((each) => `--set=${each}`),
@@ -81,6 +86,7 @@ export class Renderer {
     for (;;) {
       const { output, error } = await this.run();
       if (error === undefined) return this.split(output);
+      this.checkValues(error);
       const isRepaired = this.failures.length < CHART_LIMITS.retries && this.repair(error);
       if (!isRepaired) throw new ChartError(this.shown(error));
     }
@@ -91,6 +97,22 @@ export class Renderer {
     if (![...this.texts.values()].some((text) => text.includes(FAIL))) return false;
     this.defineFail('{{ fail "" }}');
     return (await this.run().finally(() => this.defineFail(''))).error !== undefined;
+  }
+
+  private checkValues(error: string): void {
+    if (error.startsWith('failed parsing --set'))
+      throw new ValuesError('Helm cannot read --set: write it as KEY=VALUE');
+    const [start = '', i] = /^failed to parse values-(\d+)\.yaml/.exec(error) ?? [];
+    const file = this.request.values?.[Number(i)];
+    if (file)
+      throw new ValuesError(
+        `Helm cannot read ${file.name}${this.shown(error.slice(start.length))}`,
+      );
+  }
+
+  private allowMissing(): void {
+    this.allowsMissing = true;
+    for (const [name, text] of this.texts) this.setTemplate(name, allowMissing(text));
   }
 
   private defineFail(body: string): void {
@@ -115,6 +137,11 @@ export class Renderer {
     const name = places[0]?.file ?? '';
     if (!this.texts.has(name) || isPartial(name)) return false;
     const reason = this.shown(error.split(/>:\s+/).at(-1) ?? '');
+    if (!this.allowsMissing && error.includes('nil pointer')) {
+      this.stopped.set(name, reason);
+      this.allowMissing();
+      return true;
+    }
     const isSyntax = error.startsWith('parse error');
     const mayRepair =
       !isSyntax && this.failures.filter((each) => each === name).length < MAX_REPAIRS;

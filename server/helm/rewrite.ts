@@ -1,6 +1,6 @@
 /** Changes the copy of a template, so that it renders without a cluster's values and shows its lines. */
 import type { Edit } from '../common/sourceText/span';
-import { isPartial, type Template } from './template';
+import { isPartial, parseTemplate, type Template } from './template';
 
 /** Words that stand for text that we cannot know. Each survives `quote`, `lower` and the like. */
 export class Unknowns {
@@ -24,7 +24,11 @@ export const FAIL = 'zq0fail';
 const STRING = /"(?:[^"\\\n]|\\.)*"|`[^`]*`/.source;
 const MESSAGE = String.raw`${STRING}|\$\w+(?=[\s)]|$)|\((?:${STRING}|[^()"\x60]|\([^()]*\)){0,500}\)`;
 const FRAGILE = new RegExp(
-  String.raw`${STRING}|(?<![\w.$)])(?:(fail)\b|(required)\s+(?:${MESSAGE})|((?:\$\w*)?(?:\.\w+)?\.Values\.\w+)((?:\.\w+)+))`,
+  String.raw`${STRING}|(?<![\w.$)])(?:(fail)\b|(required)\s+(?:${MESSAGE}))`,
+  'g',
+);
+const CHAIN = new RegExp(
+  String.raw`${STRING}|(?<![\w.$)])((?:\$\w*)?(?:\.\w+)?\.Values\.\w+)((?:\.\w+)+)`,
   'g',
 );
 
@@ -51,18 +55,21 @@ export function rewrite(
   return applyEdits(text, [...marks, ...disarmed]);
 }
 
-/** Turns off `fail` and `required`, and lets `.Values.a.b` be empty if `a` is missing. */
+/** Turns off `fail` and `required`. */
 function disarm(code: string, unknown: string): string {
-  return code.replace(
-    FRAGILE,
-    (all, fail?: string, required?: string, head?: string, tail?: string) => {
-      if (fail !== undefined) return `include "${FAIL}"`;
-      if (required !== undefined) return `default "${unknown}"${all.replace(/[^\n]/g, '')}`;
-      if (head === undefined || tail === undefined) return all;
-      const fields = tail.split('.').slice(1);
-      return fields.reduce((chain, field) => `(${chain}).${field}`, head);
-    },
-  );
+  return code.replace(FRAGILE, (all, fail?: string, required?: string) => {
+    if (fail !== undefined) return `include "${FAIL}"`;
+    return required === undefined ? all : `default "${unknown}"${all.replace(/[^\n]/g, '')}`;
+  });
+}
+
+/** Lets `.Values.a.b` be empty if `a` is missing. */
+export function allowMissing(text: string): string {
+  const nested = (all: string, head = all, tail = ''): string =>
+    (tail.match(/\w+/g) ?? []).reduce((chain, field) => `(${chain}).${field}`, head);
+  const { actions } = parseTemplate('', text);
+  const edits = actions.map((span) => ({ span, text: span.code.replace(CHAIN, nested) }));
+  return applyEdits(text, edits);
 }
 
 export function applyEdits(text: string, edits: readonly Edit[]): string {

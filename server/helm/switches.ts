@@ -96,7 +96,7 @@ export class GuardReader {
       for (; arm && found.length < MAX_CONDITIONS; arm = arm.previous) {
         this.lookups = 0;
         const wanted = this.wanted(parse(arm.condition), arm === block, block.parent);
-        found.unshift(arm.keyword === 'range' ? wanted.map((each) => this.withItem(each)) : wanted);
+        found.unshift(arm.keyword === 'range' ? wanted.map(this.withItem.bind(this, arm)) : wanted);
       }
     }
     const all = found.flat();
@@ -104,11 +104,12 @@ export class GuardReader {
     return all.filter(({ path }) => !all.some((other) => other.path.startsWith(`${path}.`)));
   }
 
-  /** What a `range` goes through needs an item with fields. */
-  private withItem(found: Switch): Switch {
+  /** What a `range` goes through needs an item with fields, in a map if the `range` names its key. */
+  private withItem({ condition }: Block, found: Switch): Switch {
     if (isPlain(found) || Array.isArray(found.value)) return found;
     const item = { name: this.unknown };
-    return { ...found, value: found.value === this.unknown ? [item] : { [this.unknown]: item } };
+    const isList = found.value === this.unknown && !/^\$\w+\s*,/.test(condition);
+    return { ...found, value: isList ? [item] : { [this.unknown]: item } };
   }
 
   /** The switches that make a term true, or false. */

@@ -26,6 +26,7 @@ export interface Action extends Span {
 export interface Key extends Span {
   /** A call stands for each `kind` that it writes. */
   readonly isCall?: true;
+  /** For a call, the helper's name. */
   readonly name: string;
   /** Only for a `kind` without indentation: its value, or the empty text if an action writes it. */
   readonly kind: string | undefined;
@@ -42,8 +43,8 @@ export interface Template {
 
 const MAX_LINE_START = 200;
 
-export const isSelectorKey = ({ name }: Key): boolean =>
-  /^(?:selector|(?:pod|label|namespace)Selector)$/.test(name);
+export const isSelectorKey = ({ name, isCall }: Key): boolean =>
+  !isCall && /^(?:selector|(?:pod|label|namespace)Selector)$/.test(name);
 
 /** `kind` is empty if an action writes it. */
 export function mayBe(kind: string | undefined, target: Target): boolean {
@@ -60,6 +61,24 @@ export function mayHold({ keys }: Template, target: Target): boolean {
 /** Whether the template may have a selector, or something to select. */
 export const isRelevant = (template: Template): boolean =>
   template.keys.some(isSelectorKey) || mayHold(template, 'pods') || mayHold(template, 'services');
+
+const MAX_CALL_DEPTH = 5;
+
+const calleeOf = (code: string): string =>
+  /^(?:include|template)\s+"([^"]+)"/.exec(code)?.[1] ?? '';
+
+/** The helpers that write an object with a selector, themselves or through others. */
+export function selectorHelpers(templates: readonly Template[]): Set<string | undefined> {
+  const keys = templates.flatMap((each) => each.keys).filter(({ block }) => block?.helper);
+  const withKind = new Set(keys.map(({ kind, block }) => kind !== undefined && block?.helper));
+  const helpers = keys.filter(isSelectorKey).map(({ block }) => block?.helper);
+  const found = new Set(helpers.filter((name) => withKind.has(name)));
+  const actions = templates.flatMap((each) => each.actions);
+  for (let depth = 0; depth < MAX_CALL_DEPTH; depth++)
+    for (const { code, block } of actions)
+      if (block?.helper && found.has(calleeOf(code))) found.add(block.helper);
+  return found;
+}
 
 /** Helm renders no file whose name starts with an underscore. */
 export const isPartial = (name: string): boolean => /(?:^|\/)_[^/]*$/.test(name);
@@ -79,7 +98,7 @@ export function parseTemplate(name: string, text: string): Template {
       const end = start + code.length;
       actions.push({ start, end, code, block });
       if (block?.helper === undefined && mayWriteObjects(text, found.index, code))
-        keys.push({ start, end, name: 'kind', kind: '', block, isCall: true });
+        keys.push({ start, end, name: calleeOf(code), kind: '', block, isCall: true });
     } else {
       const start = found.index + indent.length;
       const kind = key === 'kind' && indent === '' ? word : undefined;

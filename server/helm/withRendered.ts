@@ -1,17 +1,27 @@
 import { contains } from '../common/sourceText/span';
 import { sortByPosition, type Diagnostic } from '../language/diagnostics';
-import type { CheckedTemplate } from './model';
+import type { CheckedTemplate, Finding } from './model';
 
 /** The diagnostics of a template's own text, and those of its output that say something new. */
 export function withRendered(
   own: readonly Diagnostic[],
-  { diagnostics, selectors, summary }: CheckedTemplate,
+  { diagnostics, selectors }: CheckedTemplate,
 ): Diagnostic[] {
-  const isKnown = ({ code, span, anchor = span }: Diagnostic): boolean => {
+  const isSame = (written: Diagnostic, { code, span, anchor = span }: Finding): boolean => {
     const around = selectors.find((each) => each.anchor.start === anchor.start)?.span ?? span;
-    return own.some((each) => each.code === code && contains(around, each.span.start));
+    return written.code === code && contains(around, written.span.start);
   };
-  // What could not be read in the template has been read in its output.
-  const kept = own.filter(({ code }) => code !== 'not-checked' || summary === undefined);
-  return sortByPosition([...kept, ...diagnostics.filter((each) => !isKnown(each))]);
+  // The chart's own note says what Helm could not show.
+  const kept = own
+    .filter(({ code }) => code !== 'not-checked')
+    .map((each) => worded(each, diagnostics.find((found) => isSame(each, found))?.switches));
+  const added = diagnostics
+    .filter((found) => !own.some((each) => isSame(each, found)))
+    .map(({ switches, ...found }) => worded(found, switches));
+  return sortByPosition([...kept, ...added]);
+}
+
+function worded(found: Diagnostic, switches: string | undefined): Diagnostic {
+  if (!switches) return found;
+  return { ...found, message: `${found.message.replace(/\.$/, '')}. Found with ${switches}.` };
 }

@@ -1,4 +1,4 @@
-/** Comments that silence diagnostics of the next line: `# etcd-list-ignore CODE`. */
+/** Comments that silence diagnostics of the next line: `# etcd-list-ignore CODE`, or a template's comment. */
 import { nearest } from '../common/nearest';
 import type { Span } from '../kube/selectors';
 import {
@@ -11,8 +11,8 @@ import {
 } from './diagnostics';
 import { lineAt, linesBetween, skipBlanks } from '../common/sourceText/lines';
 
-const MARK = /#[ \t]*etcd-list-ignore/;
-const COMMENT = /^[ \t]*#[ \t]*etcd-list-ignore\b[ \t]*(.*)$/;
+const MARK = /(?:#|\/\*)[ \t]*etcd-list-ignore/;
+const COMMENT = /^[ \t]*(?:#|\{\{(?:- )?\/\*)[ \t]*etcd-list-ignore\b[ \t]*(.*)$/;
 
 /** Diagnostics that depend on which other files are checked in the same run. */
 const ACROSS_FILES: ReadonlySet<string> = new Set<Diagnostic['code']>([
@@ -118,7 +118,7 @@ function* ignoredCodes(text: string): Generator<IgnoredCode> {
 
 /** Text after a second `#` is the user's reason. */
 function codesIn(written: string, at: number): Omit<IgnoredCode, 'line'>[] {
-  const [codes = ''] = written.split('#', 1);
+  const [codes = ''] = written.split(/#|\*\//, 1);
   const found = [...codes.matchAll(/[^\s,]+/g)].map(({ 0: code, index }) => ({
     code,
     span: { start: at + index, end: at + index + code.length },

@@ -117,6 +117,7 @@ describeHelm('lint --helm', (helm) => {
 
   it('marks the call of a helper that writes the whole object, in a template of any name', async () => {
     const { found } = await lint({
+      'values.yaml': 'service: {}',
       'templates/_service.tpl': `{{ define "oven.service" }}\n${service(WRONG)}{{ end }}`,
       'templates/service.yaml': '',
       'templates/service.tpl':
@@ -131,7 +132,7 @@ describeHelm('lint --helm', (helm) => {
       'a: { enabled: false }\n---\nb: false',
       'a.enabled=true, b=true',
     ],
-    ['with .Values.pdb.create', '', 'pdb.create=true'],
+    ['with .Values.pdb.create', 'pdb: {}', 'pdb.create=true'],
     [
       'if .Values.podDisruptionBudget',
       'podDisruptionBudget: {}',
@@ -193,6 +194,7 @@ describeHelm('lint --helm', (helm) => {
     ['a required value', '{{ required (printf "set %s" "it") .Values.host }}'],
     ['a call of fail', 'a{{ fail "do not fail" }}'],
     ['a helper of a missing subchart', '{{ include "cache.host" . }}'],
+    ['its host and port', '{{ include "cache.host" . }}:{{ .Values.cache.port }}'],
     ['values of a missing subchart', 'a{{ .Values.cache.auth.host }}'],
     ['an action that fails', '{{ b64enc .Values.cache.password }}'],
   ])('checks a template in spite of %s', async (_, line) => {
@@ -375,7 +377,7 @@ describeHelm('lint --helm', (helm) => {
       'templates/service.yaml': `${service()}---\n${budget('if false')}`,
     });
     expect(found).toEqual(['service.yaml:16 not-checked']);
-    expect(message).toContain('this object stays off');
+    expect(message).toContain('this part stays off');
   });
 
   it('says nothing of the Service of a test, but notes one in a List with a Secret', async () => {
@@ -389,6 +391,106 @@ describeHelm('lint --helm', (helm) => {
     });
     expect(found).toEqual(['list.yaml:1 not-checked']);
     expect(message).toContain('holds a Secret');
+  });
+
+  it.each([
+    ['{{ if false }}{{ include "outer" . }}{{ end }}', 1],
+    [service(`${LABELS}\n{{- if false }}\n        tier: hot\n{{- end }}`), 9],
+    [
+      deployment({
+        more: '{{- if false }}\n      topologySpreadConstraints:\n        - labelSelector: { matchLabels: { app: oven } }\n{{- end }}',
+      }),
+      20,
+    ],
+  ])('notes the call, label or selector that stays off in %j', async (text, line) => {
+    const outer = '{{ define "outer" }}{{ include "svc" . }}{{ end }}';
+    const files = { ...CALLED, 'templates/_outer.tpl': outer, 'templates/off.yaml': text };
+    const { found, hidden } = await lint(files);
+    expect([found, hidden.selectors]).toEqual([[`off.yaml:${line} not-checked`], 1]);
+  });
+
+  it.each([
+    [`${LABELS}{{ include "tier" . }}`, 'a=true, b=true'],
+    [`${LABELS}{{ if .Values.b }}\n        tier: hot{{ end }}`, 'a=true, b=true'],
+    ['app: oven\n        "a b": c', 'a=true, b=true'],
+  ])('names each switch that may be needed for the fault of %j', async (selector, named) => {
+    const { message } = await lint({
+      'values.yaml': 'a: false\nb: false',
+      'templates/_tier.tpl':
+        '{{ define "tier" }}{{ if .Values.b }}\n        tier: hot{{ end }}{{ end }}',
+      'templates/budget.yaml': budget('if .Values.a', selector),
+      'templates/other.yaml': `{{ if .Values.b }}\n${service(LABELS, '-b')}{{ end }}`,
+    });
+    expect(message).toContain(`Found with ${named}.`);
+  });
+
+  it('exits with 2 for values that Helm cannot read, and for a packed chart', async () => {
+    const root = ovenWith(
+      {},
+      { 'mine.txt': 'a: [', 'oven.tgz': await packed(below('shared', LIBRARY)) },
+    );
+    for (const [argument, text] of [
+      ['--set=a', 'write it as KEY=VALUE'],
+      [`--values=${join(root, 'mine.txt')}`, `Helm cannot read ${join(root, 'mine.txt')}: `],
+      [join(root, 'oven.tgz'), 'is packed: unpack it'],
+    ] as const) {
+      const env = { PATH: dirname(helm) };
+      const { code, stderr } = await runCommand(['lint', '--helm', root, argument], { env });
+      expect([code, stderr]).toEqual([2, expect.stringContaining(text)]);
+    }
+  });
+
+  it('counts the switches that it does not name', async () => {
+    const switches = ['a', 'b', 'c', 'd', 'e', 'f', 'g'].map((name) => `.Values.${name}Enabled`);
+    const { message } = await lint({ 'templates/b.yaml': budget(`if and ${switches.join(' ')}`) });
+    expect(message).toContain('fEnabled=true and 1 more.');
+  });
+
+  it('makes up a map for a range that names its key, so that the key is a text', async () => {
+    const text = service('zone: {{ printf "in-%s" $name }}').replace('name" .', 'name" $');
+    const zones = `{{ range $name, $zone := .Values.zones }}\n${text}{{ end }}`;
+    expect((await lint({ 'templates/zones.yaml': zones })).found).toEqual([]);
+  });
+
+  it('checks the templates of a Chart.yaml that is named alone', async () => {
+    const { found } = await lintHelm(helm, [join(ovenWith(MISSES), 'oven/Chart.yaml')]);
+    expect(found).toEqual(MISSED);
+  });
+
+  it('says that a missing value stops Helm, and checks the template all the same', async () => {
+    const { found, message } = await lint(withLine('a{{ .Values.no.such }}'));
+    expect(found).toEqual(['deployment.yaml:6 not-checked', ...MISSED]);
+    expect(message).toContain('Helm stops on this template with "nil pointer');
+  });
+
+  it('names the values and the line of output that is not YAML', async () => {
+    const { message } = await lint({
+      'values.yaml': 'a: false',
+      'templates/budget.yaml': budget('if .Values.a', '{{ "a: b: c" }}'),
+    });
+    expect(message).toContain('with a=true, what is rendered near line 8 cannot be read');
+  });
+
+  it("obeys an ignore comment in a template's own form", async () => {
+    const comment = '  {{- /* etcd-list-ignore selects-no-pod */}}\n  selector:';
+    const text = service(WRONG).replace('  selector:', comment);
+    expect((await lint({ 'templates/service.yaml': text })).found).toEqual([]);
+  });
+
+  it.each([
+    ['app.kubernetes.io/managed-by: Helm', 'Add a label to the Pod template'],
+    ['zone: a', 'Add a label to the Pod template'],
+    ['tier: web', 'Add tier=web to this selector'],
+  ])('advises %s only if it tells the server from all other Pods', async (label, advice) => {
+    const pods = (more: string, suffix = ''): string =>
+      deployment({ suffix, labels: `${LABELS}\n        ${more}` });
+    const worker = (more: string, suffix: string): string =>
+      pods(more, suffix).replace(/ +ports:.*/, '');
+    const { message } = await lint({
+      'templates/deployment.yaml': pods(label),
+      'templates/workers.yaml': `${worker('zone: b', '-b')}---\n${worker('zone: a', '-a')}`,
+    });
+    expect(message).toContain(advice);
   });
 
   it('keeps the hint for an overlay below a chart', async () => {

@@ -1,5 +1,5 @@
 /** `lint`: what the API server would refuse, and what cannot be meant, in the selectors of files. */
-import { join, relative, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { isBelow } from '../../common/localPath';
 import { isTemplate } from '../../helm/find';
 import type { CheckedTemplate } from '../../helm/model';
@@ -82,9 +82,13 @@ async function lintFiles(plan: LintPlan, context: Context): Promise<LintReport> 
     }
   }
   // A search of folders passes over links, and over templates with endings such as `.tpl`.
-  for (const [path, { selectors }] of templates) {
-    const given = plan.paths.find((each) => isBelow(resolve(each), path));
-    if (given === undefined || selectors.length === 0) continue;
+  // A Chart.yaml stands for its templates.
+  const folders = plan.paths.map((each) =>
+    basename(each) === 'Chart.yaml' ? dirname(each) : each,
+  );
+  for (const [path, { selectors, diagnostics, note }] of templates) {
+    const given = folders.find((each) => isBelow(resolve(each), path));
+    if (given === undefined || (selectors.length + diagnostics.length === 0 && !note)) continue;
     const found = { path: join(given, relative(given, path)), isNamed: false };
     files.push(await lintFile(found, plan, context, state));
   }

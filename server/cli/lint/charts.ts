@@ -10,7 +10,7 @@ import type { LintPlan } from '../args/lint';
 import type { Context } from '../context';
 import { StoppedError, usageError } from '../exit';
 import { interruptible } from '../interruptible';
-import { readText, STDIN, UnreadableFileError } from '../readText';
+import { readText, shownName, STDIN, UnreadableFileError } from '../readText';
 import { findFiles } from './files';
 import type { LintedChart } from './report';
 
@@ -29,6 +29,11 @@ export async function lintCharts(plan: LintPlan, context: Context): Promise<Lint
   const stop = new AbortController();
   const signal = AbortSignal.any([context.signal, stop.signal]);
   const folders = plan.paths.map((path) => resolve(path));
+  const packed = plan.paths.find((path) => /\.tgz$/i.test(path));
+  if (packed !== undefined)
+    throw usageError(
+      `${shownName(packed)} is packed: unpack it with tar -xzf, and name the chart's folder`,
+    );
   const helm = helmOf(env, folders);
   const values = await Promise.all(plan.values.map((path) => readValues(path, context)));
   const analyze = (text: string): Promise<DocumentAnalysis> =>
@@ -56,6 +61,7 @@ export async function lintCharts(plan: LintPlan, context: Context): Promise<Lint
         analyze,
         signal,
       });
+      if (checked.hasWrongValues) throw usageError(checked.failure ?? '');
       failures.set(chart, checked.failure ?? null);
       for (const [path, each] of checked.templates) templates.set(path, each);
     }
@@ -81,10 +87,11 @@ function helmOf(env: Context['env'], folders: readonly string[]): string {
   }
 }
 
-function readValues(path: string, context: Context): Promise<string> {
-  return readText(path, context).catch((error: unknown) => {
+async function readValues(path: string, context: Context): Promise<{ name: string; text: string }> {
+  const text = await readText(path, context).catch((error: unknown) => {
     throw error instanceof UnreadableFileError ? usageError(error.message) : error;
   });
+  return { name: shownName(path), text };
 }
 
 /** The name to show for each chart whose Chart.yaml or templates are among the files. */

@@ -85,7 +85,7 @@ export function hiddenLines(files: readonly LintedFile[], hasHelm: boolean): str
   const more = commands.length - MAX_COMMANDS;
   const charts = files.flatMap(({ hidden }) => (hidden.selectors > 0 && hidden.chart) || []);
   const withoutCommand = charts.includes('rendered')
-    ? '  add --values or --set, and download missing dependencies'
+    ? '  fix what a not-checked remark names, or else add --values or --set'
     : '  pipe them to etcd-list lint -';
   return [
     `${reason}. Check the rendered manifests:`,

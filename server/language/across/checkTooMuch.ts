@@ -47,12 +47,12 @@ export function checkExtraPods(
   const workloads = certainMatches(search, selection);
   const lasting = workloads.filter(({ object }) => !isJob(object.kind));
   const servers = lasting.some(hasPort) ? lasting.filter(hasPort) : lasting;
-  for (const extra of workloads) {
-    if (hasPort(extra) || servers.includes(extra) || extra.object.isIdleHook) continue;
+  const extras = workloads.filter((each) => !hasPort(each) && !servers.includes(each));
+  for (const extra of extras.filter(({ object }) => !object.isIdleHook)) {
     const server = servers.find((each) => runSideBySide(search, [service, each, extra], selection));
     if (server === undefined) continue;
     const [code, effect] = effectOn(service, targets);
-    const advice = narrowingAdvice(server, servers, extra);
+    const advice = narrowingAdvice(server, servers, extras);
     const message = `This Service also selects the Pods of ${describeEntry(extra, service.path)}. ${effect} ${advice}`;
     const related = [relatedTo(extra, 'Labels'), relatedTo(server, 'Labels')];
     return [{ ...diagnostic(code, message, selection.anchor), related }];
@@ -85,16 +85,20 @@ function effectOn(
 /** Labels whose values change with a release. */
 const CHANGING = /version|chart|revision|hash|checksum|commit|build|tag/i;
 
+/** Labels that the other Pods lack only by chance. */
+const GENERIC = /(?:^|\/)(?:managed-by|created-by|part-of|heritage)$/;
+
 /** Never a change to a workload's selector, and never one that leaves the Service without Pods. */
 function narrowingAdvice(
   { object }: IndexedObject,
   servers: readonly IndexedObject[],
-  extra: IndexedObject,
+  extras: readonly IndexedObject[],
 ): string {
   const label = [...object.labels].find(
     ([key, value]) =>
       !CHANGING.test(key) &&
-      extra.object.labels.get(key) !== value &&
+      !GENERIC.test(key) &&
+      extras.every((each) => each.object.labels.get(key) !== value) &&
       servers.every((each) => each.object.labels.get(key) === value),
   );
   if (label) return `Add ${label.join('=')} to this selector.`;

@@ -136,7 +136,7 @@ export class OpenCharts {
     // The setting is for all charts, and not each has each file.
     const values = this.valuesFiles(chart)
       .filter((path) => mayRead(root, path))
-      .map((path) => unsaved.get(path) ?? readFileSync(path, 'utf8'));
+      .map((name) => ({ name, text: unsaved.get(name) ?? readFileSync(name, 'utf8') }));
     const { checkChart } = await import('../../helm/checkChart');
     const analyze = (text: string): Promise<DocumentAnalysis> => this.analyze(text);
     return checkChart({ helm, env: process.env, chart, root, unsaved, values, analyze, signal });
