@@ -80,7 +80,6 @@ function matchCodes(
       [found.span, found.anchor ?? []].flat().map(({ start }) => ({ found, start })),
     )
     .sort((a, b) => a.start - b.start);
-  const codesOf = ({ code, doubtedCode = code }: Diagnostic): string[] => [code, doubtedCode];
   for (const code of new Set(diagnostics.flatMap(codesOf))) {
     const comments = ignored.filter(
       (each) => each.code === code || (EDITOR_ONLY.has(each.code) && EDITOR_ONLY.has(code)),
@@ -167,3 +166,5 @@ function lineStart(text: string, offset: number): number {
   while (start > 0 && !/[\r\n]/.test(text.charAt(start - 1))) start--;
   return start;
 }
+
+export const codesOf = ({ code, doubtedCode = code }: Diagnostic) => [code, doubtedCode];

@@ -11,7 +11,7 @@ import {
   withoutCodes,
   type DiagnosticCode,
 } from '../../language/diagnostics';
-import { withoutIgnored } from '../../language/ignoreComments';
+import { codesOf, withoutIgnored } from '../../language/ignoreComments';
 import { KustomizeContext } from '../../language/across/kustomizeContext';
 import { openDocument } from '../../language/openDocument';
 import type { LintPlan } from '../args/lint';
@@ -135,10 +135,10 @@ async function lintFile(
   const checked = {
     name: nameOf(path),
     text: isText(text) ? text : '',
-    diagnostics: diagnostics.filter(({ code }) => !isIgnored(code)),
+    diagnostics: diagnostics.filter((found) => !codesOf(found).some(isIgnored)),
     omitted: withoutCodes(omitted, isIgnored),
   };
-  for (const { code } of diagnostics) if (isIgnored(code)) matched.add(code);
+  for (const code of diagnostics.flatMap(codesOf)) if (isIgnored(code)) matched.add(code);
   const builds = buildFolders ?? partlyReadBuild(path, summary, plan.paths);
   const isPrinted = plan.output === 'text';
   if (isPrinted) await context.rows.write(lintText(checked, plan.severity, context.rowStyle));

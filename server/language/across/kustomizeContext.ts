@@ -39,9 +39,9 @@ export function dependsOnKustomize({ diagnostics }: Analysis, path: string): boo
 
 function hasFillable(diagnostics: Analysis['diagnostics'], path: string): boolean {
   return diagnostics.some(
-    ({ code, omission, fault }: LabelDiagnostic) =>
+    ({ code, omission, faults }: LabelDiagnostic) =>
       omission !== undefined ||
-      (fault !== undefined && (code === 'probably-invalid' || isRepairable(code, path))),
+      (faults !== undefined && (code === 'probably-invalid' || isRepairable(code, path))),
   );
 }
 
@@ -65,17 +65,21 @@ export function withoutFilledIn<T extends Analysis>(
     (omission.isNamespace === true && overlays.isMoved(path)) ||
     (omission.hasNamespaceSelector === true && mayFillSelector) ||
     overlays.changesTo(path).some((each) => addsLabel(each, omission));
+  const isPatch = overlays.isPatch(path);
   const diagnostics = analysis.diagnostics.flatMap((found: LabelDiagnostic): LabelDiagnostic[] => {
-    const { code, omission, fault } = found;
-    if (omission && overlays.isPatch(path)) return [];
-    if (!fault || !isRepairable(code, path)) return omission && isFilledIn(omission) ? [] : [found];
-    const repair = findRepair(fault, path, overlays, read);
+    const { code, omission, faults } = found;
+    if (omission && isPatch) return [];
+    if (!faults || !isRepairable(code, path))
+      return omission && isFilledIn(omission) ? [] : [found];
+    // The base of a patch may have the labels that the patch lacks.
+    const own = faults.filter(({ mismatch: it }) => !isPatch || !it || it.label !== undefined);
+    const repair = Math.min(...own.map((fault) => findRepair(fault, path, overlays, read)));
     if (repair === Repair.maybe) return [{ ...found, code: 'probably-invalid', doubtedCode: code }];
     return repair === Repair.none ? [found] : [];
   });
   const isChanged =
     mayChangeAnything ||
-    overlays.isPatch(path) ||
+    isPatch ||
     labels.some(({ isInTemplates }) => isInTemplates) ||
     diagnostics.length < analysis.diagnostics.length;
   const omitted = withoutCodes(

@@ -19,6 +19,8 @@ interface Built extends Record<(typeof ID_PARTS)[number], readonly string[]> {
   /** Its id or labels may be others than these. */
   readonly isUnsure: boolean;
   readonly repair: number;
+  /** Of a mismatch: the selector's value and the Pods'. Null if unknown, undefined if absent. */
+  readonly sides: readonly (string | null | undefined)[];
 }
 
 type Step = FieldEdit | EditFile | AddedLabel | Pick<Kustomization, 'affixes' | 'namespace'>;
@@ -51,7 +53,7 @@ export function findRepair(
     let built = object;
     for (const { step, at } of steps.slice(steps.findLastIndex((it) => isOwn(it.step)) + 1))
       for (const each of 'file' in step ? read(step, at) : [step])
-        built = after(each, built, written);
+        built = compared(each, built, written);
     return inBuildsOf(users, built);
   };
   // With a target, a patch may have any name, and change many objects.
@@ -60,7 +62,8 @@ export function findRepair(
   const id = { kind: [kind], name: [name], namespace: [namespace] };
   const labels = overlays.isPatch(path) ? undefined : fault.labels;
   const isUnsure = !kind || !name || hasTarget;
-  const repair = inBuildsOf(starts, { ...id, labels, isUnsure, repair: Repair.none });
+  const sides = [fault.mismatch?.values[0] ?? '', fault.mismatch?.label];
+  const repair = inBuildsOf(starts, { ...id, labels, isUnsure, sides, repair: Repair.none });
   return hasTarget || fault.isUnsure ? Math.min(repair, Repair.maybe) : repair;
 }
 
@@ -100,6 +103,28 @@ function after(step: Exclude<Step, EditFile>, object: Built, { kind = '', paths 
   const best = Math.max(object.repair, step.path.includes('*') ? Repair.maybe : reach);
   const repair = !touches(paths) ? object.repair : step.mayBeInvalid ? Repair.maybe : best;
   return { ...object, repair, isUnsure: object.isUnsure || touches(ID_FIELDS) };
+}
+
+/** Like `after`, but a mismatch is repaired only if the new values match. */
+function compared(step: Exclude<Step, EditFile>, object: Built, fault: Fault): Built {
+  const { mismatch, paths, kind = '' } = fault;
+  const built = after(step, object, fault);
+  if (!mismatch || fault.isUnsure || 'affixes' in step) return built;
+  const reach = 'key' in step ? Repair.certain : selects(step.target, object);
+  const isSet = paths.map((it) => ('key' in step ? sets(step, kind, it) : overlaps(step.path, it)));
+  if (reach === Repair.none || !isSet.includes(true)) return built;
+  const isRead = reach === Repair.certain && (!isSet[0] || mismatch.operator === '=');
+  const text = 'key' in step ? (step.value ?? null) : isRead ? step.text : null;
+  const sides = object.sides.map((old, i) => (isSet[i] ? text : old));
+  // It deletes the object, or gives both sides one value.
+  if ('key' in step ? isSet[0] : step.path.length === 0) return { ...built, sides };
+  const [wanted, label] = sides;
+  if (typeof wanted !== 'string' || label === null)
+    return { ...built, sides, repair: Repair.maybe };
+  const values = mismatch.operator === '=' ? [wanted] : mismatch.values;
+  const labels = new Map(label === undefined ? [] : [[mismatch.key, label]]);
+  const isMet = requirementMatcher({ ...mismatch, values })(labels);
+  return { ...built, sides, repair: isMet ? Repair.certain : Repair.none };
 }
 
 function overlaps(a: FieldPath, b: FieldPath): boolean {

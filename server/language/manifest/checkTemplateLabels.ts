@@ -106,8 +106,9 @@ export function checkTemplateLabels(
       isPreferred: false,
     })) ?? [];
   const fixes = [...labelFixes(tree, template, unmet), ...inSelector];
+  const mismatches = unmet.map((each) => ({ ...each, label: labels.get(each.key) }));
   const found = { ...diagnostic('template-labels', message, typo?.span ?? anchor, fixes), anchor };
-  collector.push(isOmission ? { ...found, omission: { label: key } } : { ...found, label: key });
+  collector.push({ ...found, mismatches, ...(isOmission && { omission: { label: key } }) });
 }
 
 const WORKLOAD = /^(?:deployments|replicasets|daemonsets|statefulsets)\.apps$/;

@@ -12,15 +12,19 @@ import {
   type Omission,
   type DiagnosticLevel,
 } from '../diagnostics';
-import type { SelectorInfo } from '../model';
+import type { SelectorInfo, SelectorRequirement } from '../model';
 import type { YamlNode, YamlTree, YamlValue } from '../yaml/yamlTree';
 import type { FieldPath, ID_PARTS } from './patchEdits';
 
 export interface LabelDiagnostic extends Diagnostic {
   /** The key of the label that is wrong. Kustomize may replace it. */
   readonly label?: string;
-  readonly fault?: Fault | undefined;
+  readonly mismatches?: readonly Mismatch[];
+  readonly faults?: readonly Fault[] | undefined;
 }
+
+/** A requirement of a workload's selector, and the `label` of its Pods that does not meet it. */
+type Mismatch = SelectorRequirement & { readonly label: string | undefined };
 
 /** The object that has an error. A change of any of the `paths` may repair it. */
 export interface Fault extends Record<(typeof ID_PARTS)[number], string | undefined> {
@@ -28,6 +32,8 @@ export interface Fault extends Record<(typeof ID_PARTS)[number], string | undefi
   readonly paths: readonly FieldPath[];
   /** No change of the `paths` is sure to be enough. */
   readonly isUnsure?: boolean;
+  /** With it, the `paths` are those of the requirement and of the label. */
+  readonly mismatch?: Mismatch;
 }
 
 export class DiagnosticCollector {

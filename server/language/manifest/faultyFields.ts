@@ -7,7 +7,7 @@ import type { KubeObject } from './kubeObject';
 import type { FieldPath } from './patchEdits';
 import { metadataLabels, untemplatedTextAt } from './summarizeObjects';
 
-/** Adds `fault` to each error that lies in one of the objects. */
+/** Adds `faults` to each error that lies in one of the objects. */
 export function withFaults(
   tree: YamlTree,
   objects: readonly KubeObject[],
@@ -22,7 +22,7 @@ export function withFaults(
       firstIndex(errors, (each) => startOf(each) >= region.start),
       firstIndex(errors, (each) => startOf(each) >= region.end),
     );
-  const faults = new Map<LabelDiagnostic, Fault>();
+  const faults = new Map<LabelDiagnostic, Fault[]>();
   const visit = (value: YamlValue, path: FieldPath, outer: Fault): void => {
     const here = within(value.isEditable ? value : { ...value, region: value.span });
     if (here.length === 0) return;
@@ -31,8 +31,7 @@ export function withFaults(
     const lacksValues = tree.field(value, 'operator') && !tree.itemsAt(value, 'values')[0];
     const paths = isCopied ? [[], ...outer.paths] : outer.paths;
     const object = { ...outer, paths, ...((isCopied || lacksValues) && { isUnsure: true }) };
-    for (const each of here)
-      faults.set(each, { ...object, paths: [...repairingPaths(path, each), ...paths] });
+    for (const each of here) faults.set(each, faultsOf(each, path, object));
     if (!value.isEditable) return;
     for (const entry of tree.entries(value))
       visit(entry, [...path, String(entry.key.value)], object);
@@ -43,11 +42,25 @@ export function withFaults(
     visit(value, [], { kind, name, namespace, labels: metadataLabels(tree, value), paths: [] });
   }
   return diagnostics.map((each) =>
-    faults.has(each) ? { ...each, fault: faults.get(each) } : each,
+    faults.has(each) ? { ...each, faults: faults.get(each) } : each,
   );
 }
 
-function repairingPaths(path: FieldPath, { code, label, omission }: LabelDiagnostic): FieldPath[] {
+function faultsOf(error: LabelDiagnostic, path: FieldPath, object: Fault): Fault[] {
+  const at = (paths: FieldPath[]): Fault => ({ ...object, paths: [...paths, ...object.paths] });
+  if (!error.mismatches) return [at(repairingPaths(path, error))];
+  const spec = path.slice(0, path.indexOf('selector'));
+  const map = path.length > spec.length + 2 ? ['matchLabels'] : [];
+  return error.mismatches.map((mismatch) => {
+    const { key, operator } = mismatch;
+    // A label with a templated value also counts as `exists`.
+    const expressions = operator === 'exists' ? [] : ['matchExpressions'];
+    const own = [...spec, 'selector', ...(operator === '=' ? [...map, key] : expressions)];
+    return { ...at([own, [...spec, 'template', 'metadata', 'labels', key]]), mismatch };
+  });
+}
+
+function repairingPaths(path: FieldPath, { code, omission }: LabelDiagnostic): FieldPath[] {
   if (omission?.isSelector === true)
     return [
       [...path, 'matchLabels', '*'],
@@ -58,10 +71,6 @@ function repairingPaths(path: FieldPath, { code, label, omission }: LabelDiagnos
   if (item >= 0 && code === 'operator') return [[...path.slice(0, item + 1), 'operator']];
   if (item >= 0 && code === 'values')
     return ['operator', 'values'].map((field) => [...path.slice(0, item + 1), field]);
-  const isJoint = item >= 0 && ['request', 'template-labels'].includes(code);
-  const own = isJoint ? path.slice(0, item + 1) : path;
-  const beside = (...steps: string[]) => [...path.slice(0, path.indexOf('selector')), ...steps];
-  if (code === 'template-labels')
-    return [own, beside('template', 'metadata', 'labels', label ?? omission?.label ?? '*')];
-  return path.at(-1) === 'selector' ? [own, beside('manualSelector')] : [own];
+  const own = item >= 0 && code === 'request' ? path.slice(0, item + 1) : path;
+  return path.at(-1) === 'selector' ? [own, [...path.slice(0, -1), 'manualSelector']] : [own];
 }

@@ -1,5 +1,5 @@
 /** Reads which fields of which objects a patch or a replacement changes. */
-import { isMap, isSeq } from 'yaml';
+import { isCollection, isMap, isSeq } from 'yaml';
 import { labelKeyErrors, labelValueErrors, validateLabelExpression } from '../../kube/selectors';
 import type { SelectorRequirement } from '../model';
 import { checkSelectorText } from '../selectors/checkSelector';
@@ -23,6 +23,8 @@ export interface FieldEdit {
   readonly path: FieldPath;
   /** What it writes is invalid or unknown. */
   readonly mayBeInvalid?: boolean;
+  /** The string that it writes. Undefined for a removal, null for anything else. */
+  readonly text?: string | null | undefined;
 }
 
 /** A patch or replacement in a file of its own. */
@@ -70,6 +72,7 @@ export function editsOf(tree: YamlTree, item: YamlValue, target?: PatchTarget): 
       target: target ?? { kind: text('kind'), name, namespace },
       path,
       mayBeInvalid: !isValid(tree, at, path),
+      text: isValid(tree, at, path) && !isCollection(at?.node) ? stringValue(at) : null,
     }));
 }
 
@@ -81,9 +84,11 @@ function jsonPatchEdits(tree: YamlTree, item: YamlValue, target: PatchTarget): F
     const path = steps.map((step) => step.replaceAll('~1', '/').replaceAll('~0', '~'));
     // Later operations reach the other items of the list by new indexes.
     const shifts = field('op') !== 'replace' && /^\d+$/.test(path.at(-1) ?? '');
-    const mayBeInvalid = field('from') !== '' || !isValid(tree, tree.field(item, 'value'), path);
+    const value = tree.field(item, 'value');
+    const mayBeInvalid = field('from') !== '' || !isValid(tree, value, path);
     const list = { target: { ...target, isUnsure: true }, path: path.slice(0, -1) };
-    return { ...(shifts ? list : { target, path }), mayBeInvalid };
+    const text = mayBeInvalid || isCollection(value?.node) ? null : stringValue(value);
+    return { ...(shifts ? list : { target, path }), mayBeInvalid, text };
   });
 }
 
@@ -93,7 +98,7 @@ function replacementEdits(tree: YamlTree, item: YamlValue): FieldEdit[] {
   return (paths.length > 0 ? paths : ['metadata.name']).map((text) => {
     const steps = text.match(/\[[^[\]]*\]|(?:\\\.|[^.])+/g) ?? [];
     const path = steps.map((step) => (step.includes('=') ? '*' : step.replace(/[[\]\\]/g, '')));
-    return { target, path, mayBeInvalid: true };
+    return { target, path, mayBeInvalid: true, text: null };
   });
 }
 

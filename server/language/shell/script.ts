@@ -157,7 +157,9 @@ class ShellReader {
     else if (text.charAt(at) === '`') this.open('`', 1);
     else if (text.startsWith('${', at)) this.skipTo('}', 2);
     else this.skipName();
-    word.skipReplaced(this.at);
+    const isKubectl = /^\$\{?KUBECTL(?:$|\}|:?-)/.test(text.slice(at, this.at));
+    if (isKubectl) word.append('kubectl', at, this.at);
+    else word.skipReplaced(this.at);
   }
 
   private skipName(): void {

@@ -24,7 +24,9 @@ export interface MaskedTemplate extends Span {
 const PARAMETER = String.raw`<<[ \t]{0,9}[#^/]?[ \t]{0,9}(?:include\(|[A-Za-z_][\w-]{0,99}\.)[^<>\n]{0,200}>>`;
 /** `(@.` and `(@==` are JSONPath; `(@)` and `(@,` are JMESPath. */
 const YTT = String.raw`\(@(?![.[),]| ?[=!]=)`;
-const OPENING = new RegExp(String.raw`\$?\{\{|\$\{|\{%|<%|${YTT}|${PARAMETER}`, 'g');
+/** `${KUBECTL} get` is left to the shell, unless it begins an item in brackets. */
+const VARIABLE = String.raw`\$\{(?!(?<![[,] ?..)KUBECTL(?::?-\w+)?\}"? [a-z-])`;
+const OPENING = new RegExp(String.raw`\$?\{\{|${VARIABLE}|\{%|<%|${YTT}|${PARAMETER}`, 'g');
 const CLOSINGS: ReadonlyMap<string, string> = new Map([
   ['{{', '}}'],
   ['{', '}'],

@@ -108,10 +108,10 @@ export class ClosedProblems {
     const isComplete = totalCount(built.omitted) === 0 && !isTemplate(path);
     const kept = withoutIgnored(text, built.diagnostics, isComplete);
     const severities = this.parts.severities();
-    const isLeftOut = (code: DiagnosticCode): boolean =>
-      !['error', 'warning'].includes(lspSeverityOf(severities, code)) ||
+    const isLeftOut = (code: DiagnosticCode, doubted?: DiagnosticCode): boolean =>
+      !['error', 'warning'].includes(lspSeverityOf(severities, code, doubted)) ||
       (code === 'syntax' && !isKubeObject(text));
-    const diagnostics = kept.filter(({ code }) => !isLeftOut(code));
+    const diagnostics = kept.filter(({ code, doubtedCode }) => !isLeftOut(code, doubtedCode));
     const omitted = withoutCodes(built.omitted, isLeftOut);
     const document = TextDocument.create(pathToFileURL(path).href, '', 0, text);
     return lspDiagnostics(document, { diagnostics, omitted }, severities);

@@ -55,7 +55,7 @@ export async function codeActions(
   const severities = parts.severities();
   const near = diagnosticsAt(result, parts, { start, end });
   const diagnostics = withoutIgnored(document.getText(), near, false).filter(
-    ({ code, span }) => lspSeverityOf(severities, code) !== 'off' && touches(span),
+    (it) => lspSeverityOf(severities, it.code, it.doubtedCode) !== 'off' && touches(it.span),
   );
   const selectors = result.analysis.selectors.filter(
     ({ span, anchor }) => touches(span) || touches(anchor),

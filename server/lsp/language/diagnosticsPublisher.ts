@@ -149,10 +149,11 @@ export function lspDiagnostics(
   found: DocumentDiagnostics,
   severities: Severities,
 ): LspDiagnostic[] {
-  const isShown = (code: DiagnosticCode): boolean => lspSeverityOf(severities, code) !== 'off';
-  const shown = found.diagnostics.filter(({ code }) => isShown(code));
-  const shownAs = (code: DiagnosticCode): DiagnosticLevel => {
-    const severity = lspSeverityOf(severities, code);
+  const isShown = (code: DiagnosticCode, doubted?: DiagnosticCode): boolean =>
+    lspSeverityOf(severities, code, doubted) !== 'off';
+  const shown = found.diagnostics.filter(({ code, doubtedCode }) => isShown(code, doubtedCode));
+  const shownAs = (code: DiagnosticCode, doubted?: DiagnosticCode): DiagnosticLevel => {
+    const severity = lspSeverityOf(severities, code, doubted);
     return severity === 'off' ? 'hint' : severity;
   };
   const limited = limitDiagnostics(shown, MAX_DIAGNOSTICS, shownAs);
@@ -163,7 +164,7 @@ export function lspDiagnostics(
       ? [diagnostic('more-findings', text, FIRST_CHARACTER)]
       : [];
   return [...more, ...limited.diagnostics].map((each) =>
-    diagnosticOf(document, each, shownAs(each.code)),
+    diagnosticOf(document, each, shownAs(each.code, each.doubtedCode)),
   );
 }
 

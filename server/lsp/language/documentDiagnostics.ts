@@ -33,7 +33,11 @@ export type Severities = Readonly<Partial<Record<DiagnosticCode, DiagnosticLevel
 export function lspSeverityOf(
   severities: Severities,
   code: DiagnosticCode,
+  doubted?: DiagnosticCode,
 ): DiagnosticLevel | 'off' {
+  // What a build may repair follows the setting for its error, but does not become an error by it.
+  if (doubted && ![undefined, 'error'].includes(severities[doubted]))
+    return lspSeverityOf(severities, doubted);
   const isCase = code === 'selects-no-pod' || code === 'probably-misspelled';
   const general = isCase ? severities['selects-nothing'] : undefined;
   return severities[code] ?? general ?? DIAGNOSTICS[code].severity;

@@ -128,6 +128,20 @@ describe('an invalid operator in a base', () => {
     },
   );
 
+  it('is a warning that --ignore operator silences', async () => {
+    const root = write(withOverlay(BASE, 'transformers: [t.yaml]'));
+    const { stdout, stderr } = await runCommand([
+      'lint',
+      '--ignore',
+      'operator',
+      '-o',
+      'json',
+      root,
+    ]);
+    expect(JSON.parse(stdout)).toMatchObject({ findings: [] });
+    expect(stderr).not.toContain('operator');
+  });
+
   it('is repaired by the name that a base gives the object', async () => {
     const renamed = { 'base/kustomization.yaml': 'resources: [all.yaml]\nnamePrefix: big-' };
     expect(await codes(withOverlay(BASE, patch('{name: big-oven}'), renamed))).toEqual([]);
@@ -156,6 +170,46 @@ describe('an invalid operator in a base', () => {
     objects.setSaved(fix, objects.index.summaryOf(fix));
     expect(objects.versionAt(place)).not.toBe(before);
     expect(await check()).toEqual([]);
+  });
+});
+
+describe("a Pod label that does not match its workload's selector", () => {
+  const ERROR = ['template-labels'];
+  const selector = (app: string): string => `selector: {matchLabels: {app: ${app}}}`;
+  const pods = (app: string): string => `template: {metadata: {labels: {app: ${app}}}}`;
+  const merge = (...specs: string[]): string =>
+    `patches: [${specs.map((spec) => `{patch: '{kind: Deployment, metadata: {name: oven}, spec: {${spec}}}'}`).join()}]`;
+  const replace = (labels: string): string =>
+    `patches: [{target: {name: oven}, patch: '[{op: replace, path: /spec/template/metadata/labels, value: ${labels}}]'}]`;
+
+  it.each([
+    [merge(selector('bakery')), ERROR],
+    [merge(pods('mill')), ERROR],
+    [merge(pods('null')), ERROR],
+    [merge(pods('bakery'), pods('mill')), ERROR],
+    [merge(`${selector('shop')}, ${pods('bakery')}`), ERROR],
+    [replace('{tier: hot}'), ['probably-invalid']],
+    ['labels: [{pairs: {app: mill}, includeTemplates: true}]', ERROR],
+    [merge(selector('null')), ['probably-invalid']],
+    [merge(pods('bakery')), []],
+    [merge(selector('shop')), []],
+    [merge(selector('mill'), pods('mill')), []],
+    [merge('$patch: delete').replace('spec: {$patch: delete}', '$patch: delete'), []],
+    [replace('bakery').replace('labels,', 'labels/app,'), []],
+    ['labels: [{pairs: {app: mill}, includeSelectors: true}]', []],
+  ])('is compared again after %s', async (overlay, wanted) => {
+    expect(await codes(withOverlay(oven('shop'), overlay))).toEqual(wanted);
+  });
+
+  it('is compared with an expression', async () => {
+    const base = oven('shop').replace(selector('bakery'), expression('In').slice(1, -1));
+    expect(await codes(withOverlay(base, merge(pods('mill'))))).toEqual(ERROR);
+    expect(await codes(withOverlay(base, merge(pods('bakery'))))).toEqual([]);
+  });
+
+  it('stays an error if the patch repairs only one of two labels', async () => {
+    const base = oven('shop').replace('app: bakery', 'app: bakery, tier: hot');
+    expect(await codes(withOverlay(base, merge(pods('bakery'))))).toEqual(ERROR);
   });
 });
 

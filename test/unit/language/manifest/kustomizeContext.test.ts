@@ -152,7 +152,14 @@ it('reads the namespace and templated labels of a kustomization, and its inline 
     resources: [],
     components: [],
     patches: [],
-    edits: [{ target: { kind: '', name: '', namespace: '' }, path: ['a'], mayBeInvalid: false }],
+    edits: [
+      {
+        target: { kind: '', name: '', namespace: '' },
+        path: ['a'],
+        mayBeInvalid: false,
+        text: 'b',
+      },
+    ],
     lateEdits: [],
     affixes: ['', ''],
     hasCharts: false,

@@ -24,6 +24,20 @@ describe('a shell script', () => {
     expect(found(uri, `${head}\nset -e\n${BROKEN}\n`, languageId)).toEqual(['3 label-selector']);
   });
 
+  it.each(['$KUBECTL', '"$KUBECTL"', '"${KUBECTL}"', '${KUBECTL:-kubectl}'])(
+    'gets an error after %s',
+    (program) => {
+      const command = BROKEN.replace('kubectl', program);
+      expect(found('bake.sh', command)).toEqual(['1 label-selector']);
+      expect(found('ci.yaml', `steps:\n  - run: |\n      ${command}\n`, 'yaml')).toEqual([
+        '3 label-selector',
+      ]);
+      expect(
+        found('bake.sh', `echo ${command}\n${BROKEN.replace('kubectl', '$KUBECTL_LOG')}`),
+      ).toEqual([]);
+    },
+  );
+
   it('gets no diagnostic for variables, comments, messages and here documents', () => {
     const text = `kubectl get pods -l "app=$1"\n# ${BROKEN}\necho ${BROKEN}\ncat <<END\n${BROKEN}\nEND\n`;
     expect(found('bake.sh', text)).toEqual([]);

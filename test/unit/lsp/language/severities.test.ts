@@ -140,6 +140,13 @@ describe('a document that cannot be analyzed', () => {
   });
 });
 
+it('applies the setting for an error where a build may repair it, but not as an error', () => {
+  const levels = (['off', 'hint', 'error'] as const).map((operator) =>
+    lspSeverityOf({ operator }, 'probably-invalid', 'operator'),
+  );
+  expect(levels).toEqual(['off', 'hint', 'warning']);
+});
+
 it('applies the selects-nothing setting to selects-no-pod unless that has its own', () => {
   expect(lspSeverityOf({}, 'selects-no-pod')).toBe('warning');
   expect(lspSeverityOf({ 'selects-nothing': 'off' }, 'selects-no-pod')).toBe('off');
