@@ -1,6 +1,7 @@
 /** Starts the language server at the first document in which it would find selectors. */
 import { workspace } from 'vscode';
 import type { TextDocument, TextDocumentChangeEvent } from 'vscode';
+import { scriptLanguages } from '../../server/protocol/names';
 import { type Subscription, disposeAll } from '../common/emitter';
 import { mayHoldSelectors } from './mayHoldSelectors';
 
@@ -30,12 +31,13 @@ const MAX_SEARCHED_LENGTH = 2_000_000;
 
 /** Whole lines, so that what is typed letter by letter is seen too. */
 function changedLines({ document, contentChanges }: TextDocumentChangeEvent): string {
+  // A script's command may begin on an earlier line.
+  const isScript = scriptLanguages.includes(document.languageId);
   return contentChanges
     .map(({ range, text }) => {
       let first = range.start.line;
-      // A command may begin on an earlier line.
       const last = first;
-      while (first > 0 && lines(document, first - 1, first).endsWith('\\')) first -= 1;
+      while (isScript && first > 0 && lines(document, first - 1, first).endsWith('\\')) first -= 1;
       return lines(document, first, last + text.split('\n').length);
     })
     .join('\n');

@@ -171,6 +171,7 @@ describe('package.json', () => {
     expect(supported).toBe('limited');
     const harmless = [
       'etcdList.hoverLanguages',
+      'etcdList.diagnostics.closedFiles',
       'etcdList.diagnostics.severity',
       'etcdList.kubernetesVersion',
     ];
