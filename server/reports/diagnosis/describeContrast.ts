@@ -62,7 +62,9 @@ function victimText(found: Contrast, name: TraitNamer): string {
 
 function sufferedText({ kind, slowMs }: Contrast): string {
   if (kind !== 'slow') return kind === 'failing' ? 'failed' : `were ${kind}`;
-  return slowMs === undefined ? 'were affected' : `took over ${duration(slowMs)}`;
+  if (slowMs === undefined) return 'were affected';
+  // From this limit on, a list may take longer and still not be slow.
+  return slowMs < OBJECTIVE_MS.object ? `took over ${duration(slowMs)}` : 'were slow';
 }
 
 /** Such as `all 84 slow requests went through the webhook x; none of the 538 others did`. */

@@ -143,7 +143,8 @@ function adviseSender({ phase, verb, query, isOwn }: Measurement): string | unde
   if (verb === 'keys' && name === 'values') return SEE_USAGE;
   if (name === 'etcdList' && query === undefined)
     return `${isOwn ? SEE_USAGE : FIND_CLIENT} If small reads are slow too, check etcd.`;
-  if (isOwn) return CHECK_SERVER;
+  const isEtcdAtWork = name === 'etcd' || name === 'storage' || name === 'write';
+  if (isOwn) return isEtcdAtWork ? undefined : CHECK_SERVER;
   if (verb === 'list') return name === 'etcd' || name === 'storage' ? READ_LESS : undefined;
   return name === 'send' ? "Check the API server's CPU, and the network to the client." : undefined;
 }

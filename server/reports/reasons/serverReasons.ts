@@ -6,7 +6,7 @@ export const SERVER_REASONS: readonly Reason[] = [
   // The server's own reads come first: they quote errors that otherwise point to a client.
   {
     id: 'cache-check-fails',
-    fault: 'unknown',
+    fault: 'watchCache',
     line: /Cache consistency check error(?:.{0,600}?\bresource"?[=:] ?"([\w.-]+)")?/,
     details: [[/message larger than max|message too large/, "etcd's reply is too large"]],
     title: (name) => `the server cannot check its ${name || 'watch'} cache`,

@@ -1,6 +1,6 @@
 /** Requests that end at the `timeout=` that their client sets. */
 import { duration } from '../../../common/text/time';
-import { hasFailed } from '../../diagnosis/model';
+import { hasFailed, type CountedRow } from '../../diagnosis/model';
 import { countOf } from '../../diagnosis/periods';
 import type { Affected } from '../../diagnosis/symptoms';
 import { parseGoDuration } from '../log/forms/times';
@@ -18,12 +18,16 @@ const askedMs = ({ priced }: LoggedTraffic): number | undefined =>
 export function findOwnTimeout(requests: readonly Affected<LoggedTraffic>[]): number | undefined {
   const limitMs = requests[0] && askedMs(requests[0].traffic);
   if (!limitMs || limitMs >= REQUEST_TIMEOUT_MS) return undefined;
-  const isAtLimit = (ms: number): boolean =>
-    ms >= (1 - TOLERANCE.earlyShare) * limitMs && ms <= limitMs + TOLERANCE.lateMs;
+  const isAtLimit = (row: CountedRow): boolean => {
+    const ms = row.ms / row.timed;
+    // Any other error that comes just before the limit is the server's own.
+    const earlyShare = row.status === 504 || row.status === 0 ? TOLERANCE.earlyShare : 0;
+    return ms >= (1 - earlyShare) * limitMs && ms <= limitMs + TOLERANCE.lateMs;
+  };
   const failed = requests.flatMap(({ rows }) => rows.filter(hasFailed));
   const timedOut = requests
     .filter(({ traffic }) => askedMs(traffic) === limitMs)
-    .flatMap(({ rows }) => rows.filter((row) => hasFailed(row) && isAtLimit(row.ms / row.timed)));
+    .flatMap(({ rows }) => rows.filter((row) => hasFailed(row) && isAtLimit(row)));
   return countOf(timedOut) > NEARLY_ALL * countOf(failed) ? limitMs : undefined;
 }
 

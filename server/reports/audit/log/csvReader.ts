@@ -17,6 +17,8 @@ const LINE_COLUMN = /^(?:@?message|log_s|line|_raw)$/i;
 const QUOTED_CELL = /""(?:requestURI|RequestUri|protoPayload|HTTP)""|AUDIT: id=""/;
 
 const JSON_START = /[{[]\s*(?:["{]|$)/;
+/** An event in JSON, or a line of klog, a trace or the legacy audit log. */
+const LOG_LINE = /^\s*\{|\b[IWEF]\d{4} \d\d:|Trace\[\d+\]|AUDIT: /;
 const MARKDOWN_RULE = /^\|(?: ?:?-+:? ?\|)+\s*$/;
 
 function isHeaderLine(line: string, delimiter: string): boolean {
@@ -31,7 +33,7 @@ export function fromMarkdownTable(sample: string): string {
   const lines = sample.split('\n');
   const rule = lines.findIndex((line) => MARKDOWN_RULE.test(line));
   const header = lines[rule - 1] ?? '';
-  const hasEventsBefore = lines.slice(0, rule).some((line) => line.startsWith('{'));
+  const hasEventsBefore = lines.slice(0, rule).some((line) => LOG_LINE.test(line));
   if (hasEventsBefore || !isHeaderLine(header, '|')) return sample;
   return ['\n'.repeat(rule - 1) + header, '', ...lines.slice(rule + 1)].join('\n');
 }

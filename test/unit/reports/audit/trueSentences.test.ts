@@ -65,13 +65,13 @@ describe('a client that sets a timeout', () => {
   const client = { program: 'wren', from: 300, to: 400, every: 2 };
   const request = `get ${SHOP}/services/web?timeout=500ms`;
 
-  it.each([495, 503])('is told of that limit if it ends requests after %d ms', async (ms) => {
+  it.each([495, 503])('sees that limit if it ends requests after %d ms', async (ms) => {
     const { findings, episodes } = await reportOn({ ...client, request, ms, more: { code: 504 } });
     expect(findings[0]?.title).toBe('wren reaches its own timeout of 500 ms');
     expect(episodes[0]?.cause).toBe('wren reaches its own timeout of 500 ms');
   });
 
-  it('is told of that limit on a card about slow answers', async () => {
+  it('sees that limit on a card about slow answers', async () => {
     const slow = { request: `get ${SHOP}/services/web?timeout=2s`, ms: 2003, more: { code: 504 } };
     const { findings } = await reportOn({ ...client, ...slow });
     expect(findings[0]?.figures).toContain('wren reaches its own timeout of 2.0 s');
@@ -82,7 +82,14 @@ describe('a client that sets a timeout', () => {
     expect(findings[0]?.title).toBe('wren gets server errors or no answer');
   });
 
-  it('is told of that limit if it cuts off lists, which have an end in the log', async () => {
+  it('is not said to reach that limit if a 500 comes just before it', async () => {
+    const slow = { request: `get ${SHOP}/services/web?timeout=32s`, ms: 30_000 };
+    const { findings } = await reportOn({ ...client, ...slow, more: { code: 500 } });
+    expect(findings).not.toEqual([]);
+    expect(JSON.stringify(findings)).not.toContain('own timeout');
+  });
+
+  it('sees that limit if it cuts off lists, which have an end in the log', async () => {
     const lists = { ...client, request: 'list /api/v1/pods?timeout=2s', ms: 2003 };
     const { findings } = await reportOn(lists);
     expect(findings[0]?.summary).toContain('its own timeout of 2.0 s');

@@ -126,6 +126,13 @@ describe("the API server's own reads", () => {
   });
 });
 
+it("advises checking etcd if the server's own write waited for it", () => {
+  const text = answer(
+    `${KLOG} trace.go:236] Trace[7]: "GuaranteedUpdate etcd3" audit-id:,key:/masterleases/10.0.0.1 (04-Mar-2026 08:00:00.000) (total time: 2800ms):\nTrace[7]: ---"Txn call completed" 2790ms (08:00:02.799)`,
+  );
+  expect(text).toContain("Check etcd's disk");
+});
+
 describe('a log that was copied', () => {
   it.each([65_536, 3])('is the same with colors, in pieces of %i bytes', async (size) => {
     const plain = `${line('a')}\n${line('b')}\n`;
@@ -133,6 +140,14 @@ describe('a log that was copied', () => {
     const { requests } = await read(colored, size);
     expect(requests).toHaveLength(2);
     expect(requests).toEqual((await read(plain)).requests);
+  });
+
+  it('keeps the lines above a Markdown table', async () => {
+    const logged = `${KLOG} httplog.go:132] "HTTP" verb="LIST" URI="/api/v1/pods" latency="2s" userAgent="heron" audit-ID="a" srcIP="10.0.0.1:1" resp=200`;
+    const { requests } = await read(
+      `${logged}\n\n| time | message |\n| --- | --- |\n| 8 | paged |`,
+    );
+    expect(requests).toHaveLength(1);
   });
 
   it('is the same as a Markdown table after its query, and as CSV', async () => {
