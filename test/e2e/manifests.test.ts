@@ -228,7 +228,7 @@ describeVSCode(
       const hover = () => code.hoverOver('ngnix', /app=ngnix\. Did you mean nginx\?/);
       await hover();
       await inBothThemes(code, 'query typo', hover);
-      const offer = () => rowsAt(code, 'app=$', 'Control+Space', /nginx.*Pods/);
+      const offer = () => rowsAt(code, 'app=$', 'Control+Space', /catalog-worker.*Pods/);
       await offer();
       await inBothThemes(code, 'query completion', offer);
       await code.page.keyboard.press('Escape');

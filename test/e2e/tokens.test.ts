@@ -44,7 +44,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     ['list.json', 'document'],
     ['audit.log', 'line'],
     ['audit.jsonl', 'line'],
-    ['next.sh', 'line'],
+    ['next.sh', 'document'],
     ['main.go', 'line'],
   ] as const)('are explained once on hover in %s, by %s', async (file, way) => {
     const code = workbench();
