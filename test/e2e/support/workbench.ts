@@ -214,9 +214,12 @@ export class Workbench {
       .filter({ hasText: expected })
       .filter({ hasNotText: /Loading\.\.\.\s*$/ })
       .first();
+    let tries = 0;
     await retry(`a hover with ${String(expected)} on “${text}”`, async (brief) => {
       const point = await middleOf(this.page, text);
       if (!point) return false;
+      // A hover that came too early stays open with its old text, until a key closes it.
+      if (tries++ > 0) await this.page.keyboard.press('Escape');
       await this.page.mouse.move(point.x, point.y + 60);
       await this.page.mouse.move(point.x, point.y, { steps: 3 });
       await hover.waitFor(brief);
