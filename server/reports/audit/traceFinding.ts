@@ -12,7 +12,7 @@ import { isSlow } from '../diagnosis/symptoms';
 import { CALM_MS, SLOWDOWN } from '../diagnosis/tuning';
 import { byBucket } from './count/series';
 import { rounded } from './describePrograms';
-import { mainFollower } from './findings/describeDemand';
+import { mainControllerWork } from './findings/describeDemand';
 import { requestText } from './findings/words';
 import type { LoggedTraffic } from './rank/loggedTraffic';
 import type { FindingContext } from './findings/findingContext';
@@ -84,9 +84,9 @@ export function traceDemand(
 ): TracedRequest[] {
   const [top] = demand.changes;
   const heaviest = demand.changes
-    .filter(({ work, extra }) => work * extra >= MIN_WORK_SHARE * top.work * top.extra)
+    .filter((each) => each.work * each.extraShare >= MIN_WORK_SHARE * top.work * top.extraShare)
     .slice(0, MAX_REQUESTS);
-  return heaviest.concat(mainFollower(demand) ?? []).map((change) => traced(change, context));
+  return heaviest.concat(mainControllerWork(demand) ?? []).map((change) => traced(change, context));
 }
 
 /** Mean durations by bucket. Skips watches and `exec`, which stay open, and 429s, which come at once. */

@@ -1,7 +1,7 @@
 /** Step 4 of a diagnosis: compares requests with the time before. */
 import { sum } from '../../common/sum';
 import type { Demand } from './demand';
-import type { CountedInput, CountedRow, Period, Traffic } from './model';
+import { wasServed, type CountedInput, type CountedRow, type Period, type Traffic } from './model';
 import {
   bucketStart,
   byTime,
@@ -64,11 +64,14 @@ export interface RateChange<T extends Traffic> {
   /** Far more requests got through than before. Throttled and failed ones do not count. */
   readonly hasRisen: boolean;
   /** The share of the requests that exceeds the earlier rate; 1 if that rate is unknown. */
-  readonly extra: number;
+  readonly extraShare: number;
   /** `work` and `time` are in seconds; see `Demand`. */
   readonly work: number;
   readonly time: number;
 }
+
+/** The seconds of work beyond the earlier rate. */
+export const extraWork = ({ work, extraShare }: RateChange<Traffic>): number => work * extraShare;
 
 export const secondsOf = (period: Period): number => Math.max(WINDOW_MS, lengthOf(period)) / 1000;
 
@@ -88,8 +91,8 @@ export function compare<T extends Traffic>(
   const before = calm && countOf(rowsWithin(traffic.rows, calm, input)) / secondsOf(calm);
   const hasRisen =
     before !== undefined && countOf(rows.filter(gotThrough)) / secondsOf(period) > RISE * before;
-  const extra = before === undefined ? 1 : Math.max(0, 1 - before / rate);
-  return { traffic, rows, rate, before, hasRisen, extra, work, time };
+  const extraShare = before === undefined ? 1 : Math.max(0, 1 - before / rate);
+  return { traffic, rows, rate, before, hasRisen, extraShare, work, time };
 }
 
 export const CRDS = 'customresourcedefinitions.apiextensions.k8s.io';
@@ -106,6 +109,9 @@ const CONFIGURATION: ReadonlySet<string> = new Set([
   'validatingadmissionpolicybindings.admissionregistration.k8s.io',
   'validatingwebhookconfigurations.admissionregistration.k8s.io',
 ]);
+
+const writesConfiguration = ({ kind, resource, subresource }: Traffic): boolean =>
+  kind === 'write' && subresource === '' && CONFIGURATION.has(resource);
 
 export interface ConfigurationWrite<T> {
   readonly traffic: T;
@@ -148,16 +154,10 @@ export function findConfigurationWrites<T extends Traffic>(
   const near = widened({ since: onset, until: onset }, PAUSE_MS, laterMs);
   const earlier = timeBefore(near, input);
   return input.traffic
-    .filter(
-      ({ kind, resource, subresource, sender }) =>
-        kind === 'write' &&
-        subresource === '' &&
-        !sender.isKubernetes &&
-        CONFIGURATION.has(resource),
-    )
+    .filter((each) => writesConfiguration(each) && !each.sender.isKubernetes)
     .flatMap((traffic) => {
       const servedIn = (period: Period): CountedRow[] =>
-        rowsWithin(traffic.rows, period, input).filter(({ outcome }) => outcome === 'served');
+        rowsWithin(traffic.rows, period, input).filter(wasServed);
       // A long bucket shows only the times of its first and its last write.
       const writes = servedIn(near)
         .map((row) => ({ traffic, row, at: row.last <= onset ? row.last : row.first }))

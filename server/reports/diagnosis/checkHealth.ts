@@ -1,5 +1,4 @@
 /** How fast the server answered, and how many requests failed or were throttled. */
-import { sum } from '../../common/sum';
 import { shareText } from '../../common/text/figures';
 import { counted, thousands } from '../../common/text/numbers';
 import { duration } from '../../common/text/time';
@@ -7,10 +6,10 @@ import type { HealthCheck } from '../../protocol/report';
 import { REQUEST_TIMEOUT_MS } from '../audit/log/timeLimit';
 import { symptomsOf, type Cause } from './causes';
 import { wasServed, type CountedRow, type RequestOutcome, type Traffic } from './model';
-import { isForOneObject, showsPace, slowMsAfter } from './pace';
+import { isForOneObject, showsPace, slowLimitMs } from './pace';
 import { countOf } from './periods';
 import { isExpectedRefusal } from './statedCauses';
-import type { Symptom } from './symptoms';
+import { serverShare, type Symptom } from './symptoms';
 import { AFFECTED, OBJECTIVE_MS, RISE } from './tuning';
 
 /** A server whose typical answer for one object takes this long is not fast. */
@@ -97,7 +96,7 @@ function checkSpeed(
   // A request that fails only after seconds was slow too.
   const worstMs = worstOf('slow', 0) || worstOf('failing', OBJECTIVE_MS.object);
   const hasPeak = worstMs >= RISE * ms;
-  const isSlow = ms >= MAX_FAST_MS || worstMs >= Math.min(ms, slowMsAfter(0));
+  const isSlow = ms >= MAX_FAST_MS || worstMs >= Math.min(ms, slowLimitMs(0));
   return {
     status: isSlow ? 'trouble' : 'healthy',
     text: `answers in ${duration(ms)}${hasPeak ? `, but some in ${duration(worstMs)}` : ''}`,
@@ -111,10 +110,9 @@ function checkTails(traffic: readonly Traffic[]): HealthCheck[] {
     outcome === 'lost' && status === 200 && timed > 0;
   const cutOff = countOf(lists.flatMap(({ rows }) => rows.filter(isCutOff)));
   const lateText = (some: readonly Traffic[], limitMs: number, noun: string): string => {
-    const served = some.flatMap(({ rows, waits }) => {
-      // A client that reads slowly is not the server's fault.
-      const share = 1 - waits.sending / sum(rows.map(({ ms }) => ms));
-      return rows.filter(wasServed).map((row) => ({ ...row, ms: share * row.ms }));
+    const served = some.flatMap((each) => {
+      const share = serverShare(each);
+      return each.rows.filter(wasServed).map((row) => ({ ...row, ms: share * row.ms }));
     });
     const late = countOf(served.filter(({ ms, timed }) => timed > 0 && ms / timed >= limitMs));
     return isInTail(late, countOf(served))

@@ -3,8 +3,10 @@
  * The answer is a count. It says who suffers, not who is guilty.
  */
 import { sum } from '../../common/sum';
+import { isHalfOrMore, isMost } from './majority';
 import {
   blamesServer,
+  rowsOf,
   type ComparedPeriod,
   type ComparedRow,
   type CountedInput,
@@ -15,7 +17,7 @@ import {
 } from './model';
 import { bucketStart, countOf, datesOf, rowsWithin } from './periods';
 import { isSlow, type Symptom } from './symptoms';
-import { AFFECTED, CALM_MS, CONTRAST, FEW_REQUESTS, OBJECTIVE_MS, SLOWDOWN } from './tuning';
+import { AFFECTED, CALM_MS, FEW_REQUESTS, OBJECTIVE_MS, SLOWDOWN } from './tuning';
 
 /** A request has the trait if it has one of the values. */
 export interface Trait {
@@ -63,6 +65,15 @@ const MAY_BE_SEVERAL: readonly TraitKind[] = ['resource', 'namespace', 'program'
 const MAX_VALUES = 3;
 /** Of a request's groups or webhooks. The candidates of all kinds must fit 31 bits. */
 const MAX_CANDIDATES = 7;
+/** The share of the suffering requests that a trait needs to be tried, and to replace a guess. */
+const MIN_SHARE = { candidate: 0.8, isolated: 0.9 } as const;
+/**
+ * A trait's gap is 1, less the share of the others that have it, less `perMiss` times the share of the
+ * suffering requests that lack it, less `perValue` for each further value. Within `tie`, gaps are equal.
+ */
+const GAP = { min: 0.3, tie: 0.05, perMiss: 3, perValue: 0.04 } as const;
+/** A smaller gap is enough if all suffering requests have the trait, and that is this unlikely. */
+const MAX_CHANCE = 1e-6;
 
 const valuesOf = ({ own, shared }: ComparedRow, kind: TraitKind): readonly string[] => {
   const value = own?.[kind] ?? shared[kind] ?? '';
@@ -85,8 +96,7 @@ export function contrast<T extends Traffic>(
   symptom: Symptom<T>,
   input: CountedInput<T>,
 ): Contrast | undefined {
-  const rows = symptom.affected.flatMap((each) => each.rows);
-  const period = datesOf(rows) ?? { since: 0, until: input.times?.until ?? 0 };
+  const period = datesOf(rowsOf(symptom.affected)) ?? { since: 0, until: input.times?.until ?? 0 };
   const single = period.since > 0 ? input.singleRequests?.(period) : undefined;
   const found =
     (single && compare(symptom, single, 1000)) ??
@@ -140,7 +150,7 @@ function compare(
 
   const moments = new Set(suffering.map(({ first }) => bucketStart(first, momentMs)));
   // Fast reads do not clear etcd if mostly writes suffer: its disk may be slow.
-  const isMostlyWrites = 2 * shareOf(suffering, [WRITES]).matching > shares.suffering.count;
+  const isMostlyWrites = isMost(shareOf(suffering, [WRITES]).matching, shares.suffering.count);
   const spared = others.filter(
     (row) =>
       matches(row, isMostlyWrites ? [FROM_ETCD, WRITES] : [FROM_ETCD]) &&
@@ -173,14 +183,12 @@ function split(
   { kind, affected }: Symptom<Traffic>,
   all: readonly ComparedRow[],
 ): Record<'suffering' | 'others', ComparedRow[]> & Pick<Contrast, 'slowMs'> {
-  const rows = affected.flatMap((each) => each.rows);
+  const rows = rowsOf(affected);
   const reasons = new Set(rows.map(({ stated }) => stated));
   const statuses = new Set(rows.map(({ status }) => status));
   const late = rows.filter(({ ms, timed }) => isSlow(false, ms / timed));
-  const slowMs =
-    kind === 'slow' && 2 * countOf(late) < countOf(rows)
-      ? SLOWDOWN * CALM_MS.write
-      : OBJECTIVE_MS.object;
+  const isMild = kind === 'slow' && !isHalfOrMore(countOf(late), countOf(rows));
+  const slowMs = isMild ? SLOWDOWN * CALM_MS.write : OBJECTIVE_MS.object;
   const isByDuration = kind === 'slow' && !rows.every(blamesServer);
   const wasSlow = ({ shared, ms, timed }: ComparedRow): boolean =>
     isSlow(shared.verb === 'list', ms / timed, slowMs);
@@ -214,7 +222,7 @@ function candidatesOf(suffering: readonly ComparedRow[], kind: TraitKind): Trait
   return values
     .slice(0, isUnion ? MAX_VALUES : MAX_CANDIDATES)
     .map((value, i) => ({ kind, values: isUnion ? values.slice(0, i + 1) : [value] }))
-    .filter((trait) => partOf(shareOf(suffering, [trait])) >= CONTRAST.most);
+    .filter((trait) => partOf(shareOf(suffering, [trait])) >= MIN_SHARE.candidate);
 }
 
 /**
@@ -228,7 +236,7 @@ function mayHoldUp(
 ): boolean {
   const passed = suffering.filter((row) => has(row, webhook));
   const suspect = countOf(passed.filter((row) => row.waitedElsewhere !== true));
-  return suspect >= CONTRAST.most * (countOf(passed) + shareOf(others, [webhook]).matching);
+  return suspect >= MIN_SHARE.candidate * (countOf(passed) + shareOf(others, [webhook]).matching);
 }
 
 const isWebhook = ({ kind }: Trait): boolean => kind === 'webhook';
@@ -283,20 +291,20 @@ function findTraits(
     const [missed, rest] = [1 - partOf(among(traits)), elsewhere(traits)];
     // Each further value must pay for itself, or any few requests would have something in common.
     const values = sum(traits.map((trait) => trait.values.length));
-    const gap = 1 - CONTRAST.perMiss * missed - partOf(rest) - CONTRAST.perValue * (values - 1);
+    const gap = 1 - GAP.perMiss * missed - partOf(rest) - GAP.perValue * (values - 1);
     // A trait of most others still counts if so many suffer that some would lack it by chance.
-    const hasNoException = missed === 0 && partOf(rest) ** among(traits).count < CONTRAST.chance;
-    const isChance = 2 * rest.matching > rest.count && rest.count - rest.matching < AFFECTED.count;
+    const hasNoException = missed === 0 && partOf(rest) ** among(traits).count < MAX_CHANCE;
+    const isChance =
+      isMost(rest.matching, rest.count) && rest.count - rest.matching < AFFECTED.count;
     const size = isVague(traits) ? values + MAX_VALUES : values;
-    return (gap < CONTRAST.gap && !hasNoException) || isChance
+    return (gap < GAP.min && !hasNoException) || isChance
       ? []
       : [{ traits, gap, size, matching: rest.matching }];
   });
   const most = Math.max(...scored.map(({ gap }) => gap));
-  const close = scored
-    .filter(({ gap }) => gap >= most - CONTRAST.tie)
-    .sort((a, b) => a.size - b.size);
+  const close = scored.filter(({ gap }) => gap >= most - GAP.tie).sort((a, b) => a.size - b.size);
   const fewest = Math.min(...close.map(({ matching }) => matching));
+  // Take the simplest, unless it matches about twice as many of the others as the sharpest does.
   return close.find(({ matching }) => matching < 2 * fewest + FEW_REQUESTS)?.traits ?? [];
 }
 
@@ -308,8 +316,8 @@ function isIsolated(
   spared: number,
 ): boolean {
   const exceptions = suffering.count - suffering.matching;
-  if (partOf(suffering) < CONTRAST.nearlyAll) return false;
-  if (spared < FEW_REQUESTS || spared / (spared + exceptions) < CONTRAST.nearlyAll) return false;
+  if (partOf(suffering) < MIN_SHARE.isolated) return false;
+  if (spared < FEW_REQUESTS || spared / (spared + exceptions) < MIN_SHARE.isolated) return false;
   // An API server may be slow now and then. Other traits fit short stalls of etcd by chance.
   return traits.some(({ kind }) => kind === 'file') || others.matching <= suffering.matching;
 }

@@ -1,11 +1,12 @@
 /** Part of step 4: the controllers' work belongs to the sender whose writes set it off. */
 import { groupBy } from '../../common/groupBy';
 import { sum } from '../../common/sum';
-import { compare, secondsOf, type RateChange, type PricedInput } from './changes';
+import { compare, extraWork, secondsOf, type PricedInput, type RateChange } from './changes';
 import type { Episode } from './episodes';
+import { isHalfOrMore } from './majority';
 import { wasServed, LEASES, type CountedRow, type Period, type Traffic } from './model';
 import { countOf, datesOf, rowsWithin, timeBefore, widened } from './periods';
-import { AFFECTED, REACTION_MS, MIN_TRIGGER_FIT, RISE, WINDOW_MS, WORK_PER_NODE } from './tuning';
+import { AFFECTED, REACTION_MS, RISE, WINDOW_MS, WORK_PER_NODE } from './tuning';
 
 /** Writing one of these resources makes controllers, the scheduler or kubelets write too. */
 const CONTROLLED: ReadonlySet<string> = new Set([
@@ -24,6 +25,11 @@ const CONTROLLED: ReadonlySet<string> = new Set([
   'statefulsets.apps',
 ]);
 
+/** Writes trigger controllers' work if they fit it this well in time and namespaces (0 to 1). */
+const MIN_TRIGGER_FIT = 0.1;
+/** Up to this multiple of their earlier rate, the controllers only do their routine. */
+const MAX_ROUTINE_RISE = 2;
+
 export const isControlled = ({ kind, resource }: Traffic): boolean =>
   kind === 'write' && CONTROLLED.has(resource);
 
@@ -31,6 +37,8 @@ export const isControlled = ({ kind, resource }: Traffic): boolean =>
 export interface ControllerWork<T extends Traffic> extends RateChange<T> {
   /** The writes that set off this work; undefined if there are none. */
   readonly trigger: T | undefined;
+  /** The trigger of the trigger, if that is a controller's work too. Otherwise the trigger itself. */
+  readonly origin: T | undefined;
 }
 
 export class Controllers<T extends Traffic> {
@@ -53,10 +61,9 @@ export class Controllers<T extends Traffic> {
       input.times === undefined ? 0 : input.nodes * WORK_PER_NODE * secondsOf(episode);
     const beyondNodes = Math.max(0, 1 - routine / sum(all.map(({ work }) => work)));
     const changes = all
-      .map((each) => (each.before === undefined ? { ...each, extra: beyondNodes } : each))
-      .filter(
-        ({ before, extra, rate }) => extra > 0 && (before === undefined || rate > 2 * before),
-      );
+      .map((each) => (each.before === undefined ? { ...each, extraShare: beyondNodes } : each))
+      .filter(({ extraShare }) => extraShare > 0)
+      .filter(({ before, rate }) => before === undefined || rate > MAX_ROUTINE_RISE * before);
     const laterMs = episode.isFromStart ? REACTION_MS : WINDOW_MS;
     const onset = widened({ since: episode.since, until: episode.since }, REACTION_MS, laterMs);
     const runaway = changes.find((change) => isRunaway(change, input))?.traffic;
@@ -67,16 +74,19 @@ export class Controllers<T extends Traffic> {
         (rowsWithin(writer.rows, onset, input).some(wasServed) ||
           (first !== undefined && this.jumpsAfter(writer, changes, episode))),
     );
-    return changes.map((change) => {
+    const credited = changes.map((change) => {
       const trigger = this.chooseTrigger(change, writers, episode);
       const share = trigger && sharedNamespaces(change.traffic, trigger);
-      if (share !== undefined) return { ...change, trigger, extra: change.extra * share };
+      if (share !== undefined) return { ...change, trigger, extraShare: change.extraShare * share };
       const reacts =
         first !== undefined &&
         change.traffic.sender !== first.sender &&
         sharedNamespaces(change.traffic, first) > 0;
       return { ...change, trigger: reacts ? first : undefined };
     });
+    const triggers = new Map(credited.map(({ traffic, trigger }) => [traffic, trigger]));
+    const originOf = (trigger?: T): T | undefined => trigger && (triggers.get(trigger) ?? trigger);
+    return credited.map((each) => ({ ...each, origin: originOf(each.trigger) }));
   }
 
   /** Whether the work jumped at the writer's first write. Routine work may begin an episode early. */
@@ -88,7 +98,8 @@ export class Controllers<T extends Traffic> {
     const justAfter = { since: at, until: Math.min(episode.until, at + REACTION_MS) };
     const rateIn = (period: Period): number =>
       sum(changes.map((each) => countOf(rowsWithin(each.rows, period, input)))) / secondsOf(period);
-    return 2 * secondsOf(before) < secondsOf(episode) && RISE * rateIn(before) < rateIn(justAfter);
+    const isEarly = !isHalfOrMore(secondsOf(before), secondsOf(episode));
+    return isEarly && RISE * rateIn(before) < rateIn(justAfter);
   }
 
   /** Finds the writes that precede most of the work, share its namespaces, and were rare before. */
@@ -107,13 +118,13 @@ export class Controllers<T extends Traffic> {
       const writes = rowsWithin(writer.rows, during, input).filter(wasServed);
       const earlier =
         calm === undefined ? 0 : countOf(rowsWithin(writer.rows, calm, input)) / secondsOf(calm);
-      const isNew = 1 - Math.min(1, (earlier * secondsOf(during)) / (countOf(writes) + 1));
-      const isFollowing = ({ first }: CountedRow): boolean =>
+      const newShare = 1 - Math.min(1, (earlier * secondsOf(during)) / (countOf(writes) + 1));
+      const isAfterWrite = ({ first }: CountedRow): boolean =>
         rowsWithin(writes, widened({ since: first, until: first }, REACTION_MS, 0), input).length >
         0;
-      const followed = countOf(change.rows.filter(isFollowing)) / countOf(change.rows);
-      // Count at least half as followed: one write may keep the controllers busy for good.
-      const score = share * isNew * Math.max(0.5, followed);
+      const shareAfterWrite = countOf(change.rows.filter(isAfterWrite)) / countOf(change.rows);
+      // Count at least half of the work: one write may keep the controllers busy for good.
+      const score = share * newShare * Math.max(0.5, shareAfterWrite);
       if (score > (best?.score ?? MIN_TRIGGER_FIT)) best = { writer, score };
     }
     return best?.writer;
@@ -144,7 +155,6 @@ export function isRunaway<T extends Traffic>(
 
 /** Finds the components' large write load that began first. The other components react to it. */
 function firstMover<T extends Traffic>(changes: readonly RateChange<T>[]): T | undefined {
-  const extraWork = ({ work, extra }: RateChange<T>): number => work * extra;
   const most = changes.reduce((max, each) => Math.max(max, extraWork(each)), 0);
   const start = ({ rows }: RateChange<T>): number => rows[0]?.first ?? 0;
   return changes
@@ -158,7 +168,6 @@ function sharedNamespaces({ namespaces }: Traffic, writer: Traffic): number {
   if (writer.namespaces.has('') || writer.resource === 'namespaces') return 1;
   const [fewer, more] = [namespaces, writer.namespaces].sort((a, b) => a.size - b.size);
   const both = [...(fewer?.keys() ?? [])].filter((name) => more?.has(name));
-  return both.length === 0
-    ? 0
-    : sum(both.map((name) => namespaces.get(name) ?? 0)) / Math.max(1, sum(namespaces.values()));
+  if (both.length === 0) return 0;
+  return sum(both.map((name) => namespaces.get(name) ?? 0)) / Math.max(1, sum(namespaces.values()));
 }

@@ -3,18 +3,11 @@
  * measured time would mislead, because victims wait longest.
  */
 import { sum } from '../../common/sum';
+import { isMost } from './majority';
 import { blamesServer, type CountedRow, type Period, type InputSpan, type Traffic } from './model';
-import { calmMsOf, type Pace } from './pace';
+import { referenceMsOf, type Pace } from './pace';
 import { countOf, datesOf, lengthOf, meanMs, quantile, rowsWithin, widened } from './periods';
-import {
-  CALM_MS,
-  FEW_REQUESTS,
-  HUGE_LIST_MS,
-  OBJECTIVE_MS,
-  REPEATS,
-  RISE,
-  WINDOW_MS,
-} from './tuning';
+import { CALM_MS, FEW_REQUESTS, HUGE_LIST_MS, OBJECTIVE_MS, REPEATS, WINDOW_MS } from './tuning';
 
 /** The cost of one sender's requests of one shape, in seconds of API server work. */
 export interface Demand {
@@ -74,6 +67,13 @@ export function estimateDemand(traffic: Traffic, pace: Pace, span: ThrottledSpan
   };
 }
 
+/** A request that takes this multiple of its reference time is for a large object. */
+const LARGE_OBJECT_FACTOR = 3;
+/** Even the largest object costs only half as much as a wide list. */
+const MAX_OBJECT_MS = CALM_MS.wideList / 2;
+/** Durations vary, so only this multiple of another one counts as longer. */
+const CLEARLY_LONGER = 2;
+
 /** The cost of one request. Its duration on the calm server is the only sign of its size. */
 function costMs(traffic: Traffic, pace: Pace, ownShare: number, span: ThrottledSpan): number {
   const { kind, rows, listCost, repeats, bodyMs = 0 } = traffic;
@@ -90,12 +90,11 @@ function costMs(traffic: Traffic, pace: Pace, ownShare: number, span: ThrottledS
   if (kind !== 'list') {
     // No object is large enough to miss the objective, so such requests waited for something else.
     const inTime = calm.filter((row) => row.ms / row.timed < OBJECTIVE_MS.object);
-    const ms = inTime.length === 0 ? 0 : calmMs(inTime, pace) * ownShare;
-    const isLargeObject = ms >= RISE * calmMsOf(traffic) && pace.calmMs !== undefined;
-    return Math.max(
-      isLargeObject ? Math.min(ms, CALM_MS.wideList / 2) : 0,
-      calmMsOf(traffic) + bodyMs,
-    );
+    const ms = inTime.length === 0 ? 0 : unslowedMs(inTime, pace) * ownShare;
+    const isLargeObject =
+      ms >= LARGE_OBJECT_FACTOR * referenceMsOf(traffic) && pace.calmMs !== undefined;
+    const measuredMs = isLargeObject ? Math.min(ms, MAX_OBJECT_MS) : 0;
+    return Math.max(measuredMs, referenceMsOf(traffic) + bodyMs);
   }
   const { minMs = 0, maxMs = Infinity, guessMs = CALM_MS.write, isWide = false } = listCost ?? {};
   // Cap the cost of a rare list: one download over a slow line can take any time.
@@ -103,17 +102,19 @@ function costMs(traffic: Traffic, pace: Pace, ownShare: number, span: ThrottledS
   const bounded = (ms: number): number => Math.max(minMs, CALM_MS.watch, Math.min(mostMs, ms));
   if (timed.length === 0) return bounded(guessMs);
   // A few lists at the edge of an incident are as slow as those within it.
-  const calmAreFaster = calm.length >= FEW_REQUESTS && 2 * meanMs(calm) < meanMs(timed);
-  if (2 * calm.length > timed.length || calmAreFaster)
-    return bounded(calmMs(calm, pace) * ownShare);
+  const calmAreFaster =
+    calm.length >= FEW_REQUESTS && CLEARLY_LONGER * meanMs(calm) < meanMs(timed);
+  if (isMost(calm.length, timed.length) || calmAreFaster)
+    return bounded(unslowedMs(calm, pace) * ownShare);
   // The list may have caused the slowdown, and then dividing by it hides the list's cost. That is
   // likely if the server was calm without it, or if it takes far longer than a small request.
   const smallMs = quantile(timed.map((row) => pace.during(row).ms)) ?? 0;
-  const mayBeCause = isWide && (pace.calmMs !== undefined || meanMs(timed) > 2 * smallMs);
+  const mayBeCause =
+    isWide && (pace.calmMs !== undefined || meanMs(timed) > CLEARLY_LONGER * smallMs);
   // Lists that run side by side slow each other, even if nothing else gets through to show it.
   const dates = span.isSummed ? undefined : datesOf(timed);
   const sideBySide = dates ? sum(timed.map(({ ms }) => ms)) / (lengthOf(dates) + meanMs(timed)) : 1;
-  const divided = Math.min(calmMs(timed, pace), meanMs(timed) / sideBySide);
+  const divided = Math.min(unslowedMs(timed, pace), meanMs(timed) / sideBySide);
   return bounded(
     Math.max(divided, mayBeCause ? Math.min(CALM_MS.wideList, guessMs, meanMs(timed)) : 0) *
       ownShare,
@@ -124,9 +125,9 @@ function costMs(traffic: Traffic, pace: Pace, ownShare: number, span: ThrottledS
 const COST_CAP_QUANTILE = 0.8;
 
 /** The mean time of these rows, divided by how much slower than usual the server was meanwhile. */
-function calmMs(timed: readonly CountedRow[], pace: Pace): number {
+function unslowedMs(timed: readonly CountedRow[], pace: Pace): number {
   const costs = timed.map(
-    (row) => row.ms / row.timed / Math.max(pace.calmest, pace.during(row).slowdown),
+    (row) => row.ms / row.timed / Math.max(pace.baseSlowdown, pace.during(row).slowdown),
   );
   const most = quantile(costs, COST_CAP_QUANTILE) ?? 0;
   const total = sum(timed.map((row, i) => Math.min(most, costs[i] ?? 0) * row.timed));

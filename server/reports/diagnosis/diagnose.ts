@@ -23,7 +23,7 @@ import { splitByTraits } from './locate';
 import { joinRisers } from './joinRisers';
 import type { CountedInput, Period, Traffic } from './model';
 import { measurePace } from './pace';
-import { byEpisode } from './periodIndex';
+import { indexByEpisode } from './periodIndex';
 import { downtime, findRestarts, interruptsInput, isPartOf, outlasts } from './restart';
 import { addUpSenders } from './senders';
 import {
@@ -101,7 +101,7 @@ export function diagnose<T extends Traffic>(whole: CountedInput<T>): Diagnosis<T
     senders: senders.sort((a, b) => b.work - a.work),
     times: counted.times,
     calmMs: pace.calmMs,
-    scale: Math.min(1, pace.calmest),
+    scale: Math.min(1, pace.baseSlowdown),
     demandOf: input.demandOf,
     contrast: (cause) => contrastOf(cause, input),
     compare: (traffic, period) => compare(traffic, period, input),
@@ -121,7 +121,7 @@ function findTroubles<T extends Traffic>(
   const stated = findStatedCauses(input, unexplained).filter(
     (each) => isOutsideRestart(each) || each.stated.reason.fault === 'etcd',
   );
-  const statedIndex = byEpisode(stated);
+  const statedIndex = indexByEpisode(stated);
   const symptoms = unexplained.filter(
     (each) =>
       isOutsideRestart(each) &&
@@ -132,7 +132,7 @@ function findTroubles<T extends Traffic>(
     ...restarts.map(downtime),
   ]);
   const demands = senders.filter((each) => isOutsideRestart(each) || outlasts(restarts, each));
-  const unexplainedIndex = byEpisode(unexplained.filter(isOutsideRestart));
+  const unexplainedIndex = indexByEpisode(unexplained.filter(isOutsideRestart));
   const explainedBy = (cause: StatedCause<T>): Symptom<T>[] =>
     unexplainedIndex.during(cause.episode).filter((each) => explains(cause, each));
   const troubles = {

@@ -1,19 +1,12 @@
 /** Finds when something happened. Only the minutes around a stretch decide, so more log changes nothing. */
+import { firstIndex } from '../../common/firstIndex';
 import { sum } from '../../common/sum';
 import type { CountedInput, CountedRow, InputSpan, Period, Traffic } from './model';
-import {
-  bucketStart,
-  byTime,
-  countOf,
-  datesOf,
-  firstIndex,
-  indexFrom,
-  lengthOf,
-  meanMs,
-} from './periods';
+import { bucketStart, byTime, countOf, datesOf, indexFrom, lengthOf, meanMs } from './periods';
 import {
   AFFECTED,
   CALM_BEFORE_MS,
+  FEW_REQUESTS,
   MOMENT_MS,
   PAUSE_MS,
   RISE,
@@ -150,7 +143,7 @@ function compareWithSurroundings(
 ): Candidate | undefined {
   const { times = { since: 0, until: 0 }, bucketMs } = span;
   const count = end.before + end.count - start.before;
-  if (2 * count < RISE_EVIDENCE) return undefined;
+  if (count < FEW_REQUESTS) return undefined;
   const length = Math.max(WINDOW_MS, end.last - start.first);
   // Rare requests need a longer time around them to show anything.
   const aroundMs = Math.max(CALM_BEFORE_MS, bucketMs, (RISE * RISE_EVIDENCE * length) / count);

@@ -12,8 +12,8 @@ import {
 import { findConfigurationWrites, isOfFlowControl, type PricedInput } from './changes';
 import { spanning, type Episode } from './episodes';
 import { checkGuess, locate, type Location } from './locate';
-import type { CountedInput, Traffic } from './model';
-import { byEpisode, type PeriodIndex } from './periodIndex';
+import { rowsOf, type CountedInput, type Traffic } from './model';
+import { indexByEpisode, type PeriodIndex } from './periodIndex';
 import { lengthOf, overlaps, widened } from './periods';
 import { downtime, type Restart } from './restart';
 import { reasonOf, withSlowness, type StatedCause } from './statedCauses';
@@ -56,9 +56,9 @@ export function findIncidents<T extends Traffic>(
     starved.some(
       (each) => each.affected[0]?.traffic.sender === sender && overlaps(each.episode, episode),
     );
-  const senders = byEpisode(demands.filter((each) => !isStarved(each)));
+  const senders = indexByEpisode(demands.filter((each) => !isStarved(each)));
   const statedParts = stated.map((cause) => statedPart(cause, senders, input));
-  const statedIndex = byEpisode(statedParts);
+  const statedIndex = indexByEpisode(statedParts);
   const parts = [
     ...statedParts,
     ...restarts.map((restart) => restartPart(restart, senders, input)),
@@ -92,7 +92,7 @@ function besideStated<T extends Traffic>(part: Part<T>, stated: PeriodIndex<Part
 function groupByTime<T extends Traffic>(parts: readonly Part<T>[]): Part<T>[][] {
   const groups: Part<T>[][] = [];
   const groupOf = new Map<Part<T>, Part<T>[]>();
-  const placed = byEpisode<Part<T>>();
+  const placed = indexByEpisode<Part<T>>();
   for (const part of parts.toSorted((a, b) => lengthOf(b.episode) - lengthOf(a.episode))) {
     const longer = placed.during(part.episode).findLast((each) => includes(each, part.episode));
     const group = (longer && groupOf.get(longer)) ?? [];
@@ -205,7 +205,7 @@ function victimsOf<T extends Traffic>(
   neighbor: SenderDemand<T>,
   input: PricedInput<T>,
 ): Victim<T>[] {
-  const rows = new Set(symptom.affected.flatMap((each) => each.rows));
+  const rows = new Set(rowsOf(symptom.affected));
   const others = symptom.affected
     .map(({ traffic }) => traffic)
     .filter(({ sender }) => sender !== neighbor.sender);
@@ -220,7 +220,7 @@ function refusalPart<T extends Traffic>(
   senders: PeriodIndex<SenderDemand<T>>,
 ): Part<T> {
   const { episode, affected } = symptom;
-  const rows = affected.flatMap((each) => each.rows);
+  const rows = rowsOf(affected);
   const { reason, name = '' } = reasonOf(rows) ?? {};
   const storm = senders
     .during(episode)
@@ -256,7 +256,7 @@ function joinParts<T extends Traffic>(
   // Senders that are all refused for one reason are victims, however often they try again.
   if (first?.kind === 'refused' && parts.length > 1) {
     const symptom = joinSymptoms([first, ...symptoms.slice(1)], input);
-    const stated = reasonOf(symptom.affected.flatMap(({ rows }) => rows));
+    const stated = reasonOf(rowsOf(symptom.affected));
     const cause: Cause<T> =
       stated === undefined || sendersOf([symptom]) === 1
         ? { kind: 'victim', symptom }

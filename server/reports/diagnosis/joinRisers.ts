@@ -2,8 +2,9 @@
 import { groupBy } from '../../common/groupBy';
 import type { Trait } from './contrast';
 import { spanning } from './episodes';
+import { isHalfOrMore, isMost } from './majority';
 import type { Traffic } from './model';
-import { byEpisode } from './periodIndex';
+import { indexByEpisode } from './periodIndex';
 import { lengthOf } from './periods';
 import { hasRisen } from './suspects';
 import type { Entry } from './timeline';
@@ -33,7 +34,7 @@ export function joinRisers<T extends Traffic>(
   traffic: readonly T[],
 ): Entry<T>[] {
   const rises = entries.filter(isRise);
-  const index = byEpisode(rises);
+  const index = indexByEpisode(rises);
   const replaced = new Map<Entry<T>, Entry<T>[]>();
   for (const worst of rises) {
     if (replaced.has(worst)) continue;
@@ -60,10 +61,8 @@ const distance = (a: Entry<Traffic>, b: Entry<Traffic>, end: 'since' | 'until'):
 function runTogether(a: Entry<Traffic>, b: Entry<Traffic>): boolean {
   const bothMs =
     Math.min(a.episode.until, b.episode.until) - Math.max(a.episode.since, b.episode.since);
-  return (
-    distance(a, b, 'since') <= MOMENT_MS &&
-    2 * bothMs >= Math.min(lengthOf(a.episode), lengthOf(b.episode))
-  );
+  const shorterMs = Math.min(lengthOf(a.episode), lengthOf(b.episode));
+  return distance(a, b, 'since') <= MOMENT_MS && isHalfOrMore(bothMs, shorterMs);
 }
 
 /** Small bursts do not join a single large one: it would lose its requests and its advice. */
@@ -85,7 +84,7 @@ function related<T extends Traffic>(
     // Behind a load balancer, all programs have the same address.
     const risen = new Set(bursts.map(({ demand }) => demand.sender));
     const rest = traffic.filter(({ sender, traits }) => traits?.[kind] && !risen.has(sender));
-    if (2 * rest.filter(hasValue).length <= rest.length)
+    if (!isMost(rest.filter(hasValue).length, rest.length))
       return { bursts, shared: { kind, values: [value] } };
   }
   const bursts = near.filter(

@@ -1,9 +1,11 @@
 /** If no client explains a symptom, the requests that suffer show where it comes from. */
 import { sum } from '../../common/sum';
 import { contrast, fastMs, isOfSender, type Contrast } from './contrast';
+import { isMost } from './majority';
 import {
   hasFailed,
   LEASES,
+  rowsOf,
   type CountedInput,
   type CountedRow,
   type Period,
@@ -12,7 +14,7 @@ import {
 import { isForOneObject } from './pace';
 import { bucketStart, countOf, rowsWithin, widened } from './periods';
 import { partsAroundPause, type Symptom } from './symptoms';
-import { CALM_MS, FEW_REQUESTS, OBJECTIVE_MS, REACTION_MS, RISE } from './tuning';
+import { CALM_MS, FEW_REQUESTS, OBJECTIVE_MS, REACTION_MS } from './tuning';
 
 export interface Location {
   readonly kind: 'webhook' | 'etcd' | 'apiServer';
@@ -31,9 +33,9 @@ export function locate<T extends Traffic>(
   input: CountedInput<T>,
 ): Location | undefined {
   const { affected, kind } = symptom;
-  const ms = sum(affected.flatMap(({ rows }) => rows.map((row) => row.ms)));
+  const ms = sum(rowsOf(affected).map((row) => row.ms));
   const spentMostIn = (part: 'etcd' | 'webhook'): boolean =>
-    kind === 'slow' && sum(affected.map(({ traffic }) => traffic.waits[part])) > ms / 2;
+    kind === 'slow' && isMost(sum(affected.map(({ traffic }) => traffic.waits[part])), ms);
   const found = contrast(symptom, input);
   const isolated = found?.isIsolated === true ? found : undefined;
   const traits = isolated?.traits.map((trait) => trait.kind) ?? [];
@@ -113,10 +115,7 @@ type Health = 'suffer' | 'fine' | 'unseen';
 /** How each class of requests fared during a symptom. `others` are reads that need no etcd. */
 type Comparison = Readonly<Record<'reads' | 'writes' | 'others' | 'othersNearby', Health>>;
 
-function compareClasses<T extends Traffic>(
-  symptom: Symptom<T>,
-  input: CountedInput<T>,
-): Comparison {
+function compareClasses(symptom: Symptom<Traffic>, input: CountedInput<Traffic>): Comparison {
   const { episode, affected } = symptom;
   const bucketOf = ({ first }: CountedRow): number => bucketStart(first, input.bucketMs);
   const buckets = new Set(affected.flatMap(({ rows }) => rows.map(bucketOf)));
@@ -124,8 +123,8 @@ function compareClasses<T extends Traffic>(
   const meanwhile = healthIn(symptom, input, episode, isMeanwhile);
   // Reads without etcd are rare, so one that stalls between or shortly before slow buckets counts too.
   const nearby = healthIn(symptom, input, widened(episode, REACTION_MS, 0), () => true);
-  const needsEtcdToRead = ({ kind, needsEtcd }: T): boolean => kind === 'get' && needsEtcd;
-  const needsNoEtcd = ({ kind, needsEtcd }: T): boolean => kind === 'get' && !needsEtcd;
+  const needsEtcdToRead = ({ kind, needsEtcd }: Traffic): boolean => kind === 'get' && needsEtcd;
+  const needsNoEtcd = ({ kind, needsEtcd }: Traffic): boolean => kind === 'get' && !needsEtcd;
   return {
     reads: meanwhile(needsEtcdToRead),
     writes: meanwhile(({ kind }) => kind === 'write'),
@@ -140,13 +139,17 @@ function whichWrites(
   { reads, writes }: Comparison,
 ): 'all' | 'some' | undefined {
   const written = affected.filter(({ traffic }) => traffic.kind === 'write');
-  const isMostlyWrites = 2 * sum(written.map(({ rows }) => countOf(rows))) > count;
-  if (!isMostlyWrites || reads === 'suffer') return undefined;
+  if (!isMost(countOf(rowsOf(written)), count) || reads === 'suffer') return undefined;
   const resources = new Set(written.map(({ traffic }) => traffic.resource));
   // Hardly any webhook is called for Leases.
   const isWide = resources.size > 1 || resources.has(LEASES);
   return writes === 'suffer' && isWide ? 'all' : 'some';
 }
+
+/** A resource suffers if one in this many of its requests does. */
+const SUFFERS_FROM_ONE_IN = 3;
+/** Slow requests without etcd weigh more: a stall catches few, and etcd cannot delay them. */
+const WEIGHT_WITHOUT_ETCD = 3;
 
 function healthIn<T extends Traffic>(
   symptom: Symptom<T>,
@@ -166,13 +169,12 @@ function healthIn<T extends Traffic>(
       const bad = rows.filter((row) =>
         symptom.kind === 'slow' ? row.ms / row.timed >= limit : hasFailed(row),
       );
-      // Slow requests without etcd weigh more: a stall catches few, and etcd cannot delay them.
-      const weight = traffic.needsEtcd ? 1 : RISE;
+      const weight = traffic.needsEtcd ? 1 : WEIGHT_WITHOUT_ETCD;
       const [before, all] = counts.get(traffic.resource) ?? [0, 0];
       counts.set(traffic.resource, [before + weight * countOf(bad), all + countOf(rows)]);
     }
     if (counts.size === 0) return 'unseen';
-    const suffering = [...counts.values()].filter(([bad, all]) => RISE * bad >= all);
-    return 2 * suffering.length > counts.size ? 'suffer' : 'fine';
+    const suffering = [...counts.values()].filter(([bad, all]) => SUFFERS_FROM_ONE_IN * bad >= all);
+    return isMost(suffering.length, counts.size) ? 'suffer' : 'fine';
   };
 }

@@ -31,6 +31,12 @@ export interface CountedRow {
 
 export const wasServed = ({ outcome }: CountedRow): boolean => outcome === 'served';
 
+export const withOutcome = (rows: readonly CountedRow[], ...any: RequestOutcome[]): CountedRow[] =>
+  rows.filter(({ outcome }) => any.includes(outcome));
+
+export const rowsOf = (groups: readonly Pick<Traffic, 'rows'>[]): CountedRow[] =>
+  groups.flatMap(({ rows }) => rows);
+
 /** The request got 5xx, timed out, or has no end. A 429 or another 4xx is not a failure. */
 export const hasFailed = ({ outcome }: CountedRow): boolean =>
   outcome === 'failed' || outcome === 'lost';

@@ -1,13 +1,14 @@
 /** The one rule for needless work: much of the server's time, on the same objects again and again. */
 import { sum } from '../../common/sum';
-import { compare, type PricedInput, type RateChange } from './changes';
+import { compare, extraWork, type PricedInput, type RateChange } from './changes';
 import { isControlled, isRunaway } from './creditControllers';
+import { isMost, isMostOf } from './majority';
 import { LEASES, wasServed, type Traffic } from './model';
-import { countOf, datesOf, isMostOf, lengthOf, widened } from './periods';
+import { countOf, datesOf, lengthOf, widened } from './periods';
 import {
   CALM_BEFORE_MS,
   CALM_MS,
-  HUGE_LIST_MS,
+  LASTING_MS,
   MIN_LOAD_SHARE,
   MOMENT_MS,
   MUCH_TIME,
@@ -22,27 +23,33 @@ type Asked<T extends Traffic> = Pick<
   'sender' | 'changes' | 'controllerWork' | 'episode' | 'work' | 'share'
 >;
 
+/** `again` counts an object's requests from number `REPEATS.object` on: of that many, only the last. */
+const MIN_AGAIN_SHARE = 1 / REPEATS.object;
+/** One request with this much work stands out in a cluster of any size. */
+const HEAVY_REQUEST_MS = 2500;
+/** An episode of a single instant still gets some routine. */
+const MIN_ROUTINE_SECONDS = 0.001;
+
 export function judgeDemand<T extends Traffic>(asked: Asked<T>, input: PricedInput<T>): Judgement {
   const { changes, controllerWork, episode, work, share } = asked;
   const [top] = changes;
   const seconds = (input.times === undefined ? CALM_BEFORE_MS : lengthOf(episode)) / 1000;
-  const unusualWork = (change: RateChange<T>): number => {
-    const beyondRoutine = change.work - routineWork(change, seconds, input);
-    return Math.max(0, Math.min(change.work * change.extra, beyondRoutine));
-  };
+  const unusualWork = (change: RateChange<T>): number =>
+    Math.max(0, Math.min(extraWork(change), change.work - routineWork(change, seconds, input)));
   const isWaiting = waitsForRollout(asked, input);
-  const repeats = (change: RateChange<T>): boolean =>
+  const isRepetitive = (change: RateChange<T>): boolean =>
     asksAgain(change, input) && !(isWaiting && isNarrowRead(change.traffic));
-  // The controllers' work is repeated only if the writes that set it off are.
-  const followed = sum(controllerWork.map((each) => each.work * each.extra));
-  const all = sum(changes.map(unusualWork)) + followed;
-  const repeated = sum(changes.filter(repeats).map(unusualWork)) + (repeats(top) ? followed : 0);
+  const triggeredWork = sum(controllerWork.map(extraWork));
+  const allWork = sum(changes.map(unusualWork)) + triggeredWork;
+  // The controllers' work is repeated only if the writes that trigger it are.
+  const repeatedWork =
+    sum(changes.filter(isRepetitive).map(unusualWork)) + (isRepetitive(top) ? triggeredWork : 0);
   // Divide by a minimum time, so that a few heavy requests do not give a high rate.
-  const rate = all / Math.max(REACTION_MS / 1000, seconds);
-  const standsOut = (share * all) / work > MIN_LOAD_SHARE || isHuge(top.traffic, input);
+  const rate = allWork / Math.max(REACTION_MS / 1000, seconds);
+  const standsOut = (share * allWork) / work > MIN_LOAD_SHARE || isHeavy(top.traffic, input);
   const isLarge = standsOut && rate >= muchTimeFor(top, input);
   const isLoop = changes.some((each) => isRunaway(each, input));
-  const isRepeated = isLoop || 2 * repeated > all;
+  const isRepeated = isLoop || isMost(repeatedWork, allWork);
   return { rate, isRepeated, isLarge, isNeedless: isLoop || (isLarge && isRepeated) };
 }
 
@@ -51,14 +58,13 @@ function waitsForRollout<T extends Traffic>(
   { sender, episode }: Asked<T>,
   input: PricedInput<T>,
 ): boolean {
-  if (sender.isKubernetes || input.isSummed === true || lengthOf(episode) > CALM_BEFORE_MS)
+  if (sender.isKubernetes || input.isSummed === true || lengthOf(episode) > LASTING_MS)
     return false;
   return input.traffic
     .filter((each) => each.sender === sender && isControlled(each))
     .map((each) => compare(each, widened(episode, REACTION_MS, 0), input))
-    .some(
-      (change) => change.rows.some(wasServed) && change.extra > 0.5 && !asksAgain(change, input),
-    );
+    .filter(({ rows, extraShare }) => rows.some(wasServed) && isMost(extraShare))
+    .some((change) => !asksAgain(change, input));
 }
 
 const isNarrowRead = ({ kind, listCost }: Traffic): boolean =>
@@ -76,9 +82,8 @@ function muchTimeFor<T extends Traffic>(
   return isSmallRead && isAnswered ? MUCH_TIME.smallReads : MUCH_TIME.client;
 }
 
-/** Whether one request costs so much that it stands out in a cluster of any size. */
-const isHuge = <T extends Traffic>(traffic: T, { demandOf }: PricedInput<T>): boolean =>
-  1000 * demandOf(traffic).each >= HUGE_LIST_MS / 2;
+const isHeavy = <T extends Traffic>(traffic: T, { demandOf }: PricedInput<T>): boolean =>
+  1000 * demandOf(traffic).each >= HEAVY_REQUEST_MS;
 
 /** Whether the sender asks for the same objects again and again in the episode. */
 function asksAgain<T extends Traffic>(
@@ -86,20 +91,19 @@ function asksAgain<T extends Traffic>(
   input: PricedInput<T>,
 ): boolean {
   const count = countOf(rows);
-  // Of the requests for an object, all but the first few count as `again`.
   if (rows.every(({ again }) => again !== undefined))
-    return REPEATS.object * sum(rows.map(({ again = 0 }) => again)) >= count;
+    return sum(rows.map(({ again = 0 }) => again)) >= MIN_AGAIN_SHARE * count;
   const dates = input.isSummed === true ? undefined : datesOf(rows);
   // A query's rows name only some of the objects that are read. A backup repeats none, and soon ends.
   if (traffic.kind === 'get' && dates !== undefined) {
     const goesOn = dates.until >= (input.times?.until ?? 0) - MOMENT_MS;
     const seemsToRepeat =
-      goesOn || lengthOf(dates) >= CALM_BEFORE_MS || rows.some(({ again }) => again);
+      goesOn || lengthOf(dates) >= LASTING_MS || rows.some(({ again }) => again);
     if (!seemsToRepeat) return false;
   }
-  const repeats = (traffic.repeats * count) / input.demandOf(traffic).count;
-  const isGrave = isHuge(traffic, input) || rows.some(({ outcome }) => outcome === 'lost');
-  return repeats >= REPEATS[traffic.kind === 'list' && !isGrave ? 'list' : 'object'];
+  const timesPerObject = (traffic.repeats * count) / input.demandOf(traffic).count;
+  const isGrave = isHeavy(traffic, input) || rows.some(({ outcome }) => outcome === 'lost');
+  return timesPerObject >= REPEATS[traffic.kind === 'list' && !isGrave ? 'list' : 'object'];
 }
 
 /** The work that healthy copies of a client would cause too, as for leader election. */
@@ -111,5 +115,5 @@ function routineWork<T extends Traffic>(
   const { kind, resource, sender } = traffic;
   if (kind === 'list' || sender.isKubernetes) return 0;
   const perSecond = sender.copies * ROUTINE_RATE[resource === LEASES ? 'lease' : 'other'];
-  return perSecond * demandOf(traffic).each * Math.max(0.001, seconds);
+  return perSecond * demandOf(traffic).each * Math.max(MIN_ROUTINE_SECONDS, seconds);
 }

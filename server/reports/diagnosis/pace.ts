@@ -1,10 +1,15 @@
-/** How fast the server answered requests for one object, which cost nearly the same everywhere. */
+/**
+ * How fast the server answered requests for one object, which cost nearly the same everywhere.
+ * A slowdown compares with the fixed reference times in `CALM_MS`. The baseline is this server's own:
+ * its fastest windows, or the time before the input.
+ */
+import { groupBy } from '../../common/groupBy';
 import type { CountedInput, CountedRow, Traffic } from './model';
 import { bucketStart, quantile } from './periods';
-import { CALM_MS, CALM_QUANTILE, FASTEST_CALM, PAUSE_MS, SLOWDOWN, WINDOW_MS } from './tuning';
+import { CALM_MS, CALM_QUANTILE, PAUSE_MS, SLOWDOWN, WINDOW_MS } from './tuning';
 
 export interface WindowPace {
-  /** 1 on a calm server, 20 if the requests took 20 times as long. */
+  /** 1 at the reference times, 20 if the requests took 20 times as long. */
   readonly slowdown: number;
   /** The median time over the kinds of request; 0 if the input does not show it. */
   readonly ms: number;
@@ -15,36 +20,40 @@ export interface Pace {
   readonly at: (time: number) => WindowPace;
   /** The slowest window while these requests ran. */
   readonly during: (row: CountedRow) => WindowPace;
-  /** The slowdown of the calmest stretch. */
-  readonly calmest: number;
-  /** A request's time in the calmest stretch, or before the input. Undefined if slow there too. */
+  /** The slowdown in the fastest windows. */
+  readonly baseSlowdown: number;
+  /** A request's time at the baseline. Undefined if the server was never clearly fast. */
   readonly calmMs: number | undefined;
 }
 
 export const isForOneObject = ({ kind }: Traffic): boolean => kind === 'get' || kind === 'write';
 
-export const calmMsOf = ({ kind }: Traffic): number => CALM_MS[kind === 'write' ? 'write' : 'get'];
+export const referenceMsOf = ({ kind }: Traffic): number =>
+  CALM_MS[kind === 'write' ? 'write' : 'get'];
 
 /** Only served and lost requests show the pace: a rejection comes at once on any server. */
 export const showsPace = ({ timed, outcome }: CountedRow): boolean =>
   timed > 0 && (outcome === 'served' || outcome === 'lost');
 
-/** A server that is only a little faster than `CALM_MS` counts as ordinary, with slowdown 1. */
+/** A server that needs only this share of the reference times is still ordinary, with slowdown 1. */
+const MIN_ORDINARY_RATIO = 0.4;
+/** One slow kind of request may wait for a webhook, so it does not show a slow server. */
+const MIN_SLOW_KINDS = 2;
+/** A baseline above this share of the limit for slowness may be slowness itself. */
+const MAX_BASELINE_SHARE = 0.5;
+
 const slowdownOf = (ratio: number): number =>
-  ratio >= 1 ? ratio : Math.min(1, ratio / FASTEST_CALM);
+  ratio >= 1 ? ratio : Math.min(1, ratio / MIN_ORDINARY_RATIO);
 
-/** The time from which a request is slow. The baseline is one to two times that of a calm write. */
-export const slowMsAfter = (calmMs: number): number =>
-  SLOWDOWN * Math.min(Math.max(calmMs, CALM_MS.write), 2 * CALM_MS.write);
+/** The time from which a request is slow. The baseline counts as one to two reference writes. */
+export const slowLimitMs = (baselineMs: number): number =>
+  SLOWDOWN * Math.min(Math.max(baselineMs, CALM_MS.write), 2 * CALM_MS.write);
 
-interface Samples {
-  readonly ms: number[];
-  readonly slowdowns: number[];
-}
+type Sample = Record<'start' | 'ms' | 'slowdown', number>;
 
 /** Takes one mean time per window and kind of request, so that no single client sets the pace. */
-function collectSamples(all: readonly Traffic[], windowMs: number): Map<number, Samples> {
-  const windows = new Map<number, Samples>();
+function collectSamples(all: readonly Traffic[], windowMs: number): Sample[] {
+  const samples: Sample[] = [];
   for (const traffic of all) {
     if (!isForOneObject(traffic) || !traffic.needsEtcd || traffic.isSlowOnly === true) continue;
     const rows = traffic.rows.filter(showsPace);
@@ -52,40 +61,35 @@ function collectSamples(all: readonly Traffic[], windowMs: number): Map<number, 
     rows.forEach((row, i) => {
       [ms, timed] = [ms + row.ms, timed + row.timed];
       const start = bucketStart(row.first, windowMs);
+      // Keep adding up until the window's last row, which then gives one sample.
       if ((rows[i + 1]?.first ?? Infinity) < start + windowMs) return;
-      if (ms > 0) {
-        const samples = windows.get(start) ?? { ms: [], slowdowns: [] };
-        windows.set(start, samples);
-        samples.ms.push(ms / timed);
-        samples.slowdowns.push(slowdownOf(ms / timed / calmMsOf(traffic)));
-      }
+      const slowdown = slowdownOf(ms / timed / referenceMsOf(traffic));
+      if (ms > 0) samples.push({ start, ms: ms / timed, slowdown });
       [ms, timed] = [0, 0];
     });
   }
-  return windows;
+  return samples;
 }
 
 export function measurePace(input: CountedInput<Traffic>): Pace {
   const windowMs = Math.max(WINDOW_MS, input.bucketMs);
-  const medians = [...collectSamples(input.traffic, windowMs)].map(([start, samples]) => ({
+  const byWindow = groupBy(collectSamples(input.traffic, windowMs), ({ start }) => start);
+  const medians = [...byWindow].map(([start, samples]) => ({
     start,
-    ms: quantile(samples.ms) ?? 0,
-    slowdown: quantile(samples.slowdowns) ?? 1,
-    kinds: samples.ms.length,
+    ms: quantile(samples.map(({ ms }) => ms)) ?? 0,
+    slowdown: quantile(samples.map(({ slowdown }) => slowdown)) ?? 1,
+    kinds: samples.length,
   }));
   const slowdowns = medians.map(({ slowdown }) => slowdown);
   const typicalMs = medians.map(({ ms }) => ms);
-  const calmestMs = Math.min(
+  const baselineMs = Math.min(
     input.earlierMs ?? Infinity,
     quantile(typicalMs, CALM_QUANTILE) ?? Infinity,
   );
-  const slowMs = slowMsAfter(calmestMs);
-  const windows = new Map(
-    medians.map(({ start, ms, slowdown, kinds }) => [
-      start,
-      { ms, slowdown, isSlow: kinds > 1 && ms >= slowMs },
-    ]),
-  );
+  const slowMs = slowLimitMs(baselineMs);
+  const windows = new Map<number, WindowPace>();
+  for (const { start, ms, slowdown, kinds } of medians)
+    windows.set(start, { ms, slowdown, isSlow: kinds >= MIN_SLOW_KINDS && ms >= slowMs });
   const usual = { ms: 0, slowdown: quantile(slowdowns) ?? 1, isSlow: false };
   const at = (time: number): WindowPace => {
     const start = bucketStart(time, windowMs);
@@ -102,7 +106,7 @@ export function measurePace(input: CountedInput<Traffic>): Pace {
       }
       return slowest;
     },
-    calmest: quantile(slowdowns, CALM_QUANTILE) ?? 1,
-    calmMs: calmestMs < slowMs / 2 ? calmestMs : undefined,
+    baseSlowdown: quantile(slowdowns, CALM_QUANTILE) ?? 1,
+    calmMs: baselineMs < MAX_BASELINE_SHARE * slowMs ? baselineMs : undefined,
   };
 }

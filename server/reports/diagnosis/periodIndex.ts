@@ -15,6 +15,7 @@ function hoursOf(since: number, until: number): number[] | undefined {
 
 export class PeriodIndex<T> {
   private readonly items: T[] = [];
+  /** The positions in `items`, for each hour that an item touches. */
   private readonly byHour = new Map<number | 'long', number[]>();
 
   constructor(
@@ -27,9 +28,9 @@ export class PeriodIndex<T> {
   add(item: T): void {
     const { since, until } = this.periodOf(item);
     for (const hour of hoursOf(since, until) ?? (['long'] as const)) {
-      const places = this.byHour.get(hour) ?? [];
-      this.byHour.set(hour, places);
-      places.push(this.items.length);
+      const positions = this.byHour.get(hour) ?? [];
+      this.byHour.set(hour, positions);
+      positions.push(this.items.length);
     }
     this.items.push(item);
   }
@@ -42,11 +43,11 @@ export class PeriodIndex<T> {
   near({ since, until }: Period): readonly T[] {
     const hours = hoursOf(since - MOMENT_MS, until + MOMENT_MS);
     if (hours === undefined) return this.items;
-    const places = [...hours, 'long' as const].flatMap((hour) => this.byHour.get(hour) ?? []);
-    return [...new Set(places)].sort((a, b) => a - b).map((place) => this.items[place] as T);
+    const positions = [...hours, 'long' as const].flatMap((hour) => this.byHour.get(hour) ?? []);
+    return [...new Set(positions)].sort((a, b) => a - b).map((at) => this.items[at] as T);
   }
 }
 
-export const byEpisode = <T extends { readonly episode: Period }>(
+export const indexByEpisode = <T extends { readonly episode: Period }>(
   items: readonly T[] = [],
 ): PeriodIndex<T> => new PeriodIndex(({ episode }: T) => episode, items);

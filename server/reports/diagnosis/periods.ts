@@ -1,4 +1,5 @@
 /** Finds and sums counted rows by time. Each list of rows is in the order of its buckets. */
+import { firstIndex } from '../../common/firstIndex';
 import { sum } from '../../common/sum';
 import type { CountedRow, Period, InputSpan } from './model';
 import { CALM_BEFORE_MS, MOMENT_MS, WINDOW_MS } from './tuning';
@@ -6,17 +7,6 @@ import { CALM_BEFORE_MS, MOMENT_MS, WINDOW_MS } from './tuning';
 type Dated = Pick<CountedRow, 'first'>;
 
 export const bucketStart = (at: number, bucketMs: number): number => at - (at % bucketMs);
-
-/** Binary search for the first item that passes. Returns the length if none does. */
-export function firstIndex<T>(items: readonly T[], passes: (item: T) => boolean): number {
-  let [low, high] = [0, items.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (passes(items[middle] as T)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
-}
 
 /** The index of the first row that begins at or after `start`, which must start a bucket. */
 export const indexFrom = (rows: readonly Dated[], start: number): number =>
@@ -39,10 +29,6 @@ export function countOf(rows: readonly Pick<CountedRow, 'count'>[]): number {
   for (const { count } of rows) total += count;
   return total;
 }
-
-/** Whether `part` has more than half of the requests. A finding describes what most of them do. */
-export const isMostOf = (part: readonly CountedRow[], all: readonly CountedRow[]): boolean =>
-  countOf(part) > countOf(all) / 2;
 
 /** The mean duration of the requests; NaN if none has one. */
 export const meanMs = (rows: readonly CountedRow[]): number =>
@@ -88,7 +74,10 @@ export function timeBefore({ since }: Period, span: InputSpan): Period | undefin
   return end - start < WINDOW_MS ? undefined : { since: start, until: end - 1 };
 }
 
-/** The share of its buckets that a period fills, if it lasts for at least `minMs`. */
+/** Some logs have only whole seconds, so a period includes the second in which it ends. */
+const LAST_SECOND_MS = 1000;
+
+/** A period's length, taken as at least `minMs`, as a share of the buckets that it touches. */
 export function filledShare(
   period: Period,
   { bucketMs, times, isSummed }: InputSpan,
@@ -96,5 +85,5 @@ export function filledShare(
 ): number {
   if (times === undefined || isSummed === true) return 1;
   const bucketsMs = bucketStart(period.until, bucketMs) - bucketStart(period.since, bucketMs);
-  return Math.min(1, Math.max(minMs, lengthOf(period) + 1000) / (bucketsMs + bucketMs));
+  return Math.min(1, Math.max(minMs, lengthOf(period) + LAST_SECOND_MS) / (bucketsMs + bucketMs));
 }

@@ -1,14 +1,7 @@
 /** Restarts of the API server, and what is normal around one. */
 import type { CountedInput, CountedRow, Period, InputSpan, Traffic } from './model';
 import { byTime, lengthOf, quantile, rowsWithin, widened } from './periods';
-import {
-  CALM_BEFORE_MS,
-  OBJECTIVE_MS,
-  REACTION_MS,
-  SLOWDOWN,
-  WARM_UP_MS,
-  WINDOW_MS,
-} from './tuning';
+import { CALM_BEFORE_MS, REACTION_MS, WARM_UP_MS, WINDOW_MS } from './tuning';
 import type { SenderDemand } from './senderDemand';
 
 export interface Restart {
@@ -21,6 +14,11 @@ export interface Restart {
 
 /** Only the longest silences are examined. */
 const MAX_SILENCES = 50;
+/** Some logs have only whole seconds, so a shorter pause shows nothing. */
+const MIN_SILENCE_MS = 1000;
+/** A sender would have called in a silence that lasts this many times its longest usual pause. */
+const MISSED_CALLS = 5;
+const USUAL_PAUSE_QUANTILE = 0.9;
 
 export function findRestarts(input: CountedInput<Traffic>): Restart[] {
   const { traffic, starts = [] } = input;
@@ -37,10 +35,9 @@ export function findRestarts(input: CountedInput<Traffic>): Restart[] {
     .filter((gap) => lengthOf(gap) >= WINDOW_MS || startAfter(gap, WINDOW_MS) !== undefined)
     .sort((a, b) => lengthOf(b) - lengthOf(a));
   for (const gap of silences.slice(0, MAX_SILENCES)) {
-    if (
-      restarts.some((each) => isPartOf([each], gap) || isPartOf([{ ...each, gap }], downtime(each)))
-    )
-      continue;
+    const isSameRestart = (each: Restart): boolean =>
+      isPartOf([each], gap) || isPartOf([{ ...each, gap }], downtime(each));
+    if (restarts.some(isSameRestart)) continue;
     if (startAfter(gap, WINDOW_MS) !== undefined || isMissedByTwo(gap))
       restarts.push({ kind: 'restart', gap, startedAt: startAfter(gap, REACTION_MS) });
   }
@@ -58,7 +55,7 @@ function findSilences(traffic: readonly Traffic[]): Period[] {
   // When a request last got an answer. A stopping server still ends watches for a while.
   let answered = end;
   for (const { first, last, ms, timed } of busy) {
-    if (first - end >= OBJECTIVE_MS.object) {
+    if (first - end >= MIN_SILENCE_MS) {
       silences.push({ since: end - answered < WINDOW_MS ? answered : end, until: first });
     }
     end = Math.max(end, last + ms / Math.max(1, timed));
@@ -77,9 +74,8 @@ function wouldCall(all: readonly CountedRow[], gap: Period, span: InputSpan): bo
   });
   const callsBefore = rows.some(({ first }) => first <= gap.since);
   const callsAfter = rows.some(({ first }) => first >= gap.until);
-  return (
-    callsBefore && callsAfter && SLOWDOWN * (quantile(pauses, 0.9) ?? Infinity) < lengthOf(gap)
-  );
+  const usualPauseMs = quantile(pauses, USUAL_PAUSE_QUANTILE) ?? Infinity;
+  return callsBefore && callsAfter && MISSED_CALLS * usualPauseMs < lengthOf(gap);
 }
 
 export const downtime = ({ gap, startedAt = 0 }: Restart): Period =>

@@ -10,9 +10,10 @@
  */
 import { groupBy } from '../../common/groupBy';
 import { sum } from '../../common/sum';
-import { compare, type RateChange, type PricedInput } from './changes';
-import { Controllers, isControlled, type ControllerWork } from './creditControllers';
+import { compare, extraWork, type PricedInput, type RateChange } from './changes';
+import { Controllers, isControlled } from './creditControllers';
 import { episodeOf, findRises, type Episode } from './episodes';
+import { isMost } from './majority';
 import {
   wasServed,
   LEASES,
@@ -33,15 +34,7 @@ import {
   rowsWithin,
   widened,
 } from './periods';
-import {
-  AFFECTED,
-  CALM_BEFORE_MS,
-  CALM_MS,
-  MUCH_TIME,
-  REACTION_MS,
-  REPEATS,
-  WINDOW_MS,
-} from './tuning';
+import { CALM_BEFORE_MS, CALM_MS, MUCH_TIME, REACTION_MS, REPEATS, WINDOW_MS } from './tuning';
 import type { SenderDemand } from './senderDemand';
 
 /**
@@ -53,6 +46,8 @@ const MIN_SHARE_OF_MUCH = 0.25;
 const MAX_EXPLAINING_RISES = 3;
 /** With more failures than this for each served request, a bucket is full of failures. */
 const FAILURES_PER_SERVED = 9;
+/** A healthy watch stays open for minutes, so more new ones than this may show a cut connection. */
+const FEW_NEW_WATCHES = 10;
 
 /** A sender's requests in a stretch where they rose, or else over their whole time. */
 interface Stretch<T> {
@@ -111,8 +106,7 @@ export function intensityOf({ work, episode }: Pick<Stretch<unknown>, 'work' | '
 }
 
 function minWorkMs({ kind, sender }: Traffic): number {
-  // A healthy watch stays open for minutes, so even a few new ones may show a cut connection.
-  if (kind === 'watch' && !sender.isKubernetes) return AFFECTED.count * CALM_MS.watch;
+  if (kind === 'watch' && !sender.isKubernetes) return FEW_NEW_WATCHES * CALM_MS.watch;
   return MUCH_TIME.client * REACTION_MS * MIN_SHARE_OF_MUCH;
 }
 
@@ -143,18 +137,15 @@ function stretchesOf<T extends Traffic>(
   }));
   // Keep the whole stretch too, unless a few rises explain it: small bursts may add up.
   const isExplained =
-    2 * sum(rises.map(({ work }) => work)) > whole.work && rises.length <= MAX_EXPLAINING_RISES;
+    isMost(sum(rises.map(({ work }) => work)), whole.work) && rises.length <= MAX_EXPLAINING_RISES;
   return (isExplained ? rises : [...rises, whole]).filter(matters);
 }
 
 /** Drops the few served requests in a bucket full of failures: they would stretch the episode. */
 function withoutRoutine(rows: readonly CountedRow[], { bucketMs }: InputSpan): CountedRow[] {
   return [...groupBy(rows, ({ first }) => bucketStart(first, bucketMs)).values()].flatMap((own) => {
-    const all = countOf(own);
-    const failed = all - countOf(own.filter(wasServed));
-    return failed > FAILURES_PER_SERVED * (all - failed)
-      ? own.filter((row) => !wasServed(row))
-      : own;
+    const failed = own.filter((row) => !wasServed(row));
+    return countOf(failed) > FAILURES_PER_SERVED * countOf(own.filter(wasServed)) ? failed : own;
   });
 }
 
@@ -180,13 +171,14 @@ class SenderAdder<T extends Traffic> {
     const controllers =
       isKubernetes || isControlled(anchor) ? this.controllers.during(stretch) : [];
     // If a write set off this traffic, directly or through another controller, its writer is the sender.
-    const trigger = controllers.find(({ traffic }) => traffic === anchor)?.trigger;
-    const origin = controllers.find(({ traffic }) => traffic === trigger)?.trigger ?? trigger;
+    const origin = controllers.find(({ traffic }) => traffic === anchor)?.origin;
     const sender = this.senderOf(origin ?? anchor);
     const episode = origin === undefined ? stretch : this.fromFirstWrite(origin, stretch);
-    const controllerWork = creditedTo(sender, controllers);
-    const controllerWorkFor = (traffic: T): number =>
-      sum(controllerWork.map((each) => (each.trigger === traffic ? each.work * each.extra : 0)));
+    const controllerWork = controllers.filter(
+      (each) => each.origin?.sender === sender && each.traffic.sender !== sender,
+    );
+    const triggeredBy = (traffic: T): number =>
+      sum(controllerWork.filter((each) => each.trigger === traffic).map(extraWork));
     const own = sender.isKubernetes
       ? controllers.filter(
           (each) =>
@@ -195,20 +187,17 @@ class SenderAdder<T extends Traffic> {
             (each.trigger === undefined || each.traffic === origin),
         )
       : (this.bySender.get(sender) ?? []).map((each) => compare(each, episode, input));
-    const weightOf = ({ traffic, work, extra }: RateChange<T>): number =>
-      work * extra + controllerWorkFor(traffic);
+    const weightOf = (each: RateChange<T>): number => extraWork(each) + triggeredBy(each.traffic);
     const [top, ...others] = own
       .filter(({ work }) => work > 0)
       .sort((a, b) => weightOf(b) - weightOf(a));
     if (top === undefined) return undefined;
     const changes = [top, ...others] as const;
-    // Only the part that exceeds the earlier rate. A client's own work counts in full.
-    const beyond = (some: readonly RateChange<T>[], name: 'work' | 'time'): number =>
-      sum(some.map((each) => each[name] * each.extra));
-    const work =
-      (sender.isKubernetes ? beyond(changes, 'work') : sum(changes.map((each) => each.work))) +
-      beyond(controllerWork, 'work');
-    const extraTime = beyond([...changes.filter(mayBeNew), ...controllerWork], 'time');
+    // A client's own work counts in full, and Kubernetes' only beyond its earlier rate.
+    const ownWork = sum(changes.map((each) => (sender.isKubernetes ? extraWork(each) : each.work)));
+    const work = ownWork + sum(controllerWork.map(extraWork));
+    const risen = [...changes.filter(mayBeNew), ...controllerWork];
+    const extraTime = sum(risen.map(({ time, extraShare }) => time * extraShare));
     const compared = episode.until === 0 ? { since: 0, until: input.times?.until ?? 0 } : episode;
     const othersWork = Math.max(0, input.totalOf(compared, 'work') - work);
     const share = work / (work + othersWork * filledShare(episode, input));
@@ -229,17 +218,6 @@ class SenderAdder<T extends Traffic> {
     const isLate = first !== undefined && !stretch.isFromStart && first > stretch.since + WINDOW_MS;
     return { ...stretch, since: isLate ? first : Math.min(stretch.since, first ?? Infinity) };
   }
-}
-
-/** The controllers' work that a sender set off, directly or through another component. */
-function creditedTo<T extends Traffic>(
-  sender: Sender,
-  all: readonly ControllerWork<T>[],
-): ControllerWork<T>[] {
-  const triggers = new Map(all.map(({ traffic, trigger }) => [traffic, trigger]));
-  const originOf = ({ trigger }: ControllerWork<T>): T | undefined =>
-    trigger && (triggers.get(trigger) ?? trigger);
-  return all.filter((each) => originOf(each)?.sender === sender && each.traffic.sender !== sender);
 }
 
 /** Maps the writes of clients that keep changing the same object to the busiest of them. */

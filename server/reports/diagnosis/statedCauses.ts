@@ -2,30 +2,25 @@
 import { groupBy } from '../../common/groupBy';
 import type { Reason, StatedReason } from '../reasons/model';
 import { REASONS } from '../reasons/reasons';
+import { isMostOf } from './majority';
 import {
   blamesServer,
+  rowsOf,
+  wasServed,
+  withOutcome,
   type CountedInput,
   type CountedRow,
   type InputSpan,
   type Traffic,
 } from './model';
 import { episodeOf, spanning, splitRows, type Episode } from './episodes';
-import { byEpisode, PeriodIndex } from './periodIndex';
-import {
-  byTime,
-  countOf,
-  datesOf,
-  isMostOf,
-  lengthOf,
-  overlaps,
-  rowsWithin,
-  widened,
-} from './periods';
+import { indexByEpisode, PeriodIndex } from './periodIndex';
+import { byTime, countOf, datesOf, lengthOf, overlaps, rowsWithin, widened } from './periods';
 import { findSymptoms, latePart, type Symptom } from './symptoms';
 import {
   AFFECTED,
-  CALM_BEFORE_MS,
   FREQUENT_LINES,
+  LASTING_MS,
   MIN_STATED_LINES,
   MOMENT_MS,
   OBJECTIVE_MS,
@@ -66,10 +61,10 @@ export function findStatedCauses<T extends Traffic>(
   input: CountedInput<T>,
   unexplained: readonly Symptom<T>[],
 ): StatedCause<T>[] {
-  const causes = findCauses(input, byEpisode(unexplained), false);
+  const causes = findCauses(input, indexByEpisode(unexplained), false);
   if (causes.length > 0 || input.traffic.length > 0) return joinEffects(causes);
   // In a log without requests, one line is enough: there is nothing else to show.
-  return joinEffects(findCauses(input, byEpisode(), true));
+  return joinEffects(findCauses(input, indexByEpisode(), true));
 }
 
 function findCauses<T extends Traffic>(
@@ -88,14 +83,14 @@ function findCauses<T extends Traffic>(
     const lines = rows.filter((row) => allLines.has(row)).sort(byTime);
     const isOwn = (_: T, row: CountedRow): boolean => blamesServer(row) && keyOf(row) === key;
     const kind = kindOf(rows.filter((row) => !allLines.has(row)));
-    const symptoms = findSymptoms(kind, traffic, isOwn, input, reason.minCount);
-    const [symptomIndex, total] = [byEpisode(symptoms), countOf(rows)];
+    const symptoms = findSymptoms(kind, traffic, isOwn, input, reason);
+    const [symptomIndex, total] = [indexByEpisode(symptoms), countOf(rows)];
     const causeOf = (
       symptom: Symptom<T> | undefined,
       own: readonly CountedRow[],
     ): StatedCause<T> => ({
       kind: 'stated',
-      stated: statedIn([...own, ...(symptom?.affected.flatMap((each) => each.rows) ?? [])], reason),
+      stated: statedIn([...own, ...rowsOf(symptom?.affected ?? [])], reason),
       symptom,
       lines: countOf(own),
       episode: symptom?.episode ?? episodeOf(own, input),
@@ -148,12 +143,8 @@ export function withSlowness<T extends Traffic>(
 }
 
 function kindOf(rows: readonly CountedRow[]): Symptom<Traffic>['kind'] {
-  const most = (...outcomes: CountedRow['outcome'][]): boolean =>
-    isMostOf(
-      rows.filter(({ outcome }) => outcomes.includes(outcome)),
-      rows,
-    );
-  return most('served') ? 'slow' : most('throttled') ? 'throttled' : 'failing';
+  if (isMostOf(withOutcome(rows, 'served'), rows)) return 'slow';
+  return isMostOf(withOutcome(rows, 'throttled'), rows) ? 'throttled' : 'failing';
 }
 
 /** Whether `cause` is also why these requests suffer, although they do not say so. */
@@ -174,7 +165,7 @@ function reaches<T extends Traffic>(cause: StatedCause<T>, symptom: Symptom<T>):
   const same = symptom.affected.filter(
     ({ traffic }) => resources.has(traffic.resource) || traffic.sender === victim,
   );
-  return 2 * countOf(same.flatMap(({ rows }) => rows)) > symptom.count;
+  return isMostOf(rowsOf(same), rowsOf(symptom.affected));
 }
 
 /** If more clients ask for what the server lacks, the title is about the server. */
@@ -208,18 +199,18 @@ function isEffectOf<T extends Traffic>(effect: StatedCause<T>, cause: StatedCaus
 
 /** Joins the causes of one fault: it has several texts, and also stops watch caches. */
 function joinEffects<T extends Traffic>(all: readonly StatedCause<T>[]): StatedCause<T>[] {
-  const placeOf = ({ stated: { reason, name } }: StatedCause<T>): number =>
+  const rankOf = ({ stated: { reason, name } }: StatedCause<T>): number =>
     REASONS.indexOf(reason) +
     (reason.fault === 'watchCache' || (reason.fault === 'webhook' && name === '')
       ? REASONS.length
       : 0);
   const causes: StatedCause<T>[] = [];
-  const places = new PeriodIndex((at: number) => (causes[at] as StatedCause<T>).episode);
-  for (const each of all.toSorted((a, b) => placeOf(a) - placeOf(b))) {
-    const at = places
+  const index = new PeriodIndex((at: number) => (causes[at] as StatedCause<T>).episode);
+  for (const each of all.toSorted((a, b) => rankOf(a) - rankOf(b))) {
+    const at = index
       .during(each.episode)
-      .find((place) => isEffectOf(each, causes[place] as StatedCause<T>));
-    if (at === undefined) places.add(causes.push(each) - 1);
+      .find((position) => isEffectOf(each, causes[position] as StatedCause<T>));
+    if (at === undefined) index.add(causes.push(each) - 1);
     else {
       const cause = causes[at] as StatedCause<T>;
       const symptom = cause.symptom ?? each.symptom;
@@ -253,7 +244,7 @@ export function findRefused<T extends Traffic>(input: CountedInput<T>): Symptom<
 
 function isLong(rows: readonly CountedRow[]): boolean {
   const dates = datesOf(rows);
-  return dates !== undefined && lengthOf(dates) >= CALM_BEFORE_MS;
+  return dates !== undefined && lengthOf(dates) >= LASTING_MS;
 }
 
 function findRefusals<T extends Traffic>(
@@ -263,8 +254,7 @@ function findRefusals<T extends Traffic>(
 ): Symptom<T>[] {
   const isServedNearby = ({ rows }: T, { first, last }: CountedRow): boolean =>
     rowsWithin(rows, widened({ since: first, until: last }, WINDOW_MS), span).some(
-      (row) =>
-        row.outcome === 'served' && row.first <= last + WINDOW_MS && row.last >= first - WINDOW_MS,
+      (row) => wasServed(row) && row.first <= last + WINDOW_MS && row.last >= first - WINDOW_MS,
     );
   // Ignore refusals that may pass, if requests nearby were served: a retry solves a conflict, and a
   // kubelet may not read a deleted Pod. Other stated reasons always count.
@@ -277,7 +267,7 @@ function findRefusals<T extends Traffic>(
     row.stated?.reason === reason &&
     !(mayPass(traffic, row) && isServedNearby(traffic, row));
   const lasts = ({ affected }: Symptom<T>): boolean => {
-    const refusals = affected.flatMap(({ rows }) => rows);
+    const refusals = rowsOf(affected);
     const dates = datesOf(refusals);
     const isExpected = affected.every(({ traffic, rows }) =>
       rows.every((row) => isExpectedRefusal(traffic, row)),
@@ -285,7 +275,7 @@ function findRefusals<T extends Traffic>(
     if (isExpected) return splitRows(refusals, MOMENT_MS).some(isLong);
     return dates === undefined || reason?.minCount !== undefined || lengthOf(dates) >= MOMENT_MS;
   };
-  return findSymptoms('refused', own, isOwn, span, reason?.minCount).filter(lasts);
+  return findSymptoms('refused', own, isOwn, span, reason).filter(lasts);
 }
 
 /** The reason that most of these requests state, if there is one. */

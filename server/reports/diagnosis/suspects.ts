@@ -2,7 +2,8 @@
 import { sum } from '../../common/sum';
 import { compare, secondsOf, type PricedInput } from './changes';
 import type { Episode } from './episodes';
-import type { Period, Traffic } from './model';
+import { isHalfOrMore, isMost } from './majority';
+import type { CountedRow, InputSpan, Period, Traffic } from './model';
 import { countOf, lengthOf, meanMs, overlaps, rowsWithin, widened } from './periods';
 import type { Symptom } from './symptoms';
 import { AFFECTED, FEW_REQUESTS, MOMENT_MS, PAUSE_MS, TIME_SHARE, WINDOW_MS } from './tuning';
@@ -62,7 +63,7 @@ export function findSuspects<T extends Traffic>(
       .slice(0, 1);
   }
   const suspects = risesIn(symptom.episode, present, input)
-    .filter(({ demand }) => demand.isRepeated && !cameLater(demand, symptom, input))
+    .filter(({ demand }) => demand.isRepeated && !cameLater(demand.episode, symptom, input))
     .filter(
       ({ demand, timeShare }) =>
         demand.isNeedless || (timeShare >= TIME_SHARE.explains && slowsOthers(demand, symptom)),
@@ -72,7 +73,7 @@ export function findSuspects<T extends Traffic>(
   suspects.sort((a, b) => b.timeShare * fitOf(b) - a.timeShare * fitOf(a));
   // Kubernetes' components mostly react, so they are never a second cause.
   const isSecondCause = (rise: Rise<T>): boolean =>
-    rise.timeShare >= TIME_SHARE.named && fitOf(rise) > 0.5 && !rise.demand.sender.isKubernetes;
+    rise.timeShare >= TIME_SHARE.named && isMost(fitOf(rise)) && !rise.demand.sender.isKubernetes;
   return suspects.filter((rise, i) => i === 0 || isSecondCause(rise)).map(({ demand }) => demand);
 }
 
@@ -111,11 +112,11 @@ function mayThrottle<T extends Traffic>(
   return sum(meanwhile) >= sum(rejected);
 }
 
-const countIn = <T extends Traffic>(
+const affectedIn = (
   period: Period,
-  { affected }: Symptom<T>,
-  input: PricedInput<T>,
-): number => sum(affected.map(({ rows }) => countOf(rowsWithin(rows, period, input))));
+  { affected }: Symptom<Traffic>,
+  span: InputSpan,
+): CountedRow[] => affected.flatMap(({ rows }) => rowsWithin(rows, period, span));
 
 /** Whether at least half of the affected requests came while the server worked for the suspect. */
 function coversMost<T extends Traffic>(
@@ -124,18 +125,14 @@ function coversMost<T extends Traffic>(
   input: PricedInput<T>,
 ): boolean {
   const lingersMs = Math.max(MOMENT_MS, (1000 * top.time) / countOf(top.rows));
-  return 2 * countIn(widened(episode, WINDOW_MS, lingersMs), symptom, input) >= symptom.count;
+  const meanwhile = affectedIn(widened(episode, WINDOW_MS, lingersMs), symptom, input);
+  return isHalfOrMore(countOf(meanwhile), symptom.count);
 }
 
-/** Whether requests already suffered about as much before the sender rose. */
-function cameLater<T extends Traffic>(
-  { episode }: SenderDemand<T>,
-  symptom: Symptom<T>,
-  input: PricedInput<T>,
-): boolean {
-  const before = { since: symptom.episode.since, until: episode.since - MOMENT_MS };
-  if (lengthOf(before) <= 0 || countIn(before, symptom, input) < AFFECTED.count) return false;
-  const meanIn = (period: Period): number =>
-    meanMs(symptom.affected.flatMap(({ rows }) => rowsWithin(rows, period, input)));
-  return symptom.kind !== 'slow' || 2 * meanIn(before) > meanIn(episode);
+/** Whether requests already suffered before the sender rose, with most of their later delay. */
+function cameLater(rise: Period, symptom: Symptom<Traffic>, span: InputSpan): boolean {
+  const before = { since: symptom.episode.since, until: rise.since - MOMENT_MS };
+  const early = lengthOf(before) > 0 ? affectedIn(before, symptom, span) : [];
+  if (countOf(early) < AFFECTED.count) return false;
+  return symptom.kind !== 'slow' || isMost(meanMs(early), meanMs(affectedIn(rise, symptom, span)));
 }

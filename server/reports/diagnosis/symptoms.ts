@@ -1,17 +1,21 @@
 /** Step 2 of a diagnosis: when did the server suffer? Each run of bad requests is a symptom of its own. */
 import { groupBy } from '../../common/groupBy';
 import { sum } from '../../common/sum';
+import type { Reason } from '../reasons/model';
 import { episodeOf, findRises, splitAtPauses, type Episode } from './episodes';
+import { isHalfOrMore } from './majority';
 import {
   blamesServer,
   hasFailed,
+  rowsOf,
+  wasServed,
   type CountedInput,
   type CountedRow,
-  type Period,
   type InputSpan,
+  type Period,
   type Traffic,
 } from './model';
-import { calmMsOf, isForOneObject, showsPace, type Pace } from './pace';
+import { isForOneObject, referenceMsOf, showsPace, type Pace } from './pace';
 import {
   byTime,
   countOf,
@@ -25,12 +29,14 @@ import {
 import {
   AFFECTED,
   CALM_BEFORE_MS,
+  LASTING_MS,
   MOMENT_MS,
   OBJECTIVE_MS,
   PAUSE_MS,
   REACTION_MS,
   RISE,
   SLOWDOWN,
+  WINDOW_MS,
 } from './tuning';
 
 export interface Affected<T> {
@@ -60,22 +66,28 @@ export const isSlow = (
   slowMs: number = OBJECTIVE_MS.object,
 ): boolean => ms >= (isList ? OBJECTIVE_MS.list : slowMs);
 
-/** A row that is affected. A failure lasts until the next one if nothing was served between them. */
+/** An affected row, and the time for which it counts as trouble. */
 interface Hit<T> extends Period {
   readonly traffic: T;
   readonly row: CountedRow;
 }
 
+/** A client that backs off waits up to this many times its last pause, and at most `maxMs`. */
+const BACK_OFF = { factor: 3, maxMs: 300_000 } as const;
 /** The longest pause that a failure spans. A refusal lasts until somebody acts; errors pass. */
 const MAX_PAUSE_MS = {
   slow: 0,
-  failing: CALM_BEFORE_MS,
-  throttled: CALM_BEFORE_MS,
+  failing: BACK_OFF.maxMs,
+  throttled: BACK_OFF.maxMs,
   refused: Infinity,
 };
 
+const countHits = (hits: readonly Hit<Traffic>[]): number => countOf(hits.map(({ row }) => row));
+const areMany = (hits: readonly Hit<Traffic>[]): boolean => countHits(hits) >= AFFECTED.count;
+
 type IsAffected<T> = (traffic: T, row: CountedRow) => boolean;
 
+/** A failure lasts until the next one if nothing was served between them. */
 function hitsOf<T extends Traffic>(
   traffic: T,
   isAffected: IsAffected<T>,
@@ -89,7 +101,7 @@ function hitsOf<T extends Traffic>(
       const goesOn = before !== undefined && servedAt < before.row.last;
       if (goesOn && row.first - before.row.last <= maxPauseMs) before.until = row.first;
       hits.push({ traffic, row, since: row.first, until: row.last });
-    } else if (row.outcome === 'served') servedAt = Math.max(servedAt, row.last);
+    } else if (wasServed(row)) servedAt = Math.max(servedAt, row.last);
   }
   return hits;
 }
@@ -100,33 +112,39 @@ export function findSymptoms<T extends Traffic>(
   traffic: readonly T[],
   isAffected: IsAffected<T>,
   span: InputSpan,
-  /** For a grave or rare reason: how many requests in the whole input are enough. */
-  minCount?: number,
+  reason?: Reason,
 ): Symptom<T>[] {
   const hits = traffic
     .flatMap((each) => hitsOf(each, isAffected, MAX_PAUSE_MS[kind]))
     .filter(({ since }) => since > 0 || span.times === undefined)
     .sort((a, b) => a.since - b.since);
-  const countIn = (some: readonly Hit<T>[]): number => countOf(some.map(({ row }) => row));
-  if (countIn(hits) < (minCount ?? AFFECTED.count)) return [];
-  // Do not split these refusals: a list that outlasts compaction fails only every few minutes.
-  if (kind === 'refused' && minCount !== undefined) return [symptomOf(kind, hits, span)];
-  return splitAtPauses(hits, kind === 'slow' ? Math.max(REACTION_MS, span.bucketMs) : PAUSE_MS)
-    .filter((run) => minCount !== undefined || countIn(run) >= AFFECTED.count)
-    .flatMap((run) => {
-      const whole = symptomOf(kind, run, span);
-      // A steady trickle of bad requests must not stretch an incident.
-      const isTrickle =
-        lengthOf(whole.episode) > CALM_BEFORE_MS && 2 * whole.count < (whole.of ?? 0);
-      const rows = run.map(({ row }) => row);
-      const rises = isTrickle ? findRises(rows, { ...span, times: whole.episode }) : [];
-      const inRise = ({ since, until }: Period): Hit<T>[] =>
-        run.filter(({ row }) => row.first >= since && row.first <= until);
-      return rises.length === 0
-        ? [whole]
-        : rises.map((rise) => symptomOf(kind, inRise(rise), span));
-    })
-    .filter((symptom) => minCount !== undefined || isFrequent(symptom, span));
+  const pauseMs = kind === 'slow' ? Math.max(REACTION_MS, span.bucketMs) : PAUSE_MS;
+  const runs = splitAtPauses(hits, pauseMs);
+  const symptomsIn = (run: Hit<T>[]): Symptom<T>[] => withoutTrickle(kind, run, span);
+  if (reason?.minCount === undefined) {
+    const symptoms = runs.filter(areMany).flatMap(symptomsIn);
+    return symptoms.filter((symptom) => isFrequent(symptom, span));
+  }
+  // A grave or rare reason needs only its own count in the whole input. Then every run counts.
+  if (countHits(hits) < reason.minCount) return [];
+  // Do not split its refusals: a list that outlasts compaction fails only every few minutes.
+  return kind === 'refused' ? [symptomOf(kind, hits, span)] : runs.flatMap(symptomsIn);
+}
+
+/** A steady trickle of bad requests must not stretch an incident, so only its rises count, if any. */
+function withoutTrickle<T extends Traffic>(
+  kind: Symptom<T>['kind'],
+  run: readonly Hit<T>[],
+  span: InputSpan,
+): Symptom<T>[] {
+  const whole = symptomOf(kind, run, span);
+  if (lengthOf(whole.episode) <= LASTING_MS || isHalfOrMore(whole.count, whole.of ?? 0))
+    return [whole];
+  const rows = run.map(({ row }) => row);
+  const rises = findRises(rows, { ...span, times: whole.episode }).map(({ since, until }) =>
+    run.filter(({ row }) => row.first >= since && row.first <= until),
+  );
+  return rises.length === 0 ? [whole] : rises.map((hits) => symptomOf(kind, hits, span));
 }
 
 /** Joins symptoms of one kind into one, such as the refusals of several senders. */
@@ -155,8 +173,7 @@ export function partsAroundPause<T extends Traffic>(
     .map((run, i) => (run[0]?.since ?? 0) - (runs[i]?.at(-1)?.until ?? 0));
   const at = pauses.indexOf(Math.max(...pauses)) + 1;
   const parts = [runs.slice(0, at).flat(), runs.slice(at).flat()];
-  if (parts.some((part) => countOf(part.map(({ row }) => row)) < AFFECTED.count)) return [];
-  return parts.map((part) => symptomOf(symptom.kind, part, span));
+  return parts.every(areMany) ? parts.map((part) => symptomOf(symptom.kind, part, span)) : [];
 }
 
 /** Slowness without the milder time around it: the requests that miss the objective, if many do. */
@@ -164,13 +181,13 @@ export function latePart<T extends Traffic>(slowness: Symptom<T>, span: InputSpa
   const hits = hitsIn(slowness).filter(({ traffic, row }) =>
     isSlow(traffic.kind === 'list', row.ms / row.timed),
   );
-  const areMany = countOf(hits.map(({ row }) => row)) >= AFFECTED.count;
-  return areMany ? symptomOf('slow', hits, span) : slowness;
+  return areMany(hits) ? symptomOf('slow', hits, span) : slowness;
 }
 
 const sentIn = (affected: readonly Affected<Traffic>[], period: Period, span: InputSpan): number =>
   sum(affected.map(({ traffic }) => countOf(rowsWithin(traffic.rows, period, span))));
 
+/** Compares a short episode with the requests of `CALM_BEFORE_MS` around it, half on each side. */
 function isFrequent({ affected, count, episode }: Symptom<Traffic>, span: InputSpan): boolean {
   const around = widened(episode, Math.max(0, CALM_BEFORE_MS - lengthOf(episode)) / 2);
   const sent = sentIn(affected, around, span) * filledShare(around, span);
@@ -188,7 +205,7 @@ function symptomOf<T extends Traffic>(
   const rows = hits.map(({ row }) => row).sort(byTime);
   const dated = datesOf(rows) ?? { since: 0, until: 0 };
   const until = kind === 'slow' ? undefined : endOfFailures(affected, dated, span);
-  const fillsItsBuckets = filledShare(dated, span, MOMENT_MS) >= 0.5;
+  const fillsItsBuckets = isHalfOrMore(filledShare(dated, span, MOMENT_MS));
   return {
     kind,
     affected,
@@ -205,23 +222,21 @@ function symptomOf<T extends Traffic>(
  */
 function endOfFailures(
   affected: readonly Affected<Traffic>[],
-  failures: Period,
+  { until }: Period,
   span: InputSpan,
 ): number | undefined {
-  const { until } = failures;
   const [before, last] = affected[0]?.rows.slice(-2) ?? [];
-  const pauseMs = before && last ? Math.min(CALM_BEFORE_MS, last.first - before.last) : 0;
-  const backOff = { since: until, until: until + Math.max(PAUSE_MS, RISE * pauseMs) };
-  const served = affected.flatMap(({ traffic }) =>
-    rowsWithin(traffic.rows, backOff, span).filter(
-      ({ outcome, last }) => outcome === 'served' && last >= until,
-    ),
-  );
-  const next = datesOf(served)?.since;
-  if (next !== undefined) return next - until > MOMENT_MS / 2 ? next : undefined;
-  // A silence far longer than the client's last pause is no back-off.
-  const nextTryBy = until + Math.max(MOMENT_MS, RISE * pauseMs);
-  return span.times !== undefined && span.times.until <= nextTryBy ? span.times.until : undefined;
+  const pauseMs = before && last ? Math.min(BACK_OFF.maxMs, last.first - before.last) : 0;
+  const backOffMs = BACK_OFF.factor * pauseMs;
+  // A success proves that the client kept trying, so wait for one as long as an episode may pause.
+  const afterwards = { since: until, until: until + Math.max(PAUSE_MS, backOffMs) };
+  const later = affected.flatMap(({ traffic }) => rowsWithin(traffic.rows, afterwards, span));
+  const servedAt = datesOf(later.filter((row) => wasServed(row) && row.last >= until))?.since;
+  // A success within the same few seconds shows that the client did not back off.
+  if (servedAt !== undefined) return servedAt - until > WINDOW_MS ? servedAt : undefined;
+  // Without that proof, the failures go on only if the input ends before the next try is due.
+  const inputEnd = span.times?.until ?? Infinity;
+  return inputEnd <= until + Math.max(MOMENT_MS, backOffMs) ? inputEnd : undefined;
 }
 
 /** The most frequent error message among those that the table of reasons lacks. */
@@ -233,28 +248,29 @@ export function commonestMessage({ kind, affected }: Symptom<Traffic>): string |
     .sort((a, b) => b.count - a.count)[0]?.message;
 }
 
+/** The share of the requests' time without sending: a client that reads slowly is not the server's fault. */
+export const serverShare = ({ waits, rows }: Traffic): number =>
+  waits.sending === 0 ? 1 : 1 - waits.sending / sum(rows.map(({ ms }) => ms));
+
 /** Answers that miss the objective, or a slow pace that lasts for more than a moment. */
 function findSlowness<T extends Traffic>(
   traffic: readonly T[],
   pace: Pace,
   span: InputSpan,
 ): Symptom<T>[] {
-  // A client that reads slowly is not the server's fault.
-  const serverShare = (each: T): number =>
-    each.waits.sending === 0 ? 1 : 1 - each.waits.sending / sum(each.rows.map(({ ms }) => ms));
   const shares = new Map(traffic.map((each) => [each, serverShare(each)]));
   const missesObjective = (each: T, { ms, timed }: CountedRow): boolean =>
     isSlow(each.kind === 'list', ((shares.get(each) ?? 1) * ms) / timed);
   const isSlowed = (each: T, { ms, timed, first }: CountedRow): boolean =>
-    isForOneObject(each) && ms / timed >= SLOWDOWN * calmMsOf(each) && pace.at(first).isSlow;
+    isForOneObject(each) && ms / timed >= SLOWDOWN * referenceMsOf(each) && pace.at(first).isSlow;
   const isAffected = (each: T, row: CountedRow): boolean =>
     showsPace(row) && !blamesServer(row) && (missesObjective(each, row) || isSlowed(each, row));
   const timed = traffic.filter((each) => isForOneObject(each) || each.kind === 'list');
   const lateRows = (affected: readonly Affected<T>[]): CountedRow[] =>
     affected.flatMap((each) => each.rows.filter((row) => missesObjective(each.traffic, row)));
   const symptoms = findSymptoms('slow', timed, isAffected, span).filter(({ affected, episode }) => {
-    const rows = affected.flatMap((each) => each.rows);
-    const windows = new Set(rows.map(({ first }) => pace.at(first)).filter((at) => at.isSlow));
+    const paces = rowsOf(affected).map(({ first }) => pace.at(first));
+    const windows = new Set(paces.filter((each) => each.isSlow));
     const lasts =
       span.times === undefined ||
       (lengthOf(episode) >= MOMENT_MS && (windows.size > 1 || span.bucketMs >= MOMENT_MS));
@@ -273,7 +289,7 @@ function findWorsening(
 ): Symptom<Traffic>['worsening'] {
   const [rise] = findRises(late.toSorted(byTime), { ...span, times: episode });
   if (rise === undefined || rise.since - episode.since < REACTION_MS) return undefined;
-  const rows = affected.flatMap((each) => each.rows);
+  const rows = rowsOf(affected);
   const beforeMs = meanMs(rows.filter(({ first }) => first < rise.since));
   const ms = meanMs(rows.filter(({ first }) => first >= rise.since && first <= rise.until));
   return ms >= RISE * beforeMs ? { since: rise.since, beforeMs, ms } : undefined;

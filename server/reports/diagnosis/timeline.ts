@@ -5,9 +5,10 @@ import { sendersOf, type Cause } from './causes';
 import { secondsOf, type PricedInput } from './changes';
 import { spanning, splitAtPauses } from './episodes';
 import type { Incident } from './incidents';
+import { isHalfOrMore, isMostOf } from './majority';
 import { blamesServer, type Traffic } from './model';
-import { byEpisode } from './periodIndex';
-import { countOf, isMostOf, lengthOf } from './periods';
+import { indexByEpisode } from './periodIndex';
+import { countOf, lengthOf } from './periods';
 import { intensityOf } from './senders';
 import { hasRisen, risesIn } from './suspects';
 import type { Symptom } from './symptoms';
@@ -18,12 +19,13 @@ import {
   MOMENT_MS,
   MUCH_TIME,
   OBJECTIVE_MS,
-  RISE,
   TIME_SHARE,
 } from './tuning';
 import type { SenderDemand, Risers } from './senderDemand';
 
 const KINDS = ['incident', 'burst', 'habit'] as const;
+/** Multiplies the harm of an ongoing entry, so that it ranks above one that has ended. */
+const ONGOING_WEIGHT = 3;
 
 export interface Entry<T extends Traffic> extends Incident<T> {
   /**
@@ -50,11 +52,11 @@ export function buildTimeline<T extends Traffic>(
   const accused = new Set(
     incidents.flatMap(({ causes }) => causes.map((each) => each.kind === 'client' && each.demand)),
   );
-  const incidentIndex = byEpisode(incidents);
+  const incidentIndex = indexByEpisode(incidents);
   const others = demands.filter(
     (each) => !accused.has(each) && !isRetrying(each, incidentIndex.near(each.episode)),
   );
-  const otherIndex = byEpisode(others);
+  const otherIndex = indexByEpisode(others);
   const troubles = incidents.map((incident): Entry<T> => {
     const rise = risesIn(incident.episode, otherIndex.near(incident.episode), input).find(
       ({ demand, timeShare }) => timeShare >= TIME_SHARE.explains || isWorthALine(demand),
@@ -63,11 +65,12 @@ export function buildTimeline<T extends Traffic>(
     return { ...incident, kind: kindOfTrouble(incident), demand };
   });
   const isOnItsLine = (demand: SenderDemand<T>, { demand: named, episode }: Entry<T>): boolean =>
-    named === demand && lengthOf(demand.episode) <= 2 * lengthOf(episode);
-  const troubleIndex = byEpisode(troubles.filter(({ kind }) => kind === 'incident'));
+    named === demand && isHalfOrMore(lengthOf(episode), lengthOf(demand.episode));
+  const troubleIndex = indexByEpisode(troubles.filter(({ kind }) => kind === 'incident'));
   const loads = others.filter(isWorthALine).flatMap((demand): Entry<T>[] => {
     const { episode, sender } = demand;
-    const isLong = episode.isToEnd && 2 * lengthOf(episode) >= lengthOf(input.times ?? episode);
+    const isLong =
+      episode.isToEnd && isHalfOrMore(lengthOf(episode), lengthOf(input.times ?? episode));
     const kind = isLong && !hasRisen(demand) ? 'habit' : 'burst';
     const beside = troubleIndex.during(episode);
     const isBesideIncident = beside.length > 0;
@@ -161,14 +164,16 @@ function sortEntries<T extends Traffic>(
   entries: readonly Entry<T>[],
   input: PricedInput<T>,
 ): Entry<T>[] {
-  const placeOf = ({ kind, causes }: Entry<T>): number =>
+  const rankOf = ({ kind, causes }: Entry<T>): number =>
     KINDS.indexOf(kind) + (causes.length === 0 ? KINDS.length : 0);
-  // An ongoing entry ranks above one that has ended.
   const harms = new Map(
-    entries.map((each) => [each, harmOf(each, input) * (each.episode.isToEnd ? RISE : 1)]),
+    entries.map((each) => [
+      each,
+      harmOf(each, input) * (each.episode.isToEnd ? ONGOING_WEIGHT : 1),
+    ]),
   );
   return entries.toSorted(
-    (a, b) => placeOf(a) - placeOf(b) || (harms.get(b) ?? 0) - (harms.get(a) ?? 0),
+    (a, b) => rankOf(a) - rankOf(b) || (harms.get(b) ?? 0) - (harms.get(a) ?? 0),
   );
 }
 
@@ -195,7 +200,7 @@ function harmOf<T extends Traffic>(entry: Entry<T>, { demandOf }: PricedInput<T>
     const load = causes[0] === undefined ? demand : causes[0].kind === 'client' && causes[0].demand;
     return !load || demandOf(load.top).mayReadSlowly ? 0 : Math.sqrt(intensityOf(load));
   }
-  if (causes.some(isOutage)) return Number.MAX_VALUE / RISE;
+  if (causes.some(isOutage)) return Number.MAX_VALUE / ONGOING_WEIGHT;
   const lostMs = ({ kind: own, count, meanMs }: Symptom<T>): number =>
     count * Math.max(meanMs || 0, own === 'slow' ? 0 : OBJECTIVE_MS.object);
   const lines = sum(causes.map((cause) => (cause.kind === 'stated' ? cause.lines : 0)));

@@ -1,4 +1,4 @@
-/** Every tuned number of the diagnosis. The manual takes its values from here. */
+/** The main thresholds of the diagnosis, many of them in the manual. More are beside their rules. */
 
 /** The server's pace is judged in windows of this length, however long the input is. */
 export const WINDOW_MS = 5000;
@@ -8,6 +8,8 @@ export const MOMENT_MS = 10_000;
 export const PAUSE_MS = 60_000;
 /** An episode is compared with this much time before it. */
 export const CALM_BEFORE_MS = 300_000;
+/** A passing event, such as a rollout or a backup, is over within this time. */
+export const LASTING_MS = 300_000;
 /** Controllers react to a write, and informers to a server's start, within this time. */
 export const REACTION_MS = 30_000;
 /** Trouble that lasts longer than this after a server's start is not due to the start. */
@@ -26,7 +28,7 @@ export const MIN_STATED_LINES = 3;
 /** A harmless error, such as an expired watch, is a finding if one episode has this many lines. */
 export const FREQUENT_LINES = 100;
 
-/** A rate has risen if it is this many times the earlier rate. */
+/** A rate or a duration has risen if it is this many times the earlier one. */
 export const RISE = 3;
 /** A rise counts only if its log-likelihood ratio against a steady rate is at least this. */
 export const RISE_EVIDENCE = 8;
@@ -34,29 +36,9 @@ export const RISE_EVIDENCE = 8;
 export const TIME_SHARE = { explains: 0.1, named: 0.05 } as const;
 /** Fewer requests than this show no pattern. */
 export const FEW_REQUESTS = 4;
-/** Writes trigger controllers' work if they fit it this well in time and namespaces (0 to 1). */
-export const MIN_TRIGGER_FIT = 0.1;
-
-/**
- * A trait sets requests apart if `most` of those that suffer have it, and its share among the others is
- * lower by `gap`, or if all have it and that is less likely than `chance`.
- * Each miss counts `perMiss` times, and each further value costs `perValue`. Gaps within
- * `tie` are equally good. A trait of `nearlyAll` that suffer may replace a guess.
- */
-export const CONTRAST = {
-  most: 0.8,
-  nearlyAll: 0.9,
-  gap: 0.3,
-  chance: 1e-6,
-  tie: 0.05,
-  perMiss: 3,
-  perValue: 0.04,
-} as const;
 
 /** What a request costs on a calm server, unless the input shows that it takes far longer. */
 export const CALM_MS = { wideList: 100, get: 3, write: 10, watch: 5, rejected: 1 } as const;
-/** A server still counts as ordinary if it answers in this share of the times in `CALM_MS`. */
-export const FASTEST_CALM = 0.4;
 /** A list that takes this long while nobody waits is huge, or its client reads slowly. */
 export const HUGE_LIST_MS = 5000;
 

@@ -1,4 +1,4 @@
-/** Step 1 of a diagnosis, and its verdict: all is well only as far as the input can show. */
+/** Whether a report may say that all is well, and the words for one without findings. */
 import type { Card, HealthCheck, Status } from '../../protocol/report';
 
 export interface BlindSpot {
@@ -24,7 +24,7 @@ export function statusOf(
 
 const SEVERITY_RANKS = { error: 0, warning: 1, note: 2 } as const;
 
-/** Joins findings from several sources: errors first, and otherwise in the given order. */
+/** Sorts by the severity of each item's card, errors first. An item without one counts as a note. */
 export function worstFirst<T>(
   all: readonly T[],
   cardOf: (each: T) => Pick<Card, 'severity'> | undefined,

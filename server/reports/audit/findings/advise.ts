@@ -3,6 +3,7 @@ import { workText } from '../../../common/text/figures';
 import { counted, roughBytes } from '../../../common/text/numbers';
 import type { AuditAdvice } from '../../../protocol/audit';
 import { ADVICE } from '../../cost/commonAdvice';
+import { isMost } from '../../diagnosis/majority';
 import { hasSelector, isEvents, readsCollection } from '../count/requestShape';
 import { requestedResourceOf } from '../../serving/parseRequest';
 import type { CostModel } from '../rank/costModel';
@@ -39,7 +40,7 @@ export function adviseRead(input: AdviceInput): AuditAdvice | undefined {
   if (ranked.way === 'refused') return advice('The API server refuses it.');
   // The way to read is not what is wrong with requests that mostly fail.
   const { series } = ranked.row;
-  if (!isHarmful && 2 * series.total('failed', 'lost') > series.total()) return undefined;
+  if (!isHarmful && isMost(series.total('failed', 'lost'), series.total())) return undefined;
   if (!readsCollection(shape) || (shape.isContinued && !isHarmful)) return undefined;
   for (const way of waysOf(input)) {
     const found = way(input);

@@ -2,6 +2,7 @@
 import { counted } from '../../../common/text/numbers';
 import type { AuditAdvice } from '../../../protocol/audit';
 import { ADVICE } from '../../cost/commonAdvice';
+import { isHalfOrMore } from '../../diagnosis/majority';
 import { LEASES } from '../../diagnosis/model';
 import { FEW_REQUESTS, MOMENT_MS } from '../../diagnosis/tuning';
 import { isEvents } from '../count/requestShape';
@@ -13,7 +14,7 @@ export function adviseSmallReads(
   { sort }: RankedProgram,
 ): AuditAdvice {
   if (sort === 'kubernetes') return FIND_WORKLOAD;
-  const stayOpen = 2 * shortWatches < worked || shortWatchMs > MOMENT_MS * shortWatches;
+  const stayOpen = !isHalfOrMore(shortWatches, worked) || shortWatchMs > MOMENT_MS * shortWatches;
   if (shape.verb === 'watch' && stayOpen) return advice(ADVICE.closeWatches);
   if (shape.verb === 'watch') return advice(ADVICE.keepWatches);
   if (shape.kind === 'other' || shape.kind === 'stream') return SLOW_DOWN;

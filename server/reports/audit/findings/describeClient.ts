@@ -3,12 +3,13 @@ import { sum } from '../../../common/sum';
 import { shareText, workText } from '../../../common/text/figures';
 import { counted, roughBytes, thousands } from '../../../common/text/numbers';
 import { duration } from '../../../common/text/time';
-import { causesRelists, type RateChange } from '../../diagnosis/changes';
+import { causesRelists, extraWork, type RateChange } from '../../diagnosis/changes';
 import { symptomText } from '../../diagnosis/describeCause';
 import { episodeOfCause, type ClientCause } from '../../diagnosis/causes';
 import { kindsText } from '../../diagnosis/kindsText';
-import type { CountedRow } from '../../diagnosis/model';
-import { countOf, isMostOf, meanMs } from '../../diagnosis/periods';
+import { isMostOf } from '../../diagnosis/majority';
+import { withOutcome, type CountedRow } from '../../diagnosis/model';
+import { countOf, meanMs } from '../../diagnosis/periods';
 import { hasSelector, isDryRun, isWrite, type RequestShape } from '../count/requestShape';
 import { mostCounted } from '../count/row';
 import type { LoggedTraffic } from '../rank/loggedTraffic';
@@ -37,7 +38,6 @@ import { findOwnTimeout, ownTimeoutText } from './ownTimeout';
 import {
   countsByStatus,
   EXPIRED,
-  having,
   causeNamesOf,
   programFinding,
   evidenceLine,
@@ -47,7 +47,7 @@ import {
   type Untimed,
 } from './programFinding';
 import { frequencyText, requestText, targetText } from './words';
-import type { ProgramContext, FindingContext } from './findingContext';
+import type { CauseContext, FindingContext } from './findingContext';
 import type { SenderDemand } from '../../diagnosis/senderDemand';
 
 type Demand = SenderDemand<LoggedTraffic>;
@@ -64,7 +64,7 @@ export function largestText(context: FindingContext): string {
 }
 
 /** The same for the time of a finding. */
-export function largestThenText({ cause, diagnosis, shown }: ProgramContext): string {
+export function largestThenText({ cause, diagnosis, shown }: CauseContext): string {
   const largest = diagnosis.largestDuring(episodeOfCause(cause));
   if (largest === undefined) return '';
   const { program, row } = shown(largest.traffic);
@@ -76,9 +76,9 @@ function mainShare(demand: Demand): number {
   const { changes, controllerWork, work, share } = demand;
   const workOf = (some: readonly RateChange<LoggedTraffic>[]): number =>
     sum(some.map((each) => each.work));
-  const followed = sum(controllerWork.map((each) => each.work * each.extra));
-  const main = ((work - followed) * workOf(mainRequests(demand))) / workOf(changes);
-  return (share * (followed + main)) / work;
+  const triggered = sum(controllerWork.map(extraWork));
+  const main = ((work - triggered) * workOf(mainRequests(demand))) / workOf(changes);
+  return (share * (triggered + main)) / work;
 }
 
 const MAX_EFFECTS = 3;
@@ -90,14 +90,11 @@ const CHECK_REPEATS =
 function hasUnknownObjects(demand: Demand): boolean {
   const [{ kind, resource, priced }, rows] = [demand.top, mainRows(demand)];
   if (kind !== 'get' || resource === '' || priced.row.objects.size > 0) return false;
-  const areServed = isMostOf(having(rows, 'served'), rows);
+  const areServed = isMostOf(withOutcome(rows, 'served'), rows);
   return areServed && rows.every(({ again }) => again === undefined);
 }
 
-export function describeClient(
-  cause: ClientCause<LoggedTraffic>,
-  context: ProgramContext,
-): Untimed {
+export function describeClient(cause: ClientCause<LoggedTraffic>, context: CauseContext): Untimed {
   const { demand, symptoms } = cause;
   const { top, episode, traffic } = demand;
   const { row, program } = context.shown(top);
@@ -157,15 +154,15 @@ const otherLoadText = (demand: Demand): string =>
 
 function shareFigure(demand: Demand, isGuess: boolean): string {
   const share = `${isGuess ? 'up to ' : ''}${loadText(demand)}`;
-  const followed = demand.controllerWork.length > 0 ? ", with the controllers' work" : '';
-  return share + followed + otherLoadText(demand);
+  const withControllers = demand.controllerWork.length > 0 ? ", with the controllers' work" : '';
+  return share + withControllers + otherLoadText(demand);
 }
 
 function loadLine(demand: Demand, { diagnosis }: FindingContext): string {
   const { top, work } = demand;
   const rows = mainRows(demand);
   const load = workText(work * diagnosis.scale);
-  const ms = meanMs(having(rows, 'served'));
+  const ms = meanMs(withOutcome(rows, 'served'));
   const unknown =
     top.kind === 'list' && rows.every(({ timed }) => timed === 0)
       ? ' The log has no duration for it, so this is a rough estimate.'
@@ -195,7 +192,7 @@ const rangeTitle = (row: RankedRow): string => rangeText(row, kindsText(row.shap
 /** A figure for a card, such as `40 lists, and 40 more got 429`. */
 function countFigure(demand: Demand, what: string): string {
   const worked = what + beforeText(rateBefore(demand));
-  const rejected = having(mainRows(demand), 'throttled', 'refused', 'failed');
+  const rejected = withOutcome(mainRows(demand), 'throttled', 'refused', 'failed');
   const statuses = [...countsByStatus(rejected).keys()];
   if (statuses.length === 0) return worked;
   const fate = statuses.length === 1 ? `got ${statuses.join()}` : 'failed';
@@ -207,7 +204,7 @@ function requestsFigure(demand: Demand, one: string, many?: string): string {
   const rows = mainRows(demand);
   const all = counted(countOf(rows), one, many) + beforeText(rateBefore(demand));
   const [status, count = 0] =
-    mostCounted(countsByStatus(having(rows, 'throttled', 'refused', 'failed'))) ?? [];
+    mostCounted(countsByStatus(withOutcome(rows, 'throttled', 'refused', 'failed'))) ?? [];
   if (status === undefined) return all;
   return count === countOf(rows)
     ? `${all} got ${status}`
@@ -221,8 +218,10 @@ function findPattern(demand: Demand): keyof typeof DESCRIBE_PATTERN {
   if (top.hasExpired) return 'expiredWatches';
   if (isMostOf(rows.filter(wasRefused), rows)) return 'refused';
   if (top.kind === 'list')
-    return isMostOf(having(rows, 'lost'), having(rows, 'served', 'lost')) ? 'lostLists' : 'lists';
-  if (isMostOf(having(rows, 'throttled'), rows)) return 'throttled';
+    return isMostOf(withOutcome(rows, 'lost'), withOutcome(rows, 'served', 'lost'))
+      ? 'lostLists'
+      : 'lists';
+  if (isMostOf(withOutcome(rows, 'throttled'), rows)) return 'throttled';
   if (isWrite(top.priced.row.shape)) return 'writes';
   return top.kind === 'watch' ? 'watches' : 'smallRequests';
 }
@@ -260,7 +259,7 @@ function describeExpiredWatches({ demand, rows, count, row }: MainRequests): Des
   };
 }
 
-function describeRefused(main: MainRequests, context: ProgramContext): DescribedProgram {
+function describeRefused(main: MainRequests, context: CauseContext): DescribedProgram {
   const { demand, rows, row, program } = main;
   const refused = rows.filter(wasRefused);
   const [status = 400] = mostCounted(countsByStatus(refused)) ?? [];
@@ -296,7 +295,7 @@ function describeWatches({ demand, rows, count, row, program }: MainRequests): D
   };
 }
 
-function describeSmallRequests(main: MainRequests, context: ProgramContext): DescribedProgram {
+function describeSmallRequests(main: MainRequests, context: CauseContext): DescribedProgram {
   const { demand, rows, count, row, program } = main;
   const { shape } = row;
   const isSent = shape.verb === 'create';
@@ -317,10 +316,10 @@ function smallRequestText(shape: RequestShape, what: string): string {
   return `${shape.verb === 'create' ? 'sends' : 'reads'} ${what}`;
 }
 
-function describeLostLists(main: MainRequests, { model }: ProgramContext): DescribedProgram {
+function describeLostLists(main: MainRequests, { model }: CauseContext): DescribedProgram {
   const { demand, rows, row, program } = main;
-  const lost = having(rows, 'lost');
-  const count = countOf(having(rows, 'served', 'lost'));
+  const lost = withOutcome(rows, 'lost');
+  const count = countOf(withOutcome(rows, 'served', 'lost'));
   const mayHaveDied = lost.some(({ status, timed }) => status < 400 && timed === 0);
   const limitMs = findOwnTimeout(mainRequests(demand));
   const atLimit = limitMs === undefined ? '' : ` within ${ownTimeoutText(limitMs)}`;
@@ -340,43 +339,42 @@ function describeLostLists(main: MainRequests, { model }: ProgramContext): Descr
   };
 }
 
-function describeLists(main: MainRequests, context: ProgramContext): DescribedProgram {
+function describeLists(main: MainRequests, context: CauseContext): DescribedProgram {
   const { demand, rows, row, program } = main;
-  const { top, traffic } = demand;
-  const request = { ranked: row, program, model: context.model, isHarmful: true };
-  const count = countOf(having(rows, 'served', 'lost'));
-  const repeats = Math.max(1, Math.round((count * row.repeats) / Math.max(1, row.worked)));
+  const pages = withOutcome(rows, 'served', 'lost');
+  const pageCount = countOf(pages);
+  // A walk through several pages is one list.
+  const lists = Math.max(1, Math.round((pageCount * row.repeats) / Math.max(1, row.worked)));
   const isWatch = row.shape.verb === 'watch';
-  const reads = isWatch ? counted(repeats, 'watch', 'watches') : counted(repeats, 'list');
-  const what = `${reads} ${isWatch ? 'that each start by reading' : 'of'} ${rangeText(row)}`;
-  const change = context.cause.configurationWrites.find((write) =>
+  const isFromEtcd = readsEtcd(row);
+  const isStartUp = demand.top.isStartUp && program.instances > 1;
+  const crdWrite = context.cause.configurationWrites.find((write) =>
     causesRelists(write, demand.changes[0]),
   );
-  const when =
-    top.isStartUp && program.instances > 1
-      ? 'as each of its copies starts'
-      : paceText(having(rows, 'served', 'lost'), repeats);
+
+  const reads = isWatch ? counted(lists, 'watch', 'watches') : counted(lists, 'list');
+  const what = `${reads} ${isWatch ? 'that each start by reading' : 'of'} ${rangeText(row)}`;
+  const when = isStartUp ? 'as each of its copies starts' : paceText(pages, lists);
   const verb = row.shape.verb === 'deletecollection' ? 'deletes' : isWatch ? 'reads' : 'lists';
+  const inPages = lists < pageCount ? ` in ${counted(pageCount, 'page')}` : '';
   return {
-    kind: readsEtcd(row) ? 'etcdLoad' : 'apiServerLoad',
+    kind: isFromEtcd ? 'etcdLoad' : 'apiServerLoad',
     title: [
       `${verb} ${rangeTitle(row)}`,
-      readsEtcd(row) ? 'from etcd' : '',
-      change ? 'again after their definition changes' : when,
+      isFromEtcd ? 'from etcd' : '',
+      crdWrite ? 'again after their definition changes' : when,
       isWatch ? 'with a new watch' : '',
     ],
-    figures: [
-      countFigure(demand, repeats < count ? `${reads} in ${counted(count, 'page')}` : reads),
-    ],
-    behavior: `loads ${readsEtcd(row) ? 'etcd' : 'the API server'} with ${what}`,
-    evidence: [objectsLine(traffic, context)],
-    advice: change
-      ? adviseRelists(context.shown(change.traffic).program)
-      : (adviseRead(request) ?? SLOW_DOWN),
+    figures: [countFigure(demand, reads + inPages)],
+    behavior: `loads ${isFromEtcd ? 'etcd' : 'the API server'} with ${what}`,
+    evidence: [objectsLine(demand.traffic, context)],
+    advice: crdWrite
+      ? adviseRelists(context.shown(crdWrite.traffic).program)
+      : (adviseRead({ ranked: row, program, model: context.model, isHarmful: true }) ?? SLOW_DOWN),
   };
 }
 
-function objectsLine(traffic: readonly LoggedTraffic[], context: ProgramContext): string {
+function objectsLine(traffic: readonly LoggedTraffic[], context: CauseContext): string {
   const lists = traffic.filter(({ kind }) => kind === 'list');
   const prices = lists.map(({ price }) => price).filter(({ isWorstCase }) => !isWorstCase);
   const total = (name: 'keys' | 'bytes' | 'sentBytes'): number =>
@@ -395,49 +393,52 @@ const WRITE_COST =
 const CREDITED =
   'Their writes count as its load, since they follow its own in the same namespaces.';
 
-function describeWrites(main: MainRequests, context: ProgramContext): DescribedProgram {
+function describeWrites(main: MainRequests, context: CauseContext): DescribedProgram {
   const { demand, rows, count, row, program } = main;
-  const subject = demand.sender.isKubernetes ? subjectText(rows, context) : '';
+  const workload = demand.sender.isKubernetes ? subjectText(rows, context) : '';
+  const isOneWorkload = workload !== '' && subjectText(rows, context, NEARLY_ALL) !== '';
+  const object =
+    workload || count === 1 ? undefined : mainObject(mainRequests(demand), context, NEARLY_ALL);
   const rivals = rivalNames(demand, context);
   const hasRivals = rivals.length > 0;
-  const rivalList = new Intl.ListFormat('en').format(rivals);
-  const fight = hasRivals ? `, in turn with ${rivalList}` : '';
-  const followed = countControllerWrites(demand, context);
-  const followedCount = Math.round(sum(followed.values()));
-  const triggersControllers = followedCount > count;
-  const [resource = ''] = mostCounted(followed) ?? [];
-  const mostly = followed.size > 1 ? 'mostly ' : '';
-  const effect = triggersControllers
-    ? `, which sets off ${counted(followedCount, 'write')} of Kubernetes' controllers, ${mostly}of ${resource}`
-    : '';
-  const object =
-    subject || count === 1 ? undefined : mainObject(mainRequests(demand), context, NEARLY_ALL);
+  const byResource = countControllerWrites(demand, context);
+  const [mainResource = ''] = mostCounted(byResource) ?? [];
+  const triggered = Math.round(sum(byResource.values()));
+  const triggersControllers = triggered > count;
+
+  const inTurn = `in turn with ${new Intl.ListFormat('en').format(rivals)}`;
   const pace = count === 1 ? '' : paceText(rows, object?.count);
-  const target = object
-    ? `${cardObjectsText(row.shape, 'one')} ${object.name}`
-    : count === 1
-      ? `one ${cardObjectsText(row.shape, 'one')}`
-      : cardObjectsText(row.shape);
   const figures = [requestsFigure(demand, 'write')];
-  if (triggersControllers)
-    figures.push(`controllers follow with ${counted(followedCount, 'write')}`);
+  const clauses = [writesText(row, object, count)];
+  if (workload) clauses.push(`mostly for ${workload}`);
+  if (hasRivals) clauses.push(inTurn);
+  if (triggersControllers) {
+    figures.push(`controllers follow with ${counted(triggered, 'write')}`);
+    clauses.push(`which sets off ${counted(triggered, 'write')} of Kubernetes' controllers`);
+    clauses.push(`${byResource.size > 1 ? 'mostly ' : ''}of ${mainResource}`);
+  }
   return {
     kind: 'writes',
     title: [
-      `${verbText(row.shape)} ${target}`,
-      hasRivals ? `in turn with ${rivalList}` : pace,
+      `${verbText(row.shape)} ${objectsTitle(row, object, count)}`,
+      hasRivals ? inTurn : pace,
       triggersControllers ? 'and keeps controllers busy' : '',
-      subject && `${subjectText(rows, context, NEARLY_ALL) ? '' : 'mostly '}for ${subject}`,
+      workload && `${isOneWorkload ? '' : 'mostly '}for ${workload}`,
     ],
     figures,
-    behavior: `${writesText(row, object, count)}${subject && `, mostly for ${subject}`}${fight}${effect}`,
+    behavior: clauses.join(', '),
     evidence: [triggersControllers ? CREDITED : WRITE_COST],
     advice: adviseWrites(row, program, {
-      count: triggersControllers ? count + followedCount : count,
+      count: triggersControllers ? count + triggered : count,
       triggersControllers,
       hasRivals,
     }),
   };
+}
+
+function objectsTitle({ shape }: RankedRow, object: Majority | undefined, count: number): string {
+  if (object !== undefined) return `${cardObjectsText(shape, 'one')} ${object.name}`;
+  return count === 1 ? `one ${cardObjectsText(shape, 'one')}` : cardObjectsText(shape);
 }
 
 function writesText({ shape }: RankedRow, object: Majority | undefined, count: number): string {
@@ -456,15 +457,12 @@ function rivalNames({ top, traffic }: Demand, { shown }: FindingContext): string
 }
 
 /** The controllers' writes in the episode, by resource. */
-function countControllerWrites(
-  { controllerWork }: Demand,
-  { shown }: FindingContext,
-): Map<string, number> {
+function countControllerWrites(demand: Demand, { shown }: FindingContext): Map<string, number> {
   const counts = new Map<string, number>();
-  for (const { traffic, rows, extra } of controllerWork) {
+  for (const { traffic, rows, extraShare } of demand.controllerWork) {
     if (!isWrite(traffic.priced.row.shape)) continue;
     const { resource } = shown(traffic).row.shape;
-    counts.set(resource, (counts.get(resource) ?? 0) + countOf(rows) * extra);
+    counts.set(resource, (counts.get(resource) ?? 0) + countOf(rows) * extraShare);
   }
   return counts;
 }

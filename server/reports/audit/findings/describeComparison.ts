@@ -6,9 +6,9 @@ import type { Contrast } from '../../diagnosis/contrast';
 import { contrastText, type TraitNamer } from '../../diagnosis/describeContrast';
 import { PUBLIC_GROUPS, PUBLIC_USERS, PUBLIC_VERBS } from '../publicNames';
 import { betweenText, clockFor } from './words';
-import type { ProgramContext } from './findingContext';
+import type { CauseContext } from './findingContext';
 
-export function traitNamer({ cause, shown, anonymizer }: ProgramContext): TraitNamer {
+export function traitNamer({ cause, shown, anonymizer }: CauseContext): TraitNamer {
   return (kind, value) => {
     if (kind === 'program') {
       const affected = cause.entry.symptoms.flatMap((each) => each.affected);
@@ -30,7 +30,7 @@ export function traitNamer({ cause, shown, anonymizer }: ProgramContext): TraitN
 /** The result for JSON and the card, and a line of evidence that says what was counted. */
 export function describeComparison(
   found: Contrast,
-  context: ProgramContext,
+  context: CauseContext,
 ): { contrast: AuditContrast; line: string } {
   const { kind: symptom, since, until, slowMs = null, traits, suffering, others } = found;
   const [name, time] = [traitNamer(context), clockFor(context.times)];

@@ -2,8 +2,9 @@
 import { sum } from '../../../common/sum';
 import { counted } from '../../../common/text/numbers';
 import type { RateChange } from '../../diagnosis/changes';
+import { isMostOf } from '../../diagnosis/majority';
 import type { CountedRow } from '../../diagnosis/model';
-import { countOf, isMostOf } from '../../diagnosis/periods';
+import { countOf } from '../../diagnosis/periods';
 import { hasRisen } from '../../diagnosis/suspects';
 import { FEW_REQUESTS } from '../../diagnosis/tuning';
 import { isDryRun } from '../count/requestShape';
@@ -27,15 +28,16 @@ export function demandText(demand: Demand, context: FindingContext): string {
     ? `${briefObjectsText(row.shape, 'one')} ${object}`
     : briefObjectsText(row.shape);
   const action = `${briefName(program)} ${verbText(row.shape)} ${what}`;
+  const triggered = isKubernetes ? undefined : mainControllerWork(demand);
+  // If controllers send more than the client, their work takes the place of the rates and the errors.
+  if (triggered !== undefined) {
+    const pace = countOf(rows) > 1 ? ` ${paceText(rows)}` : '';
+    const pods = counted(countOf(triggered.rows), 'new Pod');
+    return `${action}${pace}; ${createsPods(triggered) ? pods : 'controllers follow'}`;
+  }
   const workload = isKubernetes ? workloadText([...main, ...demand.controllerWork], context) : '';
   const dryRun = isDryRun(row.shape) ? ' (dry run)' : '';
-  const follower = isKubernetes ? undefined : mainFollower(demand);
-  if (follower === undefined)
-    return action + workload + dryRun + rateText(demand) + errorText(rows);
-  const follows = createsPods(follower)
-    ? counted(countOf(follower.rows), 'new Pod')
-    : 'controllers follow';
-  return `${action}${countOf(rows) > 1 ? ` ${paceText(rows)}` : ''}; ${follows}`;
+  return action + workload + dryRun + rateText(demand) + errorText(rows);
 }
 
 /** Such as `; all got 404`. Empty unless most of the requests got an error. */
@@ -58,10 +60,10 @@ const createsPods = ({ traffic: { priced } }: Change): boolean =>
   priced.row.shape.verb === 'create' && targetText(priced.row.shape) === 'pods';
 
 /** The controllers' main requests, if they send more than the sender. New Pods say the most. */
-export function mainFollower(demand: Demand): Change | undefined {
-  const extraOf = ({ rows, extra }: Change): number => countOf(rows) * extra;
-  if (sum(demand.controllerWork.map(extraOf)) <= countOf(mainRows(demand))) return undefined;
-  const sorted = demand.controllerWork.toSorted((a, b) => extraOf(b) - extraOf(a));
+export function mainControllerWork(demand: Demand): Change | undefined {
+  const extraCount = ({ rows, extraShare }: Change): number => countOf(rows) * extraShare;
+  if (sum(demand.controllerWork.map(extraCount)) <= countOf(mainRows(demand))) return undefined;
+  const sorted = demand.controllerWork.toSorted((a, b) => extraCount(b) - extraCount(a));
   return sorted.find(createsPods) ?? sorted[0];
 }
 

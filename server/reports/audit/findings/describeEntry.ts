@@ -4,11 +4,13 @@ import { sum } from '../../../common/sum';
 import { counted, thousands } from '../../../common/text/numbers';
 import { duration } from '../../../common/text/time';
 import type { AuditEpisode } from '../../../protocol/audit';
-import { sendersOf, symptomsOf } from '../../diagnosis/causes';
+import { sendersOf, symptomsOf, type Victim } from '../../diagnosis/causes';
 import { titleOf } from '../../diagnosis/describeCause';
 import { isolatedText } from '../../diagnosis/describeContrast';
 import type { RecurringCause, RecurringEntry } from '../../diagnosis/diagnose';
-import { countOf, isMostOf, meanMs } from '../../diagnosis/periods';
+import { isMostOf } from '../../diagnosis/majority';
+import { rowsOf } from '../../diagnosis/model';
+import { countOf, meanMs } from '../../diagnosis/periods';
 import { fewVictims, reasonOf } from '../../diagnosis/statedCauses';
 import { commonestMessage, type Symptom } from '../../diagnosis/symptoms';
 import type { StatedReason } from '../../reasons/model';
@@ -24,6 +26,7 @@ import { causeNamesOf, countsByStatus } from './programFinding';
 import type { FindingContext } from './findingContext';
 
 type Entry = RecurringEntry<LoggedTraffic>;
+type Cause = RecurringCause<LoggedTraffic>;
 
 export function describeEntry(
   entry: Entry,
@@ -40,7 +43,7 @@ export function describeEntry(
     count: episodes.length,
     times: keptEpisodes(episodes),
     effect: effectText(entry, context),
-    cause: causeText(entry, context),
+    cause: causesText(entry, context),
   };
 }
 
@@ -60,6 +63,7 @@ function effectText(entry: Entry, context: FindingContext): string {
   // Too few requests to make an incident may have suffered, so a burst claims no calm.
   if (kind !== 'incident') return kind === 'burst' && isBesideIncident ? 'during an incident' : '';
   const lines = sum(causes.map((each) => (each.kind === 'stated' ? each.lines : 0)));
+  // An incident without symptoms, silence or lines is the restart of one of several API servers.
   return lines > 0 ? `${counted(lines, 'line')} of the log` : 'other servers answered';
 }
 
@@ -69,7 +73,7 @@ function symptomsText(
   { shown }: FindingContext,
 ): string {
   const [{ kind, affected }] = symptoms as [Symptom<LoggedTraffic>];
-  const rows = symptoms.flatMap((each) => each.affected).flatMap((each) => each.rows);
+  const rows = symptoms.flatMap((each) => rowsOf(each.affected));
   const count = thousands(countOf(rows));
   const [status = 0] = mostCounted(countsByStatus(rows)) ?? [];
   if (kind === 'slow') {
@@ -89,44 +93,44 @@ function symptomsText(
   return `${count} ${isBrief ? '' : 'requests '}${fate}`;
 }
 
-function causeText(entry: Entry, context: FindingContext): string {
-  const { causes, demand } = entry;
-  if (entry.risers) return risersText(entry.risers, context);
-  const [main, ...others] = causes;
+/** The last column: the causes, a change just before them, and a sender that rose meanwhile. */
+function causesText(entry: Entry, context: FindingContext): string {
+  const { causes, demand, risers } = entry;
+  if (risers) return risersText(risers, context);
+  const [main, ...rest] = causes;
   if (main === undefined) return demand === undefined ? '' : demandText(demand, context);
-  const meanwhile =
-    demand && demand !== ('demand' in main && main.demand)
-      ? `meanwhile ${demandText(demand, context)}`
-      : '';
-  // A sender that rose says more than a guess that the server is short of CPU.
-  const isWeakGuess =
-    'clue' in main && !main.isolated && (main.kind === 'apiServer' || main.clue === 'guessed');
-  const parts = meanwhile && isWeakGuess ? [] : [mainCauseText(main, entry, context)];
-  for (const other of others) {
-    if (other.kind !== 'victim') parts.push(`also ${mainCauseText(other, entry, context)}`);
-  }
-  const [write] = main.kind === 'client' ? [] : main.configurationWrites;
-  const isNamed = (main.kind === 'stated' ? main.stated : statedRefusal(main))?.name;
-  if (write !== undefined && !isNamed)
-    parts.push(`after a change of ${changedObject(write, context)}`);
+  const bystander = main.kind === 'client' && main.demand === demand ? undefined : demand;
+  const showsMain = bystander === undefined || !isWeakGuess(main);
+  const others = rest.filter(({ kind }) => kind !== 'victim');
+  const write = suspectWrite(main);
+
+  const meanwhile = bystander && `meanwhile ${demandText(bystander, context)}`;
+  const parts = showsMain ? [causeText(main, entry, context)] : [];
+  for (const other of others) parts.push(`also ${causeText(other, entry, context)}`);
+  if (write) parts.push(`after a change of ${changedObject(write, context)}`);
   if (meanwhile) parts.push(meanwhile);
   return parts.join('; ');
 }
 
+/** A sender that rose says more than a guess about the whole server. */
+const isWeakGuess = (cause: Cause): boolean =>
+  'clue' in cause && !cause.isolated && (cause.kind === 'apiServer' || cause.clue === 'guessed');
+
+/** The last change of configuration, unless a client or a stated name already explains the cause. */
+function suspectWrite(cause: Cause): Cause['configurationWrites'][number] | undefined {
+  const stated = cause.kind === 'stated' ? cause.stated : statedRefusal(cause);
+  return cause.kind === 'client' || stated?.name ? undefined : cause.configurationWrites[0];
+}
+
 /** Why the server rejects a client's requests. A 429 already says that flow control does. */
-function statedRefusal(cause: RecurringCause<LoggedTraffic>): StatedReason | undefined {
-  const rows = symptomsOf(cause).flatMap(({ affected }) => affected.flatMap((each) => each.rows));
-  const stated = reasonOf(rows);
+function statedRefusal(cause: Cause): StatedReason | undefined {
+  const stated = reasonOf(symptomsOf(cause).flatMap(({ affected }) => rowsOf(affected)));
   return stated?.reason.fault === 'client' ? stated : undefined;
 }
 
 const PARTS = { etcd: 'etcd', apiServer: "the API server's CPU or memory", webhook: 'a webhook' };
 
-function mainCauseText(
-  cause: RecurringCause<LoggedTraffic>,
-  { demand, episode }: Entry,
-  context: FindingContext,
-): string {
+function causeText(cause: Cause, { demand, episode }: Entry, context: FindingContext): string {
   const names = causeNamesOf({ ...context, cause });
   switch (cause.kind) {
     case 'client': {
@@ -144,24 +148,31 @@ function mainCauseText(
     }
     case 'restart':
       return `the API server ${cause.startedAt === undefined ? 'probably ' : ''}restarted`;
-    case 'victim': {
-      const { symptom } = cause;
-      const [most] = symptom.affected;
-      const stated = statedRefusal(cause);
-      const message = names.quotes ? commonestMessage(symptom) : undefined;
-      const who = most && briefName(context.shown(most.traffic).program);
-      const limitMs = findOwnTimeout(symptom.affected);
-      if (limitMs !== undefined && sendersOf([symptom]) === 1)
-        return `${who ?? ''} reaches ${ownTimeoutText(limitMs)}`;
-      const why = stated ? titleOf(stated, names) : message && `"${message}"`;
-      if (why === undefined) return `${sendersOf([symptom]) > 1 ? 'mostly' : 'only'} ${who ?? ''}`;
-      return sendersOf([symptom]) > 1 ? why : `${who ?? ''}: ${why}`;
-    }
+    case 'victim':
+      return victimText(cause, context);
     default: {
       if (cause.isolated) return isolatedText(cause.isolated, traitNamer({ ...context, cause }));
+      // A rise shows only against an earlier time, and would not explain a slow webhook.
+      const rulesOutRise = demand === undefined && !episode.isFromStart && cause.kind !== 'webhook';
       const where = cause.clue === 'measured' ? 'the time went to' : 'probably';
-      const isAlone = demand === undefined && !episode.isFromStart && cause.kind !== 'webhook';
-      return `${isAlone ? 'no sender rose; ' : ''}${where} ${PARTS[cause.kind]}`;
+      return `${rulesOutRise ? 'no sender rose; ' : ''}${where} ${PARTS[cause.kind]}`;
     }
   }
+}
+
+/** Who does not get through, and why, as far as the log says it. */
+function victimText(cause: Cause & Victim<LoggedTraffic>, context: FindingContext): string {
+  const { symptom } = cause;
+  const [most] = symptom.affected;
+  const areSeveral = sendersOf([symptom]) > 1;
+  const limitMs = areSeveral ? undefined : findOwnTimeout(symptom.affected);
+  const stated = statedRefusal(cause);
+
+  const names = causeNamesOf({ ...context, cause });
+  const who = most ? briefName(context.shown(most.traffic).program) : '';
+  if (limitMs !== undefined) return `${who} reaches ${ownTimeoutText(limitMs)}`;
+  const message = names.quotes ? commonestMessage(symptom) : undefined;
+  const why = stated ? titleOf(stated, names) : message && `"${message}"`;
+  if (why === undefined) return `${areSeveral ? 'mostly' : 'only'} ${who}`;
+  return areSeveral ? why : `${who}: ${why}`;
 }

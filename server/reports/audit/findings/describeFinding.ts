@@ -26,7 +26,7 @@ import { describeVictim } from './describeVictim';
 import { mainObject, mainRequests, mainRows } from './mainObject';
 import { findOwnTimeout, ownTimeoutText } from './ownTimeout';
 import { causeNamesOf, type Untimed } from './programFinding';
-import type { ProgramContext, FindingContext } from './findingContext';
+import type { CauseContext, FindingContext } from './findingContext';
 
 const REVIEW_CHANGE =
   'Review that change first. If it is not the cause, look at etcd and the API server.';
@@ -81,7 +81,7 @@ function auditIDsOf(cause: RecurringCause<LoggedTraffic>): string[] {
   return [...new Set([ids[0], ids[middle], ids.at(-1)].filter((id) => id !== undefined))];
 }
 
-function describeCause(context: ProgramContext): Untimed {
+function describeCause(context: CauseContext): Untimed {
   const { cause } = context;
   const names = causeNamesOf(context);
   switch (cause.kind) {
@@ -109,7 +109,7 @@ function describeCause(context: ProgramContext): Untimed {
 }
 
 /** Requests that end at their own timeout are slow too, so they may be on a card about the server. */
-function timeoutFigures({ cause, shown }: ProgramContext): string[] {
+function timeoutFigures({ cause, shown }: CauseContext): string[] {
   const failures = cause.entry.symptoms.find(({ kind }) => kind === 'failing');
   const [most] = failures?.affected ?? [];
   if (failures === undefined || most === undefined || sendersOf([failures]) > 1) return [];
@@ -118,7 +118,7 @@ function timeoutFigures({ cause, shown }: ProgramContext): string[] {
   return [`${shown(most.traffic).program.name} reaches ${ownTimeoutText(limitMs)}`];
 }
 
-function describeStated(cause: StatedCause<LoggedTraffic>, context: ProgramContext): Untimed {
+function describeStated(cause: StatedCause<LoggedTraffic>, context: CauseContext): Untimed {
   const { reason, name } = cause.stated;
   // An annotation does not name the webhook, but a scrape does.
   const isUnnamed = reason.id === 'admission-webhook-slow' && name === '';
@@ -132,7 +132,7 @@ function describeStated(cause: StatedCause<LoggedTraffic>, context: ProgramConte
 function withPrograms(
   described: DescribedCause,
   cause: StatedCause<LoggedTraffic>,
-  context: ProgramContext,
+  context: CauseContext,
 ): DescribedCause & { readonly caller?: string } {
   const { askedFor = '' } = cause.stated.reason;
   const victims = fewVictims(cause);
@@ -171,7 +171,7 @@ function kindOfStated({ stated, symptom }: StatedCause<LoggedTraffic>): FindingK
 function serverFinding(
   kind: FindingKind,
   described: DescribedCause & { readonly caller?: string },
-  context: ProgramContext,
+  context: CauseContext,
 ): Untimed {
   const { figures, sentence, evidence, advice: change, ...card } = described;
   const changes = context.cause.configurationWrites

@@ -6,7 +6,7 @@ import { advice } from './advise';
 import { briefName } from './cardWords';
 import { demandText } from './describeDemand';
 import { causeNamesOf, type Untimed } from './programFinding';
-import type { FindingContext, ProgramContext } from './findingContext';
+import type { FindingContext, CauseContext } from './findingContext';
 import type { Risers } from '../../diagnosis/senderDemand';
 
 /** Such as `4 programs from the address 10.0.0.7 rose together`. */
@@ -28,7 +28,7 @@ export function risersText(risers: Risers<LoggedTraffic>, context: FindingContex
 }
 
 /** Makes the finding of the worst program the one of all that rose with it. */
-export function withRisers(finding: Untimed, context: ProgramContext): Untimed {
+export function withRisers(finding: Untimed, context: CauseContext): Untimed {
   const { risers } = context.cause.entry;
   if (risers === undefined) return finding;
   const title = risersTitle(risers, context);

@@ -13,7 +13,7 @@ import type { LoggedTraffic } from '../rank/loggedTraffic';
 import { episodeText, sinceText } from './cardWords';
 import { subjectText } from './mainObject';
 import { betweenText, clockFor, frequencyText, requestText } from './words';
-import type { FindingContext, ProgramContext } from './findingContext';
+import type { FindingContext, CauseContext } from './findingContext';
 
 type Recurring = RecurringCause<LoggedTraffic>;
 type Rates = Record<'during' | 'now', number>;
@@ -123,7 +123,7 @@ export function writeFigure(write: Write, context: FindingContext): string {
 }
 
 /** A write and its time for a card, such as `just before, kubectl created FlowSchema tenants`. */
-export const changeFigure = (write: Write, context: ProgramContext): string =>
+export const changeFigure = (write: Write, context: CauseContext): string =>
   `${write.at > episodeOfCause(context.cause).since ? 'as it began' : 'just before'}, ${writeFigure(write, context)}`;
 
 /** Lines of evidence about when a cause occurred, and what changed then. */

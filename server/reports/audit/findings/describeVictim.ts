@@ -26,7 +26,7 @@ import {
   type Untimed,
 } from './programFinding';
 import { frequencyText, targetText } from './words';
-import type { ProgramContext } from './findingContext';
+import type { CauseContext } from './findingContext';
 
 /** A copy of a program that gets more rejections a second than this is not backing off. */
 const RETRY_RATE = 5;
@@ -36,7 +36,7 @@ const CHECK_TIMEOUT =
 
 export function describeVictim(
   { symptom, neighbor }: Victim<LoggedTraffic>,
-  context: ProgramContext,
+  context: CauseContext,
 ): Untimed {
   const { affected, count, episode } = symptom;
   const [most, ...others] = affected;

@@ -10,15 +10,15 @@ import type { RankedProgram, RankedRow } from '../rank/rankPrograms';
 export interface FindingContext extends InputSpan {
   readonly diagnosis: Diagnosis<LoggedTraffic>;
   readonly model: CostModel;
-  /** Returns the row and program of some traffic, with the names that the report may show. */
+  /** Finds the table row and the program of some traffic, anonymized if the user asked for that. */
   readonly shown: (traffic: LoggedTraffic) => { row: RankedRow; program: RankedProgram };
   readonly anonymizer: Anonymizer | undefined;
   /** The report is about a time range of the log. */
   readonly isNarrowed: boolean;
 }
 
-/** The context of one finding. */
-export interface ProgramContext extends FindingContext {
+/** Adds the cause that one finding is about, and what sets its suffering requests apart. */
+export interface CauseContext extends FindingContext {
   readonly cause: RecurringCause<LoggedTraffic>;
   readonly contrast?: Contrast | undefined;
 }

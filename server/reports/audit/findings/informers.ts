@@ -1,5 +1,6 @@
 /** Distinguishes the first lists of an informer from the lists of a poller. */
 import { sum } from '../../../common/sum';
+import { isHalfOrMore } from '../../diagnosis/majority';
 import type { PricedRow } from '../rank/priceRows';
 
 interface Owner {
@@ -11,7 +12,7 @@ interface Owner {
 export const informersOf = ({ row }: PricedRow, { instances }: Owner): number =>
   Math.max(instances, row.namespaceCount);
 
-/** Whether the program's copies read the same objects more than once. */
+/** Whether the program's copies read the same objects twice or more. */
 export const readsAgain = (priced: PricedRow, owner: Owner): boolean =>
   priced.repeats >= 2 * informersOf(priced, owner);
 
@@ -22,9 +23,8 @@ const watchesOf = ({ row: { shape } }: PricedRow, { rows }: Owner): PricedRow[] 
 export function isOfInformer(priced: PricedRow, owner: Owner): boolean {
   const { limit, resourceVersion } = priced.row.shape;
   const watches = sum(watchesOf(priced, owner).map(({ worked }) => worked));
-  return (
-    (watches > 0 && limit === '500' && resourceVersion === '0') || 2 * watches >= priced.repeats
-  );
+  const isOfClientGo = watches > 0 && limit === '500' && resourceVersion === '0';
+  return isOfClientGo || isHalfOrMore(watches, priced.repeats);
 }
 
 /** Whether the program resumes watches, as informers do. */
@@ -37,5 +37,5 @@ export const hasInformers = ({ rows }: Owner): boolean =>
 export function isStartUp(priced: PricedRow, owner: Owner): boolean {
   if (readsAgain(priced, owner)) return false;
   const open = watchesOf(priced, owner).map(({ worked, row }) => worked - row.shortWatches);
-  return 2 * sum(open) >= priced.repeats;
+  return isHalfOrMore(sum(open), priced.repeats);
 }

@@ -1,6 +1,6 @@
 /** Finds a sender's main requests, and the object or workload that most of them are about. */
 import type { RateChange } from '../../diagnosis/changes';
-import { wasServed, type CountedRow } from '../../diagnosis/model';
+import { rowsOf, wasServed, type CountedRow } from '../../diagnosis/model';
 import { countOf } from '../../diagnosis/periods';
 import type { Affected } from '../../diagnosis/symptoms';
 import { shapeKey, withAnyValues } from '../count/requestShape';
@@ -27,7 +27,7 @@ export function mainRequests({
 }
 
 export const mainRows = (demand: SenderDemand<LoggedTraffic>): CountedRow[] =>
-  mainRequests(demand).flatMap(({ rows }) => rows);
+  rowsOf(mainRequests(demand));
 
 /** The commonest `subject` of these rows; empty unless over this share of them has it. */
 export const subjectText = (rows: readonly CountedRow[], context: Context, share = 0.5): string =>
@@ -45,7 +45,7 @@ export function mainObject(all: Requests, context: Context, share = 0.5): Majori
       own.set(name, Math.max(own.get(name) ?? 0, count - outside));
     for (const [name, count] of own) counts.set(name, (counts.get(name) ?? 0) + count);
   }
-  return majorityOf(counts, share * countOf(all.flatMap(({ rows }) => rows)), context);
+  return majorityOf(counts, share * countOf(rowsOf(all)), context);
 }
 
 function subjectCounts(rows: readonly CountedRow[]): Counts {

@@ -3,20 +3,16 @@ import { duration } from '../../../common/text/time';
 import { hasFailed, type CountedRow } from '../../diagnosis/model';
 import { countOf } from '../../diagnosis/periods';
 import type { Affected } from '../../diagnosis/symptoms';
-import { parseGoDuration } from '../log/forms/times';
-import { REQUEST_TIMEOUT_MS } from '../log/timeLimit';
+import { askedTimeoutMs, REQUEST_TIMEOUT_MS } from '../log/timeLimit';
 import type { LoggedTraffic } from '../rank/loggedTraffic';
 import { NEARLY_ALL } from './mainObject';
 
 /** A client's clock starts before the server's, and the server takes a moment to notice the end. */
 const TOLERANCE = { earlyShare: 0.1, lateMs: 2000 } as const;
 
-const askedMs = ({ priced }: LoggedTraffic): number | undefined =>
-  parseGoDuration(/[?&]timeout=([^&]+)/.exec(priced.row.uri)?.[1]);
-
 /** The client's limit in milliseconds, if nearly all of these failures came when it ran out. */
 export function findOwnTimeout(requests: readonly Affected<LoggedTraffic>[]): number | undefined {
-  const limitMs = requests[0] && askedMs(requests[0].traffic);
+  const limitMs = requests[0] && askedTimeoutMs(requests[0].traffic.priced.row.uri);
   if (!limitMs || limitMs >= REQUEST_TIMEOUT_MS) return undefined;
   const isAtLimit = (row: CountedRow): boolean => {
     const ms = row.ms / row.timed;
@@ -26,7 +22,7 @@ export function findOwnTimeout(requests: readonly Affected<LoggedTraffic>[]): nu
   };
   const failed = requests.flatMap(({ rows }) => rows.filter(hasFailed));
   const timedOut = requests
-    .filter(({ traffic }) => askedMs(traffic) === limitMs)
+    .filter(({ traffic }) => askedTimeoutMs(traffic.priced.row.uri) === limitMs)
     .flatMap(({ rows }) => rows.filter((row) => hasFailed(row) && isAtLimit(row)));
   return countOf(timedOut) > NEARLY_ALL * countOf(failed) ? limitMs : undefined;
 }

@@ -6,7 +6,7 @@ import type { AuditAdvice, AuditFinding, FindingKind } from '../../../protocol/a
 import type { Basis, Severity } from '../../../protocol/report';
 import { titleOf, type CauseNames } from '../../diagnosis/describeCause';
 import { episodeOfCause } from '../../diagnosis/causes';
-import type { CountedRow, RequestOutcome } from '../../diagnosis/model';
+import type { CountedRow } from '../../diagnosis/model';
 import { countOf } from '../../diagnosis/periods';
 import { reasonOf } from '../../diagnosis/statedCauses';
 import type { StatedReason } from '../../reasons/model';
@@ -17,11 +17,11 @@ import { fitTitle } from './cardWords';
 import { traitNamer } from './describeComparison';
 import { whenText, type Timed } from './describeTimes';
 import { clockFor, requestText } from './words';
-import type { ProgramContext } from './findingContext';
+import type { CauseContext } from './findingContext';
 
 export type Untimed = Omit<AuditFinding, keyof Timed | 'auditIDs'>;
 
-export function causeNamesOf(context: ProgramContext): CauseNames<LoggedTraffic> {
+export function causeNamesOf(context: CauseContext): CauseNames<LoggedTraffic> {
   const { times, shown, anonymizer, cause } = context;
   return {
     time: clockFor(times),
@@ -57,7 +57,7 @@ export interface DescribedProgram {
 export function programFinding(
   top: LoggedTraffic,
   described: DescribedProgram,
-  context: ProgramContext,
+  context: CauseContext,
 ): Untimed {
   const { program, row } = context.shown(top);
   const { kind, behavior, effect = '', evidence = [], stated, others = 0 } = described;
@@ -106,9 +106,6 @@ export function evidenceLine(
   return `${thousands(count)} × ${requestText(row)}${rate}${more}.`;
 }
 
-export const having = (rows: readonly CountedRow[], ...outcomes: RequestOutcome[]): CountedRow[] =>
-  rows.filter(({ outcome }) => outcomes.includes(outcome));
-
 export function countsByStatus(rows: readonly CountedRow[]): Map<number, number> {
   const counts = new Map<number, number>();
   for (const { status, count } of rows) counts.set(status, (counts.get(status) ?? 0) + count);
@@ -135,7 +132,7 @@ export const EXPIRED =
 export function withStatedReason(
   described: DescribedProgram,
   refused: readonly CountedRow[],
-  context: ProgramContext,
+  context: CauseContext,
 ): DescribedProgram {
   const stated = reasonOf(refused);
   if (stated === undefined) return described;

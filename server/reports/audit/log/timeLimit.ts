@@ -8,13 +8,17 @@ const CUT_OFF_DELAY_MS = 2000;
 /** A quicker list does not count as cut off, whatever timeout it asked for. */
 const MIN_CUT_OFF_MS = 1000;
 
+/** The limit that a client sets in its request, in milliseconds. */
+export const askedTimeoutMs = (uri: string): number | undefined =>
+  parseGoDuration(/[?&]timeout=([^&]+)/.exec(uri)?.[1]);
+
 /**
  * The limit that ended a list after `ms`, or undefined. The server sends a list's status first, so
  * a list that it cuts off is logged with 200.
  */
 export function reachedTimeLimit(uri: string, ms: number): number | undefined {
   if (ms < MIN_CUT_OFF_MS) return undefined;
-  const askedMs = parseGoDuration(/[?&]timeout=([^&]+)/.exec(uri)?.[1]) || Infinity;
+  const askedMs = askedTimeoutMs(uri) || Infinity;
   if (ms >= askedMs) return askedMs;
   // A list that goes on for longer than the default limit shows that the server allows more.
   const isAtDefault = ms >= REQUEST_TIMEOUT_MS && ms < REQUEST_TIMEOUT_MS + CUT_OFF_DELAY_MS;
