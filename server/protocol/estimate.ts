@@ -35,7 +35,7 @@ export interface EtcdCost {
 }
 
 export interface EstimatedCost extends EtcdCost {
-  /** Keys looked at before the list is full. */
+  /** Keys examined before the list is full. */
   readonly examined: Figure;
   readonly returned: Figure;
   readonly largestReply?: Figure;
