@@ -4,7 +4,7 @@ import { accessibilityFaults } from './support/axe';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { ListPanel } from './support/panel';
 import { startWebServer } from './support/ports';
-import type { Theme } from './support/workbench';
+import { themes, type Theme } from './support/workbench';
 import { fill, until } from './support/waiting';
 
 const options = { name: 'a first run without settings', newWindow: false } as const;
@@ -76,17 +76,11 @@ describeVSCode([newestVSCode], options, (workbench) => {
 
   it('passes axe-core in every theme', async () => {
     const code = workbench();
-    const kinds: Readonly<Record<Theme, string>> = {
-      light: 'vscode-light',
-      dark: 'vscode-dark',
-      'high contrast': 'vscode-high-contrast',
-      'high contrast light': 'vscode-high-contrast-light',
-    };
-    for (const theme of Object.keys(kinds) as Theme[]) {
+    for (const theme of Object.keys(themes) as Theme[]) {
       await code.theme(theme);
       const { frame } = await ListPanel.find(code);
-      await frame.locator(`body[data-vscode-theme-kind="${kinds[theme]}"]`).waitFor();
-      expect(await accessibilityFaults(frame)).toEqual([]);
+      await frame.locator(`body[data-vscode-theme-id="${themes[theme].id}"]`).waitFor();
+      expect.soft(await accessibilityFaults(frame), theme).toEqual([]);
       await code.screenshot(`list in ${theme}`);
     }
     const { frame } = await ListPanel.find(code);

@@ -37,8 +37,8 @@ const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--config', 'test/e2e/v
 const runTests = (file, args) => runNode(...v8Flags, ...vitest, ...reportTo(file), ...args);
 
 /**
- * Runs all files, and those that failed once more in a new VS Code, which moves the focus
- * unpredictably. A second try in the same window would meet what the first has changed.
+ * Runs all files, and each that failed once more, since VS Code moves the focus unpredictably.
+ * Each gets a new VS Code: in a used window it would meet what other tests have changed.
  */
 async function runAllTests() {
   const code = await runTests(report, []);
@@ -46,9 +46,13 @@ async function runAllTests() {
   // Such an error belongs to no file, and may have kept later files from running.
   if (failed.length === 0 || existsSync(join(out, 'unhandled-errors.log'))) return code;
   const second = join(out, 'second-try.json');
-  const secondCode = await runTests(second, failed);
-  replaceResults(report, second);
-  if (secondCode === 0) console.log(`Passed at the second try only: ${failed.join(', ')}`);
+  let secondCode = 0;
+  for (const file of failed) {
+    const fileCode = await runTests(second, [file]);
+    replaceResults(report, second);
+    if (fileCode === 0) console.log(`Passed at the second try only: ${file}`);
+    secondCode ||= fileCode;
+  }
   return secondCode;
 }
 

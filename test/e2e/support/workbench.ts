@@ -9,18 +9,20 @@ import type { PickStep } from './quickPick';
 import { middleOf } from './textRange';
 import { retry, until } from './waiting';
 
-export type Theme = 'light' | 'dark' | 'high contrast' | 'high contrast light';
-
 /** A rectangle of the window, in pixels. */
 type Area = Readonly<Record<'x' | 'y' | 'width' | 'height', number>>;
 
-/** Each theme's name in settings, and the class that the workbench has while it is active. */
-const themes: Readonly<Record<Theme, { readonly name: string; readonly marker: string }>> = {
-  light: { name: 'Visual Studio Light', marker: 'vs' },
-  dark: { name: 'Visual Studio Dark', marker: 'vs-dark' },
-  'high contrast': { name: 'Default High Contrast', marker: 'hc-black' },
-  'high contrast light': { name: 'Default High Contrast Light', marker: 'hc-light' },
-};
+/** Each theme's id in settings, and its file, which the workbench's classes name while it is active. */
+export const themes = {
+  light: { id: 'Light 2026', file: '2026-light' },
+  dark: { id: 'Dark 2026', file: '2026-dark' },
+  'classic light': { id: 'Visual Studio Light', file: 'light_vs' },
+  'classic dark': { id: 'Visual Studio Dark', file: 'dark_vs' },
+  'high contrast': { id: 'Default High Contrast', file: 'hc_black' },
+  'high contrast light': { id: 'Default High Contrast Light', file: 'hc_light' },
+} as const;
+
+export type Theme = keyof typeof themes;
 
 /**
  * Errors from VS Code itself: it has no account, marketplace or desktop, and it logs each error
@@ -253,9 +255,9 @@ export class Workbench {
   }
 
   async theme(theme: Theme): Promise<void> {
-    const { name, marker } = themes[theme];
-    this.server.changeSettings({ 'workbench.colorTheme': name });
-    await this.page.locator(`.monaco-workbench.${marker}`).waitFor();
+    const { id, file } = themes[theme];
+    this.server.changeSettings({ 'workbench.colorTheme': id });
+    await this.page.locator(`.monaco-workbench[class*="-themes-${file}-json"]`).waitFor();
   }
 
   /** Kills the server process that has `fragment` in its command line. */
