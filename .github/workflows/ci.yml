@@ -1,4 +1,4 @@
-# Runs `.ci/run` on each change, and `.ci/run --all` each night. The stages are in test/stages.mjs.
+# Runs `.ci/run` on each change, and `.ci/run --all` each night and for a release. The stages are in test/stages.mjs.
 name: CI
 
 on:
@@ -8,6 +8,7 @@ on:
   schedule:
     - cron: '17 2 * * *'
   workflow_dispatch:
+  workflow_call:
 
 permissions:
   contents: read
@@ -29,7 +30,7 @@ jobs:
       image: node:20-bookworm
       options: --init --shm-size=1g
     env:
-      TIER: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '--all' || '' }}
+      TIER: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag') && '--all' || '' }}
       ETCD_LIST_CACHE: /cache/programs
       npm_config_cache: /cache/npm
     steps:

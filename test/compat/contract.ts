@@ -398,7 +398,8 @@ export const reasons = words(`
   etcd-access-denied unexpected-state watch-closed initial-events-late write-timeout server-timeout
   watch-read-fails client-gone client-timeout response-cut server-unavailable connection-fails
   unknown-kind client-cannot-decode cache-cannot-page informer-not-synced
-  etcd-slow-raft missing-index lease-lost request-canceled`);
+  etcd-slow-raft missing-index lease-lost request-canceled
+  cache-stalled cache-check-fails watch-list-off`);
 
 /** Columns of the counting queries. Users save the results, so they are a stored format. */
 export const queryColumns = {
