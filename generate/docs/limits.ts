@@ -117,6 +117,6 @@ export function editorLimits(): string {
 }
 
 export function fileLimits(): string {
-  const costs = `In a file, each document counts ${COST_OF_DOCUMENT} characters more than it has, and each value behind an alias ${COST_OF_ALIASED_VALUE}. Documents without labels, selectors or commands count nothing.`;
+  const costs = `A file's size counts only documents with labels, selectors or commands. Each adds ${COST_OF_DOCUMENT} characters, and each value behind an alias ${COST_OF_ALIASED_VALUE}.`;
   return `${table(HEAD, OF_FILES)}\n\n${costs}`;
 }

@@ -60,8 +60,7 @@ export const DIAGNOSTICS = {
   'selects-nothing': { severity: 'hint', about: 'a selector that matches nothing known' },
   'probably-misspelled': {
     severity: 'warning',
-    about:
-      'in the editor or in the target of a patch, a key or value that is almost one in the workspace or the cluster',
+    about: "a likely typo of a known label, in the editor or in a patch's target",
   },
   'selects-no-pod': {
     severity: 'warning',
@@ -84,7 +83,7 @@ export const DIAGNOSTICS = {
   },
   'selects-other-workload': {
     severity: 'warning',
-    about: 'a Service that misses the workload of its name, and selects that of another Service',
+    about: "a Service that selects another Service's workload instead of its own",
   },
   'selects-extra-pods': {
     severity: 'warning',
@@ -108,7 +107,7 @@ export const DIAGNOSTICS = {
   },
   'pod-labels-in-selector': {
     severity: 'warning',
-    about: "in a chart, a selector that gets the user's podLabels",
+    about: 'in a chart, a selector that includes podLabels',
   },
   'selector-lacks-release': {
     severity: 'information',
@@ -134,7 +133,7 @@ export const DIAGNOSTICS = {
   deprecated: { severity: 'warning', about: 'a deprecated form' },
   'not-checked': {
     severity: 'information',
-    about: 'a file or part that is too large or too deeply nested to check',
+    about: 'a file or part that is too large to check, or that Helm does not render',
   },
   'more-findings': {
     severity: 'information',
