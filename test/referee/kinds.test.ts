@@ -19,7 +19,7 @@ import { descriptorTable } from '../programs/oracle/describe.mjs';
 import { encodeEnvelope } from '../support/encode';
 import { requireOrSkip } from '../support/requireOrSkip';
 import { mustBeShare, tell } from './enough';
-import { Oracle, oracleMissing, type Shown } from './oracle';
+import { Oracle, oracleMissing, type Reading, type Shown } from './oracle';
 import { Random } from './random';
 import { refereeSettings, timeoutFor } from './settings';
 import type { JsonObject, JsonValue } from '../../server/kube/decode/jsonValue';
@@ -103,12 +103,14 @@ interface OurVerdict {
 }
 
 /** The error or JSON that upstream should give. Undefined if the value exceeds our limits. */
-function showOrFail(value: Uint8Array, upstream: JsonValue): OurVerdict | undefined {
+function showOrFail(value: Uint8Array, answer: Shown): OurVerdict | undefined {
+  const parse = ({ json }: Reading): JsonValue => JSON.parse(json || 'null') as JsonValue;
+  const [upstream, older] = [parse(answer), (answer.older ?? []).map(parse)];
   try {
     const { value: shown, damage } = show(value);
     isPrintedFromBytes(value);
     if (damage === undefined)
-      return { error: '', json: sortedJson(named(withNewerStatus(shown), upstream)) };
+      return { error: '', json: sortedJson(named(withNewerStatus(shown), upstream, older)) };
     const places = shown['x-damaged'] as readonly string[];
     // We stop decoding at these. Upstream fails later, if at all, when it prints.
     if (places.some((place) => / too (?:far away|many) |impossible IntOrString/.test(place)))
@@ -148,16 +150,35 @@ function quantityOf(text: string): { text: string; error: string } {
   }
 }
 
-/** Removes the unknown fields, which upstream drops. An `x-undecoded` that it prints is a map's key. */
-function named(value: JsonValue, upstream: JsonValue | undefined): JsonValue {
-  const theirs = new Map<string, JsonValue>(Object.entries(upstream ?? {}));
+const memberOf = (value: JsonValue | undefined, name: string): JsonValue | undefined =>
+  new Map<string, JsonValue>(Object.entries(value ?? {})).get(name);
+
+/**
+ * Removes what the newest release drops: unknown fields, and removed fields that an older release
+ * prints as we do. An `x-undecoded` that upstream prints is a map's key.
+ */
+function named(
+  value: JsonValue,
+  upstream: JsonValue | undefined,
+  older: readonly (JsonValue | undefined)[],
+): JsonValue {
+  const inOlder = (name: string) => older.map((one) => memberOf(one, name));
+  const inside = (name: string, inner: JsonValue): JsonValue =>
+    named(inner, memberOf(upstream, name), inOlder(name));
+  const isDropped = (name: string, inner: JsonValue): boolean =>
+    memberOf(upstream, name) === undefined &&
+    ((name === 'x-undecoded' && isObject(inner)) ||
+      inOlder(name).some(
+        (theirs) =>
+          theirs !== undefined && sortedJson(theirs) === sortedJson(named(inner, theirs, [])),
+      ));
   if (Array.isArray(value))
-    return (value as readonly JsonValue[]).map((one, i) => named(one, theirs.get(String(i))));
+    return (value as readonly JsonValue[]).map((one, i) => inside(String(i), one));
   if (!isObject(value)) return value;
   return Object.fromEntries(
     Object.entries(value)
-      .filter(([name, inner]) => name !== 'x-undecoded' || !isObject(inner) || theirs.has(name))
-      .map(([name, inner]) => [name, named(inner, theirs.get(name))]),
+      .filter(([name, inner]) => !isDropped(name, inner))
+      .map(([name, inner]) => [name, inside(name, inner)]),
   );
 }
 
@@ -198,19 +219,30 @@ function mustBeSame(shown: readonly Shown[]): void {
 
 type Judged = 'shown alike' | 'refused, same text' | 'refused, other text';
 
+/**
+ * The release to compare with. We know the fields of all releases, so we must refuse what any of
+ * them refuses (rule E3). Each reports the first error in the fields that it has.
+ */
+function strictest(answer: Shown, ourError: string): Reading {
+  const refusals = [answer, ...(answer.older ?? [])].filter(({ error }) => error !== '');
+  return refusals.find(({ error }) => error === ourError) ?? refusals[0] ?? answer;
+}
+
 /** Undefined if the value is not compared. */
 function judgeDamaged(value: Uint8Array, answer: Shown): Judged | undefined {
-  const ours = showOrFail(value, JSON.parse(answer.json || 'null') as JsonValue);
+  const ours = showOrFail(value, answer);
+  if (ours === undefined) return;
+  const { error, json } = strictest(answer, ours.error);
   // Upstream decodes these values but fails to print them. We show them as text.
-  if (ours === undefined || /^(json: |error decoding from json)/.test(answer.error)) return;
+  if (/^(json: |error decoding from json)/.test(error)) return;
   const { isListing = false, ...verdict } = ours;
-  const upstream = { error: answer.error, json: unescaped(answer.json) };
+  const upstream = { error, json: unescaped(json) };
   // Listing checks only the top level, so upstream may find an earlier error deeper down.
   if (isListing && upstream.error !== '' && upstream.error !== verdict.error) {
     return 'refused, other text';
   }
   expect(upstream, answer.value).toEqual(verdict);
-  return answer.error === '' ? 'shown alike' : 'refused, same text';
+  return error === '' ? 'shown alike' : 'refused, same text';
 }
 
 /**
@@ -224,6 +256,8 @@ async function judgeYaml(oracle: Oracle, one: Shown): Promise<boolean> {
   expect(misplaced(one.yaml), one.value).toEqual([]);
   return true;
 }
+
+const within = (tag: number[], ...inner: number[]): number[] => [...tag, inner.length, ...inner];
 
 describe.skipIf(oracleMissing())('objects of every kind', () => {
   let oracle: Oracle;
@@ -258,11 +292,6 @@ describe.skipIf(oracleMissing())('objects of every kind', () => {
   });
 
   it('a map key named x-undecoded is compared, and an unknown field beside it is not', async () => {
-    const within = (tag: number[], ...inner: number[]): number[] => [
-      ...tag,
-      inner.length,
-      ...inner,
-    ];
     // spec.versions[0].schema.openAPIV3Schema.properties, and field 15 of the object.
     const entry = within([0xea, 0x01], ...within([0x0a], ...utf8('x-undecoded')), 0x12, 0);
     const spec = [0x0a, 0x22, 0x3a, 0x12].reduce((inner, tag) => within([tag], ...inner), entry);
@@ -271,6 +300,42 @@ describe.skipIf(oracleMissing())('objects of every kind', () => {
     const [answer] = await oracle.open([value], resourceVersion);
     expect(answer!.json).toContain('"properties":{"x-undecoded":{}}');
     expect(judgeDamaged(value, answer!)).toBe('shown alike');
+  });
+
+  // Kubernetes 1.32 removed status.deallocationRequested, and 1.31 spec.resourceClaims[].source.
+  const claim = (...status: number[]): Uint8Array =>
+    encodeEnvelope(
+      'resource.k8s.io/v1alpha3',
+      'ResourceClaim',
+      Uint8Array.from(within([0x1a], ...status)),
+    );
+  const pod = (...podClaim: number[]): Uint8Array =>
+    encodeEnvelope(
+      'v1',
+      'Pod',
+      Uint8Array.from(within([0x12], ...within([0xba, 0x02], ...podClaim))),
+    );
+
+  it.each([
+    ['wireType = 2 for field DeallocationRequested', claim(0x1a, 0)],
+    ['wireType = 0 for field ResourceClaimName', pod(...within([0x12], 0x08, 1))],
+  ])('refuses a damaged field as the release does that still has it: %s', async (text, value) => {
+    const [answer] = await oracle.open([value], resourceVersion);
+    expect(answer!.error).toBe('');
+    expect(showOrFail(value, answer!)?.error).toBe(`proto: wrong ${text}`);
+    expect(judgeDamaged(value, answer!)).toBe('refused, same text');
+    expect(() => judgeDamaged(value, { ...answer!, older: [] })).toThrow('to deeply equal');
+  });
+
+  it.each([
+    ['"deallocationRequested":true', claim(0x18, 1)],
+    ['"source":{"resourceClaimName":"a"}', pod(...within([0x12], 0x0a, 1, 0x61))],
+  ])('prints a field as the release does that still has it: %s', async (member, value) => {
+    const [answer] = await oracle.open([value], resourceVersion);
+    expect(answer!.json).not.toContain(member);
+    expect(sortedJson(show(value).value)).toContain(member);
+    expect(judgeDamaged(value, answer!)).toBe('shown alike');
+    expect(() => judgeDamaged(value, { ...answer!, older: [] })).toThrow('to deeply equal');
   });
 
   const half = Math.ceil(cases / 2);

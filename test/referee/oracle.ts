@@ -117,16 +117,22 @@ export interface Parsed {
 }
 
 /** One stored object, and how upstream's serializers and kubectl show it. */
-export interface Shown {
+export interface Shown extends Reading {
   /** Base64. */
   readonly value: string;
-  /** On one line, with sorted members and no HTML escaping. */
-  readonly json: string;
   readonly yaml: string;
-  /** Empty unless upstream refuses the bytes. */
-  readonly error: string;
   /** Whether upstream's decoder rejects the bytes. `error` may also come from printing. */
   readonly undecodable: boolean;
+  /** The answers of the older releases that have the kind, and may have fields that were removed since. */
+  readonly older?: readonly Reading[];
+}
+
+/** What one release makes of a stored object. */
+export interface Reading {
+  /** On one line, with sorted members and no HTML escaping. */
+  readonly json: string;
+  /** Empty unless upstream refuses the bytes. */
+  readonly error: string;
 }
 
 export interface SampleAsk {

@@ -88,6 +88,14 @@ type shown struct {
 	Error string `json:"error"`
 	// Undecodable says that the decoder of a release refuses the value; Error may also be a printer's.
 	Undecodable bool `json:"undecodable"`
+	// Older has the answers of the older releases that have the kind, and may have fields that were removed since.
+	Older []reading `json:"older,omitempty"`
+}
+
+// reading is what one release makes of a stored object.
+type reading struct {
+	JSON  string `json:"json"`
+	Error string `json:"error"`
 }
 
 // sample makes random objects of a kind and writes them as the API server stores them. Kinds that it
@@ -133,7 +141,8 @@ func (c *kindCodecs) open(value []byte, ask *kindAsk) shown {
 	} else {
 		codec := c.codecFor(value, ask)
 		object, kind, fault := codec.decode(value, ask)
-		made.Undecodable = fault != nil || c.isRefused(value, ask)
+		made.Older, made.Undecodable = c.openInOlder(codec, value, ask)
+		made.Undecodable = made.Undecodable || fault != nil
 		if err = fault; err == nil {
 			content, err = codec.print(object, kind.GroupVersion(), ask.ResourceVersion)
 		}
@@ -160,17 +169,29 @@ func (c *kindCodecs) codecFor(value []byte, ask *kindAsk) *codec {
 	return c.codecOf(schema.FromAPIVersionAndKind(ask.APIVersion, ask.Kind))
 }
 
-// isRefused says whether a release that has the value's kind refuses it: some have fields that others lack.
-func (c *kindCodecs) isRefused(value []byte, ask *kindAsk) bool {
+// openInOlder reads a value with each other release that has its kind, and says whether a decoder refuses it.
+func (c *kindCodecs) openInOlder(newest *codec, value []byte, ask *kindAsk) (all []reading, isRefused bool) {
 	for i := range c.releases {
-		if !c.releases[i].scheme.Recognizes(kindOf(value)) {
+		older := &c.releases[i]
+		if older == newest || !older.scheme.Recognizes(kindOf(value)) {
 			continue
 		}
-		if _, _, err := c.releases[i].decode(value, ask); err != nil {
-			return true
+		var one reading
+		var content map[string]any
+		object, kind, err := older.decode(value, ask)
+		isRefused = isRefused || err != nil
+		if err == nil {
+			content, err = older.print(object, kind.GroupVersion(), ask.ResourceVersion)
 		}
+		if err == nil {
+			one.JSON, err = plainJSON(content)
+		}
+		if err != nil {
+			one.Error = err.Error()
+		}
+		all = append(all, one)
 	}
-	return false
+	return all, isRefused
 }
 
 // decode reads a value into an object of the asked kind, as its store does: that type stands in for one that
