@@ -1,15 +1,15 @@
 /** The cases that need no server. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { version } from '../../package.json';
 import { bytesText, thousands } from '../../server/common/text/numbers';
 import { getModules, pinnedModules } from '../corpus/modules.mjs';
 import { programs } from '../support/programs';
 import { fromJson, wholeText } from './answers';
 import { writeAuditLog, type ApiObject } from './auditLog';
-import type { Answer, Case } from './measure';
-import { duckdb, etcdList, helm, kubeconform, kubernetes } from './peers';
+import type { Answer, Case, Side } from './measure';
+import { duckdb, etcdList, helm, kubeconform, kubeLinter, kubernetes } from './peers';
 
 export function* start(): Generator<Case> {
   yield {
@@ -92,14 +92,28 @@ export function* audit(scale: number, dir: string): Generator<Case> {
 
 const REPOSITORY = 'github.com/argoproj/argo-cd/v3';
 
-/** The two check different things, so only the number of files that they read is compared. */
-export function* lint(_scale: number, dir: string): Generator<Case> {
+/** The checks of kube-linter that are about selectors. */
+const SELECTOR_CHECKS = [
+  'mismatching-selector',
+  'dangling-service',
+  'dangling-networkpolicy',
+  'dangling-networkpolicypeer-podselector',
+];
+
+function kubeLinterOn(folder: string): Side {
+  const checks = ['--do-not-auto-add-defaults', `--include=${SELECTOR_CHECKS.join()}`];
+  const command = [kubeLinter(), 'lint', ...checks, '--format=json', folder] as const;
+  return { name: 'kube-linter', command, exitCode: 1 };
+}
+
+/** The three report different things, so only the number of files is compared. kube-linter prints none. */
+function lintRepository(dir: string): Case {
   const [module] = getModules(pinnedModules().filter(({ path }) => path === REPOSITORY));
   if (module?.folder === undefined) throw new Error(`${REPOSITORY} is missing: ${module?.why}`);
   const lintedFiles = fromJson((json) => `${(json as { files: number }).files} files`);
   // A local folder without schemas replaces the default location, which is on the internet.
   const noSchemas = ['-schema-location', join(dir, 'no-schemas'), '-ignore-missing-schemas'];
-  yield {
+  return {
     name: `lint of Argo CD ${module.version}`,
     ours: { ...etcdList(['lint', module.folder, '-ojson'], lintedFiles), exitCode: 1 },
     peers: [
@@ -110,7 +124,32 @@ export function* lint(_scale: number, dir: string): Generator<Case> {
         answer: (file) =>
           /found in (\d+ files)/.exec(readFileSync(file, 'utf8'))?.[1] ?? 'no summary',
       },
+      kubeLinterOn(module.folder),
     ],
+  };
+}
+
+const fileNames = (paths: readonly string[]): string => paths.map((path) => basename(path)).join();
+
+const ourFindings = fromJson((json) => {
+  const { findings } = json as { findings: { file: string }[] };
+  return fileNames(findings.map(({ file }) => file));
+});
+
+const kubeLinterFindings = fromJson((json) => {
+  const { Reports } = json as { Reports: { Object: { Metadata: { FilePath: string } } }[] };
+  return fileNames(Reports.map((report) => report.Object.Metadata.FilePath));
+});
+
+export function* lint(scale: number, dir: string): Generator<Case> {
+  yield lintRepository(dir);
+  const [apps, folder] = [Math.ceil(1000 * scale), join(dir, 'manifests')];
+  writeManifests(folder, apps);
+  yield {
+    name: `lint of ${thousands(2 * apps)} files with one wrong Service`,
+    ours: etcdList(['lint', folder, '-ojson'], ourFindings),
+    peers: [{ ...kubeLinterOn(folder), answer: kubeLinterFindings }],
+    expected: WRONG_FILE,
   };
 }
 
@@ -152,6 +191,7 @@ export function* charts(scale: number, dir: string): Generator<Case> {
     floor: { name: 'helm template of each', command: ['sh', '-c', renderEach, helm(), folder] },
     peers: [],
     expected: `${count} warnings`,
+    since: '0.6.0',
   };
 }
 

@@ -1,5 +1,5 @@
 /** Measures the chosen groups of cases, and prints one table. */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { cpus, tmpdir, totalmem, type } from 'node:os';
 import { join, resolve } from 'node:path';
 import { Argument, Command, InvalidArgumentError } from 'commander';
@@ -65,10 +65,17 @@ export function resultRow({ name, floor, peers }: Case, figures: readonly Figure
   ];
 }
 
+function isOlder(checkout: string, release: string): boolean {
+  const text = readFileSync(join(checkout, 'package.json'), 'utf8');
+  const { version } = JSON.parse(text) as { version: string };
+  return version.localeCompare(release, 'en', { numeric: true }) < 0;
+}
+
 /** Adds our command, as another checkout has built it, as the last peer. Its answer may differ. */
 export function withBaseline(subject: Case, checkout: string | undefined): Case {
-  const { ours, peers } = subject;
+  const { ours, peers, since } = subject;
   if (checkout === undefined || 'run' in ours) return subject;
+  if (since !== undefined && isOlder(checkout, since)) return subject;
   const [program, ...args] = ours.command;
   const moved = args.map((arg) => arg.replace(dist, () => resolve(checkout, 'dist')));
   const command = [program, ...moved] as const;
@@ -90,6 +97,39 @@ function whole(text: string): number {
 const machine = (): string =>
   `${cpus().length} × ${cpus()[0]?.model.trim()}, ${Math.round(totalmem() / 2 ** 30)} GiB, ${type()}, Node.js ${process.versions.node}`;
 
+interface Options {
+  readonly scale: number;
+  readonly rounds: number;
+  readonly baseline?: string | undefined;
+}
+
+/** A run is long, so each row is shown at once, and a group that fails does not stop the next. */
+export async function measureGroups(
+  groups: readonly (readonly [string, Group])[],
+  { scale, rounds, baseline }: Options,
+): Promise<{ rows: Row[]; failed: string[] }> {
+  const rows: Row[] = [];
+  const failed: string[] = [];
+  for (const [name, group] of groups) {
+    const dir = mkdtempSync(join(tmpdir(), 'etcd-list-bench-'));
+    try {
+      for await (const each of group(scale, dir)) {
+        console.error(`Measuring ${each.name}`);
+        const subject = withBaseline(each, baseline);
+        const row = resultRow(subject, await measure(subject, rounds, dir));
+        console.error(`  ${row.slice(1).join(' | ')}`);
+        rows.push(row);
+      }
+    } catch (error) {
+      console.error(`${name}: ${error instanceof Error ? error.message : String(error)}`);
+      failed.push(name);
+    } finally {
+      rmSync(dir, { recursive: true });
+    }
+  }
+  return { rows, failed };
+}
+
 export async function runBench(argv: readonly string[]): Promise<void> {
   const command = new Command('npm run bench --')
     .addArgument(new Argument('[groups...]', 'Default: all').choices(Object.keys(GROUPS)))
@@ -97,24 +137,13 @@ export async function runBench(argv: readonly string[]): Promise<void> {
     .option('--rounds <n>', 'Measured runs of each side', whole, 3)
     .option('--baseline <folder>', 'Also measure this built checkout, such as the last release')
     .parse(argv, { from: 'user' });
-  const { scale, rounds, baseline } = command.opts<{
-    scale: number;
-    rounds: number;
-    baseline?: string;
-  }>();
+  const { scale, rounds, baseline } = command.opts<Options>();
   if (!existsSync(TIME)) throw new Error(`${TIME} is missing: install GNU time`);
-  const dir = mkdtempSync(join(tmpdir(), 'etcd-list-bench-'));
-  const rows: Row[] = [];
-  try {
-    for (const group of command.args.length > 0 ? command.args : Object.keys(GROUPS)) {
-      for await (const each of GROUPS[group]!(scale, dir)) {
-        console.error(`Measuring ${each.name}`);
-        const subject = withBaseline(each, baseline);
-        rows.push(resultRow(subject, await measure(subject, rounds, dir)));
-      }
-    }
-  } finally {
-    rmSync(dir, { recursive: true });
-  }
+  if (baseline !== undefined && !existsSync(join(baseline, 'dist')))
+    throw new Error(`${baseline} has no dist folder: run npm run build there`);
+  const names = command.args.length > 0 ? command.args : Object.keys(GROUPS);
+  const groups = names.map((name) => [name, GROUPS[name]!] as const);
+  const { rows, failed } = await measureGroups(groups, { scale, rounds, baseline });
   console.log(`${machine()}\n\n${table(HEAD, rows, 3)}`);
+  if (failed.length > 0) throw new Error(`these groups failed: ${failed.join(' ')}`);
 }

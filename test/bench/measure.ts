@@ -34,12 +34,15 @@ export interface Case {
   readonly peers: readonly Side[];
   /** The right answer, if the input tells it. */
   readonly expected?: string;
+  /** The first release that can run it. An older baseline is left out. */
+  readonly since?: string;
 }
 
 export interface Figures {
   readonly seconds: number;
-  /** User and system time of all threads. Like `peakBytes`, it is NaN for a `TimedSide`. */
+  /** User and system time of all threads. NaN for a side that measures its own time. */
   readonly cpuSeconds: number;
+  /** NaN for a `TimedSide`. */
   readonly peakBytes: number;
 }
 
@@ -69,7 +72,8 @@ export async function runSide(side: Side, dir: string): Promise<Run> {
   if (child.exitCode !== (side.exitCode ?? 0))
     throw new Error(`${side.name} failed: ${stderr.trim().slice(-500)}`);
   const [user = 0, system = 0, kiB = 0] = readFileSync(usageFile, 'utf8').split(' ').map(Number);
-  return { seconds, cpuSeconds: user + system, peakBytes: kiB * 1024, outputFile, stderr };
+  const cpuSeconds = side.isSelfTimed ? NaN : user + system;
+  return { seconds, cpuSeconds, peakBytes: kiB * 1024, outputFile, stderr };
 }
 
 const sidesOf = ({ ours, floor, peers }: Case): (Side | TimedSide)[] =>

@@ -1,6 +1,6 @@
 /** Finds the programs that the benchmark compares with, and builds those that are missing. */
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { findKubernetes } from '../cluster/programs.mjs';
 import { cacheDir } from '../programs/etcd/binaries.mjs';
 import { findOracle } from '../programs/oracle/binary.mjs';
@@ -31,14 +31,19 @@ export function etcdctl(): string {
   return binary;
 }
 
-const KUBECONFORM = 'github.com/yannh/kubeconform/cmd/kubeconform';
-
-export function kubeconform(): string {
-  const binary = join(cacheDir(), 'kubeconform', '0.8.0', 'kubeconform');
-  const source = join(import.meta.dirname, 'kubeconform');
-  if (!existsSync(binary)) buildGo(source, binary, 'readonly', KUBECONFORM);
+/** Builds the tool that the module in `folder` pins. */
+function goTool(folder: string, version: string, main: string): string {
+  const name = posix.basename(main);
+  const binary = join(cacheDir(), name, version, name);
+  if (!existsSync(binary)) buildGo(join(import.meta.dirname, folder), binary, 'readonly', main);
   return binary;
 }
+
+export const kubeconform = (): string =>
+  goTool('kubeconform', '0.8.0', 'github.com/yannh/kubeconform/cmd/kubeconform');
+
+export const kubeLinter = (): string =>
+  goTool('kubeLinter', '0.6.4', 'golang.stackrox.io/kube-linter/cmd/kube-linter');
 
 export const etcdList = (args: readonly string[], answer: Answer): Side => ({
   name: 'etcd-list',

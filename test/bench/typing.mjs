@@ -1,50 +1,26 @@
 // usage: node typing.mjs SERVER SERVICE DEPLOYMENT
 // Opens both files, waits until the server has read their folder, and types in the label of the Pod template.
 // Prints the codes of the marks, and to standard error the mean seconds from a keystroke to its diagnostics.
-import { spawn } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
-import {
-  createMessageConnection,
-  StreamMessageReader,
-  StreamMessageWriter,
-} from 'vscode-jsonrpc/node';
+import { startServer } from './languageClient.mjs';
 
 const KEYSTROKES = 30;
 
 const [program, service, deployment] = process.argv.slice(2);
 const uri = pathToFileURL(deployment).href;
-const folders = [{ uri: pathToFileURL(dirname(service)).href, name: 'manifests' }];
-
-const server = spawn(process.execPath, [program, '--stdio'], {
-  stdio: ['pipe', 'pipe', 'inherit'],
-  timeout: 300_000,
-});
-const rpc = createMessageConnection(
-  new StreamMessageReader(server.stdout),
-  new StreamMessageWriter(server.stdin),
-);
+const { rpc, open, stop } = await startServer(program, dirname(service));
 const events = new EventEmitter();
-rpc.onRequest((method) => (method === 'workspace/workspaceFolders' ? folders : null));
 rpc.onNotification('$/progress', ({ value }) => events.emit(value.kind));
 rpc.onNotification('textDocument/publishDiagnostics', (params) => {
   if (params.uri === uri) events.emit(`version ${params.version}`, params.diagnostics);
 });
-rpc.listen();
-
-const capabilities = { workspace: { workspaceFolders: true }, window: { workDoneProgress: true } };
-await rpc.sendRequest('initialize', { processId: null, rootUri: null, capabilities });
-await rpc.sendNotification('initialized', {});
 const searched = once(events, 'end');
-for (const file of [service, deployment]) {
-  const text = readFileSync(file, 'utf8');
-  await rpc.sendNotification('textDocument/didOpen', {
-    textDocument: { uri: pathToFileURL(file).href, languageId: 'yaml', version: 1, text },
-  });
-}
+await open(service);
+await open(deployment);
 await searched;
 
 const saved = readFileSync(deployment, 'utf8');
@@ -66,4 +42,4 @@ for (let i = 1; i <= KEYSTROKES; i++) {
 }
 console.log([...codes].join());
 console.error(String(waitedMs / KEYSTROKES / 1000));
-server.kill('SIGKILL');
+stop();

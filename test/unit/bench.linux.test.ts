@@ -1,10 +1,10 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { stringify } from 'yaml';
 import { digests, wholeText } from '../bench/answers';
-import { resultRow, withBaseline } from '../bench/main';
+import { measureGroups, resultRow, withBaseline } from '../bench/main';
 import { measure, TIME, type Side } from '../bench/measure';
 import { programs } from '../support/programs';
 import { requireOrSkip } from '../support/requireOrSkip';
@@ -74,6 +74,30 @@ describe.skipIf(requireOrSkip('GNU time', existsSync(TIME), 'install it'))('the 
     expect(withBaseline({ name: 'x', ours, peers: [] }, '/old').peers).toEqual([
       { name: 'baseline', command: ['node', '/old/dist/cli/main.js', 'lint'], exitCode: 1 },
     ]);
+  });
+
+  it('leaves out a baseline that is older than what the case measures', () => {
+    writeFileSync(join(dir, 'package.json'), '{"version":"0.9.0"}');
+    const subject = { name: 'x', ours: side('ours', ''), peers: [] };
+    const peers = (since: string): number => withBaseline({ ...subject, since }, dir).peers.length;
+    expect(['0.8.0', '0.9.0', '0.10.0'].map(peers)).toEqual([1, 1, 0]);
+  });
+
+  it('shows no CPU time for a process that measures a part of its run', async () => {
+    const ours = { ...side('ours', 'echo 7; echo 0.25 >&2'), isSelfTimed: true } as const;
+    const [figures] = await measure({ name: 'x', ours, peers: [], expected: '7' }, 1, dir);
+    expect(figures).toMatchObject({ seconds: 0.25, cpuSeconds: NaN });
+  });
+
+  it('reports a group that fails, and measures the next', async () => {
+    const logged = vi.spyOn(console, 'error').mockReturnValue();
+    onTestFinished(() => logged.mockRestore());
+    const group = (name: string, script: string) =>
+      [name, () => [{ name, ours: side('ours', script), peers: [], expected: '7' }]] as const;
+    const groups = [group('a', 'echo no space >&2; exit 1'), group('b', 'echo 7')];
+    const { rows, failed } = await measureGroups(groups, { scale: 1, rounds: 1 });
+    expect({ names: rows.map(([name]) => name), failed }).toEqual({ names: ['b'], failed: ['a'] });
+    expect(logged).toHaveBeenCalledWith('a: ours failed: no space');
   });
 
   it('divides our times by those of the floor and of each peer', () => {
