@@ -1,7 +1,7 @@
 /** Runs the sides of a case in turns, each as a whole process under GNU time. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 
@@ -58,8 +58,11 @@ export const TIME = '/usr/bin/time';
 export async function runSide(side: Side, dir: string): Promise<Run> {
   const [outputFile, usageFile] = [join(dir, 'output'), join(dir, 'usage')];
   const output = openSync(outputFile, 'w');
+  // In one home, two builds would replace each other's compile cache at each turn.
+  const home = join(dir, 'homes', side.name);
+  mkdirSync(home, { recursive: true });
   // NODE_EXTRA_CA_CERTS and the like would change what a start costs.
-  const env = { PATH: process.env['PATH'], HOME: dir };
+  const env = { PATH: process.env['PATH'], HOME: home };
   const started = performance.now();
   const child = spawn(TIME, ['-q', '-f', '%U %S %M', '-o', usageFile, ...side.command], {
     env,

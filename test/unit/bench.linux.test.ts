@@ -29,6 +29,12 @@ describe.skipIf(requireOrSkip('GNU time', existsSync(TIME), 'install it'))('the 
     expect(figures.map(({ peakBytes }) => peakBytes > 0)).toEqual([true, true]);
   });
 
+  it('gives each side a home of its own, and keeps it for its next run', async () => {
+    const [ours, peer] = ['ours', 'peer'].map((name) => side(name, `printf ${name} >> ~/cache`));
+    await measure({ name: 'x', ours: ours!, peers: [peer!] }, 1, dir);
+    expect(readFileSync(join(dir, 'homes/peer/cache'), 'utf8')).toBe('peerpeer');
+  });
+
   it.each([
     ['echo 8', 'x: the answers differ:\n  ours: 7\n  floor: 7\n  peer: 8'],
     ['echo no space >&2; exit 1', 'peer failed: no space'],
