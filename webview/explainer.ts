@@ -1,6 +1,11 @@
 /** Sends the Explain tab's requests. Only Measure reads from etcd. */
 import type { ListEstimate } from '../server/protocol/estimate';
-import type { ExplainedList, ExplainParams, GivenCost } from '../server/protocol/explain';
+import type {
+  ExplainedList,
+  ExplainParams,
+  GivenCost,
+  ListSummary,
+} from '../server/protocol/explain';
 import type { ConnectionStatus } from '../server/protocol/status';
 import { listCost } from '../server/protocol/listCost';
 import type { ListQuery } from '../server/protocol/model';
@@ -206,6 +211,18 @@ const isComparable = ({ query, connectionNumber }: Run, status: ConnectionStatus
   query.continueToken === '' &&
   status.state === 'connected' &&
   status.connectionNumber === connectionNumber;
+
+/** A run does not always show the counts: it may have mixed revisions, or read a watch cache. */
+export function basisText({ basis, needsCounts }: ListSummary, state: PanelState): string {
+  if (!needsCounts) return basis;
+  const { run, query, status, explain } = state;
+  const isDone = run?.phase === 'done' && sameQuery(run.query, query) && !explain.inLog;
+  const advice =
+    isDone && isComparable(run, status)
+      ? 'This run does not show the figures: enter them below.'
+      : 'The figures are unknown: run the list, or enter them below.';
+  return `${basis} ${advice}`.trim();
+}
 
 const sameRun = (a: ExplainParams['run'], b: ExplainParams['run']): boolean =>
   a?.isWalk === b?.isWalk &&

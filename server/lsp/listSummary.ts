@@ -28,7 +28,7 @@ interface Explained {
 const UNKNOWN = 'unknown';
 
 const MISSING_TEXTS: Readonly<Record<MissingInput, string>> = {
-  counts: 'The figures are unknown: run the list, or enter them below.',
+  counts: 'How many objects there are is unknown.',
   matchRate: 'How many objects match is unknown.',
   objectSize: 'The size of the objects is unknown.',
 };
@@ -47,6 +47,8 @@ export function listSummary(explained: Explained, finished: ExplainParams['run']
   const { costs, cost, missing, toTheEnd } = summary;
   const answer = `${summary.answer} ${lookAheadText(cost, basis)}`.trim();
   const contradiction = cost && run?.served && findContradiction(explained, cost, run.served);
+  const needsCounts = missing === 'counts' && !run;
+  const missingText = missing && !needsCounts ? MISSING_TEXTS[missing] : '';
   const hasFigures = summary.basis !== '' && missing !== 'counts' && !contradiction;
   return {
     heading:
@@ -60,7 +62,8 @@ export function listSummary(explained: Explained, finished: ExplainParams['run']
     costs,
     // From page 2 on, the Token tab counts the later pages, unless the user has typed other figures.
     toTheEnd: run && !pace && !(run.served && isGiven(explained.stored)) ? [] : toTheEnd,
-    basis: `${summary.basis} ${missingText(missing, run)}`.trim(),
+    basis: `${summary.basis} ${missingText}`.trim(),
+    ...(needsCounts && { needsCounts }),
     ...(cost && hasFigures && { figures: ownFigures(cost, basis) }),
     cheaper: summary.cheaper.map(({ name, title, saves, changes, cost: other, format }) => ({
       name,
@@ -89,11 +92,6 @@ function findContradiction(
 ): string | undefined {
   const needsWalk = run.requests > 1 && cost.kind === 'list';
   return runContradiction(needsWalk ? estimateCost({ ...asked, toEnd: true }, facts) : cost, run);
-}
-
-function missingText(missing: MissingInput | undefined, run: ExplainParams['run']): string {
-  if (missing === 'counts' && run) return 'How many objects there are is unknown.';
-  return missing ? MISSING_TEXTS[missing] : '';
 }
 
 const isGiven = (stored: StoredKeys | undefined): boolean => stored?.source.kind === 'given';

@@ -92,8 +92,10 @@ export interface ListSummary {
   readonly costs: readonly { readonly payer: string; readonly text: string }[];
   /** Sentences on the later pages, and on how long their tokens last. Empty after a run's second page. */
   readonly toTheEnd: readonly string[];
-  /** Where the figures come from, and how to get those that are missing. */
+  /** Where the figures come from, and which are missing. */
   readonly basis: string;
+  /** The number of objects is unknown, and no run was given. The panel says how to get it. */
+  readonly needsCounts?: true;
   /** The request's own figures. Absent without counts, or if the counters contradict them. */
   readonly figures?: WayFigures;
   readonly cheaper: readonly CheaperRow[];

@@ -157,6 +157,12 @@ it('bases the answer on a run, for one page or for all', async () => {
   expect(await answer('50', true)).toMatch(/: over ~?\d pages it scans /);
 });
 
+it('leaves the advice on missing counts to the panel', async () => {
+  const client = await server.start();
+  const { summary } = await client.request('etcdList/explainList', params());
+  expect(summary).toMatchObject({ basis: '', needsCounts: true });
+});
+
 it('calls no matches unknown after a run without a selector', async () => {
   const client = await server.start();
   const given = { keys: '20000', matchRate: '', objectSize: '2700B', clustered: false };

@@ -4,7 +4,6 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 import { cellText } from '../../server/common/text/escape';
 import { counted } from '../../server/common/text/numbers';
 import type { Chain, ExplainedList } from '../../server/protocol/explain';
-import type { Controller } from '../controller';
 import type { ExplainState } from '../explainState';
 import { hidesRun } from '../state';
 import { whyRun } from '../whyRun';
@@ -30,7 +29,7 @@ export function ExplainTab(view: ViewProps): VNode {
       {why !== '' && <p class="explain-run">{why}</p>}
       <div class="explain-verdict">
         {fromLog(explain)}
-        {answer && verdictOf(answer, controller)}
+        {answer && verdictOf(answer, { state, controller })}
       </div>
       <div>
         {notes.map((note) => (
@@ -88,7 +87,10 @@ function fromLog({ inLog, answer }: ExplainState): VNode | null {
   );
 }
 
-function verdictOf({ summary, versionFrom }: ExplainedList, controller: Controller): VNode {
+function verdictOf(
+  { summary, versionFrom }: ExplainedList,
+  { state, controller }: ViewProps,
+): VNode {
   const { heading, answer, contradiction, toTheEnd } = summary;
   const chooseVersion = (): void => controller.openSetting('etcdList.kubernetesVersion');
   return (
@@ -106,7 +108,7 @@ function verdictOf({ summary, versionFrom }: ExplainedList, controller: Controll
         )}
       </p>
       {contradiction !== undefined && <p class="explain-contradiction">{contradiction}</p>}
-      <CostList {...summary} />
+      <CostList state={state} summary={summary} />
       {toTheEnd.map((text) => (
         <p>{text}</p>
       ))}

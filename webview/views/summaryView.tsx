@@ -3,14 +3,21 @@ import type { VNode } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { CheaperRow, ListSummary, WayFigures } from '../../server/protocol/explain';
 import { cheaperRun } from '../cheaperRun';
+import { basisText } from '../explainer';
 import { CostTable } from './costTable';
 import type { ViewProps } from './view';
+
+interface SummaryProps extends ViewProps {
+  readonly summary: ListSummary;
+}
 
 const SEATS =
   'An API server has a fixed number of seats, and a request waits while others hold them all.';
 
-export function CostList({ costs, basis }: ListSummary): VNode | null {
+export function CostList({ state, summary }: Omit<SummaryProps, 'controller'>): VNode | null {
+  const { costs } = summary;
   if (costs.length === 0) return null;
+  const basis = basisText(summary, state);
   return (
     <>
       <dl class="explain-costs">
@@ -33,11 +40,7 @@ const isEstimated = ({ scanned, sent }: WayFigures): boolean =>
   scanned !== 'unknown' || sent !== 'unknown';
 
 /** Without counts, the table has no columns of figures. */
-export function CheaperTable({
-  state,
-  controller,
-  summary,
-}: ViewProps & { readonly summary: ListSummary }): VNode {
+export function CheaperTable({ state, controller, summary }: SummaryProps): VNode {
   const { figures } = summary;
   // A way that the panel can run stays, since its run measures what we cannot estimate.
   const cheaper = summary.cheaper.filter(

@@ -265,6 +265,24 @@ describe.skipIf(noBrowser)('the panel', () => {
       .toContain('later revision');
   });
 
+  it('does not ask in Explain to run a list that has run, but mixed revisions', async () => {
+    await open({
+      prepare: (host) => {
+        host.list = data.failing(data.expired);
+      },
+    });
+    const showExplain = (): Promise<void> =>
+      panel.page.getByRole('tab', { name: 'Explain' }).click();
+    await showExplain();
+    await says('The figures are unknown: run the list, or enter them below.');
+    await panel.run();
+    await says(data.expired.sentence);
+    panel.host.list = () => Promise.resolve(data.done());
+    await panel.button('Continue at latest revision').click();
+    await showExplain();
+    await says('This run does not show the figures: enter them below.');
+  });
+
   it('announces to screen readers that a watch cache is ready or has stopped', async () => {
     await open();
     const heard = panel.page.locator('.heard[role=status]');

@@ -472,7 +472,8 @@ const SUMMARY_IN_WORDS: ExplainedList['summary'] = {
     payer,
     text: text.replace(/:.*|3.*\(|\)/g, ''),
   })),
-  basis: 'The figures are unknown: run the list, or enter them below.',
+  basis: '',
+  needsCounts: true,
   cheaper: SUMMARY.cheaper.slice(0, 1),
 };
 
