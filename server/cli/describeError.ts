@@ -4,7 +4,7 @@ import { shortened } from '../common/text/shorten';
 import { withoutWebTokens } from '../common/webTokens';
 import { NotFoundError, RequestError, TokenLoopError } from '../lists/errors';
 import type { CommandError } from '../lists/totals';
-import { unreadableObjects } from '../notices/storeFailures';
+import { repeatsText, unreadableObjects } from '../notices/storeFailures';
 import { ClusterError, KubeconfigFileError } from '../sources/apiServer/client/errors';
 import { EtcdError } from '../etcd/errors';
 import { ScrapeError } from '../metrics/scrape/errors';
@@ -31,8 +31,8 @@ interface ErrorDescription {
 
 export type ContinueHint = (token: string) => string;
 
-export function describeError(error: unknown, continueHint?: ContinueHint): ErrorDescription {
-  if (error instanceof ListFailedError) return describeError(error.cause, continueHint);
+export function describeError(thrown: unknown, continueHint?: ContinueHint): ErrorDescription {
+  const error = thrown instanceof ListFailedError ? thrown.cause : thrown;
   if (error instanceof CliError) return { text: error.message, exitCode: error.exitCode };
   if (error instanceof StoppedError) {
     return { text: error.by === 'pipe' ? '' : error.message, exitCode: error.exitCode };
@@ -40,7 +40,11 @@ export function describeError(error: unknown, continueHint?: ContinueHint): Erro
   const { failure, text } = describeFailure(error, FLAG_REMEDIES);
   const exitCode = chooseExitCode(error, failure.code);
   if (exitCode === ExitCode.interrupted) return { text: 'interrupted', exitCode };
-  return { text: terminalText(error, failure, continueHint) ?? text, exitCode };
+  const risks = `may miss changes to the earlier pages${repeatsText(thrown)}`;
+  const advice =
+    continueHint &&
+    ((token: string) => `to continue at the latest revision (${risks}): ${continueHint(token)}`);
+  return { text: terminalText(error, failure, advice) ?? text, exitCode };
 }
 
 const EXIT_CODES: Partial<Record<FailureCode, ExitCode>> = {
@@ -91,9 +95,7 @@ function expiredText(failure: Failure, hint: ContinueHint | undefined): string |
   const gone = `410 Gone: ${upstream}`;
   if (token === undefined)
     return `${gone}\nthis revision is compacted: ${FLAG_REMEDIES.startAgain}`;
-  const continueAdvice = hint
-    ? `\nto continue at the latest revision (may miss changes to the earlier pages, and repeat the objects of a stream): ${hint(token)}`
-    : '';
+  const continueAdvice = hint ? `\n${hint(token)}` : '';
   return `${gone}\ncontinue token: ${token}${continueAdvice}`;
 }
 

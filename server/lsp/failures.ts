@@ -5,7 +5,6 @@ import { EtcdError, type EtcdErrorCode } from '../etcd/errors';
 import { describeFailure } from '../notices/describeFailure';
 import type { Remedies } from '../notices/remedies';
 import { FailureError, type Failure, type FailureCode } from '../protocol/errors';
-import { ListFailedError } from '../store/interfaces';
 import { SETTING_REMEDIES } from './remedies';
 
 /** The parameters of a request are not what the protocol says. */
@@ -62,7 +61,6 @@ export function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise
 export function failureOf(error: unknown, remedies: Remedies = SETTING_REMEDIES): Failure {
   if (error instanceof FailureError) return error.failure;
   if (error instanceof LoginCancelledError) return cancelled('Login cancelled.').failure;
-  if (error instanceof ListFailedError) return failureOf(error.cause, remedies);
   return describeFailure(error, remedies).failure;
 }
 

@@ -10,6 +10,7 @@ import { keyText } from '../kube/print/keyText';
 import type { FailureCode } from '../protocol/failure';
 import type { StoreError, StoreErrorCode } from '../store/errors';
 import { oversizeSubject } from '../store/errorTexts';
+import { ListFailedError } from '../store/interfaces';
 import { messageText, plainMessage, type FailureText } from './failureText';
 import type { Remedies } from './remedies';
 import { etcdFailure } from './sourceFailures';
@@ -50,7 +51,7 @@ const FAILURE_TEXTS: Readonly<Record<StoreErrorCode, FailureRule>> = {
   expiredWithContinue: {
     code: 'expiredWithContinue',
     text: () =>
-      'the continue token has expired (410 Gone). Run the list again, or continue at the latest revision, which may miss changes to the earlier pages, and repeat the objects of a stream that broke off',
+      'the continue token has expired (410 Gone). Run the list again, or continue at the latest revision, which may miss changes to the earlier pages',
   },
   tooLargeResourceVersion: {
     code: 'tooLargeResourceVersion',
@@ -84,6 +85,13 @@ const FAILURE_TEXTS: Readonly<Record<StoreErrorCode, FailureRule>> = {
     isOwn: true,
   },
 };
+
+/** Ends the advice of a 410. Its token leads back to the start of a stream, but never repeats a page. */
+export function repeatsText(error: unknown): string {
+  if (!(error instanceof ListFailedError) || error.cause.code !== 'expiredWithContinue') return '';
+  const { streamed, returned } = error.receipt.total;
+  return streamed && returned > 0 ? ', and repeat the objects of the stream that broke off' : '';
+}
 
 export function storeFailure(error: StoreError, remedies: Remedies): FailureText {
   const { cause, status, continueToken, objects } = error;

@@ -310,7 +310,7 @@ describe('compacted revisions exit with 3', () => {
     );
     expect(code).toBe(3);
     const next =
-      /to continue at the latest revision \(may miss changes to the earlier pages, and repeat the objects of a stream\): etcd-list (.*)/
+      /to continue at the latest revision \(may miss changes to the earlier pages\): etcd-list (.*)/
         .exec(stderr)?.[1]
         ?.split(' ') ?? [];
     const { code: goneOn, stdout, stderr: notes } = await runCommand(next);

@@ -219,7 +219,7 @@ describe.skipIf(etcdMissing('3.7'))('a list on an etcd that fails', () => {
       status: 410,
       upstream: expect.stringContaining('continue parameter is too old') as string,
       sentence: expect.stringMatching(
-        / Run the list again, or continue at the latest revision, .* repeat the objects of a stream/,
+        / Run the list again, or continue at the latest revision, which may miss changes to the earlier pages\.$/,
       ) as string,
     });
     expect(rowsOf(client)).toHaveLength(10);

@@ -14,8 +14,10 @@ import { failureOf, isUnreachable } from '../../../server/lsp/failures';
 import { TokenLoopError } from '../../../server/lists/errors';
 import { ScrapeError } from '../../../server/metrics/scrape/errors';
 import { openSnapshot } from '../../../server/sources/snapshot/openSnapshot';
+import { inconsistentContinue } from '../../../server/store/errorTexts';
 import { StoreError } from '../../../server/store/errors';
 import { TargetError } from '../../../server/lists/targets/errors';
+import { ListFailedError, type TotalRecord } from '../../../server/store/interfaces';
 
 const bothTexts = (error: unknown): string[] => [
   failureOf(error).sentence,
@@ -131,4 +133,22 @@ it('keeps the reason at the end of a long message, and hides a JWT in it', () =>
     expect(text).toContain('a credential)": the nearest is pods');
     expect(text.length).toBeLessThan(600);
   }
+});
+
+it.each([
+  ['a stream that returned objects', true, 3, true],
+  ['a stream that returned nothing', true, 0, false],
+  ['pages', false, 3, false],
+])('warns of repeated objects only if needed after a 410 of %s', (_, streamed, returned, warns) => {
+  const total = { streamed, returned } as TotalRecord;
+  const error = new ListFailedError(
+    inconsistentContinue('abc', undefined),
+    { requests: [], total },
+    [],
+  );
+  const risks = `may miss changes to the earlier pages${warns ? ', and repeat the objects of the stream that broke off' : ''}`;
+  expect(failureOf(error).sentence).toContain(`${risks}.`);
+  expect(describeError(error, (token) => `get --continue=${token}`).text).toContain(
+    `(${risks}): get --continue=abc`,
+  );
 });
