@@ -1,5 +1,4 @@
 /** Has the language server read audit logs for the audit page, and runs the page's actions. */
-import { randomUUID } from 'node:crypto';
 import { basename, join } from 'node:path';
 import * as v from 'valibot';
 import { window } from 'vscode';
@@ -24,6 +23,7 @@ import type { LspClient } from '../lsp/lspClient';
 import type { ListPanel } from '../panel/listPanel';
 import { canRun, type EditorAccess } from '../queries/access';
 import type { ResultDocuments } from '../queries/resultDocuments';
+import { followRun } from '../reports/followRun';
 import { ReportSession, type ReportTab, type ReportWork } from '../reports/reportSession';
 import type { StoredReading, StoredPage } from '../reports/storedPage';
 import { loggedRequest } from './loggedRequest';
@@ -84,16 +84,9 @@ export class AuditSession extends ReportSession<AuditPageReport> {
     if (fits(View, view)) this.view = view;
   }
 
-  protected async act(message: unknown): Promise<void> {
-    if (!fits(AuditAction, message) || this.report === null) return;
-    try {
-      await this.perform(message, this.report);
-    } catch (error) {
-      this.showFailure(error);
-    }
-  }
-
-  private async perform(action: AuditAction, report: AuditPageReport): Promise<void> {
+  protected async act(action: unknown): Promise<void> {
+    if (!fits(AuditAction, action) || this.report === null) return;
+    const { report } = this;
     switch (action.kind) {
       case 'range':
         this.cancel();
@@ -136,8 +129,10 @@ export class AuditSession extends ReportSession<AuditPageReport> {
     const { lsp, connections } = this.setup;
     const open = source !== null && connections.isOpen(source) ? source : null;
     const params = { paths: this.logs, range, source: open, anonymize };
-    return this.followRun(progress, (runId) =>
-      lsp.request('etcdList/audit', { runId, ...params }, token),
+    return followRun(
+      lsp.auditProgress,
+      ({ text }) => progress(text),
+      (runId) => lsp.request('etcdList/audit', { runId, ...params }, token),
     );
   }
 
@@ -148,26 +143,14 @@ export class AuditSession extends ReportSession<AuditPageReport> {
     // The end of a range is the start of the timeline's next bucket.
     const filter = { ...(range && { since: range.since, until: range.until - 0.001 }), ...chosen };
     return this.run('Reading the log…', async ({ token, progress }) => {
-      const { text } = await this.followRun(progress, (runId) =>
-        lsp.request('etcdList/auditRequests', { runId, paths: this.logs, filter }, token),
+      const { text } = await followRun(
+        lsp.auditProgress,
+        (step) => progress(step.text),
+        (runId) =>
+          lsp.request('etcdList/auditRequests', { runId, paths: this.logs, filter }, token),
       );
       if (!token.isCancellationRequested) await texts.open('audit:Audit', text);
     });
-  }
-
-  private async followRun<T>(
-    progress: (text: string) => void,
-    read: (runId: string) => Promise<T>,
-  ): Promise<T> {
-    const runId = randomUUID();
-    const listening = this.setup.lsp.auditProgress.on(({ runId: id, text }) => {
-      if (id === runId) progress(text);
-    });
-    try {
-      return await read(runId);
-    } finally {
-      listening.dispose();
-    }
   }
 
   private async addSizes(): Promise<void> {

@@ -1,5 +1,4 @@
 /** Estimates a comparison for its page, and runs it once the user agrees. */
-import { randomUUID } from 'node:crypto';
 import { plainText } from '../../server/common/text/escape';
 import { counted } from '../../server/common/text/numbers';
 import {
@@ -16,6 +15,7 @@ import { fits } from '../../server/protocol/schema';
 import { refused } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
 import { canRun, type EditorAccess } from '../queries/access';
+import { followRun } from '../reports/followRun';
 import { ReportSession, type ReportTab } from '../reports/reportSession';
 
 export interface CompareSetup {
@@ -61,17 +61,13 @@ export class CompareSession extends ReportSession<CompareReport> {
   private compare(question: CompareReport): Promise<void> {
     const { lsp } = this.setup;
     return this.run('Comparing…', async ({ token, progress, show }) => {
-      const runId = randomUUID();
-      const listening = lsp.compareProgress.on((step) => {
-        if (step.runId === runId) progress(progressText(step, question.forecast));
-      });
-      try {
-        const result = await lsp.request('etcdList/compareWays', { ...this.params, runId }, token);
-        show({ ...question, result });
-        if (result.failure !== undefined) throw new FailureError(result.failure);
-      } finally {
-        listening.dispose();
-      }
+      const result = await followRun(
+        lsp.compareProgress,
+        (step) => progress(progressText(step, question.forecast)),
+        (runId) => lsp.request('etcdList/compareWays', { ...this.params, runId }, token),
+      );
+      show({ ...question, result });
+      if (result.failure !== undefined) throw new FailureError(result.failure);
     });
   }
 

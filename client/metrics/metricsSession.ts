@@ -52,17 +52,9 @@ export class MetricsSession extends ReportSession<MetricsPageReport> {
     return 'context' in subject ? this.readContext(subject.context, 0) : this.readTexts(subject);
   }
 
-  protected async act(message: unknown): Promise<void> {
-    if (!fits(MetricsAction, message) || this.report === null) return;
-    try {
-      await this.perform(message, this.report);
-    } catch (error) {
-      this.showFailure(error);
-    }
-  }
-
-  private async perform(action: MetricsAction, report: MetricsPageReport): Promise<void> {
-    const { subject, setup } = this;
+  protected async act(action: unknown): Promise<void> {
+    const { report, subject, setup } = this;
+    if (!fits(MetricsAction, action) || report === null) return;
     switch (action.kind) {
       case 'measure':
         if ('context' in subject) await this.readContext(subject.context, action.seconds);

@@ -1,5 +1,4 @@
 /** Reads a source for its overview page, and opens the pages behind the answers. */
-import { randomUUID } from 'node:crypto';
 import { commands as vscodeCommands, env } from 'vscode';
 import { plainText } from '../../server/common/text/escape';
 import type { MetricsRead } from '../../server/protocol/metrics';
@@ -10,6 +9,7 @@ import {
   overviewTitle,
   type Overview,
   type OverviewPageReport,
+  type OverviewProgress,
 } from '../../server/protocol/overview';
 import { fits } from '../../server/protocol/schema';
 import type { SourceId } from '../../server/protocol/sources';
@@ -18,6 +18,7 @@ import type { Connections } from '../connections/connections';
 import type { LspClient } from '../lsp/lspClient';
 import type { Metrics } from '../metrics/metrics';
 import type { ListPanel } from '../panel/listPanel';
+import { followRun } from '../reports/followRun';
 import { ReportSession, type ReportTab } from '../reports/reportSession';
 import type { UsagePanels } from '../usage/usagePanels';
 
@@ -52,26 +53,21 @@ export class OverviewSession extends ReportSession<OverviewPageReport> {
       if (this.report === null) showAnswers({ about: [], health: [], parts: [], blindSpots: [] });
       await connections.ensureOpen(this.source, token);
       progress('Reading…');
-      const params = { runId: randomUUID(), seconds: DEFAULT_OVERVIEW_SECONDS };
-      const listening = lsp.overviewProgress.on((step) => {
-        if (step.runId !== params.runId) return;
+      const onStep = (step: OverviewProgress): void => {
         if ('text' in step) progress(plainText(step.text));
         else if ('usage' in step) this.usage = { report: step.usage, readAt: Date.now() };
         else showAnswers(step.overview);
-      });
-      try {
-        const { metrics, usage, ...overview } = await lsp.request(
-          'etcdList/overview',
-          params,
-          token,
-        );
-        if (token.isCancellationRequested) return;
-        this.measurement = metrics;
-        if (usage) this.usage = { report: usage, readAt: Date.now() };
-        showAnswers(overview);
-      } finally {
-        listening.dispose();
-      }
+      };
+      const { metrics, usage, ...overview } = await followRun(
+        lsp.overviewProgress,
+        onStep,
+        (runId) =>
+          lsp.request('etcdList/overview', { runId, seconds: DEFAULT_OVERVIEW_SECONDS }, token),
+      );
+      if (token.isCancellationRequested) return;
+      this.measurement = metrics;
+      if (usage) this.usage = { report: usage, readAt: Date.now() };
+      showAnswers(overview);
     });
   }
 
@@ -79,15 +75,8 @@ export class OverviewSession extends ReportSession<OverviewPageReport> {
     return report !== null && report.about.length + report.parts.length > 0;
   }
 
-  protected async act(message: unknown): Promise<void> {
-    try {
-      if (fits(OverviewAction, message)) await this.perform(message);
-    } catch (error) {
-      this.showFailure(error);
-    }
-  }
-
-  private async perform(action: OverviewAction): Promise<unknown> {
+  protected async act(action: unknown): Promise<void> {
+    if (!fits(OverviewAction, action)) return;
     const { source, report, measurement } = this;
     const { connections, metrics, usage, panel } = this.setup;
     switch (action.kind) {
@@ -113,7 +102,7 @@ export class OverviewSession extends ReportSession<OverviewPageReport> {
       case 'copy': {
         const lines = report && allAdvice(report)[action.advice]?.commands;
         // Without a last line break, a terminal waits for Enter.
-        return lines && env.clipboard.writeText(lines.join('\n'));
+        if (lines) await env.clipboard.writeText(lines.join('\n'));
       }
     }
   }

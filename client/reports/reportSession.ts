@@ -35,11 +35,12 @@ export abstract class ReportSession<Report> {
 
   abstract refresh(): Promise<void>;
 
-  /** Handles the page's own actions. The message is not checked yet. */
+  /** Handles the page's own actions. The message is not checked yet. A failure appears on the page. */
   protected abstract act(message: unknown): Promise<void>;
 
   async receive(message: unknown): Promise<void> {
-    if (!fits(ReportAction, message)) return this.act(message);
+    if (!fits(ReportAction, message))
+      return this.act(message).catch((error: unknown) => this.showFailure(error));
     switch (message.kind) {
       case 'ready':
         this.setReport(this.report);
@@ -136,7 +137,7 @@ export abstract class ReportSession<Report> {
   }
 
   /** Shows a side action's failure, unless the page is busy: its progress and Cancel must stay. */
-  protected showFailure(error: unknown): void {
+  private showFailure(error: unknown): void {
     if (!this.isRunning) this.setFailure(error);
   }
 

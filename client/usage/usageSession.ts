@@ -9,11 +9,12 @@ import type { SourceId } from '../../server/protocol/sources';
 import {
   CopyAction,
   isInside,
-  UsageRowAction,
-  UsageAction,
   rowBytes,
+  UsageAction,
+  UsageRowAction,
   type OpenedRow,
   type RowList,
+  type UsageProgress,
   type UsageReport,
 } from '../../server/protocol/usage';
 import { confirmed } from '../common/notices';
@@ -21,6 +22,7 @@ import type { Connections } from '../connections/connections';
 import { failureOfRequest, refused } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
 import type { ObjectDocuments } from '../objects/objectDocuments';
+import { followRun } from '../reports/followRun';
 import { ReportSession, type ReportTab, type ReportWork } from '../reports/reportSession';
 
 export interface UsageSetup {
@@ -60,20 +62,16 @@ export class UsageSession extends ReportSession<UsageReport> {
   }
 
   protected async act(message: unknown): Promise<void> {
-    try {
-      if (fits(UsageAction, message)) {
-        await (message.kind === 'list' ? this.list(message.list) : this.readAll());
-      } else if (fits(UsageRowAction, message)) {
-        await (message.kind === 'openObject'
-          ? this.openObject(message.key)
-          : this.readObjects(message.list));
-      } else if (fits(CopyAction, message)) {
-        const remedy = this.report?.findings[0]?.advice[message.remedy];
-        // Without a last line break, a terminal waits for Enter.
-        if (remedy?.commands) await env.clipboard.writeText(remedy.commands.join('\n'));
-      }
-    } catch (error) {
-      this.showFailure(error);
+    if (fits(UsageAction, message)) {
+      await (message.kind === 'list' ? this.list(message.list) : this.readAll());
+    } else if (fits(UsageRowAction, message)) {
+      await (message.kind === 'openObject'
+        ? this.openObject(message.key)
+        : this.readObjects(message.list));
+    } else if (fits(CopyAction, message)) {
+      const remedy = this.report?.findings[0]?.advice[message.remedy];
+      // Without a last line break, a terminal waits for Enter.
+      if (remedy?.commands) await env.clipboard.writeText(remedy.commands.join('\n'));
     }
   }
 
@@ -100,17 +98,13 @@ export class UsageSession extends ReportSession<UsageReport> {
   ): Promise<UsageReport> {
     const { lsp, connections } = this.setup;
     await connections.ensureOpen(this.source, token);
-    const runId = randomUUID();
-    const listening = lsp.usageProgress.on(({ runId: id, resource, keys, readBytes }) => {
-      if (id !== runId) return;
+    const onStep = ({ resource, keys, readBytes }: UsageProgress): void => {
       const read = keys === 0 ? '' : `, ${counted(keys, 'object')} so far`;
       progress(`Measuring ${plainText(resource)}${read} (${bytesText(readBytes)} read in all)…`);
-    });
-    try {
-      return await lsp.request('etcdList/usage', { runId, isExact }, token);
-    } finally {
-      listening.dispose();
-    }
+    };
+    return followRun(lsp.usageProgress, onStep, (runId) =>
+      lsp.request('etcdList/usage', { runId, isExact }, token),
+    );
   }
 
   private async readAll(): Promise<void> {
