@@ -10,6 +10,7 @@ import {
   type ExtensionContext,
   type LogOutputChannel,
 } from 'vscode';
+import { after } from '../server/common/clock';
 import type { InitializationOptions } from '../server/protocol/lsp';
 import { settingsSection } from '../server/protocol/names';
 import type { Settings } from '../server/protocol/settings';
@@ -188,14 +189,7 @@ function makeLsp(
       return startLanguageServer(setup, hooks);
     },
     new RestartPolicy(Date.now),
-    {
-      after: (ms, action) => {
-        const timer = setTimeout(action, ms);
-        return {
-          dispose: () => clearTimeout(timer),
-        };
-      },
-    },
+    after,
     restore,
   );
 }

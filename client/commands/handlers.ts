@@ -5,6 +5,7 @@ import * as names from '../../server/protocol/names';
 import { fits } from '../../server/protocol/schema';
 import { TokenOrigin } from '../../server/protocol/token';
 import { confirmed, showInformation } from '../common/notices';
+import { copyToClipboard, showDone } from '../common/statusMessage';
 import { newQueryFile } from '../queries/saveQuery';
 import { openTerminal } from '../terminal/openTerminal';
 import { runFromMenu } from './choices';
@@ -45,7 +46,9 @@ export function commandHandlers(services: Services): CommandHandlers {
     [commands.openTerminal]: () => openTerminal(context, lsp, status.status),
     [commands.revealValues]: (argument) => objects.reveal(argument),
     [commands.toggleManagedFields]: (argument) => objects.toggleManagedFields(argument),
-    [commands.copySelector]: copySelector,
+    [commands.copySelector]: async (text) => {
+      if (typeof text === 'string') await copyToClipboard(text, 'the selector');
+    },
     [commands.showMetrics]: () => metrics.show(),
     [commands.readMetrics]: (argument) => metrics.readTexts(argument),
     [commands.analyzeAuditLog]: (clicked, selected) => audits.analyze(clicked, selected),
@@ -77,13 +80,6 @@ export function commandHandlers(services: Services): CommandHandlers {
   };
 }
 
-/** A code action hands the text over. */
-async function copySelector(argument: unknown): Promise<void> {
-  if (typeof argument !== 'string') return;
-  await env.clipboard.writeText(argument);
-  window.setStatusBarMessage('Copied the selector', 3000);
-}
-
 function tokenToInspect(argument: unknown): Promise<string> {
   const editor = window.activeTextEditor;
   const selection = editor ? editor.document.getText(editor.selection) : '';
@@ -97,6 +93,6 @@ async function toggleRangeStream({ settings, lsp, status: { status } }: Services
   if (lsp.isStarted) await lsp.request('etcdList/setRangeStreamGate', { on });
   const text = `RangeStream is ${on ? 'on' : 'off'}`;
   const why = status.state === 'connected' ? status.cannot.chooseStream : undefined;
-  if (why === undefined) window.setStatusBarMessage(`etcd LIST: ${text}`, 3000);
+  if (why === undefined) showDone(`etcd LIST: ${text}`);
   else void showInformation(`${text} for etcd connections. It does not apply to this one: ${why}.`);
 }

@@ -1,8 +1,7 @@
 import { homedir } from 'node:os';
 import { Uri, window, workspace } from 'vscode';
 import { refused } from '../lsp/failure';
-
-const MESSAGE_MS = 3000;
+import { showDone } from './statusMessage';
 
 /** Asks where to save the text. False if the user cancels. */
 export async function saveFile(
@@ -20,6 +19,6 @@ export async function saveFile(
     const why = error instanceof Error ? error.message : String(error);
     throw refused(`Couldn't save ${uri.path}: ${why.replace(/\.$/, '')}. Choose another location.`);
   }
-  window.setStatusBarMessage(`Saved ${uri.path}`, MESSAGE_MS);
+  showDone(`Saved ${uri.path}`);
   return true;
 }

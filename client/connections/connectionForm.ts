@@ -1,4 +1,5 @@
 /** Asks for a connection until it connects. What fails is corrected in the field that caused it. */
+import { splitList } from '../../server/common/splitList';
 import { asSentence } from '../../server/common/text/sentences';
 import type {
   ConnectionField,
@@ -10,7 +11,6 @@ import type { ConnectionStatus } from '../../server/protocol/status';
 import type { ConnectionSetting } from '../../server/protocol/settings';
 import { cancelledFailure, failureOfRequest } from '../lsp/failure';
 import type { LspCaller } from '../lsp/lspClient';
-import { splitEndpoints } from './endpointText';
 
 /** The input of a failed connection attempt, and why it failed. */
 export interface Refused {
@@ -82,7 +82,7 @@ export class ConnectionForm {
 
   /** Saves the connection only if it connects. */
   async add(): Promise<ConnectionStatus> {
-    const typed = await this.askForConnection(undefined);
+    const typed = await this.askForConnection();
     const connection = await this.withTls(typed);
     if (connection === undefined) throw this.givenUp('no certificates were given', typed);
     return this.addFrom(connection);
@@ -145,13 +145,13 @@ export class ConnectionForm {
     }
   }
 
-  private async askForConnection(before: Refused | undefined): Promise<ConnectionSetting> {
+  private async askForConnection(): Promise<ConnectionSetting> {
     const { prompts } = this.setup;
-    const endpoints = await prompts.endpoints(before);
+    const endpoints = await prompts.endpoints(undefined);
     if (endpoints === undefined) throw this.givenUp('no endpoint was given');
-    const name = await prompts.name(endpoints, this.setup.names(), before);
+    const name = await prompts.name(endpoints, this.setup.names(), undefined);
     if (name === undefined) throw this.givenUp('no name was given');
-    return { name: name.trim(), endpoints: splitEndpoints(endpoints) };
+    return { name: name.trim(), endpoints: splitList(endpoints) };
   }
 
   /** Finds out whether the first endpoint speaks TLS, and asks for certificates if it needs them. */
@@ -238,7 +238,7 @@ export class ConnectionForm {
     const before = { endpoints: connection.endpoints.join(', '), name, sentence };
     const endpoints = await prompts.endpoints(before);
     if (endpoints === undefined) return undefined;
-    const changed = { ...connection, endpoints: splitEndpoints(endpoints) };
+    const changed = { ...connection, endpoints: splitList(endpoints) };
     // A saved connection keeps its name.
     if (names().includes(name)) return changed;
     const chosen = await prompts.name(endpoints, names(), before);

@@ -1,16 +1,11 @@
+import { splitList } from '../../server/common/splitList';
+
 /** A quick check of endpoints as the user types. The language server validates them fully. */
 const endpoint = /^(?:https?:\/\/)?(?:\[[0-9a-f:.]+\]|[a-z0-9_.-]+)(?::(\d{1,5}))?\/?$/i;
 
-export function splitEndpoints(text: string): readonly string[] {
-  return text
-    .split(',')
-    .map((part) => part.trim())
-    .filter((part) => part !== '');
-}
-
 /** Describes the first invalid endpoint; undefined if all look valid. */
 export function endpointsProblem(text: string): string | undefined {
-  const parts = splitEndpoints(text);
+  const parts = splitList(text);
   if (parts.length === 0) return 'Enter at least one endpoint, such as 127.0.0.1:2379.';
   for (const part of parts) {
     if (/^unixs?:\/\/.*[^/]$/i.test(part)) continue;
@@ -32,7 +27,7 @@ export function nameProblem(text: string, taken: readonly string[]): string | un
 
 /** The first endpoint's host, made unique among existing names. */
 export function suggestName(text: string, taken: readonly string[]): string {
-  const [first = 'etcd'] = splitEndpoints(text);
+  const [first = 'etcd'] = splitList(text);
   const socket = /^unixs?:.*?([^/]+)$/i.exec(first)?.[1];
   const host = first.replace(/^https?:\/\//i, '').replace(/(?::\d+)?\/?$/, '');
   const base =

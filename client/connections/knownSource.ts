@@ -1,14 +1,10 @@
 import type { HistoryEntry } from '../../server/protocol/model';
+import type { SourceChoice } from '../../server/protocol/panel';
 import { fits } from '../../server/protocol/schema';
 import { sameSource, SourceId } from '../../server/protocol/sources';
 
 /** A source as menus and the view offer it. Its texts are untrusted. */
-export interface KnownSource {
-  readonly source: SourceId;
-  readonly name: string;
-  /** Describes the source: its endpoints, its folder, or its kind. */
-  readonly detail: string;
-}
+export type KnownSource = SourceChoice;
 
 export const DEMO: KnownSource = {
   source: { kind: 'demo', id: 'demo' },

@@ -1,16 +1,12 @@
 /** Passwords and passphrases: saved in VS Code if the user agrees, else for this session only. */
 import { createHash } from 'node:crypto';
+import type { SecretStorage } from 'vscode';
 import type { ConnectionSetting } from '../../server/protocol/settings';
 import type { Memory } from '../common/memory';
 
 export type SecretKind = 'password' | 'passphrase';
 
-/** VS Code's `SecretStorage`. */
-export interface SecretStore {
-  get(key: string): PromiseLike<string | undefined>;
-  store(key: string, value: string): PromiseLike<void>;
-  delete(key: string): PromiseLike<void>;
-}
+export type SecretStore = Pick<SecretStorage, 'get' | 'store' | 'delete'>;
 
 const indexKey = 'etcdList.secrets';
 

@@ -5,6 +5,7 @@ import { HistoryEntry, type ListQuery } from '../../server/protocol/model';
 import { commands, views } from '../../server/protocol/names';
 import { fits } from '../../server/protocol/schema';
 import type { SourceId } from '../../server/protocol/sources';
+import { copyToClipboard } from '../common/statusMessage';
 import type { Connections } from '../connections/connections';
 import { DEMO, recordedSource } from '../connections/knownSource';
 import { refused } from '../lsp/failure';
@@ -32,8 +33,6 @@ const DEMO_LIST: ListQuery = {
   ...listOfNode({ resource: 'pods', namespace: '' }),
   labelSelector: 'app=nginx',
 };
-
-const messageMs = 3000;
 
 export class Explorer {
   private readonly tree: ConnectionTree;
@@ -85,12 +84,11 @@ export class Explorer {
       },
       [commands.copyStoredAsKubectl]: async (node: unknown) => {
         const request = { query: listOfNode(row(node)), continueOf: null, follow: true };
-        await copy(
-          await copyText(this.setup.lsp, request.query, request, 'kubectl', env.shell),
-          'kubectl',
-        );
+        const text = await copyText(this.setup.lsp, request.query, request, 'kubectl', env.shell);
+        await copyToClipboard(text, 'kubectl');
       },
-      [commands.copyKeyPrefix]: (node: unknown) => copy(storedNode(node).prefix, 'the key prefix'),
+      [commands.copyKeyPrefix]: (node: unknown) =>
+        copyToClipboard(storedNode(node).prefix, 'the key prefix'),
       [commands.runAgain]: async (entry: unknown) => {
         if (fits(HistoryEntry, entry)) await this.runAgain(entry);
       },
@@ -133,9 +131,4 @@ function storedNode(node: unknown): StoredNode {
   const isStored = (kind === 'resource' || kind === 'namespace') && typeof prefix === 'string';
   if (isStored) return node as StoredNode;
   throw refused('Choose a resource in the Connections view first.');
-}
-
-async function copy(text: string, what: string): Promise<void> {
-  await env.clipboard.writeText(text);
-  window.setStatusBarMessage(`Copied ${what}`, messageMs);
 }

@@ -8,16 +8,10 @@ import type {
   TextDocument,
 } from 'vscode';
 import { hoverCommands, serverLanguages } from '../../server/protocol/names';
-import type { HoverToken } from '../../server/protocol/token';
 import { failureOfRequest } from '../lsp/failure';
-import type { LspCaller } from '../lsp/lspClient';
+import type { LspClient } from '../lsp/lspClient';
 import { candidateAt, type HoverCandidate } from './candidate';
 import { errorHover } from './errorHover';
-
-/** The language server, and whether it answers by itself. */
-export interface HoverSource extends LspCaller {
-  readonly isRunning: boolean;
-}
 
 /**
  * Explains the continue token under the pointer, or else the error in that line. Only a token's line
@@ -28,7 +22,7 @@ export class TokenHovers implements HoverProvider {
   private ids: readonly string[] = [];
 
   constructor(
-    private readonly lsp: HoverSource,
+    private readonly lsp: Pick<LspClient, 'request' | 'isRunning'>,
     private readonly log: (text: string) => void,
   ) {}
 
@@ -65,7 +59,13 @@ export class TokenHovers implements HoverProvider {
     try {
       const found = await this.lsp.request('etcdList/hoverToken', { line, character }, token);
       if (!found || token.isCancellationRequested) return undefined;
-      return new Hover(trusted(found.markdown), rangeOf(found, position.line, offset));
+      const range = new Range(
+        position.line,
+        offset + found.start,
+        position.line,
+        offset + found.end,
+      );
+      return new Hover(trusted(found.markdown), range);
     } catch (error) {
       const { code, sentence } = failureOfRequest(error);
       if (code !== 'cancelled') this.log(`Couldn't show the token hover. ${sentence}`);
@@ -78,10 +78,6 @@ function trusted(markdown: string): MarkdownString {
   const text = new MarkdownString(markdown);
   text.isTrusted = { enabledCommands: [...hoverCommands] };
   return text;
-}
-
-function rangeOf({ start, end }: HoverToken, line: number, offset: number): Range {
-  return new Range(line, offset + start, line, offset + end);
 }
 
 function candidateIn(document: TextDocument, position: Position): HoverCandidate | undefined {

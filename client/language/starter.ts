@@ -3,14 +3,10 @@ import { workspace } from 'vscode';
 import type { TextDocument, TextDocumentChangeEvent } from 'vscode';
 import { scriptLanguages } from '../../server/protocol/names';
 import { type Subscription, disposeAll } from '../common/emitter';
+import type { LspClient } from '../lsp/lspClient';
 import { mayHoldSelectors } from './mayHoldSelectors';
 
-export interface Starts {
-  readonly isStarted: boolean;
-  wake(): void;
-}
-
-export function startForSelectors(lsp: Starts): Subscription {
+export function startForSelectors(lsp: Pick<LspClient, 'isStarted' | 'wake'>): Subscription {
   const look = (document: TextDocument, text: () => string): void => {
     if (lsp.isStarted) return;
     const { languageId, uri } = document;

@@ -1,5 +1,6 @@
 /** The language server as the rest of the extension host sees it: started at the first request. */
 import type { CancellationToken } from 'vscode';
+import type { after as systemAfter } from '../../server/common/clock';
 import { FailureError, type Failure, serverEnded } from '../../server/protocol/errors';
 import type {
   ClientNotification,
@@ -18,10 +19,6 @@ import type { ServerHooks, ServerLife, StartServer } from './serverLife';
 export interface ServerGone {
   readonly recovered: boolean;
   readonly failure?: Failure;
-}
-
-export interface Timers {
-  after(ms: number, action: () => void): { dispose(): void };
 }
 
 /** The part of the client that features use. Tests replace it. */
@@ -92,7 +89,7 @@ export class LspClient implements LspCaller {
   constructor(
     private readonly startServer: StartServer,
     private readonly policy: RestartPolicy,
-    private readonly timers: Timers,
+    private readonly after: typeof systemAfter,
     /** Runs after a restart, before the server counts as recovered. */
     private readonly restore: () => Promise<void> = () => Promise.resolve(),
   ) {
@@ -207,9 +204,9 @@ export class LspClient implements LspCaller {
 
   private wait(ms: number): Promise<void> {
     return new Promise((resolve) => {
-      const timer = this.timers.after(ms, resolve);
+      const cancel = this.after(ms, resolve);
       this.endPause = () => {
-        timer.dispose();
+        cancel();
         resolve();
       };
     });

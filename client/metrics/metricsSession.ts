@@ -1,5 +1,5 @@
 /** Reads an API server's metrics for the metrics page, and runs the page's actions. */
-import { commands as vscodeCommands, env, window } from 'vscode';
+import { commands as vscodeCommands } from 'vscode';
 import type { CancellationToken } from 'vscode';
 import { csvText } from '../../server/common/text/csv';
 import { cellText, plainText } from '../../server/common/text/escape';
@@ -12,6 +12,7 @@ import { commands } from '../../server/protocol/names';
 import type { Table } from '../../server/protocol/report';
 import { fits } from '../../server/protocol/schema';
 import type { SourceId } from '../../server/protocol/sources';
+import { copyToClipboard } from '../common/statusMessage';
 import type { Connections } from '../connections/connections';
 import { listOfNode } from '../explorer/nodes';
 import type { LspCaller } from '../lsp/lspClient';
@@ -29,8 +30,6 @@ export interface MetricsSetup {
   readonly panel: Pick<ListPanel, 'explainQuery'>;
   readonly texts: Pick<ResultDocuments, 'open'>;
 }
-
-const MESSAGE_MS = 3000;
 
 export class MetricsSession extends ReportSession<MetricsPageReport> {
   private readonly name: string;
@@ -132,6 +131,5 @@ async function copyTable(table: Table | undefined): Promise<void> {
   const rows = table.rows.map(({ cells }) =>
     cells.map(({ value }) => (typeof value === 'string' ? cellText(value) : value)),
   );
-  await env.clipboard.writeText(csvText(headers, rows, { keepControls: true }));
-  window.setStatusBarMessage('Copied the table as CSV', MESSAGE_MS);
+  await copyToClipboard(csvText(headers, rows, { keepControls: true }), 'the table as CSV');
 }

@@ -5,7 +5,7 @@ import { ADVICE_PAGES } from '../../server/protocol/errorAdvice';
 import type { Failure } from '../../server/protocol/errors';
 import type { HistoryEntry, ListDone, ListParams, ListQuery } from '../../server/protocol/model';
 import type { LspRequest, LspRequests } from '../../server/protocol/lsp';
-import type { Command } from '../../server/protocol/names';
+import { commands, type Command } from '../../server/protocol/names';
 import type { PanelNotifications, PanelRequests } from '../../server/protocol/panel';
 import {
   isMessage,
@@ -41,12 +41,8 @@ export interface Workbench {
   /** Appends the query to a query file that the user chooses. */
   saveQuery(text: string): Promise<void>;
   showLog(): void;
-  /** Opens VS Code's own view of workspace trust; what is decided there comes by the status. */
-  manageTrust(): Promise<void>;
   openSetting(id: string): Promise<void>;
-  openPage(command: Command): Promise<void>;
-  chooseConnection(): Promise<void>;
-  openSnapshot(): Promise<void>;
+  runCommand(command: Command | 'workbench.trust.manage'): Promise<void>;
   /** Calls `afterDialog` unless it knew the answer without asking. */
   confirm(params: Params<'confirmUnlimited'>, afterDialog: () => void): Promise<boolean>;
   /** Cancelling the token ends the etcd call; no editor opens after that. */
@@ -194,8 +190,8 @@ export class Bridge {
     return {
       ready: () => this.start(interrupted),
       connect: ({ source, root }) => connections.open(source, root),
-      chooseConnection: () => workbench.chooseConnection().then(nothing),
-      openSnapshot: () => workbench.openSnapshot().then(nothing),
+      chooseConnection: () => workbench.runCommand(commands.connect).then(nothing),
+      openSnapshot: () => workbench.runCommand(commands.openSnapshot).then(nothing),
       addConnection: () => connections.add(),
       disconnect: () => connections.disconnect(),
       resources: ask('etcdList/resources'),
@@ -208,7 +204,7 @@ export class Bridge {
       examineText: ({ text }) =>
         Promise.resolve({ errors: paragraphsOf(explainPaste(text)), mayHaveToken: tokenIn(text) }),
       openPage: async ({ command }) => {
-        if ([...ADVICE_PAGES.values()].includes(command)) await workbench.openPage(command);
+        if ([...ADVICE_PAGES.values()].includes(command)) await workbench.runCommand(command);
         return null;
       },
       measure: ask('etcdList/measure'),
@@ -231,7 +227,7 @@ export class Bridge {
         workbench.showLog();
         return Promise.resolve(null);
       },
-      manageTrust: () => workbench.manageTrust().then(nothing),
+      manageTrust: () => workbench.runCommand('workbench.trust.manage').then(nothing),
       openSetting: ({ id }) => workbench.openSetting(id).then(nothing),
       confirmUnlimited: async (params) => ({ yes: await this.confirm(params) }),
     };

@@ -1,17 +1,15 @@
 /** VS Code services for the panel: clipboard, files and dialogs. */
-import { commands, env, window } from 'vscode';
+import { commands, env } from 'vscode';
 import type { LogOutputChannel } from 'vscode';
-import { commands as commandIds } from '../../server/protocol/names';
 import type { ExportFormat } from '../../server/protocol/panel';
 import type { LargeReads } from '../common/largeReads';
 import { confirmed, openSetting } from '../common/notices';
+import { showDone } from '../common/statusMessage';
 import type { WaysComparison } from '../compare/comparison';
 import type { ObjectDocuments } from '../objects/objectDocuments';
 import { saveFile } from '../common/saveFile';
 import { saveQuery } from '../queries/saveQuery';
 import type { Workbench } from './bridge';
-
-const messageMs = 3000;
 
 const filters: Record<ExportFormat, Record<string, string[]>> = {
   csv: { CSV: ['csv'] },
@@ -29,23 +27,14 @@ export function createWorkbench(
   return {
     copy: async (text, what) => {
       if (text !== null) await env.clipboard.writeText(text);
-      window.setStatusBarMessage(`Copied ${what}`, messageMs);
+      showDone(`Copied ${what}`);
     },
     save: ({ format, text, suggestedName }) => saveFile(suggestedName, text, filters[format]),
     saveQuery,
     showLog: () => log.show(),
     openSetting,
-    openPage: async (command) => {
+    runCommand: async (command) => {
       await commands.executeCommand(command);
-    },
-    chooseConnection: async () => {
-      await commands.executeCommand(commandIds.connect);
-    },
-    openSnapshot: async () => {
-      await commands.executeCommand(commandIds.openSnapshot);
-    },
-    manageTrust: async () => {
-      await commands.executeCommand('workbench.trust.manage');
     },
     confirm: ({ text, resource, fillsCache }, afterDialog) =>
       fillsCache

@@ -15,25 +15,25 @@ import type { Result } from './resultText';
 /** A list may send a notice for every page. */
 const MAX_NOTICES = 20;
 
-export class Collected {
-  private afterToken = false;
-  private limit = 0;
+export class Collected implements Result {
+  afterToken = false;
+  limit = 0;
   /** Counted only while the list follows its tokens. */
-  private lists = 0;
-  private readonly rows: ListRow[] = [];
-  private rowCount = 0;
+  lists = 0;
+  readonly rows: ListRow[] = [];
+  rowCount = 0;
   private readonly bytesOf = new Map<number, number>();
-  private bytes = 0;
-  private readonly notices: string[] = [];
-  private total: ListTotal | undefined;
-  private unreadable: ListDone['unreadable'] = [];
-  private moreUnreadable = 0;
-  private ending = '';
-  private isRunning = true;
+  bytes = 0;
+  readonly notices: string[] = [];
+  total: ListTotal | undefined;
+  unreadable: ListDone['unreadable'] = [];
+  moreUnreadable = 0;
+  ending = '';
+  isRunning = true;
 
   /** Keeps at most `room` rows, and counts all. */
   constructor(
-    private readonly title: string,
+    readonly title: string,
     private readonly room: number,
   ) {}
 
@@ -95,29 +95,5 @@ export class Collected {
 
   get progress(): string {
     return joined([counted(this.rowCount, 'row'), counted(this.bytesOf.size, 'request')]);
-  }
-
-  get shownRows(): number {
-    return this.rows.length;
-  }
-
-  get result(): Result {
-    const { title, rows, rowCount, bytes, notices, unreadable, total, ending, isRunning } = this;
-    const { afterToken, limit, lists, moreUnreadable } = this;
-    return {
-      afterToken,
-      limit,
-      lists,
-      title,
-      rows,
-      rowCount,
-      bytes,
-      notices,
-      unreadable,
-      moreUnreadable,
-      total,
-      ending,
-      isRunning,
-    };
   }
 }

@@ -3,6 +3,7 @@ import { CancellationTokenSource, env, window } from 'vscode';
 import { chooseForm } from '../commands/choices';
 import type { LargeReads } from '../common/largeReads';
 import { showError, showProgress } from '../common/notices';
+import { copyToClipboard } from '../common/statusMessage';
 import type { WaysComparison } from '../compare/comparison';
 import type { Connections } from '../connections/connections';
 import type { LspClient } from '../lsp/lspClient';
@@ -20,8 +21,6 @@ import { ReceiptLenses } from './receiptLenses';
 import { ResultDocuments, resultPages } from './resultDocuments';
 import { RunMarks } from './runMarks';
 import { QueryRunner } from './runner';
-
-const messageMs = 3000;
 
 export interface QueriesSetup {
   readonly lsp: LspClient;
@@ -55,9 +54,7 @@ export class Queries {
       documents,
       marks,
       panel,
-      tell: (sentence) => {
-        void showError(sentence);
-      },
+      tell: (sentence) => void showError(sentence),
       progress: (title, work) => showProgress(`etcd LIST: ${title}`, work),
       access: editorAccess(status),
       connection: () => {
@@ -110,10 +107,8 @@ export class Queries {
     if (chosen === undefined) return;
     // These commands address the open connection.
     if (chosen === 'etcdctl' || chosen === 'etcdList') this.contexts.require(one.request);
-    await env.clipboard.writeText(
-      await copyText(this.setup.lsp, query, one.request, chosen, env.shell),
-    );
-    window.setStatusBarMessage(`Copied query as ${copyForms[chosen]}`, messageMs);
+    const text = await copyText(this.setup.lsp, query, one.request, chosen, env.shell);
+    await copyToClipboard(text, `query as ${copyForms[chosen]}`);
   }
 
   dispose(): void {

@@ -18,9 +18,9 @@ import {
 } from './place';
 import type { ResultDocuments } from './resultDocuments';
 import type { RunMarks } from './runMarks';
-import { Sheet, type SheetConnection } from './sheet';
+import { Sheet, type SheetParts } from './sheet';
 
-export interface RunnerParts {
+export interface RunnerParts extends Pick<SheetParts, 'connection' | 'now'> {
   readonly access: EditorAccess;
   readonly contexts: Pick<NamedContexts, 'open' | 'require'>;
   readonly files: Pick<QueryFiles, 'current'>;
@@ -33,9 +33,7 @@ export interface RunnerParts {
   readonly progress: (title: string, work: (shown: Shown) => Promise<void>) => PromiseLike<void>;
   /** Notifies of what failed. */
   readonly tell: (sentence: string) => void;
-  readonly connection: () => SheetConnection;
   readonly makeSource: () => AbstractCancellationTokenSource;
-  readonly now: () => number;
 }
 
 export class QueryRunner {

@@ -50,7 +50,7 @@ export class Sheet {
     const { file, token, connection } = this.parts;
     if (token.isCancellationRequested) return 'failed';
     const { number } = connection();
-    const shown = this.results.reduce((sum, { shownRows }) => sum + shownRows, 0);
+    const shown = this.results.reduce((sum, { rows }) => sum + rows.length, 0);
     const collected = new Collected(this.headline(index), MAX_ROWS - shown);
     this.results.push(collected);
     try {
@@ -146,8 +146,7 @@ export class Sheet {
     const { show, now } = this.parts;
     const begun = now();
     if (begun < this.nextWrite) return false;
-    const results = this.results.map(({ result }) => result);
-    const text = resultsText(results, begun);
+    const text = resultsText(this.results, begun);
     show(this.rest === '' ? text : `${text}\n${this.rest}\n`);
     this.nextWrite = begun + Math.max(PAUSE_MS, 9 * (now() - begun));
     return true;

@@ -1,4 +1,4 @@
-import { ConfigurationTarget, workspace } from 'vscode';
+import { ConfigurationTarget, workspace, type LogOutputChannel } from 'vscode';
 import { plainText } from '../../server/common/text/escape';
 import { settingsSection } from '../../server/protocol/names';
 import { showWarning } from '../common/notices';
@@ -14,16 +14,11 @@ const showLog = 'Show log';
 /** Problems written into the log at a time. */
 const MAX_LOGGED_PROBLEMS = 100;
 
-export interface SettingsLog {
-  warn(text: string): void;
-  show(): void;
-}
-
 export class SettingsReader {
   /** Problems already reported in this session. */
   private said = '';
 
-  constructor(private readonly log: SettingsLog) {}
+  constructor(private readonly log: Pick<LogOutputChannel, 'warn' | 'show'>) {}
 
   /** Never throws. Reports an invalid value once, logs it, and uses the default. */
   read(): Settings {

@@ -93,21 +93,15 @@ function stateText(status: Connected): StateText {
   if (!isServer(status)) return { icon: '', short: 'snapshot', long: 'snapshot' };
   if (probing) return { icon: '$(loading~spin) ', short: 'checking', long: 'checking' };
   if (unreachable) return { icon: '$(warning) ', short: 'unreachable', long: 'unreachable' };
-  return { icon: '', short: shortAnswer(rangeStream), long: longAnswer(rangeStream) };
+  return { icon: '', short: SHORT_ANSWERS[rangeStream.answer], long: longAnswer(rangeStream) };
 }
 
-function shortAnswer({ answer }: RangeStreamAnswer): string {
-  switch (answer) {
-    case 'supported':
-      return 'RangeStream ✓';
-    case 'notSupported':
-      return 'no RangeStream';
-    case 'unknown':
-      return 'RangeStream ?';
-    case 'gateOff':
-      return 'RangeStream off';
-  }
-}
+const SHORT_ANSWERS = {
+  supported: 'RangeStream ✓',
+  notSupported: 'no RangeStream',
+  unknown: 'RangeStream ?',
+  gateOff: 'RangeStream off',
+} as const;
 
 function longAnswer(answer: RangeStreamAnswer): string {
   switch (answer.answer) {

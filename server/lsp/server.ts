@@ -8,7 +8,7 @@ import {
   type ShowMessageParams,
 } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { systemClock } from '../common/clock';
+import { after, systemClock } from '../common/clock';
 import type { Log } from '../common/log';
 import { readSmallFile } from '../common/smallFile';
 import { registerAudit } from './audit/registerAudit';
@@ -169,12 +169,6 @@ function metricsPort(connection: Connection, metrics: StoreMetrics, log: Log): M
 }
 
 type Send = <N extends LspNotification>(method: N, value: LspNotifications[N]) => Promise<void>;
-
-/** Calls `action` after `ms` milliseconds. Returns a function that cancels it. */
-function after(ms: number, action: () => void): () => void {
-  const timer = setTimeout(action, ms);
-  return () => clearTimeout(timer);
-}
 
 interface LifecycleParts {
   readonly holder: ConnectionHolder;

@@ -32,7 +32,7 @@ export type PanelTab = 'rows' | 'roundTrips' | 'token' | 'explain';
 export interface SourceChoice {
   readonly source: SourceId;
   readonly name: string;
-  /** Says what it is; may be empty. */
+  /** Its endpoints, its folder, or its kind; may be empty. */
   readonly detail: string;
 }
 

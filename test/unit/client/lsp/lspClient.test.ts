@@ -24,16 +24,12 @@ function setup(begin: (hooks: ServerHooks) => Promise<Partial<ServerLife>>) {
       };
     },
     new RestartPolicy(() => clock.now),
-    {
-      after: (ms, action) => {
-        const wait = { ms, action, disposed: false };
-        waits.push(wait);
-        return {
-          dispose: () => {
-            wait.disposed = true;
-          },
-        };
-      },
+    (ms, action) => {
+      const wait = { ms, action, disposed: false };
+      waits.push(wait);
+      return () => {
+        wait.disposed = true;
+      };
     },
     restore,
   );

@@ -267,9 +267,9 @@ describe('Bridge', () => {
 
   it('opens the workspace trust of VS Code', async () => {
     const { ask, common } = await setup(new FakeServer({}));
-    const manageTrust = vi.spyOn(common.workbench, 'manageTrust');
+    const runCommand = vi.spyOn(common.workbench, 'runCommand');
     expect(await ask('manageTrust', null)).toBeNull();
-    expect(manageTrust).toHaveBeenCalledOnce();
+    expect(runCommand.mock.calls).toEqual([['workbench.trust.manage']]);
   });
 
   it('cancels the requests of a reloaded page, and answers only the new page', async () => {
@@ -338,7 +338,7 @@ describe('pasted errors', () => {
 
   it('open only the pages that advice can name', async () => {
     const { ask, workbench } = await setup(new FakeServer({}));
-    const opened = vi.spyOn(workbench, 'openPage');
+    const opened = vi.spyOn(workbench, 'runCommand');
     await ask('openPage', { command: 'etcdList.forgetPasswords' });
     await ask('openPage', { command: 'etcdList.showUsage' });
     expect(opened.mock.calls).toEqual([['etcdList.showUsage']]);

@@ -34,7 +34,7 @@ export function surroundings(server: FakeServer) {
       });
     },
     new RestartPolicy(() => 0),
-    { after: () => ({ dispose: () => undefined }) },
+    () => () => undefined,
   );
   const status = new StatusStore(lsp, true);
   const memory = new FakeMemory();
@@ -44,10 +44,7 @@ export function surroundings(server: FakeServer) {
     saveQuery: vi.fn(() => Promise.resolve()),
     showLog: vi.fn(),
     openSetting: vi.fn(() => Promise.resolve()),
-    openPage: vi.fn(() => Promise.resolve()),
-    chooseConnection: vi.fn(() => Promise.resolve()),
-    openSnapshot: vi.fn(() => Promise.resolve()),
-    manageTrust: vi.fn(() => Promise.resolve()),
+    runCommand: vi.fn(() => Promise.resolve()),
     confirm: vi.fn<Workbench['confirm']>((_params, afterDialog) =>
       Promise.resolve(true).finally(afterDialog),
     ),

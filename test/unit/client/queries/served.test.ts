@@ -44,7 +44,7 @@ it.each([
   collected.take({ kind: 'page', page, done: true });
   expect(collected.progress).toBe('2 rows · 1 request');
   collected.done(done({ total: { ...total, ...ending } }));
-  expect(resultsText([collected.result], at).trim().split('\n').slice(-5)).toEqual([
+  expect(resultsText([collected], at).trim().split('\n').slice(-5)).toEqual([
     '2 rows · more available',
     ...lines,
     "SIZE is that of the object's JSON, not of the stored value.",

@@ -95,7 +95,7 @@ const now = Date.parse('2026-11-30T02:00:00Z');
 function collected(title = 'first · pods · demo') {
   const all = new Collected(title, MAX_ROWS);
   all.start({ ...request().query, limit: '100' });
-  return { all, text: () => resultsText([all.result], now) };
+  return { all, text: () => resultsText([all], now) };
 }
 
 const entry = (n: number, bytes: number) =>
@@ -123,7 +123,7 @@ longer     bcd   app=nginx  120m     84213  2.0 kB
 fixed pages of 100 would have needed 100 requests
 continue: eyJ2
 `);
-    const two = resultsText([all.result, new Collected('Query 2', 0).result], now);
+    const two = resultsText([all, new Collected('Query 2', 0)], now);
     expect(two.split('\n\n\n')[1]).toBe('### Query 2\n\n0 rows · running\n');
   });
 
