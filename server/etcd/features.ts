@@ -8,7 +8,7 @@ import type { Clock } from '../common/clock';
 import { silentLog, type Log } from '../common/log';
 import { errorText } from './errors';
 import type { EtcdReader, MemberStatus } from './interfaces';
-import { compareVersions, parseSemantic } from './semver';
+import { isAtLeast, parseSemantic } from './semver';
 
 export interface FeatureChecker {
   /** RangeStream: true until marked. RequestWatchProgress: false until checked. Others: false. */
@@ -111,9 +111,7 @@ async function versionOf(endpoint: string, status: StatusCall): Promise<string> 
 export function progressIsSound(text: string): boolean {
   const version = parseSemantic(text);
   if (version === undefined) return false;
-  const atLeast = (...numbers: bigint[]): boolean =>
-    compareVersions(version, { numbers, preRelease: '' }) >= 0;
-  const tooOld = !atLeast(3n, 4n, 31n);
-  const bad35 = atLeast(3n, 5n, 0n) && !atLeast(3n, 5n, 13n);
+  const tooOld = !isAtLeast(version, [3n, 4n, 31n]);
+  const bad35 = isAtLeast(version, [3n, 5n, 0n]) && !isAtLeast(version, [3n, 5n, 13n]);
   return !tooOld && !bad35;
 }

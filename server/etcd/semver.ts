@@ -33,37 +33,14 @@ const hasLeadingZero = (part: string): boolean => part.startsWith('0') && part !
 
 const isUint = (part: string): boolean => /^[0-9]+$/.test(part) && BigInt(part) <= largest;
 
-/** Negative, zero or positive. Build metadata does not count. */
-export function compareVersions(a: SemanticVersion, b: SemanticVersion): number {
-  for (const [i, number] of a.numbers.entries()) {
-    const other = b.numbers[i] ?? 0n;
-    if (number !== other) return number < other ? -1 : 1;
+/** Compares with a release, which comes after its pre-releases. Build metadata does not count. */
+export function isAtLeast(
+  { numbers, preRelease }: SemanticVersion,
+  release: readonly bigint[],
+): boolean {
+  for (const [i, number] of numbers.entries()) {
+    const other = release[i] ?? 0n;
+    if (number !== other) return number > other;
   }
-  return comparePreReleases(a.preRelease, b.preRelease);
-}
-
-/** A release comes after its pre-releases. */
-function comparePreReleases(a: string, b: string): number {
-  if (a === b) return 0;
-  if (a === '') return 1;
-  if (b === '') return -1;
-  const ours = a.split('.');
-  const theirs = b.split('.');
-  for (const [i, part] of ours.entries()) {
-    const other = theirs[i];
-    if (other === undefined) return 1;
-    const order = compareIdentifiers(part, other);
-    if (order !== 0) return order;
-  }
-  return ours.length < theirs.length ? -1 : 0;
-}
-
-/** Two numbers by value, anything else by its bytes, which are ASCII: upstream's order. */
-function compareIdentifiers(a: string, b: string): number {
-  if (isUint(a) && isUint(b)) {
-    const difference = BigInt(a) - BigInt(b);
-    return difference === 0n ? 0 : difference < 0n ? -1 : 1;
-  }
-  if (a === b) return 0;
-  return a < b ? -1 : 1;
+  return preRelease === '';
 }

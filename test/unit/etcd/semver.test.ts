@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { compareVersions, parseSemantic } from '../../../server/etcd/semver';
+import { isAtLeast, parseSemantic } from '../../../server/etcd/semver';
 
 describe('semantic versions', () => {
   it.each(['3.5.13', ' v3.5.13 ', '3.5.13\r', '3.5.13-rc.1+build.7', '18446744073709551615.0.0'])(
@@ -25,19 +25,16 @@ describe('semantic versions', () => {
     expect(parseSemantic(text)).toBeUndefined();
   });
 
-  it('orders as upstream does', () => {
-    const ordered = [
-      '1.0.0-alpha',
-      '1.0.0-alpha.1',
-      '1.0.0-alpha.beta',
-      '1.0.0-beta.2',
-      '1.0.0-beta.11',
-      '1.0.0',
-      '1.0.1',
-      '1.10.0',
-    ];
-    const parsed = ordered.map((text) => parseSemantic(text)!);
-    const shuffled = [...parsed].reverse().sort(compareVersions);
-    expect(shuffled).toEqual(parsed);
+  it.each([
+    ['1.0.0', false],
+    ['1.9.99', false],
+    ['1.10.1-alpha', false],
+    ['1.10.1-beta.11', false],
+    ['1.10.1', true],
+    ['1.10.1+build.7', true],
+    ['1.10.2-alpha', true],
+    ['2.0.0', true],
+  ])('orders %s and the release 1.10.1 as upstream does', (text, isLater) => {
+    expect(isAtLeast(parseSemantic(text)!, [1n, 10n, 1n])).toBe(isLater);
   });
 });
