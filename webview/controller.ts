@@ -11,8 +11,7 @@ import type {
   Measure,
   ListRow,
 } from '../server/protocol/model';
-import type { Command } from '../server/protocol/names';
-import type { PanelRequests } from '../server/protocol/panel';
+import type { PanelRequest, PanelRequests } from '../server/protocol/panel';
 import type { QueryToExplain } from '../server/protocol/queryToExplain';
 import { sameQuery } from '../server/protocol/sameQuery';
 import { readsRest, weightOf } from '../server/protocol/unlimited';
@@ -403,14 +402,13 @@ export class Controller {
       resource: run.query.resource,
       ...(run.connectionNumber !== null && { connectionNumber: run.connectionNumber }),
     };
-    void this.attempt(() => this.rpc.call('openObject', params));
+    this.send('openObject', params);
   }
 
   /** The host opens the comparison's page, which asks before it reads. */
   compare(): void {
     if (!this.requireIntended() || !this.requireConnection()) return;
-    const { query } = this.store.state;
-    void this.attempt(() => this.rpc.call('compare', query));
+    this.send('compare', this.store.state.query);
   }
 
   /** Adds the label to the selector and lists again. */
@@ -424,28 +422,12 @@ export class Controller {
   /** Null restores the default columns. */
   chooseColumns(resource: string, choice: ColumnChoice | null): void {
     this.store.dispatch({ type: 'columnChoice', resource, choice });
-    void this.attempt(() => this.rpc.call('keepColumns', { resource, choice }));
+    this.send('keepColumns', { resource, choice });
   }
 
-  stopWatchCache(resource: string): void {
-    void this.attempt(() => this.rpc.call('stopWatchCache', { resource }));
-  }
-
-  openSetting(id: string): void {
-    void this.attempt(() => this.rpc.call('openSetting', { id }));
-  }
-
-  openPage(command: Command): void {
-    void this.attempt(() => this.rpc.call('openPage', { command }));
-  }
-
-  showLog(): void {
-    void this.attempt(() => this.rpc.call('showLog', null));
-  }
-
-  /** The result arrives as a `trusted` notification. */
-  manageTrust(): void {
-    void this.attempt(() => this.rpc.call('manageTrust', null));
+  /** Asks the host for something that has no result here, and shows its failure. */
+  send<M extends PanelRequest>(method: M, params: PanelRequests[M]['params']): void {
+    void this.attempt(() => this.rpc.call(method, params));
   }
 
   private attempt<T>(action: () => Promise<T>): Promise<T | undefined> {

@@ -79,16 +79,3 @@ export function reduceExplain(explain: ExplainState, message: ExplainMessage): E
     }
   }
 }
-
-const types: ReadonlySet<string> = new Set<ExplainMessage['type']>([
-  'givenCost',
-  'givenByRun',
-  'givenByCommand',
-  'explaining',
-  'explainStale',
-  'explained',
-  'explainFailed',
-]);
-
-export const isExplainMessage = (message: { readonly type: string }): message is ExplainMessage =>
-  types.has(message.type);

@@ -1,5 +1,5 @@
 /** The page's whole state, and how each message changes it. Pure: no DOM, no clock. */
-import { assertNever, type Failure } from '../server/protocol/errors';
+import type { Failure } from '../server/protocol/errors';
 import type { CheckResult, QueryProblem } from '../server/protocol/check';
 import type { ErrorAdvice } from '../server/protocol/errorAdvice';
 import type {
@@ -22,12 +22,7 @@ import { afterDone, afterEvents, afterRefusal } from './runEvents';
 import { restoredRuns, type SavedState } from './savedState';
 import { afterRecovery, afterServer } from './serverState';
 import { intendedByEntry, isOpen, type IntendedSource } from './sourceChoices';
-import {
-  isExplainMessage,
-  nothingExplained,
-  reduceExplain,
-  type ExplainMessage,
-} from './explainState';
+import { nothingExplained, reduceExplain, type ExplainMessage } from './explainState';
 import { emptyToken, isTokenMessage, reduceToken, type TokenMessage } from './tokenState';
 import type { PanelState } from './panelState';
 
@@ -164,33 +159,14 @@ export function reduce(state: PanelState, message: Message): PanelState {
     case 'pastedErrors':
       return { ...state, pastedErrors: message.errors, trouble: null };
     default:
-      return reducePart(state, message);
+      return reduceHost(state, message);
   }
 }
 
-function reducePart(state: PanelState, message: PartMessage): PanelState {
-  if (isTokenMessage(message)) return { ...state, token: reduceToken(state.token, message) };
-  if (isExplainMessage(message))
-    return { ...state, explain: reduceExplain(state.explain, message) };
-  return isRunMessage(message) ? reduceRun(state, message) : reduceHost(state, message);
-}
+/** The messages for a tab's own part of the state. */
+type TabMessage = TokenMessage | ExplainMessage;
 
-type PartMessage = RunMessage | HostMessage | TokenMessage | ExplainMessage;
-
-const runTypes: ReadonlySet<string> = new Set<RunMessage['type']>([
-  'run',
-  'events',
-  'stopping',
-  'done',
-  'refused',
-  'past',
-  'server',
-]);
-
-const isRunMessage = (message: RunMessage | HostMessage): message is RunMessage =>
-  runTypes.has(message.type);
-
-function reduceHost(state: PanelState, message: HostMessage): PanelState {
+function reduceHost(state: PanelState, message: HostMessage | RunMessage | TabMessage): PanelState {
   switch (message.type) {
     case 'started':
       return afterStart(state, message.start);
@@ -212,6 +188,8 @@ function reduceHost(state: PanelState, message: HostMessage): PanelState {
       return { ...state, resources: message.resources };
     case 'namespaces':
       return { ...state, namespaces: message.namespaces };
+    default:
+      return reduceRun(state, message);
   }
 }
 
@@ -237,7 +215,7 @@ function afterStart(state: PanelState, given: PanelStart): PanelState {
   return { ...state, ...start, ...query, ...connection, intended, trouble, ready: true };
 }
 
-function reduceRun(state: PanelState, message: RunMessage): PanelState {
+function reduceRun(state: PanelState, message: RunMessage | TabMessage): PanelState {
   const { run } = state;
   switch (message.type) {
     case 'run':
@@ -260,7 +238,9 @@ function reduceRun(state: PanelState, message: RunMessage): PanelState {
     case 'refused':
       return run ? { ...state, run: afterRefusal(run, message.listId, message.failure) } : state;
     default:
-      return assertNever(message);
+      return isTokenMessage(message)
+        ? { ...state, token: reduceToken(state.token, message) }
+        : { ...state, explain: reduceExplain(state.explain, message) };
   }
 }
 

@@ -76,7 +76,7 @@ function errorsBanner({ state: { pastedErrors }, controller }: ViewProps): VNode
     command === undefined ? (
       text
     ) : (
-      <button type="button" class="link" onClick={() => controller.openPage(command)}>
+      <button type="button" class="link" onClick={() => controller.send('openPage', { command })}>
         {text}
       </button>
     );

@@ -92,7 +92,8 @@ function verdictOf(
   { state, controller }: ViewProps,
 ): VNode {
   const { heading, answer, contradiction, toTheEnd } = summary;
-  const chooseVersion = (): void => controller.openSetting('etcdList.kubernetesVersion');
+  const chooseVersion = (): void =>
+    controller.send('openSetting', { id: 'etcdList.kubernetesVersion' });
   return (
     <>
       <h2>{heading}</h2>

@@ -71,13 +71,13 @@ function actionsFor(controller: Controller, run: Run, failure: Failure): readonl
 export function settingActions(controller: Controller, message: string): readonly Action[] {
   const id = settingIn(message);
   if (id === undefined) return [];
-  const act = (): void => controller.openSetting(id);
+  const act = (): void => controller.send('openSetting', { id });
   return [{ text: 'Open setting', act }];
 }
 
 export const logAction = (controller: Controller): Action => ({
   text: 'Show log',
-  act: () => controller.showLog(),
+  act: () => controller.send('showLog', null),
 });
 
 const resumeAction = (controller: Controller): Action => ({
@@ -93,7 +93,7 @@ export const rootAction = (controller: Controller, root: string): Action => ({
 
 export const trustAction = (controller: Controller): Action => ({
   text: 'Manage workspace trust',
-  act: () => controller.manageTrust(),
+  act: () => controller.send('manageTrust', null),
 });
 
 export const connectAction = (

@@ -42,7 +42,7 @@ export function WatchCacheList({ state: { watchCaches }, controller }: ViewProps
         <Buttons actions={settingActions(controller, failure)} />
         <Button
           aria-label={`${state === 'stopped' ? 'Dismiss' : 'Stop'} cache of ${resource}`}
-          onClick={() => controller.stopWatchCache(resource)}
+          onClick={() => controller.send('stopWatchCache', { resource })}
         >
           {state === 'stopped' ? 'Dismiss' : 'Stop cache'}
         </Button>

@@ -451,7 +451,7 @@ describe('a list that would fill a watch cache', () => {
 
   it('stops the cache by resource name', async () => {
     const { controller, host } = await run({}, true);
-    controller.stopWatchCache('pods');
+    controller.send('stopWatchCache', { resource: 'pods' });
     await waitFor(() => host.called('stopWatchCache').length === 1);
     expect(host.called('stopWatchCache')).toEqual([{ resource: 'pods' }]);
   });
