@@ -1,5 +1,5 @@
 /** One run: a list and what was appended to it by Next page. */
-import { addSamples, type OwnReads } from '../server/common/text/ownReads';
+import { sampleCost, type OwnReads } from '../server/common/text/ownReads';
 import type { Failure } from '../server/protocol/errors';
 import { isOwnRead, ownReadsIn } from '../server/protocol/listCost';
 import { isServed, type ServedPage } from '../server/protocol/served';
@@ -380,10 +380,7 @@ export function progressOf(run: Run): RunProgress {
 /** The totals have them once the list has ended; history may have dropped their requests. */
 export function ownReadsOf(run: Run): OwnReads {
   if (run.total && !isRunning(run)) return ownReadsIn(run.total);
-  const samples = run.requests
-    .filter(({ sample }) => sample)
-    .map(({ keys, bytes, durationMs }) => ({ requests: 1, keys, bytes, durationMs }))
-    .reduce<OwnReads['samples']>(addSamples, undefined);
+  const samples = sampleCost(run.requests);
   const refusedStreams = run.requests.filter(({ refused }) => refused).length;
   return { refusedStreams, ...(samples && { samples }) };
 }

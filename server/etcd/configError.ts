@@ -5,7 +5,6 @@ export class ConnectionConfigError extends Error {
   override readonly name = 'ConnectionConfigError';
 
   constructor(
-    readonly field: 'endpoints' | 'tls' | 'auth' | 'limits',
     message: string,
     cause?: unknown,
     /** The TLS setting at fault, if known. */

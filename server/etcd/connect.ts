@@ -86,12 +86,12 @@ function checkedLimits(config: ConnectionConfig) {
   };
   for (const name of ['deadlineMs', 'connectTimeoutMs'] as const) {
     if (!(limits[name] > 0 && limits[name] <= MAX_TIMER_MS)) {
-      throw new ConnectionConfigError('limits', `${name} must be from 1 to ${MAX_TIMER_MS} ms.`);
+      throw new ConnectionConfigError(`${name} must be from 1 to ${MAX_TIMER_MS} ms.`);
     }
   }
   const { byteBudget } = limits;
   if (!(Number.isSafeInteger(byteBudget) && (byteBudget === -1 || byteBudget > 0))) {
-    throw new ConnectionConfigError('limits', 'byteBudget must be a number of bytes, or -1.');
+    throw new ConnectionConfigError('byteBudget must be a number of bytes, or -1.');
   }
   return { ...limits, deadlineMs };
 }
@@ -99,7 +99,6 @@ function checkedLimits(config: ConnectionConfig) {
 function tlsOf(set: EndpointSet, tls: TlsConfig | undefined): TlsConfig | undefined {
   if (set.secure === false && tls !== undefined) {
     throw new ConnectionConfigError(
-      'tls',
       'TLS is configured but the endpoints say http://: write https://, or remove the TLS settings.',
     );
   }
@@ -114,7 +113,7 @@ function checkAuth(
 ): void {
   if (auth === undefined) return;
   if (auth.username === '') {
-    throw new ConnectionConfigError('auth', 'A password is given without a user name.');
+    throw new ConnectionConfigError('A password is given without a user name.');
   }
   if (tls === undefined && set.endpoints.some(({ loopback }) => !loopback)) {
     log.warn('the password goes to etcd unencrypted: the endpoints do not use TLS');

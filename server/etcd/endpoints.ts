@@ -52,7 +52,7 @@ export function parseEndpoints(texts: readonly string[]): EndpointSet {
 }
 
 function refused(message: string): ConnectionConfigError {
-  return new ConnectionConfigError('endpoints', message);
+  return new ConnectionConfigError(message);
 }
 
 function parseOne(text: string): Parsed {

@@ -93,9 +93,11 @@ export class EtcdError extends Error {
   /** Set only for `replyTooLarge`. */
   readonly replySize: ReplySize | undefined;
   readonly isSnapshot: boolean;
+  readonly #detail: EtcdErrorDetail;
 
   constructor(detail: EtcdErrorDetail) {
     super(detail.message, { cause: detail.cause });
+    this.#detail = detail;
     this.code = detail.code;
     this.endpoint = detail.endpoint;
     this.grpcCode = detail.grpcCode;
@@ -107,10 +109,7 @@ export class EtcdError extends Error {
   }
 
   with(changes: Partial<EtcdErrorDetail>): EtcdError {
-    const { code, message, endpoint, grpcCode, method, cause } = this;
-    const { denied, fault, replySize, isSnapshot } = this;
-    const data = { denied, fault, replySize, isSnapshot };
-    return new EtcdError({ code, message, endpoint, grpcCode, method, cause, ...data, ...changes });
+    return new EtcdError({ ...this.#detail, ...changes });
   }
 }
 

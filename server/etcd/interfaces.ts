@@ -54,17 +54,9 @@ export interface RangeReply {
  * One RangeStream message. Chunks carry disjoint keys in order; header, count and more come with
  * the last one only (rule S2).
  */
-export interface RangeStreamChunk {
-  /** As in `RangeReply`. */
-  readonly kvs: KeyValue[];
+export interface RangeStreamChunk extends Omit<RangeReply, 'revision'> {
   /** Header revision, absent when the message has no header. */
   readonly revision?: bigint;
-  readonly count: bigint;
-  readonly more: boolean;
-  readonly bytes: number;
-  readonly endpoint: string;
-  /** As in `RangeReply`. */
-  readonly serializable?: false;
 }
 
 export interface CallOptions {

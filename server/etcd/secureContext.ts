@@ -1,7 +1,7 @@
 /** Certificates and keys as Node.js takes them. Does not load gRPC. */
 import { createPrivateKey } from 'node:crypto';
 import { createSecureContext, type SecureContext } from 'node:tls';
-import { ConnectionConfigError, type TlsPart } from './configError';
+import { ConnectionConfigError } from './configError';
 import { errorText } from './errors';
 
 /** Certificates and keys are PEM. */
@@ -22,7 +22,9 @@ export interface TlsConfig {
 /** Throws a `ConnectionConfigError` that names the part at fault and never a secret. */
 export function secureContext(tls: TlsConfig): SecureContext {
   if ((tls.clientCertificate === undefined) !== (tls.clientKey === undefined)) {
-    throw invalid('A client certificate and its key belong together: give both or neither.');
+    throw new ConnectionConfigError(
+      'A client certificate and its key belong together: give both or neither.',
+    );
   }
   const ca = tls.rootCertificate && pem(tls.rootCertificate, 'ca');
   const cert = tls.clientCertificate && pem(tls.clientCertificate, 'cert');
@@ -41,9 +43,13 @@ export function secureContext(tls: TlsConfig): SecureContext {
 
 function unusable(error: unknown): ConnectionConfigError {
   if (codeOf(error) === 'ERR_OSSL_X509_KEY_VALUES_MISMATCH') {
-    return invalid('The client key does not belong to the client certificate.', error, 'key');
+    return new ConnectionConfigError(
+      'The client key does not belong to the client certificate.',
+      error,
+      'key',
+    );
   }
-  return invalid(
+  return new ConnectionConfigError(
     `The certificates cannot be used: ${errorText(error)}. Check that the key belongs to the certificate.`,
     error,
   );
@@ -55,7 +61,11 @@ function pem(bytes: Uint8Array, part: keyof typeof certificates): Buffer {
   const text = Buffer.from(bytes);
   // Node ignores a root certificate it cannot read, and would then say that the server is untrusted.
   if (!text.includes('-----BEGIN CERTIFICATE-----')) {
-    throw invalid(`The ${certificates[part]} is not a PEM certificate.`, undefined, part);
+    throw new ConnectionConfigError(
+      `The ${certificates[part]} is not a PEM certificate.`,
+      undefined,
+      part,
+    );
   }
   return text;
 }
@@ -81,17 +91,25 @@ function keyProblem(
 ): ConnectionConfigError {
   const code = codeOf(error);
   if (code === 'ERR_MISSING_PASSPHRASE' || /INTERRUPTED_OR_CANCELLED/.test(code)) {
-    return invalid('The client key is encrypted and needs its passphrase.', error, 'passphrase');
+    return new ConnectionConfigError(
+      'The client key is encrypted and needs its passphrase.',
+      error,
+      'passphrase',
+    );
   }
   const encrypted = Buffer.from(key).includes('ENCRYPTED');
   if (encrypted && passphrase !== undefined) {
-    return invalid('The passphrase does not open the client key.', error, 'passphrase');
+    return new ConnectionConfigError(
+      'The passphrase does not open the client key.',
+      error,
+      'passphrase',
+    );
   }
-  return invalid(`The client key cannot be read: ${errorText(error)}.`, error, 'key');
-}
-
-function invalid(message: string, cause?: unknown, part?: TlsPart): ConnectionConfigError {
-  return new ConnectionConfigError('tls', message, cause, part);
+  return new ConnectionConfigError(
+    `The client key cannot be read: ${errorText(error)}.`,
+    error,
+    'key',
+  );
 }
 
 function codeOf(error: unknown): string {

@@ -39,7 +39,11 @@ function begin(
   const finish = (error: ServiceError | null, reply?: Buffer): void => {
     release();
     if (error === null && reply !== undefined) resolve(reply);
-    else reject(translateFailure(failureOf(error, contentType), whereOf(attempt)));
+    else {
+      const { code = 0, details = '' } = error ?? {};
+      const failure = { code, details, contentType, cause: error ?? undefined };
+      reject(translateFailure(failure, whereOf(attempt)));
+    }
   };
   const call: ClientUnaryCall = client.makeUnaryRequest(
     methods[attempt.method],
@@ -58,13 +62,4 @@ function begin(
   call.on('metadata', (received: Metadata) => {
     contentType = contentTypeOf(received);
   });
-}
-
-function failureOf(error: ServiceError | null, contentType: string | undefined) {
-  return {
-    code: error?.code ?? 0,
-    details: error?.details ?? '',
-    contentType,
-    cause: error ?? undefined,
-  };
 }

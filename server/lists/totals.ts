@@ -1,8 +1,7 @@
 /** Sums the receipts of a list that is followed through its continue tokens. */
 import { addReceipts } from '../common/text/addReceipts';
-import { addSamples } from '../common/text/ownReads';
+import { addSamples, sampleCost } from '../common/text/ownReads';
 import type { RequestRecord, TotalRecord } from '../store/interfaces';
-import { sampleCost } from '../store/sampleCost';
 
 export interface CommandError {
   readonly code: string;

@@ -14,12 +14,8 @@ export class InvalidParamsError extends FailureError {
   }
 }
 
-export const badRequest = (sentence: string, upstream?: string): FailureError =>
-  new FailureError({
-    code: 'badRequest',
-    sentence,
-    ...(upstream === undefined ? {} : { upstream }),
-  });
+export const badRequest = (sentence: string): FailureError =>
+  new FailureError({ code: 'badRequest', sentence });
 
 const SOURCE_FAILURES: ReadonlySet<FailureCode> = new Set([
   'etcd',

@@ -3,10 +3,12 @@
  * `pkg/storage/cacher/metrics`. The three of `apiserver_cache_list_*` are deprecated since 1.37 and
  * still counted there.
  */
+import type { GroupResource } from '../common/groupResource';
 import { PromCounter, PromHistogram, type Registry } from './promClient';
-import type { ListCounts, ResourceLabels } from './storeMetrics';
+import type { ListCounts } from './storeMetrics';
 
-export interface ConsistentReadLabels {
+/** Labels of `apiserver_watch_cache_consistent_read_total`. */
+export interface ConsistentReadOutcome {
   readonly success: boolean;
   readonly fallback: 'true' | 'false' | 'skipped';
 }
@@ -14,13 +16,13 @@ export interface ConsistentReadLabels {
 export interface CacheMetrics {
   /** One LIST that the cache served. `index` is the index used, empty for none. */
   recordCacheList(
-    resource: ResourceLabels,
+    resource: GroupResource,
     index: string,
     counts: Pick<ListCounts, 'fetched' | 'returned'>,
   ): void;
-  recordConsistentRead(resource: ResourceLabels, outcome: ConsistentReadLabels): void;
+  recordConsistentRead(resource: GroupResource, outcome: ConsistentReadOutcome): void;
   /** How long a read waited for the cache to be fresh. */
-  recordReadWait(resource: ResourceLabels, seconds: number): void;
+  recordReadWait(resource: GroupResource, seconds: number): void;
 }
 
 const perResource = ['group', 'resource'] as const;

@@ -2,12 +2,8 @@
  * The engine's metrics under upstream's names, labels and buckets (rule M1), in a registry of their
  * own. Upstream: `pkg/storage/metrics`, `pkg/storage/etcd3/metrics`.
  */
+import type { GroupResource } from '../common/groupResource';
 import { PromCounter, PromHistogram, Registry } from './promClient';
-
-export interface ResourceLabels {
-  readonly group: string;
-  readonly resource: string;
-}
 
 export type ListStorage = 'etcd' | 'watchcache';
 
@@ -22,22 +18,22 @@ export interface StoreMetrics {
   /** One etcd request, with the gRPC status of its failure, if any; `seconds` is its duration. */
   recordEtcdRequest(
     operation: string,
-    resource: ResourceLabels,
+    resource: GroupResource,
     reason: string | undefined,
     seconds: number,
   ): void;
   /** One LIST. `index` is the cache index used, empty for none. */
   recordList(
-    resource: ResourceLabels,
+    resource: GroupResource,
     storage: ListStorage,
     index: string,
     counts: ListCounts,
   ): void;
-  recordListDuration(resource: ResourceLabels, streamed: boolean, seconds: number): void;
-  recordDecodeError(resource: ResourceLabels): void;
-  recordEvent(resource: ResourceLabels): void;
+  recordListDuration(resource: GroupResource, streamed: boolean, seconds: number): void;
+  recordDecodeError(resource: GroupResource): void;
+  recordEvent(resource: GroupResource): void;
   /** One progress notification of a watch. */
-  recordBookmark(resource: ResourceLabels): void;
+  recordBookmark(resource: GroupResource): void;
 }
 
 const buckets = [

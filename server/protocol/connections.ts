@@ -26,12 +26,15 @@ export type ConnectionField = 'endpoints' | 'ca' | 'clientCertificate' | 'user' 
 
 export interface DiagnosisCheck {
   readonly name: string;
+  /** Skipped: it does not apply, or one before it failed. */
   readonly outcome: 'ok' | 'failed' | 'skipped';
+  /** Plain text on one line. */
   readonly text: string;
 }
 
 export interface DiagnosedEndpoint {
   readonly endpoint: string;
+  /** At most one check for each name, in order. `Alarms` only if etcd has an alarm. */
   readonly checks: readonly DiagnosisCheck[];
   /** What to do about the first check that failed, and the field to correct. */
   readonly fix?: string;

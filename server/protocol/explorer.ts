@@ -14,6 +14,7 @@ export interface StoredResource {
 }
 
 export interface StoredNamespace {
+  /** Untrusted text. */
   readonly namespace: string;
   readonly keys: number;
 }

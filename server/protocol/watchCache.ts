@@ -10,15 +10,8 @@ export interface WatchCacheInfo {
   readonly limitBytes: number;
   /** The revision that the cache has reached; `0` before the first fill. */
   readonly revision: string;
-  /** Milliseconds since 1970 of the last fill; absent before it. */
-  readonly filledAt?: number;
   /** The number of revisions that can be listed, including the current one. */
   readonly snapshots: number;
-  /** Absent without snapshots. */
-  readonly oldestSnapshot?: string;
-  readonly window: { readonly events: number; readonly capacity: number };
-  /** Whether consistent reads can be served. */
-  readonly supportsProgress: boolean;
   /** Why the watch is currently broken, in a sentence. The cache goes stale meanwhile. */
   readonly interrupted?: string;
   /** Why the cache stopped or is being refilled. */

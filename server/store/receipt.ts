@@ -3,33 +3,21 @@
  * from it.
  */
 import type { Clock } from '../common/clock';
-import { isEtcdError, isLearnerRefusal } from '../etcd/errors';
-import type { KeyValue } from '../etcd/interfaces';
+import { sampleCost } from '../common/text/ownReads';
+import { errorText, isEtcdError, isLearnerRefusal } from '../etcd/errors';
+import type { KeyValue, RangeReply } from '../etcd/interfaces';
 import { isStoreError } from './errors';
-import type { Operation, Receipt, RequestRecord, TotalRecord } from './interfaces';
-import { sampleCost } from './sampleCost';
+import type { Receipt, RequestRecord, TotalRecord } from './interfaces';
 
-export interface RequestStart {
-  readonly operation: Operation;
-  readonly endpoint: string;
-  readonly serializable: boolean;
-  readonly startKey: Uint8Array;
-  readonly endKey: Uint8Array | undefined;
-  readonly limit: bigint;
-  readonly revision: bigint;
-  readonly sample?: true;
-}
+export type RequestStart = Omit<RequestRecord, 'n' | 'keys' | 'matched' | 'bytes' | 'durationMs'>;
 
 export interface RecordedError {
   readonly code: string;
   readonly message: string;
 }
 
-interface Reply {
+interface Reply extends Pick<RangeReply, 'bytes' | 'endpoint' | 'serializable'> {
   readonly kvs: readonly KeyValue[];
-  readonly bytes: number;
-  readonly endpoint: string;
-  readonly serializable?: false;
   readonly count?: bigint | undefined;
 }
 
@@ -53,7 +41,7 @@ export interface OpenRequest {
 
 /** Transport errors keep their own code, both in a request's record and in the total. */
 export function recordedError(error: unknown): RecordedError {
-  const message = error instanceof Error ? error.message : String(error);
+  const message = errorText(error);
   if (isEtcdError(error)) return { code: error.code, message };
   if (isStoreError(error, 'etcd') && isEtcdError(error.cause)) return recordedError(error.cause);
   const code = error instanceof Error && 'code' in error ? String(error.code) : 'unknown';

@@ -56,6 +56,6 @@ export function totalToJson<N>(total: TotalRecord, int64: WriteInt64<N>) {
 }
 
 /** Rounds to microseconds, the clock's useful precision. */
-function roundMs(ms: number): number {
+export function roundMs(ms: number): number {
   return Math.round(ms * 1000) / 1000;
 }

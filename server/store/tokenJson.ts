@@ -4,6 +4,7 @@
  * type mismatch.
  */
 import { goUtf8 } from '../common/goText';
+import type { Span } from '../common/sourceText/span';
 import { parseInt64 } from '../kube/selectors/int64';
 import { checkGoJson } from './goJsonScanner';
 
@@ -11,11 +12,6 @@ export interface TokenFields {
   v: string;
   rv: bigint;
   start: string;
-}
-
-interface Span {
-  readonly start: number;
-  readonly end: number;
 }
 
 const quote = 0x22;

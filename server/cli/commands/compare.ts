@@ -24,6 +24,7 @@ import type { EtcdAccess } from '../../sources/source';
 import { createStore } from '../../store/list';
 import { isUnfiltered } from '../../store/predicate';
 import type { StoredValue } from '../../lists/targets/target';
+import { roundMs } from '../../store/receiptForm';
 import type { ComparePlan } from '../args/compare';
 import { createProgress } from '../compare/progress';
 import { closedByReader, note, type Context } from '../context';
@@ -176,8 +177,8 @@ function wayJson({ way, figures, durationsMs, unsupported }: ComparedWay) {
   return {
     way,
     ...figuresJson(figures),
-    durationMs: roundToMicroseconds(medianOf(durationsMs)),
-    durationsMs: durationsMs.map(roundToMicroseconds),
+    durationMs: roundMs(medianOf(durationsMs)),
+    durationsMs: durationsMs.map(roundMs),
   };
 }
 
@@ -187,5 +188,3 @@ function figuresJson(figures: RunFigures) {
   const counts = { requests, lists, fetched, examined, overFetched: overFetched(figures) };
   return { ...counts, evaluated, returned, bytes, largestReplyBytes };
 }
-
-const roundToMicroseconds = (ms: number): number => Math.round(ms * 1000) / 1000;

@@ -1,12 +1,8 @@
 /** `doctor`: checks a connection step by step and says how to repair it. */
 import { shellWord } from '../../common/shellWord';
 import { alignRow, columnWidths } from '../../common/text/table';
-import type {
-  ConnectionWords,
-  DiagnosedConnection,
-  EndpointDiagnosis,
-  OwnConfig,
-} from '../../sources/doctor/model';
+import type { DiagnosedEndpoint } from '../../protocol/connections';
+import type { ConnectionWords, DiagnosedConnection, OwnConfig } from '../../sources/doctor/model';
 import { diagnoseConnection } from '../../sources/doctor/diagnose';
 import type { SourcePlan } from '../args/plan';
 import { connectionConfig } from '../connectionConfig';
@@ -45,7 +41,7 @@ export async function runDoctor({ connection }: SourcePlan, context: Context): P
 
 const OUTCOMES = { ok: 'ok', failed: 'failed', skipped: '-' } as const;
 
-function textOf({ endpoint, checks, fix }: EndpointDiagnosis): string {
+function textOf({ endpoint, checks, fix }: DiagnosedEndpoint): string {
   const rows = checks.map(({ name, outcome, text }) => [OUTCOMES[outcome], name, text]);
   // The outcome's column has the same width for every endpoint.
   const widths = columnWidths([[OUTCOMES.failed], ...rows]);

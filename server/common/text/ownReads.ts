@@ -25,6 +25,16 @@ export function addSamples(a?: SampleCost, b?: SampleCost): SampleCost | undefin
   };
 }
 
+type Read = Omit<SampleCost, 'requests'> & { readonly sample?: boolean | undefined };
+
+/** Undefined if no request is a sample. */
+export function sampleCost(requests: readonly Read[]): SampleCost | undefined {
+  return requests
+    .filter(({ sample }) => sample)
+    .map(({ keys, bytes, durationMs }): SampleCost => ({ requests: 1, keys, bytes, durationMs }))
+    .reduce<SampleCost | undefined>(addSamples, undefined);
+}
+
 /** `1 request to check for RangeStream`; empty if there were no such reads. */
 export function describeOwnReads({ samples, refusedStreams = 0 }: OwnReads): string {
   const parts = samples === undefined ? [] : [samplesText(samples)];

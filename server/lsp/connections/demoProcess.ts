@@ -5,8 +5,7 @@ import { FailureError } from '../../protocol/errors';
 import { unlessAborted } from '../failures';
 
 export type DemoMessage =
-  | { readonly kind: 'listening' }
-  | { readonly kind: 'ready'; readonly endpoint: string; readonly objects: number }
+  | { readonly kind: 'ready'; readonly endpoint: string }
   | { readonly kind: 'failed'; readonly sentence: string };
 
 export interface DemoProcess {

@@ -1,7 +1,6 @@
 /** Handles `etcdList/list`: sends events while the list runs, and returns totals and commands. */
 import type { CacheStatus } from '../../store/cache/interfaces';
 import type { Clock } from '../../common/clock';
-import type { Log } from '../../common/log';
 import { cellText } from '../../common/text/escape';
 import { counted, thousands } from '../../common/text/numbers';
 import { keyText } from '../../kube/print/keyText';
@@ -20,9 +19,9 @@ import type { OpenList } from '../../sources/source';
 import type { ListOptions, RequestRecord, TotalRecord } from '../../store/interfaces';
 import { requestToJson, totalToJson } from '../../store/receiptForm';
 import type { ListTarget } from '../../lists/targets/target';
-import type { ConnectionHolder } from '../connections/connectionHolder';
 import { engineGates } from '../engineGates';
 import { cancelled, failureOf, isEtcdFailure, badRequest } from '../failures';
+import type { Services } from '../services';
 import { kindNames, createCellReader, toRow } from './rows';
 import { ListEventSender, type SendEvents } from './listEventSender';
 import { onConnection } from '../connections/onConnection';
@@ -37,15 +36,12 @@ import { ServedTotals } from './servedTotals';
 import type { ServerSettings } from '../settings';
 import type { WatchCacheManager } from '../watchCaches/watchCacheManager';
 
-export interface ListDeps {
-  readonly holder: ConnectionHolder;
+export interface ListDeps extends Omit<Services, 'settings'> {
   readonly settings: Pick<ServerSettings, 'current'>;
   readonly sendEvents: SendEvents;
   /** Registers the handler for `etcdList/taken`. */
   readonly onTaken: (take: (taken: Taken) => void) => void;
   readonly startProgress: StartProgress;
-  readonly clock: Clock;
-  readonly log: Log;
   readonly metrics: StoreMetrics;
   readonly caches: WatchCacheManager;
 }

@@ -133,7 +133,7 @@ export class WatchCaches<T> {
 
 /** `limitBytes` is the limit of all caches together. */
 function cacheInfo(resource: string, status: CacheStatus, limitBytes: number): WatchCacheInfo {
-  const { state, oldestSnapshot, filledAt, interrupted, failure } = status;
+  const { state, interrupted, failure } = status;
   return {
     resource,
     state: state === 'off' ? 'filling' : state,
@@ -141,11 +141,7 @@ function cacheInfo(resource: string, status: CacheStatus, limitBytes: number): W
     bytes: status.bytes,
     limitBytes,
     revision: status.revision.toString(),
-    ...(filledAt === undefined ? {} : { filledAt }),
     snapshots: status.snapshots,
-    ...(oldestSnapshot === undefined ? {} : { oldestSnapshot: oldestSnapshot.toString() }),
-    window: { events: status.windowEvents, capacity: status.windowCapacity },
-    supportsProgress: status.supportsProgress,
     ...(interrupted === undefined ? {} : { interrupted: failureOf(interrupted).sentence }),
     ...(failure === undefined ? {} : { failure: failureOf(failure).sentence }),
   };

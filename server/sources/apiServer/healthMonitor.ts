@@ -1,4 +1,5 @@
 /** Asks API servers for their readiness and their requests in flight, and notes how they answer us. */
+import { text as readText } from 'node:stream/consumers';
 import type { Clock } from '../../common/clock';
 import { findFailedChecks } from '../../common/findFailedChecks';
 import {
@@ -118,7 +119,7 @@ export class HealthMonitor {
   }
 
   private async readReadiness(options: GetOptions): Promise<void> {
-    const text = await this.readText('/readyz?verbose', { ...options, alsoStatus: 500 }).catch(
+    const text = await readText(this.get('/readyz?verbose', { ...options, alsoStatus: 500 })).catch(
       (error: unknown) => {
         if (isFatal(error)) throw error;
         this.hidesReadiness = isRefusal(error);
@@ -147,7 +148,7 @@ export class HealthMonitor {
     if (this.hidesRequests) return;
     let failure: RequestSample['failure'];
     try {
-      const dump = await this.readText(`${DUMP_PATH}?includeRequestDetails=1`, options);
+      const dump = await readText(this.get(`${DUMP_PATH}?includeRequestDetails=1`, options));
       if (this.counter.add(dump)) return;
       failure = 'unsupported';
     } catch (error) {
@@ -158,12 +159,6 @@ export class HealthMonitor {
     }
     this.counter.failure = failure;
     this.hidesRequests = failure !== 'noAnswer';
-  }
-
-  private async readText(path: string, options: GetOptions): Promise<string> {
-    let text = '';
-    for await (const piece of this.get(path, options)) text += piece;
-    return text;
   }
 
   /** A `GetPath` that notes slow answers and failures. */

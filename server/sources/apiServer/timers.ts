@@ -1,19 +1,10 @@
 /** Waits and time limits that end with a signal. */
+import { delay } from '../../common/clock';
 import { MAX_TIMER_MS } from '../../etcd/limits';
 
 /** Resolves after `ms`, or as soon as the signal aborts. */
-export function pause(ms: number, signal: AbortSignal): Promise<void> {
-  if (signal.aborted) return Promise.resolve();
-  return new Promise((resolve) => {
-    const end = (): void => {
-      clearTimeout(timer);
-      signal.removeEventListener('abort', end);
-      resolve();
-    };
-    const timer = setTimeout(end, Math.max(0, Math.min(ms, MAX_TIMER_MS)));
-    signal.addEventListener('abort', end);
-  });
-}
+export const pause = (ms: number, signal: AbortSignal): Promise<boolean> =>
+  delay(Math.max(0, Math.min(ms, MAX_TIMER_MS)), signal);
 
 /** Aborts after `ms`, or with `outer`. Its timer ends with `outer` too. */
 export function abortAfter(ms: number, outer: AbortSignal): AbortSignal {

@@ -1,5 +1,6 @@
 /** An etcd inside this process, reachable over gRPC on the loopback interface only. */
 import { Server, ServerCredentials } from '@grpc/grpc-js';
+import { promisify } from 'node:util';
 import type { CallRecord, OnCall } from './calls';
 import { MvccStore } from './mvcc';
 import { addServices, grpcOverheadBytes } from './services';
@@ -57,7 +58,9 @@ export async function startDemoEtcd(options: DemoEtcdOptions = {}): Promise<Demo
     progressNotifyMs: options.progressNotifyMs ?? tenMinutesMs,
     endpoint: () => endpoint,
   });
-  endpoint = `127.0.0.1:${await bind(server, `127.0.0.1:${options.port ?? 0}`)}`;
+  const bind = promisify(server.bindAsync.bind(server));
+  const port = await bind(`127.0.0.1:${options.port ?? 0}`, ServerCredentials.createInsecure());
+  endpoint = `127.0.0.1:${port}`;
   return {
     endpoint,
     store,
@@ -67,13 +70,4 @@ export async function startDemoEtcd(options: DemoEtcdOptions = {}): Promise<Demo
       return Promise.resolve();
     },
   };
-}
-
-function bind(server: Server, address: string): Promise<number> {
-  return new Promise((resolve, reject) => {
-    server.bindAsync(address, ServerCredentials.createInsecure(), (error, port) => {
-      if (error === null) resolve(port);
-      else reject(error);
-    });
-  });
 }

@@ -10,9 +10,8 @@ function send(message: object): void {
 async function main(): Promise<void> {
   const pods = Number(process.argv[2] ?? defaultPods);
   const etcd = await startDemoEtcd({ logCalls: false });
-  send({ kind: 'listening' });
-  const { total } = await seedCluster(etcd.store, { pods, withHistory: true });
-  send({ kind: 'ready', endpoint: etcd.endpoint, objects: total });
+  await seedCluster(etcd.store, { pods, withHistory: true });
+  send({ kind: 'ready', endpoint: etcd.endpoint });
 }
 
 function failed(error: unknown): void {

@@ -1,5 +1,6 @@
 /** Finds out why an etcd cannot be read, or shows that it can. */
 import { parseEndpoints, type Endpoint } from '../../etcd/endpoints';
+import type { DiagnosedEndpoint } from '../../protocol/connections';
 import { ConnectionChecks } from './connectionChecks';
 import { checkEtcd } from './etcdChecks';
 import {
@@ -7,7 +8,6 @@ import {
   type Check,
   type CheckName,
   type DiagnosedConnection,
-  type EndpointDiagnosis,
   type DoctorFinding,
 } from './model';
 
@@ -19,7 +19,7 @@ export async function* diagnoseConnection(
   given: DiagnosedConnection,
   signal: AbortSignal,
   now: number,
-): AsyncGenerator<EndpointDiagnosis> {
+): AsyncGenerator<DiagnosedEndpoint> {
   const { endpoints, secure } = parseEndpoints(given.endpoints);
   const tls = given.tls ?? (secure === true ? {} : undefined);
   for (const endpoint of endpoints) yield diagnoseOne(endpoint, { ...given, tls }, signal, now);
@@ -30,7 +30,7 @@ async function diagnoseOne(
   subject: DiagnosedConnection,
   signal: AbortSignal,
   now: number,
-): Promise<EndpointDiagnosis> {
+): Promise<DiagnosedEndpoint> {
   const findings = new Map(await new ConnectionChecks(endpoint, subject, signal, now).run());
   if ([...findings.values()].every(({ fix }) => fix === undefined)) {
     const found = await checkEtcd(endpoint.name, subject, signal);

@@ -2,6 +2,7 @@
 import type { AuthConfig } from '../../etcd/authenticator';
 import type { EtcdReader } from '../../etcd/interfaces';
 import type { TlsConfig } from '../../etcd/secureContext';
+import type { ConnectionField, DiagnosisCheck } from '../../protocol/connections';
 
 export const CHECK_NAMES = [
   'Name',
@@ -17,26 +18,9 @@ export const CHECK_NAMES = [
 ] as const;
 export type CheckName = (typeof CHECK_NAMES)[number];
 
-export interface Check {
+export interface Check extends DiagnosisCheck {
   readonly name: CheckName;
-  /** Skipped: it does not apply, or one before it failed. */
-  readonly outcome: 'ok' | 'failed' | 'skipped';
-  /** Plain text on one line. */
-  readonly text: string;
 }
-
-export interface EndpointDiagnosis {
-  /** As `host:port`. */
-  readonly endpoint: string;
-  /** At most one check for each name, in order. `Alarms` only if etcd has an alarm. */
-  readonly checks: readonly Check[];
-  /** What to do about the first check that failed. */
-  readonly fix?: string;
-  readonly field?: DoctorField;
-}
-
-/** The connection setting that the user has to correct. */
-export type DoctorField = 'endpoints' | 'ca' | 'clientCertificate' | 'user' | 'root';
 
 /** What differs between the connections of one diagnosis. */
 export interface OwnConfig {
@@ -77,6 +61,6 @@ export type DoctorFinding =
       readonly text: string;
       readonly fix: string;
       /** The endpoints when absent. */
-      readonly field?: DoctorField;
+      readonly field?: ConnectionField;
       readonly skipped?: never;
     };

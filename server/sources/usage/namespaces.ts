@@ -1,28 +1,17 @@
 /** Counts the keys of each namespace without reading them: one request for each namespace. */
 import { concatBytes, prefixEnd, utf8, utf8Lossy } from '../../common/bytes';
 import type { EtcdReader } from '../../etcd/interfaces';
+import type { StoredNamespaces } from '../../protocol/explorer';
 
 const MAX_NAMESPACES = 500;
 const SLASH = 0x2f;
-
-export interface NamespaceKeys {
-  /** Untrusted text. */
-  readonly namespace: string;
-  readonly keys: number;
-}
-
-export interface NamespaceCounts {
-  /** The one with the most keys comes first. */
-  readonly namespaces: readonly NamespaceKeys[];
-  readonly truncated: boolean;
-}
 
 /** `start` is the prefix of a namespaced resource, such as `/registry/pods/`. */
 export async function countNamespaces(
   etcd: Pick<EtcdReader, 'range'>,
   start: Uint8Array,
   signal: AbortSignal,
-): Promise<NamespaceCounts> {
+): Promise<StoredNamespaces> {
   const rangeEnd = prefixEnd(start);
   const found: { readonly prefix: Uint8Array; readonly left: number }[] = [];
   let key = start;

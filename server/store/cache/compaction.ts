@@ -4,8 +4,9 @@
  * `pkg/storage/cacher/compactor.go`, `pkg/storage/etcd3/compact.go`.
  */
 import { utf8, utf8Lossy } from '../../common/bytes';
+import { delay } from '../../common/clock';
+import { isEtcdError } from '../../etcd/errors';
 import type { StoreConfig } from '../list';
-import { delay } from './delay';
 
 const POLL_MS = 15_000;
 const COMPACT_REVISION_KEY = utf8('compact_rev_key');
@@ -36,7 +37,6 @@ async function readCompactRevision(
     const text = kvs[0] === undefined ? '' : utf8Lossy(kvs[0].value);
     return /^\d{1,19}$/.test(text) ? BigInt(text) : 0n;
   } catch (error) {
-    const isDenied = error instanceof Error && 'code' in error && error.code === 'permissionDenied';
-    return isDenied ? 'denied' : 0n;
+    return isEtcdError(error, 'permissionDenied') ? 'denied' : 0n;
   }
 }

@@ -46,8 +46,6 @@ export interface CacheStatus {
   readonly limitBytes: number;
   /** The revision that the cache has reached; 0 before the first fill. */
   readonly revision: bigint;
-  /** Wall-clock time of the last fill in milliseconds since 1970; undefined before it. */
-  readonly filledAt: number | undefined;
   /** Number of snapshots, including the current state. */
   readonly snapshots: number;
   /** The earliest revision that can be listed; undefined without snapshots. */

@@ -17,11 +17,7 @@ const MAX_NODE_SIZE = 32;
 const byOrder = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 export class OrderedTree<V> implements OrderedView<V> {
-  private readonly tree: BTree<string, V>;
-
-  constructor(tree: BTree<string, V> = new BTree<string, V>(undefined, byOrder, MAX_NODE_SIZE)) {
-    this.tree = tree;
-  }
+  constructor(private readonly tree = new BTree<string, V>(undefined, byOrder, MAX_NODE_SIZE)) {}
 
   get size(): number {
     return this.tree.size;

@@ -3,7 +3,7 @@
  * continue without missing events (rule C1). Upstream: `startCaching` in
  * `pkg/storage/cacher/cacher.go` over the reflector of `client-go`.
  */
-import type { Clock } from '../../common/clock';
+import { delay, type Clock } from '../../common/clock';
 import type { Log } from '../../common/log';
 import { Turns } from '../../common/turns';
 import type { ItemDecoder } from '../interfaces';
@@ -12,7 +12,6 @@ import { cachedItem } from './cachedItem';
 import type { Contents } from './contents';
 import { watchEndedError, isExpired, isPermanent } from './errors';
 import { sortKey } from './sortKey';
-import { delay } from './delay';
 import type { Readiness } from './readiness';
 
 export interface ReflectorParts<T> {

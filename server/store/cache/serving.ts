@@ -2,6 +2,7 @@
  * Decides who serves a list or get (rules C2, C4, C5): the watch cache, etcd, or etcd after the
  * cache failed. Upstream: `pkg/storage/cacher/delegator.go`, `util.go`.
  */
+import type { ConsistentReadOutcome } from '../../metrics/cacheMetrics';
 import { isStoreError, StoreError, type Oversize, type StoreErrorDetail } from '../errors';
 import type { ListOptions } from '../interfaces';
 import { isUnfiltered } from '../predicate';
@@ -11,12 +12,6 @@ import type { Delegation } from './delegation';
 export interface CacheGates {
   readonly listFromCacheSnapshot: boolean;
   readonly consistentListFromCacheSkipTimeoutFallback: boolean;
-}
-
-/** Labels of `apiserver_watch_cache_consistent_read_total`. */
-export interface ConsistentReadOutcome {
-  readonly success: boolean;
-  readonly fallback: 'true' | 'false' | 'skipped';
 }
 
 /** While the cache is not ready, etcd serves only lists with a limit and no selectors. */

@@ -2,11 +2,9 @@
  * Keys as strings with one character per byte. They sort as etcd sorts keys, and take less memory
  * than byte arrays.
  */
-import { prefixEnd } from '../../common/bytes';
+import { latin1, prefixEnd } from '../../common/bytes';
 
-export function sortKey(key: Uint8Array): string {
-  return Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString('latin1');
-}
+export const sortKey = latin1;
 
 /** The inverse of `sortKey`. Allocates a new array. */
 export function keyFromSortKey(order: string): Uint8Array {

@@ -1,4 +1,5 @@
 /** The lifecycle of one watch cache: size check, fill, updates, lists and stop. */
+import { delay } from '../../common/clock';
 import type { ListHooks, ListOptions, ListResult } from '../interfaces';
 import { checkResourcePrefix, fullKey } from '../keys';
 import { ReceiptBuilder } from '../receipt';
@@ -16,7 +17,6 @@ import type {
   WatchCacheConfig,
 } from './interfaces';
 import { Reflector } from './reflector';
-import { delay } from './delay';
 import { ProgressRequester } from './progressRequester';
 import { Readiness } from './readiness';
 import { cacheCancelledError } from './errors';
@@ -39,7 +39,7 @@ class ResourceWatchCache<T> implements WatchCache<T> {
   private readonly filled = deferred<undefined>();
   private readonly end = deferred<Error | undefined>();
   private started = false;
-  private filledAt: number | undefined;
+  private wasFilled = false;
   private interrupted: Error | undefined;
   private running: Promise<void> = Promise.resolve();
   private startOptions: StartOptions = {};
@@ -75,7 +75,7 @@ class ResourceWatchCache<T> implements WatchCache<T> {
         },
       },
       onFilled: () => {
-        this.filledAt = clock.now();
+        this.wasFilled = true;
         this.interrupted = undefined;
         this.filled.resolve(undefined);
       },
@@ -126,7 +126,6 @@ class ResourceWatchCache<T> implements WatchCache<T> {
       bytes: contents.bytes,
       limitBytes: config.limitBytes,
       revision: contents.revision,
-      filledAt: this.filledAt,
       snapshots,
       oldestSnapshot,
       windowEvents: events,
@@ -147,7 +146,7 @@ class ResourceWatchCache<T> implements WatchCache<T> {
     const { state } = this.readiness;
     if (state !== 'pending') return state;
     if (!this.started) return 'off';
-    return this.filledAt === undefined ? 'filling' : 'refilling';
+    return this.wasFilled ? 'refilling' : 'filling';
   }
 
   /** Resolves when the cache is readable and etcd's feature check has finished or timed out. */

@@ -1,3 +1,4 @@
+import type { ConsistentReadOutcome } from '../../../server/metrics/cacheMetrics';
 import type { ServingWay } from '../../../server/protocol/estimate';
 import {
   cacheHelper,
@@ -11,7 +12,6 @@ import {
   serveList,
   notReadyError,
   notReadyRetrySeconds,
-  type ConsistentReadOutcome,
 } from '../../../server/store/cache/serving';
 import { connect } from '../../../server/etcd/connect';
 import { UNKNOWN_SERVER } from '../../../server/reports/facts/serverFacts';

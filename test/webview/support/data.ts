@@ -531,11 +531,7 @@ export const watchCache = (over: Partial<WatchCacheInfo> = {}): WatchCacheInfo =
   bytes: 54_000_000,
   limitBytes: 256 * 1024 ** 2,
   revision: '84213',
-  filledAt: now,
   snapshots: 3,
-  oldestSnapshot: '84210',
-  window: { events: 2, capacity: 100 },
-  supportsProgress: true,
   ...over,
 });
 

@@ -1,5 +1,4 @@
 /** Reads the API server of a kubeconfig context: directly, or else through kubectl. */
-import type { Clock } from '../../../common/clock';
 import { decodedText } from '../../../common/decodedText';
 import { cellText } from '../../../common/text/escape';
 import { StartedPrograms, SharedWork, type Call, type ServerCallOptions } from './call';
@@ -16,7 +15,8 @@ import {
   type KubectlOptions,
   type KubectlTarget,
 } from './kubectl';
-import { LoginWait, type ShowLogin } from './loginWait';
+import { LoginWait } from './loginWait';
+import type { SharedLoginOptions } from './sharedLogin';
 
 /** Stands for the current context, unless a context has this name. */
 export const CURRENT_CONTEXT = '.';
@@ -30,14 +30,7 @@ export interface Limit {
 }
 
 /** Each request reads the two limits when it starts, so they may be getters. */
-export interface ClientOptions extends ServerCallOptions {
-  readonly clock: Clock;
-  /** Standard input is a terminal. A login then has no timeout. */
-  readonly canPrompt: boolean;
-  /** For a front end without a terminal. A login then has no timeout either. */
-  readonly showLogin?: ShowLogin;
-  /** Without `canPrompt` or `showLogin`, the timeout goes on after a plugin prints a message. */
-  readonly limitsLogin?: boolean;
+export interface ClientOptions extends ServerCallOptions, SharedLoginOptions {
   /** Milliseconds that one request may wait for the server; 0 for no limit. */
   readonly timeout: Limit;
   /** Bytes of one reply, unpacked. */
@@ -63,10 +56,10 @@ class TimedCall implements Call {
   explain(error: unknown, what: string): unknown {
     if (this.signal.aborted) return this.signal.reason;
     if (!this.deadline.hasExpired) return this.programs.withDetails(error);
-    const { value, text, advice } = this.timeout;
+    const { text, advice } = this.timeout;
     return new ClusterError(
       `reading ${what} did not finish in ${text}${this.programs.details}. ${advice}`,
-      { kind: 'timeout', timeoutMs: value, duringLogin: this.isLoggingIn },
+      { kind: 'timeout', duringLogin: this.isLoggingIn },
     );
   }
 }
@@ -182,7 +175,7 @@ export class ContextClient {
         if (size > byteBudget.value) {
           throw new ClusterError(
             `the API server sent more than ${byteBudget.text}. ${byteBudget.advice}`,
-            { kind: 'overBudget', byteBudget: byteBudget.value },
+            { kind: 'overBudget' },
           );
         }
         call.deadline.pause();

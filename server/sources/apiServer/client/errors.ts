@@ -8,28 +8,20 @@ export type ClusterErrorKind =
 
 export interface ClusterErrorOptions extends ErrorOptions {
   readonly kind?: ClusterErrorKind;
-  readonly timeoutMs?: number;
   readonly duringLogin?: boolean;
-  readonly byteBudget?: number;
 }
 
 /** An API server could not be read. The message starts in lower case and is safe to print. */
 export class ClusterError extends Error {
   override readonly name = 'ClusterError';
   readonly kind: ClusterErrorKind;
-  /** Set for the kind `timeout`. */
-  readonly timeoutMs: number | undefined;
   /** The time ran out in a login, before the server was asked. */
   readonly duringLogin: boolean;
-  /** In bytes. Set for the kind `overBudget`. */
-  readonly byteBudget: number | undefined;
 
   constructor(message: string, options: ClusterErrorOptions = {}) {
     super(message, options);
     this.kind = options.kind ?? 'other';
-    this.timeoutMs = options.timeoutMs;
     this.duringLogin = options.duringLogin ?? false;
-    this.byteBudget = options.byteBudget;
   }
 }
 

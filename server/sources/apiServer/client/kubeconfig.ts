@@ -11,14 +11,10 @@ import { readSmallFile } from '../../../common/smallFile';
 import { cellText } from '../../../common/text/escape';
 import { lineOfOffset, parseYamlData, YamlDataError } from '../../../kube/decode/yamlData';
 import { KubeconfigFileError, MissingContextError, NeedsKubectlError } from './errors';
+import type { KubectlOptions } from './kubectl';
 import type { ProgramEnvironment } from './runProgram';
 
-interface KubeconfigSource {
-  readonly env: ProgramEnvironment;
-  readonly signal: AbortSignal;
-  /** The file of `--kubeconfig`. */
-  readonly kubeconfig?: string | undefined;
-}
+type KubeconfigSource = Pick<KubectlOptions, 'env' | 'signal' | 'kubeconfig'>;
 
 export interface Entry {
   readonly fields: unknown;

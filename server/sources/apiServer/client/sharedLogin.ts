@@ -11,8 +11,11 @@ import { LoginWait, type ShowLogin } from './loginWait';
 const LOGIN_PAUSE_MS = 3000;
 
 export interface SharedLoginOptions {
+  /** Standard input is a terminal. A login then has no timeout. */
   readonly canPrompt: boolean;
+  /** For a front end without a terminal. A login then has no timeout either. */
   readonly showLogin?: ShowLogin;
+  /** Without `canPrompt` or `showLogin`, the timeout goes on after a plugin prints a message. */
   readonly limitsLogin?: boolean;
   readonly clock: Clock;
 }

@@ -71,7 +71,7 @@ it('shares one cache between lists, and needs no confirmation for later ones', a
   expect(await first).toBe(await second);
   expect(made.get('pods')?.opened).toHaveLength(1);
   expect(caches.infos).toMatchObject([
-    { state: 'ready', objects: 1, revision: '10', snapshots: 1, supportsProgress: true },
+    { state: 'ready', objects: 1, revision: '10', snapshots: 1 },
   ]);
   expect(caches.room('secrets')).toBe(MiB - (caches.infos[0]?.bytes ?? 0));
   expect(changes()).toBeGreaterThan(1);

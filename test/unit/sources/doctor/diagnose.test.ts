@@ -8,11 +8,9 @@ import { runInNewContext } from 'node:vm';
 import { ServerCredentials } from '@grpc/grpc-js';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { utf8 } from '../../../../server/common/bytes';
+import type { DiagnosedEndpoint } from '../../../../server/protocol/connections';
 import { diagnoseConnection } from '../../../../server/sources/doctor/diagnose';
-import type {
-  DiagnosedConnection,
-  EndpointDiagnosis,
-} from '../../../../server/sources/doctor/model';
+import type { DiagnosedConnection } from '../../../../server/sources/doctor/model';
 import { connect } from '../../../../server/etcd/connect';
 import { makeCertificates, type Certificates } from '../../../support/certificates';
 import { deadEndpoint } from '../../../support/ports';
@@ -48,7 +46,7 @@ async function diagnosed(
   endpoint: string,
   own: Partial<DiagnosedConnection> = {},
   now = Date.now(),
-): Promise<EndpointDiagnosis> {
+): Promise<DiagnosedEndpoint> {
   const subject: DiagnosedConnection = {
     endpoints: [endpoint],
     root: '/registry',
@@ -70,12 +68,12 @@ async function diagnosed(
 }
 
 /** The first failed check, with its fix. */
-function failure({ checks, fix }: EndpointDiagnosis): string {
+function failure({ checks, fix }: DiagnosedEndpoint): string {
   const failed = checks.find(({ outcome }) => outcome === 'failed');
   return failed === undefined ? 'none' : `${failed.name}: ${failed.text}. ${fix ?? ''}`;
 }
 
-const textOf = ({ checks }: EndpointDiagnosis, name: string): string | undefined =>
+const textOf = ({ checks }: DiagnosedEndpoint, name: string): string | undefined =>
   checks.find((check) => check.name === name)?.text;
 
 describe('a diagnosis without TLS', () => {
