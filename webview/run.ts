@@ -164,6 +164,7 @@ export const requestsOf = (run: Run): readonly (RunRequest | RunPage)[] =>
 /** A list that continues a run with the same query. */
 export interface Continuation {
   readonly listId: string;
+  /** The token of the page to read; empty for a list that begins as its query says. */
   readonly continueToken: string;
   readonly follow: boolean;
   readonly cause: RunCause;

@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import { headAndTail } from '../server/protocol/keptRequests';
 import { ownReadsIn } from '../server/protocol/listCost';
 import { HistoryEntry } from '../server/protocol/model';
-import { check, listOf, number, record, type TypeOf } from '../server/protocol/schema';
+import { listOf, number, record, valueIfValid, type TypeOf } from '../server/protocol/schema';
 import { canPin } from './pinnedRun';
 import { pastRun, progressOf, type Run } from './run';
 import { pagesOf } from './runPages';
@@ -65,8 +65,7 @@ export function savedRun(run: Run | null): SavedRun | undefined {
     ...(run.phase === 'stopped' && { failure: { code: 'cancelled', sentence: '' } }),
   };
   const { unit, pages } = pagesOf(run);
-  const checked = check(SavedRun, { entry, chunks: unit === 'chunk' ? pages : undefined });
-  return 'value' in checked ? checked.value : undefined;
+  return valueIfValid(SavedRun, { entry, chunks: unit === 'chunk' ? pages : undefined });
 }
 
 export function restoredRun({ entry, chunks }: SavedRun): Run {

@@ -1,7 +1,15 @@
 /** What survives reload and being hidden; kept by the page through VS Code's state. */
 import * as v from 'valibot';
 import { queryMembers } from '../server/protocol/model';
-import { check, flag, oneOf, record, recordOr, text, type TypeOf } from '../server/protocol/schema';
+import {
+  flag,
+  oneOf,
+  record,
+  recordOr,
+  text,
+  valueIfValid,
+  type TypeOf,
+} from '../server/protocol/schema';
 import { TokenOrigin } from '../server/protocol/token';
 import type { VsCodeApi } from './host';
 import { canPin, figuresOf } from './pinnedRun';
@@ -22,8 +30,7 @@ export type SavedState = TypeOf<typeof SavedState>;
 
 /** Undefined if nothing valid was saved, for example by another version. */
 export function readSaved(api: VsCodeApi): SavedState | undefined {
-  const checked = check(SavedState, api.getState());
-  return 'value' in checked ? checked.value : undefined;
+  return valueIfValid(SavedState, api.getState());
 }
 
 /** Maximum pasted text to save, in UTF-8 bytes: VS Code writes the state at every edit. */

@@ -17,7 +17,7 @@ import type { WatchCacheInfo } from '../server/protocol/watchCache';
 import { queryAfterEdit, queryAtStart, queryOnConnection } from './demoExample';
 import { canPin, figuresOf } from './pinnedRun';
 import { emptyQuery, sameSelection } from './query';
-import { continuedRun, freshRun, isRunning, pastRun, type RunCause, type Run } from './run';
+import { continuedRun, freshRun, isRunning, pastRun, type Continuation, type Run } from './run';
 import { afterDone, afterEvents, afterRefusal } from './runEvents';
 import { restoredRuns, type SavedState } from './savedState';
 import { afterRecovery, afterServer } from './serverState';
@@ -47,16 +47,7 @@ export type Message =
   | { readonly type: 'request'; readonly n: number }
   | { readonly type: 'pin'; readonly isOn: boolean }
   | { readonly type: 'details'; readonly open: boolean }
-  | {
-      readonly type: 'run';
-      readonly listId: string;
-      readonly at: number;
-      readonly query: ListQuery;
-      readonly follow: boolean;
-      readonly cause: RunCause;
-      /** The token of the page to read; empty for a list that begins as its query says. */
-      readonly continueToken: string;
-    }
+  | ({ readonly type: 'run'; readonly at: number; readonly query: ListQuery } & Continuation)
   | { readonly type: 'watchCaches'; readonly watchCaches: readonly WatchCacheInfo[] }
   | {
       readonly type: 'columnChoice';

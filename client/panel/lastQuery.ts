@@ -1,7 +1,7 @@
 /** The query that the panel showed last in a workspace. */
 import { maskSecrets } from '../../server/common/maskSecrets';
 import { KeptQuery } from '../../server/protocol/keptQuery';
-import { check } from '../../server/protocol/schema';
+import { valueIfValid } from '../../server/protocol/schema';
 import type { Memory } from '../common/memory';
 
 const queryKey = 'etcdList.query';
@@ -10,8 +10,7 @@ const queryKey = 'etcdList.query';
 const MAX_TEXT_LENGTH = 10_000;
 
 export function readLastQuery(memory: Memory): KeptQuery | undefined {
-  const checked = check(KeptQuery, memory.get(queryKey));
-  return 'value' in checked ? checked.value : undefined;
+  return valueIfValid(KeptQuery, memory.get(queryKey));
 }
 
 /**

@@ -1,6 +1,13 @@
 /** What VS Code keeps of a report page while its tab is open, to bring it back after a reload. */
 import * as v from 'valibot';
-import { anObject, check, record, text, whole, type TypeOf } from '../../server/protocol/schema';
+import {
+  anObject,
+  record,
+  text,
+  valueIfValid,
+  whole,
+  type TypeOf,
+} from '../../server/protocol/schema';
 
 /** Maximum length of the stored JSON. */
 export const MAX_STORED_LENGTH = 1_000_000;
@@ -35,15 +42,10 @@ export interface SubjectFormat<Subject> {
   read(stored: unknown, hasReport: boolean): Subject | undefined;
 }
 
-export function formatOf<S extends Parameters<typeof check>[0]>(
+export function formatOf<S extends Parameters<typeof valueIfValid>[0]>(
   schema: S,
 ): SubjectFormat<TypeOf<S>> {
-  return {
-    read: (stored) => {
-      const checked = check(schema, stored);
-      return 'value' in checked ? checked.value : undefined;
-    },
-  };
+  return { read: (stored) => valueIfValid(schema, stored) };
 }
 
 /** Drops the report of a page that is too large. Null if the rest is still too large. */
@@ -58,9 +60,8 @@ export function readStoredPage<Subject>(
   version: string,
   format: SubjectFormat<Subject>,
 ): (Omit<StoredPage, 'subject'> & { readonly subject: Subject }) | undefined {
-  const checked = check(StoredPage, state);
-  if (!('value' in checked)) return undefined;
-  const page = checked.value;
+  const page = valueIfValid(StoredPage, state);
+  if (page === undefined) return undefined;
   const reading = page.version === version ? page.reading : undefined;
   try {
     const subject = format.read(JSON.parse(page.subject), reading !== undefined);

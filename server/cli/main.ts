@@ -1,4 +1,5 @@
 /** The process: streams, signals and the exit code. */
+import { productVersion } from '../common/productVersion';
 import '../common/quiet';
 import { isatty } from 'node:tty';
 import { systemClock } from '../common/clock';
@@ -10,7 +11,6 @@ import { ExitCode, StoppedError } from './exit';
 import { messageOutput, redirectedFile, rowOutput } from './outputStreams';
 import { askSecret, askYes } from './prompt';
 import { makeStyle, wantsColour } from './style';
-import { productVersion } from './version';
 
 async function main(argv: readonly string[]): Promise<ExitCode> {
   const { env, stdout, stderr } = process;

@@ -1,8 +1,8 @@
 /** Reads a scrape for a command, and turns failures into command-line errors. */
-import { thousands } from '../common/text/numbers';
 import { ScrapeError } from '../metrics/scrape/errors';
 import type { Scrape } from '../metrics/scrape/model';
 import { readScrape } from '../metrics/scrape/readScrape';
+import { skippedLines } from '../metrics/scrape/skippedLines';
 import { whyUnreadable } from '../notices/unreadableFile';
 import { ClusterError } from '../sources/apiServer/client/errors';
 import { warn, type Context } from './context';
@@ -26,7 +26,7 @@ export async function readScrapeFile(
       runStep: interruptibleSteps(signal),
       roles,
     });
-    warnAboutSkippedLines(scrape, context);
+    for (const warning of skippedLines(scrape)) warn(context, warning);
     return scrape;
   } catch (error) {
     signal.throwIfAborted();
@@ -40,23 +40,3 @@ export async function readScrapeFile(
 }
 
 const scrapeName = (file: string): string => (file === STDIN ? 'stdin' : file);
-
-const MAX_REPORTED_LINES = 5;
-
-function warnAboutSkippedLines(
-  { source, faults, faultCount, openEnd }: Scrape,
-  context: Context,
-): void {
-  for (const { line, why } of faults.slice(0, MAX_REPORTED_LINES)) {
-    warn(context, `${source}:${line}: skipped: ${why}`);
-  }
-  const more = faultCount - Math.min(faults.length, MAX_REPORTED_LINES);
-  if (more > 0) warn(context, `${source}: ${thousands(more)} more lines were skipped`);
-  const isReported = faults.some(({ line }) => line === openEnd);
-  if (openEnd !== undefined && !isReported) {
-    warn(
-      context,
-      `${source}:${openEnd}: the file does not end in a line break: if it was cut off, its last number may be wrong`,
-    );
-  }
-}

@@ -1,5 +1,5 @@
+import { productVersion } from '../common/productVersion';
 import '../common/quiet';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createConnection, ProposedFeatures } from 'vscode-languageserver/node';
 import { demoStarter } from './connections/demoProcess';
@@ -33,16 +33,6 @@ process.on('disconnect', () => process.exit(0));
 process.on('uncaughtException', onUncaughtError);
 process.on('unhandledRejection', onUncaughtError);
 
-function productVersion(): string {
-  try {
-    const text = readFileSync(join(__dirname, '..', '..', 'package.json'), 'utf8');
-    const { version } = JSON.parse(text) as { readonly version: string };
-    return version;
-  } catch {
-    return '';
-  }
-}
-
 const startWorker = startEarly(workerStarter(join(__dirname, 'worker.js')));
 
 // The thread loads its code while this one loads the server's.
@@ -51,6 +41,6 @@ void import('./server').then(({ startServer }) => {
     connection,
     startDemo: demoStarter(join(__dirname, '..', 'demo', 'main.js')),
     startWorker,
-    version: productVersion(),
+    version: productVersion(__dirname),
   });
 });

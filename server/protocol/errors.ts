@@ -28,7 +28,3 @@ export const serverEnded: Failure = {
   sentence: 'The language server ended before it answered: try again, and see the log for why.',
   isUnanswered: true,
 };
-
-export function assertNever(value: never): never {
-  throw new Error(`unexpected value ${JSON.stringify(value)}`);
-}

@@ -157,3 +157,12 @@ export function check<S extends v.GenericSchema>(schema: S, value: unknown): Che
 
 export const fits = <S extends v.GenericSchema>(schema: S, value: unknown): value is TypeOf<S> =>
   v.is(schema, value);
+
+/** The checked value; undefined if it does not fit. */
+export function valueIfValid<S extends v.GenericSchema>(
+  schema: S,
+  value: unknown,
+): TypeOf<S> | undefined {
+  const checked = check(schema, value);
+  return 'value' in checked ? checked.value : undefined;
+}

@@ -6,7 +6,7 @@ import { runApp } from '../../server/cli/app';
 import { messageOutput, rowOutput, type Writable } from '../../server/cli/outputStreams';
 import { askSecret } from '../../server/cli/prompt';
 import { makeStyle } from '../../server/cli/style';
-import { productVersion } from '../../server/cli/version';
+import { productVersion } from '../../server/common/productVersion';
 import { systemClock } from '../../server/common/clock';
 import { readSmallFile } from '../../server/common/smallFile';
 import { longDialTimeout } from '../support/longDialTimeout';

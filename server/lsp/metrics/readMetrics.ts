@@ -1,9 +1,9 @@
 /** Scrapes of API servers as tables, text and hovers. */
 import type { Clock } from '../../common/clock';
 import { cellText } from '../../common/text/escape';
-import { thousands } from '../../common/text/numbers';
 import { asSentence } from '../../common/text/sentences';
 import { escapeMarkdown } from '../../language/tokenMarkdown';
+import { skippedLines } from '../../metrics/scrape/skippedLines';
 import { explainLine } from '../../reports/metrics/explainLine';
 import type { ClusterScrapes, Scrape } from '../../metrics/scrape/model';
 import { ScrapeError } from '../../metrics/scrape/scrapeReader';
@@ -65,7 +65,7 @@ export function metricsRead(
   options: ReportOptions,
 ): MetricsRead {
   const report = reportOf(newer, older, options);
-  const faults = [...older, ...newer].flatMap(faultNotes);
+  const faults = [...older, ...newer].flatMap(skippedLines).map((text) => `${text}.`);
   const described = describeMetrics(report, { isVerbose: true });
   const notes = [...faults, ...report.notes, ...(options.notes ?? []), ...described.notes];
   const shown = { ...described, notes };
@@ -88,23 +88,6 @@ function reportOf(
 
 /** Maximum rows sent per table. No API server has this many resources. */
 const MAX_ROWS = 1000;
-
-const MAX_REPORTED_LINES = 5;
-
-function faultNotes({ source, faults, faultCount, openEnd }: Scrape): string[] {
-  const reported = faults.slice(0, MAX_REPORTED_LINES);
-  const more = faultCount - reported.length;
-  const isReported = faults.some(({ line }) => line === openEnd);
-  return [
-    ...reported.map(({ line, why }) => `${source}:${line}: skipped: ${why}.`),
-    ...(more > 0 ? [`${source}: ${thousands(more)} more lines were skipped.`] : []),
-    ...(openEnd === undefined || isReported
-      ? []
-      : [
-          `${source}:${openEnd}: the file does not end in a line break: if it was cut off, its last number may be wrong.`,
-        ]),
-  ];
-}
 
 function hoverMetric({ lines, index }: HoverMetricParams): { markdown: string } | null {
   const explained = explainLine(lines, index);
