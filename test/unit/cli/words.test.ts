@@ -272,7 +272,7 @@ describe('describeError', () => {
     const etcd = new EtcdError({ code: 'unavailable', message: 'refused', endpoint: 'h:1' });
     expect(describeError(etcd)).toMatchObject({ exitCode: 1 });
     expect(describeError(etcd).text).toContain('h:1');
-    expect(describeError(new ConnectionConfigError('tls', 'Bad key.'))).toEqual({
+    expect(describeError(new ConnectionConfigError('Bad key.'))).toEqual({
       text: 'Bad key.',
       exitCode: 2,
     });

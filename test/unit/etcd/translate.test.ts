@@ -162,7 +162,7 @@ describe('describeEtcdError', () => {
   });
 
   it('passes on a configuration error, and accepts a value that is not an Error', () => {
-    expect(describeEtcdError(new ConnectionConfigError('tls', 'Give both.'))).toBe('Give both.');
+    expect(describeEtcdError(new ConnectionConfigError('Give both.'))).toBe('Give both.');
     expect(describeEtcdError('odd')).toBe('odd');
   });
 });
