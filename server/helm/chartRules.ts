@@ -4,6 +4,7 @@ import type { ObjectSummary } from '../language/manifest/summary';
 import type { SelectorInfo } from '../language/model';
 import { RELEASE } from './model';
 import type { Output } from './output';
+import type { IndexedObject } from '../language/across/objectIndex';
 
 const WORKLOAD = /^(?:Deployment|StatefulSet|DaemonSet)$/;
 
@@ -23,7 +24,7 @@ export function checkChartRules(
   output: Output,
   owner: ObjectSummary,
   selector: SelectorInfo,
-  selected: readonly ObjectSummary[],
+  selected: readonly IndexedObject[],
 ): Diagnostic[] {
   const { kind } = owner;
   const { anchor, requirements, isComplete } = selector;
@@ -46,7 +47,9 @@ export function checkChartRules(
     requirements.length > 0 &&
     !requirements.some(({ values }) => values.some(hasRelease));
   const arePerRelease =
-    selected.length > 0 && [owner, ...selected].every(({ name }) => hasRelease(name));
+    hasRelease(owner.name) &&
+    selected.length > 0 &&
+    selected.every(({ object }) => hasRelease(object.name));
   if (effect !== undefined && isShared && arePerRelease) {
     const message = `This selector lacks the release, although the names have it. With two releases in one namespace, this ${kind} ${effect}. Add app.kubernetes.io/instance: {{ .Release.Name }} here and to the labels that it selects.`;
     found.push(

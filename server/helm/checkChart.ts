@@ -4,19 +4,19 @@
  */
 import { join } from 'node:path';
 import { LineIndex } from '../common/sourceText/lines';
-import { contains, type Span } from '../common/sourceText/span';
-import { diagnostic, DIAGNOSTICS, type Diagnostic } from '../language/diagnostics';
+import { contains } from '../common/sourceText/span';
+import { diagnostic, type Diagnostic, isError } from '../language/diagnostics';
 import type { DocumentAnalysis } from '../language/documentAnalysis';
 import { isUnread, RenderChecker, type RenderedTemplate } from './checkRender';
 import {
   CHART_LIMITS,
   ChartError,
-  ValuesError,
   type ChartRequest,
   type CheckedChart,
   type CheckedTemplate,
+  failedChart,
 } from './model';
-import { blockOf, mainPlace, Output, PROBE } from './output';
+import { blockOf, mainPlace, spanOf, Output, PROBE } from './output';
 import { ChartFiles, type Part } from './readChart';
 import { isNeeded, Renderer } from './renderer';
 import { GuardReader, nextGuards, valuesFile, type Guard, type Switch } from './switches';
@@ -44,7 +44,6 @@ const REFUSED =
   'Not checked: the chart calls fail with the values that were tried. Set values that it accepts.';
 const WITH_SECRET = 'Not checked: a List that holds a Secret is not read.';
 
-const isError = ({ code }: Diagnostic): boolean => DIAGNOSTICS[code].severity === 'error';
 const placeOf = ({ code, span }: Diagnostic): string => `${code} ${span.start}`;
 
 /** Rejects with the signal's reason. Leaves no process or folder behind. */
@@ -60,12 +59,7 @@ export async function checkChart(request: ChartRequest): Promise<CheckedChart> {
   } catch (error) {
     request.signal.throwIfAborted();
     // Whatever a chart's files cause, the other charts are still checked.
-    return {
-      failure: error instanceof Error ? error.message : String(error),
-      hasWrongValues: error instanceof ValuesError,
-      templates: new Map(),
-      nearby,
-    };
+    return { ...failedChart(error), nearby };
   } finally {
     renderer?.dispose();
   }
@@ -75,8 +69,6 @@ interface Result extends RenderedTemplate {
   /** Errors that do not count, since the chart refuses these values. */
   readonly doubtful?: readonly Diagnostic[];
   readonly guards: readonly Guard[];
-  readonly output: Output;
-  readonly analysis: DocumentAnalysis;
 }
 
 class ChartCheck {
@@ -150,9 +142,8 @@ class ChartCheck {
   private async check(guards: readonly Guard[], probes: readonly Switch[] = []): Promise<Result[]> {
     const switches = guards.flatMap((guard) => guard.switches);
     const analyses = new Map<Output, DocumentAnalysis>();
-    for (const [name, printed] of await this.renderer.render(
-      valuesFile([...switches, ...probes]),
-    )) {
+    const rendered = await this.renderer.render(valuesFile([...switches, ...probes]));
+    for (const [name, printed] of rendered) {
       const id = this.templates.findIndex((each) => each.name === name);
       const output = new Output(this.templates[id] ?? parseTemplate(name, ''), id, printed);
       const analysis = this.analyses.get(output.text) ?? (await this.request.analyze(output.text));
@@ -163,9 +154,8 @@ class ChartCheck {
     const printed = new Set(
       [...analyses.keys()].flatMap(({ marks }) => marks.map(({ key }) => key)),
     );
-    const keys = [...this.results.keys()].flatMap(({ keys }) =>
-      keys.filter(({ isCall }) => !isCall),
-    );
+    const keys = [...this.results.keys()].flatMap(({ keys }) => keys);
+    const unprinted = keys.filter((key) => !key.isCall && !printed.has(key));
     const leftOut = this.templates.filter(({ name }) => this.renderer.leftOut.has(name));
     const checker = new RenderChecker({
       chart: this.request.chart,
@@ -173,17 +163,11 @@ class ChartCheck {
       isLeftOut: (target) => leftOut.some((each) => mayHold(each, target)),
       mayBeAbsent: (target) =>
         this.chart.missing.length > 0 ||
-        (guards.length > 0 && keys.some((key) => !printed.has(key) && mayBe(key.kind, target))),
+        (guards.length > 0 && unprinted.some(({ kind }) => mayBe(kind, target))),
       switchesFor: (paths) => this.describe(guards, paths),
     });
-    return [...analyses]
-      .filter(([{ template }]) => this.results.has(template))
-      .map(([output, analysis]) => ({
-        ...checker.check(output, analysis),
-        guards,
-        output,
-        analysis,
-      }));
+    const own = [...analyses].filter(([{ template }]) => this.results.has(template));
+    return own.map(([output, analysis]) => ({ ...checker.check(output, analysis), guards }));
   }
 
   /** Any switch may matter, so each is named or counted. Those that these templates use come first. */
@@ -210,10 +194,8 @@ class ChartCheck {
     probed: readonly Result[],
     stopped: ReadonlyMap<string, string>,
   ): CheckedTemplate {
-    const stop = stopped.get(template.name);
     const all = this.results.get(template) ?? [];
     const unrendered = this.unrendered(template);
-    const [off] = unrendered;
     const first = all.find(({ output }) => output.hasObjects);
     // The probe may change what a template does, so it shows nothing else.
     const ofProbes = probed
@@ -227,30 +209,7 @@ class ChartCheck {
     const doubtful = all
       .flatMap((each) => each.doubtful ?? [])
       .find((each) => !places.has(placeOf(each)));
-    const failure = first ? undefined : this.renderer.leftOut.get(template.name);
-    const main = mainPlace(template);
-    const notes: [string | false | undefined, Span][] = [
-      [
-        isRelevant(template) &&
-          failure &&
-          `Not checked: Helm fails on this template with "${failure}".`,
-        main,
-      ],
-      [
-        stop &&
-          `Helm stops on this template with "${stop}". It was checked as if that value were empty.`,
-        main,
-      ],
-      [all.some(({ output }) => output.hidesSelector) && WITH_SECRET, main],
-      [doubtful && REFUSED, doubtful?.anchor ?? main],
-      [isRelevant(template) && first && this.whyPartly(first), main],
-      [
-        off &&
-          `Not checked: this ${first ? 'part stays off' : 'template renders nothing'}. Set the values that turn it on.`,
-        off ? { start: off.start, end: off.end } : main,
-      ],
-    ];
-    const [reason, span = main] = notes.find(([text]) => text) ?? [];
+    const note = this.noteOn(template, stopped.get(template.name), doubtful, unrendered[0]);
     const objects = all.flatMap(({ summary }) => summary?.objects ?? []);
     return {
       text: template.text,
@@ -260,9 +219,34 @@ class ChartCheck {
         ({ anchor, labels }) => `${anchor.start} ${labels}`,
       ),
       hiddenSelectors: unrendered.length + (first?.analysis.summary?.templatedSelectors ?? 0),
-      note: reason ? diagnostic('not-checked', reason, span) : undefined,
+      note,
       summary: first && { objects, editedKeys: [] },
     };
+  }
+
+  /** Gives the first reason why a template was not checked, or only in part. */
+  private noteOn(
+    template: Template,
+    stop?: string,
+    doubtful?: Diagnostic,
+    off?: Key,
+  ): Diagnostic | undefined {
+    const note = (text: string, span = mainPlace(template)) =>
+      diagnostic('not-checked', text, span);
+    const all = this.results.get(template) ?? [];
+    const first = all.find(({ output }) => output.hasObjects);
+    const failure = isRelevant(template) && !first && this.renderer.leftOut.get(template.name);
+    if (failure) return note(`Not checked: Helm fails on this template with "${failure}".`);
+    if (stop)
+      return note(
+        `Helm stops on this template with "${stop}". It was checked as if that value were empty.`,
+      );
+    if (all.some(({ output }) => output.hidesSelector)) return note(WITH_SECRET);
+    if (doubtful) return note(REFUSED, doubtful.anchor);
+    const partly = isRelevant(template) && first && this.whyPartly(first);
+    if (partly) return note(partly);
+    const what = first ? 'part stays off' : 'template renders nothing';
+    return off && note(`Not checked: this ${what}. Set the values that turn it on.`, spanOf(off));
   }
 
   /** For each selector that is not wholly rendered: its key, its helper's call, or a label in a branch. */
@@ -288,10 +272,8 @@ class ChartCheck {
     const inSelector = output.unknowns.find(({ at }) =>
       selectors.some(({ span }) => contains(span, at)),
     );
-    const reason =
-      this.renderer.unknowns.reasons[
-        (inSelector ?? inPodLabels ?? output.unknowns[0])?.reason ?? -1
-      ];
+    const unknown = inSelector ?? inPodLabels ?? output.unknowns[0];
+    const reason = unknown && this.renderer.unknowns.reasons[unknown.reason];
     if (reason !== undefined && reason !== INVENTED) return `Only partly checked: ${reason}.`;
     if (fault === undefined) return undefined;
     const { line } = new LineIndex(output.template.text).positionAt(
@@ -329,15 +311,13 @@ function podLabelProbes(chart: ChartFiles, templates: readonly Template[]): Swit
       )
       .flatMap(([, path = '']) => partsOf(chart, template).map(({ values }) => values + path));
   });
+  const hasParent = (path: string): boolean =>
+    Boolean(chart.defaultOf(path.replace(/\.\w+$/, ''))) ||
+    chart.parts.some(({ values }) => values === path.replace(/\w+$/, ''));
+  const takesMap = (value: unknown): boolean => typeof value !== 'string' && !Array.isArray(value);
   return [...new Set(paths)]
-    .map((path) => ({ path, current: chart.defaultOf(path) }))
-    .filter(
-      ({ path }) =>
-        chart.defaultOf(path.replace(/\.\w+$/, '')) ||
-        chart.parts.some(({ values }) => values === path.replace(/\w+$/, '')),
-    )
-    .filter(({ current }) => typeof current !== 'string' && !Array.isArray(current))
-    .map(({ path }) => ({ path: `${path}.${PROBE}`, value: PROBE, isChange: true }));
+    .filter((path) => hasParent(path) && takesMap(chart.defaultOf(path)))
+    .map((path) => ({ path: `${path}.${PROBE}`, value: PROBE, isChange: true }));
 }
 
 const switchText = ({ path, value }: Switch): string =>

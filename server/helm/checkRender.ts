@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { LineIndex } from '../common/sourceText/lines';
 import { findSelected, withChecksAcross } from '../language/across/checkAcross';
 import { nameStem, ObjectIndex } from '../language/across/objectIndex';
-import { relatedTo, titleOf } from '../language/across/places';
 import type { CodeAction, Diagnostic, RelatedPlace } from '../language/diagnostics';
 import type { DocumentAnalysis } from '../language/documentAnalysis';
 import { narrowestAt } from '../language/manifest/selectorInfo';
@@ -16,6 +15,7 @@ import {
 import { checkChartRules } from './chartRules';
 import { RELEASE, type CheckedTemplate, type Finding } from './model';
 import { blockOf, type Output } from './output';
+import { placeOfEntry } from '../language/across/places';
 
 export interface Render {
   readonly chart: string;
@@ -28,7 +28,13 @@ export interface Render {
   readonly switchesFor: (paths: readonly string[]) => string;
 }
 
-export type RenderedTemplate = Pick<CheckedTemplate, 'diagnostics' | 'selectors' | 'summary'>;
+export interface RenderedTemplate extends Pick<
+  CheckedTemplate,
+  'diagnostics' | 'selectors' | 'summary'
+> {
+  readonly output: Output;
+  readonly analysis: DocumentAnalysis;
+}
 
 /** Diagnostics that an object which was not rendered may disprove. */
 const MISSES: Readonly<Partial<Record<Diagnostic['code'], Target>>> = {
@@ -53,38 +59,25 @@ export class RenderChecker {
   check(output: Output, alone: DocumentAnalysis): RenderedTemplate {
     const place = { index: this.index, path: this.pathOf(output) };
     const summary = this.index.summaryOf(place.path);
-    const found = [
-      ...withChecksAcross({ ...alone, ...(summary && { summary }) }, place).diagnostics,
-    ];
+    const across = withChecksAcross({ ...alone, ...(summary && { summary }) }, place);
+    const found = [...across.diagnostics];
     const switches = this.render.switchesFor([place.path]);
     const selectors = alone.selectors.map((selector) => {
       const entries = findSelected(place, selector);
       const owner = ownerAt(summary, output, selector.anchor.start);
       const isMain = output.parents(selector.anchor.start).length === 2;
-      if (owner && isMain)
-        found.push(
-          ...checkChartRules(
-            output,
-            owner,
-            selector,
-            entries.map(({ object }) => object),
-          ),
-        );
+      if (owner && isMain) found.push(...checkChartRules(output, owner, selector, entries));
       const anchor = output.nearestKey(selector.anchor.start);
       const labels = selector.alternatives?.map((each) => each.labels).join(' or ');
       const isCompared = isTarget(selector.target.resource) && labels !== undefined;
-      const selected = isCompared
-        ? entries.map((entry) => ({ ...relatedTo(entry, ''), message: titleOf(entry.object) }))
-        : undefined;
+      const selected = isCompared ? entries.map(placeOfEntry) : undefined;
       return { anchor, span: blockOf(output.template.text, anchor), labels, selected, switches };
     });
     const diagnostics = found
-      .filter(
-        (each) =>
-          !isUnread(each) && this.isCertain(each, ownerAt(summary, output, each.span.start)),
-      )
+      .filter((each) => !isUnread(each))
+      .filter((each) => this.isCertain(each, ownerAt(summary, output, each.span.start)))
       .map((each) => this.placed(each, output, alone));
-    return { diagnostics, selectors, summary };
+    return { diagnostics, selectors, summary, output, analysis: alone };
   }
 
   private pathOf({ template }: Output): string {

@@ -75,6 +75,13 @@ export interface CheckedChart {
   readonly templates: ReadonlyMap<string, CheckedTemplate>;
 }
 
+/** The result for a chart of which nothing was checked. `why` is an error or a sentence. */
+export const failedChart = (why: unknown): CheckedChart => ({
+  failure: why instanceof Error ? why.message : String(why),
+  hasWrongValues: why instanceof ValuesError,
+  templates: new Map(),
+});
+
 /** The message says why a chart cannot be rendered. */
 export class ChartError extends Error {
   override readonly name = 'ChartError';

@@ -109,7 +109,7 @@ export class Output {
   }
 }
 
-const spanOf = ({ start, end }: Span): Span => ({ start, end });
+export const spanOf = ({ start, end }: Span): Span => ({ start, end });
 
 /** The first selector, or else the call that writes the object. */
 export function mainPlace({ keys }: Template): Span {

@@ -7,9 +7,10 @@ import { contains } from '../common/sourceText/span';
 import { truncate } from '../common/text/escape';
 import { CHART_LIMITS, ChartError, RELEASE, ValuesError, type ChartRequest } from './model';
 import type { ChartFiles } from './readChart';
-import { allowMissing, applyEdits, FAIL, missingHelpers, rewrite, Unknowns } from './rewrite';
+import { allowMissing, FAIL, missingHelpers, rewrite, Unknowns } from './rewrite';
 import { runHelm } from './runHelm';
 import { isPartial, parseTemplate, type Template } from './template';
+import { applyEdits } from '../common/sourceText/mappedText';
 
 /** Helm's own default depends on how it was built. */
 const KUBERNETES_VERSION = '1.34.0';
@@ -84,7 +85,7 @@ export class Renderer {
   async render(switches: string): Promise<Map<string, string>> {
     this.write('switches.json', switches);
     for (;;) {
-      const { output, error } = await this.run();
+      const { output, error } = await runHelm(this.request, this.args, this.folder);
       if (error === undefined) return this.split(output);
       this.checkValues(error);
       const isRepaired = this.failures.length < CHART_LIMITS.retries && this.repair(error);
@@ -96,7 +97,8 @@ export class Renderer {
   async isRefused(): Promise<boolean> {
     if (![...this.texts.values()].some((text) => text.includes(FAIL))) return false;
     this.defineFail('{{ fail "" }}');
-    return (await this.run().finally(() => this.defineFail(''))).error !== undefined;
+    const run = runHelm(this.request, this.args, this.folder);
+    return (await run.finally(() => this.defineFail(''))).error !== undefined;
   }
 
   private checkValues(error: string): void {
@@ -187,10 +189,6 @@ export class Renderer {
   private shown(error: string): string {
     const [line = ''] = error.replace(/:\n\s*/g, ': ').split('\n');
     return truncate(maskMessage(line.replaceAll(this.folder, '.')), MAX_REASON_LENGTH);
-  }
-
-  private run(): ReturnType<typeof runHelm> {
-    return runHelm(this.request, this.args, this.folder);
   }
 }
 

@@ -1,6 +1,6 @@
 /** Changes the copy of a template, so that it renders without a cluster's values and shows its lines. */
-import type { Edit } from '../common/sourceText/span';
 import { isPartial, parseTemplate, type Template } from './template';
+import { applyEdits } from '../common/sourceText/mappedText';
 
 /** Words that stand for text that we cannot know. Each survives `quote`, `lower` and the like. */
 export class Unknowns {
@@ -52,7 +52,10 @@ export function rewrite(
     const call = code.replace(/^template/, 'include');
     return { span, text: mark ? `regexReplaceAll "(?m)^kind:" (${call}) "kind${mark}:"` : code };
   });
-  return applyEdits(text, [...marks, ...disarmed]);
+  return applyEdits(
+    text,
+    [...marks, ...disarmed].sort((a, b) => a.span.start - b.span.start),
+  );
 }
 
 /** Turns off `fail` and `required`. */
@@ -70,14 +73,6 @@ export function allowMissing(text: string): string {
   const { actions } = parseTemplate('', text);
   const edits = actions.map((span) => ({ span, text: span.code.replace(CHAIN, nested) }));
   return applyEdits(text, edits);
-}
-
-export function applyEdits(text: string, edits: readonly Edit[]): string {
-  const sorted = [...edits].sort((a, b) => a.span.start - b.span.start);
-  const parts = sorted.map(
-    (edit, i) => text.slice(sorted[i - 1]?.span.end, edit.span.start) + edit.text,
-  );
-  return parts.join('') + text.slice(sorted.at(-1)?.span.end);
 }
 
 /** Defines the helpers that the templates call and nobody defines, as those of a missing subchart. */

@@ -5,6 +5,7 @@ import type { LinePosition } from '../common/sourceText/lines';
 import type { Edit } from '../common/sourceText/span';
 import { editsInDocument, type MappedText } from '../common/sourceText/mappedText';
 import { sum } from '../common/sum';
+import { groupBy } from '../common/groupBy';
 
 export type DiagnosticLevel = 'error' | 'warning' | 'information' | 'hint';
 
@@ -246,7 +247,12 @@ export interface LimitedDiagnostics {
   readonly omitted: OmittedCounts;
 }
 
-const SEVERITIES: readonly DiagnosticLevel[] = ['error', 'warning', 'information', 'hint'];
+/** The most severe comes first. */
+export const SEVERITIES = ['error', 'warning', 'information', 'hint'] as const;
+
+export const severityOf = (code: DiagnosticCode): DiagnosticLevel => DIAGNOSTICS[code].severity;
+
+export const isError = ({ code }: Diagnostic): boolean => severityOf(code) === 'error';
 
 /**
  * Keeps up to `most` diagnostics, the most severe first. Those about unchecked parts come before all
@@ -255,50 +261,26 @@ const SEVERITIES: readonly DiagnosticLevel[] = ['error', 'warning', 'information
 export function limitDiagnostics(
   diagnostics: readonly Diagnostic[],
   limit: number,
-  severityOf: (code: DiagnosticCode) => DiagnosticLevel = defaultSeverity,
+  shownAs = severityOf,
 ): LimitedDiagnostics {
   const sorted = sortByPosition(diagnostics);
   if (sorted.length <= limit) return { diagnostics: sorted, omitted: {} };
-  const byPriority = groupByPriority(sorted, severityOf);
-  const shown = new Set<Diagnostic>(byPriority[0]);
-  for (const each of byPriority.slice(1).flat()) {
+  const limits = sorted.filter(({ code }) => code === 'not-checked');
+  const byMessage = groupBy(limits, ({ message }) => message);
+  const shown = new Set([...byMessage.values()].map(([first]) => first));
+  const bySeverity = groupBy(sorted, ({ code }) => shownAs(code));
+  for (const each of limits.concat(...SEVERITIES.map((level) => bySeverity.get(level) ?? []))) {
     if (shown.size >= limit) break;
     shown.add(each);
   }
-  return {
-    diagnostics: sorted.filter((each) => shown.has(each)),
-    omitted: countByCode(sorted.filter((each) => !shown.has(each))),
-  };
-}
-
-function defaultSeverity(code: DiagnosticCode): DiagnosticLevel {
-  return DIAGNOSTICS[code].severity;
+  const omitted: Partial<Record<DiagnosticCode, number>> = {};
+  for (const each of sorted)
+    if (!shown.has(each)) omitted[each.code] = (omitted[each.code] ?? 0) + 1;
+  return { diagnostics: sorted.filter((each) => shown.has(each)), omitted };
 }
 
 export function sortByPosition(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   return [...diagnostics].sort((a, b) => a.span.start - b.span.start || a.span.end - b.span.end);
-}
-
-function groupByPriority(
-  diagnostics: readonly Diagnostic[],
-  severityOf: (code: DiagnosticCode) => DiagnosticLevel,
-): Diagnostic[][] {
-  const groups: Diagnostic[][] = Array.from({ length: SEVERITIES.length + 2 }, () => []);
-  const seenMessages = new Set<string>();
-  for (const each of diagnostics) {
-    const isLimit = each.code === 'not-checked';
-    const isFirst = isLimit && !seenMessages.has(each.message);
-    if (isFirst) seenMessages.add(each.message);
-    const priority = isLimit ? Number(!isFirst) : SEVERITIES.indexOf(severityOf(each.code)) + 2;
-    groups[priority]?.push(each);
-  }
-  return groups;
-}
-
-function countByCode(diagnostics: readonly Diagnostic[]): OmittedCounts {
-  const counts: Partial<Record<DiagnosticCode, number>> = {};
-  for (const { code } of diagnostics) counts[code] = (counts[code] ?? 0) + 1;
-  return counts;
 }
 
 export function sumCounts(all: readonly OmittedCounts[]): OmittedCounts {

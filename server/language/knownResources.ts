@@ -1,5 +1,7 @@
 /** Combines the custom resources that files define with those of the connection. */
 import type { KnownCustomResource } from './query/options';
+import { groupBy } from '../common/groupBy';
+import { cached } from './cached';
 
 export const HAS_DEFINITION = /\bkind["']?[ \t]*:[ \t]*["']?CustomResourceDefinition\b/;
 
@@ -10,14 +12,8 @@ const nameOf = ({ plural, group }: KnownCustomResource): string => `${plural}.${
 
 /** Files may hold several releases of a definition. A field is selectable if any of them lists it. */
 export function mergeDefinitions(all: readonly KnownCustomResource[]): KnownCustomResource[] {
-  const byName = new Map<string, [KnownCustomResource, ...KnownCustomResource[]]>();
-  for (const resource of all) {
-    const releases = byName.get(nameOf(resource));
-    if (releases === undefined) byName.set(nameOf(resource), [resource]);
-    else releases.push(resource);
-  }
-  return [...byName.values()].map((releases) => ({
-    ...releases[0],
+  return [...groupBy(all, nameOf).values()].map((releases) => ({
+    ...(releases[0] as KnownCustomResource),
     otherNames: [...new Set(releases.flatMap(({ otherNames }) => otherNames))],
     selectablePaths: [...new Set(releases.flatMap(({ selectablePaths = [] }) => selectablePaths))],
   }));
@@ -43,11 +39,8 @@ export type CustomResourcesByName = ReadonlyMap<string, readonly KnownCustomReso
 export function indexByName(all: readonly KnownCustomResource[]): CustomResourcesByName {
   const byName = new Map<string, KnownCustomResource[]>();
   for (const resource of all) {
-    for (const name of [resource.plural, ...resource.otherNames]) {
-      const named = byName.get(name) ?? [];
-      named.push(resource);
-      byName.set(name, named);
-    }
+    for (const name of [resource.plural, ...resource.otherNames])
+      cached(byName, name, () => []).push(resource);
   }
   return byName;
 }

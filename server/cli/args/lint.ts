@@ -1,7 +1,6 @@
 /** The arguments of `lint`. */
-import { DIAGNOSTICS, type DiagnosticCode } from '../../language/diagnostics';
+import { DIAGNOSTICS, type DiagnosticCode, SEVERITIES } from '../../language/diagnostics';
 import { usageError } from '../exit';
-import { SEVERITIES } from '../lint/report';
 import { choice, oneOf, readFlags, repeated, toggle, type CommandSpec, type Values } from './flags';
 import { lintHelp } from './help';
 import { outputFlag } from './sharedFlags';

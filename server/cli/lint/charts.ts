@@ -44,25 +44,16 @@ export async function lintCharts(plan: LintPlan, context: Context): Promise<Lint
         throw error;
       },
     );
-  const names = await findCharts(plan.paths, folders);
-  const waiting = [...names.keys()];
-  const failures = new Map<string, string | null>();
+  const charts = await findCharts(plan.paths, folders);
+  const waiting = [...charts];
   const templates = new Map<string, CheckedTemplate>();
+  const request = { helm, env, values, set: plan.set, analyze, signal };
   const work = async (): Promise<void> => {
-    for (let chart = waiting.shift(); chart !== undefined; chart = waiting.shift()) {
-      const root = rootOf(chart, folders);
-      const checked = await checkChart({
-        helm,
-        env,
-        chart,
-        root,
-        values,
-        set: plan.set,
-        analyze,
-        signal,
-      });
+    for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
+      const [chart, linted] = next;
+      const checked = await checkChart({ ...request, chart, root: rootOf(chart, folders) });
       if (checked.hasWrongValues) throw usageError(checked.failure ?? '');
-      failures.set(chart, checked.failure ?? null);
+      charts.set(chart, { ...linted, failure: checked.failure ?? null });
       for (const [path, each] of checked.templates) templates.set(path, each);
     }
   };
@@ -70,13 +61,9 @@ export async function lintCharts(plan: LintPlan, context: Context): Promise<Lint
   // After Ctrl-C, each must still remove its folder.
   for (const ended of await Promise.allSettled(Array.from({ length }, work)))
     if (ended.status === 'rejected') throw ended.reason;
-  const charts = [...names].map(([path, chart]) => ({
-    chart,
-    failure: failures.get(path) ?? null,
-  }));
   const isRendered = (path: string): boolean =>
-    isTemplate(path) && failures.get(chartToRender(path, folders) ?? '') === null;
-  return { charts, templates, isRendered };
+    isTemplate(path) && charts.get(chartToRender(path, folders) ?? '')?.failure === null;
+  return { charts: [...charts.values()], templates, isRendered };
 }
 
 function helmOf(env: Context['env'], folders: readonly string[]): string {
@@ -94,19 +81,20 @@ async function readValues(path: string, context: Context): Promise<{ name: strin
   return { name: shownName(path), text };
 }
 
-/** The name to show for each chart whose Chart.yaml or templates are among the files. */
+/** By absolute path, each chart whose Chart.yaml or templates are among the files. */
 async function findCharts(
   paths: readonly string[],
   folders: readonly string[],
-): Promise<Map<string, string>> {
-  const names = new Map<string, string>();
+): Promise<Map<string, LintedChart>> {
+  const charts = new Map<string, LintedChart>();
   for await (const found of findFiles(paths)) {
     if (found instanceof UnreadableFileError || found.path === STDIN) continue;
     const path = resolve(found.path);
     const isPart = basename(path) === 'Chart.yaml' || isTemplate(path);
     const chart = isPart ? chartToRender(path, folders) : undefined;
-    if (chart !== undefined)
-      names.set(chart, isAbsolute(found.path) ? chart : relative('', chart) || '.');
+    if (chart === undefined) continue;
+    const name = isAbsolute(found.path) ? chart : relative('', chart) || '.';
+    charts.set(chart, { chart: name, failure: null });
   }
-  return names;
+  return charts;
 }

@@ -1,7 +1,6 @@
 /** The result of one `lint` run, for all output formats. */
 import { isAbsolute, relative } from 'node:path';
 import {
-  DIAGNOSTICS,
   type Diagnostic,
   type RelatedPlace,
   type DiagnosticLevel,
@@ -9,6 +8,8 @@ import {
   sortByPosition,
   totalCount,
   omittedText,
+  severityOf,
+  SEVERITIES,
 } from '../../language/diagnostics';
 import { shownMessage } from '../../language/firstSentence';
 import { sum } from '../../common/sum';
@@ -82,18 +83,6 @@ export interface PlacedDiagnostic {
   readonly related?: readonly (Omit<RelatedPlace, 'path'> & { readonly file: string })[];
 }
 
-/** The least that is shown comes last. */
-export const SEVERITIES = [
-  'error',
-  'warning',
-  'information',
-  'hint',
-] as const satisfies DiagnosticLevel[];
-
-export function severityOf({ code }: Pick<Diagnostic, 'code'>): DiagnosticLevel {
-  return DIAGNOSTICS[code].severity;
-}
-
 /** Diagnostics of at least this severity, sorted by position. */
 export function placedDiagnostics(
   { name, text, diagnostics }: Pick<CheckedFile, 'name' | 'text' | 'diagnostics'>,
@@ -104,7 +93,7 @@ export function placedDiagnostics(
   return shown(diagnostics, least).map((found) => ({
     file: name,
     code: found.code,
-    severity: severityOf(found),
+    severity: severityOf(found.code),
     message: shownMessage(found, text),
     start: lines.positionAt(found.span.start),
     end: lines.positionAt(found.span.end),
@@ -119,7 +108,7 @@ export function placedDiagnostics(
 }
 
 export function shown(diagnostics: readonly Diagnostic[], least: DiagnosticLevel): Diagnostic[] {
-  return sortByPosition(diagnostics.filter((found) => isShown(severityOf(found), least)));
+  return sortByPosition(diagnostics.filter((found) => isShown(severityOf(found.code), least)));
 }
 
 function isShown(severity: DiagnosticLevel, least: DiagnosticLevel): boolean {
@@ -138,7 +127,7 @@ export function moreText(file: CheckedFile, least: DiagnosticLevel): string {
 }
 
 function omittedCount(omitted: OmittedCounts, severity: DiagnosticLevel): number {
-  return totalCount(omitted, (code) => severityOf({ code }) === severity);
+  return totalCount(omitted, (code) => severityOf(code) === severity);
 }
 
 export type Counts = Readonly<Record<DiagnosticLevel, number>>;
@@ -148,7 +137,7 @@ export function diagnosticCount(
   { diagnostics, omitted }: Pick<CheckedFile, 'diagnostics' | 'omitted'>,
   severity: DiagnosticLevel,
 ): number {
-  const listed = diagnostics.filter((found) => severityOf(found) === severity).length;
+  const listed = diagnostics.filter(({ code }) => severityOf(code) === severity).length;
   return listed + omittedCount(omitted, severity);
 }
 

@@ -2,7 +2,7 @@
 import { cellText } from '../../common/text/escape';
 import { counted } from '../../common/text/numbers';
 import { clipped } from '../../common/text/shorten';
-import type { Diagnostic, DiagnosticLevel } from '../../language/diagnostics';
+import { type Diagnostic, type DiagnosticLevel, severityOf } from '../../language/diagnostics';
 import { shownMessage } from '../../language/firstSentence';
 import { LineIndex } from '../../common/sourceText/lines';
 import { codeFrame } from '../codeFrame';
@@ -10,7 +10,6 @@ import type { Style } from '../style';
 import {
   moreText,
   selectorCount,
-  severityOf,
   shown,
   totalCounts,
   totalHidden,
@@ -28,7 +27,7 @@ export function lintText(file: CheckedFile, least: DiagnosticLevel, style: Style
     .map((found) => {
       const { line, column } = lines.positionAt(found.span.start);
       const place = style.bold(`${cellText(file.name)}:${line}:${column}:`);
-      const severity = coloured(severityOf(found), style);
+      const severity = coloured(severityOf(found.code), style);
       const message = cellText(clipped(shownMessage(found, file.text)));
       const code = style.dim(`[${found.code}]`);
       return `${place} ${severity}: ${message} ${code}\n${excerpt(lines, found, longLines)}`;

@@ -16,7 +16,7 @@ import { picksVersion } from './picksVersion';
 import { replaceFix } from '../selectors/typos';
 import { isKustomization } from '../manifest/kubeObject';
 import { CONTROLLER_LABEL, NAMESPACE_NAME_LABEL } from '../manifest/roles';
-import { Distance, isMet, mayBeMet, Search, some, take, TooManyComparisonsError } from './search';
+import { Distance, isMet, mayBeMet, Search, some, take, unlessTooMany } from './search';
 import {
   hasSelections,
   isTarget,
@@ -61,12 +61,11 @@ export function withChecksAcross(
 }
 
 function notIndexed({ objects }: FileSummary): Diagnostic[] {
-  const found = objects.flatMap(({ selections, offset }) =>
-    selections.map(({ anchor }) =>
-      shiftDiagnostic(diagnostic('not-checked', NOT_INDEXED, anchor), offset),
-    ),
-  );
-  return found.slice(0, 1);
+  const owner = objects.find(({ selections }) => selections.length > 0);
+  const anchor = owner?.selections[0]?.anchor;
+  return anchor
+    ? [shiftDiagnostic(diagnostic('not-checked', NOT_INDEXED, anchor), owner.offset)]
+    : [];
 }
 
 /** Maximum diagnostics for one file. */
@@ -86,7 +85,8 @@ function checkFile(search: Search): Diagnostic[] {
       if (isPatch && selection.purpose !== 'namespaceName') continue;
       // The warning about a peer says more than the advice about its label `name`.
       if (reported.has(selection.anchor.start)) continue;
-      const checked = found.length < MAX_FOUND ? tryCheck(search, owner, selection) : undefined;
+      const check = (): Diagnostic[] => checkOne(search, owner, selection);
+      const checked = found.length < MAX_FOUND ? unlessTooMany(check) : undefined;
       const shown = checked ?? [diagnostic('not-checked', TOO_MANY, selection.anchor)];
       found.push(...shown.map((each) => shiftDiagnostic(each, offset)));
       if (checked === undefined) return found;
@@ -106,26 +106,10 @@ const OWN_CHECKS: Readonly<
   monitor: [checkMonitorNamespaces, checkScrapedTwice, checkScaffoldLabel],
 };
 
-/** Undefined if it takes too many comparisons. */
-function tryCheck(
-  search: Search,
-  owner: IndexedObject,
-  selection: ObjectSelection,
-): Diagnostic[] | undefined {
-  return unlessTooMany(() => {
-    if (selection.purpose === 'namespaceName') return checkNamespaceName(search, selection);
-    const checks = [checkSelection, ...(OWN_CHECKS[selection.purpose] ?? [])];
-    return checks.flatMap((check) => check(search, owner, selection));
-  });
-}
-
-function unlessTooMany<T>(search: () => T): T | undefined {
-  try {
-    return search();
-  } catch (error) {
-    if (error instanceof TooManyComparisonsError) return undefined;
-    throw error;
-  }
+function checkOne(search: Search, owner: IndexedObject, selection: ObjectSelection): Diagnostic[] {
+  if (selection.purpose === 'namespaceName') return checkNamespaceName(search, selection);
+  const checks = [checkSelection, ...(OWN_CHECKS[selection.purpose] ?? [])];
+  return checks.flatMap((check) => check(search, owner, selection));
 }
 
 function checkNamespaceName(

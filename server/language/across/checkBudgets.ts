@@ -7,8 +7,7 @@ import { diagnostic, type Diagnostic } from '../diagnostics';
 import { areAppliedTogether, runSideBySide } from './appliedTogether';
 import type { IndexedObject } from './objectIndex';
 import { describeEntry, relatedTo } from './places';
-import { Distance, take, type Search } from './search';
-import { CONTROLLER_LABEL } from '../manifest/roles';
+import { Distance, take, type Search, isFullyWritten, hasKnownLabels } from './search';
 import type { ObjectSelection } from '../manifest/summary';
 
 /** The nearest workloads of a budget, and the nearest budgets of each of them, that are compared. */
@@ -39,7 +38,10 @@ export function checkBudget(
           isCertain(entry, its) &&
           areAppliedTogether(search, [budget, entry, pods], [selection, its]),
       );
-    if (other !== undefined) return [report(budget, selection, other[0], pods)];
+    if (other === undefined) continue;
+    const message = `Keep one budget for each Pod: ${describeEntry(other[0], budget.path)} also selects ${describeEntry(pods, budget.path)}, so a drain cannot evict it. This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.`;
+    const related = [relatedTo(other[0], 'Selector'), relatedTo(pods)];
+    return [{ ...diagnostic('overlapping-budgets', message, selection.anchor), related }];
   }
   return [];
 }
@@ -52,18 +54,6 @@ function isCertain({ object }: IndexedObject, { isComplete }: ObjectSelection): 
 function isSecond({ path, object }: IndexedObject, other: IndexedObject): boolean {
   const isLater = other.path === path && other.object.position.line > object.position.line;
   return other.object.name !== object.name && !isLater;
-}
-
-function report(
-  budget: IndexedObject,
-  { anchor }: ObjectSelection,
-  other: IndexedObject,
-  pods: IndexedObject,
-): Diagnostic {
-  const [second, workload] = [other, pods].map((each) => describeEntry(each, budget.path));
-  const message = `Keep one budget for each Pod: ${second ?? ''} also selects ${workload ?? ''}, so a drain cannot evict it. This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.`;
-  const related = [relatedTo(other, 'Selector'), relatedTo(pods, 'Labels')];
-  return { ...diagnostic('overlapping-budgets', message, anchor), related };
 }
 
 /** These kinds have no `scale` subresource. */
@@ -79,24 +69,17 @@ export function checkScale(
   budget: IndexedObject,
   selection: ObjectSelection,
 ): Diagnostic[] {
-  const { needsScale, isComplete, requirements, anchor } = selection;
   // A selector may use a label that controllers add, such as `job-name` with DoesNotExist.
-  const usesControllerLabel = requirements.some(({ key }) => CONTROLLER_LABEL.test(key));
-  if (needsScale !== true || !isComplete || usesControllerLabel) return [];
-  const workloads = take(search.matches(selection, Distance.kustomization), MAX_WORKLOADS).filter(
-    (each) =>
-      !each.object.isFragment &&
-      requirements.every(({ key }) => each.object.unknownKeys?.includes(key) === false),
-  );
+  if (selection.needsScale !== true || !isFullyWritten(selection)) return [];
+  const matches = take(search.matches(selection, Distance.kustomization), MAX_WORKLOADS);
+  const workloads = matches.filter(({ object }) => hasKnownLabels(object, selection));
   const scaled = workloads.filter(({ object }) => !UNSCALABLE.test(object.kind));
   for (const job of workloads.filter((each) => !scaled.includes(each))) {
     const pods = scaled.find((each) => runSideBySide(search, [budget, each, job], selection));
     if (pods === undefined) continue;
-    const [other, blocked] = [job, pods].map((each) => describeEntry(each, budget.path));
-    const message = `This budget also selects the Pods of ${other ?? ''}. While one of them exists, the budget fails to sync and allows no disruption, so a drain cannot evict ${blocked ?? ''}. Select by a label that they lack, or give minAvailable as a number.`;
-    return [
-      { ...diagnostic('budget-selects-job', message, anchor), related: [relatedTo(job, 'Labels')] },
-    ];
+    const message = `This budget also selects the Pods of ${describeEntry(job, budget.path)}. While one of them exists, the budget fails to sync and allows no disruption, so a drain cannot evict ${describeEntry(pods, budget.path)}. Select by a label that they lack, or give minAvailable as a number.`;
+    const related = [relatedTo(job)];
+    return [{ ...diagnostic('budget-selects-job', message, selection.anchor), related }];
   }
   return [];
 }

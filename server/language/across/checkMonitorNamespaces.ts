@@ -45,5 +45,5 @@ export function checkMonitorNamespaces(
   const [kind, code] = MISSED[target];
   const message = `This ${monitor.object.kind} selects no ${kind}: ${describeEntry(meant, monitor.path)} has its labels, but is in namespace ${namespacesOf(meant).join(' or ')}. Add that to matchNames.`;
   const found = diagnostic(code, message, matchNames.span);
-  return search.unlessMoved({ ...found, related: [relatedTo(meant, 'Labels')] }, meant, true);
+  return search.unlessMoved({ ...found, related: [relatedTo(meant)] }, meant, true);
 }

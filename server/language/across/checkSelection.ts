@@ -199,7 +199,7 @@ function report(
   const marked =
     failing.length === 1 ? first : failing.find((each) => findTypo(each, entry.object));
   const fixes = marked ? labelFixes(marked, selection, miss) : [];
-  const related = [relatedTo(entry, 'Labels')];
+  const related = [relatedTo(entry)];
   const wrong = marked && wrongWord(marked, entry.object);
   if (entry === owner) {
     const message = `This term misses its own Pods, so they may all run in one place: the Pod template ${difference(miss)}.`;

@@ -1,11 +1,10 @@
 /** Reports a Service that selects the Pods of another Service, as after a copy of its manifest. */
 import { diagnostic, type Diagnostic } from '../diagnostics';
-import { CONTROLLER_LABEL } from '../manifest/roles';
 import type { ObjectSelection } from '../manifest/summary';
 import { runSideBySide } from './appliedTogether';
 import type { IndexedObject } from './objectIndex';
 import { describeEntry, relatedTo } from './places';
-import { Distance, mayBeMet, some, take, type Search } from './search';
+import { Distance, mayBeMet, some, take, type Search, isFullyWritten } from './search';
 
 const MAX_WORKLOADS = 20;
 /** Workloads to which people send the traffic of another on purpose. */
@@ -21,10 +20,9 @@ export function checkSibling(
   service: IndexedObject,
   selection: ObjectSelection,
 ): Diagnostic[] {
-  const { requirements, isComplete, anchor } = selection;
+  const { requirements, anchor } = selection;
   const name = ownName(service);
-  const usesControllerLabel = requirements.some(({ key }) => CONTROLLER_LABEL.test(key));
-  if (name === undefined || !isComplete || usesControllerLabel) return [];
+  if (name === undefined || !isFullyWritten(selection)) return [];
   const named = take(search.named('pods', name, Distance.kustomization), MAX_WORKLOADS).filter(
     (each) => ownName(each) === name && !each.object.kind.endsWith('Job'),
   );
@@ -43,15 +41,10 @@ export function checkSibling(
       servicesOf(selected),
       ([other]) => other !== service && ownName(other) === ownName(selected),
     );
-    if (
-      !hasOwn ||
-      IN_FRONT.test(ownName(selected) ?? '') ||
-      !runSideBySide(search, [service, missed, selected], selection)
-    )
-      continue;
-    const [wanted, other] = [missed, selected].map((each) => describeEntry(each, service.path));
-    const message = `This Service misses ${wanted ?? ''}. It sends its traffic to ${other ?? ''}, which has a Service of its own. Unless that is meant, select the labels of the first.`;
-    const related = [relatedTo(missed, 'Labels'), relatedTo(selected, 'Labels')];
+    if (!hasOwn || IN_FRONT.test(ownName(selected) ?? '')) continue;
+    if (!runSideBySide(search, [service, missed, selected], selection)) continue;
+    const message = `This Service misses ${describeEntry(missed, service.path)}. It sends its traffic to ${describeEntry(selected, service.path)}, which has a Service of its own. Unless that is meant, select the labels of the first.`;
+    const related = [relatedTo(missed), relatedTo(selected)];
     return [{ ...diagnostic('selects-other-workload', message, anchor), related }];
   }
   return [];

@@ -5,24 +5,28 @@
  * (prometheus-operator).
  */
 import { diagnostic, type Diagnostic } from '../diagnostics';
-import { CONTROLLER_LABEL, isJob } from '../manifest/roles';
+import { isJob } from '../manifest/roles';
 import { wantedValues, type ObjectSelection, type Port } from '../manifest/summary';
 import { canonicalRequirement } from '../selectors/contradictions';
 import { runSideBySide } from './appliedTogether';
 import type { IndexedObject } from './objectIndex';
 import { describeEntry, relatedTo, titleOf } from './places';
-import { Distance, isSameObject, take, type Search } from './search';
+import {
+  Distance,
+  isSameObject,
+  take,
+  type Search,
+  isFullyWritten,
+  hasKnownLabels,
+} from './search';
 
 const MAX_MATCHES = 20;
 
 /** The nearest objects that match whatever templates and controllers add. A bare Pod is often a test. */
 function certainMatches(search: Search, selection: ObjectSelection): IndexedObject[] {
-  const { requirements, isComplete } = selection;
-  if (!isComplete || requirements.some(({ key }) => CONTROLLER_LABEL.test(key))) return [];
+  if (!isFullyWritten(selection)) return [];
   const isCertain = ({ object }: IndexedObject): boolean =>
-    !object.isFragment &&
-    object.podPorts !== undefined &&
-    requirements.every(({ key }) => object.unknownKeys?.includes(key) === false);
+    object.podPorts !== undefined && hasKnownLabels(object, selection);
   return take(search.matches(selection, Distance.kustomization), MAX_MATCHES, isCertain);
 }
 
@@ -51,35 +55,24 @@ export function checkExtraPods(
   for (const extra of extras.filter(({ object }) => !object.isIdleHook)) {
     const server = servers.find((each) => runSideBySide(search, [service, each, extra], selection));
     if (server === undefined) continue;
-    const [code, effect] = effectOn(service, targets);
+    // Many headless Services only give each Pod a name, and nobody asks for all addresses.
+    const getsTraffic = !service.object.isHeadless && targets.some(isNumber);
+    const code = getsTraffic ? 'selects-extra-pods' : 'lists-extra-pods';
     const advice = narrowingAdvice(server, servers, extras);
-    const message = `This Service also selects the Pods of ${describeEntry(extra, service.path)}. ${effect} ${advice}`;
-    const related = [relatedTo(extra, 'Labels'), relatedTo(server, 'Labels')];
+    const message = `This Service also selects the Pods of ${describeEntry(extra, service.path)}. ${effectOn(service, targets)} ${advice}`;
+    const related = [relatedTo(extra), relatedTo(server)];
     return [{ ...diagnostic(code, message, selection.anchor), related }];
   }
   return [];
 }
 
-function effectOn(
-  { object }: IndexedObject,
-  targets: readonly string[],
-): readonly [Diagnostic['code'], string] {
-  // Many headless Services only give each Pod a name, and nobody asks for all addresses.
+function effectOn({ object }: IndexedObject, targets: readonly string[]): string {
   if (object.isHeadless)
-    return [
-      'lists-extra-pods',
-      'Its DNS name returns their addresses too, but they declare none of its ports.',
-    ];
+    return 'Its DNS name returns their addresses too, but they declare none of its ports.';
   const number = targets.find(isNumber);
-  if (number === undefined)
-    return [
-      'lists-extra-pods',
-      `They get no traffic, since they have no port named ${targets.join(' or ')}, but kubectl logs and port-forward may pick them.`,
-    ];
-  return [
-    'selects-extra-pods',
-    `While ready, they get a share of its traffic, which fails unless they listen on port ${number}.`,
-  ];
+  return number === undefined
+    ? `They get no traffic, since they have no port named ${targets.join(' or ')}, but kubectl logs and port-forward may pick them.`
+    : `While ready, they get a share of its traffic, which fails unless they listen on port ${number}.`;
 }
 
 /** Labels whose values change with a release. */
@@ -124,7 +117,7 @@ export function checkScrapedTwice(
       if (port === undefined) continue;
       const both = [first, second].map((each) => describeEntry(each, monitor.path)).join(' and ');
       const message = `This ServiceMonitor scrapes port ${port} of the same Pods twice, through ${both}. Prometheus stores each series twice, so sums double. Give one Service a label of its own, and add it to this selector.`;
-      const related = [relatedTo(first, 'Labels'), relatedTo(second, 'Labels')];
+      const related = [relatedTo(first), relatedTo(second)];
       return [{ ...diagnostic('scraped-twice', message, selection.anchor), related }];
     }
   }
@@ -192,6 +185,6 @@ export function checkScaffoldLabel(
   if (mayBeNarrowed) return [];
   const effect = isService ? 'sends traffic to its Pods' : 'scrapes it';
   const message = `Many operators have the label control-plane=controller-manager. If another one runs in the same namespace, this ${owner.object.kind} ${effect} too. Also select a label that only this operator's ${selection.target === 'pods' ? 'Pods have' : 'Service has'}, such as app.kubernetes.io/name.`;
-  const related = certainMatches(search, selection).map((each) => relatedTo(each, 'Labels'));
+  const related = certainMatches(search, selection).map((each) => relatedTo(each));
   return [{ ...diagnostic('scaffold-selector', message, selection.anchor), related }];
 }

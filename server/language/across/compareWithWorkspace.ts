@@ -10,7 +10,7 @@ import type { IndexedPath } from './checkAcross';
 import { MISSED } from './checkSelection';
 import type { IndexedObject } from './objectIndex';
 import { relatedTo } from './places';
-import { costOf, Distance, isMet, mayBeMet, Search, some, TooManyComparisonsError } from './search';
+import { costOf, Distance, isMet, mayBeMet, Search, some, unlessTooMany } from './search';
 import type { WorkspaceVerdicts } from '../documentAnalysis';
 
 /** Comparing two spellings takes as long as so many comparisons of labels. */
@@ -25,31 +25,26 @@ export function compareWithWorkspace(
 ): WorkspaceVerdicts {
   const verdicts = new Map<SelectorRequirement, 'met' | 'unmet' | Diagnostic>();
   const searches = places.map(({ index, path }) => new Search(index, path));
-  const objects = places[0]?.index.summaryOf(places[0].path)?.objects ?? [];
+  const { objects = [], overlay } = places[0]?.index.summaryOf(places[0].path) ?? {};
+  // `checkPatchTargets` judges these.
+  if (overlay) return verdicts;
   // `checkSelection` judges these, and knows what patches and operators may add.
   const judged = new Set(
     objects.flatMap(({ selections, offset }) => selections.map((it) => it.anchor.start + offset)),
   );
-  // `checkPatchTargets` judges these.
-  if (places[0]?.index.summaryOf(places[0].path)?.overlay) return verdicts;
-  try {
+  unlessTooMany(() => {
     for (const selector of selectors) {
       const { target, requirements, anchor, isComplete } = selector;
       const { resource } = target;
       if (!isTarget(resource) || !isComplete) continue;
       for (const each of requirements.filter(isWritten)) {
         const isKnown = searches.some((search) => hasMatch(search, resource, each));
-        const typo =
-          isKnown || judged.has(anchor.start)
-            ? undefined
-            : typoIn(searches, resource, selector, each);
-        const marked: Diagnostic | undefined = typo && { ...typo, anchor };
-        verdicts.set(each, marked ?? (isKnown ? 'met' : 'unmet'));
+        const mayBeTypo = !isKnown && !judged.has(anchor.start);
+        const typo = mayBeTypo ? typoIn(searches, resource, selector, each) : undefined;
+        verdicts.set(each, typo ? { ...typo, anchor } : isKnown ? 'met' : 'unmet');
       }
     }
-  } catch (error) {
-    if (!(error instanceof TooManyComparisonsError)) throw error;
-  }
+  });
   return verdicts;
 }
 
@@ -94,7 +89,7 @@ function typoIn(
       const label = cellText(labelSelectorOf([requirement]).toString());
       const message = `No ${MISSED[target][0]} in the workspace matches ${label}. Did you mean ${typo.meant}?`;
       const found = diagnostic('probably-misspelled', message, typo.span, typo.fixes);
-      return { ...found, related: [relatedTo(entry, 'Labels')] };
+      return { ...found, related: [relatedTo(entry)] };
     }
   }
   return undefined;

@@ -18,6 +18,7 @@ import { parseEdits, type EditFile, type FieldEdit } from '../manifest/patchEdit
 import { MAX_HANDWRITTEN_LENGTH } from '../manifest/prefilter';
 import { isKustomization } from '../manifest/kubeObject';
 import type { DocumentAnalysis } from '../documentAnalysis';
+import { cached } from '../cached';
 
 /** Levels that are searched below each folder above the file. */
 const MAX_DEPTH = 4;
@@ -99,11 +100,7 @@ function editReader(): ReadEdits {
     if (bytes === undefined) return [{ target: { ...target, isUnsure: true }, path: [] }];
     return parseEdits(decodeText(bytes), target);
   };
-  return (patch, kustomization) => {
-    const edits = known.get(patch) ?? read(patch, kustomization);
-    known.set(patch, edits);
-    return edits;
-  };
+  return (patch, kustomization) => cached(known, patch, () => read(patch, kustomization));
 }
 
 /** Tests the written path first, since Windows connects to the host of a path like `//host/share`. */
@@ -114,11 +111,6 @@ function isInside(file: string, folder: string): boolean {
   } catch {
     return false;
   }
-}
-
-/** Undefined if it is missing, or on another drive or host than `from`. */
-async function realPathNear(path: string, from: string): Promise<string | undefined> {
-  return parse(path).root === parse(from).root ? realpath(path).catch(() => undefined) : undefined;
 }
 
 function addsLabel({ labels }: Changes, { label, isSelector }: Omission): boolean {
@@ -156,16 +148,13 @@ export class KustomizeContext {
 
   /** Whether the build of a folder renders a Helm chart. */
   hasCharts(folder: string): Promise<boolean> {
-    const known = this.charts.get(folder) ?? this.findCharts(folder);
-    this.charts.set(folder, known);
-    return known;
+    return cached(this.charts, folder, () => this.findCharts(folder));
   }
 
   private async findCharts(top: string): Promise<boolean> {
     const folders = new Set([top]);
     for (const folder of folders) {
-      const real = await realPathNear(folder, top);
-      if (real === undefined || !this.mayEnter(real) || folders.size > MAX_FOLDERS) continue;
+      if (folders.size > MAX_FOLDERS || (await this.realPath(folder, top)) === undefined) continue;
       const overlay = (await this.read(folder)).kustomizations[0]?.[1].overlay;
       if (overlay?.hasCharts === true) return true;
       for (const each of overlay?.resources ?? []) folders.add(each);
@@ -198,8 +187,8 @@ export class KustomizeContext {
     if (isComponent && builders.length === 1) yield UNKNOWN_KIND;
     const resources = new Set(builders.map((each) => dirname(each)));
     for (const resource of resources) {
-      const real = await realPathNear(resource, path);
-      if (real === undefined || !this.mayEnter(real) || resources.size > MAX_FOLDERS) {
+      const real = await this.realPath(resource, path);
+      if (real === undefined || resources.size > MAX_FOLDERS) {
         yield UNKNOWN_KIND;
         return;
       }
@@ -210,6 +199,13 @@ export class KustomizeContext {
       else if (overlay.hasUnknownSelectors) yield UNKNOWN_KIND;
       for (const each of overlay?.resources ?? []) resources.add(each);
     }
+  }
+
+  /** Undefined if it is missing, must not be entered, or is on another drive or host than `from`. */
+  private async realPath(path: string, from: string): Promise<string | undefined> {
+    if (parse(path).root !== parse(from).root) return undefined;
+    const real = await realpath(path).catch(() => undefined);
+    return real !== undefined && this.mayEnter(real) ? real : undefined;
   }
 
   /** Stays in the file's repository. Without one, only the folders above the file count. */
@@ -234,9 +230,7 @@ export class KustomizeContext {
 
   private read(folder: string): Promise<Folder> {
     this.signal.throwIfAborted();
-    const known = this.folders.get(folder) ?? readFolder(folder, this.signal);
-    this.folders.set(folder, known);
-    return known;
+    return cached(this.folders, folder, () => readFolder(folder, this.signal));
   }
 }
 

@@ -138,7 +138,7 @@ export function isInSelectorOf(service: ObjectSummary, { requirements }: ObjectS
   const labels = new Map(own.map(({ key, values }) => [key, values.join()]));
   const failing = requirements.filter((each) => !mayBeMet(each, service));
   const isSelected = (each: SelectorRequirement): boolean =>
-    labels.has(each.key) && isMet(each, { ...service, labels });
+    labels.has(each.key) && isMet(each, { labels });
   return failing.length > 0 && failing.every(isSelected);
 }
 
@@ -176,7 +176,7 @@ function isConvincing(
 
 function wasSelected({ requirements }: ObjectSelection, object: ObjectSummary): boolean {
   const labels = object.formerLabels;
-  return labels !== undefined && requirements.every((each) => isMet(each, { ...object, labels }));
+  return labels !== undefined && requirements.every((each) => isMet(each, { labels }));
 }
 
 /**

@@ -3,6 +3,7 @@ import { statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { allEdits, type AddedLabel } from '../manifest/kustomization';
 import type { FileSummary, OverlaySummary } from '../manifest/summary';
+import { cached } from '../cached';
 
 type Files = ReadonlyMap<string, { readonly summary: FileSummary }>;
 
@@ -34,8 +35,8 @@ export class Overlays {
       for (const { key } of summary.overlay.labels) addTo(this.labelers, key, path);
       if (summary.overlay.isComponent) this.components.set(dirname(path), path);
       for (const it of allEdits(summary.overlay)) if ('file' in it) this.editFiles.add(it.file);
-      for (const patch of this.listed(path, 'patches')) this.patches.add(patch, path);
-      for (const resource of this.listed(path, 'resources')) this.parents.add(resource, path);
+      for (const patch of summary.overlay.patches) this.patches.add(patch, path);
+      for (const resource of summary.overlay.resources) this.parents.add(resource, path);
     }
   }
 
@@ -55,32 +56,29 @@ export class Overlays {
 
   /** The kustomizations that include a file, directly or not. A kustomization includes itself. */
   above(path: string): ReadonlySet<string> {
-    const known = this.knownAbove.get(path);
-    if (known !== undefined) return known;
-    const isOverlay = this.files.get(path)?.summary.overlay !== undefined;
-    const found = new Set(isOverlay ? [path] : this.parents.of(path).slice(0, MAX_OVERLAYS));
-    for (const each of found) {
-      const parents = this.parents.of(dirname(each));
-      for (const parent of parents.slice(0, MAX_OVERLAYS - found.size)) found.add(parent);
-    }
-    this.knownAbove.set(path, found);
-    return found;
+    return cached(this.knownAbove, path, () => {
+      const found = new Set(this.at(path) ? [path] : this.parents.of(path).slice(0, MAX_OVERLAYS));
+      for (const each of found) {
+        const parents = this.parents.of(dirname(each));
+        for (const parent of parents.slice(0, MAX_OVERLAYS - found.size)) found.add(parent);
+      }
+      return found;
+    });
   }
 
   /** The kustomizations that list a file, or the folder of a kustomization. */
   usersOf(path: string): string[] {
-    const isOverlay = this.files.get(path)?.summary.overlay !== undefined;
-    return [...this.parents.of(isOverlay ? dirname(path) : path), ...this.patches.of(path)];
+    return [...this.parents.of(this.at(path) ? dirname(path) : path), ...this.patches.of(path)];
   }
 
   /** A kustomization after its components. One that we have not read is undefined. */
   withComponents(kustomization: string): (readonly [string, OverlaySummary | undefined])[] {
     const found = new Set([kustomization]);
     for (const each of found) {
-      for (const folder of this.listed(each, 'components').toReversed())
+      for (const folder of this.at(each)?.components.toReversed() ?? [])
         found.add(this.components.get(folder) ?? folder);
     }
-    return [...found].reverse().map((each) => [each, this.files.get(each)?.summary.overlay]);
+    return [...found].reverse().map((each) => [each, this.at(each)]);
   }
 
   /** Like `above`, but also for a patch, and with the components of each kustomization. */
@@ -93,7 +91,7 @@ export class Overlays {
   /** What the builds that use a file may do to it. */
   buildsOf(path: string): Builds {
     const builders = [...this.builders(path)];
-    const overlays = builders.map((each) => this.files.get(each)?.summary.overlay);
+    const overlays = builders.map((each) => this.at(each));
     const isTop = (each: string, i: number): boolean =>
       overlays[i]?.isComponent === false && this.parents.of(dirname(each)).length === 0;
     // A component that we have not read, such as a remote one, may do anything.
@@ -116,22 +114,19 @@ export class Overlays {
 
   /** What one kustomization and its components change. */
   changesBy(kustomization: string): Changes {
-    const known = this.knownChanges.get(kustomization);
-    if (known !== undefined) return known;
-    const components = this.listed(kustomization, 'resources').flatMap(
-      (folder) => this.components.get(folder) ?? [],
-    );
-    const own = [kustomization, ...components];
-    const patches = own.flatMap((each) => this.listed(each, 'patches'));
-    const summaries = [...own, ...patches].flatMap((each) => this.files.get(each)?.summary ?? []);
-    const changes = {
-      setsNamespace: summaries.some(({ overlay }) => overlay?.namespace !== undefined),
-      keys: new Set(summaries.flatMap(({ editedKeys }) => editedKeys)),
-      labels: summaries.flatMap(({ overlay }) => overlay?.labels ?? []),
-      patches: summaries.flatMap(({ objects, overlay }) => (overlay ? [] : objects)),
-    };
-    this.knownChanges.set(kustomization, changes);
-    return changes;
+    return cached(this.knownChanges, kustomization, () => {
+      const resources = this.at(kustomization)?.resources ?? [];
+      const components = resources.flatMap((folder) => this.components.get(folder) ?? []);
+      const own = [kustomization, ...components];
+      const patches = own.flatMap((each) => this.at(each)?.patches ?? []);
+      const summaries = [...own, ...patches].flatMap((each) => this.files.get(each)?.summary ?? []);
+      return {
+        setsNamespace: summaries.some(({ overlay }) => overlay?.namespace !== undefined),
+        keys: new Set(summaries.flatMap(({ editedKeys }) => editedKeys)),
+        labels: summaries.flatMap(({ overlay }) => overlay?.labels ?? []),
+        patches: summaries.flatMap(({ objects, overlay }) => (overlay ? [] : objects)),
+      };
+    });
   }
 
   /** What the kustomizations above a file change, or those of them that pass the test. */
@@ -143,30 +138,19 @@ export class Overlays {
 
   /** Whether a kustomization may replace the namespaces in a file. */
   isMoved(path: string): boolean {
-    const isMoved =
-      this.knownMoved.get(path) ?? this.changesTo(path).some(({ setsNamespace }) => setsNamespace);
-    this.knownMoved.set(path, isMoved);
-    return isMoved;
+    return cached(this.knownMoved, path, () => this.changesTo(path).some((it) => it.setsNamespace));
   }
 
   /** The namespaces to which kustomizations move the objects of a file. */
   namespacesOf(path: string): readonly string[] {
-    const namespaces = this.knownNamespaces.get(path) ?? [
-      ...new Set(
-        [...this.builders(path)].flatMap(
-          (each) => this.files.get(each)?.summary.overlay?.namespace ?? [],
-        ),
-      ),
-    ];
-    this.knownNamespaces.set(path, namespaces);
-    return namespaces;
+    return cached(this.knownNamespaces, path, () => [
+      ...new Set([...this.builders(path)].flatMap((each) => this.at(each)?.namespace ?? [])),
+    ]);
   }
 
-  private listed(
-    kustomization: string,
-    list: 'resources' | 'components' | 'patches',
-  ): readonly string[] {
-    return this.files.get(kustomization)?.summary.overlay?.[list] ?? [];
+  /** Undefined unless the file is a kustomization that we have read. */
+  at(path: string): OverlaySummary | undefined {
+    return this.files.get(path)?.summary.overlay;
   }
 }
 

@@ -53,7 +53,7 @@ export function checkPatchTargets(search: Search): Diagnostic[] {
       if (search.mayBePatched(wanted, entry, entry, true)) return [];
       const message = `This target selects nothing with ${labelSelectorOf([wanted]).toString()}. Did you mean ${typo.meant}, as in ${describeEntry(entry, path)}?`;
       const found = diagnostic('probably-misspelled', message, typo.span, typo.fixes);
-      return [{ ...found, related: [relatedTo(entry, 'Labels')] }];
+      return [{ ...found, related: [relatedTo(entry)] }];
     });
   });
 }

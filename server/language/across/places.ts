@@ -15,9 +15,13 @@ export function describeEntry(entry: IndexedObject, from: string): string {
   return `${titleOf(entry.object)} (${file}${line})`;
 }
 
-/** `part` starts the message, such as `Labels`. */
-export function relatedTo(entry: IndexedObject, part: string): RelatedPlace {
-  const { position: start, span } = entry.object;
+/** Where the object's labels are. The message is its title. */
+export function placeOfEntry({ path, object }: IndexedObject): RelatedPlace {
+  const { position: start, span } = object;
   const end = { line: start.line, column: start.column + span.end - span.start };
-  return { path: entry.path, start, end, message: `${part} of ${titleOf(entry.object)}` };
+  return { path, start, end, message: titleOf(object) };
+}
+
+export function relatedTo(entry: IndexedObject, part = 'Labels'): RelatedPlace {
+  return { ...placeOfEntry(entry), message: `${part} of ${titleOf(entry.object)}` };
 }

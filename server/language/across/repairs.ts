@@ -3,8 +3,14 @@ import { labelValueErrors, requirementMatcher } from '../../kube/selectors';
 import type { Fault } from '../manifest/diagnosticCollector';
 import { isKustomization } from '../manifest/kubeObject';
 import { allEdits, type AddedLabel, type Kustomization } from '../manifest/kustomization';
-import { ID_PARTS, UNKNOWN_EDIT } from '../manifest/patchEdits';
-import type { EditFile, FieldEdit, FieldPath, PatchTarget } from '../manifest/patchEdits';
+import {
+  ID_PARTS,
+  UNKNOWN_EDIT,
+  type EditFile,
+  type FieldEdit,
+  type FieldPath,
+  type PatchTarget,
+} from '../manifest/patchEdits';
 import { MAX_OVERLAYS, type Overlays } from './overlays';
 
 export const Repair = { none: 0, maybe: 1, certain: 2 } as const;
@@ -32,11 +38,10 @@ export function findRepair(
   overlays: Overlays,
   read: ReadEdits,
 ): number {
-  const overlayAt = (at: string) => overlays.files.get(at)?.summary.overlay;
   const key = fault.paths[0]?.at(-1) ?? '';
-  const label = overlayAt(path)?.labels.findLast(
-    (each) => each.key === key && labelValueErrors(each.value ?? '').length > 0,
-  );
+  const label = overlays
+    .at(path)
+    ?.labels.findLast((each) => each.key === key && labelValueErrors(each.value ?? '').length > 0);
   const isOwn = (step: Step): boolean => step === label || ('file' in step && step.file === path);
   const [starts, written] = isKustomization(path)
     ? [[path], { ...fault, kind: '', paths: [[...farthestMap(label), key]] }]
@@ -48,7 +53,7 @@ export function findRepair(
     if (left-- <= 0) return Repair.maybe;
     const users = overlays.usersOf(kustomization);
     // The steps of a component are among those of its users.
-    if (overlayAt(kustomization)?.isComponent && users[0]) return inBuildsOf(users, object);
+    if (overlays.at(kustomization)?.isComponent && users[0]) return inBuildsOf(users, object);
     const steps = stepsOf(kustomization, overlays);
     let built = object;
     for (const { step, at } of steps.slice(steps.findLastIndex((it) => isOwn(it.step)) + 1))
@@ -57,7 +62,7 @@ export function findRepair(
     return inBuildsOf(users, built);
   };
   // With a target, a patch may have any name, and change many objects.
-  const hasTarget = starts.some((at) => allEdits(overlayAt(at)).find(isOwn)?.target);
+  const hasTarget = starts.some((at) => allEdits(overlays.at(at)).find(isOwn)?.target);
   const { kind = '', name = '', namespace = 'default' } = written;
   const id = { kind: [kind], name: [name], namespace: [namespace] };
   const labels = overlays.isPatch(path) ? undefined : fault.labels;

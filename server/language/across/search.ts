@@ -3,17 +3,27 @@ import { requirementMatcher } from '../../kube/selectors';
 import type { Diagnostic } from '../diagnostics';
 import type { AddedLabel } from '../manifest/kustomization';
 import type { SelectorRequirement } from '../model';
-import { misspelledLabel } from '../selectors/typos';
+import { misspelledLabel, type Labelled } from '../selectors/typos';
 import { nameStem, type IndexedObjects, type IndexedObject, type ObjectIndex } from './objectIndex';
 import { movesFile } from './repository';
-import { templatePath } from '../manifest/roles';
+import { templatePath, CONTROLLER_LABEL } from '../manifest/roles';
 import type { ObjectSummary, ObjectSelection } from '../manifest/summary';
 
 /** Maximum comparisons for the selectors of one file. */
 export const MAX_LABELS_COMPARED = 2_000_000;
 
-export class TooManyComparisonsError extends Error {
+class TooManyComparisonsError extends Error {
   override readonly name = 'TooManyComparisonsError';
+}
+
+/** Undefined if the search takes too many comparisons. */
+export function unlessTooMany<T>(search: () => T): T | undefined {
+  try {
+    return search();
+  } catch (error) {
+    if (error instanceof TooManyComparisonsError) return undefined;
+    throw error;
+  }
 }
 
 /** How likely it is that another file is applied with this one: the lower, the likelier. */
@@ -24,15 +34,14 @@ export type Superset = readonly IndexedObjects[];
 
 export type LabelQuery = Pick<ObjectSelection, 'target' | 'namespace' | 'requirements'>;
 
-export function isMet(requirement: SelectorRequirement, { labels }: ObjectSummary): boolean {
+export function isMet(requirement: SelectorRequirement, { labels }: Labelled): boolean {
   return requirementMatcher(requirement)(labels);
 }
 
 export function mayBeMet(requirement: SelectorRequirement, object: ObjectSummary): boolean {
-  const { labels, unknownKeys } = object;
-  const isUnknown = unknownKeys?.includes(requirement.key) ?? true;
+  const isUnknown = object.unknownKeys?.includes(requirement.key) ?? true;
   // Where a template may add keys, it may also replace the values above it.
-  return isUnknown || requirementMatcher(requirement)(labels);
+  return isUnknown || isMet(requirement, object);
 }
 
 export class Search {
@@ -139,7 +148,7 @@ export class Search {
       .filter((each) => !isMet(each, entry.object))
       .map(
         (each) =>
-          added.find(({ labels }) => labels.has(each.key) && requirementMatcher(each)(labels)) ??
+          added.find(({ labels }) => labels.has(each.key) && isMet(each, { labels })) ??
           added.find((label) => misspelledLabel(each, label)),
       );
     const labels = [entry.object, ...chosen].flatMap((each) => [...(each?.labels ?? [])]);
@@ -165,11 +174,8 @@ export class Search {
   }
 
   /** Objects that are not far, and that match if their templates give the right labels. */
-  *uncertainMatches({
-    target,
-    namespace,
-    requirements,
-  }: LabelQuery): Generator<IndexedObject, void> {
+  *uncertainMatches(query: LabelQuery): Generator<IndexedObject, void> {
+    const { target, namespace, requirements } = query;
     const supersets = [[this.index.get(target, 'uncertain')], this.near(target)];
     for (const entry of this.scan(supersets, costOf(requirements))) {
       const { object } = entry;
@@ -228,11 +234,8 @@ export class Search {
     const labels = ['', ...[...object.labels].map((label) => label.join('='))];
     this.count(labels.length);
     const asking = labels.map((label) => this.index.get(purpose, 'asks', label));
-    for (const entry of this.scan([
-      asking,
-      where,
-      ...this.inNamespace(purpose, object.namespace),
-    ])) {
+    const supersets = [asking, where, ...this.inNamespace(purpose, object.namespace)];
+    for (const entry of this.scan(supersets)) {
       const selection = entry.object.selections.find((each) => each.purpose === purpose);
       if (selection?.target !== object.role) continue;
       this.count(costOf(selection.requirements));
@@ -302,4 +305,17 @@ export function take<T>(items: Iterable<T>, count: number, test?: (item: T) => b
 
 export function some<T>(items: Iterable<T>, test?: (item: T) => boolean): boolean {
   return take(items, 1, test).length > 0;
+}
+
+/** Whether every requirement is known, and about a label that manifests show. */
+export function isFullyWritten({ isComplete, requirements }: ObjectSelection): boolean {
+  return isComplete && !requirements.some(({ key }) => CONTROLLER_LABEL.test(key));
+}
+
+/** Whether the object is no patch, and no template decides the labels that the selection asks about. */
+export function hasKnownLabels(object: ObjectSummary, { requirements }: ObjectSelection): boolean {
+  return (
+    !object.isFragment &&
+    requirements.every(({ key }) => object.unknownKeys?.includes(key) === false)
+  );
 }

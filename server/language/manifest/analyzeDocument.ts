@@ -22,8 +22,8 @@ import {
 } from './limits';
 import { firstLine, mustBeValid, type ManifestOptions } from './prefilter';
 import { mayContainTextSelectors } from './textSelectors';
-import type { LintDocument } from './lintRule';
-import { LINT_RULES } from './lintRules';
+import type { LintDocument } from './lintDocument';
+import { OBJECT_RULES, DOCUMENT_RULES } from './lintRules';
 
 export interface YamlDocumentAnalysis {
   readonly diagnostics: readonly Diagnostic[];
@@ -80,11 +80,8 @@ export function analyzeYamlDocument(
 }
 
 /** A selector is incomplete because of a template, or because of a mistake that is reported. */
-function templatedSelectors({
-  selectors,
-  diagnostics,
-  summaries,
-}: ReturnType<typeof runRules>): SelectorInfo[] {
+function templatedSelectors(found: ReturnType<typeof runRules>): SelectorInfo[] {
+  const { selectors, diagnostics, summaries } = found;
   const hasHiddenLabels = summaries.some(({ unknownKeys }) => unknownKeys === undefined);
   return selectors.filter(({ isComplete, form, target, span: { start, end } }) =>
     isComplete
@@ -120,11 +117,11 @@ function runRules(
   const summaries: DocumentObject[] = [];
   for (const object of document.objects) {
     const before = selectors.length;
-    for (const rule of LINT_RULES) rule.checkObject?.(collector, object, document);
+    for (const check of OBJECT_RULES) check(collector, object, document);
     const summary = summarizeObject(tree, object, selectors.slice(before));
     if (summary !== undefined) summaries.push(summary);
   }
-  for (const rule of LINT_RULES) rule.checkDocument?.(collector, document);
+  for (const check of DOCUMENT_RULES) check(collector, document);
   if (tree.isExhausted || tree.validUntil < tree.text.length) summaries.push(UNREAD_OBJECT);
   if (tree.isExhausted) diagnostics.push(diagnostic('not-checked', TOO_MUCH, firstLine(tree.text)));
   const placed = withFaults(tree, document.objects, diagnostics);

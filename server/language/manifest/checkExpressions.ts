@@ -17,19 +17,11 @@ import {
 import type { DiagnosticCode, CodeAction } from '../diagnostics';
 import type { TextLocation, SelectorRequirement, CompletionChoice } from '../model';
 import { contradictionText, withLocations } from '../selectors/checkSelector';
-import { hasPlaceholder } from '../yaml/templates';
 import { scalarValue, type YamlNode, type YamlTree, type YamlValue } from '../yaml/yamlTree';
 import { LABEL_PATTERN } from './checkLabels';
-import { checkType, type ValueType } from './checkType';
+import { checkType, checkString } from './checkType';
 import type { DiagnosticCollector } from './diagnosticCollector';
-import {
-  keyFixes,
-  quoteFix,
-  replaceScalarFix,
-  valueFixes,
-  wrongTypeText,
-  scalarLocation,
-} from './scalarFixes';
+import { keyFixes, replaceScalarFix, valueFixes, scalarLocation } from './scalarFixes';
 import type { OperatorSet } from './selectorFields';
 
 export interface ExpressionRules {
@@ -112,51 +104,31 @@ class ExpressionParser {
 
   private field(name: 'key' | 'operator'): ExpressionPart {
     const entry = this.tree.field(this.value, name);
-    if (entry === undefined) return 'absent';
-    return this.hasType(entry, entry.keySpan, name, 'string') ? this.part(entry, name) : 'open';
+    return entry === undefined ? 'absent' : this.part(entry, entry.keySpan, name);
   }
 
   private parseValues(): readonly ExpressionPart[] | 'absent' | 'open' {
     const entry = this.tree.field(this.value, 'values');
     if (entry === undefined || this.tree.lacks(this.value, 'values')) return 'absent';
-    if (!this.hasType(entry, entry.keySpan, 'values', 'list')) return 'open';
+    const expected = { type: 'list', goField: this.goField('values'), goType: '[]string' } as const;
+    checkType(this.collector, entry, entry.keySpan, expected);
     if (!isSeq(entry.node) || !this.tree.hasCertainKeys(entry)) return 'open';
-    return this.tree
-      .items(entry)
-      .map((item) =>
-        this.hasType(item, entry.keySpan, 'values', 'string') ? this.part(item, 'values') : 'open',
-      );
+    return this.tree.items(entry).map((item) => this.part(item, entry.keySpan, 'values'));
   }
 
-  private hasType(value: YamlValue, anchor: Span, name: string, type: ValueType): boolean {
-    const { goField } = this.rules;
-    const text = name === 'operator' ? this.operatorType() : 'string';
-    return checkType(this.collector, value, anchor, {
-      type,
-      goField: goField && `${goField}.${name}`,
-      goType: type === 'list' ? '[]string' : text,
-    });
+  private part(value: YamlValue, anchor: Span, name: string): ExpressionPart {
+    const { node, span, isEditable, isBesideTemplate } = value;
+    const owner = this.rules.kind === 'label' ? 'LabelSelector' : 'NodeSelector';
+    const goType = name === 'operator' ? `v1.${owner}Operator` : 'string';
+    const goField = this.goField(name);
+    checkType(this.collector, value, anchor, { type: 'string', goField, goType });
+    const text = checkString(this.collector, value, goField, goType);
+    const mayBeFilled = isBesideTemplate && scalarValue(node)?.as === 'null';
+    return !node || text === undefined || mayBeFilled ? 'open' : { text, node, span, isEditable };
   }
 
-  private part(value: YamlValue, name: string): ExpressionPart {
-    const { node, span, isEditable } = value;
-    const read = scalarValue(node);
-    if (read === undefined || node === undefined || read.as === 'unknown') return 'open';
-    if (this.tree.overlapsTemplate(span)) return 'open';
-    if (read.as === 'null')
-      return value.isBesideTemplate ? 'open' : { text: '', node, span, isEditable };
-    if (read.as === 'string')
-      return hasPlaceholder(read.text) ? 'open' : { text: read.text, node, span, isEditable };
-    const written = isScalar(node) ? String(node.value) : '';
-    const { goField } = this.rules;
-    const goType = name === 'operator' ? this.operatorType() : 'string';
-    const text = wrongTypeText(written, read, goField && `${goField}.${name}`, goType);
-    this.collector.add(span, 'not-a-string', text, quoteFix(this.tree, node));
-    return 'open';
-  }
-
-  private operatorType(): string {
-    return this.rules.kind === 'label' ? 'v1.LabelSelectorOperator' : 'v1.NodeSelectorOperator';
+  private goField(name: string): string | undefined {
+    return this.rules.goField && `${this.rules.goField}.${name}`;
   }
 
   private expression(): LabelSelectorExpression | undefined {
@@ -216,7 +188,7 @@ class ExpressionParser {
     const { node, text } = field;
     if (name === 'key' && rules.kind === 'nodeField')
       return NODE_FIELDS.flatMap((each) => replaceScalarFix(tree, node, each.text));
-    if (name === 'key') return isScalar(node) ? keyFixes(tree, node, text) : [];
+    if (name === 'key') return keyFixes(tree, node, text);
     if (name === 'value') return valueFixes(tree, node, text);
     return similarOperators(rules.kind, text)
       .flatMap((operator) => replaceScalarFix(tree, node, operator))
@@ -399,8 +371,7 @@ const TEXT_OPERATORS: ReadonlyMap<string, Operator> = new Map<string, Operator>(
 export function toTextOperator({
   operator,
   values,
-}: LabelSelectorExpression):
-  { readonly operator: Operator; readonly values: readonly string[] } | undefined {
+}: LabelSelectorExpression): Pick<SelectorRequirement, 'operator' | 'values'> | undefined {
   const name = TEXT_OPERATORS.get(operator);
   if (name !== undefined) return { operator: name, values: values ?? [] };
   const bound = parseInt64(values?.[0] ?? '');

@@ -1,12 +1,17 @@
 /** Checks one field that holds a selector or labels. */
-import { isMap, isScalar, isSeq } from 'yaml';
+import { isMap, isSeq } from 'yaml';
 import { invalid, labelKeyErrors, required, missingNodeTerms } from '../../kube/selectors';
 import type { SelectorInfo, SelectorRequirement } from '../model';
 import { contradictionText, DUPLICATE } from '../selectors/checkSelector';
 import { findContradictions, findDuplicates } from '../selectors/contradictions';
 import { removeListItem } from '../yaml/editYaml';
-import { hasPlaceholder } from '../yaml/templates';
-import { scalarValue, type YamlTree, type YamlValue, type YamlEntry } from '../yaml/yamlTree';
+import {
+  scalarValue,
+  type YamlTree,
+  type YamlValue,
+  type YamlEntry,
+  stringValue,
+} from '../yaml/yamlTree';
 import { parseExpressions, type ParsedExpression, type RequirementKind } from './checkExpressions';
 import {
   noLabels,
@@ -17,7 +22,7 @@ import {
   type LabelEntry,
 } from './checkLabels';
 import { checkEmptyValues } from './checkEmptyValues';
-import { checkType, type ValueType } from './checkType';
+import { checkType, type ValueType, checkString } from './checkType';
 import { checkMatchLabelKeys } from './checkMatchLabelKeys';
 import { checkSpreadSelector, checkSpread } from './checkSpread';
 import { checkGeneratedSelector, checkTemplateLabels } from './checkTemplateLabels';
@@ -31,7 +36,7 @@ import {
   reportUnknownFields,
   reportMisspelledField,
 } from './unknownFields';
-import { keyFixes, quoteFix, wrongTypeText } from './scalarFixes';
+import { keyFixes } from './scalarFixes';
 import {
   type SelectorForm,
   type ManifestSelectorField,
@@ -44,17 +49,25 @@ import {
   selectorSpan,
   type ParsedSelector,
 } from './selectorInfo';
-import { checkScalar, type SelectableFieldLookup } from './textSelectors';
+import {
+  type SelectableFieldLookup,
+  type TextSelectorPlace,
+  checkTextSelector,
+} from './textSelectors';
+import type { LintDocument } from './lintDocument';
+import { optionalFix } from '../diagnostics';
 
 /** Checks the fields that the table lists for the object's kind. */
 export function checkSelectorFields(
   collector: DiagnosticCollector,
   object: KubeObject,
-  lookup: SelectableFieldLookup,
+  { fields }: LintDocument,
 ): void {
-  const checker = new FieldChecker(collector, object, lookup);
+  const checker = new FieldChecker(collector, object, fields);
   visitSelectorFields(collector.tree, object.selectorFields, object.value, {
-    visitField: (field) => checker.check(field),
+    visitField: (field) => {
+      if (hasExpectedType(collector, object, field)) checker.check(field);
+    },
     visitRepeated: (entry, later) => reportRepeatedKey(collector, entry, later),
     visitMisspelled: (entry, path, meant) => {
       if (object.isBuiltIn) reportMisspelledField(collector, entry, path, meant);
@@ -65,22 +78,19 @@ export function checkSelectorFields(
   });
 }
 
-class FieldChecker {
+export class FieldChecker {
   private readonly tree: YamlTree;
-  private readonly selectors: SelectorChecker;
 
   constructor(
     private readonly collector: DiagnosticCollector,
     private readonly object: KubeObject,
-    private readonly texts: SelectableFieldLookup,
+    private readonly fields: SelectableFieldLookup,
   ) {
     this.tree = collector.tree;
-    this.selectors = new SelectorChecker(collector, object);
   }
 
   check(field: ManifestSelectorField): void {
     const { rule, value, path } = field;
-    if (!hasExpectedType(this.collector, this.object, field)) return;
     switch (rule.form) {
       case 'labels':
         this.checkLabels(field);
@@ -104,8 +114,24 @@ class FieldChecker {
       case 'topology':
         this.checkTopology(field);
         break;
-      default:
-        this.selectors.check(field);
+      case 'object':
+        if (isMapOrNull(value)) this.finishSelector(field, this.parseLabelSelector(field));
+        break;
+      case 'map':
+        if (isMapOrNull(value)) this.finishSelector(field, this.parseMap(field));
+        break;
+      case 'requirements':
+        if (isSeq(value.node)) this.finishSelector(field, this.parseRequirements(field));
+        break;
+      case 'nodes':
+        this.checkNodeSelector(field);
+        break;
+      case 'term':
+        if (isMap(value.node)) {
+          const term = this.parseNodeTerm(field, value, path);
+          this.addSelector(field, 'terms', [term], rule.emptyMeaning);
+        }
+        break;
     }
   }
 
@@ -113,21 +139,24 @@ class FieldChecker {
     const { rule, value, anchor, path } = field;
     const shown = rule.options.errorPath;
     const named = shown === undefined ? path : path.replace(/metadata\.labels$/, shown);
-    const rules = this.selectors.labelRules(field, 'ObjectMeta', named);
+    const rules = this.labelRules(field, 'ObjectMeta', named);
     parseLabels(this.tree, value, rules, this.collector);
     if (rule.options.isDeprecated === true) this.collector.add(anchor, 'deprecated', COMMON_LABELS);
   }
 
   private checkText(field: ManifestSelectorField): void {
     const { rule, value, anchor } = field;
-    const kind = rule.form === 'fieldText' ? 'field' : 'label';
-    const target = selectorTarget(this.tree, this.object, field);
-    const isOfAnnotations = rule.form === 'annotationText';
-    checkScalar(
-      this.collector,
-      { kind, value, anchor, target, emptyMeaning: emptyMeaning(field), isOfAnnotations },
-      this.texts,
-    );
+    if (value.node === undefined || this.collector.wasAlreadyRead(value.node)) return;
+    const text = this.tree.mappedText(value.node);
+    if (text === undefined || stringValue(value) === undefined) return;
+    const place: TextSelectorPlace = {
+      kind: rule.form === 'fieldText' ? 'field' : 'label',
+      anchor,
+      target: selectorTarget(this.tree, this.object, field),
+      emptyMeaning: emptyMeaning(field),
+      isOfAnnotations: rule.form === 'annotationText',
+    };
+    checkTextSelector(this.collector, text, place, this.fields);
   }
 
   private checkKey(field: ManifestSelectorField, value: YamlValue, path: string): void {
@@ -135,26 +164,17 @@ class FieldChecker {
     const goField = goFieldPath(this.object, path, goType);
     const expected = { type: 'string', goField, goType: 'string' } as const;
     if (!checkType(this.collector, value, value.span, expected)) return;
-    const key = this.textIn(value, path, goType);
-    if (key === '') this.reportEmptyKey(value, path);
+    const key = checkString(this.collector, value, goField);
+    // Upstream: `validatePodAffinityTerm`, `ValidateTopologyKey`.
+    if (key === '' && path.endsWith('.topologyKey'))
+      this.collector.add(value.span, 'request', required(path, 'can not be empty').message);
     if (key === undefined || key === '') return;
-    const [message] = labelKeyErrors(key);
-    if (message === undefined) deprecatedKey(this.collector, field, value, path);
+    const [error] = labelKeyErrors(key);
+    if (error === undefined) deprecatedKey(this.collector, field, value, path);
     else if (field.rule.options.isUnchecked !== true) {
-      const fixes = isScalar(value.node) ? keyFixes(this.tree, value.node, key) : [];
-      this.collector.add(
-        value.span,
-        'label-key',
-        invalid(path, { text: key }, message).message,
-        fixes,
-      );
+      const { message } = invalid(path, { text: key }, error);
+      this.collector.add(value.span, 'label-key', message, keyFixes(this.tree, value.node, key));
     }
-  }
-
-  /** Upstream: `validatePodAffinityTerm`, `ValidateTopologyKey`. */
-  private reportEmptyKey({ span }: YamlValue, path: string): void {
-    if (!path.endsWith('.topologyKey')) return;
-    this.collector.add(span, 'request', required(path, 'can not be empty').message);
   }
 
   /** Kubernetes looks at no more than the keys, and that the values are texts. */
@@ -165,70 +185,15 @@ class FieldChecker {
       const at = `${path}.matchLabelExpressions[${i}]`;
       const key = tree.field(item, 'key');
       if (key !== undefined) this.checkKey(field, key, `${at}.key`);
-      for (const each of tree.itemsAt(item, 'values')) {
-        this.textIn(each, `${at}.values`, field.rule.options.goType);
-      }
+      const goField = goFieldPath(this.object, `${at}.values`, field.rule.options.goType);
+      for (const each of tree.itemsAt(item, 'values')) checkString(this.collector, each, goField);
     });
   }
 
-  /** Returns the string, or undefined if it is unknown. Reports numbers and booleans. */
-  private textIn({ node, span }: YamlValue, path: string, holder?: string): string | undefined {
-    const read = scalarValue(node);
-    if (read === undefined || read.as === 'unknown' || this.tree.overlapsTemplate(span))
-      return undefined;
-    if (read.as === 'null') return '';
-    if (read.as === 'string') return hasPlaceholder(read.text) ? undefined : read.text;
-    const written = this.tree.mappedText(node)?.text ?? '';
-    const text = wrongTypeText(written, read, goFieldPath(this.object, path, holder));
-    this.collector.add(span, 'not-a-string', text, quoteFix(this.tree, node));
-    return undefined;
-  }
-}
-
-/** Upstream: `sigs.k8s.io/kustomize/api/types/kustomization.go`. */
-const COMMON_LABELS =
-  "'commonLabels' is deprecated. Please use 'labels' instead. Run 'kustomize edit fix' to update your Kustomization automatically. Set includeSelectors: true there, or running workloads must be recreated.";
-
-// Selectors written as objects.
-
-export class SelectorChecker {
-  private readonly tree: YamlTree;
-
-  constructor(
-    private readonly collector: DiagnosticCollector,
-    private readonly object: KubeObject,
-  ) {
-    this.tree = collector.tree;
-  }
-
-  check(field: ManifestSelectorField): void {
-    const { node } = field.value;
-    switch (field.rule.form) {
-      case 'object':
-        if (isMapOrNull(field.value)) this.finishSelector(field, this.parseLabelSelector(field));
-        break;
-      case 'map':
-        if (isMapOrNull(field.value)) this.finishSelector(field, this.parseMap(field));
-        break;
-      case 'requirements':
-        if (isSeq(node)) this.finishSelector(field, this.parseRequirements(field));
-        break;
-      case 'nodes':
-        this.checkNodeSelector(field);
-        break;
-      case 'term':
-        if (isMap(node)) {
-          const term = this.parseNodeTerm(field, field.value, field.path);
-          this.addSelector(field, 'terms', [term], field.rule.emptyMeaning);
-        }
-        break;
-      default:
-        break;
-    }
-  }
+  // Selectors written as objects.
 
   /** Rules for the labels of a map, whose field is called `path` by upstream. */
-  labelRules(
+  private labelRules(
     { rule, path }: ManifestSelectorField,
     holder: string | undefined,
     shown = path,
@@ -334,11 +299,8 @@ export class SelectorChecker {
     const listHolder = kind === 'label' ? 'LabelSelector' : 'NodeSelectorTerm';
     const goList = goFieldPath(this.object, path, listHolder);
     const goType = `v1.${holder}`;
-    checkType(this.collector, list, anchor, {
-      type: 'list',
-      goField: goList,
-      goType: `[]${goType}`,
-    });
+    const expected = { type: 'list', goField: goList, goType: `[]${goType}` } as const;
+    checkType(this.collector, list, anchor, expected);
     const members = ['key', 'operator', 'values', ...(kind === 'karpenter' ? ['minValues'] : [])];
     for (const [i, item] of this.tree.items(list).entries()) {
       this.checkMembers(field, item, `${path}[${i}]`, members);
@@ -400,34 +362,21 @@ export class SelectorChecker {
 
   private checkRequirements(
     value: YamlValue,
-    requirements: readonly SelectorRequirement[],
+    all: readonly SelectorRequirement[],
     isImmutable = false,
   ): void {
-    if (requirements.length < 2) return;
-    for (const kind of ['label', 'field'] as const) {
-      const own = requirements.filter((each) => each.kind === kind);
-      if (own.length > 1 || kind === 'label')
-        this.checkRequirementsOfKind(value, own, kind, isImmutable);
-    }
-  }
-
-  private checkRequirementsOfKind(
-    value: YamlValue,
-    requirements: readonly SelectorRequirement[],
-    kind: SelectorRequirement['kind'],
-    isImmutable: boolean,
-  ): void {
+    if (all.length < 2) return;
     const { collector } = this;
-    for (const each of findContradictions(requirements, kind)) {
-      const message = contradictionText(each);
-      collector.addIfCertain(value, each.at.span, 'contradiction', message);
-    }
-    for (const { span } of findDuplicates(requirements)) {
-      const edit = removeListItem(this.tree.text, span);
-      const fixes =
-        edit === undefined ? [] : [{ title: 'Remove', edits: [edit], isPreferred: true }];
-      const message = isImmutable ? `${DUPLICATE} ${NEEDS_RECREATING}` : DUPLICATE;
-      collector.addIfCertain(value, span, 'duplicate-requirement', message, fixes);
+    for (const kind of ['label', 'field'] as const) {
+      const requirements = all.filter((each) => each.kind === kind);
+      for (const each of findContradictions(requirements, kind))
+        collector.addIfCertain(value, each.at.span, 'contradiction', contradictionText(each));
+      for (const { span } of findDuplicates(requirements)) {
+        const edit = removeListItem(this.tree.text, span);
+        const fixes = optionalFix('Remove', edit && [edit]);
+        const message = isImmutable ? `${DUPLICATE} ${NEEDS_RECREATING}` : DUPLICATE;
+        collector.addIfCertain(value, span, 'duplicate-requirement', message, fixes);
+      }
     }
   }
 
@@ -450,10 +399,7 @@ export class SelectorChecker {
     if (!isMap(field.value.node)) return;
     const list = tree.field(field.value, 'nodeSelectorTerms');
     if (list === undefined || isEmptyOrNull(list)) {
-      const span =
-        list === undefined
-          ? field.anchor
-          : selectorSpan({ ...field, anchor: list.keySpan, value: list });
+      const span = list ? selectorSpan({ anchor: list.keySpan, value: list }) : field.anchor;
       const { message } = missingNodeTerms(field.path);
       if (tree.isCertain(field.value)) collector.addOmission({}, span, 'values', message);
     }
@@ -490,6 +436,10 @@ export class SelectorChecker {
     return { requirements, isComplete };
   }
 }
+
+/** Upstream: `sigs.k8s.io/kustomize/api/types/kustomization.go`. */
+const COMMON_LABELS =
+  "'commonLabels' is deprecated. Please use 'labels' instead. Run 'kustomize edit fix' to update your Kustomization automatically. Set includeSelectors: true there, or running workloads must be recreated.";
 
 const NEEDS_RECREATING = 'To change the selector of a running workload, you must recreate it.';
 

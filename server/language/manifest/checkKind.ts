@@ -7,7 +7,7 @@ import type { DiagnosticCollector } from './diagnosticCollector';
 import type { KubeObject } from './kubeObject';
 import { replaceScalarFix } from './scalarFixes';
 import { apiGroup, findKind } from './selectorFields';
-import type { LintDocument } from './lintRule';
+import type { LintDocument } from './lintDocument';
 
 export function checkKind(collector: DiagnosticCollector, { value }: KubeObject): void {
   const { tree } = collector;

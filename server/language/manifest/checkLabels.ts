@@ -41,18 +41,15 @@ export function labelRequirement(
   { key, value, span, entry }: LabelEntry,
 ): SelectorRequirement {
   const isNull = scalarValue(entry.node)?.as === 'null';
-  const placed = {
-    kind: 'label',
-    span,
-    key,
-    operator: '=',
-    values: [value],
-    ...(isNull && { isNull }),
-  } as const;
+  const placed = { kind: 'label', span, key, operator: '=', values: [value] } as const;
   const isKeyHere = nodeSpan(entry.key)?.start === entry.keySpan.start;
   const keyPart = isKeyHere ? scalarLocation(tree, entry.key, entry) : undefined;
   const valuePart = scalarLocation(tree, entry.node, entry);
-  return withLocations(placed, keyPart, valuePart === undefined ? [] : [valuePart]);
+  return withLocations(
+    isNull ? { ...placed, isNull } : placed,
+    keyPart,
+    valuePart ? [valuePart] : [],
+  );
 }
 
 export interface ParsedLabels {
@@ -92,12 +89,8 @@ export const DEFAULT_LABEL_RULES: LabelRules = {
 };
 
 export function noLabels(isComplete: boolean): ParsedLabels {
-  return {
-    labels: [],
-    unknownValues: [],
-    isComplete,
-    invalidKeys: isComplete ? new Set() : undefined,
-  };
+  const invalidKeys = isComplete ? new Set<string>() : undefined;
+  return { labels: [], unknownValues: [], isComplete, invalidKeys };
 }
 
 /** Reports invalid labels only if a collector is given. */

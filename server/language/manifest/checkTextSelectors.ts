@@ -1,8 +1,9 @@
 /** Checks selectors in strings, such as a kubectl command in a container's arguments. */
 import { shellEdits } from './codeActions';
 import type { DiagnosticCollector } from './diagnosticCollector';
-import type { LintDocument } from './lintRule';
+import type { LintDocument } from './lintDocument';
 import { checkTextSelector, findTextSelectors, type TextSelector } from './textSelectors';
+import { optionalFix } from '../diagnostics';
 
 export function checkTextSelectors(collector: DiagnosticCollector, document: LintDocument): void {
   if (!document.mayHaveTextSelectors) return;
@@ -10,7 +11,8 @@ export function checkTextSelectors(collector: DiagnosticCollector, document: Lin
     collector.tree,
     (found) => {
       if (found.isOverridden === true) reportRepeatedFlag(collector, found);
-      if (found.unquoted === undefined) checkTextSelector(collector, found.text, found, document);
+      if (found.unquoted === undefined)
+        checkTextSelector(collector, found.text, found, document.fields);
       else reportUnquotedSelector(collector, found);
     },
     (span, message) => collector.addNotChecked(span, message),
@@ -33,7 +35,7 @@ function reportUnquotedSelector(
   const { shell } = command;
   const span = shell.toDocument(unquoted.span);
   const edits = unquoted.quotes && shellEdits(tree, shell, [unquoted.quotes], isInFlow);
-  const fixes = edits === undefined ? [] : [{ title: 'Add quotes', edits, isPreferred: true }];
+  const fixes = optionalFix('Add quotes', edits);
   const sign = shell.text.slice(unquoted.span.start, unquoted.span.end);
   const message = `${sign} is a shell operator: put the selector in single quotes.`;
   collector.add(span, unquoted.isRefused ? 'label-selector' : 'no-effect', message, fixes);

@@ -3,6 +3,8 @@ import { isMap, isSeq } from 'yaml';
 import type { Span } from '../../kube/selectors';
 import { scalarValue, stringValue, type YamlNode, type YamlValue } from '../yaml/yamlTree';
 import type { DiagnosticCollector } from './diagnosticCollector';
+import { hasPlaceholder } from '../yaml/templates';
+import { wrongTypeText, quoteFix } from './scalarFixes';
 
 export type ValueType = 'map' | 'list' | 'string';
 
@@ -15,7 +17,7 @@ export interface ExpectedType {
 
 /**
  * Returns whether the value has this type, or may have it once a template is filled in. `anchor` is marked
- * where the value goes over several lines. For a scalar in place of a string, see `wrongTypeText`.
+ * where the value goes over several lines. For a scalar in place of a string, see `checkString`.
  */
 export function checkType(
   collector: DiagnosticCollector,
@@ -33,6 +35,23 @@ export function checkType(
   const code = expected.type === 'string' ? 'not-a-string' : 'request';
   collector.add(at, code, typeMessage(actual, expected), [], colonAdvice(value, expected));
   return false;
+}
+
+/** The text of a scalar; empty for null, undefined if unknown. Reports numbers and booleans. */
+export function checkString(
+  collector: DiagnosticCollector,
+  { node, span }: YamlValue,
+  goField: string | undefined,
+  goType?: string,
+): string | undefined {
+  const { tree } = collector;
+  const read = scalarValue(node);
+  if (read === undefined || read.as === 'unknown' || tree.overlapsTemplate(span)) return undefined;
+  if (read.as === 'null') return '';
+  if (read.as === 'string') return hasPlaceholder(read.text) ? undefined : read.text;
+  const message = wrongTypeText(tree.mappedText(node)?.text ?? '', read, goField, goType);
+  collector.add(span, 'not-a-string', message, quoteFix(tree, node));
+  return undefined;
 }
 
 /** Without a plain space after its colon, `key: value` is one string. */

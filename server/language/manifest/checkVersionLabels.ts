@@ -7,7 +7,7 @@ import type { DiagnosticCollector } from './diagnosticCollector';
 import type { KubeObject } from './kubeObject';
 import { isTrue, type YamlEntry, type YamlTree, type YamlValue } from '../yaml/yamlTree';
 import { untemplatedTextAt } from './summarizeObjects';
-import type { LintDocument } from './lintRule';
+import type { LintDocument } from './lintDocument';
 
 const IMMUTABLE = /^(?:deployments|statefulsets|daemonsets)\.apps$/;
 

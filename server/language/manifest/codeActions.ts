@@ -2,17 +2,15 @@
 import { isSeq, isMap } from 'yaml';
 import {
   type Span,
-  parseLabelSelectorObject,
-  SelectorError,
   parseLabelSelectorDetailed,
   labelKeyErrors,
   labelValueErrors,
 } from '../../kube/selectors';
-import type { CodeAction } from '../diagnostics';
+import { type CodeAction, optionalFix } from '../diagnostics';
 import { type Edit, contains } from '../../common/sourceText/span';
 import type { SelectorInfo } from '../model';
-import { selectorToYaml, expressionToYaml } from '../selectors/copySelector';
-import { textActions, type SelectorText } from '../selectors/rewriteSelector';
+import { expressionToYaml, selectorLines } from '../selectors/copySelector';
+import { textActions } from '../selectors/rewriteSelector';
 import { columnOf } from '../../common/sourceText/lines';
 import { encodeText } from '../../common/sourceText/encodeText';
 import {
@@ -106,31 +104,19 @@ export class ActionFinder {
     if (unquoted !== undefined || !contains(span, at) || this.visited.has(span.start)) return;
     if (tree.isTemplated(mapped.text, span)) return;
     this.visited.add(span.start);
-    if (command === undefined)
-      this.found.push(...textActions({ kind, text: mapped }, tree.text, at));
-    else this.found.push(...commandActions(tree, { ...command, kind, isInFlow }, at));
+    if (command === undefined) this.found.push(...textActions(text, tree.text, at));
+    else {
+      const { shell, text: inShell } = command;
+      for (const fix of textActions({ kind, text: inShell }, shell.text, offsetInText(shell, at)))
+        this.found.push(
+          ...optionalFix(fix.title, shellEdits(tree, shell, fix.edits, isInFlow), false),
+        );
+    }
     if (kind === 'label' && text.mayBeProse === true) this.found.push(...textToObject(tree, text));
   }
 }
 
 // Selectors written as text.
-
-interface CommandText extends SelectorText {
-  readonly shell: MappedText;
-  readonly isInFlow: boolean;
-}
-
-/** Actions for a selector in a shell command. `text` maps to offsets in that command. */
-function commandActions(
-  tree: YamlTree,
-  { shell, text, kind, isInFlow }: CommandText,
-  at: number,
-): CodeAction[] {
-  return textActions({ kind, text }, shell.text, offsetInText(shell, at)).flatMap((fix) => {
-    const edits = shellEdits(tree, shell, fix.edits, isInFlow);
-    return edits === undefined ? [] : [{ ...fix, edits }];
-  });
-}
 
 /** Edits of a shell's text as those of the document; undefined where they cannot be written there. */
 export function shellEdits(
@@ -139,33 +125,23 @@ export function shellEdits(
   edits: readonly Edit[],
   isInFlow: boolean,
 ): Edit[] | undefined {
-  return plainEdits(tree, shell, edits, isInFlow) ?? editsInDocument(shell, edits);
+  const { start, end } = documentSpan(shell);
+  const wasPlain = shell.encoding === 'yaml' && tree.text.slice(start, end) === shell.text;
+  // A scalar that stays plain needs no quotes, and so is not rewritten as a whole.
+  return wasPlain && isPlainScalar(applyEdits(shell.text, edits), isInFlow)
+    ? edits.map(({ span, text }) => ({ span: shell.toDocument(span), text }))
+    : editsInDocument(shell, edits);
 }
 
-/** Undefined unless the scalar is plain before and after the edits. */
-function plainEdits(
-  tree: YamlTree,
-  shell: MappedText,
-  edits: readonly Edit[],
-  isInFlow: boolean,
-): Edit[] | undefined {
-  const { start, end } = documentSpan(shell);
-  if (shell.encoding !== 'yaml' || tree.text.slice(start, end) !== shell.text) return undefined;
-  const after = applyEdits(shell.text, edits);
-  const isPlain = /^[A-Za-z]/.test(after) && !/: | #|:$|[\t\r\n]/.test(after);
-  if (!isPlain || (isInFlow && /[[\]{},]/.test(after))) return undefined;
-  return edits.map(({ span, text }) => ({ span: shell.toDocument(span), text }));
+function isPlainScalar(text: string, isInFlow: boolean): boolean {
+  if (isInFlow && /[[\]{},]/.test(text)) return false;
+  return /^[A-Za-z]/.test(text) && !/: | #|:$|[\t\r\n]/.test(text);
 }
 
 /** Not offered for fields that are known to take only a string. */
 function textToObject(tree: YamlTree, found: TextSelector): CodeAction[] {
-  const lines = selectorLines(found.text.text) ?? [];
-  const edit = replaceEntry(
-    tree,
-    found,
-    tree.text.slice(found.anchor.start, found.anchor.end),
-    lines,
-  );
+  const key = tree.text.slice(found.anchor.start, found.anchor.end);
+  const edit = replaceEntry(tree, found, key, selectorLines(found.text.text) ?? []);
   return action('Convert to matchLabels and matchExpressions', [edit]);
 }
 
@@ -198,15 +174,6 @@ function isAloneOnLines(tree: YamlTree, start: number, end: number): boolean {
   const before = text.slice(text.lastIndexOf('\n', start - 1) + 1, start);
   const behind = /^[^\n]*/.exec(text.slice(end, end + 1000))?.[0] ?? '';
   return /^ *(?:- +)*$/.test(before) && /^[ \t\r]*(?:#|$)/.test(behind);
-}
-
-function selectorLines(text: string): string[] | undefined {
-  try {
-    return selectorToYaml(parseLabelSelectorObject(text));
-  } catch (error) {
-    if (error instanceof SelectorError) return undefined;
-    throw error;
-  }
 }
 
 // Selectors that can be in one of two fields: as text or as requirements.
@@ -331,10 +298,11 @@ class SelectorRewriter {
   }
 
   /** A part below a key of its own; a list between brackets. */
-  below(key: string, part: YamlSnippet, [open, close]: readonly [string, string]): YamlSnippet {
+  below(key: string, part: YamlSnippet): YamlSnippet {
+    const value = key === 'matchLabels' ? `{${part.inFlow}}` : `[${part.inFlow}]`;
     return {
       lines: [`${key}:`, ...part.lines.map((line) => `  ${line}`)],
-      inFlow: `${this.word(key)}: ${open}${part.inFlow}${close}`,
+      inFlow: `${this.word(key)}: ${value}`,
     };
   }
 
@@ -359,45 +327,40 @@ function isMovable(field: YamlEntry | undefined): field is YamlEntry {
 }
 
 function labelToExpression(parts: SelectorRewriter, labels: YamlEntry, at: number): CodeAction[] {
-  const { tree, list } = parts;
+  const { tree } = parts;
   if (!isMap(labels.node)) return [];
   const index = labels.node.items.findIndex((pair) => contains(itemSpan(pair) ?? labels.span, at));
   const pair = labelTextAt(tree, labels, index);
   if (pair === undefined) return [];
-  return moveRequirement(parts, {
-    title: 'Convert to matchExpressions',
-    from: labels,
-    to: list,
-    index,
-    part: parts.expression(pair),
-    below: (part) => parts.below('matchExpressions', part, ['[', ']']),
-    turned: () => labelsToList(parts, labels, pair),
-  });
+  const move = { from: labels, index, part: parts.expression(pair) };
+  return moveRequirement(parts, move, () => labelsToList(parts, labels, pair));
 }
 
 /** A part that goes from one field of the selector to the other. */
 interface RequirementMove {
-  readonly title: string;
   readonly from: YamlEntry;
-  readonly to: YamlEntry | undefined;
   readonly index: number;
   readonly part: YamlSnippet;
-  /** The part with the key of the field, which is not there yet. */
-  readonly below: (part: YamlSnippet) => YamlSnippet;
-  /** Converts the whole field, if this is its only entry and the other field is missing. */
-  readonly turned: () => readonly (Edit | undefined)[];
 }
 
-function moveRequirement(parts: SelectorRewriter, move: RequirementMove): CodeAction[] {
-  const { tree, selector } = parts;
-  const { title, from: target, to, index, part, below, turned } = move;
+/** `turned` converts the whole field, if this is its only entry and the other field is missing. */
+function moveRequirement(
+  parts: SelectorRewriter,
+  { from: target, index, part }: RequirementMove,
+  turned: () => readonly (Edit | undefined)[],
+): CodeAction[] {
+  const { tree, selector, labels, list } = parts;
+  const [key, to] = target === labels ? ['matchExpressions', list] : ['matchLabels', labels];
+  const title = `Convert to ${key}`;
   const isOnly = (isMap(target.node) || isSeq(target.node)) && target.node.items.length === 1;
   if (isOnly && to === undefined) return action(title, turned());
   const gone = isOnly ? parts.without(target) : removeItem(tree, target, index);
   if (gone === undefined || (gone.comment !== '' && isFlow(to ?? selector))) return [];
   const put = appendComment(part, gone.comment);
   const added =
-    to === undefined ? insertFirst(tree, selector, below(put)) : insertFirst(tree, to, put);
+    to === undefined
+      ? insertFirst(tree, selector, parts.below(key, put))
+      : insertFirst(tree, to, put);
   return action(title, [gone.edit, added]);
 }
 
@@ -456,15 +419,8 @@ function expressionToLabel(parts: SelectorRewriter, list: YamlEntry, at: number)
   const { pair, key } = found;
   const known = labels === undefined ? [] : tree.entries(labels);
   if (known.some((each) => each.key.value === key)) return [];
-  return moveRequirement(parts, {
-    title: 'Convert to matchLabels',
-    from: list,
-    to: labels,
-    index,
-    part: labelSnippet(pair),
-    below: (part) => parts.below('matchLabels', part, ['{', '}']),
-    turned: () => listToLabels(parts, list, item, pair),
-  });
+  const move = { from: list, index, part: labelSnippet(pair) };
+  return moveRequirement(parts, move, () => listToLabels(parts, list, item, pair));
 }
 
 /** The label that an expression asks for, where it asks for one value. */

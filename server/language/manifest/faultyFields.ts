@@ -1,11 +1,11 @@
 /** Finds the fields that a build must change to repair an error. */
-import { DIAGNOSTICS } from '../diagnostics';
-import { firstIndex } from '../yaml/branches';
 import type { YamlTree, YamlValue } from '../yaml/yamlTree';
 import type { Fault, LabelDiagnostic } from './diagnosticCollector';
 import type { KubeObject } from './kubeObject';
 import type { FieldPath } from './patchEdits';
 import { metadataLabels, untemplatedTextAt } from './summarizeObjects';
+import { firstIndex } from '../../common/firstIndex';
+import { isError } from '../diagnostics';
 
 /** Adds `faults` to each error that lies in one of the objects. */
 export function withFaults(
@@ -14,9 +14,7 @@ export function withFaults(
   diagnostics: readonly LabelDiagnostic[],
 ): LabelDiagnostic[] {
   const startOf = ({ anchor, span }: LabelDiagnostic): number => (anchor ?? span).start;
-  const errors = diagnostics
-    .filter(({ code }) => DIAGNOSTICS[code].severity === 'error')
-    .sort((a, b) => startOf(a) - startOf(b));
+  const errors = diagnostics.filter(isError).sort((a, b) => startOf(a) - startOf(b));
   const within = ({ region }: YamlValue): LabelDiagnostic[] =>
     errors.slice(
       firstIndex(errors, (each) => startOf(each) >= region.start),

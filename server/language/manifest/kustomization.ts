@@ -101,9 +101,9 @@ export function parseKustomization(text: string, folder: string): Kustomization 
         const isSet = (name: string): boolean => isTrue(tree.field(item, name));
         const isInSelectors = isSet('includeSelectors');
         const isInTemplates = isInSelectors || isSet('includeTemplates');
-        return addedLabels(tree, tree.field(item, 'pairs'), isInSelectors, isInTemplates);
+        return addedLabels(tree, tree.field(item, 'pairs'), { isInSelectors, isInTemplates });
       }),
-      ...addedLabels(tree, tree.field(root, 'commonLabels'), true, true),
+      ...addedLabels(tree, tree.field(root, 'commonLabels'), EVERYWHERE),
     ],
   };
 }
@@ -114,19 +114,15 @@ function pathIn(tree: YamlTree, item: YamlValue): string | undefined {
   return path === undefined || /[\n{]/.test(path) ? undefined : path;
 }
 
+const EVERYWHERE = { isInSelectors: true, isInTemplates: true };
+
 function addedLabels(
   tree: YamlTree,
   map: YamlValue | undefined,
-  isInSelectors: boolean,
-  isInTemplates: boolean,
+  where: typeof EVERYWHERE,
 ): AddedLabel[] {
   if (map === undefined) return [];
   const read = parseLabels(tree, map, { ...DEFAULT_LABEL_RULES, isTyped: true });
   const unknown = read.unknownValues.map(({ key }) => ({ key, value: undefined }));
-  return [...read.labels, ...unknown].map(({ key, value }) => ({
-    key,
-    value,
-    isInSelectors,
-    isInTemplates,
-  }));
+  return [...read.labels, ...unknown].map(({ key, value }) => ({ key, value, ...where }));
 }

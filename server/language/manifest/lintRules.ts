@@ -3,15 +3,17 @@ import { checkKind, checkUnrecognizedObject } from './checkKind';
 import { checkMissingSelector } from './checkTemplateLabels';
 import { checkTextSelectors } from './checkTextSelectors';
 import { checkVersionLabels } from './checkVersionLabels';
-import type { LintRule } from './lintRule';
 import { checkStraySelectors } from './straySelectors';
+import type { DiagnosticCollector } from './diagnosticCollector';
+import type { KubeObject } from './kubeObject';
+import type { LintDocument } from './lintDocument';
 
-/** If two diagnostics have the same code and span, the one that is reported first stays. */
-export const LINT_RULES: readonly LintRule[] = [
-  { checkObject: checkKind, checkDocument: checkUnrecognizedObject },
-  { checkObject: checkMissingSelector },
-  { checkObject: checkSelectorFields },
-  { checkObject: checkVersionLabels },
-  { checkDocument: checkStraySelectors },
-  { checkDocument: checkTextSelectors },
-];
+/** They run for each Kubernetes object, also for the items of a List. */
+export const OBJECT_RULES: readonly ((
+  collector: DiagnosticCollector,
+  object: KubeObject,
+  document: LintDocument,
+) => void)[] = [checkKind, checkMissingSelector, checkSelectorFields, checkVersionLabels];
+
+/** They run once, after all objects. Of two diagnostics with one code and span, the first stays. */
+export const DOCUMENT_RULES = [checkUnrecognizedObject, checkStraySelectors, checkTextSelectors];

@@ -141,6 +141,9 @@ export class ManifestFile {
     const diagnostics = parts.flatMap(({ document, analysis }) =>
       analysis.diagnostics.map((each) => shiftDiagnostic(each, document.start)),
     );
+    const selectors = parts.flatMap(({ document, analysis }) =>
+      analysis.selectors.map((each) => shiftSelector(each, document.start)),
+    );
     const limited = limitDiagnostics([...diagnostics, ...skipped], diagnosticsPerFile);
     const summary = summarizeFile(this.text, this.options, [
       ...parts.map(({ document, analysis }) => ({
@@ -153,8 +156,8 @@ export class ManifestFile {
     return {
       diagnostics: limited.diagnostics,
       omitted: sumCounts([limited.omitted, ...parts.map(({ analysis }) => analysis.omitted)]),
-      selectors: collectSelectors(parts, selectorsPerFile),
-      selectorCount: sum(parts.map(({ analysis }) => analysis.selectors.length)),
+      selectors: selectors.slice(0, selectorsPerFile),
+      selectorCount: selectors.length,
       ...(summary && { summary }),
       ...(templatedSelectors > 0 && {
         summary: { objects: [], editedKeys: [], ...summary, templatedSelectors },
@@ -186,17 +189,6 @@ export class ManifestFile {
   }
 }
 
-function collectSelectors(parts: readonly AnalyzedDocument[], most: number): SelectorInfo[] {
-  const selectors: SelectorInfo[] = [];
-  for (const { document, analysis } of parts) {
-    for (const selector of analysis.selectors) {
-      if (selectors.length >= most) return selectors;
-      selectors.push(shiftSelector(selector, document.start));
-    }
-  }
-  return selectors;
-}
-
 /** A text that holds no other in memory, as a part of a file does. */
 function copyText(text: string): string {
   return Buffer.from(text, 'utf16le').toString('utf16le');
@@ -222,6 +214,8 @@ function shiftCodeAction(fix: CodeAction, by: number): CodeAction {
 }
 
 function shiftSelector(selector: SelectorInfo, by: number): SelectorInfo {
+  // Sharing the requirements with the summary leaves less to copy between threads.
+  if (by === 0) return selector;
   return {
     ...selector,
     span: shiftSpan(selector.span, by),

@@ -1,10 +1,9 @@
 /** Quick fixes that change one YAML value, and messages about its type. */
-import type { Scalar } from 'yaml';
 import { labelKeyErrors, labelValueErrors } from '../../kube/selectors';
-import type { CodeAction } from '../diagnostics';
+import { type CodeAction, optionalFix, replaceValue, spanFix } from '../diagnostics';
 import type { TextLocation } from '../model';
-import { editsInDocument, documentSpan } from '../../common/sourceText/mappedText';
-import { type ScalarValue } from '../yaml/scalarValue';
+import { documentSpan } from '../../common/sourceText/mappedText';
+import type { ScalarValue } from '../yaml/scalarValue';
 import type { YamlEntry, YamlNode, YamlTree, YamlValue } from '../yaml/yamlTree';
 
 interface Proposal {
@@ -12,7 +11,7 @@ interface Proposal {
   readonly text: string;
 }
 
-export function keyFixes(tree: YamlTree, node: Scalar, key: string): CodeAction[] {
+export function keyFixes(tree: YamlTree, node: YamlNode | undefined, key: string): CodeAction[] {
   const slash = key.indexOf('/');
   const small = key.slice(0, slash).toLowerCase() + key.slice(slash);
   return firstValidFix(tree, node, key, labelKeyErrors, [
@@ -58,9 +57,7 @@ export function replaceScalarFix(
   title = `Change to ${text}`,
 ): CodeAction[] {
   const mapped = tree.mappedText(node);
-  if (mapped === undefined) return [];
-  const edits = editsInDocument(mapped, [{ span: { start: 0, end: mapped.text.length }, text }]);
-  return edits === undefined ? [] : [{ title, edits, isPreferred: true }];
+  return optionalFix(title, mapped && replaceValue(mapped, text));
 }
 
 /** Quotes around a plain scalar, which keep it the text that it looks like. */
@@ -68,9 +65,7 @@ export function quoteFix(tree: YamlTree, node: YamlNode | undefined): CodeAction
   const mapped = tree.mappedText(node);
   if (mapped?.encoding !== 'yaml' || /["\\\n]/.test(mapped.text)) return [];
   if (node?.tag !== undefined) return [];
-  const span = documentSpan(mapped);
-  const edits = [{ span, text: `"${mapped.text}"` }];
-  return [{ title: 'Add quotes', edits, isPreferred: true }];
+  return [spanFix('Add quotes', documentSpan(mapped), `"${mapped.text}"`)];
 }
 
 /** Quotes in the place of a value that is missing or null. */
@@ -80,12 +75,9 @@ export function emptyValueFix(
 ): CodeAction[] {
   const colon = /^["']?\s*:/.exec(tree.text.slice(keySpan.end))?.[0].length;
   if (!isEditable || colon === undefined) return [];
+  if (span.end > span.start) return [spanFix('Write ""', span, '""')];
   const behind = keySpan.end + colon;
-  const edit =
-    span.end > span.start
-      ? { span, text: '""' }
-      : { span: { start: behind, end: behind }, text: ' ""' };
-  return [{ title: 'Write ""', edits: [edit], isPreferred: true }];
+  return [spanFix('Write ""', { start: behind, end: behind }, ' ""')];
 }
 
 export function readAsText(written: string, read: string): string {

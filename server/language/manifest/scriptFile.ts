@@ -18,7 +18,7 @@ export class ScriptFile implements LanguageDocument {
   constructor(
     private text: string,
     private readonly isMakefile: boolean,
-    private readonly customFields: SelectableFieldLookup['fields'],
+    private readonly customFields: SelectableFieldLookup,
   ) {}
 
   update(text: string): void {
@@ -27,10 +27,8 @@ export class ScriptFile implements LanguageDocument {
 
   analyze(): DocumentAnalysis {
     const { text } = this;
-    const collector = new DiagnosticCollector(
-      this.asStep(text),
-      MANIFEST_LIMITS.diagnosticsPerFile,
-    );
+    const tree = this.asStep(text);
+    const collector = new DiagnosticCollector(tree, MANIFEST_LIMITS.diagnosticsPerFile);
     const fields = (name: string) => this.customFields(name) ?? builtInSelectableFields(name);
     checkTextSelectors(collector, { text, objects: [], mayHaveTextSelectors: true, fields });
     const { diagnostics, omitted, selectors } = collector;

@@ -4,6 +4,7 @@ import type { Span } from '../../kube/selectors';
 import type { EmptyMeaning } from '../model';
 import type { YamlEntry, YamlTree, YamlValue } from '../yaml/yamlTree';
 import { BUILT_IN_KINDS, CUSTOM_FRAGMENTS, CUSTOM_KINDS, FRAGMENTS } from './selectorFieldTable';
+import { cached } from '../cached';
 
 /** How labels are written in a place. */
 const FORMS = [
@@ -142,9 +143,10 @@ function parseOption(text: string): FieldOptions {
     case 'errorPath':
     case 'alternativeField':
       return { [name]: value };
-    default:
-      return parseFlag(name);
   }
+  const options = FLAGS.get(name);
+  if (options === undefined) throw new Error(`no option ${name}`);
+  return options;
 }
 
 const FLAGS: ReadonlyMap<string, FieldOptions> = new Map<string, FieldOptions>([
@@ -159,12 +161,6 @@ const FLAGS: ReadonlyMap<string, FieldOptions> = new Map<string, FieldOptions>([
   ['job', { generated: 'job' }],
   ['cronJob', { generated: 'cronJob' }],
 ]);
-
-function parseFlag(name: string): FieldOptions {
-  const options = FLAGS.get(name);
-  if (options === undefined) throw new Error(`no option ${name}`);
-  return options;
-}
 
 /** The rows that both have, each with what both say of it. */
 function commonRules(
@@ -277,10 +273,8 @@ function buildTree(rows: readonly SelectorRule[]): FieldTree {
 
 function childTree(at: MutableFieldTree, step: string): MutableFieldTree {
   if (step === '[]') return (at.items ??= emptyTree());
-  const known = at.fields.get(step) ?? emptyTree();
-  at.fields.set(step, known);
   at.names.set(looseName(step), step);
-  return known;
+  return cached(at.fields, step, emptyTree);
 }
 
 /** Undefined for a kind that is not in the table. */

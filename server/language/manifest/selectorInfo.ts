@@ -76,7 +76,7 @@ export function targetOfKind(
 }
 
 /** From the key to the end of the value, without following aliases. */
-export function selectorSpan({ anchor, value }: ManifestSelectorField): Span {
+export function selectorSpan({ anchor, value }: { anchor: Span; value: YamlValue }): Span {
   return { start: anchor.start, end: Math.max(anchor.end, value.span.end) };
 }
 

@@ -4,7 +4,6 @@
  */
 import { isMap, isScalar, isSeq } from 'yaml';
 import type { YamlEntry, YamlTree } from '../yaml/yamlTree';
-import { SelectorChecker } from './checkField';
 import type { DiagnosticCollector } from './diagnosticCollector';
 import { type KubeObject, plainDocument } from './kubeObject';
 import {
@@ -16,16 +15,17 @@ import {
   type ManifestSelectorField,
 } from './selectorFields';
 import { LABEL_SELECTOR_MEMBERS, unknownFieldText } from './unknownFields';
-import type { LintDocument } from './lintRule';
+import type { LintDocument } from './lintDocument';
+import { FieldChecker } from './checkField';
 
 export function checkStraySelectors(
   collector: DiagnosticCollector,
-  { objects }: LintDocument,
+  { objects, fields }: LintDocument,
 ): void {
   for (const object of objects.length > 0 ? objects : [plainDocument(collector.tree)]) {
     if (object.isBuiltIn && isInTable(object)) reportMisplacedFields(collector, object);
     else if (object.resource === undefined && HAS_SELECTOR_SHAPE.test(collector.tree.text)) {
-      const checker = new SelectorChecker(collector, object);
+      const checker = new FieldChecker(collector, object, fields);
       collector.guess(() => {
         for (const field of findSelectorsByShape(collector.tree, object)) checker.check(field);
       });
@@ -43,32 +43,17 @@ interface Place extends Omit<ManifestSelectorField, 'rule'> {
 }
 
 /** Visits the places from the top, and those below one if `visit` returns true. */
-function visitPlaces(tree: YamlTree, place: Place, visit: (place: Place) => boolean): void {
-  const { value: parent, path, fields } = place;
+function visitPlaces(tree: YamlTree, above: Place, visit: (place: Place) => boolean): void {
+  const { value: parent, name, path, fields } = above;
   const entries = tree.entries(parent).map((value): Place => {
-    const name = String(value.key.value);
-    const at = path === '' ? name : `${path}.${name}`;
-    return {
-      value,
-      parent,
-      name,
-      anchor: value.keySpan,
-      path: at,
-      fields: fields?.fields.get(name),
-      above: place,
-    };
+    const key = String(value.key.value);
+    const at = path === '' ? key : `${path}.${key}`;
+    const below = fields?.fields.get(key);
+    return { value, name: key, anchor: value.keySpan, path: at, fields: below, parent, above };
   });
   const items = tree.items(parent).map((value, i): Place => {
-    const { name } = place;
-    return {
-      value,
-      parent,
-      name,
-      anchor: value.span,
-      path: `${path}[${i}]`,
-      fields: fields?.items,
-      above: place,
-    };
+    const at = `${path}[${i}]`;
+    return { value, name, anchor: value.span, path: at, fields: fields?.items, parent, above };
   });
   for (const each of [...entries, ...items]) {
     const { node, isEditable } = each.value;

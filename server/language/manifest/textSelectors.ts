@@ -15,13 +15,7 @@ import { pastedTextDiagnostics } from '../shell/pastedText';
 import { parseScript } from '../shell/script';
 import { literalWord, type ShellWord } from '../../common/shell/words';
 import { type MappedText, documentSpan } from '../../common/sourceText/mappedText';
-import {
-  scalarValue,
-  nodeSpan,
-  type YamlTree,
-  stringValue,
-  type YamlValue,
-} from '../yaml/yamlTree';
+import { scalarValue, nodeSpan, type YamlTree } from '../yaml/yamlTree';
 import type { DiagnosticCollector } from './diagnosticCollector';
 import { SCRIPT_TOO_DEEP, SCRIPT_TOO_LONG, SELECTOR_TOO_LONG } from './limits';
 import { apiGroup } from './selectorFields';
@@ -244,21 +238,14 @@ function locateSelector(
   const encoding = shell.encoding === 'plain' ? text.encoding : nested;
   const inDocument = { text: text.text, encoding, toDocument };
   const unquoted = kind === 'label' ? findUnquotedSelector(shell.text, text) : undefined;
-  const found = {
-    ...rest,
-    text: inDocument,
-    anchor: shell.toDocument(anchor),
-    command: { shell, text },
-  };
-  return unquoted === undefined ? found : { ...found, unquoted };
+  const found = { ...rest, text: inDocument, anchor: shell.toDocument(anchor) };
+  return { ...found, command: { shell, text }, ...(unquoted && { unquoted }) };
 }
 
 // Checks.
 
-export interface SelectableFieldLookup {
-  /** What a resource can be selected by; undefined if unknown. */
-  readonly fields: (resource: string) => KnownSelectableFields | undefined;
-}
+/** What a resource can be selected by; undefined if unknown. */
+export type SelectableFieldLookup = (resource: string) => KnownSelectableFields | undefined;
 
 export interface TextSelectorPlace {
   readonly kind: 'label' | 'field';
@@ -273,19 +260,6 @@ export interface TextSelectorPlace {
   readonly isOfAnnotations?: boolean;
 }
 
-/** Checks a selector that is written as a YAML scalar. */
-export function checkScalar(
-  collector: DiagnosticCollector,
-  field: TextSelectorPlace & { readonly value: YamlValue },
-  rules: SelectableFieldLookup,
-): void {
-  const { node } = field.value;
-  if (node === undefined || collector.wasAlreadyRead(node)) return;
-  const mapped = collector.tree.mappedText(node);
-  if (mapped !== undefined && stringValue(field.value) !== undefined)
-    checkTextSelector(collector, mapped, field, rules);
-}
-
 /** Longer ones were written by no person, and would have a site for each of their parts. */
 export const MAX_SELECTOR_LENGTH = 100_000;
 
@@ -293,7 +267,7 @@ export function checkTextSelector(
   collector: DiagnosticCollector,
   mapped: MappedText,
   field: TextSelectorPlace,
-  rules: SelectableFieldLookup,
+  fieldsOf: SelectableFieldLookup,
 ): void {
   const { text } = mapped;
   const span = documentSpan(mapped);
@@ -303,12 +277,10 @@ export function checkTextSelector(
     return;
   }
   const resource = field.kind === 'field' ? (field.target.resource ?? field.word) : undefined;
-  const fields = resource === undefined ? undefined : rules.fields(resource);
+  const fields = resource === undefined ? undefined : fieldsOf(resource);
   const checked = checkSelectorText(field.kind, mapped, fields);
   if (field.mayBeProse === true && !checked.isSound && isProse(text)) return;
-  for (const { span: at, code, message, fixes, advice } of checked.diagnostics) {
-    collector.add(at, code, message, fixes, advice);
-  }
+  for (const found of checked.diagnostics) collector.push(found);
   if (field.isOfAnnotations === true) return;
   collector.addSelector({
     form: 'text',

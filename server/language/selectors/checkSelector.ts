@@ -4,7 +4,6 @@ import {
   parseLabelSelectorDetailed,
   type DetailedLabelSelector,
   type Span,
-  type WrittenLabelRequirement,
   parseFieldSelectorDetailed,
   SelectorError,
   type DetailedFieldSelector,
@@ -62,7 +61,9 @@ export function checkLabelText(
   const parsed = parseLabelSelectorDetailed(text.text);
   const { error } = parsed;
   if (error === null) {
-    const requirements = placed(parsed);
+    const requirements = parsed.requirements
+      .slice(0, MAX_REQUIREMENTS)
+      .flatMap(({ requirement, span }) => (requirement ? { ...requirement, span } : []));
     return {
       parsed,
       diagnostics: [
@@ -106,14 +107,6 @@ function repairFixes(repairs: readonly Repair[], text: MappedText): CodeAction[]
   return repairs.flatMap(({ title, edits }, i) =>
     optionalFix(title, editsInDocument(text, edits), i === 0),
   );
-}
-
-function placed({ requirements }: DetailedLabelSelector): PlacedRequirement[] {
-  return requirements
-    .slice(0, MAX_REQUIREMENTS)
-    .flatMap(({ requirement, span }: WrittenLabelRequirement) =>
-      requirement === null ? [] : [{ ...requirement, span }],
-    );
 }
 
 // Field selectors.

@@ -20,9 +20,10 @@ export function copyChoices({ form, alternatives }: SelectorInfo): CopyChoice[] 
   const [only, ...others] = alternatives ?? [];
   if (only === undefined || others.length > 0) return [];
   const { fields } = only;
-  const labels = canonical(only.labels);
+  // As the API server prints it, whatever spaces it was written with.
+  const labels = unlessInvalid(() => parseLabelSelector(only.labels).toString()) ?? only.labels;
   if (labels === '' && fields === '') return [];
-  const object = form === 'text' && labels !== '' ? objectText(labels) : undefined;
+  const object = form === 'text' ? selectorLines(labels)?.concat('').join('\n') : undefined;
   return [
     ...(form === 'text' || labels === '' ? [] : [{ title: 'Copy as text', text: labels }]),
     ...(object === undefined
@@ -33,12 +34,12 @@ export function copyChoices({ form, alternatives }: SelectorInfo): CopyChoice[] 
   ];
 }
 
-/** The selector as the API server prints it, whatever spaces it was written with. */
-function canonical(labels: string): string {
+/** Undefined if `parse` finds its selector invalid. */
+export function unlessInvalid<T>(parse: () => T): T | undefined {
   try {
-    return parseLabelSelector(labels).toString();
+    return parse();
   } catch (error) {
-    if (error instanceof SelectorError) return labels;
+    if (error instanceof SelectorError) return undefined;
     throw error;
   }
 }
@@ -57,17 +58,12 @@ function parameters(labels: string, fields: string): string {
   ].join('&');
 }
 
-function objectText(labels: string): string | undefined {
-  try {
-    const lines = selectorToYaml(parseLabelSelectorObject(labels));
-    return lines && [...lines, ''].join('\n');
-  } catch (error) {
-    if (error instanceof SelectorError) return undefined;
-    throw error;
-  }
-}
-
 // Selectors as lines of YAML.
+
+/** Like `selectorToYaml`, for the text of a label selector. */
+export function selectorLines(text: string): string[] | undefined {
+  return unlessInvalid(() => selectorToYaml(parseLabelSelectorObject(text)));
+}
 
 /** Without indent; undefined for an empty selector, and where a text has no form on one line. */
 export function selectorToYaml({

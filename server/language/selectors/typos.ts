@@ -2,10 +2,10 @@
 import { editDistance } from '../../common/nearest';
 import { encodeText } from '../../common/sourceText/encodeText';
 import type { Span } from '../../kube/selectors';
-import type { CodeAction } from '../diagnostics';
+import { type CodeAction, spanFix } from '../diagnostics';
 import type { SelectorRequirement, TextLocation } from '../model';
 
-interface Labelled {
+export interface Labelled {
   readonly labels: ReadonlyMap<string, string>;
 }
 
@@ -63,5 +63,5 @@ export function isSlip(a: string, b: string): boolean {
 export function replaceFix(place: TextLocation | undefined, wanted: string): CodeAction[] {
   const text = place && encodeText(wanted, place.encoding);
   if (place === undefined || text === undefined || text === '') return [];
-  return [{ title: `Change to ${wanted}`, edits: [{ span: place.span, text }], isPreferred: true }];
+  return [spanFix(`Change to ${wanted}`, place.span, text)];
 }

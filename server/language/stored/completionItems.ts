@@ -4,13 +4,7 @@ import { cellText, truncate } from '../../common/text/escape';
 import { counted, thousands } from '../../common/text/numbers';
 import { BUILT_IN } from '../../kube/resources/resources';
 import { displayName } from '../../kube/resources/suggest';
-import {
-  escapeFieldValue,
-  labelKeyErrors,
-  labelValueErrors,
-  SelectorError,
-  type FieldTransform,
-} from '../../kube/selectors';
+import { escapeFieldValue, labelKeyErrors, labelValueErrors } from '../../kube/selectors';
 import type { Edit } from '../../common/sourceText/span';
 import type { CompletionContext, CompletionChoice } from '../model';
 import { fieldValues, builtInSelectableFields } from '../selectors/selectableFields';
@@ -19,6 +13,8 @@ import { matchShareText } from './countText';
 import type { CountedTexts } from '../../store/labelIndex/countedTexts';
 import { FuzzySearch } from '../../store/labelIndex/fuzzySearch';
 import type { LabelIndex } from '../../store/labelIndex/labelIndex';
+import { cached } from '../cached';
+import { unlessInvalid } from '../selectors/copySelector';
 
 export interface CompletionItem {
   /** The text to show: one line, without hidden characters. */
@@ -219,11 +215,8 @@ export function storedCandidates(
   const { texts: found, more } = texts.find(typed, most);
   // Many have the same count.
   const shares = new Map<number, string>();
-  const shareOf = (count: number): string => {
-    const share = shares.get(count) ?? matchShareText(count, index);
-    shares.set(count, share);
-    return share;
-  };
+  const shareOf = (count: number): string =>
+    cached(shares, count, () => matchShareText(count, index));
   return { candidates: found.map(({ text, count }) => ({ text, detail: shareOf(count) })), more };
 }
 
@@ -248,10 +241,7 @@ export function fieldCandidates(
 ): StoredCandidate[] {
   return writtenFields(context, index).map((text) => {
     const values = storedFieldValues(text, context, index);
-    return {
-      text,
-      detail: values === undefined ? '' : valuesText(values, index?.isExact === true),
-    };
+    return { text, detail: values ? valuesText(values, index?.isExact === true) : '' };
   });
 }
 
@@ -296,15 +286,7 @@ export function internalFieldName(
   resource: string | undefined,
   index: LabelIndex | undefined,
 ): string | undefined {
-  try {
-    const [name] = (index?.resource.fieldTransform ?? transformOf(resource))(field, '');
-    return name;
-  } catch (error) {
-    if (error instanceof SelectorError) return undefined;
-    throw error;
-  }
-}
-
-function transformOf(word = ''): FieldTransform {
-  return builtInSelectableFields(word)?.transform ?? ((field, value) => [field, value]);
+  const transform =
+    index?.resource.fieldTransform ?? builtInSelectableFields(resource ?? '')?.transform;
+  return transform ? unlessInvalid(() => transform(field, '')[0]) : field;
 }

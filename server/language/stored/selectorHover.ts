@@ -6,7 +6,6 @@ import { findResource } from '../../kube/resources/resources';
 import {
   parseFieldSelector,
   parseLabelSelector,
-  SelectorError,
   type FieldRequirement,
   type LabelRequirement,
 } from '../../kube/selectors';
@@ -23,9 +22,10 @@ import {
   matchText,
   shortShare,
 } from './countText';
-import type { LabelIndex, SelectorPair } from '../../store/labelIndex/labelIndex';
+import type { LabelIndex } from '../../store/labelIndex/labelIndex';
 import { resourceNoun, OBJECTS, type ResourceNoun } from '../../store/labelIndex/resourceNoun';
 import { findMisspellings, type Misspelling } from './similarLabels';
+import { unlessInvalid } from '../selectors/copySelector';
 
 /** What a lens above the selector says; undefined where nothing is known. Plain text. */
 export function selectorLensTitle(
@@ -47,29 +47,20 @@ function emptyLens(meaning: EmptyMeaning, index: LabelIndex): string | undefined
       return 'Empty: selects nothing';
     case 'own':
       return 'Absent: selects its own namespace';
-    case 'refused':
-    case 'filled':
-    case 'unknown':
+    default:
       return undefined;
   }
 }
 
 /** The number of indexed objects that match; undefined if unknown. */
 export function countMatches(selector: SelectorInfo, index: LabelIndex): number | undefined {
-  const selections = selectionsOf(selector, index);
-  return selections === undefined ? undefined : index.countMatches(selections);
-}
-
-function selectionsOf(selector: SelectorInfo, index: LabelIndex): SelectorPair[] | undefined {
-  try {
-    return selector.alternatives?.map(({ labels, fields }) => ({
+  const selections = unlessInvalid(() =>
+    selector.alternatives?.map(({ labels, fields }) => ({
       label: parseLabelSelector(labels),
       field: parseFieldSelector(fields, index.resource.fieldTransform),
-    }));
-  } catch (error) {
-    if (error instanceof SelectorError) return undefined;
-    throw error;
-  }
+    })),
+  );
+  return selections === undefined ? undefined : index.countMatches(selections);
 }
 
 /** A hint if every stored object is known and the selector selects none of them. */
@@ -96,15 +87,19 @@ export function selectorHover(selector: SelectorInfo, index: LabelIndex | undefi
     const words = selector.isComplete ? emptyWords(selector.emptyMeaning, noun) : NOT_READ;
     return `Selects ${escapeMarkdown(noun.plural)}. ${words}`;
   }
-  const similar = similarLabelLines(selector, index);
+  const misspellings = index ? findMisspellings(selector, index) : [];
+  const count = index && countMatches(selector, index);
+  const selected = index && count !== undefined ? matchText(count, index) : noun.plural;
   const shown = selector.requirements.slice(0, MAX_SHOWN);
   const hidden = selector.requirements.length - shown.length;
   return [
-    `Selects ${escapeMarkdown(selectedText(selector, index) ?? noun.plural)} by:`,
+    `Selects ${escapeMarkdown(selected)} by:`,
     '',
     ...shown.flatMap((requirement) => [
       `- ${requirementText(requirement, selector, index)}`,
-      ...(similar.get(requirement) ?? []),
+      ...misspellings.flatMap((each) =>
+        index && each.requirement === requirement ? `    - ${nearText(each, index)}` : [],
+      ),
     ]),
     ...(hidden > 0 ? [`- and ${thousands(hidden)} more`] : []),
     ...(selector.isComplete ? [] : ['', LEFT_OUT]),
@@ -140,20 +135,6 @@ export function isPlainSelector({ requirements }: SelectorInfo): boolean {
 
 const NOT_READ = 'Contains errors or template expressions.';
 const LEFT_OUT = 'Parts with errors or template expressions are not shown.';
-
-function similarLabelLines(
-  selector: SelectorInfo,
-  index: LabelIndex | undefined,
-): ReadonlyMap<SelectorRequirement, readonly string[]> {
-  const lines = new Map<SelectorRequirement, string[]>();
-  if (index === undefined) return lines;
-  for (const each of findMisspellings(selector, index)) {
-    const { requirement } = each;
-    const line = `    - ${nearText(each, index)}`;
-    lines.set(requirement, [...(lines.get(requirement) ?? []), line]);
-  }
-  return lines;
-}
 
 /** One sentence on what an empty selector means in this field. */
 function emptyWords(meaning: EmptyMeaning, noun: ResourceNoun): string {
@@ -249,12 +230,6 @@ function nearText({ part, text, similar }: Misspelling, index: LabelIndex): stri
     ({ text: name, count }) => `${quote(name)} (${escapeMarkdown(shortShare(count, index))})`,
   );
   return `${what} ${quote(text)}; near it: ${names.join(', ')}`;
-}
-
-/** Undefined if the number of matches is unknown. */
-function selectedText(selector: SelectorInfo, index: LabelIndex | undefined): string | undefined {
-  const count = index && countMatches(selector, index);
-  return index && count !== undefined ? matchText(count, index) : undefined;
 }
 
 // Requirements in words.

@@ -2,13 +2,13 @@
 import { nearest } from '../../common/nearest';
 import { cellText } from '../../common/text/escape';
 import { escapeFieldValue } from '../../kube/selectors';
-import { type CodeAction, spanFix } from '../diagnostics';
+import type { CodeAction } from '../diagnostics';
 import type { SelectorInfo, TextLocation, SelectorRequirement } from '../model';
-import { encodeText } from '../../common/sourceText/encodeText';
 import { internalFieldName } from './completionItems';
 import { inlayText } from './countText';
 import type { CountedText, CountedTexts } from '../../store/labelIndex/countedTexts';
 import type { LabelIndex } from '../../store/labelIndex/labelIndex';
+import { replaceFix } from '../selectors/typos';
 
 export interface Misspelling {
   readonly requirement: SelectorRequirement;
@@ -49,10 +49,8 @@ export function misspellingFixes(
   return similar.flatMap((each, i) => {
     const isEscaped = selector.form === 'text' && requirement.kind === 'field' && part === 'value';
     const put = isEscaped ? escapeFieldValue(each.text) : each.text;
-    const text = place && encodeText(put, place.encoding);
-    if (text === undefined || text === '') return [];
     const title = `Change to ${cellText(each.text)} ${inlayText(each.count, index)}`;
-    return [spanFix(title, place?.span ?? selector.span, text, i === 0)];
+    return replaceFix(place, put).map((fix) => ({ ...fix, title, isPreferred: i === 0 }));
   });
 }
 

@@ -1,5 +1,6 @@
 /** The parts of a template that `if`, `else` and loops write or leave out. */
 import type { Span } from '../../kube/selectors';
+import { firstIndex } from '../../common/firstIndex';
 
 export type Control = 'open' | 'else' | 'end';
 
@@ -40,16 +41,4 @@ export class Branches {
     const next = firstIndex(this.changes, ({ start }) => start > offset);
     return this.changes[next - 1]?.branch;
   }
-}
-
-/** Binary search: `isReached` must hold for all items from some index on. */
-export function firstIndex<T>(items: readonly T[], isReached: (item: T) => boolean): number {
-  let low = 0;
-  let high = items.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (isReached(items[middle] as T)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
 }

@@ -5,7 +5,8 @@
  */
 import { CST, Lexer } from 'yaml';
 import type { Span } from '../../kube/selectors';
-import { controlOf, firstIndex, type Control } from './branches';
+import { controlOf, type Control } from './branches';
+import { firstIndex } from '../../common/firstIndex';
 
 export interface MaskedText {
   /** The text at the same length, with templates replaced by blanks or letters. */

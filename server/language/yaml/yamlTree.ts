@@ -1,6 +1,7 @@
 /** A parsed YAML document with aliases and merge keys resolved. */
 import {
   isAlias,
+  isCollection,
   isMap,
   isPair,
   isScalar,
@@ -15,11 +16,13 @@ import type { Span } from '../../kube/selectors';
 import { groupBy } from '../../common/groupBy';
 import { columnOf } from '../../common/sourceText/lines';
 import type { MappedText } from '../../common/sourceText/mappedText';
-import { Branches, firstIndex } from './branches';
+import { Branches } from './branches';
 import { mapScalarText } from './scalarText';
 import { parseScalar, type ScalarValue } from './scalarValue';
 import type { SyntaxFault } from './syntaxErrors';
 import { hasPlaceholder, overlapsAny, type MaskedText } from './templates';
+import { cached } from '../cached';
+import { firstIndex } from '../../common/firstIndex';
 
 export type YamlNode = Scalar | YAMLMap | YAMLSeq;
 
@@ -76,8 +79,8 @@ export class YamlTree {
   private readonly anchors: Anchors;
   private readonly branches: Branches;
   /** Caches `isUnfinished`, which may run once for each diagnostic. */
-  private readonly unfinishedMaps = new WeakMap<YAMLMap, boolean>();
-  private readonly linesByNode = new WeakMap<YamlNode, WrittenLines>();
+  private readonly unfinishedMaps = new Map<YAMLMap, boolean>();
+  private readonly linesByNode = new Map<YamlNode, WrittenLines>();
 
   constructor(
     private readonly content: unknown,
@@ -236,9 +239,7 @@ export class YamlTree {
   private isUnfinished(node: YamlNode | undefined): boolean {
     if (!isMap(node)) return false;
     const isOpen = (pair: Pair): boolean => isHalfTyped(pair) || this.mergesUnknownAlias(pair);
-    const known = this.unfinishedMaps.get(node) ?? node.items.some(isOpen);
-    this.unfinishedMaps.set(node, known);
-    return known;
+    return cached(this.unfinishedMaps, node, () => node.items.some(isOpen));
   }
 
   private mergesUnknownAlias({ key, value }: Pair): boolean {
@@ -379,12 +380,11 @@ function isHalfTyped({ value }: Pair): boolean {
 }
 
 function asYamlNode(node: unknown): YamlNode | undefined {
-  return isScalar(node) || isMap(node) || isSeq(node) ? node : undefined;
+  return isScalar(node) || isCollection(node) ? node : undefined;
 }
 
 function nodeRange(node: unknown): readonly [number, number, number] | undefined {
-  const isNode = isScalar(node) || isMap(node) || isSeq(node) || isAlias(node);
-  return (isNode ? node.range : undefined) ?? undefined;
+  return (node as Partial<YamlNode> | null | undefined)?.range ?? undefined;
 }
 
 /** Without the line's end, blanks and comments, which the parser counts to a collection in block style. */
@@ -392,7 +392,7 @@ export function nodeSpan(node: unknown): Span | undefined {
   const start = nodeStart(node);
   if (start === undefined) return undefined;
   let last = node;
-  while ((isMap(last) || isSeq(last)) && last.flow !== true && last.items.length > 0) {
+  while (isCollection(last) && last.flow !== true && last.items.length > 0) {
     const item: unknown = last.items.at(-1);
     last = isPair(item) ? (nodeStart(item.value) === undefined ? item.key : item.value) : item;
   }

@@ -1,14 +1,12 @@
 /** The analyses of open documents, one for each version. */
 import { withRendered } from '../../helm/withRendered';
 import type { IndexedPath } from '../../language/across/checkAcross';
-import type { DocumentWorker, HeldDocument, NoResultReason } from './documentWorker';
+import type { DocumentWorker, HeldDocument, WorkerResult } from './documentWorker';
 import type { OpenCharts } from './openCharts';
 import { WorkspaceObjects } from './workspaceObjects';
 import type { DocumentAnalysis } from '../../language/documentAnalysis';
 
-export type AnalysisResult =
-  | { readonly done: true; readonly analysis: DocumentAnalysis }
-  | { readonly done: false; readonly why: NoResultReason };
+export type AnalysisResult = WorkerResult<'analyze'>;
 
 interface CachedAnalysis {
   readonly version: number;
@@ -32,23 +30,24 @@ export class AnalysisCache {
   async get(document: HeldDocument): Promise<AnalysisResult> {
     const { uri, version } = document;
     let cached = this.byUri.get(uri);
-    if (cached?.version !== version) cached = { version, result: this.analyze(document) };
+    if (cached?.version !== version)
+      cached = { version, result: this.worker.request(document, 'analyze', null) };
     this.byUri.set(uri, cached);
     const result = await cached.result;
     // An outdated text must not get into the index.
-    if (!result.done || this.byUri.get(uri) !== cached) return result;
-    const place = (cached.place ??= this.objects.setOpen(uri, result.analysis.summary));
+    if (!result.answered || this.byUri.get(uri) !== cached) return result;
+    const place = (cached.place ??= this.objects.setOpen(uri, result.value.summary));
     const indexVersion = this.objects.versionAt(place);
     if (cached.checked?.indexVersion !== indexVersion) {
-      const inWorkspace = this.objects.compare(result.analysis.selectors, place);
-      const analysis = { ...this.objects.checkAcross(result.analysis, place), inWorkspace };
+      const inWorkspace = this.objects.compare(result.value.selectors, place);
+      const analysis = { ...this.objects.checkAcross(result.value, place), inWorkspace };
       cached.checked = { indexVersion, result: this.objects.applyKustomize(analysis, place) };
     }
     const analysis = await cached.checked.result;
     const template = this.charts?.templateOf(document);
-    if (template === undefined) return { done: true, analysis };
+    if (template === undefined) return { answered: true, value: analysis };
     const diagnostics = withRendered(analysis.diagnostics, template);
-    return { done: true, analysis: { ...analysis, diagnostics } };
+    return { answered: true, value: { ...analysis, diagnostics } };
   }
 
   /** Where the document is in the index, once it is analyzed. */
@@ -74,12 +73,5 @@ export class AnalysisCache {
     this.byUri.delete(uri);
     this.worker.forget(uri);
     this.objects.close(uri);
-  }
-
-  private async analyze(document: HeldDocument): Promise<AnalysisResult> {
-    const answer = await this.worker.request(document, 'analyze', null);
-    return answer.answered
-      ? { done: true, analysis: answer.value }
-      : { done: false, why: answer.why };
   }
 }

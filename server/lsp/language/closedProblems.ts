@@ -12,7 +12,7 @@ import { isKubeObject } from '../../language/manifest/prefilter';
 import { hasSelections } from '../../language/manifest/summary';
 import { lspDiagnostics } from './diagnosticsPublisher';
 import { lspSeverityOf, type Severities } from './documentDiagnostics';
-import type { DocumentWorker } from './documentWorker';
+import type { DocumentWorker, After } from './documentWorker';
 import type { WorkspaceObjects } from './workspaceObjects';
 
 /** Longer than the usual delay of an open document, which comes first. */
@@ -24,7 +24,7 @@ export interface ClosedParts {
   readonly isOn: () => boolean;
   readonly severities: () => Severities;
   readonly port: Pick<Connection, 'sendDiagnostics' | 'console'>;
-  readonly after: (ms: number, action: () => void) => () => void;
+  readonly after: After;
 }
 
 export interface AnalyzedFile {
@@ -107,6 +107,7 @@ export class ClosedProblems {
     const built = await objects.applyKustomize(objects.checkAcross(analysis, place), place);
     const isComplete = totalCount(built.omitted) === 0 && !isTemplate(path);
     const kept = withoutIgnored(text, built.diagnostics, isComplete);
+    if (kept.length === 0 && isComplete) return [];
     const severities = this.parts.severities();
     const isLeftOut = (code: DiagnosticCode, doubted?: DiagnosticCode): boolean =>
       !['error', 'warning'].includes(lspSeverityOf(severities, code, doubted)) ||

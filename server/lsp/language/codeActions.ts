@@ -3,11 +3,10 @@ import {
   CodeActionKind,
   type CodeAction as LspCodeAction,
   type CodeActionContext,
-  type Diagnostic as LspDiagnostic,
   type Range,
 } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import type { Edit } from '../../common/sourceText/span';
+import type { Edit, Span } from '../../common/sourceText/span';
 import type { Diagnostic, CodeAction } from '../../language/diagnostics';
 import { shownMessage } from '../../language/firstSentence';
 import { ignoreAction, withoutIgnored } from '../../language/ignoreComments';
@@ -17,7 +16,7 @@ import type { SelectorInfo } from '../../language/model';
 import { copyChoices } from '../../language/selectors/copySelector';
 import { commands } from '../../protocol/names';
 import { SOURCE } from './diagnosticsPublisher';
-import { diagnosticsAt, lspSeverityOf, type Severities } from './documentDiagnostics';
+import { diagnosticsAt, lspSeverityOf, type Severities, touches } from './documentDiagnostics';
 import { currentResult, rangeOf } from './queryFeatures';
 import { storedIndex } from './matchCounts';
 import type { SelectorParts } from './selectorFeatures';
@@ -49,16 +48,17 @@ export async function codeActions(
   const { document, range, context } = request;
   const { version } = document;
   const result = await parts.analyses.get(document);
-  if (document.version !== version || !result.done) return [];
-  const [start, end] = [document.offsetAt(range.start), document.offsetAt(range.end)];
-  const touches: Touches = (span) => span.start <= end && span.end >= start;
+  if (document.version !== version || !result.answered) return [];
+  const start = document.offsetAt(range.start);
+  const chosen = { start, end: document.offsetAt(range.end) };
   const severities = parts.severities();
-  const near = diagnosticsAt(result, parts, { start, end });
+  const near = diagnosticsAt(result, parts, chosen);
   const diagnostics = withoutIgnored(document.getText(), near, false).filter(
-    (it) => lspSeverityOf(severities, it.code, it.doubtedCode) !== 'off' && touches(it.span),
+    (it) =>
+      lspSeverityOf(severities, it.code, it.doubtedCode) !== 'off' && touches(it.span, chosen),
   );
-  const selectors = result.analysis.selectors.filter(
-    ({ span, anchor }) => touches(span) || touches(anchor),
+  const selectors = result.value.selectors.filter(
+    ({ span, anchor }) => touches(span, chosen) || touches(anchor, chosen),
   );
   const rewrites = wants(context, CodeActionKind.RefactorRewrite) && selectors.length > 0;
   const rewritten = rewrites
@@ -66,13 +66,12 @@ export async function codeActions(
     : undefined;
   if (document.version !== version) return [];
   const searched = wants(context, CodeActionKind.QuickFix) ? selectors.slice(0, MAX_SEARCHED) : [];
+  const similar = searched.flatMap((each) => similarNameFixes(parts, each, diagnostics, chosen));
   // JSON has no comments.
   const ignorable = document.languageId.startsWith('json') ? [] : diagnostics;
   const all = [
     ...diagnostics.flatMap((found) => fixActions(request, found, found.fixes)),
-    ...searched.flatMap((selector) =>
-      similarNameActions(parts, { document, diagnostics, touches }, selector),
-    ),
+    ...similar.map((fix) => editAction(document, fix, CodeActionKind.QuickFix)),
     ...ignorable.flatMap((found) =>
       fixActions(request, found, [ignoreAction(document.getText(), found)]),
     ),
@@ -82,8 +81,6 @@ export async function codeActions(
   return all.filter(({ kind = '' }) => wants(context, kind));
 }
 
-type Touches = (span: { readonly start: number; readonly end: number }) => boolean;
-
 /** Asking for a kind includes its sub-kinds. */
 function wants({ only }: CodeActionContext, kind: CodeActionKind): boolean {
   return only?.some((each) => each === '' || kind === each || kind.startsWith(`${each}.`)) ?? true;
@@ -92,50 +89,37 @@ function wants({ only }: CodeActionContext, kind: CodeActionKind): boolean {
 /** Selectors that are compared with stored names, when a long text is selected. */
 const MAX_SEARCHED = 20;
 
-/** Those of the editor's diagnostics that stand for `found`. */
-function diagnosticsOf(
-  { document, context }: CodeActionRequest,
-  found: Diagnostic,
-): LspDiagnostic[] {
-  const shown = shownMessage(found, document.getText());
-  return context.diagnostics.filter(
-    ({ source, code, message }) => source === SOURCE && code === found.code && message === shown,
-  );
-}
-
 function fixActions(
-  request: CodeActionRequest,
+  { document, context }: CodeActionRequest,
   found: Diagnostic,
   fixes: readonly CodeAction[],
 ): LspCodeAction[] {
-  const diagnostics = diagnosticsOf(request, found);
+  const shown = shownMessage(found, document.getText());
+  // Those of the editor's diagnostics that stand for `found`.
+  const diagnostics = context.diagnostics.filter(
+    ({ source, code, message }) => source === SOURCE && code === found.code && message === shown,
+  );
   return fixes.map((fix) => ({
-    ...editAction(request.document, fix, CodeActionKind.QuickFix),
+    ...editAction(document, fix, CodeActionKind.QuickFix),
     diagnostics,
     isPreferred: fix.isPreferred,
   }));
 }
 
 /** Replaces the key or value in the range with similar stored names, unless a diagnostic offers that. */
-function similarNameActions(
+function similarNameFixes(
   { stored }: SelectorParts,
-  { document, diagnostics, touches }: SimilarNameRequest,
   selector: SelectorInfo,
-): LspCodeAction[] {
+  diagnostics: readonly Diagnostic[],
+  chosen: Span,
+): CodeAction[] {
   const index = storedIndex(selector, stored);
   if (index === undefined) return [];
   const offered = diagnostics.flatMap(({ fixes }) => fixes.flatMap(({ edits }) => edits));
   const isNew = ({ span, text }: Edit): boolean =>
-    touches(span) && !offered.some((each) => each.span.start === span.start && each.text === text);
-  return similarLabelFixes(selector, index)
-    .filter((fix) => fix.edits.some(isNew))
-    .map((fix) => editAction(document, fix, CodeActionKind.QuickFix));
-}
-
-interface SimilarNameRequest {
-  readonly document: TextDocument;
-  readonly diagnostics: readonly Diagnostic[];
-  readonly touches: Touches;
+    touches(span, chosen) &&
+    !offered.some((each) => each.span.start === span.start && each.text === text);
+  return similarLabelFixes(selector, index).filter((fix) => fix.edits.some(isNew));
 }
 
 function editAction(

@@ -73,18 +73,13 @@ export async function complete(
   return { isIncomplete: !found.complete || !isRead, items };
 }
 
-/** False if the workspace is not read within `WAIT_MS`. */
-export function waitForWorkspace(readWorkspace: () => Promise<void>): Promise<boolean> {
-  return Promise.race([readWorkspace().then(() => true), pause(WAIT_MS, false, { ref: false })]);
+/** False if the workspace is not read in time. */
+export function waitForWorkspace(read: () => Promise<void>, ms = WAIT_MS): Promise<boolean> {
+  return Promise.race([read().then(() => true), pause(ms, false, { ref: false })]);
 }
 
-export function usesWorkspace({
-  selects,
-  target,
-  kind,
-  layout,
-  isPatchTarget = false,
-}: ManifestCompletionContext): boolean {
+export function usesWorkspace(context: ManifestCompletionContext): boolean {
+  const { selects, target, kind, layout, isPatchTarget = false } = context;
   const wantsLabels = kind === 'labelKey' || kind === 'labelValue' || layout !== undefined;
   return selects !== 'nothing' && wantsLabels && (isPatchTarget || isTarget(target.resource));
 }

@@ -17,6 +17,7 @@ import {
   totalCount,
   limitDiagnostics,
   omittedText,
+  type LimitedDiagnostics,
 } from '../../language/diagnostics';
 import { shownMessage } from '../../language/firstSentence';
 import { withoutIgnored } from '../../language/ignoreComments';
@@ -26,12 +27,12 @@ import {
   documentDiagnostics,
   FIRST_CHARACTER,
   lspSeverityOf,
-  type DocumentDiagnostics,
   type Severities,
 } from './documentDiagnostics';
 import { locationOf } from './goToSelected';
 import type { MatchCounts } from './matchCounts';
 import { rangeOf } from './queryFeatures';
+import type { After } from './documentWorker';
 
 /** Shown beside each diagnostic. */
 export const SOURCE = 'etcd LIST';
@@ -59,8 +60,7 @@ export interface PublisherParts {
   readonly counts: MatchCounts;
   readonly severities: () => Severities;
   readonly publish: (params: PublishDiagnosticsParams) => void;
-  /** Calls `action` once after that time; the result cancels it. */
-  readonly after: (ms: number, action: () => void) => () => void;
+  readonly after: After;
   /** Milliseconds of a monotonic clock. */
   readonly now: () => number;
 }
@@ -68,9 +68,9 @@ export interface PublisherParts {
 interface OpenDocument {
   readonly document: TextDocument;
   /** Duration of its last analysis; undefined before the first. */
-  tookMs: number | undefined;
+  tookMs?: number;
   /** Cancels the scheduled update. */
-  cancel: () => void;
+  cancel?: () => void;
   /** Number of the latest update: earlier ones are outdated. */
   update: number;
 }
@@ -95,19 +95,14 @@ export class DiagnosticsPublisher {
       this.schedule(known, diagnosticsDelay(known.tookMs));
       return;
     }
-    known?.cancel();
-    const opened: OpenDocument = {
-      document,
-      tookMs: undefined,
-      cancel: () => undefined,
-      update: 0,
-    };
+    known?.cancel?.();
+    const opened: OpenDocument = { document, update: 0 };
     this.open.set(document.uri, opened);
     this.schedule(opened, 0);
   }
 
   closed(uri: string): void {
-    this.open.get(uri)?.cancel();
+    this.open.get(uri)?.cancel?.();
     this.open.delete(uri);
     this.parts.analyses.delete(uri);
     this.parts.publish({ uri, diagnostics: [] });
@@ -115,10 +110,8 @@ export class DiagnosticsPublisher {
 
   /** Replaces the update that is already scheduled. */
   private schedule(open: OpenDocument, ms: number): void {
-    open.cancel();
-    open.cancel = this.parts.after(ms, () => {
-      void this.update(open);
-    });
+    open.cancel?.();
+    open.cancel = this.parts.after(ms, () => void this.update(open));
   }
 
   private async update(open: OpenDocument): Promise<void> {
@@ -146,7 +139,7 @@ export class DiagnosticsPublisher {
 /** The most severe ones, and one that says how many more there are. */
 export function lspDiagnostics(
   document: TextDocument,
-  found: DocumentDiagnostics,
+  found: LimitedDiagnostics,
   severities: Severities,
 ): LspDiagnostic[] {
   const isShown = (code: DiagnosticCode, doubted?: DiagnosticCode): boolean =>

@@ -7,7 +7,7 @@ import {
   type Diagnostic,
   type DiagnosticCode,
   type DiagnosticLevel,
-  type OmittedCounts,
+  type LimitedDiagnostics,
 } from '../../language/diagnostics';
 import type { StoredLabels } from '../../language/stored/storedLabels';
 import { whyNoMatch } from '../../language/stored/whyNoMatch';
@@ -51,12 +51,6 @@ export const NOT_COMPARED =
 
 export const NO_MORE_HOVERS = 'No hovers after this selector: there are too many.';
 
-export interface DocumentDiagnostics {
-  readonly diagnostics: readonly Diagnostic[];
-  /** The number of diagnostics left out, by code. */
-  readonly omitted: OmittedCounts;
-}
-
 export interface DiagnosticsSources {
   readonly stored: StoredLabels;
   readonly counts: MatchCounts;
@@ -68,19 +62,17 @@ export async function documentDiagnostics(
   result: AnalysisResult,
   parts: DiagnosticsSources,
   isWanted?: () => boolean,
-): Promise<DocumentDiagnostics> {
-  if (!result.done) {
+): Promise<LimitedDiagnostics> {
+  if (!result.answered) {
     const reason = reasons[result.why];
-    return {
-      diagnostics: reason ? [diagnostic('not-checked', reason, FIRST_CHARACTER)] : [],
-      omitted: {},
-    };
+    const diagnostics = reason ? [diagnostic('not-checked', reason, FIRST_CHARACTER)] : [];
+    return { diagnostics, omitted: {} };
   }
-  const { diagnostics, omitted, selectors, selectorCount } = result.analysis;
+  const { diagnostics, omitted, selectors, selectorCount } = result.value;
   const some = selectors.slice(0, MAX_COMPARED_SELECTORS);
   const compared: Diagnostic[] = [];
   await parts.counts.prepare(some, parts.stored, isWanted, (selector) => {
-    compared.push(...noMatchDiagnostics(selector, result.analysis, parts));
+    compared.push(...noMatchDiagnostics(selector, result.value, parts));
   });
   const rest = selectors
     .slice(MAX_COMPARED_SELECTORS)
@@ -95,20 +87,18 @@ export async function documentDiagnostics(
 export function diagnosticsAt(
   result: AnalysisResult,
   parts: DiagnosticsSources,
-  { start, end }: Span,
+  range: Span,
 ): Diagnostic[] {
-  if (!result.done) return [];
-  const { diagnostics, selectors } = result.analysis;
-  const isNear = ({ span }: { readonly span: Span }): boolean =>
-    span.start <= end && span.end >= start;
+  if (!result.answered) return [];
+  const { diagnostics, selectors } = result.value;
   const near = selectors
     .slice(0, MAX_COMPARED_SELECTORS)
-    .filter(({ span, anchor }) => isNear({ span }) || isNear({ span: anchor }));
-  return [
-    ...diagnostics,
-    ...near.flatMap((selector) => noMatchDiagnostics(selector, result.analysis, parts)),
-  ].filter(isNear);
+    .filter(({ span, anchor }) => touches(span, range) || touches(anchor, range));
+  const ofCluster = near.flatMap((selector) => noMatchDiagnostics(selector, result.value, parts));
+  return [...diagnostics, ...ofCluster].filter(({ span }) => touches(span, range));
 }
+
+export const touches = (a: Span, b: Span): boolean => a.start <= b.end && a.end >= b.start;
 
 /** Diagnostics that say already why their selector matches nothing. */
 const EXPLAINS_NO_MATCH: ReadonlySet<DiagnosticCode> = new Set<DiagnosticCode>([

@@ -62,10 +62,12 @@ interface Current {
   stopTimer: () => void;
 }
 
+/** Calls `action` once after that time; the result cancels it. */
+export type After = (ms: number, action: () => void) => () => void;
+
 export interface DocumentWorkerParts {
   readonly startThread: StartThread;
-  /** Calls `action` once after that time; the result cancels it. */
-  readonly after: (ms: number, action: () => void) => () => void;
+  readonly after: After;
   /** Called with each internal error. */
   readonly fault: (text: string) => void;
 }
@@ -118,6 +120,18 @@ export class DocumentWorker {
       });
       this.next();
     });
+  }
+
+  /** For a text that is no open document, so `name` is no URI of one. Undefined without a result. */
+  async requestOnce<Q extends 'definitions' | 'analyze'>(
+    method: Q,
+    name: string,
+    text: string,
+  ): Promise<WorkerRequests[Q]['result'] | undefined> {
+    const document = { uri: name, languageId: 'yaml', version: 0, getText: () => text };
+    const result = await this.request(document, method, null);
+    this.forget(name);
+    return result.answered ? result.value : undefined;
   }
 
   /** Returns whether they have changed. */

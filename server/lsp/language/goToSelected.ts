@@ -1,24 +1,22 @@
 /** "Go to definition" on a selector leads to the labels of what it selects. */
 import { existsSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import type { Location, LocationLink, Position } from 'vscode-languageserver/node';
+import { LocationLink, type Location, type Position } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { localPath } from '../../common/localPath';
-import type { Span } from '../../common/sourceText/span';
+import { type Span, contains } from '../../common/sourceText/span';
 import { findSelected } from '../../language/across/checkAcross';
-import { relatedTo } from '../../language/across/places';
 import { isKustomization } from '../../language/manifest/kubeObject';
 import { isTarget } from '../../language/manifest/summary';
 import type { RelatedPlace } from '../../language/diagnostics';
-import type { AnalysisCache } from './analysisCache';
 import { renderedAt } from './chartFeatures';
 import { rangeOf } from './queryFeatures';
 import { NO_PATH } from './workspaceObjects';
+import type { CompletionParts } from './completion';
+import { placeOfEntry } from '../../language/across/places';
 
-/** `readWorkspace` resolves when the index is filled. */
 export async function goToSelected(
-  analyses: AnalysisCache,
-  readWorkspace: () => Promise<void>,
+  { analyses, readWorkspace }: Pick<CompletionParts, 'analyses' | 'readWorkspace'>,
   document: TextDocument,
   position: Position,
 ): Promise<LocationLink[]> {
@@ -31,22 +29,17 @@ export async function goToSelected(
     .filter(({ path }) => existsSync(path));
   if (rendered[0] !== undefined) return linksTo(places, document, rendered[0].span);
   const result = await analyses.get(document);
-  const selector = (result.done ? result.analysis.selectors : []).find(
-    ({ span, target }) =>
-      span.start <= offset &&
-      offset <= span.end &&
-      (isTarget(target.resource) || isKustomization(document.uri)),
+  const selector = (result.answered ? result.value.selectors : []).find(
+    (each) =>
+      contains(each.span, offset) &&
+      (isTarget(each.target.resource) || isKustomization(document.uri)),
   );
   if (selector === undefined) return [];
   await readWorkspace();
   if (document.version !== version) return [];
   const [place] = await analyses.placesOf(document);
   const entries = place ? findSelected(place, selector) : [];
-  return linksTo(
-    entries.map((entry) => relatedTo(entry, 'Labels')),
-    document,
-    selector.span,
-  );
+  return linksTo(entries.map(placeOfEntry), document, selector.span);
 }
 
 function linksTo(
@@ -54,15 +47,9 @@ function linksTo(
   document: TextDocument,
   from: Span,
 ): LocationLink[] {
-  const originSelectionRange = rangeOf(document, from);
   return places.map((place) => {
     const { uri, range } = locationOf(place, document.uri);
-    return {
-      originSelectionRange,
-      targetUri: uri,
-      targetRange: range,
-      targetSelectionRange: range,
-    };
+    return LocationLink.create(uri, range, range, rangeOf(document, from));
   });
 }
 

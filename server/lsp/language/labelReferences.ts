@@ -85,8 +85,8 @@ async function referencesTo(parts: ReferenceParts, label: Label): Promise<Relate
   for (const document of parts.documents.all()) {
     const result = await parts.analyses.get(document);
     const place = parts.analyses.placeOf(document.uri);
-    if (result.done && place?.index === label.index)
-      files.set(place.path, { text: document.getText(), analysis: result.analysis });
+    if (result.answered && place?.index === label.index)
+      files.set(place.path, { text: document.getText(), analysis: result.value });
   }
   const found = [...files].flatMap(([path, file]) => referencesIn(path, file, label));
   return found.sort((a, b) => a.path.localeCompare(b.path));

@@ -4,6 +4,7 @@ import type { LabelIndex } from '../../store/labelIndex/labelIndex';
 import { countMatches } from '../../language/stored/selectorHover';
 import { isAboutOpenCluster, type StoredLabels } from '../../language/stored/storedLabels';
 import type { SelectorInfo, SelectorTarget } from '../../language/model';
+import { cached } from '../../language/cached';
 
 /** Longest time of counting before other requests get their turn. */
 const SLICE_MS = 20;
@@ -14,8 +15,7 @@ export class MatchCounts {
 
   /** Undefined when the index cannot say. */
   readonly of = (selector: SelectorInfo, index: LabelIndex): number | undefined => {
-    const counts = this.known.get(index) ?? new WeakMap<SelectorInfo, number | undefined>();
-    this.known.set(index, counts);
+    const counts = cached(this.known, index, () => new WeakMap<SelectorInfo, number | undefined>());
     if (!counts.has(selector)) counts.set(selector, countMatches(selector, index));
     return counts.get(selector);
   };

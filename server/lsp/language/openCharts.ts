@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isBelow, localPath } from '../../common/localPath';
 import { chartToRender, findHelm, isTemplate, mayRead, rootOf } from '../../helm/find';
-import { RELEASE, type CheckedChart, type CheckedTemplate } from '../../helm/model';
+import { RELEASE, type CheckedChart, type CheckedTemplate, failedChart } from '../../helm/model';
 import type { IndexedPath } from '../../language/across/checkAcross';
 import { ObjectIndex } from '../../language/across/objectIndex';
 import type { DocumentAnalysis } from '../../language/documentAnalysis';
 import type { Settings } from '../../protocol/settings';
-import type { DocumentWorker, HeldDocument } from './documentWorker';
+import type { DocumentWorker, HeldDocument, After } from './documentWorker';
 
 const CHART_DELAY_MS = 500;
 
@@ -16,7 +16,7 @@ export interface ChartParts {
   readonly worker: DocumentWorker;
   readonly settings: () => Pick<Settings, 'helm.enabled' | 'helm.valuesFiles'>;
   readonly isTrusted: () => boolean;
-  readonly after: (ms: number, action: () => void) => () => void;
+  readonly after: After;
   readonly folders: () => Promise<string[]>;
   /** Receives the open documents of a chart that has a new result. */
   readonly checked: (uris: readonly string[]) => void;
@@ -24,7 +24,7 @@ export interface ChartParts {
 
 interface OpenChart {
   /** Cancels the check that is scheduled or running. */
-  cancel: () => void;
+  cancel?: () => void;
   result?: CheckedChart | undefined;
   /** From the last render that worked: a selector that is half typed may break the next. */
   labels?: ObjectIndex | undefined;
@@ -45,8 +45,7 @@ export class OpenCharts {
     if (path === undefined) return;
     const { chart } = this.files.get(path) ?? { chart: chartToRender(path) };
     this.files.set(path, { document, chart });
-    if (chart !== undefined && !this.charts.has(chart))
-      this.charts.set(chart, { cancel: () => undefined });
+    if (chart !== undefined && !this.charts.has(chart)) this.charts.set(chart, {});
     this.refresh([path]);
   }
 
@@ -55,7 +54,7 @@ export class OpenCharts {
     const chart = this.files.get(path)?.chart;
     this.files.delete(path);
     if (chart !== undefined && this.urisOf(chart).length === 0) {
-      this.charts.get(chart)?.cancel();
+      this.charts.get(chart)?.cancel?.();
       this.charts.delete(chart);
     }
     // Its unsaved edits are gone.
@@ -67,7 +66,7 @@ export class OpenCharts {
     for (const [chart, open] of this.charts) {
       const read = [chart, ...this.valuesFiles(chart), ...(open.result?.nearby ?? [])];
       if (paths?.some((path) => read.some((each) => isBelow(each, path))) === false) continue;
-      open.cancel();
+      open.cancel?.();
       const stop = new AbortController();
       const stopTimer = this.parts.after(CHART_DELAY_MS, () => {
         const signal = AbortSignal.any([stop.signal, this.parts.worker.disposed]);
@@ -116,7 +115,7 @@ export class OpenCharts {
 
   private async update(chart: string, open: OpenChart, signal: AbortSignal): Promise<void> {
     const isOn = this.parts.settings()['helm.enabled'] && !signal.aborted;
-    const result = isOn ? await this.check(chart, signal).catch(failed) : undefined;
+    const result = isOn ? await this.check(chart, signal).catch(failedChart) : undefined;
     if (signal.aborted) return;
     open.result = result;
     if (result?.failure === undefined) open.labels = result && indexOfLabels(chart, result);
@@ -124,10 +123,10 @@ export class OpenCharts {
   }
 
   private async check(chart: string, signal: AbortSignal): Promise<CheckedChart> {
-    if (!this.parts.isTrusted()) return failed('trust this workspace to let Helm render it');
+    if (!this.parts.isTrusted()) return failedChart('trust this workspace to let Helm render it');
     const folders = await this.parts.folders();
     if (!folders.some((folder) => isBelow(folder, chart)))
-      return failed(`${join(chart, 'Chart.yaml')} is outside the folders of this workspace`);
+      return failedChart(`${join(chart, 'Chart.yaml')} is outside the folders of this workspace`);
     const helm = findHelm(process.env, folders);
     const root = rootOf(chart, folders);
     const unsaved = new Map(
@@ -144,19 +143,11 @@ export class OpenCharts {
 
   /** The worker limits the time and memory that a chart's output may take. */
   private async analyze(text: string): Promise<DocumentAnalysis> {
-    const { worker } = this.parts;
-    const document = { uri: 'rendered:', languageId: 'yaml', version: 0, getText: () => text };
-    const answer = await worker.request(document, 'analyze', null);
-    worker.forget(document.uri);
-    if (!answer.answered) throw new Error('its output is too large or nested too deeply');
-    return answer.value;
+    const analysis = await this.parts.worker.requestOnce('analyze', 'rendered:', text);
+    if (analysis === undefined) throw new Error('its output is too large or nested too deeply');
+    return analysis;
   }
 }
-
-const failed = (why: unknown): CheckedChart => ({
-  failure: why instanceof Error ? why.message : String(why),
-  templates: new Map(),
-});
 
 /** What completion inserts must be right for every release. */
 function indexOfLabels(chart: string, { templates }: CheckedChart): ObjectIndex {

@@ -1,19 +1,9 @@
 /** Registers the language features with the editor. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import type {
   CancellationToken,
-  CodeAction,
-  CodeLens,
-  CompletionList,
   Connection,
-  InlayHint,
-  Location,
-  LocationLink,
   ServerCapabilities,
-  CodeActionParams,
-  InlayHintParams,
   TextDocumentIdentifier,
-  TextDocumentPositionParams,
 } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { HAS_FIELD_SELECTOR } from '../../language/knownResources';
@@ -25,7 +15,7 @@ import type { StartProgress } from '../progress';
 import { AnalysisCache } from './analysisCache';
 import { ClosedProblems } from './closedProblems';
 import { ACTION_KINDS, codeActions } from './codeActions';
-import { complete, TRIGGERS, type CompletionParts } from './completion';
+import { complete, TRIGGERS, type CompletionParts, waitForWorkspace } from './completion';
 import { DiagnosticsPublisher } from './diagnosticsPublisher';
 import type { Severities } from './documentDiagnostics';
 import { queryLenses } from './queryLenses';
@@ -37,13 +27,13 @@ import {
   selectorInlayHints,
   selectorLenses,
   WAIT_MS,
-  type SelectorParts,
 } from './selectorFeatures';
 import { goToSelected } from './goToSelected';
 import { hoverLabel, labelReferences } from './labelReferences';
 import { OpenCharts } from './openCharts';
 import { watchWorkspace, workspaceFolders, type WorkspacePort } from './watchWorkspace';
 import { NO_PATH, WorkspaceObjects } from './workspaceObjects';
+import type { After } from './documentWorker';
 
 export const languageCapabilities = {
   completionProvider: { triggerCharacters: TRIGGERS },
@@ -82,7 +72,7 @@ export interface LanguageParts extends Omit<CompletionParts, 'analyses' | 'readW
   readonly settings: () => Settings;
   readonly startProgress: StartProgress;
   readonly isTrusted: () => boolean;
-  readonly after: (ms: number, action: () => void) => () => void;
+  readonly after: After;
   /** Makes the editor ask for code lenses and inlay hints again. */
   readonly refresh: () => void;
 }
@@ -101,63 +91,40 @@ export interface Language {
 }
 
 export function registerLanguage(port: LanguagePort, parts: LanguageParts): Language {
-  const { worker, documents, stored, severities, refresh } = parts;
+  const { worker, documents, refresh } = parts;
   const counts = new MatchCounts();
-  const checks = createDiagnostics(port, parts, counts);
+  const checks = startChecks(port, parts, counts);
   const { analyses, diagnostics, closed, charts, objects, readWorkspace } = checks;
-  const isWorkspaceRead = (): Promise<boolean> =>
-    Promise.race([readWorkspace().then(() => true), sleep(WAIT_MS, false, { ref: false })]);
-  const selectors: SelectorParts = { worker, analyses, stored, counts, isWorkspaceRead };
-  const references = { analyses, saved: closed.saved, documents, readWorkspace, isWorkspaceRead };
-  followChanges(parts, checks);
+  const isWorkspaceRead = (): Promise<boolean> => waitForWorkspace(readWorkspace, WAIT_MS);
+  const all = { ...parts, analyses, counts, saved: closed.saved, readWorkspace, isWorkspaceRead };
   const answer = answering(documents);
   port.onCompletion(
-    answer<CompletionList>(({ document, params, signal }) =>
-      complete({ ...parts, analyses, readWorkspace }, document, params.position, signal),
-    ),
+    answer((document, { position }, signal) => complete(all, document, position, signal)),
   );
   port.onCodeAction(
-    answer<CodeAction[], CodeActionParams>(({ document, params, signal }) =>
-      codeActions(
-        { ...selectors, severities },
-        { document, range: params.range, context: params.context, signal },
-      ),
+    answer((document, { range, context }, signal) =>
+      codeActions(all, { document, range, context, signal }),
     ),
   );
   port.onCodeLens(
-    answer<CodeLens[], DocumentParams>(async ({ document, signal }) => {
+    answer(async (document, _, signal) => {
       // Counting selectors also finds the custom resources that the queries name.
       const [ofQueries, ofSelectors, ofChart] = await Promise.all([
         queryLenses(worker, document, signal),
-        selectorLenses(selectors, document),
-        chartLens(selectors, document),
+        selectorLenses(all, document),
+        chartLens(all, document),
       ]);
       return ofQueries.length > 0 ? ofQueries : [...ofChart, ...ofSelectors];
     }),
   );
-  port.languages.inlayHint.on(
-    answer<InlayHint[], InlayHintParams>(({ document, params }) =>
-      selectorInlayHints(selectors, document, params.range),
-    ),
-  );
-  port.onDefinition(
-    answer<LocationLink[]>(({ document, params }) =>
-      goToSelected(analyses, readWorkspace, document, params.position),
-    ),
-  );
-  port.onReferences(
-    answer<Location[]>(({ document, params }) =>
-      labelReferences(references, document, params.position),
-    ),
-  );
-  port.onDocumentSymbol(
-    answer(({ document, signal }) => documentSymbols(worker, document, signal)),
-  );
-  port.onFoldingRanges(answer(({ document, signal }) => foldingRanges(worker, document, signal)));
-  port.onDocumentFormatting(answer(({ document, signal }) => formatting(worker, document, signal)));
-  port.languages.semanticTokens.on(
-    answer(({ document, signal }) => semanticTokens(worker, document, signal)),
-  );
+  const { inlayHint, semanticTokens: tokens } = port.languages;
+  inlayHint.on(answer((document, { range }) => selectorInlayHints(all, document, range)));
+  port.onDefinition(answer((document, { position }) => goToSelected(all, document, position)));
+  port.onReferences(answer((document, { position }) => labelReferences(all, document, position)));
+  port.onDocumentSymbol(answer((document, _, signal) => documentSymbols(worker, document, signal)));
+  port.onFoldingRanges(answer((document, _, signal) => foldingRanges(worker, document, signal)));
+  port.onDocumentFormatting(answer((document, _, signal) => formatting(worker, document, signal)));
+  tokens.on(answer((document, _, signal) => semanticTokens(worker, document, signal)));
   return {
     workspace: { objects, readWorkspace },
     settingsChanged: () => {
@@ -176,35 +143,11 @@ export function registerLanguage(port: LanguagePort, parts: LanguageParts): Lang
       refresh();
     },
     hover: async (document, position, signal) =>
-      (await hoverSelector(selectors, document, position, signal)) ??
-      hoverLabel(references, document, position),
+      (await hoverSelector(all, document, position, signal)) ?? hoverLabel(all, document, position),
   };
 }
 
-function followChanges(
-  { worker, documents, stored, refresh }: LanguageParts,
-  { diagnostics, closed, charts, definitionsChanged }: Diagnostics,
-): void {
-  documents.onDidChangeContent(({ document }) => {
-    worker.changed(document);
-    charts.changed(document);
-    closed.changed(document.uri);
-    diagnostics.changed(document);
-  });
-  documents.onDidClose(({ document }) => {
-    charts.closed(document.uri);
-    closed.closed(document.uri);
-    diagnostics.closed(document.uri);
-    stored.forget(document.uri);
-  });
-  stored.onChanged(() => {
-    if (worker.setCustomResources(stored.customResources)) definitionsChanged();
-    refresh();
-    diagnostics.refresh();
-  });
-}
-
-interface Diagnostics extends Workspace {
+interface Checks extends Workspace {
   readonly analyses: AnalysisCache;
   readonly diagnostics: DiagnosticsPublisher;
   readonly closed: ClosedProblems;
@@ -213,12 +156,8 @@ interface Diagnostics extends Workspace {
 }
 
 /** Reads the workspace once a manifest, or a document that needs other files, has diagnostics. */
-function createDiagnostics(
-  port: LanguagePort,
-  parts: LanguageParts,
-  counts: MatchCounts,
-): Diagnostics {
-  const { worker, documents, stored, severities, after, isTrusted, startProgress } = parts;
+function startChecks(port: LanguagePort, parts: LanguageParts, counts: MatchCounts): Checks {
+  const { worker, documents, stored, isTrusted, startProgress } = parts;
   const objects = new WorkspaceObjects((uris) => {
     diagnostics.refresh(uris);
     closed.refresh();
@@ -238,7 +177,6 @@ function createDiagnostics(
       parts.refresh();
     },
   });
-  const filesChanged = (paths: readonly string[]): void => charts.refresh(paths);
   const analyses = new AnalysisCache(worker, objects, charts);
   const definitionsChanged = (): void => {
     analyses.clear();
@@ -249,7 +187,7 @@ function createDiagnostics(
   let reading: Promise<void> | undefined;
   const search = async (): Promise<void> => {
     const progress = startProgress('Checking selectors against the workspace', false);
-    await watchWorkspace(port, { worker, objects, closed, definitionsChanged, filesChanged }).catch(
+    await watchWorkspace(port, { worker, objects, closed, charts, definitionsChanged }).catch(
       (error: unknown) => port.console.debug(`Cannot watch the workspace: ${String(error)}`),
     );
     objects.searchEnded();
@@ -265,34 +203,39 @@ function createDiagnostics(
     return HAS_FIELD_SELECTOR.test(text) || (isOn() && isKubeObject(text));
   };
   const diagnostics = new DiagnosticsPublisher({
+    ...parts,
     analyses,
-    stored,
     counts,
-    severities,
-    after,
     now: () => performance.now(),
     publish: (params) => {
       void port.sendDiagnostics(params);
       if (reading === undefined && needsWorkspace(params.uri)) void readWorkspace();
     },
   });
+  documents.onDidChangeContent(({ document }) => {
+    worker.changed(document);
+    charts.changed(document);
+    closed.changed(document.uri);
+    diagnostics.changed(document);
+  });
+  documents.onDidClose(({ document }) => {
+    charts.closed(document.uri);
+    closed.closed(document.uri);
+    diagnostics.closed(document.uri);
+    stored.forget(document.uri);
+  });
+  stored.onChanged(() => {
+    if (worker.setCustomResources(stored.customResources)) definitionsChanged();
+    parts.refresh();
+    diagnostics.refresh();
+  });
   return { analyses, diagnostics, closed, charts, objects, readWorkspace, definitionsChanged };
-}
-
-interface DocumentParams {
-  readonly textDocument: TextDocumentIdentifier;
-}
-
-interface DocumentRequest<P> {
-  readonly document: TextDocument;
-  readonly params: P;
-  readonly signal: AbortSignal;
 }
 
 /** Null for documents that are not open. The signal aborts when the editor cancels the request. */
 function answering(documents: OpenDocuments) {
-  return <R, P extends DocumentParams = TextDocumentPositionParams>(
-      work: (request: DocumentRequest<P>) => Promise<R>,
+  return <R, P extends { readonly textDocument: TextDocumentIdentifier }>(
+      work: (document: TextDocument, params: P, signal: AbortSignal) => Promise<R>,
     ) =>
     async (params: P, token: CancellationToken): Promise<R | null> => {
       const document = documents.get(params.textDocument.uri);
@@ -301,7 +244,7 @@ function answering(documents: OpenDocuments) {
       if (token.isCancellationRequested) stop.abort();
       const listening = token.onCancellationRequested(() => stop.abort());
       try {
-        return await work({ document, params, signal: stop.signal });
+        return await work(document, params, stop.signal);
       } finally {
         listening.dispose();
       }

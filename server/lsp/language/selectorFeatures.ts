@@ -3,7 +3,6 @@ import type { CodeLens, Command, InlayHint, Position, Range } from 'vscode-langu
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import type { Span } from '../../common/sourceText/span';
 import { findSelected } from '../../language/across/checkAcross';
-import { relatedTo, titleOf } from '../../language/across/places';
 import { isKustomization } from '../../language/manifest/kubeObject';
 import { isTarget } from '../../language/manifest/summary';
 import {
@@ -25,6 +24,7 @@ import { isMissExplained } from './documentDiagnostics';
 import type { DocumentWorker } from './documentWorker';
 import { currentResult, rangeOf } from './queryFeatures';
 import { storedIndex, storedResource, type MatchCounts } from './matchCounts';
+import { placeOfEntry } from '../../language/across/places';
 
 export interface SelectorParts {
   readonly worker: DocumentWorker;
@@ -84,12 +84,9 @@ async function selectedInWorkspace(
   if (!isComplete || !isIndexed || !(await isWorkspaceRead?.())) return undefined;
   const result = await analyses.get(document);
   const place = analyses.placeOf(document.uri);
-  if (!result.done || place === undefined) return undefined;
-  if (isMissExplained(selector, result.analysis.diagnostics)) return undefined;
-  const selected = findSelected(place, selector).map((entry) => ({
-    ...relatedTo(entry, ''),
-    message: titleOf(entry.object),
-  }));
+  if (!result.answered || place === undefined) return undefined;
+  if (isMissExplained(selector, result.value.diagnostics)) return undefined;
+  const selected = findSelected(place, selector).map(placeOfEntry);
   if (selected.length > 0) return { text: selectsText(selected, place.path), isMatch: true };
   // A query or a command is meant for a cluster.
   if (form === 'text' || selector.requirements.length === 0) return undefined;
@@ -100,12 +97,10 @@ async function selectedInWorkspace(
 export async function chartLens(parts: SelectorParts, document: TextDocument): Promise<CodeLens[]> {
   const { charts } = parts.analyses;
   const note = charts?.templateOf(document)?.note;
-  if (note) return [lensAt(document, { anchor: note.span }, { title: note.message, command: '' })];
+  if (note) return [lensAt(document, note.span, note.message)];
   const failure = charts?.failureOf(document);
   const [first] = failure === undefined ? [] : await selectorsOf(parts, document);
-  return first
-    ? [lensAt(document, first, { title: `Chart not checked: ${failure}`, command: '' })]
-    : [];
+  return first ? [lensAt(document, first.anchor, `Chart not checked: ${failure}`)] : [];
 }
 
 /** One lens above each selector whose objects were counted. */
@@ -124,14 +119,12 @@ export async function selectorLenses(
     const title = selectorLensTitle(selector, storedIndex(selector, stored), counts.of);
     return title === undefined
       ? []
-      : [lensAt(document, selector, { title, ...listCommand(selector) })];
+      : [lensAt(document, selector.anchor, title, listCommand(selector))];
   });
   const next = all
     .slice(MAX_WITH_LENSES)
     .find((selector) => storedIndex(selector, stored) !== undefined);
-  return next === undefined
-    ? lenses
-    : [...lenses, lensAt(document, next, { title: NO_MORE_LENSES, command: '' })];
+  return next ? [...lenses, lensAt(document, next.anchor, NO_MORE_LENSES)] : lenses;
 }
 
 /** Selectors with a lens; a generated file may have thousands. */
@@ -139,12 +132,10 @@ export const MAX_WITH_LENSES = 1_000;
 
 const NO_MORE_LENSES = 'No counts from here on: more than 1,000 selectors';
 
-function lensAt(
-  document: TextDocument,
-  { anchor }: Pick<SelectorInfo, 'anchor'>,
-  command: Command,
-): CodeLens {
-  return { range: rangeOf(document, anchor), command };
+const NO_COMMAND: Omit<Command, 'title'> = { command: '' };
+
+function lensAt(document: TextDocument, span: Span, title: string, action = NO_COMMAND): CodeLens {
+  return { range: rangeOf(document, span), command: { title, ...action } };
 }
 
 /** Lists what the selector selects. Does nothing where no single list returns it. */
@@ -153,7 +144,7 @@ function listCommand(selector: SelectorInfo): Omit<Command, 'title'> {
   const all = requirements.length === 0 && emptyMeaning === 'all';
   const [selected, ...others] = all ? [{ labels: '', fields: '' }] : alternatives;
   const isNothing = requirements.length === 0 && !all;
-  if (selected === undefined || others.length > 0 || isNothing) return { command: '' };
+  if (selected === undefined || others.length > 0 || isNothing) return NO_COMMAND;
   const { resource = '', namespace = '' } = target;
   const objects: SelectedObjects = {
     resource,
@@ -197,7 +188,7 @@ async function selectorsOf(
 ): Promise<readonly SelectorInfo[]> {
   const { version } = document;
   const result = await analyses.get(document);
-  return result.done && document.version === version ? result.analysis.selectors : [];
+  return result.answered && document.version === version ? result.value.selectors : [];
 }
 
 /** Starts to read the labels that the selectors need and that were not read yet. */

@@ -127,11 +127,8 @@ async function checkMatches(
       isComplete: true,
       emptyMeaning: 'all',
     };
-    return toProblems(
-      whyNoMatch(selector, index, objects.compare([selector])),
-      field,
-      query[field],
-    );
+    const diagnostics = whyNoMatch(selector, index, objects.compare([selector]));
+    return toProblems(diagnostics, field, query[field]);
   });
 }
 

@@ -7,11 +7,11 @@ import {
 import { localPath } from '../../common/localPath';
 import { mayNeedAnalysis } from '../../language/manifest/prefilter';
 import { mayHaveSummary } from '../../language/manifest/summarizeFile';
-import type { WorkerRequests } from '../../language/worker/messages';
 import type { ClosedProblems } from './closedProblems';
 import type { DocumentWorker } from './documentWorker';
 import { WorkspaceFiles } from './workspaceFiles';
 import type { WorkspaceObjects } from './workspaceObjects';
+import type { OpenCharts } from './openCharts';
 
 export type WorkspacePort = Pick<
   Connection,
@@ -29,7 +29,7 @@ export interface WatchParts {
   readonly objects: WorkspaceObjects;
   readonly closed: ClosedProblems;
   readonly definitionsChanged: () => void;
-  readonly filesChanged?: (paths: readonly string[]) => void;
+  readonly charts: OpenCharts;
 }
 
 /**
@@ -38,15 +38,16 @@ export interface WatchParts {
  */
 export async function watchWorkspace(
   port: WorkspacePort,
-  { worker, objects, closed, definitionsChanged, filesChanged }: WatchParts,
+  { worker, objects, closed, charts, definitionsChanged }: WatchParts,
 ): Promise<void> {
+  // The worker limits the time and memory that a file may take.
   const files = new WorkspaceFiles({
     signal: worker.disposed,
     urgent: () => objects.urgent(),
-    parse: async (text) => (await askWorker(worker, 'definitions', 'definitions:', text)) ?? [],
+    parse: async (text) => (await worker.requestOnce('definitions', 'definitions:', text)) ?? [],
     summarize: async (path, text) => {
       const isWanted = mayHaveSummary(path, text) || mayHaveFindings(path, text);
-      const analysis = isWanted ? await askWorker(worker, 'analyze', path, text) : undefined;
+      const analysis = isWanted ? await worker.requestOnce('analyze', path, text) : undefined;
       closed.setSaved(path, analysis && { text, analysis });
       return analysis?.summary;
     },
@@ -68,10 +69,10 @@ export async function watchWorkspace(
   };
   port.workspace.onDidChangeWorkspaceFolders(() => void readFolders());
   port.onDidChangeWatchedFiles(({ changes }) => {
-    filesChanged?.(localPaths(changes));
+    charts.refresh(localPaths(changes));
     void readAgain(localPaths(changes));
   });
-  objects.onClosed((path) => void readAgain([path]));
+  objects.readAgain = (path) => void readAgain([path]);
   // Watch first, so that no change during the search is missed.
   await port.client.register(DidChangeWatchedFilesNotification.type, { watchers: WATCHERS });
   await readFolders();
@@ -87,17 +88,4 @@ function mayHaveFindings(path: string, text: string): boolean {
 
 function localPaths(files: readonly { readonly uri: string }[]): string[] {
   return files.flatMap(({ uri }) => localPath(uri) ?? []);
-}
-
-/** The worker limits the time and memory that a file may take. `name` is no open document's URI. */
-async function askWorker<M extends 'definitions' | 'analyze'>(
-  worker: DocumentWorker,
-  method: M,
-  name: string,
-  text: string,
-): Promise<WorkerRequests[M]['result'] | undefined> {
-  const document = { uri: name, languageId: 'yaml', version: 0, getText: () => text };
-  const result = await worker.request(document, method, null);
-  worker.forget(name);
-  return result.answered ? result.value : undefined;
 }

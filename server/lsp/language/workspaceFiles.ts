@@ -44,8 +44,8 @@ export interface WorkspaceFilesParts {
 
 export class WorkspaceFiles {
   private folders: readonly string[] = [];
-  private readonly byFile = new Map<string, readonly KnownCustomResource[]>();
-  private readonly known = new Set<string>();
+  /** The files that were read, each with its definitions. */
+  private readonly known = new Map<string, readonly KnownCustomResource[]>();
   /** Files and folders to read again. */
   private readonly outdated = new Set<string>();
   private reading = Promise.resolve();
@@ -119,8 +119,7 @@ export class WorkspaceFiles {
   private forget(paths: ReadonlySet<string>): string[] {
     const isBelow = (path: string): boolean =>
       paths.has(path) || (dirname(path) !== path && isBelow(dirname(path)));
-    for (const file of [...this.byFile.keys()].filter(isBelow)) this.byFile.delete(file);
-    const gone = [...this.known].filter(isBelow);
+    const gone = [...this.known.keys()].filter(isBelow);
     for (const file of gone) this.known.delete(file);
     return gone;
   }
@@ -156,15 +155,14 @@ export class WorkspaceFiles {
     const { parse, summarize, indexed } = this.parts;
     const bytes = readAtOnce(file, largest) ?? new Uint8Array();
     const text = decodeText(bytes);
-    if (HAS_DEFINITION.test(text)) this.byFile.set(file, await parse(text));
-    this.known.add(file);
+    this.known.set(file, HAS_DEFINITION.test(text) ? await parse(text) : []);
     indexed(file, await summarize(file, text));
     return bytes.length;
   }
 
   private report(): void {
-    const files = [...this.byFile.keys()].sort();
-    const resources = mergeDefinitions(files.flatMap((file) => this.byFile.get(file) ?? []));
+    const files = [...this.known].flatMap(([file, all]) => (all.length > 0 ? file : [])).sort();
+    const resources = mergeDefinitions(files.flatMap((file) => this.known.get(file) ?? []));
     const json = JSON.stringify(resources);
     if (json === this.reported) return;
     this.reported = json;

@@ -2,7 +2,12 @@
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { localPath } from '../../common/localPath';
-import { indexAlone, withChecksAcross, type IndexedPath } from '../../language/across/checkAcross';
+import {
+  indexAlone,
+  withChecksAcross,
+  type IndexedPath,
+  isVersionWarning,
+} from '../../language/across/checkAcross';
 import { compareWithWorkspace } from '../../language/across/compareWithWorkspace';
 import { ObjectIndex } from '../../language/across/objectIndex';
 import {
@@ -46,7 +51,7 @@ export class WorkspaceObjects {
   private reportedVersion = 0;
   /** Until the workspace is read: the open files whose needed files are read, with the words sought. */
   private served: Map<string, string> | undefined;
-  /** Undefined until the workspace is watched. */
+  /** Reads a saved file, and then calls `flush`. Undefined until the workspace is watched. */
   readAgain: ((path: string) => void) | undefined;
 
   /** `changed` receives the open documents whose diagnostics may be outdated. */
@@ -91,8 +96,7 @@ export class WorkspaceObjects {
 
   /** Until the workspace is read, holds back the diagnostics that a file not yet read may disprove. */
   checkAcross(analysis: DocumentAnalysis, place: IndexedPath): DocumentAnalysis {
-    if (analysis.diagnostics.some(({ code }) => code === 'version-in-selector'))
-      this.dependent.add(place.path);
+    if (analysis.diagnostics.some(isVersionWarning)) this.dependent.add(place.path);
     if (this.served === undefined || place.path === NO_PATH)
       return withChecksAcross(analysis, place);
     if (!this.isServed(place.path)) return analysis;
@@ -171,11 +175,6 @@ export class WorkspaceObjects {
     this.kustomize = new KustomizeContext();
     if (this.readAgain === undefined) this.flush();
     else this.readAgain(path);
-  }
-
-  /** `readAgain` must read the saved file, and then call `flush`. */
-  onClosed(readAgain: (path: string) => void): void {
-    this.readAgain = readAgain;
   }
 
   /** Reports the changes since the last call. */

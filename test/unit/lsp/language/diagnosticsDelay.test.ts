@@ -12,8 +12,8 @@ import { change, diagnosticsOf, documentOf, Timers } from './support';
 import { EMPTY_ANALYSIS } from '../../../../server/language/documentAnalysis';
 
 const resultWith = (message: string): AnalysisResult => ({
-  done: true,
-  analysis: {
+  answered: true,
+  value: {
     ...EMPTY_ANALYSIS,
     diagnostics: [diagnostic('label-value', message, { start: 0, end: 1 })],
   },

@@ -30,8 +30,8 @@ const text = 'x\n'.repeat(20_000);
 const document = TextDocument.create('file:///a.yaml', 'yaml', 1, text);
 
 const found = (diagnostics: readonly Diagnostic[], omitted = {}): AnalysisResult => ({
-  done: true,
-  analysis: { ...EMPTY_ANALYSIS, diagnostics, omitted },
+  answered: true,
+  value: { ...EMPTY_ANALYSIS, diagnostics, omitted },
 });
 
 async function shown(
@@ -102,13 +102,13 @@ describe('diagnostics', () => {
     ['ended', 'too large or nested too deeply'],
     ['fault', 'an internal error'],
   ] as const)('say why a document was not checked: %s', async (why, words) => {
-    const [only] = await shown({ done: false, why });
+    const [only] = await shown({ answered: false, why });
     expect(only?.code).toBe('not-checked');
     expect(only?.message).toContain(words);
   });
 
   it('are empty for a text that has changed', async () => {
-    expect(await shown({ done: false, why: 'outdated' })).toEqual([]);
+    expect(await shown({ answered: false, why: 'outdated' })).toEqual([]);
   });
 });
 
@@ -137,8 +137,8 @@ function storing(index: LabelIndex): StoredLabels & { asked: number } {
 
 const sites = (count: number): SelectorInfo[] => Array.from({ length: count }, (_, i) => site(i));
 const looked = (all: readonly SelectorInfo[], selectorCount = all.length): AnalysisResult => ({
-  done: true,
-  analysis: { ...EMPTY_ANALYSIS, selectors: all, selectorCount },
+  answered: true,
+  value: { ...EMPTY_ANALYSIS, selectors: all, selectorCount },
 });
 const messages = (findings: readonly Diagnostic[]): string[] =>
   findings.flatMap(({ code, message }) => (code === 'not-checked' ? [message] : []));
