@@ -1,8 +1,7 @@
 /** Diagnostics and code actions as plain data with offsets, and how many of them a document shows. */
 import { thousands } from '../common/text/numbers';
-import type { Span } from '../kube/selectors';
 import type { LinePosition } from '../common/sourceText/lines';
-import type { Edit } from '../common/sourceText/span';
+import type { Edit, Span } from '../common/sourceText/span';
 import { editsInDocument, type MappedText } from '../common/sourceText/mappedText';
 import { sum } from '../common/sum';
 import { groupBy } from '../common/groupBy';

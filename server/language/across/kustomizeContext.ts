@@ -12,7 +12,7 @@ import { foldersAbove } from './repository';
 import { versionText } from '../manifest/checkVersionLabels';
 import { summarizeFile } from '../manifest/summarizeFile';
 import type { FileSummary } from '../manifest/summary';
-import { DIAGNOSTICS, withoutCodes, type DiagnosticCode, type Omission } from '../diagnostics';
+import { withoutCodes, type DiagnosticCode, type Omission, severityOf } from '../diagnostics';
 import type { LabelDiagnostic } from '../manifest/diagnosticCollector';
 import { parseEdits, type EditFile, type FieldEdit } from '../manifest/patchEdits';
 import { MAX_HANDWRITTEN_LENGTH } from '../manifest/prefilter';
@@ -49,7 +49,7 @@ function hasFillable(diagnostics: Analysis['diagnostics'], path: string): boolea
 /** Errors that Kustomize does not stop at. It copies the label values of a kustomization to objects. */
 function isRepairable(code: DiagnosticCode, path: string): boolean {
   if (isKustomization(path)) return code === 'label-value';
-  const isError = DIAGNOSTICS[code].severity === 'error' && code !== 'syntax' && code !== 'query';
+  const isError = severityOf(code) === 'error' && code !== 'syntax' && code !== 'query';
   return isError && /\.(?:ya?ml|json)$/i.test(path);
 }
 

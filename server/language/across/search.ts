@@ -189,18 +189,18 @@ export class Search {
   /** No superset if the namespace is unknown, or if a kustomization may replace namespaces. */
   inNamespace(role: string, namespace: string | undefined): Superset[] {
     const { index } = this;
-    if (namespace === undefined || this.isMoved(this.path)) return [];
+    if (namespace === undefined || index.overlays.isMoved(this.path)) return [];
     return [[index.get(role, 'in', namespace), index.get(role, 'in', ''), index.moved()]];
   }
 
   mayShareNamespace(namespace: string | undefined, { path, object }: IndexedObject): boolean {
     if (namespace === undefined || (object.namespace ?? namespace) === namespace) return true;
-    return this.isMoved(path) || this.isMoved(this.path);
+    return [path, this.path].some((each) => this.index.overlays.isMoved(each));
   }
 
   /** Where an object of this file ends up, whose own namespace is `own`. The empty text means any. */
   builtNamespaces(path: string, own = ''): readonly string[] {
-    return this.isMoved(path) ? this.index.overlays.namespacesOf(path) : [own];
+    return this.index.overlays.isMoved(path) ? this.index.overlays.namespacesOf(path) : [own];
   }
 
   /** Stricter than `mayShareNamespace`: it trusts that all kustomizations are in the index. */
@@ -216,12 +216,8 @@ export class Search {
       if (paths.some((path) => movesFile(applier, path, this.index))) return [];
     }
     // A kustomization that is not in the index may still move the objects.
-    const omission = { isNamespace: !this.isMoved(this.path), hasNamespaceSelector };
+    const omission = { isNamespace: !this.index.overlays.isMoved(this.path), hasNamespaceSelector };
     return [{ ...found, omission }];
-  }
-
-  private isMoved(path: string): boolean {
-    return this.index.overlays.isMoved(path);
   }
 
   /** Objects with a selector of this purpose that matches the known labels of `selected`. */

@@ -10,7 +10,7 @@ import { invalid, requirementMatcher, labelSelectorJson } from '../../kube/selec
 import { diagnostic, type CodeAction } from '../diagnostics';
 import type { SelectorRequirement } from '../model';
 import { findTypo, type Typo } from '../selectors/typos';
-import { insertBelow, insertEntry } from '../yaml/editYaml';
+import { insertBelow, insertEntry, type NewLabel } from '../yaml/editYaml';
 import {
   type YamlEntry,
   type YamlTree,
@@ -24,6 +24,7 @@ import type { KubeObject } from './kubeObject';
 import { replaceScalarFix } from './scalarFixes';
 import type { ManifestSelectorField } from './selectorFields';
 import { type ParsedSelector, selectorSpan } from './selectorInfo';
+import type { Edit } from '../../common/sourceText/span';
 
 /** A Pod or Pod template with its labels. */
 interface Template {
@@ -177,11 +178,8 @@ function titleOf(missing: number, changed: number): string {
   return missing === 1 ? 'Add missing label to template' : 'Add missing labels to template';
 }
 
-function insertLabels(
-  tree: YamlTree,
-  { value, metadata, labels }: Template,
-  missing: readonly { readonly key: string; readonly value: string }[],
-): CodeAction['edits'] | undefined {
+function insertLabels(tree: YamlTree, template: Template, missing: NewLabel[]): Edit[] | undefined {
+  const { value, metadata, labels } = template;
   if (labels !== undefined) return insertBelow(tree, labels, [], missing);
   if (metadata !== undefined) return insertBelow(tree, metadata, ['labels'], missing);
   return insertEntry(tree, value, ['metadata', 'labels'], missing);

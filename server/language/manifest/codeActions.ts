@@ -1,13 +1,8 @@
 /** Offers other ways to write the selector at the cursor. */
 import { isSeq, isMap } from 'yaml';
-import {
-  type Span,
-  parseLabelSelectorDetailed,
-  labelKeyErrors,
-  labelValueErrors,
-} from '../../kube/selectors';
+import { parseLabelSelectorDetailed, labelKeyErrors, labelValueErrors } from '../../kube/selectors';
 import { type CodeAction, optionalFix } from '../diagnostics';
-import { type Edit, contains } from '../../common/sourceText/span';
+import { type Edit, contains, type Span } from '../../common/sourceText/span';
 import type { SelectorInfo } from '../model';
 import { expressionToYaml, selectorLines } from '../selectors/copySelector';
 import { textActions } from '../selectors/rewriteSelector';

@@ -67,9 +67,6 @@ function findEditedKeys(text: string): string[] {
   const inMaps = WHOLE_MAP.test(text) ? text.match(/(?<![\w./-])[\w./-]{1,317}(?=["']?:)/g) : null;
   const keys = new Set([...inPaths, ...(inMaps ?? []), ...(DELETES.test(text) ? [DELETION] : [])]);
   if (text.includes('namespaceSelector')) keys.add('namespaceSelector');
-  return keys.has('matchExpressions') || inPaths.some(isInExpressions) ? ['*'] : [...keys];
-}
-
-function isInExpressions(path: string): boolean {
-  return path.startsWith('matchExpressions');
+  const isInExpressions = inPaths.some((path) => path.startsWith('matchExpressions'));
+  return keys.has('matchExpressions') || isInExpressions ? ['*'] : [...keys];
 }

@@ -89,7 +89,12 @@ function visitMap(tree: YamlTree, map: YAMLMap, visitors: (value: unknown) => Vi
     const anchor = SELECTOR_KEY.test(name) ? nodeSpan(key) : undefined;
     if (anchor !== undefined) {
       const kind = /field/i.test(name) ? 'field' : 'label';
-      const place = { kind, anchor, target: beside.from, emptyMeaning: 'unknown' } as const;
+      const place = {
+        kind,
+        anchor,
+        target: beside.read().target,
+        emptyMeaning: 'unknown',
+      } as const;
       for (const text of stringsIn(tree, value))
         visitors(value).visit({ ...place, text, mayBeProse: true });
     } else if (SHELL_KEY.test(name)) visitShell(tree, beside, { name, value }, visitors(value));
@@ -107,11 +112,6 @@ class Siblings {
     private readonly map: YAMLMap,
   ) {}
 
-  /** The kind and namespace to select from, which sibling fields often name. */
-  get from(): SelectorTarget {
-    return this.read().target;
-  }
-
   /** What the command beside these arguments begins with; for each key once, since one may be repeated. */
   takeCommand(name: string, given: unknown): readonly unknown[] {
     const { command } = this.read();
@@ -120,7 +120,8 @@ class Siblings {
     return command.items;
   }
 
-  private read() {
+  /** `target` is the kind and namespace to select from, which sibling fields often name. */
+  read() {
     if (this.known !== undefined) return this.known;
     const fact = (name: string): string | undefined =>
       untemplatedStringIn(this.tree, this.field(name));
@@ -183,18 +184,14 @@ function visitShell(
 function wordsOf(tree: YamlTree, items: readonly unknown[]): ShellWord[] {
   return items.flatMap((item) => {
     const text = isScalar(item) ? tree.mappedText(item) : undefined;
-    return text === undefined ? [] : [markTemplated(tree, literalWord(text), ({ span }) => span)];
+    const word = text && literalWord(text);
+    return word ? markTemplated(tree, word, word.span) : [];
   });
 }
 
 /** A word that something other than a shell replaces a part of is not sure either. */
-function markTemplated(
-  tree: YamlTree,
-  word: ShellWord,
-  placeOf: (word: ShellWord) => Span,
-): ShellWord {
-  const isCertain = word.isCertain && !tree.isTemplated(word.text.text, placeOf(word));
-  return { ...word, isCertain };
+function markTemplated(tree: YamlTree, word: ShellWord, inDocument: Span): ShellWord {
+  return { ...word, isCertain: word.isCertain && !tree.isTemplated(word.text.text, inDocument) };
 }
 
 /** Longer scripts are generated. */
@@ -211,8 +208,8 @@ function visitScript(tree: YamlTree, node: Scalar, { visit, notChecked, pasted }
   const mapped = tree.mappedText(node);
   if (mapped === undefined) return;
   const { commands, isWhole } = parseScript(mapped.text);
-  const placeOf = (word: ShellWord): Span => mapped.toDocument(word.span);
-  const read = commands.map((words) => words.map((word) => markTemplated(tree, word, placeOf)));
+  const mark = (word: ShellWord) => markTemplated(tree, word, mapped.toDocument(word.span));
+  const read = commands.map((words) => words.map(mark));
   for (const found of read.flatMap(commandSelectors)) {
     if (found.isCertain) visit(locateSelector(found, mapped));
   }

@@ -130,15 +130,10 @@ function splitsValue(text: string, { edits }: Repair): boolean {
   });
 }
 
-const missingComma: Propose = (_text, { span, message }) =>
-  message.includes("expected: ','")
-    ? [
-        {
-          ...describeFix('Add a comma'),
-          edits: [{ span: { start: span.start, end: span.start }, text: ',' }],
-        },
-      ]
-    : [];
+const missingComma: Propose = (_text, { span: { start }, message }) => {
+  const edits = [{ span: { start, end: start }, text: ',' }];
+  return message.includes("expected: ','") ? [{ ...describeFix('Add a comma'), edits }] : [];
+};
 
 const PROPOSALS: readonly Propose[] = [
   removeFlag,

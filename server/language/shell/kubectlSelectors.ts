@@ -138,33 +138,27 @@ function resourceName(written: string): string | undefined {
 // those of oc in `openshift/oc/pkg/cli`.
 //
 
-type Subcommands = 'any' | 'none' | ReadonlySet<string>;
-
-const ANY: readonly (readonly [string, Subcommands])[] = [
+const SELECTING_VERBS: ReadonlySet<string> = new Set([
   ...['annotate', 'apply', 'cordon', 'delete', 'describe', 'diff', 'drain', 'expose', 'get'],
   ...['idle', 'label', 'logs', 'rollout', 'scale', 'taint', 'top', 'uncordon', 'wait'],
-].map((verb) => [verb, 'any']);
+]);
 
-const SELECTING: ReadonlyMap<string, Subcommands> = new Map<string, Subcommands>([
-  ...ANY,
+const SELECTING_SUBCOMMANDS: ReadonlyMap<string, readonly string[]> = new Map([
   // The subcommands of `create` make one object by name, and take no selector.
-  ['create', 'none'],
+  ['create', ['']],
   [
     'set',
-    new Set([
+    [
       ...['env', 'image', 'resources', 'subject', 'volume', 'volumes', 'probe', 'triggers'],
       ...['build-hook', 'build-secret', 'deployment-hook', 'image-lookup'],
-    ]),
+    ],
   ],
-  ['adm', new Set(['cordon', 'drain', 'node-logs', 'pod-network', 'taint', 'top', 'uncordon'])],
+  ['adm', ['cordon', 'drain', 'node-logs', 'pod-network', 'taint', 'top', 'uncordon']],
 ]);
 
 /** `operand` is the word after the verb, or empty. */
 export function hasSelectorFlag(verb: string, operand: string): boolean {
-  const subcommands = SELECTING.get(verb);
-  if (subcommands === undefined) return false;
-  if (typeof subcommands !== 'string') return subcommands.has(operand);
-  return subcommands === 'any' || operand === '';
+  return SELECTING_VERBS.has(verb) || SELECTING_SUBCOMMANDS.get(verb)?.includes(operand) === true;
 }
 
 // Placeholders of `xargs`, `parallel`, `printf` and others.

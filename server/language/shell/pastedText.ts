@@ -10,18 +10,8 @@ const ODD_HYPHEN = /^[\u2010-\u2015\u2212](?=[A-Za-z])/;
 
 /** The first of each kind, outside quotes. */
 export function pastedTextDiagnostics(text: string, words: readonly ShellWord[]): Diagnostic[] {
-  return [...first(words, (word) => oddBlank(text, word)), ...first(words, oddHyphen)];
-}
-
-function first(
-  words: readonly ShellWord[],
-  find: (word: ShellWord) => Diagnostic | undefined,
-): Diagnostic[] {
-  for (const word of words) {
-    const found = find(word);
-    if (found !== undefined) return [found];
-  }
-  return [];
+  const byKind = [words.map((word) => oddBlank(text, word)), words.map(oddHyphen)];
+  return byKind.flatMap((found) => found.find((each) => each !== undefined) ?? []);
 }
 
 function oddBlank(text: string, { span, quoted }: ShellWord): Diagnostic | undefined {

@@ -65,8 +65,9 @@ export function completionItems(context: CompletionContext, known: StoredNames):
 }
 
 function findCandidates(context: CompletionContext, known: StoredNames, most: number): Candidates {
-  const { typed, key } = context;
+  const { typed, key, choices } = context;
   const { index } = known;
+  const among = (all: readonly StoredCandidate[]): Candidates => filterCandidates(all, typed, most);
   switch (context.kind) {
     case 'labelKey':
       return storedCandidates(index?.labelKeys, index, typed, most);
@@ -74,28 +75,18 @@ function findCandidates(context: CompletionContext, known: StoredNames, most: nu
       return storedCandidates(index?.labelValues(key), index, typed, most);
     case 'fieldValue':
       return fieldValueCandidates(context, index, most);
-    default:
-      return filterCandidates(fixedCandidates(context, known), typed, most);
-  }
-}
-
-function fixedCandidates(
-  context: CompletionContext,
-  { index, namespaces, customResources }: StoredNames,
-): readonly StoredCandidate[] {
-  switch (context.kind) {
     case 'fieldName':
-      return fieldCandidates(context, index);
+      return among(fieldCandidates(context, index));
     case 'labelOperator':
-      return context.choices.length > 0 ? context.choices : LABEL_OPERATORS;
+      return among(choices.length > 0 ? choices : LABEL_OPERATORS);
     case 'fieldOperator':
-      return context.choices.length > 0 ? context.choices : FIELD_OPERATORS;
+      return among(choices.length > 0 ? choices : FIELD_OPERATORS);
     case 'resource':
-      return resourceCandidates(customResources);
+      return among(resourceCandidates(known.customResources));
     case 'namespace':
-      return namespaces.map((text) => ({ text, detail: '' }));
+      return among(known.namespaces.map((text) => ({ text, detail: '' })));
     default:
-      return context.choices;
+      return among(choices);
   }
 }
 

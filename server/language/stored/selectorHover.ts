@@ -53,7 +53,10 @@ function emptyLens(meaning: EmptyMeaning, index: LabelIndex): string | undefined
 }
 
 /** The number of indexed objects that match; undefined if unknown. */
-export function countMatches(selector: SelectorInfo, index: LabelIndex): number | undefined {
+export function countMatches(
+  selector: Pick<SelectorInfo, 'alternatives'>,
+  index: LabelIndex,
+): number | undefined {
   const selections = unlessInvalid(() =>
     selector.alternatives?.map(({ labels, fields }) => ({
       label: parseLabelSelector(labels),

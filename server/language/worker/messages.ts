@@ -2,10 +2,9 @@
  * Messages between the language server and the worker thread that analyzes documents. Analyzing one can
  * take long, or more memory than there is, so it happens in a thread that can be ended.
  */
-import type { Span } from '../../kube/selectors';
 import type { ManifestCompletionContext } from '../manifest/completion';
 import type { CodeAction } from '../diagnostics';
-import type { Edit } from '../../common/sourceText/span';
+import type { Edit, Span } from '../../common/sourceText/span';
 import type { SelectorInfo } from '../model';
 import type { SemanticToken, Query, QuerySymbol } from '../query/model';
 import type { KnownCustomResource, OpenContext } from '../query/options';

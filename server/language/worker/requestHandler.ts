@@ -3,16 +3,8 @@ import type { ThrowIfCancelled, SelectorTarget } from '../model';
 import type { KnownCustomResource, OpenContext } from '../query/options';
 import type { DocumentText, FromWorker, ToWorker, WorkerMethod } from './messages';
 import type { LanguageDocument } from '../languageDocument';
+import type { openDocument } from '../openDocument';
 import { EMPTY_ANALYSIS } from '../documentAnalysis';
-
-/** Undefined for languages that are not supported. */
-export type OpenDocument = (
-  document: DocumentText,
-  throwIfCancelled: ThrowIfCancelled,
-  customResources: () => readonly KnownCustomResource[],
-  workspaceResources: () => readonly KnownCustomResource[],
-  context: () => OpenContext | undefined,
-) => LanguageDocument | undefined;
 
 class CancelledError extends Error {
   override readonly name = 'CancelledError';
@@ -32,7 +24,7 @@ export class RequestHandler {
   private current: number | undefined;
 
   constructor(
-    private readonly openDocument: OpenDocument,
+    private readonly openFile: typeof openDocument,
     private readonly isCancelled: (id: number) => boolean = () => false,
   ) {}
 
@@ -66,7 +58,7 @@ export class RequestHandler {
       known?.update(document.text);
       const file =
         known ??
-        this.openDocument(
+        this.openFile(
           document,
           this.throwIfCancelled,
           () => this.resources,

@@ -7,6 +7,7 @@ import { CST, Lexer } from 'yaml';
 import type { Span } from '../../kube/selectors';
 import { controlOf, type Control } from './branches';
 import { firstIndex } from '../../common/firstIndex';
+import { applyEdits } from '../../common/sourceText/mappedText';
 
 export interface MaskedText {
   /** The text at the same length, with templates replaced by blanks or letters. */
@@ -125,14 +126,11 @@ function mask<T extends MaskedTemplate>(
   templates: readonly T[],
   replace: (inside: string, template: T) => string,
 ): MaskedText {
-  const parts: string[] = [];
-  let at = 0;
-  for (const template of templates) {
-    const { start, end } = template;
-    parts.push(text.slice(at, start), replace(text.slice(start, end), template));
-    at = end;
-  }
-  return { text: parts.join('') + text.slice(at), templates };
+  const edits = templates.map((span) => ({
+    span,
+    text: replace(text.slice(span.start, span.end), span),
+  }));
+  return { text: applyEdits(text, edits), templates };
 }
 
 interface Template extends Span {

@@ -1,5 +1,4 @@
 /** Publishes the errors and warnings that `lint` reports for the files that are not open. */
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import type { Connection, Diagnostic } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
@@ -14,6 +13,8 @@ import { lspDiagnostics } from './diagnosticsPublisher';
 import { lspSeverityOf, type Severities } from './documentDiagnostics';
 import type { DocumentWorker, After } from './documentWorker';
 import type { WorkspaceObjects } from './workspaceObjects';
+import { Turns } from '../../common/turns';
+import { systemClock } from '../../common/clock';
 
 /** Longer than the usual delay of an open document, which comes first. */
 const DELAY_MS = 200;
@@ -83,11 +84,12 @@ export class ClosedProblems {
     });
   }
 
-  /** Answers the editor between two files, and stops at a keystroke. */
+  /** Answers the editor every few milliseconds, and stops at a keystroke. */
   private async checkOutdated(): Promise<void> {
     const { worker, isOn, port } = this.parts;
+    const turns = new Turns(systemClock);
     for (const path of this.outdated) {
-      await nextTurn();
+      if (turns.due()) await turns.give();
       if (this.cancelStart !== undefined || worker.disposed.aborted) return;
       this.outdated.delete(path);
       const file = isOn() && !this.open.has(path) ? this.saved.get(path) : undefined;

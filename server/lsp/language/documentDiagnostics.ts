@@ -1,6 +1,5 @@
 /** The diagnostics of a document: those of its text, and selectors that match no stored object. */
-import { contains } from '../../common/sourceText/span';
-import type { Span } from '../../kube/selectors';
+import { contains, type Span } from '../../common/sourceText/span';
 import {
   diagnostic,
   DIAGNOSTICS,

@@ -12,9 +12,6 @@ import { whyNotStored } from '../../reports/explain/notAList';
 import { refusedQuery } from '../../reports/explain/refusedQuery';
 import { mostLikelyText } from '../../reports/explain/explanationText';
 import { summarize } from '../../reports/explain/summary';
-import { parseFieldSelector, parseLabelSelector, SelectorError } from '../../kube/selectors';
-import { DIAGNOSTICS } from '../../language/diagnostics';
-import type { SelectorPair } from '../../store/labelIndex/labelIndex';
 import { isAboutOpenCluster, type StoredLabels } from '../../language/stored/storedLabels';
 import type { Query, QueryRequest } from '../../language/query/model';
 import { activeFilters } from '../../lists/request';
@@ -26,7 +23,10 @@ import type { Router } from '../router';
 import type { DocumentWorker } from './documentWorker';
 import { fileContextOf } from './fileContext';
 import { fileRequestOf, knownMatch } from './fileQueries';
-import { currentResult, rangeOf } from './queryFeatures';
+import { currentResult, hoverAt } from './queryFeatures';
+import { isError } from '../../language/diagnostics';
+import { contains } from '../../common/sourceText/span';
+import { countMatches } from '../../language/stored/selectorHover';
 
 export interface ExplainParts {
   readonly worker: DocumentWorker;
@@ -95,10 +95,7 @@ async function refusalOf(
 ): Promise<Explanation | undefined> {
   const analysis = await currentResult(worker, document, 'analyze', null);
   if (analysis === undefined) return undefined;
-  const errors = analysis.diagnostics.filter(
-    ({ code, span: { start } }) =>
-      DIAGNOSTICS[code].severity === 'error' && start >= span.start && start <= span.end,
-  );
+  const errors = analysis.diagnostics.filter((it) => isError(it) && contains(span, it.span.start));
   const end = Math.min(span.end, anchor.start + MAX_LINE_LENGTH);
   const [line = ''] = document
     .getText()
@@ -124,15 +121,11 @@ export async function hoverQuery(
 ): Promise<HoverText | null> {
   const offset = document.offsetAt(position);
   const queries = await currentResult(parts.worker, document, 'queries', null);
-  const query = queries?.find(({ anchor }) => anchor.start <= offset && offset <= anchor.end);
+  const query = queries?.find(({ anchor }) => contains(anchor, offset));
   if (query?.request === undefined) return null;
   const asked = explainRequestOfQuery(query.request);
   const stored = isAboutOpenCluster(query.request, parts.stored) ? parts.stored : undefined;
-  const value = hoverText(asked, await parts.facts(), stored);
-  return {
-    contents: { kind: 'markdown', value },
-    range: rangeOf(document, query.anchor),
-  };
+  return hoverAt(document, query.anchor, hoverText(asked, await parts.facts(), stored));
 }
 
 function hoverText(
@@ -160,10 +153,10 @@ function matchesInIndex(
   if (named || resource.startsWith('/') || from.kind !== 'beginning') return undefined;
   const index = stored.index(resource, namespace === '' ? undefined : namespace);
   if (index === undefined) return undefined;
-  const selection = selectionOf(asked, index.resource.fieldTransform);
-  if (selection === undefined) return undefined;
+  const alternatives = [{ labels: asked.labelSelector, fields: asked.fieldSelector }];
+  const matched = countMatches({ alternatives }, index);
+  if (matched === undefined) return undefined;
   const { objects, total, unreadable, startingPoints } = index.coverage;
-  const matched = index.countMatches([selection]);
   return {
     keys: total,
     objects: objects + unreadable,
@@ -171,20 +164,4 @@ function matchesInIndex(
     matched,
     isFair: index.isFair,
   };
-}
-
-/** Undefined for invalid selectors. */
-function selectionOf(
-  { labelSelector, fieldSelector }: ExplainRequest,
-  transform: Parameters<typeof parseFieldSelector>[1],
-): SelectorPair | undefined {
-  try {
-    return {
-      label: parseLabelSelector(labelSelector),
-      field: parseFieldSelector(fieldSelector, transform),
-    };
-  } catch (error) {
-    if (error instanceof SelectorError) return undefined;
-    throw error;
-  }
 }

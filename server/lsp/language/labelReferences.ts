@@ -15,7 +15,7 @@ import type { HoverText } from '../../protocol/model';
 import type { AnalysisCache } from './analysisCache';
 import type { AnalyzedFile } from './closedProblems';
 import { locationOf } from './goToSelected';
-import { rangeOf } from './queryFeatures';
+import { hoverAt } from './queryFeatures';
 
 export interface ReferenceParts {
   readonly analyses: AnalysisCache;
@@ -60,7 +60,7 @@ export async function hoverLabel(
       : 'Found no selector that selects this object with this label.';
   const { offset } = label.object;
   const span = { start: offset + label.span.start, end: offset + label.span.end };
-  return { contents: { kind: 'markdown', value }, range: rangeOf(document, span) };
+  return hoverAt(document, span, value);
 }
 
 async function labelAt(

@@ -1,13 +1,11 @@
 /** How many stored objects each selector matches. */
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { LabelIndex } from '../../store/labelIndex/labelIndex';
 import { countMatches } from '../../language/stored/selectorHover';
 import { isAboutOpenCluster, type StoredLabels } from '../../language/stored/storedLabels';
 import type { SelectorInfo, SelectorTarget } from '../../language/model';
 import { cached } from '../../language/cached';
-
-/** Longest time of counting before other requests get their turn. */
-const SLICE_MS = 20;
+import { Turns } from '../../common/turns';
+import { systemClock } from '../../common/clock';
 
 export class MatchCounts {
   /** Weak, so that an index can be collected once it is replaced. */
@@ -30,15 +28,13 @@ export class MatchCounts {
     isWanted: () => boolean = () => true,
     onCounted?: (selector: SelectorInfo) => void,
   ): Promise<void> {
-    let since = performance.now();
+    const turns = new Turns(systemClock);
     for (const selector of selectors) {
       if (!isWanted()) return;
       const index = storedIndex(selector, stored);
       if (index !== undefined) this.of(selector, index);
       onCounted?.(selector);
-      if (performance.now() - since < SLICE_MS) continue;
-      await nextTurn();
-      since = performance.now();
+      if (turns.due()) await turns.give();
     }
   }
 }

@@ -1,10 +1,10 @@
 /** Finds the list in a text that the user pasted into the panel. */
 import { maskSecrets } from '../../common/maskSecrets';
-import { DIAGNOSTICS } from '../../language/diagnostics';
 import { OTHER_KUBECONFIG, type FileRequest, type PastedRequest } from '../../protocol/queryFiles';
 import type { Router } from '../router';
 import type { DocumentWorker, HeldDocument } from './documentWorker';
 import { fileRequestOf } from './fileQueries';
+import { isError } from '../../language/diagnostics';
 
 export function registerPastedRequest(router: Router, worker: DocumentWorker): void {
   let count = 0;
@@ -34,8 +34,6 @@ async function firstRequest(
   if (request !== undefined) return pasted(fileRequestOf(request));
   const analysis = await worker.request(document, 'analyze', null, signal);
   const diagnostics = analysis.answered ? analysis.value.diagnostics : [];
-  const reason = diagnostics.find(
-    ({ code }) => code === 'not-checked' || DIAGNOSTICS[code].severity === 'error',
-  );
+  const reason = diagnostics.find((each) => each.code === 'not-checked' || isError(each));
   return { problem: maskSecrets(reason?.message ?? 'It has no list request.') };
 }

@@ -13,6 +13,7 @@ import type { WorkerMethod, WorkerRequests } from '../../language/worker/message
 import type { Span } from '../../kube/selectors';
 import type { SemanticTokenType } from '../../language/query/model';
 import type { DocumentWorker } from './documentWorker';
+import type { HoverText } from '../../protocol/hover';
 
 /** LSP's own names for them. */
 const tokenTypes: SemanticTokenType[] = [
@@ -101,4 +102,8 @@ export async function formatting(
 
 export function rangeOf(document: TextDocument, { start, end }: Span): Range {
   return { start: document.positionAt(start), end: document.positionAt(end) };
+}
+
+export function hoverAt(document: TextDocument, span: Span, markdown: string): HoverText {
+  return { contents: { kind: 'markdown', value: markdown }, range: rangeOf(document, span) };
 }

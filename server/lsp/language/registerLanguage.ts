@@ -4,6 +4,7 @@ import type {
   Connection,
   ServerCapabilities,
   TextDocumentIdentifier,
+  TextDocuments,
 } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { HAS_FIELD_SELECTOR } from '../../language/knownResources';
@@ -31,7 +32,7 @@ import {
 import { goToSelected } from './goToSelected';
 import { hoverLabel, labelReferences } from './labelReferences';
 import { OpenCharts } from './openCharts';
-import { watchWorkspace, workspaceFolders, type WorkspacePort } from './watchWorkspace';
+import { watchWorkspace, workspaceFolders } from './watchWorkspace';
 import { NO_PATH, WorkspaceObjects } from './workspaceObjects';
 import type { After } from './documentWorker';
 
@@ -44,30 +45,8 @@ export const languageCapabilities = {
   inlayHintProvider: true,
 } as const satisfies ServerCapabilities;
 
-export type LanguagePort = Pick<
-  Connection,
-  | 'onCompletion'
-  | 'onCodeAction'
-  | 'onCodeLens'
-  | 'onDefinition'
-  | 'onReferences'
-  | 'onDocumentSymbol'
-  | 'onFoldingRanges'
-  | 'onDocumentFormatting'
-  | 'languages'
-  | 'sendDiagnostics'
-> &
-  WorkspacePort;
-
-export interface OpenDocuments {
-  get(uri: string): TextDocument | undefined;
-  all(): TextDocument[];
-  onDidChangeContent(listener: (event: { readonly document: TextDocument }) => void): unknown;
-  onDidClose(listener: (event: { readonly document: TextDocument }) => void): unknown;
-}
-
 export interface LanguageParts extends Omit<CompletionParts, 'analyses' | 'readWorkspace'> {
-  readonly documents: OpenDocuments;
+  readonly documents: TextDocuments<TextDocument>;
   readonly severities: () => Severities;
   readonly settings: () => Settings;
   readonly startProgress: StartProgress;
@@ -90,7 +69,7 @@ export interface Language {
   readonly workspace: Workspace;
 }
 
-export function registerLanguage(port: LanguagePort, parts: LanguageParts): Language {
+export function registerLanguage(port: Connection, parts: LanguageParts): Language {
   const { worker, documents, refresh } = parts;
   const counts = new MatchCounts();
   const checks = startChecks(port, parts, counts);
@@ -156,7 +135,7 @@ interface Checks extends Workspace {
 }
 
 /** Reads the workspace once a manifest, or a document that needs other files, has diagnostics. */
-function startChecks(port: LanguagePort, parts: LanguageParts, counts: MatchCounts): Checks {
+function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts): Checks {
   const { worker, documents, stored, isTrusted, startProgress } = parts;
   const objects = new WorkspaceObjects((uris) => {
     diagnostics.refresh(uris);
@@ -233,7 +212,7 @@ function startChecks(port: LanguagePort, parts: LanguageParts, counts: MatchCoun
 }
 
 /** Null for documents that are not open. The signal aborts when the editor cancels the request. */
-function answering(documents: OpenDocuments) {
+function answering(documents: TextDocuments<TextDocument>) {
   return <R, P extends { readonly textDocument: TextDocumentIdentifier }>(
       work: (document: TextDocument, params: P, signal: AbortSignal) => Promise<R>,
     ) =>

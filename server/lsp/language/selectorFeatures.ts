@@ -20,9 +20,9 @@ import type { HoverText } from '../../protocol/model';
 import { commands } from '../../protocol/names';
 import type { AnalysisCache } from './analysisCache';
 import { renderedHover } from './chartFeatures';
-import { isMissExplained } from './documentDiagnostics';
+import { isMissExplained, touches } from './documentDiagnostics';
 import type { DocumentWorker } from './documentWorker';
-import { currentResult, rangeOf } from './queryFeatures';
+import { currentResult, rangeOf, hoverAt } from './queryFeatures';
 import { storedIndex, storedResource, type MatchCounts } from './matchCounts';
 import { placeOfEntry } from '../../language/across/places';
 
@@ -50,11 +50,7 @@ export async function hoverSelector(
   const offset = document.offsetAt(position);
   const selector = await currentResult(worker, document, 'selectorAt', offset, signal);
   const rendered = renderedHover(analyses.charts?.templateOf(document), offset);
-  const hover = (value: string, span: Span): HoverText => ({
-    contents: { kind: 'markdown', value },
-    range: rangeOf(document, span),
-  });
-  if (selector?.isComplete !== true && rendered) return hover(rendered.value, rendered.span);
+  if (rendered && !selector?.isComplete) return hoverAt(document, rendered.span, rendered.value);
   if (selector === undefined) return null;
   const inWorkspace = rendered ? undefined : selectedInWorkspace(parts, document, selector);
   const { namespace } = selector.target;
@@ -69,8 +65,8 @@ export async function hoverSelector(
   const failure = read?.state === 'failed' ? escapeMarkdown(read.sentence) : undefined;
   const isEnough = named?.isMatch === true && index === undefined && isPlainSelector(selector);
   const words = isEnough ? undefined : selectorHover(selector, index);
-  const paragraphs = [rendered?.value, words, named?.text, failure];
-  return hover(paragraphs.filter((each) => each !== undefined).join('\n\n'), selector.span);
+  const paragraphs = [rendered?.value, words, named?.text, failure].filter(Boolean);
+  return hoverAt(document, selector.span, paragraphs.join('\n\n'));
 }
 
 /** Undefined if the workspace cannot tell, or if a diagnostic says that the selector misses. */
@@ -163,8 +159,8 @@ export async function selectorInlayHints(
 ): Promise<InlayHint[]> {
   const { stored } = parts;
   const all = await selectorsOf(parts, document);
-  const [from, to] = [document.offsetAt(range.start), document.offsetAt(range.end)];
-  const selectors = all.filter(({ span }) => span.start <= to && span.end >= from);
+  const shown = { start: document.offsetAt(range.start), end: document.offsetAt(range.end) };
+  const selectors = all.filter(({ span }) => touches(span, shown));
   requestIndexes(selectors, document, stored);
   return selectors.flatMap((selector) => {
     const index = storedIndex(selector, stored);

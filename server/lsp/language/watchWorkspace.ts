@@ -13,11 +13,6 @@ import { WorkspaceFiles } from './workspaceFiles';
 import type { WorkspaceObjects } from './workspaceObjects';
 import type { OpenCharts } from './openCharts';
 
-export type WorkspacePort = Pick<
-  Connection,
-  'workspace' | 'client' | 'console' | 'onDidChangeWatchedFiles'
->;
-
 const WATCHERS = [
   { globPattern: '**/*.{yaml,yml,json,tpl,etcdlist}', kind: WatchKind.Change },
   // When a folder is moved or deleted, the editor reports the folder but not its files.
@@ -37,7 +32,7 @@ export interface WatchParts {
  * file watchers.
  */
 export async function watchWorkspace(
-  port: WorkspacePort,
+  port: Connection,
   { worker, objects, closed, charts, definitionsChanged }: WatchParts,
 ): Promise<void> {
   // The worker limits the time and memory that a file may take.
@@ -78,7 +73,7 @@ export async function watchWorkspace(
   await readFolders();
 }
 
-export async function workspaceFolders({ workspace }: WorkspacePort): Promise<string[]> {
+export async function workspaceFolders({ workspace }: Connection): Promise<string[]> {
   return localPaths((await workspace.getWorkspaceFolders().catch(() => null)) ?? []);
 }
 

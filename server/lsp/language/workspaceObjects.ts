@@ -133,7 +133,7 @@ export class WorkspaceObjects {
 
   searchEnded(): void {
     this.served = undefined;
-    this.changed([...this.open].flatMap(([path, uri]) => (this.needsOthers(path) ? uri : [])));
+    this.changed(this.dependentUris());
   }
 
   /** Reports each open file as changed once the caller has read the files that pass its tests. */
@@ -181,9 +181,10 @@ export class WorkspaceObjects {
   flush(exceptUri?: string): void {
     if (this.reportedVersion === this.index.version) return;
     if (exceptUri === undefined) this.reportedVersion = this.index.version;
-    const affected = [...this.open].filter(
-      ([path, uri]) => uri !== exceptUri && this.needsOthers(path),
-    );
-    this.changed(affected.map(([, uri]) => uri));
+    this.changed(this.dependentUris().filter((uri) => uri !== exceptUri));
+  }
+
+  private dependentUris(): string[] {
+    return [...this.open].flatMap(([path, uri]) => (this.needsOthers(path) ? uri : []));
   }
 }
