@@ -11,6 +11,8 @@ import { unpackGzip } from '../common/unpackGzip';
 import { mayRead } from './find';
 import { CHART_LIMITS, ChartError, type ChartRequest } from './model';
 import { parseValues, valueAt } from './switches';
+import { normalizeLineBreaks } from '../language/yaml/templates';
+import { decodeText, markedEncodingOf } from '../common/decodedText';
 
 /** Helm loads whatever a schema's `$ref` names, also from the network. The rest only costs time. */
 const LEFT_OUT = /(?:^|\/)(?:values\.schema\.json|NOTES\.txt|README\.md)$|^crds\//i;
@@ -54,7 +56,7 @@ export class ChartFiles {
   }
 
   text(name: string): string {
-    return (this.files.get(name)?.toString() ?? '').replace(/^\ufeff/, '');
+    return sourceText(this.files.get(name) ?? Buffer.alloc(0));
   }
 
   async read(): Promise<void> {
@@ -182,7 +184,7 @@ export class ChartFiles {
       this.nearby.push(folder);
       const path = join(folder, 'Chart.yaml');
       const isFile = mayRead(root, folder) && mayRead(root, path) && statSync(path).isFile();
-      return isFile ? readFileSync(path, 'utf8') : '';
+      return isFile ? sourceText(readFileSync(path)) : '';
     };
     const named = resolve(chart, repository.slice('file://'.length));
     if (repository.startsWith('file://') && metadata(named) !== '') return named;
@@ -191,6 +193,10 @@ export class ChartFiles {
       .find((folder) => LIBRARY.test(metadata(folder)));
   }
 }
+
+/** As `lint` reads a file, so that the offsets agree. */
+const sourceText = (bytes: Buffer): string =>
+  normalizeLineBreaks(decodeText(bytes, markedEncodingOf(bytes)));
 
 function textOf(item: YAMLMap | undefined, key: string): string {
   const value = item?.get(key);

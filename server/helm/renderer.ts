@@ -62,8 +62,11 @@ export class Renderer {
       this.setTemplate(template.name, rewrite(template, id, this.unknowns));
       if (!isNeeded(template)) this.empty(template.name);
     });
-    for (const [name, bytes] of this.chart.files)
-      if (!this.texts.has(name)) this.write(`chart/${name}`, bytes);
+    for (const [name, bytes] of this.chart.files) {
+      // Helm 4 cannot read values in UTF-16.
+      const content = name.endsWith('values.yaml') ? this.chart.text(name) : bytes;
+      if (!this.texts.has(name)) this.write(`chart/${name}`, content);
+    }
     this.setTemplate('templates/_missing-helpers.tpl', missingHelpers(templates, this.unknowns));
     this.defineFail('');
     // A missing subchart would have brought values.

@@ -137,6 +137,13 @@ describeHelm('the language server', (helm) => {
     await code.marks().toEqual([]);
   });
 
+  it('reads a values file in UTF-16', async () => {
+    const root = ovenWith({ ...BY_VALUE, 'prod.yaml': Buffer.from('\ufeffapp: stove', 'utf16le') });
+    const code = await start(root, { 'helm.valuesFiles': ['prod.yaml'] });
+    await code.open(SERVICE);
+    await code.marks().toEqual(MARKED);
+  });
+
   it('follows the settings, and a values file that changes on disk', async () => {
     const root = ovenWith({ ...BY_VALUE, 'prod.yaml': 'app: stove' });
     const settings = { 'helm.valuesFiles': ['missing.yaml', 'prod.yaml'] };

@@ -52,6 +52,26 @@ const CALLED = {
 describeHelm('lint --helm', (helm) => {
   const lint = (files: Files, ...args: string[]) => lintHelm(helm, [ovenWith(files), ...args]);
 
+  it.each<[string, (text: string) => string | Buffer]>([
+    ['CR LF', (text) => text.replaceAll('\n', '\r\n')],
+    ['CR', (text) => text.replaceAll('\n', '\r')],
+    ['a byte order mark', (text) => `\ufeff${text}`],
+    ['UTF-16', (text) => Buffer.from(`\ufeff${text}`, 'utf16le')],
+  ])('finds the same in a chart that is saved with %s', async (_, saved) => {
+    const chart = {
+      ...OVEN,
+      ...needs('shared'),
+      ...BY_VALUE,
+      'values.yaml': 'name: oven\napp: stove\n',
+      'templates/_helpers.tpl': '',
+    };
+    const files = Object.entries({ ...below('oven', chart), ...below('shared', LIBRARY) });
+    const root = folderWith(Object.fromEntries(files.map(([name, text]) => [name, saved(text)])));
+    const { found, message } = await lintHelm(helm, [root]);
+    expect(found).toEqual(MISSED);
+    expect(message).toContain('has app=oven instead of app=stove');
+  });
+
   it('finds nothing in a correct chart, and hides no selector', async () => {
     const { found, stderr, code } = await lint({});
     expect([found, code]).toEqual([[], 0]);

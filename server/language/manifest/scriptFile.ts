@@ -13,6 +13,7 @@ import { DiagnosticCollector } from './diagnosticCollector';
 import { MANIFEST_LIMITS } from './limits';
 import { narrowestAt } from './selectorInfo';
 import type { SelectableFieldLookup } from './textSelectors';
+import { normalizeLineBreaks } from '../yaml/templates';
 
 export class ScriptFile implements LanguageDocument {
   constructor(
@@ -49,7 +50,8 @@ export class ScriptFile implements LanguageDocument {
   }
 
   private asStep(written: string): YamlTree {
-    const text = this.isMakefile ? shellOfMakefile(written) : written;
+    const lines = normalizeLineBreaks(written);
+    const text = this.isMakefile ? shellOfMakefile(lines) : lines;
     const script = new Scalar(text);
     script.range = [0, text.length, text.length];
     const step = new YAMLMap();

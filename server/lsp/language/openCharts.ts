@@ -9,6 +9,7 @@ import { ObjectIndex } from '../../language/across/objectIndex';
 import type { DocumentAnalysis } from '../../language/documentAnalysis';
 import type { Settings } from '../../protocol/settings';
 import type { DocumentWorker, HeldDocument, After } from './documentWorker';
+import { decodeText } from '../../common/decodedText';
 
 const CHART_DELAY_MS = 500;
 
@@ -135,7 +136,7 @@ export class OpenCharts {
     // The setting is for all charts, and not each has each file.
     const values = this.valuesFiles(chart)
       .filter((path) => mayRead(root, path))
-      .map((name) => ({ name, text: unsaved.get(name) ?? readFileSync(name, 'utf8') }));
+      .map((name) => ({ name, text: unsaved.get(name) ?? decodeText(readFileSync(name)) }));
     const { checkChart } = await import('../../helm/checkChart');
     const analyze = (text: string): Promise<DocumentAnalysis> => this.analyze(text);
     return checkChart({ helm, env: process.env, chart, root, unsaved, values, analyze, signal });

@@ -97,3 +97,16 @@ describe('a Makefile', () => {
     expect(found('Makefile', `pods:\n${line}\n`)).toEqual([]);
   });
 });
+
+it.each(['\n', '\r\n', '\r'])('finds the same faults if lines end with %j', (end) => {
+  const marked = (uri: string, lines: readonly string[]): string[] => {
+    const text = lines.join(end);
+    const { diagnostics } = open(uri, text).analyze();
+    return diagnostics.map(
+      ({ span, code }) => `${text.slice(0, span.start).split(end).length} ${code}`,
+    );
+  };
+  const command = ['\tkubectl get pods \\', "\t-l 'app in (oven'", ''];
+  expect(marked('bake.sh', ['#!/bin/sh', ...command])).toEqual(['3 label-selector']);
+  expect(marked('Makefile', ['pods:', ...command])).toEqual(['3 label-selector']);
+});
