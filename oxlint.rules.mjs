@@ -10,7 +10,7 @@ const LISTS = 'lists language store kube etcd metrics';
 
 /** A folder may also import itself and `server/common`. */
 export const MAY_IMPORT = {
-  client: server('protocol reports/errorLines'),
+  client: server('protocol reports/errorLines kube/logLines'),
   webview: server('protocol'),
   'server/cli': server(`reports notices sources helm ${LISTS} protocol`),
   'server/lsp': server(`reports notices sources helm ${LISTS} protocol`),

@@ -1,11 +1,12 @@
 import { Hover, MarkdownString, type TextDocument } from 'vscode';
+import { traceIdOf } from '../../server/kube/logLines/traceLine';
 import { adviceParts, ADVICE_PAGES, type ErrorAdvice } from '../../server/protocol/errorAdvice';
 import {
   explainLoggedError,
   explainPaste,
   paragraphsOf,
 } from '../../server/reports/errorLines/explainErrors';
-import { isTrace, lineOrTrace } from './lineOrTrace';
+import { lineOrTrace } from './lineOrTrace';
 
 /** `Log` is the language of the Output view. */
 const LOG_LANGUAGES: ReadonlySet<string> = new Set(['log', 'Log', 'plaintext', 'jsonl']);
@@ -17,7 +18,7 @@ const asText = (text: string): string => text.replace(/[!-/:-@[-`{-~]/g, '\\$&')
 export function errorHover(document: TextDocument, line: number): Hover | undefined {
   const text = lineOrTrace(document, line);
   // Source code and prose may have an error's words, so there the line must look logged.
-  const isLog = LOG_LANGUAGES.has(document.languageId) || isTrace(text);
+  const isLog = LOG_LANGUAGES.has(document.languageId) || traceIdOf(text) !== undefined;
   const paste = explainPaste(text);
   const logged = isLog && paste.errors.length > 0 ? paste.errors : (explainLoggedError(text) ?? []);
   const errors = paragraphsOf({ ...paste, errors: [logged].flat() });

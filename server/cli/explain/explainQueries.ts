@@ -106,7 +106,7 @@ export async function explainQueries(
   const typed = isPaste ? findQueryText(given, paste.errors.length > 0) : given;
   // Of several logged requests, the model explains the one whose figures come first.
   const isLogged = plan.cost.kind !== 'given' && (!startsLikeQuery(typed) || /^\s*\{/.test(typed));
-  const text = (isLogged ? paste.request : undefined) ?? typed;
+  const { text, isOwn } = (isLogged ? paste.request : undefined) ?? { text: typed, isOwn: false };
   // A syntax error quotes its line, and an assistant must not get the lines of just any file.
   const isQuery = !isPaste || (startsLikeQuery(text) && (file === STDIN || !context.confinement));
   const name = subject.kind === 'file' ? shownName(file) : 'the query';
@@ -140,7 +140,7 @@ export async function explainQueries(
     return queries.flatMap((query) => {
       // The address in a log line may be that of any other server.
       if (!isQuery && (query.request ?? query.sent) === undefined) return [];
-      const explainer = explainQuery(query, diagnostics, text, context);
+      const explainer = explainQuery(query, diagnostics, { text, isOwn }, context);
       if (explainer !== undefined) {
         const isMeasured = paste.measured.length > 0;
         return (known: ServerFacts) => ({
@@ -232,7 +232,7 @@ function chooseQueries(document: QueryDocument, names: readonly string[], file: 
 function explainQuery(
   query: Query,
   diagnostics: readonly Diagnostic[],
-  text: string,
+  { text, isOwn }: { text: string; isOwn: boolean },
   context: Context,
 ): ((facts: ServerFacts) => Explained) | undefined {
   const { sent, span, anchor } = query;
@@ -240,7 +240,7 @@ function explainQuery(
   const errors = blockingErrors(all, query);
   const request = query.request ?? (all.length > 0 && errors.length === 0 ? sent : undefined);
   if (request !== undefined) {
-    const asked = requireResource(explainRequestOfQuery(request));
+    const asked = requireResource({ ...explainRequestOfQuery(request), isOwn });
     printAdvice(request, context);
     return (facts) => explainList(asked, facts);
   }

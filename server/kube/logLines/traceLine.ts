@@ -5,6 +5,7 @@
 
 /** What the line does not state is undefined. */
 export interface TraceLine {
+  readonly text: string;
   /** The same in all lines of a trace. People who shorten a trace by hand drop it. */
   readonly id: string | undefined;
   /** The trace's name, in its first line. */
@@ -36,6 +37,7 @@ export const traceIdOf = (line: string): string | undefined => /\bTrace\[(\d+)\]
 export function readTraceLine(line: string): TraceLine {
   const [, inHeader, atEnd] = TOTAL.exec(line) ?? [];
   return {
+    text: line,
     id: traceIdOf(line),
     title: TITLE.exec(line)?.[1],
     startedAt: START.exec(line)?.[1],
@@ -49,10 +51,10 @@ export function readTraceLine(line: string): TraceLine {
 
 /** A value may have commas and spaces, so it ends at the next known field or at the times. */
 const FIELD_START =
-  /[, ](accept|audit-id|client|api-group|api-version|name|subresource|namespace|protocol|resource|scope|url|user-agent|verb):/;
-const TIMES = / \((?:\d\d-\w{3}-\d{4} |total time: )/;
+  /[, ](accept|audit-id|client|api-group|api-version|name|subresource|namespace|protocol|resource|scope|url|user-agent|verb|method|key|type|limit|continue|resourceVersion|resourceVersionMatch):/;
+const TIMES = / \((?:\d\d-\w{3}-\d{4} |started: |total time: )| \d{1,12}ms(?: \(\d\d:|$)/;
 
-/** The fields of a request in the first line of its trace. Of two with one name, the first counts. */
+/** The fields in the first line of a trace, also of a nested one. Of two with one name, the first counts. */
 export function readTraceFields(header: string): ReadonlyMap<string, string> {
   const [beforeTimes = ''] = header.split(TIMES, 1);
   const parts = beforeTimes.split(FIELD_START);
@@ -60,3 +62,28 @@ export function readTraceFields(header: string): ReadonlyMap<string, string> {
   for (let i = parts.length - 2; i > 0; i -= 2) fields.set(parts[i] ?? '', parts[i + 1] ?? '');
   return fields;
 }
+
+export interface TraceKind {
+  readonly name: RegExp;
+  readonly verb: string;
+  /** Where the trace of a watch ends. The watch goes on. */
+  readonly until?: 'open' | 'firstObjects';
+}
+
+const TRACE_KINDS: readonly TraceKind[] = [
+  { name: /^(?:WatchList|WatchServer\.HandleHTTP)$/, verb: 'watch', until: 'firstObjects' },
+  { name: /^cacher\.Watch$/, verb: 'watch', until: 'open' },
+  { name: /^(?:Get|Get etcd3|cacher\.Get|List\(recursive=false\) etcd3)$/, verb: 'get' },
+  { name: /^(?:List\b|cacher[. ](?:GetList|list)$|SerializeObject$)/, verb: 'list' },
+  { name: /^Create\b/, verb: 'create' },
+  { name: /^(?:Update|GuaranteedUpdate)\b/, verb: 'update' },
+  { name: /^Patch$/, verb: 'patch' },
+  { name: /^Delete\b/, verb: 'delete' },
+];
+
+/** What the name of a trace says. Any other name leaves the verb unknown. */
+export const traceKindOf = (name = ''): TraceKind | undefined =>
+  TRACE_KINDS.find((kind) => kind.name.test(name));
+
+/** Whether it is a trace of etcd's client or of the watch cache, below the handler of a request. */
+export const isStorageTrace = (name: string): boolean => /etcd3|^cacher/.test(name);

@@ -7,69 +7,54 @@ import {
   verbatimText,
   type MappedText,
 } from '../../common/sourceText/mappedText';
-import { prefixBefore, readEtcdResult, readEtcdTook } from '../../kube/logLines/etcdLine';
+import { readEtcdLine } from '../../kube/logLines/etcdLine';
+import { readTraceFields } from '../../kube/logLines/traceLine';
 import { type ParsedRequest, bareValue, type QueryOptions } from './parsedRequest';
-
-/** Quotes are escaped once more in JSON. */
-const RANGE =
-  /\bkey:\\*"([^"\\]+)((?:\\+\d{3}|\\+x[0-9a-f]{2})*)\\*"(?:[ \t]+range_end:\\*"([^"\\]+)\\*")?((?:[ \t]+[a-z_]+:[\w-]+)*)/;
-/** Upstream: `GetList` of `apiserver/pkg/storage/etcd3`. The key stands below the storage root. */
-const STORAGE_TRACE = /"List\(recursive=true\) etcd3"[^\n]*?\bkey:(\/[^,\s]+)([^\n]*)/;
-
-const LIMIT = /\blimit:([1-9]\d*)/;
-
-/** Reads only the line of the range at `at`, since the next one is another request. */
-function loggedRange(text: string, at: number): Pick<ParsedRequest, 'logged'> {
-  const [line = ''] = text.slice(text.lastIndexOf('\n', at) + 1).split('\n', 1);
-  const result = readEtcdResult(line);
-  const took = readEtcdTook(line);
-  const form = line.includes('keys_only:true') && ({ isKeysOnly: true } as const);
-  return result === undefined ? {} : { logged: { ...result, took, ...form } };
-}
+import { loggedOptions } from './traceOptions';
 
 export function parseEtcdRequest(
   text: string,
   start: number,
   limit: number,
 ): ParsedRequest | undefined {
-  const copied = text.slice(start, limit);
-  const range = RANGE.exec(copied);
-  if (range !== null) {
-    const [whole, key = '', , end, options = ''] = range;
-    const at = start + range.index + whole.indexOf('"') + 1;
-    if (/\bcount_only:true/.test(options)) {
-      return listOf(verbatimText(key, at), new Map(), [onlyCounts(key, at)]);
-    }
-    const prefix = end === undefined ? undefined : prefixBefore(end);
-    if (prefix === undefined || !key.startsWith(prefix)) {
-      return listOf(verbatimText(key, at), new Map(), [notAList(key, at)]);
-    }
-    const stated = optionsIn(options, start + range.index + whole.length - options.length);
-    const list = listOf(verbatimText(prefix, at), stated, startsLater(key, prefix, at));
-    return { ...list, hasReadEtcd: true, ...loggedRange(copied, range.index) };
+  for (const { 0: line, index } of text.slice(start, limit).matchAll(/.+/g)) {
+    // etcd's own trace has no such field, and does not show whether a range only counts.
+    if (!line.includes('key:')) continue;
+    const request = parseRange(line, start + index) ?? parseStorageTrace(line, start + index);
+    if (request !== undefined) return request;
   }
-  const trace = STORAGE_TRACE.exec(copied);
-  if (trace === null) return undefined;
-  const [whole, path = '', rest = ''] = trace;
-  const at = start + trace.index + whole.length - rest.length - path.length;
+  return undefined;
+}
+
+function parseRange(line: string, lineAt: number): ParsedRequest | undefined {
+  const { verb, key, prefix, limit, took, result } = readEtcdLine(line);
+  if (key === undefined) return undefined;
+  const at = lineAt + line.indexOf(`"${key}`) + 1;
+  if (verb === 'count') return listOf(verbatimText(key, at), new Map(), [onlyCounts(key, at)]);
+  if (prefix === undefined || !key.startsWith(prefix))
+    return listOf(verbatimText(key, at), new Map(), [notAList(key, at)]);
+  const options = loggedOptions(line, lineAt, [['limit', limit?.toString()]]);
+  const list = listOf(verbatimText(prefix, at), options, startsLater(key, prefix, at));
+  const logged = result && {
+    ...result,
+    took,
+    ...(verb === 'keys' && { isKeysOnly: true as const }),
+  };
+  return { ...list, hasReadEtcd: true, ...(logged && { logged }) };
+}
+
+/** Upstream: `GetList` of `apiserver/pkg/storage/etcd3`. The key is below the storage root. */
+function parseStorageTrace(line: string, lineAt: number): ParsedRequest | undefined {
+  const fields = readTraceFields(line);
+  const [path] = /^\/[^,\s]+/.exec(fields.get('key') ?? '') ?? [];
+  if (path === undefined || !line.includes('"List(recursive=true) etcd3"')) return undefined;
+  const at = lineAt + line.indexOf(`key:${path}`) + 'key:'.length;
   const builder = new MappedTextBuilder();
   builder.append('/registry', at, at);
   builder.appendVerbatim(path, at);
-  const optionsAt = start + trace.index + whole.length - rest.length;
-  const prefix = builder.build(at + path.length, undefined);
-  return {
-    ...listOf(prefix, optionsIn(rest, optionsAt), []),
-    unknown: ['selectors'],
-    hasReadEtcd: true,
-  };
-}
-
-function optionsIn(written: string, at: number): QueryOptions {
-  const limit = LIMIT.exec(written);
-  if (limit === null) return new Map();
-  const [whole, digits = ''] = limit;
-  const start = at + limit.index + whole.length - digits.length;
-  return new Map([['limit', bareValue(verbatimText(digits, start))]]);
+  const options = loggedOptions(line, lineAt, [['limit', fields.get('limit')]]);
+  const list = listOf(builder.build(at + path.length, undefined), options, []);
+  return { ...list, unknown: ['selectors'], hasReadEtcd: true };
 }
 
 function startsLater(key: string, prefix: string, at: number): Diagnostic[] {

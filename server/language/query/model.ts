@@ -27,6 +27,8 @@ export interface RequestRemarks {
   /** The objects that a trace counted in the answer. */
   readonly sentObjects?: number;
   readonly logged?: LoggedRange;
+  /** The API server sent it for itself, so nobody can make it cheaper. */
+  readonly isOwn?: boolean;
   /** A DELETE of a collection: the API server lists the objects first. */
   readonly deleteCollection?: boolean;
   /** Never empty. A request with a shard selector can be explained, but not run. */

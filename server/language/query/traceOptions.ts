@@ -3,19 +3,29 @@
  * etcd shows some options. Upstream: `traceFields` in `endpoints/handlers/trace_util.go`, and
  * `GetList` in `storage/etcd3`.
  */
-import { verbatimText } from '../../common/sourceText/mappedText';
-import { readTraceLine, traceIdOf } from '../../kube/logLines/traceLine';
+import { unmappedText, verbatimText } from '../../common/sourceText/mappedText';
+import { readTraceFields, readTraceLine, traceKindOf } from '../../kube/logLines/traceLine';
 import {
   type OptionValue,
   type ParsedRequest,
+  type QueryOptions,
   type RequestOption,
   bareValue,
 } from './parsedRequest';
 
+type Option = readonly [name: RequestOption, value: string | undefined];
+
 const ETCD_STEP = /"List\(recursive=(?:true|false)\) etcd3"[^\n]*/;
 const CACHE_STEP = /"Listed items from cache"|"Filtered items"/;
-const OPTION = /,(limit|resourceVersion|resourceVersionMatch|continue):([\w-]+)/g;
+const STEP_OPTIONS = ['resourceVersion', 'resourceVersionMatch', 'limit', 'continue'] as const;
 const NEXT_ENTRY = /\n[IWEF]\d{4} /;
+
+/** The server traces the first objects only of a watch with these options. */
+const WATCH_LIST = [
+  ['watch', 'true'],
+  ['sendInitialEvents', 'true'],
+  ['resourceVersionMatch', 'NotOlderThan'],
+] as const;
 
 /** `at` is the offset of the request's address. Returns other requests than traces unchanged. */
 export function withTraceOptions(
@@ -24,10 +34,16 @@ export function withTraceOptions(
   at: number,
   limit: number,
 ): ParsedRequest {
-  const line = text.slice(text.lastIndexOf('\n', at) + 1, at);
+  const { id, title, step: nested } = readTraceLine(text.slice(text.lastIndexOf('\n', at) + 1, at));
   const { resource } = request;
   const isList = resource?.kind === 'path' && resource.name === undefined;
-  if (!isList || traceIdOf(line) === undefined) return request;
+  if (!isList || id === undefined) return request;
+  if (traceKindOf(title ?? nested)?.until === 'firstObjects') {
+    const options = new Map(
+      WATCH_LIST.map(([name, value]) => [name, bareValue(unmappedText(value, request.span))]),
+    );
+    return { ...request, options, unknown: ['selectors', 'resourceVersion'] };
+  }
   const [entry = ''] = text.slice(at, limit).split(NEXT_ENTRY, 1);
   const step = ETCD_STEP.exec(entry);
   const { sent } = readTraceLine(entry);
@@ -36,10 +52,24 @@ export function withTraceOptions(
     const unknown = ['limit', 'selectors', 'resourceVersion'] as const;
     return { ...traced, unknown, ...(CACHE_STEP.test(entry) && { hasReadCache: true }) };
   }
-  const options = new Map<RequestOption, OptionValue>(request.options);
-  for (const { 0: whole, 1: name, 2: written = '', index } of step[0].matchAll(OPTION)) {
-    const value = verbatimText(written, at + step.index + index + whole.length - written.length);
-    options.set(name as RequestOption, bareValue(value));
-  }
+  const fields = readTraceFields(step[0]);
+  const stated = STEP_OPTIONS.map((name): Option => [name, fields.get(name)]);
+  const options = new Map([...request.options, ...loggedOptions(step[0], at + step.index, stated)]);
   return { ...traced, options, unknown: ['selectors'], hasReadEtcd: true };
+}
+
+/** Maps each value to its `name:value` in the line, which starts at the offset `lineAt`. */
+export function loggedOptions(
+  line: string,
+  lineAt: number,
+  stated: readonly Option[],
+): QueryOptions {
+  const options = new Map<RequestOption, OptionValue>();
+  for (const [name, written = ''] of stated) {
+    const [value] = /^[\w-]+/.exec(written) ?? [];
+    if (value === undefined) continue;
+    const at = lineAt + line.indexOf(`${name}:${value}`) + `${name}:`.length;
+    options.set(name, bareValue(verbatimText(value, at)));
+  }
+  return options;
 }

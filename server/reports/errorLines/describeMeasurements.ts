@@ -49,7 +49,8 @@ export function describeMeasurements(
 ): (ErrorAdvice & { readonly source: Measurement })[] {
   // An error's message says more than its status alone.
   const notable = all.filter(
-    (one) => isNotable(one) && (errors.length === 0 || (one.ms ?? one.caller) !== undefined),
+    (one) =>
+      isNotable(one) && (errors.length === 0 || one.ms !== undefined || callerText(one) !== ''),
   );
   // A large range is the likely cause of slow small ones.
   const sorted = (notable.length > 0 || errors.length > 0 ? notable : all).toSorted(
@@ -80,8 +81,8 @@ export function describeMeasurements(
 
 /** etcd's small requests are one kind: they all wait for the same thing. */
 function kindOf(one: Measurement): string {
-  const { by, verb, target } = one;
-  return isSmall(one) ? by : `${by} ${verb} ${target ? kindsOf(target) : ''}`;
+  const { by, verb, objectRef } = one;
+  return isSmall(one) ? by : `${by} ${verb} ${objectRef ? kindsOf(objectRef) : ''}`;
 }
 
 function othersText(first: Measurement, others: readonly Measurement[]): string {
@@ -94,7 +95,7 @@ function othersText(first: Measurement, others: readonly Measurement[]): string 
 }
 
 function figuresText(one: Measurement): string {
-  const { by, verb, target, key, ms, code, objects, scanned, bytes, caller, hasFailed, text } = one;
+  const { by, ms, code, objects, scanned, bytes, hasFailed, text } = one;
   const time = ms === undefined ? '' : duration(ms);
   const page = one.keysInRange
     ? `, as one page of a range of ${counted(one.keysInRange, 'key')}`
@@ -104,10 +105,7 @@ function figuresText(one: Measurement): string {
   if (by === 'command') return `the command took ${time}`;
   if (by === 'handlers')
     return `an informer took ${time} to pass on a change${objects ? `, while ${thousands(objects)} more waited` : ''}`;
-  const request = target
-    ? requestText({ verb, target })
-    : `${verb === 'update' ? 'an' : 'a'} ${verb}${key ? ` of ${key}` : ''}`;
-  const subject = by === 'informer' ? "an informer's list" : request;
+  const subject = by === 'informer' ? "an informer's list" : requestText(one);
   const size = [objects !== undefined && counted(objects, 'object'), bytes && bytesText(bytes)];
   const [seats, level] = ['apf_iseats', 'apf_pl'].map((name) => readField(text, name) ?? '');
   const limit = limitOf(one);
@@ -126,15 +124,21 @@ function figuresText(one: Measurement): string {
         ? `ran into the server's limit of ${thousands(Math.round(limit / 1000))} s (status ${code})`
         : `got status ${code}`),
   ].filter(Boolean);
-  const sender = caller === undefined ? '' : maskMessage(caller);
+  const sender = callerText(one);
   if (facts.length === 0) return `the client ${sender} sent ${subject}`;
   const last = facts.length > 1 ? ` and ${String(facts.pop())}` : '';
   return `${subject}${sender && ` by ${sender}`} ${facts.join(', ')}${last}`;
 }
 
-function etcdWork({ verb, target, key, objects, bytes }: Measurement): string {
-  const what = target
-    ? targetText(target)
+/** `kubectl/v1.30.1 (ann)`, without the platform. */
+function callerText({ agent, user }: Measurement): string {
+  const [program, account] = [agent, user].map((name) => /^[\w.:@/+-]{1,100}/.exec(name)?.[0]);
+  return maskMessage(program && account ? `${program} (${account})` : (program ?? account ?? ''));
+}
+
+function etcdWork({ verb, objectRef, key, objects, bytes }: Measurement): string {
+  const what = objectRef
+    ? targetText(objectRef)
     : `${verb === 'get' || verb === 'write' ? 'the key' : 'the keys at'} ${key ?? ''}`;
   if (verb === 'compact') return `to compact${bytes ? ` its database of ${bytesText(bytes)}` : ''}`;
   if (verb === 'write') return key ? `to write ${what}` : 'for a write';
@@ -143,7 +147,7 @@ function etcdWork({ verb, target, key, objects, bytes }: Measurement): string {
   const size = bytes ? `, ${bytesText(bytes)}` : '';
   if (verb === 'get' || objects === undefined) return `to read ${what}${size}`;
   const count =
-    verb === 'list' && target && objects !== 1
+    verb === 'list' && objectRef && objects !== 1
       ? thousands(objects)
       : `${counted(objects, 'key')} of`;
   return `to read ${count} ${what}${size}`;

@@ -6,11 +6,12 @@ import { duration } from '../../common/text/time';
 import { fieldLabelsOf } from '../../kube/fields/fieldLabels';
 import { BUILT_IN, findResource } from '../../kube/resources/resources';
 import { unknownFieldAdvice } from '../../language/selectors/fieldAdvice';
+import { findBuiltIn } from '../audit/log/forms/keyRef';
 import { parseGoDuration } from '../audit/log/forms/times';
 import { reasonOfLine } from '../reasons/findReason';
 import type { Reason, StatedReason } from '../reasons/model';
 import { readField } from './cleanPaste';
-import { findBuiltIn, findRequest, requestText, targetText } from './namedRequest';
+import { findApiUri, findRequest, requestText, targetText } from './namedRequest';
 
 const MAX_NAMES = 3;
 const MAX_CAUSE_LENGTH = 300;
@@ -49,7 +50,7 @@ export function reasonOfUnknownCause(line: string): StatedReason | undefined {
     (/Failed to watch(?:"|\s+\{)|watch ended with error"/.test(line)
       ? readField(line, 'err|error')
       : undefined);
-  const isRequest = findRequest(line) !== undefined || DISCOVERY.test(line);
+  const isRequest = findApiUri(line) !== undefined || DISCOVERY.test(line);
   const text = ofInformer ?? (isRequest ? REQUEST_CAUSE.exec(line)?.[1] : undefined);
   if (!text) return undefined;
   const message = text.replace(/"(?: \w+=|,"[\w-]+":|\}).*|^Get "[^"]+": |"$(?<=^[^"]*")/g, '');
@@ -139,7 +140,7 @@ export function subjectText(
 /** The fields that the resource of the paste has instead. Undefined for any but a built-in one. */
 export function adviseField(field: string, all: readonly string[]): string | undefined {
   const text = all.join('\n');
-  const target = findRequest(text)?.target;
+  const target = findRequest(text)?.objectRef;
   const [, group, plural] = /"([\w.-]*)\/v\w+, Resource=(\w+)"/.exec(text) ?? [];
   const kind = /ailed to (?:list|watch) \*v1\.(\w+)/.exec(text)?.[1];
   const word = plural ? `${plural}.${group ?? ''}` : /\bkubectl get ([a-z][\w.]*)/.exec(text)?.[1];

@@ -7,6 +7,7 @@ import { withoutWebTokens } from '../../common/webTokens';
 import { readTraceLine } from '../../kube/logLines/traceLine';
 import type { ErrorAdvice } from '../../protocol/errorAdvice';
 import { parseGoDuration } from '../audit/log/forms/times';
+import { isOwnRequest } from '../audit/log/loggedRequest';
 import {
   detailedTitle,
   reasonById,
@@ -19,7 +20,7 @@ import type { Fault, StatedReason } from '../reasons/model';
 import { readEntries, unescapeQuotes, type PastedEntry } from './cleanPaste';
 import { describeMeasurements } from './describeMeasurements';
 import { adviseField, informerText, reasonOfUnknownCause, subjectText } from './errorContext';
-import { HOLD_LESS } from './judgeMeasurement';
+import { CHECK_SERVER, HOLD_LESS } from './judgeMeasurement';
 import { readMeasurements } from './readMeasurements';
 import { summarizeWithTimes } from './summarizeWithTimes';
 
@@ -39,6 +40,8 @@ const MAX_LINE_LENGTH = 4000;
 const MAX_MEASURED_ENTRIES = 5000;
 const MAX_LINES_OF_REASON = 200;
 const SLOW_STEP_MS = 1000;
+/** The advice of these reasons is for the author of a client. */
+const ADVISES_CLIENT: readonly Fault[] = ['client', 'unknown'];
 
 const plainLine = (whole: string): string =>
   unescapeQuotes(withPlainCharacters(whole.slice(0, MAX_LINE_LENGTH))).trim();
@@ -68,8 +71,8 @@ export interface ExplainedPaste {
   /** What the lines measured. It comes before the errors. */
   readonly measured: readonly ErrorAdvice[];
   readonly errors: readonly ExplainedError[];
-  /** The lines of the first measured request or range, if there is one. */
-  readonly request: string | undefined;
+  /** The first measured request or range, if there is one. */
+  readonly request: { readonly text: string; readonly isOwn: boolean } | undefined;
 }
 
 /** Explains all that a text measured or states, and each reason once. */
@@ -77,20 +80,28 @@ export function explainPaste(text: string): ExplainedPaste {
   const entries = [...readEntries(text)];
   const all = entries.slice(0, MAX_MEASURED_ENTRIES).map((entry) => entry.text);
   const reasons = findReasons(entries);
-  const errors = reasons.map(({ found, lines }) => describeError(found, lines, all));
+  const measured = readMeasurements(all);
+  const own = measured.filter(isOwnRequest);
+  const errors = reasons.map(({ found, lines }) => {
+    const error = describeError(found, lines, all);
+    const isOwn = lines.every((line) => own.some((one) => one.text.includes(line)));
+    return isOwn && ADVISES_CLIENT.includes(error.fault)
+      ? { ...error, advice: CHECK_SERVER }
+      : error;
+  });
   const causes = reasons.filter(({ found }) => rankOf(found) < RANK.symptom);
   // These summaries have the time of the informer's list already.
   const isTimed = reasons.some(({ found, lines }) => timedSummary(found, lines, all));
-  const measurements = readMeasurements(all).filter(({ by }) => !isTimed || by !== 'informer');
+  const measurements = measured.filter(({ by }) => !isTimed || by !== 'informer');
   const causeLines = causes.flatMap(({ lines }) => lines);
   const shown = describeMeasurements(measurements, causeLines, errors);
+  const request = shown
+    .map(({ source }) => source)
+    .find(({ by, verb, uri }) => uri !== '' || (by === 'etcd' && verb === 'list'));
   return {
     measured: shown.map(({ summary, meaning, advice }) => ({ summary, meaning, advice })),
     errors,
-    request: shown.find(
-      ({ source }) =>
-        source.query !== undefined || (source.by === 'etcd' && source.verb === 'list'),
-    )?.source.text,
+    request: request && { text: request.text, isOwn: isOwnRequest(request) },
   };
 }
 

@@ -1,5 +1,6 @@
 /** What the figures of one request show, and what its sender or the operator can do. */
 import { duration } from '../../common/text/time';
+import { isOwnRequest } from '../audit/log/loggedRequest';
 import { reachedTimeLimit } from '../audit/log/timeLimit';
 import { reasonById } from '../reasons/findReason';
 import type { Measurement, Phase } from './readMeasurements';
@@ -23,7 +24,7 @@ const SEE_USAGE = '"etcd-list usage" shows what is large.';
 const FIND_CLIENT = `Find the client in the audit log of that time ("etcd-list audit"). ${SEE_USAGE}`;
 const READ_LESS =
   'Make the client use an informer, resourceVersion=0 or one namespace. If small reads are slow too, check etcd.';
-const CHECK_SERVER = "Check the API server's CPU, and etcd's log of that time.";
+export const CHECK_SERVER = "Check the API server's CPU, and etcd's log of that time.";
 const CHECK_WEBHOOKS = 'Find the webhooks whose rules match this request, and check their servers.';
 const FIND_TRACE = "The API server's trace or audit event of this request shows the slow step.";
 
@@ -72,30 +73,44 @@ const PHASES: Readonly<Record<Phase, Verdict>> = {
   other: ['the step', 'Check what the API server calls in that step, and its CPU.'],
 };
 
+/** The server waits for etcd or a webhook, so the advice is the same whoever asked. */
+const OUTSIDE_SERVER: readonly Phase[] = [
+  'etcd',
+  'storage',
+  'write',
+  'validating',
+  'mutating',
+  'admission',
+];
+
 export const isLarge = ({ verb, bytes = 0 }: Measurement): boolean =>
   verb !== 'compact' && bytes >= LARGE_BYTES;
 
 /** These stay open by design. */
-export const isStream = ({ verb, target, until }: Measurement): boolean =>
+export const isStream = ({ verb, objectRef, until }: Measurement): boolean =>
   (verb === 'watch' && until === undefined) ||
-  /^(?:log|exec|attach|portforward|proxy)$/.test(target?.subresource ?? '');
+  /^(?:log|exec|attach|portforward|proxy)$/.test(objectRef?.subresource ?? '');
 
 /** The server's time limit, if it ended this list. */
-export const limitOf = ({ verb, query, ms = 0 }: Measurement): number | undefined =>
-  verb === 'list' && query !== undefined ? reachedTimeLimit(query, ms) : undefined;
+export const limitOf = ({ by, verb, uri, ms = 0, isInStorage }: Measurement): number | undefined =>
+  verb === 'list' && by !== 'etcd' && !isInStorage ? reachedTimeLimit(uri, ms) : undefined;
 
 /** The reason whose meaning fits a status without its message. */
-function reasonOfStatus({ code, verb, target, query = '', ms = 0 }: Measurement): string {
+function reasonOfStatus({ code, verb, objectRef, uri, ms = 0 }: Measurement): string {
   // The server waits 3 s for a resourceVersion that it does not have yet.
-  if (code === 504 && ms >= 3000 && ms < 3500 && /[?&]resourceVersion=[1-9]/.test(query))
+  if (code === 504 && ms >= 3000 && ms < 3500 && /[?&]resourceVersion=[1-9]/.test(uri))
     return 'cache-behind';
-  if (code === 429) return target?.subresource === 'eviction' ? '' : 'flow-control';
-  if (code === 410) return query.includes('continue=') ? 'list-expired' : 'revision-too-old';
+  if (code === 429) return objectRef?.subresource === 'eviction' ? '' : 'flow-control';
+  if (code === 410) return uri.includes('continue=') ? 'list-expired' : 'revision-too-old';
   if (code === 403) return ['list', 'get', 'watch'].includes(verb) ? 'missing-permission' : '';
   return { 401: 'unauthorized', 503: 'server-unavailable', 504: 'server-timeout' }[code ?? 0] ?? '';
 }
 
 const NO_VERDICT: Verdict = ['', ''];
+
+/** Nobody can change what the API server asks for itself. */
+const forClient = (one: Measurement, advice: string): string =>
+  isOwnRequest(one) ? CHECK_SERVER : advice;
 
 export function judgeMeasurement(one: Measurement): Verdict {
   switch (one.by) {
@@ -109,7 +124,7 @@ export function judgeMeasurement(one: Measurement): Verdict {
         ? NO_VERDICT
         : [
             `client-go logs every list of over 10 s${one.phase ? '; this one ended without an error' : ''}. There are many objects, or the server, the network or the client is slow.`,
-            `${HOLD_LESS} Check the client's CPU limit and rate limit.`,
+            forClient(one, `${HOLD_LESS} Check the client's CPU limit and rate limit.`),
           ];
     case 'command':
       return (
@@ -138,13 +153,14 @@ function judgePhase(one: Measurement): Verdict | undefined {
 }
 
 /** Undefined where the usual advice for the phase fits this request. */
-function adviseSender({ phase, verb, query, isOwn }: Measurement): string | undefined {
-  const name = phase?.name;
+function adviseSender(one: Measurement): string | undefined {
+  const { verb, isInStorage } = one;
+  const name = one.phase?.name ?? 'other';
+  const isOwn = isOwnRequest(one);
   if (verb === 'keys' && name === 'values') return SEE_USAGE;
-  if (name === 'etcdList' && query === undefined)
+  if (name === 'etcdList' && (isOwn || isInStorage))
     return `${isOwn ? SEE_USAGE : FIND_CLIENT} If small reads are slow too, check etcd.`;
-  const isEtcdAtWork = name === 'etcd' || name === 'storage' || name === 'write';
-  if (isOwn) return isEtcdAtWork ? undefined : CHECK_SERVER;
+  if (isOwn) return OUTSIDE_SERVER.includes(name) ? undefined : CHECK_SERVER;
   if (verb === 'list') return name === 'etcd' || name === 'storage' ? READ_LESS : undefined;
   return name === 'send' ? "Check the API server's CPU, and the network to the client." : undefined;
 }
@@ -152,7 +168,8 @@ function adviseSender({ phase, verb, query, isOwn }: Measurement): string | unde
 function judgeFailure(one: Measurement): Verdict | undefined {
   const { code = 0 } = one;
   if (code < 400 && limitOf(one) !== undefined) {
-    const [where = '', advice = `${ASK_FOR_LESS} ${FIND_TRACE}`] = judgePhase(one) ?? [];
+    const usual = forClient(one, `${ASK_FOR_LESS} ${FIND_TRACE}`);
+    const [where = '', advice = usual] = judgePhase(one) ?? [];
     const failed = code ? `It failed, although it is logged with ${code}. ` : '';
     const why = 'The server ended it at its time limit, so the client got no complete answer.';
     return [`${failed}${why} ${where}`.trim(), advice];
@@ -167,11 +184,12 @@ function judgeFailure(one: Measurement): Verdict | undefined {
       ]
     );
   const title = reason.title('', { it: 'the client', its: "the client's" });
-  return [`${code} probably means that ${title}. ${reason.meaning}`, reason.advice];
+  return [`${code} probably means that ${title}. ${reason.meaning}`, forClient(one, reason.advice)];
 }
 
 function judgeTime(one: Measurement): Verdict {
-  const { by, verb, ms = 0, target } = one;
+  const { by, verb, ms = 0, objectRef } = one;
+  const isTrace = one.slowLog === 'trace';
   const isSlow = ms >= SLOW_MS;
   if (by === 'client') {
     if (one.isUnanswered)
@@ -179,7 +197,7 @@ function judgeTime(one: Measurement): Verdict {
         'The line has no status, so probably no answer came.',
         "Read the client's error after it.",
       ];
-    if (target === undefined && isSlow)
+    if (objectRef === undefined && isSlow)
       return [
         'That is discovery, which reads nothing from etcd.',
         'Check the login plugin of the kubeconfig, DNS and the network, then "kubectl get apiservices".',
@@ -192,9 +210,9 @@ function judgeTime(one: Measurement): Verdict {
   if (one.until === 'firstObjects')
     return [
       'The trace ends when the current objects are sent, and the watch goes on. There are many objects, or the server, the network or the client is slow.',
-      `${HOLD_LESS} Check the CPU of the client and of the API server.`,
+      forClient(one, `${HOLD_LESS} Check the CPU of the client and of the API server.`),
     ];
-  if (one.until === 'open' && !one.isTrace)
+  if (one.until === 'open' && !isTrace)
     return [
       'Status 0 is no error: the server logged this watch as it opened, so the line does not show how long it lasted.',
       '',
@@ -205,7 +223,7 @@ function judgeTime(one: Measurement): Verdict {
       '',
     ];
   if (!isSlow) return NO_VERDICT;
-  const advice = one.isTrace ? CHECK_SERVER : FIND_TRACE;
+  const advice = isTrace ? CHECK_SERVER : FIND_TRACE;
   return judgePhase(one) ?? ['The text shows no step that took most of that time.', advice];
 }
 
@@ -246,12 +264,15 @@ function judgeBySize(one: Measurement): Verdict {
   ];
 }
 
-/** Who sends such a request to etcd. */
+/** Who asked, if it is not plainly a client. */
 export function originText(one: Measurement): string {
-  const { by, verb, target, text } = one;
+  const { by, verb, objectRef, text } = one;
+  if (one.isOwn && by === 'informer') return 'This informer is the watch cache of an API server.';
   if (one.isOwn)
     return 'It has no audit ID, so the API server asked for itself, as when it fills its watch cache.';
-  if (by !== 'etcd' || target === undefined) return '';
+  if (isOwnRequest(one))
+    return `By its ${one.user === '' ? 'user agent' : 'user'}, the API server asked for itself.`;
+  if (by !== 'etcd' || objectRef === undefined) return '';
   if (verb === 'count')
     return 'The API server counts each resource about once a minute, for no client.';
   if (verb === 'keys')

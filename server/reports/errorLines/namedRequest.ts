@@ -1,57 +1,30 @@
-/** Finds what a pasted line asks for, from a URL or from a key of etcd, and words it. */
+/** Finds what a pasted line asks for, and words it. */
 import { qualifiedName } from '../../common/groupResource';
 import { pluralKind } from '../../kube/resources/pluralKind';
-import { BUILT_IN, type Resource } from '../../kube/resources/resources';
-import { objectRefOfPath } from '../audit/log/forms/pathRef';
+import { findBuiltIn } from '../audit/log/forms/keyRef';
+import { objectRefOfPath, requestOfUri, type NamedRequest } from '../audit/log/forms/pathRef';
 import type { ObjectRef } from '../audit/log/loggedRequest';
 
-export interface NamedRequest {
-  /** `list`, `get`, `watch`, `create`, `update`, `patch` or `delete`. */
-  readonly verb: string;
-  readonly target: ObjectRef;
-  /** Empty if the line has none. */
-  readonly query: string;
-}
+/** The names in a path are shown, so it ends at the first character that no name has. */
+const API_URI = /(?:\/api\/v1|\/apis\/[\w.-]+\/v\d\w*)\/[\w.:/-]*\w(?:\?[^\s"']*)?/;
+const METHOD =
+  /\b(?:verb|method)"?[:=] ?"?(\w+)|\b(get|put|post|patch|delete)[ :]"?(?:http|\/api)/i;
+const KNOWN_VERB = /^(?:get|list|watch|create|update|patch|delete)/;
 
-const PATH = /(\/api\/v1|\/apis\/[\w.-]+\/v\d\w*)(\/[\w.:/-]*\w)(\?[^\s"']*)?/;
-const VERB = /\b(?:verb|method)"?[:=] ?"?(\w+)|\b(get|put|post|patch|delete)[ :]"?(?:http|\/api)/i;
-const WRITES: ReadonlyMap<string, string> = new Map([
-  ['post', 'create'],
-  ['create', 'create'],
-  ['put', 'update'],
-  ['update', 'update'],
-  ['patch', 'patch'],
-  ['apply', 'patch'],
-  ['delete', 'delete'],
-  ['deletecollection', 'delete'],
-]);
-
-export const findBuiltIn = ({ group, resource }: ObjectRef): Resource | undefined =>
-  BUILT_IN.find((each) => each.group === group && each.resource === resource);
-
-/** `method` counts if the text has none. */
-export function findRequest(text: string, method = ''): NamedRequest | undefined {
-  const [, start = '', rest = '', query = ''] = PATH.exec(text) ?? [];
-  const target = objectRefOfPath(start + rest);
+/** The first path of a Kubernetes resource in the text, with its query. */
+export function findApiUri(text = ''): string | undefined {
+  const uri = API_URI.exec(text)?.[0];
+  const ref = objectRefOfPath(uri ?? '');
   // Other programs have paths below /api/v1 too.
-  if (target === undefined || (target.group === '' && !findBuiltIn(target))) return undefined;
-  const [, field, word] = VERB.exec(text) ?? [];
-  const written = (field ?? word ?? method).toLowerCase();
-  const isWatch = written.startsWith('watch') || /[?&]watch=(?:1|[Tt]rue)/.test(query);
-  const read = target.name === '' ? 'list' : 'get';
-  return { verb: WRITES.get(written) ?? (isWatch ? 'watch' : read), target, query };
+  return ref && (ref.group !== '' || findBuiltIn(ref)) ? uri : undefined;
 }
 
-/** `key` is below the storage root, such as `pods/web/`. */
-export function targetOfKey(key: string, isRange: boolean): ObjectRef | undefined {
-  const builtIn = BUILT_IN.find(({ prefix }) => `${key}/`.startsWith(`${prefix}/`));
-  const [prefix = '', group = '', resource = ''] = builtIn
-    ? [builtIn.prefix, builtIn.group, builtIn.resource]
-    : (/^([\w-]+\.[\w.-]+)\/([\w-]+)/.exec(key) ?? []);
-  if (resource === '') return undefined;
-  const parts = key.slice(prefix.length).split('/').filter(Boolean);
-  const name = isRange ? '' : (parts.pop() ?? '');
-  return { group, resource, subresource: '', namespace: parts[0] ?? '', name };
+/** For a line of any program. */
+export function findRequest(text: string): NamedRequest | undefined {
+  const uri = findApiUri(text);
+  if (uri === undefined) return undefined;
+  const [, field, word] = METHOD.exec(text) ?? [];
+  return requestOfUri(field ?? word ?? 'get', uri);
 }
 
 /** `Pods`, or `widgets.example.com`. */
@@ -72,5 +45,9 @@ export function targetText(target: ObjectRef): string {
   return kindsOf(target) + (found?.namespaced ? ' in all namespaces' : '');
 }
 
-export const requestText = ({ verb, target }: Omit<NamedRequest, 'query'>): string =>
-  `${verb === 'update' ? 'an' : 'a'} ${verb} of ${targetText(target)}`;
+/** `a list of Pods in web`. `key` is what to name without an `objectRef`. */
+export function requestText({ verb, objectRef, key }: NamedRequest & { key?: string }): string {
+  const noun = KNOWN_VERB.exec(verb)?.[0] ?? 'request';
+  const what = objectRef ? targetText(objectRef) : key;
+  return `${noun === 'update' ? 'an' : 'a'} ${noun}${what ? ` of ${what}` : ''}`;
+}

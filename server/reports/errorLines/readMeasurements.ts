@@ -4,30 +4,41 @@
  */
 import { groupBy } from '../../common/groupBy';
 import { sum } from '../../common/sum';
-import { readEtcdOperation, readEtcdResult, readEtcdTook } from '../../kube/logLines/etcdLine';
-import { readTraceFields, readTraceLine, traceIdOf } from '../../kube/logLines/traceLine';
+import { readEtcdLine, type EtcdLine } from '../../kube/logLines/etcdLine';
+import {
+  isStorageTrace,
+  readTraceFields,
+  readTraceLine,
+  traceIdOf,
+  traceKindOf,
+  type TraceKind,
+} from '../../kube/logLines/traceLine';
 import { findResource, KNOWN_ROOTS } from '../../kube/resources/resources';
-import { parseGoDuration, parseTime } from '../audit/log/forms/times';
-import type { ObjectRef } from '../audit/log/loggedRequest';
+import { fromAuditEvent } from '../audit/log/forms/auditEvent';
+import { objectRefOfKey } from '../audit/log/forms/keyRef';
+import { fromServerFields } from '../audit/log/forms/logLines';
+import { requestOfUri } from '../audit/log/forms/pathRef';
+import { parseGoDuration } from '../audit/log/forms/times';
+import { fromTraceHeader } from '../audit/log/forms/traceHeader';
+import { UNSTATED, type LoggedRequest } from '../audit/log/loggedRequest';
 import { readField } from './cleanPaste';
-import { findRequest, targetOfKey } from './namedRequest';
+import { findApiUri, findRequest } from './namedRequest';
 
 /** Where most of the time went. */
 export type Phase = (typeof PHASES)[number][0] | 'admission' | 'cpu' | 'write' | 'other';
 
-export interface Measurement {
+/**
+ * A logged request with the figures that `audit` does not count. Its verb is empty if it is unknown,
+ * and etcd also has `count`, `keys`, `write` and `compact`.
+ */
+export interface Measurement extends LoggedRequest {
   /** Who measured it. `handlers` are those of an informer. */
   readonly by: 'client' | 'server' | 'etcd' | 'informer' | 'handlers' | 'command';
-  /** That of a `NamedRequest`. etcd also has `count`, `keys`, `write` and `compact`. */
-  readonly verb: string;
   /** The pasted lines. */
   readonly text: string;
-  readonly target?: ObjectRef | undefined;
-  readonly query?: string;
-  /** etcd's key, the prefix of its range, or a path of discovery. */
+  /** etcd's key, the prefix of its range, a path of discovery, or a resource without its namespace. */
   readonly key?: string;
   readonly ms?: number | undefined;
-  readonly code?: number | undefined;
   /** The objects of the answer, or those that wait for the handlers. */
   readonly objects?: number | undefined;
   /** The keys of etcd's whole range, if the answer was one page of it. */
@@ -35,19 +46,17 @@ export interface Measurement {
   /** The objects that the watch cache went through. */
   readonly scanned?: number | undefined;
   readonly bytes?: number | undefined;
-  readonly caller?: string | undefined;
   readonly phase?:
     { readonly name: Phase; readonly ms: number; readonly step?: string } | undefined;
   readonly hasFailed?: boolean;
-  readonly isTrace?: true;
+  /** The trace covers only the part of a request in etcd's client or in the watch cache. */
+  readonly isInStorage?: boolean;
   /** Where the time of a watch ends, if not with the watch. */
-  readonly until?: 'open' | 'firstObjects' | undefined;
+  readonly until?: TraceKind['until'] | undefined;
   /** etcd measured only how long this member took to apply the request. */
   readonly isApplyTime?: boolean;
   /** A client logged that it got no status. */
   readonly isUnanswered?: boolean;
-  /** The API server read for itself, and not for a client. */
-  readonly isOwn?: boolean;
 }
 
 /** Steps of traces, and fields with a time. An inner step comes before the one that contains it. */
@@ -154,35 +163,36 @@ const WRITES = /^(?:update|delete|write)$/;
 
 function fromEtcd(text: string): Measurement | undefined {
   if (!ETCD_LINE.test(text)) return undefined;
-  const ms = parseGoDuration(readEtcdTook(text) ?? readField(text, 'took|time spent|duration'));
+  const logged = readEtcdLine(text);
+  const { verb: stated = '', key: start = '', prefix, hasFailed } = logged;
+  // A log viewer may have dropped the quotes of JSON.
+  const ms = parseGoDuration(logged.took ?? readField(text, 'took|time spent|duration'));
   if (ms === undefined) return undefined;
-  const { verb: stated = '', key: start = '', prefix, limit = Infinity } = readEtcdOperation(text);
   // The key is shown, so it ends at the first character that no name has.
   const key = /^[\w./:@-]{0,300}/.exec(prefix ?? start)?.[0] ?? '';
   const root = KNOWN_ROOTS.find((each) => key.startsWith(each));
   const work = WRITES.test(stated) ? 'write' : stated;
   const verb = text.includes('scheduled compaction') ? 'compact' : work;
   return {
+    ...UNSTATED,
     by: 'etcd',
     verb,
     text,
     key,
     ms,
-    target:
-      root === undefined ? undefined : targetOfKey(key.slice(root.length), prefix !== undefined),
-    ...(verb !== 'write' && verb !== 'count' && sizeOfRange(text, limit)),
+    objectRef: root ? objectRefOfKey(key.replace(root, '/'), prefix !== undefined) : undefined,
+    ...(verb !== 'write' && verb !== 'count' && sizeOfRange(text, logged)),
     isApplyTime: text.includes('took too long'),
     phase: findPhase(timedParts(text), ms),
-    hasFailed: /"error":"\w|"error:/.test(text),
+    hasFailed,
   };
 }
 
 /** A failed range, and the trace of a count, have 0 for figures that are unknown. */
 function sizeOfRange(
   text: string,
-  limit: number,
+  { result, limit = Infinity }: EtcdLine,
 ): Pick<Measurement, 'objects' | 'keysInRange' | 'bytes'> {
-  const result = readEtcdResult(text);
   const bytes = result?.bytes ?? numberIn(/(?:response size|db-size-bytes)":([1-9]\d{0,14})/, text);
   const returned = result?.keys ?? numberIn(/response_count:([1-9]\d{0,14})/, text);
   // The statistics count the whole range, whatever the limit.
@@ -192,27 +202,37 @@ function sizeOfRange(
   return { objects, bytes, keysInRange: objects < inRange ? inRange : undefined };
 }
 
-/** `kubectl/v1.30.1`, without the platform. */
-const programOf = (agent = ''): string | undefined => /^[\w.:@/+-]{1,100}/.exec(agent)?.[0];
-
-/** A line of `-v=3`, or an audit event. */
+/** A line of `-v=3`, or an audit event. A paste may be cut, wrapped or YAML, so it is not parsed. */
 function fromServer(text: string): Measurement | undefined {
-  const uri = readField(text, 'URI|requestURI');
-  const request = uri && findRequest(`verb=${readField(text, 'verb|method') ?? 'get'} ${uri}`);
-  if (!request) return undefined;
-  const timeOf = (name: string): number => parseTime(readField(text, name)) ?? NaN;
-  const isComplete = readField(text, 'stage') === 'ResponseComplete';
-  const logged = timeOf('stageTimestamp') - timeOf('requestReceivedTimestamp');
+  const field = (name: string): string | undefined => readField(text, name);
+  const uri = findApiUri(field('URI|requestURI'));
+  if (uri === undefined) return undefined;
+  const [verb = 'get', userAgent, latency] = ['verb|method', 'userAgent', 'latency'].map(field);
+  const code = numberIn(/\bresp(?:=|":)(0)\b|\b(?:resp=|resp":|code"?: ?)([1-5]\d\d)\b/, text);
+  // Only the duration matters here, so a line of `-v=3` may end at the time 0.
+  const request = latency
+    ? fromServerFields({ verb, URI: uri, userAgent, latency, resp: code }, 0)
+    : fromAuditEvent({
+        verb,
+        requestURI: uri,
+        userAgent,
+        stage: field('stage'),
+        user: field('username'),
+        impersonatedUser: field(String.raw`impersonatedUser\W{1,20}username`),
+        responseStatus: { code },
+        requestReceivedTimestamp: field('requestReceivedTimestamp'),
+        stageTimestamp: field('stageTimestamp'),
+      });
+  if (request === undefined) return undefined;
+  const { stage, receivedAt = NaN, stageAt = NaN, user, agent } = request;
   const ms =
-    parseGoDuration(readField(text, 'latency')) ?? (isComplete && logged >= 0 ? logged : undefined);
-  const code = numberIn(/\b(?:resp=|resp":|code"?: ?)([1-5]\d\d)\b/, text);
-  const [program, user] = ['userAgent', 'username'].map((name) => programOf(readField(text, name)));
-  const caller = program && user ? `${program} (${user})` : (program ?? user);
-  if ((ms ?? code ?? caller) === undefined) return undefined;
+    stage === 'ResponseComplete' && stageAt > receivedAt ? stageAt - receivedAt : undefined;
+  if ((ms ?? code) === undefined && user + agent === '') return undefined;
+  const named = requestOfUri(verb, uri);
   const phase = findPhase(timedParts(text), ms);
   // The server logs a watch with status 0 before it begins to answer.
-  const until = request.verb === 'watch' && /\bresp(?:=|":)0\b/.test(text) ? 'open' : undefined;
-  return { by: 'server', ...request, text, ms, code, caller, phase, until };
+  const until = named.verb === 'watch' && code === 0 ? 'open' : undefined;
+  return { ...request, ...named, by: 'server', text, ms, phase, until };
 }
 
 /** In the exceptions of the clients for Python, Java, JavaScript and .NET, and in client-go's retries. */
@@ -230,13 +250,13 @@ function fromClient(text: string, sent: string): Measurement | undefined {
     const isOurs =
       code !== undefined &&
       (request !== undefined || /kubernetes\.client|k8s\.Autorest/.test(text));
-    return isOurs ? { by: 'client', verb: 'request', ...request, text, code } : undefined;
+    return isOurs ? { ...UNSTATED, ...request, by: 'client', text, code } : undefined;
   }
   const key = DISCOVERY.exec(lines)?.[1];
   const request = findRequest(lines) ?? (key === undefined ? undefined : { verb: 'get', key });
   const code = numberIn(/ ([1-5]\d\d) [A-Z][A-Za-z ]{1,40} in \d|status"?[=:]"([1-5]\d\d)/, text);
   const isUnanswered = code === undefined && /status"?[=:]""| in \d+ milliseconds/.test(text);
-  return request && { by: 'client', ...request, text: lines, ms, code, isUnanswered };
+  return request && { ...UNSTATED, ...request, by: 'client', text: lines, ms, code, isUnanswered };
 }
 
 /** The output of `time`, in bash or in zsh. */
@@ -247,104 +267,66 @@ function fromTime(text: string): Measurement | undefined {
   const [ms, cpuMs = 0] = [real, user].map((time) => parseGoDuration(time?.replace(',', '.')));
   if (ms === undefined || !/\b(?:kubectl|k|oc|helm) /.test(text)) return undefined;
   const phase = 2 * cpuMs > ms ? ({ name: 'cpu', ms: Math.min(cpuMs, ms) } as const) : undefined;
-  return { by: 'command', verb: '', text: '', ms, phase };
+  return { ...UNSTATED, by: 'command', text: '', ms, phase };
 }
-
-/** What the name of a trace says. Any other name leaves the verb unknown. */
-const TRACE_KINDS: readonly (readonly [
-  name: RegExp,
-  verb: string,
-  until?: Measurement['until'],
-])[] = [
-  [/^(?:WatchList|WatchServer\.HandleHTTP)$/, 'watch', 'firstObjects'],
-  [/^cacher\.Watch$/, 'watch', 'open'],
-  [/^(?:Get|Get etcd3|cacher\.Get|List\(recursive=false\) etcd3)$/, 'get'],
-  [/^(?:List\b|cacher[. ](?:GetList|list)$|SerializeObject$)/, 'list'],
-  [/^Create\b/, 'create'],
-  [/^(?:Update|GuaranteedUpdate)\b/, 'update'],
-  [/^Patch$/, 'patch'],
-  [/^Delete\b/, 'delete'],
-];
 
 function fromTrace(lines: readonly string[]): Measurement | undefined {
   const text = lines.join('\n');
-  const traced = lines.map((line) => ({ line, ...readTraceLine(line) }));
+  const traced = lines.map(readTraceLine);
   const ms = parseGoDuration(traced.find(({ total }) => total)?.total);
   if (ms === undefined) return undefined;
   // Without the header, a nested trace may name the request.
-  const first = traced.find(({ title }) => title) ?? traced.find(({ line }) => /: +\["/.test(line));
-  const header = first?.line ?? '';
-  const name = first?.title ?? first?.step ?? '';
-  const steps = traced.map(({ line, step, stepMs = 0 }) => ({
-    text: line,
-    name: step,
-    ms: stepMs,
-  }));
+  const header =
+    traced.find(({ title }) => title) ??
+    traced.find((line) => /: +\["/.test(line.text)) ??
+    readTraceLine('');
+  const name = header.title ?? header.step ?? '';
+  const steps = traced.map((line) => ({ text: line.text, name: line.step, ms: line.stepMs ?? 0 }));
   // The trace of a storage's step has that step's name in its header.
-  const whole = { text: `"${first?.title ?? ''}"`, name: undefined, ms: Math.round(ms) };
-  const phase = findPhase([...steps, whole], ms);
+  const whole = { text: `"${header.title ?? ''}"`, name: undefined, ms: Math.round(ms) };
   const base = {
+    ...fromTraceHeader(header, findApiUri(header.text) ?? ''),
     text,
     ms,
-    phase,
+    phase: findPhase([...steps, whole], ms),
     objects: numberIn(/(?:done"|items"|streamed"|,) ?count:(\d{1,15})/, text),
   };
   if (/FIFO Pop/.test(name))
-    return { ...base, by: 'handlers', verb: '', objects: numberIn(/\bDepth:(\d{1,15})/, header) };
+    return { ...base, by: 'handlers', objects: numberIn(/\bDepth:(\d{1,15})/, header.text) };
   if (name.startsWith('Reflector ') || text.includes('---"Objects listed"'))
-    return {
-      ...base,
-      by: 'informer',
-      verb: 'list',
-      hasFailed: /listed" error:(?!<nil>)/.test(text),
-    };
-  const [, verb = 'request', until] = TRACE_KINDS.find(([pattern]) => pattern.test(name)) ?? [];
-  const key =
-    /\bkey:\/?([\w./:-]+)/.exec(header)?.[1] ??
-    /\btype:([a-z][\w.-]*)/.exec(header)?.[1]?.replace(/^([\w-]+)\.(.*)/, '$2/$1');
-  const target =
-    key === undefined ? undefined : targetOfKey(key, verb === 'list' || verb === 'watch');
-  const named = findRequest(header, verb);
-  const statesVerb = !until && (verb !== 'request' || /\b(?:verb|method):\w/.test(header));
-  const request =
-    (named && (statesVerb ? named : { ...named, verb })) ??
-    (/etcd3|^cacher/.test(name) ? { verb, target } : requestWithoutUrl(name, header, text));
-  return (
-    request && {
-      ...base,
-      ...request,
-      by: 'server',
-      isTrace: true,
-      until,
-      isOwn: /(?:etcd3|"cacher\.\w+)" audit-id:[, ]/.test(header),
-      scanned: numberIn(/"Listed items from cache" count:(\d{1,15})/, text),
-      bytes: numberIn(/"Write call \w+" (?:writer:.{1,80}?,)?size:(\d{1,15})/, text),
-      caller: programOf(readTraceFields(header).get('user-agent')),
-      hasFailed: / failed"/.test(text),
-    }
-  );
+    return { ...base, by: 'informer', hasFailed: /listed" error:(?!<nil>)/.test(text) };
+  const isInStorage = isStorageTrace(name);
+  const objects = base.uri === '' ? objectsInFields(header.text, base.verb) : {};
+  const hasWritten = /"Write call |"Writing http response done"/.test(text);
+  const isNamed = objects !== undefined && base.verb !== '';
+  if (base.uri === '' && !isInStorage && !isNamed && !hasWritten) return undefined;
+  return {
+    ...base,
+    ...objects,
+    by: 'server',
+    isInStorage,
+    until: traceKindOf(name)?.until,
+    scanned: numberIn(/"Listed items from cache" count:(\d{1,15})/, text),
+    bytes: numberIn(/"Write call \w+" (?:writer:.{1,80}?,)?size:(\d{1,15})/, text),
+    hasFailed: / failed"/.test(text),
+  };
 }
 
-/** What is left of a request in a trace of the API server that was shortened. */
-function requestWithoutUrl(
-  name: string,
+/** What a trace without a URL is about: one of the storage, or one that was shortened. */
+function objectsInFields(
   header: string,
-  text: string,
-): Pick<Measurement, 'verb' | 'target' | 'key' | 'query'> | undefined {
+  verb: string,
+): Partial<Pick<Measurement, 'objectRef' | 'key'>> | undefined {
+  const fields = readTraceFields(header);
   const field = (label: string): string | undefined =>
-    readTraceFields(header)
-      .get(label)
-      ?.replace(/[^\w.-].*/, '');
-  const [resource, namespace] = [field('resource'), field('namespace')];
-  if (!resource || !/^(?:List|Get|Create|Update|Patch|Delete)$/.test(name))
-    return /"Write call |"Writing http response done"/.test(text) ? { verb: 'request' } : undefined;
-  const request = { verb: name.toLowerCase(), query: '' };
-  if (namespace === undefined || (name !== 'List' && !field('name')))
-    return { ...request, key: resource };
+    fields.get(label)?.replace(/[^\w./:-].*/, '');
+  const isCollection = verb === 'list' || verb === 'watch';
+  const [key, namespace, name = ''] = ['key', 'namespace', 'name'].map(field);
+  if (key) return { objectRef: objectRefOfKey(key.replace(/^\/?/, '/'), isCollection) };
+  const resource = field('resource') || field('type');
+  if (!resource) return undefined;
+  if (namespace === undefined || (!isCollection && name === '')) return { key: resource };
   const group = field('api-group') ?? findResource(resource)?.resource.group ?? '';
   const subresource = field('subresource') ?? '';
-  return {
-    ...request,
-    target: { group, resource, subresource, namespace, name: field('name') ?? '' },
-  };
+  return { objectRef: { group, resource, subresource, namespace, name } };
 }

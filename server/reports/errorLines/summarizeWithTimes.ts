@@ -2,15 +2,15 @@
 import { groupBy } from '../../common/groupBy';
 import { counted } from '../../common/text/numbers';
 import { duration } from '../../common/text/time';
-import { parseTime } from '../audit/log/forms/times';
+import { lineTime } from '../audit/log/forms/logLines';
+import { parseGoDuration } from '../audit/log/forms/times';
 import { REQUEST_TIMEOUT_MS } from '../audit/log/timeLimit';
 
 const MINUTE_MS = 60_000;
 /** An informer's list that ended within 2 s of that limit. */
 const ENDED_AT_LIMIT = /"Reflector ListAndWatch".{0,400}?\(total time: 6[01]\d{3}ms\)/;
 const KUBECTL_TIMEOUT =
-  /\bkubectl\b.{0,400}?--request-timeout[= ]['"]?(\d{1,9})(ms|s|m|h|)(?![.a-z])/;
-const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, m: MINUTE_MS, h: 60 * MINUTE_MS };
+  /\bkubectl\b.{0,400}?--request-timeout[= ]['"]?(\d{1,9}(?:ms|s|m|h|))(?![.a-z])/;
 
 /** `stepMs` is the time in the error's own `lines`. Undefined if the times add nothing. */
 export function summarizeWithTimes(
@@ -39,15 +39,12 @@ function summarizeStall(lines: readonly string[]): string | undefined {
 }
 
 /** klog writes no year, so this is good only for differences. */
-function klogTime(line = ''): number {
-  const [, month = '', day = '', clock = ''] = /\b[IWEF](\d\d)(\d\d) ([\d:.]+)/.exec(line) ?? [];
-  return parseTime(`2001-${month}-${day} ${clock}`) ?? NaN;
-}
+const klogTime = (line = ''): number => lineTime(line, Date.UTC(2001, 11, 31)) ?? NaN;
 
 function summarizeTimeoutFlag(text: string): string | undefined {
-  const [, amount, unit = ''] = KUBECTL_TIMEOUT.exec(text) ?? [];
-  if (amount === undefined) return undefined;
-  const ms = Number(amount) * (UNIT_MS[unit] ?? 1000);
+  // kubectl takes a number without a unit as seconds.
+  const ms = parseGoDuration(KUBECTL_TIMEOUT.exec(text)?.[1]?.replace(/^\d+$/, '$&s'));
+  if (ms === undefined) return undefined;
   return ms > 0 && ms < REQUEST_TIMEOUT_MS
     ? `the server gave up after the ${duration(ms)} that --request-timeout allows`
     : 'the server gave up after its own limit, 60 s by default, which --request-timeout cannot raise';

@@ -42,8 +42,8 @@ export function explain(asked: ExplainRequest, facts: ServerFacts): Explanation 
     trail,
     ...atEtcdOf(asked, facts, trail),
     ...(following && { following }),
-    // Nobody sets the options of the API server's own range.
-    alternatives: isLoggedRange(asked) ? [] : alternativesOf(asked, facts, trail),
+    // Nobody sets the options of the API server's own range or request.
+    alternatives: isLoggedRange(asked) || asked.isOwn ? [] : alternativesOf(asked, facts, trail),
   };
 }
 
@@ -99,7 +99,7 @@ function inputNotes(asked: ExplainRequest, way: ServingWay, version: string): st
   if (unknown.length > 0) {
     const names = unknown.join(', ').replace(/, (?=\w+$)/, ' and ');
     notes.push(
-      `A trace has no query string, so the ${names} are unknown. This explains a list without them; the audit log has the whole request.`,
+      `A trace has no query string, so the ${names} are unknown. This explains a ${asked.watch ? 'watch' : 'list'} without them; the audit log has the whole request.`,
     );
   }
   if (hasReadEtcd && way === 'watchCache') {

@@ -110,7 +110,7 @@ export function summarize(subject: Subject): Summary {
     basis: basisText(text, lines, sent === undefined && showsJsonEstimate(plan, cost)),
     toTheEnd: toTheEnd(plan, cost, known, basis.pace),
     missing: missingInput(informer && cost.kind === 'watch' ? informer.start : cost, known),
-    cheaper: informer?.cheaper ?? ways,
+    cheaper: asked.isOwn ? [] : (informer?.cheaper ?? ways),
   };
 }
 

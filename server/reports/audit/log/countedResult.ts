@@ -1,6 +1,5 @@
 /** Sums up what the counted rows of one file have and lack. */
-import { isFailedCode } from '../query/columns';
-import type { CountedRequests, LoggedRequest } from './loggedRequest';
+import { isFailedCode, type CountedRequests, type LoggedRequest } from './loggedRequest';
 import type { CountedResult } from './logReport';
 
 export function addToResult(

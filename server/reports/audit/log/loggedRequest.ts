@@ -1,4 +1,7 @@
-/** One audit event or log line. A request has one for each stage that was logged. */
+/**
+ * The record of one audit event or log line, for `audit`, `explain` and the hover. A request has one
+ * for each stage that was logged.
+ */
 import type { StatedReason } from '../../reasons/model';
 
 /** A log without stages has one entry when the request ends: `ResponseComplete`. */
@@ -87,6 +90,8 @@ export interface LoggedRequest {
   readonly stageAt: number | undefined;
   /** The HTTP status. */
   readonly code: number | undefined;
+  /** The line names no caller, but shows that the API server asked. See `isOwnRequest`. */
+  readonly isOwn?: boolean | undefined;
   /** Who logged in, if `user` is impersonated. */
   readonly impersonator?: string | undefined;
   /** The groups of `user`, and the mutating webhooks that the request passed; see `NAME_SEPARATOR`. */
@@ -108,3 +113,25 @@ export interface LoggedRequest {
   /** It stands for many: its times are when the first and the last began, and `latencies` are sums. */
   readonly counted?: CountedRequests | undefined;
 }
+
+/** The record of a line that states nothing. */
+export const UNSTATED: LoggedRequest = {
+  id: '',
+  stage: 'ResponseComplete',
+  verb: '',
+  uri: '',
+  hasQuery: false,
+  objectRef: undefined,
+  user: '',
+  agent: '',
+  address: '',
+  receivedAt: undefined,
+  stageAt: undefined,
+  code: undefined,
+};
+
+/** Whether the API server asked for itself. Without a user, only the user agent shows it. */
+export const isOwnRequest = ({ isOwn = false, user, agent }: LoggedRequest): boolean =>
+  isOwn || (user === '' ? agent.startsWith('kube-apiserver/') : user === 'system:apiserver');
+
+export const isFailedCode = (code: number): boolean => code >= 400 && code !== 404;

@@ -79,8 +79,6 @@ export const MAX_RESULT_ROWS = 10_000;
 
 /** Failed or refused, in the syntax of every engine. Healthy clients often get 404. */
 export const IS_FAILED = 'code >= 400 and code != 404';
-export const isFailedCode = (code: number): boolean => code >= 400 && code !== 404;
-
 /** Slower requests get rows of their own, so that the mean of a long period does not hide them. */
 export const SLOW_MS = OBJECTIVE_MS.object;
 

@@ -1,6 +1,7 @@
 /** An answer says what a line states, and no more. */
 import { describe, expect, it } from 'vitest';
 import { explainPaste, paragraphsOf } from '../../../../server/reports/errorLines/explainErrors';
+import { runCommand } from '../../../cli/inProcess';
 import { line, read } from '../audit/log/support';
 
 const KLOG = 'I0304 08:00:00.000000 1';
@@ -43,13 +44,20 @@ describe('the name of a trace', () => {
       '"WatchServer.HandleHTTP" method:GET,url:/api/v1/nodes',
       'A watch of Nodes took 7.0 s to send its first objects.',
     ],
-    ['"cacher.Watch" audit-id:a,type:nodes', 'took 7.0 s to open.'],
+    ['"cacher.Watch" audit-id:a,type:pods', 'A watch of pods took 7.0 s to open.'],
     ['"cacher.Feed" audit-id:a', 'A request took 7.0 s.'],
     ['"Feed" url:/api/v1/nodes', 'A request of Nodes took 7.0 s.'],
     ['"cacher.getKeys" audit-id:', 'the API server asked for itself'],
   ])('decides what %s is', (header, expected) => {
     expect(answer(trace(header))).toContain(expected);
     expect(answer(trace(header))).not.toMatch(/no latency|Status 0|an update/i);
+  });
+
+  it('explains the cost of a watch after its trace, and not that of a list', async () => {
+    const input = trace('"WatchList" url:/api/v1/nodes,verb:WATCH');
+    const { stdout } = await runCommand(['explain', '-'], { input });
+    expect(stdout).toContain('the first objects of this watch');
+    expect(stdout).not.toMatch(/\blist\b/i);
   });
 });
 
@@ -131,6 +139,81 @@ it("advises checking etcd if the server's own write waited for it", () => {
     `${KLOG} trace.go:236] Trace[7]: "GuaranteedUpdate etcd3" audit-id:,key:/masterleases/10.0.0.1 (04-Mar-2026 08:00:00.000) (total time: 2800ms):\nTrace[7]: ---"Txn call completed" 2790ms (08:00:02.799)`,
   );
   expect(text).toContain("Check etcd's disk");
+});
+
+describe('a request that the API server sent to itself', () => {
+  const FOR_CLIENT = /Make the (?:client|informer)|smaller pages|Cheaper|Alternatives/;
+  const event = (username: string, more: object = {}): string =>
+    JSON.stringify({
+      stage: 'ResponseComplete',
+      requestURI: '/api/v1/secrets',
+      verb: 'list',
+      user: { username },
+      userAgent: 'kube-apiserver/v1.34.3',
+      responseStatus: { code: 200 },
+      requestReceivedTimestamp: '2026-03-04T08:00:00.0Z',
+      stageTimestamp: '2026-03-04T08:01:00.1Z',
+      ...more,
+    });
+  const explain = async (input: string): Promise<string> =>
+    (await runCommand(['explain', '--verbose', '-'], { input })).stdout.replace(/\s+/g, ' ');
+  const TIMED_OUT = 'the server was unable to return a response in the time allotted';
+
+  it.each([
+    ['at the time limit', {}],
+    ['with a status', { responseStatus: { code: 504 } }],
+    ['with a message', { responseStatus: { code: 504, message: TIMED_OUT } }],
+    ['that sent for long', { annotations: { 'apiserver.latency.k8s.io/response-write': '50s' } }],
+  ])('gets no advice for a client %s', async (_, more) => {
+    const own = await explain(event('system:apiserver', more));
+    expect(own).toContain('By its user, the API server asked for itself.');
+    expect(own).not.toMatch(FOR_CLIENT);
+    const other = await explain(event('ann', more));
+    expect(other).not.toContain('asked for itself');
+    expect(other).toMatch(FOR_CLIENT);
+  });
+
+  it('is known by its user agent if the line has no user', () => {
+    const text = `${KLOG} httplog.go:132] "HTTP" verb="LIST" URI="/api/v1/pods" latency="60.1s" userAgent="kube-apiserver/v1.34.3" resp=200`;
+    expect(answer(text)).toContain('By its user agent, the API server asked for itself.');
+    expect(answer(text)).not.toMatch(FOR_CLIENT);
+  });
+
+  it("is the impersonated user's, as in audit", () => {
+    const text = answer(event('system:apiserver', { impersonatedUser: { username: 'ann' } }));
+    expect(text).toMatch(/\(ann\) took(?!.*asked for itself)/);
+  });
+
+  it('may fill the watch cache, which logs as an informer', () => {
+    const text = answer(
+      `${KLOG} trace.go:236] Trace[7]: "Reflector ListAndWatch" name:storage/cacher.go:/pods (04-Mar-2026 08:00:00.000) (total time: 21000ms):`,
+    );
+    expect(text).toContain('This informer is the watch cache');
+    expect(text).not.toMatch(FOR_CLIENT);
+  });
+});
+
+describe('a line of -v=3', () => {
+  const http = (verb: string, uri: string, latency = ' latency="300s"'): string =>
+    `${KLOG} httplog.go:132] "HTTP" verb="${verb}" URI="${uri}"${latency} userAgent="heron" resp=200`;
+
+  it.each([
+    ['GET', '/api/v1/nodes?watch=true', 'watch'],
+    ['LIST', '/api/v1/watch/nodes', 'watch'],
+    ['GET', '/api/v1/nodes/a?watch=true', 'get'],
+    ['GET', '/api/v1/nodes?fieldSelector=metadata.name%3Da', 'list'],
+    ['APPLY', '/api/v1/nodes/a', 'patch'],
+  ])('with %s %s is a %s for audit and for explain', async (method, uri, verb) => {
+    expect((await read(http(method, uri))).requests).toMatchObject([{ verb }]);
+    expect(answer(http(method, uri))).toMatch(new RegExp(`^A ${verb} of`));
+  });
+
+  it('has no duration without a latency', async () => {
+    const { requests } = await read(http('LIST', '/api/v1/nodes', ''));
+    expect(requests).toMatchObject([
+      { receivedAt: expect.any(Number) as number, stageAt: undefined },
+    ]);
+  });
 });
 
 describe('a log that was copied', () => {

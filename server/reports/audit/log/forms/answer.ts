@@ -10,8 +10,7 @@ import {
   type Answer,
 } from '../../../reasons/findReason';
 import type { StatedReason } from '../../../reasons/model';
-import { isFailedCode } from '../../query/columns';
-import { NAME_SEPARATOR, type LoggedRequest } from '../loggedRequest';
+import { isFailedCode, NAME_SEPARATOR, type LoggedRequest } from '../loggedRequest';
 import { textOf, type Fields } from './fields';
 import { parseGoDuration } from './times';
 

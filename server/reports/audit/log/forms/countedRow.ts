@@ -9,8 +9,7 @@ import { stageOf } from './auditEvent';
 import { spelling } from './columns';
 import { numberOf, textOf, type Fields } from './fields';
 import { gkePath, gkeVerb, HTTP_CODES } from './gkeEntry';
-import { auditVerb } from './logLines';
-import { objectRefOfPath } from './pathRef';
+import { requestOfUri } from './pathRef';
 import type { RowCells } from './rowCells';
 import { parseTime } from './times';
 
@@ -44,7 +43,7 @@ export function fromCountedRow(row: Fields, { cells }: RowCells): LoggedRequest 
   return {
     id: '',
     stage: stageOf(cell('stage')),
-    verb: verb || guessVerb(uri),
+    verb: verb || requestOfUri('get', uri).verb,
     uri,
     hasQuery: !isGke,
     objectRef: undefined,
@@ -117,6 +116,3 @@ function figuresOf(
     allFailed: figure('allFailed'),
   };
 }
-
-const guessVerb = (uri: string): string =>
-  /[?&]watch=(?:true|1)/.test(uri) ? 'watch' : auditVerb('get', objectRefOfPath(uri));

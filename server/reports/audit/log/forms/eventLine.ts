@@ -2,8 +2,7 @@
  * Reads an audit event exactly as kube-apiserver writes it, several times faster than `JSON.parse`.
  * It gives the same as `fromAuditEvent`, which takes every line that does not match.
  */
-import { isFailedCode } from '../../query/columns';
-import type { LoggedRequest, ObjectRef } from '../loggedRequest';
+import { isFailedCode, type LoggedRequest, type ObjectRef } from '../loggedRequest';
 import { readAnswer, WEBHOOK_ANNOTATION, joinWebhooks } from './answer';
 import { latenciesOf, stageOf } from './auditEvent';
 import { fieldsOf, unescapeText } from './fields';

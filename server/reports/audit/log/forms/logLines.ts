@@ -1,8 +1,8 @@
 /** Reads the lines that kube-apiserver logs with `-v=3`, as text or JSON, and the legacy audit format. */
-import type { LoggedRequest, ObjectRef } from '../loggedRequest';
+import type { LoggedRequest } from '../loggedRequest';
 import { stageOf } from './auditEvent';
 import { numberOf, textOf, unescapeText, type Fields } from './fields';
-import { objectRefOfPath } from './pathRef';
+import { objectRefOfPath, requestOfUri } from './pathRef';
 import { parseGoDuration, parseTime } from './times';
 
 export const SERVER_MARK = '"HTTP" verb="';
@@ -22,14 +22,17 @@ export function fromServerLine(line: string, now: number): LoggedRequest | undef
 export const fromServerJson = (entry: Fields): LoggedRequest | undefined =>
   entry.msg === 'HTTP' ? fromServerFields(entry, parseTime(entry.ts)) : undefined;
 
-function fromServerFields(fields: Fields, endedAt: number | undefined): LoggedRequest | undefined {
-  const { verb, URI: uri } = fields;
-  if (typeof verb !== 'string' || typeof uri !== 'string') return undefined;
-  const objectRef = objectRefOfPath(uri);
+export function fromServerFields(
+  fields: Fields,
+  endedAt: number | undefined,
+): LoggedRequest | undefined {
+  const { verb: method, URI: uri } = fields;
+  if (typeof method !== 'string' || typeof uri !== 'string') return undefined;
+  const { verb, objectRef } = requestOfUri(method, uri);
   return {
     id: textOf(fields['audit-ID']),
     stage: 'ResponseComplete',
-    verb: OLD_WATCH.test(uri) ? 'watch' : auditVerb(verb.toLowerCase(), objectRef),
+    verb,
     uri,
     hasQuery: true,
     objectRef,
@@ -40,27 +43,9 @@ function fromServerFields(fields: Fields, endedAt: number | undefined): LoggedRe
       .replace(/^\[(.*)\]$/, '$1'),
     receivedAt:
       endedAt === undefined ? undefined : endedAt - (parseGoDuration(fields.latency) ?? 0),
-    stageAt: endedAt,
+    stageAt: fields.latency === undefined ? undefined : endedAt,
     code: numberOf(fields.resp),
   };
-}
-
-/** The server logs these as LIST or GET. */
-const OLD_WATCH = /^\/(?:api|apis\/[^/?]+)\/[^/?]+\/watch\//;
-
-const VERBS: ReadonlyMap<string, string> = new Map([
-  ['post', 'create'],
-  ['put', 'update'],
-  ['apply', 'patch'],
-  ['connect', 'get'],
-]);
-
-/** The server logs the verb of its metrics, where a list that selects one name is a GET. */
-export function auditVerb(verb: string, ref: ObjectRef | undefined): string {
-  if (ref === undefined) return verb;
-  if (ref.name === '' && verb === 'get') return 'list';
-  if (ref.name === '' && verb === 'delete') return 'deletecollection';
-  return VERBS.get(verb) ?? verb;
 }
 
 /** A server in another time zone may be ahead by up to this. */

@@ -83,6 +83,12 @@ describe('traces of the API server', () => {
     ]);
   });
 
+  it('keeps the error of a step', async () => {
+    const failed = 'Trace[7]: ---"Txn call failed" err:etcdserver: no leader 9ms (10:00:01.009)';
+    const { requests } = await read(text.replace('\n', `\n${failed}\n`));
+    expect(requests).toMatchObject([{ stated: { reason: { id: 'etcd-no-leader' } } }]);
+  });
+
   it('counts a request once, by its audit event or HTTP line, in either order', async () => {
     const http = `I0506 10:00:03.5 1 httplog.go:134] "HTTP" verb="LIST" URI="/api/v1/pods" latency="2.5s" userAgent="heron/1" audit-ID="heron-1" resp=504`;
     for (const other of [line('heron-1', { responseStatus: { code: 504 } }), http]) {
