@@ -1,4 +1,4 @@
-/** Reports `KEY: ""` that is meant as "any value", as `KEY Exists` beside it shows. */
+/** Reports `KEY: ""` or `KEY In [""]` that is meant as "any value", as `KEY Exists` beside it shows. */
 import type { SelectorRequirement } from '../model';
 import type { YamlValue } from '../yaml/yamlTree';
 import type { DiagnosticCollector } from './diagnosticCollector';
@@ -12,8 +12,9 @@ export function checkEmptyValues(
     requirements.flatMap(({ key, operator }) => (operator === 'exists' ? key : [])),
   );
   for (const { key, operator, values, isNull, span } of requirements) {
-    if (operator !== '=' || values[0] !== '' || isNull || !existing.has(key)) continue;
-    const message = `This selects only objects whose label ${key} is empty, although Exists allows any value. Remove it from matchLabels to select every value.`;
+    const isOnlyEmpty = ['=', 'in'].includes(operator) && values.every((value) => value === '');
+    if (!isOnlyEmpty || isNull || !existing.has(key)) continue;
+    const message = `This selects only objects whose label ${key} is empty, although Exists allows any value. Remove this requirement to select every value.`;
     collector.addIfCertain(selector, span, 'no-effect', message);
   }
 }

@@ -294,6 +294,14 @@ describe('an empty value', () => {
     ]);
   });
 
+  it.each([
+    ['[""]', ['no-effect']],
+    ['["", shop]', []],
+  ])('is judged alike in matchExpressions: In %s', (values, expected) => {
+    const expressions = `{key: tier, operator: In, values: ${values}}, {key: tier, operator: Exists}`;
+    expect(codes(selecting(expressions))).toEqual(expected);
+  });
+
   it('gets none otherwise', () => {
     expect(codes(selecting('{key: tier, operator: Exists}'))).toEqual([]);
   });
