@@ -242,6 +242,10 @@ function mayHoldUp(
 const isWebhook = ({ kind }: Trait): boolean => kind === 'webhook';
 const isWrites = ({ kind, values }: Trait): boolean => kind === 'access' && values[0] === 'write';
 
+/** A slow etcd delays the requests that need it, and a slow disk only the writes. */
+export const fitsSlowEtcd = (trait: Trait): boolean =>
+  isWrites(trait) || (trait.kind === 'source' && trait.values[0] === 'etcd');
+
 /** Reads the rows once, and returns a function that counts those with any choice of the candidates. */
 function counterOf(
   rows: readonly ComparedRow[],

@@ -1,6 +1,6 @@
 /** If no client explains a symptom, the requests that suffer show where it comes from. */
 import { sum } from '../../common/sum';
-import { contrast, fastMs, isOfSender, type Contrast } from './contrast';
+import { contrast, fastMs, fitsSlowEtcd, isOfSender, type Contrast } from './contrast';
 import { isMost } from './majority';
 import {
   hasFailed,
@@ -74,7 +74,7 @@ export function locate<T extends Traffic>(
 }
 
 /**
- * Replaces a guess about the whole server with the count that contradicts it: only certain clients
+ * Replaces a guess about the whole server with the count that contradicts it: only certain requests
  * were slow, while Kubernetes' own components used etcd without delay.
  */
 export function checkGuess<T extends Traffic>(
@@ -84,15 +84,17 @@ export function checkGuess<T extends Traffic>(
 ): Location {
   const { kind, clue } = location;
   const isGuess = kind !== 'webhook' && (clue === 'compared' || clue === 'guessed');
-  const hitsKubernetes = symptom.affected.some(({ traffic }) => traffic.sender.isKubernetes);
-  if (!isGuess || symptom.kind !== 'slow' || hitsKubernetes) return location;
+  if (!isGuess || symptom.kind !== 'slow') return location;
   const fastOfKubernetes = input.traffic
     .filter(({ sender, needsEtcd }) => sender.isKubernetes && needsEtcd)
     .flatMap(({ rows }) => rowsWithin(rows, symptom.episode, input))
     .filter(({ ms, timed }) => ms / timed < fastMs(symptom));
   if (countOf(fastOfKubernetes) < FEW_REQUESTS) return location;
   const isolated = contrast(symptom, input);
-  if (isolated?.traits.some((trait) => isOfSender(trait.kind)) !== true) return location;
+  if (isolated === undefined || isolated.traits.every(fitsSlowEtcd)) return location;
+  // Short stalls catch the most frequent requests, such as Kubernetes' Leases, but not all of them.
+  const hitsKubernetes = symptom.affected.some(({ traffic }) => traffic.sender.isKubernetes);
+  if (hitsKubernetes && isolated.others.matching > 0) return location;
   return { kind: 'apiServer', clue: 'isolated', isolated };
 }
 

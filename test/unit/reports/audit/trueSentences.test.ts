@@ -123,6 +123,32 @@ describe('slow answers that nothing explains', () => {
   it("are blamed on etcd if Kubernetes' components were slow too", async () => {
     expect(await titleWith(ms)).toMatch(/^etcd.* is probably slow$/);
   });
+
+  it('are not blamed on etcd if only the requests in one namespace were slow', async () => {
+    const inShop = clients.map((each) => ({
+      ...each,
+      request: each.request.replace(each.program, 'shop'),
+    }));
+    const elsewhere = clients.map((each) => ({ ...each, every: 0.25, ms: 4 }));
+    const { findings } = await reportOn(...inShop, ...elsewhere);
+    expect(findings[0]?.contrast?.traits).toEqual([{ kind: 'namespace', values: ['shop'] }]);
+    expect(findings[0]?.title).toBe('Only requests in the namespace shop are slow');
+  });
+
+  it('are not blamed on etcd if all reads of one resource were slow, and nothing else', async () => {
+    const slowMs = (second: number): number => (second >= 300 && second < 400 ? 2500 : 4);
+    // No other request runs in the same seconds as these.
+    const secrets = { request: `get ${SHOP}/secrets/web`, from: 1, to: END, every: 2, ms: slowMs };
+    const { findings } = (
+      await auditHabits([
+        atRest(END, 5)[0]!,
+        { program: 'wren', request: `get ${SHOP}/services/web`, to: END, every: 2 },
+        { ...secrets, program: 'wren' },
+        { ...secrets, program: 'kubelet' },
+      ])
+    ).report;
+    expect(findings[0]?.title).toBe('Only requests for Secrets are slow');
+  });
 });
 
 it("says on a client's card when the harm began, if that was later than its load", async () => {
