@@ -314,3 +314,16 @@ describe('a log without requests', () => {
     expect((await runCommand(['audit', '-'], { input })).code).toBe(code);
   });
 });
+
+it("keeps a failing check of the watch cache as a finding, and as the server's fault", async () => {
+  const error = '"Cache consistency check error" err="context deadline exceeded" resource="nests"';
+  const lines = times(12, (i) => `E0506 10:00:${10 + i}.000000       1 delegator.go:337] ${error}`);
+  const { findings } = await audit(lines);
+  expect(findings).toMatchObject([
+    {
+      reason: 'cache-check-fails',
+      title: 'The server cannot check its nests cache',
+      program: 'kube-apiserver',
+    },
+  ]);
+});

@@ -167,3 +167,14 @@ it("says on a client's card when the harm began, if that was later than its load
   expect(episodes[0]?.since).toBe(START + 325_000);
   expect(findings[0]?.figures).toContain('175 requests of others got 429 from 10:05:25');
 });
+
+it('does not count lists of over a second as slow, when it says who suffered', async () => {
+  const lists = { request: 'list /api/v1/pods', from: 300, to: 500, every: 10 };
+  const { findings } = await reportOn(
+    { ...lists, program: 'heron', ms: 35_000 },
+    { ...lists, program: 'wren', ms: 2000 },
+  );
+  expect(findings[0]?.contrast?.text).toMatch(
+    /^requests from heron suffered: 20 of 20 were slow, and none of the \d+ others$/,
+  );
+});
