@@ -9,7 +9,7 @@ import { count, list, megabytes, percent, seconds, table } from './markdown';
 
 const { AFFECTED, CALM_MS, MUCH_TIME, OBJECTIVE_MS, REPEATS, ROUTINE_RATE, TIME_SHARE } = figures;
 
-const MIN_SLOW_MS = figures.SLOWDOWN * CALM_MS.write;
+const { MIN_SLOW_MS } = figures;
 
 export const diagnosis = (): string =>
   list([

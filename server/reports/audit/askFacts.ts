@@ -1,8 +1,9 @@
 /** Asks the front end about the server and its objects, as far as the log needs it. */
 import type { KnownObjects } from '../cost/model';
-import type { ExplainRequest } from '../serving/explainRequest';
-import type { ServerFacts } from '../facts/serverFacts';
+import { totalsOf } from '../diagnosis/groups';
 import { auditLogEvidence, type Evidence } from '../facts/evidence';
+import type { ServerFacts } from '../facts/serverFacts';
+import type { ExplainRequest } from '../serving/explainRequest';
 import { hasSelector, isRead, readsCollection } from './count/requestShape';
 import type { TallyRow } from './count/row';
 import type { RequestTally } from './count/tally';
@@ -43,19 +44,16 @@ export function askFacts(
 
 /** The namespaces that are listed from etcd most often, as `PLURAL.GROUP/NAMESPACE`. */
 function namespacesToCount(rows: readonly TallyRow[], walks: Walks, facts: ServerFacts): string[] {
-  const counts = new Map<string, number>();
   const model = new CostModel(facts);
-  for (const row of rows) {
-    const { shape, namespaces } = row;
-    if (shape.scope !== 'namespace' || !readsCollection(shape)) continue;
-    if (!readsEtcd(planRow(row, walks, model))) continue;
-    for (const [namespace, count] of namespaces) {
-      const name = `${shape.resource}/${namespace}`;
-      counts.set(name, (counts.get(name) ?? 0) + count);
-    }
-  }
-  const sorted = [...counts].sort(([, a], [, b]) => b - a);
-  return sorted.slice(0, MAX_COUNTED_NAMESPACES).map(([name]) => name);
+  const lists = rows
+    .filter(({ shape }) => shape.scope === 'namespace' && readsCollection(shape))
+    .filter((row) => readsEtcd(planRow(row, walks, model)))
+    .flatMap(({ shape, namespaces }) =>
+      [...namespaces].map(([name, count]) => [`${shape.resource}/${name}`, count] as const),
+    );
+  return totalsOf(lists)
+    .slice(0, MAX_COUNTED_NAMESPACES)
+    .map(([name]) => name);
 }
 
 /** Samples the heaviest selectors: their matches decide what a list sends and etcd reads. */

@@ -5,11 +5,12 @@ import { sum } from '../../common/sum';
 import { counted } from '../../common/text/numbers';
 import { mapInTurns } from '../../common/turns';
 import type { AuditFinding, AuditReport, AuditSelection } from '../../protocol/audit';
-import type { ServerFacts } from '../facts/serverFacts';
 import type { Cause } from '../diagnosis/causes';
 import { checkHealth } from '../diagnosis/checkHealth';
 import { diagnose } from '../diagnosis/diagnose';
+import type { Traffic } from '../diagnosis/model';
 import { quietVerdict, statusOf } from '../diagnosis/verdict';
+import type { ServerFacts } from '../facts/serverFacts';
 import { anonymizeProgram, Anonymizer } from './anonymize';
 import { askFacts, sampleSelectors, type FactSources } from './askFacts';
 import { findBlindSpots, findMissingInput, missedLists } from './blindSpots';
@@ -29,17 +30,17 @@ import {
   type ProgramLayout,
 } from './describePrograms';
 import { adviceLine, adviseRead, startsOver } from './findings/advise';
-import { largestText } from './findings/describeClient';
+import { largestClientText } from './findings/describeLargest';
 import { etcdLogFindings } from './findings/etcdLogFindings';
+import type { FindingContext } from './findings/findingContext';
 import { informerNotes } from './informerNotes';
 import type { LogReport } from './log/logReport';
 import { CostModel } from './rank/costModel';
 import { loggedTraffic, type LoggedTraffic } from './rank/loggedTraffic';
 import { asSent, countWalks, planRow, Pricer } from './rank/priceRows';
-import { findOwners, rankPrograms, type RankedProgram } from './rank/rankPrograms';
+import { findOwners, rankPrograms, type RankedProgram, type RankedRow } from './rank/rankPrograms';
 import { sentShares } from './rank/sentShares';
-import { answerTimes, slowTimes, type TraceContext } from './traceFinding';
-import type { FindingContext } from './findings/findingContext';
+import { answerTimes, slowTimes } from './traceFinding';
 
 export interface AuditReportOptions
   extends FactSources, Pick<AuditSelection, 'caller' | 'anonymize'> {
@@ -100,7 +101,7 @@ export async function buildReport(
   const { etcdLog } = options;
   const found = diagnose(input);
   // etcd's log names no senders, so only its stated causes count.
-  const isStated = ({ kind }: Cause<LoggedTraffic>): boolean => kind === 'stated';
+  const isStated = ({ kind }: Cause): boolean => kind === 'stated';
   const diagnosis =
     tally === etcdLog
       ? {
@@ -115,18 +116,19 @@ export async function buildReport(
   const all = names ? ranked.map((program) => anonymizeProgram(program, names)) : ranked;
   const isSelected = selectPrograms(ranked, caller);
   const selected = all.filter((_, i) => isSelected[i]);
-  const shown = findShown(all);
+  const { rowOf, programOf } = indexByTraffic(input.traffic, all);
   const chosen = new Set(selected);
-  const context: TraceContext = {
+  const context: FindingContext = {
     ...span,
-    traffic: input.traffic.filter((each) => chosen.has(shown(each).program)),
-    times: diagnosis.times,
+    times: diagnosis.input.times,
     diagnosis,
     model,
-    shown,
+    rowOf,
+    programOf,
     anonymizer: names,
     isNarrowed: tally.hasWindow,
   };
+  const traffic = input.traffic.filter((each) => chosen.has(programOf(each)));
   const ofEtcd = etcdLog ? etcdLogFindings(etcdLog, names) : [];
   const causes = diagnosis.causes.length + ofEtcd.length;
   const described = describeDiagnosis(context, caller === undefined ? undefined : chosen);
@@ -149,7 +151,7 @@ export async function buildReport(
   const elsewhere = `No finding is about ${what}, but the rest of the log shows trouble.`;
   const oddity = causes === 0 ? oddityOf(selected, model) : undefined;
   const quiet = (): string =>
-    quietVerdict({ what, largest: largestText(context), oddity, health }, blindSpots);
+    quietVerdict({ what, largest: largestClientText(context), oddity, health }, blindSpots);
   const report: AuditReport = {
     status: statusOf(causes, blindSpots, health),
     health: input.traffic.length > 0 ? health : [],
@@ -158,8 +160,8 @@ export async function buildReport(
     from: span.times ? Math.floor(span.times.since) : null,
     to: span.times ? Math.floor(span.times.until) : null,
     timeline: span.times ? tally.span.timeline : null,
-    answerMs: answerTimes(context.traffic, tally.span.timeline),
-    slowMs: slowTimes(context.traffic, tally.span.timeline),
+    answerMs: answerTimes(traffic, tally.span.timeline),
+    slowMs: slowTimes(traffic, tally.span.timeline),
     kubernetesPrograms: selected
       .filter(({ sort }) => sort === 'kubernetes')
       .map(({ name }) => name),
@@ -218,13 +220,18 @@ function findNearCallers(
   return nearest(caller.toLowerCase(), spellings.keys()).map((name) => spellings.get(name) ?? name);
 }
 
-function findShown(programs: readonly RankedProgram[]): FindingContext['shown'] {
+function indexByTraffic(
+  all: readonly LoggedTraffic[],
+  programs: readonly RankedProgram[],
+): Pick<FindingContext, 'rowOf' | 'programOf'> {
   const byRow = findOwners(programs);
-  return ({ priced }) => {
-    const shown = byRow.get(priced.row);
-    if (shown === undefined) throw new Error('every counted row is ranked');
-    return shown;
+  const byTraffic = new Map(all.map((each) => [each as Traffic, byRow.get(each.priced.row)]));
+  const find = (traffic: Traffic): { row: RankedRow; program: RankedProgram } => {
+    const found = byTraffic.get(traffic);
+    if (found === undefined) throw new Error('every counted row is ranked');
+    return found;
   };
+  return { rowOf: (traffic) => find(traffic).row, programOf: (traffic) => find(traffic).program };
 }
 
 function adviser(model: CostModel): ProgramLayout['advise'] {

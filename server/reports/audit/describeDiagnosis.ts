@@ -2,27 +2,27 @@
 import type { AuditEpisode, AuditReport } from '../../protocol/audit';
 import { trafficOf } from '../diagnosis/causes';
 import type { RecurringEntry } from '../diagnosis/diagnose';
+import type { Traffic } from '../diagnosis/model';
 import type { Entry } from '../diagnosis/timeline';
 import { describeEntry } from './findings/describeEntry';
 import { describeFinding } from './findings/describeFinding';
-import type { LoggedTraffic } from './rank/loggedTraffic';
+import type { FindingContext } from './findings/findingContext';
 import type { RankedProgram } from './rank/rankPrograms';
 import { filterOfEntry, filtersOfCause } from './requests/requestFilters';
-import { traceDemand, traceFinding, type TraceContext } from './traceFinding';
+import { traceDemand, traceFinding } from './traceFinding';
 
 const MAX_FINDINGS = 50;
 const MAX_EPISODES = 100;
 
 /** Filters by `selected` only after the diagnosis, which needs all programs to tell causes from victims. */
 export function describeDiagnosis(
-  context: TraceContext,
+  context: FindingContext,
   selected: ReadonlySet<RankedProgram> | undefined,
 ): Pick<AuditReport, 'findings' | 'episodes' | 'moreEpisodes'> {
-  const { diagnosis, shown } = context;
-  const isSelected = (traffic: readonly LoggedTraffic[]): boolean =>
-    selected === undefined || traffic.some((each) => selected.has(shown(each).program));
-  const risenIn = ({ risers }: Entry<LoggedTraffic>): LoggedTraffic[] =>
-    risers?.demands.map(({ top }) => top) ?? [];
+  const { diagnosis, programOf } = context;
+  const isSelected = (traffic: readonly Traffic[]): boolean =>
+    selected === undefined || traffic.some((each) => selected.has(programOf(each)));
+  const risenIn = ({ risers }: Entry): Traffic[] => risers?.demands.map(({ top }) => top) ?? [];
   const causes = diagnosis.causes
     .filter((cause) => isSelected([...trafficOf(cause), ...risenIn(cause.entry)]))
     .slice(0, MAX_FINDINGS);
@@ -34,11 +34,11 @@ export function describeDiagnosis(
   const entries = diagnosis.entries.filter((entry) =>
     isSelected([
       ...entry.causes.flatMap(trafficOf),
-      ...(entry.demand?.traffic ?? []),
+      ...(entry.demand?.changes.map(({ traffic }) => traffic) ?? []),
       ...risenIn(entry),
     ]),
   );
-  const episodeOf = (entry: RecurringEntry<LoggedTraffic>, rank: number): AuditEpisode => {
+  const episodeOf = (entry: RecurringEntry, rank: number): AuditEpisode => {
     const own = entry.causes.map((cause) => causes.indexOf(cause)).filter((index) => index >= 0);
     const requests = own.flatMap((index) => findings[index]?.trace.requests ?? []);
     if (entry.demand && (own.length === 0 || entry.kind === 'incident'))

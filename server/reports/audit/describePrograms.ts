@@ -52,7 +52,7 @@ function countsOf<T>(
   };
 }
 
-const totalsOf = (rows: readonly Counted[]): Counts<number> =>
+const totalCounts = (rows: readonly Counted[]): Counts<number> =>
   countsOf(rows, (all, outcomes) => sum(all.map((series) => series.total(...outcomes))));
 
 const timedRows = (all: readonly Series[], span: TimeSpan): CountedRow[] =>
@@ -76,7 +76,7 @@ function rowFigures(ranked: RankedRow): AuditFigures {
   const { measuredMs } = row.series;
   const readsObjects = readsEtcd(ranked) && row.shape.kind !== 'watch';
   return {
-    ...totalsOf([countedOf(ranked)]),
+    ...totalCounts([countedOf(ranked)]),
     load: rounded(load),
     seconds: measuredMs === undefined ? null : rounded(measuredMs / 1000),
     etcdReads: readsObjects ? worked : 0,
@@ -204,7 +204,7 @@ export function describeRest(
 ): AuditProgram | undefined {
   const rows = programs.flatMap((program) => program.rows);
   const dropped = [reads, writes, others].map((series) => ({ series, writes: series === writes }));
-  const counts = totalsOf(dropped);
+  const counts = totalCounts(dropped);
   if (rows.length === 0 && counts.requests === 0) return undefined;
   const unknown = { seconds: null, etcdKeys: null, etcdBytes: null, sentBytes: null };
   const unranked = counts.requests === 0 ? [] : [{ ...counts, ...unknown, load: 0, etcdReads: 0 }];

@@ -1,29 +1,22 @@
 /** Where a finding shows in the timeline and in the table. */
-import { groupBy } from '../../common/groupBy';
 import type { AuditFinding, AuditTimeline, AuditTrace, TracedRequest } from '../../protocol/audit';
 import { MEASURES, type AuditMeasure } from '../../protocol/auditMeasures';
-import type { RateChange } from '../diagnosis/changes';
-import { episodeOfCause, trafficOf } from '../diagnosis/causes';
+import { trafficOf } from '../diagnosis/causes';
+import { compare, extraWork, type RateChange } from '../diagnosis/changes';
 import type { RecurringCause } from '../diagnosis/diagnose';
-import type { RequestOutcome } from '../diagnosis/model';
+import { totalsOf } from '../diagnosis/groups';
+import type { RequestOutcome, Traffic } from '../diagnosis/model';
 import { isForOneObject } from '../diagnosis/pace';
-import { countOf, rowsWithin } from '../diagnosis/periods';
+import { rowsWithin } from '../diagnosis/periods';
+import type { SenderDemand } from '../diagnosis/senderDemand';
 import { isSlow } from '../diagnosis/symptoms';
-import { CALM_MS, SLOWDOWN } from '../diagnosis/tuning';
+import { MIN_SLOW_MS } from '../diagnosis/tuning';
 import { byBucket } from './count/series';
 import { rounded } from './describePrograms';
 import { mainControllerWork } from './findings/describeDemand';
-import { requestText } from './findings/words';
-import type { LoggedTraffic } from './rank/loggedTraffic';
 import type { FindingContext } from './findings/findingContext';
-import type { SenderDemand } from '../diagnosis/senderDemand';
-
-type Cause = RecurringCause<LoggedTraffic>;
-
-export interface TraceContext extends FindingContext {
-  /** The traffic of the programs that the report shows. */
-  readonly traffic: readonly LoggedTraffic[];
-}
+import { findMainRequests } from './findings/mainRequests';
+import { requestText } from './findings/words';
 
 const MAX_REQUESTS = 3;
 /** A finding omits a culprit's requests below this share of the work of its heaviest one. */
@@ -38,9 +31,9 @@ const FAILURE_OF: Readonly<Record<RequestOutcome, AuditMeasure | undefined>> = {
 };
 
 export function traceFinding(
-  cause: Cause,
+  cause: RecurringCause,
   { kind }: AuditFinding,
-  context: TraceContext,
+  context: FindingContext,
 ): AuditTrace {
   const failure = mainFailure(cause, context);
   const measure = failure ?? MEASURES.find((each) => each === kind) ?? 'load';
@@ -52,45 +45,40 @@ export function traceFinding(
   if (failure === undefined && kind !== 'webhook') return { measure, requests: [] };
   const requests = trafficOf(cause)
     .slice(0, MAX_REQUESTS)
-    .map((traffic) => traced(context.diagnosis.compare(traffic, episodeOfCause(cause)), context));
+    .map((traffic) => traced(compare(traffic, cause.episode, context.diagnosis.input), context));
   return { measure, requests };
 }
 
 /** How most of the affected requests failed; undefined if they were only slow. */
-function mainFailure(cause: Cause, context: TraceContext): AuditMeasure | undefined {
+function mainFailure(cause: RecurringCause, context: FindingContext): AuditMeasure | undefined {
   if (!('symptom' in cause) || cause.symptom?.kind === 'slow') return undefined;
   const failed = trafficOf(cause)
-    .flatMap(({ rows }) => rowsWithin(rows, episodeOfCause(cause), context))
+    .flatMap(({ rows }) => rowsWithin(rows, cause.episode, context))
     .filter(({ outcome }) => outcome !== 'served');
-  const [most] = [...groupBy(failed, ({ outcome }) => FAILURE_OF[outcome])].sort(
-    ([, a], [, b]) => countOf(b) - countOf(a),
-  );
-  return most?.[0];
+  return totalsOf(failed.map(({ outcome, count }) => [FAILURE_OF[outcome], count]))[0]?.[0];
 }
 
-function traced(
-  { traffic, before, rate }: RateChange<LoggedTraffic>,
-  context: TraceContext,
-): TracedRequest {
-  const { program, row } = context.shown(traffic);
+function traced({ traffic, before, rate }: RateChange, context: FindingContext): TracedRequest {
   const rates = context.times === undefined ? null : { before: before ?? null, during: rate };
-  return { caller: program.name, request: requestText(row), rates };
+  return {
+    caller: context.programOf(traffic).name,
+    request: requestText(context.rowOf(traffic)),
+    rates,
+  };
 }
 
 /** The heaviest requests of a sender, and the main ones of the controllers that it set off. */
-export function traceDemand(
-  demand: SenderDemand<LoggedTraffic>,
-  context: TraceContext,
-): TracedRequest[] {
+export function traceDemand(demand: SenderDemand, context: FindingContext): TracedRequest[] {
   const [top] = demand.changes;
   const heaviest = demand.changes
-    .filter((each) => each.work * each.extraShare >= MIN_WORK_SHARE * top.work * top.extraShare)
+    .filter((each) => extraWork(each) >= MIN_WORK_SHARE * extraWork(top))
     .slice(0, MAX_REQUESTS);
-  return heaviest.concat(mainControllerWork(demand) ?? []).map((change) => traced(change, context));
+  const triggered = mainControllerWork(findMainRequests(demand, context), context);
+  return heaviest.concat(triggered ?? []).map((change) => traced(change, context));
 }
 
 /** Mean durations by bucket. Skips watches and `exec`, which stay open, and 429s, which come at once. */
-export function answerTimes(traffic: readonly LoggedTraffic[], timeline: AuditTimeline): number[] {
+export function answerTimes(traffic: readonly Traffic[], timeline: AuditTimeline): number[] {
   const rows = traffic
     .filter(({ kind }) => kind !== 'watch' && kind !== 'other')
     .flatMap((each) => each.rows)
@@ -100,13 +88,12 @@ export function answerTimes(traffic: readonly LoggedTraffic[], timeline: AuditTi
 }
 
 /** The slowest row of each bucket, if it is slow. A mean of all requests hides it. */
-export function slowTimes(traffic: readonly LoggedTraffic[], timeline: AuditTimeline): number[] {
+export function slowTimes(traffic: readonly Traffic[], timeline: AuditTimeline): number[] {
   const slowest = new Array<number>(timeline.length).fill(0);
   for (const each of traffic.filter((one) => isForOneObject(one) || one.kind === 'list')) {
     for (const { first, ms, timed } of each.rows) {
       const bucket = Math.floor((first - timeline.start) / timeline.bucketMs);
-      if (bucket < 0 || !isSlow(each.kind === 'list', ms / timed, SLOWDOWN * CALM_MS.write))
-        continue;
+      if (bucket < 0 || !isSlow(each.kind === 'list', ms / timed, MIN_SLOW_MS)) continue;
       slowest[bucket] = Math.max(slowest[bucket] ?? 0, rounded(ms / timed));
     }
   }

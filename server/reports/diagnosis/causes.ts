@@ -1,54 +1,65 @@
 /** What a finding can be about. */
+import { sum } from '../../common/sum';
 import type { Episode } from './episodes';
 import type { Location } from './locate';
 import type { Traffic } from './model';
 import { downtime, type Restart } from './restart';
+import type { SenderDemand } from './senderDemand';
 import type { StatedCause } from './statedCauses';
 import type { Symptom } from './symptoms';
-import type { SenderDemand } from './senderDemand';
 
-export interface ClientCause<T extends Traffic> {
+export interface ClientCause {
   readonly kind: 'client';
-  readonly demand: SenderDemand<T>;
+  readonly demand: SenderDemand;
   /** The symptoms that this client explains. */
-  readonly symptoms: readonly Symptom<T>[];
+  readonly symptoms: readonly Symptom[];
 }
 
 /** A symptom that no client explains, and the part of the server that it points to. */
-export interface ServerCause<T extends Traffic> extends Location {
-  readonly symptom: Symptom<T>;
+export interface ServerCause extends Location {
+  readonly symptom: Symptom;
 }
 
 /** Requests do not get through: those of one sender, or of all that share a reason. */
-export interface Victim<T extends Traffic> {
+export interface Victim {
   readonly kind: 'victim';
-  readonly symptom: Symptom<T>;
-  /** Who kept the server busy at that time. */
-  readonly neighbor?: SenderDemand<T> | undefined;
+  readonly symptom: Symptom;
+  /** The client whose load explains the symptom, if one does. It has a finding of its own. */
+  readonly culprit?: SenderDemand | undefined;
 }
 
-export type Cause<T extends Traffic> =
-  StatedCause<T> | ClientCause<T> | ServerCause<T> | Restart | Victim<T>;
+export type Cause = StatedCause | ClientCause | ServerCause | Restart | Victim;
 
 /** The requests that a cause is about, whether they do harm or suffer. */
-export function trafficOf<T extends Traffic>(cause: Cause<T>): readonly T[] {
+export function trafficOf(cause: Cause): readonly Traffic[] {
   if (cause.kind === 'restart') return [];
-  if (cause.kind === 'client') return cause.demand.traffic;
+  if (cause.kind === 'client') return cause.demand.changes.map(({ traffic }) => traffic);
   return cause.symptom?.affected.map(({ traffic }) => traffic) ?? [];
 }
 
-export function symptomsOf<T extends Traffic>(cause: Cause<T>): readonly Symptom<T>[] {
+export function symptomsOf(cause: Cause): readonly Symptom[] {
   if (cause.kind === 'client') return cause.symptoms;
   if (cause.kind === 'restart') return [];
   const own = cause.symptom === undefined ? [] : [cause.symptom];
   return cause.kind === 'stated' ? [...own, ...(cause.slowness ?? [])] : own;
 }
 
-export function episodeOfCause(cause: Cause<Traffic>): Episode {
+export function episodeOfCause(cause: Cause): Episode {
   if (cause.kind === 'restart') return { ...downtime(cause), isFromStart: false, isToEnd: false };
   if (cause.kind === 'stated') return cause.episode;
   return cause.kind === 'client' ? cause.demand.episode : cause.symptom.episode;
 }
 
-export const sendersOf = (symptoms: readonly Symptom<Traffic>[]): number =>
+export const isServerCause = (cause: Cause): cause is ServerCause => 'clue' in cause;
+
+/** The server answered nothing for a while. */
+export const isOutage = (cause: Cause): boolean =>
+  cause.kind === 'restart' && cause.gap !== undefined;
+
+/** How many different senders suffer. */
+export const countSenders = (symptoms: readonly Symptom[]): number =>
   new Set(symptoms.flatMap(({ affected }) => affected.map(({ traffic }) => traffic.sender))).size;
+
+/** How many log lines state these causes. */
+export const countStatedLines = (causes: readonly Cause[]): number =>
+  sum(causes.map((cause) => (cause.kind === 'stated' ? cause.lines : 0)));

@@ -14,18 +14,19 @@ import {
 } from './periods';
 import { PAUSE_MS, RISE, WINDOW_MS } from './tuning';
 
-export interface PricedInput<T extends Traffic> extends CountedInput<T> {
-  readonly demandOf: (traffic: T) => Demand;
+/** An input, with the estimated cost of its requests. */
+export interface PricedInput extends CountedInput {
+  readonly demandOf: (traffic: Traffic) => Demand;
   /** The total of all senders during a period, in seconds; see `Demand`. */
   readonly totalOf: (period: Period, name: 'work' | 'time') => number;
-  /** The time before a period, from its first request on: a gap in the input is not calm. */
+  /** The time to compare a period with. Undefined if the input has too little of it. */
   readonly calmBefore: (period: Period) => Period | undefined;
 }
 
-export function withPrices<T extends Traffic>(
-  input: CountedInput<T>,
-  estimate: (traffic: T) => Demand,
-): PricedInput<T> {
+export function withPrices(
+  input: CountedInput,
+  estimate: (traffic: Traffic) => Demand,
+): PricedInput {
   const demands = new Map(input.traffic.map((each) => [each, estimate(each)]));
   const byBucket = new Map<number, { first: number; work: number; time: number }>();
   for (const [{ rows }, { workOf, timeOf }] of demands) {
@@ -42,10 +43,10 @@ export function withPrices<T extends Traffic>(
     ...input,
     calmBefore: (period) => {
       const calm = timeBefore(period, input);
-      const first =
-        calm && totals[indexFrom(totals, bucketStart(calm.since, input.bucketMs))]?.first;
-      if (calm === undefined || first === undefined || first > calm.until + 1 - WINDOW_MS)
-        return undefined;
+      if (calm === undefined) return undefined;
+      // A gap in the input is not calm, so start at the first request after a long one.
+      const first = totals[indexFrom(totals, bucketStart(calm.since, input.bucketMs))]?.first;
+      if (first === undefined || first > calm.until + 1 - WINDOW_MS) return undefined;
       return first - calm.since > PAUSE_MS ? { ...calm, since: first } : calm;
     },
     demandOf: (traffic) => demands.get(traffic) ?? estimate(traffic),
@@ -55,8 +56,8 @@ export function withPrices<T extends Traffic>(
 }
 
 /** One kind of request of one sender, during a period. */
-export interface RateChange<T extends Traffic> {
-  readonly traffic: T;
+export interface RateChange {
+  readonly traffic: Traffic;
   readonly rows: readonly CountedRow[];
   /** Requests a second. `before` is undefined if the input begins too late to show it. */
   readonly rate: number;
@@ -71,21 +72,25 @@ export interface RateChange<T extends Traffic> {
 }
 
 /** The seconds of work beyond the earlier rate. */
-export const extraWork = ({ work, extraShare }: RateChange<Traffic>): number => work * extraShare;
+export const extraWork = ({ work, extraShare }: RateChange): number => work * extraShare;
 
+/** The requests beyond the earlier rate. */
+export const extraCount = ({ rows, extraShare }: RateChange): number => countOf(rows) * extraShare;
+
+export const workOf = (changes: readonly RateChange[]): number =>
+  sum(changes.map(({ work }) => work));
+
+/** The seconds to divide by for a rate. A short period counts as one window, or its rate would be huge. */
 export const secondsOf = (period: Period): number => Math.max(WINDOW_MS, lengthOf(period)) / 1000;
 
 const gotThrough = ({ outcome }: CountedRow): boolean =>
   outcome !== 'throttled' && outcome !== 'failed';
 
-export function compare<T extends Traffic>(
-  traffic: T,
-  period: Period,
-  input: PricedInput<T>,
-): RateChange<T> {
-  const { workOf, timeOf } = input.demandOf(traffic);
+/** Compares some traffic during a period with the calm time before it. */
+export function compare(traffic: Traffic, period: Period, input: PricedInput): RateChange {
+  const demand = input.demandOf(traffic);
   const rows = rowsWithin(traffic.rows, period, input);
-  const [work, time] = [sum(rows.map(workOf)), sum(rows.map(timeOf))];
+  const [work, time] = [sum(rows.map(demand.workOf)), sum(rows.map(demand.timeOf))];
   const rate = countOf(rows) / secondsOf(period);
   const calm = rows.length === 0 ? undefined : input.calmBefore(period);
   const before = calm && countOf(rowsWithin(traffic.rows, calm, input)) / secondsOf(calm);
@@ -113,19 +118,22 @@ const CONFIGURATION: ReadonlySet<string> = new Set([
 const writesConfiguration = ({ kind, resource, subresource }: Traffic): boolean =>
   kind === 'write' && subresource === '' && CONFIGURATION.has(resource);
 
-export interface ConfigurationWrite<T> {
-  readonly traffic: T;
+export interface ConfigurationWrite {
+  readonly traffic: Traffic;
   readonly row: CountedRow;
   readonly at: number;
 }
 
-export const isOfFlowControl = ({ traffic }: ConfigurationWrite<Traffic>): boolean =>
+export const isOfFlowControl = ({ traffic }: ConfigurationWrite): boolean =>
   traffic.resource.endsWith('.flowcontrol.apiserver.k8s.io');
 
-/** Whether repeated changes of a CRD explain these lists of its objects: one per copy and change. */
+/** Each copy of a program lists once after a change of a CRD, and again if the next change interrupts it. */
+const MAX_LISTS_PER_CHANGE = 2;
+
+/** Whether repeated changes of a CRD explain these lists of its objects. */
 export function causesRelists(
-  { traffic: writes, row }: ConfigurationWrite<Traffic>,
-  { traffic: lists, rows }: RateChange<Traffic>,
+  { traffic: writes, row }: ConfigurationWrite,
+  { traffic: lists, rows }: RateChange,
 ): boolean {
   if (writes.resource !== CRDS || lists.kind !== 'list' || row.subject !== `/${lists.resource}`)
     return false;
@@ -137,19 +145,23 @@ export function causesRelists(
       first <= (rows.at(-1)?.last ?? 0),
   );
   const repeats = (lists.repeats * countOf(rows)) / countOf(lists.rows);
-  // Allow twice as many: a list that runs into the next change starts again.
-  return countOf(changes) > 1 && repeats <= 2 * lists.sender.copies * countOf(changes);
+  return (
+    countOf(changes) > 1 && repeats <= MAX_LISTS_PER_CHANGE * lists.sender.copies * countOf(changes)
+  );
 }
 
+/** A sender that wrote configuration this often in the minutes before does so routinely. */
+const MIN_ROUTINE_WRITES = 3;
+
 /**
- * The last configuration write of each kind just before `onset`, or else the first up to `laterMs`
- * after it, unless such writes are routine. Latest first.
+ * Finds changes of configuration that may have started an incident at `onset`, the latest first. For
+ * each sender and resource, that is the last write before, or else the first up to `laterMs` after.
  */
-export function findConfigurationWrites<T extends Traffic>(
+export function findConfigurationWrites(
   onset: number,
-  input: CountedInput<T>,
+  input: CountedInput,
   laterMs = 0,
-): ConfigurationWrite<T>[] {
+): ConfigurationWrite[] {
   if (input.times === undefined || input.isSummed === true) return [];
   const near = widened({ since: onset, until: onset }, PAUSE_MS, laterMs);
   const earlier = timeBefore(near, input);
@@ -163,8 +175,8 @@ export function findConfigurationWrites<T extends Traffic>(
         .map((row) => ({ traffic, row, at: row.last <= onset ? row.last : row.first }))
         .filter(({ at }) => at >= near.since && at <= near.until);
       const write = writes.findLast(({ at }) => at <= onset) ?? writes[0];
-      const isHabit = earlier !== undefined && servedIn(earlier).length >= RISE;
-      return write === undefined || isHabit ? [] : [write];
+      const isRoutine = earlier !== undefined && servedIn(earlier).length >= MIN_ROUTINE_WRITES;
+      return write === undefined || isRoutine ? [] : [write];
     })
     .sort((a, b) => b.at - a.at);
 }

@@ -4,13 +4,13 @@ import { counted, thousands } from '../../common/text/numbers';
 import { duration } from '../../common/text/time';
 import type { HealthCheck } from '../../protocol/report';
 import { REQUEST_TIMEOUT_MS } from '../audit/log/timeLimit';
-import { symptomsOf, type Cause } from './causes';
-import { wasServed, type CountedRow, type RequestOutcome, type Traffic } from './model';
-import { isForOneObject, showsPace, slowLimitMs } from './pace';
-import { countOf } from './periods';
+import { isOutage, symptomsOf, type Cause } from './causes';
+import { hasFailed, rowsOf, wasServed, type CountedRow, type Traffic } from './model';
+import { isForOneObject, showsPace } from './pace';
+import { countOf, msPerRequest } from './periods';
 import { isExpectedRefusal } from './statedCauses';
 import { serverShare, type Symptom } from './symptoms';
-import { AFFECTED, OBJECTIVE_MS, RISE } from './tuning';
+import { AFFECTED, MIN_SLOW_MS, OBJECTIVE_MS, RISE } from './tuning';
 
 /** A server whose typical answer for one object takes this long is not fast. */
 const MAX_FAST_MS = 200;
@@ -19,63 +19,62 @@ const MAX_FAST_MS = 200;
 export const isInTail = (count: number, of: number): boolean =>
   count > Math.max(1, AFFECTED.share * of);
 
-/** `dropped` are the requests that a full table has no traffic for. */
+/**
+ * The checks of a report's health line. `dropped` are requests that are only counted in total.
+ * `mayLackFailures` says that the input may have left out failed requests.
+ */
 export function checkHealth(
   all: readonly Traffic[],
   dropped: readonly CountedRow[],
-  causes: readonly Cause<Traffic>[],
-  lacksFailures: boolean,
+  causes: readonly Cause[],
+  mayLackFailures: boolean,
 ): HealthCheck[] {
   const traffic = all.filter(({ isSlowOnly }) => isSlowOnly !== true);
   const symptoms = causes.flatMap(symptomsOf);
-  const rows = [...traffic.flatMap((each) => each.rows), ...dropped];
+  const rows = [...rowsOf(traffic), ...dropped];
   const checks = [checkSpeed(traffic, symptoms)];
   if (causes.length === 0) checks.push(...checkTails(traffic));
-  if (causes.some((cause) => cause.kind === 'restart' && cause.gap !== undefined))
-    checks.push({ status: 'trouble', text: 'silent for a while' });
+  if (causes.some(isOutage)) checks.push({ status: 'trouble', text: 'silent for a while' });
   if (!rows.some(({ status }) => status > 0))
     return [...checks, { status: 'unknown', text: 'failures unknown' }];
+
   const total = countOf(rows);
-  const check = (fate: string, ...outcomes: RequestOutcome[]): HealthCheck => {
-    const isSuch = ({ outcome }: CountedRow): boolean => outcomes.includes(outcome);
-    const count = countOf(rows.filter(isSuch));
-    const isTrouble =
-      count > AFFECTED.share * total ||
-      symptoms.some(
-        ({ kind, affected }) => kind !== 'slow' && affected.some((each) => each.rows.some(isSuch)),
-      );
+  const reportedErrors = rowsOf(symptoms.filter(({ kind }) => kind !== 'slow'));
+  const checkErrors = (verb: string, isError: (row: CountedRow) => boolean): HealthCheck => {
+    const count = countOf(rows.filter(isError));
     const share = shareText(count, total);
-    if (isTrouble) return { status: 'trouble', text: `${thousands(count)} ${fate} (${share})` };
-    const text = `${count === 0 ? 'none' : share} ${fate}`;
-    return lacksFailures
+    if (count > AFFECTED.share * total || reportedErrors.some(isError))
+      return { status: 'trouble', text: `${thousands(count)} ${verb} (${share})` };
+    const text = `${count === 0 ? 'none' : share} ${verb}`;
+    return mayLackFailures
       ? { status: 'unknown', text: `${text} in these rows` }
       : { status: 'healthy', text };
   };
-  const failures = check('failed', 'failed', 'lost');
+  const failures = checkErrors('failed', hasFailed);
   const isInDoubt = failures.status !== 'trouble' && traffic.some(outlastsTimeLimit);
-  checks.push(isInDoubt ? PROBABLY_CUT_OFF : failures, check('throttled', 'throttled'));
-  // Healthy programs get 404 and 409 all the time.
-  const reported = new Set(
-    symptoms
-      .filter(({ kind }) => kind === 'refused')
-      .flatMap(({ affected }) => affected.map((each) => each.traffic)),
-  );
-  const expected = traffic
-    .filter((each) => !reported.has(each))
-    .flatMap((each) => each.rows.filter((row) => isExpectedRefusal(each, row)));
-  const denied =
-    countOf(rows.filter(({ status }) => status === 401 || status === 403)) - countOf(expected);
-  if (denied > Math.max(AFFECTED.count, AFFECTED.share * total))
-    checks.push({
-      status: 'trouble',
-      text: `${thousands(denied)} denied with 401 or 403 (${shareText(denied, total)})`,
-    });
+  checks.push(isInDoubt ? PROBABLY_CUT_OFF : failures);
+  checks.push(checkErrors('throttled', ({ outcome }) => outcome === 'throttled'));
+  // Of the other 4xx, only denials count: healthy programs get 404 and 409 all the time.
+  const denials = rows.filter(({ status }) => status === 401 || status === 403);
+  const denied = countOf(denials) - countExpectedRefusals(traffic, symptoms);
+  if (denied > Math.max(AFFECTED.count, AFFECTED.share * total)) {
+    const text = `${thousands(denied)} denied with 401 or 403 (${shareText(denied, total)})`;
+    checks.push({ status: 'trouble', text });
+  }
   return checks;
+}
+
+/** Refusals are no longer expected once a finding is about them. */
+function countExpectedRefusals(all: readonly Traffic[], symptoms: readonly Symptom[]): number {
+  const refused = symptoms.flatMap(({ kind, affected }) => (kind === 'refused' ? affected : []));
+  const reported = new Set(refused.map(({ traffic }) => traffic));
+  const others = all.filter((traffic) => !reported.has(traffic));
+  return countOf(others.flatMap((each) => each.rows.filter((row) => isExpectedRefusal(each, row))));
 }
 
 /** The server logs 200 for a list that it cuts off. No input shows whether its limit was raised. */
 const outlastsTimeLimit = ({ kind, rows }: Traffic): boolean =>
-  kind === 'list' && rows.some((row) => wasServed(row) && row.ms / row.timed >= REQUEST_TIMEOUT_MS);
+  kind === 'list' && rows.some((row) => wasServed(row) && msPerRequest(row) >= REQUEST_TIMEOUT_MS);
 
 const PROBABLY_CUT_OFF: HealthCheck = {
   status: 'unknown',
@@ -83,20 +82,17 @@ const PROBABLY_CUT_OFF: HealthCheck = {
 };
 
 /** Judges speed by requests for one object, since the time of a list depends on its size. */
-function checkSpeed(
-  traffic: readonly Traffic[],
-  symptoms: readonly Symptom<Traffic>[],
-): HealthCheck {
-  const ms = medianMs(traffic.filter(isForOneObject).flatMap(({ rows }) => rows.filter(showsPace)));
+function checkSpeed(traffic: readonly Traffic[], symptoms: readonly Symptom[]): HealthCheck {
+  const ms = medianMs(rowsOf(traffic.filter(isForOneObject)).filter(showsPace));
   if (ms === undefined) return { status: 'unknown', text: 'answer time unknown' };
-  const worstOf = (wanted: Symptom<Traffic>['kind'], minMs: number): number =>
+  const worstOf = (wanted: Symptom['kind'], minMs: number): number =>
     symptoms
       .filter(({ kind, meanMs }) => kind === wanted && meanMs >= minMs)
       .reduce((most, { meanMs }) => Math.max(most, meanMs), 0);
   // A request that fails only after seconds was slow too.
   const worstMs = worstOf('slow', 0) || worstOf('failing', OBJECTIVE_MS.object);
   const hasPeak = worstMs >= RISE * ms;
-  const isSlow = ms >= MAX_FAST_MS || worstMs >= Math.min(ms, slowLimitMs(0));
+  const isSlow = ms >= MAX_FAST_MS || worstMs >= Math.min(ms, MIN_SLOW_MS);
   return {
     status: isSlow ? 'trouble' : 'healthy',
     text: `answers in ${duration(ms)}${hasPeak ? `, but some in ${duration(worstMs)}` : ''}`,
@@ -108,7 +104,7 @@ function checkTails(traffic: readonly Traffic[]): HealthCheck[] {
   const lists = traffic.filter(({ kind }) => kind === 'list');
   const isCutOff = ({ outcome, status, timed }: CountedRow): boolean =>
     outcome === 'lost' && status === 200 && timed > 0;
-  const cutOff = countOf(lists.flatMap(({ rows }) => rows.filter(isCutOff)));
+  const cutOff = countOf(rowsOf(lists).filter(isCutOff));
   const lateText = (some: readonly Traffic[], limitMs: number, noun: string): string => {
     const served = some.flatMap((each) => {
       const share = serverShare(each);

@@ -3,10 +3,10 @@
  * The answer is a count. It says who suffers, not who is guilty.
  */
 import { sum } from '../../common/sum';
+import { totalsOf } from './groups';
 import { isHalfOrMore, isMost } from './majority';
 import {
   blamesServer,
-  rowsOf,
   type ComparedPeriod,
   type ComparedRow,
   type CountedInput,
@@ -15,9 +15,9 @@ import {
   type Traffic,
   type TraitKind,
 } from './model';
-import { bucketStart, countOf, datesOf, rowsWithin } from './periods';
+import { bucketStart, countOf, datesOf, msPerRequest, rowsWithin } from './periods';
 import { isSlow, type Symptom } from './symptoms';
-import { AFFECTED, CALM_MS, FEW_REQUESTS, OBJECTIVE_MS, SLOWDOWN } from './tuning';
+import { AFFECTED, CALM_MS, FEW_REQUESTS, MIN_SLOW_MS, OBJECTIVE_MS, SLOWDOWN } from './tuning';
 
 /** A request has the trait if it has one of the values. */
 export interface Trait {
@@ -32,7 +32,7 @@ export interface Share {
 }
 
 export interface Contrast extends Period {
-  readonly kind: Symptom<Traffic>['kind'];
+  readonly kind: Symptom['kind'];
   /** From this duration on, a request counted as slow. Undefined if its duration did not decide. */
   readonly slowMs: number | undefined;
   /** Up to three traits, or none if all kinds of request suffer alike. */
@@ -49,6 +49,7 @@ export interface Contrast extends Period {
   readonly isOfCounts: boolean;
 }
 
+/** The traits of what a request is for, and of who sends it. */
 const OF_TARGET = [
   'access',
   'source',
@@ -60,20 +61,25 @@ const OF_TARGET = [
 ] as const;
 const OF_SENDER = ['program', 'user', 'group', 'address', 'origin'] as const;
 export const isOfSender = (kind: TraitKind): boolean => OF_SENDER.some((each) => each === kind);
-/** A webhook or a priority level is often set up for a few of these. */
+/** A trait of these kinds may have several values: a webhook is often set up for a few resources. */
 const MAY_BE_SEVERAL: readonly TraitKind[] = ['resource', 'namespace', 'program'];
 const MAX_VALUES = 3;
-/** Of a request's groups or webhooks. The candidates of all kinds must fit 31 bits. */
+/** Values to try of each other kind. `counterOf` needs the candidates of all kinds to fit 31 bits. */
 const MAX_CANDIDATES = 7;
 /** The share of the suffering requests that a trait needs to be tried, and to replace a guess. */
 const MIN_SHARE = { candidate: 0.8, isolated: 0.9 } as const;
 /**
- * A trait's gap is 1, less the share of the others that have it, less `perMiss` times the share of the
- * suffering requests that lack it, less `perValue` for each further value. Within `tie`, gaps are equal.
+ * Traits score 1 if all suffering requests have them and no others do. They lose the share of the
+ * others that have them, `perMiss` times the share of the suffering that lack them, and `perValue` for
+ * each further value. Below `min` they tell nothing, and scores within `tie` count as equal.
  */
-const GAP = { min: 0.3, tie: 0.05, perMiss: 3, perValue: 0.04 } as const;
-/** A smaller gap is enough if all suffering requests have the trait, and that is this unlikely. */
+const SCORE = { min: 0.3, tie: 0.05, perMiss: 3, perValue: 0.04 } as const;
+/** A lower score is enough if all suffering requests have the traits, and that is this unlikely. */
 const MAX_CHANCE = 1e-6;
+/** Simpler traits win a tie, unless they match this many times as many of the other requests. */
+const MAX_EXTRA_MATCHES = 2;
+/** Single requests count as simultaneous if they begin in the same second. */
+const SECOND_MS = 1000;
 
 const valuesOf = ({ own, shared }: ComparedRow, kind: TraitKind): readonly string[] => {
   const value = own?.[kind] ?? shared[kind] ?? '';
@@ -92,15 +98,12 @@ const shareOf = (rows: readonly ComparedRow[], traits: readonly Trait[]): Share 
 });
 
 /** Undefined if no request of the symptom can be compared. */
-export function contrast<T extends Traffic>(
-  symptom: Symptom<T>,
-  input: CountedInput<T>,
-): Contrast | undefined {
-  const period = datesOf(rowsOf(symptom.affected)) ?? { since: 0, until: input.times?.until ?? 0 };
+export function contrast(symptom: Symptom, input: CountedInput): Contrast | undefined {
+  const period = datesOf(symptom.rows) ?? { since: 0, until: input.times?.until ?? 0 };
   const single = period.since > 0 ? input.singleRequests?.(period) : undefined;
   const found =
-    (single && compare(symptom, single, 1000)) ??
-    compare(symptom, countsIn(period, input), input.bucketMs);
+    (single && contrastIn(symptom, single, SECOND_MS)) ??
+    contrastIn(symptom, countsIn(period, input), input.bucketMs);
   return (
     found && { ...found, isPartial: found.since > period.since || found.until + 1 < period.until }
   );
@@ -121,7 +124,8 @@ export function targetTraits({
   };
 }
 
-function countsIn(period: Period, input: CountedInput<Traffic>): ComparedPeriod {
+/** The counted rows of a period, for an input without single requests. */
+function countsIn(period: Period, input: CountedInput): ComparedPeriod {
   const { traffic, bucketMs } = input;
   const rows = traffic
     .filter(({ kind }) => kind !== 'healthCheck')
@@ -134,8 +138,8 @@ function countsIn(period: Period, input: CountedInput<Traffic>): ComparedPeriod 
   return { since, until: last + bucketMs - 1, rows };
 }
 
-function compare(
-  symptom: Symptom<Traffic>,
+function contrastIn(
+  symptom: Symptom,
   compared: ComparedPeriod,
   momentMs: number,
 ): Omit<Contrast, 'isPartial'> | undefined {
@@ -151,12 +155,13 @@ function compare(
   const moments = new Set(suffering.map(({ first }) => bucketStart(first, momentMs)));
   // Fast reads do not clear etcd if mostly writes suffer: its disk may be slow.
   const isMostlyWrites = isMost(shareOf(suffering, [WRITES]).matching, shares.suffering.count);
+  // The spared requests needed etcd in the same moments as the suffering ones, and were fine.
   const spared = others.filter(
     (row) =>
       matches(row, isMostlyWrites ? [FROM_ETCD, WRITES] : [FROM_ETCD]) &&
       !matches(row, traits) &&
       moments.has(bucketStart(row.first, momentMs)) &&
-      (kind !== 'slow' || row.ms / row.timed < fastMs(symptom)),
+      (kind !== 'slow' || msPerRequest(row) < fastMs(symptom)),
   );
   return {
     kind,
@@ -175,20 +180,21 @@ const WRITES: Trait = { kind: 'access', values: ['write'] };
 const FROM_ETCD: Trait = { kind: 'source', values: ['etcd'] };
 
 /** A time between those of calm and of slow requests. A request that takes less was not held up. */
-export const fastMs = ({ meanMs }: Symptom<Traffic>): number =>
+export const fastMs = ({ meanMs }: Symptom): number =>
   Math.min(meanMs / SLOWDOWN, Math.sqrt(meanMs * CALM_MS.write));
 
-/** Requests that suffered in another way are on neither side. */
+/** Sorts requests into those with the symptom and those that were fine. Drops those with another symptom. */
 function split(
-  { kind, affected }: Symptom<Traffic>,
+  { kind, rows }: Symptom,
   all: readonly ComparedRow[],
 ): Record<'suffering' | 'others', ComparedRow[]> & Pick<Contrast, 'slowMs'> {
-  const rows = rowsOf(affected);
   const reasons = new Set(rows.map(({ stated }) => stated));
   const statuses = new Set(rows.map(({ status }) => status));
   const late = rows.filter(({ ms, timed }) => isSlow(false, ms / timed));
+  // If most of the slow requests still meet the objective, a lower limit must set them apart.
   const isMild = kind === 'slow' && !isHalfOrMore(countOf(late), countOf(rows));
-  const slowMs = isMild ? SLOWDOWN * CALM_MS.write : OBJECTIVE_MS.object;
+  const slowMs = isMild ? MIN_SLOW_MS : OBJECTIVE_MS.object;
+  // If all slow requests state a reason, that reason selects them instead of their duration.
   const isByDuration = kind === 'slow' && !rows.every(blamesServer);
   const wasSlow = ({ shared, ms, timed }: ComparedRow): boolean =>
     isSlow(shared.verb === 'list', ms / timed, slowMs);
@@ -212,12 +218,10 @@ function split(
 
 /** The values of one kind that most of these requests have, alone or, for some kinds, together. */
 function candidatesOf(suffering: readonly ComparedRow[], kind: TraitKind): Trait[] {
-  const counts = new Map<string, number>();
-  for (const row of suffering) {
-    for (const value of valuesOf(row, kind))
-      counts.set(value, (counts.get(value) ?? 0) + row.count);
-  }
-  const values = [...counts].sort(([, a], [, b]) => b - a).map(([value]) => value);
+  const counts = suffering.flatMap((row) =>
+    valuesOf(row, kind).map((value) => [value, row.count] as const),
+  );
+  const values = totalsOf(counts).map(([value]) => value);
   const isUnion = MAY_BE_SEVERAL.includes(kind);
   return values
     .slice(0, isUnion ? MAX_VALUES : MAX_CANDIDATES)
@@ -291,29 +295,36 @@ function findTraits(
     .filter((pair) => pair.map(({ kind }) => kind).join() === 'resource,namespace')
     .flatMap((pair) => candidates.filter(isWrites).map((writes) => [writes, ...pair]));
   const [among, elsewhere] = [counterOf(suffering, candidates), counterOf(others, candidates)];
-  const scored = [...candidates.map((trait) => [trait]), ...pairs, ...triples].flatMap((traits) => {
-    const [missed, rest] = [1 - partOf(among(traits)), elsewhere(traits)];
-    // Each further value must pay for itself, or any few requests would have something in common.
-    const values = sum(traits.map((trait) => trait.values.length));
-    const gap = 1 - GAP.perMiss * missed - partOf(rest) - GAP.perValue * (values - 1);
-    // A trait of most others still counts if so many suffer that some would lack it by chance.
-    const hasNoException = missed === 0 && partOf(rest) ** among(traits).count < MAX_CHANCE;
-    const isChance =
-      isMost(rest.matching, rest.count) && rest.count - rest.matching < AFFECTED.count;
-    const size = isVague(traits) ? values + MAX_VALUES : values;
-    return (gap < GAP.min && !hasNoException) || isChance
-      ? []
-      : [{ traits, gap, size, matching: rest.matching }];
-  });
-  const most = Math.max(...scored.map(({ gap }) => gap));
-  const close = scored.filter(({ gap }) => gap >= most - GAP.tie).sort((a, b) => a.size - b.size);
-  const fewest = Math.min(...close.map(({ matching }) => matching));
-  // Take the simplest, unless it matches about twice as many of the others as the sharpest does.
-  return close.find(({ matching }) => matching < 2 * fewest + FEW_REQUESTS)?.traits ?? [];
+  const scored = [...candidates.map((trait) => [trait]), ...pairs, ...triples].flatMap(
+    (traits) => scoreTraits(traits, among(traits), elsewhere(traits)) ?? [],
+  );
+  const best = Math.max(...scored.map(({ score }) => score));
+  const tied = scored.filter(({ score }) => score >= best - SCORE.tie);
+  const fewest = Math.min(...tied.map(({ otherMatches }) => otherMatches));
+  const simplest = tied
+    .sort((a, b) => a.size - b.size)
+    .find(({ otherMatches }) => otherMatches < MAX_EXTRA_MATCHES * fewest + FEW_REQUESTS);
+  return simplest?.traits ?? [];
+}
+
+/** Undefined if the traits do not set the suffering requests apart. */
+function scoreTraits(traits: readonly Trait[], suffering: Share, others: Share) {
+  const missed = 1 - partOf(suffering);
+  // Each further value must pay for itself, or any few requests would have something in common.
+  const values = sum(traits.map((trait) => trait.values.length));
+  const score = 1 - SCORE.perMiss * missed - partOf(others) - SCORE.perValue * (values - 1);
+  // A trait of most others still counts if so many suffer that some would lack it by chance.
+  const hasNoException = missed === 0 && partOf(others) ** suffering.count < MAX_CHANCE;
+  const fewLackIt =
+    isMost(others.matching, others.count) && others.count - others.matching < AFFECTED.count;
+  if ((score < SCORE.min && !hasNoException) || fewLackIt) return undefined;
+  const size = isVague(traits) ? values + MAX_VALUES : values;
+  return { traits, score, size, otherMatches: others.matching };
 }
 
 const partOf = ({ count, matching }: Share): number => matching / count;
 
+/** Whether nearly all suffering requests have the traits, and nearly all without them were spared. */
 function isIsolated(
   traits: readonly Trait[],
   { suffering, others }: Pick<Contrast, 'suffering' | 'others'>,
@@ -322,6 +333,7 @@ function isIsolated(
   const exceptions = suffering.count - suffering.matching;
   if (partOf(suffering) < MIN_SHARE.isolated) return false;
   if (spared < FEW_REQUESTS || spared / (spared + exceptions) < MIN_SHARE.isolated) return false;
-  // An API server may be slow now and then. Other traits fit short stalls of etcd by chance.
+  // If most requests with the traits were fine, short stalls of etcd may have caught the rest by chance.
+  // A log file is the exception: one API server may well be slow only now and then.
   return traits.some(({ kind }) => kind === 'file') || others.matching <= suffering.matching;
 }

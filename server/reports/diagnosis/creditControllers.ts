@@ -1,10 +1,20 @@
-/** Part of step 4: the controllers' work belongs to the sender whose writes set it off. */
+/**
+ * Part of step 4: finds whose writes trigger the work of Kubernetes' components. A client that scales a
+ * Deployment sends one request, and the controllers then send hundreds. Those count as its load.
+ */
 import { groupBy } from '../../common/groupBy';
 import { sum } from '../../common/sum';
-import { compare, extraWork, secondsOf, type PricedInput, type RateChange } from './changes';
+import {
+  compare,
+  extraWork,
+  secondsOf,
+  workOf,
+  type PricedInput,
+  type RateChange,
+} from './changes';
 import type { Episode } from './episodes';
 import { isHalfOrMore } from './majority';
-import { wasServed, LEASES, type CountedRow, type Period, type Traffic } from './model';
+import { LEASES, wasServed, type CountedRow, type Period, type Traffic } from './model';
 import { countOf, datesOf, rowsWithin, timeBefore, widened } from './periods';
 import { AFFECTED, REACTION_MS, RISE, WINDOW_MS, WORK_PER_NODE } from './tuning';
 
@@ -30,67 +40,97 @@ const MIN_TRIGGER_FIT = 0.1;
 /** Up to this multiple of their earlier rate, the controllers only do their routine. */
 const MAX_ROUTINE_RISE = 2;
 
-export const isControlled = ({ kind, resource }: Traffic): boolean =>
+/** One write may keep the controllers busy for good, so at least this share of their work fits it in time. */
+const MIN_TIME_FIT = 0.5;
+/** A write of a Deployment makes one ReplicaSet. This many for each write are a loop. */
+const LOOP_REPLICASETS_PER_WRITE = 3;
+/** A component's writes are large if the largest are at most this many times as much work. */
+const LARGE_WRITES_FACTOR = 3;
+
+export const triggersControllers = ({ kind, resource }: Traffic): boolean =>
   kind === 'write' && CONTROLLED.has(resource);
 
 /** Work of Kubernetes' own components in an episode, other than their heartbeats. */
-export interface ControllerWork<T extends Traffic> extends RateChange<T> {
-  /** The writes that set off this work; undefined if there are none. */
-  readonly trigger: T | undefined;
-  /** The trigger of the trigger, if that is a controller's work too. Otherwise the trigger itself. */
-  readonly origin: T | undefined;
+export interface ControllerWork extends RateChange {
+  /** The writes that trigger this work; undefined if there are none. */
+  readonly trigger: Traffic | undefined;
+  /** The start of the chain: the client's writes, if `trigger` is itself a controller's reaction to them. */
+  readonly origin: Traffic | undefined;
 }
 
-export class Controllers<T extends Traffic> {
-  private readonly own: readonly T[];
-  private readonly writers: readonly T[];
+export class Controllers {
+  private readonly components: readonly Traffic[];
+  private readonly clientWrites: readonly Traffic[];
 
-  constructor(private readonly input: PricedInput<T>) {
+  constructor(private readonly input: PricedInput) {
     const { traffic } = input;
-    this.own = traffic.filter(({ sender, resource }) => sender.isKubernetes && resource !== LEASES);
-    this.writers = traffic.filter((each) => !each.sender.isKubernetes && isControlled(each));
+    this.components = traffic.filter(
+      (each) => each.sender.isKubernetes && each.resource !== LEASES,
+    );
+    this.clientWrites = traffic.filter(
+      (each) => !each.sender.isKubernetes && triggersControllers(each),
+    );
   }
 
-  /** The components' work beyond their calm rate or, without one, beyond what Nodes explain. */
-  during(episode: Episode): ControllerWork<T>[] {
+  /** The components' extra work in an episode, each part with its trigger. */
+  during(episode: Episode): ControllerWork[] {
+    const changes = this.beyondRoutine(episode);
+    // A controller that loops needs no client to keep it busy.
+    const loop = changes.find((change) => isReplicaSetLoop(change, this.input))?.traffic;
+    const firstWriter = loop ?? findFirstWriter(changes);
+    const writers = loop
+      ? []
+      : this.clientWrites.filter(
+          (writer) =>
+            this.writesAtStart(writer, episode) ||
+            (firstWriter && this.jumpsAfter(writer, changes, episode)),
+        );
+    const credited = changes.map((change) => {
+      const trigger = this.chooseTrigger(change, writers, episode);
+      if (trigger !== undefined) {
+        const extraShare = change.extraShare * sharedNamespaces(change.traffic, trigger);
+        return { ...change, trigger, extraShare };
+      }
+      // Without a client's write, the other components react to the one that began.
+      const reacts =
+        firstWriter !== undefined &&
+        change.traffic.sender !== firstWriter.sender &&
+        sharedNamespaces(change.traffic, firstWriter) > 0;
+      return { ...change, trigger: reacts ? firstWriter : undefined };
+    });
+    const triggers = new Map(credited.map(({ traffic, trigger }) => [traffic, trigger]));
+    return credited.map((each) => ({
+      ...each,
+      origin: each.trigger && (triggers.get(each.trigger) ?? each.trigger),
+    }));
+  }
+
+  /** The components' work beyond their earlier rate or, without one, beyond what Nodes explain. */
+  private beyondRoutine(episode: Episode): RateChange[] {
     const { input } = this;
-    const all = this.own
+    const all = this.components
       .map((each) => compare(each, episode, input))
       .filter(({ work }) => work > 0);
-    const routine =
+    const workOfNodes =
       input.times === undefined ? 0 : input.nodes * WORK_PER_NODE * secondsOf(episode);
-    const beyondNodes = Math.max(0, 1 - routine / sum(all.map(({ work }) => work)));
-    const changes = all
+    const beyondNodes = Math.max(0, 1 - workOfNodes / workOf(all));
+    return all
       .map((each) => (each.before === undefined ? { ...each, extraShare: beyondNodes } : each))
       .filter(({ extraShare }) => extraShare > 0)
       .filter(({ before, rate }) => before === undefined || rate > MAX_ROUTINE_RISE * before);
-    const laterMs = episode.isFromStart ? REACTION_MS : WINDOW_MS;
-    const onset = widened({ since: episode.since, until: episode.since }, REACTION_MS, laterMs);
-    const runaway = changes.find((change) => isRunaway(change, input))?.traffic;
-    const first = runaway ?? firstMover(changes);
-    const writers = this.writers.filter(
-      (writer) =>
-        runaway === undefined &&
-        (rowsWithin(writer.rows, onset, input).some(wasServed) ||
-          (first !== undefined && this.jumpsAfter(writer, changes, episode))),
+  }
+
+  private writesAtStart({ rows }: Traffic, { since, isFromStart }: Episode): boolean {
+    const start = widened(
+      { since, until: since },
+      REACTION_MS,
+      isFromStart ? REACTION_MS : WINDOW_MS,
     );
-    const credited = changes.map((change) => {
-      const trigger = this.chooseTrigger(change, writers, episode);
-      const share = trigger && sharedNamespaces(change.traffic, trigger);
-      if (share !== undefined) return { ...change, trigger, extraShare: change.extraShare * share };
-      const reacts =
-        first !== undefined &&
-        change.traffic.sender !== first.sender &&
-        sharedNamespaces(change.traffic, first) > 0;
-      return { ...change, trigger: reacts ? first : undefined };
-    });
-    const triggers = new Map(credited.map(({ traffic, trigger }) => [traffic, trigger]));
-    const originOf = (trigger?: T): T | undefined => trigger && (triggers.get(trigger) ?? trigger);
-    return credited.map((each) => ({ ...each, origin: originOf(each.trigger) }));
+    return rowsWithin(rows, start, this.input).some(wasServed);
   }
 
   /** Whether the work jumped at the writer's first write. Routine work may begin an episode early. */
-  private jumpsAfter({ rows }: T, changes: readonly RateChange<T>[], episode: Episode): boolean {
+  private jumpsAfter({ rows }: Traffic, changes: readonly RateChange[], episode: Episode): boolean {
     const { input } = this;
     const at = rowsWithin(rows, episode, input).find(wasServed)?.first;
     if (at === undefined) return false;
@@ -104,27 +144,27 @@ export class Controllers<T extends Traffic> {
 
   /** Finds the writes that precede most of the work, share its namespaces, and were rare before. */
   private chooseTrigger(
-    change: RateChange<T>,
-    writers: readonly T[],
+    change: RateChange,
+    writers: readonly Traffic[],
     episode: Episode,
-  ): T | undefined {
+  ): Traffic | undefined {
     const { input } = this;
     const during = widened(episode, REACTION_MS, 0);
     const calm = timeBefore(during, input) ?? timeBefore(episode, input);
-    let best: { writer: T; score: number } | undefined;
+    let best: { writer: Traffic; score: number } | undefined;
     for (const writer of writers) {
       const share = sharedNamespaces(change.traffic, writer);
       if (share <= (best?.score ?? MIN_TRIGGER_FIT)) continue;
       const writes = rowsWithin(writer.rows, during, input).filter(wasServed);
-      const earlier =
+      const earlierRate =
         calm === undefined ? 0 : countOf(rowsWithin(writer.rows, calm, input)) / secondsOf(calm);
-      const newShare = 1 - Math.min(1, (earlier * secondsOf(during)) / (countOf(writes) + 1));
+      const shareOfNewWrites =
+        1 - Math.min(1, (earlierRate * secondsOf(during)) / (countOf(writes) + 1));
       const isAfterWrite = ({ first }: CountedRow): boolean =>
         rowsWithin(writes, widened({ since: first, until: first }, REACTION_MS, 0), input).length >
         0;
       const shareAfterWrite = countOf(change.rows.filter(isAfterWrite)) / countOf(change.rows);
-      // Count at least half of the work: one write may keep the controllers busy for good.
-      const score = share * newShare * Math.max(0.5, shareAfterWrite);
+      const score = share * shareOfNewWrites * Math.max(MIN_TIME_FIT, shareAfterWrite);
       if (score > (best?.score ?? MIN_TRIGGER_FIT)) best = { writer, score };
     }
     return best?.writer;
@@ -132,33 +172,31 @@ export class Controllers<T extends Traffic> {
 }
 
 /** Detects a ReplicaSet loop: one workload gets far more of them than Deployment writes. */
-export function isRunaway<T extends Traffic>(
-  { traffic, rows }: RateChange<T>,
-  input: PricedInput<T>,
-): boolean {
+export function isReplicaSetLoop({ traffic, rows }: RateChange, input: PricedInput): boolean {
   if (traffic.resource !== 'replicasets.apps' || !traffic.sender.isKubernetes) return false;
   const created = rows.filter(({ status }) => status === 201);
   const dates = datesOf(created);
   if (dates === undefined || input.isSummed === true) return false;
-  const asked = input.traffic
-    .filter((each) => isControlled(each) && each.resource === 'deployments.apps')
+  const clientWrites = input.traffic
+    .filter((each) => triggersControllers(each) && each.resource === 'deployments.apps')
     .filter(({ sender, subresource }) => !sender.isKubernetes && subresource === '')
     .flatMap((each) => rowsWithin(each.rows, widened(dates, REACTION_MS, 0), input));
-  const least = Math.max(AFFECTED.count, RISE * countOf(asked));
+  const minCreated = Math.max(AFFECTED.count, LOOP_REPLICASETS_PER_WRITE * countOf(clientWrites));
   // Counted rows name no workload, so require a client's write as proof that these are logged.
   return [...groupBy(created, ({ subject }) => subject)].some(([subject, own]) =>
     subject === undefined
-      ? asked.length > 0 && countOf(own) >= least
-      : sum(own.map(({ subjectLead = 0 }) => subjectLead)) >= least,
+      ? clientWrites.length > 0 && countOf(own) >= minCreated
+      : sum(own.map(({ subjectLead = 0 }) => subjectLead)) >= minCreated,
   );
 }
 
 /** Finds the components' large write load that began first. The other components react to it. */
-function firstMover<T extends Traffic>(changes: readonly RateChange<T>[]): T | undefined {
+function findFirstWriter(changes: readonly RateChange[]): Traffic | undefined {
   const most = changes.reduce((max, each) => Math.max(max, extraWork(each)), 0);
-  const start = ({ rows }: RateChange<T>): number => rows[0]?.first ?? 0;
+  const start = ({ rows }: RateChange): number => rows[0]?.first ?? 0;
   return changes
-    .filter((each) => isControlled(each.traffic) && each.hasRisen && RISE * extraWork(each) >= most)
+    .filter((each) => triggersControllers(each.traffic) && each.hasRisen)
+    .filter((each) => LARGE_WRITES_FACTOR * extraWork(each) >= most)
     .sort((a, b) => start(a) - start(b))[0]?.traffic;
 }
 

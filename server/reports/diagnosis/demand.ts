@@ -4,9 +4,26 @@
  */
 import { sum } from '../../common/sum';
 import { isMost } from './majority';
-import { blamesServer, type CountedRow, type Period, type InputSpan, type Traffic } from './model';
+import {
+  blamesServer,
+  wasServed,
+  type CountedRow,
+  type InputSpan,
+  type Period,
+  type Traffic,
+} from './model';
 import { referenceMsOf, type Pace } from './pace';
-import { countOf, datesOf, lengthOf, meanMs, quantile, rowsWithin, widened } from './periods';
+import {
+  countOf,
+  datesOf,
+  lengthOf,
+  meanMs,
+  msPerRequest,
+  quantile,
+  rowsWithin,
+  totalMs,
+  widened,
+} from './periods';
 import { CALM_MS, FEW_REQUESTS, HUGE_LIST_MS, OBJECTIVE_MS, REPEATS, WINDOW_MS } from './tuning';
 
 /** The cost of one sender's requests of one shape, in seconds of API server work. */
@@ -37,9 +54,9 @@ export function estimateDemand(traffic: Traffic, pace: Pace, span: ThrottledSpan
   // Sending is not work, unless others are throttled: a list keeps its seats while it sends.
   const holdsSeats = span.throttled.some((period) => rowsWithin(rows, period, span).length > 0);
   const waitedMs = waits.queue + (holdsSeats ? 0 : waits.sending);
-  const ownShare =
-    waitedMs === 0 ? 1 : Math.max(0, 1 - waitedMs / Math.max(1, sum(rows.map(({ ms }) => ms))));
-  const eachMs = isOurs ? 0 : costMs(traffic, pace, ownShare, span);
+  // The share of the measured time in which the server worked for these requests.
+  const workShare = waitedMs === 0 ? 1 : Math.max(0, 1 - waitedMs / Math.max(1, totalMs(rows)));
+  const eachMs = isOurs ? 0 : costMs(traffic, pace, workShare, span);
   // A list that was refused or failed at once read nothing. A lost narrow list only waited.
   const didWork = (row: CountedRow): boolean =>
     kind === 'list'
@@ -52,7 +69,7 @@ export function estimateDemand(traffic: Traffic, pace: Pace, span: ThrottledSpan
   };
   const timeOf = (row: CountedRow): number => {
     if (isOurs || !didWork(row) || blamesServer(row)) return workOf(row);
-    if (row.timed > 0 && kind !== 'watch') return (row.ms * ownShare) / 1000;
+    if (row.timed > 0 && kind !== 'watch') return (row.ms * workShare) / 1000;
     return workOf(row) * Math.max(1, pace.at(row.first).slowdown);
   };
   const mayBeSending =
@@ -75,27 +92,31 @@ const MAX_OBJECT_MS = CALM_MS.wideList / 2;
 const CLEARLY_LONGER = 2;
 
 /** The cost of one request. Its duration on the calm server is the only sign of its size. */
-function costMs(traffic: Traffic, pace: Pace, ownShare: number, span: ThrottledSpan): number {
-  const { kind, rows, listCost, repeats, bodyMs = 0 } = traffic;
-  if (kind === 'watch') return CALM_MS.watch;
-  const timed = rows.filter(
-    (row) => row.outcome === 'served' && row.timed > 0 && !blamesServer(row),
+function costMs(traffic: Traffic, pace: Pace, workShare: number, span: ThrottledSpan): number {
+  if (traffic.kind === 'watch') return CALM_MS.watch;
+  const timed = traffic.rows.filter((row) => wasServed(row) && row.timed > 0 && !blamesServer(row));
+  const throttled = span.isSummed ? [] : span.throttled;
+  const queued = new Set(
+    throttled.flatMap((period) => rowsWithin(timed, widened(period, WINDOW_MS, 0), span)),
   );
-  const crowded = new Set(
-    span.isSummed
-      ? []
-      : span.throttled.flatMap((period) => rowsWithin(timed, widened(period, WINDOW_MS, 0), span)),
-  );
-  const calm = timed.filter((row) => !crowded.has(row) && !pace.during(row).isSlow);
-  if (kind !== 'list') {
-    // No object is large enough to miss the objective, so such requests waited for something else.
-    const inTime = calm.filter((row) => row.ms / row.timed < OBJECTIVE_MS.object);
-    const ms = inTime.length === 0 ? 0 : unslowedMs(inTime, pace) * ownShare;
-    const isLargeObject =
-      ms >= LARGE_OBJECT_FACTOR * referenceMsOf(traffic) && pace.calmMs !== undefined;
-    const measuredMs = isLargeObject ? Math.min(ms, MAX_OBJECT_MS) : 0;
-    return Math.max(measuredMs, referenceMsOf(traffic) + bodyMs);
-  }
+  const calm = timed.filter((row) => !queued.has(row) && !pace.during(row).isSlow);
+  if (traffic.kind === 'list') return listCostMs(traffic, { timed, calm, workShare }, pace, span);
+  // No object is large enough to miss the objective, so such requests waited for something else.
+  const inTime = calm.filter((row) => msPerRequest(row) < OBJECTIVE_MS.object);
+  const ms = inTime.length === 0 ? 0 : unslowedMs(inTime, pace) * workShare;
+  const isLargeObject =
+    ms >= LARGE_OBJECT_FACTOR * referenceMsOf(traffic) && pace.calmMs !== undefined;
+  const measuredMs = isLargeObject ? Math.min(ms, MAX_OBJECT_MS) : 0;
+  return Math.max(measuredMs, referenceMsOf(traffic) + (traffic.body?.ms ?? 0));
+}
+
+/** `timed` are the served lists with a duration, and `calm` those of them that nothing held up. */
+function listCostMs(
+  { listCost, repeats }: Traffic,
+  { timed, calm, workShare }: { timed: CountedRow[]; calm: CountedRow[]; workShare: number },
+  pace: Pace,
+  span: InputSpan,
+): number {
   const { minMs = 0, maxMs = Infinity, guessMs = CALM_MS.write, isWide = false } = listCost ?? {};
   // Cap the cost of a rare list: one download over a slow line can take any time.
   const mostMs = repeats < REPEATS.object ? Math.min(maxMs, HUGE_LIST_MS) : maxMs;
@@ -105,7 +126,7 @@ function costMs(traffic: Traffic, pace: Pace, ownShare: number, span: ThrottledS
   const calmAreFaster =
     calm.length >= FEW_REQUESTS && CLEARLY_LONGER * meanMs(calm) < meanMs(timed);
   if (isMost(calm.length, timed.length) || calmAreFaster)
-    return bounded(unslowedMs(calm, pace) * ownShare);
+    return bounded(unslowedMs(calm, pace) * workShare);
   // The list may have caused the slowdown, and then dividing by it hides the list's cost. That is
   // likely if the server was calm without it, or if it takes far longer than a small request.
   const smallMs = quantile(timed.map((row) => pace.during(row).ms)) ?? 0;
@@ -113,12 +134,10 @@ function costMs(traffic: Traffic, pace: Pace, ownShare: number, span: ThrottledS
     isWide && (pace.calmMs !== undefined || meanMs(timed) > CLEARLY_LONGER * smallMs);
   // Lists that run side by side slow each other, even if nothing else gets through to show it.
   const dates = span.isSummed ? undefined : datesOf(timed);
-  const sideBySide = dates ? sum(timed.map(({ ms }) => ms)) / (lengthOf(dates) + meanMs(timed)) : 1;
+  const sideBySide = dates ? totalMs(timed) / (lengthOf(dates) + meanMs(timed)) : 1;
   const divided = Math.min(unslowedMs(timed, pace), meanMs(timed) / sideBySide);
-  return bounded(
-    Math.max(divided, mayBeCause ? Math.min(CALM_MS.wideList, guessMs, meanMs(timed)) : 0) *
-      ownShare,
-  );
+  const atLeastMs = mayBeCause ? Math.min(CALM_MS.wideList, guessMs, meanMs(timed)) : 0;
+  return bounded(Math.max(divided, atLeastMs) * workShare);
 }
 
 /** Costs are capped at this quantile, so that a few slow readers do not raise the mean. */
@@ -127,7 +146,7 @@ const COST_CAP_QUANTILE = 0.8;
 /** The mean time of these rows, divided by how much slower than usual the server was meanwhile. */
 function unslowedMs(timed: readonly CountedRow[], pace: Pace): number {
   const costs = timed.map(
-    (row) => row.ms / row.timed / Math.max(pace.baseSlowdown, pace.during(row).slowdown),
+    (row) => msPerRequest(row) / Math.max(pace.baseSlowdown, pace.during(row).slowdown),
   );
   const most = quantile(costs, COST_CAP_QUANTILE) ?? 0;
   const total = sum(timed.map((row, i) => Math.min(most, costs[i] ?? 0) * row.timed));

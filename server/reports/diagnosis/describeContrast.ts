@@ -29,17 +29,19 @@ const PHRASES: Readonly<Record<TraitKind, (value: string) => string>> = {
 
 function traitText({ kind, values }: Trait, name: TraitNamer): string {
   const names = values.map((value) => name(kind, value));
-  const shown = kind === 'resource' ? names.map(kindsText) : names;
-  return PHRASES[kind]([shown.slice(0, -1).join(', '), shown.at(-1)].filter(Boolean).join(' or '));
+  const texts = kind === 'resource' ? names.map(kindsText) : names;
+  const allButLast = texts.slice(0, -1).join(', ');
+  return PHRASES[kind]([allButLast, texts.at(-1)].filter(Boolean).join(' or '));
 }
 
-/** Such as `writes in the namespace shop`. `noun` is used if no trait is one. */
+/** Such as `writes in the namespace shop`. Starts with `noun`, unless a trait gives its own. */
 function traitsText(traits: readonly Trait[], name: TraitNamer, noun = ''): string {
   const nouns = traits.filter(({ kind }) => kind === 'access' || kind === 'verb');
   const parts = [...new Set([...nouns, ...traits])].map((trait) => traitText(trait, name));
   return (nouns.length > 0 ? parts : [noun, ...parts]).join(' ').trim();
 }
 
+/** Such as `84 slow requests`. */
 function sufferingText({ kind, slowMs, suffering }: Contrast): string {
   const count = thousands(suffering.count);
   if (kind === 'throttled') return `${count} throttled requests`;
@@ -63,7 +65,7 @@ function victimText(found: Contrast, name: TraitNamer): string {
 function sufferedText({ kind, slowMs }: Contrast): string {
   if (kind !== 'slow') return kind === 'failing' ? 'failed' : `were ${kind}`;
   if (slowMs === undefined) return 'were affected';
-  // From this limit on, a list may take longer and still not be slow.
+  // Do not say "took over 1 s": a list may take that long and still count as one of the others.
   return slowMs < OBJECTIVE_MS.object ? `took over ${duration(slowMs)}` : 'were slow';
 }
 
@@ -78,11 +80,13 @@ export function contrastText(found: Contrast, name: TraitNamer): string {
   if (traits.some(({ kind }) => isOfSender(kind))) return victimText(found, name);
   const some =
     suffering.matching === suffering.count ? 'all' : `${thousands(suffering.matching)} of the`;
-  const verb = traits[0]?.kind === 'webhook' ? 'went' : 'were';
-  const again = verb === 'went' ? 'did' : others.matching === 1 ? 'was' : verb;
+  const [verb, verbOfOthers] =
+    traits[0]?.kind === 'webhook'
+      ? ['went', 'did']
+      : ['were', others.matching === 1 ? 'was' : 'were'];
   const shared = `${some} ${all} ${verb} ${traitsText(traits, name)}`;
-  if (others.matching === 0) return `${shared}; none of ${rest} ${again}`;
-  return `${shared}, as ${again} ${thousands(others.matching)} of ${rest} at that time`;
+  if (others.matching === 0) return `${shared}; none of ${rest} ${verbOfOthers}`;
+  return `${shared}, as ${verbOfOthers} ${thousands(others.matching)} of ${rest} at that time`;
 }
 
 /** Such as `only writes in the namespace shop`. */

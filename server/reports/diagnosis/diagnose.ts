@@ -4,27 +4,25 @@
  * (`senders.ts`, `suspects.ts`)? What sets the suffering requests apart (`contrast.ts`, `locate.ts`)?
  * The answer is a timeline (`timeline.ts`).
  */
-import { groupBy } from '../../common/groupBy';
-import { episodeOfCause, symptomsOf, type Cause } from './causes';
+import { episodeOfCause, isServerCause, symptomsOf, type Cause } from './causes';
 import {
-  compare,
   findConfigurationWrites,
   withPrices,
   type ConfigurationWrite,
   type PricedInput,
-  type RateChange,
 } from './changes';
 import { contrast, type Contrast } from './contrast';
-import { estimateDemand, type Demand } from './demand';
+import { estimateDemand } from './demand';
+import { EpisodeIndex } from './episodeIndex';
 import { mergeEpisodes, timesWithoutStrays, type Episode } from './episodes';
+import { groupsOf } from './groups';
 import { findIncidents, type Troubles } from './incidents';
-import { largestDuring, type Largest } from './largestDuring';
-import { splitByTraits } from './locate';
 import { joinRisers } from './joinRisers';
-import type { CountedInput, Period, Traffic } from './model';
+import { splitByTraits } from './locate';
+import type { CountedInput } from './model';
 import { measurePace } from './pace';
-import { indexByEpisode } from './periodIndex';
 import { downtime, findRestarts, interruptsInput, isPartOf, outlasts } from './restart';
+import type { SenderDemand } from './senderDemand';
 import { addUpSenders } from './senders';
 import {
   explains,
@@ -38,48 +36,44 @@ import { risesIn, type Rise } from './suspects';
 import { findUnexplained, joinSymptoms, type Symptom } from './symptoms';
 import { buildTimeline, sortCauses, type Entry } from './timeline';
 import { REACTION_MS, TIME_SHARE, WINDOW_MS } from './tuning';
-import type { SenderDemand } from './senderDemand';
 
 /** A cause as it was in its worst episode. */
-export type RecurringCause<T extends Traffic> = Cause<T> & {
-  /** All episodes of the cause, the earliest first. */
+export type RecurringCause = Cause & {
+  /** The worst episode, and all episodes with the earliest first. */
+  readonly episode: Episode;
   readonly episodes: readonly Episode[];
   /** The entry of the worst episode. */
-  readonly entry: Entry<T>;
+  readonly entry: Entry;
   /** Senders whose requests rose as the worst episode began, most time first. Some are innocent. */
-  readonly risen: readonly Rise<T>[];
-  readonly configurationWrites: readonly ConfigurationWrite<T>[];
+  readonly risen: readonly Rise[];
+  readonly configurationWrites: readonly ConfigurationWrite[];
 };
 
 /** The worst occurrence of an entry, with the episodes of all its occurrences. */
-export interface RecurringEntry<T extends Traffic> extends Entry<T> {
+export interface RecurringEntry extends Entry {
   readonly episodes: readonly Episode[];
-  readonly causes: readonly RecurringCause<T>[];
+  readonly causes: readonly RecurringCause[];
 }
 
-export interface Diagnosis<T extends Traffic> {
+export interface Diagnosis {
   /** The timeline, the worst entry first. */
-  readonly entries: readonly RecurringEntry<T>[];
+  readonly entries: readonly RecurringEntry[];
   /** The entries' causes in that order. Second causes follow all incidents, and victims come last. */
-  readonly causes: readonly RecurringCause<T>[];
+  readonly causes: readonly RecurringCause[];
   /** Each sender's demand in each episode, the most work first. Tiny demands are left out. */
-  readonly senders: readonly SenderDemand<T>[];
-  /** The time that the input covers, without stray lines. */
-  readonly times: Period | undefined;
+  readonly senders: readonly SenderDemand[];
+  /** The input with the cost of its requests. Its times leave out stray lines. */
+  readonly input: PricedInput;
   /** The time of a request for one object in the calmest stretch; see `Pace`. */
   readonly calmMs: number | undefined;
   /** Multiply a demand by this before showing it: an unusually fast server works less. */
   readonly scale: number;
-  readonly demandOf: (traffic: T) => Demand;
-  /** Compares the requests that suffer from a cause with the others. Undefined if none suffers. */
-  readonly contrast: (cause: RecurringCause<T>) => Contrast | undefined;
-  readonly compare: (traffic: T, period: Period) => RateChange<T>;
-  readonly largestDuring: (period: Period) => Largest<T> | undefined;
 }
 
+/** A finding lists at most this many senders that rose. */
 const MAX_RISEN = 5;
 
-export function diagnose<T extends Traffic>(whole: CountedInput<T>): Diagnosis<T> {
+export function diagnose(whole: CountedInput): Diagnosis {
   const counted = { ...whole, times: timesWithoutStrays(whole) };
   const pace = measurePace(counted);
   const unexplained = findUnexplained(counted, pace).flatMap((each) =>
@@ -99,21 +93,20 @@ export function diagnose<T extends Traffic>(whole: CountedInput<T>): Diagnosis<T
     entries,
     causes: sortCauses(entries),
     senders: senders.sort((a, b) => b.work - a.work),
-    times: counted.times,
+    input,
     calmMs: pace.calmMs,
     scale: Math.min(1, pace.baseSlowdown),
-    demandOf: input.demandOf,
-    contrast: (cause) => contrastOf(cause, input),
-    compare: (traffic, period) => compare(traffic, period, input),
-    largestDuring: (period) => largestDuring(period, input),
   };
 }
 
-/** Sorts what went wrong by what explains it: a restart, a stated reason, or nothing yet. */
-function findTroubles<T extends Traffic>(
-  unexplained: readonly Symptom<T>[],
-  input: PricedInput<T>,
-): { troubles: Troubles<T>; senders: SenderDemand<T>[]; demands: SenderDemand<T>[] } {
+/**
+ * Sorts what went wrong by what explains it: a restart, a stated reason, or nothing yet. `senders` has
+ * the demand of every sender, and `demands` those of them that no restart explains.
+ */
+function findTroubles(
+  unexplained: readonly Symptom[],
+  input: PricedInput,
+): { troubles: Troubles; senders: SenderDemand[]; demands: SenderDemand[] } {
   const restarts = findRestarts(input);
   // Errors and relists are normal while a server restarts, so they belong to the restart.
   const isOutsideRestart = ({ episode }: { readonly episode: Episode }): boolean =>
@@ -121,19 +114,20 @@ function findTroubles<T extends Traffic>(
   const stated = findStatedCauses(input, unexplained).filter(
     (each) => isOutsideRestart(each) || each.stated.reason.fault === 'etcd',
   );
-  const statedIndex = indexByEpisode(stated);
+  const statedIndex = new EpisodeIndex(stated);
   const symptoms = unexplained.filter(
     (each) =>
       isOutsideRestart(each) &&
       !statedIndex.during(each.episode).some((cause) => explains(cause, each)),
   );
   const senders = addUpSenders(input, [
-    ...[...stated, ...symptoms].map(({ episode }) => episode),
-    ...restarts.map(downtime),
+    ...stated,
+    ...symptoms,
+    ...restarts.map((restart) => ({ episode: downtime(restart) })),
   ]);
   const demands = senders.filter((each) => isOutsideRestart(each) || outlasts(restarts, each));
-  const unexplainedIndex = indexByEpisode(unexplained.filter(isOutsideRestart));
-  const explainedBy = (cause: StatedCause<T>): Symptom<T>[] =>
+  const unexplainedIndex = new EpisodeIndex(unexplained.filter(isOutsideRestart));
+  const explainedBy = (cause: StatedCause): Symptom[] =>
     unexplainedIndex.during(cause.episode).filter((each) => explains(cause, each));
   const troubles = {
     stated: stated.map((cause) => withSlowness(cause, explainedBy(cause), input)),
@@ -144,57 +138,65 @@ function findTroubles<T extends Traffic>(
   return { troubles, senders, demands };
 }
 
-/** Compares the kind of symptom that most requests have. A client or a restart takes its incident's. */
-function contrastOf<T extends Traffic>(
-  cause: RecurringCause<T>,
-  input: CountedInput<T>,
-): Contrast | undefined {
+/** Compares the requests that suffer from a cause with the others. Undefined if none suffers. */
+export function contrastOf(cause: RecurringCause, input: CountedInput): Contrast | undefined {
   if ('isolated' in cause) return cause.isolated;
-  const own = 'symptom' in cause ? symptomsOf(cause) : cause.entry.symptoms;
-  const all = own.toSorted((a, b) => b.count - a.count);
-  const [first, ...others] = all.filter(({ kind }) => kind === all[0]?.kind);
-  return first && contrast(joinSymptoms([first, ...others], input), input);
+  // A client or a restart takes all symptoms of its incident.
+  const symptoms = 'symptom' in cause ? symptomsOf(cause) : cause.entry.symptoms;
+  const [commonest] = groupsOf(
+    symptoms.toSorted((a, b) => b.count - a.count),
+    ({ kind }) => kind,
+  );
+  return commonest && contrast(joinSymptoms(commonest, input), input);
 }
 
 /** Joins the entries with the same causes into one, which lists all their episodes. */
-function joinRecurring<T extends Traffic>(
-  timeline: readonly Entry<T>[],
-  senders: readonly SenderDemand<T>[],
-  input: PricedInput<T>,
-): RecurringEntry<T>[] {
+function joinRecurring(
+  timeline: readonly Entry[],
+  senders: readonly SenderDemand[],
+  input: PricedInput,
+): RecurringEntry[] {
+  // The parts of a key are objects, which compare by identity. So number them, and join the numbers.
   const numbers = new Map<unknown, number>();
-  const numberOf = (thing: unknown): number =>
-    numbers.get(thing) ?? numbers.set(thing, numbers.size).size - 1;
-  const keyOf = (cause: Cause<T>): string => causeKey(cause).map(numberOf).join();
-  const entryKey = ({ kind, causes, demand, symptoms, episode, risers }: Entry<T>): string => {
-    const [main] = causes;
-    const parts: unknown[] = [
-      kind,
-      risers === undefined,
-      ...causes.filter((each) => each === main || each.kind !== 'victim').map(keyOf),
-    ];
-    // Entries without a known cause are the same only with the same sender, symptoms and changes.
-    if (demand && (main === undefined || 'clue' in main)) parts.push(...demandKey(demand));
-    if (main && 'clue' in main) {
-      parts.push(...new Set(symptoms.map((each) => each.kind).sort()));
-      parts.push(findConfigurationWrites(episode.since, input, WINDOW_MS)[0]?.traffic);
-    }
-    return parts.map(numberOf).join();
-  };
-  return [...groupBy(timeline, entryKey).values()].map((same) => {
-    const entry = same[0] as Entry<T>;
+  const toKey = (parts: readonly unknown[]): string =>
+    parts.map((part) => numbers.get(part) ?? numbers.set(part, numbers.size).size - 1).join();
+  return groupsOf(timeline, (entry) => toKey(entryKey(entry, input))).map((same) => {
+    const [entry] = same;
     const all = same.flatMap((each) => each.causes);
-    const causes = [...groupBy(all, keyOf).values()].map((own) => {
-      const cause = own[0] as Cause<T>;
-      const episodes = mergeEpisodes(own.map(episodeOfCause));
-      return { ...cause, entry, episodes, ...findChanges(cause, senders, input) };
+    const causes = groupsOf(all, (cause) => toKey(causeKey(cause))).map((occurrences) => {
+      const [worst] = occurrences;
+      const episodes = mergeEpisodes(occurrences.map(episodeOfCause));
+      return {
+        ...worst,
+        entry,
+        episode: episodeOfCause(worst),
+        episodes,
+        ...findChanges(worst, senders, input),
+      };
     });
     return { ...entry, causes, episodes: mergeEpisodes(same.map(({ episode }) => episode)) };
   });
 }
 
+/** What all occurrences of one entry have in common. */
+function entryKey(
+  { kind, causes, demand, symptoms, episode, risers }: Entry,
+  input: CountedInput,
+): unknown[] {
+  const [main] = causes;
+  const leading = causes.filter((each) => each === main || each.kind !== 'victim');
+  const parts = [kind, risers === undefined, leading.length, ...leading.flatMap(causeKey)];
+  // Entries without a known cause are the same only with the same sender, symptoms and changes.
+  if (demand && (main === undefined || isServerCause(main))) parts.push(...demandKey(demand));
+  if (main && isServerCause(main)) {
+    parts.push(...new Set(symptoms.map((each) => each.kind).sort()));
+    parts.push(findConfigurationWrites(episode.since, input, WINDOW_MS)[0]?.traffic);
+  }
+  return parts;
+}
+
 /** What all episodes of one cause have in common. */
-function causeKey(cause: Cause<Traffic>): unknown[] {
+function causeKey(cause: Cause): unknown[] {
   if (cause.kind === 'client') return demandKey(cause.demand);
   if (cause.kind === 'stated') {
     const { reason, name } = cause.stated;
@@ -202,12 +204,12 @@ function causeKey(cause: Cause<Traffic>): unknown[] {
   }
   if (cause.kind === 'restart') return [cause.kind, cause.startedAt === undefined];
   if (cause.kind !== 'victim') return [cause.kind, JSON.stringify(cause.isolated?.traits)];
-  const [most] = cause.symptom.affected;
-  return [most?.traffic.sender, most?.rows[0]?.status, reasonOf(most?.rows ?? [])?.reason];
+  const [{ traffic, rows }] = cause.symptom.affected;
+  return [traffic.sender, rows[0]?.status, reasonOf(rows)?.reason];
 }
 
 /** The work of a Kubernetes component is the same only if it is for the same workload. */
-function demandKey({ sender, top, changes }: SenderDemand<Traffic>): unknown[] {
+function demandKey({ sender, top, changes }: SenderDemand): unknown[] {
   const { rows } = changes[0];
   // The first and the last rows may be about the work before and after the episode.
   const middleRow = rows[Math.floor(rows.length / 2)];
@@ -215,13 +217,15 @@ function demandKey({ sender, top, changes }: SenderDemand<Traffic>): unknown[] {
   return [sender, top.kind, top.resource, workload];
 }
 
-function findChanges<T extends Traffic>(
-  cause: Cause<T>,
-  senders: readonly SenderDemand<T>[],
-  input: PricedInput<T>,
-): Pick<RecurringCause<T>, 'risen' | 'configurationWrites'> {
+/** Finds who rose, and what was reconfigured, when a cause began. */
+function findChanges(
+  cause: Cause,
+  senders: readonly SenderDemand[],
+  input: PricedInput,
+): Pick<RecurringCause, 'risen' | 'configurationWrites'> {
   const episode = episodeOfCause(cause);
-  const isWorthNaming = ({ demand, timeShare }: Rise<T>): boolean =>
+  // A client that harms nobody has nothing to do with the others that rose.
+  const isWorthNaming = ({ demand, timeShare }: Rise): boolean =>
     (cause.kind !== 'client' || cause.symptoms.length > 0 || demand === cause.demand) &&
     demand.episode.since <= episode.since + REACTION_MS &&
     timeShare >= TIME_SHARE.named;

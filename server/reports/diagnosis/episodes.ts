@@ -1,7 +1,7 @@
 /** Finds when something happened. Only the minutes around a stretch decide, so more log changes nothing. */
 import { firstIndex } from '../../common/firstIndex';
 import { sum } from '../../common/sum';
-import type { CountedInput, CountedRow, InputSpan, Period, Traffic } from './model';
+import { rowsOf, type CountedInput, type CountedRow, type InputSpan, type Period } from './model';
 import { bucketStart, byTime, countOf, datesOf, indexFrom, lengthOf, meanMs } from './periods';
 import {
   AFFECTED,
@@ -14,13 +14,23 @@ import {
   WINDOW_MS,
 } from './tuning';
 
+/** A usual pause fits this many times into its episode. A longer one lies between two bursts. */
+const MIN_PAUSES_PER_EPISODE = 3;
+/** A stretch of rare requests ends when this many in a row have failed to come. */
+const MAX_MISSED_REQUESTS = 3;
+/** A storm goes on while its rate is at least its peak divided by this. */
+const MAX_DROP_FROM_PEAK = 9;
+
 /** A period in which something happened. Both times are 0 if its requests have no times. */
 export interface Episode extends Period {
   readonly isFromStart: boolean;
   readonly isToEnd: boolean;
 }
 
-/** The episode of these requests. It reaches an end of the input if only a usual pause remains. */
+/**
+ * The episode from the first of these requests to the last, or to `until`. It counts as reaching the
+ * start or the end of the input if only a usual pause lies in between.
+ */
 export function episodeOf(
   rows: readonly CountedRow[],
   { times }: InputSpan,
@@ -29,8 +39,8 @@ export function episodeOf(
   const dated = datesOf(rows);
   if (times === undefined || dated === undefined)
     return { since: 0, until: 0, isFromStart: true, isToEnd: true };
-  // Cap the slack: one long pause, as between two bursts, is not a usual pause.
-  const slack = Math.min(usualPauseMs(rows), Math.max(WINDOW_MS / 2, lengthOf(dated) / RISE));
+  const maxSlack = Math.max(WINDOW_MS / 2, lengthOf(dated) / MIN_PAUSES_PER_EPISODE);
+  const slack = Math.min(usualPauseMs(rows), maxSlack);
   const end = until ?? dated.until;
   return {
     since: dated.since,
@@ -41,6 +51,7 @@ export function episodeOf(
   };
 }
 
+/** The episode from the first of these to the last. */
 export function spanning(episodes: readonly Episode[]): Episode {
   const { since, isFromStart } = episodes.reduce((a, b) => (b.since < a.since ? b : a));
   const { until } = episodes.reduce((a, b) => (b.until > a.until ? b : a));
@@ -67,12 +78,15 @@ function usualPauseMs(rows: readonly CountedRow[]): number {
 }
 
 /** Splits items, in the order of their times, wherever nothing goes on for a while. */
-export function splitAtPauses<T extends Period>(items: readonly T[], pauseMs = PAUSE_MS): T[][] {
-  const runs: T[][] = [];
+export function splitAtPauses<T extends Period>(
+  items: readonly T[],
+  pauseMs = PAUSE_MS,
+): [T, ...T[]][] {
+  const runs: [T, ...T[]][] = [];
   let end = -Infinity;
   for (const item of items) {
-    if (item.since - end > pauseMs) runs.push([]);
-    runs.at(-1)?.push(item);
+    if (item.since - end > pauseMs) runs.push([item]);
+    else runs.at(-1)?.push(item);
     end = Math.max(end, item.until);
   }
   return runs;
@@ -106,10 +120,13 @@ function pointsOf(rows: readonly CountedRow[], bucketMs: number): Point[] {
   return points;
 }
 
-/** The first and the last point of each stretch that has more than `rate` requests a millisecond. */
+/**
+ * The first and the last point of each stretch that has more than `rate` requests a millisecond. A
+ * stretch ends where its surplus over that rate is largest, as in the search for a maximum subarray.
+ */
 function stretchesAbove(points: readonly Point[], rate: number): (readonly [Point, Point])[] {
   const stretches: (readonly [Point, Point])[] = [];
-  const patienceMs = Math.max(PAUSE_MS, RISE / rate);
+  const patienceMs = Math.max(PAUSE_MS, MAX_MISSED_REQUESTS / rate);
   let [start, end] = [points[0] as Point, points[0] as Point];
   let best = 0;
   for (const point of points) {
@@ -135,7 +152,7 @@ interface Candidate extends Period {
 const rateOf = ({ count, ...period }: Candidate): number =>
   count / Math.max(WINDOW_MS, lengthOf(period));
 
-/** Undefined unless the stretch has clearly risen. */
+/** Compares a stretch's rate with that of the minutes around it. Undefined unless it has clearly risen. */
 function compareWithSurroundings(
   points: readonly Point[],
   [start, end]: readonly [Point, Point],
@@ -156,9 +173,9 @@ function compareWithSurroundings(
   const [all, allMs] = [countUpTo(to + 1) - countUpTo(from), to - from];
   const [rest, restMs] = [all - count, allMs - length];
   if (restMs < WINDOW_MS || count / length < (RISE * rest) / restMs) return undefined;
-  const part = (some: number, ms: number): number =>
+  const logLikelihood = (some: number, ms: number): number =>
     some === 0 ? 0 : some * Math.log(some / ms / (all / allMs));
-  const evidence = part(count, length) + part(rest, restMs);
+  const evidence = logLikelihood(count, length) + logLikelihood(rest, restMs);
   const candidate = { since: start.first, until: end.last, count, usual: rest / restMs, evidence };
   return evidence < RISE_EVIDENCE ? undefined : candidate;
 }
@@ -172,15 +189,19 @@ function continues(outer: Candidate, peak: Candidate): boolean {
     contains &&
     rest >= RISE_EVIDENCE &&
     rate >= RISE * outer.usual &&
-    RISE * RISE * rate >= rateOf(peak)
+    MAX_DROP_FROM_PEAK * rate >= rateOf(peak)
   );
 }
 
-/** The stretches in which these requests were far more frequent than around them. */
+/**
+ * The periods in which these requests were far more frequent than around them. It collects the
+ * stretches above each of several rates, and of those that overlap keeps the one with most evidence.
+ */
 export function findRises(rows: readonly CountedRow[], span: InputSpan): Period[] {
   const points = pointsOf(rows, span.bucketMs);
   if (span.isSummed === true || points.length === 0) return [];
-  const total = (points.at(-1) as Point).before + (points.at(-1) as Point).count;
+  const total = countOf(points);
+  // Requests a millisecond: from half the input's mean up to the fullest bucket's, sent in one second.
   const lowest = total / Math.max(1, lengthOf(span.times ?? { since: 0, until: 0 })) / 2;
   const highest = points.reduce((most, { count }) => Math.max(most, count), 0) / 1000;
   const candidates: Candidate[] = [];
@@ -200,8 +221,8 @@ export function findRises(rows: readonly CountedRow[], span: InputSpan): Period[
     else if (next === undefined && continues(candidate, other)) rises[at] = candidate;
   }
   return splitAtPauses(rises).map((run) => ({
-    since: (run[0] as Period).since,
-    until: (run.at(-1) as Period).until,
+    since: run[0].since,
+    until: (run.at(-1) ?? run[0]).until,
   }));
 }
 
@@ -209,13 +230,13 @@ export function findRises(rows: readonly CountedRow[], span: InputSpan): Period[
  * The input's times without a few lines long before or after all others, as from a wrong clock. This
  * needs Kubernetes' own requests, which never pause for minutes.
  */
-export function timesWithoutStrays(input: CountedInput<Traffic>): Period | undefined {
+export function timesWithoutStrays(input: CountedInput): Period | undefined {
   const { traffic, times, bucketMs, isSummed = false } = input;
   const hasRoutine = traffic.some(
     ({ sender, isSlowOnly = false }) => sender.isKubernetes && !isSlowOnly,
   );
   if (times === undefined || isSummed || !hasRoutine) return times;
-  const points = pointsOf(traffic.flatMap(({ rows }) => rows).sort(byTime), bucketMs);
+  const points = pointsOf(rowsOf(traffic).sort(byTime), bucketMs);
   const periods = points.map(({ first, last, count }) => ({ since: first, until: last, count }));
   const runs = splitAtPauses(periods, CALM_BEFORE_MS);
   const kept = runs.filter((run) => countOf(run) >= AFFECTED.count);

@@ -10,6 +10,7 @@ const COMPONENTS: ReadonlySet<string> = new Set([
   'kubeadm',
   'kubelet',
 ]);
+/** The users that Kubernetes' own components and controllers log in as. */
 const ACCOUNTS =
   /^system:(?:apiserver$|kube-|node:|serviceaccount:kube-system:(?:kube-.*|.*-(?:autoscaler|binder|cleaner|controller|garbage-collector|publisher|signer))$)/;
 /** Distributions run the components with other users, but not with a workload's account. */

@@ -1,4 +1,4 @@
-/** Resources as a card names them. */
+/** How a card names resources, and lists names. */
 import { qualifiedName } from '../../common/groupResource';
 import { pluralKind } from '../../kube/resources/pluralKind';
 import { BUILT_IN } from '../../kube/resources/resources';
@@ -16,3 +16,7 @@ export function kindsText(resource: string): string {
   const [plural = ''] = resource.split('.', 1);
   return kind === undefined ? resource : pluralKind(kind, plural);
 }
+
+/** Such as `Pods, Nodes, and Secrets`. */
+export const listText = (names: readonly string[]): string =>
+  new Intl.ListFormat('en').format(names);

@@ -8,14 +8,13 @@ import {
   rowsOf,
   type CountedInput,
   type CountedRow,
-  type Period,
   type Traffic,
 } from './model';
-import { isForOneObject } from './pace';
-import { bucketStart, countOf, rowsWithin, widened } from './periods';
+import { bucketStart, countOf, msPerRequest, rowsWithin, totalMs, widened } from './periods';
 import { partsAroundPause, type Symptom } from './symptoms';
 import { CALM_MS, FEW_REQUESTS, OBJECTIVE_MS, REACTION_MS } from './tuning';
 
+/** The part of the server that a symptom points to. */
 export interface Location {
   readonly kind: 'webhook' | 'etcd' | 'apiServer';
   /**
@@ -27,47 +26,49 @@ export interface Location {
   readonly isolated?: Contrast;
 }
 
-/** Finds the part of the server that a symptom points to; undefined if its errors point nowhere. */
-export function locate<T extends Traffic>(
-  symptom: Symptom<T>,
-  input: CountedInput<T>,
-): Location | undefined {
-  const { affected, kind } = symptom;
-  const ms = sum(rowsOf(affected).map((row) => row.ms));
-  const spentMostIn = (part: 'etcd' | 'webhook'): boolean =>
-    kind === 'slow' && isMost(sum(affected.map(({ traffic }) => traffic.waits[part])), ms);
+export const isGuess = ({ clue }: Location): boolean => clue === 'compared' || clue === 'guessed';
+
+/** Tries the measured time, then the comparison of step 5, then a guess. Undefined if errors point nowhere. */
+export function locate(symptom: Symptom, input: CountedInput): Location | undefined {
   const found = contrast(symptom, input);
   const isolated = found?.isIsolated === true ? found : undefined;
   const traits = isolated?.traits.map((trait) => trait.kind) ?? [];
-  if (spentMostIn('webhook') && !traits.includes('webhook'))
+  const isFailing = symptom.kind === 'failing';
+  if (spentMostIn('webhook', symptom) && !traits.includes('webhook'))
     return { kind: 'webhook', clue: 'measured' };
+  if (isolated === undefined) return locateByClass(symptom, input);
   // The finding about errors already names their program, or in a scrape their resource.
-  if (isolated && kind === 'failing' && (traits.includes('program') || input.isSummed === true))
-    return undefined;
-  if (isolated && (traits.includes('file') || !spentMostIn('etcd'))) {
-    const isOfServer =
-      traits.includes('file') ||
-      kind === 'failing' ||
-      (traits.some(isOfSender) && !isolated.isOfWrites);
-    return { kind: isOfServer ? 'apiServer' : 'webhook', clue: 'isolated', isolated };
-  }
+  if (isFailing && (traits.includes('program') || input.isSummed === true)) return undefined;
+  // Only the requests in one API server's log suffer.
+  if (traits.includes('file')) return { kind: 'apiServer', clue: 'isolated', isolated };
+  if (spentMostIn('etcd', symptom)) return locateByClass(symptom, input);
+  // A sender's reads wait in its priority level. Other slow requests may share a webhook.
+  const isInServer = isFailing || (traits.some(isOfSender) && !isolated.isOfWrites);
+  return { kind: isInServer ? 'apiServer' : 'webhook', clue: 'isolated', isolated };
+}
 
-  const compared = compareClasses(symptom, input);
-  const { reads, others, othersNearby } = compared;
-  const slowsAll = reads !== 'fine' && (others === 'suffer' || othersNearby === 'suffer');
+const spentMostIn = (part: 'etcd' | 'webhook', { kind, affected, rows }: Symptom): boolean =>
+  kind === 'slow' && isMost(sum(affected.map(({ traffic }) => traffic.waits[part])), totalMs(rows));
+
+/** Compares three classes of request: reads from etcd, writes, and reads that need no etcd. */
+function locateByClass(symptom: Symptom, input: CountedInput): Location | undefined {
+  const classes = compareClasses(symptom, input);
+  const { etcdReads, writes, cachedReads, cachedReadsNearby } = classes;
+  const slowsAll =
+    etcdReads !== 'fine' && (cachedReads === 'suffer' || cachedReadsNearby === 'suffer');
   if (slowsAll) return { kind: 'apiServer', clue: 'compared' };
-  if (spentMostIn('etcd')) return { kind: 'etcd', clue: 'measured' };
-  if (reads === 'suffer' && others === 'fine') return { kind: 'etcd', clue: 'compared' };
-  const writes = whichWrites(symptom, compared);
-  if (writes === 'all' && reads === 'fine') return { kind: 'etcd', clue: 'compared' };
+  if (spentMostIn('etcd', symptom)) return { kind: 'etcd', clue: 'measured' };
+  if (etcdReads === 'suffer' && cachedReads === 'fine') return { kind: 'etcd', clue: 'compared' };
+  const suffering = whichWrites(symptom, classes);
+  if (suffering === 'all' && etcdReads === 'fine') return { kind: 'etcd', clue: 'compared' };
   // A webhook that fails is named in the error, so only etcd is left.
-  if (kind === 'failing') {
-    const failsWidely = writes === 'all' || (reads === 'suffer' && compared.writes !== 'fine');
+  if (symptom.kind === 'failing') {
+    const failsWidely = suffering === 'all' || (etcdReads === 'suffer' && writes !== 'fine');
     return failsWidely ? { kind: 'etcd', clue: 'guessed' } : undefined;
   }
   // Short stalls of etcd also slow only some writes, but unlike a webhook they catch Leases.
-  const sparesLeases = affected.every(({ traffic }) => traffic.resource !== LEASES);
-  if (writes === 'some' && sparesLeases && (reads === 'fine' || compared.writes === 'fine'))
+  const sparesLeases = symptom.affected.every(({ traffic }) => traffic.resource !== LEASES);
+  if (suffering === 'some' && sparesLeases && (etcdReads === 'fine' || writes === 'fine'))
     return { kind: 'webhook', clue: 'compared' };
   // A stalled etcd holds requests for seconds. A starved server slows them all by a factor.
   return { kind: symptom.meanMs < OBJECTIVE_MS.object ? 'apiServer' : 'etcd', clue: 'guessed' };
@@ -77,14 +78,8 @@ export function locate<T extends Traffic>(
  * Replaces a guess about the whole server with the count that contradicts it: only certain requests
  * were slow, while Kubernetes' own components used etcd without delay.
  */
-export function checkGuess<T extends Traffic>(
-  location: Location,
-  symptom: Symptom<T>,
-  input: CountedInput<T>,
-): Location {
-  const { kind, clue } = location;
-  const isGuess = kind !== 'webhook' && (clue === 'compared' || clue === 'guessed');
-  if (!isGuess || symptom.kind !== 'slow') return location;
+export function checkGuess(location: Location, symptom: Symptom, input: CountedInput): Location {
+  if (location.kind === 'webhook' || !isGuess(location) || symptom.kind !== 'slow') return location;
   const fastOfKubernetes = input.traffic
     .filter(({ sender, needsEtcd }) => sender.isKubernetes && needsEtcd)
     .flatMap(({ rows }) => rowsWithin(rows, symptom.episode, input))
@@ -98,11 +93,8 @@ export function checkGuess<T extends Traffic>(
   return { kind: 'apiServer', clue: 'isolated', isolated };
 }
 
-/** Splits slowness at a short pause if only some requests suffer on one side, and others on the other. */
-export function splitByTraits<T extends Traffic>(
-  symptom: Symptom<T>,
-  input: CountedInput<T>,
-): Symptom<T>[] {
+/** Splits slowness in two at a pause, if different kinds of request are slow before and after it. */
+export function splitByTraits(symptom: Symptom, input: CountedInput): Symptom[] {
   const parts = symptom.kind === 'slow' ? partsAroundPause(symptom, input) : [];
   const found = parts.map((part) => contrast(part, input));
   const differ =
@@ -114,34 +106,36 @@ export function splitByTraits<T extends Traffic>(
 /** How most resources of a class of requests fared. `unseen` if none was asked for. */
 type Health = 'suffer' | 'fine' | 'unseen';
 
-/** How each class of requests fared during a symptom. `others` are reads that need no etcd. */
-type Comparison = Readonly<Record<'reads' | 'writes' | 'others' | 'othersNearby', Health>>;
+/** How each class of requests fared during a symptom. */
+type Comparison = Record<'etcdReads' | 'writes' | 'cachedReads' | 'cachedReadsNearby', Health>;
 
-function compareClasses(symptom: Symptom<Traffic>, input: CountedInput<Traffic>): Comparison {
-  const { episode, affected } = symptom;
+function compareClasses(symptom: Symptom, input: CountedInput): Comparison {
   const bucketOf = ({ first }: CountedRow): number => bucketStart(first, input.bucketMs);
-  const buckets = new Set(affected.flatMap(({ rows }) => rows.map(bucketOf)));
-  const isMeanwhile = (row: CountedRow): boolean => buckets.has(bucketOf(row));
-  const meanwhile = healthIn(symptom, input, episode, isMeanwhile);
+  const badBuckets = new Set(symptom.rows.map(bucketOf));
+  const meanwhile = ({ rows }: Traffic): CountedRow[] =>
+    rowsWithin(rows, symptom.episode, input).filter((row) => badBuckets.has(bucketOf(row)));
   // Reads without etcd are rare, so one that stalls between or shortly before slow buckets counts too.
-  const nearby = healthIn(symptom, input, widened(episode, REACTION_MS, 0), () => true);
-  const needsEtcdToRead = ({ kind, needsEtcd }: Traffic): boolean => kind === 'get' && needsEtcd;
-  const needsNoEtcd = ({ kind, needsEtcd }: Traffic): boolean => kind === 'get' && !needsEtcd;
+  const nearby = ({ rows }: Traffic): CountedRow[] =>
+    rowsWithin(rows, widened(symptom.episode, REACTION_MS, 0), input);
+  const gets = input.traffic.filter(({ kind }) => kind === 'get');
+  const cachedGets = gets.filter(({ needsEtcd }) => !needsEtcd);
+  const etcdGets = gets.filter(({ needsEtcd }) => needsEtcd);
+  const writes = input.traffic.filter(({ kind }) => kind === 'write');
   return {
-    reads: meanwhile(needsEtcdToRead),
-    writes: meanwhile(({ kind }) => kind === 'write'),
-    others: meanwhile(needsNoEtcd),
-    othersNearby: nearby(needsNoEtcd),
+    etcdReads: healthOf(etcdGets, meanwhile, symptom),
+    writes: healthOf(writes, meanwhile, symptom),
+    cachedReads: healthOf(cachedGets, meanwhile, symptom),
+    cachedReadsNearby: healthOf(cachedGets, nearby, symptom),
   };
 }
 
 /** Whether all or only some writes suffer. Undefined unless the symptom is mostly of writes. */
 function whichWrites(
-  { affected, count }: Symptom<Traffic>,
-  { reads, writes }: Comparison,
+  { affected, count }: Symptom,
+  { etcdReads, writes }: Comparison,
 ): 'all' | 'some' | undefined {
   const written = affected.filter(({ traffic }) => traffic.kind === 'write');
-  if (!isMost(countOf(rowsOf(written)), count) || reads === 'suffer') return undefined;
+  if (!isMost(countOf(rowsOf(written)), count) || etcdReads === 'suffer') return undefined;
   const resources = new Set(written.map(({ traffic }) => traffic.resource));
   // Hardly any webhook is called for Leases.
   const isWide = resources.size > 1 || resources.has(LEASES);
@@ -153,30 +147,26 @@ const SUFFERS_FROM_ONE_IN = 3;
 /** Slow requests without etcd weigh more: a stall catches few, and etcd cannot delay them. */
 const WEIGHT_WITHOUT_ETCD = 3;
 
-function healthIn<T extends Traffic>(
-  symptom: Symptom<T>,
-  input: CountedInput<T>,
-  period: Period,
-  isCompared: (row: CountedRow) => boolean,
-): (isOfClass: (traffic: T) => boolean) => Health {
-  const slowMs = fastMs(symptom);
-  return (isOfClass) => {
-    const counts = new Map<string, readonly [bad: number, all: number]>();
-    for (const traffic of input.traffic.filter((each) => isForOneObject(each) && isOfClass(each))) {
-      const rows = rowsWithin(traffic.rows, period, input).filter(
-        (row) => row.timed > 0 && row.outcome !== 'throttled' && isCompared(row),
-      );
-      if (rows.length === 0) continue;
-      const limit = traffic.needsEtcd ? slowMs : (slowMs * CALM_MS.get) / CALM_MS.write;
-      const bad = rows.filter((row) =>
-        symptom.kind === 'slow' ? row.ms / row.timed >= limit : hasFailed(row),
-      );
-      const weight = traffic.needsEtcd ? 1 : WEIGHT_WITHOUT_ETCD;
-      const [before, all] = counts.get(traffic.resource) ?? [0, 0];
-      counts.set(traffic.resource, [before + weight * countOf(bad), all + countOf(rows)]);
-    }
-    if (counts.size === 0) return 'unseen';
-    const suffering = [...counts.values()].filter(([bad, all]) => SUFFERS_FROM_ONE_IN * bad >= all);
-    return isMost(suffering.length, counts.size) ? 'suffer' : 'fine';
-  };
+function healthOf(
+  all: readonly Traffic[],
+  select: (traffic: Traffic) => CountedRow[],
+  symptom: Symptom,
+): Health {
+  const counts = new Map<string, readonly [bad: number, all: number]>();
+  for (const traffic of all) {
+    const rows = select(traffic).filter((row) => row.timed > 0 && row.outcome !== 'throttled');
+    if (rows.length === 0) continue;
+    const slowMs = traffic.needsEtcd
+      ? fastMs(symptom)
+      : (fastMs(symptom) * CALM_MS.get) / CALM_MS.write;
+    const bad = rows.filter((row) =>
+      symptom.kind === 'slow' ? msPerRequest(row) >= slowMs : hasFailed(row),
+    );
+    const weight = traffic.needsEtcd ? 1 : WEIGHT_WITHOUT_ETCD;
+    const [badSoFar, allSoFar] = counts.get(traffic.resource) ?? [0, 0];
+    counts.set(traffic.resource, [badSoFar + weight * countOf(bad), allSoFar + countOf(rows)]);
+  }
+  if (counts.size === 0) return 'unseen';
+  const suffering = [...counts.values()].filter(([bad, sent]) => SUFFERS_FROM_ONE_IN * bad >= sent);
+  return isMost(suffering.length, counts.size) ? 'suffer' : 'fine';
 }

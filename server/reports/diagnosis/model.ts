@@ -122,8 +122,8 @@ export interface Traffic {
   readonly isSlowOnly?: boolean;
   readonly waits: Waits;
   readonly listCost?: ListCost | undefined;
-  /** What the size of the body adds to each write or get, in milliseconds. */
-  readonly bodyMs?: number;
+  /** The mean size of a write's body or of a get's answer, and the work that it adds to each. */
+  readonly body?: { readonly bytes: number; readonly ms: number };
   /** How often the sender asks for each object, for rows without `again`. A walk through pages counts once. */
   readonly repeats: number;
   /** The requests come from informers that start: each reads once, and then watches. */
@@ -134,6 +134,14 @@ export interface Traffic {
   readonly target?: string | undefined;
   /** Counts of the messages of 5xx and 429 answers that the table of reasons lacks. */
   readonly messages?: ReadonlyMap<string, number> | undefined;
+  /** From a log: the `timeout=` that the client sets. */
+  readonly timeoutMs?: number | undefined;
+  /** From a log: watches from a resourceVersion that end at once. It has 200 for the 410 inside them. */
+  readonly hasExpired?: boolean;
+  /** From a scrape: these lists stand for the objects that watches began with. */
+  readonly isWatchStart?: boolean;
+  /** From a scrape: how many more watches are open than in the older one. */
+  readonly opened?: number;
 }
 
 /** A time range in milliseconds since 1970. Both ends are included. */
@@ -152,8 +160,8 @@ export interface InputSpan {
   readonly isSummed?: boolean;
 }
 
-export interface CountedInput<T extends Traffic> extends InputSpan {
-  readonly traffic: readonly T[];
+export interface CountedInput extends InputSpan {
+  readonly traffic: readonly Traffic[];
   /** Log lines that state a reason, but are not requests. */
   readonly statedLines?: readonly CountedRow[];
   /** The single requests of a period or of a part of it, without health checks, if they are known. */

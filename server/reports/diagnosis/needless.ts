@@ -1,7 +1,7 @@
 /** The one rule for needless work: much of the server's time, on the same objects again and again. */
 import { sum } from '../../common/sum';
 import { compare, extraWork, type PricedInput, type RateChange } from './changes';
-import { isControlled, isRunaway } from './creditControllers';
+import { triggersControllers, isReplicaSetLoop } from './creditControllers';
 import { isMost, isMostOf } from './majority';
 import { LEASES, wasServed, type Traffic } from './model';
 import { countOf, datesOf, lengthOf, widened } from './periods';
@@ -18,26 +18,23 @@ import {
 } from './tuning';
 import type { Judgement, SenderDemand } from './senderDemand';
 
-type Asked<T extends Traffic> = Pick<
-  SenderDemand<T>,
-  'sender' | 'changes' | 'controllerWork' | 'episode' | 'work' | 'share'
->;
+type Unjudged = Omit<SenderDemand, keyof Judgement>;
 
-/** `again` counts an object's requests from number `REPEATS.object` on: of that many, only the last. */
+/** A row's `again` skips the first requests for each object. With just enough repeats, it counts this share. */
 const MIN_AGAIN_SHARE = 1 / REPEATS.object;
 /** One request with this much work stands out in a cluster of any size. */
 const HEAVY_REQUEST_MS = 2500;
 /** An episode of a single instant still gets some routine. */
 const MIN_ROUTINE_SECONDS = 0.001;
 
-export function judgeDemand<T extends Traffic>(asked: Asked<T>, input: PricedInput<T>): Judgement {
-  const { changes, controllerWork, episode, work, share } = asked;
+export function judgeDemand(demand: Unjudged, input: PricedInput): Judgement {
+  const { changes, controllerWork, episode, work, share } = demand;
   const [top] = changes;
   const seconds = (input.times === undefined ? CALM_BEFORE_MS : lengthOf(episode)) / 1000;
-  const unusualWork = (change: RateChange<T>): number =>
+  const unusualWork = (change: RateChange): number =>
     Math.max(0, Math.min(extraWork(change), change.work - routineWork(change, seconds, input)));
-  const isWaiting = waitsForRollout(asked, input);
-  const isRepetitive = (change: RateChange<T>): boolean =>
+  const isWaiting = waitsForRollout(demand, input);
+  const isRepetitive = (change: RateChange): boolean =>
     asksAgain(change, input) && !(isWaiting && isNarrowRead(change.traffic));
   const triggeredWork = sum(controllerWork.map(extraWork));
   const allWork = sum(changes.map(unusualWork)) + triggeredWork;
@@ -48,20 +45,17 @@ export function judgeDemand<T extends Traffic>(asked: Asked<T>, input: PricedInp
   const rate = allWork / Math.max(REACTION_MS / 1000, seconds);
   const standsOut = (share * allWork) / work > MIN_LOAD_SHARE || isHeavy(top.traffic, input);
   const isLarge = standsOut && rate >= muchTimeFor(top, input);
-  const isLoop = changes.some((each) => isRunaway(each, input));
+  const isLoop = changes.some((each) => isReplicaSetLoop(each, input));
   const isRepeated = isLoop || isMost(repeatedWork, allWork);
   return { rate, isRepeated, isLarge, isNeedless: isLoop || (isLarge && isRepeated) };
 }
 
 /** Whether a client has just changed workloads, each about once. Helm and a drain then poll them. */
-function waitsForRollout<T extends Traffic>(
-  { sender, episode }: Asked<T>,
-  input: PricedInput<T>,
-): boolean {
+function waitsForRollout({ sender, episode }: Unjudged, input: PricedInput): boolean {
   if (sender.isKubernetes || input.isSummed === true || lengthOf(episode) > LASTING_MS)
     return false;
   return input.traffic
-    .filter((each) => each.sender === sender && isControlled(each))
+    .filter((each) => each.sender === sender && triggersControllers(each))
     .map((each) => compare(each, widened(episode, REACTION_MS, 0), input))
     .filter(({ rows, extraShare }) => rows.some(wasServed) && isMost(extraShare))
     .some((change) => !asksAgain(change, input));
@@ -70,10 +64,8 @@ function waitsForRollout<T extends Traffic>(
 const isNarrowRead = ({ kind, listCost }: Traffic): boolean =>
   kind === 'get' || listCost?.isWide === false;
 
-function muchTimeFor<T extends Traffic>(
-  { traffic, rows }: RateChange<T>,
-  { demandOf }: PricedInput<T>,
-): number {
+/** The rate of work from which these requests are a large load. */
+function muchTimeFor({ traffic, rows }: RateChange, { demandOf }: PricedInput): number {
   const { sender, isStartUp, kind } = traffic;
   if (sender.isKubernetes || isStartUp) return MUCH_TIME.kubernetes;
   const isSmallRead =
@@ -82,14 +74,11 @@ function muchTimeFor<T extends Traffic>(
   return isSmallRead && isAnswered ? MUCH_TIME.smallReads : MUCH_TIME.client;
 }
 
-const isHeavy = <T extends Traffic>(traffic: T, { demandOf }: PricedInput<T>): boolean =>
+const isHeavy = (traffic: Traffic, { demandOf }: PricedInput): boolean =>
   1000 * demandOf(traffic).each >= HEAVY_REQUEST_MS;
 
 /** Whether the sender asks for the same objects again and again in the episode. */
-function asksAgain<T extends Traffic>(
-  { traffic, rows }: RateChange<T>,
-  input: PricedInput<T>,
-): boolean {
+function asksAgain({ traffic, rows }: RateChange, input: PricedInput): boolean {
   const count = countOf(rows);
   if (rows.every(({ again }) => again !== undefined))
     return sum(rows.map(({ again = 0 }) => again)) >= MIN_AGAIN_SHARE * count;
@@ -102,16 +91,13 @@ function asksAgain<T extends Traffic>(
     if (!seemsToRepeat) return false;
   }
   const timesPerObject = (traffic.repeats * count) / input.demandOf(traffic).count;
+  // A person may repeat a list a few times, but not one that is huge or never finishes.
   const isGrave = isHeavy(traffic, input) || rows.some(({ outcome }) => outcome === 'lost');
   return timesPerObject >= REPEATS[traffic.kind === 'list' && !isGrave ? 'list' : 'object'];
 }
 
 /** The work that healthy copies of a client would cause too, as for leader election. */
-function routineWork<T extends Traffic>(
-  { traffic }: RateChange<T>,
-  seconds: number,
-  { demandOf }: PricedInput<T>,
-): number {
+function routineWork({ traffic }: RateChange, seconds: number, { demandOf }: PricedInput): number {
   const { kind, resource, sender } = traffic;
   if (kind === 'list' || sender.isKubernetes) return 0;
   const perSecond = sender.copies * ROUTINE_RATE[resource === LEASES ? 'lease' : 'other'];

@@ -6,7 +6,7 @@
 import { groupBy } from '../../common/groupBy';
 import type { CountedInput, CountedRow, Traffic } from './model';
 import { bucketStart, quantile } from './periods';
-import { CALM_MS, CALM_QUANTILE, PAUSE_MS, SLOWDOWN, WINDOW_MS } from './tuning';
+import { CALM_MS, CALM_QUANTILE, MIN_SLOW_MS, PAUSE_MS, SLOWDOWN, WINDOW_MS } from './tuning';
 
 export interface WindowPace {
   /** 1 at the reference times, 20 if the requests took 20 times as long. */
@@ -45,9 +45,9 @@ const MAX_BASELINE_SHARE = 0.5;
 const slowdownOf = (ratio: number): number =>
   ratio >= 1 ? ratio : Math.min(1, ratio / MIN_ORDINARY_RATIO);
 
-/** The time from which a request is slow. The baseline counts as one to two reference writes. */
-export const slowLimitMs = (baselineMs: number): number =>
-  SLOWDOWN * Math.min(Math.max(baselineMs, CALM_MS.write), 2 * CALM_MS.write);
+/** The time from which a window is slow. It is capped, since the baseline may be slow itself. */
+const slowLimitMs = (baselineMs: number): number =>
+  Math.min(Math.max(SLOWDOWN * baselineMs, MIN_SLOW_MS), 2 * MIN_SLOW_MS);
 
 type Sample = Record<'start' | 'ms' | 'slowdown', number>;
 
@@ -71,7 +71,7 @@ function collectSamples(all: readonly Traffic[], windowMs: number): Sample[] {
   return samples;
 }
 
-export function measurePace(input: CountedInput<Traffic>): Pace {
+export function measurePace(input: CountedInput): Pace {
   const windowMs = Math.max(WINDOW_MS, input.bucketMs);
   const byWindow = groupBy(collectSamples(input.traffic, windowMs), ({ start }) => start);
   const medians = [...byWindow].map(([start, samples]) => ({

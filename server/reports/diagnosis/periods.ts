@@ -30,20 +30,20 @@ export function countOf(rows: readonly Pick<CountedRow, 'count'>[]): number {
   return total;
 }
 
-/** The mean duration of the requests; NaN if none has one. */
+export const totalMs = (rows: readonly CountedRow[]): number => sum(rows.map(({ ms }) => ms));
+
+/** The mean duration of the requests; NaN if none has one, so that any comparison with it fails. */
 export const meanMs = (rows: readonly CountedRow[]): number =>
-  sum(rows.map(({ ms }) => ms)) / sum(rows.map(({ timed }) => timed));
+  totalMs(rows) / sum(rows.map(({ timed }) => timed));
+
+/** `meanMs` of one row. */
+export const msPerRequest = ({ ms, timed }: CountedRow): number => ms / timed;
 
 export const lengthOf = ({ since, until }: Period): number => until - since;
 
-export const widened = (
-  { since, until }: Period,
-  beforeMs: number,
-  afterMs = beforeMs,
-): Period => ({
-  since: Math.max(0, since - beforeMs),
-  until: until + afterMs,
-});
+export function widened({ since, until }: Period, beforeMs: number, afterMs = beforeMs): Period {
+  return { since: Math.max(0, since - beforeMs), until: until + afterMs };
+}
 
 /** Whether two periods meet, give or take `MOMENT_MS`: a log has a request only once it ends. */
 export const overlaps = (a: Period, b: Period): boolean =>
@@ -77,7 +77,7 @@ export function timeBefore({ since }: Period, span: InputSpan): Period | undefin
 /** Some logs have only whole seconds, so a period includes the second in which it ends. */
 const LAST_SECOND_MS = 1000;
 
-/** A period's length, taken as at least `minMs`, as a share of the buckets that it touches. */
+/** How much of its buckets a period fills, from 0 to 1. It counts as at least `minMs` long. */
 export function filledShare(
   period: Period,
   { bucketMs, times, isSummed }: InputSpan,

@@ -20,15 +20,19 @@ const MIN_SILENCE_MS = 1000;
 const MISSED_CALLS = 5;
 const USUAL_PAUSE_QUANTILE = 0.9;
 
-export function findRestarts(input: CountedInput<Traffic>): Restart[] {
+/** One sender may just pause, so a silence needs this many that would have called. */
+const MIN_MISSING_SENDERS = 2;
+
+/** Finds silences that end in a start or that regular senders would have broken, and other starts. */
+export function findRestarts(input: CountedInput): Restart[] {
   const { traffic, starts = [] } = input;
   const startAfter = ({ since, until }: Period, withinMs: number): number | undefined =>
     starts.find((at) => at > since && Math.abs(at - until) <= withinMs);
-  const isMissedByTwo = (gap: Period): boolean => {
+  const missesSenders = (gap: Period): boolean => {
     const missed = traffic.filter(
       ({ rows, isSlowOnly = false }) => !isSlowOnly && wouldCall(rows, gap, input),
     );
-    return new Set(missed.map(({ sender }) => sender)).size >= 2;
+    return new Set(missed.map(({ sender }) => sender)).size >= MIN_MISSING_SENDERS;
   };
   const restarts: Restart[] = [];
   const silences = findSilences(traffic)
@@ -38,16 +42,17 @@ export function findRestarts(input: CountedInput<Traffic>): Restart[] {
     const isSameRestart = (each: Restart): boolean =>
       isPartOf([each], gap) || isPartOf([{ ...each, gap }], downtime(each));
     if (restarts.some(isSameRestart)) continue;
-    if (startAfter(gap, WINDOW_MS) !== undefined || isMissedByTwo(gap))
+    if (startAfter(gap, WINDOW_MS) !== undefined || missesSenders(gap))
       restarts.push({ kind: 'restart', gap, startedAt: startAfter(gap, REACTION_MS) });
   }
-  const unseen = starts.filter((at) => !restarts.some(({ startedAt }) => startedAt === at));
+  const withoutSilence = starts.filter((at) => !restarts.some(({ startedAt }) => startedAt === at));
   return [
     ...restarts,
-    ...unseen.map((startedAt): Restart => ({ kind: 'restart', gap: undefined, startedAt })),
+    ...withoutSilence.map((startedAt): Restart => ({ kind: 'restart', gap: undefined, startedAt })),
   ];
 }
 
+/** The periods in which no request ran. */
 function findSilences(traffic: readonly Traffic[]): Period[] {
   const busy = traffic.flatMap(({ rows }) => rows.filter(({ first }) => first > 0)).sort(byTime);
   const silences: Period[] = [];
@@ -101,7 +106,7 @@ export const isPartOf = (restarts: readonly Restart[], { since, until }: Period)
 /** Whether needless work began before each restart or goes on after it, and so is not due to it. */
 export const outlasts = (
   restarts: readonly Restart[],
-  { episode, isNeedless }: SenderDemand<Traffic>,
+  { episode, isNeedless }: SenderDemand,
 ): boolean =>
   isNeedless &&
   restarts

@@ -1,8 +1,9 @@
 /** What one sender asked for in one episode, and how that is judged. */
 import type { RateChange } from './changes';
-import type { Episode } from './episodes';
-import type { Sender, Traffic } from './model';
 import type { Trait } from './contrast';
+import type { Episode } from './episodes';
+import type { NonEmpty } from './groups';
+import type { Sender, Traffic } from './model';
 
 export interface Judgement {
   /** Seconds of work per second, without what the sender did before and what healthy programs do. */
@@ -11,20 +12,20 @@ export interface Judgement {
   readonly isRepeated: boolean;
   /** The work exceeds `MUCH_TIME`, and is a notable share of all load. */
   readonly isLarge: boolean;
+  /** The work is both large and repeated, or is a controller's loop. */
   readonly isNeedless: boolean;
 }
 
 /** What one sender asked for during an episode. */
-export interface SenderDemand<T extends Traffic> extends Judgement {
+export interface SenderDemand extends Judgement {
   readonly sender: Sender;
-  /** The heaviest entry of `traffic`, which is sorted by work and includes rivals' writes. */
-  readonly top: T;
-  readonly traffic: readonly T[];
-  /** Each entry of `traffic`, compared with the time before. */
-  readonly changes: readonly [RateChange<T>, ...RateChange<T>[]];
+  /** The sender's heaviest traffic, which is that of `changes[0]`. */
+  readonly top: Traffic;
+  /** Its traffic compared with the time before, heaviest first. Includes rivals' writes of the same object. */
+  readonly changes: NonEmpty<RateChange>;
   readonly episode: Episode;
   /** The controllers' work that the sender's writes trigger. */
-  readonly controllerWork: readonly RateChange<T>[];
+  readonly controllerWork: readonly RateChange[];
   /** Seconds of work, and their share of all demand at that time. */
   readonly work: number;
   readonly share: number;
@@ -32,8 +33,10 @@ export interface SenderDemand<T extends Traffic> extends Judgement {
   readonly extraTime: number;
 }
 
-export interface Risers<T extends Traffic> {
+/** Programs that rose in the same seconds. */
+export interface Risers {
   /** One for each program, the worst first. */
-  readonly demands: readonly SenderDemand<T>[];
+  readonly demands: readonly SenderDemand[];
+  /** The address or the user that they all have, if there is one. */
   readonly shared: Trait | undefined;
 }

@@ -2,6 +2,9 @@
 import { groupBy } from '../../common/groupBy';
 import type { Reason, StatedReason } from '../reasons/model';
 import { REASONS } from '../reasons/reasons';
+import { EpisodeIndex } from './episodeIndex';
+import { episodeOf, spanning, splitRows, type Episode } from './episodes';
+import { groupsOf } from './groups';
 import { isMostOf } from './majority';
 import {
   blamesServer,
@@ -13,8 +16,6 @@ import {
   type InputSpan,
   type Traffic,
 } from './model';
-import { episodeOf, spanning, splitRows, type Episode } from './episodes';
-import { indexByEpisode, PeriodIndex } from './periodIndex';
 import { byTime, countOf, datesOf, lengthOf, overlaps, rowsWithin, widened } from './periods';
 import { findSymptoms, latePart, type Symptom } from './symptoms';
 import {
@@ -28,18 +29,27 @@ import {
 } from './tuning';
 
 /** A cause that the input itself states, naming the part at fault. */
-export interface StatedCause<T extends Traffic> {
+export interface StatedCause {
   readonly kind: 'stated';
   readonly stated: StatedReason;
   /** The requests that suffer from the fault. Undefined if only log lines state it. */
-  readonly symptom: Symptom<T> | undefined;
+  readonly symptom: Symptom | undefined;
   /** How many log lines state the reason, not counting the answers to requests. */
   readonly lines: number;
   readonly episode: Episode;
   /** Further reasons that the same fault gives. */
   readonly effects: readonly StatedReason[];
   /** Slowness that the fault explains, although those requests state no reason. */
-  readonly slowness?: readonly Symptom<T>[];
+  readonly slowness?: readonly Symptom[];
+}
+
+export function statedCause(
+  stated: StatedReason,
+  episode: Episode,
+  symptom?: Symptom,
+  lines = 0,
+): StatedCause {
+  return { kind: 'stated', stated, symptom, lines, episode, effects: [] };
 }
 
 /** Groups rows by reason and name, except for a watch cache: its errors name only a revision. */
@@ -48,7 +58,7 @@ const keyOf = ({ stated }: CountedRow): string =>
     ? stated.reason.id
     : `${stated?.reason.id ?? ''} ${stated?.name ?? ''}`;
 
-/** The reason of these rows, with a name only if all that have one agree, and the detail of most. */
+/** Adds to a reason the name that these rows agree on, and the detail that most of them have. */
 function statedIn(rows: readonly CountedRow[], reason: Reason): StatedReason {
   const names = new Set(rows.flatMap(({ stated }) => stated?.name || []));
   const details = [...groupBy(rows, ({ stated }) => stated?.detail)];
@@ -57,21 +67,22 @@ function statedIn(rows: readonly CountedRow[], reason: Reason): StatedReason {
 }
 
 /** One cause per fault and episode. `unexplained` are the symptoms that state no reason. */
-export function findStatedCauses<T extends Traffic>(
-  input: CountedInput<T>,
-  unexplained: readonly Symptom<T>[],
-): StatedCause<T>[] {
-  const causes = findCauses(input, indexByEpisode(unexplained), false);
+export function findStatedCauses(
+  input: CountedInput,
+  unexplained: readonly Symptom[],
+): StatedCause[] {
+  const causes = findCauses(input, new EpisodeIndex(unexplained), false);
   if (causes.length > 0 || input.traffic.length > 0) return joinEffects(causes);
   // In a log without requests, one line is enough: there is nothing else to show.
-  return joinEffects(findCauses(input, indexByEpisode(), true));
+  return joinEffects(findCauses(input, new EpisodeIndex(), true));
 }
 
-function findCauses<T extends Traffic>(
-  input: CountedInput<T>,
-  unexplained: PeriodIndex<Symptom<T>>,
+/** A reason comes from answers to requests, from log lines, or from both. */
+function findCauses(
+  input: CountedInput,
+  unexplained: EpisodeIndex<Symptom>,
   isOneLineEnough: boolean,
-): StatedCause<T>[] {
+): StatedCause[] {
   const traffic = input.traffic.filter(
     ({ kind, rows }) => kind !== 'healthCheck' && rows.some(blamesServer),
   );
@@ -81,22 +92,16 @@ function findCauses<T extends Traffic>(
     const reason = rows[0]?.stated?.reason;
     if (reason === undefined) return [];
     const lines = rows.filter((row) => allLines.has(row)).sort(byTime);
-    const isOwn = (_: T, row: CountedRow): boolean => blamesServer(row) && keyOf(row) === key;
+    const isOwn = (_: Traffic, row: CountedRow): boolean => blamesServer(row) && keyOf(row) === key;
     const kind = kindOf(rows.filter((row) => !allLines.has(row)));
     const symptoms = findSymptoms(kind, traffic, isOwn, input, reason);
-    const [symptomIndex, total] = [indexByEpisode(symptoms), countOf(rows)];
-    const causeOf = (
-      symptom: Symptom<T> | undefined,
-      own: readonly CountedRow[],
-    ): StatedCause<T> => ({
-      kind: 'stated',
-      stated: statedIn([...own, ...rowsOf(symptom?.affected ?? [])], reason),
-      symptom,
-      lines: countOf(own),
-      episode: symptom?.episode ?? episodeOf(own, input),
-      effects: [],
-    });
-    const isEnough = ({ lines: count, episode }: StatedCause<T>): boolean => {
+    const [symptomIndex, total] = [new EpisodeIndex(symptoms), countOf(rows)];
+    const causeOf = (symptom: Symptom | undefined, own: readonly CountedRow[]): StatedCause => {
+      const stated = statedIn([...own, ...(symptom?.rows ?? [])], reason);
+      return statedCause(stated, symptom?.episode ?? episodeOf(own, input), symptom, countOf(own));
+    };
+    // Whether a run of log lines, without requests that state the reason, is worth a finding.
+    const isEnough = ({ lines: count, episode }: StatedCause): boolean => {
       if (reason.isHarmless) return count >= FREQUENT_LINES;
       if (isOneLineEnough) return true;
       if (reason.minCount !== undefined) return total >= reason.minCount;
@@ -117,21 +122,18 @@ function findCauses<T extends Traffic>(
 }
 
 /** Joins a cause with the symptom it explains: log lines say why, and requests for how long. */
-function withSymptom<T extends Traffic>(
-  cause: StatedCause<T>,
-  unexplained: readonly Symptom<T>[],
-): StatedCause<T> {
+function withSymptom(cause: StatedCause, unexplained: readonly Symptom[]): StatedCause {
   const symptom = unexplained.find((each) => explains(cause, each));
   if (symptom === undefined) return cause;
   return { ...cause, symptom, episode: spanning([cause.episode, symptom.episode]) };
 }
 
 /** A fault lasts as long as the slowness that it explains: only its worst moments give errors. */
-export function withSlowness<T extends Traffic>(
-  cause: StatedCause<T>,
-  explained: readonly Symptom<T>[],
+export function withSlowness(
+  cause: StatedCause,
+  explained: readonly Symptom[],
   span: InputSpan,
-): StatedCause<T> {
+): StatedCause {
   // The totals of a scrape do not show that slowness had the same time as an error.
   if (span.isSummed === true) return cause;
   const added = explained
@@ -142,20 +144,20 @@ export function withSlowness<T extends Traffic>(
   return { ...cause, slowness, episode };
 }
 
-function kindOf(rows: readonly CountedRow[]): Symptom<Traffic>['kind'] {
+function kindOf(rows: readonly CountedRow[]): Symptom['kind'] {
   if (isMostOf(withOutcome(rows, 'served'), rows)) return 'slow';
   return isMostOf(withOutcome(rows, 'throttled'), rows) ? 'throttled' : 'failing';
 }
 
 /** Whether `cause` is also why these requests suffer, although they do not say so. */
-export function explains<T extends Traffic>(cause: StatedCause<T>, symptom: Symptom<T>): boolean {
+export function explains(cause: StatedCause, symptom: Symptom): boolean {
   // A webhook or an API would be named in an error that comes at once, so only etcd explains it.
   const failsAtOnce = symptom.kind === 'failing' && symptom.meanMs < OBJECTIVE_MS.object;
   return (cause.stated.reason.fault === 'etcd' || !failsAtOnce) && reaches(cause, symptom);
 }
 
 /** Whether the symptom has the cause's time, and its resources or its only sender. An etcd fault reaches them all. */
-function reaches<T extends Traffic>(cause: StatedCause<T>, symptom: Symptom<T>): boolean {
+function reaches(cause: StatedCause, symptom: Symptom): boolean {
   if (!overlaps(cause.episode, symptom.episode)) return false;
   const resources = new Set(cause.symptom?.affected.map(({ traffic }) => traffic.resource));
   // One damaged object stops only the requests for its resource.
@@ -165,7 +167,7 @@ function reaches<T extends Traffic>(cause: StatedCause<T>, symptom: Symptom<T>):
   const same = symptom.affected.filter(
     ({ traffic }) => resources.has(traffic.resource) || traffic.sender === victim,
   );
-  return isMostOf(rowsOf(same), rowsOf(symptom.affected));
+  return isMostOf(rowsOf(same), symptom.rows);
 }
 
 /** If more clients ask for what the server lacks, the title is about the server. */
@@ -175,17 +177,17 @@ const MAX_NAMED_CLIENTS = 3;
  * The main requests of each sender that gets a server's error, if a finding can name them all: one
  * sender, or a few clients that ask for what the server lacks. Otherwise none.
  */
-export function fewVictims<T extends Traffic>({ stated, symptom }: StatedCause<T>): T[] {
+export function fewVictims({ stated, symptom }: StatedCause): Traffic[] {
   if (symptom === undefined || stated.reason.fault === 'client') return [];
   const traffic = symptom.affected.map((each) => each.traffic);
-  const victims = [...groupBy(traffic, ({ sender }) => sender).values()].map(([main]) => main as T);
+  const victims = groupsOf(traffic, ({ sender }) => sender).map(([main]) => main);
   const areClients = victims.every(({ sender }) => !sender.isKubernetes);
   const max = areClients && stated.reason.askedFor !== undefined ? MAX_NAMED_CLIENTS : 1;
   return victims.length <= max ? victims : [];
 }
 
-/** For two causes at the same time. */
-function isEffectOf<T extends Traffic>(effect: StatedCause<T>, cause: StatedCause<T>): boolean {
+/** Whether one of two simultaneous causes is another text for the same fault, or a watch cache that it stops. */
+function isEffectOf(effect: StatedCause, cause: StatedCause): boolean {
   const [{ fault }, name] = [effect.stated.reason, effect.stated.name];
   const causeFault = cause.stated.reason.fault;
   if (causeFault === 'client') return false;
@@ -198,26 +200,22 @@ function isEffectOf<T extends Traffic>(effect: StatedCause<T>, cause: StatedCaus
 }
 
 /** Joins the causes of one fault: it has several texts, and also stops watch caches. */
-function joinEffects<T extends Traffic>(all: readonly StatedCause<T>[]): StatedCause<T>[] {
-  const rankOf = ({ stated: { reason, name } }: StatedCause<T>): number =>
-    REASONS.indexOf(reason) +
-    (reason.fault === 'watchCache' || (reason.fault === 'webhook' && name === '')
-      ? REASONS.length
-      : 0);
-  const causes: StatedCause<T>[] = [];
-  const index = new PeriodIndex((at: number) => (causes[at] as StatedCause<T>).episode);
+function joinEffects(all: readonly StatedCause[]): StatedCause[] {
+  // The table of reasons decides which leads. A watch cache or an unnamed webhook says least.
+  const rankOf = ({ stated: { reason, name } }: StatedCause): number => {
+    const isVague = reason.fault === 'watchCache' || (reason.fault === 'webhook' && name === '');
+    return REASONS.indexOf(reason) + (isVague ? REASONS.length : 0);
+  };
+  const faults = new EpisodeIndex<{ episode: Episode; cause: StatedCause }>();
   for (const each of all.toSorted((a, b) => rankOf(a) - rankOf(b))) {
-    const at = index
-      .during(each.episode)
-      .find((position) => isEffectOf(each, causes[position] as StatedCause<T>));
-    if (at === undefined) index.add(causes.push(each) - 1);
+    const fault = faults.during(each.episode).find(({ cause }) => isEffectOf(each, cause));
+    if (fault === undefined) faults.add({ episode: each.episode, cause: each });
     else {
-      const cause = causes[at] as StatedCause<T>;
-      const symptom = cause.symptom ?? each.symptom;
-      causes[at] = { ...cause, symptom, effects: [...cause.effects, each.stated] };
+      const { symptom = each.symptom, effects } = fault.cause;
+      fault.cause = { ...fault.cause, symptom, effects: [...effects, each.stated] };
     }
   }
-  return causes;
+  return faults.items.map(({ cause }) => cause);
 }
 
 /** A 404 or a plain conflict is no refusal: healthy programs get both all the time. */
@@ -231,11 +229,11 @@ export const isExpectedRefusal = ({ sender }: Traffic, { stated }: CountedRow): 
   sender.isKubernetes && stated?.reason.id === 'namespace-terminating';
 
 /** Finds programs that keep being refused: one symptom per program, reason and episode. */
-export function findRefused<T extends Traffic>(input: CountedInput<T>): Symptom<T>[] {
+export function findRefused(input: CountedInput): Symptom[] {
   const refused = input.traffic.filter(
     ({ kind, rows }) => kind !== 'healthCheck' && rows.some(isRefusal),
   );
-  return [...groupBy(refused, ({ sender }) => sender).values()].flatMap((own) => {
+  return groupsOf(refused, ({ sender }) => sender).flatMap((own) => {
     const refusals = own.flatMap(({ rows }) => rows.filter(isRefusal));
     const reasons = new Set(refusals.map(({ stated }) => stated?.reason));
     return [...reasons].flatMap((reason) => findRefusals(own, reason, input));
@@ -247,27 +245,26 @@ function isLong(rows: readonly CountedRow[]): boolean {
   return dates !== undefined && lengthOf(dates) >= LASTING_MS;
 }
 
-function findRefusals<T extends Traffic>(
-  own: readonly T[],
+function findRefusals(
+  own: readonly Traffic[],
   reason: Reason | undefined,
   span: InputSpan,
-): Symptom<T>[] {
-  const isServedNearby = ({ rows }: T, { first, last }: CountedRow): boolean =>
+): Symptom[] {
+  const isServedNearby = ({ rows }: Traffic, { first, last }: CountedRow): boolean =>
     rowsWithin(rows, widened({ since: first, until: last }, WINDOW_MS), span).some(
       (row) => wasServed(row) && row.first <= last + WINDOW_MS && row.last >= first - WINDOW_MS,
     );
   // Ignore refusals that may pass, if requests nearby were served: a retry solves a conflict, and a
   // kubelet may not read a deleted Pod. Other stated reasons always count.
-  const mayPass = ({ sender }: T, { status }: CountedRow): boolean =>
+  const mayPass = ({ sender }: Traffic, { status }: CountedRow): boolean =>
     reason === undefined ||
     status === 409 ||
     (sender.isKubernetes && ['missing-permission', 'node-forbidden'].includes(reason.id));
-  const isOwn = (traffic: T, row: CountedRow): boolean =>
+  const isOwn = (traffic: Traffic, row: CountedRow): boolean =>
     isRefusal(row) &&
     row.stated?.reason === reason &&
     !(mayPass(traffic, row) && isServedNearby(traffic, row));
-  const lasts = ({ affected }: Symptom<T>): boolean => {
-    const refusals = rowsOf(affected);
+  const lasts = ({ affected, rows: refusals }: Symptom): boolean => {
     const dates = datesOf(refusals);
     const isExpected = affected.every(({ traffic, rows }) =>
       rows.every((row) => isExpectedRefusal(traffic, row)),

@@ -3,28 +3,28 @@ import { sum } from '../../common/sum';
 import { compare, secondsOf, type PricedInput } from './changes';
 import type { Episode } from './episodes';
 import { isHalfOrMore, isMost } from './majority';
-import type { CountedRow, InputSpan, Period, Traffic } from './model';
+import type { CountedRow, InputSpan, Period } from './model';
 import { countOf, lengthOf, meanMs, overlaps, rowsWithin, widened } from './periods';
+import type { SenderDemand } from './senderDemand';
 import type { Symptom } from './symptoms';
 import { AFFECTED, FEW_REQUESTS, MOMENT_MS, PAUSE_MS, TIME_SHARE, WINDOW_MS } from './tuning';
-import type { SenderDemand } from './senderDemand';
 
 /** A sender whose requests became much more frequent. */
-export interface Rise<T extends Traffic> {
-  readonly demand: SenderDemand<T>;
+export interface Rise {
+  readonly demand: SenderDemand;
   /** The share of all measured time in the incident that the sender's extra requests took. */
   readonly timeShare: number;
 }
 
-export const hasRisen = ({ changes: [top], episode }: SenderDemand<Traffic>): boolean =>
+export const hasRisen = ({ changes: [top], episode }: SenderDemand): boolean =>
   top.hasRisen && !episode.isFromStart;
 
 /** The rises that began shortly before the period or in it, the most measured time first. */
-export function risesIn<T extends Traffic>(
+export function risesIn(
   period: Period,
-  demands: readonly SenderDemand<T>[],
-  input: PricedInput<T>,
-): Rise<T>[] {
+  demands: readonly SenderDemand[],
+  input: PricedInput,
+): Rise[] {
   // A sender that rose much earlier is no suspect, unless the trouble ended when it stopped.
   const beganWithIt = ({ since, until, isToEnd }: Episode): boolean =>
     since >= period.since - PAUSE_MS || (!isToEnd && until <= period.until + MOMENT_MS);
@@ -39,17 +39,17 @@ export function risesIn<T extends Traffic>(
 }
 
 /** The measured time of a sender's extra requests, up to the end of the period. */
-function timeWithin({ episode, extraTime }: SenderDemand<Traffic>, { until }: Period): number {
+function timeWithin({ episode, extraTime }: SenderDemand, { until }: Period): number {
   return extraTime * Math.min(1, secondsOf({ since: episode.since, until }) / secondsOf(episode));
 }
 
 /** The senders that explain a symptom, the most measured time first. */
-export function findSuspects<T extends Traffic>(
-  symptom: Symptom<T>,
-  demands: readonly SenderDemand<T>[],
-  input: PricedInput<T>,
-): SenderDemand<T>[] {
-  const hasLost = symptom.affected.some(({ rows }) => rows.some((row) => row.outcome === 'lost'));
+export function findSuspects(
+  symptom: Symptom,
+  demands: readonly SenderDemand[],
+  input: PricedInput,
+): SenderDemand[] {
+  const hasLost = symptom.rows.some(({ outcome }) => outcome === 'lost');
   // An error that comes at once has nothing to do with load.
   if (symptom.kind === 'failing' && !hasLost) return [];
   const present = demands
@@ -69,10 +69,10 @@ export function findSuspects<T extends Traffic>(
         demand.isNeedless || (timeShare >= TIME_SHARE.explains && slowsOthers(demand, symptom)),
     );
   // Of two senders that took as much time, the one that came and went with the symptom is first.
-  const fitOf = ({ demand }: Rise<T>): number => sharedTime(demand.episode, symptom.episode);
+  const fitOf = ({ demand }: Rise): number => sharedTime(demand.episode, symptom.episode);
   suspects.sort((a, b) => b.timeShare * fitOf(b) - a.timeShare * fitOf(a));
   // Kubernetes' components mostly react, so they are never a second cause.
-  const isSecondCause = (rise: Rise<T>): boolean =>
+  const isSecondCause = (rise: Rise): boolean =>
     rise.timeShare >= TIME_SHARE.named && isMost(fitOf(rise)) && !rise.demand.sender.isKubernetes;
   return suspects.filter((rise, i) => i === 0 || isSecondCause(rise)).map(({ demand }) => demand);
 }
@@ -84,24 +84,21 @@ function sharedTime(a: Period, b: Period): number {
   return secondsOf(both) / secondsOf(either);
 }
 
-const ownCount = ({ sender }: SenderDemand<Traffic>, { affected }: Symptom<Traffic>): number =>
+/** How many of the suffering requests are the sender's own. */
+const ownCount = ({ sender }: SenderDemand, { affected }: Symptom): number =>
   sum(affected.map(({ traffic, rows }) => (traffic.sender === sender ? countOf(rows) : 0)));
 
 /** Whether the sender's own requests are among the throttled ones. */
-const isThrottled = (demand: SenderDemand<Traffic>, symptom: Symptom<Traffic>): boolean =>
+const isThrottled = (demand: SenderDemand, symptom: Symptom): boolean =>
   symptom.kind === 'throttled' && ownCount(demand, symptom) > 0;
 
 /** Whether others suffer for more than a moment. In a short stall, any sender may take most time. */
-const slowsOthers = (demand: SenderDemand<Traffic>, symptom: Symptom<Traffic>): boolean =>
+const slowsOthers = (demand: SenderDemand, symptom: Symptom): boolean =>
   symptom.count - ownCount(demand, symptom) >= FEW_REQUESTS &&
   (symptom.kind !== 'slow' || lengthOf(symptom.episode) >= MOMENT_MS);
 
 /** A suspect explains its own 429s if its load is large, and others' if it asked for more. */
-function mayThrottle<T extends Traffic>(
-  suspect: SenderDemand<T>,
-  symptom: Symptom<T>,
-  input: PricedInput<T>,
-): boolean {
+function mayThrottle(suspect: SenderDemand, symptom: Symptom, input: PricedInput): boolean {
   if (ownCount(suspect, symptom) > 0) return suspect.isLarge;
   const rejected = symptom.affected.map(
     ({ traffic, rows }) => input.demandOf(traffic).each * countOf(rows),
@@ -112,25 +109,22 @@ function mayThrottle<T extends Traffic>(
   return sum(meanwhile) >= sum(rejected);
 }
 
-const affectedIn = (
-  period: Period,
-  { affected }: Symptom<Traffic>,
-  span: InputSpan,
-): CountedRow[] => affected.flatMap(({ rows }) => rowsWithin(rows, period, span));
+const affectedIn = (period: Period, { affected }: Symptom, span: InputSpan): CountedRow[] =>
+  affected.flatMap(({ rows }) => rowsWithin(rows, period, span));
 
 /** Whether at least half of the affected requests came while the server worked for the suspect. */
-function coversMost<T extends Traffic>(
-  { episode, changes: [top] }: SenderDemand<T>,
-  symptom: Symptom<T>,
-  input: PricedInput<T>,
+function coversMost(
+  { episode, changes: [top] }: SenderDemand,
+  symptom: Symptom,
+  input: PricedInput,
 ): boolean {
   const lingersMs = Math.max(MOMENT_MS, (1000 * top.time) / countOf(top.rows));
   const meanwhile = affectedIn(widened(episode, WINDOW_MS, lingersMs), symptom, input);
   return isHalfOrMore(countOf(meanwhile), symptom.count);
 }
 
-/** Whether requests already suffered before the sender rose, with most of their later delay. */
-function cameLater(rise: Period, symptom: Symptom<Traffic>, span: InputSpan): boolean {
+/** Whether the symptom began before the sender rose. Slowness must have been over half as bad by then. */
+function cameLater(rise: Period, symptom: Symptom, span: InputSpan): boolean {
   const before = { since: symptom.episode.since, until: rise.since - MOMENT_MS };
   const early = lengthOf(before) > 0 ? affectedIn(before, symptom, span) : [];
   if (countOf(early) < AFFECTED.count) return false;

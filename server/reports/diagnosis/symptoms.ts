@@ -3,6 +3,7 @@ import { groupBy } from '../../common/groupBy';
 import { sum } from '../../common/sum';
 import type { Reason } from '../reasons/model';
 import { episodeOf, findRises, splitAtPauses, type Episode } from './episodes';
+import { groupsOf, totalsOf, type NonEmpty } from './groups';
 import { isHalfOrMore } from './majority';
 import {
   blamesServer,
@@ -23,7 +24,9 @@ import {
   filledShare,
   lengthOf,
   meanMs,
+  msPerRequest,
   rowsWithin,
+  totalMs,
   widened,
 } from './periods';
 import {
@@ -39,15 +42,18 @@ import {
   WINDOW_MS,
 } from './tuning';
 
-export interface Affected<T> {
-  readonly traffic: T;
+/** Some traffic, and those of its rows that suffered. */
+export interface Affected {
+  readonly traffic: Traffic;
   readonly rows: readonly CountedRow[];
 }
 
-export interface Symptom<T extends Traffic> {
+export interface Symptom {
   readonly kind: 'slow' | 'failing' | 'throttled' | 'refused';
   /** The requests that suffered during the episode, the largest group first. */
-  readonly affected: readonly Affected<T>[];
+  readonly affected: NonEmpty<Affected>;
+  /** The rows of all of `affected`. */
+  readonly rows: readonly CountedRow[];
   readonly count: number;
   /** How many such requests were sent at that time. Undefined if the buckets are too long. */
   readonly of: number | undefined;
@@ -67,8 +73,8 @@ export const isSlow = (
 ): boolean => ms >= (isList ? OBJECTIVE_MS.list : slowMs);
 
 /** An affected row, and the time for which it counts as trouble. */
-interface Hit<T> extends Period {
-  readonly traffic: T;
+interface Hit extends Period {
+  readonly traffic: Traffic;
   readonly row: CountedRow;
 }
 
@@ -82,18 +88,14 @@ const MAX_PAUSE_MS = {
   refused: Infinity,
 };
 
-const countHits = (hits: readonly Hit<Traffic>[]): number => countOf(hits.map(({ row }) => row));
-const areMany = (hits: readonly Hit<Traffic>[]): boolean => countHits(hits) >= AFFECTED.count;
+const countHits = (hits: readonly Hit[]): number => countOf(hits.map(({ row }) => row));
+const areMany = (hits: readonly Hit[]): boolean => countHits(hits) >= AFFECTED.count;
 
-type IsAffected<T> = (traffic: T, row: CountedRow) => boolean;
+type IsAffected = (traffic: Traffic, row: CountedRow) => boolean;
 
-/** A failure lasts until the next one if nothing was served between them. */
-function hitsOf<T extends Traffic>(
-  traffic: T,
-  isAffected: IsAffected<T>,
-  maxPauseMs: number,
-): Hit<T>[] {
-  const hits: (Omit<Hit<T>, 'until'> & { until: number })[] = [];
+/** The affected rows of some traffic. A failure lasts until the next one if nothing was served in between. */
+function hitsOf(traffic: Traffic, isAffected: IsAffected, maxPauseMs: number): Hit[] {
+  const hits: (Omit<Hit, 'until'> & { until: number })[] = [];
   let servedAt = 0;
   for (const row of traffic.rows) {
     if (isAffected(traffic, row)) {
@@ -107,23 +109,23 @@ function hitsOf<T extends Traffic>(
 }
 
 /** Finds one symptom per episode, unless so few requests are affected that it may be chance. */
-export function findSymptoms<T extends Traffic>(
-  kind: Symptom<T>['kind'],
-  traffic: readonly T[],
-  isAffected: IsAffected<T>,
+export function findSymptoms(
+  kind: Symptom['kind'],
+  traffic: readonly Traffic[],
+  isAffected: IsAffected,
   span: InputSpan,
   reason?: Reason,
-): Symptom<T>[] {
+): Symptom[] {
   const hits = traffic
     .flatMap((each) => hitsOf(each, isAffected, MAX_PAUSE_MS[kind]))
     .filter(({ since }) => since > 0 || span.times === undefined)
     .sort((a, b) => a.since - b.since);
   const pauseMs = kind === 'slow' ? Math.max(REACTION_MS, span.bucketMs) : PAUSE_MS;
   const runs = splitAtPauses(hits, pauseMs);
-  const symptomsIn = (run: Hit<T>[]): Symptom<T>[] => withoutTrickle(kind, run, span);
+  const symptomsIn = (run: Hit[]): Symptom[] => withoutTrickle(kind, run, span);
   if (reason?.minCount === undefined) {
     const symptoms = runs.filter(areMany).flatMap(symptomsIn);
-    return symptoms.filter((symptom) => isFrequent(symptom, span));
+    return symptoms.filter((symptom) => affectsEnough(symptom, span));
   }
   // A grave or rare reason needs only its own count in the whole input. Then every run counts.
   if (countHits(hits) < reason.minCount) return [];
@@ -132,11 +134,7 @@ export function findSymptoms<T extends Traffic>(
 }
 
 /** A steady trickle of bad requests must not stretch an incident, so only its rises count, if any. */
-function withoutTrickle<T extends Traffic>(
-  kind: Symptom<T>['kind'],
-  run: readonly Hit<T>[],
-  span: InputSpan,
-): Symptom<T>[] {
+function withoutTrickle(kind: Symptom['kind'], run: readonly Hit[], span: InputSpan): Symptom[] {
   const whole = symptomOf(kind, run, span);
   if (lengthOf(whole.episode) <= LASTING_MS || isHalfOrMore(whole.count, whole.of ?? 0))
     return [whole];
@@ -148,24 +146,17 @@ function withoutTrickle<T extends Traffic>(
 }
 
 /** Joins symptoms of one kind into one, such as the refusals of several senders. */
-export function joinSymptoms<T extends Traffic>(
-  [first, ...others]: readonly [Symptom<T>, ...Symptom<T>[]],
-  span: InputSpan,
-): Symptom<T> {
-  if (others.length === 0) return first;
-  return symptomOf(first.kind, [first, ...others].flatMap(hitsIn), span);
+export function joinSymptoms(same: NonEmpty<Symptom>, span: InputSpan): Symptom {
+  return same.length === 1 ? same[0] : symptomOf(same[0].kind, same.flatMap(hitsIn), span);
 }
 
-const hitsIn = <T extends Traffic>({ affected }: Symptom<T>): Hit<T>[] =>
+const hitsIn = ({ affected }: Symptom): Hit[] =>
   affected.flatMap(({ traffic, rows }) =>
     rows.map((row) => ({ traffic, row, since: row.first, until: row.last })),
   );
 
 /** The parts of a symptom before and after its longest pause, if each could be an incident. */
-export function partsAroundPause<T extends Traffic>(
-  symptom: Symptom<T>,
-  span: InputSpan,
-): Symptom<T>[] {
+export function partsAroundPause(symptom: Symptom, span: InputSpan): Symptom[] {
   const hits = hitsIn(symptom).sort((a, b) => a.since - b.since);
   const runs = splitAtPauses(hits, Math.max(MOMENT_MS, span.bucketMs));
   const pauses = runs
@@ -177,31 +168,32 @@ export function partsAroundPause<T extends Traffic>(
 }
 
 /** Slowness without the milder time around it: the requests that miss the objective, if many do. */
-export function latePart<T extends Traffic>(slowness: Symptom<T>, span: InputSpan): Symptom<T> {
+export function latePart(slowness: Symptom, span: InputSpan): Symptom {
   const hits = hitsIn(slowness).filter(({ traffic, row }) =>
-    isSlow(traffic.kind === 'list', row.ms / row.timed),
+    isSlow(traffic.kind === 'list', msPerRequest(row)),
   );
   return areMany(hits) ? symptomOf('slow', hits, span) : slowness;
 }
 
-const sentIn = (affected: readonly Affected<Traffic>[], period: Period, span: InputSpan): number =>
+const sentIn = (affected: readonly Affected[], period: Period, span: InputSpan): number =>
   sum(affected.map(({ traffic }) => countOf(rowsWithin(traffic.rows, period, span))));
 
-/** Compares a short episode with the requests of `CALM_BEFORE_MS` around it, half on each side. */
-function isFrequent({ affected, count, episode }: Symptom<Traffic>, span: InputSpan): boolean {
+/** Whether enough of such requests suffer. A short episode is compared with the minutes around it. */
+function affectsEnough({ affected, count, episode }: Symptom, span: InputSpan): boolean {
   const around = widened(episode, Math.max(0, CALM_BEFORE_MS - lengthOf(episode)) / 2);
   const sent = sentIn(affected, around, span) * filledShare(around, span);
-  return count >= Math.max(AFFECTED.count, AFFECTED.share * sent);
+  return isFrequent(count, sent);
 }
 
-function symptomOf<T extends Traffic>(
-  kind: Symptom<T>['kind'],
-  hits: readonly Hit<T>[],
-  span: InputSpan,
-): Symptom<T> {
+/** Whether `count` bad requests among `of` are more than chance. */
+export const isFrequent = (count: number, of: number): boolean =>
+  count >= Math.max(AFFECTED.count, AFFECTED.share * of);
+
+/** `hits` must not be empty. */
+function symptomOf(kind: Symptom['kind'], hits: readonly Hit[], span: InputSpan): Symptom {
   const affected = [...groupBy(hits, ({ traffic }) => traffic)]
-    .map(([traffic, own]) => ({ traffic, rows: own.map(({ row }) => row) }))
-    .sort((a, b) => countOf(b.rows) - countOf(a.rows));
+    .map(([traffic, own]): Affected => ({ traffic, rows: own.map(({ row }) => row) }))
+    .sort((a, b) => countOf(b.rows) - countOf(a.rows)) as [Affected, ...Affected[]];
   const rows = hits.map(({ row }) => row).sort(byTime);
   const dated = datesOf(rows) ?? { since: 0, until: 0 };
   const until = kind === 'slow' ? undefined : endOfFailures(affected, dated, span);
@@ -209,6 +201,7 @@ function symptomOf<T extends Traffic>(
   return {
     kind,
     affected,
+    rows: rowsOf(affected),
     count: countOf(rows),
     of: fillsItsBuckets ? sentIn(affected, dated, span) : undefined,
     meanMs: meanMs(rows),
@@ -221,7 +214,7 @@ function symptomOf<T extends Traffic>(
  * Undefined if it only stopped trying, or if some of its requests were served all along.
  */
 function endOfFailures(
-  affected: readonly Affected<Traffic>[],
+  affected: readonly Affected[],
   { until }: Period,
   span: InputSpan,
 ): number | undefined {
@@ -240,76 +233,64 @@ function endOfFailures(
 }
 
 /** The most frequent error message among those that the table of reasons lacks. */
-export function commonestMessage({ kind, affected }: Symptom<Traffic>): string | undefined {
+export function commonestMessage({ kind, affected }: Symptom): string | undefined {
   if (kind === 'slow' || kind === 'refused') return undefined;
-  const all = affected.flatMap(({ traffic }) => [...(traffic.messages ?? [])]);
-  return [...groupBy(all, ([message]) => message)]
-    .map(([message, same]) => ({ message, count: sum(same.map(([, count]) => count)) }))
-    .sort((a, b) => b.count - a.count)[0]?.message;
+  return totalsOf(affected.flatMap(({ traffic }) => [...(traffic.messages ?? [])]))[0]?.[0];
 }
 
 /** The share of the requests' time without sending: a client that reads slowly is not the server's fault. */
 export const serverShare = ({ waits, rows }: Traffic): number =>
-  waits.sending === 0 ? 1 : 1 - waits.sending / sum(rows.map(({ ms }) => ms));
+  waits.sending === 0 ? 1 : 1 - waits.sending / totalMs(rows);
 
 /** Answers that miss the objective, or a slow pace that lasts for more than a moment. */
-function findSlowness<T extends Traffic>(
-  traffic: readonly T[],
-  pace: Pace,
-  span: InputSpan,
-): Symptom<T>[] {
+function findSlowness(traffic: readonly Traffic[], pace: Pace, span: InputSpan): Symptom[] {
   const shares = new Map(traffic.map((each) => [each, serverShare(each)]));
-  const missesObjective = (each: T, { ms, timed }: CountedRow): boolean =>
+  const missesObjective = (each: Traffic, { ms, timed }: CountedRow): boolean =>
     isSlow(each.kind === 'list', ((shares.get(each) ?? 1) * ms) / timed);
-  const isSlowed = (each: T, { ms, timed, first }: CountedRow): boolean =>
+  const isSlowed = (each: Traffic, { ms, timed, first }: CountedRow): boolean =>
     isForOneObject(each) && ms / timed >= SLOWDOWN * referenceMsOf(each) && pace.at(first).isSlow;
-  const isAffected = (each: T, row: CountedRow): boolean =>
+  const isAffected = (each: Traffic, row: CountedRow): boolean =>
     showsPace(row) && !blamesServer(row) && (missesObjective(each, row) || isSlowed(each, row));
   const timed = traffic.filter((each) => isForOneObject(each) || each.kind === 'list');
-  const lateRows = (affected: readonly Affected<T>[]): CountedRow[] =>
+  const lateRows = (affected: readonly Affected[]): CountedRow[] =>
     affected.flatMap((each) => each.rows.filter((row) => missesObjective(each.traffic, row)));
-  const symptoms = findSymptoms('slow', timed, isAffected, span).filter(({ affected, episode }) => {
-    const paces = rowsOf(affected).map(({ first }) => pace.at(first));
-    const windows = new Set(paces.filter((each) => each.isSlow));
+  const isMoreThanAMoment = ({ affected, rows, episode }: Symptom): boolean => {
+    const windows = new Set(rows.map(({ first }) => pace.at(first)).filter((each) => each.isSlow));
     const lasts =
       span.times === undefined ||
       (lengthOf(episode) >= MOMENT_MS && (windows.size > 1 || span.bucketMs >= MOMENT_MS));
     return lasts || countOf(lateRows(affected)) >= AFFECTED.count;
-  });
-  return symptoms.map((each) => ({
-    ...each,
-    worsening: findWorsening(each, lateRows(each.affected), span),
-  }));
+  };
+  return findSymptoms('slow', timed, isAffected, span)
+    .filter(isMoreThanAMoment)
+    .map((each) => ({ ...each, worsening: findWorsening(each, lateRows(each.affected), span) }));
 }
 
+/** Finds when mild slowness turned into answers that miss the objective. `late` has those answers. */
 function findWorsening(
-  { affected, episode }: Symptom<Traffic>,
+  { rows, episode }: Symptom,
   late: readonly CountedRow[],
   span: InputSpan,
-): Symptom<Traffic>['worsening'] {
+): Symptom['worsening'] {
   const [rise] = findRises(late.toSorted(byTime), { ...span, times: episode });
   if (rise === undefined || rise.since - episode.since < REACTION_MS) return undefined;
-  const rows = rowsOf(affected);
   const beforeMs = meanMs(rows.filter(({ first }) => first < rise.since));
   const ms = meanMs(rows.filter(({ first }) => first >= rise.since && first <= rise.until));
   return ms >= RISE * beforeMs ? { since: rise.since, beforeMs, ms } : undefined;
 }
 
 /** Finds the symptoms whose requests state no server fault. Each throttled sender gets its own. */
-export function findUnexplained<T extends Traffic>(
-  input: CountedInput<T>,
-  pace: Pace,
-): Symptom<T>[] {
+export function findUnexplained(input: CountedInput, pace: Pace): Symptom[] {
   // Skip health checks: a starting server fails them.
   const traffic = input.traffic.filter(({ kind }) => kind !== 'healthCheck');
-  const isFailure = (_: T, row: CountedRow): boolean =>
+  const isFailure = (_: Traffic, row: CountedRow): boolean =>
     hasFailed(row) && !blamesServer(row) && row.stated?.reason.fault !== 'client';
-  const isThrottled = (_: T, { outcome, stated }: CountedRow): boolean =>
+  const isThrottled = (_: Traffic, { outcome, stated }: CountedRow): boolean =>
     outcome === 'throttled' && (stated === undefined || stated.reason.fault === 'flowControl');
   return [
     ...findSymptoms('failing', traffic, isFailure, input),
     ...findSlowness(traffic, pace, input),
-    ...[...groupBy(traffic, ({ sender }) => sender).values()].flatMap((own) =>
+    ...groupsOf(traffic, ({ sender }) => sender).flatMap((own) =>
       findSymptoms('throttled', own, isThrottled, input),
     ),
   ];

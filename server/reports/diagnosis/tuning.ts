@@ -39,6 +39,8 @@ export const FEW_REQUESTS = 4;
 
 /** What a request costs on a calm server, unless the input shows that it takes far longer. */
 export const CALM_MS = { wideList: 100, get: 3, write: 10, watch: 5, rejected: 1 } as const;
+/** No answer that takes less than this is slow, however fast the server usually is. */
+export const MIN_SLOW_MS = SLOWDOWN * CALM_MS.write;
 /** A list that takes this long while nobody waits is huge, or its client reads slowly. */
 export const HUGE_LIST_MS = 5000;
 
@@ -56,5 +58,5 @@ export const ROUTINE_RATE = { lease: 0.5, other: 0.1 } as const;
 /** Seconds of work per second that a healthy Node causes, besides its Lease. */
 export const WORK_PER_NODE = 0.002;
 
-/** Naming an account takes this many requests and samples. */
+/** Samples of the requests in flight name an account only if they saw it this often. */
 export const SAMPLED = { requests: 3, samples: 5 } as const;

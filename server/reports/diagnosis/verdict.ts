@@ -22,16 +22,11 @@ export function statusOf(
   return hasPassed && blindSpots.every(({ isMinor }) => isMinor) ? 'healthy' : 'unknown';
 }
 
-const SEVERITY_RANKS = { error: 0, warning: 1, note: 2 } as const;
+export const SEVERITY_RANKS = { error: 0, warning: 1, note: 2 } as const;
 
-/** Sorts by the severity of each item's card, errors first. An item without one counts as a note. */
-export function worstFirst<T>(
-  all: readonly T[],
-  cardOf: (each: T) => Pick<Card, 'severity'> | undefined,
-): T[] {
-  const rankOf = (each: T): number => SEVERITY_RANKS[cardOf(each)?.severity ?? 'note'];
-  return all.toSorted((a, b) => rankOf(a) - rankOf(b));
-}
+/** Puts errors before warnings and notes, and keeps the order within each. */
+export const sortBySeverity = <T extends Pick<Card, 'severity'>>(cards: readonly T[]): T[] =>
+  cards.toSorted((a, b) => SEVERITY_RANKS[a.severity] - SEVERITY_RANKS[b.severity]);
 
 export interface VerdictInput {
   /** What was checked, such as `557 requests of 12 programs`. */

@@ -5,6 +5,7 @@ import { thousands } from '../../common/text/numbers';
 import { duration } from '../../common/text/time';
 import { BUCKET_SECONDS } from '../../metrics/scrape/families';
 import { countersOf, CounterTally } from '../../metrics/scrape/listCounts';
+import type { MetricRole } from '../../metrics/scrape/metricRole';
 import type { Scrape, ServerScrape } from '../../metrics/scrape/model';
 import {
   countRunningServers,
@@ -15,15 +16,14 @@ import {
 import type { ServerHealth } from '../../metrics/scrape/serverHealth';
 import { DATABASE_SIZES } from '../../metrics/scrape/storageRoles';
 import { isInTail } from '../diagnosis/checkHealth';
+import { isFrequent } from '../diagnosis/symptoms';
 import { MIN_INPUT_MS, type BlindSpot } from '../diagnosis/verdict';
 import { countedRequests, countSlow, type ScrapedRequests } from './countedRequests';
 import { sampleLimits } from './describeSample';
+import type { ServerGroup } from './model';
 import { periodText, type ScrapePeriod } from './period';
 import { isStarting } from './scrapedTraffic';
 import { etcdListVerdict } from './verdict';
-import type { MetricRole } from '../../metrics/scrape/metricRole';
-import type { ServerGroup } from './model';
-import { isFrequent } from './countedReasons';
 
 export function findScrapeBlindSpots(
   groups: readonly ServerGroup[],

@@ -4,13 +4,14 @@ import { counted, thousands } from '../../common/text/numbers';
 import { duration } from '../../common/text/time';
 import type { ResourceLoad } from '../../metrics/scrape/resourceLoads';
 import type { WebhookCalls } from '../../metrics/scrape/webhooks';
+import type { Traffic } from '../diagnosis/model';
 import { countOf } from '../diagnosis/periods';
 import { reasonOf } from '../diagnosis/statedCauses';
+import { isFrequent } from '../diagnosis/symptoms';
 import { reasonById } from '../reasons/findReason';
 import { shapeText } from './describeTime';
+import type { CountedReason, DescribedFinding } from './model';
 import { cacheVerdictText } from './verdictText';
-import type { ScrapedTraffic, CountedReason, DescribedFinding } from './model';
-import { isFrequent } from './countedReasons';
 
 const SEARCH_LOG = 'Search the API server\'s log for "Cache consistency check failed".';
 
@@ -68,7 +69,7 @@ export function storageFaults(
  * Writes that mostly get 409. Kubernetes' controllers get many in any rollout, and so do programs
  * that create an object unless it exists. Theirs count only if they are most of all writes.
  */
-export function findConflicts(all: readonly ScrapedTraffic[], when: string): DescribedFinding[] {
+export function findConflicts(all: readonly Traffic[], when: string): DescribedFinding[] {
   const writes = all.filter(({ kind }) => kind === 'write');
   const allWrites = countOf(writes.flatMap(({ rows }) => rows));
   return [...groupBy(writes, ({ sender }) => sender)].flatMap(([sender, own]) => {

@@ -4,15 +4,18 @@ import { qualifiedName } from '../../common/groupResource';
 import { sum } from '../../common/sum';
 import type { Counter } from '../../metrics/scrape/families';
 import { faultCounters } from '../../metrics/scrape/faultCounters';
+import type { MetricRole } from '../../metrics/scrape/metricRole';
 import type { ServerScrape } from '../../metrics/scrape/model';
 import { nameResolver } from '../../metrics/scrape/resourceNames';
+import { groupsOf } from '../diagnosis/groups';
 import type { CountedRow } from '../diagnosis/model';
-import { AFFECTED, CALM_MS, OBJECTIVE_MS, SLOWDOWN } from '../diagnosis/tuning';
+import { msPerRequest } from '../diagnosis/periods';
+import { isFrequent } from '../diagnosis/symptoms';
+import { AFFECTED, MIN_SLOW_MS, OBJECTIVE_MS } from '../diagnosis/tuning';
 import { stated } from '../reasons/findReason';
 import type { CounterRule, Reason, StatedReason } from '../reasons/model';
 import { REASONS } from '../reasons/reasons';
 import type { ScrapedRequests } from './countedRequests';
-import type { MetricRole } from '../../metrics/scrape/metricRole';
 import type { CountedReason } from './model';
 
 const totalOf = (counters: readonly Counter[]): number => sum(counters.map(({ value }) => value));
@@ -80,7 +83,7 @@ function fits({ rule, resource }: CountedReason, { requests, row }: CountedAnswe
   if (rule.isByResource && requests.resource !== resource) return false;
   if (rule.kinds?.every((kind) => kind !== requests.kind)) return false;
   if (rule.codes) return rule.codes.includes(row.status);
-  const isSlowed = row.timed > 0 && row.ms / row.timed >= SLOWDOWN * CALM_MS.write;
+  const isSlowed = row.timed > 0 && msPerRequest(row) >= MIN_SLOW_MS;
   return rule.seconds !== undefined && isSlowed && requests.kind !== 'watch';
 }
 
@@ -98,10 +101,10 @@ export function explainAnswers(
 ): Map<CountedRow, StatedReason> {
   const explained = new Map<CountedRow, StatedReason>();
   const byResource = groupBy(all, ({ requests }) => requests.resource);
-  for (const ofRule of groupBy(reasons, ({ rule }) => rule).values()) {
-    for (const [resource, same] of groupBy(ofRule, (each) => each.resource)) {
+  for (const ofRule of groupsOf(reasons, ({ rule }) => rule)) {
+    for (const same of groupsOf(ofRule, (each) => each.resource)) {
       const [largest] = same;
-      if (largest === undefined) continue;
+      const { resource } = largest;
       const answers = (resource === '' ? all : (byResource.get(resource) ?? [])).filter(
         (each) => !explained.has(each.row) && fits(largest, each),
       );
@@ -121,6 +124,3 @@ export function explainAnswers(
   }
   return explained;
 }
-
-export const isFrequent = (count: number, of: number): boolean =>
-  count >= Math.max(AFFECTED.count, AFFECTED.share * of);

@@ -4,12 +4,13 @@ import { qualifiedName } from '../../common/groupResource';
 import { sum } from '../../common/sum';
 import { BUCKET_SECONDS, type Counter } from '../../metrics/scrape/families';
 import { countersOf, CounterTally } from '../../metrics/scrape/listCounts';
+import type { MetricRole } from '../../metrics/scrape/metricRole';
 import type { ServerScrape } from '../../metrics/scrape/model';
 import { nameResolver } from '../../metrics/scrape/resourceNames';
 import { webhookCalls, type WebhookCalls } from '../../metrics/scrape/webhooks';
+import { groupsOf } from '../diagnosis/groups';
 import type { TrafficKind } from '../diagnosis/model';
 import { factsOf } from './typicalReads';
-import type { MetricRole } from '../../metrics/scrape/metricRole';
 
 export interface ScrapedRequests {
   readonly kind: TrafficKind;
@@ -112,7 +113,7 @@ function ofResource(
       (value > 0 || role === 'otherWithin') &&
       (resource !== '' || !PROBES.test(index)),
   );
-  const shapes = groupBy(
+  const shapes = groupsOf(
     requests.filter(({ role }) => role !== 'selfRequests'),
     (counter) => `${kindOf(counter, resource)} ${counter.operation} ${counter.index}`,
   );
@@ -121,9 +122,8 @@ function ofResource(
   const isOfGet = ({ operation }: Counter): boolean =>
     operation === 'get' || (asksRevision && operation === 'getCurrentResourceVersion');
   const getsFromEtcd = tally.part('requestCount', isOfGet) !== 0;
-  const found = [...shapes.values()].flatMap((same) => {
+  const found = shapes.flatMap((same) => {
     const [first] = same;
-    if (first === undefined) return [];
     const shape = new CounterTally(same);
     const valueOf = (...roles: MetricRole[]): number =>
       sum(roles.map((role) => shape.sum(role) ?? 0));

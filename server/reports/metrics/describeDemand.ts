@@ -5,16 +5,16 @@ import { duration } from '../../common/text/time';
 import type { EtcdLists } from '../../metrics/scrape/listCounts';
 import type { ResourceLoad } from '../../metrics/scrape/resourceLoads';
 import { ADVICE } from '../cost/commonAdvice';
-import { LEASES } from '../diagnosis/model';
+import { LEASES, type Traffic } from '../diagnosis/model';
 import { countOf, meanMs } from '../diagnosis/periods';
 import { CALM_MS, OBJECTIVE_MS } from '../diagnosis/tuning';
 import type { ServerFacts } from '../facts/serverFacts';
 import { listWork } from './listWork';
+import type { DescribedFinding, ServerGroup } from './model';
 import { resourceCosts, type ResourceCosts } from './resourceRows';
 import { uncachedReads, watchReads } from './typicalReads';
 import { cacheVerdict, etcdListVerdict, isWasteful, ratio } from './verdict';
 import { cacheAdvice, cacheVerdictText, ETCD_VERDICTS, etcdVerdictText } from './verdictText';
-import type { ScrapedTraffic, ServerGroup, DescribedFinding } from './model';
 
 /** `sentence` is empty if the count of the requests says it all. */
 export type DescribedDemand = Pick<
@@ -35,8 +35,9 @@ const subjectOf = (load: ResourceLoad, { server, facts }: ServerGroup): Subject 
 });
 
 /** Describes lists by the largest part of their work: reading etcd, scanning the cache, or sending. */
-export function describeDemand(traffic: ScrapedTraffic, group: ServerGroup): DescribedDemand {
-  const { kind, load, isWatchStart } = traffic;
+export function describeDemand(traffic: Traffic, group: ServerGroup): DescribedDemand {
+  const { kind, isWatchStart } = traffic;
+  const load = group.loads.find(({ resource }) => resource === traffic.resource);
   if (kind === 'watch') return watches(traffic);
   if (kind !== 'list' || load === undefined) return smallRequests(traffic);
   const subject = subjectOf(load, group);
@@ -62,10 +63,10 @@ const WRITE_ADVICE: ReadonlyMap<string, readonly [string, string]> = new Map([
   ],
 ]);
 
-function smallRequests(traffic: ScrapedTraffic): DescribedDemand {
-  const { kind, resource, bodyBytes, bodyMs = 0, needsEtcd } = traffic;
-  const isLarge = bodyMs >= CALM_MS[kind === 'get' ? 'get' : 'write'];
-  const size = `about ${roughBytes(bodyBytes)} each`;
+function smallRequests(traffic: Traffic): DescribedDemand {
+  const { kind, resource, body = { bytes: 0, ms: 0 }, needsEtcd } = traffic;
+  const isLarge = body.ms >= CALM_MS[kind === 'get' ? 'get' : 'write'];
+  const size = `about ${roughBytes(body.bytes)} each`;
   const card = { figures: isLarge ? [size] : [], sentence: isLarge ? `They sent ${size}.` : '' };
   if (kind === 'write') {
     const [nextStep, more] = WRITE_ADVICE.get(resource) ?? [
@@ -81,7 +82,7 @@ function smallRequests(traffic: ScrapedTraffic): DescribedDemand {
   return { ...card, kind: 'gets', nextStep, advice: [nextStep] };
 }
 
-function watches({ rows, opened }: ScrapedTraffic): DescribedDemand {
+function watches({ rows, opened = 0 }: Traffic): DescribedDemand {
   if (2 * opened > countOf(rows)) {
     return {
       kind: 'watches',

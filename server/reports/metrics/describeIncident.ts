@@ -14,10 +14,10 @@ import { meanEtcdMs } from './countedRequests';
 import { describeReason } from './describeReasons';
 import { describeSymptom } from './describeSymptom';
 import { shapeText, tookText } from './describeTime';
+import type { Context, DescribedFinding } from './model';
 import { rejectingSchema } from './scrapedTraffic';
-import type { ScrapedTraffic, Context, DescribedFinding } from './model';
 
-export type IncidentCause = Exclude<Cause<ScrapedTraffic>, { kind: 'client' }>;
+export type IncidentCause = Exclude<Cause, { kind: 'client' }>;
 
 export function describeIncident(cause: IncidentCause, context: Context): DescribedFinding {
   if (cause.kind === 'victim') return describeErrors(cause.symptom, context);
@@ -25,18 +25,18 @@ export function describeIncident(cause: IncidentCause, context: Context): Descri
     return describeErrors(cause.symptom, context);
   if (cause.kind === 'stated') return describeStated(cause.stated, cause.symptom, context);
   if (cause.kind !== 'restart') return describeServer(cause, context);
-  const { sentence, advice, ...card } = describeRestart(cause, context.names);
+  const { sentence, advice, ...card } = describeRestart(cause, context.wording);
   return { ...card, kind: 'restart', resource: '', sentence: `${sentence}.`, advice: [advice] };
 }
 
-function describeServer(cause: ServerCause<ScrapedTraffic>, context: Context): DescribedFinding {
-  const { diagnosis, names, when, times, servers } = context;
+function describeServer(cause: ServerCause, context: Context): DescribedFinding {
+  const { wording, when, times, servers } = context;
   const slow = reasonById('admission-webhook-slow');
   const [slowest] = context.webhooks.keys();
   if (cause.kind === 'webhook' && cause.clue === 'measured' && slow && slowest)
     return describeStated(stated(slow, slowest), cause.symptom, context);
   const symptom = withCountedMean(cause.symptom);
-  const card = describeServerCause({ ...cause, symptom }, diagnosis.calmMs, names);
+  const card = describeServerCause({ ...cause, symptom }, wording);
   const { effect, figures } = describeSymptom(symptom, context);
   // Drop the first line: it counts slow requests, and a scrape has only their mean time.
   const evidence = card.evidence.slice(1);
@@ -56,7 +56,7 @@ function describeServer(cause: ServerCause<ScrapedTraffic>, context: Context): D
 
 function describeStated(
   found: StatedReason,
-  symptom: Symptom<ScrapedTraffic> | undefined,
+  symptom: Symptom | undefined,
   context: Context,
 ): DescribedFinding {
   const { when } = context;
@@ -73,13 +73,12 @@ function describeStated(
 }
 
 /** Takes the mean from all rows: those of late requests have only a lower bound as their time. */
-const withCountedMean = (symptom: Symptom<ScrapedTraffic>): Symptom<ScrapedTraffic> => ({
+const withCountedMean = (symptom: Symptom): Symptom => ({
   ...symptom,
   meanMs: meanMs(symptom.affected.flatMap(({ traffic }) => traffic.rows)),
 });
 
-const resourceOf = ({ affected }: Symptom<ScrapedTraffic>): string =>
-  affected[0]?.traffic.resource ?? '';
+const resourceOf = ({ affected }: Symptom): string => affected[0].traffic.resource;
 
 const DENIALS: Readonly<Record<number, string>> = { 401: 'unauthorized', 403: 'forbidden' };
 
@@ -90,11 +89,11 @@ const ERRORS = {
   slow: { kind: 'failed', severity: 'error', fate: 'are slow' },
 } as const;
 
-function describeErrors(symptom: Symptom<ScrapedTraffic>, context: Context): DescribedFinding {
+function describeErrors(symptom: Symptom, context: Context): DescribedFinding {
   const { when, servers } = context;
   const { kind, severity, fate } = ERRORS[symptom.kind];
   const traffic = symptom.affected.map((each) => each.traffic);
-  const rows = symptom.affected.flatMap((each) => each.rows);
+  const { rows } = symptom;
   const resource = resourceOf(symptom);
   const denial = resource === '' ? DENIALS[rows[0]?.status ?? 0] : undefined;
   const described = describeSymptom(withCountedMean(symptom), context);

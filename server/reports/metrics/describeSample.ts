@@ -1,5 +1,4 @@
 /** What samples of the requests in flight show. Time in a queue does not count. */
-import { groupBy } from '../../common/groupBy';
 import { sum } from '../../common/sum';
 import { counted, thousands } from '../../common/text/numbers';
 import {
@@ -9,11 +8,12 @@ import {
   type RequestSample,
   type SeenRequests,
 } from '../../metrics/scrape/requestsInFlight';
-import type { TrafficKind } from '../diagnosis/model';
+import { groupsOf } from '../diagnosis/groups';
+import { listText } from '../diagnosis/kindsText';
+import type { Traffic, TrafficKind } from '../diagnosis/model';
 import { SAMPLED } from '../diagnosis/tuning';
 import { REVIEWS } from './countedRequests';
 import { shapeText } from './describeTime';
-import type { ScrapedTraffic } from './model';
 
 const MAX_NAMED = 3;
 
@@ -34,7 +34,7 @@ export const familyOf = (user: string): string =>
 /** The accounts that were being served, the most often seen first. */
 export function seenAccounts(seen: readonly SeenRequests[]): SeenAccount[] {
   const served = seen.toSorted((a, b) => b.sightings - a.sightings);
-  return [...groupBy(served, ({ user }) => familyOf(user)).values()]
+  return groupsOf(served, ({ user }) => familyOf(user))
     .map((own) => ({
       users: [...new Set(own.map(({ user }) => user))],
       sightings: sum(own.map(({ sightings }) => sightings)),
@@ -51,7 +51,7 @@ function kindOf({ verb, resource }: SeenRequests): TrafficKind {
 }
 
 /** A watch is in flight only while it sends its first objects. */
-const isSeenAs = (traffic: ScrapedTraffic, seen: SeenRequests): boolean =>
+const isSeenAs = (traffic: Traffic, seen: SeenRequests): boolean =>
   (traffic.isWatchStart ? 'watch' : traffic.kind) === kindOf(seen) &&
   traffic.resource === seen.resource &&
   traffic.subresource === seen.subresource;
@@ -61,7 +61,7 @@ const isSeenAs = (traffic: ScrapedTraffic, seen: SeenRequests): boolean =>
  * one download fills every sample, and a burst only one.
  */
 export function seenMost(
-  traffic: readonly ScrapedTraffic[],
+  traffic: readonly Traffic[],
   sample: RequestSample | undefined,
 ): SeenAccount | undefined {
   const [first] = seenAccounts(
@@ -82,10 +82,7 @@ export function accountName(users: readonly string[]): string {
 }
 
 /** A sentence about the account that the samples saw most with these requests. Empty without one. */
-export function seenText(
-  traffic: readonly ScrapedTraffic[],
-  sample: RequestSample | undefined,
-): string {
+export function seenText(traffic: readonly Traffic[], sample: RequestSample | undefined): string {
   const account = seenMost(traffic, sample);
   if (account === undefined || sample === undefined) return '';
   return `Seen most with ${shapeText(traffic)}: ${accountName(account.users)}, in ${thousands(account.samples)} of ${counted(sample.samples, 'sample')} of the requests in flight.`;
@@ -102,7 +99,7 @@ export function inFlightText(all: readonly Requests[]): string {
   });
   const others = sum(all.slice(MAX_NAMED).map(({ count }) => count));
   if (others > 0) parts.push(counted(others, 'other request'));
-  return parts.length === 0 ? 'no request' : new Intl.ListFormat('en').format(parts);
+  return parts.length === 0 ? 'no request' : listText(parts);
 }
 
 /** A sentence about the samples alone, if no counters cover their time. Empty without samples. */

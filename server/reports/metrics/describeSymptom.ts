@@ -2,19 +2,21 @@
 import { sum } from '../../common/sum';
 import { thousands } from '../../common/text/numbers';
 import { duration } from '../../common/text/time';
-import { fateText, symptomText } from '../diagnosis/describeCause';
-import { kindsText } from '../diagnosis/kindsText';
-import type { Symptom } from '../diagnosis/symptoms';
-import { isFrequent } from './countedReasons';
+import {
+  ERROR_VERBS,
+  hasLists,
+  MAX_RESOURCES,
+  outcomeText,
+  symptomText,
+} from '../diagnosis/describeCause';
+import { kindsText, listText } from '../diagnosis/kindsText';
+import { isFrequent, type Symptom } from '../diagnosis/symptoms';
 import { countedRequests, countSlow, REVIEWS } from './countedRequests';
 import { NOUNS } from './describeTime';
-import type { Context, ScrapedTraffic } from './model';
-
-const MAX_RESOURCES = 2;
-const and = new Intl.ListFormat('en');
+import type { Context } from './model';
 
 /** All requests of the kinds and resources that suffered, and a name that covers exactly these. */
-function scopeOf({ kind: fate, affected }: Symptom<ScrapedTraffic>, { servers }: Context) {
+function scopeOf({ kind: fate, affected }: Symptom, { servers }: Context) {
   const kinds = new Set(affected.map(({ traffic }) => traffic.kind));
   // Lists have another objective, so they are not counted with slow gets and writes.
   if (fate === 'slow' && kinds.size > 1) kinds.delete('list');
@@ -28,22 +30,16 @@ function scopeOf({ kind: fate, affected }: Symptom<ScrapedTraffic>, { servers }:
   const noun =
     isEveryKind || (isNamed && resources.every((resource) => REVIEWS.test(resource)))
       ? 'requests'
-      : and.format([...kinds].sort().map((kind) => NOUNS[kind][1]));
+      : listText([...kinds].sort().map((kind) => NOUNS[kind][1]));
   const subject = `${noun} ${noun === 'requests' ? 'for' : 'of'}`;
   const name = (nameOf: (resource: string) => string): string =>
-    isNamed ? `${subject} ${and.format(resources.map(nameOf))}` : noun;
+    isNamed ? `${subject} ${listText(resources.map(nameOf))}` : noun;
   return { requests, name };
 }
 
-const FATES = {
-  failing: 'fail or get no answer',
-  throttled: 'are rejected with 429',
-  refused: 'are refused',
-};
-
 /** `effect` is a clause for a sentence, and `figures` are for a card. */
 export function describeSymptom(
-  symptom: Symptom<ScrapedTraffic>,
+  symptom: Symptom,
   context: Context,
 ): { effect: string; figures: string[] } {
   const { kind, count, meanMs, affected } = symptom;
@@ -53,15 +49,14 @@ export function describeSymptom(
     // The counters of requests miss those that authentication and authorization turn away.
     const hasTotal = total >= count && affected.some(({ traffic }) => traffic.resource !== '');
     const share = `${thousands(count)}${hasTotal ? ` of ${thousands(total)}` : ''}`;
-    const figures = [`${share} ${name(kindsText)} ${fateText(kind, meanMs)}`];
-    return { effect: `${share} ${name(String)} ${FATES[kind]}`, figures };
+    const figures = [`${share} ${name(kindsText)} ${outcomeText(kind, meanMs)}`];
+    return { effect: `${share} ${name(String)} ${ERROR_VERBS[kind]}`, figures };
   }
   const { calmMs } = context.diagnosis;
   const { timed, slow, late } = countSlow(requests);
   const [above, bound] = isFrequent(late, timed) ? [late, '1 s'] : [slow, '200 ms'];
-  const isOfLists = affected.some(({ traffic }) => traffic.kind === 'list');
-  const usual = calmMs === undefined || isOfLists ? '' : `, usually ${duration(calmMs)}`;
-  const effect = `on average, ${symptomText(symptom, calmMs, context.names)}`;
+  const usual = calmMs === undefined || hasLists(symptom) ? '' : `, usually ${duration(calmMs)}`;
+  const effect = `on average, ${symptomText(symptom, context.wording)}`;
   const meanText = (ms: number): string => `${duration(ms)} on average${usual}`;
   if (!isFrequent(above, timed))
     return { effect, figures: [`affected ${name(kindsText)} took ${meanText(meanMs)}`] };

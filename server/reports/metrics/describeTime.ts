@@ -1,12 +1,13 @@
 /** Says which requests took the measured time. It accuses nobody, since victims take long too. */
-import { groupBy } from '../../common/groupBy';
-import { sum } from '../../common/sum';
 import { shareText } from '../../common/text/figures';
 import { counted } from '../../common/text/numbers';
 import { upperFirst } from '../../common/text/sentences';
-import { kindsText } from '../diagnosis/kindsText';
+import { groupsOf } from '../diagnosis/groups';
+import { kindsText, listText } from '../diagnosis/kindsText';
+import { rowsOf, type Traffic } from '../diagnosis/model';
+import { totalMs } from '../diagnosis/periods';
 import { REVIEWS } from './countedRequests';
-import type { ScrapedTraffic, TimeTaken } from './model';
+import type { TimeTaken } from './model';
 
 export const NOUNS = {
   list: ['list', 'lists'],
@@ -18,7 +19,7 @@ export const NOUNS = {
 } as const;
 
 /** Names requests of one kind and resource, such as `writes of Pods` or `1 write of pods/status`. */
-export function shapeText(traffic: readonly ScrapedTraffic[], count = 0): string {
+export function shapeText(traffic: readonly Traffic[], count = 0): string {
   const { kind = 'other', resource = '', subresource = '', isWatchStart } = traffic[0] ?? {};
   // A review costs as little as a get, but is a POST.
   const [one, many] = NOUNS[isWatchStart ? 'watch' : REVIEWS.test(resource) ? 'other' : kind];
@@ -30,15 +31,12 @@ export function shapeText(traffic: readonly ScrapedTraffic[], count = 0): string
   return target === '' ? noun : `${noun} of ${target}`;
 }
 
-const msOf = (traffic: readonly ScrapedTraffic[]): number =>
-  sum(traffic.flatMap(({ rows }) => rows.map(({ ms }) => ms)));
-
 /** The largest share first. Watches and streams stay open, so their time does not count. */
-export function timeTaken(all: readonly ScrapedTraffic[]): TimeTaken[] {
+export function timeTaken(all: readonly Traffic[]): TimeTaken[] {
   const timed = all.filter(({ kind }) => kind === 'list' || kind === 'get' || kind === 'write');
-  const totalMs = msOf(timed);
-  return [...groupBy(timed, ({ sender }) => sender).values()]
-    .map((traffic) => ({ traffic, share: msOf(traffic) / totalMs }))
+  const allMs = totalMs(rowsOf(timed));
+  return groupsOf(timed, ({ sender }) => sender)
+    .map((traffic) => ({ traffic, share: totalMs(rowsOf(traffic)) / allMs }))
     .filter(({ share }) => share > 0)
     .sort((a, b) => b.share - a.share);
 }
@@ -55,5 +53,5 @@ export function describeTime([first, ...others]: readonly TimeTaken[]): string {
   const next = others
     .slice(0, MAX_NAMED - 1)
     .map(({ traffic, share }) => `${shapeText(traffic)} ${shareText(share, 1)}`);
-  return `${upperFirst(new Intl.ListFormat('en').format([tookText(first), ...next]))}.`;
+  return `${upperFirst(listText([tookText(first), ...next]))}.`;
 }

@@ -2,7 +2,6 @@
  * The findings of scrapes. Counters have no time before them, so they cannot show what caused an
  * incident. They show that the server suffered, what it stated, and which requests took the time.
  */
-import { groupBy } from '../../common/groupBy';
 import { thousands } from '../../common/text/numbers';
 import { upperFirst } from '../../common/text/sentences';
 import { utcClock } from '../../common/text/utcTime';
@@ -12,13 +11,15 @@ import type { HealthCheck } from '../../protocol/report';
 import { symptomsOf, type Cause } from '../diagnosis/causes';
 import { checkHealth } from '../diagnosis/checkHealth';
 import { diagnose } from '../diagnosis/diagnose';
+import { groupsOf } from '../diagnosis/groups';
 import { locate } from '../diagnosis/locate';
-import type { CountedRow } from '../diagnosis/model';
+import { rowsOf, type CountedRow } from '../diagnosis/model';
 import { countOf } from '../diagnosis/periods';
+import type { SenderDemand } from '../diagnosis/senderDemand';
 import { reasonOf } from '../diagnosis/statedCauses';
 import { joinSymptoms } from '../diagnosis/symptoms';
 import { MUCH_TIME, REPEATS } from '../diagnosis/tuning';
-import { worstFirst } from '../diagnosis/verdict';
+import { sortBySeverity } from '../diagnosis/verdict';
 import { findConflicts, storageFaults } from './countedFaults';
 import { countedReasons } from './countedReasons';
 import { describeDemand, describeWaste, type DescribedDemand } from './describeDemand';
@@ -26,18 +27,10 @@ import { describeIncident, type IncidentCause } from './describeIncident';
 import { describeReason, faultyServers } from './describeReasons';
 import { accountName, seenMost, seenText } from './describeSample';
 import { describeTime, shapeText, timeTaken, tookText } from './describeTime';
+import type { Context, DescribedFinding, MetricsFinding, RequestRow, ServerGroup } from './model';
 import { periodText } from './period';
 import { countRequests } from './requestTable';
 import { scrapedTraffic } from './scrapedTraffic';
-import type {
-  ScrapedTraffic,
-  ServerGroup,
-  DescribedFinding,
-  MetricsFinding,
-  Context,
-  RequestRow,
-} from './model';
-import type { SenderDemand } from '../diagnosis/senderDemand';
 
 /** Findings that a screen shows before it folds the rest. */
 export const MAX_SHOWN_FINDINGS = 5;
@@ -63,15 +56,17 @@ export const headlineOf = (findings: readonly MetricsFinding[]): string =>
 function contextOf(group: ServerGroup): Context {
   const reasons = countedReasons(group.servers);
   const input = scrapedTraffic(group, reasons);
+  const diagnosis = diagnose(input);
   const when = whenText(group);
   return {
     ...group,
     reasons,
     webhooks: new Map(webhookCalls(group.servers).map((each) => [each.name, each])),
     input,
-    diagnosis: diagnose(input),
+    diagnosis,
     times: timeTaken(input.traffic),
-    names: {
+    wording: {
+      calmMs: diagnosis.calmMs,
       resource: ({ resource }) => resource,
       stated: ({ name }) => name,
       quotes: false,
@@ -112,7 +107,7 @@ export function findingsOf(groups: readonly ServerGroup[]): Findings {
   return {
     findings: results.flatMap((each) => each.findings),
     health: checkHealth(traffic, passedOn, causes, false),
-    requests: countOf(traffic.flatMap(({ rows }) => rows)),
+    requests: countOf(rowsOf(traffic)),
     timeSpent: results.flatMap((each) => each.timeSpent),
     minor: results.flatMap((each) => each.minor),
     requestRows,
@@ -216,13 +211,12 @@ function factsFirst(all: readonly DescribedFinding[]): DescribedFinding[] {
   const byBasis = all.toSorted(
     (a, b) => Number(a.basis === 'guessed') - Number(b.basis === 'guessed'),
   );
-  return worstFirst(byBasis, (card) => card);
+  return sortBySeverity(byBasis);
 }
 
 /** The diagnosis blames the largest habit for a symptom. Counters cannot prove that, so drop the blame. */
 function withoutSuspects({ diagnosis, input }: Context): IncidentCause[] {
-  const isOfServer = (cause: Cause<ScrapedTraffic>): boolean =>
-    cause.kind !== 'client' && cause.kind !== 'victim';
+  const isOfServer = (cause: Cause): boolean => cause.kind !== 'client' && cause.kind !== 'victim';
   const causes = diagnosis.causes.filter(isOfServer) as IncidentCause[];
   const explained = new Set(causes.flatMap(symptomsOf));
   // A fault of the server explains slowness and errors, but not who is turned away.
@@ -233,16 +227,14 @@ function withoutSuspects({ diagnosis, input }: Context): IncidentCause[] {
         : entry.symptoms,
     )
     .filter((each) => !explained.has(each));
-  const alike = groupBy(
+  const alike = groupsOf(
     symptoms,
-    ({ kind, affected }) =>
-      `${kind} ${reasonOf(affected.flatMap(({ rows }) => rows))?.reason.id ?? ''}`,
+    ({ kind, rows }) => `${kind} ${reasonOf(rows)?.reason.id ?? ''}`,
   );
-  const others = [...alike.values()].flatMap(([first, ...rest]): IncidentCause[] => {
-    if (first === undefined) return [];
-    const symptom = joinSymptoms([first, ...rest], input);
+  const others = alike.map((same): IncidentCause => {
+    const symptom = joinSymptoms(same, input);
     const location = symptom.kind === 'slow' ? locate(symptom, input) : undefined;
-    return [location ? { ...location, symptom } : { kind: 'victim', symptom }];
+    return location ? { ...location, symptom } : { kind: 'victim', symptom };
   });
   return [...causes, ...others];
 }
@@ -268,21 +260,22 @@ function findWaste(context: Context): DescribedFinding[] {
   const largest = senders.find(({ sender }) => !sender.isKubernetes);
   const seconds = context.input.bucketMs / 1000;
   return senders.flatMap((demand) => {
-    const { kind, load, isWatchStart, repeats } = demand.top;
+    const { kind, resource, isWatchStart, repeats } = demand.top;
+    const load = context.loads.find((each) => each.resource === resource);
     if (kind !== 'list' || isWatchStart || load === undefined || repeats < REPEATS.list) return [];
     const isLarge =
-      demand === largest ||
-      (load.resource !== 'events' && demand.work / seconds >= MUCH_TIME.client);
+      demand === largest || (resource !== 'events' && demand.work / seconds >= MUCH_TIME.client);
     const waste = describeWaste(load, context);
     return isLarge && waste ? describeHabit(demand, waste, context) : [];
   });
 }
 
 function describeHabit(
-  { top, traffic }: SenderDemand<ScrapedTraffic>,
+  { top, changes }: SenderDemand,
   described: DescribedDemand,
   { times, period, sample, when }: Context,
 ): DescribedFinding {
+  const traffic = changes.map((each) => each.traffic);
   const time = times.find((each) => each.traffic.includes(top));
   const fact = time
     ? upperFirst(tookText(time))

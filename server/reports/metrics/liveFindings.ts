@@ -12,7 +12,8 @@ import type {
   SlowRequest,
 } from '../../metrics/scrape/serverHealth';
 import type { HealthCheck } from '../../protocol/report';
-import { worstFirst } from '../diagnosis/verdict';
+import { listText } from '../diagnosis/kindsText';
+import { sortBySeverity } from '../diagnosis/verdict';
 import { reasonOfCheck } from '../reasons/findReason';
 import { unknownReadiness } from './blindSpots';
 import { inFlightText, sampleText } from './describeSample';
@@ -39,7 +40,7 @@ export function withLiveFindings(
     kind === check?.kind || (basis === 'guessed' && (kind === 'etcd' || kind === 'apiServer'));
   const kept = check === undefined ? ofCounters : ofCounters.filter((each) => !isReplaced(each));
   const isDown = check !== undefined || health?.outage !== undefined;
-  return worstFirst(isDown ? [...live, ...kept] : [...kept, ...live], (card) => card);
+  return sortBySeverity(isDown ? [...live, ...kept] : [...kept, ...live]);
 }
 
 /** The verdict on a reading that is still running, or that ended without its last scrapes. */
@@ -95,7 +96,7 @@ function describeNotReady(readiness: ServerReadiness): Live {
   const stated = failedChecks.map(reasonOfCheck).find((each) => each !== undefined);
   const named = failedChecks.slice(0, MAX_NAMED_CHECKS);
   if (failedChecks.length > named.length) named.push(`${failedChecks.length - named.length} more`);
-  const checks = `${failedChecks.length > 1 ? 'checks' : 'check'} ${new Intl.ListFormat('en').format(named)}`;
+  const checks = `${failedChecks.length > 1 ? 'checks' : 'check'} ${listText(named)}`;
   const state = isReady === true ? 'was not ready for a while' : 'is not ready';
   const found = {
     ...API_SERVER,

@@ -7,7 +7,7 @@ import type { Histogram, ScrapedMember } from '../../metrics/scrape/etcdMetrics'
 import type { Delay } from '../../metrics/scrape/storageRoles';
 import type { ResourceItem } from '../../protocol/metrics';
 import type { Card, Table } from '../../protocol/report';
-import { worstFirst } from '../diagnosis/verdict';
+import { sortBySeverity } from '../diagnosis/verdict';
 import { estimated, measured, numberColumn, tableOf, textColumn } from '../layout/table';
 import { findTrouble, judgeRoom } from '../usage/describeTrouble';
 import type { MetricsFinding } from './model';
@@ -174,7 +174,7 @@ export function memberFindings(members: readonly ScrapedMember[]): MetricsFindin
       .toSorted((a, b) => weigh(b) - weigh(a))
       .flatMap((member) => judge(member).map((found) => ({ ...found, member }))),
   );
-  const all = worstFirst(judged, (card) => card);
+  const all = sortBySeverity(judged);
   return all
     .filter(({ title }, i) => all.findIndex((each) => each.title === title) === i)
     .map(({ member, ...card }) => {

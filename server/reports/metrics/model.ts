@@ -2,15 +2,14 @@
 import type { ServerScrape } from '../../metrics/scrape/model';
 import type { RequestSample } from '../../metrics/scrape/requestsInFlight';
 import type { ResourceLoad } from '../../metrics/scrape/resourceLoads';
-import type { Traffic, CountedInput } from '../diagnosis/model';
-import type { ServerFacts } from '../facts/serverFacts';
-import type { ScrapedRequests } from './countedRequests';
-import type { ScrapePeriod } from './period';
-import type { CounterRule, StatedReason } from '../reasons/model';
 import type { WebhookCalls } from '../../metrics/scrape/webhooks';
 import type { Card } from '../../protocol/report';
-import type { CauseNames } from '../diagnosis/describeCause';
+import type { Wording } from '../diagnosis/describeCause';
 import type { Diagnosis } from '../diagnosis/diagnose';
+import type { CountedInput, Traffic } from '../diagnosis/model';
+import type { ServerFacts } from '../facts/serverFacts';
+import type { CounterRule, StatedReason } from '../reasons/model';
+import type { ScrapePeriod } from './period';
 
 /** Servers whose counters are summed. */
 export interface ServerGroup {
@@ -27,13 +26,6 @@ export interface ServerGroup {
   readonly sample?: RequestSample | undefined;
 }
 
-export interface ScrapedTraffic
-  extends Traffic, Pick<ScrapedRequests, 'late' | 'bodyBytes' | 'opened'> {
-  readonly load: ResourceLoad | undefined;
-  /** This traffic stands for the objects that watches began with. */
-  readonly isWatchStart: boolean;
-}
-
 export interface CountedReason {
   readonly stated: StatedReason;
   readonly rule: CounterRule;
@@ -47,7 +39,7 @@ export interface CountedReason {
 
 /** Requests of one kind for one resource, and their share of the measured time. */
 export interface TimeTaken {
-  readonly traffic: readonly ScrapedTraffic[];
+  readonly traffic: readonly Traffic[];
   readonly share: number;
 }
 
@@ -108,10 +100,10 @@ export interface MetricsFinding extends DescribedFinding, Card {
 }
 
 export interface Context extends ServerGroup, CountedFaults {
-  readonly input: CountedInput<ScrapedTraffic>;
-  readonly diagnosis: Diagnosis<ScrapedTraffic>;
+  readonly input: CountedInput;
+  readonly diagnosis: Diagnosis;
   readonly times: readonly TimeTaken[];
-  readonly names: CauseNames<ScrapedTraffic>;
+  readonly wording: Wording;
   /** When it happened, such as `, in 60.0 s between the scrapes`. */
   readonly when: string;
 }

@@ -7,14 +7,15 @@ import { shortened } from '../../common/text/shorten';
 import type { ScrapedMember } from '../../metrics/scrape/etcdMetrics';
 import type { QueryGuess } from '../../metrics/scrape/model';
 import { openWatches } from '../../metrics/scrape/openWatches';
+import { totalsOf } from '../diagnosis/groups';
 import { AFFECTED, WARM_UP_MS } from '../diagnosis/tuning';
-import { worstFirst } from '../diagnosis/verdict';
+import { sortBySeverity } from '../diagnosis/verdict';
 import { countedRequests, type ScrapedRequests } from './countedRequests';
 import { NOUNS } from './describeTime';
 import { memberFindings, missingFigures } from './memberFindings';
-import { isError, PROOFS } from './requestTable';
 import type { MetricsFinding } from './model';
 import type { MetricsReport } from './reportModel';
+import { isError, PROOFS } from './requestTable';
 
 const WHOLE_SCRAPE = 'For more, give the output of "kubectl get --raw /metrics".';
 const FIND_CLIENT = 'Find the client and the reason in the audit log, with "etcd-list audit".';
@@ -27,10 +28,7 @@ export function withMembers(
 ): MetricsReport {
   if (members.length === 0) return report;
   const isAlone = report.servers.length === 0;
-  const findings = worstFirst(
-    [...report.verdict.findings, ...memberFindings(members)],
-    (card) => card,
-  );
+  const findings = sortBySeverity([...report.verdict.findings, ...memberFindings(members)]);
   const missing = [...new Set(members.flatMap(missingFigures))];
   const isYoung = members.some(
     ({ isBetween, seconds = Infinity }) => !isBetween && 1000 * seconds < WARM_UP_MS,
@@ -180,12 +178,12 @@ function dominantRequests(
     })
     .sort((a, b) => b.count - a.count);
   if (top === undefined || top.count === 0) return [];
-  const errors = [...groupBy(top.answers, ([code]) => code)]
-    .filter(([code]) => code >= 400)
-    .map(([code, own]) => ({ code, count: sum(own.map(([, count]) => count)) }))
-    .sort((a, b) => Number(a.code === 404) - Number(b.code === 404) || b.count - a.count);
+  // A 404 is seldom the trouble, so it comes last.
+  const errors = totalsOf(top.answers.filter(([code]) => code >= 400)).sort(
+    ([a], [b]) => Number(a === 404) - Number(b === 404),
+  );
   return [
     `${amount(top.count)} ${top.name}${isRate ? ' a second' : ''}`,
-    ...errors.slice(0, 2).map(({ code, count }) => `${amount(count)} get ${code}`),
+    ...errors.slice(0, 2).map(([code, count]) => `${amount(count)} get ${code}`),
   ];
 }

@@ -7,16 +7,10 @@ import { shortened } from '../../common/text/shorten';
 import { duration } from '../../common/text/time';
 import type { MetricsRead, ResourceItem } from '../../protocol/metrics';
 import type { Table } from '../../protocol/report';
-import type { CountedRow, TrafficKind } from '../diagnosis/model';
+import type { CountedRow, Traffic, TrafficKind } from '../diagnosis/model';
 import { countOf, meanMs } from '../diagnosis/periods';
 import { measured, numberColumn, tableOf, textColumn } from '../layout/table';
-import type {
-  ScrapedTraffic,
-  Context,
-  MetricsFinding,
-  MetricsFindingKind,
-  RequestRow,
-} from './model';
+import type { Context, MetricsFinding, MetricsFindingKind, RequestRow } from './model';
 import type { MetricsReport } from './reportModel';
 
 const allRequests = (row: RequestRow): number =>
@@ -26,7 +20,7 @@ export const isError = ({ status }: Pick<CountedRow, 'status'>): boolean =>
   status >= 500 || [401, 403, 429].includes(status);
 
 export function countRequests(
-  traffic: readonly ScrapedTraffic[],
+  traffic: readonly Traffic[],
   { server, reasons, times }: Context,
 ): RequestRow[] {
   const counted = [...groupBy(traffic, ({ resource }) => resource)].map(([resource, own]) => {

@@ -5,7 +5,9 @@ import { countersOf, CounterTally } from '../../metrics/scrape/listCounts';
 import type { ServerScrape } from '../../metrics/scrape/model';
 import { addedWatches } from '../../metrics/scrape/openWatches';
 import type { ResourceLoad } from '../../metrics/scrape/resourceLoads';
+import { REQUEST_TIMEOUT_MS } from '../audit/log/timeLimit';
 import { MS_PER } from '../cost/workPrices';
+import { totalsOf } from '../diagnosis/groups';
 import { isKubernetes } from '../diagnosis/isKubernetes';
 import {
   LEASES,
@@ -15,24 +17,26 @@ import {
   type InputSpan,
   type RequestOutcome,
   type Sender,
+  type Traffic,
 } from '../diagnosis/model';
-import { countOf, meanMs } from '../diagnosis/periods';
 import { measurePace } from '../diagnosis/pace';
+import { countOf, meanMs } from '../diagnosis/periods';
+import { isFrequent } from '../diagnosis/symptoms';
 import {
   AFFECTED,
   CALM_BEFORE_MS,
-  REACTION_MS,
-  WARM_UP_MS,
   CALM_MS,
   MOMENT_MS,
   OBJECTIVE_MS,
+  REACTION_MS,
   REPEATS,
   ROUTINE_RATE,
+  WARM_UP_MS,
 } from '../diagnosis/tuning';
-import { explainAnswers, isFrequent } from './countedReasons';
+import { explainAnswers } from './countedReasons';
 import { countedRequests, countSlow, type ScrapedRequests } from './countedRequests';
 import { listWork, SHORT_WATCH_SECONDS, watchStartWork } from './listWork';
-import type { ServerGroup, ScrapedTraffic, CountedReason } from './model';
+import type { CountedReason, ServerGroup } from './model';
 
 /** A server younger than this is still starting, and its counters show mostly that. */
 const STARTING_SECONDS = WARM_UP_MS / 1000;
@@ -44,8 +48,6 @@ const LEASE_MARGIN = 1.5;
 const PAGE_SIZE = 500;
 /** A list that takes this many times as long as its objects explain waits for something. */
 const MAX_ESTIMATE_ERROR = 10;
-/** The default of the server's `--request-timeout`. */
-const TIMEOUT_MS = 60_000;
 
 export const isStarting = ({ older, restartedAt, period }: ServerGroup): boolean =>
   (older.length === 0 || restartedAt !== undefined) &&
@@ -54,7 +56,7 @@ export const isStarting = ({ older, restartedAt, period }: ServerGroup): boolean
 export function scrapedTraffic(
   group: ServerGroup,
   reasons: readonly CountedReason[],
-): CountedInput<ScrapedTraffic> {
+): CountedInput {
   const { servers, period, older, restartedAt } = group;
   // A scrape dates only a restart. Date the requests well after it, unless the server is still starting.
   const start = restartedAt ?? CALM_BEFORE_MS;
@@ -70,7 +72,7 @@ export function scrapedTraffic(
   const trafficOf = (
     requests: readonly ScrapedRequests[],
     stated: readonly CountedReason[],
-  ): ScrapedTraffic[] => {
+  ): Traffic[] => {
     const { late, timed } = countSlow(requests);
     const [last, isStalling] = [first + length, isFrequent(late, timed)];
     return toTraffic(requests, stated, { ...group, nodes, first, last, isStalling });
@@ -163,17 +165,17 @@ function toTraffic(
   all: readonly ScrapedRequests[],
   reasons: readonly CountedReason[],
   setting: Setting,
-): ScrapedTraffic[] {
+): Traffic[] {
   const loads = new Map(setting.loads.map((load) => [load.resource, load]));
   const hasFlowRejections = rejectingSchema(setting.servers) !== undefined;
   const answers = all.flatMap((requests) =>
-    rowsOf(requests, setting).map((row) => ({ requests, row })),
+    toRows(requests, setting).map((row) => ({ requests, row })),
   );
   const explained = explainAnswers(answers, reasons);
   const answersOf = groupBy(answers, ({ requests }) => requests);
   const isRunning = setting.older.length > 0 && setting.restartedAt === undefined;
   // A watch cache rejects a few watches when the server starts, and after a CRD is created.
-  const isNews = ({ stated, count }: CountedRow): boolean =>
+  const isRealRejection = ({ stated, count }: CountedRow): boolean =>
     stated?.reason.fault === 'watchCache'
       ? isRunning && count >= AFFECTED.count
       : hasFlowRejections;
@@ -187,29 +189,25 @@ function toTraffic(
       isKubernetes: own.some(isOfKubernetes),
       copies: copiesOf(own, load, setting),
     };
-    return own.flatMap((requests): ScrapedTraffic[] => {
-      const { kind, resource, subresource, needsEtcd, late, bodyBytes, opened } = requests;
+    return own.flatMap((requests): Traffic[] => {
+      const { kind, resource, subresource, needsEtcd, bodyBytes: bytes, opened } = requests;
       const rows = (answersOf.get(requests) ?? [])
         .map(({ row }) => ({ ...row, stated: explained.get(row) }))
-        .filter((row) => kind !== 'watch' || row.outcome !== 'throttled' || isNews(row));
+        .filter((row) => kind !== 'watch' || row.outcome !== 'throttled' || isRealRejection(row));
       // A stall holds every request, so that much of a read's time says nothing about its size.
       const queue = setting.isStalling
         ? Math.min(requests.ms, requests.timed * OBJECTIVE_MS.object)
         : 0;
-      const traffic: ScrapedTraffic = {
+      const traffic: Traffic = {
         sender,
         kind,
         resource,
         subresource,
-        load,
-        isWatchStart: false,
         needsEtcd,
         rows,
         waits: { queue, sending: 0, etcd: requests.etcdMs, webhook: requests.webhookMs },
-        late,
-        bodyBytes,
         opened,
-        bodyMs: bodyBytes * (kind === 'get' ? MS_PER.byte : MS_PER.writtenByte),
+        body: { bytes, ms: bytes * (kind === 'get' ? MS_PER.byte : MS_PER.writtenByte) },
         repeats: repeatsOf(requests, load),
         isStartUp: false,
         namespaces: new Map(),
@@ -234,9 +232,7 @@ export function rejectingSchema(servers: readonly ServerScrape[]): string | unde
   const rejections = countersOf(servers).filter(
     ({ role, value }) => role === 'flowRejections' && value > 0,
   );
-  return [...groupBy(rejections, ({ index }) => index)]
-    .map(([name, own]) => ({ name, count: sum(own.map(({ value }) => value)) }))
-    .sort((a, b) => b.count - a.count)[0]?.name;
+  return totalsOf(rejections.map(({ index, value }) => [index, value]))[0]?.[0];
 }
 
 /** How many healthy programs may send these requests: one on each Node, or for each Lease or open watch. */
@@ -269,7 +265,7 @@ function outcomeOf(status: number): RequestOutcome {
  * Durations are not counted by status, so all but rejected requests get the mean. If that hides requests
  * that miss the objective, these get a row of their own, with the least time that they can have taken.
  */
-function rowsOf(requests: ScrapedRequests, { first, last, isStalling }: Setting): CountedRow[] {
+function toRows(requests: ScrapedRequests, { first, last, isStalling }: Setting): CountedRow[] {
   const { kind, byStatus, timed, ms, opened } = requests;
   const row = (status: number, count: number, eachMs: number | undefined): CountedRow => ({
     outcome: outcomeOf(status),
@@ -298,7 +294,7 @@ function rowsOf(requests: ScrapedRequests, { first, last, isStalling }: Setting)
   return opened > 0 ? [...rows, row(200, opened, undefined)] : rows;
 }
 
-function asLists(traffic: ScrapedTraffic, load: ResourceLoad, setting: Setting): ScrapedTraffic {
+function asLists(traffic: Traffic, load: ResourceLoad, setting: Setting): Traffic {
   const { etcd, cache, stored } = load;
   const lists = Math.max(1, countOf(traffic.rows.filter(wasServed)));
   const objects = (etcd?.clients.fetched ?? 0) + (cache?.clients.fetched ?? 0);
@@ -312,17 +308,13 @@ function asLists(traffic: ScrapedTraffic, load: ResourceLoad, setting: Setting):
   const maxMs = objects > 0 ? MAX_ESTIMATE_ERROR * (each + CALM_MS.write) : Infinity;
   // Durations have no status, and a failed list may have waited until the timeout.
   const failed = countOf(traffic.rows.filter(({ status }) => status >= 500));
-  const servedMs = Math.max(0, sum(traffic.rows.map(({ ms }) => ms)) - failed * TIMEOUT_MS);
+  const servedMs = Math.max(0, sum(traffic.rows.map(({ ms }) => ms)) - failed * REQUEST_TIMEOUT_MS);
   const mostMs = failed > 0 ? Math.min(maxMs, servedMs / lists) : maxMs;
   const listCost = { minMs: each, maxMs: mostMs, guessMs: each, isWide: false };
   return { ...traffic, listCost, repeats, isStartUp: isStartUp(repeats, setting) };
 }
 
-function asWatchStarts(
-  traffic: ScrapedTraffic,
-  load: ResourceLoad,
-  setting: Setting,
-): ScrapedTraffic[] {
+function asWatchStarts(traffic: Traffic, load: ResourceLoad, setting: Setting): Traffic[] {
   const { objects, ms } = watchStartWork(load, setting.facts);
   if (objects === 0) return [];
   const repeats = load.stored ? objects / load.stored : REPEATS.list;

@@ -6,17 +6,17 @@ import type { ServerReading, Watching } from '../../metrics/scrape/serverReading
 import type { EtcdReading, Overview, OverviewPart } from '../../protocol/overview';
 import type { Status } from '../../protocol/report';
 import type { UsageReport } from '../../protocol/usage';
-import { worstFirst } from '../diagnosis/verdict';
+import { SEVERITY_RANKS } from '../diagnosis/verdict';
 import { newerServerText } from '../facts/newerServer';
 import { describeMetrics } from '../metrics/describeMetrics';
 import { periodText } from '../metrics/period';
 import { metricsReport } from '../metrics/report';
+import type { MetricsReport } from '../metrics/reportModel';
 import { etcdReport } from '../usage/etcdReport';
 import { judgeEtcd } from '../usage/etcdVerdict';
 import { serverReport } from '../usage/serverReport';
 import { judgeServer } from '../usage/serverVerdict';
 import { accountBars, etcdGauge, MAX_BARS, resourceBars, serverGauge } from './overviewBars';
-import type { MetricsReport } from '../metrics/reportModel';
 
 /** What one question adds to an overview. */
 interface Answer extends Pick<Overview, 'health' | 'blindSpots'> {
@@ -64,6 +64,10 @@ function etcdOverview({ name, etcdUsage: usage }: EtcdReading, load?: OverviewPa
   return { ...overview, parts: [part], blindSpots: [noLoad, ...overview.blindSpots] };
 }
 
+/** The part with the gravest finding comes first. */
+const rankOf = ({ status, findings: [first] }: OverviewPart): number =>
+  SEVERITY_RANKS[status === 'trouble' && first ? first.severity : 'note'];
+
 function serverOverview(reading: ServerReading): Overview {
   const { name, namespace, scrapes } = reading;
   const about = [name];
@@ -71,10 +75,7 @@ function serverOverview(reading: ServerReading): Overview {
     about,
     namespace,
     health: [...load.health, ...usage.health],
-    parts: worstFirst(
-      [load, usage].flatMap(({ part }) => part ?? []),
-      ({ status, findings }) => (status === 'trouble' ? findings[0] : undefined),
-    ),
+    parts: [load, usage].flatMap(({ part }) => part ?? []).sort((a, b) => rankOf(a) - rankOf(b)),
     blindSpots: [...load.blindSpots, ...usage.blindSpots],
   });
   if (scrapes === undefined || 'why' in scrapes) {

@@ -15,6 +15,7 @@ import { hasInformers, informersOf, isOfInformer, isStartUp, readsAgain } from '
 const MANY_LISTS = 20;
 /** The same program at this many addresses probably runs on every node. */
 const MANY_INSTANCES = 4;
+/** An informer that ends this many watches early is not resuming them. */
 const MANY_WATCHES = 10;
 
 interface AdviceInput {
@@ -33,32 +34,31 @@ export const advice = (change: string, saves = '', sideEffect = ''): AuditAdvice
   sideEffect,
 });
 
-/** Undefined if there is nothing to change. */
+/** The first advice that fits a list or a watch. Undefined if there is nothing to change. */
 export function adviseRead(input: AdviceInput): AuditAdvice | undefined {
   const { ranked, isHarmful } = input;
-  const { shape } = ranked.row;
+  const { shape, series } = ranked.row;
   if (ranked.way === 'refused') return advice('The API server refuses it.');
-  // The way to read is not what is wrong with requests that mostly fail.
-  const { series } = ranked.row;
+  // A cheaper way to read does not help requests that mostly fail.
   if (!isHarmful && isMost(series.total('failed', 'lost'), series.total())) return undefined;
   if (!readsCollection(shape) || (shape.isContinued && !isHarmful)) return undefined;
-  for (const way of waysOf(input)) {
-    const found = way(input);
+  for (const adviser of advisersFor(input)) {
+    const found = adviser(input);
     if (found !== undefined) return found;
   }
-  return isHarmful ? doLess(input) : undefined;
+  return isHarmful ? sendLess(input) : undefined;
 }
 
 /** The advice to try, in order. Users cannot change the requests of Kubernetes' own components. */
-function waysOf({ ranked, program }: AdviceInput): readonly Adviser[] {
+function advisersFor({ ranked, program }: AdviceInput): readonly Adviser[] {
   const { verb } = ranked.row.shape;
   if (verb === 'deletecollection') return [];
   if (program.sort === 'kubernetes') return [stopRelisting, startSlowly];
-  if (verb === 'watch') return [resumeWatch, ownNode, startSlowly];
+  if (verb === 'watch') return [resumeWatch, selectOwnNode, startSlowly];
   return [
     skipEvents,
     keepLessHistory,
-    ownNode,
+    selectOwnNode,
     stopRelisting,
     startSlowly,
     useCache,
@@ -73,7 +73,7 @@ export const FIND_WORKLOAD = advice(
 
 export const SLOW_DOWN = advice('Send fewer, or limit them with a FlowSchema.');
 
-function doLess({ ranked, program }: AdviceInput): AuditAdvice {
+function sendLess({ ranked, program }: AdviceInput): AuditAdvice {
   if (program.sort === 'kubernetes') return FIND_WORKLOAD;
   if (ranked.row.shape.verb === 'deletecollection') return DELETE_LESS;
   const part = canUseNamespace(ranked) ? 'a namespace' : 'the objects that it needs';
@@ -91,12 +91,12 @@ const canUseNamespace = ({ row, request }: RankedRow): boolean =>
   request !== undefined &&
   requestedResourceOf(request).namespaced !== false;
 
-/** Does not suggest an informer, which would begin with the same list. */
+/** For lists that never finish. It does not suggest an informer, which would begin with the same list. */
 export function adviseStuckList(input: AdviceInput): AuditAdvice {
   if (input.program.sort === 'kubernetes') return FIND_WORKLOAD;
   const parts = canUseNamespace(input.ranked) ? 'in pages or by namespace' : 'in pages';
   return (
-    ownNode(input) ??
+    selectOwnNode(input) ??
     advice(
       `Send one list at a time, and read it ${parts}.`,
       'The API server then has far fewer objects to hold and send at once.',
@@ -111,7 +111,7 @@ const DELETE_LESS = advice(
 );
 
 /** Says what it would save to send only `kept` of the row's requests. */
-function saving({ repeats, load, price, mayReadSlowly }: RankedRow, kept: number): string {
+function savingsText({ repeats, load, price, mayReadSlowly }: RankedRow, kept: number): string {
   const share = 1 - kept / repeats;
   if (share <= 0) return '';
   const { keys = 0, sentBytes = 0, isWorstCase } = price;
@@ -127,11 +127,13 @@ function saving({ repeats, load, price, mayReadSlowly }: RankedRow, kept: number
 function resumeWatch(input: AdviceInput): AuditAdvice | undefined {
   const { ranked, program, isHarmful } = input;
   const informers = informersOf(ranked, program);
-  const repeats = isHarmful ? ranked.repeats : ranked.row.shortWatches;
-  if (repeats < (isHarmful ? 2 : MANY_WATCHES) * informers) return undefined;
+  const restarts = isHarmful
+    ? readsAgain(ranked, program)
+    : ranked.row.shortWatches >= MANY_WATCHES * informers;
+  if (!restarts) return undefined;
   return advice(
     ADVICE.resumeWatch,
-    saving(ranked, informers),
+    savingsText(ranked, informers),
     'Only later changes arrive. After 410 Gone the client must start over.',
   );
 }
@@ -144,7 +146,7 @@ function skipEvents({ ranked, program, isHarmful }: AdviceInput): AuditAdvice | 
   if (!isDescribe || !isHarmful) return undefined;
   return advice(
     'Run kubectl describe with --show-events=false, or less often.',
-    saving(ranked, 0),
+    savingsText(ranked, 0),
     'It then shows no Events.',
   );
 }
@@ -160,7 +162,7 @@ function keepLessHistory({ ranked, isHarmful }: AdviceInput): AuditAdvice | unde
   );
 }
 
-function ownNode({ ranked, program }: AdviceInput): AuditAdvice | undefined {
+function selectOwnNode({ ranked, program }: AdviceInput): AuditAdvice | undefined {
   const { resource, scope, fieldSelector, hasQuery } = ranked.row.shape;
   const isAllPods = resource === 'pods' && scope === 'all' && !fieldSelector.includes('nodeName=');
   const copies = Math.min(program.instances, ranked.repeats);
@@ -168,7 +170,7 @@ function ownNode({ ranked, program }: AdviceInput): AuditAdvice | undefined {
   if (!isAllPods || !hasQuery || isPerson || copies < MANY_INSTANCES) return undefined;
   return advice(
     'If each node needs only its own Pods, select by the indexed field spec.nodeName.',
-    readsEtcd(ranked) ? '' : saving(ranked, ranked.repeats / copies),
+    readsEtcd(ranked) ? '' : savingsText(ranked, ranked.repeats / copies),
     readsEtcd(ranked) ? 'Add resourceVersion=0 too: only the watch cache has that index.' : '',
   );
 }
@@ -182,11 +184,11 @@ function stopRelisting(input: AdviceInput): AuditAdvice | undefined {
     return undefined;
   return advice(
     'Find out why its informer keeps starting over, such as a crash loop or an expired watch.',
-    saving(ranked, informersOf(ranked, program)),
+    savingsText(ranked, informersOf(ranked, program)),
   );
 }
 
-/** Whether the row's advice is that about an informer that keeps starting over. */
+/** Whether these lists are from an informer that keeps starting over, and no other advice comes first. */
 export function startsOver(input: AdviceInput): boolean {
   const found = stopRelisting(input);
   return found !== undefined && found.change === adviseRead(input)?.change;
@@ -231,7 +233,7 @@ function useInformer(input: AdviceInput): AuditAdvice | undefined {
     hasInformers(program)
       ? 'Read these objects from a cache, as it does for others, instead of listing again.'
       : 'Use an informer instead of listing again.',
-    saving(ranked, informersOf(ranked, program)),
+    savingsText(ranked, informersOf(ranked, program)),
     'It lists once and then watches, and keeps the objects in its own memory.',
   );
 }

@@ -14,6 +14,7 @@ export function adviseSmallReads(
   { sort }: RankedProgram,
 ): AuditAdvice {
   if (sort === 'kubernetes') return FIND_WORKLOAD;
+  // Watches that stay open pile up. Those that end within moments are reopened too often.
   const stayOpen = !isHalfOrMore(shortWatches, worked) || shortWatchMs > MOMENT_MS * shortWatches;
   if (shape.verb === 'watch' && stayOpen) return advice(ADVICE.closeWatches);
   if (shape.verb === 'watch') return advice(ADVICE.keepWatches);
@@ -25,15 +26,16 @@ interface Writes {
   readonly count: number;
   /** Controllers do most of the writing. */
   readonly triggersControllers: boolean;
+  /** Other programs keep writing the same object. */
   readonly hasRivals: boolean;
 }
 
-export const adviseWrites = (
-  ranked: RankedRow,
-  program: RankedProgram,
-  writes: Writes,
-): AuditAdvice =>
-  advice(writeChange(ranked, program, writes), `Saves up to ${counted(writes.count, 'write')}.`);
+export function adviseWrites(row: RankedRow, program: RankedProgram, writes: Writes): AuditAdvice {
+  return advice(
+    writeChange(row, program, writes),
+    `Saves up to ${counted(writes.count, 'write')}.`,
+  );
+}
 
 function writeChange(
   { row: { shape }, worked }: RankedRow,
@@ -65,12 +67,13 @@ export const UNDO_FLOW_CONTROL = advice(
   'Undo that change of flow control, or give the priority level more seats and queues.',
 );
 
+/** `isStorm`: the program retries without backing off. `culprit` names the client whose load is the cause. */
 export function adviseThrottled(
   { sort }: RankedProgram,
-  { isStorm, neighbor }: { readonly isStorm: boolean; readonly neighbor?: string | undefined },
+  { isStorm, culprit }: { readonly isStorm: boolean; readonly culprit?: string | undefined },
 ): AuditAdvice {
-  if (neighbor !== undefined)
-    return advice(`Reduce the load of ${neighbor}, or separate the two with a FlowSchema.`);
+  if (culprit !== undefined)
+    return advice(`Reduce the load of ${culprit}, or separate the two with a FlowSchema.`);
   if (sort === 'kubernetes')
     return isStorm ? FIND_WORKLOAD : advice('Give its priority level more seats.');
   return advice(

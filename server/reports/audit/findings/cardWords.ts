@@ -3,13 +3,13 @@ import { counted, thousands } from '../../../common/text/numbers';
 import { duration } from '../../../common/text/time';
 import { utcClock, utcDay } from '../../../common/text/utcTime';
 import { MAX_TITLE_WORDS } from '../../../protocol/cardText';
-import { CRDS } from '../../diagnosis/changes';
-import { fateText } from '../../diagnosis/describeCause';
 import type { ClientCause } from '../../diagnosis/causes';
+import { CRDS } from '../../diagnosis/changes';
+import { outcomeText } from '../../diagnosis/describeCause';
 import { kindsText, kindText } from '../../diagnosis/kindsText';
-import type { CountedRow, Period, Traffic } from '../../diagnosis/model';
+import type { CountedRow, Period } from '../../diagnosis/model';
 import { countOf, datesOf, lengthOf, meanMs } from '../../diagnosis/periods';
-import { MOMENT_MS, FEW_REQUESTS } from '../../diagnosis/tuning';
+import { FEW_REQUESTS, MOMENT_MS } from '../../diagnosis/tuning';
 import { accountName } from '../count/identifyCaller';
 import type { RequestShape } from '../count/requestShape';
 import type { RankedProgram } from '../rank/rankPrograms';
@@ -17,12 +17,15 @@ import { targetText } from './words';
 
 const wordsOf = (text: string): string[] => text.split(/\s+/).filter((word) => word !== '');
 
-/** Adds each detail that still fits. Shortens the name first: a user agent may be a whole sentence. */
+/**
+ * Builds a title of at most `MAX_TITLE_WORDS`. It shortens the program's name if needed, since a user
+ * agent may be a whole sentence, and then adds each detail that still fits.
+ */
 export function fitTitle(name: string, action: string, ...details: string[]): string {
   const room = Math.max(1, MAX_TITLE_WORDS - wordsOf(action).length);
-  const named = wordsOf(name);
+  const nameWords = wordsOf(name);
   const words = [
-    ...wordsOf(named.length > room ? `${named.slice(0, room).join(' ')}…` : name),
+    ...wordsOf(nameWords.length > room ? `${nameWords.slice(0, room).join(' ')}…` : name),
     ...wordsOf(action),
   ];
   for (const detail of details.map(wordsOf))
@@ -44,6 +47,7 @@ export function briefObjectsText(shape: RequestShape, number?: 'one'): string {
   return cardObjectsText(shape, number).replace(/\.\S+/, '');
 }
 
+/** A line of the timeline has room for a name of this many characters. */
 const MAX_BRIEF_NAME = 24;
 
 /** A long name keeps only its account, which says more than a default user agent does. */
@@ -64,6 +68,7 @@ export function verbText({ verb, subresource, kind }: RequestShape): string {
   return VERBS[verb] ?? `${verb}s`;
 }
 
+/** Follows `tries to` or `fails to`, such as `update Pods`. */
 export const actionText = (shape: RequestShape): string =>
   `${shape.subresource === 'scale' && shape.kind === 'write' ? 'scale' : shape.verb} ${cardObjectsText(shape)}`;
 
@@ -76,16 +81,18 @@ export function paceText(rows: readonly CountedRow[], count = countOf(rows)): st
   if (ms < MOMENT_MS) return `${counted(count, 'time')} in ${duration(ms)}`;
   const pauseMs = ms / (count - 1);
   if (Math.round(1000 / pauseMs) === 2) return 'twice a second';
+  // Choose the unit in which rounding loses little: 1.3 a second is 78 a minute.
   if (pauseMs < 500) return `${thousands(1000 / pauseMs)} times a second`;
   if (pauseMs < 950) return `${thousands(60_000 / pauseMs)} times a minute`;
   return `every ${duration(Math.max(1000, pauseMs)).replace('.0 ', ' ')}`;
 }
 
+/** The symptoms that a client can cause in others, the worst first. */
 const HARMS = ['failing', 'throttled', 'slow'] as const;
 
 /** The worst that other programs suffered, such as `579 requests of others got 429 from 23:43`. */
 export function harmFigure(
-  { demand, symptoms }: ClientCause<Traffic>,
+  { demand, symptoms }: ClientCause,
   log: Period | undefined,
 ): string | undefined {
   for (const kind of HARMS) {
@@ -98,15 +105,15 @@ export function harmFigure(
     const since = datesOf(rows)?.since ?? 0;
     const isLater = since - demand.episode.since > MOMENT_MS;
     const from = isLater ? ` from ${clockOf(demand.episode, log)(since)}` : '';
-    return `${counted(countOf(rows), 'request')} of others ${fateText(kind, meanMs(rows))}${from}`;
+    return `${counted(countOf(rows), 'request')} of others ${outcomeText(kind, meanMs(rows))}${from}`;
   }
   return undefined;
 }
 
-/** The times of a shorter episode have seconds. */
+/** An episode that is shorter than this shows its times with seconds. */
 const SHORT_EPISODE_MS = 600_000;
 
-/** Writes a time of an episode. The start has its day if the log has several. */
+/** Returns a formatter for an episode's times. In a log of several days, it names each day once. */
 function clockOf(episode: Period, log: Period | undefined): (at: number) => string {
   const isOneDay = log === undefined || utcDay(log.since) === utcDay(log.until);
   return (at) => {

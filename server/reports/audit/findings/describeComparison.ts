@@ -8,13 +8,14 @@ import { PUBLIC_GROUPS, PUBLIC_USERS, PUBLIC_VERBS } from '../publicNames';
 import { betweenText, clockFor } from './words';
 import type { CauseContext } from './findingContext';
 
-export function traitNamer({ cause, shown, anonymizer }: CauseContext): TraitNamer {
+/** Returns a function that masks or anonymizes a trait's value, as the rest of the report does. */
+export function traitNamer({ cause, programOf, anonymizer }: CauseContext): TraitNamer {
   return (kind, value) => {
     if (kind === 'program') {
       const affected = cause.entry.symptoms.flatMap((each) => each.affected);
       const traffic = [...trafficOf(cause), ...affected.map((each) => each.traffic)];
       const own = traffic.find(({ traits }) => traits?.program === value);
-      if (own !== undefined) return shown(own).program.name;
+      if (own !== undefined) return programOf(own).name;
     }
     if (kind === 'access' || kind === 'source' || kind === 'origin') return value;
     if (anonymizer === undefined) return maskNamedSecrets(maskSecrets(value));
@@ -35,11 +36,13 @@ export function describeComparison(
   const { kind: symptom, since, until, slowMs = null, traits, suffering, others } = found;
   const [name, time] = [traitNamer(context), clockFor(context.times)];
   const when = since === 0 ? '' : betweenText(time(since), time(until));
+  // If only a part of the finding's time was compared, the text starts with that part.
+  const lead = found.isPartial ? `${when.slice(', '.length)}, ` : '';
   const skipped = symptom === 'slow' ? 'Watches and lists' : 'Watches';
   const limit = found.isOfCounts ? ' Counts show no webhooks, groups or namespaces.' : '';
   return {
     contrast: {
-      text: (found.isPartial ? `${when.slice(', '.length)}, ` : '') + contrastText(found, name),
+      text: lead + contrastText(found, name),
       symptom,
       since: since || null,
       until: since === 0 ? null : until,

@@ -1,35 +1,38 @@
 /** One line for each entry of the timeline: what happened, and what was stated or what rose. */
-import { groupBy } from '../../../common/groupBy';
-import { sum } from '../../../common/sum';
 import { counted, thousands } from '../../../common/text/numbers';
 import { duration } from '../../../common/text/time';
 import type { AuditEpisode } from '../../../protocol/audit';
-import { sendersOf, symptomsOf, type Victim } from '../../diagnosis/causes';
+import {
+  countSenders,
+  countStatedLines,
+  isOutage,
+  isServerCause,
+  symptomsOf,
+  type Victim,
+} from '../../diagnosis/causes';
+import type { ConfigurationWrite } from '../../diagnosis/changes';
 import { titleOf } from '../../diagnosis/describeCause';
 import { isolatedText } from '../../diagnosis/describeContrast';
 import type { RecurringCause, RecurringEntry } from '../../diagnosis/diagnose';
+import { groupsOf, type NonEmpty } from '../../diagnosis/groups';
+import { listText } from '../../diagnosis/kindsText';
 import { isMostOf } from '../../diagnosis/majority';
 import { rowsOf } from '../../diagnosis/model';
 import { countOf, meanMs } from '../../diagnosis/periods';
 import { fewVictims, reasonOf } from '../../diagnosis/statedCauses';
 import { commonestMessage, type Symptom } from '../../diagnosis/symptoms';
 import type { StatedReason } from '../../reasons/model';
-import { mostCounted } from '../count/row';
-import type { LoggedTraffic } from '../rank/loggedTraffic';
-import { briefObjectsText, briefName } from './cardWords';
+import { briefName, briefObjectsText } from './cardWords';
 import { traitNamer } from './describeComparison';
 import { demandText } from './describeDemand';
 import { risersText } from './describeRisers';
 import { changedObject, keptEpisodes } from './describeTimes';
-import { findOwnTimeout, ownTimeoutText } from './ownTimeout';
-import { causeNamesOf, countsByStatus } from './programFinding';
 import type { FindingContext } from './findingContext';
-
-type Entry = RecurringEntry<LoggedTraffic>;
-type Cause = RecurringCause<LoggedTraffic>;
+import { findOwnTimeout, ownTimeoutText } from './ownTimeout';
+import { commonestStatus, wordingOf } from './programFinding';
 
 export function describeEntry(
-  entry: Entry,
+  entry: RecurringEntry,
   context: FindingContext,
 ): Omit<AuditEpisode, 'rank' | 'findings' | 'requests'> {
   const { kind, causes, episodes, episode } = entry;
@@ -47,54 +50,56 @@ export function describeEntry(
   };
 }
 
+/** The order of the symptoms in a line. */
 const SYMPTOMS = ['refused', 'failing', 'throttled', 'slow'] as const;
 
 /** What happened to requests, such as `169 got 429; answers in 0.7 s`. */
-function effectText(entry: Entry, context: FindingContext): string {
+function effectText(entry: RecurringEntry, context: FindingContext): string {
   const { kind, symptoms, causes, isBesideIncident = false } = entry;
-  const byKind = groupBy(symptoms, (each) => each.kind);
-  const parts = SYMPTOMS.flatMap((each) => {
-    const same = byKind.get(each);
-    return same === undefined ? [] : [symptomsText(same, byKind.size > 1, context)];
-  });
-  const restart = causes.find((each) => each.kind === 'restart');
-  if (restart?.gap !== undefined) parts.unshift('no answers');
+  const byKind = groupsOf(symptoms, (each) => each.kind).sort(
+    ([a], [b]) => SYMPTOMS.indexOf(a.kind) - SYMPTOMS.indexOf(b.kind),
+  );
+  const parts = byKind.map((same) => symptomsText(same, byKind.length > 1, context));
+  if (causes.some(isOutage)) parts.unshift('no answers');
   if (parts.length > 0) return parts.join('; ');
   // Too few requests to make an incident may have suffered, so a burst claims no calm.
   if (kind !== 'incident') return kind === 'burst' && isBesideIncident ? 'during an incident' : '';
-  const lines = sum(causes.map((each) => (each.kind === 'stated' ? each.lines : 0)));
+  const lines = countStatedLines(causes);
   // An incident without symptoms, silence or lines is the restart of one of several API servers.
   return lines > 0 ? `${counted(lines, 'line')} of the log` : 'other servers answered';
 }
 
+/** Words symptoms of one kind. `isBrief` saves room for other kinds in the same line. */
 function symptomsText(
-  symptoms: readonly Symptom<LoggedTraffic>[],
+  symptoms: NonEmpty<Symptom>,
   isBrief: boolean,
-  { shown }: FindingContext,
+  context: FindingContext,
 ): string {
-  const [{ kind, affected }] = symptoms as [Symptom<LoggedTraffic>];
-  const rows = symptoms.flatMap((each) => rowsOf(each.affected));
+  const [{ kind, affected }] = symptoms;
+  const rows = rowsOf(symptoms);
   const count = thousands(countOf(rows));
-  const [status = 0] = mostCounted(countsByStatus(rows)) ?? [];
+  const status = commonestStatus(rows);
   if (kind === 'slow') {
     const ms = meanMs(rows);
     if (Number.isNaN(ms)) return `${count} were slow`;
     return `answers ${isBrief ? 'in' : 'took'} ${duration(ms)}`;
   }
-  if (kind === 'refused' && affected[0] !== undefined) {
-    const senders = sendersOf(symptoms);
-    const { resource } = affected[0].traffic;
-    const same = affected.flatMap((each) => (each.traffic.resource === resource ? each.rows : []));
-    const isOfOne = isMostOf(same, rows);
-    const objects = isOfOne ? ` for ${briefObjectsText(shown(affected[0].traffic).row.shape)}` : '';
+  if (kind === 'refused') {
+    const senders = countSenders(symptoms);
+    const [{ traffic: main }] = affected;
+    const ofMainResource = affected.filter(({ traffic }) => traffic.resource === main.resource);
+    const objects = isMostOf(rowsOf(ofMainResource), rows)
+      ? ` for ${briefObjectsText(context.rowOf(main).shape)}`
+      : '';
     return `${senders > 1 ? `${senders} senders` : count} got ${status}${objects}`;
   }
-  const fate = status === 504 ? 'timed out' : status < 400 ? 'got no answer' : `got ${status}`;
-  return `${count} ${isBrief ? '' : 'requests '}${fate}`;
+  const requests = isBrief ? count : `${count} requests`;
+  if (status === 504) return `${requests} timed out`;
+  return `${requests} got ${status < 400 ? 'no answer' : status}`;
 }
 
 /** The last column: the causes, a change just before them, and a sender that rose meanwhile. */
-function causesText(entry: Entry, context: FindingContext): string {
+function causesText(entry: RecurringEntry, context: FindingContext): string {
   const { causes, demand, risers } = entry;
   if (risers) return risersText(risers, context);
   const [main, ...rest] = causes;
@@ -113,38 +118,44 @@ function causesText(entry: Entry, context: FindingContext): string {
 }
 
 /** A sender that rose says more than a guess about the whole server. */
-const isWeakGuess = (cause: Cause): boolean =>
-  'clue' in cause && !cause.isolated && (cause.kind === 'apiServer' || cause.clue === 'guessed');
+const isWeakGuess = (cause: RecurringCause): boolean =>
+  isServerCause(cause) &&
+  !cause.isolated &&
+  (cause.kind === 'apiServer' || cause.clue === 'guessed');
 
 /** The last change of configuration, unless a client or a stated name already explains the cause. */
-function suspectWrite(cause: Cause): Cause['configurationWrites'][number] | undefined {
+function suspectWrite(cause: RecurringCause): ConfigurationWrite | undefined {
   const stated = cause.kind === 'stated' ? cause.stated : statedRefusal(cause);
   return cause.kind === 'client' || stated?.name ? undefined : cause.configurationWrites[0];
 }
 
 /** Why the server rejects a client's requests. A 429 already says that flow control does. */
-function statedRefusal(cause: Cause): StatedReason | undefined {
-  const stated = reasonOf(symptomsOf(cause).flatMap(({ affected }) => rowsOf(affected)));
+function statedRefusal(cause: RecurringCause): StatedReason | undefined {
+  const stated = reasonOf(rowsOf(symptomsOf(cause)));
   return stated?.reason.fault === 'client' ? stated : undefined;
 }
 
+/** What a line calls each part of the server that a symptom can point to. */
 const PARTS = { etcd: 'etcd', apiServer: "the API server's CPU or memory", webhook: 'a webhook' };
 
-function causeText(cause: Cause, { demand, episode }: Entry, context: FindingContext): string {
-  const names = causeNamesOf({ ...context, cause });
+function causeText(
+  cause: RecurringCause,
+  { demand, episode }: RecurringEntry,
+  context: FindingContext,
+): string {
+  const wording = wordingOf({ ...context, cause });
   switch (cause.kind) {
     case 'client': {
       const stated = statedRefusal(cause);
       if (stated === undefined) return demandText(cause.demand, context);
-      return `${briefName(context.shown(cause.demand.top).program)}: ${titleOf(stated, names)}`;
+      return `${briefName(context.programOf(cause.demand.top))}: ${titleOf(stated, wording)}`;
     }
     case 'stated': {
       const { askedFor } = cause.stated.reason;
-      const askers = fewVictims(cause).map((each) => briefName(context.shown(each).program));
+      const askers = fewVictims(cause).map((each) => briefName(context.programOf(each)));
       if (askedFor === undefined || askers.length === 0)
-        return titleOf(cause.stated, names, sendersOf(symptomsOf(cause)));
-      const ask = askers.length > 1 ? 'ask' : 'asks';
-      return `${new Intl.ListFormat('en').format(askers)} ${ask} for ${askedFor}`;
+        return titleOf(cause.stated, wording, countSenders(symptomsOf(cause)));
+      return `${listText(askers)} ${askers.length > 1 ? 'ask' : 'asks'} for ${askedFor}`;
     }
     case 'restart':
       return `the API server ${cause.startedAt === undefined ? 'probably ' : ''}restarted`;
@@ -161,18 +172,17 @@ function causeText(cause: Cause, { demand, episode }: Entry, context: FindingCon
 }
 
 /** Who does not get through, and why, as far as the log says it. */
-function victimText(cause: Cause & Victim<LoggedTraffic>, context: FindingContext): string {
+function victimText(cause: RecurringCause & Victim, context: FindingContext): string {
   const { symptom } = cause;
-  const [most] = symptom.affected;
-  const areSeveral = sendersOf([symptom]) > 1;
+  const areSeveral = countSenders([symptom]) > 1;
   const limitMs = areSeveral ? undefined : findOwnTimeout(symptom.affected);
   const stated = statedRefusal(cause);
 
-  const names = causeNamesOf({ ...context, cause });
-  const who = most ? briefName(context.shown(most.traffic).program) : '';
+  const wording = wordingOf({ ...context, cause });
+  const who = briefName(context.programOf(symptom.affected[0].traffic));
   if (limitMs !== undefined) return `${who} reaches ${ownTimeoutText(limitMs)}`;
-  const message = names.quotes ? commonestMessage(symptom) : undefined;
-  const why = stated ? titleOf(stated, names) : message && `"${message}"`;
+  const message = wording.quotes ? commonestMessage(symptom) : undefined;
+  const why = stated ? titleOf(stated, wording) : message && `"${message}"`;
   if (why === undefined) return `${areSeveral ? 'mostly' : 'only'} ${who}`;
   return areSeveral ? why : `${who}: ${why}`;
 }

@@ -2,31 +2,33 @@
 import { lowerFirst } from '../../../common/text/sentences';
 import type { AuditFinding, FindingKind } from '../../../protocol/audit';
 import { MAX_FIGURES, MAX_TITLE_WORDS } from '../../../protocol/cardText';
+import { countSenders, symptomsOf, type ServerCause } from '../../diagnosis/causes';
 import {
   describeRestart,
   describeServerCause,
   describeStatedCause,
   type DescribedCause,
 } from '../../diagnosis/describeCause';
-import { episodeOfCause, sendersOf, symptomsOf } from '../../diagnosis/causes';
-import type { RecurringCause } from '../../diagnosis/diagnose';
-import { kindText } from '../../diagnosis/kindsText';
+import { contrastOf, type RecurringCause } from '../../diagnosis/diagnose';
+import { kindText, listText } from '../../diagnosis/kindsText';
+import { rowsOf, type CountedRow, type Period } from '../../diagnosis/model';
 import { byTime } from '../../diagnosis/periods';
-import { fewVictims, type StatedCause } from '../../diagnosis/statedCauses';
+import { fewVictims, statedCause, type StatedCause } from '../../diagnosis/statedCauses';
+import type { Affected } from '../../diagnosis/symptoms';
 import { reasonById, stated as named } from '../../reasons/findReason';
-import type { LoggedTraffic } from '../rank/loggedTraffic';
 import { advice } from './advise';
 import { briefName, fitTitle } from './cardWords';
-import { describeClient, largestThenText } from './describeClient';
+import { describeClient } from './describeClient';
 import { describeComparison } from './describeComparison';
 import { demandText } from './describeDemand';
+import { largestClientThenText } from './describeLargest';
 import { withRisers } from './describeRisers';
-import { changeFigure, timeLines, timesOf } from './describeTimes';
+import { isAfterStart, timeEvidence, timesOf, writeFigure } from './describeTimes';
 import { describeVictim } from './describeVictim';
-import { mainObject, mainRequests, mainRows } from './mainObject';
-import { findOwnTimeout, ownTimeoutText } from './ownTimeout';
-import { causeNamesOf, type Untimed } from './programFinding';
 import type { CauseContext, FindingContext } from './findingContext';
+import { findMainObject, findMainRequests } from './mainRequests';
+import { findOwnTimeout, ownTimeoutText } from './ownTimeout';
+import { wordingOf, type UntimedFinding } from './programFinding';
 
 const REVIEW_CHANGE =
   'Review that change first. If it is not the cause, look at etcd and the API server.';
@@ -34,45 +36,47 @@ const REVIEW_CHANGE =
 const RESTART_CLIENT =
   'No other client gets this error. Restart this one, and reset any resourceVersion that it stores.';
 
-export function describeFinding(
-  cause: RecurringCause<LoggedTraffic>,
-  context: FindingContext,
-): AuditFinding {
-  const isNeighbor = cause.kind === 'victim' && cause.neighbor !== undefined;
+/** Words the cause, and adds what all findings have: object, comparison, times and audit IDs. */
+export function describeFinding(cause: RecurringCause, report: FindingContext): AuditFinding {
+  const isIncident = cause.entry.kind === 'incident';
+  // The culprit's finding already has the comparison for its victims.
+  const hasCulprit = cause.kind === 'victim' && cause.culprit !== undefined;
   const contrast =
-    cause.entry.kind === 'incident' && !isNeighbor ? context.diagnosis.contrast(cause) : undefined;
-  const own = { ...context, cause, contrast };
-  const { evidence, advice: advised, uri, ...finding } = describeCause(own);
-  // Name the object only for a culprit's requests and for refused ones, not for mere victims.
-  const refused = symptomsOf(cause).find(({ kind }) => kind === 'refused')?.affected ?? [];
-  const requests = cause.kind === 'client' ? mainRequests(cause.demand) : refused;
-  const object = mainObject(requests, context)?.name;
-  const kind = requests[0] ? kindText(context.shown(requests[0].traffic).row.shape.resource) : '';
-  const about = object ? `Most of the requests are for ${kind} ${object}.` : '';
-  const isOfIncident =
-    cause.entry.kind === 'incident' && (cause.kind === 'client' || cause.kind === 'victim');
-  const compared = contrast && describeComparison(contrast, own);
+    isIncident && !hasCulprit ? contrastOf(cause, report.diagnosis.input) : undefined;
+  const context = { ...report, cause, contrast };
+  const isErrorOfProgram = isIncident && (cause.kind === 'client' || cause.kind === 'victim');
+  const requests = requestsOf(cause, context);
+
+  const { evidence, advice: advised, uri, ...finding } = describeCause(context);
+  // The objects of requests that are only slow or throttled say nothing.
+  const namesObject = cause.kind === 'client' || symptomsOf(cause)[0]?.kind === 'refused';
+  const object = namesObject ? findMainObject(requests, context)?.name : undefined;
+  const kind = requests[0] && kindText(context.rowOf(requests[0].traffic).shape.resource);
+  const objectLine = object ? `Most of the requests are for ${kind} ${object}.` : '';
+  const compared = contrast && describeComparison(contrast, context);
+  const lines = [...evidence, objectLine, compared?.line ?? '', ...timeEvidence(context)];
+  const examples = cause.kind === 'client' ? requests : requests.slice(0, 1);
   return {
     ...finding,
-    ...(isOfIncident && { severity: 'error' }),
+    ...(isErrorOfProgram && { severity: 'error' }),
     ...(object !== undefined && { object }),
-    evidence: [...evidence, about, compared?.line ?? '', ...timeLines(cause, context)].filter(
-      (line) => line !== '',
-    ),
+    evidence: lines.filter((line) => line !== ''),
     ...(compared && { contrast: compared.contrast }),
-    ...timesOf(cause, context),
+    ...timesOf(context),
     advice: advised,
     uri,
-    auditIDs: context.anonymizer ? [] : auditIDsOf(cause),
+    auditIDs: context.anonymizer ? [] : pickAuditIDs(rowsOf(examples), cause.episode),
   };
 }
 
-/** Picks audit IDs from the start, the middle and the end of the cause's worst episode. */
-function auditIDsOf(cause: RecurringCause<LoggedTraffic>): string[] {
-  if (cause.kind === 'restart') return [];
-  const { since, until } = episodeOfCause(cause);
-  const rows =
-    cause.kind === 'client' ? mainRows(cause.demand) : (cause.symptom?.affected[0]?.rows ?? []);
+/** A culprit's main requests, or else those that suffer. */
+function requestsOf(cause: RecurringCause, context: FindingContext): readonly Affected[] {
+  if (cause.kind === 'client') return findMainRequests(cause.demand, context).changes;
+  return cause.kind === 'restart' ? [] : (cause.symptom?.affected ?? []);
+}
+
+/** Picks audit IDs from the start, the middle and the end of the period. */
+function pickAuditIDs(rows: readonly CountedRow[], { since, until }: Period): string[] {
   const ids = rows
     .filter(({ first, last }) => first >= since && last <= until)
     .sort(byTime)
@@ -81,116 +85,112 @@ function auditIDsOf(cause: RecurringCause<LoggedTraffic>): string[] {
   return [...new Set([ids[0], ids[middle], ids.at(-1)].filter((id) => id !== undefined))];
 }
 
-function describeCause(context: CauseContext): Untimed {
+function describeCause(context: CauseContext): UntimedFinding {
   const { cause } = context;
-  const names = causeNamesOf(context);
   switch (cause.kind) {
     case 'client':
       return withRisers(describeClient(cause, context), context);
     case 'victim':
       return describeVictim(cause, context);
     case 'restart':
-      return serverFinding(cause.kind, describeRestart(cause, names), context);
+      return serverFinding(cause.kind, describeRestart(cause, wordingOf(context)), context);
     case 'stated':
       return describeStated(cause, context);
-    default: {
-      const { symptom, kind, isolated } = cause;
-      const reason = reasonById('admission-webhook-slow');
-      const isAdmission = kind === 'webhook' && isolated?.isOfWrites !== false;
-      if (isAdmission && reason && context.model.facts.slowWebhook !== undefined) {
-        const slow = { stated: named(reason), symptom, lines: 0, episode: symptom.episode };
-        return describeStated({ ...slow, kind: 'stated', effects: [] }, context);
-      }
-      const described = describeServerCause(cause, context.diagnosis.calmMs, names);
-      const figures = [...timeoutFigures(context), ...described.figures];
-      return serverFinding(kind, { ...described, figures }, context);
-    }
+    default:
+      return describeLocated(cause, context);
   }
 }
 
-/** Requests that end at their own timeout are slow too, so they may be on a card about the server. */
-function timeoutFigures({ cause, shown }: CauseContext): string[] {
-  const failures = cause.entry.symptoms.find(({ kind }) => kind === 'failing');
-  const [most] = failures?.affected ?? [];
-  if (failures === undefined || most === undefined || sendersOf([failures]) > 1) return [];
-  const limitMs = findOwnTimeout(failures.affected);
-  if (limitMs === undefined) return [];
-  return [`${shown(most.traffic).program.name} reaches ${ownTimeoutText(limitMs)}`];
+/** A symptom that points to a webhook, etcd or the API server, although no request says so. */
+function describeLocated(cause: ServerCause, context: CauseContext): UntimedFinding {
+  const { symptom, kind, isolated } = cause;
+  const reason = reasonById('admission-webhook-slow');
+  // If writes wait for a webhook and a scrape names a slow one, that is no longer a guess.
+  const isAdmission = kind === 'webhook' && isolated?.isOfWrites !== false;
+  if (isAdmission && reason && context.model.facts.slowWebhook !== undefined)
+    return describeStated(statedCause(named(reason), symptom.episode, symptom), context);
+  const described = describeServerCause(cause, wordingOf(context));
+  const figures = [...timeoutFigures(context), ...described.figures];
+  return serverFinding(kind, { ...described, figures }, context);
 }
 
-function describeStated(cause: StatedCause<LoggedTraffic>, context: CauseContext): Untimed {
+/** Requests that end at their own timeout are slow too, so they may be on a card about the server. */
+function timeoutFigures({ cause, programOf }: CauseContext): string[] {
+  const failures = cause.entry.symptoms.find(({ kind }) => kind === 'failing');
+  if (failures === undefined || countSenders([failures]) > 1) return [];
+  const limitMs = findOwnTimeout(failures.affected);
+  if (limitMs === undefined) return [];
+  return [`${programOf(failures.affected[0].traffic).name} reaches ${ownTimeoutText(limitMs)}`];
+}
+
+function describeStated(cause: StatedCause, context: CauseContext): UntimedFinding {
   const { reason, name } = cause.stated;
   // An annotation does not name the webhook, but a scrape does.
   const isUnnamed = reason.id === 'admission-webhook-slow' && name === '';
   const stated = isUnnamed ? named(reason, context.model.facts.slowWebhook) : cause.stated;
-  const { calmMs } = context.diagnosis;
-  const described = describeStatedCause({ ...cause, stated }, calmMs, causeNamesOf(context));
-  return serverFinding(kindOfStated(cause), withPrograms(described, cause, context), context);
+  const described = describeStatedCause({ ...cause, stated }, wordingOf(context));
+  return serverFinding(kindOfStated(cause), withVictims(described, cause, context), context);
 }
+
+/** `caller` is set if the finding is about one client. */
+type ServerCard = DescribedCause & { readonly caller?: string };
 
 /** Names the program, or the few, that alone get a stated error. */
-function withPrograms(
-  described: DescribedCause,
-  cause: StatedCause<LoggedTraffic>,
-  context: CauseContext,
-): DescribedCause & { readonly caller?: string } {
-  const { askedFor = '' } = cause.stated.reason;
-  const victims = fewVictims(cause);
-  const askers = victims.map((each) => briefName(context.shown(each).program));
-  if (askers.length > 1) {
-    const names = new Intl.ListFormat('en').format(askers);
-    const sentence = `For ${names} alone, ${lowerFirst(described.sentence)}`;
-    const asks = `ask for ${askedFor}`;
-    if (`${names} ${asks}`.split(' ').length <= MAX_TITLE_WORDS)
-      return { ...described, sentence, title: `${names} ${asks}` };
-    const figures = [...described.figures, names];
-    return { ...described, sentence, figures, title: `${askers.length} programs ${asks}` };
+function withVictims(card: DescribedCause, cause: StatedCause, context: CauseContext): ServerCard {
+  const { askedFor } = cause.stated.reason;
+  const [first, ...others] = fewVictims(cause).map(context.programOf);
+  if (first === undefined) return card;
+  if (askedFor === undefined) {
+    const isInComparison = context.contrast?.traits.some(({ kind }) => kind === 'program');
+    if (isInComparison) return card;
+    return { ...card, figures: [...card.figures, `only ${first.name} is affected`] };
   }
-  const [only] = victims;
-  if (only === undefined) return described;
-  const { name, program } = context.shown(only).program;
-  if (askedFor === '') {
-    const isNamed = context.contrast?.traits.some(({ kind }) => kind === 'program') === true;
-    return isNamed
-      ? described
-      : { ...described, figures: [...described.figures, `only ${name} is affected`] };
+  const names = others.length === 0 ? first.name : listText([first, ...others].map(briefName));
+  const sentence = `For ${names} alone, ${lowerFirst(card.sentence)}`;
+  if (others.length === 0) {
+    const title = fitTitle(names, `alone asks for ${askedFor}`);
+    const steps = { nextStep: RESTART_CLIENT, advice: RESTART_CLIENT };
+    return { ...card, ...steps, title, sentence, program: first.program, caller: first.name };
   }
-  const sentence = `For ${name} alone, ${lowerFirst(described.sentence)}`;
-  const title = fitTitle(name, `alone asks for ${askedFor}`);
-  const steps = { nextStep: RESTART_CLIENT, advice: RESTART_CLIENT };
-  return { ...described, ...steps, title, sentence, program, caller: name };
+  const title = `${names} ask for ${askedFor}`;
+  if (title.split(' ').length <= MAX_TITLE_WORDS) return { ...card, sentence, title };
+  const shortTitle = `${others.length + 1} programs ask for ${askedFor}`;
+  return { ...card, sentence, figures: [...card.figures, names], title: shortTitle };
 }
 
-function kindOfStated({ stated, symptom }: StatedCause<LoggedTraffic>): FindingKind {
+function kindOfStated({ stated, symptom }: StatedCause): FindingKind {
   const { fault } = stated.reason;
   if (fault === 'etcd' || fault === 'webhook' || fault === 'apiServer') return fault;
   if (fault === 'client') return 'refused';
   return fault === 'flowControl' || symptom?.kind === 'throttled' ? 'throttled' : 'unfinished';
 }
 
+/** Adds what else happened then: a change of configuration, and a sender that rose. */
 function serverFinding(
   kind: FindingKind,
-  described: DescribedCause & { readonly caller?: string },
+  described: ServerCard,
   context: CauseContext,
-): Untimed {
+): UntimedFinding {
   const { figures, sentence, evidence, advice: change, ...card } = described;
-  const changes = context.cause.configurationWrites
-    .slice(-1)
-    .map((write) => changeFigure(write, context));
-  // A change just before is a better lead than a guess.
-  const nextStep = card.basis === 'guessed' && changes.length > 0 ? REVIEW_CHANGE : card.nextStep;
+  const write = context.cause.configurationWrites.at(-1);
   const { demand } = context.cause.entry;
+  const leads: string[] = [];
+  if (write)
+    leads.push(
+      `${isAfterStart(write, context) ? 'as it began' : 'just before'}, ${writeFigure(write, context)}`,
+    );
   // Ordinary work is not accused, but it belongs on the card of an incident that nothing explains.
-  if (demand) changes.push(`meanwhile ${demandText(demand, context)}`);
+  if (demand) leads.push(`meanwhile ${demandText(demand, context)}`);
   const isAboutLoad = (kind === 'etcd' || kind === 'apiServer') && context.cause.risen.length === 0;
   return {
     kind,
     ...card,
-    nextStep,
-    figures: [...figures.slice(0, MAX_FIGURES - changes.length), ...changes],
+    // A change just before is a better lead than a guess.
+    nextStep: card.basis === 'guessed' && write ? REVIEW_CHANGE : card.nextStep,
+    figures: [...figures.slice(0, MAX_FIGURES - leads.length), ...leads],
     caller: card.caller ?? card.program,
     summary: `${sentence}: ${lowerFirst(change)}`,
-    evidence: [...evidence, isAboutLoad ? largestThenText(context) : ''],
+    evidence: [...evidence, isAboutLoad ? largestClientThenText(context) : ''],
     advice: advice(change),
     uri: null,
   };

@@ -1,55 +1,54 @@
 /** The words for several programs that rose in the same seconds. */
 import { MAX_FIGURES } from '../../../protocol/cardText';
-import { episodeOfCause } from '../../diagnosis/causes';
-import type { LoggedTraffic } from '../rank/loggedTraffic';
+import type { Risers } from '../../diagnosis/senderDemand';
 import { advice } from './advise';
 import { briefName } from './cardWords';
 import { demandText } from './describeDemand';
-import { causeNamesOf, type Untimed } from './programFinding';
-import type { FindingContext, CauseContext } from './findingContext';
-import type { Risers } from '../../diagnosis/senderDemand';
+import { whenText } from './describeTimes';
+import type { CauseContext, FindingContext } from './findingContext';
+import type { UntimedFinding } from './programFinding';
 
 /** Such as `4 programs from the address 10.0.0.7 rose together`. */
-function risersTitle(
-  { demands, shared }: Risers<LoggedTraffic>,
-  { anonymizer }: FindingContext,
-): string {
+function risersTitle({ demands, shared }: Risers, { anonymizer }: FindingContext): string {
   const [value = ''] = shared?.values ?? [];
   const name = anonymizer?.[shared?.kind === 'user' ? 'user' : 'address'](value) ?? value;
   return `${demands.length} programs ${shared ? `from the ${shared.kind} ${name} ` : ''}rose together`;
 }
 
+/** A line of the timeline has room for this many programs. */
+const MAX_NAMES = 4;
+
 /** For a line of the timeline. */
-export function risersText(risers: Risers<LoggedTraffic>, context: FindingContext): string {
-  const names = risers.demands.map(({ top }) => briefName(context.shown(top).program));
-  const more = names.length > MAX_FIGURES + 1 ? ', …' : '';
+export function risersText(risers: Risers, context: FindingContext): string {
+  const names = risers.demands.map(({ top }) => briefName(context.programOf(top)));
+  const more = names.length > MAX_NAMES ? ', …' : '';
   const what = risers.demands.every(({ top }) => top.kind === 'watch') ? 'new watches of ' : '';
-  return `${what}${risersTitle(risers, context)}: ${names.slice(0, MAX_FIGURES + 1).join(', ')}${more}`;
+  return `${what}${risersTitle(risers, context)}: ${names.slice(0, MAX_NAMES).join(', ')}${more}`;
 }
 
-/** Makes the finding of the worst program the one of all that rose with it. */
-export function withRisers(finding: Untimed, context: CauseContext): Untimed {
+/** If other programs rose with this client, rewords its finding to be about all of them. */
+export function withRisers(finding: UntimedFinding, context: CauseContext): UntimedFinding {
   const { risers } = context.cause.entry;
   if (risers === undefined) return finding;
   const title = risersTitle(risers, context);
-  const each = risers.demands.map((demand) => demandText(demand, context));
+  const demands = risers.demands.map((demand) => demandText(demand, context));
   const figures =
-    each.length > MAX_FIGURES
-      ? [...each.slice(0, MAX_FIGURES - 1), `and ${each.length - MAX_FIGURES + 1} more`]
-      : each;
+    demands.length > MAX_FIGURES
+      ? [...demands.slice(0, MAX_FIGURES - 1), `and ${demands.length - MAX_FIGURES + 1} more`]
+      : demands;
   const lead =
     risers.shared?.kind === 'address'
       ? 'at that address, such as a proxy that cuts their watches'
       : 'that they have in common, such as a rollout or a cut connection';
   const nextStep = `Look first for one cause ${lead}.`;
-  const when = causeNamesOf(context).when(episodeOfCause(context.cause));
+  const when = whenText(context.cause.episode, context);
   return {
     ...finding,
     title,
     figures,
     nextStep,
     summary: `${title}${when}. The largest: ${finding.summary}`,
-    evidence: [...each.map((text) => `${text}.`), ...finding.evidence],
+    evidence: [...demands.map((text) => `${text}.`), ...finding.evidence],
     advice: advice(nextStep),
   };
 }

@@ -1,37 +1,30 @@
 /** When a finding held, what changed when it began, and whether it is over. */
 import { shareText } from '../../../common/text/figures';
 import { counted } from '../../../common/text/numbers';
-import type { AuditChange, AuditFinding } from '../../../protocol/audit';
+import type { AuditFinding } from '../../../protocol/audit';
 import { secondsOf, type ConfigurationWrite } from '../../diagnosis/changes';
-import { episodeOfCause } from '../../diagnosis/causes';
 import type { RecurringCause } from '../../diagnosis/diagnose';
 import type { Episode } from '../../diagnosis/episodes';
 import { kindText } from '../../diagnosis/kindsText';
 import { bucketStart, countOf, lengthOf, rowsWithin } from '../../diagnosis/periods';
 import { MOMENT_MS } from '../../diagnosis/tuning';
-import type { LoggedTraffic } from '../rank/loggedTraffic';
 import { episodeText, sinceText } from './cardWords';
-import { subjectText } from './mainObject';
+import type { CauseContext, FindingContext } from './findingContext';
+import { subjectText } from './mainRequests';
 import { betweenText, clockFor, frequencyText, requestText } from './words';
-import type { FindingContext, CauseContext } from './findingContext';
 
-type Recurring = RecurringCause<LoggedTraffic>;
-type Rates = Record<'during' | 'now', number>;
-type Write = ConfigurationWrite<LoggedTraffic>;
-
+/** Keeps a report on a month of log small. */
 const MAX_EPISODES = 100;
 const MAX_LISTED_EPISODES = 5;
 const MAX_LISTED_CHANGES = 3;
 
+/** What the report covers, for a phrase such as `the whole log`. */
 export const wholeText = ({ isNarrowed }: FindingContext): string =>
   isNarrowed ? 'selected time' : 'log';
 
 /** Says when, such as `, since 10:00:20 UTC`. A finding's figures are of its worst episode. */
-export function whenText(
-  episode: Episode,
-  all: readonly Episode[],
-  context: FindingContext,
-): string {
+export function whenText(episode: Episode, context: CauseContext): string {
+  const all = context.cause.episodes;
   if (episode.until === 0) return '';
   const { since, until, isFromStart, isToEnd } = episode;
   const time = clockFor(context.times);
@@ -44,24 +37,50 @@ export function whenText(
   return (isToEnd ? `, since ${from} UTC` : betweenText(from, to)) + more;
 }
 
+/** A client's requests a second in its worst episode, and after its last. */
+interface Drop {
+  readonly during: number;
+  readonly now: number;
+}
+
+/** A rate below this share of the earlier one would read as "100 % less". */
+const ALMOST_NONE = 0.01;
+
+const lastEpisode = ({ episodes, episode }: RecurringCause): Episode => episodes.at(-1) ?? episode;
+
+/** Undefined unless the cause is a client, and the log goes on after its last episode. */
+function findDrop({ cause, times, bucketMs }: CauseContext): Drop | undefined {
+  const last = lastEpisode(cause);
+  const after = { since: bucketStart(last.until, bucketMs) + bucketMs, until: times?.until ?? 0 };
+  if (cause.kind !== 'client' || last.isToEnd || lengthOf(after) < MOMENT_MS) return undefined;
+  const [{ traffic, rate }] = cause.demand.changes;
+  const now = countOf(rowsWithin(traffic.rows, after, { bucketMs })) / secondsOf(after);
+  return { during: rate, now };
+}
+
 /** For a card, such as `since 19:39 UTC, ongoing` or `19:30–19:38 UTC, then 93 % less`. */
-function cardWhen(cause: Recurring, context: FindingContext): string {
-  const { episodes } = cause;
-  const worst = episodeOfCause(cause);
-  const last = episodes.at(-1) ?? worst;
+function cardWhen(context: CauseContext): string {
+  const { cause, times } = context;
+  const { episode: worst, episodes } = cause;
   if (worst.until === 0) return '';
   const earlier = worst.isFromStart ? ' or earlier' : '';
-  const parts = [
-    worst.isToEnd ? sinceText(worst, context.times) + earlier : episodeText(worst, context.times),
-  ];
+  const parts = [worst.isToEnd ? sinceText(worst, times) + earlier : episodeText(worst, times)];
   if (episodes.length > 1) parts.push(`worst of ${counted(episodes.length, 'episode')}`);
-  if (last.isToEnd) return [...parts, 'ongoing'].join(', ');
-  const rates = ratesAfter(cause, last, context);
-  if (rates === undefined || rates.now >= rates.during) parts.push('over');
-  else if (rates.now < rates.during / 100)
-    parts.push(rates.now === 0 ? 'then none' : 'then almost none');
-  else parts.push(`then ${shareText(rates.during - rates.now, rates.during)} less`);
+  parts.push(lastEpisode(cause).isToEnd ? 'ongoing' : endText(findDrop(context)));
   return parts.join(', ');
+}
+
+function endText(drop: Drop | undefined): string {
+  if (drop === undefined || drop.now >= drop.during) return 'over';
+  if (drop.now === 0) return 'then none';
+  if (drop.now < ALMOST_NONE * drop.during) return 'then almost none';
+  return `then ${shareText(drop.during - drop.now, drop.during)} less`;
+}
+
+function dropText({ during, now }: Drop): string {
+  if (now === 0) return 'none of these';
+  const hasShare = now < during && now >= ALMOST_NONE * during;
+  return `${frequencyText(now)}${hasShare ? `, ${shareText(during - now, during)} less` : ''}`;
 }
 
 export type Timed = Pick<
@@ -75,105 +94,84 @@ export const keptEpisodes = (episodes: readonly Episode[]): AuditFinding['episod
     .filter(({ until }) => until > 0)
     .map(({ since, until }) => ({ since: Math.floor(since), until: Math.floor(until) }));
 
-export function timesOf(cause: Recurring, context: FindingContext): Timed {
-  const { episodes, risen } = cause;
-  const [first, last] = [episodes[0], episodes.at(-1)];
-  const hasTimes = first !== undefined && last !== undefined && last.until > 0;
+export function timesOf(context: CauseContext): Timed {
+  const { cause, programOf, rowOf } = context;
+  const episodes = keptEpisodes(cause.episodes);
+  const rounded = (perSecond: number): number => Number(perSecond.toPrecision(3));
   return {
-    when: cardWhen(cause, context),
-    since: hasTimes ? Math.floor(first.since) : null,
-    until: hasTimes ? Math.floor(last.until) : null,
-    isFromStart: first?.isFromStart === true,
-    isOngoing: hasTimes && last.isToEnd,
-    episodes: keptEpisodes(episodes),
-    changes: risen.map(({ demand }): AuditChange => {
-      const [{ traffic, before = 0, rate }] = demand.changes;
-      const { program, row } = context.shown(traffic);
-      const precise = (perSecond: number): number => Number(perSecond.toPrecision(3));
-      return {
-        caller: program.name,
-        request: requestText(row),
-        before: precise(before),
-        during: precise(rate),
-      };
-    }),
+    when: cardWhen(context),
+    since: episodes[0]?.since ?? null,
+    until: episodes.at(-1)?.until ?? null,
+    isFromStart: cause.episodes[0]?.isFromStart === true,
+    isOngoing: episodes.length > 0 && lastEpisode(cause).isToEnd,
+    episodes,
+    changes: cause.risen.map(({ demand: { top, changes } }) => ({
+      caller: programOf(top).name,
+      request: requestText(rowOf(top)),
+      before: rounded(changes[0].before ?? 0),
+      during: rounded(changes[0].rate),
+    })),
   };
 }
 
+/** Follows a rate or a count, such as ` (none before)`. Empty if the earlier rate is unknown. */
 export const beforeText = (before: number | undefined): string =>
   before === undefined ? '' : ` (${before === 0 ? 'none' : frequencyText(before)} before)`;
 
 const PAST: Readonly<Record<string, string>> = { create: 'created', delete: 'deleted' };
 
 /** Describes a configuration write, such as `kubectl (ann) created flowschemas tenants`. */
-export function writeText({ traffic, row: written }: Write, context: FindingContext): string {
-  const { program, row } = context.shown(traffic);
+export function writeText(
+  { traffic, row: written }: ConfigurationWrite,
+  context: FindingContext,
+): string {
+  const [program, row] = [context.programOf(traffic), context.rowOf(traffic)];
   const [plural = ''] = row.shape.resource.split('.');
   return `${program.name} ${PAST[row.shape.verb] ?? 'changed'} ${plural} ${subjectText([written], context)}`.trimEnd();
 }
 
 /** Names the object of a configuration write, such as `FlowSchema tenants`. */
-export const changedObject = ({ traffic, row }: Write, context: FindingContext): string =>
-  `${kindText(context.shown(traffic).row.shape.resource)} ${subjectText([row], context)}`.trimEnd();
+export const changedObject = (
+  { traffic, row }: ConfigurationWrite,
+  context: FindingContext,
+): string =>
+  `${kindText(context.rowOf(traffic).shape.resource)} ${subjectText([row], context)}`.trimEnd();
 
 /** A configuration write for a card, such as `kubectl (ann) created FlowSchema tenants`. */
-export function writeFigure(write: Write, context: FindingContext): string {
-  const { program, row } = context.shown(write.traffic);
+export function writeFigure(write: ConfigurationWrite, context: FindingContext): string {
+  const [program, row] = [context.programOf(write.traffic), context.rowOf(write.traffic)];
   return `${program.name} ${PAST[row.shape.verb] ?? 'changed'} ${changedObject(write, context)}`;
 }
 
-/** A write and its time for a card, such as `just before, kubectl created FlowSchema tenants`. */
-export const changeFigure = (write: Write, context: CauseContext): string =>
-  `${write.at > episodeOfCause(context.cause).since ? 'as it began' : 'just before'}, ${writeFigure(write, context)}`;
+export const isAfterStart = ({ at }: ConfigurationWrite, { cause }: CauseContext): boolean =>
+  at > cause.episode.since;
 
 /** Lines of evidence about when a cause occurred, and what changed then. */
-export function timeLines(cause: Recurring, context: FindingContext): string[] {
+export function timeEvidence(context: CauseContext): string[] {
+  const { cause, programOf, rowOf } = context;
   const { episodes, risen, configurationWrites } = cause;
   const time = clockFor(context.times);
-  const lines = configurationWrites
-    .slice(0, MAX_LISTED_CHANGES)
-    .map(
-      (write) =>
-        `At ${time(write.at)} UTC, ${write.at > episodeOfCause(cause).since ? 'as' : 'just before'} it began, ${writeText(write, context)}.`,
-    );
+  const lines = configurationWrites.slice(0, MAX_LISTED_CHANGES).map((write) => {
+    const when = isAfterStart(write, context) ? 'as it began' : 'just before it began';
+    return `At ${time(write.at)} UTC, ${when}, ${writeText(write, context)}.`;
+  });
   const others = risen.filter((each) => cause.kind !== 'client' || each.demand !== cause.demand);
   for (const { demand, timeShare } of others.slice(0, MAX_LISTED_CHANGES)) {
-    const [top] = demand.changes;
-    const { program, row } = context.shown(top.traffic);
-    const follows = demand.controllerWork.length > 0 ? " with the controllers' work" : '';
-    lines.push(
-      `${cause.kind === 'client' ? 'Also rose' : 'Rose when it began'}: ${program.name}, ${requestText(row)}, ${frequencyText(top.rate)}${beforeText(top.before)}; ${shareText(timeShare, 1)} of the time${follows}.`,
-    );
+    const [{ traffic, rate, before }] = demand.changes;
+    const rose = cause.kind === 'client' ? 'Also rose' : 'Rose when it began';
+    const requests = `${requestText(rowOf(traffic))}, ${frequencyText(rate)}${beforeText(before)}`;
+    const withControllers = demand.controllerWork.length > 0 ? " with the controllers' work" : '';
+    const share = `${shareText(timeShare, 1)} of the time${withControllers}`;
+    lines.push(`${rose}: ${programOf(traffic).name}, ${requests}; ${share}.`);
   }
   if (episodes.length > 1) {
+    const label = episodes.length > MAX_LISTED_EPISODES ? 'The last episodes' : 'Episodes';
     const listed = episodes
       .slice(-MAX_LISTED_EPISODES)
       .map(({ since, until }) => `${time(since)} to ${time(until)}`);
-    lines.push(
-      `${listed.length < episodes.length ? 'The last episodes' : 'Episodes'}: ${listed.join(', ')} UTC.`,
-    );
+    lines.push(`${label}: ${listed.join(', ')} UTC.`);
   }
-  const last = episodes.at(-1) ?? episodeOfCause(cause);
-  const rates = ratesAfter(cause, last, context);
-  if (rates) lines.push(`Since ${time(last.until)} UTC, it sends ${rateAfterText(rates)}.`);
+  const drop = findDrop(context);
+  if (drop) lines.push(`Since ${time(lastEpisode(cause).until)} UTC, it sends ${dropText(drop)}.`);
   return lines;
-}
-
-/** A client's requests a second in its worst episode and after its last. Undefined until that ends. */
-function ratesAfter(cause: Recurring, last: Episode, context: FindingContext): Rates | undefined {
-  const { times, bucketMs } = context;
-  const after = { since: bucketStart(last.until, bucketMs) + bucketMs, until: times?.until ?? 0 };
-  if (cause.kind !== 'client' || last.isToEnd || lengthOf(after) < MOMENT_MS) return undefined;
-  const [{ traffic, rate }] = cause.demand.changes;
-  return {
-    during: rate,
-    now: countOf(rowsWithin(traffic.rows, after, context)) / secondsOf(after),
-  };
-}
-
-function rateAfterText({ during, now }: Rates): string {
-  if (now === 0) return 'none of these';
-  // Omit the share if it might round to 100 %.
-  const hasShare = now < during && now >= during / 100;
-  return `${frequencyText(now)}${hasShare ? `, ${shareText(during - now, during)} less` : ''}`;
 }

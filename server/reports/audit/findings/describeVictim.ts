@@ -1,32 +1,29 @@
-/** The finding about a program whose requests do not get through. */
+/** The finding about programs whose requests are throttled, are refused, or fail. */
 import { counted } from '../../../common/text/numbers';
+import { countSenders, type Victim } from '../../diagnosis/causes';
 import { isOfFlowControl } from '../../diagnosis/changes';
 import { affectedText, quoteText, shareOfKindsText } from '../../diagnosis/describeCause';
-import { sendersOf, type Victim } from '../../diagnosis/causes';
 import { countOf, lengthOf } from '../../diagnosis/periods';
 import { reasonOf } from '../../diagnosis/statedCauses';
-import { commonestMessage } from '../../diagnosis/symptoms';
-import { mostCounted } from '../count/row';
-import type { LoggedTraffic } from '../rank/loggedTraffic';
+import { commonestMessage, type Symptom } from '../../diagnosis/symptoms';
 import { advice } from './advise';
 import { adviseRefused, adviseThrottled, UNDO_FLOW_CONTROL } from './adviseOthers';
 import { actionText } from './cardWords';
-import { largestThenText } from './describeClient';
+import { largestClientThenText } from './describeLargest';
 import { changedObject, writeFigure, writeText } from './describeTimes';
+import type { CauseContext } from './findingContext';
 import { findOwnTimeout, ownTimeoutText } from './ownTimeout';
 import {
-  countsByStatus,
-  EXPIRED,
-  causeNamesOf,
+  commonestStatus,
   programFinding,
-  evidenceLine,
+  requestsEvidence,
   statusEvidence,
   withStatedReason,
+  wordingOf,
   type DescribedProgram,
-  type Untimed,
+  type UntimedFinding,
 } from './programFinding';
 import { frequencyText, targetText } from './words';
-import type { CauseContext } from './findingContext';
 
 /** A copy of a program that gets more rejections a second than this is not backing off. */
 const RETRY_RATE = 5;
@@ -34,100 +31,129 @@ const RETRY_RATE = 5;
 const CHECK_TIMEOUT =
   'Find out why these requests take that long, or raise the timeout that the client sets.';
 
+/** What the wording needs to know. A finding names the program that suffers most, and counts the rest. */
+interface Victims {
+  readonly symptom: Symptom;
+  readonly areSeveral: boolean;
+  /** The name of the client whose load explains the symptom, if one does. */
+  readonly culprit: string | undefined;
+}
+
 export function describeVictim(
-  { symptom, neighbor }: Victim<LoggedTraffic>,
+  { symptom, culprit }: Victim,
   context: CauseContext,
-): Untimed {
-  const { affected, count, episode } = symptom;
-  const [most, ...others] = affected;
-  if (most === undefined) throw new Error('a symptom has affected requests');
-  const { row, program } = context.shown(most.traffic);
-  const beside = neighbor && context.shown(neighbor.top).program.name;
-  const share = `${shareOfKindsText(symptom)}${beside === undefined ? '' : `, beside ${beside}`}`;
-  const [requests, ms] = [countOf(most.rows), lengthOf(episode)];
-  const rate = ms >= 1000 ? frequencyText((1000 * requests) / ms) : undefined;
+): UntimedFinding {
+  const [{ traffic, rows }, ...otherKinds] = symptom.affected;
+  const others = countSenders([symptom]) - 1;
+  const causedBy = culprit && context.programOf(culprit.top).name;
+  const ms = lengthOf(symptom.episode);
+  // If a victim leads the report, no other finding names the largest client.
+  const leads = context.diagnosis.causes[0]?.kind === 'victim';
+
+  const describe = DESCRIBE_SYMPTOM[symptom.kind];
+  const described = describe({ symptom, areSeveral: others > 0, culprit: causedBy }, context);
+  const rate = ms >= 1000 ? frequencyText((1000 * countOf(rows)) / ms) : undefined;
   const evidence = [
-    evidenceLine(row, requests, rate, others.length),
-    most.traffic.hasExpired ? EXPIRED : statusEvidence(most.rows),
-    // If a victim leads the report, no other finding names the largest client.
-    context.diagnosis.causes[0]?.kind === 'victim' ? largestThenText(context) : '',
+    requestsEvidence(context.rowOf(traffic), countOf(rows), rate, otherKinds.length),
+    statusEvidence(traffic, rows),
+    leads ? largestClientThenText(context) : '',
+    ...(described.evidence ?? []),
   ];
-  const quote = quoteText(symptom, causeNamesOf(context));
-  const senders = sendersOf([symptom]);
-  const [is, fails, gets] = senders > 1 ? ['are', 'fail', 'get'] : ['is', 'fails', 'gets'];
-  const finding = (described: DescribedProgram): Untimed => ({
-    ...programFinding(most.traffic, { ...described, others: senders - 1 }, context),
-    ...(beside !== undefined && { causedBy: beside }),
-  });
-  const byLoad = beside === undefined ? '' : `while ${beside} loads the server`;
-  if (symptom.kind === 'throttled') {
-    const isStorm = count >= RETRY_RATE * program.instances * Math.max(1, lengthOf(episode) / 1000);
-    const write =
-      beside === undefined ? context.cause.configurationWrites.find(isOfFlowControl) : undefined;
-    return finding({
-      kind: 'throttled',
-      severity: 'error',
-      title: [
-        `${is} throttled`,
-        write ? `after a change of ${changedObject(write, context)}` : byLoad,
-      ],
-      figures: [
-        `${counted(count, 'request')} got 429`,
-        ...(write ? [writeFigure(write, context)] : []),
-      ],
-      behavior: `${is} throttled in ${share}${quote}`,
-      effect: write ? `, just after ${writeText(write, context)}` : '',
-      stated: reasonOf(most.rows),
-      evidence: [
-        ...evidence,
-        'They read nothing. The log does not show who shares its priority level.',
-      ],
-      advice: write ? UNDO_FLOW_CONTROL : adviseThrottled(program, { isStorm, neighbor: beside }),
-    });
-  }
-  if (symptom.kind === 'refused') {
-    const [status = 400] = mostCounted(countsByStatus(most.rows)) ?? [];
-    const fate = most.traffic.hasExpired ? 'end at once' : `get ${status}`;
-    const behavior = `cannot ${row.shape.verb} ${targetText(row.shape)}, as ${share} ${fate}`;
-    const refusal = {
-      kind: 'refused',
-      title: [`${fails} to ${actionText(row.shape)}`],
-      figures: [
-        `${affectedText(symptom)} ${most.traffic.hasExpired ? 'ended at once' : `got ${status}`}`,
-      ],
-      behavior,
-      evidence,
-      advice: adviseRefused(status, row),
-    } as const;
-    return finding(withStatedReason(refusal, most.rows, context));
-  }
-  const limitMs = findOwnTimeout(affected);
+  const finding = { ...described, evidence, others };
+  const withReason =
+    symptom.kind === 'refused' ? withStatedReason(finding, rows, context) : finding;
+  return {
+    ...programFinding(traffic, withReason, context),
+    ...(causedBy !== undefined && { causedBy }),
+  };
+}
+
+const DESCRIBE_SYMPTOM = {
+  throttled: describeThrottled,
+  refused: describeRefused,
+  failing: describeFailing,
+  slow: describeFailing,
+};
+
+/** Such as `12 of 40 requests of the affected kinds, beside hog`. */
+const countText = ({ symptom, culprit }: Victims): string =>
+  shareOfKindsText(symptom) + (culprit === undefined ? '' : `, beside ${culprit}`);
+
+const loadClause = (culprit: string | undefined): string =>
+  culprit === undefined ? '' : `while ${culprit} loads the server`;
+
+function describeThrottled(victims: Victims, context: CauseContext): DescribedProgram {
+  const { symptom, areSeveral, culprit } = victims;
+  const [{ traffic, rows }] = symptom.affected;
+  const program = context.programOf(traffic);
+  const seconds = Math.max(1, lengthOf(symptom.episode) / 1000);
+  const isStorm = symptom.count >= RETRY_RATE * program.instances * seconds;
+  const write =
+    culprit === undefined ? context.cause.configurationWrites.find(isOfFlowControl) : undefined;
+
+  const throttled = areSeveral ? 'are throttled' : 'is throttled';
+  const figures = [`${counted(symptom.count, 'request')} got 429`];
+  if (write) figures.push(writeFigure(write, context));
+  return {
+    kind: 'throttled',
+    severity: 'error',
+    title: [
+      throttled,
+      write ? `after a change of ${changedObject(write, context)}` : loadClause(culprit),
+    ],
+    figures,
+    behavior: `${throttled} in ${countText(victims)}${quoteText(symptom, wordingOf(context))}`,
+    effect: write ? `, just after ${writeText(write, context)}` : '',
+    stated: reasonOf(rows),
+    evidence: ['They read nothing. The log does not show who shares its priority level.'],
+    advice: write ? UNDO_FLOW_CONTROL : adviseThrottled(program, { isStorm, culprit }),
+  };
+}
+
+function describeRefused(victims: Victims, context: CauseContext): DescribedProgram {
+  const [{ traffic, rows }] = victims.symptom.affected;
+  const row = context.rowOf(traffic);
+  const status = commonestStatus(rows);
+  const [get, got] = traffic.hasExpired
+    ? ['end at once', 'ended at once']
+    : [`get ${status}`, `got ${status}`];
+  return {
+    kind: 'refused',
+    title: [`${victims.areSeveral ? 'fail' : 'fails'} to ${actionText(row.shape)}`],
+    figures: [`${affectedText(victims.symptom)} ${got}`],
+    behavior: `cannot ${row.shape.verb} ${targetText(row.shape)}, as ${countText(victims)} ${get}`,
+    advice: adviseRefused(status, row),
+  };
+}
+
+function describeFailing(victims: Victims, context: CauseContext): DescribedProgram {
+  const { symptom, areSeveral, culprit } = victims;
+  const limitMs = findOwnTimeout(symptom.affected);
+  const message = context.anonymizer ? undefined : commonestMessage(symptom);
+
+  const requests = counted(symptom.count, 'request');
+  const reduceLoad = culprit === undefined ? undefined : `Reduce the load of ${culprit} first.`;
   if (limitMs !== undefined) {
-    const reaches =
-      senders > 1
-        ? `reach ${ownTimeoutText(limitMs, 'their')}`
-        : `reaches ${ownTimeoutText(limitMs)}`;
-    return finding({
+    const reaches = areSeveral
+      ? `reach ${ownTimeoutText(limitMs, 'their')}`
+      : `reaches ${ownTimeoutText(limitMs)}`;
+    return {
       kind: 'unfinished',
       severity: 'error',
-      title: [reaches, byLoad],
-      figures: [`${counted(count, 'request')} timed out`],
-      behavior: `${reaches} in ${share}`,
-      evidence,
-      advice: advice(beside === undefined ? CHECK_TIMEOUT : `Reduce the load of ${beside} first.`),
-    });
+      title: [reaches, loadClause(culprit)],
+      figures: [`${requests} timed out`],
+      behavior: `${reaches} in ${countText(victims)}`,
+      advice: advice(reduceLoad ?? CHECK_TIMEOUT),
+    };
   }
-  const look = `Look for ${quote === '' ? 'the reason' : 'that message'} in the API server's log.`;
-  return finding({
+  const gets = areSeveral ? 'get' : 'gets';
+  const searchLog = `Look for ${message === undefined ? 'the reason' : 'that message'} in the API server's log.`;
+  return {
     kind: 'unfinished',
     severity: 'error',
-    title: [`${gets} server errors or no answer`, byLoad],
-    figures: [
-      `${counted(count, 'request')} failed`,
-      ...(quote === '' ? [] : [`"${commonestMessage(symptom) ?? ''}"`]),
-    ],
-    behavior: `${gets} a server error or no answer for ${share}${quote}`,
-    evidence,
-    advice: advice(beside === undefined ? look : `Reduce the load of ${beside} first.`),
-  });
+    title: [`${gets} server errors or no answer`, loadClause(culprit)],
+    figures: [`${requests} failed`, ...(message === undefined ? [] : [`"${message}"`])],
+    behavior: `${gets} a server error or no answer for ${countText(victims)}${quoteText(symptom, wordingOf(context))}`,
+    advice: advice(reduceLoad ?? searchLog),
+  };
 }

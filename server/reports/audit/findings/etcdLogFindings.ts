@@ -1,17 +1,18 @@
 /** What etcd's own log shows. It names no client, but has the size of each slow range. */
-import { groupBy } from '../../../common/groupBy';
 import { sum } from '../../../common/sum';
 import { bytesText, counted } from '../../../common/text/numbers';
 import { lowerFirst } from '../../../common/text/sentences';
 import { duration } from '../../../common/text/time';
 import type { AuditFinding } from '../../../protocol/audit';
 import type { Card } from '../../../protocol/report';
-import { kindsText } from '../../diagnosis/kindsText';
 import { splitRows } from '../../diagnosis/episodes';
+import { groupsOf, type NonEmpty } from '../../diagnosis/groups';
+import { kindsText } from '../../diagnosis/kindsText';
 import type { CountedRow } from '../../diagnosis/model';
-import { countOf, datesOf, meanMs } from '../../diagnosis/periods';
+import { countOf, datesOf, meanMs, msPerRequest, totalMs } from '../../diagnosis/periods';
 import { AFFECTED, OBJECTIVE_MS } from '../../diagnosis/tuning';
 import { reasonById } from '../../reasons/findReason';
+import type { Reason } from '../../reasons/model';
 import type { Anonymizer } from '../anonymize';
 import type { TallyRow } from '../count/row';
 import type { RequestTally } from '../count/tally';
@@ -22,6 +23,7 @@ import { betweenText, clockFor } from './words';
 
 /** A slow range below this size is slow because it waits, not because it is large. */
 const LARGE_RANGE_BYTES = 1e6;
+/** etcd reads one key from memory, so a read is slow sooner than a write. */
 const SLOW_KEY_MS = 500;
 
 const isLarge = ({ shape, slow }: TallyRow): boolean =>
@@ -29,57 +31,58 @@ const isLarge = ({ shape, slow }: TallyRow): boolean =>
   slow.sized > 0 &&
   slow.bytes >= LARGE_RANGE_BYTES * slow.sized;
 
+/** A slow disk comes first, then large ranges. Slow small requests matter only if the disk is fine. */
 export function etcdLogFindings({ table, span }: RequestTally, names?: Anonymizer): AuditFinding[] {
   const all = [...table.rows.values()];
   const countedRows = (rows: readonly TallyRow[]): CountedRow[] =>
     rows.flatMap(({ series }) => series.rows(span));
-  const totalMs = (rows: readonly TallyRow[]): number => sum(countedRows(rows).map(({ ms }) => ms));
-  const byRange = groupBy(
-    all.filter(isLarge),
-    ({ shape }) => `${shape.verb} ${shape.resource} ${shape.scope} ${String(shape.limit === '0')}`,
-  );
-  const findings = [...byRange.values()]
-    .filter((rows) => totalMs(rows) >= OBJECTIVE_MS.object)
-    .sort((a, b) => totalMs(b) - totalMs(a))
-    .map((rows) => rangeFinding(rows, countedRows(rows), names));
+  const ranges = groupsOf(all.filter(isLarge), rangeKey)
+    .map((rows) => ({ rows, counts: countedRows(rows) }))
+    .filter(({ counts }) => totalMs(counts) >= OBJECTIVE_MS.object)
+    .sort((a, b) => totalMs(b.counts) - totalMs(a.counts))
+    .map(({ rows, counts }) => rangeFinding(rows, counts, names));
   const syncs = countedRows(all.filter(({ shape }) => shape.verb === DISK_SYNC));
+  const disk = reasonById('etcd-slow-disk');
+  if (disk !== undefined && syncs.length > 0) return [diskFinding(syncs, disk), ...ranges];
   const small = all
-    .filter((row) => row.shape.verb !== DISK_SYNC && !isLarge(row))
+    .filter((row) => !isLarge(row))
     .flatMap((row) => {
       const slowMs = row.shape.verb === 'get' ? SLOW_KEY_MS : OBJECTIVE_MS.object;
-      return countedRows([row]).filter(({ ms, timed }) => timed > 0 && ms / timed >= slowMs);
+      return countedRows([row]).filter((each) => msPerRequest(each) >= slowMs);
     });
-  const disk = reasonById('etcd-slow-disk');
-  if (disk !== undefined && syncs.length > 0) {
-    const writes = counted(countOf(syncs), 'slow write');
-    const found = finding('etcd', syncs, {
-      title: disk.title(''),
-      figures: [writes],
-      what: `etcd logged ${writes} to disk`,
-      change: disk.advice,
-      evidence: disk.meaning,
-    });
-    findings.unshift({ ...found, basis: 'stated', reason: disk.id });
-  } else if (countOf(small) >= AFFECTED.count) {
-    findings.push(
-      finding('etcd', small, {
-        title: 'etcd is slow even for small requests',
-        figures: [counted(countOf(small), 'slow request')],
-        what: `etcd was slow to answer ${counted(countOf(small), 'small request')}`,
-        change: 'Look at the disk, the CPU and the leader of etcd.',
-        evidence: 'Their size does not explain it.',
-      }),
-    );
-  }
-  return findings;
+  return countOf(small) >= AFFECTED.count ? [...ranges, smallRequestsFinding(small)] : ranges;
 }
 
+const rangeKey = ({ shape }: TallyRow): string =>
+  `${shape.verb} ${shape.resource} ${shape.scope} ${String(shape.limit === '0')}`;
+
+function diskFinding(syncs: readonly CountedRow[], disk: Reason): AuditFinding {
+  const writes = counted(countOf(syncs), 'slow write');
+  const found = finding('etcd', syncs, {
+    title: disk.title(''),
+    figures: [writes],
+    what: `etcd logged ${writes} to disk`,
+    change: disk.advice,
+    evidence: disk.meaning,
+  });
+  return { ...found, basis: 'stated', reason: disk.id };
+}
+
+const smallRequestsFinding = (rows: readonly CountedRow[]): AuditFinding =>
+  finding('etcd', rows, {
+    title: 'etcd is slow even for small requests',
+    figures: [counted(countOf(rows), 'slow request')],
+    what: `etcd was slow to answer ${counted(countOf(rows), 'small request')}`,
+    change: 'Look at the disk, the CPU and the leader of etcd.',
+    evidence: 'Their size does not explain it.',
+  });
+
 function rangeFinding(
-  rows: readonly TallyRow[],
+  rows: NonEmpty<TallyRow>,
   counts: readonly CountedRow[],
   names: Anonymizer | undefined,
 ): AuditFinding {
-  const { verb, resource = '', scope, limit } = rows[0]?.shape ?? {};
+  const { verb, resource, scope, limit } = rows[0].shape;
   const total = (name: keyof TallyRow['slow']): number => sum(rows.map(({ slow }) => slow[name]));
   const size = (ranges: number): string =>
     `${counted(Math.round(total('keys') / ranges), 'key')} and ${bytesText(total('bytes') / ranges)}`;

@@ -3,39 +3,43 @@ import { sum } from '../../../common/sum';
 import { isHalfOrMore } from '../../diagnosis/majority';
 import type { PricedRow } from '../rank/priceRows';
 
-interface Owner {
+/** The program that sends a row's requests. */
+interface Program {
   readonly instances: number;
   readonly rows: readonly PricedRow[];
 }
 
 /** The informers that a program needs for this row: one for each copy and namespace. */
-export const informersOf = ({ row }: PricedRow, { instances }: Owner): number =>
+export const informersOf = ({ row }: PricedRow, { instances }: Program): number =>
   Math.max(instances, row.namespaceCount);
 
 /** Whether the program's copies read the same objects twice or more. */
-export const readsAgain = (priced: PricedRow, owner: Owner): boolean =>
-  priced.repeats >= 2 * informersOf(priced, owner);
+export const readsAgain = (priced: PricedRow, program: Program): boolean =>
+  priced.repeats >= 2 * informersOf(priced, program);
 
-const watchesOf = ({ row: { shape } }: PricedRow, { rows }: Owner): PricedRow[] =>
+const watchesOf = ({ row: { shape } }: PricedRow, { rows }: Program): PricedRow[] =>
   rows.filter(({ row }) => row.shape.verb === 'watch' && row.shape.resource === shape.resource);
 
-/** An informer watches after each list. client-go's also shows in its useless limit with version 0. */
-export function isOfInformer(priced: PricedRow, owner: Owner): boolean {
+/**
+ * Whether an informer sends these lists: a watch follows at least half of them. client-go's informer
+ * also gives itself away by `limit=500` with `resourceVersion=0`, although the cache ignores that limit.
+ */
+export function isOfInformer(priced: PricedRow, program: Program): boolean {
   const { limit, resourceVersion } = priced.row.shape;
-  const watches = sum(watchesOf(priced, owner).map(({ worked }) => worked));
+  const watches = sum(watchesOf(priced, program).map(({ worked }) => worked));
   const isOfClientGo = watches > 0 && limit === '500' && resourceVersion === '0';
   return isOfClientGo || isHalfOrMore(watches, priced.repeats);
 }
 
 /** Whether the program resumes watches, as informers do. */
-export const hasInformers = ({ rows }: Owner): boolean =>
+export const hasInformers = ({ rows }: Program): boolean =>
   rows.some(
     ({ row: { shape } }) => shape.kind === 'watch' && shape.scope !== 'object' && shape.hasQuery,
   );
 
 /** Whether these are informers that start: each copy reads once, and its watch stays open. */
-export function isStartUp(priced: PricedRow, owner: Owner): boolean {
-  if (readsAgain(priced, owner)) return false;
-  const open = watchesOf(priced, owner).map(({ worked, row }) => worked - row.shortWatches);
+export function isStartUp(priced: PricedRow, program: Program): boolean {
+  if (readsAgain(priced, program)) return false;
+  const open = watchesOf(priced, program).map(({ worked, row }) => worked - row.shortWatches);
   return isHalfOrMore(sum(open), priced.repeats);
 }

@@ -1,28 +1,27 @@
 /** Requests that end at the `timeout=` that their client sets. */
 import { duration } from '../../../common/text/time';
 import { hasFailed, type CountedRow } from '../../diagnosis/model';
-import { countOf } from '../../diagnosis/periods';
+import { countOf, msPerRequest } from '../../diagnosis/periods';
 import type { Affected } from '../../diagnosis/symptoms';
-import { askedTimeoutMs, REQUEST_TIMEOUT_MS } from '../log/timeLimit';
-import type { LoggedTraffic } from '../rank/loggedTraffic';
-import { NEARLY_ALL } from './mainObject';
+import { REQUEST_TIMEOUT_MS } from '../log/timeLimit';
+import { NEARLY_ALL } from './mainRequests';
 
 /** A client's clock starts before the server's, and the server takes a moment to notice the end. */
 const TOLERANCE = { earlyShare: 0.1, lateMs: 2000 } as const;
 
 /** The client's limit in milliseconds, if nearly all of these failures came when it ran out. */
-export function findOwnTimeout(requests: readonly Affected<LoggedTraffic>[]): number | undefined {
-  const limitMs = requests[0] && askedTimeoutMs(requests[0].traffic.priced.row.uri);
+export function findOwnTimeout(requests: readonly Affected[]): number | undefined {
+  const limitMs = requests[0]?.traffic.timeoutMs;
   if (!limitMs || limitMs >= REQUEST_TIMEOUT_MS) return undefined;
   const isAtLimit = (row: CountedRow): boolean => {
-    const ms = row.ms / row.timed;
+    const ms = msPerRequest(row);
     // Any other error that comes just before the limit is the server's own.
     const earlyShare = row.status === 504 || row.status === 0 ? TOLERANCE.earlyShare : 0;
     return ms >= (1 - earlyShare) * limitMs && ms <= limitMs + TOLERANCE.lateMs;
   };
   const failed = requests.flatMap(({ rows }) => rows.filter(hasFailed));
   const timedOut = requests
-    .filter(({ traffic }) => askedTimeoutMs(traffic.priced.row.uri) === limitMs)
+    .filter(({ traffic }) => traffic.timeoutMs === limitMs)
     .flatMap(({ rows }) => rows.filter((row) => hasFailed(row) && isAtLimit(row)));
   return countOf(timedOut) > NEARLY_ALL * countOf(failed) ? limitMs : undefined;
 }

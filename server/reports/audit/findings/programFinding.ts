@@ -4,36 +4,39 @@ import { counted, thousands } from '../../../common/text/numbers';
 import { lowerFirst } from '../../../common/text/sentences';
 import type { AuditAdvice, AuditFinding, FindingKind } from '../../../protocol/audit';
 import type { Basis, Severity } from '../../../protocol/report';
-import { titleOf, type CauseNames } from '../../diagnosis/describeCause';
-import { episodeOfCause } from '../../diagnosis/causes';
-import type { CountedRow } from '../../diagnosis/model';
+import { titleOf, type Wording } from '../../diagnosis/describeCause';
+import { totalsOf, type Total } from '../../diagnosis/groups';
+import { wasServed, type CountedRow, type Traffic } from '../../diagnosis/model';
 import { countOf } from '../../diagnosis/periods';
 import { reasonOf } from '../../diagnosis/statedCauses';
 import type { StatedReason } from '../../reasons/model';
-import type { LoggedTraffic } from '../rank/loggedTraffic';
 import type { RankedProgram, RankedRow } from '../rank/rankPrograms';
 import { advice, adviceLine } from './advise';
 import { fitTitle } from './cardWords';
 import { traitNamer } from './describeComparison';
 import { whenText, type Timed } from './describeTimes';
-import { clockFor, requestText } from './words';
 import type { CauseContext } from './findingContext';
+import { clockFor, requestText } from './words';
 
-export type Untimed = Omit<AuditFinding, keyof Timed | 'auditIDs'>;
+/** A finding before `describeFinding` adds its times and audit IDs. */
+export type UntimedFinding = Omit<AuditFinding, keyof Timed | 'auditIDs'>;
 
-export function causeNamesOf(context: CauseContext): CauseNames<LoggedTraffic> {
-  const { times, shown, anonymizer, cause } = context;
+/** How a log's report names things in the sentences that it shares with `metrics`. */
+export function wordingOf(context: CauseContext): Wording {
+  const { times, rowOf, anonymizer } = context;
   return {
+    calmMs: context.diagnosis.calmMs,
     time: clockFor(times),
-    when: (episode) => whenText(episode, cause.episodes, context),
+    when: (episode) => whenText(episode, context),
     stated: (stated) => anonymizer?.stated(stated) ?? stated.name,
     trait: traitNamer(context),
     compared: context.contrast?.suffering.count,
     quotes: anonymizer === undefined,
-    resource: (traffic) => shown(traffic).row.shape.resource,
+    resource: (traffic) => rowOf(traffic).shape.resource,
   };
 }
 
+/** The parts from which `programFinding` builds a card and a summary. */
 export interface DescribedProgram {
   readonly kind: FindingKind;
   /** The card's title, after the program's name. Parts after the first are added where they fit. */
@@ -55,12 +58,13 @@ export interface DescribedProgram {
 }
 
 export function programFinding(
-  top: LoggedTraffic,
+  top: Traffic,
   described: DescribedProgram,
   context: CauseContext,
-): Untimed {
-  const { program, row } = context.shown(top);
+): UntimedFinding {
+  const [program, row] = [context.programOf(top), context.rowOf(top)];
   const { kind, behavior, effect = '', evidence = [], stated, others = 0 } = described;
+  const when = whenText(context.cause.episode, context);
   const name = others === 0 ? program.name : `${program.name} and ${counted(others, 'other')}`;
   return {
     kind,
@@ -72,61 +76,60 @@ export function programFinding(
     ...(stated && { reason: stated.reason.id }),
     program: program.program,
     caller: program.name,
-    summary: `${name} ${behavior}${causeNamesOf(context).when(episodeOfCause(context.cause))}${effect}: ${lowerFirst(described.advice.change)}`,
+    summary: `${name} ${behavior}${when}${effect}: ${lowerFirst(described.advice.change)}`,
     evidence: [...evidence, whoText(program)],
     advice: described.advice,
     uri: row.uri ?? null,
   };
 }
 
+/** Such as `It calls as 3 accounts (ann, …), from 10.0.0.7.` */
 function whoText({ users, addresses, impersonators }: RankedProgram): string {
-  const some = (names: readonly string[], one: string, many: string): string =>
-    names.length === 1
-      ? names.join()
-      : `${counted(names.length, one, many)} (${names[0] ?? ''}, …)`;
-  const parts = [
-    impersonators.length > 0 &&
-      `as ${some(impersonators, 'account', 'accounts')} for ${some(users, 'user', 'users')}`,
-    impersonators.length === 0 && users.length > 0 && `as ${some(users, 'account', 'accounts')}`,
-    addresses.length > 0 && `from ${some(addresses, 'address', 'addresses')}`,
-  ].filter((part) => part !== false);
+  const some = ([first = '', ...others]: readonly string[], one: string, many?: string): string =>
+    others.length === 0 ? first : `${counted(others.length + 1, one, many)} (${first}, …)`;
+  const parts: string[] = [];
+  if (impersonators.length > 0)
+    parts.push(`as ${some(impersonators, 'account')} for ${some(users, 'user')}`);
+  else if (users.length > 0) parts.push(`as ${some(users, 'account')}`);
+  if (addresses.length > 0) parts.push(`from ${some(addresses, 'address', 'addresses')}`);
   return parts.length === 0 ? '' : `It calls ${parts.join(', ')}.`;
 }
 
-/** A line of evidence, such as `40 × list pods -A, 5.7 a second`. */
-export function evidenceLine(
+/** Such as `40 × list pods -A, 5.7 a second, and 2 other kinds of request.` */
+export function requestsEvidence(
   row: RankedRow,
   count: number,
   rates: string | undefined,
-  others: number,
+  otherKinds: number,
 ): string {
-  const rate = rates === undefined ? '' : `, ${rates}`;
-  const more =
-    others > 0 ? `, and ${counted(others, 'other kind of request', 'other kinds of request')}` : '';
-  return `${thousands(count)} × ${requestText(row)}${rate}${more}.`;
+  const parts = [`${thousands(count)} × ${requestText(row)}`];
+  if (rates !== undefined) parts.push(rates);
+  if (otherKinds > 0) parts.push(`and ${counted(otherKinds, 'other kind')} of request`);
+  return `${parts.join(', ')}.`;
 }
 
-export function countsByStatus(rows: readonly CountedRow[]): Map<number, number> {
-  const counts = new Map<number, number>();
-  for (const { status, count } of rows) counts.set(status, (counts.get(status) ?? 0) + count);
-  return counts;
-}
+export const countStatuses = (rows: readonly CountedRow[]): Total<number>[] =>
+  totalsOf(rows.map(({ status, count }) => [status, count]));
 
-/** Counts failures by status, such as `Of these, 20 got 403 and 3 have no end.` */
-export function statusEvidence(rows: readonly CountedRow[]): string {
-  const fateOf = ({ status, timed }: CountedRow): string => {
+export const commonestStatus = (rows: readonly CountedRow[]): number =>
+  countStatuses(rows)[0]?.[0] ?? 0;
+
+const EXPIRED =
+  'Each ends at once, as a watch does whose resourceVersion has expired. The log has 200 for the 410 Gone inside it.';
+
+/** Counts failures by status, such as `Of these, 20 got 403, 3 were cut off.` */
+export function statusEvidence({ hasExpired }: Traffic, rows: readonly CountedRow[]): string {
+  if (hasExpired) return EXPIRED;
+  const resultOf = ({ status, timed }: CountedRow): string => {
     if (status >= 400) return `got ${status}`;
     return timed > 0 ? 'were cut off' : 'have no end in the log';
   };
-  const unserved = rows.filter(({ outcome }) => outcome !== 'served');
-  const parts = [...groupBy(unserved, fateOf)].map(
-    ([fate, same]) => `${thousands(countOf(same))} ${fate}`,
+  const unserved = rows.filter((row) => !wasServed(row));
+  const parts = [...groupBy(unserved, resultOf)].map(
+    ([result, same]) => `${thousands(countOf(same))} ${result}`,
   );
   return parts.length === 0 ? '' : `Of these, ${parts.join(', ')}.`;
 }
-
-export const EXPIRED =
-  'Each ends at once, as a watch does whose resourceVersion has expired. The log has 200 for the 410 Gone inside it.';
 
 /** If the refusals state their reason, it decides the advice. */
 export function withStatedReason(
@@ -136,7 +139,7 @@ export function withStatedReason(
 ): DescribedProgram {
   const stated = reasonOf(refused);
   if (stated === undefined) return described;
-  const names = causeNamesOf(context);
+  const names = wordingOf(context);
   const { reason, detail } = stated;
   return {
     ...described,

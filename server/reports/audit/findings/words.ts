@@ -1,4 +1,4 @@
-/** Requests, times and amounts of work, as the report names them. */
+/** How the report writes requests, times and rates. */
 import { UNKNOWN } from '../../../common/text/figures';
 import { counted, thousands } from '../../../common/text/numbers';
 import { utcClock, utcDay } from '../../../common/text/utcTime';
@@ -8,7 +8,8 @@ import { isRead, type RequestShape } from '../count/requestShape';
 import { MAX_ROW_NAMESPACES, type TallyRow } from '../count/row';
 import type { WrittenObject } from '../rank/rankPrograms';
 
-interface Named {
+/** Requests of one shape, and the namespaces that they were sent to. */
+interface Requests {
   readonly shape: RequestShape;
   readonly namespaces: readonly string[];
   readonly row?: Pick<TallyRow, 'countedNamespaces'>;
@@ -19,8 +20,8 @@ export const targetText = ({ resource, subresource }: RequestShape): string =>
   subresource === '' && resource !== '' ? resource : `${resource}/${subresource}`;
 
 /** A request in one line, such as `list pods -A -l app=nginx limit=500`. */
-export function requestText(named: Named): string {
-  const { shape } = named;
+export function requestText(requests: Requests): string {
+  const { shape } = requests;
   const { labelSelector, fieldSelector, limit, resourceVersion, resourceVersionMatch } = shape;
   const options = [
     labelSelector !== '' && `-l ${labelSelector}`,
@@ -32,10 +33,10 @@ export function requestText(named: Named): string {
     shape.isContinued && '(next pages)',
     !shape.hasQuery && shape.kind === 'list' && '(options unknown)',
   ].filter((text) => text !== false);
-  return [shape.verb, targetText(shape), ...scopeWords(named), ...options].join(' ');
+  return [shape.verb, targetText(shape), ...scopeWords(requests), ...options].join(' ');
 }
 
-function scopeWords({ shape, namespaces, row }: Named): string[] {
+function scopeWords({ shape, namespaces, row }: Requests): string[] {
   if (shape.scope === 'all') return isRead(shape) ? ['-A'] : [];
   if (shape.scope === 'object') return [];
   const count = Math.max(namespaces.length, row?.countedNamespaces ?? 0);
@@ -47,7 +48,7 @@ function scopeWords({ shape, namespaces, row }: Named): string[] {
 export const writtenObjectText = ({ namespace, name }: Omit<WrittenObject, 'writes'>): string =>
   namespace === '' ? name : `${namespace}/${name}`;
 
-/** Writes a time, with its day if the period has several. */
+/** Returns a formatter for times. It writes each with its day if the period has several. */
 export function clockFor(period: Period | undefined): (at: number) => string {
   const hasDays = period !== undefined && utcDay(period.since) !== utcDay(period.until);
   return (at) => (hasDays ? `${utcDay(at)} ${utcClock(at)}` : utcClock(at));
@@ -58,14 +59,15 @@ export const betweenText = (from: string, to: string): string =>
 
 /** `12 a second`, `2.5 a minute`. */
 export function frequencyText(perSecond: number): string {
-  const units = [
-    [1, 'a second'],
-    [60, 'a minute'],
-  ] as const;
-  const [seconds, unit] = units.find(([each]) => perSecond * each >= 1) ?? [3600, 'an hour'];
-  const rate = perSecond * seconds;
-  return `${rate < 9.95 ? rate.toFixed(1).replace(/\.0$/, '') : thousands(rate)} ${unit}`;
+  if (perSecond >= 1) return `${rateText(perSecond)} a second`;
+  return 60 * perSecond >= 1
+    ? `${rateText(60 * perSecond)} a minute`
+    : `${rateText(3600 * perSecond)} an hour`;
 }
+
+/** A rate that rounds to less than 10 keeps one decimal. */
+const rateText = (rate: number): string =>
+  rate < 9.95 ? rate.toFixed(1).replace(/\.0$/, '') : thousands(rate);
 
 function perMinute(perSecond: number): string {
   const rate = 60 * perSecond;

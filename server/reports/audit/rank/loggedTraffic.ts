@@ -8,11 +8,11 @@ import {
   LEASES,
   type ComparedRow,
   type CountedInput,
-  type ListCost,
-  type TrafficKind,
-  type Sender,
   type InputSpan,
+  type ListCost,
+  type Sender,
   type Traffic,
+  type TrafficKind,
 } from '../../diagnosis/model';
 import { countOf, lengthOf, quantile } from '../../diagnosis/periods';
 import { AFFECTED, CALM_MS, HUGE_LIST_MS, MOMENT_MS, OBJECTIVE_MS } from '../../diagnosis/tuning';
@@ -28,12 +28,10 @@ import {
 import { copiesOf, mostCounted, type TallyRow } from '../count/row';
 import type { RequestTally } from '../count/tally';
 import { isStartUp } from '../findings/informers';
+import { askedTimeoutMs } from '../log/timeLimit';
 import { readsEtcd, usesNodeIndex, type Price, type PricedRow } from './priceRows';
 
-export interface LoggedTraffic extends Traffic, RowWithPrice {
-  /** Watches from a resourceVersion that end at once. The log has 200 for the 410 inside them. */
-  readonly hasExpired: boolean;
-}
+export type LoggedTraffic = Traffic & RowWithPrice;
 
 export interface RowWithPrice {
   readonly priced: PricedRow;
@@ -43,7 +41,7 @@ export interface RowWithPrice {
 export function loggedTraffic(
   all: readonly RowWithPrice[],
   { span: time, kept }: RequestTally,
-): CountedInput<LoggedTraffic> {
+): Omit<CountedInput, 'traffic'> & { readonly traffic: readonly LoggedTraffic[] } {
   const span = time.covered;
   const counted = all.map(({ priced }) => priced.row);
   const [listMs, waitMs] = [wholeListMs(counted), tracedWaitMs(counted)];
@@ -91,6 +89,7 @@ export function loggedTraffic(
         namespaces: row.namespaces,
         target: kind === 'write' && 2 * writes > priced.worked ? target : undefined,
         messages: row.messages,
+        timeoutMs: askedTimeoutMs(row.uri),
       };
     });
   });

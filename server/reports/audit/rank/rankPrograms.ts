@@ -51,7 +51,7 @@ const byLoad = (a: { load: number }, b: { load: number }): number => b.load - a.
 /** Groups the traffic by program, heaviest first. */
 export function rankPrograms(
   traffic: readonly LoggedTraffic[],
-  diagnosis: Diagnosis<LoggedTraffic>,
+  diagnosis: Diagnosis,
   timeline: AuditTimeline,
 ): RankedProgram[] {
   const ranked = traffic.map((each) => rankRow(each, diagnosis, timeline)).sort(byLoad);
@@ -67,12 +67,12 @@ export const findOwners = (
 
 function rankRow(
   traffic: LoggedTraffic,
-  { demandOf, scale }: Diagnosis<LoggedTraffic>,
+  { input, scale }: Diagnosis,
   timeline: AuditTimeline,
 ): RankedRow {
   const { priced, price } = traffic;
   const { row, request } = priced;
-  const { total, workOf, mayReadSlowly } = demandOf(traffic);
+  const { total, workOf, mayReadSlowly } = input.demandOf(traffic);
   const [object, writes = 0] =
     (traffic.kind === 'write' ? mostCounted(row.objects) : undefined) ?? [];
   const [namespace = '', ...name] = object?.split('/') ?? [];

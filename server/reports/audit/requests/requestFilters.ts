@@ -1,17 +1,16 @@
 /** Which single requests are behind a finding, an entry of the timeline or a row of the table. */
 import type { AuditContrast } from '../../../protocol/audit';
+import type { RequestFilter } from '../../../protocol/requestFilter';
 import { symptomsOf } from '../../diagnosis/causes';
 import type { RecurringCause } from '../../diagnosis/diagnose';
 import { spanning } from '../../diagnosis/episodes';
 import type { Period } from '../../diagnosis/model';
+import type { SenderDemand } from '../../diagnosis/senderDemand';
 import type { Symptom } from '../../diagnosis/symptoms';
 import type { Entry } from '../../diagnosis/timeline';
 import { OBJECTIVE_MS } from '../../diagnosis/tuning';
-import type { LoggedTraffic } from '../rank/loggedTraffic';
-import type { RankedProgram } from '../rank/rankPrograms';
-import type { RequestFilter } from '../../../protocol/requestFilter';
 import type { FindingContext } from '../findings/findingContext';
-import type { SenderDemand } from '../../diagnosis/senderDemand';
+import type { RankedProgram } from '../rank/rankPrograms';
 
 /** Undefined if the input has no single requests for it. */
 type Filter = RequestFilter | undefined;
@@ -28,28 +27,28 @@ const during = ({ since, until }: Period): RequestFilter =>
 
 /** Programs that rose together are selected by what they share, or else only by their time. */
 function filterOfDemand(
-  { top, episode }: SenderDemand<LoggedTraffic>,
-  { risers, episode: together }: Entry<LoggedTraffic>,
+  { top, episode }: SenderDemand,
+  { risers, episode: together }: Entry,
   context: FindingContext,
 ): Filter {
-  const own = filterOfProgram(context.shown(top).program);
+  const own = filterOfProgram(context.programOf(top));
   if (own === undefined || risers === undefined) return own && { ...during(episode), ...own };
   // An exported page has the filters, and a trait has the real name.
   return { ...during(together), caller: context.anonymizer ? undefined : risers.shared?.values[0] };
 }
 
-const hasExpiredWatches = (symptoms: readonly Symptom<LoggedTraffic>[]): boolean =>
+const hasExpiredWatches = (symptoms: readonly Symptom[]): boolean =>
   symptoms.some(({ affected }) => affected.some(({ traffic }) => traffic.hasExpired));
 
 /** `slowMs` is the limit that the card's comparison took, if there is one. */
 function filterOfSymptoms(
-  symptoms: readonly Symptom<LoggedTraffic>[],
+  symptoms: readonly Symptom[],
   period: Period,
   slowMs: number | undefined,
-  { shown }: FindingContext,
+  { programOf }: FindingContext,
 ): Filter {
   const affected = symptoms.flatMap((each) => each.affected);
-  const [program, ...others] = new Set(affected.map(({ traffic }) => shown(traffic).program));
+  const [program, ...others] = new Set(affected.map(({ traffic }) => programOf(traffic)));
   if (program === undefined || program.isCounted) return undefined;
   const own = { ...during(period), ...(others.length === 0 && filterOfProgram(program)) };
   // The log has 200 for a watch that has expired.
@@ -64,7 +63,7 @@ function filterOfSymptoms(
 
 /** A client's own requests, and then those that its card counts as suffering. */
 export function filtersOfCause(
-  cause: RecurringCause<LoggedTraffic>,
+  cause: RecurringCause,
   contrast: AuditContrast | undefined,
   context: FindingContext,
 ): RequestFilter[] {
@@ -82,7 +81,7 @@ export function filtersOfCause(
 }
 
 export function filterOfEntry(
-  entry: Entry<LoggedTraffic>,
+  entry: Entry,
   contrast: AuditContrast | undefined,
   context: FindingContext,
 ): Filter {

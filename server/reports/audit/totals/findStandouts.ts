@@ -45,7 +45,7 @@ export function findStandouts(all: readonly TotalsRow[]): Standout[] {
     ...findSilences(totals).map((gap) => ({ ...gap, measure: 'silence' as const })),
   ];
   return splitAtPauses(marked.sort((a, b) => a.since - b.since)).map((run) => {
-    const since = (run[0] as Period).since;
+    const since = run[0].since;
     const period = { since, until: Math.max(...run.map(({ until }) => until)) };
     const own = within(totals, period);
     const around = within(totals, widened(period, Math.max(CALM_BEFORE_MS, bucketMs))).filter(

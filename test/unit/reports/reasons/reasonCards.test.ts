@@ -22,8 +22,14 @@ describe('the card of a stated reason', () => {
           episode,
           effects: [],
         },
-        undefined,
-        { resource: () => '', stated: () => name, quotes: false, when: () => '', time: String },
+        {
+          calmMs: undefined,
+          resource: () => '',
+          stated: () => name,
+          quotes: false,
+          when: () => '',
+          time: String,
+        },
       );
       expect(title.split(' ').length).toBeLessThanOrEqual(MAX_TITLE_WORDS);
       expect(nextStep.length).toBeLessThanOrEqual(MAX_STEP_LENGTH);

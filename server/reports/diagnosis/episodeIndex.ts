@@ -13,20 +13,19 @@ function hoursOf(since: number, until: number): number[] | undefined {
   return Array.from({ length: last - first + 1 }, (_, i) => first + i);
 }
 
-export class PeriodIndex<T> {
-  private readonly items: T[] = [];
+export type HasEpisode = { readonly episode: Period };
+
+export class EpisodeIndex<T extends HasEpisode = HasEpisode> {
+  readonly items: T[] = [];
   /** The positions in `items`, for each hour that an item touches. */
   private readonly byHour = new Map<number | 'long', number[]>();
 
-  constructor(
-    private readonly periodOf: (item: T) => Period,
-    items: readonly T[] = [],
-  ) {
+  constructor(items: readonly T[] = []) {
     for (const item of items) this.add(item);
   }
 
   add(item: T): void {
-    const { since, until } = this.periodOf(item);
+    const { since, until } = item.episode;
     for (const hour of hoursOf(since, until) ?? (['long'] as const)) {
       const positions = this.byHour.get(hour) ?? [];
       this.byHour.set(hour, positions);
@@ -36,7 +35,7 @@ export class PeriodIndex<T> {
   }
 
   during(period: Period): T[] {
-    return this.near(period).filter((item) => overlaps(this.periodOf(item), period));
+    return this.near(period).filter((item) => overlaps(item.episode, period));
   }
 
   /** All items that overlap the period, and some that are only near it, in the order added. */
@@ -47,7 +46,3 @@ export class PeriodIndex<T> {
     return [...new Set(positions)].sort((a, b) => a - b).map((at) => this.items[at] as T);
   }
 }
-
-export const indexByEpisode = <T extends { readonly episode: Period }>(
-  items: readonly T[] = [],
-): PeriodIndex<T> => new PeriodIndex(({ episode }: T) => episode, items);

@@ -1,0 +1,109 @@
+/** Finds the requests that a sender's finding is about, and the object that most of them are for. */
+import { sum } from '../../../common/sum';
+import { extraWork, workOf, type RateChange } from '../../diagnosis/changes';
+import { totalsOf, type Total } from '../../diagnosis/groups';
+import { rowsOf, wasServed, type CountedRow } from '../../diagnosis/model';
+import { countOf } from '../../diagnosis/periods';
+import type { SenderDemand } from '../../diagnosis/senderDemand';
+import type { Affected } from '../../diagnosis/symptoms';
+import { shapeKey, withAnyValues } from '../count/requestShape';
+import type { RankedProgram, RankedRow } from '../rank/rankPrograms';
+import type { FindingContext } from './findingContext';
+import { writtenObjectText } from './words';
+
+/** A sender's heaviest requests in an episode, with those that differ only in selector values. */
+export interface MainRequests {
+  readonly demand: SenderDemand;
+  readonly changes: readonly RateChange[];
+  readonly rows: readonly CountedRow[];
+  readonly count: number;
+  /** Requests a second. `before` is undefined if the log begins too late to show it. */
+  readonly rate: number;
+  readonly before: number | undefined;
+  /** Their share of all load in the episode, with the controllers' work that the sender triggers. */
+  readonly share: number;
+  readonly row: RankedRow;
+  readonly program: RankedProgram;
+}
+
+export function findMainRequests(demand: SenderDemand, context: FindingContext): MainRequests {
+  const keyOf = ({ traffic }: RateChange): string => {
+    const { program, shape } = context.rowOf(traffic).row;
+    return `${program.id} ${shapeKey(withAnyValues(shape))}`;
+  };
+  const [top] = demand.changes;
+  const topKey = keyOf(top);
+  const changes = demand.changes.filter((each) => keyOf(each) === topKey);
+  const rows = rowsOf(changes);
+  const triggeredWork = sum(demand.controllerWork.map(extraWork));
+  const ownWork = ((demand.work - triggeredWork) * workOf(changes)) / workOf(demand.changes);
+  return {
+    demand,
+    changes,
+    rows,
+    count: countOf(rows),
+    rate: sum(changes.map(({ rate }) => rate)),
+    before: top.before === undefined ? undefined : sum(changes.map(({ before = 0 }) => before)),
+    share: (demand.share * (triggeredWork + ownWork)) / demand.work,
+    row: context.rowOf(demand.top),
+    program: context.programOf(demand.top),
+  };
+}
+
+/** An object's name as the report shows it, such as `shop/web`, and a lower bound on its requests. */
+export type MainObject = Readonly<{ name: string; count: number }>;
+/** A finding names an object if more than this share of the requests are for it. */
+const MOST = 0.5;
+/** A title or a rate speaks of all requests, so it needs this share. */
+export const NEARLY_ALL = 0.9;
+
+/** The object that more than `share` of the requests are for, if there is one. */
+export function findMainObject(
+  requests: readonly Affected[],
+  context: FindingContext,
+  share = MOST,
+): MainObject | undefined {
+  const counts = requests
+    .filter(({ traffic }) => traffic.resource === requests[0]?.traffic.resource)
+    .flatMap((each) => [...countObjects(each, context)]);
+  return nameCommonest(counts, share * countOf(rowsOf(requests)), context);
+}
+
+/** A lower bound on the requests for each object. */
+function countObjects({ traffic, rows }: Affected, { rowOf }: FindingContext): Map<string, number> {
+  // The subject of Kubernetes' writes is a workload, not an object.
+  const hasWorkloads = traffic.sender.isKubernetes && traffic.kind === 'write';
+  const counts = new Map(hasWorkloads ? [] : countSubjects(rows));
+  // The counts of the whole log give a second lower bound, and a query's rows have only these.
+  const atOtherTimes = countOf(traffic.rows.filter(wasServed)) - countOf(rows.filter(wasServed));
+  for (const [name, count] of rowOf(traffic).row.objects)
+    counts.set(name, Math.max(counts.get(name) ?? 0, count - atOtherTimes));
+  return counts;
+}
+
+/** Names the `subject` of more than `share` of these requests; empty if there is none. */
+export const subjectText = (
+  rows: readonly CountedRow[],
+  context: FindingContext,
+  share = MOST,
+): string => nameCommonest(countSubjects(rows), share * countOf(rows), context)?.name ?? '';
+
+const countSubjects = (rows: readonly CountedRow[]): Total<string>[] =>
+  totalsOf(
+    rows.flatMap(({ subject, subjectLead = 0 }) =>
+      subject === undefined ? [] : [[subject, subjectLead]],
+    ),
+  );
+
+function nameCommonest(
+  counts: readonly Total<string>[],
+  moreThan: number,
+  { anonymizer }: FindingContext,
+): MainObject | undefined {
+  const [subject = '', count = 0] = totalsOf(counts)[0] ?? [];
+  if (count <= moreThan) return undefined;
+  const [realNamespace = '', ...parts] = subject.split('/');
+  const namespace = anonymizer?.namespace(realNamespace) ?? realNamespace;
+  const name = anonymizer?.object(parts.join('/')) ?? parts.join('/');
+  return { name: writtenObjectText({ namespace, name }), count };
+}
