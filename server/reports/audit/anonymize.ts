@@ -184,7 +184,7 @@ export class Anonymizer {
 
 /** Lists each member, so that a new one fails to compile instead of leaking. */
 export function anonymizeProgram(ranked: RankedProgram, names: Anonymizer): RankedProgram {
-  const { isCounted, instances, sort, load } = ranked;
+  const { isCounted, instances, category, load } = ranked;
   const caller = {
     program: names.program(ranked.program),
     account: names.user(ranked.account),
@@ -200,13 +200,14 @@ export function anonymizeProgram(ranked: RankedProgram, names: Anonymizer): Rank
     rows: ranked.rows.map((row) => anonymizeRow(row, names)),
     isCounted,
     instances,
-    sort,
+    category,
     load,
   };
 }
 
 function anonymizeRow(ranked: RankedRow, names: Anonymizer): RankedRow {
-  const { row, request, way, worked, repeats, pages, price, load, buckets, mostWritten } = ranked;
+  const { row, request, way, processed, repeats, pages, price, load, buckets, mostWritten } =
+    ranked;
   return {
     shape: names.shape(ranked.shape),
     namespaces: ranked.namespaces.map((name) => names.namespace(name)),
@@ -219,7 +220,7 @@ function anonymizeRow(ranked: RankedRow, names: Anonymizer): RankedRow {
     row,
     request,
     way,
-    worked,
+    processed,
     repeats,
     pages,
     price,

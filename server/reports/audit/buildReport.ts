@@ -16,7 +16,8 @@ import { askFacts, sampleSelectors, type FactSources } from './askFacts';
 import { findBlindSpots, findMissingInput, missedLists } from './blindSpots';
 import { isRead } from './count/requestShape';
 import type { TallyRow } from './count/row';
-import { Series } from './count/series';
+import { noDroppedRows } from './count/rowTable';
+import type { Series } from './count/series';
 import type { RequestTally } from './count/tally';
 import { mayLackFailures } from './countedBlindSpots';
 import { describeDiagnosis } from './describeDiagnosis';
@@ -30,7 +31,7 @@ import {
   type ProgramLayout,
 } from './describePrograms';
 import { adviceLine, adviseRead, startsOver } from './findings/advise';
-import { largestClientText } from './findings/describeLargest';
+import { largestClientText } from './findings/describeDemand';
 import { etcdLogFindings } from './findings/etcdLogFindings';
 import type { FindingContext } from './findings/findingContext';
 import { informerNotes } from './informerNotes';
@@ -86,7 +87,7 @@ export async function buildReport(
   const pricer = new Pricer(model, samples);
   const withPrice = (priced: (typeof rows)[number]) => ({
     priced,
-    price: pricer.price(priced, priced.worked, priced.row.namespaces),
+    price: pricer.price(priced, priced.processed, priced.row.namespaces),
   });
   const logged = loggedTraffic(await mapInTurns(rows, withPrice, options), tally);
   const shares = sentShares(logged.traffic, facts.scraped ?? []);
@@ -144,8 +145,7 @@ export async function buildReport(
   const sentBytes = addSentBytes(selected.flatMap((program) => program.rows));
   const total = { ...addFigures(programs), sentBytes };
   const what = `${counted(total.requests, 'request')} of ${counted(selected.length, 'program')}`;
-  const { reads, writes, others } = table.dropped;
-  const dropped = [reads, writes, others].flatMap((series) => series.rows(tally.span));
+  const dropped = Object.values(table.dropped).flatMap((series) => series.rows(tally.span));
   const isCut = options.logs?.files.some((file) => mayLackFailures(file.counted)) === true;
   const health = checkHealth(input.traffic, dropped, diagnosis.causes, isCut);
   const elsewhere = `No finding is about ${what}, but the rest of the log shows trouble.`;
@@ -163,7 +163,7 @@ export async function buildReport(
     answerMs: answerTimes(traffic, tally.span.timeline),
     slowMs: slowTimes(traffic, tally.span.timeline),
     kubernetesPrograms: selected
-      .filter(({ sort }) => sort === 'kubernetes')
+      .filter(({ category }) => category === 'kubernetes')
       .map(({ name }) => name),
     total,
     findings,
@@ -259,9 +259,12 @@ async function describeSelected(
   const layout = { span, advise, maxRows: isUnabridged ? Infinity : MAX_ROWS };
   const describe = (program: RankedProgram) => describeProgram(program, layout);
   const shown = await mapInTurns(selected.filter(isShown), describe, options);
-  const none = { reads: new Series(), writes: new Series(), others: new Series() };
   const lighter = selected.filter((program, i) => !isShown(program, i));
-  const rest = describeRest(lighter, caller === undefined ? tally.table.dropped : none, span);
+  const rest = describeRest(
+    lighter,
+    caller === undefined ? tally.table.dropped : noDroppedRows(),
+    span,
+  );
   return rest === undefined ? shown : [...shown, rest];
 }
 

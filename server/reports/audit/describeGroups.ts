@@ -42,10 +42,15 @@ export function describeGroups(
     if (owner === undefined) return [];
     const { program, row: ranked } = owner;
     const { served, throttled, refused, failed, lost } = group.outcomes;
-    const worked = served + lost;
-    const share = ranked.worked === 0 ? 0 : worked / ranked.worked;
+    const processed = served + lost;
+    const share = ranked.processed === 0 ? 0 : processed / ranked.processed;
     return {
-      ...namesOf(group, names),
+      user: names?.user(group.user) ?? group.user,
+      agent: names?.agent(group.agent) ?? group.agent,
+      addresses: [...group.addresses.keys()].map((address) => names?.address(address) ?? address),
+      namespaces: [...group.namespaces.keys()]
+        .filter((name) => name !== '')
+        .map((name) => names?.namespace(name) ?? name),
       caller: program.name,
       shape: ranked.shape,
       way: ranked.way ?? 'refused',
@@ -55,24 +60,9 @@ export function describeGroups(
       unfinished: failed + lost,
       seconds: group.measuredMs === undefined ? null : rounded(group.measuredMs / 1000),
       load: rounded(ranked.load * share),
-      price: asSent(pricer.price(ranked, worked, group.namespaces), shares.get(group.row)),
+      price: asSent(pricer.price(ranked, processed, group.namespaces), shares.get(group.row)),
       advice: advise(ranked, program),
     };
   });
   return shown.sort((a, b) => b.load - a.load || b.requests - a.requests);
-}
-
-function namesOf(
-  { user, agent, ...group }: ReadGroup,
-  names: Anonymizer | undefined,
-): Pick<ShownGroup, 'user' | 'agent' | 'addresses' | 'namespaces'> {
-  const addresses = [...group.addresses.keys()];
-  const namespaces = [...group.namespaces.keys()].filter((name) => name !== '');
-  if (names === undefined) return { user, agent, addresses, namespaces };
-  return {
-    user: names.user(user),
-    agent: names.agent(agent),
-    addresses: addresses.map((address) => names.address(address)),
-    namespaces: namespaces.map((name) => names.namespace(name)),
-  };
 }

@@ -1,10 +1,11 @@
 /** What a report rests on: the facts it assumes, and what its logs lack. */
+import { sum } from '../../common/sum';
 import { counted, thousands } from '../../common/text/numbers';
-import type { ServerFacts } from '../facts/serverFacts';
-import { ignoredShardText } from '../serving/shards';
-import { requestedResourceOf } from '../serving/parseRequest';
-import { contradictionOf } from '../serving/contradiction';
 import { isGiven, originText, type FactOrigin } from '../facts/origin';
+import type { ServerFacts } from '../facts/serverFacts';
+import { contradictionOf } from '../serving/contradiction';
+import { requestedResourceOf } from '../serving/parseRequest';
+import { ignoredShardText } from '../serving/shards';
 import { ANONYMIZED_NOTE } from './anonymize';
 import { readsCollection } from './count/requestShape';
 import type { RequestTally } from './count/tally';
@@ -20,14 +21,14 @@ export interface Inputs {
 }
 
 /** The name of a context or a file can give a company away. */
-const shown = (origin: FactOrigin, anonymize: boolean): FactOrigin =>
+const reportedOrigin = (origin: FactOrigin, anonymize: boolean): FactOrigin =>
   anonymize ? { kind: origin.kind } : origin;
 
 function factNotes({ version, origins, notes = [] }: ServerFacts, anonymize: boolean): string[] {
   const others = anonymize ? [] : notes;
   if (origins.version.kind === 'assumed') return [`this assumes Kubernetes ${version}`, ...others];
   if (isGiven(origins.version)) return [...others];
-  const origin = originText(shown(origins.version, anonymize));
+  const origin = originText(reportedOrigin(origins.version, anonymize));
   return [`this is for Kubernetes ${version}, ${origin}`, ...others];
 }
 
@@ -41,10 +42,9 @@ export function inputNotes({ rows, facts, anonymize, sampled }: Inputs): string[
 }
 
 export function inputWarnings({ tally, rows, facts, anonymize }: Inputs): string[] {
-  const { reads, writes, others } = tally.table.dropped;
-  const dropped = reads.total() + writes.total() + others.total();
+  const dropped = sum(Object.values(tally.table.dropped).map((series) => series.total()));
   const scrape = facts.counted && {
-    counted: { ...facts.counted, origin: shown(facts.counted.origin, anonymize) },
+    counted: { ...facts.counted, origin: reportedOrigin(facts.counted.origin, anonymize) },
   };
   const contradictions = rows.flatMap(({ row, way, request }) => {
     const isCachedList = way === 'watchCache' && row.shape.verb === 'list';

@@ -2,15 +2,15 @@
 import { sum } from '../../common/sum';
 import type { AuditCounts, AuditFigures, AuditProgram, AuditRow } from '../../protocol/audit';
 import type { ServingWay } from '../../protocol/estimate';
+import { totalsOf } from '../diagnosis/groups';
 import { OUTCOMES, type CountedRow, type RequestOutcome } from '../diagnosis/model';
 import { datesOf } from '../diagnosis/periods';
 import { reasonOf } from '../diagnosis/statedCauses';
 import { detailedTitle } from '../reasons/findReason';
 import { isWrite, shapeKey } from './count/requestShape';
-import { mostCounted } from './count/row';
 import type { DroppedRows } from './count/rowTable';
 import { addUp, byBucket, type Series, type TimeSpan } from './count/series';
-import { writtenObjectText, requestText } from './findings/words';
+import { requestText, writtenObjectText } from './findings/words';
 import { readsEtcd, sendsObjects } from './rank/priceRows';
 import type { RankedProgram, RankedRow } from './rank/rankPrograms';
 import { filterOfProgram } from './requests/requestFilters';
@@ -72,14 +72,14 @@ const countedOf = ({ row }: RankedRow): Counted => ({
 });
 
 function rowFigures(ranked: RankedRow): AuditFigures {
-  const { row, price, load, worked } = ranked;
+  const { row, price, load, processed } = ranked;
   const { measuredMs } = row.series;
   const readsObjects = readsEtcd(ranked) && row.shape.kind !== 'watch';
   return {
     ...totalCounts([countedOf(ranked)]),
     load: rounded(load),
     seconds: measuredMs === undefined ? null : rounded(measuredMs / 1000),
-    etcdReads: readsObjects ? worked : 0,
+    etcdReads: readsObjects ? processed : 0,
     etcdKeys: price.keys ?? null,
     etcdBytes: price.bytes ?? null,
     sentBytes: price.sentBytes ?? null,
@@ -129,9 +129,7 @@ function failureOf({ row, uri }: RankedRow, span: TimeSpan): Pick<AuditRow, 'fai
   const rows = row.series.rows(span);
   const statuses = new Set(rows.map(({ status }) => (status < 400 ? 'no whole answer' : status)));
   const stated = reasonOf(rows);
-  const why = stated
-    ? detailedTitle(stated, stated.name)
-    : mostCounted(row.messages ?? new Map<string, number>())?.[0];
+  const why = stated ? detailedTitle(stated, stated.name) : totalsOf(row.messages ?? [])[0]?.[0];
   return { failure: [...statuses].join(' or ') + (why === undefined ? '' : `: ${why}`) };
 }
 

@@ -14,7 +14,7 @@ const MAX_NOTES = 3;
 /** Kubernetes' own programs need their caches, and tools such as kubectl keep none. */
 export function informerNotes(programs: readonly RankedProgram[], facts: ServerFacts): string[] {
   const held = programs
-    .filter(({ sort }) => sort === 'other')
+    .filter(({ category }) => category === 'other')
     .flatMap(({ name, rows }) => {
       const byResource = new Map(rows.filter(watchesAll).map((row) => [row.shape.resource, row]));
       return [...byResource.values()].flatMap((row) => describeHeld(name, row, facts) ?? []);
@@ -26,12 +26,12 @@ export function informerNotes(programs: readonly RankedProgram[], facts: ServerF
   return more > 0 ? [...notes, `the log has ${rest}`] : notes;
 }
 
-const watchesAll = ({ shape, worked }: RankedRow): boolean =>
+const watchesAll = ({ shape, processed }: RankedRow): boolean =>
   shape.verb === 'watch' &&
   shape.scope === 'all' &&
   shape.hasQuery &&
   !hasSelector(shape) &&
-  worked > 0;
+  processed > 0;
 
 function describeHeld(
   program: string,

@@ -1,17 +1,17 @@
 /** Step 4 of a diagnosis: compares requests with the time before. */
 import { sum } from '../../common/sum';
 import type { Demand } from './demand';
-import { wasServed, type CountedInput, type CountedRow, type Period, type Traffic } from './model';
+import type { CountedInput, CountedRow, Period, Traffic } from './model';
 import {
   bucketStart,
   byTime,
-  countOf,
   indexFrom,
   lengthOf,
   rowsWithin,
   timeBefore,
   widened,
 } from './periods';
+import { countOf, wasServed } from './rows';
 import { PAUSE_MS, RISE, WINDOW_MS } from './tuning';
 
 /** An input, with the estimated cost of its requests. */
@@ -80,7 +80,7 @@ export const extraCount = ({ rows, extraShare }: RateChange): number => countOf(
 export const workOf = (changes: readonly RateChange[]): number =>
   sum(changes.map(({ work }) => work));
 
-/** The seconds to divide by for a rate. A short period counts as one window, or its rate would be huge. */
+/** The seconds for a rate. A short period counts as one window, or its rate would be huge. */
 export const secondsOf = (period: Period): number => Math.max(WINDOW_MS, lengthOf(period)) / 1000;
 
 const gotThrough = ({ outcome }: CountedRow): boolean =>
@@ -127,7 +127,7 @@ export interface ConfigurationWrite {
 export const isOfFlowControl = ({ traffic }: ConfigurationWrite): boolean =>
   traffic.resource.endsWith('.flowcontrol.apiserver.k8s.io');
 
-/** Each copy of a program lists once after a change of a CRD, and again if the next change interrupts it. */
+/** A program lists once after a change of a CRD, and again if the next change interrupts it. */
 const MAX_LISTS_PER_CHANGE = 2;
 
 /** Whether repeated changes of a CRD explain these lists of its objects. */

@@ -4,18 +4,17 @@
  */
 import { sum } from '../../common/sum';
 import { totalsOf } from './groups';
-import { isHalfOrMore, isMost } from './majority';
-import {
-  blamesServer,
-  type ComparedPeriod,
-  type ComparedRow,
-  type CountedInput,
-  type CountedRow,
-  type Period,
-  type Traffic,
-  type TraitKind,
+import type {
+  ComparedPeriod,
+  ComparedRow,
+  CountedInput,
+  CountedRow,
+  Period,
+  Traffic,
+  TraitKind,
 } from './model';
-import { bucketStart, countOf, datesOf, msPerRequest, rowsWithin } from './periods';
+import { bucketStart, datesOf, rowsWithin } from './periods';
+import { blamesServer, countOf, isHalfOrMore, isMost, msPerRequest } from './rows';
 import { isSlow, type Symptom } from './symptoms';
 import { AFFECTED, CALM_MS, FEW_REQUESTS, MIN_SLOW_MS, OBJECTIVE_MS, SLOWDOWN } from './tuning';
 
@@ -183,7 +182,7 @@ const FROM_ETCD: Trait = { kind: 'source', values: ['etcd'] };
 export const fastMs = ({ meanMs }: Symptom): number =>
   Math.min(meanMs / SLOWDOWN, Math.sqrt(meanMs * CALM_MS.write));
 
-/** Sorts requests into those with the symptom and those that were fine. Drops those with another symptom. */
+/** Finds the requests with this symptom, and those that were fine. Drops all other requests. */
 function split(
   { kind, rows }: Symptom,
   all: readonly ComparedRow[],

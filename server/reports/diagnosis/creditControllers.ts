@@ -13,9 +13,9 @@ import {
   type RateChange,
 } from './changes';
 import type { Episode } from './episodes';
-import { isHalfOrMore } from './majority';
-import { LEASES, wasServed, type CountedRow, type Period, type Traffic } from './model';
-import { countOf, datesOf, rowsWithin, timeBefore, widened } from './periods';
+import { LEASES, type CountedRow, type Period, type Traffic } from './model';
+import { datesOf, rowsWithin, timeBefore, widened } from './periods';
+import { countOf, isHalfOrMore, wasServed } from './rows';
 import { AFFECTED, REACTION_MS, RISE, WINDOW_MS, WORK_PER_NODE } from './tuning';
 
 /** Writing one of these resources makes controllers, the scheduler or kubelets write too. */
@@ -39,8 +39,7 @@ const CONTROLLED: ReadonlySet<string> = new Set([
 const MIN_TRIGGER_FIT = 0.1;
 /** Up to this multiple of their earlier rate, the controllers only do their routine. */
 const MAX_ROUTINE_RISE = 2;
-
-/** One write may keep the controllers busy for good, so at least this share of their work fits it in time. */
+/** One write may keep the controllers busy for good, so the fit in time is never below this. */
 const MIN_TIME_FIT = 0.5;
 /** A write of a Deployment makes one ReplicaSet. This many for each write are a loop. */
 const LOOP_REPLICASETS_PER_WRITE = 3;
@@ -54,7 +53,7 @@ export const triggersControllers = ({ kind, resource }: Traffic): boolean =>
 export interface ControllerWork extends RateChange {
   /** The writes that trigger this work; undefined if there are none. */
   readonly trigger: Traffic | undefined;
-  /** The start of the chain: the client's writes, if `trigger` is itself a controller's reaction to them. */
+  /** The first writes of the chain: those behind `trigger`, if that is a controller's work too. */
   readonly origin: Traffic | undefined;
 }
 
@@ -78,13 +77,10 @@ export class Controllers {
     // A controller that loops needs no client to keep it busy.
     const loop = changes.find((change) => isReplicaSetLoop(change, this.input))?.traffic;
     const firstWriter = loop ?? findFirstWriter(changes);
-    const writers = loop
-      ? []
-      : this.clientWrites.filter(
-          (writer) =>
-            this.writesAtStart(writer, episode) ||
-            (firstWriter && this.jumpsAfter(writer, changes, episode)),
-        );
+    const mayTrigger = (writer: Traffic): boolean =>
+      this.writesAtStart(writer, episode) ||
+      (firstWriter !== undefined && this.jumpsAfter(writer, changes, episode));
+    const writers = loop ? [] : this.clientWrites.filter(mayTrigger);
     const credited = changes.map((change) => {
       const trigger = this.chooseTrigger(change, writers, episode);
       if (trigger !== undefined) {
@@ -99,10 +95,8 @@ export class Controllers {
       return { ...change, trigger: reacts ? firstWriter : undefined };
     });
     const triggers = new Map(credited.map(({ traffic, trigger }) => [traffic, trigger]));
-    return credited.map((each) => ({
-      ...each,
-      origin: each.trigger && (triggers.get(each.trigger) ?? each.trigger),
-    }));
+    const originOf = (trigger: Traffic): Traffic => triggers.get(trigger) ?? trigger;
+    return credited.map((each) => ({ ...each, origin: each.trigger && originOf(each.trigger) }));
   }
 
   /** The components' work beyond their earlier rate or, without one, beyond what Nodes explain. */

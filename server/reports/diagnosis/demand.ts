@@ -3,27 +3,10 @@
  * measured time would mislead, because victims wait longest.
  */
 import { sum } from '../../common/sum';
-import { isMost } from './majority';
-import {
-  blamesServer,
-  wasServed,
-  type CountedRow,
-  type InputSpan,
-  type Period,
-  type Traffic,
-} from './model';
+import type { CountedRow, InputSpan, Period, Traffic } from './model';
 import { referenceMsOf, type Pace } from './pace';
-import {
-  countOf,
-  datesOf,
-  lengthOf,
-  meanMs,
-  msPerRequest,
-  quantile,
-  rowsWithin,
-  totalMs,
-  widened,
-} from './periods';
+import { datesOf, lengthOf, quantile, rowsWithin, widened } from './periods';
+import { blamesServer, countOf, isMost, meanMs, msPerRequest, totalMs, wasServed } from './rows';
 import { CALM_MS, FEW_REQUESTS, HUGE_LIST_MS, OBJECTIVE_MS, REPEATS, WINDOW_MS } from './tuning';
 
 /** The cost of one sender's requests of one shape, in seconds of API server work. */

@@ -28,9 +28,9 @@ export interface Wording {
   /** Default: the value itself. */
   readonly trait?: TraitNamer;
   /** How many requests the card's comparison counts as suffering. */
-  readonly compared?: number | undefined;
+  readonly comparedCount?: number | undefined;
   /** The report may quote the server's messages. */
-  readonly quotes: boolean;
+  readonly mayQuote: boolean;
   /** Says when an episode was, such as `, since 10:00:20 UTC`; empty if that is unknown. */
   readonly when: (episode: Episode) => string;
   /** Formats a time, such as `10:00:20`. */
@@ -83,7 +83,7 @@ export function symptomText(symptom: Symptom, wording: Wording): string {
 
 /** Quotes the commonest error, such as ` (most often "boom")`; empty if there is none. */
 export function quoteText(symptom: Symptom, wording: Wording): string {
-  const message = wording.quotes ? commonestMessage(symptom) : undefined;
+  const message = wording.mayQuote ? commonestMessage(symptom) : undefined;
   return message === undefined ? '' : ` (most often "${message}")`;
 }
 
@@ -103,14 +103,15 @@ function slownessFigure({ meanMs, worsening }: Symptom, { time }: Wording): stri
 /** A symptom on a card, such as `12 writes of Pods took 2.0 s each` and `usually 4 ms`. */
 function symptomFigures(symptom: Symptom, wording: Wording): string[] {
   const { kind, count, meanMs, worsening } = symptom;
-  const { calmMs, compared = count } = wording;
+  const { calmMs, comparedCount = count } = wording;
   if (isBarelySlow(symptom)) return [`${counted(count, 'request')} affected`];
   const resource = (traffic: Traffic): string => kindsText(wording.resource(traffic));
   const requests = requestsText(symptom, { ...wording, resource });
   const withCount = `${thousands(count)} ${requests} ${outcomeText(kind, meanMs)}`;
   if (kind !== 'slow') return [withCount];
   // Slowness is found by the mean of each bucket, so its count may differ from the comparison's.
-  const figure = compared !== count || worsening ? slownessFigure(symptom, wording) : withCount;
+  const figure =
+    comparedCount !== count || worsening ? slownessFigure(symptom, wording) : withCount;
   return calmMs === undefined || hasLists(symptom)
     ? [figure]
     : [figure, `usually ${duration(calmMs)}`];
@@ -133,17 +134,19 @@ function severityOf({ stated: { reason }, symptom }: StatedCause): Severity {
 const roughRatio = (ratio: number): string => thousands(Number(ratio.toPrecision(2)));
 
 /** Counts the affected requests, such as `12 of 40 requests`. */
-export const affectedText = ({ count, of }: Symptom): string =>
-  of === undefined ? counted(count, 'request') : `${thousands(count)} of ${counted(of, 'request')}`;
+export const affectedText = ({ count, sent }: Symptom): string =>
+  sent === undefined
+    ? counted(count, 'request')
+    : `${thousands(count)} of ${counted(sent, 'request')}`;
 
 /** Like `affectedText`, and says that the total has only the kinds of request that suffer. */
 export const shareOfKindsText = (symptom: Symptom): string =>
-  `${affectedText(symptom)}${symptom.of === undefined ? '' : ' of the affected kinds'}`;
+  `${affectedText(symptom)}${symptom.sent === undefined ? '' : ' of the affected kinds'}`;
 
 /** A line of evidence that counts the affected requests, unless the card's comparison already does. */
 function countLines(symptom: Symptom, compared: number | undefined): string[] {
   if (compared !== undefined) return [];
-  const senders = symptom.of === undefined ? '' : ' and senders';
+  const senders = symptom.sent === undefined ? '' : ' and senders';
   const outcome = symptom.kind === 'slow' ? 'were slow' : 'failed';
   return [`${shareOfKindsText(symptom)}${senders} ${outcome} at that time.`];
 }
@@ -167,7 +170,7 @@ const ALL_REFUSED: Pick<Reason, 'advice' | 'nextStep'> = {
 /** The `program` of a finding that names no webhook or API. Default: `kube-apiserver`. */
 const PROGRAMS: Partial<Record<Fault, string>> = { etcd: 'etcd', client: 'unknown' };
 
-/** The revision that a client asked for, and the server's. Both are from one answer, since the server's moves on. */
+/** The revision that a client asked for, and the server's revision in the same answer. */
 function revisionFigures(symptom: Symptom | undefined): string[] {
   const stated = symptom?.affected[0].rows.find((row) => row.stated?.asked)?.stated;
   return stated?.asked ? [`asked for ${stated.asked} when the server was at ${stated.name}`] : [];
@@ -186,12 +189,12 @@ export function describeStatedCause(cause: StatedCause, wording: Wording): Descr
   const title = titleOf(stated, wording, refusedPrograms);
   const subject = isUnknownClient ? `For at least one client, ${title}` : upperFirst(title);
   const logged = `${counted(lines, 'line')} of the log ${lines === 1 ? 'says' : 'say'} so`;
-  let effect = symptom ? symptomText(symptom, { ...wording, quotes: false }) : logged;
+  let effect = symptom ? symptomText(symptom, { ...wording, mayQuote: false }) : logged;
   if (symptom && isBarelySlow(symptom))
     effect = `${counted(symptom.count, 'request')} are affected`;
 
   const evidence = [meaning];
-  if (symptom?.kind === 'slow') evidence.push(...countLines(symptom, wording.compared));
+  if (symptom?.kind === 'slow') evidence.push(...countLines(symptom, wording.comparedCount));
   if (symptom !== undefined && lines > 0) evidence.push(`${logged}.`);
   for (const other of new Set(effects.map((each) => titleOf(each, wording))))
     evidence.push(`The input also says that ${other}.`);
@@ -264,7 +267,7 @@ export function describeServerCause(cause: ServerCause, wording: Wording): Descr
     nextStep: kind === 'webhook' ? NAME_WEBHOOK : advice,
     program: kind === 'apiServer' ? 'kube-apiserver' : kind,
     sentence: `${upperFirst(symptomText(symptom, wording))}${wording.when(symptom.episode)}, ${clause}`,
-    evidence: [...countLines(symptom, wording.compared), clueText(cause)],
+    evidence: [...countLines(symptom, wording.comparedCount), clueText(cause)],
     advice,
     basis: clue === 'measured' ? 'measured' : 'guessed',
   };
@@ -284,7 +287,7 @@ function describeIsolated(
   const part = kind === 'apiServer' ? 'kube-apiserver' : kind;
   const advice = isolatedAdvice(isolated);
   const othersFine = `Other requests that need etcd were fine ${isolated.isIsolated ? 'at the same moments' : 'in that time'}.`;
-  const message = wording.quotes && commonestMessage(symptom);
+  const message = wording.mayQuote && commonestMessage(symptom);
   return {
     severity: 'error',
     title,
@@ -292,7 +295,7 @@ function describeIsolated(
     nextStep: advice,
     program: webhook === undefined ? part : trait('webhook', webhook),
     sentence: `${title}${wording.when(symptom.episode)}, and ${symptomText(symptom, wording)}`,
-    evidence: [...countLines(symptom, wording.compared), othersFine],
+    evidence: [...countLines(symptom, wording.comparedCount), othersFine],
     advice,
     basis: 'measured',
   };

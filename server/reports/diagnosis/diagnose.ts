@@ -23,7 +23,7 @@ import type { CountedInput } from './model';
 import { measurePace } from './pace';
 import { downtime, findRestarts, interruptsInput, isPartOf, outlasts } from './restart';
 import type { SenderDemand } from './senderDemand';
-import { addUpSenders } from './senders';
+import { findDemands } from './senders';
 import {
   explains,
   findRefused,
@@ -120,7 +120,7 @@ function findTroubles(
       isOutsideRestart(each) &&
       !statedIndex.during(each.episode).some((cause) => explains(cause, each)),
   );
-  const senders = addUpSenders(input, [
+  const senders = findDemands(input, [
     ...stated,
     ...symptoms,
     ...restarts.map((restart) => ({ episode: downtime(restart) })),
@@ -166,13 +166,7 @@ function joinRecurring(
     const causes = groupsOf(all, (cause) => toKey(causeKey(cause))).map((occurrences) => {
       const [worst] = occurrences;
       const episodes = mergeEpisodes(occurrences.map(episodeOfCause));
-      return {
-        ...worst,
-        entry,
-        episode: episodeOfCause(worst),
-        episodes,
-        ...findChanges(worst, senders, input),
-      };
+      return { ...worst, entry, episodes, ...findChanges(worst, senders, input) };
     });
     return { ...entry, causes, episodes: mergeEpisodes(same.map(({ episode }) => episode)) };
   });
@@ -222,7 +216,7 @@ function findChanges(
   cause: Cause,
   senders: readonly SenderDemand[],
   input: PricedInput,
-): Pick<RecurringCause, 'risen' | 'configurationWrites'> {
+): Pick<RecurringCause, 'episode' | 'risen' | 'configurationWrites'> {
   const episode = episodeOfCause(cause);
   // A client that harms nobody has nothing to do with the others that rose.
   const isWorthNaming = ({ demand, timeShare }: Rise): boolean =>
@@ -232,6 +226,7 @@ function findChanges(
   // Slowness is dated by its first slow requests, which may come a moment before its cause.
   const isSlow = cause.kind !== 'client' && symptomsOf(cause)[0]?.kind === 'slow';
   return {
+    episode,
     risen: risesIn(episode, senders, input).filter(isWorthNaming).slice(0, MAX_RISEN),
     configurationWrites: findConfigurationWrites(episode.since, input, isSlow ? WINDOW_MS : 0),
   };

@@ -1,8 +1,9 @@
-/** Finds when something happened. Only the minutes around a stretch decide, so more log changes nothing. */
+/** Finds episodes, and rises of a rate. Each is judged by the minutes around it, not by the whole log. */
 import { firstIndex } from '../../common/firstIndex';
 import { sum } from '../../common/sum';
-import { rowsOf, type CountedInput, type CountedRow, type InputSpan, type Period } from './model';
-import { bucketStart, byTime, countOf, datesOf, indexFrom, lengthOf, meanMs } from './periods';
+import type { CountedInput, CountedRow, InputSpan, Period } from './model';
+import { bucketStart, byTime, datesOf, indexFrom, lengthOf } from './periods';
+import { countOf, meanMs, rowsOf } from './rows';
 import {
   AFFECTED,
   CALM_BEFORE_MS,
@@ -152,7 +153,7 @@ interface Candidate extends Period {
 const rateOf = ({ count, ...period }: Candidate): number =>
   count / Math.max(WINDOW_MS, lengthOf(period));
 
-/** Compares a stretch's rate with that of the minutes around it. Undefined unless it has clearly risen. */
+/** Compares a stretch with the minutes around it. Undefined unless its rate is clearly higher. */
 function compareWithSurroundings(
   points: readonly Point[],
   [start, end]: readonly [Point, Point],

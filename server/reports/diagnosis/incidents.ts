@@ -40,7 +40,7 @@ export interface Troubles {
 
 /** One trouble with its causes, before it is joined with others into an incident. */
 interface Part extends Incident {
-  /** What is in trouble, such as the whole server or one webhook. Only parts with equal topics are joined. */
+  /** What is in trouble, such as the server or a webhook. Only parts with one topic are joined. */
   readonly topic: unknown;
 }
 

@@ -1,16 +1,9 @@
 /** If no client explains a symptom, the requests that suffer show where it comes from. */
 import { sum } from '../../common/sum';
 import { contrast, fastMs, fitsSlowEtcd, isOfSender, type Contrast } from './contrast';
-import { isMost } from './majority';
-import {
-  hasFailed,
-  LEASES,
-  rowsOf,
-  type CountedInput,
-  type CountedRow,
-  type Traffic,
-} from './model';
-import { bucketStart, countOf, msPerRequest, rowsWithin, totalMs, widened } from './periods';
+import { LEASES, type CountedInput, type CountedRow, type Traffic } from './model';
+import { bucketStart, rowsWithin, widened } from './periods';
+import { countOf, hasFailed, isMost, msPerRequest, rowsOf, totalMs } from './rows';
 import { partsAroundPause, type Symptom } from './symptoms';
 import { CALM_MS, FEW_REQUESTS, OBJECTIVE_MS, REACTION_MS } from './tuning';
 
@@ -28,7 +21,7 @@ export interface Location {
 
 export const isGuess = ({ clue }: Location): boolean => clue === 'compared' || clue === 'guessed';
 
-/** Tries the measured time, then the comparison of step 5, then a guess. Undefined if errors point nowhere. */
+/** Tries the measured time, the comparison, and then a guess. Undefined if errors point nowhere. */
 export function locate(symptom: Symptom, input: CountedInput): Location | undefined {
   const found = contrast(symptom, input);
   const isolated = found?.isIsolated === true ? found : undefined;

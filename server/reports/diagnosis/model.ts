@@ -23,28 +23,10 @@ export interface CountedRow {
   readonly subject?: string | undefined;
   /** A lower bound on how many more requests the subject has than all others together. */
   readonly subjectLead?: number | undefined;
-  /** How many of the requests are for an object that the sender had just asked for several times. Undefined if unknown. */
+  /** How many of the requests repeat one for the same object. Undefined if the input cannot tell. */
   readonly again?: number | undefined;
   /** The audit ID of one of the requests. Not every row has one. */
   readonly auditID?: string | undefined;
-}
-
-export const wasServed = ({ outcome }: CountedRow): boolean => outcome === 'served';
-
-export const withOutcome = (rows: readonly CountedRow[], ...any: RequestOutcome[]): CountedRow[] =>
-  rows.filter(({ outcome }) => any.includes(outcome));
-
-export const rowsOf = (groups: readonly Pick<Traffic, 'rows'>[]): CountedRow[] =>
-  groups.flatMap(({ rows }) => rows);
-
-/** The request got 5xx, timed out, or has no end. A 429 or another 4xx is not a failure. */
-export const hasFailed = ({ outcome }: CountedRow): boolean =>
-  outcome === 'failed' || outcome === 'lost';
-
-/** The fault is in the server or in something that it calls, so the senders are victims. */
-export function blamesServer({ stated }: CountedRow): boolean {
-  const fault = stated?.reason.fault;
-  return fault !== undefined && fault !== 'client' && fault !== 'flowControl';
 }
 
 /**
@@ -124,7 +106,7 @@ export interface Traffic {
   readonly listCost?: ListCost | undefined;
   /** The mean size of a write's body or of a get's answer, and the work that it adds to each. */
   readonly body?: { readonly bytes: number; readonly ms: number };
-  /** How often the sender asks for each object, for rows without `again`. A walk through pages counts once. */
+  /** How often the sender asks for each object, if rows lack `again`. All pages of a list count once. */
   readonly repeats: number;
   /** The requests come from informers that start: each reads once, and then watches. */
   readonly isStartUp: boolean;

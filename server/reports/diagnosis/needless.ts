@@ -1,10 +1,11 @@
 /** The one rule for needless work: much of the server's time, on the same objects again and again. */
 import { sum } from '../../common/sum';
 import { compare, extraWork, type PricedInput, type RateChange } from './changes';
-import { triggersControllers, isReplicaSetLoop } from './creditControllers';
-import { isMost, isMostOf } from './majority';
-import { LEASES, wasServed, type Traffic } from './model';
-import { countOf, datesOf, lengthOf, widened } from './periods';
+import { isReplicaSetLoop, triggersControllers } from './creditControllers';
+import { LEASES, type Traffic } from './model';
+import { datesOf, lengthOf, widened } from './periods';
+import { countOf, isMost, isMostOf, wasServed } from './rows';
+import type { Judgement, SenderDemand } from './senderDemand';
 import {
   CALM_BEFORE_MS,
   CALM_MS,
@@ -16,11 +17,10 @@ import {
   REPEATS,
   ROUTINE_RATE,
 } from './tuning';
-import type { Judgement, SenderDemand } from './senderDemand';
 
 type Unjudged = Omit<SenderDemand, keyof Judgement>;
 
-/** A row's `again` skips the first requests for each object. With just enough repeats, it counts this share. */
+/** The share that `CountedRow.again` counts if each object gets just `REPEATS.object` requests. */
 const MIN_AGAIN_SHARE = 1 / REPEATS.object;
 /** One request with this much work stands out in a cluster of any size. */
 const HEAVY_REQUEST_MS = 2500;

@@ -42,6 +42,7 @@ const MIN_SLOW_KINDS = 2;
 /** A baseline above this share of the limit for slowness may be slowness itself. */
 const MAX_BASELINE_SHARE = 0.5;
 
+/** `ratio` is a request's time divided by its reference time. */
 const slowdownOf = (ratio: number): number =>
   ratio >= 1 ? ratio : Math.min(1, ratio / MIN_ORDINARY_RATIO);
 

@@ -1,7 +1,6 @@
-/** Finds and sums counted rows by time. Each list of rows is in the order of its buckets. */
+/** Periods of time, and the counted rows in them. Each list of rows is in the order of its buckets. */
 import { firstIndex } from '../../common/firstIndex';
-import { sum } from '../../common/sum';
-import type { CountedRow, Period, InputSpan } from './model';
+import type { CountedRow, InputSpan, Period } from './model';
 import { CALM_BEFORE_MS, MOMENT_MS, WINDOW_MS } from './tuning';
 
 type Dated = Pick<CountedRow, 'first'>;
@@ -23,21 +22,6 @@ export function rowsWithin<Row extends Dated>(
 }
 
 export const byTime = (a: Dated, b: Dated): number => a.first - b.first;
-
-export function countOf(rows: readonly Pick<CountedRow, 'count'>[]): number {
-  let total = 0;
-  for (const { count } of rows) total += count;
-  return total;
-}
-
-export const totalMs = (rows: readonly CountedRow[]): number => sum(rows.map(({ ms }) => ms));
-
-/** The mean duration of the requests; NaN if none has one, so that any comparison with it fails. */
-export const meanMs = (rows: readonly CountedRow[]): number =>
-  totalMs(rows) / sum(rows.map(({ timed }) => timed));
-
-/** `meanMs` of one row. */
-export const msPerRequest = ({ ms, timed }: CountedRow): number => ms / timed;
 
 export const lengthOf = ({ since, until }: Period): number => until - since;
 

@@ -21,7 +21,7 @@ export interface SenderDemand extends Judgement {
   readonly sender: Sender;
   /** The sender's heaviest traffic, which is that of `changes[0]`. */
   readonly top: Traffic;
-  /** Its traffic compared with the time before, heaviest first. Includes rivals' writes of the same object. */
+  /** Its traffic, and its rivals' writes of the same object, each compared with the time before. */
   readonly changes: NonEmpty<RateChange>;
   readonly episode: Episode;
   /** The controllers' work that the sender's writes trigger. */

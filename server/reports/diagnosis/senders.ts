@@ -15,11 +15,8 @@ import { Controllers, triggersControllers, type ControllerWork } from './creditC
 import { EpisodeIndex, type HasEpisode } from './episodeIndex';
 import { episodeOf, findRises, type Episode } from './episodes';
 import { groupsOf, type NonEmpty } from './groups';
-import { isMost } from './majority';
 import {
   LEASES,
-  rowsOf,
-  wasServed,
   type CountedRow,
   type InputSpan,
   type Period,
@@ -27,19 +24,12 @@ import {
   type Traffic,
 } from './model';
 import { judgeDemand } from './needless';
-import {
-  bucketStart,
-  byTime,
-  countOf,
-  filledShare,
-  lengthOf,
-  rowsWithin,
-  widened,
-} from './periods';
+import { bucketStart, byTime, filledShare, lengthOf, rowsWithin, widened } from './periods';
+import { countOf, isMost, rowsOf, wasServed } from './rows';
 import type { SenderDemand } from './senderDemand';
 import { CALM_BEFORE_MS, CALM_MS, MUCH_TIME, REACTION_MS, REPEATS, WINDOW_MS } from './tuning';
 
-/** A stretch needs this share of a large load. Several such stretches of a sender may be large together. */
+/** A stretch needs only this share of a large load, since several may be large together. */
 const MIN_SHARE_OF_MUCH = 0.25;
 /** More rises than this are a habit that comes in bursts. */
 const MAX_EXPLAINING_RISES = 3;
@@ -55,8 +45,8 @@ interface Stretch {
   readonly work: number;
 }
 
-/** Each sender's demands, the most intense first. Near `incidents`, even a small rise counts. */
-export function addUpSenders(input: PricedInput, incidents: readonly HasEpisode[]): SenderDemand[] {
+/** Each sender's demands, the most intense first. During `incidents`, even a small rise counts. */
+export function findDemands(input: PricedInput, incidents: readonly HasEpisode[]): SenderDemand[] {
   const builder = new DemandBuilder(input);
   const incidentIndex = new EpisodeIndex(incidents);
   const stretches = groupsOf(input.traffic, ({ sender }) => sender)
@@ -163,7 +153,7 @@ class DemandBuilder {
     const { input } = this;
     const involvesControllers = first.sender.isKubernetes || triggersControllers(first);
     const allControllerWork = involvesControllers ? this.controllers.during(stretch) : [];
-    // If a write triggered this traffic, directly or through another controller, its writer is the sender.
+    // If a write triggered this traffic, even through a controller, its writer is the sender.
     const origin = allControllerWork.find(({ traffic }) => traffic === first)?.origin;
     const sender = this.senderOf(origin ?? first);
     const episode = origin === undefined ? stretch : this.fromFirstWrite(origin, stretch);

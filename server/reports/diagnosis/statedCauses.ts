@@ -5,18 +5,9 @@ import { REASONS } from '../reasons/reasons';
 import { EpisodeIndex } from './episodeIndex';
 import { episodeOf, spanning, splitRows, type Episode } from './episodes';
 import { groupsOf } from './groups';
-import { isMostOf } from './majority';
-import {
-  blamesServer,
-  rowsOf,
-  wasServed,
-  withOutcome,
-  type CountedInput,
-  type CountedRow,
-  type InputSpan,
-  type Traffic,
-} from './model';
-import { byTime, countOf, datesOf, lengthOf, overlaps, rowsWithin, widened } from './periods';
+import type { CountedInput, CountedRow, InputSpan, Traffic } from './model';
+import { byTime, datesOf, lengthOf, overlaps, rowsWithin, widened } from './periods';
+import { blamesServer, countOf, isMostOf, rowsOf, wasServed, withOutcome } from './rows';
 import { findSymptoms, latePart, type Symptom } from './symptoms';
 import {
   AFFECTED,
@@ -144,6 +135,7 @@ export function withSlowness(
   return { ...cause, slowness, episode };
 }
 
+/** What most of the requests that state a reason suffer from. */
 function kindOf(rows: readonly CountedRow[]): Symptom['kind'] {
   if (isMostOf(withOutcome(rows, 'served'), rows)) return 'slow';
   return isMostOf(withOutcome(rows, 'throttled'), rows) ? 'throttled' : 'failing';
@@ -186,7 +178,7 @@ export function fewVictims({ stated, symptom }: StatedCause): Traffic[] {
   return victims.length <= max ? victims : [];
 }
 
-/** Whether one of two simultaneous causes is another text for the same fault, or a watch cache that it stops. */
+/** Whether `effect` is another text for the fault of `cause`, or a watch cache that it stops. */
 function isEffectOf(effect: StatedCause, cause: StatedCause): boolean {
   const [{ fault }, name] = [effect.stated.reason, effect.stated.name];
   const causeFault = cause.stated.reason.fault;
@@ -264,6 +256,7 @@ function findRefusals(
     isRefusal(row) &&
     row.stated?.reason === reason &&
     !(mayPass(traffic, row) && isServedNearby(traffic, row));
+  // Brief refusals are no finding, and expected ones only if they go on for minutes.
   const lasts = ({ affected, rows: refusals }: Symptom): boolean => {
     const dates = datesOf(refusals);
     const isExpected = affected.every(({ traffic, rows }) =>

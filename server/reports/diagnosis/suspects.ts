@@ -1,10 +1,10 @@
-/** Steps 4 and 5 of a diagnosis: whose requests explain a symptom? */
+/** Part of step 4 of a diagnosis: whose requests explain a symptom? */
 import { sum } from '../../common/sum';
 import { compare, secondsOf, type PricedInput } from './changes';
 import type { Episode } from './episodes';
-import { isHalfOrMore, isMost } from './majority';
 import type { CountedRow, InputSpan, Period } from './model';
-import { countOf, lengthOf, meanMs, overlaps, rowsWithin, widened } from './periods';
+import { lengthOf, overlaps, rowsWithin, widened } from './periods';
+import { countOf, isHalfOrMore, isMost, meanMs } from './rows';
 import type { SenderDemand } from './senderDemand';
 import type { Symptom } from './symptoms';
 import { AFFECTED, FEW_REQUESTS, MOMENT_MS, PAUSE_MS, TIME_SHARE, WINDOW_MS } from './tuning';
@@ -52,21 +52,21 @@ export function findSuspects(
   const hasLost = symptom.rows.some(({ outcome }) => outcome === 'lost');
   // An error that comes at once has nothing to do with load.
   if (symptom.kind === 'failing' && !hasLost) return [];
-  const present = demands
+  const simultaneous = demands
     .filter((each) => overlaps(each.episode, symptom.episode) && coversMost(each, symptom, input))
     .filter((each) => symptom.kind !== 'throttled' || mayThrottle(each, symptom, input));
   // Without a time before the symptom, nothing rose with it. Only then may a habit explain it.
   if (symptom.episode.isFromStart || input.calmBefore(symptom.episode) === undefined) {
-    return present
+    return simultaneous
       .filter((each) => each.isNeedless || (each.isLarge && isThrottled(each, symptom)))
       .sort((a, b) => b.extraTime - a.extraTime)
       .slice(0, 1);
   }
-  const suspects = risesIn(symptom.episode, present, input)
-    .filter(({ demand }) => demand.isRepeated && !cameLater(demand.episode, symptom, input))
+  const suspects = risesIn(symptom.episode, simultaneous, input)
+    .filter(({ demand }) => demand.isRepeated && !roseTooLate(demand.episode, symptom, input))
     .filter(
       ({ demand, timeShare }) =>
-        demand.isNeedless || (timeShare >= TIME_SHARE.explains && slowsOthers(demand, symptom)),
+        demand.isNeedless || (timeShare >= TIME_SHARE.explains && harmsOthers(demand, symptom)),
     );
   // Of two senders that took as much time, the one that came and went with the symptom is first.
   const fitOf = ({ demand }: Rise): number => sharedTime(demand.episode, symptom.episode);
@@ -93,7 +93,7 @@ const isThrottled = (demand: SenderDemand, symptom: Symptom): boolean =>
   symptom.kind === 'throttled' && ownCount(demand, symptom) > 0;
 
 /** Whether others suffer for more than a moment. In a short stall, any sender may take most time. */
-const slowsOthers = (demand: SenderDemand, symptom: Symptom): boolean =>
+const harmsOthers = (demand: SenderDemand, symptom: Symptom): boolean =>
   symptom.count - ownCount(demand, symptom) >= FEW_REQUESTS &&
   (symptom.kind !== 'slow' || lengthOf(symptom.episode) >= MOMENT_MS);
 
@@ -124,7 +124,7 @@ function coversMost(
 }
 
 /** Whether the symptom began before the sender rose. Slowness must have been over half as bad by then. */
-function cameLater(rise: Period, symptom: Symptom, span: InputSpan): boolean {
+function roseTooLate(rise: Period, symptom: Symptom, span: InputSpan): boolean {
   const before = { since: symptom.episode.since, until: rise.since - MOMENT_MS };
   const early = lengthOf(before) > 0 ? affectedIn(before, symptom, span) : [];
   if (countOf(early) < AFFECTED.count) return false;

@@ -4,31 +4,20 @@ import { sum } from '../../common/sum';
 import type { Reason } from '../reasons/model';
 import { episodeOf, findRises, splitAtPauses, type Episode } from './episodes';
 import { groupsOf, totalsOf, type NonEmpty } from './groups';
-import { isHalfOrMore } from './majority';
+import type { CountedInput, CountedRow, InputSpan, Period, Traffic } from './model';
+import { isForOneObject, referenceMsOf, showsPace, type Pace } from './pace';
+import { byTime, datesOf, filledShare, lengthOf, rowsWithin, widened } from './periods';
 import {
   blamesServer,
-  hasFailed,
-  rowsOf,
-  wasServed,
-  type CountedInput,
-  type CountedRow,
-  type InputSpan,
-  type Period,
-  type Traffic,
-} from './model';
-import { isForOneObject, referenceMsOf, showsPace, type Pace } from './pace';
-import {
-  byTime,
   countOf,
-  datesOf,
-  filledShare,
-  lengthOf,
+  hasFailed,
+  isHalfOrMore,
   meanMs,
   msPerRequest,
-  rowsWithin,
+  rowsOf,
   totalMs,
-  widened,
-} from './periods';
+  wasServed,
+} from './rows';
 import {
   AFFECTED,
   CALM_BEFORE_MS,
@@ -56,7 +45,7 @@ export interface Symptom {
   readonly rows: readonly CountedRow[];
   readonly count: number;
   /** How many such requests were sent at that time. Undefined if the buckets are too long. */
-  readonly of: number | undefined;
+  readonly sent: number | undefined;
   /** The mean duration of the affected requests; NaN if none has one. */
   readonly meanMs: number;
   readonly episode: Episode;
@@ -93,7 +82,7 @@ const areMany = (hits: readonly Hit[]): boolean => countHits(hits) >= AFFECTED.c
 
 type IsAffected = (traffic: Traffic, row: CountedRow) => boolean;
 
-/** The affected rows of some traffic. A failure lasts until the next one if nothing was served in between. */
+/** The affected rows. A failure lasts until the next one if nothing was served in between. */
 function hitsOf(traffic: Traffic, isAffected: IsAffected, maxPauseMs: number): Hit[] {
   const hits: (Omit<Hit, 'until'> & { until: number })[] = [];
   let servedAt = 0;
@@ -136,7 +125,7 @@ export function findSymptoms(
 /** A steady trickle of bad requests must not stretch an incident, so only its rises count, if any. */
 function withoutTrickle(kind: Symptom['kind'], run: readonly Hit[], span: InputSpan): Symptom[] {
   const whole = symptomOf(kind, run, span);
-  if (lengthOf(whole.episode) <= LASTING_MS || isHalfOrMore(whole.count, whole.of ?? 0))
+  if (lengthOf(whole.episode) <= LASTING_MS || isHalfOrMore(whole.count, whole.sent ?? 0))
     return [whole];
   const rows = run.map(({ row }) => row);
   const rises = findRises(rows, { ...span, times: whole.episode }).map(({ since, until }) =>
@@ -159,9 +148,7 @@ const hitsIn = ({ affected }: Symptom): Hit[] =>
 export function partsAroundPause(symptom: Symptom, span: InputSpan): Symptom[] {
   const hits = hitsIn(symptom).sort((a, b) => a.since - b.since);
   const runs = splitAtPauses(hits, Math.max(MOMENT_MS, span.bucketMs));
-  const pauses = runs
-    .slice(1)
-    .map((run, i) => (run[0]?.since ?? 0) - (runs[i]?.at(-1)?.until ?? 0));
+  const pauses = runs.slice(1).map((run, i) => run[0].since - (runs[i]?.at(-1)?.until ?? 0));
   const at = pauses.indexOf(Math.max(...pauses)) + 1;
   const parts = [runs.slice(0, at).flat(), runs.slice(at).flat()];
   return parts.every(areMany) ? parts.map((part) => symptomOf(symptom.kind, part, span)) : [];
@@ -203,7 +190,7 @@ function symptomOf(kind: Symptom['kind'], hits: readonly Hit[], span: InputSpan)
     affected,
     rows: rowsOf(affected),
     count: countOf(rows),
-    of: fillsItsBuckets ? sentIn(affected, dated, span) : undefined,
+    sent: fillsItsBuckets ? sentIn(affected, dated, span) : undefined,
     meanMs: meanMs(rows),
     episode: episodeOf(rows, span, until),
   };

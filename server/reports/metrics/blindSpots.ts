@@ -18,7 +18,7 @@ import { DATABASE_SIZES } from '../../metrics/scrape/storageRoles';
 import { isInTail } from '../diagnosis/checkHealth';
 import { isFrequent } from '../diagnosis/symptoms';
 import { MIN_INPUT_MS, type BlindSpot } from '../diagnosis/verdict';
-import { countedRequests, countSlow, type ScrapedRequests } from './countedRequests';
+import { countAll, countedRequests, countSlow, type ScrapedRequests } from './countedRequests';
 import { sampleLimits } from './describeSample';
 import type { ServerGroup } from './model';
 import { periodText, type ScrapePeriod } from './period';
@@ -93,14 +93,12 @@ function missingSeries(
   requests: readonly ScrapedRequests[],
 ): string[] {
   const gaps = (some: readonly ScrapedRequests[]) => sum(some.map((each) => each.incomplete));
-  const total = (some: readonly ScrapedRequests[]) =>
-    sum(some.flatMap(({ byStatus }) => [...byStatus.values()]));
   const lists = requests.filter(({ kind }) => kind === 'list');
   const rejected = new CounterTally(countersOf(servers)).sum('flowRejections') ?? 0;
   const throttled = sum(requests.map(({ byStatus }) => byStatus.get(429) ?? 0));
   const count = gaps(requests) + Math.max(0, rejected - throttled);
   // A busy server ends a few requests while it writes the scrape.
-  if (!isFrequent(count, total(requests)) && !isInTail(gaps(lists), total(lists))) return [];
+  if (!isFrequent(count, countAll(requests)) && !isInTail(gaps(lists), countAll(lists))) return [];
   return [
     `The scrape lacks the status, the duration or its buckets for ${thousands(count)} requests.`,
   ];

@@ -5,7 +5,7 @@ import { duration } from '../../common/text/time';
 import type { ResourceLoad } from '../../metrics/scrape/resourceLoads';
 import type { WebhookCalls } from '../../metrics/scrape/webhooks';
 import type { Traffic } from '../diagnosis/model';
-import { countOf } from '../diagnosis/periods';
+import { countOf } from '../diagnosis/rows';
 import { reasonOf } from '../diagnosis/statedCauses';
 import { isFrequent } from '../diagnosis/symptoms';
 import { reasonById } from '../reasons/findReason';

@@ -9,7 +9,7 @@ import type { ServerScrape } from '../../metrics/scrape/model';
 import { nameResolver } from '../../metrics/scrape/resourceNames';
 import { groupsOf } from '../diagnosis/groups';
 import type { CountedRow } from '../diagnosis/model';
-import { msPerRequest } from '../diagnosis/periods';
+import { msPerRequest } from '../diagnosis/rows';
 import { isFrequent } from '../diagnosis/symptoms';
 import { AFFECTED, MIN_SLOW_MS, OBJECTIVE_MS } from '../diagnosis/tuning';
 import { stated } from '../reasons/findReason';

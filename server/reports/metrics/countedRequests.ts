@@ -92,6 +92,9 @@ export function countedRequests(servers: readonly ServerScrape[]): ScrapedReques
   return withWebhooks(all, webhookCalls(servers));
 }
 
+export const countAll = (all: readonly ScrapedRequests[]): number =>
+  sum(all.flatMap(({ byStatus }) => [...byStatus.values()]));
+
 /** Counts the timed, slow and late requests among those for one object. */
 export function countSlow(
   all: readonly ScrapedRequests[],

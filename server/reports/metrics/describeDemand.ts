@@ -6,7 +6,7 @@ import type { EtcdLists } from '../../metrics/scrape/listCounts';
 import type { ResourceLoad } from '../../metrics/scrape/resourceLoads';
 import { ADVICE } from '../cost/commonAdvice';
 import { LEASES, type Traffic } from '../diagnosis/model';
-import { countOf, meanMs } from '../diagnosis/periods';
+import { countOf, meanMs } from '../diagnosis/rows';
 import { CALM_MS, OBJECTIVE_MS } from '../diagnosis/tuning';
 import type { ServerFacts } from '../facts/serverFacts';
 import { listWork } from './listWork';
@@ -22,32 +22,20 @@ export type DescribedDemand = Pick<
   'kind' | 'figures' | 'nextStep' | 'sentence' | 'advice'
 >;
 
-interface Subject {
-  readonly load: ResourceLoad;
-  readonly row: ResourceCosts;
-  readonly facts: ServerFacts;
-}
-
-const subjectOf = (load: ResourceLoad, { server, facts }: ServerGroup): Subject => ({
-  load,
-  row: resourceCosts(load, server),
-  facts,
-});
-
 /** Describes lists by the largest part of their work: reading etcd, scanning the cache, or sending. */
 export function describeDemand(traffic: Traffic, group: ServerGroup): DescribedDemand {
   const { kind, isWatchStart } = traffic;
   const load = group.loads.find(({ resource }) => resource === traffic.resource);
   if (kind === 'watch') return watches(traffic);
   if (kind !== 'list' || load === undefined) return smallRequests(traffic);
-  const subject = subjectOf(load, group);
-  if (isWatchStart) return watchesAtEtcd(subject) ?? initialEvents(subject);
+  const row = resourceCosts(load, group.server);
+  if (isWatchStart) return watchesAtEtcd(load, group.facts) ?? initialEvents(row);
   const { etcd, scan, sending } = listWork(load);
   if (load.etcd && etcd > 0 && (scan === 0 || etcd >= Math.max(scan, sending)))
-    return describeWaste(load, group) ?? etcdLoad(load.etcd.clients, subject);
+    return describeWaste(load, group) ?? etcdLoad(load.etcd.clients, load, group);
   const isFiltered =
     load.cache && cacheVerdict({ ...load.cache.clients, fellBack: 0 }) === 'filtered';
-  return isFiltered && scan >= sending ? cacheScan(subject) : heavy(subject);
+  return isFiltered && scan >= sending ? cacheScan(load) : heavy(row);
 }
 
 /** The next step for writes of these resources, and further advice. */
@@ -105,7 +93,7 @@ function watches({ rows, opened = 0 }: Traffic): DescribedDemand {
   };
 }
 
-function heavy({ row: { bytesSent, seconds, returned, stored } }: Subject): DescribedDemand {
+function heavy({ bytesSent, seconds, returned, stored }: ResourceCosts): DescribedDemand {
   const card = {
     kind: 'heavy',
     figures: bytesSent ? [`${bytesText(bytesSent)} sent`] : [],
@@ -136,8 +124,7 @@ export function describeWaste(load: ResourceLoad, group: ServerGroup): Described
   const { clients } = load.etcd;
   const kind = etcdListVerdict(clients);
   if (!isWasteful(kind)) return undefined;
-  const subject = subjectOf(load, group);
-  const { row } = subject;
+  const row = resourceCosts(load, group.server);
   const { returned = 0, requests, lists } = clients;
   const perList = ratio(requests, lists);
   const cause = {
@@ -153,7 +140,7 @@ export function describeWaste(load: ResourceLoad, group: ServerGroup): Described
     nextStep: bypassStep(clients),
     kind,
     sentence: `Lists of ${row.resource} fetched ${keysText(row)} from etcd to return ${thousands(returned)}: ${cause}.`,
-    advice: [bypassAdvice(clients, subject), ...etcdVerdictText(clients).advice.slice(1)],
+    advice: [bypassAdvice(clients, load, group.facts), ...etcdVerdictText(clients).advice.slice(1)],
   };
 }
 
@@ -175,26 +162,27 @@ const UNUSUAL_LISTS =
   'This version serves ordinary lists from its watch cache. Look for an exact resourceVersion, old continue tokens, a cache that is off or not ready, or an etcd before 3.4.31 or 3.5.13.';
 
 /** Names the cause where the server's version explains it. */
-function bypassAdvice(clients: EtcdLists, { load, facts }: Subject): string {
+function bypassAdvice(clients: EtcdLists, load: ResourceLoad, facts: ServerFacts): string {
   const reads = uncachedReads(load, facts);
   if (reads === undefined) return cacheAdvice(clients);
   if (reads === 'none') return UNUSUAL_LISTS;
   return `On this server, ${UNCACHED[reads]} reads etcd. With resourceVersion=0 none does, but the result may be stale and comes in one response.`;
 }
 
-function etcdLoad(clients: EtcdLists, subject: Subject): DescribedDemand {
+function etcdLoad(clients: EtcdLists, load: ResourceLoad, group: ServerGroup): DescribedDemand {
+  const row = resourceCosts(load, group.server);
   const { fetchedBytes } = clients;
   const size = fetchedBytes === undefined ? '' : ` (about ${roughBytes(fetchedBytes)})`;
   return {
-    figures: [`${keysText(subject.row)} read from etcd`],
+    figures: [`${keysText(row)} read from etcd`],
     nextStep: bypassStep(clients),
     kind: 'etcdLoad',
-    sentence: `Lists of ${subject.row.resource} fetched ${keysText(subject.row)}${size} from etcd.`,
-    advice: [bypassAdvice(clients, subject)],
+    sentence: `Lists of ${row.resource} fetched ${keysText(row)}${size} from etcd.`,
+    advice: [bypassAdvice(clients, load, group.facts)],
   };
 }
 
-function watchesAtEtcd({ load, row, facts }: Subject): DescribedDemand | undefined {
+function watchesAtEtcd(load: ResourceLoad, facts: ServerFacts): DescribedDemand | undefined {
   const reads = watchReads(load, facts);
   if (reads === undefined) return undefined;
   const watches = `${reads.isCertain ? '' : 'Up to '}${thousands(reads.watches)} watches`;
@@ -202,12 +190,12 @@ function watchesAtEtcd({ load, row, facts }: Subject): DescribedDemand | undefin
     figures: [`about ${thousands(reads.keys)} keys read from etcd`],
     nextStep: ADVICE.resumeWatch,
     kind: 'watchReads',
-    sentence: `${watches} of ${row.resource} began by reading all ${figureText(row.stored)} objects from etcd: about ${thousands(reads.keys)} keys, which the list counters miss.`,
+    sentence: `${watches} of ${load.resource} began by reading all ${figureText(load.stored)} objects from etcd: about ${thousands(reads.keys)} keys, which the list counters miss.`,
     advice: [`${ADVICE.resumeWatch} It then reads no keys, and gets only changes.`],
   };
 }
 
-function initialEvents({ row }: Subject): DescribedDemand {
+function initialEvents(row: ResourceCosts): DescribedDemand {
   const { initialEvents: events, initialBytes: bytes, resource } = row;
   const size = bytes === undefined ? 'size unknown' : `about ${bytesText(bytes)} sent`;
   return {
@@ -221,7 +209,7 @@ function initialEvents({ row }: Subject): DescribedDemand {
   };
 }
 
-function cacheScan({ load: { resource, cache } }: Subject): DescribedDemand {
+function cacheScan({ resource, cache }: ResourceLoad): DescribedDemand {
   const { fetched, returned } = { ...cache?.clients };
   return {
     figures: [`${figureText(fetched)} scanned for ${figureText(returned)} returned`],

@@ -5,7 +5,7 @@ import { duration } from '../../common/text/time';
 import { MAX_FIGURES } from '../../protocol/cardText';
 import type { Cause, ServerCause } from '../diagnosis/causes';
 import { describeRestart, describeServerCause, isBarelySlow } from '../diagnosis/describeCause';
-import { meanMs } from '../diagnosis/periods';
+import { meanMs } from '../diagnosis/rows';
 import { reasonOf } from '../diagnosis/statedCauses';
 import type { Symptom } from '../diagnosis/symptoms';
 import { reasonById, stated } from '../reasons/findReason';

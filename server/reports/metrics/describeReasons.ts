@@ -7,13 +7,13 @@ import { reasonById, stated } from '../reasons/findReason';
 import type { StatedReason } from '../reasons/model';
 import { webhookText } from './countedFaults';
 import { isFinding } from './countedReasons';
-import type { CountedReason, CountedFaults, DescribedFinding, MetricsFindingKind } from './model';
+import type { CountedReason, Context, DescribedFinding, MetricsFindingKind } from './model';
 
 const isSame = (a: StatedReason, b: StatedReason): boolean =>
   a.reason === b.reason && (a.name === b.name || b.name === '');
 
 /** The webhooks and aggregated APIs that are in trouble, whatever the requests show. */
-export function faultyServers({ servers, reasons }: CountedFaults): StatedReason[] {
+export function faultyServers({ servers, reasons }: Context): StatedReason[] {
   const api = reasonById('aggregated-api');
   const all = [
     ...reasons.filter(isFinding).map((each) => each.stated),
@@ -39,7 +39,7 @@ function countText({ stated: { reason }, rule, count, of, ms }: CountedReason): 
 export function describeReason(
   found: StatedReason,
   rest: string,
-  { reasons, webhooks }: CountedFaults,
+  { reasons, webhooks }: Context,
 ): DescribedFinding {
   const { id, fault, title, meaning, advice, nextStep = advice } = found.reason;
   const own = reasons.find((each) => isSame(each.stated, found));

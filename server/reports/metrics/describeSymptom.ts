@@ -11,7 +11,7 @@ import {
 } from '../diagnosis/describeCause';
 import { kindsText, listText } from '../diagnosis/kindsText';
 import { isFrequent, type Symptom } from '../diagnosis/symptoms';
-import { countedRequests, countSlow, REVIEWS } from './countedRequests';
+import { countAll, countedRequests, countSlow, REVIEWS } from './countedRequests';
 import { NOUNS } from './describeTime';
 import type { Context } from './model';
 
@@ -45,7 +45,7 @@ export function describeSymptom(
   const { kind, count, meanMs, affected } = symptom;
   const { requests, name } = scopeOf(symptom, context);
   if (kind !== 'slow') {
-    const total = sum(requests.flatMap(({ byStatus }) => [...byStatus.values()]));
+    const total = countAll(requests);
     // The counters of requests miss those that authentication and authorization turn away.
     const hasTotal = total >= count && affected.some(({ traffic }) => traffic.resource !== '');
     const share = `${thousands(count)}${hasTotal ? ` of ${thousands(total)}` : ''}`;

@@ -4,8 +4,8 @@ import { counted } from '../../common/text/numbers';
 import { upperFirst } from '../../common/text/sentences';
 import { groupsOf } from '../diagnosis/groups';
 import { kindsText, listText } from '../diagnosis/kindsText';
-import { rowsOf, type Traffic } from '../diagnosis/model';
-import { totalMs } from '../diagnosis/periods';
+import type { Traffic } from '../diagnosis/model';
+import { rowsOf, totalMs } from '../diagnosis/rows';
 import { REVIEWS } from './countedRequests';
 import type { TimeTaken } from './model';
 

@@ -13,8 +13,8 @@ import { checkHealth } from '../diagnosis/checkHealth';
 import { diagnose } from '../diagnosis/diagnose';
 import { groupsOf } from '../diagnosis/groups';
 import { locate } from '../diagnosis/locate';
-import { rowsOf, type CountedRow } from '../diagnosis/model';
-import { countOf } from '../diagnosis/periods';
+import type { CountedRow } from '../diagnosis/model';
+import { countOf, rowsOf } from '../diagnosis/rows';
 import type { SenderDemand } from '../diagnosis/senderDemand';
 import { reasonOf } from '../diagnosis/statedCauses';
 import { joinSymptoms } from '../diagnosis/symptoms';
@@ -55,21 +55,19 @@ export const headlineOf = (findings: readonly MetricsFinding[]): string =>
 
 function contextOf(group: ServerGroup): Context {
   const reasons = countedReasons(group.servers);
-  const input = scrapedTraffic(group, reasons);
-  const diagnosis = diagnose(input);
+  const diagnosis = diagnose(scrapedTraffic(group, reasons));
   const when = whenText(group);
   return {
     ...group,
     reasons,
     webhooks: new Map(webhookCalls(group.servers).map((each) => [each.name, each])),
-    input,
     diagnosis,
-    times: timeTaken(input.traffic),
+    times: timeTaken(diagnosis.input.traffic),
     wording: {
       calmMs: diagnosis.calmMs,
       resource: ({ resource }) => resource,
       stated: ({ name }) => name,
-      quotes: false,
+      mayQuote: false,
       when: () => when,
       time: utcClock,
     },
@@ -79,10 +77,10 @@ function contextOf(group: ServerGroup): Context {
 
 export function findingsOf(groups: readonly ServerGroup[]): Findings {
   const results = groups.map(contextOf).map((context) => {
-    const { server, input, times, sample } = context;
+    const { server, diagnosis, times, sample } = context;
     const named = (text: string): string => (server === '' ? text : `${server}: ${text}`);
     const found = [...factsFirst(findIncidents(context)), ...findHabits(context)];
-    const traffic = input.traffic.filter(({ isWatchStart }) => !isWatchStart);
+    const traffic = diagnosis.input.traffic.filter(({ isWatchStart }) => !isWatchStart);
     const seen = found.length === 0 ? seenText(times[0]?.traffic ?? [], sample) : '';
     return {
       findings: found.map(({ kind, resource, ...each }) => ({
@@ -96,7 +94,7 @@ export function findingsOf(groups: readonly ServerGroup[]): Findings {
       timeSpent: [describeTime(times), seen].filter((text) => text !== '').map(named),
       minor: minorWaste(context, found).map(named),
       requestRows: countRequests(traffic, context),
-      causes: context.diagnosis.causes,
+      causes: diagnosis.causes,
       traffic,
     };
   });
@@ -115,15 +113,9 @@ export function findingsOf(groups: readonly ServerGroup[]): Findings {
 }
 
 /** The requests that an aggregated API did not answer. */
-const asUnavailable = ({ errors }: RequestRow): CountedRow => ({
-  outcome: 'failed',
-  status: 503,
-  count: errors,
-  timed: 0,
-  ms: 0,
-  first: 0,
-  last: 0,
-});
+function asUnavailable({ errors: count }: RequestRow): CountedRow {
+  return { outcome: 'failed', status: 503, count, timed: 0, ms: 0, first: 0, last: 0 };
+}
 
 /** For a card, such as `watched for 30 s`. */
 function spanText({ period, older, restartedAt }: ServerGroup): string {
@@ -175,7 +167,7 @@ function findIncidents(context: Context): DescribedFinding[] {
         (other.kind === 'webhook' ? program === 'webhook' : other.resource === resource),
     );
   const found = joinEffects([...faults, ...described.filter((each) => !isCovered(each))]);
-  const conflicts = findConflicts(context.input.traffic, context.when).filter(
+  const conflicts = findConflicts(context.diagnosis.input.traffic, context.when).filter(
     ({ resource }) =>
       !found.some((each) => each.reason === 'conflict' && each.resource === resource),
   );
@@ -208,14 +200,13 @@ function joinEffects(all: readonly DescribedFinding[]): DescribedFinding[] {
 
 /** All findings of a scrape are about the same time, so a guess comes after the facts that are as grave. */
 function factsFirst(all: readonly DescribedFinding[]): DescribedFinding[] {
-  const byBasis = all.toSorted(
-    (a, b) => Number(a.basis === 'guessed') - Number(b.basis === 'guessed'),
-  );
-  return sortBySeverity(byBasis);
+  const guesses = all.filter(({ basis }) => basis === 'guessed');
+  return sortBySeverity([...all.filter((each) => !guesses.includes(each)), ...guesses]);
 }
 
 /** The diagnosis blames the largest habit for a symptom. Counters cannot prove that, so drop the blame. */
-function withoutSuspects({ diagnosis, input }: Context): IncidentCause[] {
+function withoutSuspects({ diagnosis }: Context): IncidentCause[] {
+  const { input } = diagnosis;
   const isOfServer = (cause: Cause): boolean => cause.kind !== 'client' && cause.kind !== 'victim';
   const causes = diagnosis.causes.filter(isOfServer) as IncidentCause[];
   const explained = new Set(causes.flatMap(symptomsOf));
@@ -258,7 +249,7 @@ function findHabits(context: Context): DescribedFinding[] {
 function findWaste(context: Context): DescribedFinding[] {
   const { senders } = context.diagnosis;
   const largest = senders.find(({ sender }) => !sender.isKubernetes);
-  const seconds = context.input.bucketMs / 1000;
+  const seconds = context.diagnosis.input.bucketMs / 1000;
   return senders.flatMap((demand) => {
     const { kind, resource, isWatchStart, repeats } = demand.top;
     const load = context.loads.find((each) => each.resource === resource);
@@ -280,11 +271,8 @@ function describeHabit(
   const fact = time
     ? upperFirst(tookText(time))
     : `The server answers ${shapeText(traffic)} again and again`;
-  const count = countOf(
-    traffic
-      .flatMap(({ isWatchStart, rows }) => (isWatchStart ? [] : rows))
-      .filter(({ outcome }) => outcome !== 'throttled'),
-  );
+  const rows = rowsOf(traffic.filter(({ isWatchStart }) => !isWatchStart));
+  const count = countOf(rows.filter(({ outcome }) => outcome !== 'throttled'));
   const rate = count / (period?.seconds ?? Infinity);
   const asked = `${shapeText(traffic, count)}${rate < 1 ? '' : `, ${thousands(Math.round(rate))} a second`}`;
   const users = seenMost(traffic, sample)?.users;

@@ -6,7 +6,7 @@ import type { WebhookCalls } from '../../metrics/scrape/webhooks';
 import type { Card } from '../../protocol/report';
 import type { Wording } from '../diagnosis/describeCause';
 import type { Diagnosis } from '../diagnosis/diagnose';
-import type { CountedInput, Traffic } from '../diagnosis/model';
+import type { Traffic } from '../diagnosis/model';
 import type { ServerFacts } from '../facts/serverFacts';
 import type { CounterRule, StatedReason } from '../reasons/model';
 import type { ScrapePeriod } from './period';
@@ -41,12 +41,6 @@ export interface CountedReason {
 export interface TimeTaken {
   readonly traffic: readonly Traffic[];
   readonly share: number;
-}
-
-export interface CountedFaults extends Pick<ServerGroup, 'servers'> {
-  readonly reasons: readonly CountedReason[];
-  /** The admission webhooks by name. The one that took the most time is first. */
-  readonly webhooks: ReadonlyMap<string, WebhookCalls>;
 }
 
 export type MetricsFindingKind =
@@ -99,8 +93,10 @@ export interface MetricsFinding extends DescribedFinding, Card {
   readonly server: string;
 }
 
-export interface Context extends ServerGroup, CountedFaults {
-  readonly input: CountedInput;
+export interface Context extends ServerGroup {
+  readonly reasons: readonly CountedReason[];
+  /** The admission webhooks by name. The one that took the most time is first. */
+  readonly webhooks: ReadonlyMap<string, WebhookCalls>;
   readonly diagnosis: Diagnosis;
   readonly times: readonly TimeTaken[];
   readonly wording: Wording;

@@ -10,7 +10,7 @@ import { openWatches } from '../../metrics/scrape/openWatches';
 import { totalsOf } from '../diagnosis/groups';
 import { AFFECTED, WARM_UP_MS } from '../diagnosis/tuning';
 import { sortBySeverity } from '../diagnosis/verdict';
-import { countedRequests, type ScrapedRequests } from './countedRequests';
+import { countAll, countedRequests, type ScrapedRequests } from './countedRequests';
 import { NOUNS } from './describeTime';
 import { memberFindings, missingFigures } from './memberFindings';
 import type { MetricsFinding } from './model';
@@ -171,19 +171,16 @@ function dominantRequests(
     all,
     ({ kind, resource }) => `${NOUNS[kind][1]}${resource && ` of ${resource}`}`,
   );
-  const [top] = [...byName]
-    .map(([name, own]) => {
-      const answers = own.flatMap(({ byStatus }) => [...byStatus]);
-      return { name, answers, count: sum(answers.map(([, count]) => count)) };
-    })
-    .sort((a, b) => b.count - a.count);
-  if (top === undefined || top.count === 0) return [];
+  const [top] = [...byName].sort(([, a], [, b]) => countAll(b) - countAll(a));
+  if (top === undefined || countAll(top[1]) === 0) return [];
+  const [name, requests] = top;
+  const answers = requests.flatMap(({ byStatus }) => [...byStatus]);
   // A 404 is seldom the trouble, so it comes last.
-  const errors = totalsOf(top.answers.filter(([code]) => code >= 400)).sort(
+  const errors = totalsOf(answers.filter(([code]) => code >= 400)).sort(
     ([a], [b]) => Number(a === 404) - Number(b === 404),
   );
   return [
-    `${amount(top.count)} ${top.name}${isRate ? ' a second' : ''}`,
+    `${amount(countAll(requests))} ${name}${isRate ? ' a second' : ''}`,
     ...errors.slice(0, 2).map(([code, count]) => `${amount(count)} get ${code}`),
   ];
 }

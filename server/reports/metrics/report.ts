@@ -87,12 +87,7 @@ function reportOnCounters(
   const isBetween = before.servers.length > 0;
   const span = isBetween
     ? increases(before.servers, now.servers, options.seconds)
-    : {
-        servers: now.servers,
-        seconds: undefined,
-        roughSeconds: now.servers.map(uptime),
-        notes: [],
-      };
+    : sinceStart(now.servers);
   const { servers, roughSeconds: lengths } = span;
   const seconds = newer[0]?.guess?.kind === 'rate' ? RATE_SECONDS : span.seconds;
   const period = periodOf(servers, seconds, lengths);
@@ -164,6 +159,10 @@ function reportOnCounters(
     kept: newer.reduce((sum, scrape) => sum + scrape.kept, 0),
     others: newer.reduce((sum, scrape) => sum + scrape.others, 0),
   };
+}
+
+function sinceStart(servers: readonly ServerScrape[]): ReturnType<typeof increases> {
+  return { servers, seconds: undefined, roughSeconds: servers.map(uptime), notes: [] };
 }
 
 /** A time at which the server is known to have run, in seconds since 1970. */

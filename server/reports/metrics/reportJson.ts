@@ -60,18 +60,10 @@ function resourceJson(row: ResourceRow) {
   return withServerIfAny({
     server: row.server,
     resource: row.resource,
-    lists: known(row.lists),
-    bytesSent: known(row.bytesSent),
-    seconds: known(row.seconds),
-    rejected: known(row.rejected),
-    initialEvents: known(row.initialEvents),
-    initialBytes: known(row.initialBytes),
-    scanned: known(row.scanned),
-    fetched: known(row.fetched),
+    ...figures(row, 'lists', 'bytesSent', 'seconds', 'rejected'),
+    ...figures(row, 'initialEvents', 'initialBytes', 'scanned', 'fetched'),
     fetchedIsEstimate: row.isFetchedEstimated,
-    returned: known(row.returned),
-    etcdRequests: known(row.etcdRequests),
-    stored: known(row.stored),
+    ...figures(row, 'returned', 'etcdRequests', 'stored'),
     standsOut: row.standsOut,
   });
 }
@@ -85,31 +77,19 @@ function dateOf(ms: number | undefined): string | null {
 function etcdJson(row: EtcdRow, seconds: number | undefined) {
   const { server, resource, lists, fetched, evaluated, returned, requests } = row;
   const { costs, clients, verdict, words } = row;
-  return {
-    ...(server === '' ? {} : { server }),
+  return withServerIfAny({
+    server,
     resource,
-    lists: known(lists),
-    fetched: known(fetched),
-    evaluated: known(evaluated),
-    returned: known(returned),
+    ...figures(row, 'lists', 'fetched', 'evaluated', 'returned'),
     fetchedPerReturned: known(ratio(fetched, returned)),
     evaluatedPerReturned: known(ratio(evaluated, returned)),
     requests: known(requests),
     requestsPerList: known(ratio(requests, lists)),
-    failedRequests: known(row.failedRequests),
-    requestSeconds: known(row.requestSeconds),
-    listSeconds: known(row.listSeconds),
+    ...figures(row, 'failedRequests', 'requestSeconds', 'listSeconds'),
     streamedLists: known(row.streamed),
-    decodeErrors: known(row.decodeErrors),
-    fetchedBytes: known(row.fetchedBytes),
+    ...figures(row, 'decodeErrors', 'fetchedBytes'),
     cacheChecks: row.cacheChecks,
-    clients: {
-      lists: known(clients.lists),
-      fetched: known(clients.fetched),
-      evaluated: known(clients.evaluated),
-      returned: known(clients.returned),
-      requests: known(clients.requests),
-    },
+    clients: figures(clients, 'lists', 'fetched', 'evaluated', 'returned', 'requests'),
     timeRank: known(costs.time.rank),
     timeShare: known(costs.time.share),
     bytesRank: known(costs.bytes.rank),
@@ -119,45 +99,40 @@ function etcdJson(row: EtcdRow, seconds: number | undefined) {
     verdict,
     meaning: words.meaning,
     advice: words.advice,
-  };
+  });
 }
 
 function cacheJson(row: CacheRow, seconds: number | undefined) {
   const { server, resource, lists, fetched, returned, verdict, words } = row;
-  return {
-    ...(server === '' ? {} : { server }),
+  return withServerIfAny({
+    server,
     resource,
-    lists: known(lists),
-    fetched: known(fetched),
-    returned: known(returned),
+    ...figures(row, 'lists', 'fetched', 'returned'),
     fetchedPerReturned: known(ratio(fetched, returned)),
     indexedLists: known(row.indexed),
     consistentReads: known(row.consistent),
     consistentReadsToEtcd: known(row.fellBack),
     failedConsistentReads: known(row.failed),
-    clients: {
-      lists: known(row.clients.lists),
-      fetched: known(row.clients.fetched),
-      returned: known(row.clients.returned),
-    },
+    clients: figures(row.clients, 'lists', 'fetched', 'returned'),
     ...perSecond({ lists, fetched }, seconds),
     verdict,
     meaning: words.meaning,
     advice: words.advice,
-  };
+  });
 }
 
 const known = (value: number | undefined): number | null =>
   value === undefined || !Number.isFinite(value) ? null : value;
 
-function perSecond(
-  counts: Readonly<Record<string, number | undefined>>,
-  seconds: number | undefined,
-): { perSecond?: Record<string, number | null> } {
+/** The figures that have the same name in a row and in JSON. */
+function figures<Name extends string>(row: Record<Name, number | undefined>, ...names: Name[]) {
+  return Object.fromEntries(names.map((name) => [name, known(row[name])]));
+}
+
+function perSecond(counts: Record<string, number | undefined>, seconds: number | undefined) {
   if (seconds === undefined) return {};
-  const rates = Object.entries(counts).map(([name, value]): [string, number | null] => [
-    name,
-    known(value === undefined ? undefined : value / seconds),
-  ]);
+  const rates = Object.entries(counts).map(
+    ([name, count = NaN]) => [name, known(count / seconds)] as const,
+  );
   return { perSecond: Object.fromEntries(rates) };
 }

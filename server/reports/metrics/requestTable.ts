@@ -8,7 +8,7 @@ import { duration } from '../../common/text/time';
 import type { MetricsRead, ResourceItem } from '../../protocol/metrics';
 import type { Table } from '../../protocol/report';
 import type { CountedRow, Traffic, TrafficKind } from '../diagnosis/model';
-import { countOf, meanMs } from '../diagnosis/periods';
+import { countOf, meanMs } from '../diagnosis/rows';
 import { measured, numberColumn, tableOf, textColumn } from '../layout/table';
 import type { Context, MetricsFinding, MetricsFindingKind, RequestRow } from './model';
 import type { MetricsReport } from './reportModel';

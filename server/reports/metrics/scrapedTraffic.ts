@@ -11,7 +11,6 @@ import { totalsOf } from '../diagnosis/groups';
 import { isKubernetes } from '../diagnosis/isKubernetes';
 import {
   LEASES,
-  wasServed,
   type CountedInput,
   type CountedRow,
   type InputSpan,
@@ -20,7 +19,7 @@ import {
   type Traffic,
 } from '../diagnosis/model';
 import { measurePace } from '../diagnosis/pace';
-import { countOf, meanMs } from '../diagnosis/periods';
+import { countOf, meanMs, wasServed } from '../diagnosis/rows';
 import { isFrequent } from '../diagnosis/symptoms';
 import {
   AFFECTED,
@@ -34,7 +33,7 @@ import {
   WARM_UP_MS,
 } from '../diagnosis/tuning';
 import { explainAnswers } from './countedReasons';
-import { countedRequests, countSlow, type ScrapedRequests } from './countedRequests';
+import { countAll, countedRequests, countSlow, type ScrapedRequests } from './countedRequests';
 import { listWork, SHORT_WATCH_SECONDS, watchStartWork } from './listWork';
 import type { CountedReason, ServerGroup } from './model';
 
@@ -86,8 +85,6 @@ export function scrapedTraffic(
     earlierMs: measurePace(earlier).calmMs,
   };
 }
-
-const totalOf = ({ byStatus }: ScrapedRequests): number => sum(byStatus.values());
 
 /** Adds the reads that only the storage layer counted, the watches that have not ended, and denied requests. */
 function withUncounted(
@@ -222,9 +219,9 @@ function toTraffic(
 
 /** Counters name no object, so this is a lower bound: the requests per stored or created object. */
 function repeatsOf(requests: ScrapedRequests, load: ResourceLoad | undefined): number {
-  if (requests.kind === 'watch') return totalOf(requests) + requests.opened;
+  if (requests.kind === 'watch') return countAll([requests]) + requests.opened;
   const created = requests.kind === 'write' ? (requests.byStatus.get(201) ?? 0) : 0;
-  return totalOf(requests) / Math.max(1, load?.stored ?? 0, created);
+  return countAll([requests]) / Math.max(1, load?.stored ?? 0, created);
 }
 
 /** The FlowSchema with the most rejections. */

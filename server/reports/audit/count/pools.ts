@@ -4,15 +4,14 @@
  */
 import { groupBy } from '../../../common/groupBy';
 import { sum } from '../../../common/sum';
+import { groupsOf, type NonEmpty } from '../../diagnosis/groups';
 import { shapeKey, withAnyValues } from './requestShape';
 import type { Program, TallyRow } from './row';
 
-type Some<T> = readonly [T, ...T[]];
-
 export interface Pool {
-  readonly members: Some<Program>;
+  readonly members: NonEmpty<Program>;
   /** The members' rows of each shape. */
-  readonly shapes: readonly Some<TallyRow>[];
+  readonly shapes: readonly NonEmpty<TallyRow>[];
 }
 
 const MIN_ACCOUNTS = 3;
@@ -21,16 +20,15 @@ const weightOf = (rows: readonly TallyRow[]): number => sum(rows.map(({ weight }
 
 export function findPools(rows: readonly TallyRow[]): Pool[] {
   const ofAccounts = rows.filter(({ program }) => program.account !== '' && !program.isKubernetes);
-  const alike = groupBy(
+  const alike = groupsOf(
     ofAccounts,
     ({ program, shape }) => `${program.program}\n${shapeKey(withAnyValues(shape))}`,
   );
-  const pools: { members: Set<Program>; shapes: Some<TallyRow>[] }[] = [];
-  for (const same of [...alike.values()].sort((a, b) => weightOf(b) - weightOf(a))) {
+  const pools: { members: Set<Program>; shapes: NonEmpty<TallyRow>[] }[] = [];
+  for (const same of alike.sort((a, b) => weightOf(b) - weightOf(a))) {
     const byProgram = groupBy(same, ({ program }) => program);
     const most = Math.max(...[...byProgram.values()].map(weightOf));
-    const [first, ...others] = same;
-    if (first === undefined || byProgram.size < MIN_ACCOUNTS || 2 * most > weightOf(same)) continue;
+    if (byProgram.size < MIN_ACCOUNTS || 2 * most > weightOf(same)) continue;
     const programs = [...byProgram.keys()];
     const known = pools.find(
       ({ members }) => 2 * programs.filter((each) => members.has(each)).length > programs.length,
@@ -38,7 +36,7 @@ export function findPools(rows: readonly TallyRow[]): Pool[] {
     const pool = known ?? { members: new Set<Program>(), shapes: [] };
     if (known === undefined) pools.push(pool);
     for (const program of programs) pool.members.add(program);
-    pool.shapes.push([first, ...others]);
+    pool.shapes.push(same);
   }
   return pools.flatMap(({ members: [first, ...others], shapes }) =>
     first === undefined ? [] : [{ members: [first, ...others], shapes }],

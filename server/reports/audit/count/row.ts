@@ -131,8 +131,3 @@ export class TallyRow {
     this.weight += other.weight;
   }
 }
-
-/** The entry with the highest count. */
-export function mostCounted<K>(counts: ReadonlyMap<K, number>): readonly [K, number] | undefined {
-  return [...counts].sort(([, a], [, b]) => b - a)[0];
-}

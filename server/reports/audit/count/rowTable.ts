@@ -1,5 +1,6 @@
 /** Finds the row and the group of a request. A full table drops its lighter half. */
 import { sum } from '../../../common/sum';
+import type { NonEmpty } from '../../diagnosis/groups';
 import { isKubernetes } from '../../diagnosis/isKubernetes';
 import { identifyCaller, type Caller } from './identifyCaller';
 import { copied, dropLighter, flatKey, limited, NameCounter } from './keep';
@@ -12,8 +13,8 @@ import {
   withAnyValues,
   type RequestShape,
 } from './requestShape';
-import { TallyRow, type ReadGroup, type Program } from './row';
-import { Series, type TimeSpan } from './series';
+import { TallyRow, type Program, type ReadGroup } from './row';
+import { noOutcomes, Series, type TimeSpan } from './series';
 
 const MAX_ROWS = 6000;
 export const MAX_GROUPS = 20_000;
@@ -33,20 +34,16 @@ export interface TallySender extends Pick<Caller, 'user' | 'agent'> {
 }
 
 /** The sum of the rows that were dropped. */
-export interface DroppedRows {
-  readonly reads: Series;
-  readonly writes: Series;
-  readonly others: Series;
+export type DroppedRows = Readonly<Record<'reads' | 'writes' | 'others', Series>>;
+
+export function noDroppedRows(): DroppedRows {
+  return { reads: new Series(), writes: new Series(), others: new Series() };
 }
 
 export class RowTable {
   readonly rows = new Map<string, TallyRow>();
   readonly groups = new Map<string, ReadGroup>();
-  readonly dropped: DroppedRows = {
-    reads: new Series(),
-    writes: new Series(),
-    others: new Series(),
-  };
+  readonly dropped = noDroppedRows();
   readonly names = new NameCounter();
   private programs = new Map<string, Program>();
   /** Senders by user agent, then by user. */
@@ -103,7 +100,7 @@ export class RowTable {
       row,
       user,
       agent,
-      outcomes: { served: 0, throttled: 0, refused: 0, failed: 0, lost: 0 },
+      outcomes: noOutcomes(),
       measuredMs: undefined,
       addresses: new Map(),
       namespaces: new Map(),
@@ -145,15 +142,9 @@ export class RowTable {
     const program = this.programs.get(programKey(caller)) ?? this.addProgram(caller);
     if (user !== '') this.names.add(program.users, user, MAX_INSTANCES);
     if (caller.agent !== '') this.names.add(program.agents, caller.agent, MAX_AGENTS);
-    const groupKey = `${caller.agent} ${caller.user}`;
-    const sender = {
-      user: caller.user,
-      agent: caller.agent,
-      program,
-      groupKey,
-      lastAddress: '',
-      lastGroups: '',
-    };
+    const { agent, user: callerUser } = caller;
+    const groupKey = `${agent} ${callerUser}`;
+    const sender = { user: callerUser, agent, program, groupKey, lastAddress: '', lastGroups: '' };
     const byUser = this.senders.get(userAgent) ?? new Map<string, TallySender>();
     this.senders.set(userAgent, byUser.set(user, sender));
     this.senderCount++;
@@ -207,7 +198,7 @@ const rowKey = ({ id }: Program, shape: RequestShape): string => flatKey(id, sha
 const programKey = ({ program, account }: Pick<Caller, 'program' | 'account'>): string =>
   `${program}\n${account}`;
 
-function poolOf(id: number, members: readonly [Program, ...Program[]]): Program {
+function poolOf(id: number, members: NonEmpty<Program>): Program {
   const all = (name: 'users' | 'agents' | 'addresses' | 'impersonators' | 'copies') =>
     new Map(members.flatMap((member) => [...member[name]]));
   return {

@@ -1,7 +1,12 @@
 /** Figures over time, in buckets of a few seconds. Only a log that would not fit in memory gets longer ones. */
 import { sum } from '../../../common/sum';
 import type { AuditTimeline } from '../../../protocol/audit';
-import type { CountedRow, RequestOutcome, InputSpan } from '../../diagnosis/model';
+import {
+  OUTCOMES,
+  type CountedRow,
+  type InputSpan,
+  type RequestOutcome,
+} from '../../diagnosis/model';
 import { bucketStart, indexFrom } from '../../diagnosis/periods';
 import { OBJECTIVE_MS, WINDOW_MS } from '../../diagnosis/tuning';
 import { PERIOD_COUNT, PERIODS } from '../query/columns';
@@ -87,19 +92,17 @@ export function addUp(series: Iterable<readonly number[]>, length: number): numb
 const isSlow = ({ ms, timed }: CountedRow): boolean =>
   timed > 0 && ms >= timed * OBJECTIVE_MS.object;
 
+export function noOutcomes(): Record<RequestOutcome, number> {
+  return { served: 0, throttled: 0, refused: 0, failed: 0, lost: 0 };
+}
+
 type Counting = { -readonly [Name in keyof CountedRow]: CountedRow[Name] };
 
 /** One counted row for each bucket, status and reason that has requests, in the order of the buckets. Those without a time come first. */
 export class Series {
   private counted: Counting[] = [];
   private bucketMs = 0;
-  private readonly totals: Record<RequestOutcome, number> = {
-    served: 0,
-    throttled: 0,
-    refused: 0,
-    failed: 0,
-    lost: 0,
-  };
+  private readonly totals = noOutcomes();
 
   add(span: TimeSpan, row: CountedRow): void {
     this.totals[row.outcome] += row.count;
@@ -118,11 +121,7 @@ export class Series {
 
   /** Requests with one of these outcomes; without any, all. */
   total(...outcomes: readonly RequestOutcome[]): number {
-    const counts =
-      outcomes.length === 0
-        ? Object.values(this.totals)
-        : outcomes.map((each) => this.totals[each]);
-    return sum(counts);
+    return sum((outcomes.length === 0 ? OUTCOMES : outcomes).map((each) => this.totals[each]));
   }
 
   /** The mean duration of served requests in each bucket that has one. */

@@ -1,14 +1,16 @@
 /** Counts the requests of a log by program, shape and time. Its memory has a limit, however long the log is. */
 import { sum } from '../../../common/sum';
+import { groupsOf } from '../../diagnosis/groups';
 import type { RequestOutcome } from '../../diagnosis/model';
 import { isSlow } from '../../diagnosis/symptoms';
 import { reasonById } from '../../reasons/findReason';
 import type { Reason, StatedReason } from '../../reasons/model';
+import type { CountedRequests, LoggedLine, LoggedRequest } from '../log/loggedRequest';
 import { reachedTimeLimit, REQUEST_TIMEOUT_MS } from '../log/timeLimit';
-import type { CountedRequests, LoggedRequest, LoggedLine } from '../log/loggedRequest';
 import { StageJoiner, type JoinedRequests } from './joinStages';
 import { copied, limited } from './keep';
 import { KeptRequests } from './keptRequests';
+import { RecentObjects } from './recentObjects';
 import {
   isRead,
   readsCollection,
@@ -18,7 +20,6 @@ import {
   type RequestShape,
   type ShapedRequest,
 } from './requestShape';
-import { RecentObjects } from './recentObjects';
 import { MAX_ROW_NAMESPACES, type TallyRow } from './row';
 import { RowTable, type TallySender } from './rowTable';
 import { MAX_COUNTED_ROWS, Series, TimeSpan } from './series';
@@ -108,14 +109,9 @@ export class RequestTally implements JoinedRequests {
   end(): void {
     const recent: LoggedRequest[] = (this.recent = []);
     this.joiner.end();
-    const byRequest = new Map<string, LoggedRequest[]>();
-    for (const request of recent) {
-      const key = `${request.agent} ${request.verb} ${requestShapeOf(request).shape.resource}`;
-      const alike = byRequest.get(key) ?? [];
-      byRequest.set(key, alike);
-      alike.push(request);
-    }
-    for (const alike of byRequest.values()) {
+    const keyOf = (request: LoggedRequest): string =>
+      `${request.agent} ${request.verb} ${requestShapeOf(request).shape.resource}`;
+    for (const alike of groupsOf(recent, keyOf)) {
       // If several such requests are overdue, they are piling up, so the recent ones are lost too.
       const isStuck = sum(alike.filter((request) => this.isOverdue(request)).map(countOf)) >= 2;
       for (const request of alike) this.count(request, isStuck ? 'lost' : 'served');
@@ -186,12 +182,8 @@ export class RequestTally implements JoinedRequests {
     if (at > 0) this.addTime(at, isOpen && !request.counted ? at : endOf(request));
     this.table.makeRoom();
     if (this.span.rowCount > MAX_COUNTED_ROWS) this.widen();
-    const sender = this.table.sender(
-      request.user,
-      request.agent,
-      request.address,
-      request.groups ?? '',
-    );
+    const { user, agent, address, groups = '' } = request;
+    const sender = this.table.sender(user, agent, address, groups);
     if (request.impersonator) {
       this.table.names.add(sender.program.impersonators, request.impersonator, MAX_ADDRESSES);
     }

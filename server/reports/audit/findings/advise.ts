@@ -1,11 +1,16 @@
-/** What a caller can change about a request. No text here has a name from the log. */
+/**
+ * What a caller can change about its requests: first about lists and watches, then about small reads,
+ * writes, and requests that the server rejects. Advice for a table has no name from the log.
+ */
 import { workText } from '../../../common/text/figures';
 import { counted, roughBytes } from '../../../common/text/numbers';
 import type { AuditAdvice } from '../../../protocol/audit';
 import { ADVICE } from '../../cost/commonAdvice';
-import { isMost } from '../../diagnosis/majority';
-import { hasSelector, isEvents, readsCollection } from '../count/requestShape';
+import { LEASES } from '../../diagnosis/model';
+import { isHalfOrMore, isMost } from '../../diagnosis/rows';
+import { FEW_REQUESTS, MOMENT_MS } from '../../diagnosis/tuning';
 import { requestedResourceOf } from '../../serving/parseRequest';
+import { hasSelector, isEvents, readsCollection } from '../count/requestShape';
 import type { CostModel } from '../rank/costModel';
 import { readsEtcd } from '../rank/priceRows';
 import type { RankedProgram, RankedRow } from '../rank/rankPrograms';
@@ -28,11 +33,9 @@ interface AdviceInput {
 
 type Adviser = (input: AdviceInput) => AuditAdvice | undefined;
 
-export const advice = (change: string, saves = '', sideEffect = ''): AuditAdvice => ({
-  change,
-  saves,
-  sideEffect,
-});
+export function advice(change: string, saves = '', sideEffect = ''): AuditAdvice {
+  return { change, saves, sideEffect };
+}
 
 /** The first advice that fits a list or a watch. Undefined if there is nothing to change. */
 export function adviseRead(input: AdviceInput): AuditAdvice | undefined {
@@ -53,7 +56,7 @@ export function adviseRead(input: AdviceInput): AuditAdvice | undefined {
 function advisersFor({ ranked, program }: AdviceInput): readonly Adviser[] {
   const { verb } = ranked.row.shape;
   if (verb === 'deletecollection') return [];
-  if (program.sort === 'kubernetes') return [stopRelisting, startSlowly];
+  if (program.category === 'kubernetes') return [stopRelisting, startSlowly];
   if (verb === 'watch') return [resumeWatch, selectOwnNode, startSlowly];
   return [
     skipEvents,
@@ -67,14 +70,14 @@ function advisersFor({ ranked, program }: AdviceInput): readonly Adviser[] {
   ];
 }
 
-export const FIND_WORKLOAD = advice(
+const FIND_WORKLOAD = advice(
   'Find what keeps it busy, such as a rollout, failing Pods or a restart.',
 );
 
 export const SLOW_DOWN = advice('Send fewer, or limit them with a FlowSchema.');
 
 function sendLess({ ranked, program }: AdviceInput): AuditAdvice {
-  if (program.sort === 'kubernetes') return FIND_WORKLOAD;
+  if (program.category === 'kubernetes') return FIND_WORKLOAD;
   if (ranked.row.shape.verb === 'deletecollection') return DELETE_LESS;
   const part = canUseNamespace(ranked) ? 'a namespace' : 'the objects that it needs';
   if (isStartUp(ranked, program)) return advice(`Narrow its informers to ${part}.`);
@@ -93,7 +96,7 @@ const canUseNamespace = ({ row, request }: RankedRow): boolean =>
 
 /** For lists that never finish. It does not suggest an informer, which would begin with the same list. */
 export function adviseStuckList(input: AdviceInput): AuditAdvice {
-  if (input.program.sort === 'kubernetes') return FIND_WORKLOAD;
+  if (input.program.category === 'kubernetes') return FIND_WORKLOAD;
   const parts = canUseNamespace(input.ranked) ? 'in pages or by namespace' : 'in pages';
   return (
     selectOwnNode(input) ??
@@ -142,7 +145,9 @@ function resumeWatch(input: AdviceInput): AuditAdvice | undefined {
 function skipEvents({ ranked, program, isHarmful }: AdviceInput): AuditAdvice | undefined {
   const { shape } = ranked.row;
   const isDescribe =
-    program.sort === 'tool' && isEvents(shape) && shape.fieldSelector.includes('involvedObject.');
+    program.category === 'tool' &&
+    isEvents(shape) &&
+    shape.fieldSelector.includes('involvedObject.');
   if (!isDescribe || !isHarmful) return undefined;
   return advice(
     'Run kubectl describe with --show-events=false, or less often.',
@@ -166,7 +171,7 @@ function selectOwnNode({ ranked, program }: AdviceInput): AuditAdvice | undefine
   const { resource, scope, fieldSelector, hasQuery } = ranked.row.shape;
   const isAllPods = resource === 'pods' && scope === 'all' && !fieldSelector.includes('nodeName=');
   const copies = Math.min(program.instances, ranked.repeats);
-  const isPerson = program.sort === 'tool' && !program.account.startsWith('system:');
+  const isPerson = program.category === 'tool' && !program.account.startsWith('system:');
   if (!isAllPods || !hasQuery || isPerson || copies < MANY_INSTANCES) return undefined;
   return advice(
     'If each node needs only its own Pods, select by the indexed field spec.nodeName.',
@@ -178,21 +183,19 @@ function selectOwnNode({ ranked, program }: AdviceInput): AuditAdvice | undefine
 const isRepeated = ({ ranked, program, isHarmful }: AdviceInput): boolean =>
   (isHarmful || ranked.repeats >= MANY_LISTS) && readsAgain(ranked, program);
 
+const FIND_RESTARTS =
+  'Find out why its informer keeps starting over, such as a crash loop or an expired watch.';
+
 function stopRelisting(input: AdviceInput): AuditAdvice | undefined {
   const { ranked, program } = input;
-  if (program.sort === 'tool' || !isRepeated(input) || !isOfInformer(ranked, program))
+  if (program.category === 'tool' || !isRepeated(input) || !isOfInformer(ranked, program))
     return undefined;
-  return advice(
-    'Find out why its informer keeps starting over, such as a crash loop or an expired watch.',
-    savingsText(ranked, informersOf(ranked, program)),
-  );
+  return advice(FIND_RESTARTS, savingsText(ranked, informersOf(ranked, program)));
 }
 
 /** Whether these lists are from an informer that keeps starting over, and no other advice comes first. */
-export function startsOver(input: AdviceInput): boolean {
-  const found = stopRelisting(input);
-  return found !== undefined && found.change === adviseRead(input)?.change;
-}
+export const startsOver = (input: AdviceInput): boolean =>
+  stopRelisting(input) !== undefined && adviseRead(input)?.change === FIND_RESTARTS;
 
 function startSlowly(input: AdviceInput): AuditAdvice | undefined {
   const { program, ranked, isHarmful } = input;
@@ -208,9 +211,8 @@ function startSlowly(input: AdviceInput): AuditAdvice | undefined {
 function useCache({ ranked, model, program }: AdviceInput): AuditAdvice | undefined {
   const { request, price, row } = ranked;
   // Skip tools: kubectl has no flag for `resourceVersion=0`.
-  if (!request || !readsEtcd(ranked) || !row.shape.hasQuery || program.sort === 'tool') {
+  if (!request || !readsEtcd(ranked) || !row.shape.hasQuery || program.category === 'tool')
     return undefined;
-  }
   const stale = { ...request, resourceVersion: '0', resourceVersionMatch: '' };
   const { way } = model.cost({ ...stale, from: { kind: 'beginning' } });
   if (way !== 'watchCache') return undefined;
@@ -228,7 +230,7 @@ function useCache({ ranked, model, program }: AdviceInput): AuditAdvice | undefi
 
 function useInformer(input: AdviceInput): AuditAdvice | undefined {
   const { ranked, program } = input;
-  if (program.sort !== 'other' || !isRepeated(input)) return undefined;
+  if (program.category !== 'other' || !isRepeated(input)) return undefined;
   return advice(
     hasInformers(program)
       ? 'Read these objects from a cache, as it does for others, instead of listing again.'
@@ -252,4 +254,102 @@ function narrow({ ranked, isHarmful }: AdviceInput): AuditAdvice | undefined {
 export function adviceLine(found: AuditAdvice | undefined): string {
   if (found === undefined) return '';
   return found.isSurprising ? `${found.change} ${found.sideEffect}` : found.change;
+}
+
+export function adviseSmallReads(
+  { row: { shape, shortWatches, shortWatchMs }, processed }: RankedRow,
+  { category }: RankedProgram,
+): AuditAdvice {
+  if (category === 'kubernetes') return FIND_WORKLOAD;
+  // Watches that stay open pile up. Those that end within moments are reopened too often.
+  const stayOpen =
+    !isHalfOrMore(shortWatches, processed) || shortWatchMs > MOMENT_MS * shortWatches;
+  if (shape.verb === 'watch' && stayOpen) return advice(ADVICE.closeWatches);
+  if (shape.verb === 'watch') return advice(ADVICE.keepWatches);
+  if (shape.kind === 'other' || shape.kind === 'stream') return SLOW_DOWN;
+  return advice(category === 'tool' ? 'Run it less often.' : ADVICE.useInformer);
+}
+
+interface Writes {
+  readonly count: number;
+  /** Controllers do most of the writing. */
+  readonly triggersControllers: boolean;
+  /** Other programs keep writing the same object. */
+  readonly hasRivals: boolean;
+}
+
+export function adviseWrites(row: RankedRow, program: RankedProgram, writes: Writes): AuditAdvice {
+  return advice(
+    writeChange(row, program, writes),
+    `Saves up to ${counted(writes.count, 'write')}.`,
+  );
+}
+
+function writeChange(
+  { row, processed }: RankedRow,
+  { category }: RankedProgram,
+  writes: Writes,
+): string {
+  const { shape } = row;
+  const { triggersControllers, hasRivals } = writes;
+  if (hasRivals) return 'They probably undo each other, so let only one of them own these fields.';
+  if (category === 'kubernetes') return isEvents(shape) ? ADVICE.fixEvents : FIND_WORKLOAD.change;
+  if (triggersControllers && processed < FEW_REQUESTS)
+    return 'Look at why the controllers cannot finish this change, such as Pods that fail at once.';
+  if (triggersControllers) return 'Make these changes less often, or in smaller steps.';
+  if (isEvents(shape)) return ADVICE.recordLess;
+  if (shape.resource === LEASES) return ADVICE.renewLess;
+  return shape.verb === 'update' || shape.verb === 'patch'
+    ? ADVICE.writeChanges
+    : 'Check that it needs these objects, and limit its rate.';
+}
+
+export const FIND_CHANGE = advice(
+  'Find what else changes these objects, such as a mutating webhook or another controller.',
+);
+
+export const adviseRelists = ({ name }: RankedProgram): AuditAdvice =>
+  advice(`Let ${name} change the CRD less often: each change ends all watches of its objects.`);
+
+export const UNDO_FLOW_CONTROL = advice(
+  'Undo that change of flow control, or give the priority level more seats and queues.',
+);
+
+/** `isStorm`: the program does not back off. `culprit` names the client whose load is the cause. */
+export function adviseThrottled(
+  { category }: RankedProgram,
+  { isStorm, culprit }: { readonly isStorm: boolean; readonly culprit?: string | undefined },
+): AuditAdvice {
+  if (culprit !== undefined)
+    return advice(`Reduce the load of ${culprit}, or separate the two with a FlowSchema.`);
+  if (category === 'kubernetes')
+    return isStorm ? FIND_WORKLOAD : advice('Give its priority level more seats.');
+  return advice(
+    isStorm
+      ? 'Wait for Retry-After before it tries again, and send fewer requests at once.'
+      : 'Send fewer requests at once, or give its priority level more seats.',
+  );
+}
+
+export function adviseRefused(status: number, { row: { shape } }: RankedRow): AuditAdvice {
+  const changes: Readonly<Record<number, string>> = {
+    401: 'If it should have access, renew its credentials. Make it wait between tries.',
+    403: adviseForbidden(shape.verb),
+    404: 'Stop asking for what does not exist, or wait between tries.',
+    409:
+      shape.verb === 'create'
+        ? 'The object already exists, so look it up in an informer before creating it.'
+        : 'Read the object again after a conflict, and wait between tries.',
+    410: ADVICE.listAgain,
+  };
+  return advice(changes[status] ?? 'Correct the request, and make it wait between tries.');
+}
+
+/** Admission sees only writes, and refuses them with the same code as authorization. */
+function adviseForbidden(verb: string): string {
+  if (verb === 'list' || verb === 'watch')
+    return 'Check its credentials, and narrow its informer to the namespaces that it may read.';
+  return verb === 'get'
+    ? 'Check its credentials and whether it should read this, and make it wait between tries.'
+    : "Read the reason in such an event's responseStatus: a quota, an admission policy or a missing permission.";
 }

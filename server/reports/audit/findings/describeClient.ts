@@ -8,22 +8,24 @@ import { causesRelists, extraCount } from '../../diagnosis/changes';
 import { symptomText } from '../../diagnosis/describeCause';
 import { totalsOf, type Total } from '../../diagnosis/groups';
 import { kindsText, listText } from '../../diagnosis/kindsText';
-import { isMostOf } from '../../diagnosis/majority';
-import { wasServed, withOutcome, type CountedRow } from '../../diagnosis/model';
-import { countOf, meanMs, totalMs } from '../../diagnosis/periods';
+import type { CountedRow } from '../../diagnosis/model';
+import { countOf, isMostOf, meanMs, totalMs, wasServed, withOutcome } from '../../diagnosis/rows';
 import type { SenderDemand } from '../../diagnosis/senderDemand';
 import { hasSelector, isDryRun, isWrite, type RequestShape } from '../count/requestShape';
 import { readsEtcd } from '../rank/priceRows';
 import type { RankedRow } from '../rank/rankPrograms';
-import { advice, adviseRead, adviseStuckList, SLOW_DOWN } from './advise';
 import {
+  advice,
+  adviseRead,
   adviseRefused,
   adviseRelists,
   adviseSmallReads,
+  adviseStuckList,
   adviseThrottled,
   adviseWrites,
   FIND_CHANGE,
-} from './adviseOthers';
+  SLOW_DOWN,
+} from './advise';
 import { actionText, cardObjectsText, harmFigure, paceText, verbText } from './cardWords';
 import { beforeText, wholeText } from './describeTimes';
 import type { CauseContext, FindingContext } from './findingContext';
@@ -63,6 +65,7 @@ export function describeClient(cause: ClientCause, context: CauseContext): Untim
   const mayBeBackup = hasUnknownObjects(main);
 
   const described = DESCRIBE_PATTERN[findPattern(main)](main, context);
+  // A finding about lost lists already has their failures in its title.
   const [effect, ...moreEffects] = new Set(
     symptoms
       .filter(({ kind }) => kind !== 'failing' || described.kind !== 'unfinished')
@@ -129,6 +132,7 @@ function durationEvidence({ demand: { top }, rows }: MainRequests): string {
 /** Says what a list ranges over, such as `all pods`. */
 function rangeText({ shape, namespaces, row }: RankedRow, resource = shape.resource): string {
   const isWhole = shape.hasQuery && !hasSelector(shape) && shape.scope === 'all';
+  // A first page may be all that the client reads. The watch cache ignores a limit with version 0.
   const isPage = shape.limit !== '0' && shape.resourceVersion !== '0' && !shape.isContinued;
   if (isWhole && !isPage) return `all ${resource}`;
   const what = shape.isSharded ? `one shard of ${resource}` : resource;
@@ -199,7 +203,7 @@ function describeRefused(main: MainRequests, context: CauseContext): DescribedPr
   const refused = rows.filter(wasRefused);
   const status = commonestStatus(refused);
   // Nobody can change how Kubernetes' own components retry.
-  const isOwnConflict = program.sort === 'kubernetes' && status === 409;
+  const isOwnConflict = program.category === 'kubernetes' && status === 409;
   const refusal: DescribedProgram = {
     kind: 'refused',
     title: [`keeps failing to ${actionText(row.shape)}`],
@@ -280,7 +284,7 @@ function describeLists(main: MainRequests, context: CauseContext): DescribedProg
   const pages = withOutcome(rows, 'served', 'lost');
   const pageCount = countOf(pages);
   // A walk through several pages is one list.
-  const lists = Math.max(1, Math.round((pageCount * row.repeats) / Math.max(1, row.worked)));
+  const lists = Math.max(1, Math.round((pageCount * row.repeats) / Math.max(1, row.processed)));
   const isWatch = row.shape.verb === 'watch';
   const isFromEtcd = readsEtcd(row);
   const isStartUp = demand.top.isStartUp && program.instances > 1;
@@ -310,6 +314,7 @@ function describeLists(main: MainRequests, context: CauseContext): DescribedProg
   };
 }
 
+/** The keys and bytes that a sender's lists read and send, if their sizes are known. */
 function sizeEvidence({ changes }: SenderDemand, context: CauseContext): string {
   const prices = changes
     .filter(({ traffic }) => traffic.kind === 'list')
@@ -333,6 +338,7 @@ const CONTROLLERS_COUNT =
 
 function describeWrites(main: MainRequests, context: CauseContext): DescribedProgram {
   const { demand, changes, rows, count, row, program } = main;
+  // Kubernetes' components write many objects for one workload. A client may write one object.
   const workload = demand.sender.isKubernetes ? subjectText(rows, context) : '';
   const isOneWorkload = workload !== '' && subjectText(rows, context, NEARLY_ALL) !== '';
   const object = workload || count === 1 ? undefined : findMainObject(changes, context, NEARLY_ALL);

@@ -1,18 +1,19 @@
-/** What a sender asks for, in a few words. */
+/** What a sender asks for, in a few words, and which client asks for the most. */
 import { sum } from '../../../common/sum';
-import { counted } from '../../../common/text/numbers';
-import { extraCount, type RateChange } from '../../diagnosis/changes';
-import { isMostOf } from '../../diagnosis/majority';
-import { rowsOf, type CountedRow } from '../../diagnosis/model';
-import { countOf } from '../../diagnosis/periods';
+import { shareText } from '../../../common/text/figures';
+import { counted, thousands } from '../../../common/text/numbers';
+import { compare, extraCount, workOf, type RateChange } from '../../diagnosis/changes';
+import { groupsOf } from '../../diagnosis/groups';
+import type { CountedRow, Traffic } from '../../diagnosis/model';
+import { countOf, isMostOf, rowsOf } from '../../diagnosis/rows';
 import type { SenderDemand } from '../../diagnosis/senderDemand';
 import { hasRisen } from '../../diagnosis/suspects';
 import { FEW_REQUESTS } from '../../diagnosis/tuning';
 import { isDryRun } from '../count/requestShape';
 import { briefName, briefObjectsText, paceText, verbText } from './cardWords';
-import type { FindingContext } from './findingContext';
+import type { CauseContext, FindingContext } from './findingContext';
 import { findMainObject, findMainRequests, subjectText, type MainRequests } from './mainRequests';
-import { ratesArrow, targetText } from './words';
+import { ratesArrow, requestText, targetText } from './words';
 
 /** Such as `net-agent lists Pods, 0 → 320/min`, or `busy lists Pods every 2 s` if it did not rise. */
 export function demandText(demand: SenderDemand, context: FindingContext): string {
@@ -71,4 +72,42 @@ function workloadText({ demand, rows }: MainRequests, context: FindingContext): 
   const named = [...rows, ...rowsOf(demand.controllerWork)].filter(({ subject }) => subject);
   const workload = subjectText(named, context);
   return workload && ` of ${workload}`;
+}
+
+/** For a log without findings. Empty if only Kubernetes itself calls. */
+export function largestClientText(context: FindingContext): string {
+  const largest = context.diagnosis.senders.find(({ sender }) => !sender.isKubernetes);
+  if (largest === undefined) return '';
+  const { count, share } = findMainRequests(largest, context);
+  const withControllers =
+    largest.controllerWork.length > 0 ? " with the controllers' work that follows" : '';
+  return `${asksMostText(largest.top, count, share, context)} while it sent them${withControllers}.`;
+}
+
+/** For the time of a finding. Empty if only Kubernetes itself calls then. */
+export function largestClientThenText(context: CauseContext): string {
+  const { input } = context.diagnosis;
+  const { episode } = context.cause;
+  const changes = input.traffic
+    .filter(({ sender, isOurs }) => !sender.isKubernetes && isOurs !== true)
+    .map((traffic) => compare(traffic, episode, input))
+    .filter(({ work }) => work > 0)
+    .sort((a, b) => b.work - a.work);
+  const [largest] = groupsOf(changes, ({ traffic }) => traffic.sender).sort(
+    (a, b) => workOf(b) - workOf(a),
+  );
+  if (largest === undefined) return '';
+  const [{ traffic, rows, work }] = largest;
+  const share = work / input.totalOf(episode, 'work');
+  return `${asksMostText(traffic, countOf(rows), share, context)} at that time.`;
+}
+
+function asksMostText(
+  traffic: Traffic,
+  count: number,
+  share: number,
+  context: FindingContext,
+): string {
+  const requests = `${thousands(count)} × ${requestText(context.rowOf(traffic))}`;
+  return `Of the clients, ${context.programOf(traffic).name} asks for the most: ${requests}, ${shareText(share, 1)} of the load`;
 }

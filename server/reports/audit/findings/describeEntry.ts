@@ -8,6 +8,7 @@ import {
   isOutage,
   isServerCause,
   symptomsOf,
+  type Cause,
   type Victim,
 } from '../../diagnosis/causes';
 import type { ConfigurationWrite } from '../../diagnosis/changes';
@@ -16,9 +17,7 @@ import { isolatedText } from '../../diagnosis/describeContrast';
 import type { RecurringCause, RecurringEntry } from '../../diagnosis/diagnose';
 import { groupsOf, type NonEmpty } from '../../diagnosis/groups';
 import { listText } from '../../diagnosis/kindsText';
-import { isMostOf } from '../../diagnosis/majority';
-import { rowsOf } from '../../diagnosis/model';
-import { countOf, meanMs } from '../../diagnosis/periods';
+import { countOf, isMostOf, meanMs, rowsOf } from '../../diagnosis/rows';
 import { fewVictims, reasonOf } from '../../diagnosis/statedCauses';
 import { commonestMessage, type Symptom } from '../../diagnosis/symptoms';
 import type { StatedReason } from '../../reasons/model';
@@ -26,8 +25,8 @@ import { briefName, briefObjectsText } from './cardWords';
 import { traitNamer } from './describeComparison';
 import { demandText } from './describeDemand';
 import { risersText } from './describeRisers';
-import { changedObject, keptEpisodes } from './describeTimes';
-import type { FindingContext } from './findingContext';
+import { changedObject, inWholeMs, keptEpisodes } from './describeTimes';
+import type { CauseContext, FindingContext } from './findingContext';
 import { findOwnTimeout, ownTimeoutText } from './ownTimeout';
 import { commonestStatus, wordingOf } from './programFinding';
 
@@ -40,8 +39,7 @@ export function describeEntry(
   return {
     kind,
     severity: kind === 'incident' ? 'error' : causes.length > 0 ? 'warning' : 'note',
-    since: hasTimes ? Math.floor(episode.since) : null,
-    until: hasTimes ? Math.floor(episode.until) : null,
+    ...(hasTimes ? inWholeMs(episode) : { since: null, until: null }),
     isOngoing: hasTimes && episodes.at(-1)?.isToEnd === true,
     count: episodes.length,
     times: keptEpisodes(episodes),
@@ -56,13 +54,12 @@ const SYMPTOMS = ['refused', 'failing', 'throttled', 'slow'] as const;
 /** What happened to requests, such as `169 got 429; answers in 0.7 s`. */
 function effectText(entry: RecurringEntry, context: FindingContext): string {
   const { kind, symptoms, causes, isBesideIncident = false } = entry;
-  const byKind = groupsOf(symptoms, (each) => each.kind).sort(
-    ([a], [b]) => SYMPTOMS.indexOf(a.kind) - SYMPTOMS.indexOf(b.kind),
-  );
+  const sorted = SYMPTOMS.flatMap((wanted) => symptoms.filter((each) => each.kind === wanted));
+  const byKind = groupsOf(sorted, (each) => each.kind);
   const parts = byKind.map((same) => symptomsText(same, byKind.length > 1, context));
   if (causes.some(isOutage)) parts.unshift('no answers');
   if (parts.length > 0) return parts.join('; ');
-  // Too few requests to make an incident may have suffered, so a burst claims no calm.
+  // A burst does not say that all was well: a few requests may have suffered without an incident.
   if (kind !== 'incident') return kind === 'burst' && isBesideIncident ? 'during an incident' : '';
   const lines = countStatedLines(causes);
   // An incident without symptoms, silence or lines is the restart of one of several API servers.
@@ -104,14 +101,15 @@ function causesText(entry: RecurringEntry, context: FindingContext): string {
   if (risers) return risersText(risers, context);
   const [main, ...rest] = causes;
   if (main === undefined) return demand === undefined ? '' : demandText(demand, context);
+  // The entry's sender is a bystander, unless the main cause accuses it.
   const bystander = main.kind === 'client' && main.demand === demand ? undefined : demand;
   const showsMain = bystander === undefined || !isWeakGuess(main);
   const others = rest.filter(({ kind }) => kind !== 'victim');
-  const write = suspectWrite(main);
+  const write = suspiciousWrite(main);
 
   const meanwhile = bystander && `meanwhile ${demandText(bystander, context)}`;
-  const parts = showsMain ? [causeText(main, entry, context)] : [];
-  for (const other of others) parts.push(`also ${causeText(other, entry, context)}`);
+  const parts = showsMain ? [causeText({ ...context, cause: main })] : [];
+  for (const cause of others) parts.push(`also ${causeText({ ...context, cause })}`);
   if (write) parts.push(`after a change of ${changedObject(write, context)}`);
   if (meanwhile) parts.push(meanwhile);
   return parts.join('; ');
@@ -124,13 +122,13 @@ const isWeakGuess = (cause: RecurringCause): boolean =>
   (cause.kind === 'apiServer' || cause.clue === 'guessed');
 
 /** The last change of configuration, unless a client or a stated name already explains the cause. */
-function suspectWrite(cause: RecurringCause): ConfigurationWrite | undefined {
+function suspiciousWrite(cause: RecurringCause): ConfigurationWrite | undefined {
   const stated = cause.kind === 'stated' ? cause.stated : statedRefusal(cause);
   return cause.kind === 'client' || stated?.name ? undefined : cause.configurationWrites[0];
 }
 
 /** Why the server rejects a client's requests. A 429 already says that flow control does. */
-function statedRefusal(cause: RecurringCause): StatedReason | undefined {
+function statedRefusal(cause: Cause): StatedReason | undefined {
   const stated = reasonOf(rowsOf(symptomsOf(cause)));
   return stated?.reason.fault === 'client' ? stated : undefined;
 }
@@ -138,12 +136,10 @@ function statedRefusal(cause: RecurringCause): StatedReason | undefined {
 /** What a line calls each part of the server that a symptom can point to. */
 const PARTS = { etcd: 'etcd', apiServer: "the API server's CPU or memory", webhook: 'a webhook' };
 
-function causeText(
-  cause: RecurringCause,
-  { demand, episode }: RecurringEntry,
-  context: FindingContext,
-): string {
-  const wording = wordingOf({ ...context, cause });
+function causeText(context: CauseContext): string {
+  const { cause } = context;
+  const { demand, episode } = cause.entry;
+  const wording = wordingOf(context);
   switch (cause.kind) {
     case 'client': {
       const stated = statedRefusal(cause);
@@ -162,7 +158,7 @@ function causeText(
     case 'victim':
       return victimText(cause, context);
     default: {
-      if (cause.isolated) return isolatedText(cause.isolated, traitNamer({ ...context, cause }));
+      if (cause.isolated) return isolatedText(cause.isolated, traitNamer(context));
       // A rise shows only against an earlier time, and would not explain a slow webhook.
       const rulesOutRise = demand === undefined && !episode.isFromStart && cause.kind !== 'webhook';
       const where = cause.clue === 'measured' ? 'the time went to' : 'probably';
@@ -172,16 +168,16 @@ function causeText(
 }
 
 /** Who does not get through, and why, as far as the log says it. */
-function victimText(cause: RecurringCause & Victim, context: FindingContext): string {
+function victimText(cause: Victim, context: CauseContext): string {
   const { symptom } = cause;
   const areSeveral = countSenders([symptom]) > 1;
   const limitMs = areSeveral ? undefined : findOwnTimeout(symptom.affected);
   const stated = statedRefusal(cause);
 
-  const wording = wordingOf({ ...context, cause });
+  const wording = wordingOf(context);
   const who = briefName(context.programOf(symptom.affected[0].traffic));
   if (limitMs !== undefined) return `${who} reaches ${ownTimeoutText(limitMs)}`;
-  const message = wording.quotes ? commonestMessage(symptom) : undefined;
+  const message = wording.mayQuote ? commonestMessage(symptom) : undefined;
   const why = stated ? titleOf(stated, wording) : message && `"${message}"`;
   if (why === undefined) return `${areSeveral ? 'mostly' : 'only'} ${who}`;
   return areSeveral ? why : `${who}: ${why}`;

@@ -6,7 +6,9 @@ import { secondsOf, type ConfigurationWrite } from '../../diagnosis/changes';
 import type { RecurringCause } from '../../diagnosis/diagnose';
 import type { Episode } from '../../diagnosis/episodes';
 import { kindText } from '../../diagnosis/kindsText';
-import { bucketStart, countOf, lengthOf, rowsWithin } from '../../diagnosis/periods';
+import type { Period } from '../../diagnosis/model';
+import { bucketStart, lengthOf, rowsWithin } from '../../diagnosis/periods';
+import { countOf } from '../../diagnosis/rows';
 import { MOMENT_MS } from '../../diagnosis/tuning';
 import { episodeText, sinceText } from './cardWords';
 import type { CauseContext, FindingContext } from './findingContext';
@@ -88,11 +90,15 @@ export type Timed = Pick<
   'when' | 'since' | 'until' | 'isFromStart' | 'isOngoing' | 'episodes' | 'changes'
 >;
 
+export function inWholeMs({ since, until }: Period): Period {
+  return { since: Math.floor(since), until: Math.floor(until) };
+}
+
 /** Keeps the first episode and the latest ones, up to the limit. None if the log has no times. */
 export const keptEpisodes = (episodes: readonly Episode[]): AuditFinding['episodes'] =>
   [...episodes.slice(0, 1), ...episodes.slice(1).slice(1 - MAX_EPISODES)]
     .filter(({ until }) => until > 0)
-    .map(({ since, until }) => ({ since: Math.floor(since), until: Math.floor(until) }));
+    .map(inWholeMs);
 
 export function timesOf(context: CauseContext): Timed {
   const { cause, programOf, rowOf } = context;

@@ -9,7 +9,8 @@ import { splitRows } from '../../diagnosis/episodes';
 import { groupsOf, type NonEmpty } from '../../diagnosis/groups';
 import { kindsText } from '../../diagnosis/kindsText';
 import type { CountedRow } from '../../diagnosis/model';
-import { countOf, datesOf, meanMs, msPerRequest, totalMs } from '../../diagnosis/periods';
+import { datesOf } from '../../diagnosis/periods';
+import { countOf, meanMs, msPerRequest, totalMs } from '../../diagnosis/rows';
 import { AFFECTED, OBJECTIVE_MS } from '../../diagnosis/tuning';
 import { reasonById } from '../../reasons/findReason';
 import type { Reason } from '../../reasons/model';
@@ -19,6 +20,7 @@ import type { RequestTally } from '../count/tally';
 import { DISK_SYNC, KEYS_ONLY } from '../log/forms/etcdLines';
 import { advice } from './advise';
 import { episodeText } from './cardWords';
+import { inWholeMs } from './describeTimes';
 import { betweenText, clockFor } from './words';
 
 /** A slow range below this size is slow because it waits, not because it is large. */
@@ -142,13 +144,10 @@ function finding(
     caller: program,
     summary: `${what}${between}: ${lowerFirst(change)}`,
     evidence: [...took, evidence],
-    since: dates ? Math.floor(dates.since) : null,
-    until: dates ? Math.floor(dates.until) : null,
+    ...(dates ? inWholeMs(dates) : { since: null, until: null }),
     isFromStart: false,
     isOngoing: false,
-    episodes: runs
-      .flatMap((run) => datesOf(run) ?? [])
-      .map(({ since, until }) => ({ since: Math.floor(since), until: Math.floor(until) })),
+    episodes: runs.flatMap((run) => datesOf(run) ?? []).map(inWholeMs),
     changes: [],
     advice: advice(change),
     uri: null,

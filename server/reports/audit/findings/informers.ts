@@ -1,6 +1,6 @@
 /** Distinguishes the first lists of an informer from the lists of a poller. */
 import { sum } from '../../../common/sum';
-import { isHalfOrMore } from '../../diagnosis/majority';
+import { isHalfOrMore } from '../../diagnosis/rows';
 import type { PricedRow } from '../rank/priceRows';
 
 /** The program that sends a row's requests. */
@@ -26,7 +26,7 @@ const watchesOf = ({ row: { shape } }: PricedRow, { rows }: Program): PricedRow[
  */
 export function isOfInformer(priced: PricedRow, program: Program): boolean {
   const { limit, resourceVersion } = priced.row.shape;
-  const watches = sum(watchesOf(priced, program).map(({ worked }) => worked));
+  const watches = sum(watchesOf(priced, program).map(({ processed }) => processed));
   const isOfClientGo = watches > 0 && limit === '500' && resourceVersion === '0';
   return isOfClientGo || isHalfOrMore(watches, priced.repeats);
 }
@@ -40,6 +40,6 @@ export const hasInformers = ({ rows }: Program): boolean =>
 /** Whether these are informers that start: each copy reads once, and its watch stays open. */
 export function isStartUp(priced: PricedRow, program: Program): boolean {
   if (readsAgain(priced, program)) return false;
-  const open = watchesOf(priced, program).map(({ worked, row }) => worked - row.shortWatches);
+  const open = watchesOf(priced, program).map(({ processed, row }) => processed - row.shortWatches);
   return isHalfOrMore(sum(open), priced.repeats);
 }

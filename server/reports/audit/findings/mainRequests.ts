@@ -2,8 +2,8 @@
 import { sum } from '../../../common/sum';
 import { extraWork, workOf, type RateChange } from '../../diagnosis/changes';
 import { totalsOf, type Total } from '../../diagnosis/groups';
-import { rowsOf, wasServed, type CountedRow } from '../../diagnosis/model';
-import { countOf } from '../../diagnosis/periods';
+import type { CountedRow } from '../../diagnosis/model';
+import { countOf, rowsOf, wasServed } from '../../diagnosis/rows';
 import type { SenderDemand } from '../../diagnosis/senderDemand';
 import type { Affected } from '../../diagnosis/symptoms';
 import { shapeKey, withAnyValues } from '../count/requestShape';

@@ -1,7 +1,7 @@
 /** Requests that end at the `timeout=` that their client sets. */
 import { duration } from '../../../common/text/time';
-import { hasFailed, type CountedRow } from '../../diagnosis/model';
-import { countOf, msPerRequest } from '../../diagnosis/periods';
+import type { CountedRow } from '../../diagnosis/model';
+import { countOf, hasFailed, msPerRequest } from '../../diagnosis/rows';
 import type { Affected } from '../../diagnosis/symptoms';
 import { REQUEST_TIMEOUT_MS } from '../log/timeLimit';
 import { NEARLY_ALL } from './mainRequests';

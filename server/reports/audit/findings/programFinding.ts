@@ -1,4 +1,4 @@
-/** What the findings about a client and about a victim share. */
+/** Builds the finding about a program, whether it does harm or suffers, and words its evidence. */
 import { groupBy } from '../../../common/groupBy';
 import { counted, thousands } from '../../../common/text/numbers';
 import { lowerFirst } from '../../../common/text/sentences';
@@ -6,8 +6,8 @@ import type { AuditAdvice, AuditFinding, FindingKind } from '../../../protocol/a
 import type { Basis, Severity } from '../../../protocol/report';
 import { titleOf, type Wording } from '../../diagnosis/describeCause';
 import { totalsOf, type Total } from '../../diagnosis/groups';
-import { wasServed, type CountedRow, type Traffic } from '../../diagnosis/model';
-import { countOf } from '../../diagnosis/periods';
+import type { CountedRow, Traffic } from '../../diagnosis/model';
+import { countOf, wasServed } from '../../diagnosis/rows';
 import { reasonOf } from '../../diagnosis/statedCauses';
 import type { StatedReason } from '../../reasons/model';
 import type { RankedProgram, RankedRow } from '../rank/rankPrograms';
@@ -30,8 +30,8 @@ export function wordingOf(context: CauseContext): Wording {
     when: (episode) => whenText(episode, context),
     stated: (stated) => anonymizer?.stated(stated) ?? stated.name,
     trait: traitNamer(context),
-    compared: context.contrast?.suffering.count,
-    quotes: anonymizer === undefined,
+    comparedCount: context.contrast?.suffering.count,
+    mayQuote: anonymizer === undefined,
     resource: (traffic) => rowOf(traffic).shape.resource,
   };
 }

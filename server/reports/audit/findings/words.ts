@@ -5,15 +5,11 @@ import { utcClock, utcDay } from '../../../common/text/utcTime';
 import type { TracedRequest } from '../../../protocol/audit';
 import type { Period } from '../../diagnosis/model';
 import { isRead, type RequestShape } from '../count/requestShape';
-import { MAX_ROW_NAMESPACES, type TallyRow } from '../count/row';
-import type { WrittenObject } from '../rank/rankPrograms';
+import { MAX_ROW_NAMESPACES } from '../count/row';
+import type { RankedRow, WrittenObject } from '../rank/rankPrograms';
 
 /** Requests of one shape, and the namespaces that they were sent to. */
-interface Requests {
-  readonly shape: RequestShape;
-  readonly namespaces: readonly string[];
-  readonly row?: Pick<TallyRow, 'countedNamespaces'>;
-}
+type Requests = Pick<RankedRow, 'shape' | 'namespaces'> & Partial<Pick<RankedRow, 'row'>>;
 
 /** What a request addresses, such as `pods/status` or `/healthz`. */
 export const targetText = ({ resource, subresource }: RequestShape): string =>

@@ -4,6 +4,7 @@ import { sum } from '../../../common/sum';
 import { DUMP_PATH } from '../../../metrics/scrape/requestsInFlight';
 import { MS_PER } from '../../cost/workPrices';
 import { targetTraits } from '../../diagnosis/contrast';
+import { totalsOf } from '../../diagnosis/groups';
 import {
   LEASES,
   type ComparedRow,
@@ -14,7 +15,8 @@ import {
   type Traffic,
   type TrafficKind,
 } from '../../diagnosis/model';
-import { countOf, lengthOf, quantile } from '../../diagnosis/periods';
+import { lengthOf, quantile } from '../../diagnosis/periods';
+import { countOf, rowsOf } from '../../diagnosis/rows';
 import { AFFECTED, CALM_MS, HUGE_LIST_MS, MOMENT_MS, OBJECTIVE_MS } from '../../diagnosis/tuning';
 import { callerName } from '../count/identifyCaller';
 import {
@@ -25,7 +27,7 @@ import {
   readsCollection,
   type RequestShape,
 } from '../count/requestShape';
-import { copiesOf, mostCounted, type TallyRow } from '../count/row';
+import { copiesOf, type TallyRow } from '../count/row';
 import type { RequestTally } from '../count/tally';
 import { isStartUp } from '../findings/informers';
 import { askedTimeoutMs } from '../log/timeLimit';
@@ -48,17 +50,15 @@ export function loggedTraffic(
   const byProgram = groupBy(all, ({ priced }) => priced.row.program);
   const traffic = [...byProgram].flatMap(([program, own]) => {
     const sender: Sender = { isKubernetes: program.isKubernetes, copies: copiesOf(program) };
-    const byResource = groupBy(
-      own.map(({ priced }) => priced),
-      ({ row }) => row.shape.resource,
-    );
+    const rowsOfProgram = own.map(({ priced }) => priced);
+    const byResource = groupBy(rowsOfProgram, ({ row }) => row.shape.resource);
     return own.map(({ priced, price }): LoggedTraffic => {
       const { row } = priced;
       const kind = kindOf(row.shape);
       const siblings = byResource.get(row.shape.resource) ?? [];
       const hasExpired = endsAtOnce(row, siblings);
       const rows = row.series.rows(time);
-      const [target, writes = 0] = mostCounted(row.objects) ?? [];
+      const [target, writes = 0] = totalsOf(row.objects)[0] ?? [];
       return {
         priced,
         price,
@@ -87,7 +87,7 @@ export function loggedTraffic(
         isStartUp:
           kind === 'list' && isStartUp(priced, { instances: sender.copies, rows: siblings }),
         namespaces: row.namespaces,
-        target: kind === 'write' && 2 * writes > priced.worked ? target : undefined,
+        target: kind === 'write' && 2 * writes > priced.processed ? target : undefined,
         messages: row.messages,
         timeoutMs: askedTimeoutMs(row.uri),
       };
@@ -169,7 +169,7 @@ function endsAtOnce(
   const lists = siblings.filter(({ row }) => row.shape.verb === 'list');
   return (
     shortWatchMs / shortWatches < OBJECTIVE_MS.object / 2 &&
-    2 * sum(lists.map(({ worked }) => worked)) < shortWatches
+    2 * sum(lists.map(({ processed }) => processed)) < shortWatches
   );
 }
 
@@ -184,7 +184,7 @@ function listCostOf(
   wholeMs: number | undefined,
 ): ListCost {
   const { shape } = priced.row;
-  const worked = Math.max(1, priced.worked);
+  const processed = Math.max(1, priced.processed);
   const isWide = shape.scope === 'all' && !usesNodeIndex(priced);
   // A watch starts with as much work as a list of the same objects.
   const whole = wholeMs ?? GUESSED_MS[isWide ? 'all' : 'part'];
@@ -200,12 +200,13 @@ function listCostOf(
   const mayReadSlowly = (quantile(priced.row.series.servedMs) ?? 0) >= HUGE_LIST_MS;
   return {
     isWide,
-    minMs: minMs / worked,
+    minMs: minMs / processed,
     maxMs:
       hasSize && mayReadSlowly
-        ? SLOWEST_MS.perList + (sentBytes * SLOWEST_MS.perByte + keys * SLOWEST_MS.perKey) / worked
+        ? SLOWEST_MS.perList +
+          (sentBytes * SLOWEST_MS.perByte + keys * SLOWEST_MS.perKey) / processed
         : Infinity,
-    guessMs: wholeMs === undefined && typicalMs > 0 ? typicalMs / worked : withoutSize,
+    guessMs: wholeMs === undefined && typicalMs > 0 ? typicalMs / processed : withoutSize,
   };
 }
 
@@ -240,16 +241,10 @@ function wholeListMs(rows: readonly TallyRow[]): Map<string, number | undefined>
       (shape.limit === '0' || shape.resourceVersion === '0') &&
       !hasSelector(shape),
   );
+  const timesOf = (same: readonly TallyRow[]): number[] =>
+    same.flatMap(({ series }) => series.servedMs);
   const groups = groupBy(whole, ({ shape }) => rangeKey(shape));
-  return new Map(
-    [...groups].map(([key, same]) => [
-      key,
-      quantile(
-        same.flatMap(({ series }) => series.servedMs),
-        0.25,
-      ),
-    ]),
-  );
+  return new Map([...groups].map(([key, same]) => [key, quantile(timesOf(same), 0.25)]));
 }
 
 /** A kubelet renews its Lease this often. */
@@ -257,11 +252,8 @@ const NODE_LEASE_MS = 10_000;
 
 function countNodes(traffic: readonly LoggedTraffic[], { times }: InputSpan): number {
   const kubelets = traffic.filter(({ priced }) => priced.row.program.program === 'kubelet');
-  const renewals = sum(
-    kubelets
-      .filter(({ resource, kind }) => resource === LEASES && kind === 'write')
-      .map(({ rows }) => countOf(rows)),
-  );
+  const leases = kubelets.filter(({ resource, kind }) => resource === LEASES && kind === 'write');
+  const renewals = countOf(rowsOf(leases));
   const byLeases = times
     ? (renewals * NODE_LEASE_MS) / Math.max(NODE_LEASE_MS, lengthOf(times))
     : 0;

@@ -31,8 +31,8 @@ export interface PricedRow {
   readonly request: ExplainRequest | undefined;
   readonly way: ServingWay | undefined;
   /** Requests that may have read something. */
-  readonly worked: number;
-  /** Like `worked`, but a walk through pages counts once. */
+  readonly processed: number;
+  /** Like `processed`, but a walk through pages counts once. */
   readonly repeats: number;
   /** Pages of an average walk; undefined if the log shows no walk. */
   readonly pages: number | undefined;
@@ -49,7 +49,7 @@ export const usesNodeIndex = (priced: PricedRow): boolean =>
 export const sendsObjects = ({ row: { shape } }: PricedRow): boolean =>
   isRead(shape) && shape.kind !== 'watch';
 
-const workedOf = ({ series }: TallyRow): number => series.total('served', 'lost');
+const countProcessed = ({ series }: TallyRow): number => series.total('served', 'lost');
 
 /** Equal for all pages of a walk, although the later ones have no resourceVersion. */
 function walkKey({ program, shape }: TallyRow): string {
@@ -66,7 +66,7 @@ export function countWalks(rows: readonly TallyRow[]): Walks {
     const { kind, limit, resourceVersion, isContinued } = row.shape;
     if (kind !== 'list' || limit === '0' || (resourceVersion === '0' && !isContinued)) continue;
     const walk = walks.get(walkKey(row)) ?? { first: 0, later: 0 };
-    walk[isContinued ? 'later' : 'first'] += workedOf(row);
+    walk[isContinued ? 'later' : 'first'] += countProcessed(row);
     walks.set(walkKey(row), walk);
   }
   return walks;
@@ -74,13 +74,13 @@ export function countWalks(rows: readonly TallyRow[]): Walks {
 
 export function planRow(row: TallyRow, walks: Walks, model: CostModel): PricedRow {
   const { shape } = row;
-  const worked = workedOf(row);
-  const plain = { row, worked, repeats: worked, pages: undefined };
+  const processed = countProcessed(row);
+  const plain = { row, processed, repeats: processed, pages: undefined };
   if (!isRead(shape)) return { ...plain, request: undefined, way: undefined };
   const request = requestOf(shape.verb, row.uri, shape.hasQuery);
   if (row.slow.etcd > 0)
     return { ...plain, request, way: shape.kind === 'get' ? 'etcdKey' : 'etcdPages' };
-  const isAlwaysRefused = worked === 0 && row.series.total('refused') === row.series.total();
+  const isAlwaysRefused = processed === 0 && row.series.total('refused') === row.series.total();
   const way = isAlwaysRefused ? 'refused' : model.cost(request).way;
   return { ...plain, request, way, ...walkOf(row, walks) };
 }
@@ -116,18 +116,18 @@ export class Pricer {
     private readonly samples: ReadonlyMap<TallyRow, KnownObjects>,
   ) {}
 
-  /** Prices `worked` requests of a row, in these namespaces. */
-  price(priced: PricedRow, worked: number, namespaces: ReadonlyMap<string, number>): Price {
+  /** Prices `processed` requests of a row, in these namespaces. */
+  price(priced: PricedRow, processed: number, namespaces: ReadonlyMap<string, number>): Price {
     const { row, request } = priced;
     if (request === undefined || !sendsObjects(priced)) return { ...FREE, sentBytes: undefined };
-    if (worked === 0) return FREE;
+    if (processed === 0) return FREE;
     if (row.slow.etcd > 0)
       return { ...FREE, keys: row.slow.keys, bytes: row.slow.bytes, sentBytes: undefined };
     const { resource, scope } = row.shape;
     const counted = [...namespaces].filter(
       ([name]) => scope === 'namespace' && this.model.facts.stored.has(`${resource}/${name}`),
     );
-    const rest = worked - sum(counted.map(([, count]) => count));
+    const rest = processed - sum(counted.map(([, count]) => count));
     const parts = [...counted, [undefined, rest] as const]
       .filter(([, count]) => count > 0)
       .map(([name, count]) => ({ count, each: this.priceOne(priced, request, name) }));

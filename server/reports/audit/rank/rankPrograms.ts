@@ -3,9 +3,10 @@ import { groupBy } from '../../../common/groupBy';
 import { sum } from '../../../common/sum';
 import type { AuditTimeline } from '../../../protocol/audit';
 import type { Diagnosis } from '../../diagnosis/diagnose';
+import { totalsOf } from '../../diagnosis/groups';
 import { callerName, isTool, type Named } from '../count/identifyCaller';
 import type { RequestShape } from '../count/requestShape';
-import { copiesOf, mostCounted, type Program, type TallyRow } from '../count/row';
+import { copiesOf, type Program, type TallyRow } from '../count/row';
 import { byBucket } from '../count/series';
 import type { LoggedTraffic } from './loggedTraffic';
 import type { Price, PricedRow } from './priceRows';
@@ -40,7 +41,7 @@ export interface RankedProgram extends Named {
   /** How many copies of the program seem to run. */
   readonly instances: number;
   /** `kubernetes`: a part of the control plane or a node. `tool`: run by a person or a script. */
-  readonly sort: 'kubernetes' | 'tool' | 'other';
+  readonly category: 'kubernetes' | 'tool' | 'other';
   /** The program's rows, heaviest first. */
   readonly rows: readonly RankedRow[];
   readonly load: number;
@@ -73,8 +74,7 @@ function rankRow(
   const { priced, price } = traffic;
   const { row, request } = priced;
   const { total, workOf, mayReadSlowly } = input.demandOf(traffic);
-  const [object, writes = 0] =
-    (traffic.kind === 'write' ? mostCounted(row.objects) : undefined) ?? [];
+  const [object, writes = 0] = totalsOf(traffic.kind === 'write' ? row.objects : [])[0] ?? [];
   const [namespace = '', ...name] = object?.split('/') ?? [];
   return {
     ...priced,
@@ -113,7 +113,7 @@ function rankProgram(counted: Program, rows: readonly RankedRow[]): RankedProgra
     addresses: [...addresses.keys()],
     isCounted: counted.copies.size > 0,
     instances: copiesOf(counted),
-    sort: counted.isKubernetes ? 'kubernetes' : other,
+    category: counted.isKubernetes ? 'kubernetes' : other,
     rows,
     load: sum(rows.map(({ load }) => load)),
   };

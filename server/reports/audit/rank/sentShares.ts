@@ -5,7 +5,7 @@ import { sum } from '../../../common/sum';
 import { countersOf, CounterTally } from '../../../metrics/scrape/listCounts';
 import type { ServerScrape } from '../../../metrics/scrape/model';
 import type { CountedRow } from '../../diagnosis/model';
-import { countOf, meanMs } from '../../diagnosis/periods';
+import { countOf, meanMs } from '../../diagnosis/rows';
 import type { TallyRow } from '../count/row';
 import type { LoggedTraffic } from './loggedTraffic';
 
@@ -33,7 +33,7 @@ export function sentShares(
     const requests = tally.sum('apiRequests') ?? tally.sum('otherRequests') ?? 0;
     const parts = same.map(({ rows, price, priced }) => {
       const count = countOf(rows.filter(isCounted));
-      return { count, bytes: (count * (price.sentBytes ?? 0)) / priced.worked };
+      return { count, bytes: (count * (price.sentBytes ?? 0)) / priced.processed };
     });
     const estimated = sum(parts.map((part) => part.bytes));
     // A scrape with fewer requests than the log is that of another server.

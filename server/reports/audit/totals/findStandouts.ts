@@ -2,7 +2,8 @@
 import { sum } from '../../../common/sum';
 import { findRises, splitAtPauses } from '../../diagnosis/episodes';
 import type { CountedRow, Period } from '../../diagnosis/model';
-import { countOf, datesOf, quantile, rowsWithin, widened } from '../../diagnosis/periods';
+import { datesOf, quantile, rowsWithin, widened } from '../../diagnosis/periods';
+import { countOf } from '../../diagnosis/rows';
 import { AFFECTED, CALM_BEFORE_MS, CALM_QUANTILE, OBJECTIVE_MS } from '../../diagnosis/tuning';
 import type { TotalsMeasure, TotalsRow } from '../log/forms/totalsRow';
 import { MEASURE_COLUMNS } from '../query/totals';

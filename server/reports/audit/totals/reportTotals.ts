@@ -11,7 +11,7 @@ import type { Period } from '../../diagnosis/model';
 import { CALM_BEFORE_MS } from '../../diagnosis/tuning';
 import { findMissingInput } from '../blindSpots';
 import type { TimeWindow } from '../count/tally';
-import { episodeText as timesText } from '../findings/cardWords';
+import { episodeText } from '../findings/cardWords';
 import type { TotalsRow } from '../log/forms/totalsRow';
 import type { LogReport } from '../log/logReport';
 import { MIN_MINUTES_FOR_TOTALS } from '../query/totals';
@@ -50,7 +50,7 @@ function cardOf({ signs, hasSymptom, since, until }: Standout, totals: readonly 
   return {
     severity: hasSymptom ? 'warning' : 'note',
     title: sorted[0]?.title ?? '',
-    when: timesText({ since, until: until + 1 }, log),
+    when: episodeText({ since, until: until + 1 }, log),
     basis: 'measured',
     figures: sorted
       .slice(0, MAX_FIGURES)

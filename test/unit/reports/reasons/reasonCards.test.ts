@@ -26,7 +26,7 @@ describe('the card of a stated reason', () => {
           calmMs: undefined,
           resource: () => '',
           stated: () => name,
-          quotes: false,
+          mayQuote: false,
           when: () => '',
           time: String,
         },
