@@ -23,7 +23,7 @@ import { describeClient } from './describeClient';
 import { describeComparison } from './describeComparison';
 import { demandText, largestClientThenText } from './describeDemand';
 import { withRisers } from './describeRisers';
-import { isAfterStart, timeEvidence, timesOf, writeFigure } from './describeTimes';
+import { isAfterStart, timeEvidence, timesOf, writeText } from './describeTimes';
 import { describeVictim } from './describeVictim';
 import type { CauseContext, FindingContext } from './findingContext';
 import { findMainObject, findMainRequests } from './mainRequests';
@@ -177,7 +177,7 @@ function serverFinding(
   const leads: string[] = [];
   if (write)
     leads.push(
-      `${isAfterStart(write, context) ? 'as it began' : 'just before'}, ${writeFigure(write, context)}`,
+      `${isAfterStart(write, context) ? 'as it began' : 'just before'}, ${writeText(write, context)}`,
     );
   // Ordinary work is not accused, but it belongs on the card of an incident that nothing explains.
   if (demand) leads.push(`meanwhile ${demandText(demand, context)}`);

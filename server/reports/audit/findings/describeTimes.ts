@@ -126,16 +126,6 @@ export const beforeText = (before: number | undefined): string =>
 
 const PAST: Readonly<Record<string, string>> = { create: 'created', delete: 'deleted' };
 
-/** Describes a configuration write, such as `kubectl (ann) created flowschemas tenants`. */
-export function writeText(
-  { traffic, row: written }: ConfigurationWrite,
-  context: FindingContext,
-): string {
-  const [program, row] = [context.programOf(traffic), context.rowOf(traffic)];
-  const [plural = ''] = row.shape.resource.split('.');
-  return `${program.name} ${PAST[row.shape.verb] ?? 'changed'} ${plural} ${subjectText([written], context)}`.trimEnd();
-}
-
 /** Names the object of a configuration write, such as `FlowSchema tenants`. */
 export const changedObject = (
   { traffic, row }: ConfigurationWrite,
@@ -143,10 +133,10 @@ export const changedObject = (
 ): string =>
   `${kindText(context.rowOf(traffic).shape.resource)} ${subjectText([row], context)}`.trimEnd();
 
-/** A configuration write for a card, such as `kubectl (ann) created FlowSchema tenants`. */
-export function writeFigure(write: ConfigurationWrite, context: FindingContext): string {
-  const [program, row] = [context.programOf(write.traffic), context.rowOf(write.traffic)];
-  return `${program.name} ${PAST[row.shape.verb] ?? 'changed'} ${changedObject(write, context)}`;
+/** Describes a configuration write, such as `kubectl (ann) created FlowSchema tenants`. */
+export function writeText(write: ConfigurationWrite, context: FindingContext): string {
+  const verb = PAST[context.rowOf(write.traffic).shape.verb] ?? 'changed';
+  return `${context.programOf(write.traffic).name} ${verb} ${changedObject(write, context)}`;
 }
 
 export const isAfterStart = ({ at }: ConfigurationWrite, { cause }: CauseContext): boolean =>

@@ -10,7 +10,7 @@ import { commonestMessage, type Symptom } from '../../diagnosis/symptoms';
 import { advice, adviseRefused, adviseThrottled, UNDO_FLOW_CONTROL } from './advise';
 import { actionText } from './cardWords';
 import { largestClientThenText } from './describeDemand';
-import { changedObject, writeFigure, writeText } from './describeTimes';
+import { changedObject, writeText } from './describeTimes';
 import type { CauseContext } from './findingContext';
 import { findOwnTimeout, ownTimeoutText } from './ownTimeout';
 import {
@@ -93,7 +93,7 @@ function describeThrottled(victims: Victims, context: CauseContext): DescribedPr
 
   const throttled = areSeveral ? 'are throttled' : 'is throttled';
   const figures = [`${counted(symptom.count, 'request')} got 429`];
-  if (write) figures.push(writeFigure(write, context));
+  if (write) figures.push(writeText(write, context));
   return {
     kind: 'throttled',
     severity: 'error',

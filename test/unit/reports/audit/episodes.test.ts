@@ -114,7 +114,7 @@ it('names the FlowSchema that starves a client, and does not accuse the client',
   const { findings } = await reportOn(...habits);
   expect(findings).toMatchObject([{ kind: 'throttled', program: 'volumes' }]);
   expect(findings[0]?.summary).toMatch(
-    /^volumes and 1 other are .*just after gitops changed flowschemas tenants/,
+    /^volumes and 1 other are .*just after gitops changed FlowSchema tenants/,
   );
   const { report } = await auditHabits(habits, { anonymize: true });
   expect(JSON.stringify(report)).not.toMatch(/tenants|gitops/);
@@ -319,7 +319,7 @@ describe('new ReplicaSets', () => {
     );
     expect(findings).toMatchObject([{ program: 'kube-controller-manager' }]);
     expect(findings[0]?.summary).toContain('mostly for shop/billing');
-    expect(findings[0]?.evidence.join()).toContain('created mutatingwebhookconfigurations labels');
+    expect(findings[0]?.evidence.join()).toContain('created MutatingWebhookConfiguration labels');
   });
 
   it('are no finding if each is of another workload', async () => {
@@ -340,5 +340,5 @@ it('dates a storm of refusals by its first one, and names the write before it', 
   );
   expect(secondsOf(findings[0]!)).toEqual([303, 340]);
   expect(health.at(-1)).toEqual({ status: 'trouble', text: '3,700 denied with 401 or 403 (58 %)' });
-  expect(findings[0]?.evidence.join()).toContain('gitops deleted clusterrolebindings agent');
+  expect(findings[0]?.evidence.join()).toContain('gitops deleted ClusterRoleBinding agent');
 });
