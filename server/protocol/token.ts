@@ -7,8 +7,6 @@ import { flag, MAX_NAME_LENGTH, record, text, whole, type TypeOf } from './schem
 export interface TokenFacts {
   /** The token found in the pasted text; empty for a credential. */
   readonly token: string;
-  /** Where the token was found: raw, quoted, percent-encoded, a URL, a list's metadata. */
-  readonly foundIn: string;
   /** The JSON inside, printable; empty when it is not base64. */
   readonly json: string;
   readonly version: string;

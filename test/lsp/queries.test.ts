@@ -333,7 +333,6 @@ describe('tokens', () => {
       client.request('etcdList/decodeToken', { text, resource: '', namespace: '', askEtcd: false });
     expect(await decode(` ${token}\n`)).toEqual({
       token,
-      foundIn: 'the token alone',
       json: '{"v":"meta.k8s.io/v1","rv":42,"start":"web/a\\u0000"}',
       version: 'meta.k8s.io/v1',
       resourceVersion: '42',
@@ -347,12 +346,12 @@ describe('tokens', () => {
     });
     const url = `https://k/api/v1/pods?limit=5&continue=${token}%3D&x=1`;
     expect(await decode(url)).toMatchObject({
-      foundIn: "a URL's continue parameter, percent-encoded",
+      token: `${token}=`,
       verdict: 'notAToken',
       upstreamError: expect.stringContaining('illegal base64 data') as string,
     });
     const list = JSON.stringify({ metadata: { resourceVersion: '5', continue: token } }, null, 2);
-    expect(await decode(list)).toMatchObject({ token, foundIn: "a list's metadata" });
+    expect(await decode(list)).toMatchObject({ token, verdict: 'ok' });
     const claims = Buffer.from('{"sub":"carol","exp":1}').toString('base64url');
     expect(await decode(`Bearer ${claims}`)).toMatchObject({
       verdict: 'credential',

@@ -2,12 +2,7 @@
 import { equalBytes } from '../../common/bytes';
 import { plainMessage } from '../../notices/failureText';
 import { hasWebToken } from '../../common/webTokens';
-import {
-  pastedToken,
-  resourceBeforeToken,
-  type FoundToken,
-  type TokenPlace,
-} from '../../language/continueTokens';
+import { pastedToken, resourceBeforeToken, type FoundToken } from '../../language/continueTokens';
 import {
   encodeTokenFields,
   explainToken,
@@ -64,13 +59,12 @@ async function decodeToken(
 }
 
 function shownToken(
-  found: FoundToken,
+  { token }: FoundToken,
   text: string,
   { verdict }: Pick<TokenFacts, 'verdict'>,
-): Pick<TokenFacts, 'token' | 'foundIn' | 'besideCredential'> {
-  const shown = { token: found.token, foundIn: foundIn(found) };
-  if (verdict === 'credential') return { ...shown, token: '' };
-  return hasWebToken(text) ? { ...shown, besideCredential: true } : shown;
+): Pick<TokenFacts, 'token' | 'besideCredential'> {
+  if (verdict === 'credential') return { token: '' };
+  return hasWebToken(text) ? { token, besideCredential: true } : { token };
 }
 
 function listOfUrl(
@@ -104,7 +98,7 @@ function encodeToken(
   const list = queryList(params, connection);
   const { accepted, ...explained } = explainToken(token, list?.prefix);
   const scope = accepted && compareLists(start, list, undefined);
-  return { token, foundIn: 'edited fields', ...explained, ...scope };
+  return { token, ...explained, ...scope };
 }
 
 /** A field selector does not narrow a list that has a token (rule N1). */
@@ -128,16 +122,4 @@ function compareLists(
   }
   if (fitsScope(start, list)) return { listed };
   return { listed, otherList: otherListWarning(otherScopeText(list), list) };
-}
-
-const places: Readonly<Record<TokenPlace, string>> = {
-  raw: 'the token alone',
-  quoted: 'a quoted text',
-  parameter: "a URL's continue parameter",
-  metadata: "a list's metadata",
-  text: 'a longer text',
-};
-
-function foundIn({ place, percentEncoded }: FoundToken): string {
-  return percentEncoded ? `${places[place]}, percent-encoded` : places[place];
 }

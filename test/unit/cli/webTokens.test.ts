@@ -80,7 +80,7 @@ describe.each([
     expectHidden(JSON.stringify(facts));
     const message = {
       type: 'tokenFacts',
-      facts: { ...facts, token: '', foundIn: '', checkedAt: 0 },
+      facts: { ...facts, token: '', checkedAt: 0 },
     } as const;
     expect(reduceToken(emptyToken({ tokenText: text }), message).text).toBe('');
   });
@@ -114,7 +114,7 @@ it('shows no part of a JSON Web Token in a hover, wherever it is cut off', async
 });
 
 it('removes a credential that was pasted together with a continue token', () => {
-  const facts = { ...explainToken(continueToken, undefined), token: continueToken, foundIn: '' };
+  const facts = { ...explainToken(continueToken, undefined), token: continueToken };
   const message = {
     type: 'tokenFacts',
     facts: { ...facts, besideCredential: true, checkedAt: 0 },

@@ -44,7 +44,7 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     panel.host.handlers.decodeToken = ({ text, resource, askEtcd }) => {
       const { accepted, ...facts } = explainToken(text, Buffer.from(`/registry/${resource}/`));
       const check = accepted && askEtcd && { onEtcd };
-      return Promise.resolve({ ...facts, token: text, foundIn: '', ...check });
+      return Promise.resolve({ ...facts, token: text, ...check });
     };
   }
 

@@ -316,7 +316,6 @@ export const history: readonly HistoryEntry[] = [
 
 const asked: TokenFacts = {
   token: 'eyJ2IjoibWV0YS5rOHMuaW8vdjEiLCJydiI6ODQyMTMsInN0YXJ0Ijoid2ViL25naW54LTAwOTkwMFx1MDAwMCJ9',
-  foundIn: 'raw',
   json: '{"v":"meta.k8s.io/v1","rv":84213,"start":"web/nginx-009900\\u0000"}',
   version: 'meta.k8s.io/v1',
   resourceVersion: '84213',

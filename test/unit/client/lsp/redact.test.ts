@@ -81,7 +81,7 @@ describe('redacting a trace', () => {
       range: { start: { line: 7 } },
     };
     const pasted = `kind: Secret\ndata:\n  password: ${jwt}`;
-    const facts = { token: jwt, foundIn: 'quoted', json: jwt, start: '' };
+    const facts = { token: jwt, json: jwt, start: '' };
     for (const indent of [undefined, 4]) {
       for (const message of [
         { line: `Authorization: "Bearer ${jwt}"`, character: 12 },
@@ -90,7 +90,7 @@ describe('redacting a trace', () => {
         { markdown, start: 0, end: 9, token: jwt },
         facts,
         { text: pasted, resource: '', namespace: '', askEtcd: true },
-        { token: pasted, foundIn: 'raw', json: '' },
+        { token: pasted, json: '' },
       ]) {
         const traced = redact(JSON.stringify(message, null, indent));
         for (const piece of jwt.split('.')) expect(traced).not.toContain(piece);
