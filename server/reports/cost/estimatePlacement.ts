@@ -1,3 +1,5 @@
+import { firstIndex } from '../../common/firstIndex';
+
 /** The positions of the matches among the keys, from 1. */
 export interface Placement {
   /** The position of the n-th match; Infinity if there are fewer. */
@@ -74,12 +76,5 @@ export function through(checkpoints: readonly Checkpoint[], rest: Placement): Pl
 }
 
 /** How many of ascending numbers are at most `most`. */
-function countUpTo(ascending: readonly number[], most: number): number {
-  let [low, high] = [0, ascending.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((ascending[middle] ?? Infinity) <= most) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
+const countUpTo = (ascending: readonly number[], most: number): number =>
+  firstIndex(ascending, (each) => each > most);

@@ -2,6 +2,7 @@
  * Earlier states of the cache by revision: each is valid from its revision until the next one.
  * Upstream: `pkg/storage/cacher/store/snapshotter.go`.
  */
+import { firstIndex } from '../../common/firstIndex';
 import { Queue } from '../../common/queue';
 
 interface Snapshot<S> {
@@ -36,13 +37,8 @@ export class Snapshots<S> {
   /** The state that the cache had at this revision, if it is still held. */
   at(revision: bigint): S | undefined {
     if (revision < this.compacted) return undefined;
-    let [low, high] = [0, this.snapshots.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.snapshots.at(middle)?.revision ?? 0n) <= revision) low = middle + 1;
-      else high = middle;
-    }
-    return this.snapshots.at(low - 1)?.state;
+    const later = firstIndex(this.snapshots, (snapshot) => snapshot.revision > revision);
+    return this.snapshots.at(later - 1)?.state;
   }
 
   /** Keeps the state that was valid at this revision, and all later ones. */

@@ -1,4 +1,5 @@
 /** Texts with their counts, found by prefix or fuzzy search. */
+import { firstIndex } from '../../common/firstIndex';
 import { MATCH_KINDS, FuzzySearch } from './fuzzySearch';
 
 export interface CountedText {
@@ -98,22 +99,11 @@ export class CountedTexts {
     if (beginning === '') return [0, this.texts.length];
     const start = this.firstFrom(beginning);
     const { length } = beginning;
-    return [start, this.first((text) => text.slice(0, length) > beginning, start)];
+    return [start, firstIndex(this.texts, (text) => text.slice(0, length) > beginning)];
   }
 
   private firstFrom(text: string): number {
-    return this.first((each) => each >= text, 0);
-  }
-
-  /** Binary search for the first index from `low` that passes the test. */
-  private first(holds: (text: string) => boolean, low: number): number {
-    let high = this.texts.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (holds(this.texts[middle] ?? '')) high = middle;
-      else low = middle + 1;
-    }
-    return low;
+    return firstIndex(this.texts, (each) => each >= text);
   }
 }
 
