@@ -79,34 +79,21 @@ export function continuesAtLatest(token: string): boolean {
   }
 }
 
-export interface EncodedToken {
-  readonly token: string;
-  readonly json: string;
-}
-
 /**
  * Encodes a start key below `keyPrefix`. Throws `Error` with upstream's text when the key does not
  * lie below the prefix; an empty prefix always fails, as upstream.
  */
-export function encodeContinueDetailed(
-  key: Uint8Array,
-  keyPrefix: Uint8Array,
-  resourceVersion: bigint,
-): EncodedToken {
-  if (keyPrefix.length === 0 || !startsWithBytes(key, keyPrefix)) {
-    throw new Error('unable to encode next field: the key and key prefix do not match');
-  }
-  const start = goJsonString(key.subarray(keyPrefix.length));
-  const json = `{"v":"${TOKEN_VERSION}","rv":${String(resourceVersion)},"start":${start}}`;
-  return { token: encodeRawUrlBase64(utf8(json)), json };
-}
-
 export function encodeContinue(
   key: Uint8Array,
   keyPrefix: Uint8Array,
   resourceVersion: bigint,
 ): string {
-  return encodeContinueDetailed(key, keyPrefix, resourceVersion).token;
+  if (keyPrefix.length === 0 || !startsWithBytes(key, keyPrefix)) {
+    throw new Error('unable to encode next field: the key and key prefix do not match');
+  }
+  const start = goJsonString(key.subarray(keyPrefix.length));
+  const json = `{"v":"${TOKEN_VERSION}","rv":${String(resourceVersion)},"start":${start}}`;
+  return encodeRawUrlBase64(utf8(json));
 }
 
 /** Whether the token starts right after `lastKey`. False if JSON could not represent the key. */

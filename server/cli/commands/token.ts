@@ -6,7 +6,7 @@ import { keyText } from '../../kube/print/keyText';
 import { hasWebToken, WEB_TOKEN_WARNING } from '../../common/webTokens';
 import {
   decodeContinue,
-  encodeContinueDetailed,
+  encodeContinue,
   TokenError,
   type DecodedToken,
 } from '../../store/continueToken';
@@ -161,7 +161,7 @@ function encode(plan: Extract<TokenPlan, { command: 'token encode' }>): string {
   if (compareBytes(key, prefix) <= 0) throw usageError(outsidePrefixText(plan));
   let token: string;
   try {
-    token = encodeContinueDetailed(key, prefix, plan.revision).token;
+    token = encodeContinue(key, prefix, plan.revision);
   } catch (error) {
     throw usageError(outsidePrefixText(plan), { cause: error });
   }

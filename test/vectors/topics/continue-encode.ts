@@ -1,4 +1,4 @@
-import { encodeContinueDetailed, prepareContinue } from '../../../server/store/continueToken';
+import { encodeContinue, prepareContinue } from '../../../server/store/continueToken';
 import { isUnfiltered } from '../../../server/store/predicate';
 import { parseFieldSelector, parseLabelSelector } from '../../../server/kube/selectors';
 import { bytes, integer, utf8Of } from '../bytes';
@@ -20,12 +20,8 @@ function jsonOf(token: string): string {
 function encode(input: Columns): unknown {
   const keyPrefix = utf8Of(text(input, 'keyPrefix'));
   return orError(() => {
-    const { token, json } = encodeContinueDetailed(
-      bytes(input, 'key'),
-      keyPrefix,
-      integer(input, 'rv'),
-    );
-    return { token, json };
+    const token = encodeContinue(bytes(input, 'key'), keyPrefix, integer(input, 'rv'));
+    return { token, json: jsonOf(token) };
   });
 }
 
