@@ -1,9 +1,9 @@
 /** `metrics`: which lists cost most, from the metrics of API servers. */
 import { thousands } from '../../common/text/numbers';
+import { ScrapeError } from '../../metrics/scrape/errors';
 import { reportJson } from '../../reports/metrics/reportJson';
 import type { Scrape } from '../../metrics/scrape/model';
 import type { LiveScrapes } from '../../metrics/scrape/serverHealth';
-import { ScrapeError } from '../../metrics/scrape/scrapeReader';
 import { metricsReport } from '../../reports/metrics/report';
 import { noListsText } from '../../metrics/scrape/noListsText';
 import { printReport } from '../../reports/layout/printReport';

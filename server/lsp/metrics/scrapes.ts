@@ -2,12 +2,13 @@
 import type { Clock } from '../../common/clock';
 import { decodedText } from '../../common/decodedText';
 import { readPieces } from '../../common/smallFile';
+import { ScrapeError } from '../../metrics/scrape/errors';
 import { plainMessage } from '../../notices/failureText';
 import { GzipError, unpackGzip } from '../../common/unpackGzip';
 import { UnpackLimitError } from '../../common/unpackLimit';
 import type { Scrape } from '../../metrics/scrape/model';
 import { readScrape } from '../../metrics/scrape/readScrape';
-import { ScrapeError, ScrapeReader } from '../../metrics/scrape/scrapeReader';
+import { ScrapeReader } from '../../metrics/scrape/scrapeReader';
 import { noListsText } from '../../metrics/scrape/noListsText';
 import type { FailureError } from '../../protocol/errors';
 import type { ScrapePart, ScrapeSource } from '../../protocol/metrics';

@@ -1,6 +1,6 @@
 /** The counters that say why requests fail, in the same form for every release. */
 import { UNAVAILABLE_APIS, type Counter } from './families';
-import type { ServerScrape } from './model';
+import { samplesNamed, type ServerScrape } from './model';
 import type { MetricRole } from './metricRole';
 
 /** 1.38 counts under the old and the new name. */
@@ -30,8 +30,6 @@ export function faultCounters(servers: readonly ServerScrape[]): Counter[] {
 
 /** The groups of the APIServices that are unavailable now. */
 export function unavailableGroups(servers: readonly ServerScrape[]): Set<string> {
-  const gauges = servers
-    .flatMap(({ samples }) => [...samples.values()])
-    .filter(({ name, value }) => name === UNAVAILABLE_APIS && value > 0);
+  const gauges = samplesNamed(servers, UNAVAILABLE_APIS).filter(({ value }) => value > 0);
   return new Set(gauges.map(({ labels }) => (labels.get('name') ?? '').replace(/^[^.]*\./, '')));
 }

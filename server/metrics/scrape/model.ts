@@ -33,6 +33,10 @@ export interface ServerScrape {
   readonly at: number | undefined;
 }
 
+/** The samples of one metric, from all servers. */
+export const samplesNamed = (servers: readonly ServerScrape[], metric: string): Sample[] =>
+  servers.flatMap(({ samples }) => [...samples.values()].filter(({ name }) => name === metric));
+
 export interface LineFault {
   readonly line: number;
   /** What is wrong, as the end of a sentence. */

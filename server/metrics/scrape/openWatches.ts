@@ -2,13 +2,13 @@
 import { qualifiedName } from '../../common/groupResource';
 import { OPEN_REQUESTS, resourceOfLabels } from './families';
 import { isOneStart } from './increases';
-import type { ServerScrape } from './model';
+import { samplesNamed, type ServerScrape } from './model';
 
 /** Counts the open watches by `PLURAL.GROUP`. */
 export function openWatches(servers: readonly ServerScrape[]): Map<string, number> {
   const open = new Map<string, number>();
-  for (const { name, labels, value } of servers.flatMap(({ samples }) => [...samples.values()])) {
-    if (name !== OPEN_REQUESTS || labels.get('verb') !== 'WATCH') continue;
+  for (const { labels, value } of samplesNamed(servers, OPEN_REQUESTS)) {
+    if (labels.get('verb') !== 'WATCH') continue;
     const resource = qualifiedName(resourceOfLabels(labels));
     open.set(resource, (open.get(resource) ?? 0) + value);
   }
@@ -25,9 +25,7 @@ export function addedWatches(
     for (const [resource, count] of openWatches([server]))
       added.set(resource, (added.get(resource) ?? 0) + sign * count);
   };
-  const hasGauge = ({ samples }: ServerScrape): boolean =>
-    [...samples.values()].some(({ name }) => name === OPEN_REQUESTS);
-  const comparable = older.filter(hasGauge);
+  const comparable = older.filter((server) => samplesNamed([server], OPEN_REQUESTS).length > 0);
   for (const server of servers) {
     const same = comparable.filter((other) => isOneStart(other, server) === true);
     const before = same.length === 1 ? same[0] : same.find(({ name }) => name === server.name);

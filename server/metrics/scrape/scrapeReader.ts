@@ -27,8 +27,6 @@ export const MAX_SECTIONS = 1000;
 /** Maximum instances in one text, whether they are API servers or not. */
 export const MAX_INSTANCES = 50_000;
 
-export { ScrapeError };
-
 const NO_RESULT = 'it is JSON, but not the result of a Prometheus query';
 
 const tooMany = (): ScrapeError =>

@@ -1,7 +1,7 @@
 /** Counts the writes that an API server made to etcd since it started. */
 import { qualifiedName } from '../../common/groupResource';
 import { resourceOfLabels, type Counter } from './families';
-import type { ServerScrape } from './model';
+import { samplesNamed, type ServerScrape } from './model';
 import type { Sample } from './sampleParser';
 import { API_REQUESTS } from './storageRoles';
 
@@ -59,10 +59,9 @@ function clientWrite({ labels, value }: Sample): WriteCount[] {
   return STORED_PARTS.test(part) ? [{ resource, operation: 'update', count: value }] : [];
 }
 
-function clientWrites({ samples }: ServerScrape, code: RegExp): WriteCount[] {
-  return [...samples.values()]
-    .filter(({ name, labels }) => name === API_REQUESTS && code.test(labels.get('code') ?? '200'))
-    .filter(({ value }) => value >= 0)
+function clientWrites(server: ServerScrape, code: RegExp): WriteCount[] {
+  return samplesNamed([server], API_REQUESTS)
+    .filter(({ labels, value }) => code.test(labels.get('code') ?? '200') && value >= 0)
     .flatMap(clientWrite);
 }
 

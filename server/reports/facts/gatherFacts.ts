@@ -1,5 +1,6 @@
 /** Joins what all inputs show of an API server. For each fact, the best input that has it counts. */
 import { COMPRESSIONS } from '../../metrics/scrape/families';
+import { samplesNamed, type ServerScrape } from '../../metrics/scrape/model';
 import type { StoredObjects } from '../../metrics/scrape/storedCounts';
 import { slowWebhook } from '../../metrics/scrape/webhooks';
 import { UNKNOWN_SERVER, type CountedObjects, type ServerFacts } from './serverFacts';
@@ -27,7 +28,8 @@ export function gatherFacts(inputs: readonly Evidence[], root = UNKNOWN_SERVER.r
   const scraped = evidence.find(
     (each) => each.scrape && (behavesLike(each) ?? version) === version,
   );
-  const webhook = slowWebhook(evidence.flatMap(({ scrape }) => scrape?.servers ?? []));
+  const servers = evidence.flatMap(({ scrape }) => scrape?.servers ?? []);
+  const webhook = slowWebhook(servers);
   const stored = chooseCounts(evidence);
   return {
     version,
@@ -49,19 +51,17 @@ export function gatherFacts(inputs: readonly Evidence[], root = UNKNOWN_SERVER.r
     ...(scraped?.scrape && { scraped: scraped.scrape.servers }),
     ...(webhook !== undefined && { slowWebhook: webhook }),
     origins: { version: origin, gates: gates.origins, watchCache: ofCache, etcdVersion: ofEtcd },
-    notes: [...notes, ...gates.notes, ...compressionNotes(evidence, stored)],
+    notes: [...notes, ...gates.notes, ...compressionNotes(servers, stored)],
   };
 }
 
 /** Notes that sizes are too low if values are compressed: a scrape has only stored sizes. */
-function compressionNotes(evidence: readonly Evidence[], stored: ServerFacts['stored']): string[] {
-  const isTooLow = evidence
-    .flatMap(({ scrape }) => scrape?.servers ?? [])
-    .flatMap(({ samples }) => [...samples.values()])
-    .filter(
-      ({ name, labels, value }) =>
-        name === COMPRESSIONS && labels.get('outcome') === 'deflate' && value > 0,
-    )
+function compressionNotes(
+  servers: readonly ServerScrape[],
+  stored: ServerFacts['stored'],
+): string[] {
+  const isTooLow = samplesNamed(servers, COMPRESSIONS)
+    .filter(({ labels, value }) => labels.get('outcome') === 'deflate' && value > 0)
     .map(({ labels }) => stored.get(labels.get('resource') ?? ''))
     .some((objects) => objects?.bytes !== undefined && objects.inflatedBytes === undefined);
   return isTooLow

@@ -1,11 +1,11 @@
 /** Measures the cost of a resource's lists with the API server's own counters. */
+import { ScrapeError } from '../../metrics/scrape/errors';
 import { increases } from '../../metrics/scrape/increases';
 import type { CacheLists, EtcdLists } from '../../metrics/scrape/listCounts';
 import type { Scrape } from '../../metrics/scrape/model';
 import { readScrape, type ReadScrape } from '../../metrics/scrape/readScrape';
 import { resourceLoads, type ResourceLoad } from '../../metrics/scrape/resourceLoads';
 import { nameResolver } from '../../metrics/scrape/resourceNames';
-import { ScrapeError } from '../../metrics/scrape/scrapeReader';
 import type { ListTarget } from '../../lists/targets/target';
 import type { ServerCounts } from '../../protocol/served';
 import { ClusterError, StatusError } from './client/errors';

@@ -1,6 +1,6 @@
 /** Describes an API server from its metrics. */
 import { TRANSFORMATIONS } from '../../metrics/scrape/families';
-import type { Scrape } from '../../metrics/scrape/model';
+import { samplesNamed, type Scrape } from '../../metrics/scrape/model';
 import type { ServerDescription } from '../../store/cache/versions/serverDescription';
 import { rangeStreamFrom } from '../apiServer/serverStreaming';
 
@@ -8,9 +8,7 @@ import { rangeStreamFrom } from '../apiServer/serverStreaming';
 export function describeScrape(scrape: Scrape): ServerDescription {
   const server = scrape.build ?? scrape.servers[0];
   const hasStreamed = rangeStreamFrom(scrape).rangeStream.answer === 'supported';
-  const encrypts = scrape.servers.some(({ samples }) =>
-    [...samples.values()].some(({ name }) => name === TRANSFORMATIONS),
-  );
+  const encrypts = samplesNamed(scrape.servers, TRANSFORMATIONS).length > 0;
   return {
     version: server?.version,
     reportedGates: server?.gates,

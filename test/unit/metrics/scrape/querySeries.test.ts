@@ -1,7 +1,7 @@
 /** Prometheus query results, in the formats of its documentation and promtool's source. */
 import { describe, expect, it } from 'vitest';
+import { ScrapeError } from '../../../../server/metrics/scrape/errors';
 import { metricsReport } from '../../../../server/reports/metrics/report';
-import { ScrapeError } from '../../../../server/metrics/scrape/scrapeReader';
 import { noListsText } from '../../../../server/metrics/scrape/noListsText';
 import { read } from './texts';
 

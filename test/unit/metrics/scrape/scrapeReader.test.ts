@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { ScrapeError, ScrapeReader } from '../../../../server/metrics/scrape/scrapeReader';
+import { ScrapeError } from '../../../../server/metrics/scrape/errors';
+import { ScrapeReader } from '../../../../server/metrics/scrape/scrapeReader';
 import { noListsText } from '../../../../server/metrics/scrape/noListsText';
 import { bySize } from '../../../support/testSize';
 import { DEPLOYMENTS, PODS, read, textOf } from './texts';
