@@ -145,14 +145,10 @@ function refusedWhileNotReady(
   const why = isUnfiltered(request.predicate) ? 'no limit' : selectorWords(request);
   const text = `With ${why}, the list is not passed on to etcd: only lists with a limit and no selector are.`;
   context.step({ rule: 'C5', source: sourcesOf(version).notReady, text });
-  const grows = isAtLeast(version, '1.33');
-  return {
-    way: 'refused',
-    text: grows
-      ? 'Retry-After grows from 1 to 30 seconds while the cache is not ready.'
-      : 'Retry-After is 1 second.',
-    refusal: { status: 429, message: NOT_READY },
-  };
+  const retry = isAtLeast(version, '1.33')
+    ? 'Retry-After grows from 1 to 30 seconds while the cache is not ready.'
+    : 'Retry-After is 1 second.';
+  return refusedWith({ status: 429, message: NOT_READY }, retry);
 }
 
 export function catchesUp(facts: ServerFacts, awaited: Awaited, context: DecisionContext): boolean {
@@ -199,19 +195,12 @@ export function afterTimeout(
   if (next === 'tooManyRequests') {
     const text = 'The gate ConsistentListFromCacheSkipTimeoutFallback is on: nothing goes to etcd.';
     context.step({ rule: 'C4', source, text });
-    return {
-      way: 'refused',
-      text: 'Retry-After is 1 second.',
-      refusal: { status: 429, message },
-    };
+    return refusedWith({ status: 429, message }, 'Retry-After is 1 second.');
   }
-  return {
-    way: 'refused',
-    text: consistentRead
-      ? `Kubernetes ${version} does not fall back to etcd.`
-      : 'only a consistent read falls back to etcd.',
-    refusal: { status: 504, message },
-  };
+  const why = consistentRead
+    ? `Kubernetes ${version} does not fall back to etcd.`
+    : 'only a consistent read falls back to etcd.';
+  return refusedWith({ status: 504, message }, why);
 }
 
 function served(

@@ -86,11 +86,7 @@ export function getFromEtcd(
     const text = 'The API server reads the key before it checks the resourceVersion.';
     context.step({ rule: 'O4', source, text });
     const message = `invalid resource version: ${version}`;
-    return {
-      way: 'refused',
-      text: 'the reply from etcd is dropped.',
-      refusal: { status: 400, message },
-    };
+    return refusedWith({ status: 400, message }, 'the reply from etcd is dropped.');
   }
   if (version > 0n) {
     const text = `etcd is read at its latest revision. If that is older than ${version}, the answer is 504 "Too large resource version".`;
@@ -120,11 +116,8 @@ function getFromCache(
   context.step({ rule: 'C5', source, text });
   const awaited = { revision: `revision ${version}`, wanted: String(version), isLate: false };
   if (catchesUp(facts, awaited, context)) return FROM_CACHE;
-  return {
-    way: 'refused',
-    text: 'a get with a resourceVersion never falls back to etcd.',
-    refusal: { status: 504, message: tooLarge(awaited) },
-  };
+  const why = 'a get with a resourceVersion never falls back to etcd.';
+  return refusedWith({ status: 504, message: tooLarge(awaited) }, why);
 }
 
 /** Parses a version. Returns upstream's error text for an invalid one. */

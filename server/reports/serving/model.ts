@@ -80,10 +80,10 @@ export interface Explanation {
   readonly alternatives: readonly Alternative[];
 }
 
-/** The outcome of a request that is refused before anything is read. */
-export const refusedWith = (refusal: Refusal): ServingOutcome => ({
+/** The outcome of a refused request. */
+export const refusedWith = (refusal: Refusal, text = 'nothing is read.'): ServingOutcome => ({
   way: 'refused',
-  text: 'nothing is read.',
+  text,
   refusal,
 });
 
