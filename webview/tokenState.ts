@@ -4,11 +4,7 @@ import type { Failure } from '../server/protocol/errors';
 import type { RevisionCheck, TokenFacts, TokenOrigin } from '../server/protocol/token';
 import type { Run } from './run';
 
-export interface TokenForm {
-  readonly version: string;
-  readonly resourceVersion: string;
-  readonly start: string;
-}
+export type TokenForm = Pick<TokenFacts, 'version' | 'resourceVersion' | 'start'>;
 
 export interface CheckedToken extends TokenFacts {
   /** When the answer arrived, in milliseconds since 1970. */

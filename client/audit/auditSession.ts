@@ -1,8 +1,7 @@
 /** Has the language server read audit logs for the audit page, and runs the page's actions. */
 import { basename, join } from 'node:path';
 import * as v from 'valibot';
-import { window } from 'vscode';
-import type { Uri } from 'vscode';
+import { window, type Uri } from 'vscode';
 import { auditTitle } from '../../server/common/auditNames';
 import { readPageFiles, savedPageHtml } from '../../server/common/savedPage';
 import {

@@ -1,6 +1,5 @@
 /** The tree of connections. It never connects, and reads only an open source that is expanded. */
-import { EventEmitter } from 'vscode';
-import type { TreeDataProvider, TreeItem } from 'vscode';
+import { EventEmitter, type TreeDataProvider, type TreeItem } from 'vscode';
 import { sameSource, type SourceId } from '../../server/protocol/sources';
 import { disposeAll, type Subscription } from '../common/emitter';
 import type { Connections } from '../connections/connections';

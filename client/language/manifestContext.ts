@@ -1,6 +1,5 @@
 /** Tells `when` clauses whether the active editor shows a manifest. */
-import { commands, window, workspace } from 'vscode';
-import type { TextDocument } from 'vscode';
+import { commands, window, workspace, type TextDocument } from 'vscode';
 import { manifestLanguages } from '../../server/protocol/names';
 import { isManifestContext } from '../commands/contextKeys';
 import { disposeAll, type Subscription } from '../common/emitter';

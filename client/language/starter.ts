@@ -1,6 +1,5 @@
 /** Starts the language server at the first document in which it would find selectors. */
-import { workspace } from 'vscode';
-import type { TextDocument, TextDocumentChangeEvent } from 'vscode';
+import { workspace, type TextDocument, type TextDocumentChangeEvent } from 'vscode';
 import { scriptLanguages } from '../../server/protocol/names';
 import { type Subscription, disposeAll } from '../common/emitter';
 import type { LspClient } from '../lsp/lspClient';

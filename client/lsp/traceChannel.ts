@@ -1,6 +1,5 @@
 /** The log as the language client's trace of messages sees it. */
-import { EventEmitter, LogLevel } from 'vscode';
-import type { LogOutputChannel, ViewColumn } from 'vscode';
+import { EventEmitter, LogLevel, type LogOutputChannel, type ViewColumn } from 'vscode';
 import type { Settings } from '../../server/protocol/settings';
 import { redact } from './redact';
 

@@ -1,5 +1,4 @@
-import { commands, env, Uri, window } from 'vscode';
-import type { QuickPickItem } from 'vscode';
+import { commands, env, Uri, window, type QuickPickItem } from 'vscode';
 import * as names from '../../server/protocol/names';
 import { chosenName, ofDocument, type ChosenText } from './sources';
 

@@ -1,6 +1,5 @@
 /** Reads an API server's metrics for the metrics page, and runs the page's actions. */
-import { commands as vscodeCommands } from 'vscode';
-import type { CancellationToken } from 'vscode';
+import { commands as vscodeCommands, type CancellationToken } from 'vscode';
 import { csvText } from '../../server/common/text/csv';
 import { cellText, plainText } from '../../server/common/text/escape';
 import {

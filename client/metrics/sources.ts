@@ -1,7 +1,6 @@
 /** Where a text of metrics comes from, as the language server takes it. */
 import { randomUUID } from 'node:crypto';
-import { workspace } from 'vscode';
-import type { CancellationToken, TextDocument, Uri } from 'vscode';
+import { workspace, type CancellationToken, type TextDocument, type Uri } from 'vscode';
 import { decodeText } from '../../server/common/decodedText';
 import type { ScrapeSource } from '../../server/protocol/metrics';
 import { MAX_PART_LENGTH } from '../../server/protocol/names';

@@ -1,7 +1,6 @@
 /** What the tabs of the panel and of the report pages share. */
 import { randomUUID } from 'node:crypto';
-import { env, Uri } from 'vscode';
-import type { Event, WebviewPanel } from 'vscode';
+import { env, Uri, type Event, type WebviewPanel } from 'vscode';
 import { webviewHtml } from './html';
 
 /**

@@ -1,6 +1,5 @@
 /** VS Code services for the panel: clipboard, files and dialogs. */
-import { commands, env } from 'vscode';
-import type { LogOutputChannel } from 'vscode';
+import { commands, env, type LogOutputChannel } from 'vscode';
 import type { ExportFormat } from '../../server/protocol/panel';
 import type { LargeReads } from '../common/largeReads';
 import { confirmed, openSetting } from '../common/notices';

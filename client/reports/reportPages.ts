@@ -1,7 +1,6 @@
 /** Opens and tracks the editor tabs of one kind of report. */
 import { createHash } from 'node:crypto';
-import { ViewColumn, window } from 'vscode';
-import type { Disposable, Uri, WebviewPanel } from 'vscode';
+import { ViewColumn, window, type Disposable, type Uri, type WebviewPanel } from 'vscode';
 import type { ReportKind } from '../../server/protocol/names';
 import type { StoreMessage } from '../../server/protocol/report';
 import { loadPage, nextEvent } from '../panel/loadPage';

@@ -1,6 +1,5 @@
 /** The extension's side of a report page: runs its work, and keeps its report and status. */
-import { CancellationTokenSource } from 'vscode';
-import type { CancellationToken } from 'vscode';
+import { CancellationTokenSource, type CancellationToken } from 'vscode';
 import { settingIn } from '../../server/protocol/names';
 import { ReportAction, type ReportMessage, type ReportStatus } from '../../server/protocol/report';
 import { fits } from '../../server/protocol/schema';

@@ -1,7 +1,6 @@
 import { chmod, mkdir, writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
-import { env, window } from 'vscode';
-import type { ExtensionContext } from 'vscode';
+import { env, window, type ExtensionContext } from 'vscode';
 import { etcdListWord, keepSlashes } from '../../server/common/shellWord';
 import { terminalShell, type Shell } from '../../server/common/userShell';
 import type { ConnectionStatus } from '../../server/protocol/status';

@@ -1,6 +1,5 @@
 /** One attempt of a call on one endpoint: its context and its cancellation. */
-import { status } from '@grpc/grpc-js';
-import type { Client, Metadata } from '@grpc/grpc-js';
+import { status, type Client, type Metadata } from '@grpc/grpc-js';
 import type { ReadMethod } from './allowList';
 import { isConnecting, type Lane } from './client';
 import { EtcdError, type EtcdErrorCode } from './errors';

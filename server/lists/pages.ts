@@ -1,6 +1,7 @@
 /** Reads a list page by page through its continue tokens. */
 import { compareBytes } from '../common/bytes';
 import { decodeContinue, tokenCarriesKey } from '../store/continueToken';
+import { asError } from '../store/errors';
 import {
   ListFailedError,
   type ListHooks,
@@ -77,8 +78,7 @@ export async function readPages<T>(
       [options, token, rowsBefore] = [nextOptions(options, continueToken), continueToken, rows];
     }
   } catch (error) {
-    const asError = error instanceof Error ? error : new Error(String(error));
-    return { ...outcome(), last: undefined, error: asError };
+    return { ...outcome(), last: undefined, error: asError(error) };
   }
 }
 

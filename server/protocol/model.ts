@@ -207,22 +207,15 @@ export interface RequestDetails {
   readonly keysInRange?: number;
 }
 
-/** The sum of the requests that have `sample`. */
-export const PanelSampleCost = record({
-  requests: number,
-  keys: number,
-  bytes: number,
-  durationMs: number,
-});
-export type PanelSampleCost = TypeOf<typeof PanelSampleCost>;
-
 /** `requests` and `durationMs` include our own reads; `listCost()` subtracts them. */
 export const TotalEntry = record({
   requests: number,
   /** How many of the requests were refused streams; absent if none. */
   refusedStreams: v.exactOptional(number),
-  /** Absent if none. Their keys are not in `fetched`. */
-  samples: v.exactOptional(PanelSampleCost),
+  /** The sum of the requests that have `sample`; absent if none. Their keys are not in `fetched`. */
+  samples: v.exactOptional(
+    record({ requests: number, keys: number, bytes: number, durationMs: number }),
+  ),
   fetched: number,
   examined: number,
   evaluated: number,

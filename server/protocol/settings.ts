@@ -152,9 +152,9 @@ function entryOf<T>(schema: SchemaOf<T>, value: unknown, where: string, report: 
 
 /** Ignores wrong entries. `schemaOf` is called once for each list. */
 function listOfEach<T>(
-  list: Setting<readonly unknown[]>,
-  fallback: readonly T[],
   schemaOf: () => SchemaOf<T>,
+  list: Setting<readonly unknown[]> = setting(v.array(v.unknown(), 'must be a list'), [], IGNORED),
+  fallback: readonly T[] = [],
 ): Setting<readonly T[]> {
   return {
     default: fallback,
@@ -221,17 +221,9 @@ const severity = v.picklist(
 );
 
 export const settings = {
-  connections: listOfEach(
-    setting(v.array(v.unknown(), 'must be a list'), [], IGNORED),
-    [],
-    newConnection,
-  ),
+  connections: listOfEach(newConnection),
   /** Names of kubeconfig contexts to show first. */
-  contexts: listOfEach(
-    setting(v.array(v.unknown(), 'must be a list'), [], IGNORED),
-    [],
-    () => ContextName,
-  ),
+  contexts: listOfEach(() => ContextName),
   /** Display names, by the name of the context. */
   contextNames: objectOfEach<string, string>(() => displayName),
   /** The gate `EtcdRangeStream`; `featureGates` wins where it names the gate. */
@@ -247,20 +239,16 @@ export const settings = {
   ),
   /** Languages whose documents get hovers on continue tokens and error lines. */
   hoverLanguages: listOfEach(
+    () => languageId,
     setting(languageList, languages, 'the default list is used'),
     languages,
-    () => languageId,
   ),
   /** Whether the chat of VS Code is offered our tools. */
   'mcp.enabled': setting(flag, true),
   /** Whether Helm renders the charts that have an open file. */
   'helm.enabled': setting(flag, true),
   /** Relative to each chart. */
-  'helm.valuesFiles': listOfEach(
-    setting(v.array(v.unknown(), 'must be a list'), [], IGNORED),
-    [],
-    () => text(),
-  ),
+  'helm.valuesFiles': listOfEach(() => text()),
   /** Maximum size of one etcd reply. */
   byteBudgetMiB: integer(1, 2047, 512),
   /** Timeout of one etcd call. */

@@ -3,6 +3,7 @@ import type { VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
 import type { Cell, Row } from '../../server/protocol/report';
 import {
+  isInside,
   rowBytes,
   type RowList,
   type UsageAction,
@@ -23,9 +24,6 @@ const COLUMN = { objects: 1, size: 2, history: 3 } as const;
 const MAX_OBJECTS = 10;
 /** Few namespaces and objects, so that the next resource stays in view. */
 const FIRST_ROWS = [10, 3, 3];
-
-const isInside = (object: RowList | undefined, { resource, namespace }: RowList): boolean =>
-  object?.resource === resource && (namespace === '' || object.namespace === namespace);
 
 const openedRow = ({ opened }: UsageReport, scope: RowList) =>
   opened?.find(

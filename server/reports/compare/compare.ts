@@ -1,7 +1,8 @@
 /** Reads one list in several ways at one revision, and checks that their results are equal. */
+import type { PagedList } from '../../lists/pages';
 import type { Totals } from '../../lists/totals';
 import type { RequestRecord } from '../../store/interfaces';
-import { isStoreError } from '../../store/errors';
+import { asError, isStoreError } from '../../store/errors';
 import { AnswerCheck, FirstAnswer, type AnsweredObject, type Stretch } from './answers';
 import { AnswersDifferError, findDifference } from './difference';
 import {
@@ -11,16 +12,10 @@ import {
   type RunPlace,
   type WayName,
 } from './model';
-import {
-  runWay,
-  WayFailedError,
-  type ComparedList,
-  type RequestState,
-  type WayEnd,
-} from './runWay';
+import { runWay, WayFailedError, type RequestState, type WayEnd } from './runWay';
 
 export interface CompareRequest<T> {
-  readonly list: ComparedList<T>;
+  readonly list: PagedList<T>;
   /** The ways in the order of the first round. Each further round starts one way later. */
   readonly ways: readonly WayName[];
   readonly rounds: number;
@@ -60,9 +55,6 @@ interface First {
 }
 
 type Note = { -readonly [Name in keyof ComparedWay]: ComparedWay[Name] };
-
-const asError = (thrown: unknown): Error =>
-  thrown instanceof Error ? thrown : new Error(String(thrown));
 
 class Comparing<T> {
   private readonly notes: Map<WayName, Note>;

@@ -31,10 +31,7 @@ export type Difference =
 export class AnswersDifferError extends Error {
   override readonly name = 'AnswersDifferError';
   readonly code = 'answersDiffer';
-  constructor(
-    readonly ways: readonly [WayName, WayName],
-    readonly difference: Difference,
-  ) {
+  constructor(ways: readonly [WayName, WayName], difference: Difference) {
     super(sentenceOf(ways, difference));
   }
 }

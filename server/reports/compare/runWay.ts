@@ -11,9 +11,6 @@ import {
 } from '../../store/interfaces';
 import type { RunFigures, WayName } from './model';
 
-/** A list whose options are recursive and have a limit, but no token and no version. */
-export type ComparedList<T> = PagedList<T>;
-
 export type RequestState = 'started' | 'progress' | 'done';
 
 export interface WayHooks<T> {
@@ -52,9 +49,12 @@ const nothing = {
   durationMs: 0,
 };
 
-/** Reads at `revision`, or at the latest where it is null. Rejects with `WayFailedError`. */
+/**
+ * Reads at `revision`, or at the latest where it is null. The list's options are recursive and have a
+ * limit, but no token and no version. Rejects with `WayFailedError`.
+ */
 export async function runWay<T>(
-  list: ComparedList<T>,
+  list: PagedList<T>,
   way: WayName,
   revision: bigint | null,
   { signal, onItems, onRequest }: WayHooks<T>,
@@ -108,7 +108,7 @@ const READINGS: Readonly<Record<WayName, Reading>> = {
 
 /** The options of a way's first LIST. A stream that reads to the end drops the limit. */
 function firstList<T>(
-  { options, toEnd }: ComparedList<T>,
+  { options, toEnd }: PagedList<T>,
   way: WayName,
   revision: bigint | null,
 ): ListOptions {

@@ -1,6 +1,6 @@
 /** Estimates a selector's match rate from a sample, with a confidence interval. */
 import { countRange, wilson, Z95, type SampleCounts } from '../../common/text/countRange';
-import type { Figure } from '../../common/text/estimatedFigure';
+import { exactly, type Figure } from '../../common/text/estimatedFigure';
 
 /** Student's t for 95 % confidence, by degrees of freedom (places minus one). */
 const T95 = [12.706, 4.303, 3.182, 2.776, 2.571, 2.447, 2.365, 2.306, 2.262];
@@ -86,7 +86,7 @@ export function meanOf(
 ): Figure {
   const objects = sum(places, (place) => place.objects);
   const mean = sum(places, (place) => place.bytes) / Math.max(1, objects);
-  if (places.length < 2) return { likely: mean, low: mean, high: mean };
+  if (places.length < 2) return exactly(mean);
   const between = sum(places, (place) => (place.bytes - mean * place.objects) ** 2);
   const error = Math.sqrt((between / objects ** 2) * (places.length / (places.length - 1)));
   const half = t95(places.length - 1) * error;

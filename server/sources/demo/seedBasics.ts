@@ -1,9 +1,8 @@
 /** Namespaces and Nodes in their stored form. Field numbers: `k8s.io/api/core/v1/generated.proto`. */
 import { utf8 } from '../../common/bytes';
 import type { DemoObject } from './mvcc';
-import { newest } from './seedPlan';
+import { newest, type SeedNode } from './seedPlan';
 import { manager, ownedMetadata } from './seedManagers';
-import type { SeedNode } from './seedPlan';
 import type { Random } from './seedRandom';
 import type { SeedFields, Seeding } from './seedWriter';
 

@@ -1,8 +1,7 @@
 /** A custom resource and its definition, in the JSON that an API server stores. */
 import { utf8 } from '../../common/bytes';
 import type { DemoObject } from './mvcc';
-import { fieldSet } from './seedManagers';
-import type { OwnedFields } from './seedManagers';
+import { fieldSet, type OwnedFields } from './seedManagers';
 import { newest } from './seedPlan';
 import type { Random } from './seedRandom';
 

@@ -2,8 +2,7 @@
 import { utf8 } from '../../common/bytes';
 import type { DemoObject } from './mvcc';
 import { fieldSetBytes } from './seedManagers';
-import { newest } from './seedPlan';
-import type { SeedPod } from './seedPlan';
+import { newest, type SeedPod } from './seedPlan';
 import type { SeedFields, Seeding } from './seedWriter';
 
 interface Happening {

@@ -5,8 +5,7 @@
 import { utf8 } from '../../common/bytes';
 import type { MetaInput } from '../../kube/encode';
 import type { DemoObject } from './mvcc';
-import { manager, ownedMetadata } from './seedManagers';
-import type { OwnedFields } from './seedManagers';
+import { manager, ownedMetadata, type OwnedFields } from './seedManagers';
 import type { Workload } from './seedPlan';
 import type { Random } from './seedRandom';
 import type { SeedFields, Manager, Seeding } from './seedWriter';

@@ -3,8 +3,7 @@ import { Event_EventType as EventType } from '../../etcd/rpc/generated/kv_pb';
 import { WatchCreateRequest_FilterType as FilterType } from '../../etcd/rpc/generated/rpc_pb';
 import type { Event, WatchCreateRequest } from '../../etcd/rpc/messages';
 import type { KeyChange } from './keyIndex';
-import { inRange, rangeEndOf } from './mvcc';
-import type { MvccStore } from './mvcc';
+import { inRange, rangeEndOf, type MvccStore } from './mvcc';
 
 /** Revisions with events in one response to a watch that lags behind. */
 const maxRevisionsPerBatch = 1000;

@@ -1,8 +1,7 @@
 /** Put and DeleteRange on the store (upstream: `etcdserver/txn/put.go`, `delete.go`). */
 import type * as m from '../../etcd/rpc/messages';
 import { failures } from './failures';
-import { rangeEndOf } from './mvcc';
-import type { WriteTxn } from './mvcc';
+import { rangeEndOf, type WriteTxn } from './mvcc';
 import type { Readable } from './range';
 
 export function checkPutRequest(request: m.PutRequest): void {

@@ -28,8 +28,7 @@ export interface SampledGroup {
   readonly values: readonly KeyValue[];
 }
 
-interface Group {
-  readonly namespace: string | undefined;
+interface Group extends SampledGroup {
   keys: number;
   /** Unread keys of the sample, in random order. */
   readonly drawn: Uint8Array[];

@@ -43,7 +43,6 @@ export interface CacheStatus {
   readonly objects: number;
   /** Estimated memory in bytes, including snapshots. */
   readonly bytes: number;
-  readonly limitBytes: number;
   /** The revision that the cache has reached; 0 before the first fill. */
   readonly revision: bigint;
   /** Number of snapshots, including the current state. */

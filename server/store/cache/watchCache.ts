@@ -124,7 +124,6 @@ class ResourceWatchCache<T> implements WatchCache<T> {
       state: this.state,
       objects: contents.objects,
       bytes: contents.bytes,
-      limitBytes: config.limitBytes,
       revision: contents.revision,
       snapshots,
       oldestSnapshot,
@@ -207,12 +206,7 @@ class ResourceWatchCache<T> implements WatchCache<T> {
   }
 }
 
-interface Deferred<V> {
-  readonly promise: Promise<V>;
-  readonly resolve: (value: V) => void;
-}
-
-function deferred<V>(): Deferred<V> {
+function deferred<V>(): { readonly promise: Promise<V>; readonly resolve: (value: V) => void } {
   let resolve: (value: V) => void = () => undefined;
   const promise = new Promise<V>((done) => {
     resolve = done;

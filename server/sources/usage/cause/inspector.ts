@@ -7,6 +7,7 @@ import { readByKey, type EncryptedStorage } from '../../../kube/encryption/encry
 import { metadataFields } from '../../../kube/fields/selectableFields';
 import { isMasked, toPrintable } from '../../../kube/print/printable';
 import type { RewrittenObject } from '../../../protocol/etcdUsage';
+import type { StoredEntry } from '../../source';
 import { changedPaths, findAuthor, findWriter, findWriteTime, pathText } from './changes';
 import type { RawKey } from './keyPlaces';
 import type { Example, KeyHistory } from './totals';
@@ -14,8 +15,6 @@ import type { PastReader } from './pastReader';
 import type { JsonObject } from '../../../kube/decode/jsonValue';
 
 export type Writes = Pick<RewrittenObject, 'writer' | 'fields' | 'revisions'>;
-
-type Revision = Pick<KeyValue, 'key' | 'value' | 'modRevision'>;
 
 /** Revisions to compare for one object. Beyond `MIN_COMPARED`, the byte limit applies too. */
 export const MAX_COMPARED = 8;
@@ -94,7 +93,7 @@ export class Inspector {
   private async readLast({ key, isDeleted, oldWrites, revisions = [] }: KeyHistory) {
     const known = isDeleted ? revisions : [0, ...revisions];
     const count = Math.min(MAX_COMPARED, oldWrites + Number(!isDeleted));
-    const found: Revision[] = [];
+    const found: StoredEntry[] = [];
     for (let before = 0; found.length < count;) {
       const kv = await this.read(key, known[found.length] ?? before);
       if (kv === undefined) break;
@@ -108,7 +107,7 @@ export class Inspector {
     return found;
   }
 
-  private compare(last: readonly Revision[]): Writes {
+  private compare(last: readonly StoredEntry[]): Writes {
     const [newest, previous] = last;
     const revisions = newest &&
       previous && {
@@ -152,7 +151,7 @@ export class Inspector {
   }
 
   /** Undefined if the value is not a Kubernetes object, or is encrypted or damaged. */
-  private decode(kv: Revision | undefined): JsonObject | undefined {
+  private decode(kv: StoredEntry | undefined): JsonObject | undefined {
     if (kv === undefined) return undefined;
     const { key, modRevision } = kv;
     try {

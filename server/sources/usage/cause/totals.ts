@@ -7,8 +7,7 @@ import { KeyPlaces, type KeyPlace, type RawKey } from './keyPlaces';
 import { originOfName, originOfValue } from './origins';
 
 /** The replaced and deleted revisions of one key. */
-export interface KeyHistory {
-  readonly key: RawKey;
+export interface KeyHistory extends Example {
   /** The number of writes, without the current revision and deletions. */
   oldWrites: number;
   bytes: number;
