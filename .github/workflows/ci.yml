@@ -80,11 +80,12 @@ jobs:
     runs-on: ${{ matrix.os }}
     # Nobody has run the tests on macOS or Windows yet, so these jobs may fail.
     continue-on-error: ${{ matrix.os != 'ubuntu-latest' }}
-    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
           node-version: ${{ matrix.node }}
           cache: npm
+      # A job that times out is cancelled, and that would stop a release. A step only fails.
       - run: npm test
+        timeout-minutes: 30
