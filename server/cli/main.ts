@@ -1,8 +1,8 @@
 /** The process: streams, signals and the exit code. */
-import { productVersion } from '../common/productVersion';
 import '../common/quiet';
 import { isatty } from 'node:tty';
 import { systemClock } from '../common/clock';
+import { productVersion } from '../common/productVersion';
 import { withoutBatchQuotes } from '../common/shellWord';
 import { readSmallFile } from '../common/smallFile';
 import { runApp } from './app';

@@ -1,7 +1,7 @@
-import { productVersion } from '../common/productVersion';
 import '../common/quiet';
 import { join } from 'node:path';
 import { createConnection, ProposedFeatures } from 'vscode-languageserver/node';
+import { productVersion } from '../common/productVersion';
 import { demoStarter } from './connections/demoProcess';
 import { startEarly, workerStarter } from './language/workerThread';
 
