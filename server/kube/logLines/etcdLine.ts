@@ -19,17 +19,20 @@ export interface EtcdLine {
 }
 
 /** Quotes are escaped once more in JSON. A trace has none. */
-const KEY = /\b(?:key:\\*"([^"\\]+)|range_begin:([^;\s\\]+))/;
+const KEY = /\b(?:key:\\*"([^"\\]+)["\\]|range_begin:([^;\s\\]+))/;
 const END = /\brange_end:(?:\\*"([^"\\]+)|([^;\s\\"]+))/;
 const LIMIT = /\blimit:([1-9]\d{0,14})/;
-const TOOK = /(?:"(?:took|time spent|duration)\\*": ?\\*"|took too long \()([\d.hmµuns]+)/;
+const TOOK = /(?:"(?:took|time spent|duration)\\*": ?\\*"|took too long \()([\d.hmµuns]+)[\\")]/;
 const RESULT = /\brange_response_count:(\d{1,15}) size:(\d{1,15})/;
+/** The line is cut inside a value, whose start would read as another range or a smaller size. */
+const CUT_VALUE = /\bkey:\\*"[^"]*" range_end:\\*"?[^"]*$|"range_response_count:[^"]*$/;
 
 /** A prefix's range ends at the prefix with its last character raised by one; this undoes that. */
 const prefixBefore = (end: string): string =>
   end.slice(0, -1) + String.fromCharCode(end.charCodeAt(end.length - 1) - 1);
 
-export function readEtcdLine(text: string): EtcdLine {
+export function readEtcdLine(line: string): EtcdLine {
+  const text = line.replace(CUT_VALUE, '');
   const [key, end] = [KEY, END].map((pattern) => pattern.exec(text)?.slice(1).find(Boolean));
   const limit = LIMIT.exec(text)?.[1];
   const [, keys, bytes] = RESULT.exec(text) ?? [];

@@ -271,7 +271,9 @@ export function originText(one: Measurement): string {
   if (one.isOwn)
     return 'It has no audit ID, so the API server asked for itself, as when it fills its watch cache.';
   if (isOwnRequest(one))
-    return `By its ${one.user === '' ? 'user agent' : 'user'}, the API server asked for itself.`;
+    return one.user === ''
+      ? 'By its user agent, the API server probably asked for itself.'
+      : 'By its user, the API server asked for itself.';
   if (by !== 'etcd' || objectRef === undefined) return '';
   if (verb === 'count')
     return 'The API server counts each resource about once a minute, for no client.';

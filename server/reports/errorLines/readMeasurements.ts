@@ -202,6 +202,10 @@ function sizeOfRange(
   return { objects, bytes, keysInRange: objects < inRange ? inRange : undefined };
 }
 
+/** Where a tool has sorted the fields, `extra` and `groups` come before the name. */
+const nameIn = (user: string): string => String.raw`${user}"?: ?(?!null)[^"].{0,2000}?\busername`;
+const HAS_BODY = /\b(?:request|response)Object\b/;
+
 /** A line of `-v=3`, or an audit event. A paste may be cut, wrapped or YAML, so it is not parsed. */
 function fromServer(text: string): Measurement | undefined {
   const field = (name: string): string | undefined => readField(text, name);
@@ -211,14 +215,16 @@ function fromServer(text: string): Measurement | undefined {
   const code = numberIn(/\bresp(?:=|":)(0)\b|\b(?:resp=|resp":|code"?: ?)([1-5]\d\d)\b/, text);
   // Only the duration matters here, so a line of `-v=3` may end at the time 0.
   const request = latency
-    ? fromServerFields({ verb, URI: uri, userAgent, latency, resp: code }, 0)
+    ? fromServerFields({ verb, URI: uri, userAgent, srcIP: field('srcIP'), latency, resp: code }, 0)
     : fromAuditEvent({
         verb,
         requestURI: uri,
         userAgent,
         stage: field('stage'),
-        user: field('username'),
-        impersonatedUser: field(String.raw`impersonatedUser\W{1,20}username`),
+        // The data of a Secret may have a `username` too.
+        user: field(nameIn('user')) ?? (HAS_BODY.test(text) ? undefined : field('username')),
+        impersonatedUser: field(`${nameIn('impersonatedUser')}|impersonatedUser.username`),
+        sourceIPs: /\bsourceIPs\W{1,20}?([\da-f]*[.:][\da-f.:]+)/.exec(text)?.[1],
         responseStatus: { code },
         requestReceivedTimestamp: field('requestReceivedTimestamp'),
         stageTimestamp: field('stageTimestamp'),

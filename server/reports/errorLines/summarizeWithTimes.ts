@@ -38,8 +38,9 @@ function summarizeStall(lines: readonly string[]): string | undefined {
   return `a watch cache has stood at revision ${longest.revision} for at least ${minutes}, behind etcd`;
 }
 
-/** klog writes no year, so this is good only for differences. */
-const klogTime = (line = ''): number => lineTime(line, Date.UTC(2001, 11, 31)) ?? NaN;
+/** Good only for differences: klog writes no year, and a copied line may have lost its prefix. */
+const klogTime = (line = ''): number =>
+  lineTime(/\b[IWEF]\d{4} [\d:.]+/.exec(line)?.[0] ?? '', Date.UTC(2001, 11, 31)) ?? NaN;
 
 function summarizeTimeoutFlag(text: string): string | undefined {
   // kubectl takes a number without a unit as seconds.

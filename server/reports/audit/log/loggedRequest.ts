@@ -130,8 +130,15 @@ export const UNSTATED: LoggedRequest = {
   code: undefined,
 };
 
-/** Whether the API server asked for itself. Without a user, only the user agent shows it. */
-export const isOwnRequest = ({ isOwn = false, user, agent }: LoggedRequest): boolean =>
-  isOwn || (user === '' ? agent.startsWith('kube-apiserver/') : user === 'system:apiserver');
+const LOOPBACK_OR_UNSTATED = /^(?:127\.|::1$|$)/;
+
+/** Whether the API server asked for itself. Without a user, that is a guess. */
+export function isOwnRequest(request: LoggedRequest): boolean {
+  const { isOwn, user, impersonator, agent, address, code } = request;
+  if (isOwn) return true;
+  if (user !== '') return user === 'system:apiserver' && impersonator === undefined;
+  // Any client can send this user agent, and so does the API server of another cluster.
+  return agent.startsWith('kube-apiserver/') && LOOPBACK_OR_UNSTATED.test(address) && code !== 401;
+}
 
 export const isFailedCode = (code: number): boolean => code >= 400 && code !== 404;

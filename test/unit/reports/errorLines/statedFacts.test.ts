@@ -81,6 +81,32 @@ describe("etcd's lines", () => {
     expect(answer(stats('Range', `${RANGE}limit:10000 `))).toContain('read 9,000 Nodes, 80.0 kB.');
   });
 
+  describe('that are cut', () => {
+    const upTo = (text: string, end: string): string => text.slice(0, text.indexOf(end)) + end;
+    const TEXT = `2026-03-04 08:00:00.000000 W | etcdserver: read-only range request ${JSON.stringify(RANGE)} with result "range_response_count:9000 size:80000000" took too long (700ms) to execute`;
+    const WARNING = JSON.stringify({
+      msg: 'apply request took too long',
+      took: '700ms',
+      request: RANGE,
+      response: 'range_response_count:9000 size:80000000',
+    });
+
+    it('do not have the start of 700ms as minutes', async () => {
+      expect((await read(TEXT)).requests).toHaveLength(1);
+      expect((await read(upTo(TEXT, '(700m'))).requests).toEqual([]);
+      expect(answer(upTo(TEXT, '(700m'))).not.toContain('etcd took');
+      expect(answer(upTo(WARNING, '700m'))).not.toContain('etcd took');
+    });
+
+    it('do not have the start of a size as a small one', () => {
+      expect(answer(upTo(WARNING, 'size:80'))).toContain('shows neither the size');
+    });
+
+    it.each(['/registry/min', 'range_end:\\"/registry/min'])('name no key after %s', (end) => {
+      expect(answer(upTo(WARNING, end))).toContain('etcd took 700 ms for a request.');
+    });
+  });
+
   it('blames other members only for a time that includes their agreement', () => {
     const applied = { msg: 'apply request took too long', took: '700ms', request: PUT };
     expect(answer(JSON.stringify(applied))).toContain('This member was slow to apply the write.');
@@ -123,6 +149,11 @@ describe("the API server's own reads", () => {
       'has stood at revision 61 for at least 4 minutes',
     );
     expect(answer(`${keys('08:00:00', 61)}\n${keys('08:04:50', 70)}`)).not.toContain('has stood');
+  });
+
+  it('says the same if the first line has lost its prefix', () => {
+    const text = `${keys('08:00:00', 61)}\n2026-03-04T08:04:50.0Z ${keys('08:04:50', 61)}`;
+    expect(answer(text)).toContain('for at least 4 minutes');
   });
 
   it('has no advice for a client if the check of a cache fails', () => {
@@ -175,7 +206,7 @@ describe('a request that the API server sent to itself', () => {
 
   it('is known by its user agent if the line has no user', () => {
     const text = `${KLOG} httplog.go:132] "HTTP" verb="LIST" URI="/api/v1/pods" latency="60.1s" userAgent="kube-apiserver/v1.34.3" resp=200`;
-    expect(answer(text)).toContain('By its user agent, the API server asked for itself.');
+    expect(answer(text)).toContain('By its user agent, the API server probably asked for itself.');
     expect(answer(text)).not.toMatch(FOR_CLIENT);
   });
 
@@ -184,12 +215,45 @@ describe('a request that the API server sent to itself', () => {
     expect(text).toMatch(/\(ann\) took(?!.*asked for itself)/);
   });
 
+  it.each([
+    ['srcIP="[::1]:4000"', true],
+    ['srcIP="127.0.0.1:4000"', true],
+    ['srcIP="192.0.2.7:4000"', false],
+  ])('has its user agent and %s: %s', (source, isOwn) => {
+    const text = `${KLOG} httplog.go:132] "HTTP" verb="LIST" URI="/api/v1/pods" latency="9s" userAgent="kube-apiserver/v1.34.3" ${source} resp=200`;
+    expect(answer(text).includes('asked for itself')).toBe(isOwn);
+  });
+
+  it.each([
+    ['impersonates it', { impersonatedUser: { username: 'system:apiserver' } }],
+    ['does so with groups', { impersonatedUser: { groups: ['a'], username: 'system:apiserver' } }],
+    ['has no user and another address', { user: {}, sourceIPs: ['192.0.2.7'] }],
+    ['failed to log in', { user: {}, responseStatus: { code: 401 } }],
+  ])('is not one of a client that %s', (_, more) => {
+    expect(answer(event('ann', more))).toMatch(/^A list of Secrets(?!.*asked for itself)/);
+  });
+
   it('may fill the watch cache, which logs as an informer', () => {
     const text = answer(
       `${KLOG} trace.go:236] Trace[7]: "Reflector ListAndWatch" name:storage/cacher.go:/pods (04-Mar-2026 08:00:00.000) (total time: 21000ms):`,
     );
     expect(text).toContain('This informer is the watch cache');
     expect(text).not.toMatch(FOR_CLIENT);
+  });
+});
+
+describe('an audit event with sorted fields', () => {
+  const sorted = JSON.stringify({
+    requestObject: { data: { username: 'aGVyb24' } },
+    requestURI: '/api/v1/namespaces/web/secrets',
+    responseStatus: { code: 504 },
+    user: { extra: { scope: ['a'] }, groups: ['b'], username: 'ann' },
+    verb: 'create',
+  });
+
+  it("names its user, and not one in a Secret's data", () => {
+    expect(answer(sorted)).toContain('by ann got status 504');
+    expect(answer(sorted.slice(0, sorted.indexOf(',"user":')))).not.toContain('aGVyb24');
   });
 });
 

@@ -14,7 +14,7 @@ export const DISK_SYNC = 'fdatasync';
 /** The verb of a range without values. */
 export const KEYS_ONLY = 'keys';
 
-const SLOW_REQUEST = /^[^"]*request ".* took too long \(/;
+const SLOW_REQUEST = /^[^"]*request ".* took too long \([^()]+\)/;
 const SLOW_SYNC = /^[^"]*sync duration of ([^\s,]+), expected less than/;
 /** The first one, since a container runtime puts a time with a zone before etcd's own. */
 const TIME = /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)?/;
