@@ -220,7 +220,6 @@ function fromServer(text: string): Measurement | undefined {
         verb,
         requestURI: uri,
         userAgent,
-        stage: field('stage'),
         // The data of a Secret may have a `username` too.
         user: field(nameIn('user')) ?? (HAS_BODY.test(text) ? undefined : field('username')),
         impersonatedUser: field(`${nameIn('impersonatedUser')}|impersonatedUser.username`),
@@ -230,9 +229,10 @@ function fromServer(text: string): Measurement | undefined {
         stageTimestamp: field('stageTimestamp'),
       });
   if (request === undefined) return undefined;
-  const { stage, receivedAt = NaN, stageAt = NaN, user, agent } = request;
-  const ms =
-    stage === 'ResponseComplete' && stageAt > receivedAt ? stageAt - receivedAt : undefined;
+  const { receivedAt = NaN, stageAt = NaN, user, agent } = request;
+  // An event that has lost its stage may be the start of a watch.
+  const hasEnded = latency !== undefined || field('stage') === 'ResponseComplete';
+  const ms = hasEnded && stageAt > receivedAt ? stageAt - receivedAt : undefined;
   if ((ms ?? code) === undefined && user + agent === '') return undefined;
   const named = requestOfUri(verb, uri);
   const phase = findPhase(timedParts(text), ms);

@@ -242,6 +242,11 @@ describe('a request that the API server sent to itself', () => {
   });
 });
 
+it('does not say how long a watch lasted if its event has lost the stage', () => {
+  const event = line('a', { stage: 'ResponseStarted', verb: 'watch' });
+  expect(answer(event.slice(event.indexOf('"requestURI"')))).toMatch(/^A watch of(?!.*lasted)/);
+});
+
 describe('an audit event with sorted fields', () => {
   const sorted = JSON.stringify({
     requestObject: { data: { username: 'aGVyb24' } },
