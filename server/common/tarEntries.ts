@@ -1,7 +1,8 @@
 /** Reads the files of a tar archive as it streams by. */
 import type { Extract } from 'tar-stream';
+import type { Pieces } from './peek';
 
-type Pieces = AsyncIterable<Uint8Array>;
+export const isTar = (head: Buffer): boolean => head.toString('latin1', 257, 262) === 'ustar';
 
 /** The message is the end of a sentence about the file. */
 export class TarError extends Error {

@@ -1,8 +1,12 @@
 /** Decompresses the data if it is gzip. */
 import { createGunzip, type Gunzip } from 'node:zlib';
+import { peek, type Pieces } from './peek';
 import { UnpackLimit } from './unpackLimit';
 
 const PIECE = 256 * 1024;
+const GZIP_START = Buffer.from([0x1f, 0x8b, 0x08]);
+
+export const isGzip = (head: Uint8Array): boolean => head[0] === 0x1f && head[1] === 0x8b;
 
 /** The message is the end of a sentence about the file. */
 export class GzipError extends Error {
@@ -23,43 +27,42 @@ const whyDamaged = (cause: unknown): string =>
     : 'is damaged';
 
 /**
- * Gzip begins with the bytes 1f 8b. A file may have several compressed parts. Data inside another
- * file takes that file's `limit`. Throws `GzipError` and `UnpackLimitError`.
+ * A file may have several compressed parts. Data inside another file takes that file's `limit`.
+ * Throws `GzipError` and `UnpackLimitError`.
  */
-export async function* unpackGzip(
-  pieces: AsyncIterable<Uint8Array>,
-  limit?: UnpackLimit,
-): AsyncGenerator<Uint8Array> {
-  const iterator = pieces[Symbol.asyncIterator]();
-  const rest = { [Symbol.asyncIterator]: () => iterator };
+export async function* unpackGzip(pieces: Pieces, limit?: UnpackLimit): AsyncGenerator<Uint8Array> {
+  const { head, all, close } = await peek(pieces, 2);
   try {
-    const head = await firstBytes(iterator);
-    const all = async function* (): AsyncGenerator<Uint8Array> {
-      if (head.length > 0) yield head;
-      yield* rest;
-    };
-    yield* head[0] === 0x1f && head[1] === 0x8b ? gunzip(all(), limit) : all();
+    yield* isGzip(head) ? gunzip(all, limit) : all;
   } finally {
     // Closes the file if the reader stops early.
-    await iterator.return?.();
+    await close();
   }
 }
 
-/** At least two bytes, unless the data is shorter. */
-async function firstBytes(iterator: AsyncIterator<Uint8Array>): Promise<Uint8Array> {
-  let head: Uint8Array = new Uint8Array();
-  while (head.length < 2) {
-    const next = await iterator.next();
-    if (next.done === true) break;
-    head = Buffer.concat([head, next.value]);
+/** Unpacks gzip that begins on a new line, as after `cat audit.log audit-1.log.gz`. */
+export async function* withLaterGzip(pieces: Pieces, limit: UnpackLimit): Pieces {
+  const iterator = pieces[Symbol.asyncIterator]();
+  const rest = { [Symbol.asyncIterator]: () => iterator };
+  let isAtLineStart = false;
+  for await (const piece of rest) {
+    const at = Buffer.from(piece.buffer, piece.byteOffset, piece.length).indexOf(GZIP_START);
+    if (at === 0 ? isAtLineStart : piece[at - 1] === 0x0a) {
+      yield piece.subarray(0, at);
+      yield* unpackGzip(startingWith(piece.subarray(at), rest), limit);
+      return;
+    }
+    isAtLineStart = piece.at(-1) === 0x0a;
+    yield piece;
   }
-  return head;
 }
 
-async function* gunzip(
-  packed: AsyncIterable<Uint8Array>,
-  shared: UnpackLimit | undefined,
-): AsyncGenerator<Uint8Array> {
+async function* startingWith(first: Uint8Array, rest: Pieces): Pieces {
+  yield first;
+  yield* rest;
+}
+
+async function* gunzip(packed: Pieces, shared: UnpackLimit | undefined): Pieces {
   const unpacker = createGunzip({ chunkSize: PIECE });
   const limit = shared ?? new UnpackLimit(() => unpacker.bytesWritten);
   feed(unpacker, packed).catch((error: unknown) => unpacker.destroy(error as Error));
@@ -79,7 +82,7 @@ async function* gunzip(
 }
 
 /** Waits for each piece: zlib drops the output of a cut piece that it gets together with the end. */
-async function feed(unpacker: Gunzip, packed: AsyncIterable<Uint8Array>): Promise<void> {
+async function feed(unpacker: Gunzip, packed: Pieces): Promise<void> {
   for await (const piece of packed) {
     await new Promise((resolve) => unpacker.write(piece, resolve));
     if (unpacker.destroyed) return;

@@ -1,7 +1,8 @@
 /** Says what a text or a file is. The readers of the commands decide, from its first megabyte. */
 import { Readable } from 'node:stream';
 import { decodeText } from '../../common/decodedText';
-import { unpackGzip } from '../../common/unpackGzip';
+import { isTar } from '../../common/tarEntries';
+import { isGzip, unpackGzip } from '../../common/unpackGzip';
 import { hasWebToken } from '../../common/webTokens';
 import { isZip } from '../../common/zipEntries';
 import { findCutTokens, findTokens } from '../../language/continueTokens';
@@ -11,7 +12,6 @@ import { noListsText } from '../../metrics/scrape/noListsText';
 import { readScrape } from '../../metrics/scrape/readScrape';
 import { isEmptyUsage, serverUsage } from '../../metrics/scrape/serverUsage';
 import { STORAGE_ROLES } from '../../metrics/scrape/storageRoles';
-import { isGzip, isTar } from '../../reports/audit/log/bytes';
 import { UNREAD_COUNTS } from '../../reports/audit/log/logReport';
 import { readLogs } from '../../reports/audit/log/readLogs';
 import { explainPaste } from '../../reports/errorLines/explainErrors';

@@ -19,7 +19,7 @@ export function parseShare(text: string): number | undefined {
 
 /** Undefined when nothing is given; a string is an error message. */
 export function parseStoredKeys(given: GivenCost): StoredKeys | string | undefined {
-  const [count, rate, size] = [given.keys, given.matchRate, given.objectSize].map(plain) as Three;
+  const [count, rate, size] = [plain(given.keys), plain(given.matchRate), plain(given.objectSize)];
   if (count === '') {
     return rate + size === '' ? undefined : 'Enter the number of keys.';
   }
@@ -45,8 +45,6 @@ function runMatches(checkpoints: readonly Checkpoint[], maxKeys: number): Matche
     ? { kind: 'run', checkpoints }
     : 'The pages of the run do not fit the number of keys.';
 }
-
-type Three = [string, string, string];
 
 const plain = (text: string): string => text.trim().replaceAll(',', '');
 

@@ -1,7 +1,7 @@
 /** Finds etcd's data file in what the user named: the file itself, an archive, or a data folder. */
 import { createReadStream, openSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { unpackGzip } from '../../common/unpackGzip';
+import { isGzip, unpackGzip } from '../../common/unpackGzip';
 import { UnpackLimit } from '../../common/unpackLimit';
 import { isZip, zipEntries } from '../../common/zipEntries';
 import { isBolt } from './boltFile';
@@ -35,7 +35,7 @@ export async function openDataFile(path: string, how: Unpacking): Promise<number
   if (!statSync(file).isFile()) throw new BoltError('it is not a file: save it to a disk first');
   const head = await takeHead(createReadStream(file));
   if (isZip(head)) return unpackZip(file, how);
-  if (head[0] === 0x1f && head[1] === 0x8b) {
+  if (isGzip(head)) {
     const inner = await takeHead(readGzip(file));
     refuseOtherFile(inner);
     if (!isBolt(inner)) throw new BoltError('it is a gzip file, but not of a bbolt database');

@@ -1,14 +1,14 @@
 /** Finds the requests in API server logs, in whatever they are packed. */
 import { addAbortSignal, type Readable } from 'node:stream';
 import type { Clock } from '../../../common/clock';
-import { readPieces } from '../../../common/smallFile';
-import { tarEntries, TarError } from '../../../common/tarEntries';
+import { peek, type Pieces } from '../../../common/peek';
+import { readAtMost, readPieces, SmallFileError } from '../../../common/smallFile';
+import { isTar, tarEntries, TarError } from '../../../common/tarEntries';
 import { truncate } from '../../../common/text/escape';
 import { Turns } from '../../../common/turns';
-import { GzipError, unpackGzip } from '../../../common/unpackGzip';
+import { GzipError, isGzip, unpackGzip, withLaterGzip } from '../../../common/unpackGzip';
 import { UnpackLimit, UnpackLimitError } from '../../../common/unpackLimit';
 import { isZip, zipEntries, ZipError } from '../../../common/zipEntries';
-import { collect, isGzip, isTar, peek, withLaterGzip, type Pieces } from './bytes';
 import { FileTally, type LogListener } from './fileTally';
 import { MAX_ARCHIVE_DEPTH, MAX_HELD_ZIP_BYTES } from './limits';
 import { listLogFiles, STDIN_PATH, whyNotOpened, type LogFile } from './logFiles';
@@ -49,6 +49,8 @@ export async function readLogs(paths: readonly string[], how: ReadLogs): Promise
 }
 
 const MAX_ENTRY_NAME = 300;
+/** Enough to tell every kind of archive. */
+const HEAD_BYTES = 512;
 
 class LogReader {
   readonly report = new ReportBuilder();
@@ -107,17 +109,12 @@ class LogReader {
       this.report.skipFile(name, 'deep-archive');
       return;
     }
-    const { head, all, close } = await peek(this.inTurns(pieces, name.path));
+    const { head, all, close } = await peek(this.inTurns(pieces, name.path), HEAD_BYTES);
     try {
       if (isGzip(head)) await this.read(unpackGzip(all, this.limit), name, depth + 1);
       else if (isTar(head)) await this.readTar(all, name, depth + 1);
       else if (!isZip(head)) await this.readPlain(withLaterGzip(all, this.limit), name);
-      else
-        await this.readZip(
-          isOnDisk ? name.path : await collect(all, MAX_HELD_ZIP_BYTES),
-          name,
-          depth + 1,
-        );
+      else await this.readZip(isOnDisk ? name.path : await holdZip(all), name, depth + 1);
     } finally {
       await close();
     }
@@ -213,6 +210,13 @@ class LogReader {
     how.signal.throwIfAborted();
   }
 }
+
+/** Undefined if it is too large. */
+const holdZip = (pieces: Pieces): Promise<Buffer | undefined> =>
+  readAtMost(pieces, MAX_HELD_ZIP_BYTES).catch((error: unknown) => {
+    if (error instanceof SmallFileError && error.code === 'TOO_LARGE') return undefined;
+    throw error;
+  });
 
 function entryName({ path, entry }: FileName, name: string): FileName {
   const inner = name.replace(/^\.\//, '');

@@ -3,7 +3,7 @@ import { readKnownNumber, WHOLE } from '../../../../common/readNumber';
 import { reasonById, reasonOfAnswer, stated } from '../../../reasons/findReason';
 import type { StatedReason } from '../../../reasons/model';
 import { NO_MESSAGE, type QueryColumn } from '../../query/columns';
-import type { CountedRequests, LoggedRequest } from '../loggedRequest';
+import type { LoggedRequest } from '../loggedRequest';
 import { failedWebhook } from './answer';
 import { stageOf } from './auditEvent';
 import { spelling } from './columns';
@@ -28,13 +28,14 @@ export function fromCountedRow(row: Fields, { cells }: RowCells): LoggedRequest 
   );
   const figure = (name: QueryColumn): number | undefined =>
     readKnownNumber(cell(name), name.endsWith('Ms') ? groupMark : WHOLE)?.value;
+  const orZero = (name: QueryColumn): number => figure(name) ?? 0;
   const time = (name: QueryColumn): number | undefined =>
     ROUNDED_TIME.test(text(name)) ? undefined : (parseTime(cell(name)) ?? parseTime(figure(name)));
   const [method, resource] = [textOf(cell('methodName')), textOf(cell('resourceName'))];
   const isGke = text('requestURI') === '' && method !== '' && resource !== '';
   const uri = isGke ? gkePath(resource, method) : text('requestURI');
   const verb = isGke ? gkeVerb(method) : text('verb').toLowerCase();
-  const count = figure('requests') ?? 0;
+  const count = orZero('requests');
   if (count === 0 || uri === '') return undefined;
   const firstAt = time('firstAt');
   const lastAt = firstAt && Math.max(firstAt, time('lastAt') ?? 0);
@@ -64,8 +65,18 @@ export function fromCountedRow(row: Fields, { cells }: RowCells): LoggedRequest 
       serialize: undefined,
     },
     counted: {
-      ...figuresOf(figure),
       count,
+      totalMs: figure('totalMs'),
+      period: orZero('period'),
+      copies: orZero('copies'),
+      selectors: orZero('selectors'),
+      shortWatches: orZero('shortWatches'),
+      shortWatchMs: orZero('shortWatchMs'),
+      namespaces: orZero('namespaces'),
+      targetWrites: orZero('targetWrites'),
+      samePage: orZero('samePage'),
+      allRequests: orZero('allRequests'),
+      allFailed: figure('allFailed'),
       isJoined: firstAt !== undefined || cell('allRequests') !== undefined,
       hasVerb: verb !== '',
       hasStage: text('stage') !== '',
@@ -96,23 +107,4 @@ function readReason(
     row.reason === NO_MESSAGE || (reason !== undefined && reason.message === undefined);
   const answer = { code, message: '', uri: text('requestURI') };
   return (lacksMessage ? reasonOfAnswer(answer) : undefined) ?? found;
-}
-
-function figuresOf(
-  figure: (name: QueryColumn) => number | undefined,
-): Omit<CountedRequests, 'count' | 'isJoined' | `has${string}` | 'namespaceNames' | 'target'> {
-  const orZero = (name: QueryColumn): number => figure(name) ?? 0;
-  return {
-    totalMs: figure('totalMs'),
-    period: orZero('period'),
-    copies: orZero('copies'),
-    selectors: orZero('selectors'),
-    shortWatches: orZero('shortWatches'),
-    shortWatchMs: orZero('shortWatchMs'),
-    namespaces: orZero('namespaces'),
-    targetWrites: orZero('targetWrites'),
-    samePage: orZero('samePage'),
-    allRequests: orZero('allRequests'),
-    allFailed: figure('allFailed'),
-  };
 }

@@ -10,13 +10,9 @@ export function objectRefOfPath(uri: string): ObjectRef | undefined {
   const [first, second = '', third = ''] = parts;
   const namespace = first === 'namespaces' ? second : '';
   const isInside = namespace !== '' && !['', 'status', 'finalize'].includes(third);
-  return { group, namespace, ...resourceOf(isInside ? parts.slice(2) : parts) };
+  const [resource = '', name = '', subresource = ''] = isInside ? parts.slice(2) : parts;
+  return { group, namespace, resource, name, subresource };
 }
-
-const resourceOf = ([resource = '', name = '', subresource = '']: readonly string[]): Omit<
-  ObjectRef,
-  'group' | 'namespace'
-> => ({ resource, name, subresource });
 
 const WRITES: ReadonlyMap<string, string> = new Map([
   ['post', 'create'],
