@@ -66,7 +66,7 @@ export function selectorLines(text: string): string[] | undefined {
 }
 
 /** Without indent; undefined for an empty selector, and where a text has no form on one line. */
-export function selectorToYaml({
+function selectorToYaml({
   matchLabels,
   matchExpressions,
 }: LabelSelectorObject): string[] | undefined {
