@@ -1,14 +1,8 @@
 /** Selectors in a Helm chart, in VS Code. */
-import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { below, OVEN, service } from '../helm/charts';
-import { findHelm, newestHelm } from '../helm/helm.mjs';
-import { requireOrSkip } from '../support/requireOrSkip';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
-
-const helm = findHelm(newestHelm);
-const isMissing = requireOrSkip('Helm', helm, 'see node test/programs/get.mjs');
+import { installHelm, isHelmMissing } from './support/helm';
 
 const selector = 'app: {{ .Chart.Name }}\n    release: {{ .Release.Name }}';
 const text = service(selector).replace('        app', '    app');
@@ -16,15 +10,12 @@ const files = below('oven', { ...OVEN, 'templates/service.yaml': text });
 const settings = { 'files.autoSave': 'off' };
 
 describeVSCode([newestVSCode], { name: 'helm', files, settings, newWindow: false }, (workbench) => {
-  it.skipIf(isMissing)(
+  it.skipIf(isHelmMissing)(
     'marks a selector while an unsaved template or helper breaks it',
     async () => {
       const code = workbench();
       const { page } = code;
-      const bin = join(code.server.address.home, 'bin');
-      mkdirSync(bin, { recursive: true });
-      symlinkSync(helm ?? '', join(bin, 'helm'));
-      onTestFinished(() => rmSync(join(bin, 'helm')));
+      installHelm(code);
       const append = async (line: RegExp, typed: string): Promise<void> => {
         await page.locator('.view-line', { hasText: line }).click();
         await page.keyboard.press('End');

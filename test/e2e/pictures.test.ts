@@ -8,8 +8,10 @@ import type { Locator } from 'playwright-core';
 import { it, onTestFinished } from 'vitest';
 import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
 import { seedCluster } from '../../server/sources/demo/seed';
+import { below, OVEN } from '../helm/charts';
 import { startFaultProxy } from '../support/faultProxy';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
+import { installHelm } from './support/helm';
 import { ListPanel } from './support/panel';
 import { clearNotifications, connectByPalette, statusTooltip } from './support/parts';
 import { token } from './support/tokens';
@@ -41,6 +43,23 @@ spec:
     tier:${' '}
 `;
 
+const template = `apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "oven.name" . }}
+  labels:
+    {{- include "oven.labels" . | nindent 4 }}
+spec:
+  type: ClusterIP
+  ports:
+    - name: http
+      port: 80
+      targetPort: http
+  selector:
+    app: {{ include "oven.name" . }}
+    release: {{ .Release.Name }}
+`;
+
 /** The token that the demo's first list ends with. */
 const firstToken = token({ rv: 28_819, start: 'messaging-dev/feed-proxy-sxftb552pk-6shj4\u0000' });
 
@@ -63,6 +82,7 @@ const files = {
   'nginx.yaml': manifest,
   'web.yaml': unfinished,
   'nginx.etcdlist': queries,
+  ...below('oven', { ...OVEN, 'templates/service.yaml': template }),
   'client.log': `GET /api/v1/pods?limit=100&continue=${firstToken}\n`,
 };
 const settings = {
@@ -86,15 +106,15 @@ const tabs = (code: Workbench): Locator =>
   editors(code).locator('.editor-group-container > .title');
 const statusBar = (code: Workbench): Locator => code.page.locator('.part.statusbar');
 
-/** Takes a picture of the smallest rectangle around the parts, and `below` pixels more. */
-async function crop(code: Workbench, name: string, parts: Locator[], below = 0): Promise<void> {
+/** Takes a picture of the smallest rectangle around the parts, and `margin` pixels below them. */
+async function crop(code: Workbench, name: string, parts: Locator[], margin = 0): Promise<void> {
   const elements = (await Promise.all(parts.map((part) => part.all()))).flat();
   const found = await Promise.all(elements.map((element) => element.boundingBox()));
   const boxes = found.filter((box) => box !== null);
   const x = Math.min(...boxes.map((box) => box.x));
   const y = Math.min(...boxes.map((box) => box.y));
   const width = Math.max(...boxes.map((box) => box.x + box.width)) - x;
-  const height = Math.max(...boxes.map((box) => box.y + box.height)) - y + below;
+  const height = Math.max(...boxes.map((box) => box.y + box.height)) - y + margin;
   await code.screenshot(name, { x, y, width, height });
 }
 
@@ -135,6 +155,21 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     });
     await crop(code, 'completion', [tabs(code), suggestions], 10);
     await code.page.keyboard.press('Escape');
+  });
+
+  it('shows a marked selector in a Helm template', async () => {
+    const code = workbench();
+    installHelm(code);
+    // Below the selector, the hover would cover its labels.
+    code.server.changeSettings({ 'editor.hover.above': true });
+    onTestFinished(() => code.server.changeSettings({ 'editor.hover.above': undefined }));
+    await resize(code, 820);
+    await openAlone(code, 'oven/templates/service.yaml');
+    await code.page.locator('.squiggly-warning').first().waitFor();
+    const hover = await code.hoverOver('selector', /selects no Pod[^]*Helm renders/);
+    const last = code.page.locator('.view-line', { hasText: 'Release.Name' });
+    await crop(code, 'template', [tabs(code), hover, last.locator('> span')], 10);
+    await resize(code, 700);
   });
 
   it('shows the hover of a continue token', async () => {
