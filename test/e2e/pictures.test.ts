@@ -56,7 +56,7 @@ spec:
       port: 80
       targetPort: http
   selector:
-    app: {{ include "oven.name" . }}
+    app: {{ .Chart.Name }}-web
     release: {{ .Release.Name }}
 `;
 
