@@ -25,7 +25,7 @@ export interface Trait {
 }
 
 /** Requests, and how many of them have all traits of a contrast. */
-export interface Share {
+export interface MatchCount {
   readonly count: number;
   readonly matching: number;
 }
@@ -36,16 +36,16 @@ export interface Contrast extends Period {
   readonly slowMs: number | undefined;
   /** Up to three traits, or none if all kinds of request suffer alike. */
   readonly traits: readonly Trait[];
-  readonly suffering: Share;
-  readonly others: Share;
+  readonly suffering: MatchCount;
+  readonly others: MatchCount;
   /** All requests that suffered are writes. */
-  readonly isOfWrites: boolean;
+  readonly areAllWrites: boolean;
   /** Similar requests without the traits were fine at the same moments, so the whole server was not at fault. */
   readonly isIsolated: boolean;
   /** Only a part of the symptom's time was compared. */
   readonly isPartial: boolean;
   /** The input has only counts for that time, without webhooks, groups and the like. */
-  readonly isOfCounts: boolean;
+  readonly hasOnlyCounts: boolean;
 }
 
 /** The traits of what a request is for, and of who sends it. */
@@ -63,9 +63,9 @@ export const isOfSender = (kind: TraitKind): boolean => OF_SENDER.some((each) =>
 /** A trait of these kinds may have several values: a webhook is often set up for a few resources. */
 const MAY_BE_SEVERAL: readonly TraitKind[] = ['resource', 'namespace', 'program'];
 const MAX_VALUES = 3;
-/** Values to try of each other kind. `counterOf` needs the candidates of all kinds to fit 31 bits. */
+/** Values to try of `webhook` and of `group`. All kinds together can already fill `counterOf`'s 31 bits. */
 const MAX_CANDIDATES = 7;
-/** The share of the suffering requests that a trait needs to be tried, and to replace a guess. */
+/** The share of the suffering requests that a trait needs to be tried, and for `isIsolated`. */
 const MIN_SHARE = { candidate: 0.8, isolated: 0.9 } as const;
 /**
  * Traits score 1 if all suffering requests have them and no others do. They lose the share of the
@@ -73,7 +73,7 @@ const MIN_SHARE = { candidate: 0.8, isolated: 0.9 } as const;
  * each further value. Below `min` they tell nothing, and scores within `tie` count as equal.
  */
 const SCORE = { min: 0.3, tie: 0.05, perMiss: 3, perValue: 0.04 } as const;
-/** A lower score is enough if all suffering requests have the traits, and that is this unlikely. */
+/** A lower score is enough if all suffering requests have the traits, and chance explains that less often than this. */
 const MAX_CHANCE = 1e-6;
 /** Simpler traits win a tie, unless they match this many times as many of the other requests. */
 const MAX_EXTRA_MATCHES = 2;
@@ -91,7 +91,7 @@ const has = (row: ComparedRow, { kind, values }: Trait): boolean =>
 const matches = (row: ComparedRow, traits: readonly Trait[]): boolean =>
   traits.every((trait) => has(row, trait));
 
-const shareOf = (rows: readonly ComparedRow[], traits: readonly Trait[]): Share => ({
+const countWith = (rows: readonly ComparedRow[], traits: readonly Trait[]): MatchCount => ({
   count: countOf(rows),
   matching: countOf(rows.filter((row) => matches(row, traits))),
 });
@@ -140,7 +140,7 @@ function countsIn(period: Period, input: CountedInput): ComparedPeriod {
 function contrastIn(
   symptom: Symptom,
   compared: ComparedPeriod,
-  momentMs: number,
+  bucketMs: number,
 ): Omit<Contrast, 'isPartial'> | undefined {
   const { kind } = symptom;
   const { suffering, others, slowMs } = split(symptom, compared.rows);
@@ -148,18 +148,18 @@ function contrastIn(
   // Of traits that separate equally well, the first wins. Errors more often depend on the sender.
   const kinds = kind === 'slow' ? [...OF_TARGET, ...OF_SENDER] : [...OF_SENDER, ...OF_TARGET];
   const traits = findTraits(suffering, others, ['file', ...kinds]);
-  const shares = { suffering: shareOf(suffering, traits), others: shareOf(others, traits) };
-  const isOfWrites = suffering.every(({ shared }) => shared.access === 'write');
+  const counts = { suffering: countWith(suffering, traits), others: countWith(others, traits) };
+  const areAllWrites = suffering.every(({ shared }) => shared.access === 'write');
 
-  const moments = new Set(suffering.map(({ first }) => bucketStart(first, momentMs)));
+  const badBuckets = new Set(suffering.map(({ first }) => bucketStart(first, bucketMs)));
   // Fast reads do not clear etcd if mostly writes suffer: its disk may be slow.
-  const isMostlyWrites = isMost(shareOf(suffering, [WRITES]).matching, shares.suffering.count);
+  const isMostlyWrites = isMost(countWith(suffering, [WRITES]).matching, counts.suffering.count);
   // The spared requests needed etcd in the same moments as the suffering ones, and were fine.
   const spared = others.filter(
     (row) =>
       matches(row, isMostlyWrites ? [FROM_ETCD, WRITES] : [FROM_ETCD]) &&
       !matches(row, traits) &&
-      moments.has(bucketStart(row.first, momentMs)) &&
+      badBuckets.has(bucketStart(row.first, bucketMs)) &&
       (kind !== 'slow' || msPerRequest(row) < fastMs(symptom)),
   );
   return {
@@ -168,10 +168,10 @@ function contrastIn(
     until: compared.until,
     slowMs,
     traits,
-    ...shares,
-    isOfWrites,
-    isIsolated: isIsolated(traits, shares, countOf(spared)),
-    isOfCounts: suffering[0]?.own === undefined,
+    ...counts,
+    areAllWrites,
+    isIsolated: isIsolated(traits, counts, countOf(spared)),
+    hasOnlyCounts: suffering[0]?.own === undefined,
   };
 }
 
@@ -189,7 +189,7 @@ function split(
 ): Record<'suffering' | 'others', ComparedRow[]> & Pick<Contrast, 'slowMs'> {
   const reasons = new Set(rows.map(({ stated }) => stated));
   const statuses = new Set(rows.map(({ status }) => status));
-  const late = rows.filter(({ ms, timed }) => isSlow(false, ms / timed));
+  const late = rows.filter((row) => msPerRequest(row) >= OBJECTIVE_MS.object);
   // If most of the slow requests still meet the objective, a lower limit must set them apart.
   const isMild = kind === 'slow' && !isHalfOrMore(countOf(late), countOf(rows));
   const slowMs = isMild ? MIN_SLOW_MS : OBJECTIVE_MS.object;
@@ -225,12 +225,12 @@ function candidatesOf(suffering: readonly ComparedRow[], kind: TraitKind): Trait
   return values
     .slice(0, isUnion ? MAX_VALUES : MAX_CANDIDATES)
     .map((value, i) => ({ kind, values: isUnion ? values.slice(0, i + 1) : [value] }))
-    .filter((trait) => partOf(shareOf(suffering, [trait])) >= MIN_SHARE.candidate);
+    .filter((trait) => shareOf(countWith(suffering, [trait])) >= MIN_SHARE.candidate);
 }
 
 /**
- * Whether a mutating webhook may be where these requests suffered. A log names no validating webhook,
- * so one that fine requests passed too may only stand for the writes that another one holds up.
+ * Whether most requests through this mutating webhook suffered, and may have waited in it. If many were
+ * fine, the cause may be a validating webhook for some of the same writes, which a log never names.
  */
 function mayHoldUp(
   webhook: Trait,
@@ -239,7 +239,7 @@ function mayHoldUp(
 ): boolean {
   const passed = suffering.filter((row) => has(row, webhook));
   const suspect = countOf(passed.filter((row) => row.waitedElsewhere !== true));
-  return suspect >= MIN_SHARE.candidate * (countOf(passed) + shareOf(others, [webhook]).matching);
+  return suspect >= MIN_SHARE.candidate * (countOf(passed) + countWith(others, [webhook]).matching);
 }
 
 const isWebhook = ({ kind }: Trait): boolean => kind === 'webhook';
@@ -253,7 +253,7 @@ export const fitsSlowEtcd = (trait: Trait): boolean =>
 function counterOf(
   rows: readonly ComparedRow[],
   candidates: readonly Trait[],
-): (traits: readonly Trait[]) => Share {
+): (traits: readonly Trait[]) => MatchCount {
   const bitsOf = (isSet: (trait: Trait) => boolean): number =>
     candidates.reduce((bits, trait) => 2 * bits + Number(isSet(trait)), 0);
   const counts = new Map<number, number>();
@@ -293,35 +293,35 @@ function findTraits(
   const triples = pairs
     .filter((pair) => pair.map(({ kind }) => kind).join() === 'resource,namespace')
     .flatMap((pair) => candidates.filter(isWrites).map((writes) => [writes, ...pair]));
-  const [among, elsewhere] = [counterOf(suffering, candidates), counterOf(others, candidates)];
+  const [inSuffering, inOthers] = [counterOf(suffering, candidates), counterOf(others, candidates)];
   const scored = [...candidates.map((trait) => [trait]), ...pairs, ...triples].flatMap(
-    (traits) => scoreTraits(traits, among(traits), elsewhere(traits)) ?? [],
+    (traits) => scoreTraits(traits, inSuffering(traits), inOthers(traits)) ?? [],
   );
   const best = Math.max(...scored.map(({ score }) => score));
   const tied = scored.filter(({ score }) => score >= best - SCORE.tie);
   const fewest = Math.min(...tied.map(({ otherMatches }) => otherMatches));
   const simplest = tied
-    .sort((a, b) => a.size - b.size)
+    .sort((a, b) => a.complexity - b.complexity)
     .find(({ otherMatches }) => otherMatches < MAX_EXTRA_MATCHES * fewest + FEW_REQUESTS);
   return simplest?.traits ?? [];
 }
 
 /** Undefined if the traits do not set the suffering requests apart. */
-function scoreTraits(traits: readonly Trait[], suffering: Share, others: Share) {
-  const missed = 1 - partOf(suffering);
+function scoreTraits(traits: readonly Trait[], suffering: MatchCount, others: MatchCount) {
+  const missed = 1 - shareOf(suffering);
   // Each further value must pay for itself, or any few requests would have something in common.
   const values = sum(traits.map((trait) => trait.values.length));
-  const score = 1 - SCORE.perMiss * missed - partOf(others) - SCORE.perValue * (values - 1);
-  // A trait of most others still counts if so many suffer that some would lack it by chance.
-  const hasNoException = missed === 0 && partOf(others) ** suffering.count < MAX_CHANCE;
-  const fewLackIt =
+  const score = 1 - SCORE.perMiss * missed - shareOf(others) - SCORE.perValue * (values - 1);
+  // Keep a common trait if every suffering request has it, and they are too many for a coincidence.
+  const hasNoException = missed === 0 && shareOf(others) ** suffering.count < MAX_CHANCE;
+  const fewOthersLackIt =
     isMost(others.matching, others.count) && others.count - others.matching < AFFECTED.count;
-  if ((score < SCORE.min && !hasNoException) || fewLackIt) return undefined;
-  const size = isVague(traits) ? values + MAX_VALUES : values;
-  return { traits, score, size, otherMatches: others.matching };
+  if ((score < SCORE.min && !hasNoException) || fewOthersLackIt) return undefined;
+  const complexity = isVague(traits) ? values + MAX_VALUES : values;
+  return { traits, score, complexity, otherMatches: others.matching };
 }
 
-const partOf = ({ count, matching }: Share): number => matching / count;
+const shareOf = ({ count, matching }: MatchCount): number => matching / count;
 
 /** Whether nearly all suffering requests have the traits, and nearly all without them were spared. */
 function isIsolated(
@@ -330,7 +330,7 @@ function isIsolated(
   spared: number,
 ): boolean {
   const exceptions = suffering.count - suffering.matching;
-  if (partOf(suffering) < MIN_SHARE.isolated) return false;
+  if (shareOf(suffering) < MIN_SHARE.isolated) return false;
   if (spared < FEW_REQUESTS || spared / (spared + exceptions) < MIN_SHARE.isolated) return false;
   // If most requests with the traits were fine, short stalls of etcd may have caught the rest by chance.
   // A log file is the exception: one API server may well be slow only now and then.

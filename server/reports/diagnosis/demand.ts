@@ -18,7 +18,7 @@ export interface Demand {
   /** The number of requests that `total` covers. */
   readonly count: number;
   /** The cost of one served request. */
-  readonly each: number;
+  readonly secondsEach: number;
   /** The cost is an upper limit: the input cannot tell a huge list from a slow reader. */
   readonly mayReadSlowly: boolean;
 }
@@ -62,7 +62,7 @@ export function estimateDemand(traffic: Traffic, pace: Pace, span: ThrottledSpan
     timeOf,
     total: sum(rows.map(workOf)),
     count: countOf(rows),
-    each: eachMs / 1000,
+    secondsEach: eachMs / 1000,
     mayReadSlowly: mayBeSending && !rows.some((row) => pace.during(row).isSlow),
   };
 }

@@ -91,14 +91,14 @@ export function contrastText(found: Contrast, name: TraitNamer): string {
 
 /** Such as `only writes in the namespace shop`. */
 export function isolatedText(found: Contrast, name: TraitNamer): string {
-  const { traits, suffering, isOfWrites } = found;
-  const requests = traitsText(traits, name, isOfWrites ? 'writes' : 'requests');
+  const { traits, suffering, areAllWrites } = found;
+  const requests = traitsText(traits, name, areAllWrites ? 'writes' : 'requests');
   const only = suffering.matching === suffering.count ? 'only' : 'mostly';
   return `${only} ${requests}`;
 }
 
 /** Where to look. A trait says who suffers, so the advice names no culprit. */
-export function isolatedAdvice({ kind, traits, isOfWrites }: Contrast): string {
+export function isolatedAdvice({ kind, traits, areAllWrites }: Contrast): string {
   const has = (wanted: TraitKind): boolean => traits.some((trait) => trait.kind === wanted);
   if (has('file'))
     return "Look at that log's API server: its CPU, its memory and its connection to etcd.";
@@ -106,8 +106,8 @@ export function isolatedAdvice({ kind, traits, isOfWrites }: Contrast): string {
     return "Check that webhook's server, and then any other webhook for the same writes.";
   if (kind !== 'slow') return "Look for the reason in the API server's log.";
   if (traits.some((trait) => isOfSender(trait.kind)))
-    return `Check the queues of their priority level, and the webhooks for ${isOfWrites ? 'admission' : 'authentication'} and authorization.`;
-  return isOfWrites
+    return `Check the queues of their priority level, and the webhooks for ${areAllWrites ? 'admission' : 'authentication'} and authorization.`;
+  return areAllWrites
     ? 'Look for an admission webhook that matches these writes. "etcd-list metrics" has the time of each.'
     : 'Look for what only these wait for: a webhook for conversion or authorization, or a priority level.';
 }

@@ -192,7 +192,7 @@ function mayExplain(
   location: Location | undefined,
 ): boolean {
   // Load does not make only some writes wait.
-  if (location?.kind === 'webhook' && location.isolated?.isOfWrites !== false) return false;
+  if (location?.kind === 'webhook' && location.isolated?.areAllWrites !== false) return false;
   if (location?.isolated === undefined) return true;
   if (affected.some(({ traffic }) => traffic.sender === suspect.sender)) return true;
   // Its load may hold up requests like its own, such as reads of the same resource.

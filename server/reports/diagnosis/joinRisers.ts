@@ -15,8 +15,8 @@ type Burst = Entry & { readonly demand: SenderDemand };
 
 /** Programs that share nothing must be this many, and must also stop together. */
 const MIN_UNRELATED = 3;
-/** This many programs with one address or user get a line, however little each one sends. */
-const MIN_SMALL = 3;
+/** This many programs with one address or user get a timeline entry, however little each one sends. */
+const MIN_SMALL_PROGRAMS = 3;
 
 const isRise = (entry: Entry): entry is Burst =>
   entry.kind === 'burst' &&
@@ -25,12 +25,12 @@ const isRise = (entry: Entry): entry is Burst =>
   !entry.demand.sender.isKubernetes &&
   hasRisen(entry.demand);
 
-const sendersIn = (bursts: readonly Burst[]): number =>
+const countPrograms = (bursts: readonly Burst[]): number =>
   new Set(bursts.map(({ demand }) => demand.sender)).size;
 
 /**
- * Replaces the bursts of programs that rose together by one entry, in the place of the worst. Drops
- * the small bursts that rose alone.
+ * Replaces the bursts of programs that rose together by one entry, in the place of the first. Drops
+ * the small bursts that rose alone. `entries` has the worst first, and the small bursts last, unsorted.
  */
 export function joinRisers(entries: readonly Entry[], traffic: readonly Traffic[]): Entry[] {
   const index = new EpisodeIndex(entries.filter(isRise));
@@ -45,7 +45,7 @@ export function joinRisers(entries: readonly Entry[], traffic: readonly Traffic[
     const { bursts, shared } = findRelated(entry, near, traffic);
     for (const burst of [entry, ...bursts]) handled.add(burst);
     if (bursts.length === 0) return alone;
-    const demands = groupsOf(bursts, ({ demand }) => demand.sender).map(([first]) => first.demand);
+    const demands = groupsOf(bursts, ({ demand }) => demand.sender).map(([one]) => one.demand);
     const episode = spanning(bursts.map((each) => each.episode));
     return { ...entry, episode, risers: { demands, shared } };
   });
@@ -54,7 +54,7 @@ export function joinRisers(entries: readonly Entry[], traffic: readonly Traffic[
 const distance = (a: Entry, b: Entry, end: 'since' | 'until'): number =>
   Math.abs(a.episode[end] - b.episode[end]);
 
-/** Whether two bursts begin in the same seconds, and neither only follows the other. */
+/** Whether two bursts begin in the same seconds, and overlap for at least half of the shorter one. */
 function runTogether(a: Entry, b: Entry): boolean {
   const bothMs =
     Math.min(a.episode.until, b.episode.until) - Math.max(a.episode.since, b.episode.since);
@@ -62,36 +62,36 @@ function runTogether(a: Entry, b: Entry): boolean {
   return distance(a, b, 'since') <= MOMENT_MS && isHalfOrMore(bothMs, shorterMs);
 }
 
-/** Small bursts do not join a single large one: it would lose its requests and its advice. */
-function areEnough(worst: Burst, bursts: readonly Burst[]): boolean {
-  if (sendersIn(bursts.filter(({ isSmall }) => !isSmall)) > 1) return true;
-  return worst.isSmall === true && sendersIn(bursts) >= MIN_SMALL;
+/** Joining needs two large bursts, or only small ones. A single large one keeps its own entry and advice. */
+function areEnough(first: Burst, bursts: readonly Burst[]): boolean {
+  if (countPrograms(bursts.filter(({ isSmall }) => !isSmall)) > 1) return true;
+  return first.isSmall === true && countPrograms(bursts) >= MIN_SMALL_PROGRAMS;
 }
 
-/** The bursts that belong with `worst`: those with its address or user, or else with its exact time. */
+/** The bursts that belong with `first`: those with its address or user, or else with its exact time. */
 function findRelated(
-  worst: Burst,
+  first: Burst,
   near: readonly Burst[],
   traffic: readonly Traffic[],
 ): { bursts: readonly Burst[]; shared?: Trait } {
   for (const kind of ['address', 'user'] as const) {
-    const value = worst.demand.top.traits?.[kind];
+    const value = first.demand.top.traits?.[kind];
     const hasValue = ({ traits }: Traffic): boolean => traits?.[kind] === value;
     const bursts = near.filter(({ demand }) => hasValue(demand.top));
-    if (!value || !areEnough(worst, bursts)) continue;
+    if (!value || !areEnough(first, bursts)) continue;
     // Behind a load balancer, all programs have the same address.
     const risen = new Set(bursts.map(({ demand }) => demand.sender));
-    const rest = traffic.filter(({ sender, traits }) => traits?.[kind] && !risen.has(sender));
-    if (!isMost(rest.filter(hasValue).length, rest.length))
+    const others = traffic.filter(({ sender, traits }) => traits?.[kind] && !risen.has(sender));
+    if (!isMost(others.filter(hasValue).length, others.length))
       return { bursts, shared: { kind, values: [value] } };
   }
-  // Equal times alone are weak evidence, so they join only findings, or only small bursts of watches.
+  // Equal times alone are weak evidence, so join only bursts with a finding, or only small bursts of watches.
   const bursts = near.filter(
     (each) =>
-      (worst.isSmall ? each.demand.top.kind === 'watch' : each.causes.length > 0) &&
-      distance(each, worst, 'since') <= WINDOW_MS &&
-      distance(each, worst, 'until') <= WINDOW_MS,
+      (first.isSmall ? each.demand.top.kind === 'watch' : each.causes.length > 0) &&
+      distance(each, first, 'since') <= WINDOW_MS &&
+      distance(each, first, 'until') <= WINDOW_MS,
   );
-  const isOutsider = worst.isSmall === true && !bursts.includes(worst);
-  return { bursts: isOutsider || sendersIn(bursts) < MIN_UNRELATED ? [] : bursts };
+  const isFirstExcluded = first.isSmall === true && !bursts.includes(first);
+  return { bursts: isFirstExcluded || countPrograms(bursts) < MIN_UNRELATED ? [] : bursts };
 }

@@ -36,7 +36,7 @@ export function locate(symptom: Symptom, input: CountedInput): Location | undefi
   if (traits.includes('file')) return { kind: 'apiServer', clue: 'isolated', isolated };
   if (spentMostIn('etcd', symptom)) return locateByClass(symptom, input);
   // A sender's reads wait in its priority level. Other slow requests may share a webhook.
-  const isInServer = isFailing || (traits.some(isOfSender) && !isolated.isOfWrites);
+  const isInServer = isFailing || (traits.some(isOfSender) && !isolated.areAllWrites);
   return { kind: isInServer ? 'apiServer' : 'webhook', clue: 'isolated', isolated };
 }
 

@@ -23,7 +23,7 @@ export interface CountedRow {
   readonly subject?: string | undefined;
   /** A lower bound on how many more requests the subject has than all others together. */
   readonly subjectLead?: number | undefined;
-  /** How many of the requests repeat one for the same object. Undefined if the input cannot tell. */
+  /** How many requests are number `REPEATS.object` or later for their object. Undefined if the input cannot tell. */
   readonly again?: number | undefined;
   /** The audit ID of one of the requests. Not every row has one. */
   readonly auditID?: string | undefined;

@@ -20,11 +20,11 @@ import {
 
 type Unjudged = Omit<SenderDemand, keyof Judgement>;
 
-/** The share that `CountedRow.again` counts if each object gets just `REPEATS.object` requests. */
+/** If each object gets exactly `REPEATS.object` requests, `CountedRow.again` counts only the last. */
 const MIN_AGAIN_SHARE = 1 / REPEATS.object;
 /** One request with this much work stands out in a cluster of any size. */
 const HEAVY_REQUEST_MS = 2500;
-/** An episode of a single instant still gets some routine. */
+/** Keeps `routineWork` above 0 for an episode of a single instant. */
 const MIN_ROUTINE_SECONDS = 0.001;
 
 export function judgeDemand(demand: Unjudged, input: PricedInput): Judgement {
@@ -44,7 +44,7 @@ export function judgeDemand(demand: Unjudged, input: PricedInput): Judgement {
   // Divide by a minimum time, so that a few heavy requests do not give a high rate.
   const rate = allWork / Math.max(REACTION_MS / 1000, seconds);
   const standsOut = (share * allWork) / work > MIN_LOAD_SHARE || isHeavy(top.traffic, input);
-  const isLarge = standsOut && rate >= muchTimeFor(top, input);
+  const isLarge = standsOut && rate >= minLargeRate(top, input);
   const isLoop = changes.some((each) => isReplicaSetLoop(each, input));
   const isRepeated = isLoop || isMost(repeatedWork, allWork);
   return { rate, isRepeated, isLarge, isNeedless: isLoop || (isLarge && isRepeated) };
@@ -64,18 +64,18 @@ function waitsForRollout({ sender, episode }: Unjudged, input: PricedInput): boo
 const isNarrowRead = ({ kind, listCost }: Traffic): boolean =>
   kind === 'get' || listCost?.isWide === false;
 
-/** The rate of work from which these requests are a large load. */
-function muchTimeFor({ traffic, rows }: RateChange, { demandOf }: PricedInput): number {
+/** The seconds of work per second from which these requests are a large load. */
+function minLargeRate({ traffic, rows }: RateChange, { demandOf }: PricedInput): number {
   const { sender, isStartUp, kind } = traffic;
   if (sender.isKubernetes || isStartUp) return MUCH_TIME.kubernetes;
   const isSmallRead =
-    kind !== 'write' && kind !== 'watch' && 1000 * demandOf(traffic).each < CALM_MS.write;
+    kind !== 'write' && kind !== 'watch' && 1000 * demandOf(traffic).secondsEach < CALM_MS.write;
   const isAnswered = isMostOf(rows.filter(wasServed), rows);
   return isSmallRead && isAnswered ? MUCH_TIME.smallReads : MUCH_TIME.client;
 }
 
 const isHeavy = (traffic: Traffic, { demandOf }: PricedInput): boolean =>
-  1000 * demandOf(traffic).each >= HEAVY_REQUEST_MS;
+  1000 * demandOf(traffic).secondsEach >= HEAVY_REQUEST_MS;
 
 /** Whether the sender asks for the same objects again and again in the episode. */
 function asksAgain({ traffic, rows }: RateChange, input: PricedInput): boolean {
@@ -83,17 +83,17 @@ function asksAgain({ traffic, rows }: RateChange, input: PricedInput): boolean {
   if (rows.every(({ again }) => again !== undefined))
     return sum(rows.map(({ again = 0 }) => again)) >= MIN_AGAIN_SHARE * count;
   const dates = input.isSummed === true ? undefined : datesOf(rows);
-  // A query's rows name only some of the objects that are read. A backup repeats none, and soon ends.
+  // A counting query names only some objects, so guess: gets that end soon without a repeat are a backup.
   if (traffic.kind === 'get' && dates !== undefined) {
-    const goesOn = dates.until >= (input.times?.until ?? 0) - MOMENT_MS;
+    const lastsToEnd = dates.until >= (input.times?.until ?? 0) - MOMENT_MS;
     const seemsToRepeat =
-      goesOn || lengthOf(dates) >= LASTING_MS || rows.some(({ again }) => again);
+      lastsToEnd || lengthOf(dates) >= LASTING_MS || rows.some(({ again }) => again);
     if (!seemsToRepeat) return false;
   }
   const timesPerObject = (traffic.repeats * count) / input.demandOf(traffic).count;
   // A person may repeat a list a few times, but not one that is huge or never finishes.
-  const isGrave = isHeavy(traffic, input) || rows.some(({ outcome }) => outcome === 'lost');
-  return timesPerObject >= REPEATS[traffic.kind === 'list' && !isGrave ? 'list' : 'object'];
+  const isHeavyOrLost = isHeavy(traffic, input) || rows.some(({ outcome }) => outcome === 'lost');
+  return timesPerObject >= REPEATS[traffic.kind === 'list' && !isHeavyOrLost ? 'list' : 'object'];
 }
 
 /** The work that healthy copies of a client would cause too, as for leader election. */
@@ -101,5 +101,5 @@ function routineWork({ traffic }: RateChange, seconds: number, { demandOf }: Pri
   const { kind, resource, sender } = traffic;
   if (kind === 'list' || sender.isKubernetes) return 0;
   const perSecond = sender.copies * ROUTINE_RATE[resource === LEASES ? 'lease' : 'other'];
-  return perSecond * demandOf(traffic).each * Math.max(MIN_ROUTINE_SECONDS, seconds);
+  return perSecond * demandOf(traffic).secondsEach * Math.max(MIN_ROUTINE_SECONDS, seconds);
 }

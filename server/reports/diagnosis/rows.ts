@@ -34,7 +34,7 @@ export const meanMs = (rows: readonly CountedRow[]): number =>
 /** `meanMs` of one row. */
 export const msPerRequest = ({ ms, timed }: CountedRow): number => ms / timed;
 
-/** A finding describes what most requests are like. Without `whole`, `part` is a share from 0 to 1. */
+/** Whether `part` is more than half of `whole`. Without `whole`, `part` is a share from 0 to 1. */
 export const isMost = (part: number, whole = 1): boolean => part > whole / 2;
 export const isHalfOrMore = (part: number, whole = 1): boolean => part >= whole / 2;
 export const isMostOf = (part: readonly CountedRow[], all: readonly CountedRow[]): boolean =>

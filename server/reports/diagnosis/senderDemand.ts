@@ -8,28 +8,28 @@ import type { Sender, Traffic } from './model';
 export interface Judgement {
   /** Seconds of work per second, without what the sender did before and what healthy programs do. */
   readonly rate: number;
-  /** Most of the work is on the same objects. Otherwise it is ordinary, as a backup or a rollout is. */
+  /** Most of the work asks for the same objects again, unlike a backup or a rollout. */
   readonly isRepeated: boolean;
-  /** The work exceeds `MUCH_TIME`, and is a notable share of all load. */
+  /** `rate` reaches `MUCH_TIME`, and the work exceeds `MIN_LOAD_SHARE` or each request is heavy. */
   readonly isLarge: boolean;
   /** The work is both large and repeated, or is a controller's loop. */
   readonly isNeedless: boolean;
 }
 
-/** What one sender asked for during an episode. */
 export interface SenderDemand extends Judgement {
   readonly sender: Sender;
-  /** The sender's heaviest traffic, which is that of `changes[0]`. */
+  /** The traffic that adds the most work beyond its earlier rate. It is that of `changes[0]`. */
   readonly top: Traffic;
-  /** Its traffic, and its rivals' writes of the same object, each compared with the time before. */
+  /** Its traffic, and other clients' competing writes of one object, each compared with the time before. */
   readonly changes: NonEmpty<RateChange>;
   readonly episode: Episode;
   /** The controllers' work that the sender's writes trigger. */
   readonly controllerWork: readonly RateChange[];
-  /** Seconds of work, and their share of all demand at that time. */
+  /** Estimated seconds: all of a client's work, plus Kubernetes' work beyond its earlier rate. */
   readonly work: number;
+  /** The share of `work` in all senders' work at that time. */
   readonly share: number;
-  /** Seconds that the sender's extra requests took. */
+  /** Measured seconds of the requests beyond the earlier rate, including `controllerWork`. */
   readonly extraTime: number;
 }
 

@@ -26,12 +26,12 @@ export function risesIn(
   input: PricedInput,
 ): Rise[] {
   // A sender that rose much earlier is no suspect, unless the trouble ended when it stopped.
-  const beganWithIt = ({ since, until, isToEnd }: Episode): boolean =>
+  const fitsInTime = ({ since, until, isToEnd }: Episode): boolean =>
     since >= period.since - PAUSE_MS || (!isToEnd && until <= period.until + MOMENT_MS);
   return demands
-    .filter((each) => hasRisen(each) && overlaps(each.episode, period) && beganWithIt(each.episode))
+    .filter((each) => hasRisen(each) && overlaps(each.episode, period) && fitsInTime(each.episode))
     .map((demand) => {
-      const own = timeWithin(demand, period);
+      const own = extraTimeUntilEnd(demand, period);
       const compared = { ...period, since: Math.min(demand.episode.since, period.since) };
       return { demand, timeShare: own / Math.max(own, input.totalOf(compared, 'time')) || 0 };
     })
@@ -39,23 +39,23 @@ export function risesIn(
 }
 
 /** The measured time of a sender's extra requests, up to the end of the period. */
-function timeWithin({ episode, extraTime }: SenderDemand, { until }: Period): number {
+function extraTimeUntilEnd({ episode, extraTime }: SenderDemand, { until }: Period): number {
   return extraTime * Math.min(1, secondsOf({ since: episode.since, until }) / secondsOf(episode));
 }
 
-/** The senders that explain a symptom, the most measured time first. */
+/** The senders that explain a symptom, the main cause first. */
 export function findSuspects(
   symptom: Symptom,
   demands: readonly SenderDemand[],
   input: PricedInput,
 ): SenderDemand[] {
-  const hasLost = symptom.rows.some(({ outcome }) => outcome === 'lost');
-  // An error that comes at once has nothing to do with load.
-  if (symptom.kind === 'failing' && !hasLost) return [];
+  const hasTimeouts = symptom.rows.some(({ outcome }) => outcome === 'lost');
+  // Load causes timeouts (`lost`). An error that comes at once has another cause.
+  if (symptom.kind === 'failing' && !hasTimeouts) return [];
   const simultaneous = demands
     .filter((each) => overlaps(each.episode, symptom.episode) && coversMost(each, symptom, input))
     .filter((each) => symptom.kind !== 'throttled' || mayThrottle(each, symptom, input));
-  // Without a time before the symptom, nothing rose with it. Only then may a habit explain it.
+  // Without a calm time before the symptom, no rise can show. Only then may a steady load explain it.
   if (symptom.episode.isFromStart || input.calmBefore(symptom.episode) === undefined) {
     return simultaneous
       .filter((each) => each.isNeedless || (each.isLarge && isThrottled(each, symptom)))
@@ -68,8 +68,8 @@ export function findSuspects(
       ({ demand, timeShare }) =>
         demand.isNeedless || (timeShare >= TIME_SHARE.explains && harmsOthers(demand, symptom)),
     );
-  // Of two senders that took as much time, the one that came and went with the symptom is first.
-  const fitOf = ({ demand }: Rise): number => sharedTime(demand.episode, symptom.episode);
+  // Weight each sender's share of time by how closely its episode matches the symptom's.
+  const fitOf = ({ demand }: Rise): number => overlapShare(demand.episode, symptom.episode);
   suspects.sort((a, b) => b.timeShare * fitOf(b) - a.timeShare * fitOf(a));
   // Kubernetes' components mostly react, so they are never a second cause.
   const isSecondCause = (rise: Rise): boolean =>
@@ -78,7 +78,7 @@ export function findSuspects(
 }
 
 /** How much two periods overlap: 1 if they are the same, near 0 if they hardly meet. */
-function sharedTime(a: Period, b: Period): number {
+function overlapShare(a: Period, b: Period): number {
   const both = { since: Math.max(a.since, b.since), until: Math.min(a.until, b.until) };
   const either = { since: Math.min(a.since, b.since), until: Math.max(a.until, b.until) };
   return secondsOf(both) / secondsOf(either);
@@ -97,11 +97,11 @@ const harmsOthers = (demand: SenderDemand, symptom: Symptom): boolean =>
   symptom.count - ownCount(demand, symptom) >= FEW_REQUESTS &&
   (symptom.kind !== 'slow' || lengthOf(symptom.episode) >= MOMENT_MS);
 
-/** A suspect explains its own 429s if its load is large, and others' if it asked for more. */
+/** A suspect explains its own 429s if its load is large, and others' if it caused at least the rejected work. */
 function mayThrottle(suspect: SenderDemand, symptom: Symptom, input: PricedInput): boolean {
   if (ownCount(suspect, symptom) > 0) return suspect.isLarge;
   const rejected = symptom.affected.map(
-    ({ traffic, rows }) => input.demandOf(traffic).each * countOf(rows),
+    ({ traffic, rows }) => input.demandOf(traffic).secondsEach * countOf(rows),
   );
   const meanwhile = [...suspect.changes, ...suspect.controllerWork].map(
     ({ traffic }) => compare(traffic, widened(symptom.episode, WINDOW_MS, 0), input).work,
@@ -123,7 +123,7 @@ function coversMost(
   return isHalfOrMore(countOf(meanwhile), symptom.count);
 }
 
-/** Whether the symptom began before the sender rose. Slowness must have been over half as bad by then. */
+/** Whether the symptom began before the rise. Earlier slowness counts if it was over half as bad as during it. */
 function roseTooLate(rise: Period, symptom: Symptom, span: InputSpan): boolean {
   const before = { since: symptom.episode.since, until: rise.since - MOMENT_MS };
   const early = lengthOf(before) > 0 ? affectedIn(before, symptom, span) : [];

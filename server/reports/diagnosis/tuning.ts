@@ -1,6 +1,6 @@
 /** The main thresholds of the diagnosis, many of them in the manual. More are beside their rules. */
 
-/** The server's pace is judged in windows of this length, however long the input is. */
+/** The server's response times are judged in windows of this length, however long the input is. */
 export const WINDOW_MS = 5000;
 /** Shorter slowness or refusals are ignored, and times this close count as the same. */
 export const MOMENT_MS = 10_000;
@@ -32,31 +32,31 @@ export const FREQUENT_LINES = 100;
 export const RISE = 3;
 /** A rise counts only if its log-likelihood ratio against a steady rate is at least this. */
 export const RISE_EVIDENCE = 8;
-/** A rise needs this share of an incident's measured time to explain it, or to be named beside it. */
+/** A rise needs this share of an incident's measured time to explain it, or for a card to name it at all. */
 export const TIME_SHARE = { explains: 0.1, named: 0.05 } as const;
 /** Fewer requests than this show no pattern. */
 export const FEW_REQUESTS = 4;
 
-/** What a request costs on a calm server, unless the input shows that it takes far longer. */
+/** Default costs on a calm server. `wideList` may read all objects; `rejected` reads none, as with 429 or 403. */
 export const CALM_MS = { wideList: 100, get: 3, write: 10, watch: 5, rejected: 1 } as const;
 /** No answer that takes less than this is slow, however fast the server usually is. */
 export const MIN_SLOW_MS = SLOWDOWN * CALM_MS.write;
-/** A list that takes this long while nobody waits is huge, or its client reads slowly. */
+/** A list that takes this long on a server that is not slow is huge, or its client reads slowly. */
 export const HUGE_LIST_MS = 5000;
 
 /**
- * Seconds of the server's time per second that are much for one sender. Small reads keep nobody
+ * Seconds of work per second from which one sender's load is large. Small reads keep nobody
  * else busy, and the work of Kubernetes' components and of starting informers grows with the cluster.
  */
 export const MUCH_TIME = { client: 0.025, smallReads: 0.1, kubernetes: 0.25 } as const;
 /** A sender's work matters only above this share of all load. */
 export const MIN_LOAD_SHARE = 0.05;
-/** Asking this often for the same objects is asking again and again. A person repeats a list a few times. */
+/** From this many requests per object, work is repeated. Lists get more: a person may rerun one a few times. */
 export const REPEATS = { object: 4, list: 8 } as const;
 /** Requests per second that a healthy copy of a program sends of one shape. */
 export const ROUTINE_RATE = { lease: 0.5, other: 0.1 } as const;
 /** Seconds of work per second that a healthy Node causes, besides its Lease. */
 export const WORK_PER_NODE = 0.002;
 
-/** Samples of the requests in flight name an account only if they saw it this often. */
+/** To name an account, we must see this many of its requests in all, and see it in this many samples. */
 export const SAMPLED = { requests: 3, samples: 5 } as const;

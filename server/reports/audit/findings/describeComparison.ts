@@ -39,7 +39,7 @@ export function describeComparison(
   // If only a part of the finding's time was compared, the text starts with that part.
   const lead = found.isPartial ? `${when.slice(', '.length)}, ` : '';
   const skipped = symptom === 'slow' ? 'Watches and lists' : 'Watches';
-  const limit = found.isOfCounts ? ' Counts show no webhooks, groups or namespaces.' : '';
+  const limit = found.hasOnlyCounts ? ' Counts show no webhooks, groups or namespaces.' : '';
   return {
     contrast: {
       text: lead + contrastText(found, name),

@@ -106,7 +106,7 @@ function describeLocated(cause: ServerCause, context: CauseContext): UntimedFind
   const { symptom, kind, isolated } = cause;
   const reason = reasonById('admission-webhook-slow');
   // If writes wait for a webhook and a scrape names a slow one, that is no longer a guess.
-  const isAdmission = kind === 'webhook' && isolated?.isOfWrites !== false;
+  const isAdmission = kind === 'webhook' && isolated?.areAllWrites !== false;
   if (isAdmission && reason && context.model.facts.slowWebhook !== undefined)
     return describeStated(statedCause(named(reason), symptom.episode, symptom), context);
   const described = describeServerCause(cause, wordingOf(context));

@@ -9,13 +9,13 @@ import { NEARLY_ALL } from './mainRequests';
 /** A client's clock starts before the server's, and the server takes a moment to notice the end. */
 const TOLERANCE = { earlyShare: 0.1, lateMs: 2000 } as const;
 
-/** The client's limit in milliseconds, if nearly all of these failures came when it ran out. */
+/** The `timeout=` of the first group in milliseconds, if nearly all failures came when it ran out. */
 export function findOwnTimeout(requests: readonly Affected[]): number | undefined {
   const limitMs = requests[0]?.traffic.timeoutMs;
   if (!limitMs || limitMs >= REQUEST_TIMEOUT_MS) return undefined;
   const isAtLimit = (row: CountedRow): boolean => {
     const ms = msPerRequest(row);
-    // Any other error that comes just before the limit is the server's own.
+    // Only a 504 or no answer (status 0) may come early. Any other early error is the server's own.
     const earlyShare = row.status === 504 || row.status === 0 ? TOLERANCE.earlyShare : 0;
     return ms >= (1 - earlyShare) * limitMs && ms <= limitMs + TOLERANCE.lateMs;
   };
