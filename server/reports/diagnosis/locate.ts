@@ -80,9 +80,12 @@ export function checkGuess(location: Location, symptom: Symptom, input: CountedI
   if (countOf(fastOfKubernetes) < FEW_REQUESTS) return location;
   const isolated = contrast(symptom, input);
   if (isolated === undefined || isolated.traits.every(fitsSlowEtcd)) return location;
+  const { suffering, others } = isolated;
   // Short stalls catch the most frequent requests, such as Kubernetes' Leases, but not all of them.
+  // They may catch all of a brief batch, but then also the other requests of those moments.
+  const fitsStalls = others.matching > 0 || suffering.count - suffering.matching >= FEW_REQUESTS;
   const hitsKubernetes = symptom.affected.some(({ traffic }) => traffic.sender.isKubernetes);
-  if (hitsKubernetes && isolated.others.matching > 0) return location;
+  if (hitsKubernetes && fitsStalls) return location;
   return { kind: 'apiServer', clue: 'isolated', isolated };
 }
 

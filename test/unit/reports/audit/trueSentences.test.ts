@@ -149,6 +149,18 @@ describe('slow answers that nothing explains', () => {
     ).report;
     expect(findings[0]?.title).toBe('Only requests for Secrets are slow');
   });
+
+  it.each([0.01, 0.03])(
+    'are blamed on etcd if its stalls catch a batch (every %d s) and the Leases of those moments',
+    async (every) => {
+      const stalled = (second: number): number =>
+        second >= 300 && second < 330 && second % 10 < 2 ? 2500 : 4;
+      const request = `create ${SHOP}/configmaps/sheet-#`;
+      const batch = { program: 'wren', request, from: 310, to: 312, every, copies: 1000, ms: 2500 };
+      const { findings } = (await auditHabits([atRest(END, 20, stalled)[0]!, batch])).report;
+      expect(findings[0]?.title).toMatch(/^etcd.* is probably slow$/);
+    },
+  );
 });
 
 it("says on a client's card when the harm began, if that was later than its load", async () => {
