@@ -6,7 +6,8 @@
 /** What the line does not state is undefined. */
 export interface EtcdLine {
   /** `keys` is a range without values, and `write` a transaction that does not show its kind. */
-  readonly verb: 'update' | 'delete' | 'write' | 'count' | 'get' | 'keys' | 'list' | undefined;
+  readonly verb:
+    'create' | 'update' | 'delete' | 'write' | 'count' | 'get' | 'keys' | 'list' | undefined;
   readonly key: string | undefined;
   /** Undefined for a single key. */
   readonly prefix: string | undefined;
@@ -49,7 +50,7 @@ export function readEtcdLine(line: string): EtcdLine {
 }
 
 function verbOf(text: string, key?: string, end?: string): EtcdLine['verb'] {
-  if (text.includes('request_put:')) return 'update';
+  if (text.includes('request_put:')) return /\bmod_revision:0\b/.test(text) ? 'create' : 'update';
   if (text.includes('request_delete_range:')) return 'delete';
   if (/\] (?:transaction|put|delete_range)|KV\/(?:Txn|Put)/.test(text)) return 'write';
   if ((key ?? end) === undefined) return undefined;

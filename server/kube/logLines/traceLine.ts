@@ -85,5 +85,12 @@ const TRACE_KINDS: readonly TraceKind[] = [
 export const traceKindOf = (name = ''): TraceKind | undefined =>
   TRACE_KINDS.find((kind) => kind.name.test(name));
 
+/**
+ * `GetCurrentResourceVersion` up to 1.36. Its key is the prefix of a resource, such as `/pods`,
+ * `/services/specs` or `/example.com/widgets`, where no object is stored.
+ */
+export const REVISION_READ =
+  /"List\(recursive=false\) etcd3" \S*?\bkey:\/?(?:services\/|[\w-]+\.[\w.-]+\/)?[\w-]+,\S*?\blimit:1\b/;
+
 /** Whether it is a trace of etcd's client or of the watch cache, below the handler of a request. */
 export const isStorageTrace = (name: string): boolean => /etcd3|^cacher/.test(name);

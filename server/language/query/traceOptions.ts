@@ -4,7 +4,12 @@
  * `GetList` in `storage/etcd3`.
  */
 import { unmappedText, verbatimText } from '../../common/sourceText/mappedText';
-import { readTraceFields, readTraceLine, traceKindOf } from '../../kube/logLines/traceLine';
+import {
+  readTraceFields,
+  readTraceLine,
+  REVISION_READ,
+  traceKindOf,
+} from '../../kube/logLines/traceLine';
 import {
   type OptionValue,
   type ParsedRequest,
@@ -15,7 +20,7 @@ import {
 
 type Option = readonly [name: RequestOption, value: string | undefined];
 
-const ETCD_STEP = /"List\(recursive=(?:true|false)\) etcd3"[^\n]*/;
+const ETCD_STEP = /"List\(recursive=(?:true|false)\) etcd3"[^\n]*/g;
 const CACHE_STEP = /"Listed items from cache"|"Filtered items"/;
 const STEP_OPTIONS = ['resourceVersion', 'resourceVersionMatch', 'limit', 'continue'] as const;
 const NEXT_ENTRY = /\n[IWEF]\d{4} /;
@@ -45,10 +50,10 @@ export function withTraceOptions(
     return { ...request, options, unknown: ['selectors', 'resourceVersion'] };
   }
   const [entry = ''] = text.slice(at, limit).split(NEXT_ENTRY, 1);
-  const step = ETCD_STEP.exec(entry);
+  const step = [...entry.matchAll(ETCD_STEP)].find(([line]) => !REVISION_READ.test(line));
   const { sent } = readTraceLine(entry);
   const traced = { ...request, ...(sent !== undefined && { sentObjects: sent }) };
-  if (step === null) {
+  if (step === undefined) {
     const unknown = ['limit', 'selectors', 'resourceVersion'] as const;
     return { ...traced, unknown, ...(CACHE_STEP.test(entry) && { hasReadCache: true }) };
   }

@@ -6,6 +6,7 @@ import { bytesText, counted, thousands } from '../../common/text/numbers';
 import { asSentence } from '../../common/text/sentences';
 import { duration } from '../../common/text/time';
 import type { ErrorAdvice } from '../../protocol/errorAdvice';
+import { askedTimeoutMs } from '../audit/log/timeLimit';
 import { readField } from './cleanPaste';
 import {
   isLarge,
@@ -119,16 +120,18 @@ function figuresText(one: Measurement): string {
     hasFailed
       ? `failed${bytes ? ` while it wrote ${bytesText(bytes)}` : ''}`
       : size.some(Boolean) && `returned ${size.filter(Boolean).join(', ')}`,
-    code &&
-      (limit !== undefined
-        ? `ran into the server's limit of ${thousands(Math.round(limit / 1000))} s (status ${code})`
-        : `got status ${code}`),
+    code && (limit ? `ran into ${limitText(one, limit)} (status ${code})` : `got status ${code}`),
   ].filter(Boolean);
   const sender = callerText(one);
   if (facts.length === 0) return `the client ${sender} sent ${subject}`;
   const last = facts.length > 1 ? ` and ${String(facts.pop())}` : '';
   return `${subject}${sender && ` by ${sender}`} ${facts.join(', ')}${last}`;
 }
+
+const limitText = ({ uri }: Measurement, ms: number): string =>
+  ms === askedTimeoutMs(uri)
+    ? `its own timeout of ${duration(ms)}`
+    : `the server's limit of ${ms / 1000} s`;
 
 /** `kubectl/v1.30.1 (ann)`, without the platform. */
 function callerText({ agent, user }: Measurement): string {

@@ -8,6 +8,7 @@ import { readTraceLine } from '../../kube/logLines/traceLine';
 import type { ErrorAdvice } from '../../protocol/errorAdvice';
 import { parseGoDuration } from '../audit/log/forms/times';
 import { isOwnRequest } from '../audit/log/loggedRequest';
+import { askedTimeoutMs } from '../audit/log/timeLimit';
 import {
   detailedTitle,
   reasonById,
@@ -17,10 +18,11 @@ import {
   reasonOfStep,
 } from '../reasons/findReason';
 import type { Fault, StatedReason } from '../reasons/model';
-import { readEntries, unescapeQuotes, type PastedEntry } from './cleanPaste';
+import { readEntries, readField, unescapeQuotes, type PastedEntry } from './cleanPaste';
 import { describeMeasurements } from './describeMeasurements';
 import { adviseField, informerText, reasonOfUnknownCause, subjectText } from './errorContext';
-import { CHECK_SERVER, HOLD_LESS } from './judgeMeasurement';
+import { CHECK_SERVER, HOLD_LESS, judgeOwnTimeout } from './judgeMeasurement';
+import { findApiUri } from './namedRequest';
 import { readMeasurements } from './readMeasurements';
 import { summarizeWithTimes } from './summarizeWithTimes';
 
@@ -42,6 +44,7 @@ const MAX_LINES_OF_REASON = 200;
 const SLOW_STEP_MS = 1000;
 /** The advice of these reasons is for the author of a client. */
 const ADVISES_CLIENT: readonly Fault[] = ['client', 'unknown'];
+const TIMEOUTS = ['server-timeout', 'client-timeout'];
 
 const plainLine = (whole: string): string =>
   unescapeQuotes(withPlainCharacters(whole.slice(0, MAX_LINE_LENGTH))).trim();
@@ -193,12 +196,19 @@ function describeError(found: StatedReason, lines: readonly string[], all = line
   const isTooSlow = informer !== '' && (id === 'server-timeout' || id === 'response-cut');
   const ofInformer = isTooSlow ? `${HOLD_LESS} If small requests fail too, check etcd.` : undefined;
   const advice = id === 'unsupported-field' ? adviseField(name, all) : ofInformer;
+  const [ownLimit, raise] = (TIMEOUTS.includes(id) && judgeOwnTimeout(commonUri(lines))) || [];
   return {
     reason: id,
     name,
     fault,
     summary: asSentence(summary),
-    meaning: `${reason.meaning} ${informer}`.trim(),
-    advice: advice ?? reason.advice,
+    meaning: `${ownLimit ?? reason.meaning} ${informer}`.trim(),
+    advice: raise ?? advice ?? reason.advice,
   };
+}
+
+/** The URI of the lines, if all have the same timeout. The server logs a `path` without its query. */
+function commonUri(lines: readonly string[]): string {
+  const uris = lines.flatMap((line) => (readField(line, 'path') ? [] : (findApiUri(line) ?? [])));
+  return new Set(uris.map(askedTimeoutMs)).size === 1 ? (uris[0] ?? '') : '';
 }

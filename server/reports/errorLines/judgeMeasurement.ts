@@ -1,8 +1,9 @@
 /** What the figures of one request show, and what its sender or the operator can do. */
 import { duration } from '../../common/text/time';
 import { isOwnRequest } from '../audit/log/loggedRequest';
-import { reachedTimeLimit } from '../audit/log/timeLimit';
+import { askedTimeoutMs, reachedTimeLimit, REQUEST_TIMEOUT_MS } from '../audit/log/timeLimit';
 import { reasonById } from '../reasons/findReason';
+import { readField } from './cleanPaste';
 import type { Measurement, Phase } from './readMeasurements';
 
 /** The API server logs a trace from this time on. */
@@ -13,20 +14,21 @@ export const SLOW_ETCD_MS = 100;
 const LARGE_BYTES = 1e6;
 /** A large range that etcd reads more slowly than this has also waited. */
 const MIN_BYTES_PER_MS = 5000;
+/** A client's clock starts before the server's, so it may hang up at this share of its timeout. */
+const EARLIEST_END = 0.9;
 
 type Verdict = readonly [meaning: string, advice: string];
 
 const CHECK_ETCD = "Check etcd's disk, CPU and network, and its log for large reads at that time.";
-const ASK_FOR_LESS =
-  'Make the client ask for less: one namespace, a selector, only metadata, or a watch.';
+const ASK_FOR_LESS = 'Make the client ask for less: a selector, only metadata, or a watch.';
 export const HOLD_LESS = 'Make the informer hold less: one namespace, a selector or only metadata.';
 const SEE_USAGE = '"etcd-list usage" shows what is large.';
 const FIND_CLIENT = `Find the client in the audit log of that time ("etcd-list audit"). ${SEE_USAGE}`;
 const READ_LESS =
-  'Make the client use an informer, resourceVersion=0 or one namespace. If small reads are slow too, check etcd.';
+  'Make the client use an informer or resourceVersion=0. If small reads are slow too, check etcd.';
 export const CHECK_SERVER = "Check the API server's CPU, and etcd's log of that time.";
 const CHECK_WEBHOOKS = 'Find the webhooks whose rules match this request, and check their servers.';
-const FIND_TRACE = "The API server's trace or audit event of this request shows the slow step.";
+const FIND_TRACE = "The API server's trace of this request (-v=2) may show the slow step.";
 
 /** Each meaning follows "Of that time, 2 s went into". */
 const PHASES: Readonly<Record<Phase, Verdict>> = {
@@ -46,7 +48,9 @@ const PHASES: Readonly<Record<Phase, Verdict>> = {
     'See what has many keys with "etcd-list usage", and check the CPU of etcd.',
   ],
   values: ["reading the values from etcd's database", FIND_CLIENT],
+  store: ["storing the value in this member's database", CHECK_ETCD],
   etcdList: ['reading from etcd and decoding: the watch cache did not serve this list', READ_LESS],
+  revision: ['waiting for etcd, which only had to report its revision', CHECK_ETCD],
   etcd: ['waiting for etcd', CHECK_ETCD],
   cacheWait: [
     'waiting for the watch cache to catch up with etcd, or for its lock',
@@ -75,6 +79,7 @@ const PHASES: Readonly<Record<Phase, Verdict>> = {
 
 /** The server waits for etcd or a webhook, so the advice is the same whoever asked. */
 const OUTSIDE_SERVER: readonly Phase[] = [
+  'revision',
   'etcd',
   'storage',
   'write',
@@ -94,6 +99,17 @@ export const isStream = ({ verb, objectRef, until }: Measurement): boolean =>
 /** The server's time limit, if it ended this list. */
 export const limitOf = ({ by, verb, uri, ms = 0, isInStorage }: Measurement): number | undefined =>
   verb === 'list' && by !== 'etcd' && !isInStorage ? reachedTimeLimit(uri, ms) : undefined;
+
+/** What the `timeout=` in a URI means for a failed request, if it is below the server's limit. */
+export function judgeOwnTimeout(uri: string, tookMs = Infinity): Verdict | undefined {
+  const limitMs = askedTimeoutMs(uri);
+  if (!limitMs || limitMs >= REQUEST_TIMEOUT_MS || tookMs < EARLIEST_END * limitMs)
+    return undefined;
+  return [
+    `The request sets its own timeout of ${duration(limitMs)}.`,
+    'Raise it if it is too short for this request. Otherwise, check the API server, etcd and the network at that time.',
+  ];
+}
 
 /** The reason whose meaning fits a status without its message. */
 function reasonOfStatus({ code, verb, objectRef, uri, ms = 0 }: Measurement): string {
@@ -166,9 +182,10 @@ function adviseSender(one: Measurement): string | undefined {
 }
 
 function judgeFailure(one: Measurement): Verdict | undefined {
-  const { code = 0 } = one;
+  const { by, code = 0, uri, ms, text } = one;
+  const timeout = ms === undefined || isStream(one) ? undefined : judgeOwnTimeout(uri, ms);
   if (code < 400 && limitOf(one) !== undefined) {
-    const usual = forClient(one, `${ASK_FOR_LESS} ${FIND_TRACE}`);
+    const usual = forClient(one, timeout?.[1] ?? ASK_FOR_LESS);
     const [where = '', advice = usual] = judgePhase(one) ?? [];
     const failed = code ? `It failed, although it is logged with ${code}. ` : '';
     const why = 'The server ended it at its time limit, so the client got no complete answer.';
@@ -176,13 +193,17 @@ function judgeFailure(one: Measurement): Verdict | undefined {
   }
   if (code < 400) return undefined;
   const reason = reasonById(reasonOfStatus(one));
-  if (reason === undefined)
+  if (timeout && (code === 500 || reason?.id === 'server-timeout')) {
+    const [where = '', advice = forClient(one, timeout[1])] = judgePhase(one) ?? [];
+    return [`${timeout[0]} ${where}`.trim(), advice];
+  }
+  if (reason === undefined) {
+    const isClear = code === 404 || readField(text, 'message') !== undefined;
+    const paste = by === 'server' && !isOwnRequest(one) ? "Paste the client's error too." : '';
     return (
-      judgePhase(one) ?? [
-        'The text does not have the message of that error.',
-        "Paste the client's error too.",
-      ]
+      judgePhase(one) ?? (isClear ? NO_VERDICT : ['The status alone does not say why.', paste])
     );
+  }
   const title = reason.title('', { it: 'the client', its: "the client's" });
   return [`${code} probably means that ${title}. ${reason.meaning}`, forClient(one, reason.advice)];
 }
@@ -268,8 +289,7 @@ function judgeBySize(one: Measurement): Verdict {
 export function originText(one: Measurement): string {
   const { by, verb, objectRef, text } = one;
   if (one.isOwn && by === 'informer') return 'This informer is the watch cache of an API server.';
-  if (one.isOwn)
-    return 'It has no audit ID, so the API server asked for itself, as when it fills its watch cache.';
+  if (one.isOwn) return 'It has no audit ID, so the API server asked for itself.';
   if (isOwnRequest(one))
     return one.user === ''
       ? 'By its user agent, the API server probably asked for itself.'

@@ -9,6 +9,7 @@ import {
   isStorageTrace,
   readTraceFields,
   readTraceLine,
+  REVISION_READ,
   traceIdOf,
   traceKindOf,
   type TraceKind,
@@ -70,7 +71,9 @@ const PHASES = [
   ],
   ['index', /from in-memory index tree/],
   ['values', /range keys from bolt db/],
+  ['store', /store kv pair into bolt db/],
   ['etcdList', /"List(?:\(recursive=true\))? etcd3"/],
+  ['revision', REVISION_READ],
   ['etcd', /"Txn call |"Get call |"List\(recursive=false\) etcd3"|latency\.k8s\.io\/etcd/],
   ['cacheWait', /"watchCache (?:fresh enough|locked acquired)"|"getCurrentRV/],
   ['cache', /"cacher[. ](?:GetList|list)"|"Listed items from cache"|"Filtered items"/],
@@ -91,7 +94,7 @@ const TRACE_LINE = /^(?:Trace "|---"|\[\d[\w.]*s\] (?:\[|END))/;
 const ANNOTATION_NAME = /^latency\.k8s\.io\/(?!total)([\w-]{1,80})/;
 /** A step of etcd's trace, or an annotation or a field with a time. */
 const TIMED_PART =
-  /'[^']{1,80}' +\(duration: [^)]+\)|(?:fl_|latency\.k8s\.io\/)[\w-]+"?[=:] ?"[^"]+"/g;
+  /'[^']{1,80}' +(?:\{[^}]{0,600}\} )?\(duration: [^)]+\)|(?:fl_|latency\.k8s\.io\/)[\w-]+"?[=:] ?"[^"]+"/g;
 
 function numberIn(pattern: RegExp, text: string): number | undefined {
   const digits = pattern.exec(text)?.slice(1).find(Boolean);
@@ -159,7 +162,7 @@ function findPhase(steps: readonly Step[], totalMs = Infinity): Measurement['pha
 
 const ETCD_LINE =
   /apply request took too long|with result .{1,300}? took too long|trace\[\d+\] (?:range|transaction|put|delete_range|linearizableReadLoop)|"request stats"|"finished scheduled compaction"/;
-const WRITES = /^(?:update|delete|write)$/;
+const WRITES = /^(?:create|update|delete|write)$/;
 
 function fromEtcd(text: string): Measurement | undefined {
   if (!ETCD_LINE.test(text)) return undefined;
@@ -173,6 +176,7 @@ function fromEtcd(text: string): Measurement | undefined {
   const root = KNOWN_ROOTS.find((each) => key.startsWith(each));
   const work = WRITES.test(stated) ? 'write' : stated;
   const verb = text.includes('scheduled compaction') ? 'compact' : work;
+  const ref = root ? objectRefOfKey(key.replace(root, '/'), prefix !== undefined) : undefined;
   return {
     ...UNSTATED,
     by: 'etcd',
@@ -180,7 +184,8 @@ function fromEtcd(text: string): Measurement | undefined {
     text,
     key,
     ms,
-    objectRef: root ? objectRefOfKey(key.replace(root, '/'), prefix !== undefined) : undefined,
+    // A single key without a name is no object.
+    objectRef: verb === 'get' && ref?.name === '' ? undefined : ref,
     ...(verb !== 'write' && verb !== 'count' && sizeOfRange(text, logged)),
     isApplyTime: text.includes('took too long'),
     phase: findPhase(timedParts(text), ms),
@@ -289,7 +294,7 @@ function fromTrace(lines: readonly string[]): Measurement | undefined {
   const name = header.title ?? header.step ?? '';
   const steps = traced.map((line) => ({ text: line.text, name: line.step, ms: line.stepMs ?? 0 }));
   // The trace of a storage's step has that step's name in its header.
-  const whole = { text: `"${header.title ?? ''}"`, name: undefined, ms: Math.round(ms) };
+  const whole = { text: header.title ? header.text : '', name: undefined, ms: Math.round(ms) };
   const base = {
     ...fromTraceHeader(header, findApiUri(header.text) ?? ''),
     text,
@@ -323,6 +328,7 @@ function objectsInFields(
   header: string,
   verb: string,
 ): Partial<Pick<Measurement, 'objectRef' | 'key'>> | undefined {
+  if (REVISION_READ.test(header)) return { key: "etcd's current revision" };
   const fields = readTraceFields(header);
   const field = (label: string): string | undefined =>
     fields.get(label)?.replace(/[^\w./:-].*/, '');

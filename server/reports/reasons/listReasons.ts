@@ -183,7 +183,7 @@ export const LIST_REASONS: readonly Reason[] = [
   {
     id: 'server-timeout',
     fault: 'unknown',
-    line: /the server was unable to return a response in the time allotted|request did not complete within (?:the allotted|requested) timeout|StorageError: request timeout|[Tt]imeout or abort while handling|[Pp]ost-timeout activity|http: Handler timeout|operation against \S+ could not be completed at this time|Error from server[^:]{0,20}: (?:rpc error: .{0,40})?context deadline exceeded/,
+    line: /the server was unable to return a response in the time allotted|request did not complete within (?:the allotted|requested) timeout|StorageError: request timeout|[Tt]imeout or abort while handling|[Pp]ost-timeout activity|http: Handler timeout|operation against \S+ could not be completed at this time|(?:Error from server[^:]{0,20}: (?:rpc error: .{0,40})?|not an metav1\.Status: .{0,80}?|"Failure", ?"message": ?")context deadline exceeded/,
     title: () => 'the server gave up on the request',
     meaning:
       'It allows 60 s by default, or less if the client asks for less or hangs up. A proxy may answer 504 too. The error does not say what was slow.',

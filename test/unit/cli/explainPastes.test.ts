@@ -52,7 +52,7 @@ const paragraphs = (text: string): string =>
 const MEASURED: readonly (readonly [string, string, string, string])[] = [
   ["the API server's line", http('4.2s'), 'A list of Secrets in all namespaces by heron/2.1 took 4.2 s and got status 200.', 'no step that took most'],
   ['a list at the time limit', http('1m0.0004s'), 'A list of Secrets in all namespaces by heron/2.1 took 1 min and ran into', 'It failed, although it is logged with 200'],
-  ["a list at its URL's time limit", http('10.001s', 'resp=200', '/api/v1/nodes?timeout=10s'), 'A list of Nodes by heron/2.1 took 10 s and ran into', 'limit of 10 s'],
+  ["a list at its URL's time limit", http('10.001s', 'resp=200', '/api/v1/nodes?timeout=10s'), 'A list of Nodes by heron/2.1 took 10 s and ran into', 'its own timeout of 10 s'],
   ['a long watch', http('1m0.0004s', 'resp=200', '/api/v1/nodes?watch=true'), 'A watch of Nodes by heron/2.1 lasted 1 min and got status 200.', 'its time is no latency'],
   ['a wait in a queue', http('4s', 'apf_pl="low" apf_iseats=7 fl_priorityandfairness="3.5s" resp=200'), 'A list of Secrets in all namespaces by heron/2.1 took 4.0 s, needed 7 seats of low', '3.5 s went into waiting for a seat'],
   ['an audit event', JSON.stringify({ stage: 'ResponseComplete', requestURI: '/api/v1/nodes', verb: 'list', user: { username: 'ann' }, responseStatus: { code: 429 }, requestReceivedTimestamp: '2026-03-04T08:00:00.0Z', stageTimestamp: '2026-03-04T08:00:15.0Z' }, null, 2), 'A list of Nodes by ann took 15 s and got status 429.', 'flow control'],

@@ -314,3 +314,97 @@ describe('a log that was copied', () => {
     expect(markdown.skips).toEqual([]);
   });
 });
+
+describe("a read of etcd's revision", () => {
+  const TIMES = '(04-Mar-2026 08:00:00.000) (total time: 7000ms):';
+  const step = (key: string, recursive = false, limit = 1): string =>
+    `"List(recursive=${recursive}) etcd3" audit-id:a,key:${key},resourceVersion:,limit:${limit},continue:`;
+  const list = async (...steps: string[]): Promise<string> => {
+    const input = [
+      `${KLOG} trace.go:236] Trace[7]: "List" audit-id:a,url:/api/v1/namespaces/marsh/pods,verb:LIST ${TIMES}`,
+      ...steps.map((each) => `Trace[7]:  [${each} 6900ms (08:00:00.000)]`),
+    ].join('\n');
+    return (await runCommand(['explain', '-'], { input })).stdout.replace(/\s+/g, ' ');
+  };
+
+  it('is not the list that waits for it', async () => {
+    const printed = await list(step('/pods'));
+    expect(printed).toContain('6.9 s went into waiting for etcd, which only had to report');
+    expect(printed).not.toMatch(/etcd served|limit 1\b|Make the client/);
+  });
+
+  it('does not hide a later read of the objects', async () => {
+    const printed = await list(step('/pods'), step('/pods/marsh', true, 70));
+    expect(printed).toMatch(/etcd served this list.*limit 70/);
+    expect(printed).not.toContain('one namespace');
+  });
+
+  it.each([
+    ['/secrets', "etcd's current revision"],
+    ['/services/specs', "etcd's current revision"],
+    ['/birds.example/nests', "etcd's current revision"],
+    ['/minions/a', 'the Node a'],
+  ])('names a trace of the key %s', (key, what) => {
+    expect(answer(`Trace[7]: ${step(key)} ${TIMES}`)).toContain(`A get of ${what} took 7.0 s.`);
+  });
+
+  it("is a single key in etcd's log", () => {
+    const request = 'key:"/registry/secrets" limit:1 ';
+    const logged = JSON.stringify({ msg: 'apply request took too long', took: '2s', request });
+    expect(answer(logged)).toContain('to read the key /registry/secrets.');
+  });
+});
+
+describe('a failed request', () => {
+  const http = (query: string, latency: string, code: number, agent = 'heron'): string =>
+    `${KLOG} httplog.go:134] "HTTP" verb="LIST" URI="/api/v1/nodes${query}" latency="${latency}" userAgent="${agent}" resp=${code}`;
+  const abort = (query: string): string =>
+    `${KLOG} wrap.go:53] "Timeout or abort while handling" method="GET" URI="/api/v1/nodes${query}"`;
+  const event = (code: number, message: string, requestURI = '/api/v1/nodes'): string =>
+    line('a', { requestURI, responseStatus: { status: 'Failure', message, code } });
+  const DEADLINE = 'context deadline exceeded';
+
+  it.each([
+    http('?timeout=300ms', '301ms', 504),
+    http('?timeout=300ms', '340ms', 500),
+    abort('?timeout=300ms'),
+    `${abort('?timeout=300ms')}\n${KLOG} timeout.go:140] "Post-timeout activity" path="/api/v1/nodes"`,
+    event(500, DEADLINE, '/api/v1/nodes?timeout=300ms'),
+    `Get "https://192.0.2.1/api/v1/nodes?timeout=300ms": ${DEADLINE}`,
+  ])('shows its own timeout in %s', (text) => {
+    expect(answer(text)).toContain('its own timeout of 300 ms');
+    expect(answer(text)).not.toMatch(/60 s|smaller pages|does not say why/);
+  });
+
+  it.each([
+    http('?timeout=30s', '2s', 504),
+    abort('?timeout=5m'),
+    `${abort('?timeout=1s')}\n${abort('')}`,
+    event(500, DEADLINE),
+    `${KLOG} status.go:71] apiserver received an error that is not an metav1.Status: context.deadlineExceededError{}: ${DEADLINE}`,
+  ])("does not blame the client's timeout in %s", (text) => {
+    expect(answer(text)).toContain('gave up on the request');
+    expect(answer(text)).not.toContain('own time');
+  });
+
+  it.each([
+    [http('', '2ms', 500), true],
+    [http('', '2ms', 500, 'kube-apiserver/v1.34.0'), false],
+    [http('', '2ms', 404), false],
+    [event(409, 'nodes "a" already exists'), false],
+  ])("asks for the client's error only if that adds something: %s", (text, asks) => {
+    expect(answer(text).includes("Paste the client's error")).toBe(asks);
+  });
+});
+
+it('does not send the reader of an audit event to the audit event', () => {
+  const advice = answer(line('a', {}));
+  expect(advice).toContain('trace of this request');
+  expect(advice).not.toContain('audit event');
+});
+
+it("does not blame other members for a write whose time went into etcd's own database", () => {
+  const steps = ["trace[5] 'store kv pair into bolt db' {req_type:put; } (duration: 390ms)"];
+  const logged = JSON.stringify({ msg: 'trace[5] transaction', duration: '400ms', steps });
+  expect(answer(logged)).toContain("390 ms went into storing the value in this member's database");
+});

@@ -3,6 +3,7 @@
  * Upstream: `etcdserver/txn/util.go` and `storage/wal/wal.go`.
  */
 import { readEtcdLine, type EtcdLine } from '../../../../kube/logLines/etcdLine';
+import { KNOWN_ROOTS } from '../../../../kube/resources/resources';
 import { UNSTATED, type LoggedRequest, type ObjectRef } from '../loggedRequest';
 import { textOf, type Fields } from './fields';
 import { findBuiltIn, objectRefOfKey } from './keyRef';
@@ -18,6 +19,8 @@ const SLOW_REQUEST = /^[^"]*request ".* took too long \([^()]+\)/;
 const SLOW_SYNC = /^[^"]*sync duration of ([^\s,]+), expected less than/;
 /** The first one, since a container runtime puts a time with a zone before etcd's own. */
 const TIME = /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)?/;
+/** Enough of a key to tell what it is for. Other programs may have many keys below that. */
+const KEY_START = /^(?:\/[\w.-]{1,100}){1,3}/;
 
 export function fromEtcdLine(line: string): LoggedRequest | undefined {
   const sync = SLOW_SYNC.exec(line)?.[1];
@@ -44,14 +47,22 @@ function withTimes(request: LoggedRequest, end: unknown, took: unknown): LoggedR
   return { ...request, receivedAt: stageAt - (parseGoDuration(took) ?? 0), stageAt };
 }
 
-/** The request of the Kubernetes API that reads or writes the same keys. */
+/** The request of the Kubernetes API that reads or writes the same keys, or else the key. */
 function slowRequest(logged: EtcdLine, hasFailed: boolean): LoggedRequest {
   const { verb = 'apply', key = '', prefix, limit, result } = logged;
   const belowRoot = (prefix ?? key).replace(/^\/[^/]+(?=\/)/, '');
   const objects = objectRefOfKey(belowRoot, prefix !== undefined);
-  const path = objects === undefined ? '/other' : pathOf(objects);
+  // The server reads the key of a resource, which has no object, to get the current revision.
+  const isObjects = objects !== undefined && (prefix !== undefined || objects.name !== '');
+  const path = isObjects ? pathOf(objects) : pathOfKey(prefix ?? key);
   const uri = verb === 'list' && limit !== undefined ? `${path}?limit=${limit}` : path;
   return { ...OF_ETCD, verb, uri, code: hasFailed ? 500 : 200, returned: result };
+}
+
+/** Without Kubernetes' root, because a report groups such paths by their first part. */
+function pathOfKey(key: string): string {
+  const root = KNOWN_ROOTS.find((each) => key.startsWith(each)) ?? '/';
+  return KEY_START.exec(key.replace(root, '/'))?.[0] ?? '/other';
 }
 
 function pathOf(ref: ObjectRef): string {

@@ -135,7 +135,13 @@ describe("etcd's log", () => {
     [`${PODS}count_only:true `, 'count /api/v1/pods'],
     ['key:"/registry/minions/n1" ', 'get /api/v1/nodes/n1'],
     ['key:"/registry/example.com/widgets/a/b"', 'get /apis/example.com/v1/namespaces/a/widgets/b'],
-    ['key:"/registry/health" ', 'get /other'],
+    ['key:"/registry/health" ', 'get /health'],
+    ['key:"compact_rev_key" ', 'get /other'],
+    ['key:"/registry/secrets" limit:1 ', 'get /secrets'],
+    [
+      'txn:<compare:<key:"/registry/ranges/serviceips" mod_revision:0 > success:<request_put:<>>>',
+      'create /ranges/serviceips',
+    ],
     [
       'txn:<compare:<key:"/registry/pods/a/b" > success:<request_put:<>>>',
       'update /api/v1/namespaces/a/pods/b',
