@@ -2,7 +2,7 @@
 import type { AuditFinding, AuditTimeline, AuditTrace, TracedRequest } from '../../protocol/audit';
 import { MEASURES, type AuditMeasure } from '../../protocol/auditMeasures';
 import { trafficOf } from '../diagnosis/causes';
-import { compare, extraWork, type RateChange } from '../diagnosis/changes';
+import { compareVictim, extraWork, type RateChange } from '../diagnosis/changes';
 import type { RecurringCause } from '../diagnosis/diagnose';
 import { totalsOf } from '../diagnosis/groups';
 import type { RequestOutcome, Traffic } from '../diagnosis/model';
@@ -45,7 +45,9 @@ export function traceFinding(
   if (failure === undefined && kind !== 'webhook') return { measure, requests: [] };
   const requests = trafficOf(cause)
     .slice(0, MAX_REQUESTS)
-    .map((traffic) => traced(compare(traffic, cause.episode, context.diagnosis.input), context));
+    .map((traffic) =>
+      traced(compareVictim(traffic, cause.episode, context.diagnosis.input), context),
+    );
   return { measure, requests };
 }
 
@@ -59,7 +61,8 @@ function mainFailure(cause: RecurringCause, context: FindingContext): AuditMeasu
 }
 
 function traced({ traffic, before, rate }: RateChange, context: FindingContext): TracedRequest {
-  const rates = context.times === undefined ? null : { before: before ?? null, during: rate };
+  const showsRates = context.times !== undefined && traffic.isSlowOnly !== true;
+  const rates = showsRates ? { before: before ?? null, during: rate } : null;
   return {
     caller: context.programOf(traffic).name,
     request: requestText(context.rowOf(traffic)),

@@ -1,6 +1,7 @@
 /** Step 4 of a diagnosis: compares requests with the time before. */
 import { sum } from '../../common/sum';
 import type { Demand } from './demand';
+import { episodeOf } from './episodes';
 import type { CountedInput, CountedRow, Period, Traffic } from './model';
 import {
   bucketStart,
@@ -19,7 +20,7 @@ export interface PricedInput extends CountedInput {
   readonly demandOf: (traffic: Traffic) => Demand;
   /** The total of all senders during a period, in seconds; see `Demand`. */
   readonly totalOf: (period: Period, name: 'work' | 'time') => number;
-  /** The time to compare a period with. Undefined if the input has too little of it. */
+  /** The time to compare a period with. Undefined if the input has too little of it, or only slow requests. */
   readonly calmBefore: (period: Period) => Period | undefined;
 }
 
@@ -39,11 +40,12 @@ export function withPrices(
     }
   }
   const totals = [...byBucket.values()].sort(byTime);
+  const isSlowOnly = input.traffic.every((each) => each.isSlowOnly);
   return {
     ...input,
     calmBefore: (period) => {
       const calm = timeBefore(period, input);
-      if (calm === undefined) return undefined;
+      if (calm === undefined || isSlowOnly) return undefined;
       // A gap in the input is not calm, so start at the first request after a long one.
       const first = totals[indexFrom(totals, bucketStart(calm.since, input.bucketMs))]?.first;
       if (first === undefined || first > calm.until + 1 - WINDOW_MS) return undefined;
@@ -59,7 +61,7 @@ export function withPrices(
 export interface RateChange {
   readonly traffic: Traffic;
   readonly rows: readonly CountedRow[];
-  /** Requests a second. `before` is undefined if the input begins too late to show it. */
+  /** Requests a second. `before` is undefined if the input cannot show it. */
   readonly rate: number;
   readonly before: number | undefined;
   /** Far more requests got through than before. Throttled and failed ones do not count. */
@@ -92,12 +94,30 @@ export function compare(traffic: Traffic, period: Period, input: PricedInput): R
   const rows = rowsWithin(traffic.rows, period, input);
   const [work, time] = [sum(rows.map(demand.workOf)), sum(rows.map(demand.timeOf))];
   const rate = countOf(rows) / secondsOf(period);
-  const calm = rows.length === 0 ? undefined : input.calmBefore(period);
+  const calm = rows.length === 0 || traffic.isSlowOnly ? undefined : input.calmBefore(period);
   const before = calm && countOf(rowsWithin(traffic.rows, calm, input)) / secondsOf(calm);
   const hasRisen =
     before !== undefined && countOf(rows.filter(gotThrough)) / secondsOf(period) > RISE * before;
   const extraShare = before === undefined ? 1 : Math.max(0, 1 - before / rate);
   return { traffic, rows, rate, before, hasRisen, extraShare, work, time };
+}
+
+/**
+ * Like `compare`, for requests that did not begin with the period. A steady rate must look steady, so
+ * this divides by the whole buckets that it counts, and leaves out the time before the sender started.
+ */
+export function compareVictim(traffic: Traffic, period: Period, input: PricedInput): RateChange {
+  const change = compare(traffic, period, input);
+  const [calm, { bucketMs, times }] = [input.calmBefore(period), input];
+  if (!change.before || calm === undefined || times === undefined) return change;
+  const { since, isFromStart } = episodeOf(traffic.rows, input);
+  const sending = isFromStart ? calm : { ...calm, since: Math.max(calm.since, since) };
+  const until = Math.min(times.until, bucketStart(period.until, bucketMs) + bucketMs);
+  return {
+    ...change,
+    before: (change.before * secondsOf(calm)) / secondsOf(sending),
+    rate: countOf(change.rows) / secondsOf({ since: calm.until, until }),
+  };
 }
 
 export const CRDS = 'customresourcedefinitions.apiextensions.k8s.io';

@@ -7,7 +7,7 @@ import { REQUEST_TIMEOUT_MS } from '../audit/log/timeLimit';
 import { isOutage, symptomsOf, type Cause } from './causes';
 import type { CountedRow, Traffic } from './model';
 import { isForOneObject, showsPace } from './pace';
-import { countOf, hasFailed, msPerRequest, rowsOf, wasServed } from './rows';
+import { countOf, hasFailed, medianMs, msPerRequest, rowsOf, wasServed } from './rows';
 import { isExpectedRefusal } from './statedCauses';
 import { serverShare, type Symptom } from './symptoms';
 import { AFFECTED, MIN_SLOW_MS, OBJECTIVE_MS, RISE } from './tuning';
@@ -120,13 +120,4 @@ function checkTails(traffic: readonly Traffic[]): HealthCheck[] {
     lateText(traffic.filter(isForOneObject), OBJECTIVE_MS.object, 'request'),
     lateText(lists, OBJECTIVE_MS.list, 'list'),
   ].flatMap((text) => (text === '' ? [] : { status: 'trouble', text }));
-}
-
-/** The median duration. Each request counts with the mean of its row. */
-function medianMs(rows: readonly CountedRow[]): number | undefined {
-  const means = rows
-    .map(({ ms, timed }) => ({ ms: ms / timed, count: timed }))
-    .sort((a, b) => a.ms - b.ms);
-  let left = countOf(means) / 2;
-  return means.find(({ count }) => (left -= count) <= 0)?.ms;
 }

@@ -20,8 +20,8 @@ import { CALM_MS, MIN_SLOW_MS } from './tuning';
 
 /** What differs between reports in these sentences. A report may replace the real names. */
 export interface Wording {
-  /** How long a request for one object usually takes, if the input shows it. */
-  readonly calmMs: number | undefined;
+  /** How long such requests usually take, if the input shows it. */
+  readonly usualMs: (symptom: Symptom) => number | undefined;
   readonly resource: (traffic: Traffic) => string;
   /** The name in a stated reason, such as that of a webhook. */
   readonly stated: (stated: StatedReason) => string;
@@ -74,10 +74,11 @@ export function symptomText(symptom: Symptom, wording: Wording): string {
   if (kind !== 'slow')
     return `${thousands(count)} ${requests} ${ERROR_VERBS[kind]}${quoteText(symptom, wording)}`;
   if (hasLists(symptom)) return `${requests} take ${duration(meanMs)}`;
+  const usualMs = wording.usualMs(symptom);
   const times =
-    wording.calmMs === undefined
+    usualMs === undefined
       ? `about ${roughRatio(meanMs / CALM_MS.write)} times as long as on a calm server`
-      : `${roughRatio(meanMs / wording.calmMs)} times as long as usual`;
+      : `${roughRatio(meanMs / usualMs)} times as long as usual`;
   return `${requests} take ${duration(meanMs)}, ${times}`;
 }
 
@@ -103,7 +104,7 @@ function slownessFigure({ meanMs, worsening }: Symptom, { time }: Wording): stri
 /** A symptom on a card, such as `12 writes of Pods took 2.0 s each` and `usually 4 ms`. */
 function symptomFigures(symptom: Symptom, wording: Wording): string[] {
   const { kind, count, meanMs, worsening } = symptom;
-  const { calmMs, comparedCount = count } = wording;
+  const { comparedCount = count } = wording;
   if (isBarelySlow(symptom)) return [`${counted(count, 'request')} affected`];
   const resource = (traffic: Traffic): string => kindsText(wording.resource(traffic));
   const requests = requestsText(symptom, { ...wording, resource });
@@ -112,9 +113,10 @@ function symptomFigures(symptom: Symptom, wording: Wording): string[] {
   // Slowness is found by the mean of each bucket, so its count may differ from the comparison's.
   const figure =
     comparedCount !== count || worsening ? slownessFigure(symptom, wording) : withCount;
-  return calmMs === undefined || hasLists(symptom)
+  const usualMs = wording.usualMs(symptom);
+  return usualMs === undefined || hasLists(symptom)
     ? [figure]
-    : [figure, `usually ${duration(calmMs)}`];
+    : [figure, `usually ${duration(usualMs)}`];
 }
 
 /** The time of a list depends on its size, so no usual time compares with it. */

@@ -76,7 +76,7 @@ export function contrastText(found: Contrast, name: TraitNamer): string {
   if (others.count < FEW_REQUESTS)
     return `${all}, and ${others.count === 0 ? 'no others' : `only ${counted(others.count, 'other')}`} at that time`;
   const rest = `the ${counted(others.count, 'other')}`;
-  if (traits.length === 0) return `nothing sets the ${all} apart from ${rest}`;
+  if (traits.length === 0) return `no kind of request or sender sets the ${all} apart from ${rest}`;
   if (traits.some(({ kind }) => isOfSender(kind))) return victimText(found, name);
   const some =
     suffering.matching === suffering.count ? 'all' : `${thousands(suffering.matching)} of the`;

@@ -32,7 +32,7 @@ import {
   withSlowness,
   type StatedCause,
 } from './statedCauses';
-import { risesIn, type Rise } from './suspects';
+import { coincides, risesIn, type Rise } from './suspects';
 import { findUnexplained, joinSymptoms, type Symptom } from './symptoms';
 import { buildTimeline, sortCauses, type Entry } from './timeline';
 import { REACTION_MS, TIME_SHARE, WINDOW_MS } from './tuning';
@@ -218,6 +218,7 @@ function findChanges(
   input: PricedInput,
 ): Pick<RecurringCause, 'episode' | 'risen' | 'configurationWrites'> {
   const episode = episodeOfCause(cause);
+  const rises = risesIn(episode, senders, input).filter((each) => coincides(each, episode));
   // A client that harms nobody has nothing to do with the others that rose.
   const isWorthNaming = ({ demand, timeShare }: Rise): boolean =>
     (cause.kind !== 'client' || cause.symptoms.length > 0 || demand === cause.demand) &&
@@ -227,7 +228,7 @@ function findChanges(
   const isSlow = cause.kind !== 'client' && symptomsOf(cause)[0]?.kind === 'slow';
   return {
     episode,
-    risen: risesIn(episode, senders, input).filter(isWorthNaming).slice(0, MAX_RISEN),
+    risen: rises.filter(isWorthNaming).slice(0, MAX_RISEN),
     configurationWrites: findConfigurationWrites(episode.since, input, isSlow ? WINDOW_MS : 0),
   };
 }

@@ -31,6 +31,15 @@ export const totalMs = (rows: readonly CountedRow[]): number => sum(rows.map(({ 
 export const meanMs = (rows: readonly CountedRow[]): number =>
   totalMs(rows) / sum(rows.map(({ timed }) => timed));
 
+/** The median duration. Each request counts with the mean of its row. */
+export function medianMs(rows: readonly CountedRow[]): number | undefined {
+  const means = rows
+    .map(({ ms, timed }) => ({ ms: ms / timed, count: timed }))
+    .sort((a, b) => a.ms - b.ms);
+  let left = countOf(means) / 2;
+  return means.find(({ count }) => (left -= count) <= 0)?.ms;
+}
+
 /** `meanMs` of one row. */
 export const msPerRequest = ({ ms, timed }: CountedRow): number => ms / timed;
 

@@ -38,6 +38,11 @@ export function risesIn(
     .sort((a, b) => b.timeShare - a.timeShare);
 }
 
+/** Whether a rise began or ended with the trouble. Otherwise the sender's rate was steady all through it. */
+export const coincides = ({ demand: { episode } }: Rise, trouble: Period): boolean =>
+  episode.since >= trouble.since - MOMENT_MS ||
+  (!episode.isToEnd && episode.until <= trouble.until + MOMENT_MS);
+
 /** The measured time of a sender's extra requests, up to the end of the period. */
 function extraTimeUntilEnd({ episode, extraTime }: SenderDemand, { until }: Period): number {
   return extraTime * Math.min(1, secondsOf({ since: episode.since, until }) / secondsOf(episode));

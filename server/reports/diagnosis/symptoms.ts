@@ -6,13 +6,22 @@ import { episodeOf, findRises, splitAtPauses, type Episode } from './episodes';
 import { groupsOf, totalsOf, type NonEmpty } from './groups';
 import type { CountedInput, CountedRow, InputSpan, Period, Traffic } from './model';
 import { isForOneObject, referenceMsOf, showsPace, type Pace } from './pace';
-import { byTime, datesOf, filledShare, lengthOf, rowsWithin, widened } from './periods';
+import {
+  bucketStart,
+  byTime,
+  datesOf,
+  filledShare,
+  lengthOf,
+  rowsWithin,
+  widened,
+} from './periods';
 import {
   blamesServer,
   countOf,
   hasFailed,
   isHalfOrMore,
   meanMs,
+  medianMs,
   msPerRequest,
   rowsOf,
   totalMs,
@@ -22,6 +31,7 @@ import {
   AFFECTED,
   CALM_BEFORE_MS,
   LASTING_MS,
+  MIN_SLOW_MS,
   MOMENT_MS,
   OBJECTIVE_MS,
   PAUSE_MS,
@@ -225,12 +235,21 @@ export function commonestMessage({ kind, affected }: Symptom): string | undefine
   return totalsOf(affected.flatMap(({ traffic }) => [...(traffic.messages ?? [])]))[0]?.[0];
 }
 
+/** How long the same requests take at other times. Undefined unless they are clearly faster then. */
+export function usualMsOf({ affected, episode, meanMs: slowMs }: Symptom): number | undefined {
+  const otherTimes = rowsOf(affected.map(({ traffic }) => traffic)).filter(
+    (row) => showsPace(row) && (row.last < episode.since || row.first > episode.until),
+  );
+  const ms = medianMs(otherTimes);
+  return ms && RISE * ms <= slowMs ? ms : undefined;
+}
+
 /** The share of the requests' time without sending: a client that reads slowly is not the server's fault. */
 export const serverShare = ({ waits, rows }: Traffic): number =>
   waits.sending === 0 ? 1 : 1 - waits.sending / totalMs(rows);
 
 /** Answers that miss the objective, or a slow pace that lasts for more than a moment. */
-function findSlowness(traffic: readonly Traffic[], pace: Pace, span: InputSpan): Symptom[] {
+function findSlowness(traffic: readonly Traffic[], pace: Pace, span: CountedInput): Symptom[] {
   const shares = new Map(traffic.map((each) => [each, serverShare(each)]));
   const missesObjective = (each: Traffic, { ms, timed }: CountedRow): boolean =>
     isSlow(each.kind === 'list', ((shares.get(each) ?? 1) * ms) / timed);
@@ -250,7 +269,23 @@ function findSlowness(traffic: readonly Traffic[], pace: Pace, span: InputSpan):
   };
   return findSymptoms('slow', timed, isAffected, span)
     .filter(isMoreThanAMoment)
-    .map((each) => ({ ...each, worsening: findWorsening(each, lateRows(each.affected), span) }));
+    .map((each) => ({
+      ...each,
+      episode: untilLastSlowAnswer(each.episode, span),
+      worsening: findWorsening(each, lateRows(each.affected), span),
+    }));
+}
+
+/** A bucket is slow by its mean, so its last requests may have come when all was well again. */
+function untilLastSlowAnswer(episode: Episode, input: CountedInput): Episode {
+  const lastBucket = { since: bucketStart(episode.until, input.bucketMs), until: episode.until };
+  const single = episode.isToEnd ? undefined : input.singleRequests?.(lastBucket);
+  if (single === undefined || single.until < episode.until) return episode;
+  const slow = single.rows.filter(({ ms, shared }) =>
+    isSlow(shared.verb === 'list', ms, MIN_SLOW_MS),
+  );
+  const end = slow.reduce((latest, { first, ms }) => Math.max(latest, first + ms), 0);
+  return end > episode.since ? { ...episode, until: Math.min(episode.until, end) } : episode;
 }
 
 /** Finds when mild slowness turned into answers that miss the objective. `late` has those answers. */

@@ -11,7 +11,7 @@ import { lengthOf } from './periods';
 import { blamesServer, countOf, isHalfOrMore, isMostOf } from './rows';
 import type { Risers, SenderDemand } from './senderDemand';
 import { intensityOf } from './senders';
-import { hasRisen, risesIn } from './suspects';
+import { coincides, hasRisen, risesIn } from './suspects';
 import type { Symptom } from './symptoms';
 import {
   CALM_BEFORE_MS,
@@ -61,9 +61,9 @@ export function buildTimeline(
   );
   const otherIndex = new EpisodeIndex(others);
   const troubles = incidents.map((incident): Entry => {
-    const rise = risesIn(incident.episode, otherIndex.near(incident.episode), input).find(
-      ({ demand, timeShare }) => timeShare >= TIME_SHARE.explains || isWorthALine(demand),
-    );
+    const rise = risesIn(incident.episode, otherIndex.near(incident.episode), input)
+      .filter((each) => coincides(each, incident.episode))
+      .find(({ demand, timeShare }) => timeShare >= TIME_SHARE.explains || isWorthALine(demand));
     const demand = rise && mayMatter(rise.demand, incident) ? rise.demand : undefined;
     return { ...incident, kind: kindOfTrouble(incident), demand };
   });

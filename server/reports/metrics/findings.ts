@@ -64,7 +64,7 @@ function contextOf(group: ServerGroup): Context {
     diagnosis,
     times: timeTaken(diagnosis.input.traffic),
     wording: {
-      calmMs: diagnosis.calmMs,
+      usualMs: () => diagnosis.calmMs,
       resource: ({ resource }) => resource,
       stated: ({ name }) => name,
       mayQuote: false,

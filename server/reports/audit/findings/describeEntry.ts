@@ -160,7 +160,9 @@ function causeText(context: CauseContext): string {
     default: {
       if (cause.isolated) return isolatedText(cause.isolated, traitNamer(context));
       // A rise shows only against an earlier time, and would not explain a slow webhook.
-      const rulesOutRise = demand === undefined && !episode.isFromStart && cause.kind !== 'webhook';
+      const showsRises =
+        !episode.isFromStart && context.diagnosis.input.calmBefore(episode) !== undefined;
+      const rulesOutRise = demand === undefined && showsRises && cause.kind !== 'webhook';
       const where = cause.clue === 'measured' ? 'the time went to' : 'probably';
       return `${rulesOutRise ? 'no sender rose; ' : ''}${where} ${PARTS[cause.kind]}`;
     }

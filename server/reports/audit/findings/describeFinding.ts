@@ -172,7 +172,7 @@ function serverFinding(
   context: CauseContext,
 ): UntimedFinding {
   const { figures, sentence, evidence, advice: change, ...card } = described;
-  const write = context.cause.configurationWrites.at(-1);
+  const [write] = context.cause.configurationWrites;
   const { demand } = context.cause.entry;
   const leads: string[] = [];
   if (write)

@@ -152,13 +152,12 @@ export function timeEvidence(context: CauseContext): string[] {
     return `At ${time(write.at)} UTC, ${when}, ${writeText(write, context)}.`;
   });
   const others = risen.filter((each) => cause.kind !== 'client' || each.demand !== cause.demand);
-  for (const { demand, timeShare } of others.slice(0, MAX_LISTED_CHANGES)) {
+  for (const { demand } of others.slice(0, MAX_LISTED_CHANGES)) {
     const [{ traffic, rate, before }] = demand.changes;
-    const rose = cause.kind === 'client' ? 'Also rose' : 'Rose when it began';
+    const rose =
+      cause.kind === 'client' ? 'Also rose' : `Rose at ${time(demand.episode.since)} UTC`;
     const requests = `${requestText(rowOf(traffic))}, ${frequencyText(rate)}${beforeText(before)}`;
-    const withControllers = demand.controllerWork.length > 0 ? " with the controllers' work" : '';
-    const share = `${shareText(timeShare, 1)} of the time${withControllers}`;
-    lines.push(`${rose}: ${programOf(traffic).name}, ${requests}; ${share}.`);
+    lines.push(`${rose}: ${programOf(traffic).name}, ${requests}.`);
   }
   if (episodes.length > 1) {
     const label = episodes.length > MAX_LISTED_EPISODES ? 'The last episodes' : 'Episodes';

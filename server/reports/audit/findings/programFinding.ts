@@ -9,6 +9,7 @@ import { totalsOf, type Total } from '../../diagnosis/groups';
 import type { CountedRow, Traffic } from '../../diagnosis/model';
 import { countOf, wasServed } from '../../diagnosis/rows';
 import { reasonOf } from '../../diagnosis/statedCauses';
+import { usualMsOf } from '../../diagnosis/symptoms';
 import type { StatedReason } from '../../reasons/model';
 import type { RankedProgram, RankedRow } from '../rank/rankPrograms';
 import { advice, adviceLine } from './advise';
@@ -25,7 +26,7 @@ export type UntimedFinding = Omit<AuditFinding, keyof Timed | 'auditIDs'>;
 export function wordingOf(context: CauseContext): Wording {
   const { times, rowOf, anonymizer } = context;
   return {
-    calmMs: context.diagnosis.calmMs,
+    usualMs: (symptom) => context.diagnosis.calmMs && usualMsOf(symptom),
     time: clockFor(times),
     when: (episode) => whenText(episode, context),
     stated: (stated) => anonymizer?.stated(stated) ?? stated.name,

@@ -163,7 +163,9 @@ describe('slow requests', () => {
     const habits = cluster(undefined, stalls).map((each) => ({ ...each, ms: stalls }));
     const [finding] = (await reportOn(habits)).findings;
     expect(finding).toMatchObject({ basis: 'guessed', contrast: { traits: [] } });
-    expect(finding?.contrast?.text).toMatch(/^nothing sets the \d+ slow requests apart from the/);
+    expect(finding?.contrast?.text).toMatch(
+      /^no kind of request or sender sets the \d+ slow requests apart from the/,
+    );
   });
 
   it('are not put down to a client that rose, if only those for one resource are slow', async () => {

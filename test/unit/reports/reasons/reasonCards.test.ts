@@ -23,7 +23,7 @@ describe('the card of a stated reason', () => {
           effects: [],
         },
         {
-          calmMs: undefined,
+          usualMs: () => undefined,
           resource: () => '',
           stated: () => name,
           mayQuote: false,
