@@ -13,7 +13,7 @@ const { MIN_SLOW_MS } = figures;
 
 export const diagnosis = (): string =>
   list([
-    `**An answer is slow** from ${seconds(OBJECTIVE_MS.object)} for one object, or ${seconds(OBJECTIVE_MS.list)} for a list. The server is also slow if, for ${seconds(figures.MOMENT_MS)}, most kinds of request take ${2 * MIN_SLOW_MS} ms, or ${MIN_SLOW_MS} ms and ${figures.SLOWDOWN} times as long as at its calmest.`,
+    `**An answer is slow** from ${seconds(OBJECTIVE_MS.object)} for one object, or ${seconds(OBJECTIVE_MS.list)} for a list. The server is also slow if, for ${seconds(figures.MIN_EPISODE_MS)}, most kinds of request take ${2 * MIN_SLOW_MS} ms, or ${MIN_SLOW_MS} ms and ${figures.SLOWDOWN} times as long as at its calmest.`,
     `**An incident** needs ${AFFECTED.count} slow, failed or throttled requests, which are ${percent(AFFECTED.share)} of the similar ones within ${seconds(figures.CALM_BEFORE_MS)}. It ends after ${seconds(figures.PAUSE_MS)} without errors, or ${seconds(figures.REACTION_MS)} without slowness.`,
     `**A scrape shows an incident** if ${percent(AFFECTED.share)} of the requests for one object take over ${BUCKET_SECONDS.objective} s. It gets no all-clear if as many take over ${BUCKET_SECONDS.fast} s, or for lists ${BUCKET_SECONDS.list} s.`,
     `**The work behind LOAD** is ${CALM_MS.get} ms for a get, ${CALM_MS.write} ms for a write and ${CALM_MS.watch} ms for a resumed watch. A list or a large object counts with its duration, corrected for a slow server.`,

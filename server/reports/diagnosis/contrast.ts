@@ -63,7 +63,7 @@ export const isOfSender = (kind: TraitKind): boolean => OF_SENDER.some((each) =>
 /** A trait of these kinds may have several values: a webhook is often set up for a few resources. */
 const MAY_BE_SEVERAL: readonly TraitKind[] = ['resource', 'namespace', 'program'];
 const MAX_VALUES = 3;
-/** Values to try of `webhook` and of `group`. All kinds together can already fill `counterOf`'s 31 bits. */
+/** Values to try of `webhook` and of `group`. */
 const MAX_CANDIDATES = 7;
 /** The share of the suffering requests that a trait needs to be tried, and for `isIsolated`. */
 const MIN_SHARE = { candidate: 0.8, isolated: 0.9 } as const;
@@ -254,17 +254,16 @@ function counterOf(
   rows: readonly ComparedRow[],
   candidates: readonly Trait[],
 ): (traits: readonly Trait[]) => MatchCount {
-  const bitsOf = (isSet: (trait: Trait) => boolean): number =>
-    candidates.reduce((bits, trait) => 2 * bits + Number(isSet(trait)), 0);
-  const counts = new Map<number, number>();
+  // A key has a 1 in the place of each candidate that its rows have.
+  const counts = new Map<string, number>();
   for (const row of rows) {
-    const bits = bitsOf((trait) => has(row, trait));
-    counts.set(bits, (counts.get(bits) ?? 0) + row.count);
+    const key = candidates.map((trait) => (has(row, trait) ? '1' : '0')).join('');
+    counts.set(key, (counts.get(key) ?? 0) + row.count);
   }
   return (traits) => {
-    const wanted = bitsOf((trait) => traits.includes(trait));
+    const places = traits.map((trait) => candidates.indexOf(trait));
     const matching = sum(
-      [...counts].map(([bits, count]) => ((bits & wanted) === wanted ? count : 0)),
+      [...counts].map(([key, count]) => (places.every((at) => key[at] === '1') ? count : 0)),
     );
     return { count: sum(counts.values()), matching };
   };

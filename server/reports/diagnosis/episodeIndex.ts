@@ -1,7 +1,7 @@
 /** Finds the items near a time without scanning all: a month of log has thousands of episodes. */
 import type { Period } from './model';
 import { overlaps } from './periods';
-import { MOMENT_MS } from './tuning';
+import { TIME_SLACK_MS } from './tuning';
 
 const HOUR_MS = 3_600_000;
 /** A period that spans more hours is not indexed by hour, and counts as near everything. */
@@ -40,7 +40,7 @@ export class EpisodeIndex<T extends HasEpisode = HasEpisode> {
 
   /** All items that overlap the period, and some that are only near it, in the order added. */
   near({ since, until }: Period): readonly T[] {
-    const hours = hoursOf(since - MOMENT_MS, until + MOMENT_MS);
+    const hours = hoursOf(since - TIME_SLACK_MS, until + TIME_SLACK_MS);
     if (hours === undefined) return this.items;
     const positions = [...hours, 'long' as const].flatMap((hour) => this.byHour.get(hour) ?? []);
     return [...new Set(positions)].sort((a, b) => a - b).map((at) => this.items[at] as T);

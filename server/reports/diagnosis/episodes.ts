@@ -8,10 +8,10 @@ import {
   AFFECTED,
   CALM_BEFORE_MS,
   FEW_REQUESTS,
-  MOMENT_MS,
   PAUSE_MS,
   RISE,
   RISE_EVIDENCE,
+  TIME_SLACK_MS,
   WINDOW_MS,
 } from './tuning';
 
@@ -62,7 +62,7 @@ export function spanning(episodes: readonly Episode[]): Episode {
 /** Sorts episodes by time, and merges those that overlap. */
 export function mergeEpisodes(episodes: readonly Episode[]): Episode[] {
   const sorted = episodes.toSorted((a, b) => a.since - b.since);
-  return splitAtPauses(sorted, MOMENT_MS).map(spanning);
+  return splitAtPauses(sorted, TIME_SLACK_MS).map(spanning);
 }
 
 /** The median pause between these requests, weighted by its length, plus a margin. */

@@ -9,7 +9,7 @@ import { isHalfOrMore, isMost } from './rows';
 import type { SenderDemand } from './senderDemand';
 import { hasRisen } from './suspects';
 import type { Entry } from './timeline';
-import { MOMENT_MS, WINDOW_MS } from './tuning';
+import { TIME_SLACK_MS, WINDOW_MS } from './tuning';
 
 type Burst = Entry & { readonly demand: SenderDemand };
 
@@ -59,7 +59,7 @@ function runTogether(a: Entry, b: Entry): boolean {
   const bothMs =
     Math.min(a.episode.until, b.episode.until) - Math.max(a.episode.since, b.episode.since);
   const shorterMs = Math.min(lengthOf(a.episode), lengthOf(b.episode));
-  return distance(a, b, 'since') <= MOMENT_MS && isHalfOrMore(bothMs, shorterMs);
+  return distance(a, b, 'since') <= TIME_SLACK_MS && isHalfOrMore(bothMs, shorterMs);
 }
 
 /** Joining needs two large bursts, or only small ones. A single large one keeps its own entry and advice. */

@@ -11,11 +11,11 @@ import {
   CALM_MS,
   LASTING_MS,
   MIN_LOAD_SHARE,
-  MOMENT_MS,
   MUCH_TIME,
   REACTION_MS,
   REPEATS,
   ROUTINE_RATE,
+  TIME_SLACK_MS,
 } from './tuning';
 
 type Unjudged = Omit<SenderDemand, keyof Judgement>;
@@ -85,7 +85,7 @@ function asksAgain({ traffic, rows }: RateChange, input: PricedInput): boolean {
   const dates = input.isSummed === true ? undefined : datesOf(rows);
   // A counting query names only some objects, so guess: gets that end soon without a repeat are a backup.
   if (traffic.kind === 'get' && dates !== undefined) {
-    const lastsToEnd = dates.until >= (input.times?.until ?? 0) - MOMENT_MS;
+    const lastsToEnd = dates.until >= (input.times?.until ?? 0) - TIME_SLACK_MS;
     const seemsToRepeat =
       lastsToEnd || lengthOf(dates) >= LASTING_MS || rows.some(({ again }) => again);
     if (!seemsToRepeat) return false;

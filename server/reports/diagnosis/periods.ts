@@ -1,7 +1,7 @@
 /** Periods of time, and the counted rows in them. Each list of rows is in the order of its buckets. */
 import { firstIndex } from '../../common/firstIndex';
 import type { CountedRow, InputSpan, Period } from './model';
-import { CALM_BEFORE_MS, MOMENT_MS, WINDOW_MS } from './tuning';
+import { CALM_BEFORE_MS, TIME_SLACK_MS, WINDOW_MS } from './tuning';
 
 type Dated = Pick<CountedRow, 'first'>;
 
@@ -29,9 +29,9 @@ export function widened({ since, until }: Period, beforeMs: number, afterMs = be
   return { since: Math.max(0, since - beforeMs), until: until + afterMs };
 }
 
-/** Whether two periods meet, give or take `MOMENT_MS`: a log has a request only once it ends. */
+/** Whether two periods meet, give or take `TIME_SLACK_MS`: a log has a request only once it ends. */
 export const overlaps = (a: Period, b: Period): boolean =>
-  a.since <= b.until + MOMENT_MS && b.since <= a.until + MOMENT_MS;
+  a.since <= b.until + TIME_SLACK_MS && b.since <= a.until + TIME_SLACK_MS;
 
 /** The median by default. Picks the lower of two neighbours; undefined without values. */
 export function quantile(values: readonly number[], share = 0.5): number | undefined {

@@ -13,9 +13,10 @@ import {
   AFFECTED,
   FREQUENT_LINES,
   LASTING_MS,
+  MIN_EPISODE_MS,
   MIN_STATED_LINES,
-  MOMENT_MS,
   OBJECTIVE_MS,
+  TIME_SLACK_MS,
   WINDOW_MS,
 } from './tuning';
 
@@ -101,7 +102,7 @@ function findCauses(
     };
     return [
       ...symptoms.map((each) =>
-        causeOf(each, rowsWithin(lines, widened(each.episode, MOMENT_MS), input)),
+        causeOf(each, rowsWithin(lines, widened(each.episode, TIME_SLACK_MS), input)),
       ),
       // Answers that are too few for a symptom still say why others suffer.
       ...splitRows(reason.fault === 'etcd' ? rows : lines)
@@ -262,8 +263,10 @@ function findRefusals(
     const isExpected = affected.every(({ traffic, rows }) =>
       rows.every((row) => isExpectedRefusal(traffic, row)),
     );
-    if (isExpected) return splitRows(refusals, MOMENT_MS).some(isLong);
-    return dates === undefined || reason?.minCount !== undefined || lengthOf(dates) >= MOMENT_MS;
+    if (isExpected) return splitRows(refusals, TIME_SLACK_MS).some(isLong);
+    return (
+      dates === undefined || reason?.minCount !== undefined || lengthOf(dates) >= MIN_EPISODE_MS
+    );
   };
   return findSymptoms('refused', own, isOwn, span, reason).filter(lasts);
 }

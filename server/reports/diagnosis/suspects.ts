@@ -7,7 +7,15 @@ import { lengthOf, overlaps, rowsWithin, widened } from './periods';
 import { countOf, isHalfOrMore, isMost, meanMs } from './rows';
 import type { SenderDemand } from './senderDemand';
 import type { Symptom } from './symptoms';
-import { AFFECTED, FEW_REQUESTS, MOMENT_MS, PAUSE_MS, TIME_SHARE, WINDOW_MS } from './tuning';
+import {
+  AFFECTED,
+  FEW_REQUESTS,
+  MIN_EPISODE_MS,
+  PAUSE_MS,
+  TIME_SHARE,
+  TIME_SLACK_MS,
+  WINDOW_MS,
+} from './tuning';
 
 /** A sender whose requests became much more frequent. */
 export interface Rise {
@@ -27,7 +35,7 @@ export function risesIn(
 ): Rise[] {
   // A sender that rose much earlier is no suspect, unless the trouble ended when it stopped.
   const fitsInTime = ({ since, until, isToEnd }: Episode): boolean =>
-    since >= period.since - PAUSE_MS || (!isToEnd && until <= period.until + MOMENT_MS);
+    since >= period.since - PAUSE_MS || (!isToEnd && until <= period.until + TIME_SLACK_MS);
   return demands
     .filter((each) => hasRisen(each) && overlaps(each.episode, period) && fitsInTime(each.episode))
     .map((demand) => {
@@ -40,8 +48,8 @@ export function risesIn(
 
 /** Whether a rise began or ended with the trouble. Otherwise the sender's rate was steady all through it. */
 export const coincides = ({ demand: { episode } }: Rise, trouble: Period): boolean =>
-  episode.since >= trouble.since - MOMENT_MS ||
-  (!episode.isToEnd && episode.until <= trouble.until + MOMENT_MS);
+  episode.since >= trouble.since - TIME_SLACK_MS ||
+  (!episode.isToEnd && episode.until <= trouble.until + TIME_SLACK_MS);
 
 /** The measured time of a sender's extra requests, up to the end of the period. */
 function extraTimeUntilEnd({ episode, extraTime }: SenderDemand, { until }: Period): number {
@@ -100,7 +108,7 @@ const isThrottled = (demand: SenderDemand, symptom: Symptom): boolean =>
 /** Whether others suffer for more than a moment. In a short stall, any sender may take most time. */
 const harmsOthers = (demand: SenderDemand, symptom: Symptom): boolean =>
   symptom.count - ownCount(demand, symptom) >= FEW_REQUESTS &&
-  (symptom.kind !== 'slow' || lengthOf(symptom.episode) >= MOMENT_MS);
+  (symptom.kind !== 'slow' || lengthOf(symptom.episode) >= MIN_EPISODE_MS);
 
 /** A suspect explains its own 429s if its load is large, and others' if it caused at least the rejected work. */
 function mayThrottle(suspect: SenderDemand, symptom: Symptom, input: PricedInput): boolean {
@@ -123,14 +131,14 @@ function coversMost(
   symptom: Symptom,
   input: PricedInput,
 ): boolean {
-  const lingersMs = Math.max(MOMENT_MS, (1000 * top.time) / countOf(top.rows));
+  const lingersMs = Math.max(TIME_SLACK_MS, (1000 * top.time) / countOf(top.rows));
   const meanwhile = affectedIn(widened(episode, WINDOW_MS, lingersMs), symptom, input);
   return isHalfOrMore(countOf(meanwhile), symptom.count);
 }
 
 /** Whether the symptom began before the rise. Earlier slowness counts if it was over half as bad as during it. */
 function roseTooLate(rise: Period, symptom: Symptom, span: InputSpan): boolean {
-  const before = { since: symptom.episode.since, until: rise.since - MOMENT_MS };
+  const before = { since: symptom.episode.since, until: rise.since - TIME_SLACK_MS };
   const early = lengthOf(before) > 0 ? affectedIn(before, symptom, span) : [];
   if (countOf(early) < AFFECTED.count) return false;
   return symptom.kind !== 'slow' || isMost(meanMs(early), meanMs(affectedIn(rise, symptom, span)));

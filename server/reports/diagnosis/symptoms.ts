@@ -31,13 +31,14 @@ import {
   AFFECTED,
   CALM_BEFORE_MS,
   LASTING_MS,
+  MIN_EPISODE_MS,
   MIN_SLOW_MS,
-  MOMENT_MS,
   OBJECTIVE_MS,
   PAUSE_MS,
   REACTION_MS,
   RISE,
   SLOWDOWN,
+  TIME_SLACK_MS,
   WINDOW_MS,
 } from './tuning';
 
@@ -157,7 +158,7 @@ const hitsIn = ({ affected }: Symptom): Hit[] =>
 /** The parts of a symptom before and after its longest pause, if each could be an incident. */
 export function partsAroundPause(symptom: Symptom, span: InputSpan): Symptom[] {
   const hits = hitsIn(symptom).sort((a, b) => a.since - b.since);
-  const runs = splitAtPauses(hits, Math.max(MOMENT_MS, span.bucketMs));
+  const runs = splitAtPauses(hits, Math.max(TIME_SLACK_MS, span.bucketMs));
   const pauses = runs.slice(1).map((run, i) => run[0].since - (runs[i]?.at(-1)?.until ?? 0));
   const at = pauses.indexOf(Math.max(...pauses)) + 1;
   const parts = [runs.slice(0, at).flat(), runs.slice(at).flat()];
@@ -194,7 +195,7 @@ function symptomOf(kind: Symptom['kind'], hits: readonly Hit[], span: InputSpan)
   const rows = hits.map(({ row }) => row).sort(byTime);
   const dated = datesOf(rows) ?? { since: 0, until: 0 };
   const until = kind === 'slow' ? undefined : endOfFailures(affected, dated, span);
-  const fillsItsBuckets = isHalfOrMore(filledShare(dated, span, MOMENT_MS));
+  const fillsItsBuckets = isHalfOrMore(filledShare(dated, span, MIN_EPISODE_MS));
   return {
     kind,
     affected,
@@ -226,7 +227,7 @@ function endOfFailures(
   if (servedAt !== undefined) return servedAt - until > WINDOW_MS ? servedAt : undefined;
   // Without that proof, the failures go on only if the input ends before the next try is due.
   const inputEnd = span.times?.until ?? Infinity;
-  return inputEnd <= until + Math.max(MOMENT_MS, backOffMs) ? inputEnd : undefined;
+  return inputEnd <= until + Math.max(TIME_SLACK_MS, backOffMs) ? inputEnd : undefined;
 }
 
 /** The most frequent error message among those that the table of reasons lacks. */
@@ -264,7 +265,8 @@ function findSlowness(traffic: readonly Traffic[], pace: Pace, span: CountedInpu
     const windows = new Set(rows.map(({ first }) => pace.at(first)).filter((each) => each.isSlow));
     const lasts =
       span.times === undefined ||
-      (lengthOf(episode) >= MOMENT_MS && (windows.size > 1 || span.bucketMs >= MOMENT_MS));
+      (lengthOf(episode) >= MIN_EPISODE_MS &&
+        (windows.size > 1 || span.bucketMs >= MIN_EPISODE_MS));
     return lasts || countOf(lateRows(affected)) >= AFFECTED.count;
   };
   return findSymptoms('slow', timed, isAffected, span)

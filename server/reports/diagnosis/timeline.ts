@@ -17,10 +17,10 @@ import {
   CALM_BEFORE_MS,
   FEW_REQUESTS,
   HUGE_LIST_MS,
-  MOMENT_MS,
   MUCH_TIME,
   OBJECTIVE_MS,
   TIME_SHARE,
+  TIME_SLACK_MS,
 } from './tuning';
 
 const KINDS = ['incident', 'burst', 'habit'] as const;
@@ -128,7 +128,7 @@ function joinOrdinaryWork(loads: readonly Entry[]): Entry[] {
       return { since, until: sender === 'kubernetes' ? since : until, entry };
     });
     periods.sort((a, b) => a.since - b.since);
-    return splitAtPauses(periods, MOMENT_MS);
+    return splitAtPauses(periods, TIME_SLACK_MS);
   });
   const joined = runs.map((run) => {
     const entries = run.map(({ entry }) => entry);

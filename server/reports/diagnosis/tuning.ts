@@ -2,8 +2,10 @@
 
 /** The server's response times are judged in windows of this length, however long the input is. */
 export const WINDOW_MS = 5000;
-/** Shorter slowness or refusals are ignored, and times this close count as the same. */
-export const MOMENT_MS = 10_000;
+/** Anything shorter is too brief to show a trend: a healthy server also stalls for a few seconds. */
+export const MIN_EPISODE_MS = 10_000;
+/** Times this close count as the same: requests are counted in buckets, and logged only when they end. */
+export const TIME_SLACK_MS = 10_000;
 /** A longer pause ends an episode. */
 export const PAUSE_MS = 60_000;
 /** An episode is compared with this much time before it. */

@@ -25,11 +25,11 @@ import {
   AFFECTED,
   CALM_BEFORE_MS,
   CALM_MS,
-  MOMENT_MS,
   OBJECTIVE_MS,
   REACTION_MS,
   REPEATS,
   ROUTINE_RATE,
+  TIME_SLACK_MS,
   WARM_UP_MS,
 } from '../diagnosis/tuning';
 import { explainAnswers } from './countedReasons';
@@ -61,7 +61,7 @@ export function scrapedTraffic(
   const start = restartedAt ?? CALM_BEFORE_MS;
   const first = start + (isStarting(group) ? 0 : 2 * REACTION_MS);
   const length = 1000 * (period?.seconds ?? ASSUMED_SECONDS);
-  const since = restartedAt === undefined ? first : start - MOMENT_MS;
+  const since = restartedAt === undefined ? first : start - TIME_SLACK_MS;
   const span: InputSpan = {
     bucketMs: length,
     isSummed: true,

@@ -8,7 +8,7 @@ import type { AuditAdvice } from '../../../protocol/audit';
 import { ADVICE } from '../../cost/commonAdvice';
 import { LEASES } from '../../diagnosis/model';
 import { isHalfOrMore, isMost } from '../../diagnosis/rows';
-import { FEW_REQUESTS, MOMENT_MS } from '../../diagnosis/tuning';
+import { FEW_REQUESTS } from '../../diagnosis/tuning';
 import { requestedResourceOf } from '../../serving/parseRequest';
 import { hasSelector, isEvents, readsCollection } from '../count/requestShape';
 import type { CostModel } from '../rank/costModel';
@@ -22,6 +22,8 @@ const MANY_LISTS = 20;
 const MANY_INSTANCES = 4;
 /** An informer that ends this many watches early is not resuming them. */
 const MANY_WATCHES = 10;
+/** Watches that end within this time on average are reopened too often. Longer ones pile up. */
+const QUICK_WATCH_MS = 10_000;
 
 interface AdviceInput {
   readonly ranked: RankedRow;
@@ -261,9 +263,8 @@ export function adviseSmallReads(
   { category }: RankedProgram,
 ): AuditAdvice {
   if (category === 'kubernetes') return FIND_WORKLOAD;
-  // Watches that stay open pile up. Those that end within moments are reopened too often.
   const stayOpen =
-    !isHalfOrMore(shortWatches, processed) || shortWatchMs > MOMENT_MS * shortWatches;
+    !isHalfOrMore(shortWatches, processed) || shortWatchMs > QUICK_WATCH_MS * shortWatches;
   if (shape.verb === 'watch' && stayOpen) return advice(ADVICE.closeWatches);
   if (shape.verb === 'watch') return advice(ADVICE.keepWatches);
   if (shape.kind === 'other' || shape.kind === 'stream') return SLOW_DOWN;

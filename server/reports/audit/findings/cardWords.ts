@@ -10,7 +10,7 @@ import { kindsText, kindText } from '../../diagnosis/kindsText';
 import type { CountedRow, Period } from '../../diagnosis/model';
 import { datesOf, lengthOf } from '../../diagnosis/periods';
 import { countOf, meanMs } from '../../diagnosis/rows';
-import { FEW_REQUESTS, MOMENT_MS } from '../../diagnosis/tuning';
+import { FEW_REQUESTS, MIN_EPISODE_MS, TIME_SLACK_MS } from '../../diagnosis/tuning';
 import { accountName } from '../count/identifyCaller';
 import type { RequestShape } from '../count/requestShape';
 import type { RankedProgram } from '../rank/rankPrograms';
@@ -79,7 +79,7 @@ export function paceText(rows: readonly CountedRow[], count = countOf(rows)): st
   const ms = dates === undefined ? 0 : lengthOf(dates);
   if (count === 1) return 'once';
   if (count < FEW_REQUESTS || ms === 0) return counted(count, 'time');
-  if (ms < MOMENT_MS) return `${counted(count, 'time')} in ${duration(ms)}`;
+  if (ms < MIN_EPISODE_MS) return `${counted(count, 'time')} in ${duration(ms)}`;
   const pauseMs = ms / (count - 1);
   if (Math.round(1000 / pauseMs) === 2) return 'twice a second';
   // Choose the unit in which rounding loses little: 1.3 a second is 78 a minute.
@@ -104,7 +104,7 @@ export function harmFigure(
     if (rows.length === 0) continue;
     // The card has the client's time, and the chart marks that of the harm, which may begin later.
     const since = datesOf(rows)?.since ?? 0;
-    const isLater = since - demand.episode.since > MOMENT_MS;
+    const isLater = since - demand.episode.since > TIME_SLACK_MS;
     const from = isLater ? ` from ${clockOf(demand.episode, log)(since)}` : '';
     return `${counted(countOf(rows), 'request')} of others ${outcomeText(kind, meanMs(rows))}${from}`;
   }

@@ -9,7 +9,7 @@ import { kindText } from '../../diagnosis/kindsText';
 import type { Period } from '../../diagnosis/model';
 import { bucketStart, lengthOf, rowsWithin } from '../../diagnosis/periods';
 import { countOf } from '../../diagnosis/rows';
-import { MOMENT_MS } from '../../diagnosis/tuning';
+import { MIN_EPISODE_MS } from '../../diagnosis/tuning';
 import { episodeText, sinceText } from './cardWords';
 import type { CauseContext, FindingContext } from './findingContext';
 import { subjectText } from './mainRequests';
@@ -54,7 +54,7 @@ const lastEpisode = ({ episodes, episode }: RecurringCause): Episode => episodes
 function findDrop({ cause, times, bucketMs }: CauseContext): Drop | undefined {
   const last = lastEpisode(cause);
   const after = { since: bucketStart(last.until, bucketMs) + bucketMs, until: times?.until ?? 0 };
-  if (cause.kind !== 'client' || last.isToEnd || lengthOf(after) < MOMENT_MS) return undefined;
+  if (cause.kind !== 'client' || last.isToEnd || lengthOf(after) < MIN_EPISODE_MS) return undefined;
   const [{ traffic, rate }] = cause.demand.changes;
   const now = countOf(rowsWithin(traffic.rows, after, { bucketMs })) / secondsOf(after);
   return { during: rate, now };

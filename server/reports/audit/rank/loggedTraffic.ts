@@ -17,7 +17,13 @@ import {
 } from '../../diagnosis/model';
 import { lengthOf, quantile } from '../../diagnosis/periods';
 import { countOf, rowsOf } from '../../diagnosis/rows';
-import { AFFECTED, CALM_MS, HUGE_LIST_MS, MOMENT_MS, OBJECTIVE_MS } from '../../diagnosis/tuning';
+import {
+  AFFECTED,
+  CALM_MS,
+  HUGE_LIST_MS,
+  OBJECTIVE_MS,
+  TIME_SLACK_MS,
+} from '../../diagnosis/tuning';
 import { callerName } from '../count/identifyCaller';
 import {
   hasSelector,
@@ -274,9 +280,9 @@ function findStarts(traffic: readonly LoggedTraffic[]): number[] {
   const isStart = ({ at }: (typeof reads)[number], i: number): boolean => {
     const next = reads
       .slice(i, i + 4 * MIN_OWN_INFORMERS)
-      .filter((each) => each.at <= at + MOMENT_MS);
+      .filter((each) => each.at <= at + TIME_SLACK_MS);
     return new Set(next.map(({ resource }) => resource)).size >= MIN_OWN_INFORMERS;
   };
   const starts = reads.filter(isStart).map(({ at }) => at);
-  return starts.filter((at, i) => at - (starts[i - 1] ?? 0) > MOMENT_MS);
+  return starts.filter((at, i) => at - (starts[i - 1] ?? 0) > TIME_SLACK_MS);
 }
