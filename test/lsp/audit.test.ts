@@ -95,7 +95,7 @@ it("explains a logged request for the log's version", async () => {
   };
   for (const of of [null, source]) {
     const { summary, versionFrom } = await explain(of);
-    expect(summary.answer).toMatch(/1\.31.*from the audit log/);
+    expect(summary.answer).toMatch(/1\.31.*from the log/);
     expect(versionFrom).toEqual({ kind: 'auditLog' });
   }
 });

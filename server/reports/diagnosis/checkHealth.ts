@@ -40,11 +40,14 @@ export function checkHealth(
 
   const total = countOf(rows);
   const reportedErrors = rowsOf(symptoms.filter(({ kind }) => kind !== 'slow'));
+  const healthChecks = rowsOf(traffic.filter(({ kind }) => kind === 'healthCheck'));
   const checkErrors = (verb: string, isError: (row: CountedRow) => boolean): HealthCheck => {
     const count = countOf(rows.filter(isError));
     const share = shareText(count, total);
+    const probes = countOf(healthChecks.filter(isError));
+    const ofProbes = probes > 0 ? `, including ${counted(probes, 'health check')}` : '';
     if (count > AFFECTED.share * total || reportedErrors.some(isError))
-      return { status: 'trouble', text: `${thousands(count)} ${verb} (${share})` };
+      return { status: 'trouble', text: `${thousands(count)} ${verb} (${share})${ofProbes}` };
     const text = `${count === 0 ? 'none' : share} ${verb}`;
     return mayLackFailures
       ? { status: 'unknown', text: `${text} in these rows` }

@@ -95,7 +95,7 @@ function costMs(traffic: Traffic, pace: Pace, workShare: number, span: Throttled
 
 /** `timed` are the served lists with a duration, and `calm` those of them that nothing held up. */
 function listCostMs(
-  { listCost, repeats }: Traffic,
+  { listCost, repeats, timeoutMs }: Traffic,
   { timed, calm, workShare }: { timed: CountedRow[]; calm: CountedRow[]; workShare: number },
   pace: Pace,
   span: InputSpan,
@@ -104,7 +104,8 @@ function listCostMs(
   // Cap the cost of a rare list: one download over a slow line can take any time.
   const mostMs = repeats < REPEATS.object ? Math.min(maxMs, HUGE_LIST_MS) : maxMs;
   const bounded = (ms: number): number => Math.max(minMs, CALM_MS.watch, Math.min(mostMs, ms));
-  if (timed.length === 0) return bounded(guessMs);
+  // The server gives up on a list at its timeout.
+  if (timed.length === 0) return bounded(Math.min(guessMs, timeoutMs || Infinity));
   // A few lists at the edge of an incident are as slow as those within it.
   const calmAreFaster =
     calm.length >= FEW_REQUESTS && CLEARLY_LONGER * meanMs(calm) < meanMs(timed);

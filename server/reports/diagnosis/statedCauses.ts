@@ -1,13 +1,15 @@
 /** Step 3 of a diagnosis: what does the server say? */
 import { groupBy } from '../../common/groupBy';
+import { MAY_BE_OWN_TIMEOUT } from '../reasons/details';
 import type { Reason, StatedReason } from '../reasons/model';
 import { REASONS } from '../reasons/reasons';
 import { EpisodeIndex } from './episodeIndex';
 import { episodeOf, spanning, splitRows, type Episode } from './episodes';
 import { groupsOf } from './groups';
 import type { CountedInput, CountedRow, InputSpan, Traffic } from './model';
+import { findOwnTimeout } from './ownTimeout';
 import { byTime, datesOf, lengthOf, overlaps, rowsWithin, widened } from './periods';
-import { blamesServer, countOf, isMostOf, rowsOf, wasServed, withOutcome } from './rows';
+import { blamesServer, countOf, isMost, isMostOf, rowsOf, wasServed, withOutcome } from './rows';
 import { findSymptoms, latePart, type Symptom } from './symptoms';
 import {
   AFFECTED,
@@ -79,6 +81,7 @@ function findCauses(
     ({ kind, rows }) => kind !== 'healthCheck' && rows.some(blamesServer),
   );
   const allLines = new Set(input.statedLines);
+  for (const line of linesOfOwnTimeouts(input, unexplained)) allLines.delete(line);
   const answers = traffic.flatMap(({ rows }) => rows.filter(blamesServer));
   return [...groupBy([...answers, ...allLines], keyOf)].flatMap(([key, rows]) => {
     const reason = rows[0]?.stated?.reason;
@@ -111,6 +114,23 @@ function findCauses(
         .map((cause) => withSymptom(cause, unexplained.during(cause.episode))),
     ];
   });
+}
+
+/** The lines about a deadline that a client's own timeout explains: it is short, or nobody else suffers. */
+function linesOfOwnTimeouts(input: CountedInput, symptoms: EpisodeIndex<Symptom>): CountedRow[] {
+  const lines = input.statedLines?.filter(({ stated }) => stated?.detail === MAY_BE_OWN_TIMEOUT);
+  const failures = symptoms.items.filter(({ kind }) => kind === 'failing');
+  return failures
+    .flatMap(({ affected }) => affected)
+    .flatMap((own) => {
+      const limitMs = findOwnTimeout([own]);
+      if (limitMs === undefined) return [];
+      const episode = episodeOf(own.rows, input);
+      const suffering = symptoms.during(episode).flatMap(({ affected }) => affected);
+      const isAlone = suffering.every(({ traffic }) => traffic.sender === own.traffic.sender);
+      if (limitMs >= OBJECTIVE_MS.object && !isAlone) return [];
+      return rowsWithin(lines ?? [], widened(episode, limitMs + WINDOW_MS), input);
+    });
 }
 
 /** Joins a cause with the symptom it explains: log lines say why, and requests for how long. */
@@ -152,6 +172,9 @@ export function explains(cause: StatedCause, symptom: Symptom): boolean {
 /** Whether the symptom has the cause's time, and its resources or its only sender. An etcd fault reaches them all. */
 function reaches(cause: StatedCause, symptom: Symptom): boolean {
   if (!overlaps(cause.episode, symptom.episode)) return false;
+  // Each line about a slow step is the trace of one slow request.
+  if (cause.symptom === undefined && cause.stated.reason.step && symptom.kind === 'slow')
+    return isMost(cause.lines, symptom.count);
   const resources = new Set(cause.symptom?.affected.map(({ traffic }) => traffic.resource));
   // One damaged object stops only the requests for its resource.
   if (cause.stated.reason.fault === 'etcd' && resources.size !== 1) return true;

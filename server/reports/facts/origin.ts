@@ -39,11 +39,11 @@ export const isGiven = ({ kind }: FactOrigin): boolean => kind === 'flag' || kin
 /** The other kinds are their own nouns. */
 const NOUNS: Partial<Record<FactOrigin['kind'], string>> = {
   flag: '',
-  auditLog: 'audit log',
+  auditLog: 'log',
   assumed: 'default',
 };
 
-/** Names an origin, such as `context prod`, `--kubernetes-version` or `the audit log`. */
+/** Names an origin, such as `context prod`, `--kubernetes-version` or `the log`. */
 export function originName({ kind, name }: FactOrigin): string {
   const noun = NOUNS[kind] ?? kind;
   if (name !== undefined) return `${noun} ${cellText(name)}`.trim();

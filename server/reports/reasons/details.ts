@@ -23,10 +23,13 @@ export const CONNECTION_DETAILS: readonly Detail[] = [
   [/bad status from \S+ 40[13]/, 'it refuses the API server'],
 ];
 
+/** etcd's client logs the same line for a slow etcd as for a request whose own time ran out. */
+export const MAY_BE_OWN_TIMEOUT = 'etcd is slow, or their timeout is short';
+
 export const ETCD_TIMEOUT_DETAILS: readonly Detail[] = [
   [/due to previous leader failure/, 'possibly after a leader failed'],
   [/due to connection lost/, 'possibly members lost their connection'],
-  [/etcd-client.*code = DeadlineExceeded/, 'etcd is slow, or their timeout is short'],
+  [/etcd-client.*code = DeadlineExceeded/, MAY_BE_OWN_TIMEOUT],
 ];
 
 export const RAFT_DETAILS: readonly Detail[] = [

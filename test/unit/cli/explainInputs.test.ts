@@ -203,6 +203,6 @@ describe('the version', () => {
       ) + event('list', '/api/v1/pods', 'lark', 'lark/1');
     const { printed, said } = await run(['audit', '-', '--keys=pods=1234'], log);
     expect(printed).toMatch(/1,234 .* etcd .*lark/);
-    expect(said).toContain('this is for Kubernetes 1.30, from the audit log');
+    expect(said).toContain('this is for Kubernetes 1.30, from the log');
   });
 });

@@ -1,5 +1,5 @@
 /** Joins the events of a request's stages, in any order and from any number of files. */
-import type { LoggedRequest } from '../log/loggedRequest';
+import type { LoggedLine, LoggedRequest } from '../log/loggedRequest';
 import { copied } from './keep';
 import { SeenIds } from './seenIds';
 
@@ -10,6 +10,8 @@ export interface JoinedRequests {
   unanswered(request: LoggedRequest): void;
   /** Called once for each watch that ended, after `answered`. */
   watchEnded(request: LoggedRequest): void;
+  /** Gets the reason of a trace whose request is counted already. */
+  addLine(line: LoggedLine): void;
 }
 
 /** Far more than an API server has in flight. */
@@ -50,9 +52,8 @@ export class StageJoiner {
       this.keepTrace(request);
       return;
     }
-    if (this.traces.size > 0) this.traces.delete(id);
     this.forget(id);
-    this.addEnd(request, this.seen.add(id));
+    this.addEnd(this.traces.size > 0 ? this.withTrace(request) : request, this.seen.add(id));
   }
 
   /** Call it after the last event. */
@@ -68,8 +69,20 @@ export class StageJoiner {
     else this.joined.answered(row);
   }
 
+  /** An HTTP line states no reason, and an audit event names no validating webhook. */
+  private withTrace(request: LoggedRequest): LoggedRequest {
+    const stated = sureReasonOf(this.traces.get(request.id));
+    this.traces.delete(request.id);
+    const saysMore = request.stated === undefined || (!request.stated.name && stated?.name);
+    return stated && saysMore ? { ...request, stated } : request;
+  }
+
   private keepTrace(trace: LoggedRequest): void {
-    if (this.seen.has(trace.id)) return;
+    if (this.seen.has(trace.id)) {
+      const stated = sureReasonOf(trace);
+      if (stated?.reason.step) this.joined.addLine({ stated, at: trace.receivedAt ?? 0 });
+      return;
+    }
     const copy = { ...detached(trace), stage: trace.stage };
     this.traces.set(copy.id, copy);
     if (this.traces.size > MAX_TRACES) this.countTraces();
@@ -113,6 +126,10 @@ export class StageJoiner {
     }
   }
 }
+
+/** A trace shows a late watch cache only by the time of a step, which a stalled etcd gives too. */
+const sureReasonOf = (trace: LoggedRequest | undefined): LoggedRequest['stated'] =>
+  trace?.stated?.reason.fault === 'watchCache' ? undefined : trace?.stated;
 
 function detached(request: LoggedRequest): LoggedRequest {
   return {

@@ -37,9 +37,10 @@ import {
   type MainObject,
   type MainRequests,
 } from './mainRequests';
-import { findOwnTimeout, ownTimeoutText } from './ownTimeout';
+import { findOwnTimeout, ownTimeoutText } from '../../diagnosis/ownTimeout';
 import {
   commonestStatus,
+  statusesText,
   countStatuses,
   programFinding,
   requestsEvidence,
@@ -208,7 +209,7 @@ function describeRefused(main: MainRequests, context: CauseContext): DescribedPr
     kind: 'refused',
     title: [`keeps failing to ${actionText(row.shape)}`],
     figures: [requestsFigure(main, 'request')],
-    behavior: `sends ${thousands(countOf(refused))} × ${row.shape.verb} ${targetText(row.shape)} that the server refuses with ${status}`,
+    behavior: `sends ${thousands(countOf(refused))} × ${row.shape.verb} ${targetText(row.shape)} that the server refuses with ${statusesText(refused)}`,
     advice: isOwnConflict ? FIND_CHANGE : adviseRefused(status, row),
   };
   return withStatedReason(refusal, refused, context);

@@ -27,8 +27,8 @@ import { demandText } from './describeDemand';
 import { risersText } from './describeRisers';
 import { changedObject, inWholeMs, keptEpisodes } from './describeTimes';
 import type { CauseContext, FindingContext } from './findingContext';
-import { findOwnTimeout, ownTimeoutText } from './ownTimeout';
-import { commonestStatus, wordingOf } from './programFinding';
+import { findOwnTimeout, ownTimeoutText } from '../../diagnosis/ownTimeout';
+import { countStatuses, statusesText, wordingOf } from './programFinding';
 
 export function describeEntry(
   entry: RecurringEntry,
@@ -75,7 +75,6 @@ function symptomsText(
   const [{ kind, affected }] = symptoms;
   const rows = rowsOf(symptoms);
   const count = thousands(countOf(rows));
-  const status = commonestStatus(rows);
   if (kind === 'slow') {
     const ms = meanMs(rows);
     if (Number.isNaN(ms)) return `${count} were slow`;
@@ -88,9 +87,12 @@ function symptomsText(
     const objects = isMostOf(rowsOf(ofMainResource), rows)
       ? ` for ${briefObjectsText(context.rowOf(main).shape)}`
       : '';
-    return `${senders > 1 ? `${senders} senders` : count} got ${status}${objects}`;
+    return `${senders > 1 ? `${senders} senders` : count} got ${statusesText(rows)}${objects}`;
   }
   const requests = isBrief ? count : `${count} requests`;
+  const statuses = countStatuses(rows).map(([status]) => status);
+  const [status = 0] = statuses;
+  if (statuses.length > 1 && statuses.some((each) => each >= 400)) return `${requests} failed`;
   if (status === 504) return `${requests} timed out`;
   return `${requests} got ${status < 400 ? 'no answer' : status}`;
 }

@@ -27,7 +27,7 @@ import { isAfterStart, timeEvidence, timesOf, writeText } from './describeTimes'
 import { describeVictim } from './describeVictim';
 import type { CauseContext, FindingContext } from './findingContext';
 import { findMainObject, findMainRequests } from './mainRequests';
-import { findOwnTimeout, ownTimeoutText } from './ownTimeout';
+import { findOwnTimeout, ownTimeoutText } from '../../diagnosis/ownTimeout';
 import { wordingOf, type UntimedFinding } from './programFinding';
 
 const REVIEW_CHANGE =

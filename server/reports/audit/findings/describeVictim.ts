@@ -12,9 +12,10 @@ import { actionText } from './cardWords';
 import { largestClientThenText } from './describeDemand';
 import { changedObject, writeText } from './describeTimes';
 import type { CauseContext } from './findingContext';
-import { findOwnTimeout, ownTimeoutText } from './ownTimeout';
+import { findOwnTimeout, ownTimeoutText } from '../../diagnosis/ownTimeout';
 import {
   commonestStatus,
+  statusesText,
   programFinding,
   requestsEvidence,
   statusEvidence,
@@ -114,9 +115,10 @@ function describeRefused(victims: Victims, context: CauseContext): DescribedProg
   const [{ traffic, rows }] = victims.symptom.affected;
   const row = context.rowOf(traffic);
   const status = commonestStatus(rows);
+  const statuses = statusesText(victims.symptom.rows);
   const [get, got] = traffic.hasExpired
     ? ['end at once', 'ended at once']
-    : [`get ${status}`, `got ${status}`];
+    : [`get ${statuses}`, `got ${statuses}`];
   return {
     kind: 'refused',
     title: [`${victims.areSeveral ? 'fail' : 'fails'} to ${actionText(row.shape)}`],

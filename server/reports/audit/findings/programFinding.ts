@@ -115,6 +115,12 @@ export const countStatuses = (rows: readonly CountedRow[]): Total<number>[] =>
 export const commonestStatus = (rows: readonly CountedRow[]): number =>
   countStatuses(rows)[0]?.[0] ?? 0;
 
+/** Such as `403 or 401`, the commonest first. */
+export const statusesText = (rows: readonly CountedRow[]): string =>
+  countStatuses(rows)
+    .map(([status]) => status)
+    .join(' or ');
+
 const EXPIRED =
   'Each ends at once, as a watch does whose resourceVersion has expired. The log has 200 for the 410 Gone inside it.';
 

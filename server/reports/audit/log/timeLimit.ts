@@ -5,8 +5,6 @@ import { parseGoDuration } from './forms/times';
 export const REQUEST_TIMEOUT_MS = 60_000;
 /** A request that the server cuts off ends in the log within this time. */
 const CUT_OFF_DELAY_MS = 2000;
-/** A quicker list does not count as cut off, whatever timeout it asked for. */
-const MIN_CUT_OFF_MS = 1000;
 
 /** The limit that a client sets in its request, in milliseconds. */
 export const askedTimeoutMs = (uri: string): number | undefined =>
@@ -17,7 +15,6 @@ export const askedTimeoutMs = (uri: string): number | undefined =>
  * a list that it cuts off is logged with 200.
  */
 export function reachedTimeLimit(uri: string, ms: number): number | undefined {
-  if (ms < MIN_CUT_OFF_MS) return undefined;
   const askedMs = askedTimeoutMs(uri) || Infinity;
   if (ms >= askedMs) return askedMs;
   // A list that goes on for longer than the default limit shows that the server allows more.

@@ -49,7 +49,7 @@ describe('the version', () => {
     [1, '1.31', 1, 'from context prod'],
     [2, '1.33', 2, 'from scrape m.txt'],
     [3, '1.34', 2, 'from manifest api.yaml'],
-    [4, '1.35', 0, 'from the audit log'],
+    [4, '1.35', 0, 'from the log'],
     [5, '1.36', 4, 'from snapshot a.db'],
     [6, '1.38', undefined, 'assumed'],
   ])('comes from the best input without the first %i', (skipped, ...expected) => {

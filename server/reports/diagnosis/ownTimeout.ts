@@ -1,13 +1,14 @@
 /** Requests that end at the `timeout=` that their client sets. */
-import { duration } from '../../../common/text/time';
-import type { CountedRow } from '../../diagnosis/model';
-import { countOf, hasFailed, msPerRequest } from '../../diagnosis/rows';
-import type { Affected } from '../../diagnosis/symptoms';
-import { REQUEST_TIMEOUT_MS } from '../log/timeLimit';
-import { NEARLY_ALL } from './mainRequests';
+import { duration } from '../../common/text/time';
+import type { CountedRow } from './model';
+import { countOf, hasFailed, msPerRequest } from './rows';
+import type { Affected } from './symptoms';
+import { REQUEST_TIMEOUT_MS } from '../audit/log/timeLimit';
 
 /** A client's clock starts before the server's, and the server takes a moment to notice the end. */
 const TOLERANCE = { earlyShare: 0.1, lateMs: 2000 } as const;
+/** A title speaks of all failures, so it needs this share. */
+const NEARLY_ALL = 0.9;
 
 /** The `timeout=` of the first group in milliseconds, if nearly all failures came when it ran out. */
 export function findOwnTimeout(requests: readonly Affected[]): number | undefined {
