@@ -1,12 +1,10 @@
 /** Requests that end at the `timeout=` that their client sets. */
 import { duration } from '../../common/text/time';
+import { CUT_OFF_DELAY_MS, EARLIEST_END, REQUEST_TIMEOUT_MS } from '../audit/log/timeLimit';
 import type { CountedRow } from './model';
 import { countOf, hasFailed, msPerRequest } from './rows';
 import type { Affected } from './symptoms';
-import { REQUEST_TIMEOUT_MS } from '../audit/log/timeLimit';
 
-/** A client's clock starts before the server's, and the server takes a moment to notice the end. */
-const TOLERANCE = { earlyShare: 0.1, lateMs: 2000 } as const;
 /** A title speaks of all failures, so it needs this share. */
 const NEARLY_ALL = 0.9;
 
@@ -17,8 +15,8 @@ export function findOwnTimeout(requests: readonly Affected[]): number | undefine
   const isAtLimit = (row: CountedRow): boolean => {
     const ms = msPerRequest(row);
     // Only a 504 or no answer (status 0) may come early. Any other early error is the server's own.
-    const earlyShare = row.status === 504 || row.status === 0 ? TOLERANCE.earlyShare : 0;
-    return ms >= (1 - earlyShare) * limitMs && ms <= limitMs + TOLERANCE.lateMs;
+    const earliest = row.status === 504 || row.status === 0 ? EARLIEST_END : 1;
+    return ms >= earliest * limitMs && ms <= limitMs + CUT_OFF_DELAY_MS;
   };
   const failed = requests.flatMap(({ rows }) => rows.filter(hasFailed));
   const timedOut = requests

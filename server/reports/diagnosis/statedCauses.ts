@@ -9,7 +9,18 @@ import { groupsOf } from './groups';
 import type { CountedInput, CountedRow, InputSpan, Traffic } from './model';
 import { findOwnTimeout } from './ownTimeout';
 import { byTime, datesOf, lengthOf, overlaps, rowsWithin, widened } from './periods';
-import { blamesServer, countOf, isMost, isMostOf, rowsOf, wasServed, withOutcome } from './rows';
+import {
+  blamesServer,
+  countOf,
+  hasFailed,
+  isMost,
+  isMostOf,
+  meanMs,
+  msPerRequest,
+  rowsOf,
+  wasServed,
+  withOutcome,
+} from './rows';
 import { findSymptoms, latePart, type Symptom } from './symptoms';
 import {
   AFFECTED,
@@ -116,9 +127,13 @@ function findCauses(
   });
 }
 
-/** The lines about a deadline that a client's own timeout explains: it is short, or nobody else suffers. */
+const failedLate = (row: CountedRow): boolean =>
+  hasFailed(row) && msPerRequest(row) >= OBJECTIVE_MS.object;
+
+/** The lines about a deadline that a client's own timeout explains, because no other client suffers then. */
 function linesOfOwnTimeouts(input: CountedInput, symptoms: EpisodeIndex<Symptom>): CountedRow[] {
   const lines = input.statedLines?.filter(({ stated }) => stated?.detail === MAY_BE_OWN_TIMEOUT);
+  if (!lines?.length) return [];
   const failures = symptoms.items.filter(({ kind }) => kind === 'failing');
   return failures
     .flatMap(({ affected }) => affected)
@@ -126,10 +141,17 @@ function linesOfOwnTimeouts(input: CountedInput, symptoms: EpisodeIndex<Symptom>
       const limitMs = findOwnTimeout([own]);
       if (limitMs === undefined) return [];
       const episode = episodeOf(own.rows, input);
-      const suffering = symptoms.during(episode).flatMap(({ affected }) => affected);
-      const isAlone = suffering.every(({ traffic }) => traffic.sender === own.traffic.sender);
-      if (limitMs >= OBJECTIVE_MS.object && !isAlone) return [];
-      return rowsWithin(lines ?? [], widened(episode, limitMs + WINDOW_MS), input);
+      // A short timeout also runs out on a healthy etcd, so only others' late failures count then.
+      const counts = (rows: readonly CountedRow[]): boolean =>
+        limitMs >= OBJECTIVE_MS.object || rows.some(failedLate);
+      const waits = symptoms
+        .during(episode)
+        .flatMap(({ affected }) => affected)
+        .filter(({ traffic, rows }) => traffic.sender !== own.traffic.sender && counts(rows))
+        .map(({ rows }) => widened(episodeOf(rows, input), 0, meanMs(rows) || 0));
+      return rowsWithin(lines, widened(episode, limitMs + WINDOW_MS), input).filter(
+        ({ first, last }) => !waits.some((wait) => overlaps(wait, { since: first, until: last })),
+      );
     });
 }
 

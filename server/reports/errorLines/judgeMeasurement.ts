@@ -1,7 +1,12 @@
 /** What the figures of one request show, and what its sender or the operator can do. */
 import { duration } from '../../common/text/time';
 import { isOwnRequest } from '../audit/log/loggedRequest';
-import { askedTimeoutMs, reachedTimeLimit, REQUEST_TIMEOUT_MS } from '../audit/log/timeLimit';
+import {
+  askedTimeoutMs,
+  EARLIEST_END,
+  reachedTimeLimit,
+  REQUEST_TIMEOUT_MS,
+} from '../audit/log/timeLimit';
 import { reasonById } from '../reasons/findReason';
 import { readField } from './cleanPaste';
 import type { Measurement, Phase } from './readMeasurements';
@@ -14,8 +19,6 @@ export const SLOW_ETCD_MS = 100;
 const LARGE_BYTES = 1e6;
 /** A large range that etcd reads more slowly than this has also waited. */
 const MIN_BYTES_PER_MS = 5000;
-/** A client's clock starts before the server's, so it may hang up at this share of its timeout. */
-const EARLIEST_END = 0.9;
 
 type Verdict = readonly [meaning: string, advice: string];
 
@@ -107,7 +110,7 @@ export function judgeOwnTimeout(uri: string, tookMs = Infinity): Verdict | undef
     return undefined;
   return [
     `The request sets its own timeout of ${duration(limitMs)}.`,
-    'Raise it if it is too short for this request. Otherwise, check the API server, etcd and the network at that time.',
+    'If the timeout is too short for this request, raise it. Otherwise, check the API server, etcd and the network at that time.',
   ];
 }
 

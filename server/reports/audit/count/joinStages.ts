@@ -73,8 +73,13 @@ export class StageJoiner {
   private withTrace(request: LoggedRequest): LoggedRequest {
     const stated = sureReasonOf(this.traces.get(request.id));
     this.traces.delete(request.id);
-    const saysMore = request.stated === undefined || (!request.stated.name && stated?.name);
-    return stated && saysMore ? { ...request, stated } : request;
+    if (stated === undefined) return request;
+    const { stated: own, code = 200 } = request;
+    // A slow step is not why a request failed, and another reason must not replace the answer's.
+    const saysMore = own
+      ? own.reason === stated.reason && own.name === ''
+      : code < 400 || stated.reason.step === undefined;
+    return saysMore ? { ...request, stated } : request;
   }
 
   private keepTrace(trace: LoggedRequest): void {

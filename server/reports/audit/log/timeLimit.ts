@@ -4,7 +4,9 @@ import { parseGoDuration } from './forms/times';
 /** The default of `--request-timeout`. It applies to all but watches and other streams. */
 export const REQUEST_TIMEOUT_MS = 60_000;
 /** A request that the server cuts off ends in the log within this time. */
-const CUT_OFF_DELAY_MS = 2000;
+export const CUT_OFF_DELAY_MS = 2000;
+/** A client's clock starts before the server's, so it may hang up at this share of its timeout. */
+export const EARLIEST_END = 0.9;
 
 /** The limit that a client sets in its request, in milliseconds. */
 export const askedTimeoutMs = (uri: string): number | undefined =>

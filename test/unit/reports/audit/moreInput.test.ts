@@ -46,6 +46,16 @@ describe('lines about an exceeded deadline', () => {
     const { findings } = await reportOn(gets, gets);
     expect(findings[0]?.title).toMatch(/^Requests to etcd time out/);
   });
+
+  it('blame etcd for an outage that also ends the requests of an impatient client', async () => {
+    const gets = [
+      ...failing('wren', `get ${YARD}/services/web?timeout=900ms`, 901),
+      ...failing('heron', `get ${YARD}/services/shed?timeout=5s`, 5001),
+      ...failing('stork', `get ${YARD}/services/barn?timeout=5s`, 5001),
+    ];
+    const { findings } = await reportOn(gets, gets);
+    expect(findings[0]?.title).toMatch(/^Requests to etcd time out/);
+  });
 });
 
 describe('traces that name a slow webhook', () => {
@@ -61,6 +71,16 @@ describe('traces that name a slow webhook', () => {
     const { findings, total } = await reportOn(events);
     expect(findings.map(({ title }) => title)).toEqual([expect.stringContaining('gate.test')]);
     expect(total.requests).toBe((await reportOn(writes)).total.requests);
+  });
+
+  it.each([
+    [500, reasonOfLine('etcdserver: request timed out')],
+    [403, undefined],
+  ])('do not replace the reason of a %i', async (code, own) => {
+    const failed = writes.map((each) => ({ ...each, code, stated: own }));
+    const { findings } = await reportOn(failed);
+    expect(findings).not.toEqual([]);
+    expect((await reportOn([...traces, ...failed])).findings).toEqual(findings);
   });
 });
 

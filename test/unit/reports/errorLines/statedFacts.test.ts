@@ -376,6 +376,10 @@ describe('a failed request', () => {
     expect(answer(text)).not.toMatch(/60 s|smaller pages|does not say why/);
   });
 
+  it('names the timeout in the advice for a list that it cut off', () => {
+    expect(answer(http('?timeout=300ms', '340ms', 200))).toContain('If the timeout is too short');
+  });
+
   it.each([
     http('?timeout=30s', '2s', 504),
     abort('?timeout=5m'),
