@@ -1,5 +1,5 @@
 /** Checks on real etcds that the watch cache serves the stored data, with few requests. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { utf8, utf8Lossy } from '../../server/common/bytes';
 import { connect } from '../../server/etcd/connect';
 import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
@@ -267,7 +267,7 @@ describe('consistent reads of a watch cache', () => {
     const now = (): number => Date.now() + (turn++ % 2 === 0 ? day : -day);
     const demo = await startDemoEtcd();
     const reader = connect({ endpoints: [demo.endpoint] });
-    const clock = { now, monotonic: () => performance.now() };
+    const clock = { now, monotonic: vi.fn(() => performance.now()) };
     let blockMs = longBlockMs;
     const { cache } = cacheRig({ etcd: reader, clock, blockTimeoutMs: () => blockMs });
     try {
@@ -283,7 +283,8 @@ describe('consistent reads of a watch cache', () => {
       await expect(cache.getList(listOptions(future))).rejects.toMatchObject({
         cause: { code: 'tooLargeResourceVersion' },
       });
-      expect(turn).toBeGreaterThan(0);
+      // Proves that the cache runs on this clock.
+      expect(clock.monotonic).toHaveBeenCalled();
     } finally {
       await cache.stop();
       reader.close();
