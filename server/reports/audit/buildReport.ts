@@ -109,7 +109,7 @@ export async function buildReport(
           ...found,
           entries: found.entries.filter(({ causes }) => causes.some(isStated)),
           causes: found.causes.filter(isStated),
-          senders: [],
+          demands: [],
         }
       : found;
   const ranked = rankPrograms(input.traffic, diagnosis, tally.span.timeline);
@@ -188,7 +188,7 @@ export async function buildReport(
 
 function oddityOf(programs: readonly RankedProgram[], model: CostModel): string | undefined {
   const [first, ...others] = programs.filter((program) =>
-    program.rows.some((ranked) => startsOver({ ranked, program, model, isHarmful: false })),
+    program.rows.some((ranked) => startsOver({ ranked, program, model, hasFinding: false })),
   );
   const more = others.length > 0 ? `, as in ${counted(others.length, 'more program')}` : '';
   return first && `an informer of ${first.name} keeps starting over${more}`;
@@ -238,7 +238,8 @@ function adviser(model: CostModel): ProgramLayout['advise'] {
   const known = new Map<TallyRow, string>();
   return (ranked, program) => {
     const line =
-      known.get(ranked.row) ?? adviceLine(adviseRead({ ranked, program, model, isHarmful: false }));
+      known.get(ranked.row) ??
+      adviceLine(adviseRead({ ranked, program, model, hasFinding: false }));
     known.set(ranked.row, line);
     return line;
   };

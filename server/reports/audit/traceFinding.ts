@@ -6,7 +6,7 @@ import { compareVictim, extraWork, type RateChange } from '../diagnosis/changes'
 import type { RecurringCause } from '../diagnosis/diagnose';
 import { totalsOf } from '../diagnosis/groups';
 import type { RequestOutcome, Traffic } from '../diagnosis/model';
-import { isForOneObject } from '../diagnosis/pace';
+import { isForOneObject } from '../diagnosis/latency';
 import { rowsWithin } from '../diagnosis/periods';
 import type { SenderDemand } from '../diagnosis/senderDemand';
 import { isSlow } from '../diagnosis/symptoms';

@@ -8,6 +8,7 @@ import type { SenderDemand } from './senderDemand';
 import type { StatedCause } from './statedCauses';
 import type { Symptom } from './symptoms';
 
+/** A sender whose load is needless or does harm. It may also be a Kubernetes component. */
 export interface ClientCause {
   readonly kind: 'client';
   readonly demand: SenderDemand;

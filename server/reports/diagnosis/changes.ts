@@ -1,6 +1,6 @@
-/** Step 4 of a diagnosis: compares requests with the time before. */
+/** Part of step 4: what changed? Compares request rates with the time before, and finds configuration writes. */
 import { sum } from '../../common/sum';
-import type { Demand } from './demand';
+import type { TrafficCost } from './trafficCost';
 import { episodeOf } from './episodes';
 import type { CountedInput, CountedRow, Period, Traffic } from './model';
 import {
@@ -17,8 +17,8 @@ import { PAUSE_MS, RISE, WINDOW_MS } from './tuning';
 
 /** An input, with the estimated cost of its requests. */
 export interface PricedInput extends CountedInput {
-  readonly demandOf: (traffic: Traffic) => Demand;
-  /** The total of all senders during a period, in seconds; see `Demand`. */
+  readonly costOf: (traffic: Traffic) => TrafficCost;
+  /** The total of all senders during a period, in seconds; see `TrafficCost`. */
   readonly totalOf: (period: Period, name: 'work' | 'time') => number;
   /** The time to compare a period with. Undefined if the input has too little of it, or only slow requests. */
   readonly calmBefore: (period: Period) => Period | undefined;
@@ -26,11 +26,11 @@ export interface PricedInput extends CountedInput {
 
 export function withPrices(
   input: CountedInput,
-  estimate: (traffic: Traffic) => Demand,
+  estimate: (traffic: Traffic) => TrafficCost,
 ): PricedInput {
-  const demands = new Map(input.traffic.map((each) => [each, estimate(each)]));
+  const costs = new Map(input.traffic.map((each) => [each, estimate(each)]));
   const byBucket = new Map<number, { first: number; work: number; time: number }>();
-  for (const [{ rows }, { workOf, timeOf }] of demands) {
+  for (const [{ rows }, { workOf, timeOf }] of costs) {
     for (const row of rows) {
       const first = bucketStart(row.first, input.bucketMs);
       const total = byBucket.get(first) ?? { first, work: 0, time: 0 };
@@ -51,24 +51,24 @@ export function withPrices(
       if (first === undefined || first > calm.until + 1 - WINDOW_MS) return undefined;
       return first - calm.since > PAUSE_MS ? { ...calm, since: first } : calm;
     },
-    demandOf: (traffic) => demands.get(traffic) ?? estimate(traffic),
+    costOf: (traffic) => costs.get(traffic) ?? estimate(traffic),
     totalOf: (period, name) =>
       rowsWithin(totals, period, input).reduce((all, each) => all + each[name], 0),
   };
 }
 
-/** One kind of request of one sender, during a period. */
+/** One `Traffic` during a period, compared with the calm time before. `rows` are those of the period. */
 export interface RateChange {
   readonly traffic: Traffic;
   readonly rows: readonly CountedRow[];
-  /** Requests a second. `before` is undefined if the input cannot show it. */
+  /** Requests a second in the period, and before it. `before` is undefined if the input cannot show it. */
   readonly rate: number;
   readonly before: number | undefined;
   /** Far more requests got through than before. Throttled and failed ones do not count. */
   readonly hasRisen: boolean;
   /** The share of the requests that exceeds the earlier rate; 1 if that rate is unknown. */
   readonly extraShare: number;
-  /** `work` and `time` are in seconds; see `Demand`. */
+  /** `work` and `time` are in seconds; see `TrafficCost`. */
   readonly work: number;
   readonly time: number;
 }
@@ -89,10 +89,10 @@ const gotThrough = ({ outcome }: CountedRow): boolean =>
   outcome !== 'throttled' && outcome !== 'failed';
 
 /** Compares some traffic during a period with the calm time before it. */
-export function compare(traffic: Traffic, period: Period, input: PricedInput): RateChange {
-  const demand = input.demandOf(traffic);
+export function compareRate(traffic: Traffic, period: Period, input: PricedInput): RateChange {
+  const cost = input.costOf(traffic);
   const rows = rowsWithin(traffic.rows, period, input);
-  const [work, time] = [sum(rows.map(demand.workOf)), sum(rows.map(demand.timeOf))];
+  const [work, time] = [sum(rows.map(cost.workOf)), sum(rows.map(cost.timeOf))];
   const rate = countOf(rows) / secondsOf(period);
   const calm = rows.length === 0 || traffic.isSlowOnly ? undefined : input.calmBefore(period);
   const before = calm && countOf(rowsWithin(traffic.rows, calm, input)) / secondsOf(calm);
@@ -103,19 +103,19 @@ export function compare(traffic: Traffic, period: Period, input: PricedInput): R
 }
 
 /**
- * Like `compare`, for requests that did not begin with the period. A steady rate must look steady, so
+ * Like `compareRate`, for requests that did not begin with the period. A steady rate must look steady, so
  * this divides by the whole buckets that it counts, and leaves out the time before the sender started.
  */
 export function compareVictim(traffic: Traffic, period: Period, input: PricedInput): RateChange {
-  const change = compare(traffic, period, input);
+  const change = compareRate(traffic, period, input);
   const [calm, { bucketMs, times }] = [input.calmBefore(period), input];
   if (!change.before || calm === undefined || times === undefined) return change;
   const { since, isFromStart } = episodeOf(traffic.rows, input);
-  const sending = isFromStart ? calm : { ...calm, since: Math.max(calm.since, since) };
+  const active = isFromStart ? calm : { ...calm, since: Math.max(calm.since, since) };
   const until = Math.min(times.until, bucketStart(period.until, bucketMs) + bucketMs);
   return {
     ...change,
-    before: (change.before * secondsOf(calm)) / secondsOf(sending),
+    before: (change.before * secondsOf(calm)) / secondsOf(active),
     rate: countOf(change.rows) / secondsOf({ since: calm.until, until }),
   };
 }
@@ -157,7 +157,7 @@ export function causesRelists(
 ): boolean {
   if (writes.resource !== CRDS || lists.kind !== 'list' || row.subject !== `/${lists.resource}`)
     return false;
-  const changes = writes.rows.filter(
+  const updates = writes.rows.filter(
     ({ status, subject, first }) =>
       status === 200 &&
       subject === row.subject &&
@@ -166,7 +166,7 @@ export function causesRelists(
   );
   const repeats = (lists.repeats * countOf(rows)) / countOf(lists.rows);
   return (
-    countOf(changes) > 1 && repeats <= MAX_LISTS_PER_CHANGE * lists.sender.copies * countOf(changes)
+    countOf(updates) > 1 && repeats <= MAX_LISTS_PER_CHANGE * lists.sender.copies * countOf(updates)
   );
 }
 
@@ -182,7 +182,7 @@ export function findConfigurationWrites(
   input: CountedInput,
   laterMs = 0,
 ): ConfigurationWrite[] {
-  if (input.times === undefined || input.isSummed === true) return [];
+  if (input.times === undefined || input.isScrape === true) return [];
   const near = widened({ since: onset, until: onset }, PAUSE_MS, laterMs);
   const earlier = timeBefore(near, input);
   return input.traffic

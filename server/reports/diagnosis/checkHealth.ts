@@ -6,7 +6,7 @@ import type { HealthCheck } from '../../protocol/report';
 import { REQUEST_TIMEOUT_MS } from '../audit/log/timeLimit';
 import { isOutage, symptomsOf, type Cause } from './causes';
 import type { CountedRow, Traffic } from './model';
-import { isForOneObject, showsPace } from './pace';
+import { isForOneObject, showsLatency } from './latency';
 import { countOf, hasFailed, medianMs, msPerRequest, rowsOf, wasServed } from './rows';
 import { isExpectedRefusal } from './statedCauses';
 import { serverShare, type Symptom } from './symptoms';
@@ -16,11 +16,11 @@ import { AFFECTED, MIN_SLOW_MS, OBJECTIVE_MS, RISE } from './tuning';
 const MAX_FAST_MS = 200;
 
 /** Whether so many requests are slow that the 99th percentile is. A single one may be chance. */
-export const isInTail = (count: number, of: number): boolean =>
-  count > Math.max(1, AFFECTED.share * of);
+export const isInTail = (count: number, total: number): boolean =>
+  count > Math.max(1, AFFECTED.share * total);
 
 /**
- * The checks of a report's health line. `dropped` are requests that are only counted in total.
+ * The checks of a report's health line. `dropped` are requests that belong to no `Traffic`: the table was full.
  * `mayLackFailures` says that the input may have left out failed requests.
  */
 export function checkHealth(
@@ -40,11 +40,11 @@ export function checkHealth(
 
   const total = countOf(rows);
   const reportedErrors = rowsOf(symptoms.filter(({ kind }) => kind !== 'slow'));
-  const healthChecks = rowsOf(traffic.filter(({ kind }) => kind === 'healthCheck'));
+  const probeRows = rowsOf(traffic.filter(({ kind }) => kind === 'healthCheck'));
   const checkErrors = (verb: string, isError: (row: CountedRow) => boolean): HealthCheck => {
     const count = countOf(rows.filter(isError));
     const share = shareText(count, total);
-    const probes = countOf(healthChecks.filter(isError));
+    const probes = countOf(probeRows.filter(isError));
     const ofProbes = probes > 0 ? `, including ${counted(probes, 'health check')}` : '';
     if (count > AFFECTED.share * total || reportedErrors.some(isError))
       return { status: 'trouble', text: `${thousands(count)} ${verb} (${share})${ofProbes}` };
@@ -67,7 +67,7 @@ export function checkHealth(
   return checks;
 }
 
-/** Refusals are no longer expected once a finding is about them. */
+/** Counts the refusals that are normal in a terminating namespace, unless a finding is about them. */
 function countExpectedRefusals(all: readonly Traffic[], symptoms: readonly Symptom[]): number {
   const refused = symptoms.flatMap(({ kind, affected }) => (kind === 'refused' ? affected : []));
   const reported = new Set(refused.map(({ traffic }) => traffic));
@@ -75,7 +75,7 @@ function countExpectedRefusals(all: readonly Traffic[], symptoms: readonly Sympt
   return countOf(others.flatMap((each) => each.rows.filter((row) => isExpectedRefusal(each, row))));
 }
 
-/** The server logs 200 for a list that it cuts off. No input shows whether its limit was raised. */
+/** The server cuts off a list at its time limit, but logs 200. No input shows if that limit was raised. */
 const outlastsTimeLimit = ({ kind, rows }: Traffic): boolean =>
   kind === 'list' && rows.some((row) => wasServed(row) && msPerRequest(row) >= REQUEST_TIMEOUT_MS);
 
@@ -86,14 +86,14 @@ const PROBABLY_CUT_OFF: HealthCheck = {
 
 /** Judges speed by requests for one object, since the time of a list depends on its size. */
 function checkSpeed(traffic: readonly Traffic[], symptoms: readonly Symptom[]): HealthCheck {
-  const ms = medianMs(rowsOf(traffic.filter(isForOneObject)).filter(showsPace));
+  const ms = medianMs(rowsOf(traffic.filter(isForOneObject)).filter(showsLatency));
   if (ms === undefined) return { status: 'unknown', text: 'answer time unknown' };
-  const worstOf = (wanted: Symptom['kind'], minMs: number): number =>
+  const maxMeanMs = (wanted: Symptom['kind'], minMs: number): number =>
     symptoms
       .filter(({ kind, meanMs }) => kind === wanted && meanMs >= minMs)
       .reduce((most, { meanMs }) => Math.max(most, meanMs), 0);
   // A request that fails only after seconds was slow too.
-  const worstMs = worstOf('slow', 0) || worstOf('failing', OBJECTIVE_MS.object);
+  const worstMs = maxMeanMs('slow', 0) || maxMeanMs('failing', OBJECTIVE_MS.object);
   const hasPeak = worstMs >= RISE * ms;
   const isSlow = ms >= MAX_FAST_MS || worstMs >= Math.min(ms, MIN_SLOW_MS);
   return {

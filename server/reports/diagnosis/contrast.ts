@@ -130,7 +130,7 @@ function countsIn(period: Period, input: CountedInput): ComparedPeriod {
     .filter(({ kind }) => kind !== 'healthCheck')
     .flatMap((each) => {
       const shared = each.traits ?? targetTraits(each);
-      const own = input.isSummed ? each.rows : rowsWithin(each.rows, period, input);
+      const own = input.isScrape ? each.rows : rowsWithin(each.rows, period, input);
       return own.map((row) => ({ ...row, shared }));
     });
   const [since, last] = [bucketStart(period.since, bucketMs), bucketStart(period.until, bucketMs)];

@@ -5,7 +5,7 @@
 import { groupBy } from '../../common/groupBy';
 import { sum } from '../../common/sum';
 import {
-  compare,
+  compareRate,
   extraWork,
   secondsOf,
   workOf,
@@ -35,7 +35,7 @@ const CONTROLLED: ReadonlySet<string> = new Set([
   'statefulsets.apps',
 ]);
 
-/** Writes trigger controllers' work if they fit it this well in time and namespaces (0 to 1). */
+/** Writes count as the trigger of controllers' work above this score of `chooseTrigger` (0 to 1). */
 const MIN_TRIGGER_FIT = 0.1;
 /** Up to this multiple of their earlier rate, the controllers only do their routine. */
 const MAX_ROUTINE_RISE = 2;
@@ -43,7 +43,7 @@ const MAX_ROUTINE_RISE = 2;
 const MIN_TIME_FIT = 0.5;
 /** A write of a Deployment makes one ReplicaSet. This many for each write are a loop. */
 const LOOP_REPLICASETS_PER_WRITE = 3;
-/** A component's writes are large if the largest are at most this many times as much work. */
+/** A component's writes are large if their extra work, times this, reaches that of the busiest traffic. */
 const LARGE_WRITES_FACTOR = 3;
 
 export const triggersControllers = ({ kind, resource }: Traffic): boolean =>
@@ -53,8 +53,8 @@ export const triggersControllers = ({ kind, resource }: Traffic): boolean =>
 export interface ControllerWork extends RateChange {
   /** The writes that trigger this work; undefined if there are none. */
   readonly trigger: Traffic | undefined;
-  /** The first writes of the chain: those behind `trigger`, if that is a controller's work too. */
-  readonly origin: Traffic | undefined;
+  /** The trigger of `trigger`, if that is a controller's work too. Otherwise `trigger` itself. */
+  readonly rootTrigger: Traffic | undefined;
 }
 
 export class Controllers {
@@ -84,26 +84,26 @@ export class Controllers {
     const credited = changes.map((change) => {
       const trigger = this.chooseTrigger(change, writers, episode);
       if (trigger !== undefined) {
-        const extraShare = change.extraShare * sharedNamespaces(change.traffic, trigger);
+        const extraShare = change.extraShare * namespaceOverlap(change.traffic, trigger);
         return { ...change, trigger, extraShare };
       }
       // Without a client's write, the other components react to the one that began.
       const reacts =
         firstWriter !== undefined &&
         change.traffic.sender !== firstWriter.sender &&
-        sharedNamespaces(change.traffic, firstWriter) > 0;
+        namespaceOverlap(change.traffic, firstWriter) > 0;
       return { ...change, trigger: reacts ? firstWriter : undefined };
     });
     const triggers = new Map(credited.map(({ traffic, trigger }) => [traffic, trigger]));
-    const originOf = (trigger: Traffic): Traffic => triggers.get(trigger) ?? trigger;
-    return credited.map((each) => ({ ...each, origin: each.trigger && originOf(each.trigger) }));
+    const rootOf = (trigger: Traffic): Traffic => triggers.get(trigger) ?? trigger;
+    return credited.map((each) => ({ ...each, rootTrigger: each.trigger && rootOf(each.trigger) }));
   }
 
   /** The components' work beyond their earlier rate or, without one, beyond what Nodes explain. */
   private beyondRoutine(episode: Episode): RateChange[] {
     const { input } = this;
     const all = this.components
-      .map((each) => compare(each, episode, input))
+      .map((each) => compareRate(each, episode, input))
       .filter(({ work }) => work > 0);
     const workOfNodes =
       input.times === undefined ? 0 : input.nodes * WORK_PER_NODE * secondsOf(episode);
@@ -115,11 +115,8 @@ export class Controllers {
   }
 
   private writesAtStart({ rows }: Traffic, { since, isFromStart }: Episode): boolean {
-    const start = widened(
-      { since, until: since },
-      REACTION_MS,
-      isFromStart ? REACTION_MS : WINDOW_MS,
-    );
+    const afterMs = isFromStart ? REACTION_MS : WINDOW_MS;
+    const start = widened({ since, until: since }, REACTION_MS, afterMs);
     return rowsWithin(rows, start, this.input).some(wasServed);
   }
 
@@ -132,8 +129,8 @@ export class Controllers {
     const justAfter = { since: at, until: Math.min(episode.until, at + REACTION_MS) };
     const rateIn = (period: Period): number =>
       sum(changes.map((each) => countOf(rowsWithin(each.rows, period, input)))) / secondsOf(period);
-    const isEarly = !isHalfOrMore(secondsOf(before), secondsOf(episode));
-    return isEarly && RISE * rateIn(before) < rateIn(justAfter);
+    const isInFirstHalf = !isHalfOrMore(secondsOf(before), secondsOf(episode));
+    return isInFirstHalf && RISE * rateIn(before) < rateIn(justAfter);
   }
 
   /** Finds the writes that precede most of the work, share its namespaces, and were rare before. */
@@ -147,7 +144,7 @@ export class Controllers {
     const calm = timeBefore(during, input) ?? timeBefore(episode, input);
     let best: { writer: Traffic; score: number } | undefined;
     for (const writer of writers) {
-      const share = sharedNamespaces(change.traffic, writer);
+      const share = namespaceOverlap(change.traffic, writer);
       if (share <= (best?.score ?? MIN_TRIGGER_FIT)) continue;
       const writes = rowsWithin(writer.rows, during, input).filter(wasServed);
       const earlierRate =
@@ -170,7 +167,7 @@ export function isReplicaSetLoop({ traffic, rows }: RateChange, input: PricedInp
   if (traffic.resource !== 'replicasets.apps' || !traffic.sender.isKubernetes) return false;
   const created = rows.filter(({ status }) => status === 201);
   const dates = datesOf(created);
-  if (dates === undefined || input.isSummed === true) return false;
+  if (dates === undefined || input.isScrape === true) return false;
   const clientWrites = input.traffic
     .filter((each) => triggersControllers(each) && each.resource === 'deployments.apps')
     .filter(({ sender, subresource }) => !sender.isKubernetes && subresource === '')
@@ -184,18 +181,18 @@ export function isReplicaSetLoop({ traffic, rows }: RateChange, input: PricedInp
   );
 }
 
-/** Finds the components' large write load that began first. The other components react to it. */
+/** Of the components' large writes that rose, finds those that began first. The other components react to it. */
 function findFirstWriter(changes: readonly RateChange[]): Traffic | undefined {
-  const most = changes.reduce((max, each) => Math.max(max, extraWork(each)), 0);
+  const maxWork = changes.reduce((max, each) => Math.max(max, extraWork(each)), 0);
   const start = ({ rows }: RateChange): number => rows[0]?.first ?? 0;
   return changes
     .filter((each) => triggersControllers(each.traffic) && each.hasRisen)
-    .filter((each) => LARGE_WRITES_FACTOR * extraWork(each) >= most)
+    .filter((each) => LARGE_WRITES_FACTOR * extraWork(each) >= maxWork)
     .sort((a, b) => start(a) - start(b))[0]?.traffic;
 }
 
 /** The share of the controllers' requests that is in the writer's namespaces. */
-function sharedNamespaces({ namespaces }: Traffic, writer: Traffic): number {
+function namespaceOverlap({ namespaces }: Traffic, writer: Traffic): number {
   // Nodes and Namespaces are cluster-scoped, so their changes can cause work in any namespace.
   if (writer.namespaces.has('') || writer.resource === 'namespaces') return 1;
   const [fewer, more] = [namespaces, writer.namespaces].sort((a, b) => a.size - b.size);

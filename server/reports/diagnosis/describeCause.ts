@@ -23,9 +23,9 @@ export interface Wording {
   /** How long such requests usually take, if the input shows it. */
   readonly usualMs: (symptom: Symptom) => number | undefined;
   readonly resource: (traffic: Traffic) => string;
-  /** The name in a stated reason, such as that of a webhook. */
+  /** Returns the name in a stated reason, such as that of a webhook, as the report may show it. */
   readonly stated: (stated: StatedReason) => string;
-  /** Default: the value itself. */
+  /** Returns a trait's value as the report may show it. Default: the value itself. */
   readonly trait?: TraitNamer;
   /** How many requests the card's comparison counts as suffering. */
   readonly comparedCount?: number | undefined;
@@ -38,7 +38,7 @@ export interface Wording {
 }
 
 export interface DescribedCause extends Omit<Card, 'when'> {
-  /** The webhook's name, `webhook`, `etcd` or `kube-apiserver`. */
+  /** The part at fault: a name from the stated reason, or such as `webhook`, `etcd` or `kube-apiserver`. */
   readonly program: string;
   /** What is wrong, since when, and what causes it; without a full stop. */
   readonly sentence: string;
@@ -75,11 +75,11 @@ export function symptomText(symptom: Symptom, wording: Wording): string {
     return `${thousands(count)} ${requests} ${ERROR_VERBS[kind]}${quoteText(symptom, wording)}`;
   if (hasLists(symptom)) return `${requests} take ${duration(meanMs)}`;
   const usualMs = wording.usualMs(symptom);
-  const times =
+  const ratio =
     usualMs === undefined
       ? `about ${roughRatio(meanMs / CALM_MS.write)} times as long as on a calm server`
       : `${roughRatio(meanMs / usualMs)} times as long as usual`;
-  return `${requests} take ${duration(meanMs)}, ${times}`;
+  return `${requests} take ${duration(meanMs)}, ${ratio}`;
 }
 
 /** Quotes the commonest error, such as ` (most often "boom")`; empty if there is none. */
@@ -123,7 +123,7 @@ function symptomFigures(symptom: Symptom, wording: Wording): string[] {
 export const hasLists = ({ affected }: Symptom): boolean =>
   affected.some(({ traffic }) => traffic.kind === 'list');
 
-/** Affected requests can be fast: with `failurePolicy: Ignore`, a webhook may fail at once. */
+/** A `slow` symptom whose requests are fast or untimed: with `failurePolicy: Ignore`, a webhook may fail at once. */
 export const isBarelySlow = ({ kind, meanMs }: Symptom): boolean =>
   kind === 'slow' && !(meanMs >= MIN_SLOW_MS);
 
@@ -146,21 +146,21 @@ export const shareOfKindsText = (symptom: Symptom): string =>
   `${affectedText(symptom)}${symptom.sent === undefined ? '' : ' of the affected kinds'}`;
 
 /** A line of evidence that counts the affected requests, unless the card's comparison already does. */
-function countLines(symptom: Symptom, compared: number | undefined): string[] {
-  if (compared !== undefined) return [];
+function countEvidence(symptom: Symptom, comparedCount: number | undefined): string[] {
+  if (comparedCount !== undefined) return [];
   const senders = symptom.sent === undefined ? '' : ' and senders';
   const outcome = symptom.kind === 'slow' ? 'were slow' : 'failed';
   return [`${shareOfKindsText(symptom)}${senders} ${outcome} at that time.`];
 }
 
-const NAME_WEBHOOK =
+const FIND_WEBHOOK_BRIEF =
   'Find it with "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations".';
 
-const FIND_WEBHOOK = `${NAME_WEBHOOK.slice(0, -1)}, or with "etcd-list metrics".`;
+const FIND_WEBHOOK = `${FIND_WEBHOOK_BRIEF.slice(0, -1)}, or with "etcd-list metrics".`;
 
 const EACH_CLIENT: ClientWords = { it: 'each client', its: "each client's" };
 
-/** `senders` is how many programs the reason refuses. */
+/** The title of a stated reason. `senders` is how many programs it refuses. */
 export const titleOf = (stated: StatedReason, wording: Wording, senders = 1): string =>
   detailedTitle(stated, wording.stated(stated), senders > 1 ? EACH_CLIENT : undefined);
 
@@ -191,12 +191,12 @@ export function describeStatedCause(cause: StatedCause, wording: Wording): Descr
   const title = titleOf(stated, wording, refusedPrograms);
   const subject = isUnknownClient ? `For at least one client, ${title}` : upperFirst(title);
   const logged = `${counted(lines, 'line')} of the log ${lines === 1 ? 'says' : 'say'} so`;
-  let effect = symptom ? symptomText(symptom, { ...wording, mayQuote: false }) : logged;
+  let symptomClause = symptom ? symptomText(symptom, { ...wording, mayQuote: false }) : logged;
   if (symptom && isBarelySlow(symptom))
-    effect = `${counted(symptom.count, 'request')} are affected`;
+    symptomClause = `${counted(symptom.count, 'request')} are affected`;
 
   const evidence = [meaning];
-  if (symptom?.kind === 'slow') evidence.push(...countLines(symptom, wording.comparedCount));
+  if (symptom?.kind === 'slow') evidence.push(...countEvidence(symptom, wording.comparedCount));
   if (symptom !== undefined && lines > 0) evidence.push(`${logged}.`);
   for (const other of new Set(effects.map((each) => titleOf(each, wording))))
     evidence.push(`The input also says that ${other}.`);
@@ -210,9 +210,9 @@ export function describeStatedCause(cause: StatedCause, wording: Wording): Descr
     severity: severityOf(cause),
     title: isUnknownClient ? `For a client, ${title}` : upperFirst(title),
     figures,
-    nextStep: isUnknownWebhook ? NAME_WEBHOOK : nextStep,
+    nextStep: isUnknownWebhook ? FIND_WEBHOOK_BRIEF : nextStep,
     program: blamesName ? name || fault : (PROGRAMS[fault] ?? 'kube-apiserver'),
-    sentence: `${subject}${wording.when(episode)}, and ${effect}`,
+    sentence: `${subject}${wording.when(episode)}, and ${symptomClause}`,
     evidence,
     advice: isUnknownWebhook ? FIND_WEBHOOK : advice,
     basis: 'stated',
@@ -250,10 +250,10 @@ function placeTexts({ kind, clue, symptom }: ServerCause): [title: string, claus
   }
   const [part, other] = kind === 'etcd' ? ['etcd', 'the API server'] : ['the API server', 'etcd'];
   const state = kind === 'etcd' ? symptom.kind : 'short of CPU or memory';
-  const orElse = clue === 'guessed' ? `, or else ${other}` : '';
+  const alternative = clue === 'guessed' ? `, or else ${other}` : '';
   return [
-    `${upperFirst(part)}${orElse && `${orElse},`} is ${probably}${state}`,
-    `and no client explains it; ${probably}${part} is ${state}${orElse}`,
+    `${upperFirst(part)}${alternative && `${alternative},`} is ${probably}${state}`,
+    `and no client explains it; ${probably}${part} is ${state}${alternative}`,
   ];
 }
 
@@ -266,10 +266,10 @@ export function describeServerCause(cause: ServerCause, wording: Wording): Descr
     severity: 'error',
     title,
     figures: [...symptomFigures(symptom, wording), 'no client explains it'],
-    nextStep: kind === 'webhook' ? NAME_WEBHOOK : advice,
+    nextStep: kind === 'webhook' ? FIND_WEBHOOK_BRIEF : advice,
     program: kind === 'apiServer' ? 'kube-apiserver' : kind,
     sentence: `${upperFirst(symptomText(symptom, wording))}${wording.when(symptom.episode)}, ${clause}`,
-    evidence: [...countLines(symptom, wording.comparedCount), clueText(cause)],
+    evidence: [...countEvidence(symptom, wording.comparedCount), clueText(cause)],
     advice,
     basis: clue === 'measured' ? 'measured' : 'guessed',
   };
@@ -297,7 +297,7 @@ function describeIsolated(
     nextStep: advice,
     program: webhook === undefined ? part : trait('webhook', webhook),
     sentence: `${title}${wording.when(symptom.episode)}, and ${symptomText(symptom, wording)}`,
-    evidence: [...countLines(symptom, wording.comparedCount), othersFine],
+    evidence: [...countEvidence(symptom, wording.comparedCount), othersFine],
     advice,
     basis: 'measured',
   };

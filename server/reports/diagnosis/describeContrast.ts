@@ -55,11 +55,11 @@ function sufferingText({ kind, slowMs, suffering }: Contrast): string {
 /** Says that a sender is the victim: "all slow requests were from x" would read as blame. */
 function victimText(found: Contrast, name: TraitNamer): string {
   const { traits, suffering, others } = found;
-  const own = `${thousands(suffering.matching)} of ${thousands(suffering.matching + others.matching)}`;
+  const withTraits = `${thousands(suffering.matching)} of ${thousands(suffering.matching + others.matching)}`;
   const exceptions = suffering.count - suffering.matching;
-  const rest = counted(exceptions + others.count - others.matching, 'other');
-  const ofRest = `${exceptions === 0 ? 'none' : thousands(exceptions)} of the ${rest}`;
-  return `${traitsText(traits, name, 'requests')} suffered: ${own} ${sufferedText(found)}, and ${ofRest}`;
+  const without = counted(exceptions + others.count - others.matching, 'other');
+  const withoutTraits = `${exceptions === 0 ? 'none' : thousands(exceptions)} of the ${without}`;
+  return `${traitsText(traits, name, 'requests')} suffered: ${withTraits} ${sufferedText(found)}, and ${withoutTraits}`;
 }
 
 function sufferedText({ kind, slowMs }: Contrast): string {
@@ -75,18 +75,19 @@ export function contrastText(found: Contrast, name: TraitNamer): string {
   const all = sufferingText(found);
   if (others.count < FEW_REQUESTS)
     return `${all}, and ${others.count === 0 ? 'no others' : `only ${counted(others.count, 'other')}`} at that time`;
-  const rest = `the ${counted(others.count, 'other')}`;
-  if (traits.length === 0) return `no kind of request or sender sets the ${all} apart from ${rest}`;
+  const theOthers = `the ${counted(others.count, 'other')}`;
+  if (traits.length === 0)
+    return `no kind of request or sender sets the ${all} apart from ${theOthers}`;
   if (traits.some(({ kind }) => isOfSender(kind))) return victimText(found, name);
-  const some =
+  const howMany =
     suffering.matching === suffering.count ? 'all' : `${thousands(suffering.matching)} of the`;
   const [verb, verbOfOthers] =
     traits[0]?.kind === 'webhook'
       ? ['went', 'did']
       : ['were', others.matching === 1 ? 'was' : 'were'];
-  const shared = `${some} ${all} ${verb} ${traitsText(traits, name)}`;
-  if (others.matching === 0) return `${shared}; none of ${rest} ${verbOfOthers}`;
-  return `${shared}, as ${verbOfOthers} ${thousands(others.matching)} of ${rest} at that time`;
+  const shared = `${howMany} ${all} ${verb} ${traitsText(traits, name)}`;
+  if (others.matching === 0) return `${shared}; none of ${theOthers} ${verbOfOthers}`;
+  return `${shared}, as ${verbOfOthers} ${thousands(others.matching)} of ${theOthers} at that time`;
 }
 
 /** Such as `only writes in the namespace shop`. */

@@ -1,7 +1,7 @@
 /**
  * Asks five questions of counted requests. What can the input show (`verdict.ts`)? When did the
  * server suffer (`symptoms.ts`)? What does it say (`statedCauses.ts`)? Who rose when it began
- * (`senders.ts`, `suspects.ts`)? What sets the suffering requests apart (`contrast.ts`, `locate.ts`)?
+ * (`findDemands.ts`, `suspects.ts`)? What sets the suffering requests apart (`contrast.ts`, `locate.ts`)?
  * The answer is a timeline (`timeline.ts`).
  */
 import { episodeOfCause, isServerCause, symptomsOf, type Cause } from './causes';
@@ -12,7 +12,7 @@ import {
   type PricedInput,
 } from './changes';
 import { contrast, type Contrast } from './contrast';
-import { estimateDemand } from './demand';
+import { estimateTrafficCost } from './trafficCost';
 import { EpisodeIndex } from './episodeIndex';
 import { mergeEpisodes, timesWithoutStrays, type Episode } from './episodes';
 import { groupsOf } from './groups';
@@ -20,10 +20,10 @@ import { findIncidents, type Troubles } from './incidents';
 import { joinRisers } from './joinRisers';
 import { splitByTraits } from './locate';
 import type { CountedInput } from './model';
-import { measurePace } from './pace';
-import { downtime, findRestarts, interruptsInput, isPartOf, outlasts } from './restart';
+import { measureLatency } from './latency';
+import { downtime, findRestarts, interruptsInput, isDueToRestart, outlasts } from './restart';
 import type { SenderDemand } from './senderDemand';
-import { findDemands } from './senders';
+import { findDemands } from './findDemands';
 import {
   explains,
   findRefused,
@@ -58,59 +58,59 @@ export interface RecurringEntry extends Entry {
 export interface Diagnosis {
   /** The timeline, the worst entry first. */
   readonly entries: readonly RecurringEntry[];
-  /** The entries' causes in that order. Second causes follow all incidents, and victims come last. */
+  /** All causes: each incident's main cause, then the other causes in timeline order, then further victims. */
   readonly causes: readonly RecurringCause[];
   /** Each sender's demand in each episode, the most work first. Tiny demands are left out. */
-  readonly senders: readonly SenderDemand[];
+  readonly demands: readonly SenderDemand[];
   /** The input with the cost of its requests. Its times leave out stray lines. */
   readonly input: PricedInput;
-  /** The time of a request for one object in the calmest stretch; see `Pace`. */
+  /** The time of a request for one object in the calmest stretch; see `Latency`. */
   readonly calmMs: number | undefined;
-  /** Multiply a demand by this before showing it: an unusually fast server works less. */
-  readonly scale: number;
+  /** Multiply estimated work by this before showing it. It is below 1 on an unusually fast server. */
+  readonly workScale: number;
 }
 
 /** A finding lists at most this many senders that rose. */
 const MAX_RISEN = 5;
 
-export function diagnose(whole: CountedInput): Diagnosis {
-  const counted = { ...whole, times: timesWithoutStrays(whole) };
-  const pace = measurePace(counted);
-  const unexplained = findUnexplained(counted, pace).flatMap((each) =>
+export function diagnose(original: CountedInput): Diagnosis {
+  const counted = { ...original, times: timesWithoutStrays(original) };
+  const latency = measureLatency(counted);
+  const unexplained = findUnexplained(counted, latency).flatMap((each) =>
     splitByTraits(each, counted),
   );
   const throttled = unexplained
     .filter(({ kind }) => kind === 'throttled')
     .map(({ episode }) => episode);
   const input = withPrices(counted, (each) =>
-    estimateDemand(each, pace, { ...counted, throttled }),
+    estimateTrafficCost(each, latency, { ...counted, throttled }),
   );
 
-  const { troubles, senders, demands } = findTroubles(unexplained, input);
+  const { troubles, allDemands, demands } = findTroubles(unexplained, input);
   const timeline = buildTimeline(findIncidents(troubles, demands, input), demands, input);
-  const entries = joinRecurring(joinRisers(timeline, input.traffic), senders, input);
+  const entries = joinRecurring(joinRisers(timeline, input.traffic), allDemands, input);
   return {
     entries,
     causes: sortCauses(entries),
-    senders: senders.sort((a, b) => b.work - a.work),
+    demands: allDemands.sort((a, b) => b.work - a.work),
     input,
-    calmMs: pace.calmMs,
-    scale: Math.min(1, pace.baseSlowdown),
+    calmMs: latency.calmMs,
+    workScale: Math.min(1, latency.baseSlowdown),
   };
 }
 
 /**
- * Sorts what went wrong by what explains it: a restart, a stated reason, or nothing yet. `senders` has
- * the demand of every sender, and `demands` those of them that no restart explains.
+ * Sorts what went wrong by what explains it: a restart, a stated reason, or nothing yet.
+ * `demands` are those of `allDemands` that no restart explains.
  */
 function findTroubles(
   unexplained: readonly Symptom[],
   input: PricedInput,
-): { troubles: Troubles; senders: SenderDemand[]; demands: SenderDemand[] } {
+): { troubles: Troubles; allDemands: SenderDemand[]; demands: SenderDemand[] } {
   const restarts = findRestarts(input);
   // Errors and relists are normal while a server restarts, so they belong to the restart.
   const isOutsideRestart = ({ episode }: { readonly episode: Episode }): boolean =>
-    !isPartOf(restarts, episode);
+    !isDueToRestart(restarts, episode);
   const stated = findStatedCauses(input, unexplained).filter(
     (each) => isOutsideRestart(each) || each.stated.reason.fault === 'etcd',
   );
@@ -120,12 +120,12 @@ function findTroubles(
       isOutsideRestart(each) &&
       !statedIndex.during(each.episode).some((cause) => explains(cause, each)),
   );
-  const senders = findDemands(input, [
+  const allDemands = findDemands(input, [
     ...stated,
     ...symptoms,
     ...restarts.map((restart) => ({ episode: downtime(restart) })),
   ]);
-  const demands = senders.filter((each) => isOutsideRestart(each) || outlasts(restarts, each));
+  const demands = allDemands.filter((each) => isOutsideRestart(each) || outlasts(restarts, each));
   const unexplainedIndex = new EpisodeIndex(unexplained.filter(isOutsideRestart));
   const explainedBy = (cause: StatedCause): Symptom[] =>
     unexplainedIndex.during(cause.episode).filter((each) => explains(cause, each));
@@ -135,13 +135,13 @@ function findTroubles(
     restarts: restarts.filter((restart) => interruptsInput(restart, input)),
     refusals: findRefused(input).filter(isOutsideRestart),
   };
-  return { troubles, senders, demands };
+  return { troubles, allDemands, demands };
 }
 
 /** Compares the requests that suffer from a cause with the others. Undefined if none suffers. */
 export function contrastOf(cause: RecurringCause, input: CountedInput): Contrast | undefined {
   if ('isolated' in cause) return cause.isolated;
-  // A client or a restart takes all symptoms of its incident.
+  // A client or a restart has no symptom of its own, so compare the commonest kind in its incident.
   const symptoms = 'symptom' in cause ? symptomsOf(cause) : cause.entry.symptoms;
   const [commonest] = groupsOf(
     symptoms.toSorted((a, b) => b.count - a.count),
@@ -153,22 +153,22 @@ export function contrastOf(cause: RecurringCause, input: CountedInput): Contrast
 /** Joins the entries with the same causes into one, which lists all their episodes. */
 function joinRecurring(
   timeline: readonly Entry[],
-  senders: readonly SenderDemand[],
+  demands: readonly SenderDemand[],
   input: PricedInput,
 ): RecurringEntry[] {
   // The parts of a key are objects, which compare by identity. So number them, and join the numbers.
   const numbers = new Map<unknown, number>();
   const toKey = (parts: readonly unknown[]): string =>
     parts.map((part) => numbers.get(part) ?? numbers.set(part, numbers.size).size - 1).join();
-  return groupsOf(timeline, (entry) => toKey(entryKey(entry, input))).map((same) => {
-    const [entry] = same;
-    const all = same.flatMap((each) => each.causes);
-    const causes = groupsOf(all, (cause) => toKey(causeKey(cause))).map((occurrences) => {
-      const [worst] = occurrences;
-      const episodes = mergeEpisodes(occurrences.map(episodeOfCause));
-      return { ...worst, entry, episodes, ...findChanges(worst, senders, input) };
+  return groupsOf(timeline, (entry) => toKey(entryKey(entry, input))).map((sameEntry) => {
+    const [entry] = sameEntry;
+    const all = sameEntry.flatMap((each) => each.causes);
+    const causes = groupsOf(all, (cause) => toKey(causeKey(cause))).map((sameCause) => {
+      const [worst] = sameCause;
+      const episodes = mergeEpisodes(sameCause.map(episodeOfCause));
+      return { ...worst, entry, episodes, ...findChanges(worst, demands, input) };
     });
-    return { ...entry, causes, episodes: mergeEpisodes(same.map(({ episode }) => episode)) };
+    return { ...entry, causes, episodes: mergeEpisodes(sameEntry.map(({ episode }) => episode)) };
   });
 }
 
@@ -178,8 +178,8 @@ function entryKey(
   input: CountedInput,
 ): unknown[] {
   const [main] = causes;
-  const leading = causes.filter((each) => each === main || each.kind !== 'victim');
-  const parts = [kind, risers === undefined, leading.length, ...leading.flatMap(causeKey)];
+  const identifying = causes.filter((each) => each === main || each.kind !== 'victim');
+  const parts = [kind, risers === undefined, identifying.length, ...identifying.flatMap(causeKey)];
   // Entries without a known cause are the same only with the same sender, symptoms and changes.
   if (demand && (main === undefined || isServerCause(main))) parts.push(...demandKey(demand));
   if (main && isServerCause(main)) {
@@ -214,12 +214,12 @@ function demandKey({ sender, top, changes }: SenderDemand): unknown[] {
 /** Finds who rose, and what was reconfigured, when a cause began. */
 function findChanges(
   cause: Cause,
-  senders: readonly SenderDemand[],
+  demands: readonly SenderDemand[],
   input: PricedInput,
 ): Pick<RecurringCause, 'episode' | 'risen' | 'configurationWrites'> {
   const episode = episodeOfCause(cause);
-  const rises = risesIn(episode, senders, input).filter((each) => coincides(each, episode));
-  // A client that harms nobody has nothing to do with the others that rose.
+  const rises = risesIn(episode, demands, input).filter((each) => coincides(each, episode));
+  // The finding about a client that harms nobody lists only that client's own rise.
   const isWorthNaming = ({ demand, timeShare }: Rise): boolean =>
     (cause.kind !== 'client' || cause.symptoms.length > 0 || demand === cause.demand) &&
     demand.episode.since <= episode.since + REACTION_MS &&

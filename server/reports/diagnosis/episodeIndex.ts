@@ -17,7 +17,7 @@ export type HasEpisode = { readonly episode: Period };
 
 export class EpisodeIndex<T extends HasEpisode = HasEpisode> {
   readonly items: T[] = [];
-  /** The positions in `items`, for each hour that an item touches. */
+  /** The positions in `items`, for each hour that an item touches. `long` has those over `MAX_HOURS`. */
   private readonly byHour = new Map<number | 'long', number[]>();
 
   constructor(items: readonly T[] = []) {

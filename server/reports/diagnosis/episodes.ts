@@ -15,15 +15,16 @@ import {
   WINDOW_MS,
 } from './tuning';
 
-/** A usual pause fits this many times into its episode. A longer one lies between two bursts. */
+/** A pause counts as usual only if it fits this many times into its episode. */
 const MIN_PAUSES_PER_EPISODE = 3;
 /** A stretch of rare requests ends when this many in a row have failed to come. */
 const MAX_MISSED_REQUESTS = 3;
-/** A storm goes on while its rate is at least its peak divided by this. */
+/** A rise goes on while its rate is at least its peak divided by this. */
 const MAX_DROP_FROM_PEAK = 9;
 
 /** A period in which something happened. Both times are 0 if its requests have no times. */
 export interface Episode extends Period {
+  /** The episode reaches the start or the end of the input, so it may have been longer. */
   readonly isFromStart: boolean;
   readonly isToEnd: boolean;
 }
@@ -52,7 +53,7 @@ export function episodeOf(
   };
 }
 
-/** The episode from the first of these to the last. */
+/** The shortest episode that covers all of these. */
 export function spanning(episodes: readonly Episode[]): Episode {
   const { since, isFromStart } = episodes.reduce((a, b) => (b.since < a.since ? b : a));
   const { until } = episodes.reduce((a, b) => (b.until > a.until ? b : a));
@@ -72,13 +73,13 @@ function usualPauseMs(rows: readonly CountedRow[]): number {
     pauses[2 * i] = (last - first) / Math.max(1, count - 1);
     pauses[2 * i + 1] = Math.max(0, first - (rows[i - 1]?.last ?? first));
   });
-  let rest = sum(pauses) / 2;
-  const usual = pauses.sort().find((pause) => (rest -= pause) <= 0) ?? 0;
+  let weightLeft = sum(pauses) / 2;
+  const usual = pauses.sort().find((pause) => (weightLeft -= pause) <= 0) ?? 0;
   // Use at most the second longest pause: the longest may be an outlier.
   return Math.min(usual, pauses.at(-2) ?? 0) + WINDOW_MS / 2;
 }
 
-/** Splits items, in the order of their times, wherever nothing goes on for a while. */
+/** Splits items, which must be sorted by `since`, at each gap longer than `pauseMs`. */
 export function splitAtPauses<T extends Period>(
   items: readonly T[],
   pauseMs = PAUSE_MS,
@@ -127,17 +128,18 @@ function pointsOf(rows: readonly CountedRow[], bucketMs: number): Point[] {
  */
 function stretchesAbove(points: readonly Point[], rate: number): (readonly [Point, Point])[] {
   const stretches: (readonly [Point, Point])[] = [];
-  const patienceMs = Math.max(PAUSE_MS, MAX_MISSED_REQUESTS / rate);
+  const maxPauseMs = Math.max(PAUSE_MS, MAX_MISSED_REQUESTS / rate);
   let [start, end] = [points[0] as Point, points[0] as Point];
-  let best = 0;
+  let maxSurplus = 0;
   for (const point of points) {
     const surplus = point.before - start.before - rate * (point.first - start.first);
-    if (point !== start && (surplus <= 0 || point.first - end.last > patienceMs)) {
+    if (point !== start && (surplus <= 0 || point.first - end.last > maxPauseMs)) {
       stretches.push([start, end]);
-      [start, end, best] = [point, point, 0];
+      [start, end, maxSurplus] = [point, point, 0];
     }
-    const total = point.before + point.count - start.before - rate * (point.last - start.first);
-    if (total > best) [end, best] = [point, total];
+    const endSurplus =
+      point.before + point.count - start.before - rate * (point.last - start.first);
+    if (endSurplus > maxSurplus) [end, maxSurplus] = [point, endSurplus];
   }
   return [...stretches, [start, end]];
 }
@@ -145,7 +147,7 @@ function stretchesAbove(points: readonly Point[], rate: number): (readonly [Poin
 interface Candidate extends Period {
   readonly count: number;
   /** Requests per millisecond in the time around the stretch. */
-  readonly usual: number;
+  readonly usualRate: number;
   /** The log-likelihood ratio that the stretch has a rate of its own. */
   readonly evidence: number;
 }
@@ -177,19 +179,19 @@ function compareWithSurroundings(
   const logLikelihood = (some: number, ms: number): number =>
     some === 0 ? 0 : some * Math.log(some / ms / (all / allMs));
   const evidence = logLikelihood(count, length) + logLikelihood(rest, restMs);
-  const candidate = { since: start.first, until: end.last, count, usual: rest / restMs, evidence };
-  return evidence < RISE_EVIDENCE ? undefined : candidate;
+  if (evidence < RISE_EVIDENCE) return undefined;
+  return { since: start.first, until: end.last, count, usualRate: rest / restMs, evidence };
 }
 
-/** Whether the rest of `outer` continues the storm `peak`: above usual, and not far below it. */
-function continues(outer: Candidate, peak: Candidate): boolean {
+/** Whether `outer` contains `peak`, and its remainder is well above the usual rate and not far below the peak. */
+function extendsPeak(outer: Candidate, peak: Candidate): boolean {
   const rest = outer.count - peak.count;
   const rate = rest / (lengthOf(outer) - lengthOf(peak));
   const contains = outer.since <= peak.since && outer.until >= peak.until;
   return (
     contains &&
     rest >= RISE_EVIDENCE &&
-    rate >= RISE * outer.usual &&
+    rate >= RISE * outer.usualRate &&
     MAX_DROP_FROM_PEAK * rate >= rateOf(peak)
   );
 }
@@ -200,7 +202,7 @@ function continues(outer: Candidate, peak: Candidate): boolean {
  */
 export function findRises(rows: readonly CountedRow[], span: InputSpan): Period[] {
   const points = pointsOf(rows, span.bucketMs);
-  if (span.isSummed === true || points.length === 0) return [];
+  if (span.isScrape === true || points.length === 0) return [];
   const total = countOf(points);
   // Requests a millisecond: from half the input's mean up to the fullest bucket's, sent in one second.
   const lowest = total / Math.max(1, lengthOf(span.times ?? { since: 0, until: 0 })) / 2;
@@ -213,13 +215,13 @@ export function findRises(rows: readonly CountedRow[], span: InputSpan): Period[
       if (candidate !== undefined) candidates.push(candidate);
     }
   }
-  // The rises never overlap, and stay sorted by time.
+  // `rises` stay sorted by time. A candidate that overlaps one of them can only replace it.
   const rises: Candidate[] = [];
   for (const candidate of candidates.sort((a, b) => b.evidence - a.evidence)) {
     const at = firstIndex(rises, ({ until }) => until >= candidate.since);
-    const [other, next] = rises.slice(at, at + 2).filter(({ since }) => since <= candidate.until);
-    if (other === undefined) rises.splice(at, 0, candidate);
-    else if (next === undefined && continues(candidate, other)) rises[at] = candidate;
+    const [peak, second] = rises.slice(at, at + 2).filter(({ since }) => since <= candidate.until);
+    if (peak === undefined) rises.splice(at, 0, candidate);
+    else if (second === undefined && extendsPeak(candidate, peak)) rises[at] = candidate;
   }
   return splitAtPauses(rises).map((run) => ({
     since: run[0].since,
@@ -232,11 +234,9 @@ export function findRises(rows: readonly CountedRow[], span: InputSpan): Period[
  * needs Kubernetes' own requests, which never pause for minutes.
  */
 export function timesWithoutStrays(input: CountedInput): Period | undefined {
-  const { traffic, times, bucketMs, isSummed = false } = input;
-  const hasRoutine = traffic.some(
-    ({ sender, isSlowOnly = false }) => sender.isKubernetes && !isSlowOnly,
-  );
-  if (times === undefined || isSummed || !hasRoutine) return times;
+  const { traffic, times, bucketMs, isScrape = false } = input;
+  const hasKubernetes = traffic.some((each) => each.sender.isKubernetes && !each.isSlowOnly);
+  if (times === undefined || isScrape || !hasKubernetes) return times;
   const points = pointsOf(rowsOf(traffic).sort(byTime), bucketMs);
   const periods = points.map(({ first, last, count }) => ({ since: first, until: last, count }));
   const runs = splitAtPauses(periods, CALM_BEFORE_MS);

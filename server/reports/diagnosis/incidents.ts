@@ -47,49 +47,45 @@ interface Part extends Incident {
 const SERVER = 'server';
 /** These faults hit only some requests, so they do not explain why others suffer. */
 const LOCAL_FAULTS: readonly Fault[] = ['webhook', 'aggregatedApi', 'watchCache'];
-/** Slowness includes a later trouble, unless it lasts more than this many times as long. */
+/** Slowness absorbs a trouble in its middle, unless the slowness lasts over this many times as long. */
 const MAX_LENGTH_FACTOR = 3;
 
 export function findIncidents(
   { stated, restarts, symptoms, refusals }: Troubles,
-  demands: readonly SenderDemand[],
+  allDemands: readonly SenderDemand[],
   input: PricedInput,
 ): Incident[] {
-  const starved = symptoms.filter((symptom) => followsFlowControlChange(symptom, input));
+  const afterChange = symptoms.filter((symptom) => followsFlowControlChange(symptom, input));
   // After a change of flow control, a client's retries are not to blame.
-  const isStarved = ({ sender, episode }: SenderDemand): boolean =>
-    starved.some(
+  const isRetrying = ({ sender, episode }: SenderDemand): boolean =>
+    afterChange.some(
       (each) => each.affected[0].traffic.sender === sender && overlaps(each.episode, episode),
     );
-  const senders = new EpisodeIndex(demands.filter((each) => !isStarved(each)));
-  const statedParts = stated.map((cause) => statedPart(cause, senders, input));
+  const demands = new EpisodeIndex(allDemands.filter((each) => !isRetrying(each)));
+  const statedParts = stated.map((cause) => statedPart(cause, demands, input));
   const statedIndex = new EpisodeIndex(statedParts);
   const parts = [
     ...statedParts,
-    ...restarts.map((restart) => restartPart(restart, senders, input)),
+    ...restarts.map((restart) => restartPart(restart, demands, input)),
     ...symptoms.map((symptom) =>
-      joinGuessToStated(symptomPart(symptom, senders, input), statedIndex),
+      joinGuessToStated(symptomPart(symptom, demands, input), statedIndex),
     ),
-    ...refusals.map((symptom) => refusalPart(symptom, senders)),
+    ...refusals.map((symptom) => refusalPart(symptom, demands)),
   ];
   return groupsOf(parts, ({ topic }) => topic)
     .flatMap(groupByTime)
     .map((group) => joinParts(group, input));
 }
 
-/** A guess joins the incident of a reason that is stated for the same stretch of time. */
+/** Moves a guessed cause into the incident of a stated reason that begins and ends with it. */
 function joinGuessToStated(part: Part, stated: EpisodeIndex<Part>): Part {
-  const { since, until } = part.episode;
-  const same = stated
-    .during(part.episode)
-    .find(
-      ({ episode }) =>
-        Math.max(Math.abs(episode.since - since), Math.abs(episode.until - until)) <= REACTION_MS,
-    );
   const [main] = part.causes;
-  return same && main && isServerCause(main) && isGuess(main)
-    ? { ...part, topic: same.topic }
-    : part;
+  if (!main || !isServerCause(main) || !isGuess(main)) return part;
+  const { since, until } = part.episode;
+  const hasSameTime = ({ episode }: Part): boolean =>
+    Math.max(Math.abs(episode.since - since), Math.abs(episode.until - until)) <= REACTION_MS;
+  const same = stated.during(part.episode).find(hasSameTime);
+  return same ? { ...part, topic: same.topic } : part;
 }
 
 /**
@@ -101,7 +97,7 @@ function groupByTime(parts: readonly Part[]): Part[][] {
   const groupOf = new Map<Part, Part[]>();
   const placed = new EpisodeIndex<Part>();
   for (const part of parts.toSorted((a, b) => lengthOf(b.episode) - lengthOf(a.episode))) {
-    const longer = placed.during(part.episode).findLast((each) => includes(each, part.episode));
+    const longer = placed.during(part.episode).findLast((each) => absorbs(each, part.episode));
     const group = (longer && groupOf.get(longer)) ?? [];
     if (group.length === 0) groups.push(group);
     group.push(part);
@@ -111,8 +107,8 @@ function groupByTime(parts: readonly Part[]): Part[][] {
   return groups;
 }
 
-/** Whether a part's incident includes a shorter episode that overlaps it. */
-function includes({ episode, symptoms }: Part, shorter: Episode): boolean {
+/** Whether a part's incident takes in a shorter episode that overlaps it. */
+function absorbs({ episode, symptoms }: Part, shorter: Episode): boolean {
   if (symptoms[0]?.kind === 'refused') return true;
   const beginsWithIt = Math.abs(shorter.since - episode.since) <= PAUSE_MS;
   if (symptoms[0]?.kind === 'slow')
@@ -126,17 +122,17 @@ const accuse = (demand: SenderDemand, ...symptoms: Symptom[]): ClientCause => ({
   symptoms,
 });
 
-/** Some stated errors, such as timeouts, may come from load. Then a client that harms others leads. */
+/** Some stated errors, such as timeouts, may come from load. Then a client that harms others is the main cause. */
 function statedPart(
   cause: StatedCause,
-  senders: EpisodeIndex<SenderDemand>,
+  demands: EpisodeIndex<SenderDemand>,
   input: PricedInput,
 ): Part {
   const { episode, symptom, stated } = cause;
   const { fault, mayBeLoad = false } = stated.reason;
   const clients =
     mayBeLoad && symptom !== undefined
-      ? findSuspects(symptom, senders.near(episode), input)
+      ? findSuspects(symptom, demands.near(episode), input)
           .filter(({ isNeedless }) => isNeedless)
           .filter(({ sender }) => symptom.affected.some((each) => each.traffic.sender !== sender))
           .map((demand) => accuse(demand, symptom))
@@ -149,12 +145,12 @@ function statedPart(
 /** Needless load that rose and lasted until the server went down probably brought it down. */
 function restartPart(
   restart: Restart,
-  senders: EpisodeIndex<SenderDemand>,
+  demands: EpisodeIndex<SenderDemand>,
   input: PricedInput,
 ): Part {
   const { since } = downtime(restart);
   const before = widened({ since, until: since }, REACTION_MS, 0);
-  const clients = risesIn(before, senders.near(before), input)
+  const clients = risesIn(before, demands.near(before), input)
     .filter(({ demand }) => demand.isNeedless && demand.episode.since < since)
     .map(({ demand }) => accuse(demand));
   const episode = episodeOfCause(restart);
@@ -164,14 +160,14 @@ function restartPart(
 /** Explains a symptom by a client's load, a change of flow control, or a part of the server. */
 function symptomPart(
   symptom: Symptom,
-  senders: EpisodeIndex<SenderDemand>,
+  demands: EpisodeIndex<SenderDemand>,
   input: PricedInput,
 ): Part {
   const { kind, episode } = symptom;
   const part = { topic: SERVER, episode, symptoms: [symptom] };
   const victim: Victim = { kind: 'victim', symptom };
   const location = kind === 'throttled' ? undefined : locate(symptom, input);
-  const suspects = findSuspects(symptom, senders.near(episode), input).filter((suspect) =>
+  const suspects = findSuspects(symptom, demands.near(episode), input).filter((suspect) =>
     mayExplain(suspect, symptom, location),
   );
   const [client] = suspects;
@@ -185,21 +181,21 @@ function symptomPart(
   return { ...part, causes: [{ ...checkGuess(location, symptom, input), symptom }] };
 }
 
-/** Whether a client's load agrees with which requests suffer. */
+/** Whether a client's load could make just these requests suffer. */
 function mayExplain(
   suspect: SenderDemand,
   { affected }: Symptom,
   location: Location | undefined,
 ): boolean {
-  // Load does not make only some writes wait.
+  // If only some writes wait, a webhook holds them: load would slow other requests too.
   if (location?.kind === 'webhook' && location.isolated?.areAllWrites !== false) return false;
   if (location?.isolated === undefined) return true;
   if (affected.some(({ traffic }) => traffic.sender === suspect.sender)) return true;
   // Its load may hold up requests like its own, such as reads of the same resource.
-  const own = suspect.top.traits ?? {};
-  if (location.isolated.traits.every(({ kind, values }) => values.includes(own[kind] ?? '')))
+  const traits = suspect.top.traits ?? {};
+  if (location.isolated.traits.every(({ kind, values }) => values.includes(traits[kind] ?? '')))
     return true;
-  // It may share an API server or a priority level with those who suffer.
+  // A suspect that rose may share an API server or a priority level with the senders that suffer.
   return location.kind === 'apiServer' && hasRisen(suspect);
 }
 
@@ -219,10 +215,10 @@ function victimsOf(symptom: Symptom, culprit: SenderDemand, input: PricedInput):
 }
 
 /** Refusals belong together if one policy, quota or login check is behind them. */
-function refusalPart(symptom: Symptom, senders: EpisodeIndex<SenderDemand>): Part {
+function refusalPart(symptom: Symptom, demands: EpisodeIndex<SenderDemand>): Part {
   const { episode, affected, rows } = symptom;
   const { reason, name = '' } = reasonOf(rows) ?? {};
-  const storm = senders
+  const retrier = demands
     .during(episode)
     .find((each) => each.isNeedless && each.top === affected[0].traffic);
   const isShared = name !== '' || reason?.id === 'admission-denied' || rows[0]?.status === 401;
@@ -230,11 +226,11 @@ function refusalPart(symptom: Symptom, senders: EpisodeIndex<SenderDemand>): Par
     topic: isShared ? `${reason?.id ?? ''} ${name}` : symptom,
     episode,
     symptoms: [symptom],
-    causes: [storm === undefined ? { kind: 'victim', symptom } : accuse(storm, symptom)],
+    causes: [retrier === undefined ? { kind: 'victim', symptom } : accuse(retrier, symptom)],
   };
 }
 
-/** Within an incident, the cause with the lowest rank leads. */
+/** Within an incident, the cause with the lowest rank is the main one. */
 const RANKS = {
   statedFault: 0,
   client: 1,
@@ -269,7 +265,7 @@ function joinParts(parts: readonly Part[], input: PricedInput): Incident {
       : { kind: 'victim', symptom };
     return { episode, symptoms: [symptom], causes: [cause] };
   }
-  // Clients keep their order, which is that of the longest symptom's suspects.
+  // Give all clients the same size, so that they keep their order as suspects of the longest symptom.
   const sizeOf = (cause: Cause): number =>
     cause.kind === 'client' ? 0 : (symptomsOf(cause)[0]?.count ?? 0);
   const causes = joinCauses(

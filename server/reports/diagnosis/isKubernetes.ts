@@ -11,12 +11,12 @@ const COMPONENTS: ReadonlySet<string> = new Set([
   'kubelet',
 ]);
 /** The users that Kubernetes' own components and controllers log in as. */
-const ACCOUNTS =
+const COMPONENT_USERS =
   /^system:(?:apiserver$|kube-|node:|serviceaccount:kube-system:(?:kube-.*|.*-(?:autoscaler|binder|cleaner|controller|garbage-collector|publisher|signer))$)/;
-/** Distributions run the components with other users, but not with a workload's account. */
+/** Accounts that rule out a component. Any other user may be one: distributions choose their own. */
 const WORKLOAD_ACCOUNTS = /^system:serviceaccount:(?!kube-system:|openshift-)/;
 /** Subresources that kubelets and the scheduler write. */
-const TARGETS = /^(?:nodes\/status|pods\/(?:status|binding)|serviceaccounts\/token)$/;
+const COMPONENT_TARGETS = /^(?:nodes\/status|pods\/(?:status|binding)|serviceaccounts\/token)$/;
 
 /** Who sent requests: a log has program and user, a sample the user, a scrape only the target. */
 export interface RequestOrigin {
@@ -28,12 +28,9 @@ export interface RequestOrigin {
 
 /** The program alone is no proof: a workload that reuses a component's code has its user agent. */
 export function isKubernetes({ program, user, target = '' }: RequestOrigin): boolean {
+  const isInKubeSystem = user?.startsWith('system:serviceaccount:kube-system:') === true;
   // Each controller has a known account, so another one in kube-system is an add-on's.
-  if (
-    program === 'kube-controller-manager' &&
-    user?.startsWith('system:serviceaccount:kube-system:') === true
-  )
-    return ACCOUNTS.test(user);
+  if (program === 'kube-controller-manager' && isInKubeSystem) return COMPONENT_USERS.test(user);
   if (program !== undefined) return COMPONENTS.has(program) && !WORKLOAD_ACCOUNTS.test(user ?? '');
-  return user === undefined ? TARGETS.test(target) : ACCOUNTS.test(user);
+  return user === undefined ? COMPONENT_TARGETS.test(target) : COMPONENT_USERS.test(user);
 }

@@ -1,4 +1,4 @@
-/** If no client explains a symptom, the requests that suffer show where it comes from. */
+/** Part of step 5: do the requests that suffer point to a webhook, to etcd or to the API server? */
 import { sum } from '../../common/sum';
 import { contrast, fastMs, fitsSlowEtcd, isOfSender, type Contrast } from './contrast';
 import { LEASES, type CountedInput, type CountedRow, type Traffic } from './model';
@@ -12,8 +12,8 @@ export interface Location {
   readonly kind: 'webhook' | 'etcd' | 'apiServer';
   /**
    * How we know. `measured`: the input has the time spent there. `isolated`: only the requests with
-   * the traits of `isolated` suffered. `compared`: other classes of request were fine, or not.
-   * `guessed`: the input has no such other requests.
+   * the traits of `isolated` suffered. `compared`: reads, writes and cached reads were compared.
+   * `guessed`: that comparison did not decide.
    */
   readonly clue: 'measured' | 'isolated' | 'compared' | 'guessed';
   readonly isolated?: Contrast;
@@ -25,18 +25,18 @@ export const isGuess = ({ clue }: Location): boolean => clue === 'compared' || c
 export function locate(symptom: Symptom, input: CountedInput): Location | undefined {
   const found = contrast(symptom, input);
   const isolated = found?.isIsolated === true ? found : undefined;
-  const traits = isolated?.traits.map((trait) => trait.kind) ?? [];
+  const traitKinds = isolated?.traits.map((trait) => trait.kind) ?? [];
   const isFailing = symptom.kind === 'failing';
-  if (spentMostIn('webhook', symptom) && !traits.includes('webhook'))
+  if (spentMostIn('webhook', symptom) && !traitKinds.includes('webhook'))
     return { kind: 'webhook', clue: 'measured' };
   if (isolated === undefined) return locateByClass(symptom, input);
   // The finding about errors already names their program, or in a scrape their resource.
-  if (isFailing && (traits.includes('program') || input.isSummed === true)) return undefined;
+  if (isFailing && (traitKinds.includes('program') || input.isScrape === true)) return undefined;
   // Only the requests in one API server's log suffer.
-  if (traits.includes('file')) return { kind: 'apiServer', clue: 'isolated', isolated };
+  if (traitKinds.includes('file')) return { kind: 'apiServer', clue: 'isolated', isolated };
   if (spentMostIn('etcd', symptom)) return locateByClass(symptom, input);
   // A sender's reads wait in its priority level. Other slow requests may share a webhook.
-  const isInServer = isFailing || (traits.some(isOfSender) && !isolated.areAllWrites);
+  const isInServer = isFailing || (traitKinds.some(isOfSender) && !isolated.areAllWrites);
   return { kind: isInServer ? 'apiServer' : 'webhook', clue: 'isolated', isolated };
 }
 
@@ -47,37 +47,37 @@ const spentMostIn = (part: 'etcd' | 'webhook', { kind, affected, rows }: Symptom
 function locateByClass(symptom: Symptom, input: CountedInput): Location | undefined {
   const classes = compareClasses(symptom, input);
   const { etcdReads, writes, cachedReads, cachedReadsNearby } = classes;
-  const slowsAll =
+  const goesBeyondEtcd =
     etcdReads !== 'fine' && (cachedReads === 'suffer' || cachedReadsNearby === 'suffer');
-  if (slowsAll) return { kind: 'apiServer', clue: 'compared' };
+  if (goesBeyondEtcd) return { kind: 'apiServer', clue: 'compared' };
   if (spentMostIn('etcd', symptom)) return { kind: 'etcd', clue: 'measured' };
   if (etcdReads === 'suffer' && cachedReads === 'fine') return { kind: 'etcd', clue: 'compared' };
-  const suffering = whichWrites(symptom, classes);
-  if (suffering === 'all' && etcdReads === 'fine') return { kind: 'etcd', clue: 'compared' };
+  const badWrites = whichWrites(symptom, classes);
+  if (badWrites === 'all' && etcdReads === 'fine') return { kind: 'etcd', clue: 'compared' };
   // A webhook that fails is named in the error, so only etcd is left.
   if (symptom.kind === 'failing') {
-    const failsWidely = suffering === 'all' || (etcdReads === 'suffer' && writes !== 'fine');
+    const failsWidely = badWrites === 'all' || (etcdReads === 'suffer' && writes !== 'fine');
     return failsWidely ? { kind: 'etcd', clue: 'guessed' } : undefined;
   }
   // Short stalls of etcd also slow only some writes, but unlike a webhook they catch Leases.
   const sparesLeases = symptom.affected.every(({ traffic }) => traffic.resource !== LEASES);
-  if (suffering === 'some' && sparesLeases && (etcdReads === 'fine' || writes === 'fine'))
+  if (badWrites === 'some' && sparesLeases && (etcdReads === 'fine' || writes === 'fine'))
     return { kind: 'webhook', clue: 'compared' };
   // A stalled etcd holds requests for seconds. A starved server slows them all by a factor.
   return { kind: symptom.meanMs < OBJECTIVE_MS.object ? 'apiServer' : 'etcd', clue: 'guessed' };
 }
 
 /**
- * Replaces a guess about the whole server with the count that contradicts it: only certain requests
- * were slow, while Kubernetes' own components used etcd without delay.
+ * Replaces a guess about the whole server with an `isolated` location, if only certain requests were
+ * slow while Kubernetes' own components used etcd without delay.
  */
 export function checkGuess(location: Location, symptom: Symptom, input: CountedInput): Location {
   if (location.kind === 'webhook' || !isGuess(location) || symptom.kind !== 'slow') return location;
-  const fastOfKubernetes = input.traffic
+  const fastKubernetesRows = input.traffic
     .filter(({ sender, needsEtcd }) => sender.isKubernetes && needsEtcd)
     .flatMap(({ rows }) => rowsWithin(rows, symptom.episode, input))
     .filter(({ ms, timed }) => ms / timed < fastMs(symptom));
-  if (countOf(fastOfKubernetes) < FEW_REQUESTS) return location;
+  if (countOf(fastKubernetesRows) < FEW_REQUESTS) return location;
   const isolated = contrast(symptom, input);
   if (isolated === undefined || isolated.traits.every(fitsSlowEtcd)) return location;
   const { suffering, others } = isolated;
@@ -99,11 +99,11 @@ export function splitByTraits(symptom: Symptom, input: CountedInput): Symptom[] 
   return differ && contrast(symptom, input)?.isIsolated !== true ? parts : [symptom];
 }
 
-/** How most resources of a class of requests fared. `unseen` if none was asked for. */
-type Health = 'suffer' | 'fine' | 'unseen';
+/** How most resources of a class of requests fared. `unseen` if there was no such request. */
+type ClassHealth = 'suffer' | 'fine' | 'unseen';
 
 /** How each class of requests fared during a symptom. */
-type Comparison = Record<'etcdReads' | 'writes' | 'cachedReads' | 'cachedReadsNearby', Health>;
+type Comparison = Record<'etcdReads' | 'writes' | 'cachedReads' | 'cachedReadsNearby', ClassHealth>;
 
 function compareClasses(symptom: Symptom, input: CountedInput): Comparison {
   const bucketOf = ({ first }: CountedRow): number => bucketStart(first, input.bucketMs);
@@ -130,12 +130,12 @@ function whichWrites(
   { affected, count }: Symptom,
   { etcdReads, writes }: Comparison,
 ): 'all' | 'some' | undefined {
-  const written = affected.filter(({ traffic }) => traffic.kind === 'write');
-  if (!isMost(countOf(rowsOf(written)), count) || etcdReads === 'suffer') return undefined;
-  const resources = new Set(written.map(({ traffic }) => traffic.resource));
+  const affectedWrites = affected.filter(({ traffic }) => traffic.kind === 'write');
+  if (!isMost(countOf(rowsOf(affectedWrites)), count) || etcdReads === 'suffer') return undefined;
+  const resources = new Set(affectedWrites.map(({ traffic }) => traffic.resource));
   // Hardly any webhook is called for Leases.
-  const isWide = resources.size > 1 || resources.has(LEASES);
-  return writes === 'suffer' && isWide ? 'all' : 'some';
+  const isWidespread = resources.size > 1 || resources.has(LEASES);
+  return writes === 'suffer' && isWidespread ? 'all' : 'some';
 }
 
 /** A resource suffers if one in this many of its requests does. */
@@ -147,7 +147,7 @@ function healthOf(
   all: readonly Traffic[],
   select: (traffic: Traffic) => CountedRow[],
   symptom: Symptom,
-): Health {
+): ClassHealth {
   const counts = new Map<string, readonly [bad: number, all: number]>();
   for (const traffic of all) {
     const rows = select(traffic).filter((row) => row.timed > 0 && row.outcome !== 'throttled');

@@ -1,11 +1,15 @@
-/** What a diagnosis reads: requests that were counted, from a log, a log service or a scrape. */
+/**
+ * The input of a diagnosis: counted requests from a log, a counting query or a scrape of /metrics.
+ * A `Sender` has one `Traffic` for each request shape (verb, resource, scope and list options), and
+ * each `Traffic` has `CountedRow`s over time.
+ */
 import type { StatedReason } from '../reasons/model';
 
-/** `failed` got 5xx at once. `lost` timed out, or has no end. */
+/** `throttled` got 429, `refused` another 4xx, `failed` a 5xx at once. `lost` timed out, or has no end. */
 export const OUTCOMES = ['served', 'throttled', 'refused', 'failed', 'lost'] as const;
 export type RequestOutcome = (typeof OUTCOMES)[number];
 
-/** The requests of one sender, shape, bucket of time and status. */
+/** The requests of one `Traffic` with the same time bucket, status and stated reason. */
 export interface CountedRow {
   readonly outcome: RequestOutcome;
   /** The HTTP status; 0 without an answer. */
@@ -21,7 +25,7 @@ export interface CountedRow {
   readonly stated?: StatedReason | undefined;
   /** The object of most of these requests, as `NAMESPACE/NAME`; for Kubernetes' writes, its workload. */
   readonly subject?: string | undefined;
-  /** A lower bound on how many more requests the subject has than all others together. */
+  /** A lower bound on the number of requests for `subject`, from a majority vote. */
   readonly subjectLead?: number | undefined;
   /** How many requests are number `REPEATS.object` or later for their object. Undefined if the input cannot tell. */
   readonly again?: number | undefined;
@@ -40,7 +44,7 @@ export type TraitKind =
 /** A trait that is missing or empty is unknown. */
 export type Traits = Readonly<Partial<Record<TraitKind, string | readonly string[]>>>;
 
-/** Requests with the traits that all of their traffic has, and for a single request its own. */
+/** A row for `contrast.ts`. `shared` are its traffic's traits; only a single request has `own` ones. */
 export interface ComparedRow extends CountedRow {
   readonly shared: Readonly<Partial<Record<TraitKind, string>>>;
   readonly own?: Traits;
@@ -52,9 +56,9 @@ export interface ComparedPeriod extends Period {
   readonly rows: readonly ComparedRow[];
 }
 
-/** Who sends requests. Equal senders are the same object, so compare them with `===`. */
+/** One program under one account; in a scrape, a resource and kind of request. Compare with `===`. */
 export interface Sender {
-  /** The sender is a part of the control plane or of a node. */
+  /** The sender is a component of the control plane or of a Node. All other senders are clients. */
   readonly isKubernetes: boolean;
   /** How many copies of the program seem to run. */
   readonly copies: number;
@@ -63,6 +67,7 @@ export interface Sender {
 export type TrafficKind =
   /** Reads a collection: a list, or a watch that starts with all objects. */
   | 'list'
+  /** A watch that resumes from a resourceVersion. */
   | 'watch'
   /** Reads one object, or something as small. */
   | 'get'
@@ -71,7 +76,7 @@ export type TrafficKind =
   | 'other'
   | 'healthCheck';
 
-/** Parts of the requests' time, in milliseconds, as far as the input has them. */
+/** Total milliseconds in flow control's queue, sending the response, etcd and webhooks; 0 if unknown. */
 export type Waits = Readonly<Record<'queue' | 'sending' | 'etcd' | 'webhook', number>>;
 
 /** The estimated cost of one list in milliseconds, independent of its measured time. */
@@ -98,31 +103,31 @@ export interface Traffic {
   readonly traits?: ComparedRow['shared'];
   /** In the order of their buckets. */
   readonly rows: readonly CountedRow[];
-  /** Our own samples and scrapes, which are nobody's load. */
+  /** The samples and scrapes of etcd-list itself, which do not count as load. */
   readonly isOurs?: boolean;
-  /** The input has only the slow requests, so they show neither the pace nor a silence. */
+  /** The input has only the slow requests, so they show neither the usual latency nor a silence. */
   readonly isSlowOnly?: boolean;
   readonly waits: Waits;
   readonly listCost?: ListCost | undefined;
   /** The mean size of a write's body or of a get's answer, and the work that it adds to each. */
   readonly body?: { readonly bytes: number; readonly ms: number };
-  /** How often the sender asks for each object, if rows lack `again`. All pages of a list count once. */
+  /** How often the sender asks for the same objects in the whole input. All pages of a list count once. */
   readonly repeats: number;
   /** The requests come from informers that start: each reads once, and then watches. */
   readonly isStartUp: boolean;
   /** Requests by namespace; '' for objects without one. */
   readonly namespaces: ReadonlyMap<string, number>;
-  /** The object that most of the writes go to. */
-  readonly target?: string | undefined;
+  /** The object that gets most of the writes, as `NAMESPACE/NAME`. */
+  readonly mostWritten?: string | undefined;
   /** Counts of the messages of 5xx and 429 answers that the table of reasons lacks. */
   readonly messages?: ReadonlyMap<string, number> | undefined;
   /** From a log: the `timeout=` that the client sets. */
   readonly timeoutMs?: number | undefined;
-  /** From a log: watches from a resourceVersion that end at once. It has 200 for the 410 inside them. */
+  /** From a log: watches whose resourceVersion has expired. The log has 200 for them, and `rows` have 410. */
   readonly hasExpired?: boolean;
-  /** From a scrape: these lists stand for the objects that watches began with. */
+  /** From a scrape: these are not real lists, but the initial events of watches. */
   readonly isWatchStart?: boolean;
-  /** From a scrape: how many more watches are open than in the older one. */
+  /** From a scrape: how many more watches are open than in the older scrape. */
   readonly opened?: number;
 }
 
@@ -138,22 +143,22 @@ export interface InputSpan {
   readonly bucketMs: number;
   /** Undefined if the input has no times. */
   readonly times: Period | undefined;
-  /** Each row covers the whole input, as in a scrape, so nothing shows when something began. */
-  readonly isSummed?: boolean;
+  /** In a scrape each row covers the whole input, so nothing shows when something began. */
+  readonly isScrape?: boolean;
 }
 
 export interface CountedInput extends InputSpan {
   readonly traffic: readonly Traffic[];
   /** Log lines that state a reason, but are not requests. */
   readonly statedLines?: readonly CountedRow[];
-  /** The single requests of a period or of a part of it, without health checks, if they are known. */
+  /** One row per request, without health checks, if the input kept them. It may cover only part of `period`. */
   readonly singleRequests?: (period: Period) => ComparedPeriod | undefined;
-  /** Nodes of the cluster; 0 if that is unknown. */
+  /** The number of Nodes in the cluster; 0 if that is unknown. */
   readonly nodes: number;
   /** When API servers started, as far as the input shows it. */
   readonly starts?: readonly number[];
-  /** How long a request for one object took before the input begins. */
-  readonly earlierMs?: number | undefined;
+  /** From the older scrape: how long a request for one object took on the calm server. */
+  readonly earlierCalmMs?: number | undefined;
 }
 
 export const LEASES = 'leases.coordination.k8s.io';

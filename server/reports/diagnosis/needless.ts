@@ -1,6 +1,6 @@
 /** The one rule for needless work: much of the server's time, on the same objects again and again. */
 import { sum } from '../../common/sum';
-import { compare, extraWork, type PricedInput, type RateChange } from './changes';
+import { compareRate, extraWork, type PricedInput, type RateChange } from './changes';
 import { isReplicaSetLoop, triggersControllers } from './creditControllers';
 import { LEASES, type Traffic } from './model';
 import { datesOf, lengthOf, widened } from './periods';
@@ -52,11 +52,11 @@ export function judgeDemand(demand: Unjudged, input: PricedInput): Judgement {
 
 /** Whether a client has just changed workloads, each about once. Helm and a drain then poll them. */
 function waitsForRollout({ sender, episode }: Unjudged, input: PricedInput): boolean {
-  if (sender.isKubernetes || input.isSummed === true || lengthOf(episode) > LASTING_MS)
+  if (sender.isKubernetes || input.isScrape === true || lengthOf(episode) > LASTING_MS)
     return false;
   return input.traffic
     .filter((each) => each.sender === sender && triggersControllers(each))
-    .map((each) => compare(each, widened(episode, REACTION_MS, 0), input))
+    .map((each) => compareRate(each, widened(episode, REACTION_MS, 0), input))
     .filter(({ rows, extraShare }) => rows.some(wasServed) && isMost(extraShare))
     .some((change) => !asksAgain(change, input));
 }
@@ -65,24 +65,24 @@ const isNarrowRead = ({ kind, listCost }: Traffic): boolean =>
   kind === 'get' || listCost?.isWide === false;
 
 /** The seconds of work per second from which these requests are a large load. */
-function minLargeRate({ traffic, rows }: RateChange, { demandOf }: PricedInput): number {
+function minLargeRate({ traffic, rows }: RateChange, { costOf }: PricedInput): number {
   const { sender, isStartUp, kind } = traffic;
   if (sender.isKubernetes || isStartUp) return MUCH_TIME.kubernetes;
   const isSmallRead =
-    kind !== 'write' && kind !== 'watch' && 1000 * demandOf(traffic).secondsEach < CALM_MS.write;
+    kind !== 'write' && kind !== 'watch' && 1000 * costOf(traffic).secondsEach < CALM_MS.write;
   const isAnswered = isMostOf(rows.filter(wasServed), rows);
   return isSmallRead && isAnswered ? MUCH_TIME.smallReads : MUCH_TIME.client;
 }
 
-const isHeavy = (traffic: Traffic, { demandOf }: PricedInput): boolean =>
-  1000 * demandOf(traffic).secondsEach >= HEAVY_REQUEST_MS;
+const isHeavy = (traffic: Traffic, { costOf }: PricedInput): boolean =>
+  1000 * costOf(traffic).secondsEach >= HEAVY_REQUEST_MS;
 
 /** Whether the sender asks for the same objects again and again in the episode. */
 function asksAgain({ traffic, rows }: RateChange, input: PricedInput): boolean {
   const count = countOf(rows);
   if (rows.every(({ again }) => again !== undefined))
     return sum(rows.map(({ again = 0 }) => again)) >= MIN_AGAIN_SHARE * count;
-  const dates = input.isSummed === true ? undefined : datesOf(rows);
+  const dates = input.isScrape === true ? undefined : datesOf(rows);
   // A counting query names only some objects, so guess: gets that end soon without a repeat are a backup.
   if (traffic.kind === 'get' && dates !== undefined) {
     const lastsToEnd = dates.until >= (input.times?.until ?? 0) - TIME_SLACK_MS;
@@ -90,16 +90,16 @@ function asksAgain({ traffic, rows }: RateChange, input: PricedInput): boolean {
       lastsToEnd || lengthOf(dates) >= LASTING_MS || rows.some(({ again }) => again);
     if (!seemsToRepeat) return false;
   }
-  const timesPerObject = (traffic.repeats * count) / input.demandOf(traffic).count;
+  const timesPerObject = (traffic.repeats * count) / input.costOf(traffic).count;
   // A person may repeat a list a few times, but not one that is huge or never finishes.
   const isHeavyOrLost = isHeavy(traffic, input) || rows.some(({ outcome }) => outcome === 'lost');
   return timesPerObject >= REPEATS[traffic.kind === 'list' && !isHeavyOrLost ? 'list' : 'object'];
 }
 
 /** The work that healthy copies of a client would cause too, as for leader election. */
-function routineWork({ traffic }: RateChange, seconds: number, { demandOf }: PricedInput): number {
+function routineWork({ traffic }: RateChange, seconds: number, { costOf }: PricedInput): number {
   const { kind, resource, sender } = traffic;
   if (kind === 'list' || sender.isKubernetes) return 0;
   const perSecond = sender.copies * ROUTINE_RATE[resource === LEASES ? 'lease' : 'other'];
-  return perSecond * demandOf(traffic).secondsEach * Math.max(MIN_ROUTINE_SECONDS, seconds);
+  return perSecond * costOf(traffic).secondsEach * Math.max(MIN_ROUTINE_SECONDS, seconds);
 }

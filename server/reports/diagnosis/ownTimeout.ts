@@ -4,9 +4,7 @@ import { CUT_OFF_DELAY_MS, EARLIEST_END, REQUEST_TIMEOUT_MS } from '../audit/log
 import type { CountedRow } from './model';
 import { countOf, hasFailed, msPerRequest } from './rows';
 import type { Affected } from './symptoms';
-
-/** A title speaks of all failures, so it needs this share. */
-const NEARLY_ALL = 0.9;
+import { NEARLY_ALL } from './tuning';
 
 /** The `timeout=` of the first group in milliseconds, if nearly all failures came when it ran out. */
 export function findOwnTimeout(requests: readonly Affected[]): number | undefined {

@@ -38,7 +38,7 @@ export function quantile(values: readonly number[], share = 0.5): number | undef
   return Float64Array.from(values).sort()[Math.floor(share * (values.length - 1))];
 }
 
-/** The period from the first to the last of these requests. Undefined if none has a time. */
+/** The period in which these requests began. Undefined if none has a time. */
 export function datesOf(rows: readonly CountedRow[]): Period | undefined {
   let [since, until] = [Infinity, 0];
   for (const { first, last } of rows) {
@@ -49,10 +49,10 @@ export function datesOf(rows: readonly CountedRow[]): Period | undefined {
   return until > 0 ? { since, until } : undefined;
 }
 
-/** The whole buckets before a period. Undefined if the input has too little of that time. */
+/** The whole buckets of `CALM_BEFORE_MS` before a period. Undefined if the input has too little of that time. */
 export function timeBefore({ since }: Period, span: InputSpan): Period | undefined {
-  const { times, bucketMs, isSummed = false } = span;
-  if (times === undefined || isSummed) return undefined;
+  const { times, bucketMs, isScrape = false } = span;
+  if (times === undefined || isScrape) return undefined;
   const end = bucketStart(since, bucketMs);
   const start = Math.max(times.since, bucketStart(end - CALM_BEFORE_MS, bucketMs));
   return end - start < WINDOW_MS ? undefined : { since: start, until: end - 1 };
@@ -64,10 +64,10 @@ const LAST_SECOND_MS = 1000;
 /** How much of its buckets a period fills, from 0 to 1. It counts as at least `minMs` long. */
 export function filledShare(
   period: Period,
-  { bucketMs, times, isSummed }: InputSpan,
+  { bucketMs, times, isScrape }: InputSpan,
   minMs = 0,
 ): number {
-  if (times === undefined || isSummed === true) return 1;
+  if (times === undefined || isScrape === true) return 1;
   const bucketsMs = bucketStart(period.until, bucketMs) - bucketStart(period.since, bucketMs);
   return Math.min(1, Math.max(minMs, lengthOf(period) + LAST_SECOND_MS) / (bucketsMs + bucketMs));
 }

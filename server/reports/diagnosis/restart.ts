@@ -23,27 +23,25 @@ const USUAL_PAUSE_QUANTILE = 0.9;
 /** One sender may just pause, so a silence needs this many that would have called. */
 const MIN_MISSING_SENDERS = 2;
 
-/** Finds silences that end in a start or that regular senders would have broken, and other starts. */
+/** Finds silences that end with a start or lack regular senders, and starts without a silence. */
 export function findRestarts(input: CountedInput): Restart[] {
   const { traffic, starts = [] } = input;
-  const startAfter = ({ since, until }: Period, withinMs: number): number | undefined =>
+  const startAtEnd = ({ since, until }: Period, withinMs: number): number | undefined =>
     starts.find((at) => at > since && Math.abs(at - until) <= withinMs);
   const missesSenders = (gap: Period): boolean => {
-    const missed = traffic.filter(
-      ({ rows, isSlowOnly = false }) => !isSlowOnly && wouldCall(rows, gap, input),
-    );
+    const missed = traffic.filter((each) => !each.isSlowOnly && wouldCall(each.rows, gap, input));
     return new Set(missed.map(({ sender }) => sender)).size >= MIN_MISSING_SENDERS;
   };
   const restarts: Restart[] = [];
   const silences = findSilences(traffic)
-    .filter((gap) => lengthOf(gap) >= WINDOW_MS || startAfter(gap, WINDOW_MS) !== undefined)
+    .filter((gap) => lengthOf(gap) >= WINDOW_MS || startAtEnd(gap, WINDOW_MS) !== undefined)
     .sort((a, b) => lengthOf(b) - lengthOf(a));
   for (const gap of silences.slice(0, MAX_SILENCES)) {
     const isSameRestart = (each: Restart): boolean =>
-      isPartOf([each], gap) || isPartOf([{ ...each, gap }], downtime(each));
+      isDueToRestart([each], gap) || isDueToRestart([{ ...each, gap }], downtime(each));
     if (restarts.some(isSameRestart)) continue;
-    if (startAfter(gap, WINDOW_MS) !== undefined || missesSenders(gap))
-      restarts.push({ kind: 'restart', gap, startedAt: startAfter(gap, REACTION_MS) });
+    if (startAtEnd(gap, WINDOW_MS) !== undefined || missesSenders(gap))
+      restarts.push({ kind: 'restart', gap, startedAt: startAtEnd(gap, REACTION_MS) });
   }
   const withoutSilence = starts.filter((at) => !restarts.some(({ startedAt }) => startedAt === at));
   return [
@@ -54,17 +52,16 @@ export function findRestarts(input: CountedInput): Restart[] {
 
 /** The periods in which no request ran. */
 function findSilences(traffic: readonly Traffic[]): Period[] {
-  const busy = traffic.flatMap(({ rows }) => rows.filter(({ first }) => first > 0)).sort(byTime);
+  const dated = traffic.flatMap(({ rows }) => rows.filter(({ first }) => first > 0)).sort(byTime);
   const silences: Period[] = [];
-  let end = busy[0]?.first ?? 0;
+  let busyUntil = dated[0]?.first ?? 0;
   // When a request last got an answer. A stopping server still ends watches for a while.
-  let answered = end;
-  for (const { first, last, ms, timed } of busy) {
-    if (first - end >= MIN_SILENCE_MS) {
-      silences.push({ since: end - answered < WINDOW_MS ? answered : end, until: first });
-    }
-    end = Math.max(end, last + ms / Math.max(1, timed));
-    if (timed > 0) answered = end;
+  let answeredAt = busyUntil;
+  for (const { first, last, ms, timed } of dated) {
+    const since = busyUntil - answeredAt < WINDOW_MS ? answeredAt : busyUntil;
+    if (first - busyUntil >= MIN_SILENCE_MS) silences.push({ since, until: first });
+    busyUntil = Math.max(busyUntil, last + ms / Math.max(1, timed));
+    if (timed > 0) answeredAt = busyUntil;
   }
   return silences;
 }
@@ -93,7 +90,7 @@ export function interruptsInput({ gap, startedAt = 0 }: Restart, { times }: Inpu
 }
 
 /** Whether a restart explains the period: requests fail, answers are slow, informers list again. */
-export const isPartOf = (restarts: readonly Restart[], { since, until }: Period): boolean =>
+export const isDueToRestart = (restarts: readonly Restart[], { since, until }: Period): boolean =>
   restarts
     .map(downtime)
     .some(

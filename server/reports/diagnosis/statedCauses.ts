@@ -42,7 +42,7 @@ export interface StatedCause {
   /** How many log lines state the reason, not counting the answers to requests. */
   readonly lines: number;
   readonly episode: Episode;
-  /** Further reasons that the same fault gives. */
+  /** Other reasons that the input states for the same fault. */
   readonly effects: readonly StatedReason[];
   /** Slowness that the fault explains, although those requests state no reason. */
   readonly slowness?: readonly Symptom[];
@@ -58,13 +58,13 @@ export function statedCause(
 }
 
 /** Groups rows by reason and name, except for a watch cache: its errors name only a revision. */
-const keyOf = ({ stated }: CountedRow): string =>
+const reasonKey = ({ stated }: CountedRow): string =>
   stated?.reason.fault === 'watchCache'
     ? stated.reason.id
     : `${stated?.reason.id ?? ''} ${stated?.name ?? ''}`;
 
 /** Adds to a reason the name that these rows agree on, and the detail that most of them have. */
-function statedIn(rows: readonly CountedRow[], reason: Reason): StatedReason {
+function mergeStated(rows: readonly CountedRow[], reason: Reason): StatedReason {
   const names = new Set(rows.flatMap(({ stated }) => stated?.name || []));
   const details = [...groupBy(rows, ({ stated }) => stated?.detail)];
   const [detail] = details.find(([, same]) => isMostOf(same, rows)) ?? [];
@@ -94,31 +94,32 @@ function findCauses(
   const allLines = new Set(input.statedLines);
   for (const line of linesOfOwnTimeouts(input, unexplained)) allLines.delete(line);
   const answers = traffic.flatMap(({ rows }) => rows.filter(blamesServer));
-  return [...groupBy([...answers, ...allLines], keyOf)].flatMap(([key, rows]) => {
+  return [...groupBy([...answers, ...allLines], reasonKey)].flatMap(([key, rows]) => {
     const reason = rows[0]?.stated?.reason;
     if (reason === undefined) return [];
     const lines = rows.filter((row) => allLines.has(row)).sort(byTime);
-    const isOwn = (_: Traffic, row: CountedRow): boolean => blamesServer(row) && keyOf(row) === key;
+    const hasKey = (_: Traffic, row: CountedRow): boolean =>
+      blamesServer(row) && reasonKey(row) === key;
     const kind = kindOf(rows.filter((row) => !allLines.has(row)));
-    const symptoms = findSymptoms(kind, traffic, isOwn, input, reason);
+    const symptoms = findSymptoms(kind, traffic, hasKey, input, reason);
     const [symptomIndex, total] = [new EpisodeIndex(symptoms), countOf(rows)];
-    const causeOf = (symptom: Symptom | undefined, own: readonly CountedRow[]): StatedCause => {
-      const stated = statedIn([...own, ...(symptom?.rows ?? [])], reason);
-      return statedCause(stated, symptom?.episode ?? episodeOf(own, input), symptom, countOf(own));
+    const causeOf = (symptom: Symptom | undefined, run: readonly CountedRow[]): StatedCause => {
+      const stated = mergeStated([...run, ...(symptom?.rows ?? [])], reason);
+      return statedCause(stated, symptom?.episode ?? episodeOf(run, input), symptom, countOf(run));
     };
     // Whether a run of log lines, without requests that state the reason, is worth a finding.
     const isEnough = ({ lines: count, episode }: StatedCause): boolean => {
       if (reason.isHarmless) return count >= FREQUENT_LINES;
       if (isOneLineEnough) return true;
       if (reason.minCount !== undefined) return total >= reason.minCount;
-      const suffers = unexplained.during(episode).length > 0;
-      return count >= (suffers ? MIN_STATED_LINES : AFFECTED.count);
+      const hasSymptom = unexplained.during(episode).length > 0;
+      return count >= (hasSymptom ? MIN_STATED_LINES : AFFECTED.count);
     };
     return [
       ...symptoms.map((each) =>
         causeOf(each, rowsWithin(lines, widened(each.episode, TIME_SLACK_MS), input)),
       ),
-      // Answers that are too few for a symptom still say why others suffer.
+      // Lines outside any symptom are a cause of their own. For etcd, so are answers too few for a symptom.
       ...splitRows(reason.fault === 'etcd' ? rows : lines)
         .map((run) => causeOf(undefined, run))
         .filter((cause) => isEnough(cause) && symptomIndex.during(cause.episode).length === 0)
@@ -142,15 +143,16 @@ function linesOfOwnTimeouts(input: CountedInput, symptoms: EpisodeIndex<Symptom>
       if (limitMs === undefined) return [];
       const episode = episodeOf(own.rows, input);
       // A short timeout also runs out on a healthy etcd, so only others' late failures count then.
-      const counts = (rows: readonly CountedRow[]): boolean =>
+      const showsWait = (rows: readonly CountedRow[]): boolean =>
         limitMs >= OBJECTIVE_MS.object || rows.some(failedLate);
-      const waits = symptoms
+      const othersWaits = symptoms
         .during(episode)
         .flatMap(({ affected }) => affected)
-        .filter(({ traffic, rows }) => traffic.sender !== own.traffic.sender && counts(rows))
+        .filter(({ traffic, rows }) => traffic.sender !== own.traffic.sender && showsWait(rows))
         .map(({ rows }) => widened(episodeOf(rows, input), 0, meanMs(rows) || 0));
       return rowsWithin(lines, widened(episode, limitMs + WINDOW_MS), input).filter(
-        ({ first, last }) => !waits.some((wait) => overlaps(wait, { since: first, until: last })),
+        ({ first: since, last: until }) =>
+          !othersWaits.some((wait) => overlaps(wait, { since, until })),
       );
     });
 }
@@ -169,7 +171,7 @@ export function withSlowness(
   span: InputSpan,
 ): StatedCause {
   // The totals of a scrape do not show that slowness had the same time as an error.
-  if (span.isSummed === true) return cause;
+  if (span.isScrape === true) return cause;
   const added = explained
     .filter((each) => each.kind === 'slow' && each !== cause.symptom)
     .map((each) => latePart(each, span));
@@ -188,17 +190,17 @@ function kindOf(rows: readonly CountedRow[]): Symptom['kind'] {
 export function explains(cause: StatedCause, symptom: Symptom): boolean {
   // A webhook or an API would be named in an error that comes at once, so only etcd explains it.
   const failsAtOnce = symptom.kind === 'failing' && symptom.meanMs < OBJECTIVE_MS.object;
-  return (cause.stated.reason.fault === 'etcd' || !failsAtOnce) && reaches(cause, symptom);
+  return (cause.stated.reason.fault === 'etcd' || !failsAtOnce) && hasSameScope(cause, symptom);
 }
 
-/** Whether the symptom has the cause's time, and its resources or its only sender. An etcd fault reaches them all. */
-function reaches(cause: StatedCause, symptom: Symptom): boolean {
+/** Whether the symptom overlaps the cause, and hits its resources or its only sender. An etcd fault hits all. */
+function hasSameScope(cause: StatedCause, symptom: Symptom): boolean {
   if (!overlaps(cause.episode, symptom.episode)) return false;
   // Each line about a slow step is the trace of one slow request.
   if (cause.symptom === undefined && cause.stated.reason.step && symptom.kind === 'slow')
     return isMost(cause.lines, symptom.count);
   const resources = new Set(cause.symptom?.affected.map(({ traffic }) => traffic.resource));
-  // One damaged object stops only the requests for its resource.
+  // An etcd fault in just one resource is the exception: that may be one damaged object.
   if (cause.stated.reason.fault === 'etcd' && resources.size !== 1) return true;
   const victims = fewVictims(cause);
   const victim = victims.length === 1 ? victims[0]?.sender : undefined;
@@ -208,7 +210,7 @@ function reaches(cause: StatedCause, symptom: Symptom): boolean {
   return isMostOf(rowsOf(same), symptom.rows);
 }
 
-/** If more clients ask for what the server lacks, the title is about the server. */
+/** For a reason with `askedFor`, a title names up to this many clients. With more, it blames the server. */
 const MAX_NAMED_CLIENTS = 3;
 
 /**
@@ -233,13 +235,15 @@ function isEffectOf(effect: StatedCause, cause: StatedCause): boolean {
     return name === cause.stated.name;
   if (fault !== causeFault && fault !== 'watchCache') return false;
   return (
-    effect.symptom === undefined || cause.symptom === undefined || reaches(cause, effect.symptom)
+    effect.symptom === undefined ||
+    cause.symptom === undefined ||
+    hasSameScope(cause, effect.symptom)
   );
 }
 
 /** Joins the causes of one fault: it has several texts, and also stops watch caches. */
 function joinEffects(all: readonly StatedCause[]): StatedCause[] {
-  // The table of reasons decides which leads. A watch cache or an unnamed webhook says least.
+  // The first in `REASONS` is the main cause. A watch cache or an unnamed webhook says least, so goes last.
   const rankOf = ({ stated: { reason, name } }: StatedCause): number => {
     const isVague = reason.fault === 'watchCache' || (reason.fault === 'webhook' && name === '');
     return REASONS.indexOf(reason) + (isVague ? REASONS.length : 0);
@@ -274,7 +278,7 @@ export function findRefused(input: CountedInput): Symptom[] {
   return groupsOf(refused, ({ sender }) => sender).flatMap((own) => {
     const refusals = own.flatMap(({ rows }) => rows.filter(isRefusal));
     const reasons = new Set(refusals.map(({ stated }) => stated?.reason));
-    return [...reasons].flatMap((reason) => findRefusals(own, reason, input));
+    return [...reasons].flatMap((reason) => findRefusedFor(own, reason, input));
   });
 }
 
@@ -283,7 +287,7 @@ function isLong(rows: readonly CountedRow[]): boolean {
   return dates !== undefined && lengthOf(dates) >= LASTING_MS;
 }
 
-function findRefusals(
+function findRefusedFor(
   own: readonly Traffic[],
   reason: Reason | undefined,
   span: InputSpan,
@@ -292,16 +296,16 @@ function findRefusals(
     rowsWithin(rows, widened({ since: first, until: last }, WINDOW_MS), span).some(
       (row) => wasServed(row) && row.first <= last + WINDOW_MS && row.last >= first - WINDOW_MS,
     );
-  // Ignore refusals that may pass, if requests nearby were served: a retry solves a conflict, and a
+  // Ignore refusals that may be transient, if requests nearby were served: a retry solves a conflict, and a
   // kubelet may not read a deleted Pod. Other stated reasons always count.
-  const mayPass = ({ sender }: Traffic, { status }: CountedRow): boolean =>
+  const mayBeTransient = ({ sender }: Traffic, { status }: CountedRow): boolean =>
     reason === undefined ||
     status === 409 ||
     (sender.isKubernetes && ['missing-permission', 'node-forbidden'].includes(reason.id));
-  const isOwn = (traffic: Traffic, row: CountedRow): boolean =>
+  const isAffected = (traffic: Traffic, row: CountedRow): boolean =>
     isRefusal(row) &&
     row.stated?.reason === reason &&
-    !(mayPass(traffic, row) && isServedNearby(traffic, row));
+    !(mayBeTransient(traffic, row) && isServedNearby(traffic, row));
   // Brief refusals are no finding, and expected ones only if they go on for minutes.
   const lasts = ({ affected, rows: refusals }: Symptom): boolean => {
     const dates = datesOf(refusals);
@@ -313,13 +317,13 @@ function findRefusals(
       dates === undefined || reason?.minCount !== undefined || lengthOf(dates) >= MIN_EPISODE_MS
     );
   };
-  return findSymptoms('refused', own, isOwn, span, reason).filter(lasts);
+  return findSymptoms('refused', own, isAffected, span, reason).filter(lasts);
 }
 
 /** The reason that most of these requests state, if there is one. */
 export function reasonOf(rows: readonly CountedRow[]): StatedReason | undefined {
   for (const [reason, same] of groupBy(rows, ({ stated }) => stated?.reason)) {
-    if (reason !== undefined && isMostOf(same, rows)) return statedIn(same, reason);
+    if (reason !== undefined && isMostOf(same, rows)) return mergeStated(same, reason);
   }
   return undefined;
 }

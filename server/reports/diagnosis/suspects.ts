@@ -1,6 +1,6 @@
 /** Part of step 4 of a diagnosis: whose requests explain a symptom? */
 import { sum } from '../../common/sum';
-import { compare, secondsOf, type PricedInput } from './changes';
+import { compareRate, secondsOf, type PricedInput } from './changes';
 import type { Episode } from './episodes';
 import type { CountedRow, InputSpan, Period } from './model';
 import { lengthOf, overlaps, rowsWithin, widened } from './periods';
@@ -114,10 +114,10 @@ const harmsOthers = (demand: SenderDemand, symptom: Symptom): boolean =>
 function mayThrottle(suspect: SenderDemand, symptom: Symptom, input: PricedInput): boolean {
   if (ownCount(suspect, symptom) > 0) return suspect.isLarge;
   const rejected = symptom.affected.map(
-    ({ traffic, rows }) => input.demandOf(traffic).secondsEach * countOf(rows),
+    ({ traffic, rows }) => input.costOf(traffic).secondsEach * countOf(rows),
   );
   const meanwhile = [...suspect.changes, ...suspect.controllerWork].map(
-    ({ traffic }) => compare(traffic, widened(symptom.episode, WINDOW_MS, 0), input).work,
+    ({ traffic }) => compareRate(traffic, widened(symptom.episode, WINDOW_MS, 0), input).work,
   );
   return sum(meanwhile) >= sum(rejected);
 }

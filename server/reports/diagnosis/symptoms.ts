@@ -5,7 +5,7 @@ import type { Reason } from '../reasons/model';
 import { episodeOf, findRises, splitAtPauses, type Episode } from './episodes';
 import { groupsOf, totalsOf, type NonEmpty } from './groups';
 import type { CountedInput, CountedRow, InputSpan, Period, Traffic } from './model';
-import { isForOneObject, referenceMsOf, showsPace, type Pace } from './pace';
+import { isForOneObject, referenceMsOf, showsLatency, type Latency } from './latency';
 import {
   bucketStart,
   byTime,
@@ -55,17 +55,17 @@ export interface Symptom {
   /** The rows of all of `affected`. */
   readonly rows: readonly CountedRow[];
   readonly count: number;
-  /** How many such requests were sent at that time. Undefined if the buckets are too long. */
+  /** All requests of the affected traffic in the episode, good or bad. Undefined if the buckets are too long. */
   readonly sent: number | undefined;
   /** The mean duration of the affected requests; NaN if none has one. */
   readonly meanMs: number;
   readonly episode: Episode;
-  /** If mild slowness came first: when answers began to miss the objective, and the means before and then. */
+  /** Set if mild slowness came first: from `since`, answers missed `OBJECTIVE_MS`, and took `ms` on average. */
   readonly worsening?:
     { readonly since: number; readonly beforeMs: number; readonly ms: number } | undefined;
 }
 
-/** Whether a request took `slowMs` or longer. A list is slow only if it misses its objective. */
+/** Whether a request took `slowMs` or longer. A list ignores `slowMs`, and needs `OBJECTIVE_MS.list`. */
 export const isSlow = (
   isList: boolean,
   ms: number,
@@ -80,7 +80,7 @@ interface Hit extends Period {
 
 /** A client that backs off waits up to this many times its last pause, and at most `maxMs`. */
 const BACK_OFF = { factor: 3, maxMs: 300_000 } as const;
-/** The longest pause that a failure spans. A refusal lasts until somebody acts; errors pass. */
+/** The longest pause between two bad answers that still counts as trouble. A refusal lasts until fixed. */
 const MAX_PAUSE_MS = {
   slow: 0,
   failing: BACK_OFF.maxMs,
@@ -127,13 +127,13 @@ export function findSymptoms(
     const symptoms = runs.filter(areMany).flatMap(symptomsIn);
     return symptoms.filter((symptom) => affectsEnough(symptom, span));
   }
-  // A grave or rare reason needs only its own count in the whole input. Then every run counts.
+  // A reason with `minCount` needs that many requests in the whole input, however short each run is.
   if (countHits(hits) < reason.minCount) return [];
   // Do not split its refusals: a list that outlasts compaction fails only every few minutes.
   return kind === 'refused' ? [symptomOf(kind, hits, span)] : runs.flatMap(symptomsIn);
 }
 
-/** A steady trickle of bad requests must not stretch an incident, so only its rises count, if any. */
+/** Cuts a long run in which most requests are fine down to its rises, if any: a trickle is no incident. */
 function withoutTrickle(kind: Symptom['kind'], run: readonly Hit[], span: InputSpan): Symptom[] {
   const whole = symptomOf(kind, run, span);
   if (lengthOf(whole.episode) <= LASTING_MS || isHalfOrMore(whole.count, whole.sent ?? 0))
@@ -165,7 +165,7 @@ export function partsAroundPause(symptom: Symptom, span: InputSpan): Symptom[] {
   return parts.every(areMany) ? parts.map((part) => symptomOf(symptom.kind, part, span)) : [];
 }
 
-/** Slowness without the milder time around it: the requests that miss the objective, if many do. */
+/** Narrows slowness to the late requests, which miss `OBJECTIVE_MS`. Keeps all if only a few are late. */
 export function latePart(slowness: Symptom, span: InputSpan): Symptom {
   const hits = hitsIn(slowness).filter(({ traffic, row }) =>
     isSlow(traffic.kind === 'list', msPerRequest(row)),
@@ -176,16 +176,16 @@ export function latePart(slowness: Symptom, span: InputSpan): Symptom {
 const sentIn = (affected: readonly Affected[], period: Period, span: InputSpan): number =>
   sum(affected.map(({ traffic }) => countOf(rowsWithin(traffic.rows, period, span))));
 
-/** Whether enough of such requests suffer. A short episode is compared with the minutes around it. */
+/** Whether enough of the affected traffic suffers. A short episode includes the minutes around it. */
 function affectsEnough({ affected, count, episode }: Symptom, span: InputSpan): boolean {
   const around = widened(episode, Math.max(0, CALM_BEFORE_MS - lengthOf(episode)) / 2);
   const sent = sentIn(affected, around, span) * filledShare(around, span);
   return isFrequent(count, sent);
 }
 
-/** Whether `count` bad requests among `of` are more than chance. */
-export const isFrequent = (count: number, of: number): boolean =>
-  count >= Math.max(AFFECTED.count, AFFECTED.share * of);
+/** Whether `count` bad requests among `total` are more than chance. */
+export const isFrequent = (count: number, total: number): boolean =>
+  count >= Math.max(AFFECTED.count, AFFECTED.share * total);
 
 /** `hits` must not be empty. */
 function symptomOf(kind: Symptom['kind'], hits: readonly Hit[], span: InputSpan): Symptom {
@@ -239,7 +239,7 @@ export function commonestMessage({ kind, affected }: Symptom): string | undefine
 /** How long the same requests take at other times. Undefined unless they are clearly faster then. */
 export function usualMsOf({ affected, episode, meanMs: slowMs }: Symptom): number | undefined {
   const otherTimes = rowsOf(affected.map(({ traffic }) => traffic)).filter(
-    (row) => showsPace(row) && (row.last < episode.since || row.first > episode.until),
+    (row) => showsLatency(row) && (row.last < episode.since || row.first > episode.until),
   );
   const ms = medianMs(otherTimes);
   return ms && RISE * ms <= slowMs ? ms : undefined;
@@ -249,28 +249,32 @@ export function usualMsOf({ affected, episode, meanMs: slowMs }: Symptom): numbe
 export const serverShare = ({ waits, rows }: Traffic): number =>
   waits.sending === 0 ? 1 : 1 - waits.sending / totalMs(rows);
 
-/** Answers that miss the objective, or a slow pace that lasts for more than a moment. */
-function findSlowness(traffic: readonly Traffic[], pace: Pace, span: CountedInput): Symptom[] {
-  const shares = new Map(traffic.map((each) => [each, serverShare(each)]));
+/** Finds answers that miss `OBJECTIVE_MS`, or a latency that stays high for `MIN_EPISODE_MS`. */
+function findSlowness(all: readonly Traffic[], latency: Latency, span: CountedInput): Symptom[] {
+  const serverShares = new Map(all.map((each) => [each, serverShare(each)]));
   const missesObjective = (each: Traffic, { ms, timed }: CountedRow): boolean =>
-    isSlow(each.kind === 'list', ((shares.get(each) ?? 1) * ms) / timed);
-  const isSlowed = (each: Traffic, { ms, timed, first }: CountedRow): boolean =>
-    isForOneObject(each) && ms / timed >= SLOWDOWN * referenceMsOf(each) && pace.at(first).isSlow;
+    isSlow(each.kind === 'list', ((serverShares.get(each) ?? 1) * ms) / timed);
+  const isHeldUp = (each: Traffic, { ms, timed, first }: CountedRow): boolean =>
+    isForOneObject(each) &&
+    ms / timed >= SLOWDOWN * referenceMsOf(each) &&
+    latency.at(first).isSlow;
   const isAffected = (each: Traffic, row: CountedRow): boolean =>
-    showsPace(row) && !blamesServer(row) && (missesObjective(each, row) || isSlowed(each, row));
-  const timed = traffic.filter((each) => isForOneObject(each) || each.kind === 'list');
+    showsLatency(row) && !blamesServer(row) && (missesObjective(each, row) || isHeldUp(each, row));
+  const judged = all.filter((each) => isForOneObject(each) || each.kind === 'list');
   const lateRows = (affected: readonly Affected[]): CountedRow[] =>
     affected.flatMap((each) => each.rows.filter((row) => missesObjective(each.traffic, row)));
-  const isMoreThanAMoment = ({ affected, rows, episode }: Symptom): boolean => {
-    const windows = new Set(rows.map(({ first }) => pace.at(first)).filter((each) => each.isSlow));
+  const isSignificant = ({ affected, rows, episode }: Symptom): boolean => {
+    const windows = new Set(
+      rows.map(({ first }) => latency.at(first)).filter((each) => each.isSlow),
+    );
     const lasts =
       span.times === undefined ||
       (lengthOf(episode) >= MIN_EPISODE_MS &&
         (windows.size > 1 || span.bucketMs >= MIN_EPISODE_MS));
     return lasts || countOf(lateRows(affected)) >= AFFECTED.count;
   };
-  return findSymptoms('slow', timed, isAffected, span)
-    .filter(isMoreThanAMoment)
+  return findSymptoms('slow', judged, isAffected, span)
+    .filter(isSignificant)
     .map((each) => ({
       ...each,
       episode: untilLastSlowAnswer(each.episode, span),
@@ -278,7 +282,7 @@ function findSlowness(traffic: readonly Traffic[], pace: Pace, span: CountedInpu
     }));
 }
 
-/** A bucket is slow by its mean, so its last requests may have come when all was well again. */
+/** Ends an episode at its last slow answer: a bucket is slow by its mean, even if its end was fine. */
 function untilLastSlowAnswer(episode: Episode, input: CountedInput): Episode {
   const lastBucket = { since: bucketStart(episode.until, input.bucketMs), until: episode.until };
   const single = episode.isToEnd ? undefined : input.singleRequests?.(lastBucket);
@@ -304,7 +308,7 @@ function findWorsening(
 }
 
 /** Finds the symptoms whose requests state no server fault. Each throttled sender gets its own. */
-export function findUnexplained(input: CountedInput, pace: Pace): Symptom[] {
+export function findUnexplained(input: CountedInput, latency: Latency): Symptom[] {
   // Skip health checks: a starting server fails them.
   const traffic = input.traffic.filter(({ kind }) => kind !== 'healthCheck');
   const isFailure = (_: Traffic, row: CountedRow): boolean =>
@@ -313,7 +317,7 @@ export function findUnexplained(input: CountedInput, pace: Pace): Symptom[] {
     outcome === 'throttled' && (stated === undefined || stated.reason.fault === 'flowControl');
   return [
     ...findSymptoms('failing', traffic, isFailure, input),
-    ...findSlowness(traffic, pace, input),
+    ...findSlowness(traffic, latency, input),
     ...groupsOf(traffic, ({ sender }) => sender).flatMap((own) =>
       findSymptoms('throttled', own, isThrottled, input),
     ),

@@ -10,7 +10,7 @@ import type { InputSpan } from './model';
 import { lengthOf } from './periods';
 import { blamesServer, countOf, isHalfOrMore, isMostOf } from './rows';
 import type { Risers, SenderDemand } from './senderDemand';
-import { intensityOf } from './senders';
+import { intensityOf } from './findDemands';
 import { coincides, hasRisen, risesIn } from './suspects';
 import type { Symptom } from './symptoms';
 import {
@@ -42,7 +42,7 @@ export interface Entry extends Incident {
   readonly isBesideIncident?: boolean;
   /** Set if several programs rose together. `demand` is the first of them. */
   readonly risers?: Risers;
-  /** The burst is worth a line only if other programs rose with it. `joinRisers` drops the rest. */
+  /** The burst is worth an entry only if other programs rose with it. `joinRisers` drops the rest. */
   readonly isSmall?: boolean;
 }
 
@@ -60,27 +60,27 @@ export function buildTimeline(
     (each) => !accused.has(each) && !isRetrying(each, incidentIndex.near(each.episode)),
   );
   const otherIndex = new EpisodeIndex(others);
-  const troubles = incidents.map((incident): Entry => {
+  const troubleEntries = incidents.map((incident): Entry => {
     const rise = risesIn(incident.episode, otherIndex.near(incident.episode), input)
       .filter((each) => coincides(each, incident.episode))
-      .find(({ demand, timeShare }) => timeShare >= TIME_SHARE.explains || isWorthALine(demand));
+      .find(({ demand, timeShare }) => timeShare >= TIME_SHARE.explains || isWorthAnEntry(demand));
     const demand = rise && mayMatter(rise.demand, incident) ? rise.demand : undefined;
     return { ...incident, kind: kindOfTrouble(incident), demand };
   });
-  const troubleIndex = new EpisodeIndex(troubles.filter(({ kind }) => kind === 'incident'));
+  const troubleIndex = new EpisodeIndex(troubleEntries.filter(({ kind }) => kind === 'incident'));
   const loads = others
-    .filter(isWorthALine)
+    .filter(isWorthAnEntry)
     .flatMap((demand) => loadEntry(demand, troubleIndex.during(demand.episode), input) ?? []);
   const small = others
-    .filter((demand) => !isWorthALine(demand))
+    .filter((demand) => !isWorthAnEntry(demand))
     .map((demand): Entry => {
       const { episode } = demand;
       return { kind: 'burst', episode, demand, symptoms: [], causes: [], isSmall: true };
     });
-  return [...sortEntries([...troubles, ...joinOrdinaryWork(loads)], input), ...small];
+  return [...sortEntries([...troubleEntries, ...joinOrdinaryWork(loads)], input), ...small];
 }
 
-/** A sender's burst or habit. Undefined if the line of an incident `beside` it already tells all. */
+/** A sender's burst or habit. Undefined if it is no finding, and an incident `beside` it already names it. */
 function loadEntry(
   demand: SenderDemand,
   beside: readonly Entry[],
@@ -101,13 +101,14 @@ function loadEntry(
   return { kind, episode, demand, symptoms: [], causes, isBesideIncident };
 }
 
-/** Whether a sender that rose may matter to an incident: nothing explains it, or a client may fill etcd. */
+/** Whether to name a sender that rose in an incident. Of stated faults, a client may cause only etcd's. */
 function mayMatter({ sender }: SenderDemand, { causes: [main] }: Incident): boolean {
   if (main?.kind === 'stated') return main.stated.reason.fault === 'etcd' && !sender.isKubernetes;
+  // Of victims without a culprit, only throttled ones may suffer from load.
   return main?.kind !== 'victim' || main.symptom.kind === 'throttled';
 }
 
-/** Refusals of one sender are no incident, unless they begin to stop Kubernetes itself. */
+/** Refusals of one sender are a habit or a burst. A burst that hits a Kubernetes component is an incident. */
 function kindOfTrouble({ symptoms, episode }: Incident): Entry['kind'] {
   const [first] = symptoms;
   if (first?.kind !== 'refused' || countSenders(symptoms) > 1) return 'incident';
@@ -115,7 +116,7 @@ function kindOfTrouble({ symptoms, episode }: Incident): Entry['kind'] {
   return first.affected[0].traffic.sender.isKubernetes ? 'incident' : 'burst';
 }
 
-/** A backup reads one resource after another, and components work together. Each is one burst. */
+/** Joins bursts without a finding: those of one client in a row, as in a backup, or those of the components. */
 function joinOrdinaryWork(loads: readonly Entry[]): Entry[] {
   const isOrdinary = ({ kind, causes }: Entry): boolean => kind === 'burst' && causes.length === 0;
   const bySender = groupBy(loads.filter(isOrdinary), ({ demand }) =>
@@ -141,8 +142,8 @@ function joinOrdinaryWork(loads: readonly Entry[]): Entry[] {
   return [...loads.filter((each) => !isOrdinary(each)), ...joined];
 }
 
-/** Kubernetes' routine gets no line until it rises. Nor does a single list, unless it is huge. */
-function isWorthALine(demand: SenderDemand): boolean {
+/** Kubernetes' routine gets no entry until it rises. Nor does a single list, unless it is huge. */
+function isWorthAnEntry(demand: SenderDemand): boolean {
   const { isNeedless, sender, rate, work, changes, controllerWork } = demand;
   if (isNeedless) return true;
   if (sender.isKubernetes && !hasRisen(demand)) return false;
@@ -150,7 +151,7 @@ function isWorthALine(demand: SenderDemand): boolean {
   return isFew ? 1000 * work >= HUGE_LIST_MS : rate >= MUCH_TIME.client;
 }
 
-/** Whether most of a sender's requests are those that an incident rejects or holds up. Retries are no demand. */
+/** Whether most of a sender's requests got an incident's errors or a server fault. Retries are no demand. */
 function isRetrying({ changes: [top] }: SenderDemand, incidents: readonly Incident[]): boolean {
   const rejected = new Set(
     incidents
@@ -162,16 +163,12 @@ function isRetrying({ changes: [top] }: SenderDemand, incidents: readonly Incide
   return isMostOf(retries, top.rows);
 }
 
-/** Incidents, then bursts, then habits. Within each, findings come first, and then the most harm. */
+/** Entries with a finding come first. Then incidents go before bursts and habits, and then the most harm. */
 function sortEntries(entries: readonly Entry[], input: PricedInput): Entry[] {
   const rankOf = ({ kind, causes }: Entry): number =>
     KINDS.indexOf(kind) + (causes.length === 0 ? KINDS.length : 0);
-  const harms = new Map(
-    entries.map((each) => [
-      each,
-      harmOf(each, input) * (each.episode.isToEnd ? ONGOING_WEIGHT : 1),
-    ]),
-  );
+  const weightOf = ({ episode }: Entry): number => (episode.isToEnd ? ONGOING_WEIGHT : 1);
+  const harms = new Map(entries.map((each) => [each, harmOf(each, input) * weightOf(each)]));
   return entries.toSorted(
     (a, b) => rankOf(a) - rankOf(b) || (harms.get(b) ?? 0) - (harms.get(a) ?? 0),
   );
@@ -191,20 +188,20 @@ export function sortCauses<C extends Cause>(
 }
 
 /** How bad an entry is. Only the values of entries of the same kind compare. */
-function harmOf(entry: Entry, { demandOf }: PricedInput): number {
+function harmOf(entry: Entry, { costOf }: PricedInput): number {
   const { kind, causes, demand } = entry;
-  if (kind === 'incident') return causes.some(isOutage) ? OUTAGE_HARM : lostTime(entry);
+  if (kind === 'incident') return causes.some(isOutage) ? OUTAGE_HARM : scoreLostTime(entry);
   const isOfRefusals = causes[0] !== undefined && causes[0].kind !== 'client';
   const load = causes[0]?.kind === 'client' ? causes[0].demand : demand;
-  if (isOfRefusals || load === undefined || demandOf(load.top).mayReadSlowly) return 0;
+  if (isOfRefusals || load === undefined || costOf(load.top).mayReadSlowly) return 0;
   return Math.sqrt(intensityOf(load));
 }
 
 /**
- * The time that requests lost in five minutes of an incident, times the senders that lost it. An error,
+ * The time that requests lost, per five minutes of a longer incident, times the number of senders. An error,
  * or a line of a log without requests, counts as an answer that missed the objective.
  */
-function lostTime({ causes, symptoms, episode }: Entry): number {
+function scoreLostTime({ causes, symptoms, episode }: Entry): number {
   const lostMs = ({ kind, count, meanMs }: Symptom): number =>
     count * Math.max(meanMs || 0, kind === 'slow' ? 0 : OBJECTIVE_MS.object);
   const ofRequests = sum(symptoms.map(lostMs)) * countSenders(symptoms);

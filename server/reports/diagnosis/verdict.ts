@@ -13,11 +13,11 @@ export const MIN_INPUT_MS = 30_000;
 
 /** An all-clear needs checks that all passed, and no blind spot that could hide trouble. */
 export function statusOf(
-  findings: number,
+  findingCount: number,
   blindSpots: readonly BlindSpot[],
   health: readonly HealthCheck[],
 ): Status {
-  if (findings > 0) return 'trouble';
+  if (findingCount > 0) return 'trouble';
   const hasPassed = health.length > 0 && health.every(({ status }) => status === 'healthy');
   return hasPassed && blindSpots.every(({ isMinor }) => isMinor) ? 'healthy' : 'unknown';
 }
@@ -46,18 +46,18 @@ export function quietVerdict(
   const spots = blindSpots.map(({ sentence }) => sentence);
   const checksWith = (wanted: Status): string =>
     health.flatMap(({ status, text }) => (status === wanted ? text : [])).join('; ');
-  const [troubles, unknown] = [checksWith('trouble'), checksWith('unknown')];
+  const [failedChecks, openChecks] = [checksWith('trouble'), checksWith('unknown')];
   const paragraph = (...sentences: string[]): string => sentences.filter(Boolean).join(' ');
   if (statusOf(0, blindSpots, health) === 'healthy') {
     const calm = `in ${what}: answers are fast, and few fail or are throttled.`;
     const allClear = oddity ? `No harm shows ${calm} But ${oddity}.` : `Nothing stands out ${calm}`;
     return paragraph(allClear, largest, ...spots);
   }
-  if (troubles !== '') {
-    const trouble = `Not all is well in ${what}: ${troubles}. No cause stands out.`;
+  if (failedChecks !== '') {
+    const trouble = `Not all is well in ${what}: ${failedChecks}. No cause stands out.`;
     return paragraph(trouble, largest, ...spots);
   }
-  const why = unknown !== '' && blindSpots.every(({ isMinor }) => isMinor) ? ` (${unknown})` : '';
+  const why = openChecks && blindSpots.every(({ isMinor }) => isMinor) ? ` (${openChecks})` : '';
   const doubt = `This is not enough to say that all is well${why}, or to single out any of ${what}.`;
   return paragraph(doubt, ...spots, largest);
 }

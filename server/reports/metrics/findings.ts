@@ -247,10 +247,10 @@ function findHabits(context: Context): DescribedFinding[] {
  * "kubectl describe" does that to Events, so these must be the largest demand.
  */
 function findWaste(context: Context): DescribedFinding[] {
-  const { senders } = context.diagnosis;
-  const largest = senders.find(({ sender }) => !sender.isKubernetes);
+  const { demands } = context.diagnosis;
+  const largest = demands.find(({ sender }) => !sender.isKubernetes);
   const seconds = context.diagnosis.input.bucketMs / 1000;
-  return senders.flatMap((demand) => {
+  return demands.flatMap((demand) => {
     const { kind, resource, isWatchStart, repeats } = demand.top;
     const load = context.loads.find((each) => each.resource === resource);
     if (kind !== 'list' || isWatchStart || load === undefined || repeats < REPEATS.list) return [];

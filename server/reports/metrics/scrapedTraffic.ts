@@ -18,7 +18,7 @@ import {
   type Sender,
   type Traffic,
 } from '../diagnosis/model';
-import { measurePace } from '../diagnosis/pace';
+import { measureLatency } from '../diagnosis/latency';
 import { countOf, meanMs, wasServed } from '../diagnosis/rows';
 import { isFrequent } from '../diagnosis/symptoms';
 import {
@@ -64,7 +64,7 @@ export function scrapedTraffic(
   const since = restartedAt === undefined ? first : start - TIME_SLACK_MS;
   const span: InputSpan = {
     bucketMs: length,
-    isSummed: true,
+    isScrape: true,
     times: { since, until: first + length },
   };
   const nodes = group.loads.find(({ resource }) => resource === 'nodes')?.stored ?? 0;
@@ -82,7 +82,7 @@ export function scrapedTraffic(
     traffic: trafficOf(withUncounted(countedRequests(servers), group), reasons),
     nodes,
     starts: restartedAt !== undefined || isStarting(group) ? [start] : [],
-    earlierMs: measurePace(earlier).calmMs,
+    earlierCalmMs: measureLatency(earlier).calmMs,
   };
 }
 

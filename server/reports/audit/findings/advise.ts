@@ -1,6 +1,6 @@
 /**
  * What a caller can change about its requests: first about lists and watches, then about small reads,
- * writes, and requests that the server rejects. Advice for a table has no name from the log.
+ * writes, and requests that the server rejects. Advice for a table quotes no name from the log.
  */
 import { workText } from '../../../common/text/figures';
 import { counted, roughBytes } from '../../../common/text/numbers';
@@ -14,7 +14,7 @@ import { hasSelector, isEvents, readsCollection } from '../count/requestShape';
 import type { CostModel } from '../rank/costModel';
 import { readsEtcd } from '../rank/priceRows';
 import type { RankedProgram, RankedRow } from '../rank/rankPrograms';
-import { hasInformers, informersOf, isOfInformer, isStartUp, readsAgain } from './informers';
+import { hasInformers, countInformers, isOfInformer, isStartUp, readsAgain } from './informers';
 
 /** A caller that lists this often should watch. */
 const MANY_LISTS = 20;
@@ -29,8 +29,8 @@ interface AdviceInput {
   readonly ranked: RankedRow;
   readonly program: RankedProgram;
   readonly model: CostModel;
-  /** The row is the cause of a finding. */
-  readonly isHarmful: boolean;
+  /** The advice is for a finding about this row. Otherwise it is for the row's line in the table. */
+  readonly hasFinding: boolean;
 }
 
 type Adviser = (input: AdviceInput) => AuditAdvice | undefined;
@@ -41,17 +41,17 @@ export function advice(change: string, saves = '', sideEffect = ''): AuditAdvice
 
 /** The first advice that fits a list or a watch. Undefined if there is nothing to change. */
 export function adviseRead(input: AdviceInput): AuditAdvice | undefined {
-  const { ranked, isHarmful } = input;
+  const { ranked, hasFinding } = input;
   const { shape, series } = ranked.row;
   if (ranked.way === 'refused') return advice('The API server refuses it.');
   // A cheaper way to read does not help requests that mostly fail.
-  if (!isHarmful && isMost(series.total('failed', 'lost'), series.total())) return undefined;
-  if (!readsCollection(shape) || (shape.isContinued && !isHarmful)) return undefined;
+  if (!hasFinding && isMost(series.total('failed', 'lost'), series.total())) return undefined;
+  if (!readsCollection(shape) || (shape.isContinued && !hasFinding)) return undefined;
   for (const adviser of advisersFor(input)) {
     const found = adviser(input);
     if (found !== undefined) return found;
   }
-  return isHarmful ? sendLess(input) : undefined;
+  return hasFinding ? sendLess(input) : undefined;
 }
 
 /** The advice to try, in order. Users cannot change the requests of Kubernetes' own components. */
@@ -68,7 +68,7 @@ function advisersFor({ ranked, program }: AdviceInput): readonly Adviser[] {
     startSlowly,
     useCache,
     useInformer,
-    narrow,
+    narrowList,
   ];
 }
 
@@ -76,7 +76,7 @@ const FIND_WORKLOAD = advice(
   'Find what keeps it busy, such as a rollout, failing Pods or a restart.',
 );
 
-export const SLOW_DOWN = advice('Send fewer, or limit them with a FlowSchema.');
+export const SEND_FEWER = advice('Send fewer, or limit them with a FlowSchema.');
 
 function sendLess({ ranked, program }: AdviceInput): AuditAdvice {
   if (program.category === 'kubernetes') return FIND_WORKLOAD;
@@ -89,7 +89,7 @@ function sendLess({ ranked, program }: AdviceInput): AuditAdvice {
   );
 }
 
-/** The Pods of a Node, and the Events of an object without a namespace, may be in any namespace. */
+/** Whether a list could be narrowed to a namespace. A Node's Pods and Events may be in any of them. */
 const canUseNamespace = ({ row, request }: RankedRow): boolean =>
   row.shape.scope === 'all' &&
   !/spec\.nodeName=|involvedObject\./.test(row.shape.fieldSelector) &&
@@ -115,7 +115,7 @@ const DELETE_LESS = advice(
   'Each deletecollection first lists the collection.',
 );
 
-/** Says what it would save to send only `kept` of the row's requests. */
+/** Says what it would save to send only `kept` of the row's reads. */
 function savingsText({ repeats, load, price, mayReadSlowly }: RankedRow, kept: number): string {
   const share = 1 - kept / repeats;
   if (share <= 0) return '';
@@ -130,9 +130,9 @@ function savingsText({ repeats, load, price, mayReadSlowly }: RankedRow, kept: n
 }
 
 function resumeWatch(input: AdviceInput): AuditAdvice | undefined {
-  const { ranked, program, isHarmful } = input;
-  const informers = informersOf(ranked, program);
-  const restarts = isHarmful
+  const { ranked, program, hasFinding } = input;
+  const informers = countInformers(ranked, program);
+  const restarts = hasFinding
     ? readsAgain(ranked, program)
     : ranked.row.shortWatches >= MANY_WATCHES * informers;
   if (!restarts) return undefined;
@@ -144,13 +144,13 @@ function resumeWatch(input: AdviceInput): AuditAdvice | undefined {
 }
 
 /** `kubectl describe` reads all Events of the namespace, or for a Node of the cluster. */
-function skipEvents({ ranked, program, isHarmful }: AdviceInput): AuditAdvice | undefined {
+function skipEvents({ ranked, program, hasFinding }: AdviceInput): AuditAdvice | undefined {
   const { shape } = ranked.row;
   const isDescribe =
     program.category === 'tool' &&
     isEvents(shape) &&
     shape.fieldSelector.includes('involvedObject.');
-  if (!isDescribe || !isHarmful) return undefined;
+  if (!isDescribe || !hasFinding) return undefined;
   return advice(
     'Run kubectl describe with --show-events=false, or less often.',
     savingsText(ranked, 0),
@@ -159,8 +159,8 @@ function skipEvents({ ranked, program, isHarmful }: AdviceInput): AuditAdvice | 
 }
 
 /** Helm reads every stored revision of a release, and each holds the whole chart. */
-function keepLessHistory({ ranked, isHarmful }: AdviceInput): AuditAdvice | undefined {
-  if (!isHarmful || !/(?:^|,)owner=helm(?:,|$)/.test(ranked.row.shape.labelSelector))
+function keepLessHistory({ ranked, hasFinding }: AdviceInput): AuditAdvice | undefined {
+  if (!hasFinding || !/(?:^|,)owner=helm(?:,|$)/.test(ranked.row.shape.labelSelector))
     return undefined;
   return advice(
     'Keep fewer revisions of its Helm releases with --history-max, or run it less often.',
@@ -182,8 +182,8 @@ function selectOwnNode({ ranked, program }: AdviceInput): AuditAdvice | undefine
   );
 }
 
-const isRepeated = ({ ranked, program, isHarmful }: AdviceInput): boolean =>
-  (isHarmful || ranked.repeats >= MANY_LISTS) && readsAgain(ranked, program);
+const isRepeated = ({ ranked, program, hasFinding }: AdviceInput): boolean =>
+  (hasFinding || ranked.repeats >= MANY_LISTS) && readsAgain(ranked, program);
 
 const FIND_RESTARTS =
   'Find out why its informer keeps starting over, such as a crash loop or an expired watch.';
@@ -192,7 +192,7 @@ function stopRelisting(input: AdviceInput): AuditAdvice | undefined {
   const { ranked, program } = input;
   if (program.category === 'tool' || !isRepeated(input) || !isOfInformer(ranked, program))
     return undefined;
-  return advice(FIND_RESTARTS, savingsText(ranked, informersOf(ranked, program)));
+  return advice(FIND_RESTARTS, savingsText(ranked, countInformers(ranked, program)));
 }
 
 /** Whether these lists are from an informer that keeps starting over, and no other advice comes first. */
@@ -200,8 +200,8 @@ export const startsOver = (input: AdviceInput): boolean =>
   stopRelisting(input) !== undefined && adviseRead(input)?.change === FIND_RESTARTS;
 
 function startSlowly(input: AdviceInput): AuditAdvice | undefined {
-  const { program, ranked, isHarmful } = input;
-  if (!isHarmful || program.instances < MANY_INSTANCES || !isStartUp(ranked, program))
+  const { program, ranked, hasFinding } = input;
+  if (!hasFinding || program.instances < MANY_INSTANCES || !isStartUp(ranked, program))
     return undefined;
   return advice(
     'Start its copies a few at a time.',
@@ -237,18 +237,17 @@ function useInformer(input: AdviceInput): AuditAdvice | undefined {
     hasInformers(program)
       ? 'Read these objects from a cache, as it does for others, instead of listing again.'
       : 'Use an informer instead of listing again.',
-    savingsText(ranked, informersOf(ranked, program)),
+    savingsText(ranked, countInformers(ranked, program)),
     'It lists once and then watches, and keeps the objects in its own memory.',
   );
 }
 
-function narrow({ ranked, isHarmful }: AdviceInput): AuditAdvice | undefined {
+function narrowList({ ranked, hasFinding }: AdviceInput): AuditAdvice | undefined {
   const { shape } = ranked.row;
   // Pages make a repeated list no cheaper.
-  if (!readsEtcd(ranked) || !shape.hasQuery || isHarmful) return undefined;
-  if (hasSelector(shape) && canUseNamespace(ranked)) {
+  if (!readsEtcd(ranked) || !shape.hasQuery || hasFinding) return undefined;
+  if (hasSelector(shape) && canUseNamespace(ranked))
     return advice('Ask for one namespace, to read fewer keys.');
-  }
   return shape.limit === '0' ? advice('Read it in pages, with limit=500.') : undefined;
 }
 
@@ -258,46 +257,43 @@ export function adviceLine(found: AuditAdvice | undefined): string {
   return found.isSurprising ? `${found.change} ${found.sideEffect}` : found.change;
 }
 
+/** For gets, resumed watches, and requests such as `exec`. */
 export function adviseSmallReads(
   { row: { shape, shortWatches, shortWatchMs }, processed }: RankedRow,
   { category }: RankedProgram,
 ): AuditAdvice {
   if (category === 'kubernetes') return FIND_WORKLOAD;
-  const stayOpen =
+  const pileUp =
     !isHalfOrMore(shortWatches, processed) || shortWatchMs > QUICK_WATCH_MS * shortWatches;
-  if (shape.verb === 'watch' && stayOpen) return advice(ADVICE.closeWatches);
+  if (shape.verb === 'watch' && pileUp) return advice(ADVICE.closeWatches);
   if (shape.verb === 'watch') return advice(ADVICE.keepWatches);
-  if (shape.kind === 'other' || shape.kind === 'stream') return SLOW_DOWN;
+  if (shape.kind === 'other' || shape.kind === 'stream') return SEND_FEWER;
   return advice(category === 'tool' ? 'Run it less often.' : ADVICE.useInformer);
 }
 
 interface Writes {
   readonly count: number;
-  /** Controllers do most of the writing. */
-  readonly triggersControllers: boolean;
+  /** Controllers follow with more writes than the program sends itself. */
+  readonly isAmplified: boolean;
   /** Other programs keep writing the same object. */
   readonly hasRivals: boolean;
 }
 
 export function adviseWrites(row: RankedRow, program: RankedProgram, writes: Writes): AuditAdvice {
-  return advice(
-    writeChange(row, program, writes),
-    `Saves up to ${counted(writes.count, 'write')}.`,
-  );
+  const saves = `Saves up to ${counted(writes.count, 'write')}.`;
+  return advice(writesAdviceText(row, program, writes), saves);
 }
 
-function writeChange(
-  { row, processed }: RankedRow,
+function writesAdviceText(
+  { row: { shape }, processed }: RankedRow,
   { category }: RankedProgram,
-  writes: Writes,
+  { isAmplified, hasRivals }: Writes,
 ): string {
-  const { shape } = row;
-  const { triggersControllers, hasRivals } = writes;
   if (hasRivals) return 'They probably undo each other, so let only one of them own these fields.';
   if (category === 'kubernetes') return isEvents(shape) ? ADVICE.fixEvents : FIND_WORKLOAD.change;
-  if (triggersControllers && processed < FEW_REQUESTS)
+  if (isAmplified && processed < FEW_REQUESTS)
     return 'Look at why the controllers cannot finish this change, such as Pods that fail at once.';
-  if (triggersControllers) return 'Make these changes less often, or in smaller steps.';
+  if (isAmplified) return 'Make these changes less often, or in smaller steps.';
   if (isEvents(shape)) return ADVICE.recordLess;
   if (shape.resource === LEASES) return ADVICE.renewLess;
   return shape.verb === 'update' || shape.verb === 'patch'
@@ -305,7 +301,7 @@ function writeChange(
     : 'Check that it needs these objects, and limit its rate.';
 }
 
-export const FIND_CHANGE = advice(
+export const FIND_OTHER_WRITER = advice(
   'Find what else changes these objects, such as a mutating webhook or another controller.',
 );
 
@@ -333,7 +329,7 @@ export function adviseThrottled(
 }
 
 export function adviseRefused(status: number, { row: { shape } }: RankedRow): AuditAdvice {
-  const changes: Readonly<Record<number, string>> = {
+  const byStatus: Readonly<Record<number, string>> = {
     401: 'If it should have access, renew its credentials. Make it wait between tries.',
     403: adviseForbidden(shape.verb),
     404: 'Stop asking for what does not exist, or wait between tries.',
@@ -343,7 +339,7 @@ export function adviseRefused(status: number, { row: { shape } }: RankedRow): Au
         : 'Read the object again after a conflict, and wait between tries.',
     410: ADVICE.listAgain,
   };
-  return advice(changes[status] ?? 'Correct the request, and make it wait between tries.');
+  return advice(byStatus[status] ?? 'Correct the request, and make it wait between tries.');
 }
 
 /** Admission sees only writes, and refuses them with the same code as authorization. */

@@ -73,8 +73,8 @@ export function verbText({ verb, subresource, kind }: RequestShape): string {
 export const actionText = (shape: RequestShape): string =>
   `${shape.subresource === 'scale' && shape.kind === 'write' ? 'scale' : shape.verb} ${cardObjectsText(shape)}`;
 
-/** Says how often: `every 5 s` or `3 times`. With pages, `count` is less than the requests. */
-export function paceText(rows: readonly CountedRow[], count = countOf(rows)): string {
+/** Such as `every 5 s` or `3 times`. `count` may be less than all requests, as for lists in pages. */
+export function howOftenText(rows: readonly CountedRow[], count = countOf(rows)): string {
   const dates = datesOf(rows);
   const ms = dates === undefined ? 0 : lengthOf(dates);
   if (count === 1) return 'once';
@@ -94,7 +94,7 @@ const HARMS = ['failing', 'throttled', 'slow'] as const;
 /** The worst that other programs suffered, such as `579 requests of others got 429 from 23:43`. */
 export function harmFigure(
   { demand, symptoms }: ClientCause,
-  log: Period | undefined,
+  logTimes: Period | undefined,
 ): string | undefined {
   for (const kind of HARMS) {
     const rows = symptoms
@@ -105,7 +105,7 @@ export function harmFigure(
     // The card has the client's time, and the chart marks that of the harm, which may begin later.
     const since = datesOf(rows)?.since ?? 0;
     const isLater = since - demand.episode.since > TIME_SLACK_MS;
-    const from = isLater ? ` from ${clockOf(demand.episode, log)(since)}` : '';
+    const from = isLater ? ` from ${episodeClock(demand.episode, logTimes)(since)}` : '';
     return `${counted(countOf(rows), 'request')} of others ${outcomeText(kind, meanMs(rows))}${from}`;
   }
   return undefined;
@@ -114,9 +114,9 @@ export function harmFigure(
 /** An episode that is shorter than this shows its times with seconds. */
 const SHORT_EPISODE_MS = 600_000;
 
-/** Returns a formatter for an episode's times. In a log of several days, it names each day once. */
-function clockOf(episode: Period, log: Period | undefined): (at: number) => string {
-  const isOneDay = log === undefined || utcDay(log.since) === utcDay(log.until);
+/** Formats an episode's times. In a log of several days, the start and any later day get their date. */
+function episodeClock(episode: Period, logTimes: Period | undefined): (at: number) => string {
+  const isOneDay = logTimes === undefined || utcDay(logTimes.since) === utcDay(logTimes.until);
   return (at) => {
     const hasDay = !isOneDay && (at === episode.since || utcDay(at) !== utcDay(episode.since));
     const clock = lengthOf(episode) < SHORT_EPISODE_MS ? utcClock(at) : utcClock(at).slice(0, -3);
@@ -125,11 +125,11 @@ function clockOf(episode: Period, log: Period | undefined): (at: number) => stri
 }
 
 /** Formats a period, such as `23:42–23:55 UTC`. */
-export function episodeText(episode: Period, log: Period | undefined = episode): string {
-  const time = clockOf(episode, log);
+export function episodeText(episode: Period, logTimes: Period | undefined = episode): string {
+  const time = episodeClock(episode, logTimes);
   const [from, to] = [time(episode.since), time(episode.until)];
   return from.endsWith(to) ? `at ${from} UTC` : `${from}–${to} UTC`;
 }
 
-export const sinceText = (episode: Period, log: Period | undefined): string =>
-  `since ${clockOf(episode, log)(episode.since)} UTC`;
+export const sinceText = (episode: Period, logTimes: Period | undefined): string =>
+  `since ${episodeClock(episode, logTimes)(episode.since)} UTC`;

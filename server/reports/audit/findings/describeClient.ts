@@ -11,6 +11,7 @@ import { kindsText, listText } from '../../diagnosis/kindsText';
 import type { CountedRow } from '../../diagnosis/model';
 import { countOf, isMostOf, meanMs, totalMs, wasServed, withOutcome } from '../../diagnosis/rows';
 import type { SenderDemand } from '../../diagnosis/senderDemand';
+import { NEARLY_ALL } from '../../diagnosis/tuning';
 import { hasSelector, isDryRun, isWrite, type RequestShape } from '../count/requestShape';
 import { readsEtcd } from '../rank/priceRows';
 import type { RankedRow } from '../rank/rankPrograms';
@@ -23,16 +24,15 @@ import {
   adviseStuckList,
   adviseThrottled,
   adviseWrites,
-  FIND_CHANGE,
-  SLOW_DOWN,
+  FIND_OTHER_WRITER,
+  SEND_FEWER,
 } from './advise';
-import { actionText, cardObjectsText, harmFigure, paceText, verbText } from './cardWords';
+import { actionText, cardObjectsText, harmFigure, howOftenText, verbText } from './cardWords';
 import { beforeText, wholeText } from './describeTimes';
 import type { CauseContext, FindingContext } from './findingContext';
 import {
   findMainObject,
   findMainRequests,
-  NEARLY_ALL,
   subjectText,
   type MainObject,
   type MainRequests,
@@ -62,10 +62,10 @@ const CHECK_REPEATS =
 export function describeClient(cause: ClientCause, context: CauseContext): UntimedFinding {
   const { demand, symptoms } = cause;
   const main = findMainRequests(demand, context);
-  const { mayReadSlowly } = main.row;
+  const { mayReadSlowly } = main.ranked;
   const mayBeBackup = hasUnknownObjects(main);
 
-  const described = DESCRIBE_PATTERN[findPattern(main)](main, context);
+  const described = DESCRIBERS[findPattern(main)](main, context);
   // A finding about lost lists already has their failures in its title.
   const [effect, ...moreEffects] = new Set(
     symptoms
@@ -86,7 +86,7 @@ export function describeClient(cause: ClientCause, context: CauseContext): Untim
     behavior: `${mayReadSlowly ? 'probably ' : ''}${described.behavior} (${loadText(main)})`,
     effect: effect === undefined ? '' : `, and ${effect}`,
     evidence: [
-      requestsEvidence(main.row, main.count, rates, demand.changes.length - main.changes.length),
+      requestsEvidence(main.ranked, main.count, rates, demand.changes.length - main.changes.length),
       statusEvidence(demand.top, main.rows),
       loadEvidence(main, context),
       ...(described.evidence ?? []),
@@ -96,13 +96,13 @@ export function describeClient(cause: ClientCause, context: CauseContext): Untim
   return programFinding(demand.top, finding, context);
 }
 
-/** Whether a query counted served gets, and its examples show no object twice. */
-function hasUnknownObjects({ demand: { top }, rows, row }: MainRequests): boolean {
-  if (top.kind !== 'get' || top.resource === '' || row.row.objects.size > 0) return false;
+/** Whether these are mostly served gets from a counting query that names none of their objects. */
+function hasUnknownObjects({ demand: { top }, rows, ranked }: MainRequests): boolean {
+  if (top.kind !== 'get' || top.resource === '' || ranked.row.objects.size > 0) return false;
   return isMostOf(rows.filter(wasServed), rows) && rows.every(({ again }) => again === undefined);
 }
 
-/** Below this share of a sender's load, its main requests alone would understate it. */
+/** If the main requests are less than this share of a sender's load, the text also gives its whole load. */
 const MAIN_SHARE = 0.8;
 
 /** Such as `40 % of the load then, 70 % with its other requests`. */
@@ -114,8 +114,8 @@ function loadText({ demand, share }: MainRequests, remark = ''): string {
 }
 
 function loadEvidence(main: MainRequests, { diagnosis }: FindingContext): string {
-  const load = `${workText(main.demand.work * diagnosis.scale)} of the API server's work.${durationEvidence(main)}`;
-  return main.row.mayReadSlowly
+  const load = `${workText(main.demand.work * diagnosis.workScale)} of the API server's work.${durationEvidence(main)}`;
+  return main.ranked.mayReadSlowly
     ? `Up to ${load} The log shows nobody else waiting, so this client may only be reading slowly.`
     : `About ${load}`;
 }
@@ -130,8 +130,8 @@ function durationEvidence({ demand: { top }, rows }: MainRequests): string {
   return ` Each took ${duration(ms)} on average${waiting}.`;
 }
 
-/** Says what a list ranges over, such as `all pods`. */
-function rangeText({ shape, namespaces, row }: RankedRow, resource = shape.resource): string {
+/** Says which objects a list or a watch covers, such as `all pods`. */
+function scopeText({ shape, namespaces, row }: RankedRow, resource = shape.resource): string {
   const isWhole = shape.hasQuery && !hasSelector(shape) && shape.scope === 'all';
   // A first page may be all that the client reads. The watch cache ignores a limit with version 0.
   const isPage = shape.limit !== '0' && shape.resourceVersion !== '0' && !shape.isContinued;
@@ -142,7 +142,8 @@ function rangeText({ shape, namespaces, row }: RankedRow, resource = shape.resou
     : what;
 }
 
-const rangeTitle = (row: RankedRow): string => rangeText(row, kindsText(row.shape.resource));
+const scopeTitle = (ranked: RankedRow): string =>
+  scopeText(ranked, kindsText(ranked.shape.resource));
 
 const countErrors = (rows: readonly CountedRow[]): Total<number>[] =>
   countStatuses(withOutcome(rows, 'throttled', 'refused', 'failed'));
@@ -165,20 +166,20 @@ function requestsFigure({ rows, count, before }: MainRequests, one: string, many
 }
 
 /** What a client's main requests are. The first pattern that fits wins. */
-function findPattern({ demand: { top }, rows, row }: MainRequests): keyof typeof DESCRIBE_PATTERN {
+function findPattern({ demand: { top }, rows, ranked }: MainRequests): keyof typeof DESCRIBERS {
   if (top.hasExpired) return 'expiredWatches';
   if (isMostOf(rows.filter(wasRefused), rows)) return 'refused';
   const areLost = isMostOf(withOutcome(rows, 'lost'), withOutcome(rows, 'served', 'lost'));
   if (top.kind === 'list') return areLost ? 'lostLists' : 'lists';
   if (isMostOf(withOutcome(rows, 'throttled'), rows)) return 'throttled';
-  if (isWrite(row.shape)) return 'writes';
+  if (isWrite(ranked.shape)) return 'writes';
   return top.kind === 'watch' ? 'watches' : 'smallRequests';
 }
 
 const wasRefused = ({ outcome, stated }: CountedRow): boolean =>
   outcome === 'refused' || stated?.reason.fault === 'client';
 
-const DESCRIBE_PATTERN = {
+const DESCRIBERS = {
   expiredWatches: describeExpiredWatches,
   refused: describeRefused,
   lostLists: describeLostLists,
@@ -189,65 +190,65 @@ const DESCRIBE_PATTERN = {
   smallRequests: describeSmallRequests,
 };
 
-function describeExpiredWatches({ rows, count, before, row }: MainRequests): DescribedProgram {
+function describeExpiredWatches({ rows, count, before, ranked }: MainRequests): DescribedProgram {
   return {
     kind: 'apiServerLoad',
-    title: [`reopens an expired watch of ${kindsText(row.shape.resource)}`, paceText(rows)],
+    title: [`reopens an expired watch of ${kindsText(ranked.shape.resource)}`, howOftenText(rows)],
     figures: [counted(count, 'watch', 'watches') + beforeText(before)],
-    behavior: `reopens a watch of ${rangeText(row)} ${counted(count, 'time')} that cannot work`,
-    advice: adviseRefused(410, row),
+    behavior: `reopens a watch of ${scopeText(ranked)} ${counted(count, 'time')} that cannot work`,
+    advice: adviseRefused(410, ranked),
   };
 }
 
 function describeRefused(main: MainRequests, context: CauseContext): DescribedProgram {
-  const { rows, row, program } = main;
+  const { rows, ranked, program } = main;
   const refused = rows.filter(wasRefused);
   const status = commonestStatus(refused);
   // Nobody can change how Kubernetes' own components retry.
   const isOwnConflict = program.category === 'kubernetes' && status === 409;
   const refusal: DescribedProgram = {
     kind: 'refused',
-    title: [`keeps failing to ${actionText(row.shape)}`],
+    title: [`keeps failing to ${actionText(ranked.shape)}`],
     figures: [requestsFigure(main, 'request')],
-    behavior: `sends ${thousands(countOf(refused))} × ${row.shape.verb} ${targetText(row.shape)} that the server refuses with ${statusesText(refused)}`,
-    advice: isOwnConflict ? FIND_CHANGE : adviseRefused(status, row),
+    behavior: `sends ${thousands(countOf(refused))} × ${ranked.shape.verb} ${targetText(ranked.shape)} that the server refuses with ${statusesText(refused)}`,
+    advice: isOwnConflict ? FIND_OTHER_WRITER : adviseRefused(status, ranked),
   };
   return withStatedReason(refusal, refused, context);
 }
 
 function describeThrottled(main: MainRequests): DescribedProgram {
-  const { rows, count, row, program } = main;
+  const { rows, count, ranked, program } = main;
   return {
     kind: 'throttled',
-    title: [`tries to ${actionText(row.shape)}`, paceText(rows), 'and is throttled'],
+    title: [`tries to ${actionText(ranked.shape)}`, howOftenText(rows), 'and is throttled'],
     figures: [requestsFigure(main, 'request')],
-    behavior: `sends ${thousands(count)} × ${row.shape.verb} ${targetText(row.shape)}`,
+    behavior: `sends ${thousands(count)} × ${ranked.shape.verb} ${targetText(ranked.shape)}`,
     advice: adviseThrottled(program, { isStorm: true }),
   };
 }
 
 function describeWatches(main: MainRequests): DescribedProgram {
-  const { rows, count, row, program } = main;
+  const { rows, count, ranked, program } = main;
   return {
     kind: 'apiServerLoad',
-    title: [`opens a watch of ${rangeTitle(row)}`, paceText(rows)],
+    title: [`opens a watch of ${scopeTitle(ranked)}`, howOftenText(rows)],
     figures: [requestsFigure(main, 'watch', 'watches')],
-    behavior: `opens ${counted(count, 'watch', 'watches')} of ${rangeText(row)}`,
-    advice: adviseSmallReads(row, program),
+    behavior: `opens ${counted(count, 'watch', 'watches')} of ${scopeText(ranked)}`,
+    advice: adviseSmallReads(ranked, program),
   };
 }
 
 function describeSmallRequests(main: MainRequests, context: CauseContext): DescribedProgram {
-  const { changes, rows, count, row, program } = main;
-  const { shape } = row;
+  const { changes, rows, count, ranked, program } = main;
+  const { shape } = ranked;
   const object = shape.verb === 'create' ? undefined : findMainObject(changes, context, NEARLY_ALL);
   const what = object ? `${cardObjectsText(shape, 'one')} ${object.name}` : cardObjectsText(shape);
   return {
     kind: 'apiServerLoad',
-    title: [smallRequestText(shape, what), paceText(rows, object?.count)],
+    title: [smallRequestText(shape, what), howOftenText(rows, object?.count)],
     figures: [requestsFigure(main, 'request')],
     behavior: `loads the API server with ${counted(count, 'request')} to ${shape.verb} ${targetText(shape)}`,
-    advice: adviseSmallReads(row, program),
+    advice: adviseSmallReads(ranked, program),
   };
 }
 
@@ -258,7 +259,7 @@ function smallRequestText(shape: RequestShape, what: string): string {
 }
 
 function describeLostLists(main: MainRequests, { model }: CauseContext): DescribedProgram {
-  const { changes, rows, row, program } = main;
+  const { changes, rows, ranked, program } = main;
   const lost = withOutcome(rows, 'lost');
   const count = countOf(withOutcome(rows, 'served', 'lost'));
   const mayHaveDied = lost.some(({ status, timed }) => status < 400 && timed === 0);
@@ -267,41 +268,42 @@ function describeLostLists(main: MainRequests, { model }: CauseContext): Describ
   return {
     kind: 'unfinished',
     severity: 'error',
-    title: [`sends lists of ${rangeTitle(row)} that never finish`, atLimit],
+    title: [`sends lists of ${scopeTitle(ranked)} that never finish`, atLimit],
     figures: [
       listsFigure(main, counted(count, 'list')),
       `${thousands(countOf(lost))} never finished${atLimit}`,
     ],
-    behavior: `sent ${counted(countOf(lost), 'list')} of ${rangeText(row)} that never finished${atLimit}`,
+    behavior: `sent ${counted(countOf(lost), 'list')} of ${scopeText(ranked)} that never finished${atLimit}`,
     evidence: mayHaveDied
       ? ['The API server may have died while it served them, or the log lacks their end.']
       : [],
-    advice: adviseStuckList({ ranked: row, program, model, isHarmful: true }),
+    advice: adviseStuckList({ ranked, program, model, hasFinding: true }),
   };
 }
 
 function describeLists(main: MainRequests, context: CauseContext): DescribedProgram {
-  const { demand, rows, row, program } = main;
+  const { demand, rows, ranked, program } = main;
   const pages = withOutcome(rows, 'served', 'lost');
   const pageCount = countOf(pages);
   // A walk through several pages is one list.
-  const lists = Math.max(1, Math.round((pageCount * row.repeats) / Math.max(1, row.processed)));
-  const isWatch = row.shape.verb === 'watch';
-  const isFromEtcd = readsEtcd(row);
+  const { repeats, processed } = ranked;
+  const lists = Math.max(1, Math.round((pageCount * repeats) / Math.max(1, processed)));
+  const isWatch = ranked.shape.verb === 'watch';
+  const isFromEtcd = readsEtcd(ranked);
   const isStartUp = demand.top.isStartUp && program.instances > 1;
   const crdWrite = context.cause.configurationWrites.find((write) =>
     causesRelists(write, demand.changes[0]),
   );
 
   const reads = isWatch ? counted(lists, 'watch', 'watches') : counted(lists, 'list');
-  const what = `${reads} ${isWatch ? 'that each start by reading' : 'of'} ${rangeText(row)}`;
-  const when = isStartUp ? 'as each of its copies starts' : paceText(pages, lists);
-  const verb = row.shape.verb === 'deletecollection' ? 'deletes' : isWatch ? 'reads' : 'lists';
+  const what = `${reads} ${isWatch ? 'that each start by reading' : 'of'} ${scopeText(ranked)}`;
+  const when = isStartUp ? 'as each of its copies starts' : howOftenText(pages, lists);
+  const verb = ranked.shape.verb === 'deletecollection' ? 'deletes' : isWatch ? 'reads' : 'lists';
   const inPages = lists < pageCount ? ` in ${counted(pageCount, 'page')}` : '';
   return {
     kind: isFromEtcd ? 'etcdLoad' : 'apiServerLoad',
     title: [
-      `${verb} ${rangeTitle(row)}`,
+      `${verb} ${scopeTitle(ranked)}`,
       isFromEtcd ? 'from etcd' : '',
       crdWrite ? 'again after their definition changes' : when,
       isWatch ? 'with a new watch' : '',
@@ -311,7 +313,7 @@ function describeLists(main: MainRequests, context: CauseContext): DescribedProg
     evidence: [sizeEvidence(demand, context)],
     advice: crdWrite
       ? adviseRelists(context.programOf(crdWrite.traffic))
-      : (adviseRead({ ranked: row, program, model: context.model, isHarmful: true }) ?? SLOW_DOWN),
+      : (adviseRead({ ranked, program, model: context.model, hasFinding: true }) ?? SEND_FEWER),
   };
 }
 
@@ -334,11 +336,11 @@ function sizeEvidence({ changes }: SenderDemand, context: CauseContext): string 
 
 const WRITE_COST =
   'Each write that changes an object adds a revision to etcd and wakes its watchers.';
-const CONTROLLERS_COUNT =
+const CONTROLLER_LOAD =
   'Their writes count as its load, since they follow its own in the same namespaces.';
 
 function describeWrites(main: MainRequests, context: CauseContext): DescribedProgram {
-  const { demand, changes, rows, count, row, program } = main;
+  const { demand, changes, rows, count, ranked, program } = main;
   // Kubernetes' components write many objects for one workload. A client may write one object.
   const workload = demand.sender.isKubernetes ? subjectText(rows, context) : '';
   const isOneWorkload = workload !== '' && subjectText(rows, context, NEARLY_ALL) !== '';
@@ -348,15 +350,15 @@ function describeWrites(main: MainRequests, context: CauseContext): DescribedPro
   const byResource = countControllerWrites(demand, context);
   const [mainResource = ''] = byResource[0] ?? [];
   const triggered = Math.round(sum(byResource.map(([, writes]) => writes)));
-  const triggersControllers = triggered > count;
+  const isAmplified = triggered > count;
 
   const inTurn = `in turn with ${listText(rivals)}`;
-  const pace = count === 1 ? '' : paceText(rows, object?.count);
+  const howOften = count === 1 ? '' : howOftenText(rows, object?.count);
   const figures = [requestsFigure(main, 'write')];
-  const clauses = [writesText(row, object, count)];
+  const clauses = [writesText(ranked, object, count)];
   if (workload) clauses.push(`mostly for ${workload}`);
   if (hasRivals) clauses.push(inTurn);
-  if (triggersControllers) {
+  if (isAmplified) {
     figures.push(`controllers follow with ${counted(triggered, 'write')}`);
     clauses.push(`which sets off ${counted(triggered, 'write')} of Kubernetes' controllers`);
     clauses.push(`${byResource.length > 1 ? 'mostly ' : ''}of ${mainResource}`);
@@ -364,17 +366,17 @@ function describeWrites(main: MainRequests, context: CauseContext): DescribedPro
   return {
     kind: 'writes',
     title: [
-      `${verbText(row.shape)} ${objectsTitle(row, object, count)}`,
-      hasRivals ? inTurn : pace,
-      triggersControllers ? 'and keeps controllers busy' : '',
+      `${verbText(ranked.shape)} ${objectsTitle(ranked, object, count)}`,
+      hasRivals ? inTurn : howOften,
+      isAmplified ? 'and keeps controllers busy' : '',
       workload && `${isOneWorkload ? '' : 'mostly '}for ${workload}`,
     ],
     figures,
     behavior: clauses.join(', '),
-    evidence: [triggersControllers ? CONTROLLERS_COUNT : WRITE_COST],
-    advice: adviseWrites(row, program, {
-      count: triggersControllers ? count + triggered : count,
-      triggersControllers,
+    evidence: [isAmplified ? CONTROLLER_LOAD : WRITE_COST],
+    advice: adviseWrites(ranked, program, {
+      count: isAmplified ? count + triggered : count,
+      isAmplified,
       hasRivals,
     }),
   };
@@ -397,7 +399,7 @@ function writesText({ shape }: RankedRow, object: MainObject | undefined, count:
 function rivalNames({ top, changes }: SenderDemand, { programOf }: FindingContext): string[] {
   const rivals = changes
     .map(({ traffic }) => traffic)
-    .filter(({ sender, target }) => sender !== top.sender && target === top.target);
+    .filter(({ sender, mostWritten }) => sender !== top.sender && mostWritten === top.mostWritten);
   return [...new Set(rivals.map((each) => programOf(each).name))];
 }
 

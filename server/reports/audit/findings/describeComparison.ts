@@ -37,12 +37,12 @@ export function describeComparison(
   const [name, time] = [traitNamer(context), clockFor(context.times)];
   const when = since === 0 ? '' : betweenText(time(since), time(until));
   // If only a part of the finding's time was compared, the text starts with that part.
-  const lead = found.isPartial ? `${when.slice(', '.length)}, ` : '';
+  const prefix = found.isPartial ? `${when.slice(', '.length)}, ` : '';
   const skipped = symptom === 'slow' ? 'Watches and lists' : 'Watches';
-  const limit = found.hasOnlyCounts ? ' Counts show no webhooks, groups or namespaces.' : '';
+  const caveat = found.hasOnlyCounts ? ' Counts show no webhooks, groups or namespaces.' : '';
   return {
     contrast: {
-      text: lead + contrastText(found, name),
+      text: prefix + contrastText(found, name),
       symptom,
       since: since || null,
       until: since === 0 ? null : until,
@@ -54,6 +54,6 @@ export function describeComparison(
       suffering,
       others,
     },
-    line: `The comparison counts all requests but health checks${when}. ${skipped} count only if some suffered.${limit}`,
+    line: `The comparison counts all requests but health checks${when}. ${skipped} count only if some suffered.${caveat}`,
   };
 }

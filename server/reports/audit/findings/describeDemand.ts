@@ -2,7 +2,7 @@
 import { sum } from '../../../common/sum';
 import { shareText } from '../../../common/text/figures';
 import { counted, thousands } from '../../../common/text/numbers';
-import { compare, extraCount, workOf, type RateChange } from '../../diagnosis/changes';
+import { compareRate, extraCount, workOf, type RateChange } from '../../diagnosis/changes';
 import { groupsOf } from '../../diagnosis/groups';
 import type { CountedRow, Traffic } from '../../diagnosis/model';
 import { countOf, isMostOf, rowsOf } from '../../diagnosis/rows';
@@ -10,7 +10,7 @@ import type { SenderDemand } from '../../diagnosis/senderDemand';
 import { hasRisen } from '../../diagnosis/suspects';
 import { FEW_REQUESTS } from '../../diagnosis/tuning';
 import { isDryRun } from '../count/requestShape';
-import { briefName, briefObjectsText, paceText, verbText } from './cardWords';
+import { briefName, briefObjectsText, howOftenText, verbText } from './cardWords';
 import type { CauseContext, FindingContext } from './findingContext';
 import { findMainObject, findMainRequests, subjectText, type MainRequests } from './mainRequests';
 import { ratesArrow, requestText, targetText } from './words';
@@ -18,23 +18,23 @@ import { ratesArrow, requestText, targetText } from './words';
 /** Such as `net-agent lists Pods, 0 → 320/min`, or `busy lists Pods every 2 s` if it did not rise. */
 export function demandText(demand: SenderDemand, context: FindingContext): string {
   const main = findMainRequests(demand, context);
-  const { changes, rows, count, program, row } = main;
+  const { changes, rows, count, program, ranked } = main;
   const { isKubernetes } = demand.sender;
   const object = isKubernetes ? undefined : findMainObject(changes, context)?.name;
   const triggered = isKubernetes ? undefined : mainControllerWork(main, context);
 
   const what = object
-    ? `${briefObjectsText(row.shape, 'one')} ${object}`
-    : briefObjectsText(row.shape);
-  const action = `${briefName(program)} ${verbText(row.shape)} ${what}`;
+    ? `${briefObjectsText(ranked.shape, 'one')} ${object}`
+    : briefObjectsText(ranked.shape);
+  const action = `${briefName(program)} ${verbText(ranked.shape)} ${what}`;
   // If controllers send more than the client, their work takes the place of the rates and the errors.
   if (triggered !== undefined) {
-    const pace = count > 1 ? ` ${paceText(rows)}` : '';
+    const howOften = count > 1 ? ` ${howOftenText(rows)}` : '';
     const pods = counted(countOf(triggered.rows), 'new Pod');
-    return `${action}${pace}; ${createsPods(triggered, context) ? pods : 'controllers follow'}`;
+    return `${action}${howOften}; ${createsPods(triggered, context) ? pods : 'controllers follow'}`;
   }
   const workload = isKubernetes ? workloadText(main, context) : '';
-  const dryRun = isDryRun(row.shape) ? ' (dry run)' : '';
+  const dryRun = isDryRun(ranked.shape) ? ' (dry run)' : '';
   return action + workload + dryRun + rateText(main) + errorText(rows);
 }
 
@@ -49,7 +49,7 @@ function errorText(rows: readonly CountedRow[]): string {
 
 function rateText({ demand, rows, count, rate, before = 0 }: MainRequests): string {
   const showsRise = hasRisen(demand) && count >= FEW_REQUESTS;
-  return showsRise ? `, ${ratesArrow({ before, during: rate })}` : ` ${paceText(rows)}`;
+  return showsRise ? `, ${ratesArrow({ before, during: rate })}` : ` ${howOftenText(rows)}`;
 }
 
 function createsPods({ traffic }: RateChange, { rowOf }: FindingContext): boolean {
@@ -69,14 +69,14 @@ export function mainControllerWork(
 
 /** The log lacks the name of a new Pod, so the workload comes from all requests that have a name. */
 function workloadText({ demand, rows }: MainRequests, context: FindingContext): string {
-  const named = [...rows, ...rowsOf(demand.controllerWork)].filter(({ subject }) => subject);
-  const workload = subjectText(named, context);
+  const withSubject = [...rows, ...rowsOf(demand.controllerWork)].filter(({ subject }) => subject);
+  const workload = subjectText(withSubject, context);
   return workload && ` of ${workload}`;
 }
 
-/** For a log without findings. Empty if only Kubernetes itself calls. */
+/** Names the client with the most work, for a log without findings. Empty if only Kubernetes itself calls. */
 export function largestClientText(context: FindingContext): string {
-  const largest = context.diagnosis.senders.find(({ sender }) => !sender.isKubernetes);
+  const largest = context.diagnosis.demands.find(({ sender }) => !sender.isKubernetes);
   if (largest === undefined) return '';
   const { count, share } = findMainRequests(largest, context);
   const withControllers =
@@ -84,13 +84,13 @@ export function largestClientText(context: FindingContext): string {
   return `${asksMostText(largest.top, count, share, context)} while it sent them${withControllers}.`;
 }
 
-/** For the time of a finding. Empty if only Kubernetes itself calls then. */
+/** Names the client with the most work during a finding's episode. Empty if only Kubernetes itself calls then. */
 export function largestClientThenText(context: CauseContext): string {
   const { input } = context.diagnosis;
   const { episode } = context.cause;
   const changes = input.traffic
     .filter(({ sender, isOurs }) => !sender.isKubernetes && isOurs !== true)
-    .map((traffic) => compare(traffic, episode, input))
+    .map((traffic) => compareRate(traffic, episode, input))
     .filter(({ work }) => work > 0)
     .sort((a, b) => b.work - a.work);
   const [largest] = groupsOf(changes, ({ traffic }) => traffic.sender).sort(

@@ -117,7 +117,7 @@ function causesText(entry: RecurringEntry, context: FindingContext): string {
   return parts.join('; ');
 }
 
-/** A sender that rose says more than a guess about the whole server. */
+/** A guess about the whole server. If a sender rose meanwhile, the line names only that sender. */
 const isWeakGuess = (cause: RecurringCause): boolean =>
   isServerCause(cause) &&
   !cause.isolated &&
@@ -129,7 +129,7 @@ function suspiciousWrite(cause: RecurringCause): ConfigurationWrite | undefined 
   return cause.kind === 'client' || stated?.name ? undefined : cause.configurationWrites[0];
 }
 
-/** Why the server rejects a client's requests. A 429 already says that flow control does. */
+/** The stated reason why the server refuses a client. Undefined for throttling: the 429 says enough. */
 function statedRefusal(cause: Cause): StatedReason | undefined {
   const stated = reasonOf(rowsOf(symptomsOf(cause)));
   return stated?.reason.fault === 'client' ? stated : undefined;

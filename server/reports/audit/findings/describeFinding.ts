@@ -16,7 +16,7 @@ import { byTime } from '../../diagnosis/periods';
 import { rowsOf } from '../../diagnosis/rows';
 import { fewVictims, statedCause, type StatedCause } from '../../diagnosis/statedCauses';
 import type { Affected } from '../../diagnosis/symptoms';
-import { reasonById, stated as named } from '../../reasons/findReason';
+import { reasonById, stated as statedReason } from '../../reasons/findReason';
 import { advice } from './advise';
 import { briefName, fitTitle } from './cardWords';
 import { describeClient } from './describeClient';
@@ -44,11 +44,11 @@ export function describeFinding(cause: RecurringCause, report: FindingContext): 
   const contrast =
     isIncident && !hasCulprit ? contrastOf(cause, report.diagnosis.input) : undefined;
   const context = { ...report, cause, contrast };
-  const isErrorOfProgram = isIncident && (cause.kind === 'client' || cause.kind === 'victim');
+  const isProgramInIncident = isIncident && (cause.kind === 'client' || cause.kind === 'victim');
   const requests = requestsOf(cause, context);
 
-  const { evidence, advice: advised, uri, ...finding } = describeCause(context);
-  // The objects of requests that are only slow or throttled say nothing.
+  const { evidence, advice: findingAdvice, uri, ...finding } = describeCause(context);
+  // Name an object only for a culprit or a refusal. In other symptoms, the object is not the reason.
   const namesObject = cause.kind === 'client' || symptomsOf(cause)[0]?.kind === 'refused';
   const object = namesObject ? findMainObject(requests, context)?.name : undefined;
   const kind = requests[0] && kindText(context.rowOf(requests[0].traffic).shape.resource);
@@ -58,12 +58,12 @@ export function describeFinding(cause: RecurringCause, report: FindingContext): 
   const examples = cause.kind === 'client' ? requests : requests.slice(0, 1);
   return {
     ...finding,
-    ...(isErrorOfProgram && { severity: 'error' }),
+    ...(isProgramInIncident && { severity: 'error' }),
     ...(object !== undefined && { object }),
     evidence: lines.filter((line) => line !== ''),
     ...(compared && { contrast: compared.contrast }),
     ...timesOf(context),
-    advice: advised,
+    advice: findingAdvice,
     uri,
     auditIDs: context.anonymizer ? [] : pickAuditIDs(rowsOf(examples), cause.episode),
   };
@@ -108,13 +108,13 @@ function describeLocated(cause: ServerCause, context: CauseContext): UntimedFind
   // If writes wait for a webhook and a scrape names a slow one, that is no longer a guess.
   const isAdmission = kind === 'webhook' && isolated?.areAllWrites !== false;
   if (isAdmission && reason && context.model.facts.slowWebhook !== undefined)
-    return describeStated(statedCause(named(reason), symptom.episode, symptom), context);
+    return describeStated(statedCause(statedReason(reason), symptom.episode, symptom), context);
   const described = describeServerCause(cause, wordingOf(context));
   const figures = [...timeoutFigures(context), ...described.figures];
   return serverFinding(kind, { ...described, figures }, context);
 }
 
-/** Requests that end at their own timeout are slow too, so they may be on a card about the server. */
+/** Names a client that reaches its own timeout. Its requests are slow too, so the card is the server's. */
 function timeoutFigures({ cause, programOf }: CauseContext): string[] {
   const failures = cause.entry.symptoms.find(({ kind }) => kind === 'failing');
   if (failures === undefined || countSenders([failures]) > 1) return [];
@@ -127,7 +127,7 @@ function describeStated(cause: StatedCause, context: CauseContext): UntimedFindi
   const { reason, name } = cause.stated;
   // An annotation does not name the webhook, but a scrape does.
   const isUnnamed = reason.id === 'admission-webhook-slow' && name === '';
-  const stated = isUnnamed ? named(reason, context.model.facts.slowWebhook) : cause.stated;
+  const stated = isUnnamed ? statedReason(reason, context.model.facts.slowWebhook) : cause.stated;
   const described = describeStatedCause({ ...cause, stated }, wordingOf(context));
   return serverFinding(kindOfStated(cause), withVictims(described, cause, context), context);
 }
@@ -171,27 +171,25 @@ function serverFinding(
   described: ServerCard,
   context: CauseContext,
 ): UntimedFinding {
-  const { figures, sentence, evidence, advice: change, ...card } = described;
+  const { figures, sentence, evidence, advice: adviceText, ...card } = described;
   const [write] = context.cause.configurationWrites;
-  const { demand } = context.cause.entry;
-  const leads: string[] = [];
-  if (write)
-    leads.push(
-      `${isAfterStart(write, context) ? 'as it began' : 'just before'}, ${writeText(write, context)}`,
-    );
+  const bystander = context.cause.entry.demand;
+  const clues: string[] = [];
+  const when = write && isAfterStart(write, context) ? 'as it began' : 'just before';
+  if (write) clues.push(`${when}, ${writeText(write, context)}`);
   // Ordinary work is not accused, but it belongs on the card of an incident that nothing explains.
-  if (demand) leads.push(`meanwhile ${demandText(demand, context)}`);
-  const isAboutLoad = (kind === 'etcd' || kind === 'apiServer') && context.cause.risen.length === 0;
+  if (bystander) clues.push(`meanwhile ${demandText(bystander, context)}`);
+  const mayBeLoad = (kind === 'etcd' || kind === 'apiServer') && context.cause.risen.length === 0;
   return {
     kind,
     ...card,
-    // A change just before is a better lead than a guess.
+    // A change just before is a better clue than a guess.
     nextStep: card.basis === 'guessed' && write ? REVIEW_CHANGE : card.nextStep,
-    figures: [...figures.slice(0, MAX_FIGURES - leads.length), ...leads],
+    figures: [...figures.slice(0, MAX_FIGURES - clues.length), ...clues],
     caller: card.caller ?? card.program,
-    summary: `${sentence}: ${lowerFirst(change)}`,
-    evidence: [...evidence, isAboutLoad ? largestClientThenText(context) : ''],
-    advice: advice(change),
+    summary: `${sentence}: ${lowerFirst(adviceText)}`,
+    evidence: [...evidence, mayBeLoad ? largestClientThenText(context) : ''],
+    advice: advice(adviceText),
     uri: null,
   };
 }

@@ -31,16 +31,16 @@ export function withRisers(finding: UntimedFinding, context: CauseContext): Unti
   const { risers } = context.cause.entry;
   if (risers === undefined) return finding;
   const title = risersTitle(risers, context);
-  const demands = risers.demands.map((demand) => demandText(demand, context));
+  const texts = risers.demands.map((demand) => demandText(demand, context));
   const figures =
-    demands.length > MAX_FIGURES
-      ? [...demands.slice(0, MAX_FIGURES - 1), `and ${demands.length - MAX_FIGURES + 1} more`]
-      : demands;
-  const lead =
+    texts.length > MAX_FIGURES
+      ? [...texts.slice(0, MAX_FIGURES - 1), `and ${texts.length - MAX_FIGURES + 1} more`]
+      : texts;
+  const where =
     risers.shared?.kind === 'address'
       ? 'at that address, such as a proxy that cuts their watches'
       : 'that they have in common, such as a rollout or a cut connection';
-  const nextStep = `Look first for one cause ${lead}.`;
+  const nextStep = `Look first for one cause ${where}.`;
   const when = whenText(context.cause.episode, context);
   return {
     ...finding,
@@ -48,7 +48,7 @@ export function withRisers(finding: UntimedFinding, context: CauseContext): Unti
     figures,
     nextStep,
     summary: `${title}${when}. The largest: ${finding.summary}`,
-    evidence: [...demands.map((text) => `${text}.`), ...finding.evidence],
+    evidence: [...texts.map((text) => `${text}.`), ...finding.evidence],
     advice: advice(nextStep),
   };
 }

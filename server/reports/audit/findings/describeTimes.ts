@@ -1,4 +1,4 @@
-/** When a finding held, what changed when it began, and whether it is over. */
+/** When a finding's cause occurred, what changed when it began, and whether it is over. */
 import { shareText } from '../../../common/text/figures';
 import { counted } from '../../../common/text/numbers';
 import type { AuditFinding } from '../../../protocol/audit';
@@ -42,7 +42,7 @@ export function whenText(episode: Episode, context: CauseContext): string {
 /** A client's requests a second in its worst episode, and after its last. */
 interface Drop {
   readonly during: number;
-  readonly now: number;
+  readonly after: number;
 }
 
 /** A rate below this share of the earlier one would read as "100 % less". */
@@ -53,11 +53,11 @@ const lastEpisode = ({ episodes, episode }: RecurringCause): Episode => episodes
 /** Undefined unless the cause is a client, and the log goes on after its last episode. */
 function findDrop({ cause, times, bucketMs }: CauseContext): Drop | undefined {
   const last = lastEpisode(cause);
-  const after = { since: bucketStart(last.until, bucketMs) + bucketMs, until: times?.until ?? 0 };
-  if (cause.kind !== 'client' || last.isToEnd || lengthOf(after) < MIN_EPISODE_MS) return undefined;
+  const later = { since: bucketStart(last.until, bucketMs) + bucketMs, until: times?.until ?? 0 };
+  if (cause.kind !== 'client' || last.isToEnd || lengthOf(later) < MIN_EPISODE_MS) return undefined;
   const [{ traffic, rate }] = cause.demand.changes;
-  const now = countOf(rowsWithin(traffic.rows, after, { bucketMs })) / secondsOf(after);
-  return { during: rate, now };
+  const after = countOf(rowsWithin(traffic.rows, later, { bucketMs })) / secondsOf(later);
+  return { during: rate, after };
 }
 
 /** For a card, such as `since 19:39 UTC, ongoing` or `19:30–19:38 UTC, then 93 % less`. */
@@ -73,19 +73,19 @@ function cardWhen(context: CauseContext): string {
 }
 
 function endText(drop: Drop | undefined): string {
-  if (drop === undefined || drop.now >= drop.during) return 'over';
-  if (drop.now === 0) return 'then none';
-  if (drop.now < ALMOST_NONE * drop.during) return 'then almost none';
-  return `then ${shareText(drop.during - drop.now, drop.during)} less`;
+  if (drop === undefined || drop.after >= drop.during) return 'over';
+  if (drop.after === 0) return 'then none';
+  if (drop.after < ALMOST_NONE * drop.during) return 'then almost none';
+  return `then ${shareText(drop.during - drop.after, drop.during)} less`;
 }
 
-function dropText({ during, now }: Drop): string {
-  if (now === 0) return 'none of these';
-  const hasShare = now < during && now >= ALMOST_NONE * during;
-  return `${frequencyText(now)}${hasShare ? `, ${shareText(during - now, during)} less` : ''}`;
+function dropText({ during, after }: Drop): string {
+  if (after === 0) return 'none of these';
+  const hasShare = after < during && after >= ALMOST_NONE * during;
+  return `${frequencyText(after)}${hasShare ? `, ${shareText(during - after, during)} less` : ''}`;
 }
 
-export type Timed = Pick<
+export type FindingTimes = Pick<
   AuditFinding,
   'when' | 'since' | 'until' | 'isFromStart' | 'isOngoing' | 'episodes' | 'changes'
 >;
@@ -100,7 +100,7 @@ export const keptEpisodes = (episodes: readonly Episode[]): AuditFinding['episod
     .filter(({ until }) => until > 0)
     .map(inWholeMs);
 
-export function timesOf(context: CauseContext): Timed {
+export function timesOf(context: CauseContext): FindingTimes {
   const { cause, programOf, rowOf } = context;
   const episodes = keptEpisodes(cause.episodes);
   const rounded = (perSecond: number): number => Number(perSecond.toPrecision(3));
@@ -124,7 +124,7 @@ export function timesOf(context: CauseContext): Timed {
 export const beforeText = (before: number | undefined): string =>
   before === undefined ? '' : ` (${before === 0 ? 'none' : frequencyText(before)} before)`;
 
-const PAST: Readonly<Record<string, string>> = { create: 'created', delete: 'deleted' };
+const PAST_TENSE: Readonly<Record<string, string>> = { create: 'created', delete: 'deleted' };
 
 /** Names the object of a configuration write, such as `FlowSchema tenants`. */
 export const changedObject = (
@@ -135,7 +135,7 @@ export const changedObject = (
 
 /** Describes a configuration write, such as `kubectl (ann) created FlowSchema tenants`. */
 export function writeText(write: ConfigurationWrite, context: FindingContext): string {
-  const verb = PAST[context.rowOf(write.traffic).shape.verb] ?? 'changed';
+  const verb = PAST_TENSE[context.rowOf(write.traffic).shape.verb] ?? 'changed';
   return `${context.programOf(write.traffic).name} ${verb} ${changedObject(write, context)}`;
 }
 

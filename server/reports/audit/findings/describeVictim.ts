@@ -26,13 +26,13 @@ import {
 } from './programFinding';
 import { frequencyText, targetText } from './words';
 
-/** A copy of a program that gets more rejections a second than this is not backing off. */
-const RETRY_RATE = 5;
+/** From this many 429s a second for each copy, a program is not backing off. */
+const STORM_RATE = 5;
 
 const CHECK_TIMEOUT =
   'Find out why these requests take that long, or raise the timeout that the client sets.';
 
-/** What the wording needs to know. A finding names the program that suffers most, and counts the rest. */
+/** The programs of one finding. It names the program that suffers most, and counts the rest. */
 interface Victims {
   readonly symptom: Symptom;
   readonly areSeveral: boolean;
@@ -48,8 +48,8 @@ export function describeVictim(
   const others = countSenders([symptom]) - 1;
   const causedBy = culprit && context.programOf(culprit.top).name;
   const ms = lengthOf(symptom.episode);
-  // If a victim leads the report, no other finding names the largest client.
-  const leads = context.diagnosis.causes[0]?.kind === 'victim';
+  // If the report's first finding is about a victim, no other finding names the largest client.
+  const isFirstFinding = context.diagnosis.causes[0]?.kind === 'victim';
 
   const describe = DESCRIBE_SYMPTOM[symptom.kind];
   const described = describe({ symptom, areSeveral: others > 0, culprit: causedBy }, context);
@@ -57,7 +57,7 @@ export function describeVictim(
   const evidence = [
     requestsEvidence(context.rowOf(traffic), countOf(rows), rate, otherKinds.length),
     statusEvidence(traffic, rows),
-    leads ? largestClientThenText(context) : '',
+    isFirstFinding ? largestClientThenText(context) : '',
     ...(described.evidence ?? []),
   ];
   const finding = { ...described, evidence, others };
@@ -88,7 +88,7 @@ function describeThrottled(victims: Victims, context: CauseContext): DescribedPr
   const [{ traffic, rows }] = symptom.affected;
   const program = context.programOf(traffic);
   const seconds = Math.max(1, lengthOf(symptom.episode) / 1000);
-  const isStorm = symptom.count >= RETRY_RATE * program.instances * seconds;
+  const isStorm = symptom.count >= STORM_RATE * program.instances * seconds;
   const write =
     culprit === undefined ? context.cause.configurationWrites.find(isOfFlowControl) : undefined;
 
@@ -113,7 +113,7 @@ function describeThrottled(victims: Victims, context: CauseContext): DescribedPr
 
 function describeRefused(victims: Victims, context: CauseContext): DescribedProgram {
   const [{ traffic, rows }] = victims.symptom.affected;
-  const row = context.rowOf(traffic);
+  const ranked = context.rowOf(traffic);
   const status = commonestStatus(rows);
   const statuses = statusesText(victims.symptom.rows);
   const [get, got] = traffic.hasExpired
@@ -121,10 +121,10 @@ function describeRefused(victims: Victims, context: CauseContext): DescribedProg
     : [`get ${statuses}`, `got ${statuses}`];
   return {
     kind: 'refused',
-    title: [`${victims.areSeveral ? 'fail' : 'fails'} to ${actionText(row.shape)}`],
+    title: [`${victims.areSeveral ? 'fail' : 'fails'} to ${actionText(ranked.shape)}`],
     figures: [`${affectedText(victims.symptom)} ${got}`],
-    behavior: `cannot ${row.shape.verb} ${targetText(row.shape)}, as ${countText(victims)} ${get}`,
-    advice: adviseRefused(status, row),
+    behavior: `cannot ${ranked.shape.verb} ${targetText(ranked.shape)}, as ${countText(victims)} ${get}`,
+    advice: adviseRefused(status, ranked),
   };
 }
 

@@ -34,15 +34,15 @@ const isLarge = ({ shape, slow }: TallyRow): boolean =>
   slow.bytes >= LARGE_RANGE_BYTES * slow.sized;
 
 /** A slow disk comes first, then large ranges. Slow small requests matter only if the disk is fine. */
-export function etcdLogFindings({ table, span }: RequestTally, names?: Anonymizer): AuditFinding[] {
-  const all = [...table.rows.values()];
+export function etcdLogFindings(tally: RequestTally, anonymizer?: Anonymizer): AuditFinding[] {
+  const all = [...tally.table.rows.values()];
   const countedRows = (rows: readonly TallyRow[]): CountedRow[] =>
-    rows.flatMap(({ series }) => series.rows(span));
+    rows.flatMap(({ series }) => series.rows(tally.span));
   const ranges = groupsOf(all.filter(isLarge), rangeKey)
     .map((rows) => ({ rows, counts: countedRows(rows) }))
     .filter(({ counts }) => totalMs(counts) >= OBJECTIVE_MS.object)
     .sort((a, b) => totalMs(b.counts) - totalMs(a.counts))
-    .map(({ rows, counts }) => rangeFinding(rows, counts, names));
+    .map(({ rows, counts }) => rangeFinding(rows, counts, anonymizer));
   const syncs = countedRows(all.filter(({ shape }) => shape.verb === DISK_SYNC));
   const disk = reasonById('etcd-slow-disk');
   if (disk !== undefined && syncs.length > 0) return [diskFinding(syncs, disk), ...ranges];
@@ -82,13 +82,13 @@ const smallRequestsFinding = (rows: readonly CountedRow[]): AuditFinding =>
 function rangeFinding(
   rows: NonEmpty<TallyRow>,
   counts: readonly CountedRow[],
-  names: Anonymizer | undefined,
+  anonymizer: Anonymizer | undefined,
 ): AuditFinding {
   const { verb, resource, scope, limit } = rows[0].shape;
   const total = (name: keyof TallyRow['slow']): number => sum(rows.map(({ slow }) => slow[name]));
-  const size = (ranges: number): string =>
-    `${counted(Math.round(total('keys') / ranges), 'key')} and ${bytesText(total('bytes') / ranges)}`;
-  const name = names?.resource(resource) ?? resource;
+  const sizePer = (rangeCount: number): string =>
+    `${counted(Math.round(total('keys') / rangeCount), 'key')} and ${bytesText(total('bytes') / rangeCount)}`;
+  const name = anonymizer?.resource(resource) ?? resource;
   const rangeOf = (objects: string): string =>
     scope === 'all' ? `all ${objects}` : `the ${objects} of a namespace`;
   const noun =
@@ -96,22 +96,23 @@ function rangeFinding(
   const ranges = counted(countOf(counts), noun);
   return finding('etcdLoad', counts, {
     title: `A client of etcd reads ${verb === KEYS_ONLY ? 'the keys of ' : ''}${rangeOf(kindsText(name))}`,
-    figures: [ranges, `${size(total('sized'))} each`],
+    figures: [ranges, `${sizePer(total('sized'))} each`],
     ...(verb === KEYS_ONLY && {
       nextStep: "Check the API server's size estimates, and tools that reach etcd directly.",
     }),
-    what: `etcd read ${ranges} of ${rangeOf(name)}, with ${size(total('sized'))} each`,
+    what: `etcd read ${ranges} of ${rangeOf(name)}, with ${sizePer(total('sized'))} each`,
     change:
       verb === KEYS_ONLY
         ? 'No audit log has its client: the API server reads keys for its size estimates, and so do tools that reach etcd directly.'
         : "Find the client in the audit log, or in the API server's traces of that time.",
-    evidence: `Together, they returned ${size(1)}.`,
+    evidence: `Together, they returned ${sizePer(1)}.`,
   });
 }
 
 interface Words extends Pick<Card, 'title' | 'figures'> {
   /** The start of the summary. */
   readonly what: string;
+  /** The advice. */
   readonly change: string;
   /** A short form of `change`. */
   readonly nextStep?: string;

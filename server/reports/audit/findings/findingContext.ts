@@ -1,4 +1,4 @@
-/** What a finding's wording may draw on. */
+/** The data from which a finding's texts are built. */
 import type { Contrast } from '../../diagnosis/contrast';
 import type { Diagnosis, RecurringCause } from '../../diagnosis/diagnose';
 import type { InputSpan, Traffic } from '../../diagnosis/model';
@@ -13,7 +13,7 @@ export interface FindingContext extends InputSpan {
   readonly rowOf: (traffic: Traffic) => RankedRow;
   readonly programOf: (traffic: Traffic) => RankedProgram;
   readonly anonymizer: Anonymizer | undefined;
-  /** The report is about a time range of the log. */
+  /** The user selected a time range, so the report covers only a part of the log. */
   readonly isNarrowed: boolean;
 }
 

@@ -9,13 +9,13 @@ interface Program {
   readonly rows: readonly PricedRow[];
 }
 
-/** The informers that a program needs for this row: one for each copy and namespace. */
-export const informersOf = ({ row }: PricedRow, { instances }: Program): number =>
+/** How many informers a program needs for this row: one for each copy and namespace. */
+export const countInformers = ({ row }: PricedRow, { instances }: Program): number =>
   Math.max(instances, row.namespaceCount);
 
-/** Whether the program's copies read the same objects twice or more. */
+/** Whether there are at least two reads for each informer that the program needs. */
 export const readsAgain = (priced: PricedRow, program: Program): boolean =>
-  priced.repeats >= 2 * informersOf(priced, program);
+  priced.repeats >= 2 * countInformers(priced, program);
 
 const watchesOf = ({ row: { shape } }: PricedRow, { rows }: Program): PricedRow[] =>
   rows.filter(({ row }) => row.shape.verb === 'watch' && row.shape.resource === shape.resource);

@@ -22,7 +22,8 @@ export interface MainRequests {
   readonly before: number | undefined;
   /** Their share of all load in the episode, with the controllers' work that the sender triggers. */
   readonly share: number;
-  readonly row: RankedRow;
+  /** The line of the report's table for `demand.top`, with its shape and price. */
+  readonly ranked: RankedRow;
   readonly program: RankedProgram;
 }
 
@@ -45,7 +46,7 @@ export function findMainRequests(demand: SenderDemand, context: FindingContext):
     rate: sum(changes.map(({ rate }) => rate)),
     before: top.before === undefined ? undefined : sum(changes.map(({ before = 0 }) => before)),
     share: (demand.share * (triggeredWork + ownWork)) / demand.work,
-    row: context.rowOf(demand.top),
+    ranked: context.rowOf(demand.top),
     program: context.programOf(demand.top),
   };
 }
@@ -53,20 +54,18 @@ export function findMainRequests(demand: SenderDemand, context: FindingContext):
 /** An object's name as the report shows it, such as `shop/web`, and a lower bound on its requests. */
 export type MainObject = Readonly<{ name: string; count: number }>;
 /** A finding names an object if more than this share of the requests are for it. */
-const MOST = 0.5;
-/** A title or a rate speaks of all requests, so it needs this share. */
-export const NEARLY_ALL = 0.9;
+const MAJORITY = 0.5;
 
-/** The object that more than `share` of the requests are for, if there is one. */
+/** The object that more than `minShare` of the requests are for, if there is one. */
 export function findMainObject(
   requests: readonly Affected[],
   context: FindingContext,
-  share = MOST,
+  minShare = MAJORITY,
 ): MainObject | undefined {
   const counts = requests
     .filter(({ traffic }) => traffic.resource === requests[0]?.traffic.resource)
     .flatMap((each) => [...countObjects(each, context)]);
-  return nameCommonest(counts, share * countOf(rowsOf(requests)), context);
+  return nameCommonest(counts, minShare * countOf(rowsOf(requests)), context);
 }
 
 /** A lower bound on the requests for each object. */
@@ -81,12 +80,12 @@ function countObjects({ traffic, rows }: Affected, { rowOf }: FindingContext): M
   return counts;
 }
 
-/** Names the `subject` of more than `share` of these requests; empty if there is none. */
+/** Names the `subject` of more than `minShare` of these requests; empty if there is none. */
 export const subjectText = (
   rows: readonly CountedRow[],
   context: FindingContext,
-  share = MOST,
-): string => nameCommonest(countSubjects(rows), share * countOf(rows), context)?.name ?? '';
+  minShare = MAJORITY,
+): string => nameCommonest(countSubjects(rows), minShare * countOf(rows), context)?.name ?? '';
 
 const countSubjects = (rows: readonly CountedRow[]): Total<string>[] =>
   totalsOf(

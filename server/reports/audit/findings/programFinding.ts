@@ -15,17 +15,18 @@ import type { RankedProgram, RankedRow } from '../rank/rankPrograms';
 import { advice, adviceLine } from './advise';
 import { fitTitle } from './cardWords';
 import { traitNamer } from './describeComparison';
-import { whenText, type Timed } from './describeTimes';
+import { whenText, type FindingTimes } from './describeTimes';
 import type { CauseContext } from './findingContext';
 import { clockFor, requestText } from './words';
 
 /** A finding before `describeFinding` adds its times and audit IDs. */
-export type UntimedFinding = Omit<AuditFinding, keyof Timed | 'auditIDs'>;
+export type UntimedFinding = Omit<AuditFinding, keyof FindingTimes | 'auditIDs'>;
 
-/** How a log's report names things in the sentences that it shares with `metrics`. */
+/** How a log's report wording things in the sentences that it shares with `metrics`. */
 export function wordingOf(context: CauseContext): Wording {
   const { times, rowOf, anonymizer } = context;
   return {
+    // A server that was never calm has no usual time.
     usualMs: (symptom) => context.diagnosis.calmMs && usualMsOf(symptom),
     time: clockFor(times),
     when: (episode) => whenText(episode, context),
@@ -47,7 +48,7 @@ export interface DescribedProgram {
   readonly severity?: Severity;
   /** What the program does. Follows its name in the summary. */
   readonly behavior: string;
-  /** How many other programs fare the same. */
+  /** How many other programs have the same symptom. */
   readonly others?: number;
   /** The effect, which follows the time in the summary. */
   readonly effect?: string;
@@ -59,11 +60,11 @@ export interface DescribedProgram {
 }
 
 export function programFinding(
-  top: Traffic,
+  traffic: Traffic,
   described: DescribedProgram,
   context: CauseContext,
 ): UntimedFinding {
-  const [program, row] = [context.programOf(top), context.rowOf(top)];
+  const [program, row] = [context.programOf(traffic), context.rowOf(traffic)];
   const { kind, behavior, effect = '', evidence = [], stated, others = 0 } = described;
   const when = whenText(context.cause.episode, context);
   const name = others === 0 ? program.name : `${program.name} and ${counted(others, 'other')}`;
@@ -86,13 +87,17 @@ export function programFinding(
 
 /** Such as `It calls as 3 accounts (ann, …), from 10.0.0.7.` */
 function whoText({ users, addresses, impersonators }: RankedProgram): string {
-  const some = ([first = '', ...others]: readonly string[], one: string, many?: string): string =>
+  const sample = (
+    [first = '', ...others]: readonly string[],
+    one: string,
+    many?: string,
+  ): string =>
     others.length === 0 ? first : `${counted(others.length + 1, one, many)} (${first}, …)`;
   const parts: string[] = [];
   if (impersonators.length > 0)
-    parts.push(`as ${some(impersonators, 'account')} for ${some(users, 'user')}`);
-  else if (users.length > 0) parts.push(`as ${some(users, 'account')}`);
-  if (addresses.length > 0) parts.push(`from ${some(addresses, 'address', 'addresses')}`);
+    parts.push(`as ${sample(impersonators, 'account')} for ${sample(users, 'user')}`);
+  else if (users.length > 0) parts.push(`as ${sample(users, 'account')}`);
+  if (addresses.length > 0) parts.push(`from ${sample(addresses, 'address', 'addresses')}`);
   return parts.length === 0 ? '' : `It calls ${parts.join(', ')}.`;
 }
 
@@ -146,15 +151,15 @@ export function withStatedReason(
 ): DescribedProgram {
   const stated = reasonOf(refused);
   if (stated === undefined) return described;
-  const names = wordingOf(context);
+  const wording = wordingOf(context);
   const { reason, detail } = stated;
   return {
     ...described,
     stated,
     // The title has no room for the detail.
-    title: [described.title[0], `because ${reason.title(names.stated(stated))}`],
+    title: [described.title[0], `because ${reason.title(wording.stated(stated))}`],
     figures: detail === undefined ? described.figures : [...described.figures, detail],
-    behavior: `${described.behavior} because ${titleOf(stated, names)}`,
+    behavior: `${described.behavior} because ${titleOf(stated, wording)}`,
     evidence: [reason.meaning, ...(described.evidence ?? [])],
     advice: advice(reason.advice),
   };

@@ -44,7 +44,7 @@ function scopeWords({ shape, namespaces, row }: Requests): string[] {
 export const writtenObjectText = ({ namespace, name }: Omit<WrittenObject, 'writes'>): string =>
   namespace === '' ? name : `${namespace}/${name}`;
 
-/** Returns a formatter for times. It writes each with its day if the period has several. */
+/** Returns a formatter for times. It adds the day if the period spans several days. */
 export function clockFor(period: Period | undefined): (at: number) => string {
   const hasDays = period !== undefined && utcDay(period.since) !== utcDay(period.until);
   return (at) => (hasDays ? `${utcDay(at)} ${utcClock(at)}` : utcClock(at));
@@ -53,16 +53,16 @@ export function clockFor(period: Period | undefined): (at: number) => string {
 export const betweenText = (from: string, to: string): string =>
   from === to ? `, at ${from} UTC` : `, from ${from} to ${to} UTC`;
 
-/** `12 a second`, `2.5 a minute`. */
+/** Such as `12 a second` or `2.5 a minute`. */
 export function frequencyText(perSecond: number): string {
-  if (perSecond >= 1) return `${rateText(perSecond)} a second`;
+  if (perSecond >= 1) return `${roundRate(perSecond)} a second`;
   return 60 * perSecond >= 1
-    ? `${rateText(60 * perSecond)} a minute`
-    : `${rateText(3600 * perSecond)} an hour`;
+    ? `${roundRate(60 * perSecond)} a minute`
+    : `${roundRate(3600 * perSecond)} an hour`;
 }
 
 /** A rate that rounds to less than 10 keeps one decimal. */
-const rateText = (rate: number): string =>
+const roundRate = (rate: number): string =>
   rate < 9.95 ? rate.toFixed(1).replace(/\.0$/, '') : thousands(rate);
 
 function perMinute(perSecond: number): string {

@@ -93,7 +93,7 @@ export function loggedTraffic(
         isStartUp:
           kind === 'list' && isStartUp(priced, { instances: sender.copies, rows: siblings }),
         namespaces: row.namespaces,
-        target: kind === 'write' && 2 * writes > priced.processed ? target : undefined,
+        mostWritten: kind === 'write' && 2 * writes > priced.processed ? target : undefined,
         messages: row.messages,
         timeoutMs: askedTimeoutMs(row.uri),
       };

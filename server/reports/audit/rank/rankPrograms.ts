@@ -68,18 +68,18 @@ export const findOwners = (
 
 function rankRow(
   traffic: LoggedTraffic,
-  { input, scale }: Diagnosis,
+  { input, workScale }: Diagnosis,
   timeline: AuditTimeline,
 ): RankedRow {
   const { priced, price } = traffic;
   const { row, request } = priced;
-  const { total, workOf, mayReadSlowly } = input.demandOf(traffic);
+  const { work, workOf, mayReadSlowly } = input.costOf(traffic);
   const [object, writes = 0] = totalsOf(traffic.kind === 'write' ? row.objects : [])[0] ?? [];
   const [namespace = '', ...name] = object?.split('/') ?? [];
   return {
     ...priced,
-    load: total * scale,
-    buckets: byBucket(traffic.rows, timeline, (each) => workOf(each) * scale),
+    load: work * workScale,
+    buckets: byBucket(traffic.rows, timeline, (each) => workOf(each) * workScale),
     mayReadSlowly,
     shape: row.shape,
     namespaces: [...row.namespaces.keys()].filter((each) => each !== ''),

@@ -6,11 +6,11 @@
  * in that time, and the controllers' work that its writes trigger. Traffic that is part of a demand
  * starts no second one for the same time.
  *
- * Work is the time that requests would take on a calm server, in seconds (`demand.ts`).
+ * Work is the time that requests would take on a calm server, in seconds (`trafficCost.ts`).
  */
 import { groupBy } from '../../common/groupBy';
 import { sum } from '../../common/sum';
-import { compare, extraWork, workOf, type PricedInput, type RateChange } from './changes';
+import { compareRate, extraWork, workOf, type PricedInput, type RateChange } from './changes';
 import { Controllers, triggersControllers, type ControllerWork } from './creditControllers';
 import { EpisodeIndex, type HasEpisode } from './episodeIndex';
 import { episodeOf, findRises, type Episode } from './episodes';
@@ -29,7 +29,7 @@ import { countOf, isMost, rowsOf, wasServed } from './rows';
 import type { SenderDemand } from './senderDemand';
 import { CALM_BEFORE_MS, CALM_MS, MUCH_TIME, REACTION_MS, REPEATS, WINDOW_MS } from './tuning';
 
-/** A stretch needs only this share of a large load, since several may be large together. */
+/** A stretch needs only this share of `MUCH_TIME.client`, since several may be large together. */
 const MIN_SHARE_OF_MUCH = 0.25;
 /** More rises than this are a habit that comes in bursts. */
 const MAX_EXPLAINING_RISES = 3;
@@ -59,21 +59,21 @@ export function findDemands(input: PricedInput, incidents: readonly HasEpisode[]
     .flatMap((traffic) => stretchesOf(traffic, input, incidentIndex))
     .sort((a, b) => intensityOf(b) - intensityOf(a));
   const demands: SenderDemand[] = [];
-  const demandsWith = new Map<Traffic, EpisodeIndex<SenderDemand>>();
-  const isTaken = (traffic: Traffic, { since, until }: Period): boolean => {
-    const near = demandsWith.get(traffic)?.near({ since, until }) ?? [];
+  const byTraffic = new Map<Traffic, EpisodeIndex<SenderDemand>>();
+  const isCounted = (traffic: Traffic, { since, until }: Period): boolean => {
+    const near = byTraffic.get(traffic)?.near({ since, until }) ?? [];
     return near.some(({ episode }) => episode.since <= until && since <= episode.until);
   };
   for (const stretch of stretches) {
-    if (stretch.traffic.every((each) => isTaken(each, stretch.episode))) continue;
+    if (stretch.traffic.every((each) => isCounted(each, stretch.episode))) continue;
     const demand = builder.build(stretch);
-    if (demand === undefined || isTaken(demand.top, demand.episode)) continue;
+    if (demand === undefined || isCounted(demand.top, demand.episode)) continue;
     demands.push(demand);
-    // Requests that did not rise stay free for their own, longer stretch.
+    // Other traffic that did not rise is not marked as counted, so it can start its own, longer demand.
     const own = demand.changes.filter((each, i) => i === 0 || mayBeNew(each));
     for (const { traffic } of [...own, ...demand.controllerWork]) {
-      const index = demandsWith.get(traffic) ?? new EpisodeIndex();
-      demandsWith.set(traffic, index);
+      const index = byTraffic.get(traffic) ?? new EpisodeIndex();
+      byTraffic.set(traffic, index);
       index.add(demand);
     }
   }
@@ -103,19 +103,19 @@ function stretchesOf(
   const [first] = traffic;
   const rows = traffic.length === 1 ? first.rows : rowsOf(traffic).sort(byTime);
   const workIn = (period: Period): number =>
-    workOf(traffic.map((each) => compare(each, period, input)));
-  const minWork = input.isSummed ? 0 : minWorkMs(first) / 1000;
+    workOf(traffic.map((each) => compareRate(each, period, input)));
+  const minWork = input.isScrape ? 0 : minWorkMs(first) / 1000;
   const matters = ({ episode, work }: Stretch): boolean =>
     work > minWork || (work > 0 && incidents.during(episode).length > 0);
   const whole = {
     traffic,
     episode: episodeOf(rows, input),
-    work: sum(traffic.map((each) => input.demandOf(each).total)),
+    work: sum(traffic.map((each) => input.costOf(each).work)),
   };
   if (!matters(whole)) return [];
   const rises = findRises(rows, input).map((rise) => ({
     traffic,
-    episode: episodeOf(withoutRoutine(rowsWithin(rows, rise, input), input), input),
+    episode: episodeOf(dropFewServed(rowsWithin(rows, rise, input), input), input),
     work: workIn(rise),
   }));
   // Keep the whole stretch too, unless a few rises explain it: small bursts may add up.
@@ -125,7 +125,7 @@ function stretchesOf(
 }
 
 /** Drops the few served requests in a bucket full of failures: they would stretch the episode. */
-function withoutRoutine(rows: readonly CountedRow[], { bucketMs }: InputSpan): CountedRow[] {
+function dropFewServed(rows: readonly CountedRow[], { bucketMs }: InputSpan): CountedRow[] {
   return groupsOf(rows, ({ first }) => bucketStart(first, bucketMs)).flatMap((own) => {
     const failed = own.filter((row) => !wasServed(row));
     return countOf(failed) > FAILURES_PER_SERVED * countOf(own.filter(wasServed)) ? failed : own;
@@ -134,18 +134,18 @@ function withoutRoutine(rows: readonly CountedRow[], { bucketMs }: InputSpan): C
 
 class DemandBuilder {
   private readonly controllers: Controllers;
-  /** Clients that fight over one object count as one sender, the busiest of them. */
-  private readonly leaders: ReadonlyMap<Traffic, Sender>;
+  /** Writes of clients that fight over one object count for the busiest of these clients. */
+  private readonly busiestRivals: ReadonlyMap<Traffic, Sender>;
   private readonly bySender: ReadonlyMap<Sender, readonly Traffic[]>;
 
   constructor(private readonly input: PricedInput) {
     this.controllers = new Controllers(input);
-    this.leaders = findRivals(input.traffic);
+    this.busiestRivals = findRivals(input.traffic);
     this.bySender = groupBy(input.traffic, (each) => this.senderOf(each));
   }
 
   private senderOf(traffic: Traffic): Sender {
-    return this.leaders.get(traffic) ?? traffic.sender;
+    return this.busiestRivals.get(traffic) ?? traffic.sender;
   }
 
   /** Adds up a sender's demand in a stretch. Undefined if it is only Kubernetes' routine. */
@@ -154,49 +154,41 @@ class DemandBuilder {
     const involvesControllers = first.sender.isKubernetes || triggersControllers(first);
     const allControllerWork = involvesControllers ? this.controllers.during(stretch) : [];
     // If a write triggered this traffic, even through a controller, its writer is the sender.
-    const origin = allControllerWork.find(({ traffic }) => traffic === first)?.origin;
-    const sender = this.senderOf(origin ?? first);
-    const episode = origin === undefined ? stretch : this.fromFirstWrite(origin, stretch);
+    const rootTrigger = allControllerWork.find(({ traffic }) => traffic === first)?.rootTrigger;
+    const sender = this.senderOf(rootTrigger ?? first);
+    const episode = rootTrigger === undefined ? stretch : this.fromFirstWrite(rootTrigger, stretch);
     const controllerWork = allControllerWork.filter(
-      (each) => each.origin?.sender === sender && each.traffic.sender !== sender,
+      (each) => each.rootTrigger?.sender === sender && each.traffic.sender !== sender,
     );
-    // A component answers only for the work that nobody else triggered.
+    // A Kubernetes component's own work is only the work that nobody else triggered.
     const isOwn = ({ traffic, trigger }: ControllerWork): boolean =>
-      traffic.sender === sender && (trigger === undefined || traffic === origin);
+      traffic.sender === sender && (trigger === undefined || traffic === rootTrigger);
     const own = sender.isKubernetes
       ? allControllerWork.filter(isOwn)
-      : (this.bySender.get(sender) ?? []).map((each) => compare(each, episode, input));
+      : (this.bySender.get(sender) ?? []).map((each) => compareRate(each, episode, input));
     const triggeredBy = (traffic: Traffic): number =>
       sum(controllerWork.filter((each) => each.trigger === traffic).map(extraWork));
     const weightOf = (each: RateChange): number => extraWork(each) + triggeredBy(each.traffic);
-    const [top, ...others] = own
+    const [heaviest, ...others] = own
       .filter(({ work }) => work > 0)
       .sort((a, b) => weightOf(b) - weightOf(a));
-    if (top === undefined) return undefined;
+    if (heaviest === undefined) return undefined;
 
-    const changes = [top, ...others] as const;
+    const changes = [heaviest, ...others] as const;
     // A client's own work counts in full, and Kubernetes' only beyond its earlier rate.
     const ownWork = sender.isKubernetes ? sum(changes.map(extraWork)) : workOf(changes);
     const work = ownWork + sum(controllerWork.map(extraWork));
     const risen = [...changes.filter(mayBeNew), ...controllerWork];
     const extraTime = sum(risen.map(({ time, extraShare }) => time * extraShare));
-    const compared = episode.until === 0 ? { since: 0, until: input.times?.until ?? 0 } : episode;
-    const othersWork = Math.max(0, input.totalOf(compared, 'work') - work);
+    const period = episode.until === 0 ? { since: 0, until: input.times?.until ?? 0 } : episode;
+    const othersWork = Math.max(0, input.totalOf(period, 'work') - work);
     const share = work / (work + othersWork * filledShare(episode, input));
-    const demand = {
-      sender,
-      top: top.traffic,
-      changes,
-      controllerWork,
-      episode,
-      work,
-      share,
-      extraTime,
-    };
+    const top = heaviest.traffic;
+    const demand = { sender, top, changes, controllerWork, episode, work, share, extraTime };
     return { ...demand, ...judgeDemand(demand, input) };
   }
 
-  /** Moves the stretch's start to the first write that triggered it. */
+  /** Moves the stretch's start to the first write that triggered it: back, or forward by over a window. */
   private fromFirstWrite({ rows }: Traffic, stretch: Episode): Episode {
     const nearby = rowsWithin(rows, widened(stretch, REACTION_MS, 0), this.input);
     const first = nearby.find(wasServed)?.first;
@@ -208,16 +200,16 @@ class DemandBuilder {
 /** Maps the writes of clients that keep changing the same object to the busiest of them. */
 function findRivals(all: readonly Traffic[]): Map<Traffic, Sender> {
   const writers = all.filter(
-    ({ target, resource, sender, repeats }) =>
-      target !== undefined &&
+    ({ mostWritten, resource, sender, repeats }) =>
+      mostWritten !== undefined &&
       resource !== LEASES &&
       !sender.isKubernetes &&
       repeats >= REPEATS.object,
   );
-  const leaders = new Map<Traffic, Sender>();
-  for (const group of groupsOf(writers, ({ resource, target = '' }) => `${resource} ${target}`)) {
+  const busiestRivals = new Map<Traffic, Sender>();
+  for (const group of groupsOf(writers, (each) => `${each.resource} ${each.mostWritten ?? ''}`)) {
     const [busiest, ...rivals] = group.sort((a, b) => b.repeats - a.repeats);
-    for (const rival of rivals) leaders.set(rival, busiest.sender);
+    for (const rival of rivals) busiestRivals.set(rival, busiest.sender);
   }
-  return leaders;
+  return busiestRivals;
 }

@@ -1,5 +1,5 @@
 /**
- * How fast the server answered requests for one object, which cost nearly the same everywhere.
+ * The server's latency over time, from requests for one object, which cost nearly the same everywhere.
  * A slowdown compares with the fixed reference times in `CALM_MS`. The baseline is this server's own:
  * its fastest windows, or the time before the input.
  */
@@ -8,18 +8,18 @@ import type { CountedInput, CountedRow, Traffic } from './model';
 import { bucketStart, quantile } from './periods';
 import { CALM_MS, CALM_QUANTILE, MIN_SLOW_MS, PAUSE_MS, SLOWDOWN, WINDOW_MS } from './tuning';
 
-export interface WindowPace {
+export interface WindowLatency {
   /** 1 at the reference times, 20 if the requests took 20 times as long. */
   readonly slowdown: number;
-  /** The median time over the kinds of request; 0 if the input does not show it. */
+  /** The median of the mean durations of each `Traffic` in the window; 0 if the input does not show it. */
   readonly ms: number;
   readonly isSlow: boolean;
 }
 
-export interface Pace {
-  readonly at: (time: number) => WindowPace;
+export interface Latency {
+  readonly at: (time: number) => WindowLatency;
   /** The slowest window while these requests ran. */
-  readonly during: (row: CountedRow) => WindowPace;
+  readonly during: (row: CountedRow) => WindowLatency;
   /** The slowdown in the fastest windows. */
   readonly baseSlowdown: number;
   /** A request's time at the baseline. Undefined if the server was never clearly fast. */
@@ -31,15 +31,15 @@ export const isForOneObject = ({ kind }: Traffic): boolean => kind === 'get' || 
 export const referenceMsOf = ({ kind }: Traffic): number =>
   CALM_MS[kind === 'write' ? 'write' : 'get'];
 
-/** Only served and lost requests show the pace: a rejection comes at once on any server. */
-export const showsPace = ({ timed, outcome }: CountedRow): boolean =>
+/** Only served and lost requests show the latency: a rejection comes at once on any server. */
+export const showsLatency = ({ timed, outcome }: CountedRow): boolean =>
   timed > 0 && (outcome === 'served' || outcome === 'lost');
 
-/** A server that needs only this share of the reference times is still ordinary, with slowdown 1. */
+/** From this share of the reference times up to all of them, the slowdown is 1. Below, it is less. */
 const MIN_ORDINARY_RATIO = 0.4;
-/** One slow kind of request may wait for a webhook, so it does not show a slow server. */
+/** A slow window needs samples of this many kinds of request: a single one may wait for a webhook. */
 const MIN_SLOW_KINDS = 2;
-/** A baseline above this share of the limit for slowness may be slowness itself. */
+/** If the baseline reaches this share of `slowLimitMs`, the server may have been slow all along. */
 const MAX_BASELINE_SHARE = 0.5;
 
 /** `ratio` is a request's time divided by its reference time. */
@@ -52,12 +52,12 @@ const slowLimitMs = (baselineMs: number): number =>
 
 type Sample = Record<'start' | 'ms' | 'slowdown', number>;
 
-/** Takes one mean time per window and kind of request, so that no single client sets the pace. */
+/** Takes one mean time per window and kind of request, so that no single client decides the median. */
 function collectSamples(all: readonly Traffic[], windowMs: number): Sample[] {
   const samples: Sample[] = [];
   for (const traffic of all) {
     if (!isForOneObject(traffic) || !traffic.needsEtcd || traffic.isSlowOnly === true) continue;
-    const rows = traffic.rows.filter(showsPace);
+    const rows = traffic.rows.filter(showsLatency);
     let [ms, timed] = [0, 0];
     rows.forEach((row, i) => {
       [ms, timed] = [ms + row.ms, timed + row.timed];
@@ -72,7 +72,7 @@ function collectSamples(all: readonly Traffic[], windowMs: number): Sample[] {
   return samples;
 }
 
-export function measurePace(input: CountedInput): Pace {
+export function measureLatency(input: CountedInput): Latency {
   const windowMs = Math.max(WINDOW_MS, input.bucketMs);
   const byWindow = groupBy(collectSamples(input.traffic, windowMs), ({ start }) => start);
   const medians = [...byWindow].map(([start, samples]) => ({
@@ -84,27 +84,26 @@ export function measurePace(input: CountedInput): Pace {
   const slowdowns = medians.map(({ slowdown }) => slowdown);
   const typicalMs = medians.map(({ ms }) => ms);
   const baselineMs = Math.min(
-    input.earlierMs ?? Infinity,
+    input.earlierCalmMs ?? Infinity,
     quantile(typicalMs, CALM_QUANTILE) ?? Infinity,
   );
   const slowMs = slowLimitMs(baselineMs);
-  const windows = new Map<number, WindowPace>();
+  const windows = new Map<number, WindowLatency>();
   for (const { start, ms, slowdown, kinds } of medians)
     windows.set(start, { ms, slowdown, isSlow: kinds >= MIN_SLOW_KINDS && ms >= slowMs });
-  const usual = { ms: 0, slowdown: quantile(slowdowns) ?? 1, isSlow: false };
-  const at = (time: number): WindowPace => {
+  const fallback = { ms: 0, slowdown: quantile(slowdowns) ?? 1, isSlow: false };
+  const at = (time: number): WindowLatency => {
     const start = bucketStart(time, windowMs);
     // A stalled server may answer nothing in a window, so fall back to the one before.
-    return windows.get(start) ?? windows.get(start - windowMs) ?? usual;
+    return windows.get(start) ?? windows.get(start - windowMs) ?? fallback;
   };
   return {
     at,
     during: ({ first, last, ms, timed }) => {
       const end = last + Math.min(PAUSE_MS, ms / Math.max(1, timed));
       let slowest = at(first);
-      for (let time = bucketStart(first, windowMs) + windowMs; time <= end; time += windowMs) {
+      for (let time = bucketStart(first, windowMs) + windowMs; time <= end; time += windowMs)
         if (at(time).slowdown > slowest.slowdown) slowest = at(time);
-      }
       return slowest;
     },
     baseSlowdown: quantile(slowdowns, CALM_QUANTILE) ?? 1,

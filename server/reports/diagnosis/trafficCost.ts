@@ -4,18 +4,19 @@
  */
 import { sum } from '../../common/sum';
 import type { CountedRow, InputSpan, Period, Traffic } from './model';
-import { referenceMsOf, type Pace } from './pace';
+import { referenceMsOf, type Latency } from './latency';
 import { datesOf, lengthOf, quantile, rowsWithin, widened } from './periods';
 import { blamesServer, countOf, isMost, meanMs, msPerRequest, totalMs, wasServed } from './rows';
 import { CALM_MS, FEW_REQUESTS, HUGE_LIST_MS, OBJECTIVE_MS, REPEATS, WINDOW_MS } from './tuning';
 
 /** The cost of one sender's requests of one shape, in seconds of API server work. */
-export interface Demand {
+export interface TrafficCost {
+  /** The estimated work of one row. `work` is the total of all rows. */
   readonly workOf: (row: CountedRow) => number;
   /** The measured time of the row, without waits in queues. Without durations, its estimated work. */
   readonly timeOf: (row: CountedRow) => number;
-  readonly total: number;
-  /** The number of requests that `total` covers. */
+  readonly work: number;
+  /** The number of requests in all rows. */
   readonly count: number;
   /** The cost of one served request. */
   readonly secondsEach: number;
@@ -23,7 +24,7 @@ export interface Demand {
   readonly mayReadSlowly: boolean;
 }
 
-interface ThrottledSpan extends InputSpan {
+interface CostSpan extends InputSpan {
   /** When flow control rejected requests. */
   readonly throttled: readonly Period[];
 }
@@ -32,14 +33,18 @@ interface ThrottledSpan extends InputSpan {
 const isRejected = ({ outcome, status }: CountedRow): boolean =>
   outcome === 'throttled' || status === 401 || status === 403;
 
-export function estimateDemand(traffic: Traffic, pace: Pace, span: ThrottledSpan): Demand {
+export function estimateTrafficCost(
+  traffic: Traffic,
+  latency: Latency,
+  span: CostSpan,
+): TrafficCost {
   const { kind, rows, waits, listCost, isOurs = false } = traffic;
   // Sending is not work, unless others are throttled: a list keeps its seats while it sends.
   const holdsSeats = span.throttled.some((period) => rowsWithin(rows, period, span).length > 0);
   const waitedMs = waits.queue + (holdsSeats ? 0 : waits.sending);
   // The share of the measured time in which the server worked for these requests.
   const workShare = waitedMs === 0 ? 1 : Math.max(0, 1 - waitedMs / Math.max(1, totalMs(rows)));
-  const eachMs = isOurs ? 0 : costMs(traffic, pace, workShare, span);
+  const eachMs = isOurs ? 0 : costMs(traffic, latency, workShare, span);
   // A list that was refused or failed at once read nothing. A lost narrow list only waited.
   const didWork = (row: CountedRow): boolean =>
     kind === 'list'
@@ -53,17 +58,17 @@ export function estimateDemand(traffic: Traffic, pace: Pace, span: ThrottledSpan
   const timeOf = (row: CountedRow): number => {
     if (isOurs || !didWork(row) || blamesServer(row)) return workOf(row);
     if (row.timed > 0 && kind !== 'watch') return (row.ms * workShare) / 1000;
-    return workOf(row) * Math.max(1, pace.at(row.first).slowdown);
+    return workOf(row) * Math.max(1, latency.at(row.first).slowdown);
   };
   const mayBeSending =
     eachMs >= HUGE_LIST_MS && waits.sending === 0 && listCost?.maxMs === Infinity;
   return {
     workOf,
     timeOf,
-    total: sum(rows.map(workOf)),
+    work: sum(rows.map(workOf)),
     count: countOf(rows),
     secondsEach: eachMs / 1000,
-    mayReadSlowly: mayBeSending && !rows.some((row) => pace.during(row).isSlow),
+    mayReadSlowly: mayBeSending && !rows.some((row) => latency.during(row).isSlow),
   };
 }
 
@@ -75,20 +80,21 @@ const MAX_OBJECT_MS = CALM_MS.wideList / 2;
 const CLEARLY_LONGER = 2;
 
 /** The cost of one request. Its duration on the calm server is the only sign of its size. */
-function costMs(traffic: Traffic, pace: Pace, workShare: number, span: ThrottledSpan): number {
+function costMs(traffic: Traffic, latency: Latency, workShare: number, span: CostSpan): number {
   if (traffic.kind === 'watch') return CALM_MS.watch;
   const timed = traffic.rows.filter((row) => wasServed(row) && row.timed > 0 && !blamesServer(row));
-  const throttled = span.isSummed ? [] : span.throttled;
+  const throttled = span.isScrape ? [] : span.throttled;
   const queued = new Set(
     throttled.flatMap((period) => rowsWithin(timed, widened(period, WINDOW_MS, 0), span)),
   );
-  const calm = timed.filter((row) => !queued.has(row) && !pace.during(row).isSlow);
-  if (traffic.kind === 'list') return listCostMs(traffic, { timed, calm, workShare }, pace, span);
+  const calm = timed.filter((row) => !queued.has(row) && !latency.during(row).isSlow);
+  if (traffic.kind === 'list')
+    return listCostMs(traffic, { timed, calm, workShare }, latency, span);
   // No object is large enough to miss the objective, so such requests waited for something else.
-  const inTime = calm.filter((row) => msPerRequest(row) < OBJECTIVE_MS.object);
-  const ms = inTime.length === 0 ? 0 : unslowedMs(inTime, pace) * workShare;
+  const withinObjective = calm.filter((row) => msPerRequest(row) < OBJECTIVE_MS.object);
+  const ms = withinObjective.length === 0 ? 0 : unslowedMs(withinObjective, latency) * workShare;
   const isLargeObject =
-    ms >= LARGE_OBJECT_FACTOR * referenceMsOf(traffic) && pace.calmMs !== undefined;
+    ms >= LARGE_OBJECT_FACTOR * referenceMsOf(traffic) && latency.calmMs !== undefined;
   const measuredMs = isLargeObject ? Math.min(ms, MAX_OBJECT_MS) : 0;
   return Math.max(measuredMs, referenceMsOf(traffic) + (traffic.body?.ms ?? 0));
 }
@@ -97,42 +103,42 @@ function costMs(traffic: Traffic, pace: Pace, workShare: number, span: Throttled
 function listCostMs(
   { listCost, repeats, timeoutMs }: Traffic,
   { timed, calm, workShare }: { timed: CountedRow[]; calm: CountedRow[]; workShare: number },
-  pace: Pace,
+  latency: Latency,
   span: InputSpan,
 ): number {
   const { minMs = 0, maxMs = Infinity, guessMs = CALM_MS.write, isWide = false } = listCost ?? {};
   // Cap the cost of a rare list: one download over a slow line can take any time.
-  const mostMs = repeats < REPEATS.object ? Math.min(maxMs, HUGE_LIST_MS) : maxMs;
-  const bounded = (ms: number): number => Math.max(minMs, CALM_MS.watch, Math.min(mostMs, ms));
-  // The server gives up on a list at its timeout.
+  const capMs = repeats < REPEATS.object ? Math.min(maxMs, HUGE_LIST_MS) : maxMs;
+  const bounded = (ms: number): number => Math.max(minMs, CALM_MS.watch, Math.min(capMs, ms));
+  // Without durations, use the guess. The server gives up on a list at its timeout.
   if (timed.length === 0) return bounded(Math.min(guessMs, timeoutMs || Infinity));
-  // A few lists at the edge of an incident are as slow as those within it.
+  // Trust a minority of calm lists only if they are faster: those at an incident's edge are slow too.
   const calmAreFaster =
     calm.length >= FEW_REQUESTS && CLEARLY_LONGER * meanMs(calm) < meanMs(timed);
   if (isMost(calm.length, timed.length) || calmAreFaster)
-    return bounded(unslowedMs(calm, pace) * workShare);
+    return bounded(unslowedMs(calm, latency) * workShare);
   // The list may have caused the slowdown, and then dividing by it hides the list's cost. That is
   // likely if the server was calm without it, or if it takes far longer than a small request.
-  const smallMs = quantile(timed.map((row) => pace.during(row).ms)) ?? 0;
+  const oneObjectMs = quantile(timed.map((row) => latency.during(row).ms)) ?? 0;
   const mayBeCause =
-    isWide && (pace.calmMs !== undefined || meanMs(timed) > CLEARLY_LONGER * smallMs);
+    isWide && (latency.calmMs !== undefined || meanMs(timed) > CLEARLY_LONGER * oneObjectMs);
   // Lists that run side by side slow each other, even if nothing else gets through to show it.
-  const dates = span.isSummed ? undefined : datesOf(timed);
-  const sideBySide = dates ? totalMs(timed) / (lengthOf(dates) + meanMs(timed)) : 1;
-  const divided = Math.min(unslowedMs(timed, pace), meanMs(timed) / sideBySide);
+  const dates = span.isScrape ? undefined : datesOf(timed);
+  const concurrency = dates ? totalMs(timed) / (lengthOf(dates) + meanMs(timed)) : 1;
+  const aloneMs = Math.min(unslowedMs(timed, latency), meanMs(timed) / concurrency);
   const atLeastMs = mayBeCause ? Math.min(CALM_MS.wideList, guessMs, meanMs(timed)) : 0;
-  return bounded(Math.max(divided, atLeastMs) * workShare);
+  return bounded(Math.max(aloneMs, atLeastMs) * workShare);
 }
 
 /** Costs are capped at this quantile, so that a few slow readers do not raise the mean. */
 const COST_CAP_QUANTILE = 0.8;
 
-/** The mean time of these rows, divided by how much slower than usual the server was meanwhile. */
-function unslowedMs(timed: readonly CountedRow[], pace: Pace): number {
+/** The mean time of these rows, aloneMs by how much slower than usual the server was meanwhile. */
+function unslowedMs(timed: readonly CountedRow[], latency: Latency): number {
   const costs = timed.map(
-    (row) => msPerRequest(row) / Math.max(pace.baseSlowdown, pace.during(row).slowdown),
+    (row) => msPerRequest(row) / Math.max(latency.baseSlowdown, latency.during(row).slowdown),
   );
-  const most = quantile(costs, COST_CAP_QUANTILE) ?? 0;
-  const total = sum(timed.map((row, i) => Math.min(most, costs[i] ?? 0) * row.timed));
+  const capMs = quantile(costs, COST_CAP_QUANTILE) ?? 0;
+  const total = sum(timed.map((row, i) => Math.min(capMs, costs[i] ?? 0) * row.timed));
   return total / sum(timed.map((row) => row.timed));
 }
