@@ -22,7 +22,8 @@ export function describeDiagnosis(
   const { diagnosis, programOf } = context;
   const isSelected = (traffic: readonly Traffic[]): boolean =>
     selected === undefined || traffic.some((each) => selected.has(programOf(each)));
-  const risenIn = ({ risers }: Entry): Traffic[] => risers?.demands.map(({ top }) => top) ?? [];
+  const risenIn = ({ risers }: Entry): Traffic[] =>
+    risers?.demands.map(({ mostAdded }) => mostAdded) ?? [];
   const causes = diagnosis.causes
     .filter((cause) => isSelected([...trafficOf(cause), ...risenIn(cause.entry)]))
     .slice(0, MAX_FINDINGS);
@@ -34,7 +35,7 @@ export function describeDiagnosis(
   const entries = diagnosis.entries.filter((entry) =>
     isSelected([
       ...entry.causes.flatMap(trafficOf),
-      ...(entry.demand?.changes.map(({ traffic }) => traffic) ?? []),
+      ...(entry.demand?.comparedTraffic.map(({ traffic }) => traffic) ?? []),
       ...risenIn(entry),
     ]),
   );

@@ -72,8 +72,8 @@ function traced({ traffic, before, rate }: RateChange, context: FindingContext):
 
 /** The heaviest requests of a sender, and the main ones of the controllers that it set off. */
 export function traceDemand(demand: SenderDemand, context: FindingContext): TracedRequest[] {
-  const [top] = demand.changes;
-  const heaviest = demand.changes
+  const [top] = demand.comparedTraffic;
+  const heaviest = demand.comparedTraffic
     .filter((each) => extraWork(each) >= MIN_WORK_SHARE * extraWork(top))
     .slice(0, MAX_REQUESTS);
   const triggered = mainControllerWork(findMainRequests(demand, context), context);

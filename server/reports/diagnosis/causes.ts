@@ -34,7 +34,7 @@ export type Cause = StatedCause | ClientCause | ServerCause | Restart | Victim;
 /** The requests that a cause is about, whether they do harm or suffer. */
 export function trafficOf(cause: Cause): readonly Traffic[] {
   if (cause.kind === 'restart') return [];
-  if (cause.kind === 'client') return cause.demand.changes.map(({ traffic }) => traffic);
+  if (cause.kind === 'client') return cause.demand.comparedTraffic.map(({ traffic }) => traffic);
   return cause.symptom?.affected.map(({ traffic }) => traffic) ?? [];
 }
 

@@ -20,18 +20,18 @@ export const isInTail = (count: number, total: number): boolean =>
   count > Math.max(1, AFFECTED.share * total);
 
 /**
- * The checks of a report's health line. `dropped` are requests that belong to no `Traffic`: the table was full.
- * `mayLackFailures` says that the input may have left out failed requests.
+ * The checks of a report's health line. `otherRows` belong to no `Traffic`: a log's table was full, or a
+ * scrape's requests went to an aggregated API. `mayLackFailures` says that failed ones may be missing.
  */
 export function checkHealth(
   all: readonly Traffic[],
-  dropped: readonly CountedRow[],
+  otherRows: readonly CountedRow[],
   causes: readonly Cause[],
   mayLackFailures: boolean,
 ): HealthCheck[] {
   const traffic = all.filter(({ isSlowOnly }) => isSlowOnly !== true);
   const symptoms = causes.flatMap(symptomsOf);
-  const rows = [...rowsOf(traffic), ...dropped];
+  const rows = [...rowsOf(traffic), ...otherRows];
   const checks = [checkSpeed(traffic, symptoms)];
   if (causes.length === 0) checks.push(...checkTails(traffic));
   if (causes.some(isOutage)) checks.push({ status: 'trouble', text: 'silent for a while' });
@@ -67,7 +67,7 @@ export function checkHealth(
   return checks;
 }
 
-/** Counts the refusals that are normal in a terminating namespace, unless a finding is about them. */
+/** Counts Kubernetes' own refusals in a terminating namespace, unless a finding is about them. */
 function countExpectedRefusals(all: readonly Traffic[], symptoms: readonly Symptom[]): number {
   const refused = symptoms.flatMap(({ kind, affected }) => (kind === 'refused' ? affected : []));
   const reported = new Set(refused.map(({ traffic }) => traffic));
@@ -95,6 +95,7 @@ function checkSpeed(traffic: readonly Traffic[], symptoms: readonly Symptom[]): 
   // A request that fails only after seconds was slow too.
   const worstMs = maxMeanMs('slow', 0) || maxMeanMs('failing', OBJECTIVE_MS.object);
   const hasPeak = worstMs >= RISE * ms;
+  // The median is high, or a symptom is at least as slow as the median or as `MIN_SLOW_MS`.
   const isSlow = ms >= MAX_FAST_MS || worstMs >= Math.min(ms, MIN_SLOW_MS);
   return {
     status: isSlow ? 'trouble' : 'healthy',

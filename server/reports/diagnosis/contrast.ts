@@ -48,7 +48,7 @@ export interface Contrast extends Period {
   readonly hasOnlyCounts: boolean;
 }
 
-/** The traits of what a request is for, and of who sends it. */
+/** The traits of what a request is for, and of who sends it. `origin`: Kubernetes itself, or another client. */
 const OF_TARGET = [
   'access',
   'source',
@@ -67,6 +67,10 @@ const MAX_VALUES = 3;
 const MAX_CANDIDATES = 7;
 /** The share of the suffering requests that a trait needs to be tried, and for `isIsolated`. */
 const MIN_SHARE = { candidate: 0.8, isolated: 0.9 } as const;
+/** A webhook is a suspect if this share of the requests through it suffered. */
+const MIN_HELD_UP_SHARE = 0.8;
+/** In a tie, vague traits count as this many more values. */
+const VAGUE_PENALTY = 3;
 /**
  * Traits score 1 if all suffering requests have them and no others do. They lose the share of the
  * others that have them, `perMiss` times the share of the suffering that lack them, and `perValue` for
@@ -239,7 +243,7 @@ function mayHoldUp(
 ): boolean {
   const passed = suffering.filter((row) => has(row, webhook));
   const suspect = countOf(passed.filter((row) => row.waitedElsewhere !== true));
-  return suspect >= MIN_SHARE.candidate * (countOf(passed) + countWith(others, [webhook]).matching);
+  return suspect >= MIN_HELD_UP_SHARE * (countOf(passed) + countWith(others, [webhook]).matching);
 }
 
 const isWebhook = ({ kind }: Trait): boolean => kind === 'webhook';
@@ -316,7 +320,7 @@ function scoreTraits(traits: readonly Trait[], suffering: MatchCount, others: Ma
   const fewOthersLackIt =
     isMost(others.matching, others.count) && others.count - others.matching < AFFECTED.count;
   if ((score < SCORE.min && !hasNoException) || fewOthersLackIt) return undefined;
-  const complexity = isVague(traits) ? values + MAX_VALUES : values;
+  const complexity = isVague(traits) ? values + VAGUE_PENALTY : values;
   return { traits, score, complexity, otherMatches: others.matching };
 }
 

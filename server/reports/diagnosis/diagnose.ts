@@ -203,12 +203,12 @@ function causeKey(cause: Cause): unknown[] {
 }
 
 /** The work of a Kubernetes component is the same only if it is for the same workload. */
-function demandKey({ sender, top, changes }: SenderDemand): unknown[] {
-  const { rows } = changes[0];
+function demandKey({ sender, mostAdded, comparedTraffic }: SenderDemand): unknown[] {
+  const { rows } = comparedTraffic[0];
   // The first and the last rows may be about the work before and after the episode.
   const middleRow = rows[Math.floor(rows.length / 2)];
-  const workload = sender.isKubernetes && top.kind === 'write' && middleRow?.subject;
-  return [sender, top.kind, top.resource, workload];
+  const workload = sender.isKubernetes && mostAdded.kind === 'write' && middleRow?.subject;
+  return [sender, mostAdded.kind, mostAdded.resource, workload];
 }
 
 /** Finds who rose, and what was reconfigured, when a cause began. */

@@ -21,6 +21,8 @@ const MIN_PAUSES_PER_EPISODE = 3;
 const MAX_MISSED_REQUESTS = 3;
 /** A rise goes on while its rate is at least its peak divided by this. */
 const MAX_DROP_FROM_PEAK = 9;
+/** A rate needs this many requests to show: around a stretch, or beside a peak. */
+const MIN_REQUESTS_FOR_RATE = 8;
 
 /** A period in which something happened. Both times are 0 if its requests have no times. */
 export interface Episode extends Period {
@@ -31,7 +33,7 @@ export interface Episode extends Period {
 
 /**
  * The episode from the first of these requests to the last, or to `until`. It counts as reaching the
- * start or the end of the input if only a usual pause lies in between.
+ * start or the end of the input if only a usual pause lies in between. `rows` must be in bucket order.
  */
 export function episodeOf(
   rows: readonly CountedRow[],
@@ -100,7 +102,7 @@ export const splitRows = (rows: readonly CountedRow[], pauseMs = PAUSE_MS): Coun
     pauseMs,
   ).map((run) => run.map(({ row }) => row));
 
-/** The requests of one bucket. `before` counts those of all earlier buckets. */
+/** The requests of one bucket, which is `span.bucketMs` long. `before` counts those of all earlier buckets. */
 interface Point {
   first: number;
   last: number;
@@ -108,6 +110,7 @@ interface Point {
   readonly before: number;
 }
 
+/** `rows` must be in the order of their buckets. */
 function pointsOf(rows: readonly CountedRow[], bucketMs: number): Point[] {
   const points: Point[] = [];
   for (const { first, last, count } of rows) {
@@ -166,7 +169,11 @@ function compareWithSurroundings(
   if (count < FEW_REQUESTS) return undefined;
   const length = Math.max(WINDOW_MS, end.last - start.first);
   // Rare requests need a longer time around them to show anything.
-  const aroundMs = Math.max(CALM_BEFORE_MS, bucketMs, (RISE * RISE_EVIDENCE * length) / count);
+  const aroundMs = Math.max(
+    CALM_BEFORE_MS,
+    bucketMs,
+    (RISE * MIN_REQUESTS_FOR_RATE * length) / count,
+  );
   const from = Math.max(times.since, bucketStart(start.first - aroundMs, bucketMs));
   const to = Math.min(times.until, bucketStart(end.last + aroundMs, bucketMs) + bucketMs);
   const countUpTo = (at: number): number => {
@@ -190,7 +197,7 @@ function extendsPeak(outer: Candidate, peak: Candidate): boolean {
   const contains = outer.since <= peak.since && outer.until >= peak.until;
   return (
     contains &&
-    rest >= RISE_EVIDENCE &&
+    rest >= MIN_REQUESTS_FOR_RATE &&
     rate >= RISE * outer.usualRate &&
     MAX_DROP_FROM_PEAK * rate >= rateOf(peak)
   );
@@ -199,6 +206,7 @@ function extendsPeak(outer: Candidate, peak: Candidate): boolean {
 /**
  * The periods in which these requests were far more frequent than around them. It collects the
  * stretches above each of several rates, and of those that overlap keeps the one with most evidence.
+ * `rows` must be in the order of their buckets.
  */
 export function findRises(rows: readonly CountedRow[], span: InputSpan): Period[] {
   const points = pointsOf(rows, span.bucketMs);

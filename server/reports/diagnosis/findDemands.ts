@@ -67,10 +67,10 @@ export function findDemands(input: PricedInput, incidents: readonly HasEpisode[]
   for (const stretch of stretches) {
     if (stretch.traffic.every((each) => isCounted(each, stretch.episode))) continue;
     const demand = builder.build(stretch);
-    if (demand === undefined || isCounted(demand.top, demand.episode)) continue;
+    if (demand === undefined || isCounted(demand.mostAdded, demand.episode)) continue;
     demands.push(demand);
     // Other traffic that did not rise is not marked as counted, so it can start its own, longer demand.
-    const own = demand.changes.filter((each, i) => i === 0 || mayBeNew(each));
+    const own = demand.comparedTraffic.filter((each, i) => i === 0 || mayBeNew(each));
     for (const { traffic } of [...own, ...demand.controllerWork]) {
       const index = byTraffic.get(traffic) ?? new EpisodeIndex();
       byTraffic.set(traffic, index);
@@ -174,17 +174,28 @@ class DemandBuilder {
       .sort((a, b) => weightOf(b) - weightOf(a));
     if (heaviest === undefined) return undefined;
 
-    const changes = [heaviest, ...others] as const;
+    const comparedTraffic = [heaviest, ...others] as const;
     // A client's own work counts in full, and Kubernetes' only beyond its earlier rate.
-    const ownWork = sender.isKubernetes ? sum(changes.map(extraWork)) : workOf(changes);
+    const ownWork = sender.isKubernetes
+      ? sum(comparedTraffic.map(extraWork))
+      : workOf(comparedTraffic);
     const work = ownWork + sum(controllerWork.map(extraWork));
-    const risen = [...changes.filter(mayBeNew), ...controllerWork];
+    const risen = [...comparedTraffic.filter(mayBeNew), ...controllerWork];
     const extraTime = sum(risen.map(({ time, extraShare }) => time * extraShare));
     const period = episode.until === 0 ? { since: 0, until: input.times?.until ?? 0 } : episode;
     const othersWork = Math.max(0, input.totalOf(period, 'work') - work);
     const share = work / (work + othersWork * filledShare(episode, input));
-    const top = heaviest.traffic;
-    const demand = { sender, top, changes, controllerWork, episode, work, share, extraTime };
+    const mostAdded = heaviest.traffic;
+    const demand = {
+      sender,
+      mostAdded,
+      comparedTraffic,
+      controllerWork,
+      episode,
+      work,
+      share,
+      extraTime,
+    };
     return { ...demand, ...judgeDemand(demand, input) };
   }
 

@@ -192,7 +192,7 @@ function mayExplain(
   if (location?.isolated === undefined) return true;
   if (affected.some(({ traffic }) => traffic.sender === suspect.sender)) return true;
   // Its load may hold up requests like its own, such as reads of the same resource.
-  const traits = suspect.top.traits ?? {};
+  const traits = suspect.mostAdded.traits ?? {};
   if (location.isolated.traits.every(({ kind, values }) => values.includes(traits[kind] ?? '')))
     return true;
   // A suspect that rose may share an API server or a priority level with the senders that suffer.
@@ -220,7 +220,7 @@ function refusalPart(symptom: Symptom, demands: EpisodeIndex<SenderDemand>): Par
   const { reason, name = '' } = reasonOf(rows) ?? {};
   const retrier = demands
     .during(episode)
-    .find((each) => each.isNeedless && each.top === affected[0].traffic);
+    .find((each) => each.isNeedless && each.mostAdded === affected[0].traffic);
   const isShared = name !== '' || reason?.id === 'admission-denied' || rows[0]?.status === 401;
   return {
     topic: isShared ? `${reason?.id ?? ''} ${name}` : symptom,

@@ -75,9 +75,9 @@ function findRelated(
   traffic: readonly Traffic[],
 ): { bursts: readonly Burst[]; shared?: Trait } {
   for (const kind of ['address', 'user'] as const) {
-    const value = first.demand.top.traits?.[kind];
+    const value = first.demand.mostAdded.traits?.[kind];
     const hasValue = ({ traits }: Traffic): boolean => traits?.[kind] === value;
-    const bursts = near.filter(({ demand }) => hasValue(demand.top));
+    const bursts = near.filter(({ demand }) => hasValue(demand.mostAdded));
     if (!value || !areEnough(first, bursts)) continue;
     // Behind a load balancer, all programs have the same address.
     const risen = new Set(bursts.map(({ demand }) => demand.sender));
@@ -88,7 +88,7 @@ function findRelated(
   // Equal times alone are weak evidence, so join only bursts with a finding, or only small bursts of watches.
   const bursts = near.filter(
     (each) =>
-      (first.isSmall ? each.demand.top.kind === 'watch' : each.causes.length > 0) &&
+      (first.isSmall ? each.demand.mostAdded.kind === 'watch' : each.causes.length > 0) &&
       distance(each, first, 'since') <= WINDOW_MS &&
       distance(each, first, 'until') <= WINDOW_MS,
   );

@@ -28,7 +28,8 @@ export interface Latency {
 
 export const isForOneObject = ({ kind }: Traffic): boolean => kind === 'get' || kind === 'write';
 
-export const referenceMsOf = ({ kind }: Traffic): number =>
+/** A fixed default, not this traffic's usual time. */
+export const defaultCalmMsOf = ({ kind }: Traffic): number =>
   CALM_MS[kind === 'write' ? 'write' : 'get'];
 
 /** Only served and lost requests show the latency: a rejection comes at once on any server. */
@@ -64,7 +65,7 @@ function collectSamples(all: readonly Traffic[], windowMs: number): Sample[] {
       const start = bucketStart(row.first, windowMs);
       // Keep adding up until the window's last row, which then gives one sample.
       if ((rows[i + 1]?.first ?? Infinity) < start + windowMs) return;
-      const slowdown = slowdownOf(ms / timed / referenceMsOf(traffic));
+      const slowdown = slowdownOf(ms / timed / defaultCalmMsOf(traffic));
       if (ms > 0) samples.push({ start, ms: ms / timed, slowdown });
       [ms, timed] = [0, 0];
     });

@@ -19,6 +19,7 @@ export interface Location {
   readonly isolated?: Contrast;
 }
 
+/** True for two of the four clues: a comparison is a guess too. `measured` and `isolated` are not. */
 export const isGuess = ({ clue }: Location): boolean => clue === 'compared' || clue === 'guessed';
 
 /** Tries the measured time, the comparison, and then a guess. Undefined if errors point nowhere. */

@@ -35,7 +35,7 @@ export interface CountedRow {
 
 /**
  * What requests can have in common. `access` is `read` or `write`, `source` is `etcd` or `cache`, and
- * `origin` is `kubernetes` or `client`.
+ * `origin` is `kubernetes` for a component of Kubernetes, and `client` for any other sender.
  */
 export type TraitKind =
   | ('access' | 'source' | 'resource' | 'apiGroup' | 'namespace' | 'verb' | 'webhook')

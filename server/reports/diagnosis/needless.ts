@@ -28,8 +28,8 @@ const HEAVY_REQUEST_MS = 2500;
 const MIN_ROUTINE_SECONDS = 0.001;
 
 export function judgeDemand(demand: Unjudged, input: PricedInput): Judgement {
-  const { changes, controllerWork, episode, work, share } = demand;
-  const [top] = changes;
+  const { comparedTraffic, controllerWork, episode, work, share } = demand;
+  const [top] = comparedTraffic;
   const seconds = (input.times === undefined ? CALM_BEFORE_MS : lengthOf(episode)) / 1000;
   const unusualWork = (change: RateChange): number =>
     Math.max(0, Math.min(extraWork(change), change.work - routineWork(change, seconds, input)));
@@ -37,15 +37,16 @@ export function judgeDemand(demand: Unjudged, input: PricedInput): Judgement {
   const isRepetitive = (change: RateChange): boolean =>
     asksAgain(change, input) && !(isWaiting && isNarrowRead(change.traffic));
   const triggeredWork = sum(controllerWork.map(extraWork));
-  const allWork = sum(changes.map(unusualWork)) + triggeredWork;
+  const allWork = sum(comparedTraffic.map(unusualWork)) + triggeredWork;
   // The controllers' work is repeated only if the writes that trigger it are.
   const repeatedWork =
-    sum(changes.filter(isRepetitive).map(unusualWork)) + (isRepetitive(top) ? triggeredWork : 0);
+    sum(comparedTraffic.filter(isRepetitive).map(unusualWork)) +
+    (isRepetitive(top) ? triggeredWork : 0);
   // Divide by a minimum time, so that a few heavy requests do not give a high rate.
   const rate = allWork / Math.max(REACTION_MS / 1000, seconds);
   const standsOut = (share * allWork) / work > MIN_LOAD_SHARE || isHeavy(top.traffic, input);
   const isLarge = standsOut && rate >= minLargeRate(top, input);
-  const isLoop = changes.some((each) => isReplicaSetLoop(each, input));
+  const isLoop = comparedTraffic.some((each) => isReplicaSetLoop(each, input));
   const isRepeated = isLoop || isMost(repeatedWork, allWork);
   return { rate, isRepeated, isLarge, isNeedless: isLoop || (isLarge && isRepeated) };
 }

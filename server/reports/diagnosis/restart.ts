@@ -6,7 +6,7 @@ import type { SenderDemand } from './senderDemand';
 
 export interface Restart {
   readonly kind: 'restart';
-  /** When the server was silent. Undefined without a silence, as when other servers answered. */
+  /** When the server was silent: any gap is an outage. Undefined if none, as when other servers answered. */
   readonly gap: Period | undefined;
   /** When the server started. Undefined if the input shows only the silence. */
   readonly startedAt: number | undefined;
@@ -100,7 +100,10 @@ export const isDueToRestart = (restarts: readonly Restart[], { since, until }: P
         until <= down.until + WARM_UP_MS,
     );
 
-/** Whether needless work began before each restart or goes on after it, and so is not due to it. */
+/**
+ * Whether needless work (large and repeated, or a controller's loop) began before each restart or
+ * goes on after it, and so is not due to it.
+ */
 export const outlasts = (
   restarts: readonly Restart[],
   { episode, isNeedless }: SenderDemand,

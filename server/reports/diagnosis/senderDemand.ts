@@ -18,10 +18,10 @@ export interface Judgement {
 
 export interface SenderDemand extends Judgement {
   readonly sender: Sender;
-  /** The traffic that adds the most work beyond its earlier rate. It is that of `changes[0]`. */
-  readonly top: Traffic;
-  /** Its traffic, and other clients' competing writes of one object, each compared with the time before. */
-  readonly changes: NonEmpty<RateChange>;
+  /** The traffic that adds the most work beyond its earlier rate. It is that of `comparedTraffic[0]`. */
+  readonly mostAdded: Traffic;
+  /** Its traffic, risen or steady, and rivals' writes of one object, each compared with the time before. */
+  readonly comparedTraffic: NonEmpty<RateChange>;
   readonly episode: Episode;
   /** The controllers' work that the sender's writes trigger. */
   readonly controllerWork: readonly RateChange[];

@@ -24,7 +24,7 @@ export interface Rise {
   readonly timeShare: number;
 }
 
-export const hasRisen = ({ changes: [top], episode }: SenderDemand): boolean =>
+export const hasRisen = ({ comparedTraffic: [top], episode }: SenderDemand): boolean =>
   top.hasRisen && !episode.isFromStart;
 
 /** The rises that began shortly before the period or in it, the most measured time first. */
@@ -116,7 +116,7 @@ function mayThrottle(suspect: SenderDemand, symptom: Symptom, input: PricedInput
   const rejected = symptom.affected.map(
     ({ traffic, rows }) => input.costOf(traffic).secondsEach * countOf(rows),
   );
-  const meanwhile = [...suspect.changes, ...suspect.controllerWork].map(
+  const meanwhile = [...suspect.comparedTraffic, ...suspect.controllerWork].map(
     ({ traffic }) => compareRate(traffic, widened(symptom.episode, WINDOW_MS, 0), input).work,
   );
   return sum(meanwhile) >= sum(rejected);
@@ -127,7 +127,7 @@ const affectedIn = (period: Period, { affected }: Symptom, span: InputSpan): Cou
 
 /** Whether at least half of the affected requests came while the server worked for the suspect. */
 function coversMost(
-  { episode, changes: [top] }: SenderDemand,
+  { episode, comparedTraffic: [top] }: SenderDemand,
   symptom: Symptom,
   input: PricedInput,
 ): boolean {

@@ -5,7 +5,7 @@ import type { Reason } from '../reasons/model';
 import { episodeOf, findRises, splitAtPauses, type Episode } from './episodes';
 import { groupsOf, totalsOf, type NonEmpty } from './groups';
 import type { CountedInput, CountedRow, InputSpan, Period, Traffic } from './model';
-import { isForOneObject, referenceMsOf, showsLatency, type Latency } from './latency';
+import { isForOneObject, defaultCalmMsOf, showsLatency, type Latency } from './latency';
 import {
   bucketStart,
   byTime,
@@ -49,6 +49,7 @@ export interface Affected {
 }
 
 export interface Symptom {
+  /** Unlike the outcome of a row, `refused` leaves out a plain 404 or 409: see `isRefusal`. */
   readonly kind: 'slow' | 'failing' | 'throttled' | 'refused';
   /** The requests that suffered during the episode, the largest group first. */
   readonly affected: NonEmpty<Affected>;
@@ -80,8 +81,8 @@ interface Hit extends Period {
 
 /** A client that backs off waits up to this many times its last pause, and at most `maxMs`. */
 const BACK_OFF = { factor: 3, maxMs: 300_000 } as const;
-/** The longest pause between two bad answers that still counts as trouble. A refusal lasts until fixed. */
-const MAX_PAUSE_MS = {
+/** A bad answer lasts until its traffic's next one, if that comes within this. A refusal lasts until fixed. */
+const MAX_BRIDGED_MS = {
   slow: 0,
   failing: BACK_OFF.maxMs,
   throttled: BACK_OFF.maxMs,
@@ -117,7 +118,7 @@ export function findSymptoms(
   reason?: Reason,
 ): Symptom[] {
   const hits = traffic
-    .flatMap((each) => hitsOf(each, isAffected, MAX_PAUSE_MS[kind]))
+    .flatMap((each) => hitsOf(each, isAffected, MAX_BRIDGED_MS[kind]))
     .filter(({ since }) => since > 0 || span.times === undefined)
     .sort((a, b) => a.since - b.since);
   const pauseMs = kind === 'slow' ? Math.max(REACTION_MS, span.bucketMs) : PAUSE_MS;
@@ -256,7 +257,7 @@ function findSlowness(all: readonly Traffic[], latency: Latency, span: CountedIn
     isSlow(each.kind === 'list', ((serverShares.get(each) ?? 1) * ms) / timed);
   const isHeldUp = (each: Traffic, { ms, timed, first }: CountedRow): boolean =>
     isForOneObject(each) &&
-    ms / timed >= SLOWDOWN * referenceMsOf(each) &&
+    ms / timed >= SLOWDOWN * defaultCalmMsOf(each) &&
     latency.at(first).isSlow;
   const isAffected = (each: Traffic, row: CountedRow): boolean =>
     showsLatency(row) && !blamesServer(row) && (missesObjective(each, row) || isHeldUp(each, row));

@@ -144,15 +144,18 @@ function joinOrdinaryWork(loads: readonly Entry[]): Entry[] {
 
 /** Kubernetes' routine gets no entry until it rises. Nor does a single list, unless it is huge. */
 function isWorthAnEntry(demand: SenderDemand): boolean {
-  const { isNeedless, sender, rate, work, changes, controllerWork } = demand;
+  const { isNeedless, sender, rate, work, comparedTraffic, controllerWork } = demand;
   if (isNeedless) return true;
   if (sender.isKubernetes && !hasRisen(demand)) return false;
-  const isFew = countOf(changes[0].rows) < FEW_REQUESTS && controllerWork.length === 0;
+  const isFew = countOf(comparedTraffic[0].rows) < FEW_REQUESTS && controllerWork.length === 0;
   return isFew ? 1000 * work >= HUGE_LIST_MS : rate >= MUCH_TIME.client;
 }
 
 /** Whether most of a sender's requests got an incident's errors or a server fault. Retries are no demand. */
-function isRetrying({ changes: [top] }: SenderDemand, incidents: readonly Incident[]): boolean {
+function isRetrying(
+  { comparedTraffic: [top] }: SenderDemand,
+  incidents: readonly Incident[],
+): boolean {
   const rejected = new Set(
     incidents
       .flatMap(({ symptoms }) => symptoms.filter(({ kind }) => kind !== 'slow'))
@@ -193,7 +196,7 @@ function harmOf(entry: Entry, { costOf }: PricedInput): number {
   if (kind === 'incident') return causes.some(isOutage) ? OUTAGE_HARM : scoreLostTime(entry);
   const isOfRefusals = causes[0] !== undefined && causes[0].kind !== 'client';
   const load = causes[0]?.kind === 'client' ? causes[0].demand : demand;
-  if (isOfRefusals || load === undefined || costOf(load.top).mayReadSlowly) return 0;
+  if (isOfRefusals || load === undefined || costOf(load.mostAdded).mayReadSlowly) return 0;
   return Math.sqrt(intensityOf(load));
 }
 

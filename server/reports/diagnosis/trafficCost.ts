@@ -4,7 +4,7 @@
  */
 import { sum } from '../../common/sum';
 import type { CountedRow, InputSpan, Period, Traffic } from './model';
-import { referenceMsOf, type Latency } from './latency';
+import { defaultCalmMsOf, type Latency } from './latency';
 import { datesOf, lengthOf, quantile, rowsWithin, widened } from './periods';
 import { blamesServer, countOf, isMost, meanMs, msPerRequest, totalMs, wasServed } from './rows';
 import { CALM_MS, FEW_REQUESTS, HUGE_LIST_MS, OBJECTIVE_MS, REPEATS, WINDOW_MS } from './tuning';
@@ -94,9 +94,9 @@ function costMs(traffic: Traffic, latency: Latency, workShare: number, span: Cos
   const withinObjective = calm.filter((row) => msPerRequest(row) < OBJECTIVE_MS.object);
   const ms = withinObjective.length === 0 ? 0 : unslowedMs(withinObjective, latency) * workShare;
   const isLargeObject =
-    ms >= LARGE_OBJECT_FACTOR * referenceMsOf(traffic) && latency.calmMs !== undefined;
+    ms >= LARGE_OBJECT_FACTOR * defaultCalmMsOf(traffic) && latency.calmMs !== undefined;
   const measuredMs = isLargeObject ? Math.min(ms, MAX_OBJECT_MS) : 0;
-  return Math.max(measuredMs, referenceMsOf(traffic) + (traffic.body?.ms ?? 0));
+  return Math.max(measuredMs, defaultCalmMsOf(traffic) + (traffic.body?.ms ?? 0));
 }
 
 /** `timed` are the served lists with a duration, and `calm` those of them that nothing held up. */

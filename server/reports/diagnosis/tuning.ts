@@ -19,7 +19,7 @@ export const WARM_UP_MS = 120_000;
 
 /** Kubernetes' objectives: an answer that takes longer is slow on any cluster. */
 export const OBJECTIVE_MS = { object: 1000, list: 30_000 } as const;
-/** Requests for one object are also slow at this multiple of their time in the calmest stretch. */
+/** A window is slow at this multiple of the calmest stretch; a request in it, of the fixed `CALM_MS`. */
 export const SLOWDOWN = 5;
 /** The calmest stretch is the fastest tenth of the windows: this quantile of their times. */
 export const CALM_QUANTILE = 0.1;

@@ -236,7 +236,7 @@ function findHabits(context: Context): DescribedFinding[] {
     .flatMap((cause) => (cause.kind === 'client' ? cause : []))
     // Retries of a refused request are a part of that incident.
     .filter(({ demand, symptoms }) => demand.isNeedless && symptoms[0]?.kind !== 'refused')
-    .map(({ demand }) => describeHabit(demand, describeDemand(demand.top, context), context));
+    .map(({ demand }) => describeHabit(demand, describeDemand(demand.mostAdded, context), context));
   const isNew = (waste: DescribedFinding): boolean =>
     !habits.some(({ kind, resource }) => kind === waste.kind && resource === waste.resource);
   return [...habits, ...findWaste(context).filter(isNew)];
@@ -251,7 +251,7 @@ function findWaste(context: Context): DescribedFinding[] {
   const largest = demands.find(({ sender }) => !sender.isKubernetes);
   const seconds = context.diagnosis.input.bucketMs / 1000;
   return demands.flatMap((demand) => {
-    const { kind, resource, isWatchStart, repeats } = demand.top;
+    const { kind, resource, isWatchStart, repeats } = demand.mostAdded;
     const load = context.loads.find((each) => each.resource === resource);
     if (kind !== 'list' || isWatchStart || load === undefined || repeats < REPEATS.list) return [];
     const isLarge =
@@ -262,12 +262,12 @@ function findWaste(context: Context): DescribedFinding[] {
 }
 
 function describeHabit(
-  { top, changes }: SenderDemand,
+  { mostAdded, comparedTraffic }: SenderDemand,
   described: DescribedDemand,
   { times, period, sample, when }: Context,
 ): DescribedFinding {
-  const traffic = changes.map((each) => each.traffic);
-  const time = times.find((each) => each.traffic.includes(top));
+  const traffic = comparedTraffic.map((each) => each.traffic);
+  const time = times.find((each) => each.traffic.includes(mostAdded));
   const fact = time
     ? upperFirst(tookText(time))
     : `The server answers ${shapeText(traffic)} again and again`;
@@ -281,7 +281,7 @@ function describeHabit(
   return {
     ...described,
     ...(users && { accounts: users }),
-    resource: top.resource,
+    resource: mostAdded.resource,
     severity: 'warning',
     basis: 'measured',
     title: name === undefined ? fact : `${fact}; seen most: ${name}`,

@@ -35,7 +35,7 @@ export interface RequestShape {
   readonly resourceVersionMatch: string;
   /** A page after the first one. */
   readonly isContinued: boolean;
-  /** Whether the log has the query. If not, the fields from `labelSelector` on are unknown. */
+  /** Whether the log records queries at all, even empty ones. If not, `labelSelector` and below are unknown. */
   readonly hasQuery: boolean;
 }
 

@@ -77,7 +77,7 @@ export function describeClient(cause: ClientCause, context: CauseContext): Untim
   const withControllers = demand.controllerWork.length > 0 ? ", with the controllers' work" : '';
   const loadFigure = `${mayReadSlowly ? 'up to ' : ''}${loadText(main, withControllers)}`;
   const rates =
-    demand.episode.until === 0 ? undefined : frequencyText(main.rate) + beforeText(main.before);
+    demand.episode.until === 0 ? undefined : frequencyText(main.rate) + beforeText(main.rateBefore);
   const finding: DescribedProgram = {
     ...described,
     figures: [countFigure, loadFigure, ...(harm === undefined ? moreFigures : [harm])],
@@ -86,19 +86,25 @@ export function describeClient(cause: ClientCause, context: CauseContext): Untim
     behavior: `${mayReadSlowly ? 'probably ' : ''}${described.behavior} (${loadText(main)})`,
     effect: effect === undefined ? '' : `, and ${effect}`,
     evidence: [
-      requestsEvidence(main.ranked, main.count, rates, demand.changes.length - main.changes.length),
-      statusEvidence(demand.top, main.rows),
+      requestsEvidence(
+        main.ranked,
+        main.count,
+        rates,
+        demand.comparedTraffic.length - main.comparedTraffic.length,
+      ),
+      statusEvidence(demand.mostAdded, main.rows),
       loadEvidence(main, context),
       ...(described.evidence ?? []),
       ...moreEffects.slice(0, MAX_EFFECTS - 1).map((text) => `At that time, ${text}.`),
     ],
   };
-  return programFinding(demand.top, finding, context);
+  return programFinding(demand.mostAdded, finding, context);
 }
 
 /** Whether these are mostly served gets from a counting query that names none of their objects. */
-function hasUnknownObjects({ demand: { top }, rows, ranked }: MainRequests): boolean {
-  if (top.kind !== 'get' || top.resource === '' || ranked.row.objects.size > 0) return false;
+function hasUnknownObjects({ demand: { mostAdded }, rows, ranked }: MainRequests): boolean {
+  if (mostAdded.kind !== 'get' || mostAdded.resource === '' || ranked.row.objects.size > 0)
+    return false;
   return isMostOf(rows.filter(wasServed), rows) && rows.every(({ again }) => again === undefined);
 }
 
@@ -120,18 +126,20 @@ function loadEvidence(main: MainRequests, { diagnosis }: FindingContext): string
     : `About ${load}`;
 }
 
-function durationEvidence({ demand: { top }, rows }: MainRequests): string {
-  if (top.kind === 'list' && rows.every(({ timed }) => timed === 0))
+function durationEvidence({ demand: { mostAdded }, rows }: MainRequests): string {
+  if (mostAdded.kind === 'list' && rows.every(({ timed }) => timed === 0))
     return ' The log has no duration for it, so this is a rough estimate.';
   const ms = meanMs(rows.filter(wasServed));
   if (Number.isNaN(ms)) return '';
-  const waitShare = (top.waits.queue + top.waits.sending) / Math.max(1, totalMs(top.rows));
+  const waitShare =
+    (mostAdded.waits.queue + mostAdded.waits.sending) / Math.max(1, totalMs(mostAdded.rows));
   const waiting = waitShare > 0 ? `, ${shareText(waitShare, 1)} of it in queues and sending` : '';
   return ` Each took ${duration(ms)} on average${waiting}.`;
 }
 
 /** Says which objects a list or a watch covers, such as `all pods`. */
 function scopeText({ shape, namespaces, row }: RankedRow, resource = shape.resource): string {
+  // `hasQuery` says that the log records queries at all. Without them, a selector may be hidden.
   const isWhole = shape.hasQuery && !hasSelector(shape) && shape.scope === 'all';
   // A first page may be all that the client reads. The watch cache ignores a limit with version 0.
   const isPage = shape.limit !== '0' && shape.resourceVersion !== '0' && !shape.isContinued;
@@ -149,31 +157,39 @@ const countErrors = (rows: readonly CountedRow[]): Total<number>[] =>
   countStatuses(withOutcome(rows, 'throttled', 'refused', 'failed'));
 
 /** Adds the rejected lists to those that ran, such as `40 lists, and 40 more got 429`. */
-function listsFigure({ rows, before }: MainRequests, lists: string): string {
+function listsFigure({ rows, rateBefore }: MainRequests, lists: string): string {
   const errors = countErrors(rows);
-  if (errors[0] === undefined) return lists + beforeText(before);
+  if (errors[0] === undefined) return lists + beforeText(rateBefore);
   const count = thousands(sum(errors.map(([, each]) => each)));
   const result = errors.length === 1 ? `got ${errors[0][0]}` : 'failed';
-  return `${lists}${beforeText(before)}, and ${count} more ${result}`;
+  return `${lists}${beforeText(rateBefore)}, and ${count} more ${result}`;
 }
 
 /** Counts all requests, such as `80 writes (none before), of which 40 got 409`. */
-function requestsFigure({ rows, count, before }: MainRequests, one: string, many?: string): string {
-  const all = counted(count, one, many) + beforeText(before);
+function requestsFigure(
+  { rows, count, rateBefore }: MainRequests,
+  one: string,
+  many?: string,
+): string {
+  const all = counted(count, one, many) + beforeText(rateBefore);
   const [status, errors = 0] = countErrors(rows)[0] ?? [];
   if (status === undefined) return all;
   return `${all}${errors === count ? '' : `, of which ${thousands(errors)}`} got ${status}`;
 }
 
 /** What a client's main requests are. The first pattern that fits wins. */
-function findPattern({ demand: { top }, rows, ranked }: MainRequests): keyof typeof DESCRIBERS {
-  if (top.hasExpired) return 'expiredWatches';
+function findPattern({
+  demand: { mostAdded },
+  rows,
+  ranked,
+}: MainRequests): keyof typeof DESCRIBERS {
+  if (mostAdded.hasExpired) return 'expiredWatches';
   if (isMostOf(rows.filter(wasRefused), rows)) return 'refused';
   const areLost = isMostOf(withOutcome(rows, 'lost'), withOutcome(rows, 'served', 'lost'));
-  if (top.kind === 'list') return areLost ? 'lostLists' : 'lists';
+  if (mostAdded.kind === 'list') return areLost ? 'lostLists' : 'lists';
   if (isMostOf(withOutcome(rows, 'throttled'), rows)) return 'throttled';
   if (isWrite(ranked.shape)) return 'writes';
-  return top.kind === 'watch' ? 'watches' : 'smallRequests';
+  return mostAdded.kind === 'watch' ? 'watches' : 'smallRequests';
 }
 
 const wasRefused = ({ outcome, stated }: CountedRow): boolean =>
@@ -190,11 +206,19 @@ const DESCRIBERS = {
   smallRequests: describeSmallRequests,
 };
 
-function describeExpiredWatches({ rows, count, before, ranked }: MainRequests): DescribedProgram {
+function describeExpiredWatches({
+  rows,
+  count,
+  rateBefore,
+  ranked,
+}: MainRequests): DescribedProgram {
   return {
     kind: 'apiServerLoad',
-    title: [`reopens an expired watch of ${kindsText(ranked.shape.resource)}`, howOftenText(rows)],
-    figures: [counted(count, 'watch', 'watches') + beforeText(before)],
+    titleParts: [
+      `reopens an expired watch of ${kindsText(ranked.shape.resource)}`,
+      howOftenText(rows),
+    ],
+    figures: [counted(count, 'watch', 'watches') + beforeText(rateBefore)],
     behavior: `reopens a watch of ${scopeText(ranked)} ${counted(count, 'time')} that cannot work`,
     advice: adviseRefused(410, ranked),
   };
@@ -208,7 +232,7 @@ function describeRefused(main: MainRequests, context: CauseContext): DescribedPr
   const isOwnConflict = program.category === 'kubernetes' && status === 409;
   const refusal: DescribedProgram = {
     kind: 'refused',
-    title: [`keeps failing to ${actionText(ranked.shape)}`],
+    titleParts: [`keeps failing to ${actionText(ranked.shape)}`],
     figures: [requestsFigure(main, 'request')],
     behavior: `sends ${thousands(countOf(refused))} × ${ranked.shape.verb} ${targetText(ranked.shape)} that the server refuses with ${statusesText(refused)}`,
     advice: isOwnConflict ? FIND_OTHER_WRITER : adviseRefused(status, ranked),
@@ -220,7 +244,7 @@ function describeThrottled(main: MainRequests): DescribedProgram {
   const { rows, count, ranked, program } = main;
   return {
     kind: 'throttled',
-    title: [`tries to ${actionText(ranked.shape)}`, howOftenText(rows), 'and is throttled'],
+    titleParts: [`tries to ${actionText(ranked.shape)}`, howOftenText(rows), 'and is throttled'],
     figures: [requestsFigure(main, 'request')],
     behavior: `sends ${thousands(count)} × ${ranked.shape.verb} ${targetText(ranked.shape)}`,
     advice: adviseThrottled(program, { isStorm: true }),
@@ -231,7 +255,7 @@ function describeWatches(main: MainRequests): DescribedProgram {
   const { rows, count, ranked, program } = main;
   return {
     kind: 'apiServerLoad',
-    title: [`opens a watch of ${scopeTitle(ranked)}`, howOftenText(rows)],
+    titleParts: [`opens a watch of ${scopeTitle(ranked)}`, howOftenText(rows)],
     figures: [requestsFigure(main, 'watch', 'watches')],
     behavior: `opens ${counted(count, 'watch', 'watches')} of ${scopeText(ranked)}`,
     advice: adviseSmallReads(ranked, program),
@@ -239,13 +263,14 @@ function describeWatches(main: MainRequests): DescribedProgram {
 }
 
 function describeSmallRequests(main: MainRequests, context: CauseContext): DescribedProgram {
-  const { changes, rows, count, ranked, program } = main;
+  const { comparedTraffic, rows, count, ranked, program } = main;
   const { shape } = ranked;
-  const object = shape.verb === 'create' ? undefined : findMainObject(changes, context, NEARLY_ALL);
+  const object =
+    shape.verb === 'create' ? undefined : findMainObject(comparedTraffic, context, NEARLY_ALL);
   const what = object ? `${cardObjectsText(shape, 'one')} ${object.name}` : cardObjectsText(shape);
   return {
     kind: 'apiServerLoad',
-    title: [smallRequestText(shape, what), howOftenText(rows, object?.count)],
+    titleParts: [smallRequestText(shape, what), howOftenText(rows, object?.count)],
     figures: [requestsFigure(main, 'request')],
     behavior: `loads the API server with ${counted(count, 'request')} to ${shape.verb} ${targetText(shape)}`,
     advice: adviseSmallReads(ranked, program),
@@ -259,16 +284,16 @@ function smallRequestText(shape: RequestShape, what: string): string {
 }
 
 function describeLostLists(main: MainRequests, { model }: CauseContext): DescribedProgram {
-  const { changes, rows, ranked, program } = main;
+  const { comparedTraffic, rows, ranked, program } = main;
   const lost = withOutcome(rows, 'lost');
   const count = countOf(withOutcome(rows, 'served', 'lost'));
   const mayHaveDied = lost.some(({ status, timed }) => status < 400 && timed === 0);
-  const limitMs = findOwnTimeout(changes);
+  const limitMs = findOwnTimeout(comparedTraffic);
   const atLimit = limitMs === undefined ? '' : ` within ${ownTimeoutText(limitMs)}`;
   return {
     kind: 'unfinished',
     severity: 'error',
-    title: [`sends lists of ${scopeTitle(ranked)} that never finish`, atLimit],
+    titleParts: [`sends lists of ${scopeTitle(ranked)} that never finish`, atLimit],
     figures: [
       listsFigure(main, counted(count, 'list')),
       `${thousands(countOf(lost))} never finished${atLimit}`,
@@ -290,9 +315,9 @@ function describeLists(main: MainRequests, context: CauseContext): DescribedProg
   const lists = Math.max(1, Math.round((pageCount * repeats) / Math.max(1, processed)));
   const isWatch = ranked.shape.verb === 'watch';
   const isFromEtcd = readsEtcd(ranked);
-  const isStartUp = demand.top.isStartUp && program.instances > 1;
+  const isStartUp = demand.mostAdded.isStartUp && program.instances > 1;
   const crdWrite = context.cause.configurationWrites.find((write) =>
-    causesRelists(write, demand.changes[0]),
+    causesRelists(write, demand.comparedTraffic[0]),
   );
 
   const reads = isWatch ? counted(lists, 'watch', 'watches') : counted(lists, 'list');
@@ -302,7 +327,7 @@ function describeLists(main: MainRequests, context: CauseContext): DescribedProg
   const inPages = lists < pageCount ? ` in ${counted(pageCount, 'page')}` : '';
   return {
     kind: isFromEtcd ? 'etcdLoad' : 'apiServerLoad',
-    title: [
+    titleParts: [
       `${verb} ${scopeTitle(ranked)}`,
       isFromEtcd ? 'from etcd' : '',
       crdWrite ? 'again after their definition changes' : when,
@@ -318,8 +343,8 @@ function describeLists(main: MainRequests, context: CauseContext): DescribedProg
 }
 
 /** The keys and bytes that a sender's lists read and send, if their sizes are known. */
-function sizeEvidence({ changes }: SenderDemand, context: CauseContext): string {
-  const prices = changes
+function sizeEvidence({ comparedTraffic }: SenderDemand, context: CauseContext): string {
+  const prices = comparedTraffic
     .filter(({ traffic }) => traffic.kind === 'list')
     .map(({ traffic }) => context.rowOf(traffic).price)
     .filter(({ isWorstCase }) => !isWorstCase);
@@ -340,11 +365,12 @@ const CONTROLLER_LOAD =
   'Their writes count as its load, since they follow its own in the same namespaces.';
 
 function describeWrites(main: MainRequests, context: CauseContext): DescribedProgram {
-  const { demand, changes, rows, count, ranked, program } = main;
+  const { demand, comparedTraffic, rows, count, ranked, program } = main;
   // Kubernetes' components write many objects for one workload. A client may write one object.
   const workload = demand.sender.isKubernetes ? subjectText(rows, context) : '';
   const isOneWorkload = workload !== '' && subjectText(rows, context, NEARLY_ALL) !== '';
-  const object = workload || count === 1 ? undefined : findMainObject(changes, context, NEARLY_ALL);
+  const object =
+    workload || count === 1 ? undefined : findMainObject(comparedTraffic, context, NEARLY_ALL);
   const rivals = rivalNames(demand, context);
   const hasRivals = rivals.length > 0;
   const byResource = countControllerWrites(demand, context);
@@ -365,7 +391,7 @@ function describeWrites(main: MainRequests, context: CauseContext): DescribedPro
   }
   return {
     kind: 'writes',
-    title: [
+    titleParts: [
       `${verbText(ranked.shape)} ${objectsTitle(ranked, object, count)}`,
       hasRivals ? inTurn : howOften,
       isAmplified ? 'and keeps controllers busy' : '',
@@ -396,10 +422,16 @@ function writesText({ shape }: RankedRow, object: MainObject | undefined, count:
 }
 
 /** The other programs that keep writing the same object. Their writes are part of this demand. */
-function rivalNames({ top, changes }: SenderDemand, { programOf }: FindingContext): string[] {
-  const rivals = changes
+function rivalNames(
+  { mostAdded, comparedTraffic }: SenderDemand,
+  { programOf }: FindingContext,
+): string[] {
+  const rivals = comparedTraffic
     .map(({ traffic }) => traffic)
-    .filter(({ sender, mostWritten }) => sender !== top.sender && mostWritten === top.mostWritten);
+    .filter(
+      ({ sender, mostWritten }) =>
+        sender !== mostAdded.sender && mostWritten === mostAdded.mostWritten,
+    );
   return [...new Set(rivals.map((each) => programOf(each).name))];
 }
 

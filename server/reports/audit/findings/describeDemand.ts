@@ -18,9 +18,9 @@ import { ratesArrow, requestText, targetText } from './words';
 /** Such as `net-agent lists Pods, 0 → 320/min`, or `busy lists Pods every 2 s` if it did not rise. */
 export function demandText(demand: SenderDemand, context: FindingContext): string {
   const main = findMainRequests(demand, context);
-  const { changes, rows, count, program, ranked } = main;
+  const { comparedTraffic, rows, count, program, ranked } = main;
   const { isKubernetes } = demand.sender;
-  const object = isKubernetes ? undefined : findMainObject(changes, context)?.name;
+  const object = isKubernetes ? undefined : findMainObject(comparedTraffic, context)?.name;
   const triggered = isKubernetes ? undefined : mainControllerWork(main, context);
 
   const what = object
@@ -47,9 +47,11 @@ function errorText(rows: readonly CountedRow[]): string {
   return `; ${share} got ${statuses.size === 1 ? [...statuses].join() : 'errors'}`;
 }
 
-function rateText({ demand, rows, count, rate, before = 0 }: MainRequests): string {
+function rateText({ demand, rows, count, rate, rateBefore = 0 }: MainRequests): string {
   const showsRise = hasRisen(demand) && count >= FEW_REQUESTS;
-  return showsRise ? `, ${ratesArrow({ before, during: rate })}` : ` ${howOftenText(rows)}`;
+  return showsRise
+    ? `, ${ratesArrow({ before: rateBefore, during: rate })}`
+    : ` ${howOftenText(rows)}`;
 }
 
 function createsPods({ traffic }: RateChange, { rowOf }: FindingContext): boolean {
@@ -81,7 +83,7 @@ export function largestClientText(context: FindingContext): string {
   const { count, share } = findMainRequests(largest, context);
   const withControllers =
     largest.controllerWork.length > 0 ? " with the controllers' work that follows" : '';
-  return `${asksMostText(largest.top, count, share, context)} while it sent them${withControllers}.`;
+  return `${asksMostText(largest.mostAdded, count, share, context)} while it sent them${withControllers}.`;
 }
 
 /** Names the client with the most work during a finding's episode. Empty if only Kubernetes itself calls then. */

@@ -34,12 +34,13 @@ export function describeEntry(
   entry: RecurringEntry,
   context: FindingContext,
 ): Omit<AuditEpisode, 'rank' | 'findings' | 'requests'> {
-  const { kind, causes, episodes, episode } = entry;
-  const hasTimes = episode.until > 0;
+  const { kind, causes, episodes, episode: worst } = entry;
+  const hasTimes = worst.until > 0;
   return {
     kind,
     severity: kind === 'incident' ? 'error' : causes.length > 0 ? 'warning' : 'note',
-    ...(hasTimes ? inWholeMs(episode) : { since: null, until: null }),
+    ...(hasTimes ? inWholeMs(worst) : { since: null, until: null }),
+    // The last occurrence decides this, and it need not be the worst.
     isOngoing: hasTimes && episodes.at(-1)?.isToEnd === true,
     count: episodes.length,
     times: keptEpisodes(episodes),
@@ -117,7 +118,7 @@ function causesText(entry: RecurringEntry, context: FindingContext): string {
   return parts.join('; ');
 }
 
-/** A guess about the whole server. If a sender rose meanwhile, the line names only that sender. */
+/** A guess about the whole server, weaker than `isGuess`. If a sender rose meanwhile, the line names only that sender. */
 const isWeakGuess = (cause: RecurringCause): boolean =>
   isServerCause(cause) &&
   !cause.isolated &&
@@ -146,7 +147,7 @@ function causeText(context: CauseContext): string {
     case 'client': {
       const stated = statedRefusal(cause);
       if (stated === undefined) return demandText(cause.demand, context);
-      return `${briefName(context.programOf(cause.demand.top))}: ${titleOf(stated, wording)}`;
+      return `${briefName(context.programOf(cause.demand.mostAdded))}: ${titleOf(stated, wording)}`;
     }
     case 'stated': {
       const { askedFor } = cause.stated.reason;

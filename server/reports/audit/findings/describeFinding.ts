@@ -71,7 +71,7 @@ export function describeFinding(cause: RecurringCause, report: FindingContext): 
 
 /** A culprit's main requests, or else those that suffer. */
 function requestsOf(cause: RecurringCause, context: FindingContext): readonly Affected[] {
-  if (cause.kind === 'client') return findMainRequests(cause.demand, context).changes;
+  if (cause.kind === 'client') return findMainRequests(cause.demand, context).comparedTraffic;
   return cause.kind === 'restart' ? [] : (cause.symptom?.affected ?? []);
 }
 
@@ -141,6 +141,7 @@ function withVictims(card: DescribedCause, cause: StatedCause, context: CauseCon
   const [first, ...others] = fewVictims(cause).map(context.programOf);
   if (first === undefined) return card;
   if (askedFor === undefined) {
+    // Without `askedFor`, `fewVictims` returns at most one sender.
     const isInComparison = context.contrast?.traits.some(({ kind }) => kind === 'program');
     if (isInComparison) return card;
     return { ...card, figures: [...card.figures, `only ${first.name} is affected`] };

@@ -20,9 +20,11 @@ const MAX_NAMES = 4;
 
 /** For a line of the timeline. */
 export function risersText(risers: Risers, context: FindingContext): string {
-  const names = risers.demands.map(({ top }) => briefName(context.programOf(top)));
+  const names = risers.demands.map(({ mostAdded }) => briefName(context.programOf(mostAdded)));
   const more = names.length > MAX_NAMES ? ', …' : '';
-  const what = risers.demands.every(({ top }) => top.kind === 'watch') ? 'new watches of ' : '';
+  const what = risers.demands.every(({ mostAdded }) => mostAdded.kind === 'watch')
+    ? 'new watches of '
+    : '';
   return `${what}${risersTitle(risers, context)}: ${names.slice(0, MAX_NAMES).join(', ')}${more}`;
 }
 

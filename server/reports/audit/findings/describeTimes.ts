@@ -55,7 +55,7 @@ function findDrop({ cause, times, bucketMs }: CauseContext): Drop | undefined {
   const last = lastEpisode(cause);
   const later = { since: bucketStart(last.until, bucketMs) + bucketMs, until: times?.until ?? 0 };
   if (cause.kind !== 'client' || last.isToEnd || lengthOf(later) < MIN_EPISODE_MS) return undefined;
-  const [{ traffic, rate }] = cause.demand.changes;
+  const [{ traffic, rate }] = cause.demand.comparedTraffic;
   const after = countOf(rowsWithin(traffic.rows, later, { bucketMs })) / secondsOf(later);
   return { during: rate, after };
 }
@@ -111,18 +111,20 @@ export function timesOf(context: CauseContext): FindingTimes {
     isFromStart: cause.episodes[0]?.isFromStart === true,
     isOngoing: episodes.length > 0 && lastEpisode(cause).isToEnd,
     episodes,
-    changes: cause.risen.map(({ demand: { top, changes } }) => ({
-      caller: programOf(top).name,
-      request: requestText(rowOf(top)),
-      before: rounded(changes[0].before ?? 0),
-      during: rounded(changes[0].rate),
+    changes: cause.risen.map(({ demand: { mostAdded, comparedTraffic } }) => ({
+      caller: programOf(mostAdded).name,
+      request: requestText(rowOf(mostAdded)),
+      before: rounded(comparedTraffic[0].before ?? 0),
+      during: rounded(comparedTraffic[0].rate),
     })),
   };
 }
 
 /** Follows a rate or a count, such as ` (none before)`. Empty if the earlier rate is unknown. */
-export const beforeText = (before: number | undefined): string =>
-  before === undefined ? '' : ` (${before === 0 ? 'none' : frequencyText(before)} before)`;
+export const beforeText = (rateBefore: number | undefined): string =>
+  rateBefore === undefined
+    ? ''
+    : ` (${rateBefore === 0 ? 'none' : frequencyText(rateBefore)} before)`;
 
 const PAST_TENSE: Readonly<Record<string, string>> = { create: 'created', delete: 'deleted' };
 
@@ -153,7 +155,7 @@ export function timeEvidence(context: CauseContext): string[] {
   });
   const others = risen.filter((each) => cause.kind !== 'client' || each.demand !== cause.demand);
   for (const { demand } of others.slice(0, MAX_LISTED_CHANGES)) {
-    const [{ traffic, rate, before }] = demand.changes;
+    const [{ traffic, rate, before }] = demand.comparedTraffic;
     const rose =
       cause.kind === 'client' ? 'Also rose' : `Rose at ${time(demand.episode.since)} UTC`;
     const requests = `${requestText(rowOf(traffic))}, ${frequencyText(rate)}${beforeText(before)}`;

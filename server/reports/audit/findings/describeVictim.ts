@@ -46,7 +46,7 @@ export function describeVictim(
 ): UntimedFinding {
   const [{ traffic, rows }, ...otherKinds] = symptom.affected;
   const others = countSenders([symptom]) - 1;
-  const causedBy = culprit && context.programOf(culprit.top).name;
+  const causedBy = culprit && context.programOf(culprit.mostAdded).name;
   const ms = lengthOf(symptom.episode);
   // If the report's first finding is about a victim, no other finding names the largest client.
   const isFirstFinding = context.diagnosis.causes[0]?.kind === 'victim';
@@ -98,7 +98,7 @@ function describeThrottled(victims: Victims, context: CauseContext): DescribedPr
   return {
     kind: 'throttled',
     severity: 'error',
-    title: [
+    titleParts: [
       throttled,
       write ? `after a change of ${changedObject(write, context)}` : loadClause(culprit),
     ],
@@ -121,7 +121,7 @@ function describeRefused(victims: Victims, context: CauseContext): DescribedProg
     : [`get ${statuses}`, `got ${statuses}`];
   return {
     kind: 'refused',
-    title: [`${victims.areSeveral ? 'fail' : 'fails'} to ${actionText(ranked.shape)}`],
+    titleParts: [`${victims.areSeveral ? 'fail' : 'fails'} to ${actionText(ranked.shape)}`],
     figures: [`${affectedText(victims.symptom)} ${got}`],
     behavior: `cannot ${ranked.shape.verb} ${targetText(ranked.shape)}, as ${countText(victims)} ${get}`,
     advice: adviseRefused(status, ranked),
@@ -142,7 +142,7 @@ function describeFailing(victims: Victims, context: CauseContext): DescribedProg
     return {
       kind: 'unfinished',
       severity: 'error',
-      title: [reaches, loadClause(culprit)],
+      titleParts: [reaches, loadClause(culprit)],
       figures: [`${requests} timed out`],
       behavior: `${reaches} in ${countText(victims)}`,
       advice: advice(reduceLoad ?? CHECK_TIMEOUT),
@@ -153,7 +153,7 @@ function describeFailing(victims: Victims, context: CauseContext): DescribedProg
   return {
     kind: 'unfinished',
     severity: 'error',
-    title: [`${gets} server errors or no answer`, loadClause(culprit)],
+    titleParts: [`${gets} server errors or no answer`, loadClause(culprit)],
     figures: [`${requests} failed`, ...(message === undefined ? [] : [`"${message}"`])],
     behavior: `${gets} a server error or no answer for ${countText(victims)}${quoteText(symptom, wordingOf(context))}`,
     advice: advice(reduceLoad ?? searchLog),

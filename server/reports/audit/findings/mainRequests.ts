@@ -14,15 +14,15 @@ import { writtenObjectText } from './words';
 /** A sender's heaviest requests in an episode, with those that differ only in selector values. */
 export interface MainRequests {
   readonly demand: SenderDemand;
-  readonly changes: readonly RateChange[];
+  readonly comparedTraffic: readonly RateChange[];
   readonly rows: readonly CountedRow[];
   readonly count: number;
-  /** Requests a second. `before` is undefined if the log begins too late to show it. */
+  /** Requests a second. `rateBefore` is undefined if the log begins too late to show it. */
   readonly rate: number;
-  readonly before: number | undefined;
+  readonly rateBefore: number | undefined;
   /** Their share of all load in the episode, with the controllers' work that the sender triggers. */
   readonly share: number;
-  /** The line of the report's table for `demand.top`, with its shape and price. */
+  /** The line of the report's table for `demand.mostAdded`, with its shape and price. */
   readonly ranked: RankedRow;
   readonly program: RankedProgram;
 }
@@ -32,22 +32,24 @@ export function findMainRequests(demand: SenderDemand, context: FindingContext):
     const { program, shape } = context.rowOf(traffic).row;
     return `${program.id} ${shapeKey(withAnyValues(shape))}`;
   };
-  const [top] = demand.changes;
+  const [top] = demand.comparedTraffic;
   const topKey = keyOf(top);
-  const changes = demand.changes.filter((each) => keyOf(each) === topKey);
-  const rows = rowsOf(changes);
+  const comparedTraffic = demand.comparedTraffic.filter((each) => keyOf(each) === topKey);
+  const rows = rowsOf(comparedTraffic);
   const triggeredWork = sum(demand.controllerWork.map(extraWork));
-  const ownWork = ((demand.work - triggeredWork) * workOf(changes)) / workOf(demand.changes);
+  const ownWork =
+    ((demand.work - triggeredWork) * workOf(comparedTraffic)) / workOf(demand.comparedTraffic);
   return {
     demand,
-    changes,
+    comparedTraffic,
     rows,
     count: countOf(rows),
-    rate: sum(changes.map(({ rate }) => rate)),
-    before: top.before === undefined ? undefined : sum(changes.map(({ before = 0 }) => before)),
+    rate: sum(comparedTraffic.map(({ rate }) => rate)),
+    rateBefore:
+      top.before === undefined ? undefined : sum(comparedTraffic.map(({ before = 0 }) => before)),
     share: (demand.share * (triggeredWork + ownWork)) / demand.work,
-    ranked: context.rowOf(demand.top),
-    program: context.programOf(demand.top),
+    ranked: context.rowOf(demand.mostAdded),
+    program: context.programOf(demand.mostAdded),
   };
 }
 

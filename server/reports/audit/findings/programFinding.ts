@@ -41,8 +41,8 @@ export function wordingOf(context: CauseContext): Wording {
 /** The parts from which `programFinding` builds a card and a summary. */
 export interface DescribedProgram {
   readonly kind: FindingKind;
-  /** The card's title, after the program's name. Parts after the first are added where they fit. */
-  readonly title: readonly [string, ...string[]];
+  /** The title after the program's name. Order is priority: a later part that does not fit is dropped. */
+  readonly titleParts: readonly [string, ...string[]];
   readonly figures: readonly string[];
   /** Default: `warning`. */
   readonly severity?: Severity;
@@ -71,7 +71,7 @@ export function programFinding(
   return {
     kind,
     severity: described.severity ?? 'warning',
-    title: fitTitle(name, ...described.title),
+    title: fitTitle(name, ...described.titleParts),
     figures: described.figures,
     nextStep: stated?.reason.nextStep ?? adviceLine(described.advice),
     basis: described.basis ?? (stated ? 'stated' : 'measured'),
@@ -157,7 +157,7 @@ export function withStatedReason(
     ...described,
     stated,
     // The title has no room for the detail.
-    title: [described.title[0], `because ${reason.title(wording.stated(stated))}`],
+    titleParts: [described.titleParts[0], `because ${reason.title(wording.stated(stated))}`],
     figures: detail === undefined ? described.figures : [...described.figures, detail],
     behavior: `${described.behavior} because ${titleOf(stated, wording)}`,
     evidence: [reason.meaning, ...(described.evidence ?? [])],

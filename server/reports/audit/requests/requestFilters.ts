@@ -27,11 +27,11 @@ const during = ({ since, until }: Period): RequestFilter =>
 
 /** Programs that rose together are selected by what they share, or else only by their time. */
 function filterOfDemand(
-  { top, episode }: SenderDemand,
+  { mostAdded, episode }: SenderDemand,
   { risers, episode: together }: Entry,
   context: FindingContext,
 ): Filter {
-  const own = filterOfProgram(context.programOf(top));
+  const own = filterOfProgram(context.programOf(mostAdded));
   if (own === undefined || risers === undefined) return own && { ...during(episode), ...own };
   // An exported page has the filters, and a trait has the real name.
   return { ...during(together), caller: context.anonymizer ? undefined : risers.shared?.values[0] };
