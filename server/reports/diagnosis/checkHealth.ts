@@ -33,8 +33,10 @@ export function checkHealth(
   const symptoms = causes.flatMap(symptomsOf);
   const rows = [...rowsOf(traffic), ...otherRows];
   const checks = [checkSpeed(traffic, symptoms)];
-  if (causes.length === 0) checks.push(...checkTails(traffic));
+  // Slowness, failures and outages already show as trouble. Any other cause says nothing of the tails.
+  const isSlowOrFailing = symptoms.some(({ kind }) => kind === 'slow' || kind === 'failing');
   if (causes.some(isOutage)) checks.push({ status: 'trouble', text: 'silent for a while' });
+  else if (!isSlowOrFailing) checks.push(...checkTails(traffic));
   if (!rows.some(({ status }) => status > 0))
     return [...checks, { status: 'unknown', text: 'failures unknown' }];
 

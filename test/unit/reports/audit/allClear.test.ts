@@ -39,6 +39,27 @@ describe('a list that is logged with 200', () => {
   });
 });
 
+describe('a log with an unrelated habit', () => {
+  const habit: Habit = {
+    program: 'magpie',
+    request: 'list /api/v1/pods',
+    to: 1200,
+    every: 20,
+    ms: 3000,
+  };
+
+  it.each([
+    [60_000.1, '2 lists cut off at the time limit, but logged with 200'],
+    [45_000, '2 lists took over 30 s'],
+    [75_000, '2 lists took over 30 s'],
+  ])('still says of lists that take %d ms: "%s"', async (ms, text) => {
+    const habits = [...atRest(1200), lists(ms), habit];
+    const { report } = await auditHabits(habits, { keys: { pods: 20_000 } });
+    expect(report.findings).toMatchObject([{ caller: 'magpie' }]);
+    expect(report.health).toContainEqual({ status: 'trouble', text });
+  });
+});
+
 describe('a log without a cause', () => {
   const gets = (ms: NonNullable<Habit['ms']>): Habit => ({
     program: 'wren',
