@@ -158,6 +158,7 @@ export interface TracedRequest {
 export interface AuditCounts {
   /** All requests, whatever their verb and outcome. */
   readonly requests: number;
+  /** Only the writes that succeeded. */
   readonly writes: number;
   /** Requests answered with 429. */
   readonly throttled: number;

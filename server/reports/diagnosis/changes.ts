@@ -6,6 +6,7 @@ import type { CountedInput, CountedRow, Period, Traffic } from './model';
 import {
   bucketStart,
   byTime,
+  datesOf,
   indexFrom,
   lengthOf,
   rowsWithin,
@@ -13,7 +14,7 @@ import {
   widened,
 } from './periods';
 import { countOf, wasServed } from './rows';
-import { PAUSE_MS, RISE, WINDOW_MS } from './tuning';
+import { PAUSE_MS, RISE, TIME_SLACK_MS, WINDOW_MS } from './tuning';
 
 /** An input, with the estimated cost of its requests. */
 export interface PricedInput extends CountedInput {
@@ -112,6 +113,10 @@ export function compareVictim(traffic: Traffic, period: Period, input: PricedInp
   if (!change.before || calm === undefined || times === undefined) return change;
   const { since, isFromStart } = episodeOf(traffic.rows, input);
   const active = isFromStart ? calm : { ...calm, since: Math.max(calm.since, since) };
+  // A sender that started only just before has no earlier rate, so measure it from its own start.
+  const isNew = active.since > calm.since && lengthOf(active) < TIME_SLACK_MS;
+  const last = datesOf(change.rows)?.until ?? period.until;
+  if (isNew) return compareRate(traffic, { since, until: last }, input);
   const until = Math.min(times.until, bucketStart(period.until, bucketMs) + bucketMs);
   return {
     ...change,

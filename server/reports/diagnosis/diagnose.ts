@@ -21,7 +21,14 @@ import { joinRisers } from './joinRisers';
 import { splitByTraits } from './locate';
 import type { CountedInput } from './model';
 import { measureLatency } from './latency';
-import { downtime, findRestarts, interruptsInput, isDueToRestart, outlasts } from './restart';
+import {
+  downtime,
+  findRestarts,
+  interruptsInput,
+  isDueToRestart,
+  isRefusedForRestart,
+  outlasts,
+} from './restart';
 import type { SenderDemand } from './senderDemand';
 import { findDemands } from './findDemands';
 import {
@@ -133,7 +140,7 @@ function findTroubles(
     stated: stated.map((cause) => withSlowness(cause, explainedBy(cause), input)),
     symptoms,
     restarts: restarts.filter((restart) => interruptsInput(restart, input)),
-    refusals: findRefused(input).filter(isOutsideRestart),
+    refusals: findRefused(input).filter((each) => !isRefusedForRestart(restarts, each)),
   };
   return { troubles, allDemands, demands };
 }

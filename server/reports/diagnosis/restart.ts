@@ -1,7 +1,9 @@
 /** Restarts of the API server, and what is normal around one. */
 import type { CountedInput, CountedRow, Period, InputSpan, Traffic } from './model';
 import { byTime, lengthOf, quantile, rowsWithin, widened } from './periods';
-import { CALM_BEFORE_MS, REACTION_MS, WARM_UP_MS, WINDOW_MS } from './tuning';
+import { wasServed } from './rows';
+import type { Symptom } from './symptoms';
+import { CALM_BEFORE_MS, REACTION_MS, TIME_SLACK_MS, WARM_UP_MS, WINDOW_MS } from './tuning';
 import type { SenderDemand } from './senderDemand';
 
 export interface Restart {
@@ -99,6 +101,15 @@ export const isDueToRestart = (restarts: readonly Restart[], { since, until }: P
         since <= down.until + REACTION_MS &&
         until <= down.until + WARM_UP_MS,
     );
+
+/** Whether a restart explains refusals. It does not if the server had long been serving these requests. */
+export function isRefusedForRestart(restarts: readonly Restart[], refusals: Symptom): boolean {
+  const { episode, affected } = refusals;
+  const { rows } = affected[0].traffic;
+  const servedAt = rows.findLast((row) => wasServed(row) && row.last < episode.since)?.last ?? 0;
+  const unready = restarts.filter((each) => servedAt <= downtime(each).until + TIME_SLACK_MS);
+  return isDueToRestart(unready, episode);
+}
 
 /**
  * Whether needless work (large and repeated, or a controller's loop) began before each restart or

@@ -90,7 +90,7 @@ export function describeClient(cause: ClientCause, context: CauseContext): Untim
         main.ranked,
         main.count,
         rates,
-        demand.comparedTraffic.length - main.comparedTraffic.length,
+        main.whole.kinds - main.comparedTraffic.length,
       ),
       statusEvidence(demand.mostAdded, main.rows),
       loadEvidence(main, context),
@@ -112,15 +112,15 @@ function hasUnknownObjects({ demand: { mostAdded }, rows, ranked }: MainRequests
 const MAIN_SHARE = 0.8;
 
 /** Such as `40 % of the load then, 70 % with its other requests`. */
-function loadText({ demand, share }: MainRequests, remark = ''): string {
+function loadText({ demand, share, whole }: MainRequests, remark = ''): string {
   const isWholeLog = demand.episode.isFromStart && demand.episode.isToEnd;
   const text = `${shareText(share, 1)} of the load${isWholeLog ? '' : ' then'}${remark}`;
-  if (share >= MAIN_SHARE * demand.share) return text;
-  return `${text}, ${shareText(demand.share, 1)} with its other requests`;
+  if (share >= MAIN_SHARE * whole.share) return text;
+  return `${text}, ${shareText(whole.share, 1)} with its other requests`;
 }
 
 function loadEvidence(main: MainRequests, { diagnosis }: FindingContext): string {
-  const load = `${workText(main.demand.work * diagnosis.workScale)} of the API server's work.${durationEvidence(main)}`;
+  const load = `${workText(main.whole.work * diagnosis.workScale)} of the API server's work.${durationEvidence(main)}`;
   return main.ranked.mayReadSlowly
     ? `Up to ${load} The log shows nobody else waiting, so this client may only be reading slowly.`
     : `About ${load}`;
@@ -134,7 +134,8 @@ function durationEvidence({ demand: { mostAdded }, rows }: MainRequests): string
   const waitShare =
     (mostAdded.waits.queue + mostAdded.waits.sending) / Math.max(1, totalMs(mostAdded.rows));
   const waiting = waitShare > 0 ? `, ${shareText(waitShare, 1)} of it in queues and sending` : '';
-  return ` Each took ${duration(ms)} on average${waiting}.`;
+  const which = rows.every(wasServed) ? 'Each' : 'Those that succeeded';
+  return ` ${which} took ${duration(ms)} on average${waiting}.`;
 }
 
 /** Says which objects a list or a watch covers, such as `all pods`. */
@@ -322,7 +323,8 @@ function describeLists(main: MainRequests, context: CauseContext): DescribedProg
 
   const reads = isWatch ? counted(lists, 'watch', 'watches') : counted(lists, 'list');
   const what = `${reads} ${isWatch ? 'that each start by reading' : 'of'} ${scopeText(ranked)}`;
-  const when = isStartUp ? 'as each of its copies starts' : howOftenText(pages, lists);
+  const tries = lists + main.count - pageCount;
+  const when = isStartUp ? 'as each of its copies starts' : howOftenText(rows, tries);
   const verb = ranked.shape.verb === 'deletecollection' ? 'deletes' : isWatch ? 'reads' : 'lists';
   const inPages = lists < pageCount ? ` in ${counted(pageCount, 'page')}` : '';
   return {

@@ -22,6 +22,8 @@ export interface MainRequests {
   readonly rateBefore: number | undefined;
   /** Their share of all load in the episode, with the controllers' work that the sender triggers. */
   readonly share: number;
+  /** All of the program's demand, without the writes of its rivals for an object. */
+  readonly whole: Pick<SenderDemand, 'work' | 'share'> & { readonly kinds: number };
   /** The line of the report's table for `demand.mostAdded`, with its shape and price. */
   readonly ranked: RankedRow;
   readonly program: RankedProgram;
@@ -39,6 +41,10 @@ export function findMainRequests(demand: SenderDemand, context: FindingContext):
   const triggeredWork = sum(demand.controllerWork.map(extraWork));
   const ownWork =
     ((demand.work - triggeredWork) * workOf(comparedTraffic)) / workOf(demand.comparedTraffic);
+  const { sender } = demand.mostAdded;
+  const rivals = demand.comparedTraffic.filter(({ traffic }) => traffic.sender !== sender);
+  const work = demand.work - workOf(rivals);
+  const kinds = demand.comparedTraffic.length - rivals.length;
   return {
     demand,
     comparedTraffic,
@@ -48,6 +54,7 @@ export function findMainRequests(demand: SenderDemand, context: FindingContext):
     rateBefore:
       top.before === undefined ? undefined : sum(comparedTraffic.map(({ before = 0 }) => before)),
     share: (demand.share * (triggeredWork + ownWork)) / demand.work,
+    whole: { work, share: (demand.share * work) / demand.work, kinds },
     ranked: context.rowOf(demand.mostAdded),
     program: context.programOf(demand.mostAdded),
   };

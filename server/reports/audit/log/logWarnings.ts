@@ -83,7 +83,7 @@ function describeEmpty(query: QueryState | undefined): string {
 const LACKS: Readonly<Partial<Record<LogForm, string>>> = {
   gke: "GKE's log has no query strings and no durations, so selectors, limits, resource versions and times spent are unknown",
   legacy: 'the legacy audit format has no durations, so times spent are unknown',
-  server: "kube-apiserver's own log has no users, so callers are told apart by user agent only",
+  server: "kube-apiserver's own log has no users, so its callers are told apart by user agent only",
 };
 
 /** Sentences without a capital or a full stop, as the command line prints warnings. */
@@ -97,10 +97,12 @@ export function logWarnings(logs: LogReport, nameLog: NameLog, anonymize = false
       nameLog,
     ),
   );
-  const forms = new Set(
-    files.map(({ form, counted: rows }) => (rows?.hasQuery === false ? 'gke' : form)),
-  );
-  const lacks = [...forms].flatMap((form) => LACKS[form] ?? []);
+  const forms = groupBy(files, (file) => (file.counted?.hasQuery === false ? 'gke' : file.form));
+  const lacks = [...forms].flatMap(([form, [first, ...more]]) => {
+    const others = more.length > 0 ? ` and ${counted(more.length, 'more file')}` : '';
+    const names = first && forms.size > 1 ? `${nameLog(first)}${others}: ` : '';
+    return LACKS[form] === undefined ? [] : names + LACKS[form];
+  });
   const doubled = files
     .filter(({ isDoubled }) => isDoubled)
     .slice(0, MAX_NAMED)

@@ -1,5 +1,7 @@
 /** The rises, times and rates that `audit` gives for slowness agree with the log. */
 import { describe, expect, it } from 'vitest';
+import { logCoverageText } from '../../../../server/reports/audit/layOutAudit';
+import { reasonById, stated } from '../../../../server/reports/reasons/findReason';
 import { atRest, auditHabits, START, type Habit } from './traffic';
 
 const END = 600;
@@ -7,6 +9,7 @@ const SHOP = '/api/v1/namespaces/shop';
 const [FROM, TO] = [302, 342];
 
 const reportOn = async (...habits: Habit[]) => (await auditHabits(habits)).report;
+const statedAs = (id: string) => stated(reasonById(id)!);
 const slowOr = (usualMs: number) => (at: number) => (at >= FROM && at < TO ? 3000 : usualMs);
 const writes: Habit = {
   program: 'wren',
@@ -73,4 +76,79 @@ it('ends a freeze no later than its last slow answer', async () => {
   const frozen = (at: number): number => (at >= 320 && at < TO ? 1000 * (TO - at) : 4);
   const { episodes } = await reportOn(...atRest(END, 30, frozen), { ...writes, ms: frozen });
   expect(episodes[0]?.until).toBeCloseTo(START + 1000 * TO, -1);
+});
+
+it("does not count a rival's writes as a program's own", async () => {
+  const fight = { request: `update ${SHOP}/configmaps/state`, from: 200, to: 300 };
+  const { findings, programs } = await reportOn(
+    ...atRest(END),
+    { ...fight, program: 'wren', every: 0.2 },
+    { ...fight, program: 'heron', every: 0.25 },
+  );
+  expect(findings).toMatchObject([{ title: expect.stringMatching(/^wren .* heron$/) as string }]);
+  expect(JSON.stringify(findings)).not.toMatch(/other (requests|kind)/);
+  const work = /About ([\d.]+) s of/.exec(findings[0]?.evidence.join() ?? '')?.[1];
+  expect(Number(work)).toBeCloseTo(programs.find(({ name }) => name === 'wren')?.load ?? NaN, 1);
+});
+
+it('shows no earlier rate for a client that began just before its requests failed', async () => {
+  const creates = { program: 'wren', request: `create ${SHOP}/secrets`, every: 0.25 };
+  const full = { code: 500, stated: statedAs('etcd-full') };
+  const { findings } = await reportOn(
+    ...atRest(END),
+    { ...creates, from: 298, to: 301 },
+    { ...creates, from: 301, to: 330, more: full },
+  );
+  const rates = findings[0]?.trace?.requests[0]?.rates;
+  expect(rates?.before).toBe(0);
+  expect(rates?.during).toBeCloseTo(4, 1);
+});
+
+it('counts rejected lists in the rate, and says that the mean time leaves them out', async () => {
+  const lists = { program: 'heron', request: 'list /api/v1/pods', to: 400, every: 0.5 };
+  const { findings } = await reportOn(
+    ...atRest(END),
+    { ...lists, from: 300, ms: 200 },
+    { ...lists, from: 300.25, ms: 1, more: { code: 429 } },
+  );
+  expect(findings[0]?.title).toBe('heron lists all Pods 4 times a second');
+  expect(findings[0]?.evidence.join()).toMatch(
+    /400 × list pods -A, 4 a second.*Those that succeeded took 200 ms on average/,
+  );
+});
+
+it('says that its count of writes leaves out those that failed', async () => {
+  const report = await reportOn(
+    { ...writes, to: 30 },
+    { ...writes, from: 30, to: 35, more: { code: 409 } },
+  );
+  expect(logCoverageText(report)).toContain('35 requests (30 successful writes, 5 refused)');
+});
+
+describe('refusals soon after the server starts', () => {
+  const start: Habit = {
+    program: 'kube-apiserver',
+    request: 'list /apis/a.example/v1/r#?resourceVersion=0',
+    to: 1,
+    every: 0.025,
+    copies: 40,
+  };
+  const gets = { program: 'wren', request: `get ${SHOP}/secrets/token`, every: 0.5 };
+  const forbidden = { code: 403, stated: statedAs('missing-permission') };
+  const refusedFrom = (from: number) =>
+    reportOn(
+      ...atRest(END),
+      start,
+      { ...gets, to: from },
+      { ...gets, from, to: from + 20, more: forbidden },
+      { ...gets, from: from + 20, to: END },
+    );
+
+  it('are a finding if the server had been serving these requests', async () => {
+    expect((await refusedFrom(25)).findings).toMatchObject([{ kind: 'refused', program: 'wren' }]);
+  });
+
+  it('belong to the start if they begin with it', async () => {
+    expect((await refusedFrom(2)).findings).toEqual([]);
+  });
 });

@@ -192,3 +192,13 @@ it('says where something was skipped, and what a form lacks', async () => {
     expect.stringContaining("GKE's log has no query strings"),
   ]);
 });
+
+it('names the file that has no users, beside one that has them', async () => {
+  const server = write(
+    'server.log',
+    'I0506 10:00:01.500250      11 httplog.go:134] "HTTP" verb="LIST" URI="/api/v1/pods" latency="5ms" userAgent="heron/1.2" audit-ID="c" srcIP="10.0.0.7:5123" resp=200\n',
+  );
+  expect(warnings(await readPaths([write('users.log', a), server]))).toEqual([
+    "server.log: kube-apiserver's own log has no users, so its callers are told apart by user agent only",
+  ]);
+});
