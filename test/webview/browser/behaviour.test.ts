@@ -322,8 +322,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     };
     const focused = () => panel.page.evaluate(() => document.activeElement?.textContent.trim());
     await panel.page.getByText('Estimate for another size').press('Enter');
-    await panel.button('Measure').focus();
-    await panel.page.keyboard.press('Enter');
+    await panel.press('Measure');
     await expect.poll(focused).toBe('Stop measuring');
     measured();
     await expect.poll(focused).toBe('Measure');
@@ -588,7 +587,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       Promise.resolve(text === 'eyJ2' ? data.tokenFacts('') : altered);
     panel.host.notify('inspectToken', { text: 'eyJ2%3D' });
     await says('It was altered.');
-    await panel.button('Repair the token').press('Enter');
+    await panel.press('Repair the token');
     await panel.button('Repair the token').waitFor({ state: 'hidden' });
     await panel.page.keyboard.press('End');
     await panel.page.keyboard.type('x');
@@ -649,7 +648,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     });
     const focused = () =>
       panel.page.evaluate(() => document.activeElement?.getAttribute('aria-label'));
-    await panel.button('Stop cache of pods').focus();
+    await panel.focus('Stop cache of pods');
     panel.host.notify('watchCaches', [data.watchCache({ resource: 'pods' })]);
     await panel.button('Stop cache of nodes').waitFor({ state: 'detached' });
     expect(await focused()).toBe('Stop cache of pods');
@@ -672,7 +671,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     await leave(true);
     expect(await focused()).toBe('resource');
     // A disabled button does not get the focus back.
-    await panel.button('Run').focus();
+    await panel.focus('Run');
     panel.host.notify('status', { state: 'disconnected' });
     await expect.poll(() => panel.button('Run').isDisabled()).toBe(true);
     await leave(true);
@@ -704,11 +703,11 @@ describe.skipIf(noBrowser)('the panel', () => {
       panel.page
         .locator('.labelSelector .combobox-box')
         .evaluate((root) => getComputedStyle(root).outlineStyle);
-    await panel.button('Run').focus();
+    await panel.focus('Run');
     expect(await outline()).toBe('none');
     await panel.textbox('labels').press('Enter');
     expect(await outline()).toBe('solid');
-    await panel.button('Why?').press('Enter');
+    await panel.press('Why?');
     await panel.settled();
     expect(await panel.page.evaluate(() => document.activeElement?.id)).toBe('tab-explain');
   });

@@ -23,7 +23,7 @@ it.skipIf(noBrowser)("starts in the context's namespace, and offers it after a 4
   await panel.run();
   await panel.button('List in shop').waitFor();
   panel.host.list = served.servedList(served.forbidden);
-  await panel.button('List in shop').press('Enter');
+  await panel.press('List in shop');
   await footerSays(panel, 'more available');
   expect(await namespace.inputValue()).toBe('shop');
   expect(panel.faults).toEqual([]);

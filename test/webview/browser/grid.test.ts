@@ -229,7 +229,7 @@ describe.skipIf(noBrowser)('the grid', () => {
     expect([titles.includes('SIZE'), titles.includes('NODE')]).toEqual([false, true]);
     const name = panel.page.getByRole('columnheader', { name: 'NAME', exact: true });
     const before = (await name.boundingBox())!.width;
-    await panel.button('NAME').focus();
+    await panel.focus('NAME');
     await panel.page.keyboard.press('Shift+ArrowRight');
     await expect.poll(async () => (await name.boundingBox())!.width).toBe(Math.round(before) + 16);
     const kept = panel.host.called('keepColumns').at(-1) as { resource: string; choice: object };

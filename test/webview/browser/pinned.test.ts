@@ -85,7 +85,7 @@ describe.skipIf(noBrowser)('a pinned run', () => {
 
   it('goes away with its button, which leaves the focus on Pin', async () => {
     const panel = await pinFirstRun();
-    await panel.button('Unpin').press('Enter');
+    await panel.press('Unpin');
     await panel.page.locator('.pinned-runs').waitFor({ state: 'detached' });
     expect(await panel.page.evaluate(() => document.activeElement?.id)).toBe('pin');
   });

@@ -377,8 +377,7 @@ describe.skipIf(noBrowser)('running a list', () => {
       await panel.run();
       await says('100 rows · more available');
       panel.host.list = data.untilStopped;
-      await panel.button(name).focus();
-      await panel.page.keyboard.press('Enter');
+      await panel.press(name);
       await focusOn('Stop');
       const ends: (() => void)[] = [];
       panel.host.list = (_, emit) =>
@@ -394,8 +393,7 @@ describe.skipIf(noBrowser)('running a list', () => {
       await until(() => ends.length === 1);
       ends[0]?.();
       await says('7 rows · more available');
-      await panel.button(name).focus();
-      await panel.page.keyboard.press('Enter');
+      await panel.press(name);
       await focusOn('Stop');
       await until(() => ends.length === 2);
       ends[1]?.();
@@ -407,8 +405,7 @@ describe.skipIf(noBrowser)('running a list', () => {
       await panel.run();
       await says(gone.sentence);
       panel.host.list = data.untilStopped;
-      await panel.button('Run again').focus();
-      await panel.page.keyboard.press('Enter');
+      await panel.press('Run again');
       await focusOn('Stop');
       await panel.page.keyboard.press('Enter');
       await focusOn('Run');
@@ -416,15 +413,13 @@ describe.skipIf(noBrowser)('running a list', () => {
 
     it('keeps the focus when started from the banner or the empty state', async () => {
       await open(data.untilStopped);
-      await panel.button('List pods').focus();
-      await panel.page.keyboard.press('Enter');
+      await panel.press('List pods');
       await focusOn('Stop');
       await panel.page.keyboard.press('Enter');
       await focusOn('Run');
       panel.host.notify('serverGone', { recovered: false });
       panel.host.notify('serverGone', { recovered: true });
-      await panel.button('Run again').focus();
-      await panel.page.keyboard.press('Enter');
+      await panel.press('Run again');
       await focusOn('Stop');
     });
   });

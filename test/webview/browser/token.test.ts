@@ -97,17 +97,17 @@ describe.skipIf(noBrowser)('the Token tab', () => {
   it('pages, steps back and copies with the keyboard', async () => {
     await open();
     await runAndShow();
-    await panel.button('Next page').press('Enter');
+    await panel.press('Next page');
     await says('starts after web/pod-2, at revision 77. Still valid');
     await says('Token 2 of 2 so far');
-    await panel.button('Earlier token').press('Enter');
+    await panel.press('Earlier token');
     await panel.page.keyboard.press('Enter');
     await says('starts after web/pod-1');
     await says('Token 1 of 2 so far');
     expect(await panel.button('Next page').isDisabled()).toBe(true);
-    await panel.button('Copy token').press('Enter');
+    await panel.press('Copy token');
     await expect.poll(() => panel.host.called('copy')).toMatchObject([{ text: tokenAfter(1) }]);
-    await panel.button('Later token').press('Enter');
+    await panel.press('Later token');
     await says('Page 2 ends here.');
   });
 

@@ -5,6 +5,7 @@ import { buildSync } from 'esbuild';
 import { chromium, type Browser, type Page } from 'playwright-core';
 import { findChromium } from '../../e2e/codeServers.mjs';
 import { requireOrSkip } from '../../support/requireOrSkip';
+import { waitFor } from '../../support/waitFor';
 import { webviewHtml } from '../../../client/panel/html';
 import type { Message } from '../../../server/protocol/panelRpc';
 import * as data from './data';
@@ -81,6 +82,22 @@ export class Panel {
   async unfold(name: 'More' | 'Details'): Promise<void> {
     const button = this.button(name);
     if ((await button.getAttribute('aria-expanded')) !== 'true') await button.click();
+  }
+
+  /** Tries until it works: the library's buttons take the focus only a frame after they are enabled. */
+  async focus(name: string): Promise<void> {
+    const hasFocus = () =>
+      this.button(name).evaluate((button) => {
+        button.focus();
+        return button.matches(':focus');
+      });
+    await waitFor(hasFocus, { what: `the focus on ${name}` });
+  }
+
+  /** Presses a button with the keyboard. */
+  async press(name: string): Promise<void> {
+    await this.focus(name);
+    await this.page.keyboard.press('Enter');
   }
 
   async run(): Promise<void> {
