@@ -1,11 +1,12 @@
 /** What the timelines of an audit report show, and what its programs are ranked by. */
 import { workText } from '../common/text/figures';
 import { thousands } from '../common/text/numbers';
+import { upperFirst } from '../common/text/sentences';
 import type { AuditCounts, AuditEpisode, AuditFinding, AuditProgram, AuditReport } from './audit';
 
 export type AuditMeasure = keyof AuditCounts;
 
-export const MEASURE_TITLES: Readonly<Record<AuditMeasure, string>> = {
+const MEASURE_TITLES: Readonly<Record<AuditMeasure, string>> = {
   load: 'Load',
   requests: 'Requests',
   writes: 'Writes',
@@ -13,6 +14,13 @@ export const MEASURE_TITLES: Readonly<Record<AuditMeasure, string>> = {
   refused: 'Refused',
   unfinished: 'Failed',
 };
+
+/** Only writes that did not fail are counted. A log without any failure may have no statuses at all. */
+export const writeNoun = ({ throttled, refused, unfinished }: AuditCounts): string =>
+  throttled + refused + unfinished > 0 ? 'successful write' : 'write';
+
+export const measureTitle = (measure: AuditMeasure, total?: AuditCounts): string =>
+  measure === 'writes' && total ? `${upperFirst(writeNoun(total))}s` : MEASURE_TITLES[measure];
 
 export const MEASURES = Object.keys(MEASURE_TITLES) as readonly AuditMeasure[];
 

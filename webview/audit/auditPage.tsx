@@ -8,9 +8,9 @@ import {
   chooseCards,
   failuresOf,
   MAX_CARDS,
-  MEASURE_TITLES,
   measureOf,
   MEASURES,
+  measureTitle,
   type AuditMeasure,
 } from '../../server/protocol/auditMeasures';
 import type { AuditAction, AuditPageReport } from '../../server/protocol/auditPage';
@@ -150,7 +150,7 @@ function Content({ report, send }: ContentProps): VNode {
         <RankBy<AuditMeasure | undefined>
           choices={[
             ...(hasFindings ? [{ value: undefined, title: 'Findings' }] : []),
-            ...choices.map((value) => ({ value, title: MEASURE_TITLES[value] })),
+            ...choices.map((value) => ({ value, title: measureTitle(value, total) })),
           ]}
           chosen={putsFindingsFirst ? undefined : measure}
           onChoose={choose}

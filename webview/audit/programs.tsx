@@ -2,7 +2,7 @@
 import type { VNode } from 'preact';
 import { cellText } from '../../server/common/text/escape';
 import type { TracedRequest } from '../../server/protocol/audit';
-import { MEASURE_TITLES, type AuditMeasure } from '../../server/protocol/auditMeasures';
+import { measureTitle, type AuditMeasure } from '../../server/protocol/auditMeasures';
 import type { AuditAction, AuditItem, AuditPageReport } from '../../server/protocol/auditPage';
 import type { Row } from '../../server/protocol/report';
 import { Bar } from '../report/barView';
@@ -30,6 +30,7 @@ interface ProgramsProps {
 export function ProgramTable(props: ProgramsProps): VNode {
   const { report, measure, putsFindingsFirst, marked, colored, send } = props;
   const [table] = report.shown.tables;
+  const title = measureTitle(measure, report.total);
   const valueOf = ({ item }: Row<AuditItem>): number => item?.counts[measure] ?? 0;
   const isMarked = ({ item }: Row<AuditItem>): boolean =>
     marked.some(
@@ -53,7 +54,7 @@ export function ProgramTable(props: ProgramsProps): VNode {
   return (
     <TableView
       table={{ ...table, rows }}
-      rankedColumn={table.columns.findIndex(({ header }) => header === MEASURE_TITLES[measure])}
+      rankedColumn={table.columns.findIndex(({ header }) => header === title)}
       firstRows={[MAX_PROGRAMS, MAX_REQUESTS, MAX_REQUESTS]}
       startsOpen={isMarked}
       isMarked={isMarked}

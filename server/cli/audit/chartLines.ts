@@ -6,7 +6,7 @@ import { duration } from '../../common/text/time';
 import { utcClock, utcDay } from '../../common/text/utcTime';
 import { LINE_WIDTH } from '../../common/text/wrapText';
 import type { AuditEpisode, AuditFinding, AuditReport, AuditTimeline } from '../../protocol/audit';
-import { addBuckets, failuresOf, MEASURE_TITLES, measureOf } from '../../protocol/auditMeasures';
+import { addBuckets, failuresOf, measureOf, measureTitle } from '../../protocol/auditMeasures';
 
 const MAX_CHARTED = 2;
 const MAX_LABEL_WIDTH = 36;
@@ -51,7 +51,7 @@ export function chartLines(
     const measure = measureOf(finding);
     // A finding about the server names kube-apiserver, whose own requests may all have succeeded.
     if (program === undefined || program[measure] === 0) return [];
-    const title = MEASURE_TITLES[measure].toLowerCase();
+    const title = measureTitle(measure, total).toLowerCase();
     const name = elideMiddle(cellText(program.name), MAX_LABEL_WIDTH - title.length);
     return [line(program.buckets[measure], `${name}: ${title}`)];
   });
@@ -61,7 +61,7 @@ export function chartLines(
   return [
     ...(slowest > 0 ? [answers] : []),
     ...failuresOf(audit).map((measure) =>
-      line(addBuckets(programs, measure), MEASURE_TITLES[measure].toLowerCase()),
+      line(addBuckets(programs, measure), measureTitle(measure, total).toLowerCase()),
     ),
     ...(isOneProgram ? [] : [line(addBuckets(programs, 'load'), 'load')]),
     ...[...new Set(ofPrograms)].slice(0, isVerbose ? Infinity : MAX_CHARTED),

@@ -6,7 +6,7 @@ import { indentedJson } from '../../kube/print/json';
 import { findBasis } from '../../reports/explain/basis';
 import type { Estimate, StoredKeys } from '../../reports/cost/estimateModel';
 import type { ErrorAdvice } from '../../protocol/errorAdvice';
-import { paragraphsOf, type ExplainedPaste } from '../../reports/errorLines/explainErrors';
+import { DENIALS, paragraphsOf, type ExplainedPaste } from '../../reports/errorLines/explainErrors';
 import type { ServerFacts } from '../../reports/facts/serverFacts';
 import { explanationText, notesOnSteps } from '../../reports/explain/explanationText';
 import { likelyPath } from '../../reports/serving/model';
@@ -27,15 +27,8 @@ export interface Estimated extends Explained {
 const MAX_QUERY_LINES = 14;
 const MAX_NAME_LENGTH = 47;
 /** With these errors the server read nothing, so the cost of the request is beside the point. */
-const NEVER_SERVED = new Set([
-  'cache-behind',
-  'connection-fails',
-  'missing-permission',
-  'unauthorized',
-  'no-credentials',
-  'node-forbidden',
-  'unknown-resource',
-]);
+const NEVER_SERVED = new Set([...DENIALS, 'cache-behind', 'connection-fails', 'unknown-resource']);
+const IF_SERVED = 'A refused read never reaches storage. If it were served, it would cost this:';
 const VERBOSE_HINT = 'add --verbose';
 
 export function explainOutput(
@@ -51,7 +44,8 @@ export function explainOutput(
     (NEVER_SERVED.has(error.reason) || all.every(({ asked }) => asked?.named)) &&
     plan.cost.kind === 'none' &&
     !plan.verbose;
-  if (all.length > 0 && !isMoot) parts.push(queriesText(all, plan));
+  const lead = paste.isRefused ? `${IF_SERVED}\n` : '';
+  if (all.length > 0 && !isMoot) parts.push(lead + queriesText(all, plan));
   return parts.join('\n');
 }
 
@@ -147,7 +141,7 @@ function factLines({ version, etcdVersion, gates, origins }: ServerFacts): strin
 /** One document, or an array for a query file or a text with several queries. */
 function jsonText(
   estimated: readonly Estimated[],
-  { measured, errors }: ExplainedPaste,
+  { measured, errors, isRefused }: ExplainedPaste,
   { subject }: ExplainPlan,
 ): string {
   const [first] = errors;
@@ -168,7 +162,7 @@ function jsonText(
       ...explanation,
       notes: notesOnSteps(explanation),
       ...(estimate && { estimate }),
-      answer: lead === undefined ? answer : `${lead} ${answer}`,
+      answer: [lead, isRefused && IF_SERVED, answer].filter(Boolean).join(' '),
       ...(cost && { cost }),
       ...(informer && { informer }),
       ...(basis !== '' && { basis }),

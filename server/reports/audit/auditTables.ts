@@ -12,8 +12,9 @@ import type {
 } from '../../protocol/audit';
 import {
   callersOf,
-  MEASURE_TITLES,
   measureText,
+  measureTitle,
+  writeNoun,
   type AuditMeasure,
 } from '../../protocol/auditMeasures';
 import type { AuditItem } from '../../protocol/auditPage';
@@ -66,8 +67,8 @@ const ratesColumn = (audit: AuditReport) =>
 
 const figuresOf = ({ program, row }: Entry): AuditFigures => row ?? program;
 
-const measureColumn = (measure: AuditMeasure) =>
-  numberColumn(MEASURE_TITLES[measure], (entry: Entry) => {
+const measureColumn = (measure: AuditMeasure, total?: AuditCounts) =>
+  numberColumn(measureTitle(measure, total), (entry: Entry) => {
     const value = figuresOf(entry)[measure];
     const format = (): string => measureText(measure, value);
     return measure === 'load' ? estimated(value, format, '') : measured(value, format);
@@ -113,14 +114,14 @@ export interface TerminalLayout {
 
 export const failureTexts = (counts: AuditCounts): string[] =>
   FAILURES.filter((name) => counts[name] > 0).map(
-    (name) => `${thousands(counts[name])} ${MEASURE_TITLES[name].toLowerCase()}`,
+    (name) => `${thousands(counts[name])} ${measureTitle(name).toLowerCase()}`,
   );
 
 export const withRemarks = (text: string, remarks: readonly string[]): string =>
   remarks.length === 0 ? text : `${text} (${remarks.join(', ')})`;
 
-const mostWritten = ({ mostWritten: most }: AuditRow): string[] =>
-  most !== null && most.writes > 1 ? [`${counted(most.writes, 'write')} of ${most.object}`] : [];
+const mostWritten = ({ mostWritten: most, ...row }: AuditRow): string[] =>
+  most && most.writes > 1 ? [`${counted(most.writes, writeNoun(row))} of ${most.object}`] : [];
 
 function ratesRemark(entry: Entry, audit: AuditReport): string[] {
   const rates = ratesOf(entry, audit);
@@ -204,7 +205,7 @@ export function programTable(audit: AuditReport): Table<AuditItem> {
       ...(hasRates ? [ratesColumn(audit)] : []),
       REQUESTS,
       ...(hasSizes ? sizes : []),
-      ...outcomes.map(measureColumn),
+      ...outcomes.map((name) => measureColumn(name, total)),
       TIME,
       ...(hasSizes ? [] : sizes),
     ],

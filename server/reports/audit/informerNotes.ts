@@ -48,6 +48,6 @@ function describeHeld(
     ? `about ${roughBytes(bytes)} of live heap in a Go informer of ${heap.form} objects`
     : 'their size is unknown';
   const objects = `${thousands(keys)} ${shape.resource}`;
-  const note = `${program} probably holds all ${objects} in memory (${size}). A selector or a namespace would hold fewer. Metadata only needs less too; the log does not show whether it asks for that`;
+  const note = `${program} probably holds all ${objects} in memory (${size}). A selector, or a namespace if they have one, would hold fewer. Metadata only needs less too; the log does not show whether it asks for that`;
   return { note, keys, bytes };
 }

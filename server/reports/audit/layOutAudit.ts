@@ -5,7 +5,7 @@ import { asSentence } from '../../common/text/sentences';
 import { duration } from '../../common/text/time';
 import { utcSpan } from '../../common/text/utcTime';
 import type { AuditFinding, AuditReport } from '../../protocol/audit';
-import { chooseCards } from '../../protocol/auditMeasures';
+import { chooseCards, writeNoun } from '../../protocol/auditMeasures';
 import type { AuditPageReport } from '../../protocol/auditPage';
 import type { Card, Finding, HealthCheck, Report } from '../../protocol/report';
 import { isGiven, originText } from '../facts/origin';
@@ -129,7 +129,7 @@ export function findingOf(finding: AuditFinding): Finding {
 /** What the log covers: `690 requests (60 throttled), 2026-03-09 10:00:00 to 11:00:00 UTC`. */
 export function logCoverageText({ total, from, to, totals }: AuditReport): string {
   if (total.requests === 0 && totals !== undefined) return 'Only totals, without counted rows';
-  const writes = total.writes > 0 ? [counted(total.writes, 'successful write')] : [];
+  const writes = total.writes > 0 ? [counted(total.writes, writeNoun(total))] : [];
   const requests = withRemarks(counted(total.requests, 'request'), [
     ...writes,
     ...failureTexts(total),

@@ -14,6 +14,7 @@ import {
   judgeMeasurement,
   limitOf,
   originText,
+  refusedText,
   SLOW_ETCD_MS,
   SLOW_MS,
 } from './judgeMeasurement';
@@ -71,10 +72,11 @@ export function describeMeasurements(
     const [meaning, advice] = isExplained ? ['', ''] : judgeMeasurement(source);
     const left = i === MAX_SHOWN - 1 ? groups.slice(MAX_SHOWN).flat().length : 0;
     const more = left > 0 ? `Not shown: ${counted(left, 'more request')}.` : '';
+    const sentences = [refusedText(source), once(meaning), once(originText(source)), more];
     return {
       source,
       summary: [asSentence(figuresText(source)), othersText(source, others)].join(' ').trim(),
-      meaning: [once(meaning), once(originText(source)), more].filter(Boolean).join(' '),
+      meaning: sentences.filter(Boolean).join(' '),
       advice: once(advice),
     };
   });

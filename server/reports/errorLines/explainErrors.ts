@@ -21,8 +21,8 @@ import type { Fault, StatedReason } from '../reasons/model';
 import { readEntries, readField, unescapeQuotes, type PastedEntry } from './cleanPaste';
 import { describeMeasurements } from './describeMeasurements';
 import { adviseField, informerText, reasonOfUnknownCause, subjectText } from './errorContext';
-import { CHECK_SERVER, HOLD_LESS, judgeOwnTimeout } from './judgeMeasurement';
-import { findApiUri } from './namedRequest';
+import { adviseInformer, CHECK_SERVER, isRefused, judgeOwnTimeout } from './judgeMeasurement';
+import { findApiUri, findRequest } from './namedRequest';
 import { readMeasurements } from './readMeasurements';
 import { summarizeWithTimes } from './summarizeWithTimes';
 
@@ -44,6 +44,9 @@ const MAX_LINES_OF_REASON = 200;
 const SLOW_STEP_MS = 1000;
 /** The advice of these reasons is for the author of a client. */
 const ADVISES_CLIENT: readonly Fault[] = ['client', 'unknown'];
+/** The reasons of 401, and of a read's 403. */
+export const DENIALS = ['unauthorized', 'no-credentials', 'missing-permission', 'node-forbidden'];
+const REFUSALS = new Set([...DENIALS, 'roles-not-loaded', 'flow-control', 'cache-not-ready']);
 const TIMEOUTS = ['server-timeout', 'client-timeout'];
 
 const plainLine = (whole: string): string =>
@@ -76,6 +79,8 @@ export interface ExplainedPaste {
   readonly errors: readonly ExplainedError[];
   /** The first measured request or range, if there is one. */
   readonly request: { readonly text: string; readonly isOwn: boolean } | undefined;
+  /** That request got 401, 403 or 429. If nothing measured one, an error says so. */
+  readonly isRefused?: boolean;
 }
 
 /** Explains all that a text measured or states, and each reason once. */
@@ -105,6 +110,7 @@ export function explainPaste(text: string): ExplainedPaste {
     measured: shown.map(({ summary, meaning, advice }) => ({ summary, meaning, advice })),
     errors,
     request: request && { text: request.text, isOwn: isOwnRequest(request) },
+    isRefused: request ? isRefused(request) : errors.some(({ reason }) => REFUSALS.has(reason)),
   };
 }
 
@@ -194,7 +200,8 @@ function describeError(found: StatedReason, lines: readonly string[], all = line
   const informer = isHarmless ? '' : informerText(lines);
   // An informer's author does not choose its pages.
   const isTooSlow = informer !== '' && (id === 'server-timeout' || id === 'response-cut');
-  const ofInformer = isTooSlow ? `${HOLD_LESS} If small requests fail too, check etcd.` : undefined;
+  const holdLess = adviseInformer(findRequest(lines[0] ?? ''));
+  const ofInformer = isTooSlow ? `${holdLess} If small requests fail too, check etcd.` : undefined;
   const advice = id === 'unsupported-field' ? adviseField(name, all) : ofInformer;
   const [ownLimit, raise] = (TIMEOUTS.includes(id) && judgeOwnTimeout(commonUri(lines))) || [];
   return {

@@ -1,5 +1,6 @@
 /** What the figures of one request show, and what its sender or the operator can do. */
 import { duration } from '../../common/text/time';
+import { findBuiltIn } from '../audit/log/forms/keyRef';
 import { isOwnRequest } from '../audit/log/loggedRequest';
 import {
   askedTimeoutMs,
@@ -24,7 +25,7 @@ type Verdict = readonly [meaning: string, advice: string];
 
 const CHECK_ETCD = "Check etcd's disk, CPU and network, and its log for large reads at that time.";
 const ASK_FOR_LESS = 'Make the client ask for less: a selector, only metadata, or a watch.';
-export const HOLD_LESS = 'Make the informer hold less: one namespace, a selector or only metadata.';
+const HOLD_LESS = 'Make the informer hold less: a selector or only metadata.';
 const SEE_USAGE = '"etcd-list usage" shows what is large.';
 const FIND_CLIENT = `Find the client in the audit log of that time ("etcd-list audit"). ${SEE_USAGE}`;
 const READ_LESS =
@@ -91,6 +92,21 @@ const OUTSIDE_SERVER: readonly Phase[] = [
   'admission',
 ];
 
+/** Suggests a namespace unless the request is known to have one, or to allow none. */
+export function adviseInformer({ objectRef: target }: Partial<Measurement> = {}): string {
+  const isNarrow = target && (target.namespace !== '' || findBuiltIn(target)?.namespaced === false);
+  return isNarrow ? HOLD_LESS : `${HOLD_LESS} If it reads all namespaces, one may be enough.`;
+}
+
+export const isRefused = ({ code = 0 }: Measurement): boolean => [401, 403, 429].includes(code);
+
+/** Admission may refuse a write after a read. So may a kubelet a Pod's log, or a budget an eviction. */
+export function refusedText(one: Measurement): string {
+  if (!isRefused(one) || one.objectRef?.subresource !== '') return '';
+  if (/^(?:get|list|watch)$/.test(one.verb)) return 'It was refused, and never reached storage.';
+  return one.verb === 'deletecollection' ? '' : 'It was refused, so nothing was written.';
+}
+
 export const isLarge = ({ verb, bytes = 0 }: Measurement): boolean =>
   verb !== 'compact' && bytes >= LARGE_BYTES;
 
@@ -143,7 +159,7 @@ export function judgeMeasurement(one: Measurement): Verdict {
         ? NO_VERDICT
         : [
             `client-go logs every list of over 10 s${one.phase ? '; this one ended without an error' : ''}. There are many objects, or the server, the network or the client is slow.`,
-            forClient(one, `${HOLD_LESS} Check the client's CPU limit and rate limit.`),
+            forClient(one, `${adviseInformer(one)} Check the client's CPU limit and rate limit.`),
           ];
     case 'command':
       return (
@@ -234,7 +250,7 @@ function judgeTime(one: Measurement): Verdict {
   if (one.until === 'firstObjects')
     return [
       'The trace ends when the current objects are sent, and the watch goes on. There are many objects, or the server, the network or the client is slow.',
-      forClient(one, `${HOLD_LESS} Check the CPU of the client and of the API server.`),
+      forClient(one, `${adviseInformer(one)} Check the CPU of the client and of the API server.`),
     ];
   if (one.until === 'open' && !isTrace)
     return [

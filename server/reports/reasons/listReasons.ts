@@ -127,7 +127,7 @@ export const LIST_REASONS: readonly Reason[] = [
     ),
     title: () => 'the list is too large to read at once',
     meaning: 'gRPC carries at most 2 GiB, and a client may allow less. Every such read fails.',
-    advice: 'Read smaller pages or one namespace. "etcd-list usage" shows what is large.',
+    advice: 'Read smaller pages or fewer objects. "etcd-list usage" shows what is large.',
   },
   {
     id: 'etcd-access-denied',

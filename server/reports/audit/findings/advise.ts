@@ -92,7 +92,7 @@ function sendLess({ ranked, program }: AdviceInput): AuditAdvice {
 /** Whether a list could be narrowed to a namespace. A Node's Pods and Events may be in any of them. */
 const canUseNamespace = ({ row, request }: RankedRow): boolean =>
   row.shape.scope === 'all' &&
-  !/spec\.nodeName=|involvedObject\./.test(row.shape.fieldSelector) &&
+  !/spec\.nodeName=|metadata\.namespace=|involvedObject\./.test(row.shape.fieldSelector) &&
   request !== undefined &&
   requestedResourceOf(request).namespaced !== false;
 
@@ -309,7 +309,7 @@ export const adviseRelists = ({ name }: RankedProgram): AuditAdvice =>
   advice(`Let ${name} change the CRD less often: each change ends all watches of its objects.`);
 
 export const UNDO_FLOW_CONTROL = advice(
-  'Undo that change of flow control, or give the priority level more seats and queues.',
+  'If that change is the cause, undo it. Or give the priority level more seats and queues.',
 );
 
 /** `isStorm`: the program does not back off. `culprit` names the client whose load is the cause. */
@@ -328,13 +328,13 @@ export function adviseThrottled(
   );
 }
 
-export function adviseRefused(status: number, { row: { shape } }: RankedRow): AuditAdvice {
+export function adviseRefused(status: number, ranked: RankedRow): AuditAdvice {
   const byStatus: Readonly<Record<number, string>> = {
     401: 'If it should have access, renew its credentials. Make it wait between tries.',
-    403: adviseForbidden(shape.verb),
+    403: adviseForbidden(ranked.row.shape.verb, canUseNamespace(ranked)),
     404: 'Stop asking for what does not exist, or wait between tries.',
     409:
-      shape.verb === 'create'
+      ranked.row.shape.verb === 'create'
         ? 'The object already exists, so look it up in an informer before creating it.'
         : 'Read the object again after a conflict, and wait between tries.',
     410: ADVICE.listAgain,
@@ -343,10 +343,10 @@ export function adviseRefused(status: number, { row: { shape } }: RankedRow): Au
 }
 
 /** Admission sees only writes, and refuses them with the same code as authorization. */
-function adviseForbidden(verb: string): string {
-  if (verb === 'list' || verb === 'watch')
+function adviseForbidden(verb: string, spansNamespaces: boolean): string {
+  if ((verb === 'list' || verb === 'watch') && spansNamespaces)
     return 'Check its credentials, and narrow its informer to the namespaces that it may read.';
-  return verb === 'get'
+  return ['get', 'list', 'watch'].includes(verb)
     ? 'Check its credentials and whether it should read this, and make it wait between tries.'
     : "Read the reason in such an event's responseStatus: a quota, an admission policy or a missing permission.";
 }

@@ -25,7 +25,7 @@ import { briefName, briefObjectsText } from './cardWords';
 import { traitNamer } from './describeComparison';
 import { demandText } from './describeDemand';
 import { risersText } from './describeRisers';
-import { changedObject, inWholeMs, keptEpisodes } from './describeTimes';
+import { changedObject, inWholeMs, keptEpisodes, withKnownEnds } from './describeTimes';
 import type { CauseContext, FindingContext } from './findingContext';
 import { findOwnTimeout, ownTimeoutText } from '../../diagnosis/ownTimeout';
 import { countStatuses, statusesText, wordingOf } from './programFinding';
@@ -41,7 +41,7 @@ export function describeEntry(
     severity: kind === 'incident' ? 'error' : causes.length > 0 ? 'warning' : 'note',
     ...(hasTimes ? inWholeMs(worst) : { since: null, until: null }),
     // The last occurrence decides this, and it need not be the worst.
-    isOngoing: hasTimes && episodes.at(-1)?.isToEnd === true,
+    isOngoing: hasTimes && withKnownEnds(episodes.at(-1) ?? worst, context).isToEnd,
     count: episodes.length,
     times: keptEpisodes(episodes),
     effect: effectText(entry, context),
@@ -113,7 +113,7 @@ function causesText(entry: RecurringEntry, context: FindingContext): string {
   const meanwhile = bystander && `meanwhile ${demandText(bystander, context)}`;
   const parts = showsMain ? [causeText({ ...context, cause: main })] : [];
   for (const cause of others) parts.push(`also ${causeText({ ...context, cause })}`);
-  if (write) parts.push(`after a change of ${changedObject(write, context)}`);
+  if (write) parts.push(`${changedObject(write, context)} changed (may be unrelated)`);
   if (meanwhile) parts.push(meanwhile);
   return parts.join('; ');
 }

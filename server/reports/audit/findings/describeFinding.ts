@@ -23,7 +23,7 @@ import { describeClient } from './describeClient';
 import { describeComparison } from './describeComparison';
 import { demandText, largestClientThenText } from './describeDemand';
 import { withRisers } from './describeRisers';
-import { isAfterStart, timeEvidence, timesOf, writeText } from './describeTimes';
+import { changeText, timeEvidence, timesOf } from './describeTimes';
 import { describeVictim } from './describeVictim';
 import type { CauseContext, FindingContext } from './findingContext';
 import { findMainObject, findMainRequests } from './mainRequests';
@@ -176,8 +176,7 @@ function serverFinding(
   const [write] = context.cause.configurationWrites;
   const bystander = context.cause.entry.demand;
   const clues: string[] = [];
-  const when = write && isAfterStart(write, context) ? 'as it began' : 'just before';
-  if (write) clues.push(`${when}, ${writeText(write, context)}`);
+  if (write) clues.push(changeText(write, context));
   // Ordinary work is not accused, but it belongs on the card of an incident that nothing explains.
   if (bystander) clues.push(`meanwhile ${demandText(bystander, context)}`);
   const mayBeLoad = (kind === 'etcd' || kind === 'apiServer') && context.cause.risen.length === 0;

@@ -24,14 +24,20 @@ const MAX_LISTED_CHANGES = 3;
 export const wholeText = ({ isNarrowed }: FindingContext): string =>
   isNarrowed ? 'selected time' : 'log';
 
+/** Traces and errors are logged only during trouble, so alone they do not show where a log begins or ends. */
+export const withKnownEnds = (episode: Episode, { diagnosis }: FindingContext): Episode =>
+  diagnosis.input.traffic.every(({ isSlowOnly }) => isSlowOnly)
+    ? { ...episode, isFromStart: false, isToEnd: false }
+    : episode;
+
 /** Says when, such as `, since 10:00:20 UTC`. A finding's figures are of its worst episode. */
 export function whenText(episode: Episode, context: CauseContext): string {
   const all = context.cause.episodes;
   if (episode.until === 0) return '';
-  const { since, until, isFromStart, isToEnd } = episode;
+  const { since, until, isFromStart, isToEnd } = withKnownEnds(episode, context);
   const time = clockFor(context.times);
   const [from, to] = [time(since), time(until)];
-  const goesOn = !isToEnd && all.at(-1)?.isToEnd === true ? '; the last goes on' : '';
+  const goesOn = !isToEnd && isOngoing(context) ? '; the last goes on' : '';
   const more = all.length > 1 ? ` (the worst of ${counted(all.length, 'episode')}${goesOn})` : '';
   if (isFromStart && isToEnd)
     return `, for the whole ${wholeText(context)} (since ${from} UTC or earlier)`;
@@ -50,25 +56,29 @@ const ALMOST_NONE = 0.01;
 
 const lastEpisode = ({ episodes, episode }: RecurringCause): Episode => episodes.at(-1) ?? episode;
 
-/** Undefined unless the cause is a client, and the log goes on after its last episode. */
+const isOngoing = (context: CauseContext): boolean =>
+  withKnownEnds(lastEpisode(context.cause), context).isToEnd;
+
+/** Undefined unless the cause is a client, and the log shows its requests after its last episode. */
 function findDrop({ cause, times, bucketMs }: CauseContext): Drop | undefined {
   const last = lastEpisode(cause);
   const later = { since: bucketStart(last.until, bucketMs) + bucketMs, until: times?.until ?? 0 };
   if (cause.kind !== 'client' || last.isToEnd || lengthOf(later) < MIN_EPISODE_MS) return undefined;
   const [{ traffic, rate }] = cause.demand.comparedTraffic;
   const after = countOf(rowsWithin(traffic.rows, later, { bucketMs })) / secondsOf(later);
-  return { during: rate, after };
+  return traffic.isSlowOnly ? undefined : { during: rate, after };
 }
 
 /** For a card, such as `since 19:39 UTC, ongoing` or `19:30–19:38 UTC, then 93 % less`. */
 function cardWhen(context: CauseContext): string {
   const { cause, times } = context;
-  const { episode: worst, episodes } = cause;
+  const [worst, count] = [withKnownEnds(cause.episode, context), cause.episodes.length];
   if (worst.until === 0) return '';
   const earlier = worst.isFromStart ? ' or earlier' : '';
   const parts = [worst.isToEnd ? sinceText(worst, times) + earlier : episodeText(worst, times)];
-  if (episodes.length > 1) parts.push(`worst of ${counted(episodes.length, 'episode')}`);
-  parts.push(lastEpisode(cause).isToEnd ? 'ongoing' : endText(findDrop(context)));
+  if (count > 1) parts.push(`worst of ${counted(count, 'episode')}`);
+  if (isOngoing(context)) parts.push('ongoing');
+  else parts.push(lastEpisode(cause).isToEnd ? 'end unknown' : endText(findDrop(context)));
   return parts.join(', ');
 }
 
@@ -108,8 +118,8 @@ export function timesOf(context: CauseContext): FindingTimes {
     when: cardWhen(context),
     since: episodes[0]?.since ?? null,
     until: episodes.at(-1)?.until ?? null,
-    isFromStart: cause.episodes[0]?.isFromStart === true,
-    isOngoing: episodes.length > 0 && lastEpisode(cause).isToEnd,
+    isFromStart: withKnownEnds(cause.episodes[0] ?? cause.episode, context).isFromStart,
+    isOngoing: episodes.length > 0 && isOngoing(context),
     episodes,
     changes: cause.risen.map(({ demand: { mostAdded, comparedTraffic } }) => ({
       caller: programOf(mostAdded).name,
@@ -141,18 +151,20 @@ export function writeText(write: ConfigurationWrite, context: FindingContext): s
   return `${context.programOf(write.traffic).name} ${verb} ${changedObject(write, context)}`;
 }
 
-export const isAfterStart = ({ at }: ConfigurationWrite, { cause }: CauseContext): boolean =>
-  at > cause.episode.since;
+/** Only the time links a change to a cause. Such as `20 s before it began, ann created FlowSchema a (may be unrelated)`. */
+export function changeText(write: ConfigurationWrite, context: CauseContext): string {
+  const ms = context.cause.episode.since - write.at;
+  const when = ms < 1000 ? 'as it began' : `${Math.round(ms / 1000)} s before it began`;
+  return `${when}, ${writeText(write, context)} (may be unrelated)`;
+}
 
 /** Lines of evidence about when a cause occurred, and what changed then. */
 export function timeEvidence(context: CauseContext): string[] {
   const { cause, programOf, rowOf } = context;
   const { episodes, risen, configurationWrites } = cause;
   const time = clockFor(context.times);
-  const lines = configurationWrites.slice(0, MAX_LISTED_CHANGES).map((write) => {
-    const when = isAfterStart(write, context) ? 'as it began' : 'just before it began';
-    return `At ${time(write.at)} UTC, ${when}, ${writeText(write, context)}.`;
-  });
+  const writes = configurationWrites.slice(0, MAX_LISTED_CHANGES);
+  const lines = writes.map((write) => `At ${time(write.at)} UTC, ${changeText(write, context)}.`);
   const others = risen.filter((each) => cause.kind !== 'client' || each.demand !== cause.demand);
   for (const { demand } of others.slice(0, MAX_LISTED_CHANGES)) {
     const [{ traffic, rate, before }] = demand.comparedTraffic;

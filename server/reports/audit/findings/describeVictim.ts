@@ -10,7 +10,7 @@ import { commonestMessage, type Symptom } from '../../diagnosis/symptoms';
 import { advice, adviseRefused, adviseThrottled, UNDO_FLOW_CONTROL } from './advise';
 import { actionText } from './cardWords';
 import { largestClientThenText } from './describeDemand';
-import { changedObject, writeText } from './describeTimes';
+import { changedObject, changeText, writeText } from './describeTimes';
 import type { CauseContext } from './findingContext';
 import { findOwnTimeout, ownTimeoutText } from '../../diagnosis/ownTimeout';
 import {
@@ -94,7 +94,7 @@ function describeThrottled(victims: Victims, context: CauseContext): DescribedPr
 
   const throttled = areSeveral ? 'are throttled' : 'is throttled';
   const figures = [`${counted(symptom.count, 'request')} got 429`];
-  if (write) figures.push(writeText(write, context));
+  if (write) figures.push(changeText(write, context));
   return {
     kind: 'throttled',
     severity: 'error',
@@ -104,7 +104,7 @@ function describeThrottled(victims: Victims, context: CauseContext): DescribedPr
     ],
     figures,
     behavior: `${throttled} in ${countText(victims)}${quoteText(symptom, wordingOf(context))}`,
-    effect: write ? `, just after ${writeText(write, context)}` : '',
+    effect: write ? `, around the time that ${writeText(write, context)}` : '',
     stated: reasonOf(rows),
     evidence: ['They read nothing. The log does not show who shares its priority level.'],
     advice: write ? UNDO_FLOW_CONTROL : adviseThrottled(program, { isStorm, culprit }),

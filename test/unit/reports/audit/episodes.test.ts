@@ -114,7 +114,7 @@ it('names the FlowSchema that starves a client, and does not accuse the client',
   const { findings } = await reportOn(...habits);
   expect(findings).toMatchObject([{ kind: 'throttled', program: 'volumes' }]);
   expect(findings[0]?.summary).toMatch(
-    /^volumes and 1 other are .*just after gitops changed FlowSchema tenants/,
+    /^volumes and 1 other are .*around the time that gitops changed FlowSchema tenants: if that change is the cause/,
   );
   const { report } = await auditHabits(habits, { anonymize: true });
   expect(JSON.stringify(report)).not.toMatch(/tenants|gitops/);

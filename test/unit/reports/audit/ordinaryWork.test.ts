@@ -53,7 +53,7 @@ describe('a change of configuration that makes the server slow', () => {
     const { report } = await auditHabits([...atRest(END, 60, ms), ...changes]);
     return report.findings[0]?.figures;
   };
-  const CREATED = 'flux created ValidatingAdmissionPolicyBinding rules';
+  const CREATED = 'flux created ValidatingAdmissionPolicyBinding rules (may be unrelated)';
   const slow = (second: number): number => (second < 100 || second > 200 ? 4 : 4000);
 
   it.each([101.5, 104])('is named at second %d, though a few were slow before', async (at) => {
@@ -63,7 +63,7 @@ describe('a change of configuration that makes the server slow', () => {
   });
 
   it('is named if it came nearly a minute before', async () => {
-    expect(await figuresWith(slow, 43)).toContain(`just before, ${CREATED}`);
+    expect(await figuresWith(slow, 43)).toContain(`57 s before it began, ${CREATED}`);
   });
 });
 

@@ -103,7 +103,9 @@ it('advises a look at a change that came just before an incident that it can onl
   const change = habit('gitops', `create ${bindings}/keys`, { from: 298, to: 299 });
   const { findings, episodes } = await reportOn(...cluster(during(3000, INCIDENT)), change);
   expect(findings[0]?.nextStep).toMatch(/^Review that change first/);
-  expect(episodes[0]?.cause).toContain('after a change of ValidatingAdmissionPolicyBinding keys');
+  expect(episodes[0]?.cause).toContain(
+    'ValidatingAdmissionPolicyBinding keys changed (may be unrelated)',
+  );
 });
 
 it('keeps a full etcd apart from ten slow minutes around it', async () => {

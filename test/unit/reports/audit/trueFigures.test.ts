@@ -62,8 +62,10 @@ it('names the last change of configuration on the card and in the timeline', asy
     create('admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/sealer', FROM - 20),
   );
   const changed = 'MutatingWebhookConfiguration sealer';
-  expect(findings[0]?.figures).toContain(`just before, flux created ${changed}`);
-  expect(episodes[0]?.cause).toContain(`after a change of ${changed}`);
+  expect(findings[0]?.figures).toContain(
+    `20 s before it began, flux created ${changed} (may be unrelated)`,
+  );
+  expect(episodes[0]?.cause).toContain(`${changed} changed (may be unrelated)`);
 });
 
 it('compares slow requests with their own usual time', async () => {

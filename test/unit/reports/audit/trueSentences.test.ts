@@ -1,5 +1,6 @@
 /** What `audit` says about failures agrees with what the log states. */
 import { describe, expect, it } from 'vitest';
+import { programTable } from '../../../../server/reports/audit/auditTables';
 import { atRest, auditHabits, START, type Habit } from './traffic';
 
 const END = 600;
@@ -189,4 +190,53 @@ it('does not count lists of over a second as slow, when it says who suffered', a
   expect(findings[0]?.contrast?.text).toMatch(
     /^requests from heron suffered: 20 of 20 were slow, and none of the \d+ others$/,
   );
+});
+
+describe('a file of only traces', () => {
+  const slow = { request: `get ${SHOP}/services/web`, program: 'wren', every: 1, ms: 4000 };
+  const traces = { ...slow, more: { slowLog: 'trace', code: undefined } } as const;
+
+  it('does not show that its only incident began earlier or goes on', async () => {
+    const { findings, episodes, headline } = (await auditHabits([{ ...traces, to: 40 }])).report;
+    expect(findings).toMatchObject([
+      { when: '10:00:00–10:00:39 UTC, end unknown', isFromStart: false, isOngoing: false },
+    ]);
+    expect(episodes).toMatchObject([{ isOngoing: false }]);
+    expect(headline).toContain('from 10:00:00 to 10:00:39 UTC');
+  });
+
+  it('differs from a log that has fast requests too', async () => {
+    const { findings } = await reportOn({ ...slow, from: END - 40, to: END });
+    expect(findings[0]?.when).toBe('since 10:09:20 UTC, ongoing');
+  });
+});
+
+describe('a count of writes', () => {
+  const updates = { program: 'wren', request: `update ${SHOP}/secrets/key`, to: 60, every: 2 };
+  const tableOf = async (...habits: Habit[]) =>
+    JSON.stringify(programTable((await auditHabits(habits)).report));
+
+  it('says that it leaves out those that failed', async () => {
+    const table = await tableOf(updates, { ...updates, from: 1, every: 6, more: { code: 409 } });
+    expect(table).toContain('"Successful writes"');
+    expect(table).toContain('30 successful writes of shop/key');
+  });
+
+  it('does not claim success if the log has no statuses', async () => {
+    const table = await tableOf({ ...updates, more: { slowLog: 'trace', code: undefined } });
+    expect(table).toContain('30 writes of shop/key');
+    expect(table).not.toMatch(/successful/i);
+  });
+});
+
+it.each([
+  ['/api/v1/secrets', true],
+  [`${SHOP}/secrets`, false],
+  ['/api/v1/secrets?fieldSelector=metadata.namespace%3Dshop', false],
+  ['/api/v1/nodes', false],
+])('advises fewer namespaces after 403 for %s: %s', async (path, isAdvised) => {
+  const lists = { program: 'heron', request: `list ${path}`, to: END, every: 0.5 };
+  const { findings } = await reportOn({ ...lists, more: { code: 403 } });
+  expect(findings[0]?.nextStep).toMatch(/^Check its credentials/);
+  expect(findings[0]?.nextStep.includes('namespaces')).toBe(isAdvised);
 });

@@ -412,3 +412,53 @@ it("does not blame other members for a write whose time went into etcd's own dat
   const logged = JSON.stringify({ msg: 'trace[5] transaction', duration: '400ms', steps });
   expect(answer(logged)).toContain("390 ms went into storing the value in this member's database");
 });
+
+describe('a refused request', () => {
+  const WOULD = 'If it were served, it would cost this:';
+  const logged = (code: number, verb = 'LIST', path = 'secrets'): string =>
+    `${KLOG} httplog.go:134] "HTTP" verb="${verb}" URI="/api/v1/namespaces/marsh/${path}" latency="2ms" userAgent="heron/2.1" resp=${code}`;
+  const explain = async (input: string, ...flags: string[]): Promise<string> =>
+    (await runCommand(['explain', ...flags, '-'], { input })).stdout.replace(/\s+/g, ' ');
+
+  it.each([401, 403, 429])('never reached storage with %d', async (code) => {
+    const printed = await explain(logged(code));
+    expect(printed).toContain(`got status ${code}. It was refused, and never reached storage.`);
+    expect(printed).toContain(`${WOULD} Kubernetes`);
+  });
+
+  it.each(['--verbose', '--keys=900', '--output=json'])(
+    'has no real cost with %s',
+    async (flag) => {
+      expect(await explain(logged(429), flag)).toContain(WOULD);
+      expect(await explain(logged(200), flag)).not.toMatch(/refused read|It was refused/);
+    },
+  );
+
+  it("has no real cost if only the client's error states it", async () => {
+    const error = 'Error from server (TooManyRequests): Too many requests, please try again later.';
+    expect(await explain(`$ kubectl get secrets -n marsh\n${error}`)).toContain(WOULD);
+  });
+
+  it.each([
+    ['PUT', 'secrets/key'],
+    ['GET', 'pods/web/log'],
+    ['DELETE', 'secrets'],
+  ])('may have reached storage if it is %s %s', (verb, path) => {
+    expect(answer(logged(403, verb, path))).toMatch(/got status 403(?!.*never reached)/);
+  });
+});
+
+it.each([
+  ['secrets', true],
+  ['namespaces/marsh/secrets', false],
+  ['nodes', false],
+])('advises one namespace to an informer of %s: %s', (path, isAdvised) => {
+  const texts = [
+    `${KLOG} trace.go:236] Trace[7]: "WatchList" url:/api/v1/${path},verb:WATCH (04-Mar-2026 08:00:00.000) (total time: 7000ms):`,
+    `${KLOG} reflector.go:9] failed to list *v1.Secret: Get "https://10.0.0.1/api/v1/${path}?limit=500": the server was unable to return a response in the time allotted`,
+  ];
+  for (const text of texts) {
+    const advice = /Make the informer hold less.*/.exec(answer(text))?.[0];
+    expect(advice?.includes('namespace')).toBe(isAdvised);
+  }
+});
