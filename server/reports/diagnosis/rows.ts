@@ -14,7 +14,7 @@ export const hasFailed = ({ outcome }: CountedRow): boolean =>
   outcome === 'failed' || outcome === 'lost';
 
 /** The fault is in the server or in something that it calls, so the senders are victims. */
-export function blamesServer({ stated }: CountedRow): boolean {
+export function blamesServer({ stated }: Pick<CountedRow, 'stated'>): boolean {
   const fault = stated?.reason.fault;
   return fault !== undefined && fault !== 'client' && fault !== 'flowControl';
 }

@@ -21,7 +21,7 @@ import {
   wasServed,
   withOutcome,
 } from './rows';
-import { findSymptoms, latePart, type Symptom } from './symptoms';
+import { findSymptoms, latePart, type Affected, type Symptom } from './symptoms';
 import {
   AFFECTED,
   FREQUENT_LINES,
@@ -142,13 +142,13 @@ function linesOfOwnTimeouts(input: CountedInput, symptoms: EpisodeIndex<Symptom>
       const limitMs = findOwnTimeout([own]);
       if (limitMs === undefined) return [];
       const episode = episodeOf(own.rows, input);
-      // A short timeout also runs out on a healthy etcd, so only others' late failures count then.
-      const showsWait = (rows: readonly CountedRow[]): boolean =>
-        limitMs >= OBJECTIVE_MS.object || rows.some(failedLate);
+      // A short timeout also runs out on a healthy etcd, so only others that wait for etcd count then.
+      const showsWait = ({ traffic, rows }: Affected): boolean =>
+        limitMs >= OBJECTIVE_MS.object || (traffic.needsEtcd && rows.some(failedLate));
       const othersWaits = symptoms
         .during(episode)
         .flatMap(({ affected }) => affected)
-        .filter(({ traffic, rows }) => traffic.sender !== own.traffic.sender && showsWait(rows))
+        .filter((each) => each.traffic.sender !== own.traffic.sender && showsWait(each))
         .map(({ rows }) => widened(episodeOf(rows, input), 0, meanMs(rows) || 0));
       return rowsWithin(lines, widened(episode, limitMs + WINDOW_MS), input).filter(
         ({ first: since, last: until }) =>

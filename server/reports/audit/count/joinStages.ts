@@ -1,4 +1,5 @@
 /** Joins the events of a request's stages, in any order and from any number of files. */
+import { blamesServer } from '../../diagnosis/rows';
 import type { LoggedLine, LoggedRequest } from '../log/loggedRequest';
 import { copied } from './keep';
 import { SeenIds } from './seenIds';
@@ -10,7 +11,7 @@ export interface JoinedRequests {
   unanswered(request: LoggedRequest): void;
   /** Called once for each watch that ended, after `answered`. */
   watchEnded(request: LoggedRequest): void;
-  /** Gets the reason of a trace whose request is counted already. */
+  /** Gets the reason of a trace whose request is counted without it. */
   addLine(line: LoggedLine): void;
 }
 
@@ -71,7 +72,8 @@ export class StageJoiner {
 
   /** An HTTP line states no reason, and an audit event names no validating webhook. */
   private withTrace(request: LoggedRequest): LoggedRequest {
-    const stated = sureReasonOf(this.traces.get(request.id));
+    const trace = this.traces.get(request.id);
+    const stated = sureReasonOf(trace);
     this.traces.delete(request.id);
     if (stated === undefined) return request;
     const { stated: own, code = 200 } = request;
@@ -79,13 +81,18 @@ export class StageJoiner {
     const saysMore = own
       ? own.reason === stated.reason && own.name === ''
       : code < 400 || stated.reason.step === undefined;
+    if (!saysMore) this.addAsLine(trace);
     return saysMore ? { ...request, stated } : request;
+  }
+
+  private addAsLine(trace: LoggedRequest | undefined): void {
+    const line = { stated: sureReasonOf(trace), at: trace?.receivedAt ?? 0 };
+    if (blamesServer(line)) this.joined.addLine(line);
   }
 
   private keepTrace(trace: LoggedRequest): void {
     if (this.seen.has(trace.id)) {
-      const stated = sureReasonOf(trace);
-      if (stated?.reason.step) this.joined.addLine({ stated, at: trace.receivedAt ?? 0 });
+      this.addAsLine(trace);
       return;
     }
     const copy = { ...detached(trace), stage: trace.stage };

@@ -39,6 +39,17 @@ describe('lines about an exceeded deadline', () => {
     expect(JSON.stringify(findings)).toContain(`wren reaches its own timeout of ${text}`);
   });
 
+  it.each([
+    'list /apis/metrics.k8s.io/v1beta1/pods?timeout=5s',
+    'list /api/v1/pods?resourceVersion=0&timeout=5s',
+  ])('do not blame etcd for %s, which never reaches it', async (request) => {
+    const gets = failing('wren', `get ${YARD}/services/web?timeout=40ms`, 41);
+    const events = [...gets, ...failing('heron', request, 5001)];
+    const { findings } = await reportOn(events, gets);
+    expect(findings).toEqual((await reportOn(events)).findings);
+    expect(JSON.stringify(findings)).toContain('wren reaches its own timeout of 40 ms');
+  });
+
   it('blame etcd if several clients wait for seconds', async () => {
     const gets = ['wren', 'heron'].flatMap((program) =>
       failing(program, `get ${YARD}/services/web?timeout=5s`, 5001),
@@ -80,8 +91,27 @@ describe('traces that name a slow webhook', () => {
     const failed = writes.map((each) => ({ ...each, code, stated: own }));
     const { findings } = await reportOn(failed);
     expect(findings).not.toEqual([]);
-    expect((await reportOn([...traces, ...failed])).findings).toEqual(findings);
+    const withTraces = (await reportOn([...traces, ...failed])).findings;
+    expect(withTraces.filter(({ kind }) => kind !== 'webhook')).toMatchObject(
+      findings.map(({ title, summary, basis, figures }) => ({ title, summary, basis, figures })),
+    );
   });
+
+  it.each([403, 500, 504])('name it in either order if the writes get %i', async (code) => {
+    const failed = writes.map((each) => ({ ...each, code }));
+    const { findings } = await reportOn([...traces, ...failed]);
+    expect(findings.map(({ title }) => title)).toContainEqual(expect.stringContaining('gate.test'));
+    expect((await reportOn([...failed, ...traces])).findings).toEqual(findings);
+  });
+});
+
+it("names the error of a trace's step in either order", async () => {
+  const writes = failing('wren', `update ${YARD}/secrets/key`, 3000);
+  const stated = reasonOfLine('etcdserver: request timed out');
+  const traces = writes.map((each): LoggedRequest => ({ ...each, slowLog: 'trace', stated }));
+  const expected = [{ basis: 'stated', title: 'Requests to etcd time out' }];
+  expect((await reportOn([...traces, ...writes])).findings).toMatchObject(expected);
+  expect((await reportOn([...writes, ...traces])).findings).toMatchObject(expected);
 });
 
 it('does not blame the watch cache for gets that happen to take 3 s', async () => {
