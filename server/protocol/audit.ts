@@ -158,7 +158,7 @@ export interface TracedRequest {
 export interface AuditCounts {
   /** All requests, whatever their verb and outcome. */
   readonly requests: number;
-  /** Only the writes that succeeded. */
+  /** Writes that are not known to have failed. Without statuses in the log, that may be all. */
   readonly writes: number;
   /** Requests answered with 429. */
   readonly throttled: number;

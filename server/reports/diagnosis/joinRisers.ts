@@ -3,7 +3,7 @@ import type { Trait } from './contrast';
 import { EpisodeIndex } from './episodeIndex';
 import { spanning } from './episodes';
 import { groupsOf } from './groups';
-import type { Traffic } from './model';
+import type { Sender, Traffic } from './model';
 import { lengthOf } from './periods';
 import { isHalfOrMore, isMost } from './rows';
 import type { SenderDemand } from './senderDemand';
@@ -25,8 +25,10 @@ const isRise = (entry: Entry): entry is Burst =>
   !entry.demand.sender.isKubernetes &&
   hasRisen(entry.demand);
 
-const countPrograms = (bursts: readonly Burst[]): number =>
-  new Set(bursts.map(({ demand }) => demand.sender)).size;
+/** Not `demand.sender`: of rivals for one object, that is the busiest, whoever rose. */
+const programOf = ({ demand }: Burst): Sender => demand.mostAdded.sender;
+
+const countPrograms = (bursts: readonly Burst[]): number => new Set(bursts.map(programOf)).size;
 
 /**
  * Replaces the bursts of programs that rose together by one entry, in the place of the first. Drops
@@ -45,7 +47,7 @@ export function joinRisers(entries: readonly Entry[], traffic: readonly Traffic[
     const { bursts, shared } = findRelated(entry, near, traffic);
     for (const burst of [entry, ...bursts]) handled.add(burst);
     if (bursts.length === 0) return alone;
-    const demands = groupsOf(bursts, ({ demand }) => demand.sender).map(([one]) => one.demand);
+    const demands = groupsOf(bursts, programOf).map(([one]) => one.demand);
     const episode = spanning(bursts.map((each) => each.episode));
     return { ...entry, episode, risers: { demands, shared } };
   });
@@ -80,7 +82,7 @@ function findRelated(
     const bursts = near.filter(({ demand }) => hasValue(demand.mostAdded));
     if (!value || !areEnough(first, bursts)) continue;
     // Behind a load balancer, all programs have the same address.
-    const risen = new Set(bursts.map(({ demand }) => demand.sender));
+    const risen = new Set(bursts.map(programOf));
     const others = traffic.filter(({ sender, traits }) => traits?.[kind] && !risen.has(sender));
     if (!isMost(others.filter(hasValue).length, others.length))
       return { bursts, shared: { kind, values: [value] } };

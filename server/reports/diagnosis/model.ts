@@ -76,7 +76,7 @@ export type TrafficKind =
   | 'other'
   | 'healthCheck';
 
-/** Total milliseconds in flow control's queue, sending the response, etcd and webhooks; 0 if unknown. */
+/** Total milliseconds in flow control's queue, sending, etcd and webhooks, without 429s; 0 if unknown. */
 export type Waits = Readonly<Record<'queue' | 'sending' | 'etcd' | 'webhook', number>>;
 
 /** The estimated cost of one list in milliseconds, independent of its measured time. */

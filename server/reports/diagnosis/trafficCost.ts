@@ -42,8 +42,9 @@ export function estimateTrafficCost(
   // Sending is not work, unless others are throttled: a list keeps its seats while it sends.
   const holdsSeats = span.throttled.some((period) => rowsWithin(rows, period, span).length > 0);
   const waitedMs = waits.queue + (holdsSeats ? 0 : waits.sending);
+  const admittedMs = totalMs(rows.filter(({ outcome }) => outcome !== 'throttled'));
   // The share of the measured time in which the server worked for these requests.
-  const workShare = waitedMs === 0 ? 1 : Math.max(0, 1 - waitedMs / Math.max(1, totalMs(rows)));
+  const workShare = waitedMs === 0 ? 1 : Math.max(0, 1 - waitedMs / Math.max(1, admittedMs));
   const eachMs = isOurs ? 0 : costMs(traffic, latency, workShare, span);
   // A list that was refused or failed at once read nothing. A lost narrow list only waited.
   const didWork = (row: CountedRow): boolean =>

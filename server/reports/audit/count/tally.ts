@@ -253,7 +253,7 @@ export class RequestTally implements JoinedRequests {
     this.kept.add(request, sender, row, shaped.namespace, added);
     row.weight += count * weightOf(shaped.shape, outcome, ms);
     if (message !== undefined) row.addMessage(message, count);
-    if (latencies !== undefined && ms !== undefined) {
+    if (latencies !== undefined && ms !== undefined && outcome !== 'throttled') {
       row.waits.queue += latencies.queue ?? 0;
       row.waits.sending += latencies.write ?? 0;
       row.waits.etcd += latencies.etcd ?? 0;

@@ -98,8 +98,8 @@ export function harmFigure(
 ): string | undefined {
   for (const kind of HARMS) {
     const rows = symptoms
-      .filter((symptom) => symptom.kind === kind)
-      .flatMap(({ affected }) => affected.filter(({ traffic }) => traffic.sender !== demand.sender))
+      .flatMap((symptom) => (symptom.kind === kind ? symptom.affected : []))
+      .filter(({ traffic }) => traffic.sender !== demand.mostAdded.sender)
       .flatMap((each) => each.rows);
     if (rows.length === 0) continue;
     // The card has the client's time, and the chart marks that of the harm, which may begin later.

@@ -126,14 +126,18 @@ function loadEvidence(main: MainRequests, { diagnosis }: FindingContext): string
     : `About ${load}`;
 }
 
-function durationEvidence({ demand: { mostAdded }, rows }: MainRequests): string {
-  if (mostAdded.kind === 'list' && rows.every(({ timed }) => timed === 0))
+function durationEvidence({ demand, rows }: MainRequests): string {
+  const [{ traffic, rows: during }] = demand.comparedTraffic;
+  if (traffic.kind === 'list' && rows.every(({ timed }) => timed === 0))
     return ' The log has no duration for it, so this is a rough estimate.';
   const ms = meanMs(rows.filter(wasServed));
   if (Number.isNaN(ms)) return '';
-  const waitShare =
-    (mostAdded.waits.queue + mostAdded.waits.sending) / Math.max(1, totalMs(mostAdded.rows));
-  const waiting = waitShare > 0 ? `, ${shareText(waitShare, 1)} of it in queues and sending` : '';
+  const waitedMs = traffic.waits.queue + traffic.waits.sending;
+  const servedMs = totalMs(during.filter(wasServed));
+  // The waits also cover failed requests and other times, so give a share only if those add little.
+  const otherMs = totalMs(traffic.rows.filter(({ outcome }) => outcome !== 'throttled')) - servedMs;
+  const isKnown = waitedMs > 0 && otherMs < (1 - NEARLY_ALL) * waitedMs;
+  const waiting = isKnown ? `, ${shareText(waitedMs, servedMs)} of it in queues and sending` : '';
   const which = rows.every(wasServed) ? 'Each' : 'Those that succeeded';
   return ` ${which} took ${duration(ms)} on average${waiting}.`;
 }
@@ -158,12 +162,13 @@ const countErrors = (rows: readonly CountedRow[]): Total<number>[] =>
   countStatuses(withOutcome(rows, 'throttled', 'refused', 'failed'));
 
 /** Adds the rejected lists to those that ran, such as `40 lists, and 40 more got 429`. */
-function listsFigure({ rows, rateBefore }: MainRequests, lists: string): string {
+function listsFigure({ rows, rateBefore, ranked }: MainRequests, lists: string): string {
   const errors = countErrors(rows);
   if (errors[0] === undefined) return lists + beforeText(rateBefore);
-  const count = thousands(sum(errors.map(([, each]) => each)));
+  const count = sum(errors.map(([, each]) => each));
+  const more = ranked.shape.isContinued ? counted(count, 'more page') : `${thousands(count)} more`;
   const result = errors.length === 1 ? `got ${errors[0][0]}` : 'failed';
-  return `${lists}${beforeText(rateBefore)}, and ${count} more ${result}`;
+  return `${lists}${beforeText(rateBefore)}, and ${more} ${result}`;
 }
 
 /** Counts all requests, such as `80 writes (none before), of which 40 got 409`. */
@@ -311,7 +316,7 @@ function describeLists(main: MainRequests, context: CauseContext): DescribedProg
   const { demand, rows, ranked, program } = main;
   const pages = withOutcome(rows, 'served', 'lost');
   const pageCount = countOf(pages);
-  // A walk through several pages is one list.
+  // A walk through several pages is one list, however many of its later pages are rejected.
   const { repeats, processed } = ranked;
   const lists = Math.max(1, Math.round((pageCount * repeats) / Math.max(1, processed)));
   const isWatch = ranked.shape.verb === 'watch';
@@ -323,7 +328,7 @@ function describeLists(main: MainRequests, context: CauseContext): DescribedProg
 
   const reads = isWatch ? counted(lists, 'watch', 'watches') : counted(lists, 'list');
   const what = `${reads} ${isWatch ? 'that each start by reading' : 'of'} ${scopeText(ranked)}`;
-  const tries = lists + main.count - pageCount;
+  const tries = ranked.shape.isContinued ? lists : lists + main.count - pageCount;
   const when = isStartUp ? 'as each of its copies starts' : howOftenText(rows, tries);
   const verb = ranked.shape.verb === 'deletecollection' ? 'deletes' : isWatch ? 'reads' : 'lists';
   const inPages = lists < pageCount ? ` in ${counted(pageCount, 'page')}` : '';

@@ -119,12 +119,63 @@ it('counts rejected lists in the rate, and says that the mean time leaves them o
   );
 });
 
+it('does not count a rejected page as another list', async () => {
+  const pages = Array.from({ length: 10 }, (_, i): Habit => {
+    const request = `list /api/v1/pods?limit=500${i > 0 ? `&continue=eyJ${i}` : ''}`;
+    return { program: 'heron', request, from: 200 + i / 2, to: 500, every: 10, ms: 300 };
+  });
+  const rejected = pages
+    .slice(1)
+    .map((page) => ({ ...page, from: page.from! - 0.1, ms: 1, more: { code: 429 } }));
+  const [finding] = (await reportOn(...atRest(END), ...pages, ...rejected)).findings;
+  expect(finding?.title).toBe('heron lists all Pods every 10 s');
+  expect(finding?.figures[0]).toMatch(/^30 lists .*, and 270 more pages got 429$/);
+});
+
+describe('the share of time in queues', () => {
+  const lists = { program: 'heron', request: 'list /api/v1/pods', from: 300, to: 400, every: 1 };
+  const queued = (queue: number) => ({ latencies: { queue, write: 0, etcd: 0, serialize: 0 } });
+  const served = { ...lists, ms: 800, more: queued(200) };
+  const evidenceBeside = async (code: number) => {
+    const more = { code, ...queued(14_990) };
+    const others = { ...lists, from: 300.25, every: 12, ms: 15_000, more };
+    return (await reportOn(...atRest(END), served, others)).findings[0]?.evidence.join();
+  };
+
+  it('leaves out rejected requests, and so does the estimate of the work', async () => {
+    expect(await evidenceBeside(429)).toContain(
+      "About 60.0 s of the API server's work. Those that succeeded took 800 ms on average, 25 % of it in queues",
+    );
+  });
+
+  it('is not given if failed requests may account for it', async () => {
+    expect(await evidenceBeside(504)).toContain('Those that succeeded took 800 ms on average.');
+  });
+});
+
+it('does not take a program that reads and fights over an object for two programs', async () => {
+  const state = `${SHOP}/configmaps/state`;
+  const heron = { program: 'heron', from: 200, to: 300, every: 0.1 };
+  const { findings } = await reportOn(
+    ...atRest(END),
+    { program: 'wren', request: `update ${state}`, to: END, every: 0.5 },
+    { ...heron, request: `update ${state}` },
+    { ...heron, request: `get ${state}` },
+  );
+  expect(findings[0]?.title).toBe('heron updates ConfigMap shop/state in turn with wren');
+});
+
 it('says that its count of writes leaves out those that failed', async () => {
   const report = await reportOn(
     { ...writes, to: 30 },
     { ...writes, from: 30, to: 35, more: { code: 409 } },
   );
   expect(logCoverageText(report)).toContain('35 requests (30 successful writes, 5 refused)');
+});
+
+it('does not call writes successful if the log has no statuses', async () => {
+  const report = await reportOn({ ...writes, to: 30, more: { code: undefined } });
+  expect(logCoverageText(report)).toContain('30 requests (30 writes)');
 });
 
 describe('refusals soon after the server starts', () => {
