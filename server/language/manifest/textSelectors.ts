@@ -8,6 +8,7 @@ import {
   commandSelectors,
   type CommandSelector,
   findUnquotedSelector,
+  innerScript,
   kubectlIndex,
   type UnquotedSelector,
 } from '../shell/kubectlSelectors';
@@ -212,6 +213,12 @@ function visitScript(tree: YamlTree, node: Scalar, { visit, notChecked, pasted }
   const read = commands.map((words) => words.map(mark));
   for (const found of read.flatMap(commandSelectors)) {
     if (found.isCertain) visit(locateSelector(found, mapped));
+  }
+  for (const inner of read.flatMap((words) => innerScript(words) ?? [])) {
+    const toDocument = (part: Span): Span => mapped.toDocument(inner.toDocument(part));
+    const shell = { text: inner.text, encoding: undefined, toDocument };
+    for (const found of parseScript(inner.text).commands.flatMap(commandSelectors))
+      if (found.isCertain) visit(locateSelector(found, shell));
   }
   const inKubectl = read.flatMap((words) => {
     const at = kubectlIndex(words);

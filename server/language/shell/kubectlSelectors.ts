@@ -66,6 +66,17 @@ export function kubectlIndex(words: readonly ShellWord[]): number {
   return at < 0 || isMentionOnly(words.slice(0, at)) ? -1 : at;
 }
 
+/** The script of `sh -c SCRIPT`, unless a variable or a placeholder may change it. */
+export function innerScript(words: readonly ShellWord[]): MappedText | undefined {
+  const at = words.findIndex(({ text }) => /(?:^|\/)(?:ba|da|z)?sh$/.test(text.text));
+  const [flags, script] = words.slice(at + 1);
+  if (at < 0 || !script?.isCertain || !/^-[eluvx]*c[eluvx]*$/.test(flags?.text.text ?? '')) return;
+  const before = words.slice(0, at);
+  const { text } = script.text;
+  const mayChange = placeholderTest(before)(text) || mayChangeLater(before)(text);
+  return mayChange || isMentionOnly(before) ? undefined : script.text;
+}
+
 /** The selectors of the first kubectl command. Empty if kubectl is only mentioned. */
 export function commandSelectors(words: readonly ShellWord[]): CommandSelector[] {
   const at = kubectlIndex(words);

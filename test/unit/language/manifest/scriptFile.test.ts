@@ -64,6 +64,38 @@ describe('a shell script', () => {
   });
 });
 
+describe('the script of sh -c', () => {
+  it.each([
+    `bash -c "${BROKEN}"`,
+    `sudo /bin/sh -ec "cd /; ${BROKEN} | wc -l"`,
+    `sh -c 'kubectl get pods -l "app in (oven"' sh kitchen`,
+  ])('is checked in a script, a Makefile and a CI step: %s', (command) => {
+    expect(found('bake.sh', `set -e\n${command}\n`)).toEqual(['2 label-selector']);
+    expect(found('Makefile', `pods:\n\t@${command}\n`)).toEqual(['2 label-selector']);
+    expect(found('ci.yaml', `run: |\n  ${command}\n`, 'yaml')).toEqual(['2 label-selector']);
+  });
+
+  it('gets its mark on the wrong word, behind escaped quotes', () => {
+    const text = 'bash -c "kubectl get pods -n \\"a\\" -l \\"app=-oven\\""';
+    const spans = open('bake.sh', text)
+      .analyze()
+      .diagnostics.map(({ span }) => span);
+    expect(spans.map(({ start, end }) => text.slice(start, end))).toEqual(['-oven']);
+  });
+
+  it.each([
+    `bash -c "kubectl get pods -l 'app in (oven)'"`,
+    `bash -c "kubectl get pods -l 'app in ($APPS'"`,
+    `bash -c 'kubectl get pods -l "app in ($1"'`,
+    `bash -c "echo ${BROKEN}"`,
+    `echo bash -c "${BROKEN}"`,
+    `bash bake.sh -c "${BROKEN}"`,
+    `xargs -I @ sh -c 'kubectl get pods -l app=@'`,
+  ])('gets no diagnostic for %s', (command) => {
+    expect(found('bake.sh', command)).toEqual([]);
+  });
+});
+
 describe('a Makefile', () => {
   it.each(['Makefile', 'GNUmakefile', 'rules.mk'])('is recognized as %s', (uri) => {
     expect(found(uri, `pods: it's\n\t${BROKEN}\n`)).toEqual(['2 label-selector']);
