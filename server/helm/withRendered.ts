@@ -9,7 +9,9 @@ export function withRendered(
 ): Diagnostic[] {
   const isSame = (written: Diagnostic, { code, span, anchor = span }: Finding): boolean => {
     const around = selectors.find((each) => each.anchor.start === anchor.start)?.span ?? span;
-    return written.code === code && contains(around, written.span.start);
+    return (
+      written.code === code && [around, span].some((each) => contains(each, written.span.start))
+    );
   };
   // The chart's own note says what Helm could not show.
   const kept = own

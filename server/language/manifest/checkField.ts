@@ -22,6 +22,7 @@ import {
   type LabelEntry,
 } from './checkLabels';
 import { checkEmptyValues } from './checkEmptyValues';
+import { checkIndentation } from './checkIndentation';
 import { checkType, type ValueType, checkString } from './checkType';
 import { checkMatchLabelKeys } from './checkMatchLabelKeys';
 import { checkSpreadSelector, checkSpread } from './checkSpread';
@@ -66,6 +67,7 @@ export function checkSelectorFields(
   const checker = new FieldChecker(collector, object, fields);
   visitSelectorFields(collector.tree, object.selectorFields, object.value, {
     visitField: (field) => {
+      checkIndentation(collector, object, field);
       if (hasExpectedType(collector, object, field)) checker.check(field);
     },
     visitRepeated: (entry, later) => reportRepeatedKey(collector, entry, later),

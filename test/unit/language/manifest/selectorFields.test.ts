@@ -9,6 +9,7 @@ import {
 } from '../../../../server/language/manifest/selectorFields';
 import { requireOrSkip } from '../../../support/requireOrSkip';
 import { apiModule, GoTypes, META, type Field, type Kind } from './goTypes';
+import { analyseYaml } from './support';
 
 const fieldsOfKind = (apiVersion: string, kind: string): FieldTree =>
   fieldsOfWrittenKind({ versions: [{ apiVersion, group: undefined }], kinds: [kind] });
@@ -116,6 +117,27 @@ describe.skipIf(requireOrSkip('k8s.io/api', dir, 'install Go, which downloads it
       expect(
         fieldAt(types, `${CORE}.Pod`, 'spec.volumes[].ephemeral.volumeClaimTemplate')?.type,
       ).toBe(`${CORE}.PersistentVolumeClaimTemplate`);
+    });
+
+    it('takes no field after an empty selector for a label', () => {
+      const texts = types.kinds.flatMap((kind) =>
+        rowsIn(fieldsOfKind(apiVersionOf(kind), kind.kind)).flatMap(({ path, form }) => {
+          const spec = /^(.*\bspec)\.\w+$/.exec(path)?.[1];
+          if (spec === undefined || (form !== 'map' && form !== 'object')) return [];
+          const steps = path.split('.').map((step, i) => `${'    '.repeat(i)}${step}:`);
+          const nested = steps.join('\n').replace(/\[\]:\n( *) {2}/g, ':\n$1- ');
+          const head = `apiVersion: ${apiVersionOf(kind)}\nkind: ${kind.kind}\n${nested}\n`;
+          const indent = '    '.repeat(steps.length - 1);
+          const fields = types.fields(fieldAt(types, kind.type, spec)?.type ?? '');
+          return fields.map(({ name }) => `${head}${indent}${name}: a\n`);
+        }),
+      );
+      const isReported = (each: string): boolean =>
+        analyseYaml(each).diagnostics.some(({ advice }) => advice?.startsWith('Indent'));
+      expect(texts.length).toBeGreaterThan(100);
+      expect(texts.filter(isReported)).toEqual([]);
+      const withLabel = new Set(texts.map((each) => each.replace(/\w+: a\n$/, 'tier: a\n')));
+      expect([...withLabel].filter((each) => !isReported(each))).toEqual([]);
     });
 
     it.each(
