@@ -4,6 +4,7 @@ import { LineIndex } from '../common/sourceText/lines';
 import { findSelected, withChecksAcross } from '../language/across/checkAcross';
 import { nameStem, ObjectIndex } from '../language/across/objectIndex';
 import type { CodeAction, Diagnostic, RelatedPlace } from '../language/diagnostics';
+import { isError } from '../language/diagnostics';
 import type { DocumentAnalysis } from '../language/documentAnalysis';
 import { narrowestAt } from '../language/manifest/selectorInfo';
 import {
@@ -42,6 +43,9 @@ const MISSES: Readonly<Partial<Record<Diagnostic['code'], Target>>> = {
   'selects-other-workload': 'pods',
   'selects-no-service': 'services',
 };
+
+/** In a name or a label's value, but not in a label's key or a file's name. */
+const RELEASE_NAME = new RegExp(String.raw`${RELEASE.name}(?![\w./-]*(?:!?=|:\d))`, 'g');
 
 /** Such output gets a note in place of an error: our own changes may be the cause. */
 export const isUnread = ({ code }: Diagnostic): boolean =>
@@ -103,11 +107,14 @@ export class RenderChecker {
     const within = narrowestAt(selectors, found.span.start)?.anchor ?? found.anchor ?? found.span;
     const anchor = output.nearestKey(within.start);
     const paths = [this.pathOf(output), ...(found.related ?? []).map(({ path }) => path)];
-    // A label that the user copies from the message must be right for every release.
-    const message = found.message.replaceAll(`=${RELEASE.name}`, '={{ .Release.Name }}');
+    // What the user copies must be right for every release. An error quotes the API server.
+    const worded = (text: string): string =>
+      isError(found) ? text : text.replace(RELEASE_NAME, '{{ .Release.Name }}');
+    const related = found.related?.map((each) => ({ ...each, message: worded(each.message) }));
     return {
       ...found,
-      message,
+      ...(related && { related }),
+      message: worded(found.message),
       switches: this.render.switchesFor(paths),
       span: output.literal(found.span) ?? anchor,
       anchor,

@@ -85,7 +85,7 @@ describeHelm('lint --helm', (helm) => {
     });
     expect(found).toEqual(['net/service.yaml:6 selects-no-pod']);
     expect(message).toContain(
-      'Deployment release-name-oven (../deployment.yaml:11) has no label tier=hot',
+      'Deployment {{ .Release.Name }}-oven (../deployment.yaml:11) has no label tier=hot',
     );
     expect(findings[0]?.related?.[0]?.start).toEqual({ line: 11, column: 7 });
   });
@@ -95,6 +95,29 @@ describeHelm('lint --helm', (helm) => {
       'templates/service.yaml': service('app: {{ .Release.Name }}-oven'),
     });
     expect(message).toContain('has app=oven instead of app={{ .Release.Name }}-oven');
+  });
+
+  it('writes the release in one form, and keeps keys and files that are named alike', async () => {
+    const { message, findings } = await lint({
+      'templates/deployment.yaml': '',
+      'templates/release-name.yaml': deployment(),
+      'templates/service.yaml': service(`${LABELS}\n        release-name: hot-{{ .Release.Name }}`),
+    });
+    expect(message).toContain(
+      'Deployment {{ .Release.Name }}-oven (release-name.yaml:11) has no label release-name=hot-{{ .Release.Name }}.',
+    );
+    expect(findings[0]?.related?.[0]?.message).toBe(
+      'Labels of Deployment {{ .Release.Name }}-oven',
+    );
+  });
+
+  it.each([
+    ['a helper with too small an nindent', LABELS.replace('8', '2'), 6],
+    ['the template', '\n  app: oven\n  release: {{ .Release.Name }}', 8],
+  ])('reports once that %s puts the labels beside the selector', async (_, labels, line) => {
+    const { found, message } = await lint({ 'templates/service.yaml': service(labels) });
+    expect(found).toEqual([`service.yaml:${line} request`]);
+    expect(message).toContain('Indent the labels below spec.selector.');
   });
 
   it('exits with 1 if the API server would refuse what a helper writes', async () => {
