@@ -127,11 +127,11 @@ export function listOfWords(words: readonly string[]): ListRequest {
   return getPlan(rest, { ...after, output: 'table' }, {}).request;
 }
 
-/** Whether the words are a request that standard input could hold too. */
+/** Whether the words are a text that standard input could hold too. JSON may have no space. */
 function isQueryText(words: readonly string[]): boolean {
   const [first = ''] = words;
   if (startsCommand(words.join(' ')) || startsAddress(first)) return true;
-  return /\s/.test(first.trim()) && !first.startsWith('/') && !ALWAYS_FILE.test(first);
+  return /\s|^\[?\{/.test(first.trim()) && !first.startsWith('/') && !ALWAYS_FILE.test(first);
 }
 
 const ALWAYS_FILE = /\.(?:etcdlist|ya?ml|json)$/i;

@@ -209,7 +209,7 @@ function describeError(found: StatedReason, lines: readonly string[], all = line
     name,
     fault,
     summary: asSentence(summary),
-    meaning: `${ownLimit ?? reason.meaning} ${informer}`.trim(),
+    meaning: `${ownLimit ?? found.meaning ?? reason.meaning} ${informer}`.trim(),
     advice: raise ?? advice ?? reason.advice,
   };
 }

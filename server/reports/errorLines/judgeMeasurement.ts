@@ -263,6 +263,8 @@ function judgeTime(one: Measurement): Verdict {
       '',
     ];
   if (!isSlow) return NO_VERDICT;
+  if (isTrace && !one.phase && !/\bEND\b/.test(one.text))
+    return ['The trace is cut off, so steps are missing.', 'Add its next lines, up to "END".'];
   const advice = isTrace ? CHECK_SERVER : FIND_TRACE;
   return judgePhase(one) ?? ['The text shows no step that took most of that time.', advice];
 }

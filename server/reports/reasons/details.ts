@@ -23,6 +23,8 @@ export const CONNECTION_DETAILS: readonly Detail[] = [
   [/bad status from \S+ 40[13]/, 'it refuses the API server'],
 ];
 
+export const FAILS_CLOSED = 'Each write that matches its rules fails.';
+
 /** etcd's client logs the same line for a slow etcd as for a request whose own time ran out. */
 export const MAY_BE_OWN_TIMEOUT = 'etcd is slow, or their timeout is short';
 

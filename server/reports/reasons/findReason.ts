@@ -47,7 +47,8 @@ function findMatch(
       const found = stated(reason, groups.find(Boolean));
       if (reason.fault === 'aggregatedApi' && isServedLocally(found.name)) continue;
       const detail = reason.details?.find(([part]) => part.test(start))?.[1];
-      return { ...found, detail, asked: reason.asked?.exec(start)?.[1] };
+      const meaning = reason.meanings?.find(([part]) => part.test(start))?.[1];
+      return { ...found, detail, meaning, asked: reason.asked?.exec(start)?.[1] };
     }
   }
   return undefined;

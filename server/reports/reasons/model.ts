@@ -62,6 +62,8 @@ export interface Reason {
   readonly check?: RegExp;
   readonly counters?: readonly CounterRule[];
   readonly details?: readonly Detail[];
+  /** The first that matches replaces `meaning`. */
+  readonly meanings?: readonly Detail[];
   /** Its group is the revision that the client asked for. */
   readonly asked?: RegExp;
   /** A client's load can also cause this reason. */
@@ -86,8 +88,9 @@ export interface StatedReason {
   readonly reason: Reason;
   /** Empty if the input names nothing. It has only the characters of Kubernetes' names. */
   readonly name: string;
-  /** The words of the reason's first detail that the text has. */
+  /** The words of the first of the reason's `details`, and of its `meanings`, that the text has. */
   readonly detail?: string | undefined;
+  readonly meaning?: string | undefined;
   /** The revision that the client asked for. `name` is then the server's. */
   readonly asked?: string | undefined;
 }

@@ -1,5 +1,5 @@
 /** Admission policies, and the servers that the API server calls: webhooks and aggregated APIs. */
-import { CONNECTION_DETAILS } from './details';
+import { CONNECTION_DETAILS, FAILS_CLOSED } from './details';
 import { hasStatus, named, refusedBy } from './entryParts';
 import type { Reason } from './model';
 
@@ -67,6 +67,10 @@ export const WEBHOOK_REASONS: readonly Reason[] = [
       { ...ADMISSION, role: 'webhookFailOpen' },
     ],
     details: CONNECTION_DETAILS,
+    meanings: [
+      [/failing closed|Internal error occurred: failed calling/, FAILS_CLOSED],
+      [/failing open|^failed-open/, 'Each write that matches its rules passes unchecked.'],
+    ],
     title: (name) => `the API server cannot call ${named('admission webhook', name)}`,
     meaning: 'Each write that matches its rules fails, or passes unchecked after the wait.',
     advice: 'Check the server of the webhook, its address and its certificate.',

@@ -462,3 +462,25 @@ it.each([
     expect(advice?.includes('namespace')).toBe(isAdvised);
   }
 });
+
+it('asks for the rest of a trace only if it is cut off', () => {
+  const header = `${KLOG} trace.go:236] Trace[7]: "Patch" url:/api/v1/nodes/a,verb:PATCH (04-Mar-2026 08:00:00.000) (total time: 7000ms):`;
+  expect(answer(header)).toMatch(/steps are missing\. Add its next lines, up to "END"\.$/);
+  expect(answer(`${header}\nTrace[7]: [7.0001s] [7.0001s] END`)).toContain('shows no step');
+});
+
+it.each([
+  ['Failed calling webhook, failing closed a.example.com: ', 'fails.'],
+  ['Internal error occurred: ', 'fails.'],
+  ['Failed calling webhook, failing open a.example.com: ', 'passes unchecked.'],
+  ['', 'fails, or passes unchecked after the wait.'],
+])('says what happens to a write after "%sfailed calling webhook"', (start, outcome) => {
+  const text = `${KLOG} dispatcher.go:225] ${start}failed calling webhook "a.example.com": EOF`;
+  expect(answer(text)).toContain(`Each write that matches its rules ${outcome}`);
+});
+
+it.each(['%s', '[%s]'])('reads JSON without a space in an argument as text: %s', async (form) => {
+  const event = line('a', { userAgent: 'heron/1.2', responseStatus: { code: 401 } });
+  const { stdout } = await runCommand(['explain', form.replace('%s', event)]);
+  expect(stdout).toMatch(/by heron\/1\.2 .*got\sstatus\s401/s);
+});
