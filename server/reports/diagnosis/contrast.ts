@@ -101,11 +101,15 @@ const countWith = (rows: readonly ComparedRow[], traits: readonly Trait[]): Matc
 });
 
 /** Undefined if no request of the symptom can be compared. */
-export function contrast(symptom: Symptom, input: CountedInput): Contrast | undefined {
+export function contrast(
+  symptom: Symptom,
+  input: CountedInput,
+  skipped?: TraitKind,
+): Contrast | undefined {
   const period = datesOf(symptom.rows) ?? { since: 0, until: input.times?.until ?? 0 };
   const single = period.since > 0 ? input.singleRequests?.(period) : undefined;
   const found =
-    (single && contrastIn(symptom, single, SECOND_MS)) ??
+    (single && contrastIn(symptom, single, SECOND_MS, skipped)) ??
     contrastIn(symptom, countsIn(period, input), input.bucketMs);
   return (
     found && { ...found, isPartial: found.since > period.since || found.until + 1 < period.until }
@@ -145,13 +149,14 @@ function contrastIn(
   symptom: Symptom,
   compared: ComparedPeriod,
   bucketMs: number,
+  skipped?: TraitKind,
 ): Omit<Contrast, 'isPartial'> | undefined {
   const { kind } = symptom;
   const { suffering, others, slowMs } = split(symptom, compared.rows);
   if (suffering.length === 0) return undefined;
   // Of traits that separate equally well, the first wins. Errors more often depend on the sender.
   const kinds = kind === 'slow' ? [...OF_TARGET, ...OF_SENDER] : [...OF_SENDER, ...OF_TARGET];
-  const traits = findTraits(suffering, others, ['file', ...kinds]);
+  const traits = findTraits(suffering, others, ['file', ...kinds.filter((one) => one !== skipped)]);
   const counts = { suffering: countWith(suffering, traits), others: countWith(others, traits) };
   const areAllWrites = suffering.every(({ shared }) => shared.access === 'write');
 
@@ -246,7 +251,7 @@ function mayHoldUp(
   return suspect >= MIN_HELD_UP_SHARE * (countOf(passed) + countWith(others, [webhook]).matching);
 }
 
-const isWebhook = ({ kind }: Trait): boolean => kind === 'webhook';
+export const isWebhook = ({ kind }: Trait): boolean => kind === 'webhook';
 const isWrites = ({ kind, values }: Trait): boolean => kind === 'access' && values[0] === 'write';
 
 /** A slow etcd delays the requests that need it, and a slow disk only the writes. */

@@ -259,14 +259,15 @@ function placeTexts({ kind, clue, symptom }: ServerCause): [title: string, claus
 
 export function describeServerCause(cause: ServerCause, wording: Wording): DescribedCause {
   const { kind, clue, symptom, isolated } = cause;
-  if (isolated !== undefined) return describeIsolated(cause, isolated, wording);
+  if (isolated !== undefined && clue !== 'compared')
+    return describeIsolated(cause, isolated, wording);
   const [title, clause] = placeTexts(cause);
-  const advice = ADVICE[kind];
+  const advice = isolated ? isolatedAdvice(isolated) : ADVICE[kind];
   return {
     severity: 'error',
     title,
     figures: [...symptomFigures(symptom, wording), 'no client explains it'],
-    nextStep: kind === 'webhook' ? FIND_WEBHOOK_BRIEF : advice,
+    nextStep: kind === 'webhook' && !isolated ? FIND_WEBHOOK_BRIEF : advice,
     program: kind === 'apiServer' ? 'kube-apiserver' : kind,
     sentence: `${upperFirst(symptomText(symptom, wording))}${wording.when(symptom.episode)}, ${clause}`,
     evidence: [...countEvidence(symptom, wording.comparedCount), clueText(cause)],

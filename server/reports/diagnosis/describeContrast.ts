@@ -104,7 +104,7 @@ export function isolatedAdvice({ kind, traits, areAllWrites }: Contrast): string
   if (has('file'))
     return "Look at that log's API server: its CPU, its memory and its connection to etcd.";
   if (has('webhook'))
-    return "Check that webhook's server, and then any other webhook for the same writes.";
+    return 'Check that webhook, and any validating one for these writes: an audit log does not name those.';
   if (kind !== 'slow') return "Look for the reason in the API server's log.";
   if (traits.some((trait) => isOfSender(trait.kind)))
     return `Check the queues of their priority level, and the webhooks for ${areAllWrites ? 'admission' : 'authentication'} and authorization.`;

@@ -19,7 +19,7 @@ import { groupsOf } from './groups';
 import { findIncidents, type Troubles } from './incidents';
 import { joinRisers } from './joinRisers';
 import { splitByTraits } from './locate';
-import type { CountedInput } from './model';
+import type { CountedInput, TraitKind } from './model';
 import { measureLatency } from './latency';
 import {
   downtime,
@@ -146,15 +146,19 @@ function findTroubles(
 }
 
 /** Compares the requests that suffer from a cause with the others. Undefined if none suffers. */
-export function contrastOf(cause: RecurringCause, input: CountedInput): Contrast | undefined {
-  if ('isolated' in cause) return cause.isolated;
+export function contrastOf(
+  cause: RecurringCause,
+  input: CountedInput,
+  skipped?: TraitKind,
+): Contrast | undefined {
+  if ('isolated' in cause && skipped === undefined) return cause.isolated;
   // A client or a restart has no symptom of its own, so compare the commonest kind in its incident.
   const symptoms = 'symptom' in cause ? symptomsOf(cause) : cause.entry.symptoms;
   const [commonest] = groupsOf(
     symptoms.toSorted((a, b) => b.count - a.count),
     ({ kind }) => kind,
   );
-  return commonest && contrast(joinSymptoms(commonest, input), input);
+  return commonest && contrast(joinSymptoms(commonest, input), input, skipped);
 }
 
 /** Joins the entries with the same causes into one, which lists all their episodes. */

@@ -1,6 +1,6 @@
 /** Part of step 5: do the requests that suffer point to a webhook, to etcd or to the API server? */
 import { sum } from '../../common/sum';
-import { contrast, fastMs, fitsSlowEtcd, isOfSender, type Contrast } from './contrast';
+import { contrast, fastMs, fitsSlowEtcd, isOfSender, isWebhook, type Contrast } from './contrast';
 import { LEASES, type CountedInput, type CountedRow, type Traffic } from './model';
 import { bucketStart, rowsWithin, widened } from './periods';
 import { countOf, hasFailed, isMost, msPerRequest, rowsOf, totalMs } from './rows';
@@ -38,7 +38,15 @@ export function locate(symptom: Symptom, input: CountedInput): Location | undefi
   if (spentMostIn('etcd', symptom)) return locateByClass(symptom, input);
   // A sender's reads wait in its priority level. Other slow requests may share a webhook.
   const isInServer = isFailing || (traitKinds.some(isOfSender) && !isolated.areAllWrites);
-  return { kind: isInServer ? 'apiServer' : 'webhook', clue: 'isolated', isolated };
+  return isolatedIn(isInServer ? 'apiServer' : 'webhook', isolated, symptom);
+}
+
+/** Writes through a mutating webhook may have waited for a validating one: without its time, it is a guess. */
+function isolatedIn(kind: Location['kind'], isolated: Contrast, symptom: Symptom): Location {
+  const waited = symptom.kind === 'slow' || symptom.meanMs >= OBJECTIVE_MS.object;
+  if (waited && isolated.traits.some(isWebhook) && !spentMostIn('webhook', symptom))
+    return { kind: 'webhook', clue: 'compared', isolated };
+  return { kind, clue: 'isolated', isolated };
 }
 
 const spentMostIn = (part: 'etcd' | 'webhook', { kind, affected, rows }: Symptom): boolean =>
@@ -87,7 +95,7 @@ export function checkGuess(location: Location, symptom: Symptom, input: CountedI
   const fitsStalls = others.matching > 0 || suffering.count - suffering.matching >= FEW_REQUESTS;
   const hitsKubernetes = symptom.affected.some(({ traffic }) => traffic.sender.isKubernetes);
   if (hitsKubernetes && fitsStalls) return location;
-  return { kind: 'apiServer', clue: 'isolated', isolated };
+  return isolatedIn('apiServer', isolated, symptom);
 }
 
 /** Splits slowness in two at a pause, if different kinds of request are slow before and after it. */

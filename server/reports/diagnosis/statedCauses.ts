@@ -1,6 +1,6 @@
 /** Step 3 of a diagnosis: what does the server say? */
 import { groupBy } from '../../common/groupBy';
-import { MAY_BE_OWN_TIMEOUT } from '../reasons/details';
+import { FAILS_CLOSED, MAY_BE_OWN_TIMEOUT } from '../reasons/details';
 import type { Reason, StatedReason } from '../reasons/model';
 import { REASONS } from '../reasons/reasons';
 import { EpisodeIndex } from './episodeIndex';
@@ -21,7 +21,7 @@ import {
   wasServed,
   withOutcome,
 } from './rows';
-import { findSymptoms, latePart, type Affected, type Symptom } from './symptoms';
+import { commonestMessage, findSymptoms, latePart, type Affected, type Symptom } from './symptoms';
 import {
   AFFECTED,
   FREQUENT_LINES,
@@ -68,7 +68,8 @@ function mergeStated(rows: readonly CountedRow[], reason: Reason): StatedReason 
   const names = new Set(rows.flatMap(({ stated }) => stated?.name || []));
   const details = [...groupBy(rows, ({ stated }) => stated?.detail)];
   const [detail] = details.find(([, same]) => isMostOf(same, rows)) ?? [];
-  return { reason, name: names.size === 1 ? [...names].join() : '', detail };
+  const meaning = rows.find(({ stated }) => stated?.meaning)?.stated?.meaning;
+  return { reason, name: names.size === 1 ? [...names].join() : '', detail, meaning };
 }
 
 /** One cause per fault and episode. `unexplained` are the symptoms that state no reason. */
@@ -188,9 +189,17 @@ function kindOf(rows: readonly CountedRow[]): Symptom['kind'] {
 
 /** Whether `cause` is also why these requests suffer, although they do not say so. */
 export function explains(cause: StatedCause, symptom: Symptom): boolean {
+  if (cause.symptom === symptom || logsEachFailure(cause, symptom)) return true;
   // A webhook or an API would be named in an error that comes at once, so only etcd explains it.
   const failsAtOnce = symptom.kind === 'failing' && symptom.meanMs < OBJECTIVE_MS.object;
   return (cause.stated.reason.fault === 'etcd' || !failsAtOnce) && hasSameScope(cause, symptom);
+}
+
+/** The API server's line for a write has only the 500. A webhook that fails closed gets its own line. */
+function logsEachFailure({ stated, symptom: own, lines }: StatedCause, symptom: Symptom): boolean {
+  if (stated.meaning !== FAILS_CLOSED || own !== undefined || lines < symptom.count) return false;
+  const areWrites = symptom.affected.every(({ traffic }) => traffic.kind === 'write');
+  return areWrites && !commonestMessage(symptom) && symptom.rows.every((row) => row.status === 500);
 }
 
 /** Whether the symptom overlaps the cause, and hits its resources or its only sender. An etcd fault hits all. */

@@ -95,12 +95,12 @@ export class RequestTally implements JoinedRequests {
   }
 
   /** Equal reasons become the same object. */
-  private shared({ reason, name, detail, asked }: StatedReason): StatedReason {
+  private shared({ reason, name, detail, meaning, asked }: StatedReason): StatedReason {
     const byName = this.reasons.get(reason) ?? new Map<string, StatedReason>();
-    const keyOf = (...parts: (string | undefined)[]): string => [detail, ...parts].join(' ');
+    const keyOf = (...parts: (string | undefined)[]): string => [detail, meaning, ...parts].join();
     const fits = byName.has(keyOf(name, asked)) || byName.size < MAX_NAMES_OF_REASON;
     const kept = fits ? { name: copied(name), asked: asked && copied(asked) } : { name: '' };
-    const known = byName.get(keyOf(kept.name, kept.asked)) ?? { reason, detail, ...kept };
+    const known = byName.get(keyOf(kept.name, kept.asked)) ?? { reason, detail, meaning, ...kept };
     this.reasons.set(reason, byName.set(keyOf(known.name, known.asked), known));
     return known;
   }

@@ -348,5 +348,5 @@ function adviseForbidden(verb: string, spansNamespaces: boolean): string {
     return 'Check its credentials, and narrow its informer to the namespaces that it may read.';
   return ['get', 'list', 'watch'].includes(verb)
     ? 'Check its credentials and whether it should read this, and make it wait between tries.'
-    : "Read the reason in such an event's responseStatus: a quota, an admission policy or a missing permission.";
+    : 'Read the reason in its error or audit event: a quota, an admission policy or a missing permission.';
 }

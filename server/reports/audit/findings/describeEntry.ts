@@ -161,7 +161,8 @@ function causeText(context: CauseContext): string {
     case 'victim':
       return victimText(cause, context);
     default: {
-      if (cause.isolated) return isolatedText(cause.isolated, traitNamer(context));
+      if (cause.isolated && cause.clue !== 'compared')
+        return isolatedText(cause.isolated, traitNamer(context));
       // A rise shows only against an earlier time, and would not explain a slow webhook.
       const showsRises =
         !episode.isFromStart && context.diagnosis.input.calmBefore(episode) !== undefined;

@@ -41,8 +41,11 @@ export function describeFinding(cause: RecurringCause, report: FindingContext): 
   const isIncident = cause.entry.kind === 'incident';
   // The culprit's finding already has the comparison for its victims.
   const hasCulprit = cause.kind === 'victim' && cause.culprit !== undefined;
+  // If the log or a scrape names the cause, another webhook in the comparison would read as the culprit.
+  const named = (cause.kind === 'stated' && cause.stated.name) || report.model.facts.slowWebhook;
+  const skipped = named ? 'webhook' : undefined;
   const contrast =
-    isIncident && !hasCulprit ? contrastOf(cause, report.diagnosis.input) : undefined;
+    isIncident && !hasCulprit ? contrastOf(cause, report.diagnosis.input, skipped) : undefined;
   const context = { ...report, cause, contrast };
   const isProgramInIncident = isIncident && (cause.kind === 'client' || cause.kind === 'victim');
   const requests = requestsOf(cause, context);

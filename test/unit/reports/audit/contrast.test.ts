@@ -8,7 +8,7 @@ import { KeptRequests } from '../../../../server/reports/audit/count/keptRequest
 import { TallyRow } from '../../../../server/reports/audit/count/row';
 import { suffered } from '../../../../server/reports/audit/count/tally';
 import { failedWebhook } from '../../../../server/reports/audit/log/forms/answer';
-import { reasonOfAnswer } from '../../../../server/reports/reasons/findReason';
+import { reasonOfAnswer, reasonOfStep } from '../../../../server/reports/reasons/findReason';
 import { runCommand } from '../../../cli/inProcess';
 import { line, read } from './log/support';
 import { atRest, auditHabits, START, traffic, type Habit } from './traffic';
@@ -60,9 +60,13 @@ const reportOn = async (habits: Habit[]) => (await auditHabits(habits)).report;
 
 describe('slow requests', () => {
   const THROUGH = slowing(/(?:blue patch .*shop|red patch .*secrets)/, { webhooks: WEBHOOK });
+  const through = (during: Partial<Habit>): Habit[] =>
+    THROUGH.flatMap((each) => (each.more?.webhooks === undefined ? each : hit(each, during)));
+  const NO_WAITS = { etcd: 0, queue: 0, serialize: 0, write: 0 };
+  const MEASURED = through({ more: { latencies: { ...NO_WAITS, webhook: 2400, mutating: 2400 } } });
 
   it.each<[string, Habit[], string]>([
-    [`writes through the webhook ${WEBHOOK}`, THROUGH, WEBHOOK],
+    [`writes through the webhook ${WEBHOOK}`, MEASURED, WEBHOOK],
     ['writes in the namespace shop', slowing(/patch .*shop/), 'webhook'],
     ['requests for Secrets', slowing(/secrets/), 'webhook'],
     ['writes for ConfigMaps or Secrets', slowing(/patch .*(?:secrets|configmaps)/), 'webhook'],
@@ -73,6 +77,31 @@ describe('slow requests', () => {
     expect((await reportOn(habits)).findings).toMatchObject([
       { title: `Only ${requests} are slow`, basis: 'measured', program },
     ]);
+  });
+
+  it('do not accuse the mutating webhook that they passed, if nothing measured its time', async () => {
+    const { findings, episodes } = await reportOn(THROUGH);
+    expect(findings).toMatchObject([
+      {
+        title: 'Writes probably wait for an admission webhook',
+        basis: 'guessed',
+        program: 'webhook',
+      },
+    ]);
+    expect(findings[0]?.nextStep).toMatch(/validating .* an audit log does not name/);
+    expect(episodes[0]?.cause).toBe('probably a webhook');
+    const { report } = await auditHabits(THROUGH, { anonymize: true });
+    expect(JSON.stringify(report)).not.toContain('example');
+  });
+
+  it('name no other webhook than the one that their traces state', async () => {
+    const stated = reasonOfStep(
+      '["Call validating webhook" configuration:a,webhook:check.example.com,',
+    );
+    const { findings } = await reportOn(through({ more: { stated } }));
+    expect(findings).toMatchObject([{ program: 'check.example.com', basis: 'stated' }]);
+    expect(findings[0]?.contrast?.suffering.count).toBe(30);
+    expect(JSON.stringify(findings)).not.toContain(WEBHOOK);
   });
 
   it('are counted one by one, like the others of the same seconds', async () => {
@@ -126,11 +155,9 @@ describe('slow requests', () => {
     ['validating webhooks', { webhook: 2400, mutating: 3 }, false],
     ['etcd', { etcd: 2400 }, false],
   ])('name their webhook only if it took the time, which went to %s', async (_, parts, isNamed) => {
-    const latencies = { etcd: 0, queue: 0, serialize: 0, write: 0, ...parts };
-    const habits = THROUGH.flatMap((each) =>
-      each.more?.webhooks === undefined ? each : hit(each, { more: { latencies } }),
+    const { findings } = await reportOn(
+      through({ more: { latencies: { ...NO_WAITS, ...parts } } }),
     );
-    const { findings } = await reportOn(habits);
     expect(findings).toHaveLength(1);
     expect(JSON.stringify(findings).includes(WEBHOOK)).toBe(isNamed);
   });
@@ -177,7 +204,7 @@ describe('slow requests', () => {
   });
 
   it('keep no name with --anonymize', async () => {
-    for (const habits of [THROUGH, slowing(/patch .*shop/), slowing(/^green/)]) {
+    for (const habits of [MEASURED, slowing(/patch .*shop/), slowing(/^green/)]) {
       const { report } = await auditHabits(habits, { anonymize: true });
       expect(report.findings[0]?.title).toMatch(/^Only .*(?:webhook|namespace|program)-\d/);
       expect(JSON.stringify(report)).not.toMatch(/example|shop|green/);
