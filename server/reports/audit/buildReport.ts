@@ -147,7 +147,7 @@ export async function buildReport(
   const what = `${counted(total.requests, 'request')} of ${counted(selected.length, 'program')}`;
   const dropped = Object.values(table.dropped).flatMap((series) => series.rows(tally.span));
   const isCut = options.logs?.files.some((file) => mayLackFailures(file.counted)) === true;
-  const health = checkHealth(input.traffic, dropped, diagnosis.causes, isCut);
+  const health = checkHealth(input, dropped, diagnosis.causes, isCut);
   const elsewhere = `No finding is about ${what}, but the rest of the log shows trouble.`;
   const oddity = causes === 0 ? oddityOf(selected, model) : undefined;
   const quiet = (): string =>

@@ -5,7 +5,8 @@ import { duration } from '../../common/text/time';
 import type { HealthCheck } from '../../protocol/report';
 import { REQUEST_TIMEOUT_MS } from '../audit/log/timeLimit';
 import { isOutage, symptomsOf, type Cause } from './causes';
-import type { CountedRow, Traffic } from './model';
+import { slowMeanMs } from './contrast';
+import type { CountedInput, CountedRow, Traffic } from './model';
 import { isForOneObject, showsLatency } from './latency';
 import { countOf, hasFailed, medianMs, msPerRequest, rowsOf, wasServed } from './rows';
 import { isExpectedRefusal } from './statedCauses';
@@ -24,15 +25,16 @@ export const isInTail = (count: number, total: number): boolean =>
  * scrape's requests went to an aggregated API. `mayLackFailures` says that failed ones may be missing.
  */
 export function checkHealth(
-  all: readonly Traffic[],
+  input: Pick<CountedInput, 'traffic' | 'singleRequests'>,
   otherRows: readonly CountedRow[],
   causes: readonly Cause[],
   mayLackFailures: boolean,
 ): HealthCheck[] {
-  const traffic = all.filter(({ isSlowOnly }) => isSlowOnly !== true);
+  const traffic = input.traffic.filter(({ isSlowOnly }) => isSlowOnly !== true);
   const symptoms = causes.flatMap(symptomsOf);
   const rows = [...rowsOf(traffic), ...otherRows];
-  const checks = [checkSpeed(traffic, symptoms)];
+  const recounted = symptoms.map((each) => ({ ...each, meanMs: slowMeanMs(each, input) }));
+  const checks = [checkSpeed(traffic, recounted)];
   // Slowness, failures and outages already show as trouble. Any other cause says nothing of the tails.
   const isSlowOrFailing = symptoms.some(({ kind }) => kind === 'slow' || kind === 'failing');
   if (causes.some(isOutage)) checks.push({ status: 'trouble', text: 'silent for a while' });

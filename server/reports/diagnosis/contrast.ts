@@ -14,7 +14,7 @@ import type {
   TraitKind,
 } from './model';
 import { bucketStart, datesOf, rowsWithin } from './periods';
-import { blamesServer, countOf, isHalfOrMore, isMost, msPerRequest } from './rows';
+import { blamesServer, countOf, isHalfOrMore, isMost, meanMs, msPerRequest } from './rows';
 import { isSlow, type Symptom } from './symptoms';
 import { AFFECTED, CALM_MS, FEW_REQUESTS, MIN_SLOW_MS, OBJECTIVE_MS, SLOWDOWN } from './tuning';
 
@@ -116,6 +116,13 @@ export function contrast(
   );
 }
 
+/** The mean time of the slow requests that the comparison counts. A symptom's rows may have fast ones too. */
+export function slowMeanMs(symptom: Symptom, input: Pick<CountedInput, 'singleRequests'>): number {
+  const period = symptom.kind === 'slow' ? datesOf(symptom.rows) : undefined;
+  const single = period && input.singleRequests?.(period);
+  return (single && meanMs(split(symptom, single.rows).suffering)) || symptom.meanMs;
+}
+
 /** The traits that any input shows. */
 export function targetTraits({
   kind,
@@ -188,8 +195,8 @@ const WRITES: Trait = { kind: 'access', values: ['write'] };
 const FROM_ETCD: Trait = { kind: 'source', values: ['etcd'] };
 
 /** A time between those of calm and of slow requests. A request that takes less was not held up. */
-export const fastMs = ({ meanMs }: Symptom): number =>
-  Math.min(meanMs / SLOWDOWN, Math.sqrt(meanMs * CALM_MS.write));
+export const fastMs = ({ meanMs: ms }: Symptom): number =>
+  Math.min(ms / SLOWDOWN, Math.sqrt(ms * CALM_MS.write));
 
 /** Finds the requests with this symptom, and those that were fine. Drops all other requests. */
 function split(

@@ -22,6 +22,7 @@ import { CALM_MS, MIN_SLOW_MS } from './tuning';
 export interface Wording {
   /** How long such requests usually take, if the input shows it. */
   readonly usualMs: (symptom: Symptom) => number | undefined;
+  readonly meanMs: (symptom: Symptom) => number;
   readonly resource: (traffic: Traffic) => string;
   /** Returns the name in a stated reason, such as that of a webhook, as the report may show it. */
   readonly stated: (stated: StatedReason) => string;
@@ -69,10 +70,11 @@ function requestsText({ affected }: Symptom, wording: Wording): string {
 
 /** Describes a symptom, such as `requests take 1.9 s, 240 times as long as usual`. */
 export function symptomText(symptom: Symptom, wording: Wording): string {
-  const { kind, count, meanMs } = symptom;
+  const { kind, count } = symptom;
   const requests = requestsText(symptom, wording);
   if (kind !== 'slow')
     return `${thousands(count)} ${requests} ${ERROR_VERBS[kind]}${quoteText(symptom, wording)}`;
+  const meanMs = wording.meanMs(symptom);
   if (hasLists(symptom)) return `${requests} take ${duration(meanMs)}`;
   const usualMs = wording.usualMs(symptom);
   const ratio =
@@ -88,27 +90,27 @@ export function quoteText(symptom: Symptom, wording: Wording): string {
   return message === undefined ? '' : ` (most often "${message}")`;
 }
 
-/** What happened to requests, for a card: `failed` or `took 1.2 s each`. */
+/** What happened to requests, for a card: `failed` or `took 1.2 s on average`. */
 export function outcomeText(kind: Symptom['kind'], meanMs: number): string {
-  if (kind === 'slow') return Number.isNaN(meanMs) ? 'were slow' : `took ${duration(meanMs)} each`;
-  return { failing: 'failed', throttled: 'got 429', refused: 'were refused' }[kind];
+  const slow = Number.isNaN(meanMs) ? 'were slow' : `took ${duration(meanMs)} on average`;
+  return { slow, failing: 'failed', throttled: 'got 429', refused: 'were refused' }[kind];
 }
 
 /** Such as `answers took 190 ms, then 3.4 s from 10:11:36`. */
-function slownessFigure({ meanMs, worsening }: Symptom, { time }: Wording): string {
-  if (worsening === undefined) return `answers took ${duration(meanMs)}`;
-  const { since, beforeMs, ms } = worsening;
-  return `answers took ${duration(beforeMs)}, then ${duration(ms)} from ${time(since)}`;
+function slownessFigure(symptom: Symptom, wording: Wording): string {
+  if (!symptom.worsening) return `slow answers ${outcomeText('slow', wording.meanMs(symptom))}`;
+  const { since, beforeMs, ms } = symptom.worsening;
+  return `answers took ${duration(beforeMs)}, then ${duration(ms)} from ${wording.time(since)}`;
 }
 
-/** A symptom on a card, such as `12 writes of Pods took 2.0 s each` and `usually 4 ms`. */
+/** A symptom on a card, such as `12 writes of Pods took 2.0 s on average` and `usually 4 ms`. */
 function symptomFigures(symptom: Symptom, wording: Wording): string[] {
-  const { kind, count, meanMs, worsening } = symptom;
+  const { kind, count, worsening } = symptom;
   const { comparedCount = count } = wording;
   if (isBarelySlow(symptom)) return [`${counted(count, 'request')} affected`];
   const resource = (traffic: Traffic): string => kindsText(wording.resource(traffic));
   const requests = requestsText(symptom, { ...wording, resource });
-  const withCount = `${thousands(count)} ${requests} ${outcomeText(kind, meanMs)}`;
+  const withCount = `${thousands(count)} ${requests} ${outcomeText(kind, wording.meanMs(symptom))}`;
   if (kind !== 'slow') return [withCount];
   // Slowness is found by the mean of each bucket, so its count may differ from the comparison's.
   const figure =
@@ -136,10 +138,10 @@ function severityOf({ stated: { reason }, symptom }: StatedCause): Severity {
 const roughRatio = (ratio: number): string => thousands(Number(ratio.toPrecision(2)));
 
 /** Counts the affected requests, such as `12 of 40 requests`. */
-export const affectedText = ({ count, sent }: Symptom): string =>
+export const affectedText = ({ count, sent, isSentRough }: Symptom): string =>
   sent === undefined
     ? counted(count, 'request')
-    : `${thousands(count)} of ${counted(sent, 'request')}`;
+    : `${thousands(count)} of ${isSentRough ? 'about ' : ''}${counted(sent, 'request')}`;
 
 /** Like `affectedText`, and says that the total has only the kinds of request that suffer. */
 export const shareOfKindsText = (symptom: Symptom): string =>

@@ -70,11 +70,12 @@ function sufferedText({ kind, slowMs }: Contrast): string {
 }
 
 /** Such as `all 84 slow requests went through the webhook x; none of the 538 others did`. */
-export function contrastText(found: Contrast, name: TraitNamer): string {
+export function contrastText(found: Contrast, name: TraitNamer, isSlowOnly: boolean): string {
   const { traits, suffering, others } = found;
   const all = sufferingText(found);
+  if (isSlowOnly) return `${all}; the log has no fast ones to compare them with`;
   if (others.count < FEW_REQUESTS)
-    return `${all}, and ${others.count === 0 ? 'no others' : `only ${counted(others.count, 'other')}`} at that time`;
+    return `${all}, and the log has ${others.count === 0 ? 'no others' : `only ${counted(others.count, 'other')}`} at that time`;
   const theOthers = `the ${counted(others.count, 'other')}`;
   if (traits.length === 0)
     return `no kind of request or sender sets the ${all} apart from ${theOthers}`;

@@ -33,6 +33,10 @@ export interface SenderDemand extends Judgement {
   readonly extraTime: number;
 }
 
+/** `controllerWork` without the API server's own requests, such as those for admission. */
+export const workOfControllers = ({ controllerWork }: SenderDemand): RateChange[] =>
+  controllerWork.filter(({ traffic }) => !traffic.traits?.program?.startsWith('kube-apiserver'));
+
 /** Programs that rose in the same seconds. */
 export interface Risers {
   /** One for each program, the worst first. */

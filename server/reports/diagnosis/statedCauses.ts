@@ -311,10 +311,9 @@ function findRefusedFor(
     reason === undefined ||
     status === 409 ||
     (sender.isKubernetes && ['missing-permission', 'node-forbidden'].includes(reason.id));
+  const hasReason = (row: CountedRow): boolean => isRefusal(row) && row.stated?.reason === reason;
   const isAffected = (traffic: Traffic, row: CountedRow): boolean =>
-    isRefusal(row) &&
-    row.stated?.reason === reason &&
-    !(mayBeTransient(traffic, row) && isServedNearby(traffic, row));
+    hasReason(row) && !(mayBeTransient(traffic, row) && isServedNearby(traffic, row));
   // Brief refusals are no finding, and expected ones only if they go on for minutes.
   const lasts = ({ affected, rows: refusals }: Symptom): boolean => {
     const dates = datesOf(refusals);
@@ -326,7 +325,13 @@ function findRefusedFor(
       dates === undefined || reason?.minCount !== undefined || lengthOf(dates) >= MIN_EPISODE_MS
     );
   };
-  return findSymptoms('refused', own, isAffected, span, reason).filter(lasts);
+  const find = (counts: typeof isAffected): Symptom[] =>
+    findSymptoms('refused', own, counts, span, reason).filter(lasts);
+  const runs = new EpisodeIndex(find(isAffected));
+  // The first and the last refusals of a run are near a served request, but belong to the run.
+  const isInRun = (traffic: Traffic, { first: since, last: until }: CountedRow): boolean =>
+    runs.during({ since, until }).some((run) => run.affected.some((of) => of.traffic === traffic));
+  return find((each, row) => isAffected(each, row) || (hasReason(row) && isInRun(each, row)));
 }
 
 /** The reason that most of these requests state, if there is one. */

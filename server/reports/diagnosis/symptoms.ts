@@ -1,6 +1,5 @@
 /** Step 2 of a diagnosis: when did the server suffer? Each run of bad requests is a symptom of its own. */
 import { groupBy } from '../../common/groupBy';
-import { sum } from '../../common/sum';
 import type { Reason } from '../reasons/model';
 import { episodeOf, findRises, splitAtPauses, type Episode } from './episodes';
 import { groupsOf, totalsOf, type NonEmpty } from './groups';
@@ -58,6 +57,8 @@ export interface Symptom {
   readonly count: number;
   /** All requests of the affected traffic in the episode, good or bad. Undefined if the buckets are too long. */
   readonly sent: number | undefined;
+  /** `sent` may be too high: one of its rows reaches beyond the episode. */
+  readonly isSentRough: boolean;
   /** The mean duration of the affected requests; NaN if none has one. */
   readonly meanMs: number;
   readonly episode: Episode;
@@ -174,14 +175,14 @@ export function latePart(slowness: Symptom, span: InputSpan): Symptom {
   return areMany(hits) ? symptomOf('slow', hits, span) : slowness;
 }
 
-const sentIn = (affected: readonly Affected[], period: Period, span: InputSpan): number =>
-  sum(affected.map(({ traffic }) => countOf(rowsWithin(traffic.rows, period, span))));
+/** All rows of the affected traffic, good or bad, in the buckets of a period. */
+const rowsIn = (affected: readonly Affected[], period: Period, span: InputSpan): CountedRow[] =>
+  affected.flatMap(({ traffic }) => rowsWithin(traffic.rows, period, span));
 
 /** Whether enough of the affected traffic suffers. A short episode includes the minutes around it. */
 function affectsEnough({ affected, count, episode }: Symptom, span: InputSpan): boolean {
   const around = widened(episode, Math.max(0, CALM_BEFORE_MS - lengthOf(episode)) / 2);
-  const sent = sentIn(affected, around, span) * filledShare(around, span);
-  return isFrequent(count, sent);
+  return isFrequent(count, countOf(rowsIn(affected, around, span)) * filledShare(around, span));
 }
 
 /** Whether `count` bad requests among `total` are more than chance. */
@@ -197,12 +198,16 @@ function symptomOf(kind: Symptom['kind'], hits: readonly Hit[], span: InputSpan)
   const dated = datesOf(rows) ?? { since: 0, until: 0 };
   const until = kind === 'slow' ? undefined : endOfFailures(affected, dated, span);
   const fillsItsBuckets = isHalfOrMore(filledShare(dated, span, MIN_EPISODE_MS));
+  // A card shows whole seconds, so count the rows of those, and not all of their buckets.
+  const [from, to] = [bucketStart(dated.since, 1000), bucketStart(dated.until, 1000) + 1000];
+  const sent = rowsIn(affected, dated, span).filter((row) => row.last >= from && row.first < to);
   return {
     kind,
     affected,
     rows: rowsOf(affected),
     count: countOf(rows),
-    sent: fillsItsBuckets ? sentIn(affected, dated, span) : undefined,
+    sent: fillsItsBuckets ? countOf(sent) : undefined,
+    isSentRough: sent.some(({ first, last }) => first < from || last >= to),
     meanMs: meanMs(rows),
     episode: episodeOf(rows, span, until),
   };
@@ -222,7 +227,7 @@ function endOfFailures(
   const backOffMs = BACK_OFF.factor * pauseMs;
   // A success proves that the client kept trying, so wait for one as long as an episode may pause.
   const afterwards = { since: until, until: until + Math.max(PAUSE_MS, backOffMs) };
-  const later = affected.flatMap(({ traffic }) => rowsWithin(traffic.rows, afterwards, span));
+  const later = rowsIn(affected, afterwards, span);
   const servedAt = datesOf(later.filter((row) => wasServed(row) && row.last >= until))?.since;
   // A success within the same few seconds shows that the client did not back off.
   if (servedAt !== undefined) return servedAt - until > WINDOW_MS ? servedAt : undefined;

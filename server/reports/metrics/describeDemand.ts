@@ -54,7 +54,7 @@ const WRITE_ADVICE: ReadonlyMap<string, readonly [string, string]> = new Map([
 function smallRequests(traffic: Traffic): DescribedDemand {
   const { kind, resource, body = { bytes: 0, ms: 0 }, needsEtcd } = traffic;
   const isLarge = body.ms >= CALM_MS[kind === 'get' ? 'get' : 'write'];
-  const size = `about ${roughBytes(body.bytes)} each`;
+  const size = `about ${roughBytes(body.bytes)} on average`;
   const card = { figures: isLarge ? [size] : [], sentence: isLarge ? `They sent ${size}.` : '' };
   if (kind === 'write') {
     const [nextStep, more] = WRITE_ADVICE.get(resource) ?? [
@@ -86,7 +86,7 @@ function watches({ rows, opened = 0 }: Traffic): DescribedDemand {
   const expired = `A watch ends at once if its resourceVersion has expired. ${ADVICE.listAgain}`;
   return {
     kind: 'watches',
-    figures: Number.isNaN(ms) ? [] : [`each lasts ${duration(ms)}`],
+    figures: Number.isNaN(ms) ? [] : [`they last ${duration(ms)} on average`],
     nextStep: ADVICE.keepWatches,
     sentence: Number.isNaN(ms) ? '' : `Each lasted ${duration(ms)} on average.`,
     advice: [ADVICE.keepWatches, ...(ms < OBJECTIVE_MS.object ? [expired] : [])],

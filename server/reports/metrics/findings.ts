@@ -65,6 +65,7 @@ function contextOf(group: ServerGroup): Context {
     times: timeTaken(diagnosis.input.traffic),
     wording: {
       usualMs: () => diagnosis.calmMs,
+      meanMs: ({ meanMs }) => meanMs,
       resource: ({ resource }) => resource,
       stated: ({ name }) => name,
       mayQuote: false,
@@ -104,7 +105,7 @@ export function findingsOf(groups: readonly ServerGroup[]): Findings {
   const causes = results.flatMap((each) => each.causes);
   return {
     findings: results.flatMap((each) => each.findings),
-    health: checkHealth(traffic, passedOn, causes, false),
+    health: checkHealth({ traffic }, passedOn, causes, false),
     requests: countOf(rowsOf(traffic)),
     timeSpent: results.flatMap((each) => each.timeSpent),
     minor: results.flatMap((each) => each.minor),

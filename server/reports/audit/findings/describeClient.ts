@@ -10,7 +10,7 @@ import { totalsOf, type Total } from '../../diagnosis/groups';
 import { kindsText, listText } from '../../diagnosis/kindsText';
 import type { CountedRow } from '../../diagnosis/model';
 import { countOf, isMostOf, meanMs, totalMs, wasServed, withOutcome } from '../../diagnosis/rows';
-import type { SenderDemand } from '../../diagnosis/senderDemand';
+import { workOfControllers, type SenderDemand } from '../../diagnosis/senderDemand';
 import { NEARLY_ALL } from '../../diagnosis/tuning';
 import { hasSelector, isDryRun, isWrite, type RequestShape } from '../count/requestShape';
 import { readsEtcd } from '../rank/priceRows';
@@ -74,8 +74,8 @@ export function describeClient(cause: ClientCause, context: CauseContext): Untim
   );
   const [countFigure = '', ...moreFigures] = described.figures;
   const harm = harmFigure(cause, context.times);
-  const withControllers = demand.controllerWork.length > 0 ? ", with the controllers' work" : '';
-  const loadFigure = `${mayReadSlowly ? 'up to ' : ''}${loadText(main, withControllers)}`;
+  const followUp = demand.controllerWork.length > 0 ? ", with Kubernetes' follow-up work" : '';
+  const loadFigure = `${mayReadSlowly ? 'up to ' : ''}${loadText(main, followUp)}`;
   const rates =
     demand.episode.until === 0 ? undefined : frequencyText(main.rate) + beforeText(main.rateBefore);
   const finding: DescribedProgram = {
@@ -444,6 +444,6 @@ function rivalNames(
 
 /** The writes that the sender triggers in controllers, by resource. */
 function countControllerWrites(demand: SenderDemand, { rowOf }: FindingContext): Total<string>[] {
-  const writes = demand.controllerWork.filter(({ traffic }) => isWrite(rowOf(traffic).shape));
+  const writes = workOfControllers(demand).filter(({ traffic }) => isWrite(rowOf(traffic).shape));
   return totalsOf(writes.map((each) => [rowOf(each.traffic).shape.resource, extraCount(each)]));
 }

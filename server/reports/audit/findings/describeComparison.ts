@@ -40,9 +40,10 @@ export function describeComparison(
   const prefix = found.isPartial ? `${when.slice(', '.length)}, ` : '';
   const skipped = symptom === 'slow' ? 'Watches and lists' : 'Watches';
   const caveat = found.hasOnlyCounts ? ' Counts show no webhooks, groups or namespaces.' : '';
+  const isSlowOnly = context.diagnosis.input.traffic.every((each) => each.isSlowOnly);
   return {
     contrast: {
-      text: prefix + contrastText(found, name),
+      text: prefix + contrastText(found, name, isSlowOnly),
       symptom,
       since: since || null,
       until: since === 0 ? null : until,
@@ -54,6 +55,6 @@ export function describeComparison(
       suffering,
       others,
     },
-    line: `The comparison counts all requests but health checks${when}. ${skipped} count only if some suffered.${caveat}`,
+    line: `The comparison counts all logged requests but health checks${when}. ${skipped} count only if some suffered.${caveat}`,
   };
 }

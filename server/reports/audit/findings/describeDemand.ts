@@ -6,7 +6,7 @@ import { compareRate, extraCount, workOf, type RateChange } from '../../diagnosi
 import { groupsOf } from '../../diagnosis/groups';
 import type { CountedRow, Traffic } from '../../diagnosis/model';
 import { countOf, isMostOf, rowsOf } from '../../diagnosis/rows';
-import type { SenderDemand } from '../../diagnosis/senderDemand';
+import { workOfControllers, type SenderDemand } from '../../diagnosis/senderDemand';
 import { hasRisen } from '../../diagnosis/suspects';
 import { FEW_REQUESTS } from '../../diagnosis/tuning';
 import { isDryRun } from '../count/requestShape';
@@ -64,9 +64,9 @@ export function mainControllerWork(
   { demand, count }: MainRequests,
   context: FindingContext,
 ): RateChange | undefined {
-  if (sum(demand.controllerWork.map(extraCount)) <= count) return undefined;
-  const sorted = demand.controllerWork.toSorted((a, b) => extraCount(b) - extraCount(a));
-  return sorted.find((each) => createsPods(each, context)) ?? sorted[0];
+  const work = workOfControllers(demand).sort((a, b) => extraCount(b) - extraCount(a));
+  if (sum(work.map(extraCount)) <= count) return undefined;
+  return work.find((each) => createsPods(each, context)) ?? work[0];
 }
 
 /** The log lacks the name of a new Pod, so the workload comes from all requests that have a name. */
@@ -81,9 +81,8 @@ export function largestClientText(context: FindingContext): string {
   const largest = context.diagnosis.demands.find(({ sender }) => !sender.isKubernetes);
   if (largest === undefined) return '';
   const { count, share } = findMainRequests(largest, context);
-  const withControllers =
-    largest.controllerWork.length > 0 ? " with the controllers' work that follows" : '';
-  return `${asksMostText(largest.mostAdded, count, share, context)} while it sent them${withControllers}.`;
+  const followUp = largest.controllerWork.length > 0 ? ", with Kubernetes' follow-up work" : '';
+  return `${asksMostText(largest.mostAdded, count, share, context)} while it sent them${followUp}.`;
 }
 
 /** Names the client with the most work during a finding's episode. Empty if only Kubernetes itself calls then. */

@@ -12,6 +12,7 @@ import {
   type Victim,
 } from '../../diagnosis/causes';
 import type { ConfigurationWrite } from '../../diagnosis/changes';
+import { slowMeanMs } from '../../diagnosis/contrast';
 import { titleOf } from '../../diagnosis/describeCause';
 import { isolatedText } from '../../diagnosis/describeContrast';
 import type { RecurringCause, RecurringEntry } from '../../diagnosis/diagnose';
@@ -77,7 +78,7 @@ function symptomsText(
   const rows = rowsOf(symptoms);
   const count = thousands(countOf(rows));
   if (kind === 'slow') {
-    const ms = meanMs(rows);
+    const ms = slowMeanMs({ ...symptoms[0], rows, meanMs: meanMs(rows) }, context.diagnosis.input);
     if (Number.isNaN(ms)) return `${count} were slow`;
     return `answers ${isBrief ? 'in' : 'took'} ${duration(ms)}`;
   }

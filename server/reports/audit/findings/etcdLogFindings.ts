@@ -96,11 +96,11 @@ function rangeFinding(
   const ranges = counted(countOf(counts), noun);
   return finding('etcdLoad', counts, {
     title: `A client of etcd reads ${verb === KEYS_ONLY ? 'the keys of ' : ''}${rangeOf(kindsText(name))}`,
-    figures: [ranges, `${sizePer(total('sized'))} each`],
+    figures: [ranges, `${sizePer(total('sized'))} on average`],
     ...(verb === KEYS_ONLY && {
       nextStep: "Check the API server's size estimates, and tools that reach etcd directly.",
     }),
-    what: `etcd read ${ranges} of ${rangeOf(name)}, with ${sizePer(total('sized'))} each`,
+    what: `etcd read ${ranges} of ${rangeOf(name)}, with ${sizePer(total('sized'))} on average`,
     change:
       verb === KEYS_ONLY
         ? 'No audit log has its client: the API server reads keys for its size estimates, and so do tools that reach etcd directly.'

@@ -4,6 +4,7 @@ import { counted, thousands } from '../../../common/text/numbers';
 import { lowerFirst } from '../../../common/text/sentences';
 import type { AuditAdvice, AuditFinding, FindingKind } from '../../../protocol/audit';
 import type { Basis, Severity } from '../../../protocol/report';
+import { slowMeanMs } from '../../diagnosis/contrast';
 import { titleOf, type Wording } from '../../diagnosis/describeCause';
 import { totalsOf, type Total } from '../../diagnosis/groups';
 import type { CountedRow, Traffic } from '../../diagnosis/model';
@@ -28,6 +29,7 @@ export function wordingOf(context: CauseContext): Wording {
   return {
     // A server that was never calm has no usual time.
     usualMs: (symptom) => context.diagnosis.calmMs && usualMsOf(symptom),
+    meanMs: (symptom) => slowMeanMs(symptom, context.diagnosis.input),
     time: clockFor(times),
     when: (episode) => whenText(episode, context),
     stated: (stated) => anonymizer?.stated(stated) ?? stated.name,

@@ -326,7 +326,8 @@ describe('a stated error', () => {
       { reason: 'etcd-timeout', since: START + FROM * 1000, isOngoing: false },
     ]);
     expect(findings[0]?.until).toBeGreaterThan(START + (TO - 5) * 1000);
-    expect(findings[0]?.figures).toContain('answers took 2.5 s');
+    // 216 requests took 2.5 s, and 12 timed out after 7 s.
+    expect(findings[0]?.figures).toContain('slow answers took 2.7 s on average');
     expect(findings[0]?.contrast).toMatchObject({
       symptom: 'slow',
       suffering: { count: habits.flatMap(traffic).filter((each) => suffered(each)).length },

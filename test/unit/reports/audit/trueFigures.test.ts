@@ -205,3 +205,91 @@ describe('refusals soon after the server starts', () => {
     expect((await refusedFrom(2)).findings).toEqual([]);
   });
 });
+
+describe('the time of slow answers', () => {
+  // Of four requests, two take 2 s and 6 s. The other two are held up, but are not slow.
+  const stalls = (usualMs: number) => (at: number) =>
+    at >= FROM && at < TO ? ([2000, 6000, 80, 80][at % 4] ?? 0) : usualMs;
+  const habits = ['secrets', 'configmaps', 'services'].map((resource) => ({
+    ...writes,
+    request: `patch ${SHOP}/${resource}/web-#`,
+    ms: stalls(10),
+  }));
+
+  it.each([
+    ['the whole log', {}],
+    ['a selected time', { since: START + 270_000, until: START + 370_000 }],
+  ])('is the mean of the requests that the card counts, in %s', async (_, how) => {
+    const { findings, episodes, health } = (await auditHabits(habits, how)).report;
+    expect(findings[0]?.contrast?.suffering.count).toBe(60);
+    expect(findings[0]?.figures[0]).toBe('slow answers took 4.0 s on average');
+    expect(findings[0]?.summary).toContain('take 4.0 s, 400 times as long as usual');
+    expect(episodes[0]?.effect).toBe('answers took 4.0 s');
+    expect(health[0]?.text).toBe('answers in 10 ms, but some in 4.0 s');
+  });
+
+  it('is called an average, beside the count', async () => {
+    const ms = (at: number) => (at >= FROM && at < TO ? 2000 + 4000 * (at % 2) : 15);
+    const [finding] = (await reportOn(...atRest(END, 30), { ...writes, ms })).findings;
+    expect(finding?.figures[0]).toBe('40 writes of Secrets took 4.0 s on average');
+  });
+});
+
+describe('a run of errors between served requests', () => {
+  const served = { ...writes, ms: 15 };
+  const findingOn = async (during: Habit[]) => {
+    const around = [
+      { ...served, to: FROM },
+      { ...served, from: TO },
+    ];
+    return (await reportOn(...atRest(END, 30), ...around, ...during)).findings[0];
+  };
+  const errors = (more: Habit['more']): Habit => {
+    return { ...served, from: FROM, to: TO, more: { ...served.more, ...more } };
+  };
+
+  it.each([
+    ['with a reason', { code: 403, stated: statedAs('admission-denied') }],
+    ['without a reason', { code: 403 }],
+  ])('has all its refusals %s, and no request before or after them', async (_, more) => {
+    const finding = await findingOn([errors(more)]);
+    expect(finding?.figures[0]).toBe('40 of 40 requests got 403');
+    expect(finding).toMatchObject({ since: START + FROM * 1000, until: START + (TO - 1) * 1000 });
+  });
+
+  it('has the same total in the sentence and in the comparison', async () => {
+    const finding = await findingOn([errors({ code: 500 })]);
+    expect(finding?.summary).toContain('40 of 40 requests');
+    expect(finding?.contrast?.text).toContain('40 of 40 failed');
+  });
+
+  it('calls the total rough if served requests cross its ends', async () => {
+    const between = { ...served, from: FROM + 0.5, to: TO };
+    expect((await findingOn([errors({ code: 500 }), between]))?.summary).toMatch(
+      /40 of about 8\d requests/,
+    );
+  });
+});
+
+it.each([
+  [{ slowLog: 'trace' as const }, '; the log has no fast ones to compare them with'],
+  [{ code: 500 }, ', and the log has no others at that time'],
+])('does not deny other requests in a log of only %j', async (more, text) => {
+  const { findings } = await reportOn({ ...writes, from: FROM, to: TO, ms: 3000, more });
+  expect(findings[0]?.contrast?.text).toMatch(new RegExp(`^40 \\w+ requests${text}$`));
+});
+
+it("does not call the API server's own requests the work of controllers", async () => {
+  const creates = { ...writes, request: `create ${SHOP}/pods`, from: FROM, every: 0.1, ms: 15 };
+  const admission: Habit = {
+    ...creates,
+    program: 'kube-apiserver',
+    request: `update ${SHOP}/resourcequotas/pods/status`,
+    every: 0.05,
+    more: { user: 'system:apiserver', address: '::1' },
+  };
+  const { headline, findings, episodes } = await reportOn(...atRest(END), creates, admission);
+  const text = JSON.stringify([headline, findings, episodes]);
+  expect(text).toContain("with Kubernetes' follow-up work");
+  expect(text).not.toContain('controllers');
+});

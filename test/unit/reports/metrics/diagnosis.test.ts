@@ -686,7 +686,7 @@ describe('gets', () => {
   it('are a cause if their answers are large', () => {
     expect(answered(2000)).toEqual([]);
     expect(answered(500_000)).toMatchObject([
-      { kind: 'gets', sentence: expect.stringContaining('about 500 kB each') as string },
+      { kind: 'gets', sentence: expect.stringContaining('about 500 kB on average') as string },
     ]);
   });
 });

@@ -24,6 +24,7 @@ describe('the card of a stated reason', () => {
         },
         {
           usualMs: () => undefined,
+          meanMs: ({ meanMs }) => meanMs,
           resource: () => '',
           stated: () => name,
           mayQuote: false,

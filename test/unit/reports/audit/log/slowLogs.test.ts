@@ -159,7 +159,7 @@ describe("etcd's log", () => {
     const { findings } = await audit([...times(4, (i) => slowRange(i * 30)), slowSync(5), oldSync]);
     expect(findings.map(({ kind }) => kind)).toEqual(['etcd', 'etcdLoad']);
     expect(findings[1]?.summary).toMatch(
-      /4 slow ranges of all pods, with 9,000 keys and 81(\.0)? MB each/,
+      /4 slow ranges of all pods, with 9,000 keys and 81(\.0)? MB on average/,
     );
     expect(findings[0]?.summary).toContain('2 slow writes to disk');
   });
