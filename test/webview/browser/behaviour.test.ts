@@ -25,7 +25,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     panel = await openPanel(browser, options);
     return panel;
   };
-  const says = (text: string | RegExp) => panel.page.getByText(text).first().waitFor();
+  const says = (text: string | RegExp) => panel.says(text);
   const cells = (column: string) =>
     panel.page.locator(`.grid-body .cell.${column}`).allTextContents();
   const lists = (): ListParams[] => panel.host.called('list') as ListParams[];
@@ -448,7 +448,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       .toMatchObject({ query, follow: true });
     await panel.button('Clear continue token').waitFor();
     await panel.unfold('More');
-    expect(await panel.textbox('continue token').inputValue()).toBe('eyJ2');
+    await expect.poll(() => panel.textbox('continue token').inputValue()).toBe('eyJ2');
     const rows = panel.page.getByRole('tab', { name: 'Results' });
     await expect.poll(() => rows.getAttribute('aria-selected')).toBe('true');
   });
@@ -598,7 +598,9 @@ describe.skipIf(noBrowser)('the panel', () => {
     panel = await openPanel(browser);
     await panel.run();
     const totals = panel.page.getByRole('region', { name: 'Totals' });
+    await totals.waitFor();
     await panel.tab('Explain').click();
+    await panel.settled();
     expect(await totals.isVisible()).toBe(true);
     await panel.textbox('labels').fill('app=web');
     await totals.waitFor({ state: 'hidden' });
@@ -633,9 +635,9 @@ describe.skipIf(noBrowser)('the panel', () => {
     expect(await panel.textbox('Continue token').evaluate((box) => box.matches(':focus'))).toBe(
       true,
     );
-    expect(
-      (panel.host.called('decodeToken') as DecodeTokenParams[]).map(({ askEtcd }) => askEtcd),
-    ).toEqual([false]);
+    // Showing the tab asks once more, if that frame comes late.
+    const asked = panel.host.called('decodeToken') as DecodeTokenParams[];
+    expect(new Set(asked.map(({ askEtcd }) => askEtcd))).toEqual(new Set([false]));
     expect(panel.host.called('namespaces')).toEqual([]);
   });
 

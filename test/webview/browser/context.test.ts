@@ -251,6 +251,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       await panel.page.getByText('It scanned 3,003 Pods in its watch cache').waitFor();
       await panel.page.getByText('Estimate for another size').click();
       await panel.page.getByText('select Measure to sample').waitFor();
+      await panel.settled();
       expect(await panel.button('Measure').isDisabled()).toBe(false);
     });
   });

@@ -56,7 +56,7 @@ describe.skipIf(noBrowser)('running a list', () => {
     });
     return panel;
   };
-  const says = (text: string | RegExp) => panel.page.getByText(text).first().waitFor();
+  const says = (text: string | RegExp) => panel.says(text);
   const lists = () => panel.host.called('list') as ListParams[];
   const focused = () => panel.page.evaluate(() => document.activeElement?.textContent.trim());
   const focusOn = (text: string) => expect.poll(focused).toBe(text);

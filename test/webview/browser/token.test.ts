@@ -34,7 +34,7 @@ describe.skipIf(noBrowser)('the Token tab', () => {
   let browser: Browser;
   let panel: Panel;
   let onEtcd: RevisionCheck;
-  const says = (text: string) => panel.page.getByText(text).first().waitFor();
+  const says = (text: string) => panel.says(text);
   const asked = () => panel.host.called('decodeToken');
 
   async function open(options?: OpenOptions): Promise<void> {
@@ -118,7 +118,7 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     await says('4 rows');
     await panel.tab('Token').click();
     await panel.page.getByText('Token 3 of 3', { exact: true }).waitFor();
-    expect(await panel.button('Next page').isDisabled()).toBe(true);
+    await expect.poll(() => panel.button('Next page').isDisabled()).toBe(true);
     await panel.button('Earlier token').click();
     await says('starts after web/pod-2');
     await runAndShow();

@@ -33,7 +33,7 @@ describe.skipIf(noBrowser)('while the user types', () => {
     panel = await openPanel(browser, options);
     return panel;
   };
-  const says = (text: string | RegExp) => panel.page.getByText(text).first().waitFor();
+  const says = (text: string | RegExp) => panel.says(text);
   const box = (name: string) => panel.page.getByRole('combobox', { name, exact: true });
 
   beforeAll(async () => {

@@ -10,6 +10,7 @@ import { webviewHtml } from '../../../client/panel/html';
 import type { Message } from '../../../server/protocol/panelRpc';
 import * as data from './data';
 import { ScriptedHost } from './host';
+import { addLag, lagMs } from './lag';
 import { bodyClass, variables, type Theme } from './themes';
 
 export const root = resolve(import.meta.dirname, '../../..');
@@ -77,6 +78,12 @@ export class Panel {
       .getByRole('textbox', { name, exact: true })
       .or(this.page.getByRole('combobox', { name, exact: true }));
   tab = (name: string) => this.page.getByRole('tab', { name });
+
+  /** Waits for the text, and for the library's controls, which follow the page a frame later. */
+  async says(text: string | RegExp): Promise<void> {
+    await this.page.getByText(text).first().waitFor();
+    await this.shown();
+  }
 
   /** Expands the options under ⋯, or the details of a run. */
   async unfold(name: 'More' | 'Details'): Promise<void> {
@@ -225,6 +232,7 @@ class Tab {
     await page.exposeFunction('toHost', (message: Message) => tab.listener?.onMessage(message));
     await page.exposeFunction('toTest', fault);
     await page.addInitScript(installApi, data.now);
+    await addLag(page);
     await page.route(`${origin}/**`, (route) => {
       const name = new URL(route.request().url()).pathname.slice(1);
       if (name === '') return route.fulfill({ contentType: 'text/html', body: html });
@@ -298,7 +306,9 @@ export async function openPanel(browser: Browser, options: OpenOptions = {}): Pr
     delivery = page.evaluate(post, JSON.stringify(messages)).catch(() => undefined);
   };
   const host = new ScriptedHost((message) => {
-    if (tab.listener === listener && waiting.push(message) === 1) setImmediate(deliver);
+    if (tab.listener !== listener || waiting.push(message) > 1) return;
+    if (lagMs > 0) setTimeout(deliver, lagMs);
+    else setImmediate(deliver);
   });
   const listener: Listener = {
     onMessage: (message) => {

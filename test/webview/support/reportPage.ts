@@ -4,6 +4,7 @@ import type { Browser, Page } from 'playwright-core';
 import { webviewHtml } from '../../../client/panel/html';
 import type { ReportStatus } from '../../../server/protocol/report';
 import { applyTheme, patienceMs, root } from './browser';
+import { addLag } from './lag';
 
 const origin = 'https://report.test';
 
@@ -41,6 +42,7 @@ export async function openReportPage(browser: Browser, kind: string): Promise<Re
   await page.addInitScript(
     'sent = []; acquireVsCodeApi = () => ({ postMessage: (action) => sent.push(action), setState: (state) => (stored = state) })',
   );
+  await addLag(page);
   await page.goto(origin);
   await applyTheme(page, 'dark');
   // VS Code's own style sheet does this.
