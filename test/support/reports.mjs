@@ -30,11 +30,15 @@ export function replaceResults(report, laterReport) {
   writeFileSync(report, JSON.stringify({ testResults }));
 }
 
+/** A test that vitest itself ran again keeps the errors of its first try. */
+const ranAgain = ({ isSecondTry, assertionResults }) =>
+  isSecondTry || assertionResults.some(({ failureMessages }) => failureMessages?.length > 0);
+
 /** The paths of the test files that passed only when they ran again. */
 export const secondTries = (reports) =>
   reports
     .flatMap(resultsOf)
-    .flatMap((result) => (result.isSecondTry && hasPassed(result) ? result.name : []));
+    .flatMap((result) => (ranAgain(result) && hasPassed(result) ? result.name : []));
 
 /** The skipped tests, except for those in the files whose paths end as one of `expectedIn`. */
 export const unexpectedSkips = (report, expectedIn = []) =>

@@ -29,3 +29,14 @@ it('lists the files that passed only at the second try', () => {
   replaceResults(first, report('second', { 'a.ts': 'passed', 'b.ts': 'failed' }));
   expect(secondTries([first])).toEqual(['a.ts']);
 });
+
+it('lists a file in which one test passed only at the second try', () => {
+  const fileWith = (name: string, failureMessages: string[]) => ({
+    name,
+    status: 'passed',
+    assertionResults: [{ status: 'passed', failureMessages }],
+  });
+  const testResults = [fileWith('a.ts', ['expected 1 to be 2']), fileWith('b.ts', [])];
+  writeFileSync(join(folder, 'retried'), JSON.stringify({ testResults }));
+  expect(secondTries([join(folder, 'retried')])).toEqual(['a.ts']);
+});

@@ -21,6 +21,8 @@ export default defineConfig({
     setupFiles: 'test/support/propertySeed.ts',
     maxWorkers: 2,
     sequence: { sequencer: StatesFirst },
+    // The closing lines of `npm run check` name each file that needed this.
+    retry: process.env['ETCD_LIST_REPORT'] ? 1 : 0,
     testTimeout: 300_000,
     hookTimeout: 300_000,
     expect: { poll: { timeout: 60_000 } },
