@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { treeRow } from './support/explorer';
 import { ListPanel } from './support/panel';
-import { focusedTab } from './support/parts';
+import { focusedTab, panelMovedAside } from './support/parts';
 import type { Workbench } from './support/workbench';
 
 const files = {
@@ -50,7 +50,7 @@ describeVSCode([newestVSCode], { name: 'keep the panel', files, settings }, (wor
     await code.openFile('pods.etcdlist');
     const run = code.page.locator('.codelens-decoration a').filter({ hasText: /^Run$/ });
     await panel.untilEnded(() => run.click());
-    await focusedTab(code, 'pods.etcdlist');
+    await panelMovedAside(code, 'pods.etcdlist');
     await panel.tab('Requests').click();
     // VS Code notices only after a moment that a webview has the focus.
     await focusedTab(code, 'etcd LIST');

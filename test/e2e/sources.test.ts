@@ -9,7 +9,7 @@ import { afterAll, expect, it } from 'vitest';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { expand, pictures, rowMenu, treeRow } from './support/explorer';
 import { ListPanel } from './support/panel';
-import { dialog, focusedTab, statusTooltip } from './support/parts';
+import { dialog, panelMovedAside, statusTooltip } from './support/parts';
 import { until } from './support/waiting';
 
 const ARN = 'arn:aws:eks:eu-west-1:111122223333:cluster/shop';
@@ -133,14 +133,16 @@ describeVSCode([newestVSCode], { name: 'sources', prepare, newWindow: false }, (
     await press(/^pods\b.*\sshop · /s, 'Run again');
     await code.statusBarItem(onContext).waitFor();
     await until('the list of Run again', () => podLists() > before);
-    await code.palette('etcd LIST: Disconnect');
-    const afterRunAgain = podLists();
+    await code.disconnect();
+    const afterRunAgain = requests.length;
     await code.openFile('shop.etcdlist');
     await code.palette('etcd LIST: Run query');
     await code.statusBarItem(onContext).waitFor();
-    await until('the list on the context', () => podLists() > afterRunAgain);
-    // The panel moves aside, and then hands the focus back.
-    await focusedTab(code, 'shop.etcdlist');
+    // A sample of the Pods may come before the query's own list.
+    await until('the list on the context', () =>
+      requests.includes('/api/v1/pods?limit=500', afterRunAgain),
+    );
+    await panelMovedAside(code, 'shop.etcdlist');
   });
 
   it('removes the row of the snapshot', async () => {
@@ -149,7 +151,7 @@ describeVSCode([newestVSCode], { name: 'sources', prepare, newWindow: false }, (
     await rowMenu(code, /^backup\.db/, 'Remove connection', dialog(code));
     await dialog(code).getByRole('button', { name: 'Remove' }).click();
     await treeRow(code, /^backup\.db/).waitFor({ state: 'hidden' });
-    await code.palette('etcd LIST: Disconnect');
+    await code.disconnect();
     expect(code.panelErrors).toEqual([]);
   });
 });

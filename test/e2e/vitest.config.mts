@@ -41,5 +41,7 @@ export default defineConfig({
     },
     testTimeout: 600_000,
     hookTimeout: 600_000,
+    // As long as `patienceMs` in support/waiting.ts.
+    expect: { poll: { timeout: 90_000 } },
   },
 });

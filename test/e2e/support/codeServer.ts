@@ -196,6 +196,11 @@ export class CodeServer {
     return { url, path, outDir, isTrusted: trusted };
   }
 
+  /** The processes of its windows. */
+  windowPids(): number[] {
+    return windowPrograms.flatMap((program) => this.processes(program)).map(({ pid }) => pid);
+  }
+
   /** Waits for each process of a closed window in turn, so that a timeout names the one at fault. */
   async untilWindowEnded(): Promise<void> {
     for (const program of windowPrograms)

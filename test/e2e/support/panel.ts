@@ -1,9 +1,14 @@
 import type { Frame, Locator } from 'playwright-core';
+import { focusSettled } from './focus';
 import { fill, until } from './waiting';
 import type { Workbench } from './workbench';
 
 export type QueryText =
   'labels' | 'fields' | 'limit' | 'resourceVersion' | 'continue token' | 'resource' | 'namespace';
+
+/** What the panel announces before a list has ended, or about something else (`views/live.ts`). */
+const NO_END =
+  /^(?:(?!Stopped).* so far\.$|Counting objects|Connected to |Disconnected\.|The watch cache of \S+ is ready|The estimate is ready|$)/;
 
 /** The open panel as the user sees it, mostly by roles and names. */
 export class ListPanel {
@@ -31,6 +36,12 @@ export class ListPanel {
     if (!(await activeTab.isVisible())) await workbench.palette('etcd LIST: List resources');
     await activeTab.waitFor();
     return await ListPanel.find(workbench);
+  }
+
+  /** Waits until keys reach the page, after a command that gives it the focus. */
+  async focused(): Promise<void> {
+    await this.frame.waitForFunction(() => document.hasFocus());
+    await focusSettled(this.workbench.page);
   }
 
   button = (name: string | RegExp): Locator =>
@@ -76,17 +87,16 @@ export class ListPanel {
   /** The number of list ends announced since the first call. */
   private async endsHeard(): Promise<number> {
     const region = this.frame.locator('main > [role=status]');
-    return await region.evaluate((element) => {
+    return await region.evaluate((element, noEnd) => {
       const heard = element as HTMLElement & { ends?: number };
       if (heard.ends === undefined) {
         heard.ends = 0;
         new MutationObserver(() => {
-          const isProgress = /^(?!Stopped).* so far\.$/.test(heard.textContent);
-          if (!isProgress) heard.ends = (heard.ends ?? 0) + 1;
+          if (!noEnd.test(heard.textContent)) heard.ends = (heard.ends ?? 0) + 1;
         }).observe(heard, { childList: true });
       }
       return heard.ends;
-    });
+    }, NO_END);
   }
 
   get totals(): Locator {

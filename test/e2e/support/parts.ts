@@ -123,3 +123,14 @@ export async function clearNotifications(code: Workbench): Promise<void> {
 /** Waits until the tab with this title is the active one of the active group. */
 export const focusedTab = (code: Workbench, title: string): Promise<void> =>
   code.page.locator(`.editor-group-container.active .tab.active[aria-label^="${title}"]`).waitFor();
+
+/**
+ * Waits until the panel has left the group of `file`, and has returned the focus to its editor. The
+ * editor has the focus before the move too, so that alone shows nothing.
+ */
+export async function panelMovedAside(code: Workbench, file: string): Promise<void> {
+  const tab = '.editor-group-container:not(.active) .tab.active[aria-label^="etcd LIST"]';
+  // The title of a preview tab is in italics.
+  await code.page.locator(`${tab}:not(:has(.italic))`).waitFor();
+  await code.editor(file).and(code.page.locator(':focus-within')).waitFor();
+}

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { basename, join } from 'node:path';
 import { mkdirSync } from 'node:fs';
 import type { Frame, Locator, Page } from 'playwright-core';
@@ -96,16 +97,23 @@ export class Workbench {
    */
   async reuse(options: FolderOptions): Promise<Workbench> {
     this.forget();
-    const folder = this.server.fillFolder(this.folder.path, options);
+    // VS Code reads the settings a while later. The title shows when it has.
+    const title = `${options.name} ${randomUUID()}`;
+    const settings = { ...options.settings, 'window.title': title };
+    const folder = this.server.fillFolder(this.folder.path, { ...options, settings });
     const workbench = new Workbench(this.server, folder, this.page);
-    if (!(await workbench.statusBarItem(notConnected).isVisible()))
-      await workbench.palette('etcd LIST: Disconnect');
-    await workbench.statusBarItem(notConnected).waitFor();
+    if (!(await workbench.statusBarItem(notConnected).isVisible())) await workbench.disconnect();
     await workbench.palette('View: Close All Editors');
     if (await this.page.locator('.part.panel').isVisible())
       await workbench.palette('View: Toggle Panel Visibility');
     await workbench.palette('Notifications: Clear All Notifications');
+    await until('the new settings', async () => (await this.page.title()).includes(title));
     return workbench;
+  }
+
+  async disconnect(): Promise<void> {
+    await this.palette('etcd LIST: Disconnect');
+    await this.statusBarItem(notConnected).waitFor();
   }
 
   /** Closes the window, but keeps its page for the next one. */
@@ -120,10 +128,14 @@ export class Workbench {
 
   /** Reloads the window with VS Code's own command, which saves its state first. */
   async reload(): Promise<void> {
+    const old = this.server.windowPids();
     const loaded = this.page.waitForEvent('load');
     await this.palette('Developer: Reload Window');
     await loaded;
     await this.ready();
+    await until('the end of the old processes', () =>
+      this.server.windowPids().every((pid) => !old.includes(pid)),
+    );
   }
 
   private async ready(): Promise<void> {
@@ -173,7 +185,13 @@ export class Workbench {
     await this.pick(path, [new RegExp(`^${escaped(name)}(,| |$)`)], `“${path}” among the files`);
     const tab = this.page.locator(`.tab.active[data-resource-name="${name}"]`);
     await tab.waitFor();
-    await this.page.locator('.editor-instance .view-line').first().waitFor();
+    // The tab comes first. Until the file is read, the editor shows the previous one.
+    await this.editor(name).locator('.view-line').first().waitFor();
+  }
+
+  /** The text editor that shows the file with this name. */
+  editor(name: string): Locator {
+    return this.page.locator(`.editor-instance .monaco-editor[data-uri$="/${name}"]`);
   }
 
   /** Chooses a row of the quick pick that a command of ours has opened. */
