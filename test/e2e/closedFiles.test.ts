@@ -67,14 +67,12 @@ describeVSCode(
       await code.palette('Problems: Focus on Problems View');
       await goToLabel();
       await page.keyboard.insertText('s');
-      await expect
-        .poll(listed, { timeout: 30_000 })
-        .toEqual(['NetworkPolicy', 'PodDisruptionBudget', 'Service']);
+      await expect.poll(listed).toEqual(['NetworkPolicy', 'PodDisruptionBudget', 'Service']);
       expect(await page.locator('.tabs-container .tab').count()).toBe(1);
       await code.screenshot('problems');
 
       await page.keyboard.press('Backspace');
-      await expect.poll(listed, { timeout: 30_000 }).toEqual([]);
+      await expect.poll(listed).toEqual([]);
       // The next suite closes all editors, which must not ask about this one.
       await page.keyboard.press('Control+S');
       await page.locator('.tab.active:not(.dirty)').waitFor();

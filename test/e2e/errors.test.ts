@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { openWalkthrough, pictures } from './support/explorer';
+import { focusSettled } from './support/focus';
 import { ListPanel } from './support/panel';
 import { goodToken } from './support/tokens';
 import { retry, until } from './support/waiting';
@@ -92,6 +93,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     const code = workbench();
     await code.palette('Terminal: Create New Terminal');
     await until('a prompt', async () => /[$#]$/m.test(await code.terminalText()));
+    await code.page.locator('.terminal-wrapper.active:focus-within').waitFor();
     await code.page.keyboard.type('echo etcdserver: mvcc: database space exceeded\n');
     await until('the output', async () => /^etcdserver/m.test(await code.terminalText()));
     await code.page.evaluate(() => navigator.clipboard.writeText('kept'));
@@ -101,6 +103,9 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await explained(code, /etcd is full/);
     expect(await code.page.evaluate(() => navigator.clipboard.readText())).toBe('kept');
     await code.palette('Terminal: Kill All Terminals');
+    // Its end moves the focus, which would close the next quick pick.
+    await code.page.locator('.part.panel').waitFor({ state: 'hidden' });
+    await focusSettled(code.page);
   });
 
   it('opens the usage page from the advice in the panel and in the hover', async () => {

@@ -96,11 +96,15 @@ describeVSCode([newestVSCode], options, (workbench) => {
   });
 
   it('explains the keys that the run read before it says what an API server would do', async () => {
-    const panel = await opened(workbench());
+    const code = workbench();
+    const panel = await opened(code);
+    // Otherwise the old connection would pass for the new one.
+    await code.disconnect();
     await panel.connect('Demo cluster');
     await panel.run({ labels: 'app=nginx', limit: '200' });
-    const found = await says(panel, /Filled in from this run/);
-    expect(found).toMatch(
+    await says(panel, /Filled in from this run/);
+    await says(
+      panel,
       /^Only 1 % of the 19,901 Pods checked match app=nginx, .* up to the cap of 10,000 keys.* Would an API server read etcd for this list\? Rarely\./,
     );
     await says(

@@ -7,7 +7,8 @@ import { startWebServer } from './support/ports';
 import { themes, type Theme } from './support/workbench';
 import { fill, until } from './support/waiting';
 
-const options = { name: 'a first run without settings', newWindow: false } as const;
+// It has its own window: the labels in other suites' manifests would change the suggestions.
+const options = { name: 'a first run without settings' };
 describeVSCode([newestVSCode], options, (workbench) => {
   it('offers the demo cluster, and connects to it with one click', async () => {
     const code = workbench();
@@ -80,6 +81,8 @@ describeVSCode([newestVSCode], options, (workbench) => {
       await code.theme(theme);
       const { frame } = await ListPanel.find(code);
       await frame.locator(`body[data-vscode-theme-id="${themes[theme].id}"]`).waitFor();
+      // The library's controls get their colours at the next frame.
+      await frame.evaluate(() => new Promise(requestAnimationFrame));
       expect.soft(await accessibilityFaults(frame), theme).toEqual([]);
       await code.screenshot(`list in ${theme}`);
     }

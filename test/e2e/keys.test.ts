@@ -20,6 +20,8 @@ const hasFocus = (target: Locator): Promise<boolean> =>
   });
 
 async function tabTo(code: Workbench, target: Locator, key = 'Tab'): Promise<void> {
+  // The library's buttons take the focus only a frame after the text around them has changed.
+  await until(`${String(target)} to be enabled`, () => target.isEnabled());
   for (let i = 0; i < MAX_TABS; i++) {
     if (await hasFocus(target)) return;
     await code.page.keyboard.press(key);
@@ -44,6 +46,7 @@ describeVSCode([newestVSCode], { name: 'by keys alone', newWindow: false }, (wor
     const { keyboard } = code.page;
     await paletteByKeys(code, 'etcd LIST: List resources');
     const panel = await ListPanel.find(code);
+    await panel.focused();
 
     await tabTo(code, panel.button('Connect to demo cluster'));
     await keyboard.press('Enter');
@@ -90,6 +93,7 @@ describeVSCode([newestVSCode], { name: 'by keys alone', newWindow: false }, (wor
     await code.page.locator(`.tab.active[data-resource-name="${name}.yaml"]`).waitFor();
 
     await paletteByKeys(code, 'etcd LIST: List resources');
+    await panel.focused();
     await tabTo(code, panel.tab('Results'), 'Shift+Tab');
     await tabTo(code, panel.tab('Token'), 'ArrowRight');
     await tabTo(code, panel.frame.getByText('Inspect another token'));

@@ -147,9 +147,7 @@ describeVSCode(
       await code.page.locator('.view-line', { hasText: /^\s*shard:/ }).waitFor();
       await code.page.keyboard.press('Control+S');
       await expect
-        .poll(() => readFileSync(join(code.folder.path, 'budget.yaml'), 'utf8'), {
-          timeout: 20_000,
-        })
+        .poll(() => readFileSync(join(code.folder.path, 'budget.yaml'), 'utf8'))
         .toBe(`${BUDGET}matchLabels:\n      component: shop\n      shard: '1'\n`);
     });
 

@@ -102,7 +102,7 @@ describeVSCode(
       await page.getByRole('row', { name: /^pods/ }).click();
       await (await ListPanel.find(code)).frame.getByText('basket-1').waitFor();
       await code.screenshot('beside its list');
-      await code.palette('etcd LIST: Disconnect');
+      await code.disconnect();
       expect(code.panelErrors).toEqual([]);
     });
   },

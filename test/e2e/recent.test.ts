@@ -59,7 +59,7 @@ describeVSCode([newestVSCode], { name: 'recent', settings, newWindow: false }, (
 
   it('opens a run by a click or by Enter, without a connection', async () => {
     const code = workbench();
-    await code.palette('etcd LIST: Disconnect');
+    await code.disconnect();
     await code.palette('View: Close All Editors');
     await unlimited().locator('.label-name').click();
     const panel = await ListPanel.find(code);
@@ -67,6 +67,7 @@ describeVSCode([newestVSCode], { name: 'recent', settings, newWindow: false }, (
     await panel.footerSays(/^2,000 rows · from history/);
     await pictures(code, 'run from Recent');
     await code.palette('LIST Explorer: Focus on Recent View');
+    await code.page.locator('.monaco-list:focus', { has: stopped() }).waitFor();
     await code.page.keyboard.press('Home');
     await code.page.keyboard.press('Enter');
     await panel.totals.getByText(/^[\d,]+ Pods took .* · stopped$/).waitFor();

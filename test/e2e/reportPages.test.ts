@@ -69,10 +69,15 @@ describeVSCode([newestVSCode], { name: 'report pages', settings }, (workbench) =
     // The pages have opened beside the walkthrough.
     expect(await code.page.locator('.getting-started-step').first().isVisible()).toBe(true);
     await pictures(code, 'overview beside the walkthrough');
-    await until('two steps ticked off', async () => (await stepsDone(code)).length >= 2);
-    expect(await stepsDone(code)).toEqual(
-      expect.arrayContaining(['See the overview of a cluster', 'Find the culprit in an audit log']),
-    );
+    // Earlier suites have ticked off other steps.
+    await expect
+      .poll(() => stepsDone(code))
+      .toEqual(
+        expect.arrayContaining([
+          'See the overview of a cluster',
+          'Find the culprit in an audit log',
+        ]),
+      );
   });
 
   it('shows a token, a stream and a query file from the walkthrough', async () => {

@@ -154,10 +154,13 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
       // Slow enough that the 600 pages never end.
       proxy.slow(1000);
       await panel.button('Fetch all pages').click();
-      await panel.footerSays(/^\d+ rows · loading/);
+      // The first row is from the run before.
+      await panel.footerSays(/^(?!1 )\d+ rows · loading/);
       expect(await code.page.locator('.statusbar').innerText()).not.toContain('unreachable');
-      expect(await treeRow(code, /^new/).innerText()).toContain('etcd 3.7.');
       expect(await panel.connection.innerText()).toBe('new');
+      // VS Code delays the refresh of a tree.
+      await treeRow(code, /^new/).filter({ hasText: 'etcd 3.7.' }).waitFor();
+      expect(await panel.footer.innerText()).toMatch(/^\d+ rows · loading/);
       await panel.untilEnded(() => panel.button('Stop').click());
       await proxy.heal();
     });
@@ -175,7 +178,7 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
         expect.stringMatching(/^Another etcd now answers at \S+ \(version 3\.4\.\d+, was 3\.7\./),
       );
       await panel.footerSays(/earlier connection/);
-      expect(await panel.button('Next page').isDisabled()).toBe(true);
+      await expect.poll(() => panel.button('Next page').isDisabled()).toBe(true);
       await code.screenshot('another etcd');
     });
 
@@ -184,6 +187,7 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
       const panel = await ListPanel.find(code);
       await connectByPalette(code, /^old/);
       await code.statusBarItem(/^etcd old · no RangeStream$/).waitFor();
+      await panel.connectedTo('old');
       expect(await statusTooltip(code, /^etcd old ·/, /in pages\./)).toContain(
         'RangeStream is not supported: lists are read in pages.',
       );

@@ -73,8 +73,10 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await hover.getByText('Inspect', { exact: true }).click();
     const panel = await ListPanel.find(code);
     await panel.frame.getByText(wellFormed).waitFor();
-    expect(await panel.field('Continue token').inputValue()).toBe(goodToken);
-    expect(await panel.field('start').inputValue()).toBe(String.raw`web/nginx-009900\x00`);
+    await expect.poll(() => panel.field('Continue token').inputValue()).toBe(goodToken);
+    await expect
+      .poll(() => panel.field('start').inputValue())
+      .toBe(String.raw`web/nginx-009900\x00`);
     const facts = panel.frame.getByRole('table', { name: 'Token details' });
     expect(await facts.innerText()).toContain(String.raw`/registry/pods/web/nginx-009900\x00`);
     await code.screenshot('inspector');

@@ -89,7 +89,7 @@ describe.skipIf(etcdMissing('3.7'))('with an etcd that must not be contacted', (
       await hover.getByText('Inspect', { exact: true }).click();
       const panel = await ListPanel.find(code);
       await panel.frame.getByText(wellFormed).waitFor();
-      expect(await panel.field('Continue token').inputValue()).toBe(podToken);
+      await expect.poll(() => panel.field('Continue token').inputValue()).toBe(podToken);
       await code.screenshot('inspector');
     });
 
@@ -134,6 +134,7 @@ describe.skipIf(etcdMissing('3.7'))('with an etcd that must not be contacted', (
       await code.statusBarItem(/Restricted Mode/).waitFor({ state: 'hidden' });
       await code.screenshot('trusted');
       await code.palette('etcd LIST: List resources');
+      await panel.focused();
       expect(accepted()).toEqual({ door: 0, trap: 0 });
       await panel.connect('real');
       expect(door?.accepted).toBeGreaterThan(0);
