@@ -21,7 +21,8 @@ export function checkIndentation(
   { rule, value, parent, path, anchor }: ManifestSelectorField,
 ): void {
   const { tree } = collector;
-  if (object.isOpen || (rule.form !== 'map' && rule.form !== 'object')) return;
+  const isAccepted = object.isOpen || (rule.options.isUnchecked && !object.isBuiltIn);
+  if (isAccepted || (rule.form !== 'map' && rule.form !== 'object')) return;
   const empty = tree.field(value, 'matchLabels') ?? value;
   if (empty.span.start < empty.span.end || !tree.isCertain(empty)) return;
   const holder = [value, parent, object.value].find(({ region }) => region.end > empty.region.end);

@@ -13,7 +13,9 @@ export function withFaults(
   objects: readonly KubeObject[],
   diagnostics: readonly LabelDiagnostic[],
 ): LabelDiagnostic[] {
-  const startOf = ({ anchor, span }: LabelDiagnostic): number => (anchor ?? span).start;
+  // A label beside its selector is the field at fault, although the selector is its anchor.
+  const startOf = ({ code, span, anchor = span }: LabelDiagnostic): number =>
+    (code === 'request' ? span : anchor).start;
   const errors = diagnostics.filter(isError).sort((a, b) => startOf(a) - startOf(b));
   const within = ({ region }: YamlValue): LabelDiagnostic[] =>
     errors.slice(

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { marks, only } from './support';
+import { analyseYaml, marks, only } from './support';
 
 const object = (kind: string, spec: string): string =>
   `apiVersion: ${kind.replace(' ', '\nkind: ')}\nspec:\n  ${spec}\n`;
@@ -41,5 +41,12 @@ describe('labels that are indented too little', () => {
     'selector:\n  matchExpressions: []\n  matchLabels:\nlog-level: info\n',
   ])('are not in %j', (text) => {
     expect(marks(text)).toEqual([]);
+  });
+
+  it('get only a warning where the definition has no schema', () => {
+    const clusters = '{clusters: {selector: {matchLabels: , app: oven}}}';
+    const spec = `generators: [{matrix: {generators: [{merge: {generators: [${clusters}]}}]}}]`;
+    const { diagnostics } = analyseYaml(object('argoproj.io/v1alpha1 ApplicationSet', spec));
+    expect(diagnostics.map(({ code }) => code)).toEqual(['no-effect']);
   });
 });

@@ -94,6 +94,15 @@ describe('an error that a build may repair', () => {
       expect(await codes(text, listing(rest))).toEqual(['probably-invalid']);
   });
 
+  it.each([
+    ['[{op: remove, path: /spec/app}]', []],
+    ['[{op: replace, path: /spec/selector, value: {app: web}}]', ['request']],
+  ])('is in the label beside an empty selector, so %s leaves %j', async (patch, wanted) => {
+    const text = 'apiVersion: v1\nkind: Service\nspec:\n  selector:\n  app: web\n';
+    const files = listing(`patches: [{target: {kind: Service}, patch: '${patch}'}]`);
+    expect(await codes(text, files)).toEqual(wanted);
+  });
+
   it('is not reported if the build replaces the label', async () => {
     for (const text of [CONFLICT, deployment('{matchLabels: {app: _X_}}')])
       expect(await codes(text, listing('commonLabels: {app: shop}'))).toEqual([]);
