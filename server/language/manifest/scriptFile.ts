@@ -67,10 +67,13 @@ const blank = (text: string): string => ' '.repeat(text.length);
 const RULE = /^[^\t#=:;][^#=:;]*:[^#=;]*;/;
 /** What may come before a command, also a variable that stands for `@`. */
 const PREFIX = /^(?:[\s@+-]|\$[({](?!KUBECTL\b)\w+[)}](?=[\w$@]))+/;
+/** make drops this tab, so the word goes on. A variable in its place marks the word as unknown. */
+const SPLIT_WORD = /(?<=[,=])\\\r?\n\t(?=\S)/g;
 
 /** Keeps the recipes and the calls of `shell`, each at its offset. */
 function shellOfMakefile(text: string): string {
   return text
+    .replace(SPLIT_WORD, (gap) => '$'.padEnd(gap.length, '_'))
     .split(/(?<!\\\r?)\n/)
     .map((line) => {
       const isRun = line.startsWith('\t') || RULE.test(line) || line.includes('$(shell');

@@ -121,6 +121,8 @@ describe('a Makefile', () => {
     "\tkubectl get pods -l 'app=$(APP)'",
     "\tkubectl get pods -l 'app=$*'",
     '\tkubectl get pods -l app=$$APP',
+    '\tkubectl get pods -l app=oven,\\\n\ttier=hot',
+    "\tsh -c 'kubectl get pods -l app=oven,\\\r\n\ttier=hot'",
     `\t@echo ${BROKEN}`,
     `\t$(info run ${BROKEN})`,
     `HELP := a; ${BROKEN}`,
