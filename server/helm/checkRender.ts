@@ -45,7 +45,10 @@ const MISSES: Readonly<Partial<Record<Diagnostic['code'], Target>>> = {
 };
 
 /** In a name or a label's value, but not in a label's key or a file's name. */
-const RELEASE_NAME = new RegExp(String.raw`${RELEASE.name}(?![\w./-]*(?:!?=|:\d))`, 'g');
+const RELEASE_NAME = new RegExp(
+  String.raw`${RELEASE.name}(?![\w./-]*(?:!?=|:\d| (?:not)?in \())`,
+  'g',
+);
 
 /** Such output gets a note in place of an error: our own changes may be the cause. */
 export const isUnread = ({ code }: Diagnostic): boolean =>

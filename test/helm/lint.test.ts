@@ -111,6 +111,14 @@ describeHelm('lint --helm', (helm) => {
     );
   });
 
+  it('keeps the key of an expression that is named like the release', async () => {
+    const expression = '{ key: release-name, operator: In, values: [hot, warm] }';
+    const { message } = await lint({
+      'templates/budget.yaml': `apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: { name: oven }\nspec:\n  selector:\n    matchExpressions: [${expression}]\n    matchLabels:\n      ${LABELS}\n`,
+    });
+    expect(message).toContain('release-name in (hot,warm)');
+  });
+
   it.each([
     ['a helper with too small an nindent', LABELS.replace('8', '2'), 6],
     ['the template', '\n  app: oven\n  release: {{ .Release.Name }}', 8],
