@@ -213,7 +213,7 @@ function cacheScan({ resource, cache }: ResourceLoad): DescribedDemand {
   const { fetched, returned } = { ...cache?.clients };
   return {
     figures: [`${figureText(fetched)} scanned for ${figureText(returned)} returned`],
-    nextStep: 'List one namespace, select by an indexed field, or use larger pages.',
+    nextStep: 'Use larger pages, an indexed field or, if they have one, a namespace.',
     kind: 'cacheScan',
     sentence: `Lists of ${resource} scanned ${figureText(fetched)} objects in the watch cache to return ${figureText(returned)}. Selectors cause this, and before Kubernetes 1.38 so does paging: each page scans the rest of the range.`,
     advice: cache ? cacheVerdictText({ ...cache.clients, fellBack: 0 }).advice : [],

@@ -1,8 +1,10 @@
 /** Verdicts as sentences: what the numbers mean and what to try. */
 import { figureText, ratioText, shareText, workText } from '../../common/text/figures';
 import { counted } from '../../common/text/numbers';
+import { findResource } from '../../kube/resources/resources';
 import type { ServerOwnReads } from '../../metrics/scrape/ownReads';
 import type { CacheLists, EtcdLists } from '../../metrics/scrape/listCounts';
+import { pluralOfPrefix } from '../../metrics/scrape/resourceNames';
 import {
   cacheVerdict,
   etcdListVerdict,
@@ -120,7 +122,7 @@ function adviceOf(verdict: EtcdListVerdict, of: EtcdLists): string[] {
   return [
     cacheAdvice(of),
     ...(verdict === 'spiral' ? [LIMIT_ADVICE] : []),
-    ...(verdict === 'overread' ? [] : [NARROW_ADVICE]),
+    ...(verdict === 'overread' ? [] : [narrowAdvice(of)]),
   ];
 }
 
@@ -136,12 +138,17 @@ const LOAD_ADVICE =
   'Read large objects less often, and keep them small. A request for metadata only does not help: etcd still reads whole objects.';
 const LIMIT_ADVICE =
   'Find the client that lists with a selector and a small limit ("etcd-list audit" shows it). A larger limit needs fewer pages. Without a limit, the list is one request, or a stream on etcd 3.7 with Kubernetes 1.37.';
-const NARROW_ADVICE =
-  'Read fewer keys: list one namespace, or one object by namespace and metadata.name. Other selectors do not reduce what etcd reads.';
+const narrowAdvice = (of: EtcdLists): string =>
+  `Read fewer keys: list ${isClusterScoped(of) ? 'one object by' : 'one namespace, or one object by namespace and'} metadata.name. Other selectors do not reduce what etcd reads.`;
+
+const WATCH_INSTEAD = 'Watch instead of listing again. If a client pages, use a larger limit.';
+const isClusterScoped = ({ resource }: EtcdLists | CacheLists): boolean =>
+  findResource(pluralOfPrefix(resource.replace(/^\//, '')))?.resource.namespaced === false;
 
 export function cacheVerdictText(of: CacheLists): VerdictText {
   const verdict = cacheVerdict(of);
-  const advice = CACHE_ADVICE[verdict];
+  const advice =
+    verdict === 'filtered' && isClusterScoped(of) ? WATCH_INSTEAD : CACHE_ADVICE[verdict];
   return { meaning: CACHE_MEANINGS[verdict](of), advice: advice === '' ? [] : [advice] };
 }
 

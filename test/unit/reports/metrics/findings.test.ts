@@ -70,6 +70,20 @@ describe('lists from the watch cache', () => {
     ]);
   });
 
+  it.each([
+    ['resource="nodes"', false],
+    ['resource_prefix="/minions"', false],
+    [PODS, true],
+  ])('are told to list one namespace only if they can: %s', (labels, hasNamespace) => {
+    const scan = fromCache(labels, { lists: 900, fetched: 9e7, returned: 9000 });
+    const read = fromEtcd(labels, { lists: 900, fetched: 9e7, returned: 9000, requests: 900 });
+    for (const counters of [scan, read]) {
+      const text = JSON.stringify(reportOn([server('v1.35.0', 600), counters]));
+      expect(text).toMatch(/Read fewer keys|use a larger limit/);
+      expect(/list one namespace/i.test(text)).toBe(hasNamespace);
+    }
+  });
+
   it('get one row, although the cache counts under storage prefixes before 1.34', () => {
     const prefixes = {
       nodes: '/minions',
