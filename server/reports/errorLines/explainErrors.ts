@@ -79,7 +79,7 @@ export interface ExplainedPaste {
   readonly errors: readonly ExplainedError[];
   /** The first measured request or range, if there is one. */
   readonly request: { readonly text: string; readonly isOwn: boolean } | undefined;
-  /** That request got 401, 403 or 429. If nothing measured one, an error says so. */
+  /** That request got 401, 403 or 429. If nothing measured one, all errors say so. */
   readonly isRefused?: boolean;
 }
 
@@ -106,11 +106,12 @@ export function explainPaste(text: string): ExplainedPaste {
   const request = shown
     .map(({ source }) => source)
     .find(({ by, verb, uri }) => uri !== '' || (by === 'etcd' && verb === 'list'));
+  const areRefusals = errors.length > 0 && errors.every(({ reason }) => REFUSALS.has(reason));
   return {
     measured: shown.map(({ summary, meaning, advice }) => ({ summary, meaning, advice })),
     errors,
     request: request && { text: request.text, isOwn: isOwnRequest(request) },
-    isRefused: request ? isRefused(request) : errors.some(({ reason }) => REFUSALS.has(reason)),
+    isRefused: request ? isRefused(request) : areRefusals,
   };
 }
 

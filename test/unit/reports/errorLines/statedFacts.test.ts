@@ -434,6 +434,15 @@ describe('a refused request', () => {
     },
   );
 
+  it('is not taken for another request of the text, which ran out of time', async () => {
+    const denied =
+      'secrets is forbidden: User "heron" cannot list resource "secrets" in API group "" at the cluster scope';
+    const late = 'Get "https://10.0.0.1/api/v1/pods?limit=500": context deadline exceeded';
+    const printed = await explain(`${denied}\n${late}`, '--verbose');
+    expect(printed).toContain('LIST pods');
+    expect(printed).not.toContain(WOULD);
+  });
+
   it("has no real cost if only the client's error states it", async () => {
     const error = 'Error from server (TooManyRequests): Too many requests, please try again later.';
     expect(await explain(`$ kubectl get secrets -n marsh\n${error}`)).toContain(WOULD);
