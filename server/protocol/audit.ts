@@ -276,6 +276,8 @@ export interface AuditReport {
   readonly from: number | null;
   readonly to: number | null;
   readonly total: AuditFigures;
+  /** No request has a status, so writes may have failed unseen. */
+  readonly lacksStatuses?: boolean;
   /** Those of incidents, then of bursts, then of habits, each by harm. Victims come last. */
   readonly findings: readonly AuditFinding[];
   /** Incidents and bursts in the order of time, and then the habits. */

@@ -15,12 +15,14 @@ const MEASURE_TITLES: Readonly<Record<AuditMeasure, string>> = {
   unfinished: 'Failed',
 };
 
-/** Only writes that did not fail are counted. A log without any failure may have no statuses at all. */
-export const writeNoun = ({ throttled, refused, unfinished }: AuditCounts): string =>
-  throttled + refused + unfinished > 0 ? 'successful write' : 'write';
+type Outcomes = Pick<AuditReport, 'total' | 'lacksStatuses'>;
 
-export const measureTitle = (measure: AuditMeasure, total?: AuditCounts): string =>
-  measure === 'writes' && total ? `${upperFirst(writeNoun(total))}s` : MEASURE_TITLES[measure];
+/** Only writes that are not known to have failed are counted. That needs saying if any request failed. */
+export const writeNoun = ({ total: all, lacksStatuses }: Outcomes): string =>
+  all.throttled + all.refused + all.unfinished > 0 && !lacksStatuses ? 'successful write' : 'write';
+
+export const measureTitle = (measure: AuditMeasure, report?: Outcomes): string =>
+  measure === 'writes' && report ? `${upperFirst(writeNoun(report))}s` : MEASURE_TITLES[measure];
 
 export const MEASURES = Object.keys(MEASURE_TITLES) as readonly AuditMeasure[];
 

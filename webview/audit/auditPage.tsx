@@ -150,7 +150,7 @@ function Content({ report, send }: ContentProps): VNode {
         <RankBy<AuditMeasure | undefined>
           choices={[
             ...(hasFindings ? [{ value: undefined, title: 'Findings' }] : []),
-            ...choices.map((value) => ({ value, title: measureTitle(value, total) })),
+            ...choices.map((value) => ({ value, title: measureTitle(value, report) })),
           ]}
           chosen={putsFindingsFirst ? undefined : measure}
           onChoose={choose}

@@ -30,7 +30,7 @@ interface ProgramsProps {
 export function ProgramTable(props: ProgramsProps): VNode {
   const { report, measure, putsFindingsFirst, marked, colored, send } = props;
   const [table] = report.shown.tables;
-  const title = measureTitle(measure, report.total);
+  const title = measureTitle(measure, report);
   const valueOf = ({ item }: Row<AuditItem>): number => item?.counts[measure] ?? 0;
   const isMarked = ({ item }: Row<AuditItem>): boolean =>
     marked.some(

@@ -149,7 +149,7 @@ interface Strip {
 
 /** The symptoms that the log has, and then the programs. */
 function stripsOf({ report, measure, colored }: TimelineProps): Strip[] {
-  const { answerMs = [], slowMs = [], programs, total } = report;
+  const { answerMs = [], slowMs = [], programs } = report;
   const answers: Strip = {
     title: 'Answer time',
     layers: [
@@ -163,7 +163,7 @@ function stripsOf({ report, measure, colored }: TimelineProps): Strip[] {
   const failures: Strip = {
     title: 'Failures',
     layers: failuresOf(report).map((each) => ({
-      name: measureTitle(each, total),
+      name: measureTitle(each),
       color: `color-${each}`,
       values: addBuckets(programs, each),
     })),
@@ -177,7 +177,7 @@ function stripsOf({ report, measure, colored }: TimelineProps): Strip[] {
     return { name, color: colorOf(name, colored), values: addBuckets(own, measure) };
   });
   const byProgram: Strip = {
-    title: measure === 'load' ? 'Load' : `${measureTitle(measure, total)}, by program`,
+    title: measure === 'load' ? 'Load' : `${measureTitle(measure, report)}, by program`,
     layers: layers.filter(({ values }) => sum(values) > 0),
     unit: measure === 'load' ? ' s' : '',
     describe: (values) => measureText(measure, sum(values)),

@@ -51,7 +51,7 @@ export function chartLines(
     const measure = measureOf(finding);
     // A finding about the server names kube-apiserver, whose own requests may all have succeeded.
     if (program === undefined || program[measure] === 0) return [];
-    const title = measureTitle(measure, total).toLowerCase();
+    const title = measureTitle(measure, audit).toLowerCase();
     const name = elideMiddle(cellText(program.name), MAX_LABEL_WIDTH - title.length);
     return [line(program.buckets[measure], `${name}: ${title}`)];
   });
@@ -61,7 +61,7 @@ export function chartLines(
   return [
     ...(slowest > 0 ? [answers] : []),
     ...failuresOf(audit).map((measure) =>
-      line(addBuckets(programs, measure), measureTitle(measure, total).toLowerCase()),
+      line(addBuckets(programs, measure), measureTitle(measure, audit).toLowerCase()),
     ),
     ...(isOneProgram ? [] : [line(addBuckets(programs, 'load'), 'load')]),
     ...[...new Set(ofPrograms)].slice(0, isVerbose ? Infinity : MAX_CHARTED),

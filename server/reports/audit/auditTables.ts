@@ -67,8 +67,8 @@ const ratesColumn = (audit: AuditReport) =>
 
 const figuresOf = ({ program, row }: Entry): AuditFigures => row ?? program;
 
-const measureColumn = (measure: AuditMeasure, total?: AuditCounts) =>
-  numberColumn(measureTitle(measure, total), (entry: Entry) => {
+const measureColumn = (measure: AuditMeasure, audit?: AuditReport) =>
+  numberColumn(measureTitle(measure, audit), (entry: Entry) => {
     const value = figuresOf(entry)[measure];
     const format = (): string => measureText(measure, value);
     return measure === 'load' ? estimated(value, format, '') : measured(value, format);
@@ -120,8 +120,10 @@ export const failureTexts = (counts: AuditCounts): string[] =>
 export const withRemarks = (text: string, remarks: readonly string[]): string =>
   remarks.length === 0 ? text : `${text} (${remarks.join(', ')})`;
 
-const mostWritten = ({ mostWritten: most, ...row }: AuditRow): string[] =>
-  most && most.writes > 1 ? [`${counted(most.writes, writeNoun(row))} of ${most.object}`] : [];
+const mostWritten = ({ mostWritten: most, ...total }: AuditRow): string[] =>
+  most && most.writes > 1
+    ? [`${counted(most.writes, writeNoun({ total }))} of ${most.object}`]
+    : [];
 
 function ratesRemark(entry: Entry, audit: AuditReport): string[] {
   const rates = ratesOf(entry, audit);
@@ -205,7 +207,7 @@ export function programTable(audit: AuditReport): Table<AuditItem> {
       ...(hasRates ? [ratesColumn(audit)] : []),
       REQUESTS,
       ...(hasSizes ? sizes : []),
-      ...outcomes.map((name) => measureColumn(name, total)),
+      ...outcomes.map((name) => measureColumn(name, audit)),
       TIME,
       ...(hasSizes ? [] : sizes),
     ],

@@ -166,6 +166,7 @@ export async function buildReport(
       .filter(({ category }) => category === 'kubernetes')
       .map(({ name }) => name),
     total,
+    lacksStatuses: input.traffic.every((each) => each.rows.every(({ status }) => status === 0)),
     findings,
     episodes: described.episodes,
     moreEpisodes: described.moreEpisodes,

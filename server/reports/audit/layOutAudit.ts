@@ -127,9 +127,10 @@ export function findingOf(finding: AuditFinding): Finding {
 }
 
 /** What the log covers: `690 requests (60 throttled), 2026-03-09 10:00:00 to 11:00:00 UTC`. */
-export function logCoverageText({ total, from, to, totals }: AuditReport): string {
+export function logCoverageText(audit: AuditReport): string {
+  const { total, from, to, totals } = audit;
   if (total.requests === 0 && totals !== undefined) return 'Only totals, without counted rows';
-  const writes = total.writes > 0 ? [counted(total.writes, writeNoun(total))] : [];
+  const writes = total.writes > 0 ? [counted(total.writes, writeNoun(audit))] : [];
   const requests = withRemarks(counted(total.requests, 'request'), [
     ...writes,
     ...failureTexts(total),

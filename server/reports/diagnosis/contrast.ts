@@ -116,11 +116,14 @@ export function contrast(
   );
 }
 
-/** The mean time of the slow requests that the comparison counts. A symptom's rows may have fast ones too. */
+/** The mean time of the slow requests that are for its resources or blame etcd. Its rows may have fast ones too. */
 export function slowMeanMs(symptom: Symptom, input: Pick<CountedInput, 'singleRequests'>): number {
   const period = symptom.kind === 'slow' ? datesOf(symptom.rows) : undefined;
-  const single = period && input.singleRequests?.(period);
-  return (single && meanMs(split(symptom, single.rows).suffering)) || symptom.meanMs;
+  const all = (period && input.singleRequests?.(period)?.rows) ?? [];
+  const resources = new Set(symptom.affected.map(({ traffic }) => traffic.resource));
+  const isOwn = ({ shared, stated }: ComparedRow): boolean =>
+    resources.has(shared.resource ?? '') || stated?.reason.fault === 'etcd';
+  return meanMs(split(symptom, all.filter(isOwn)).suffering) || symptom.meanMs;
 }
 
 /** The traits that any input shows. */

@@ -18,9 +18,9 @@ import { isolatedText } from '../../diagnosis/describeContrast';
 import type { RecurringCause, RecurringEntry } from '../../diagnosis/diagnose';
 import { groupsOf, type NonEmpty } from '../../diagnosis/groups';
 import { listText } from '../../diagnosis/kindsText';
-import { countOf, isMostOf, meanMs, rowsOf } from '../../diagnosis/rows';
+import { countOf, isMostOf, rowsOf } from '../../diagnosis/rows';
 import { fewVictims, reasonOf } from '../../diagnosis/statedCauses';
-import { commonestMessage, type Symptom } from '../../diagnosis/symptoms';
+import { commonestMessage, joinSymptoms, type Symptom } from '../../diagnosis/symptoms';
 import type { StatedReason } from '../../reasons/model';
 import { briefName, briefObjectsText } from './cardWords';
 import { traitNamer } from './describeComparison';
@@ -78,7 +78,7 @@ function symptomsText(
   const rows = rowsOf(symptoms);
   const count = thousands(countOf(rows));
   if (kind === 'slow') {
-    const ms = slowMeanMs({ ...symptoms[0], rows, meanMs: meanMs(rows) }, context.diagnosis.input);
+    const ms = slowMeanMs(joinSymptoms(symptoms, context.diagnosis.input), context.diagnosis.input);
     if (Number.isNaN(ms)) return `${count} were slow`;
     return `answers ${isBrief ? 'in' : 'took'} ${duration(ms)}`;
   }

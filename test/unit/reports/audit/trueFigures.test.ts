@@ -178,6 +178,20 @@ it('does not call writes successful if the log has no statuses', async () => {
   expect(logCoverageText(report)).toContain('30 requests (30 writes)');
 });
 
+it('does not call them successful either if a list of such a log ran into the time limit', async () => {
+  const more = { code: undefined };
+  const list = {
+    program: 'heron',
+    request: 'list /api/v1/pods',
+    to: 1,
+    every: 1,
+    ms: 60_001,
+    more,
+  };
+  const report = await reportOn({ ...writes, to: 30, more }, list);
+  expect(logCoverageText(report)).toContain('31 requests (30 writes, 1 failed)');
+});
+
 describe('refusals soon after the server starts', () => {
   const start: Habit = {
     program: 'kube-apiserver',
@@ -226,6 +240,23 @@ describe('the time of slow answers', () => {
     expect(findings[0]?.summary).toContain('take 4.0 s, 400 times as long as usual');
     expect(episodes[0]?.effect).toBe('answers took 4.0 s');
     expect(health[0]?.text).toBe('answers in 10 ms, but some in 4.0 s');
+  });
+
+  it('leaves out slow requests for a resource that the card does not name', async () => {
+    const { findings, episodes, health } = await reportOn(
+      ...atRest(END, 30),
+      { ...writes, ms: (at) => (at >= FROM && at < TO ? 2000 : 15) },
+      {
+        program: 'heron',
+        request: 'get /apis/metrics.k8s.io/v1beta1/nodes/a',
+        to: END,
+        every: 10,
+        ms: 20_000,
+      },
+    );
+    expect(findings[0]?.summary).toContain('writes of secrets take 2.0 s, 130 times as long');
+    expect(episodes[0]?.effect).toBe('answers took 2.0 s');
+    expect(health[0]?.text).toContain('but some in 2.0 s');
   });
 
   it('is called an average, beside the count', async () => {
