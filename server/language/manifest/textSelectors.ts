@@ -215,6 +215,9 @@ function visitScript(tree: YamlTree, node: Scalar, { visit, notChecked, pasted }
     if (found.isCertain) visit(locateSelector(found, mapped));
   }
   for (const inner of read.flatMap((words) => innerScript(words) ?? [])) {
+    const { start, end } = inner.toDocument({ start: 0, end: inner.text.length });
+    // A step may run in PowerShell, which reads a doubled quote as one.
+    if (/''|""/.test(mapped.text.slice(start, end))) continue;
     const toDocument = (part: Span): Span => mapped.toDocument(inner.toDocument(part));
     const shell = { text: inner.text, encoding: undefined, toDocument };
     for (const found of parseScript(inner.text).commands.flatMap(commandSelectors))

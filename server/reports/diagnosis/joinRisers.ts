@@ -25,7 +25,7 @@ const isRise = (entry: Entry): entry is Burst =>
   !entry.demand.sender.isKubernetes &&
   hasRisen(entry.demand);
 
-/** Not `demand.sender`: of rivals for one object, that is the busiest, whoever rose. */
+/** The program that rose. Among rivals for one object, `demand.sender` is the busiest one instead. */
 const programOf = ({ demand }: Burst): Sender => demand.mostAdded.sender;
 
 const countPrograms = (bursts: readonly Burst[]): number => new Set(bursts.map(programOf)).size;

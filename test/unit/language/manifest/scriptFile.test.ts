@@ -91,6 +91,8 @@ describe('the script of sh -c', () => {
     `echo bash -c "${BROKEN}"`,
     `bash bake.sh -c "${BROKEN}"`,
     `xargs -I @ sh -c 'kubectl get pods -l app=@'`,
+    `bash -c 'kubectl get pods -l ''app in (oven)'''`,
+    `bash -c "kubectl get pods -l ""app in (oven)"""`,
   ])('gets no diagnostic for %s', (command) => {
     expect(found('bake.sh', command)).toEqual([]);
   });

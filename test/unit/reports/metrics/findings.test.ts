@@ -74,7 +74,7 @@ describe('lists from the watch cache', () => {
     ['resource="nodes"', false],
     ['resource_prefix="/minions"', false],
     [PODS, true],
-  ])('are told to list one namespace only if they can: %s', (labels, hasNamespace) => {
+  ])('get the advice to list one namespace only if they can: %s', (labels, hasNamespace) => {
     const scan = fromCache(labels, { lists: 900, fetched: 9e7, returned: 9000 });
     const read = fromEtcd(labels, { lists: 900, fetched: 9e7, returned: 9000, requests: 900 });
     for (const counters of [scan, read]) {
