@@ -1,5 +1,6 @@
 /** The mistakes that only a chart can make. Spans are in the rendered text. */
 import { diagnostic, type Diagnostic } from '../language/diagnostics';
+import { CHANGE_SELECTOR } from '../language/manifest/changeSelector';
 import type { ObjectSummary } from '../language/manifest/summary';
 import type { SelectorInfo } from '../language/model';
 import { RELEASE } from './model';
@@ -7,9 +8,6 @@ import type { Output } from './output';
 import type { IndexedObject } from '../language/across/objectIndex';
 
 const WORKLOAD = /^(?:Deployment|StatefulSet|DaemonSet)$/;
-
-const RECREATE =
-  'The selector cannot change, so an installed workload must be recreated: delete it with --cascade=orphan, and upgrade.';
 
 /** What an object does to the Pods of another release. */
 const EFFECTS: ReadonlyMap<string, string> = new Map([
@@ -36,8 +34,8 @@ export function checkChartRules(
     output.probes.some((at) => output.parents(at).includes(line))
   ) {
     const message = isWorkload
-      ? `Keep podLabels out of this selector: when a user changes them, the upgrade fails with "field is immutable". Add them only to the Pod template. ${RECREATE}`
-      : 'Keep podLabels out of this selector: when a user changes them, the Service drops all old Pods at once, whether or not the new ones are ready. A workload whose selector changes with it must be recreated.';
+      ? `Keep podLabels out of this selector: when a user changes them, the upgrade fails with "field is immutable". Add them only to the Pod template. ${CHANGE_SELECTOR}`
+      : 'Keep podLabels out of this selector: when a user changes them, the Service drops all old Pods at once, whether or not the new ones are ready.';
     found.push(diagnostic('pod-labels-in-selector', message, anchor));
   }
   const hasRelease = (text: string | undefined): boolean => text?.includes(RELEASE.name) === true;
@@ -51,10 +49,9 @@ export function checkChartRules(
     selected.length > 0 &&
     selected.every(({ object }) => hasRelease(object.name));
   if (effect !== undefined && isShared && arePerRelease) {
-    const message = `This selector lacks the release, although the names have it. With two releases in one namespace, this ${kind} ${effect}. Add app.kubernetes.io/instance: {{ .Release.Name }} here and to the labels that it selects.`;
-    found.push(
-      diagnostic('selector-lacks-release', isWorkload ? `${message} ${RECREATE}` : message, anchor),
-    );
+    const message = `This selector lacks the release, although the names have it. With two releases in one namespace, this ${kind} ${effect}. Add app.kubernetes.io/instance: {{ .Release.Name }} to the labels that it selects, roll that out, and then add it here.`;
+    const advice = isWorkload ? `${message} ${CHANGE_SELECTOR}` : message;
+    found.push(diagnostic('selector-lacks-release', advice, anchor));
   }
   return found;
 }

@@ -3,6 +3,7 @@
  *
  * Upstream: `ValidateDeploymentUpdate` and its like (`k8s.io/kubernetes/pkg/apis/apps/validation`).
  */
+import { CHANGE_SELECTOR } from './changeSelector';
 import type { DiagnosticCollector } from './diagnosticCollector';
 import type { KubeObject } from './kubeObject';
 import { isTrue, type YamlEntry, type YamlTree, type YamlValue } from '../yaml/yamlTree';
@@ -16,8 +17,7 @@ const KEYS = /^(?:helm\.sh\/chart|chart|app\.kubernetes\.io\/version|version)$/;
 /** `version: v1` names one of several workloads that run side by side, as with Istio. */
 const RELEASE = /\d+\.\d+|\.Chart\.(?:App)?Version|\.image\.tag\b|include\s+"[^"]*\.chart"/;
 
-const IS_REFUSED =
-  'the API server refuses that update with "field is immutable". To remove the label, delete the workload with --cascade=orphan, which keeps its Pods and volumes, and create it again.';
+const IS_REFUSED = `the API server refuses that update with "field is immutable". ${CHANGE_SELECTOR}`;
 const LOSES_PODS =
   'the Service then drops all old Pods at once, whether or not the new ones are ready.';
 
