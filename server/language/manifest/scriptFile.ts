@@ -62,6 +62,8 @@ export class ScriptFile implements LanguageDocument {
 }
 
 const blank = (text: string): string => ' '.repeat(text.length);
+/** make drops a prefix, so the delimiter of a here-document may follow it. */
+const lineStart = (prefix: string): string => '\n'.padStart(prefix.length);
 
 /** A rule up to the recipe on its own line. */
 const RULE = /^[^\t#=:;][^#=:;]*:[^#=;]*;/;
@@ -78,7 +80,7 @@ function shellOfMakefile(text: string): string {
     .map((line) => {
       const isRun = line.startsWith('\t') || RULE.test(line) || line.includes('$(shell');
       return isRun && !/\$\((?:info|warning|error)\s/.test(line)
-        ? line.replace(RULE, blank).replace(PREFIX, blank)
+        ? line.replace(RULE, blank).replace(PREFIX, lineStart)
         : blank(line);
     })
     .join('\n')

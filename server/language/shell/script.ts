@@ -12,6 +12,7 @@ import {
   WordBuilder,
   type ShellWord,
 } from '../../common/shell/words';
+import { findHereEnd, hereDocumentAt, runsItsInput, type HereDocument } from './hereDocument';
 
 /** Places are offsets in the shell's text. */
 type Words = readonly ShellWord[];
@@ -26,8 +27,11 @@ export interface Script {
 }
 
 export function parseScript(text: string): Script {
-  return new ShellReader(text).read();
+  return new ShellReader(text, 0, 0).read();
 }
+
+/** Its text begins with the next line, and is the input of `command`. */
+type OpenHereDocument = HereDocument & { command: Words };
 
 /** A list of commands: the whole text, or one within parentheses or backticks. */
 interface Frame {
@@ -38,6 +42,10 @@ interface Frame {
   word: WordBuilder | undefined;
   /** The next word belongs to a redirection. */
   isRedirected: boolean;
+  /** The text of a here-document, in which only substitutions are commands. */
+  isText?: true;
+  readonly parentheses: ('subshell' | 'arithmetic')[];
+  readonly hereDocuments: OpenHereDocument[];
 }
 
 class ShellReader {
@@ -45,25 +53,31 @@ class ShellReader {
   private readonly frames: Frame[] = [];
   private readonly shell: ShellText;
   private frame: Frame = newFrame('');
-  private at = 0;
-  /** Ends of here documents whose text begins with the next line. */
-  private hereEnds: string[] = [];
+  private isWhole = true;
 
-  constructor(private readonly text: string) {
+  constructor(private readonly text: string, private at: number, private readonly depth: number) {
     this.shell = { text, limit: text.length, isOneLine: false };
   }
 
   read(): Script {
-    while (this.at < this.text.length && this.frames.length < MAX_SCRIPT_DEPTH) {
-      if (this.frame.doubleStart !== undefined) this.double();
+    while (this.at < this.text.length && this.depth + this.frames.length < MAX_SCRIPT_DEPTH) {
+      if (this.frame.isText) this.hereText();
+      else if (this.frame.doubleStart !== undefined) this.double();
       else this.plain();
     }
-    const isWhole = this.at >= this.text.length;
+    const isWhole = this.isWhole && this.at >= this.text.length;
     // Close everything that is still open at the end.
     while (this.frames.length > 0) this.close();
     this.endDouble(false);
     this.endCommand();
     return { commands: this.commands, isWhole };
+  }
+
+  private hereText(): void {
+    const character = this.text.charAt(this.at);
+    if (character === '$' || character === '`') this.dollar();
+    else this.at += character === '\\' ? 2 : 1;
+    this.frame.word = undefined;
   }
 
   private plain(): void {
@@ -74,12 +88,17 @@ class ShellReader {
   private endsWord(character: string): boolean {
     if (' \t\r'.includes(character)) this.end(1);
     else if (character === '\n') this.newLine();
-    else if (character === this.frame.closing) this.closeHere();
-    else if (';&|(){}'.includes(character) && !this.isInWord(character)) this.separate();
+    else if (this.closesFrame(character)) this.closeHere();
+    else if (';&|(){}'.includes(character) && !this.isInWord(character)) this.separate(character);
     else if (character === '#' && this.frame.word === undefined) this.comment();
-    else if (character === '<' || character === '>') this.redirect(character);
+    else if (character === '<' || character === '>') this.redirect();
     else return false;
     return true;
+  }
+
+  private closesFrame(character: string): boolean {
+    const { closing, parentheses } = this.frame;
+    return character === closing && (closing === '`' || parentheses.length === 0);
   }
 
   private inWord(character: string): void {
@@ -92,7 +111,8 @@ class ShellReader {
   }
 
   private letters(): void {
-    const word = /[^\s'"\\$`;&|(){}<>#]+|[#{}]/y;
+    // In an array's index and in `$[…]`, `<<` shifts.
+    const word = /\w*\[[\w $+*-]{1,80}<<[\w $+*-]{1,80}\]|[^\s'"\\$`;&|(){}<>#]+|[#{}]/y;
     word.lastIndex = this.at;
     const found = word.exec(this.text)?.[0] ?? this.text.charAt(this.at);
     if (/[*?[\]~{}]/.test(found)) this.word().isCertain = false;
@@ -152,10 +172,9 @@ class ShellReader {
       return;
     }
     const word = this.word();
-    if (text.startsWith('$((', at)) this.skipTo('))', 3);
-    else if (text.startsWith('$(', at)) this.open(')', 2);
+    if (text.startsWith('$(', at)) this.open(')', 2);
     else if (text.charAt(at) === '`') this.open('`', 1);
-    else if (text.startsWith('${', at)) this.skipTo('}', 2);
+    else if (text.startsWith('${', at)) this.skipBraces();
     else this.skipName();
     const isKubectl = /^\$\{?KUBECTL(?:$|\}|:?-)/.test(text.slice(at, this.at));
     if (isKubectl) word.append('kubectl', at, this.at);
@@ -168,9 +187,9 @@ class ShellReader {
     this.at += name.exec(this.text)?.[0].length ?? 1;
   }
 
-  private skipTo(closing: string, length: number): void {
-    const end = this.text.indexOf(closing, this.at + length);
-    this.at = end < 0 ? this.text.length : end + closing.length;
+  private skipBraces(): void {
+    const end = this.text.indexOf('}', this.at);
+    this.at = end < 0 ? this.text.length : end + 1;
   }
 
   private open(closing: ')' | '`', length: number): void {
@@ -192,38 +211,47 @@ class ShellReader {
     if (around !== undefined) this.frame = around;
   }
 
-  private redirect(character: string): void {
-    const here = /<<-?\s*(?:'([^'\n]*)'|"([^"\n]*)"|([\w.-]+))/y;
-    here.lastIndex = this.at;
-    const match = this.text.startsWith('<<<', this.at) ? null : here.exec(this.text);
-    // A number before it is a file descriptor, not an argument.
+  private redirect(): void {
+    const { frame } = this;
     this.end(0);
-    if (match !== null && character === '<') {
-      this.hereEnds.push(match[1] ?? match[2] ?? match[3] ?? '');
-      this.at += match[0].length;
+    const here = frame.parentheses.at(-1) === 'arithmetic' ? undefined : hereDocumentAt(this.text, this.at);
+    if (here !== undefined) {
+      frame.hereDocuments.push({ ...here, command: frame.words });
+      this.at = here.operatorEnd;
       return;
     }
     const signs = /[<>&]+/y;
     signs.lastIndex = this.at;
     this.at += signs.exec(this.text)?.[0].length ?? 1;
-    this.frame.isRedirected = true;
+    frame.isRedirected = true;
   }
 
   private newLine(): void {
+    const { text, frame } = this;
     this.endCommand();
     this.at++;
-    for (const end of this.hereEnds) this.skipHere(end);
-    this.hereEnds = [];
+    for (const here of frame.hereDocuments.splice(0)) {
+      const { end, next } = findHereEnd(text, this.at, here, frame.closing);
+      const body = new ShellReader(text.slice(0, end), this.at, this.depth + this.frames.length + 1);
+      const { commands, isWhole } = body.readHereDocument(here);
+      for (const command of commands) this.commands.push(command);
+      this.isWhole &&= isWhole;
+      this.at = next;
+    }
   }
 
-  private skipHere(end: string): void {
-    while (this.at < this.text.length) {
-      const found = this.text.indexOf('\n', this.at);
-      const lineEnd = found < 0 ? this.text.length : found;
-      const line = this.text.slice(this.at, lineEnd);
-      this.at = Math.min(this.text.length, lineEnd + 1);
-      if (line.trim() === end) return;
+  /** A shell may run the whole text. Otherwise only its substitutions run. */
+  private readHereDocument({ command, isExpanded }: OpenHereDocument): Script {
+    if (!runsItsInput(command)) {
+      this.frame.isText = true;
+      return isExpanded ? this.read() : { commands: [], isWhole: true };
     }
+    const script = this.read();
+    if (!isExpanded) return script;
+    // The outer shell expands the text first, also between single quotes.
+    const mark = (word: ShellWord): ShellWord =>
+      /[$`]|\\\\/.test(this.text.slice(word.span.start, word.span.end)) ? { ...word, isCertain: false } : word;
+    return { ...script, commands: script.commands.map((words) => words.map(mark)) };
   }
 
   private comment(): void {
@@ -231,8 +259,18 @@ class ShellReader {
     this.at = end < 0 ? this.text.length : end;
   }
 
-  private separate(): void {
+  private separate(character: string): void {
+    const { parentheses, hereDocuments, words } = this.frame;
     this.endCommand();
+    if (character === ')') parentheses.pop();
+    if (character === '(') {
+      const isArithmetic = parentheses.at(-1) === 'arithmetic' || this.text[this.at - 1] === '(';
+      parentheses.push(isArithmetic ? 'arithmetic' : 'subshell');
+    }
+    // `cat` passes its here-document on to the next command of a pipeline.
+    const here = hereDocuments.at(-1);
+    const isCat = words.length === 1 && words[0]?.text.text === 'cat';
+    if (character === '|' && isCat && here?.command === words) here.command = this.frame.words;
     this.at++;
   }
 
@@ -259,5 +297,5 @@ class ShellReader {
 }
 
 function newFrame(closing: Frame['closing']): Frame {
-  return { closing, doubleStart: undefined, words: [], word: undefined, isRedirected: false };
+  return { closing, doubleStart: undefined, words: [], word: undefined, isRedirected: false, parentheses: [], hereDocuments: [] };
 }

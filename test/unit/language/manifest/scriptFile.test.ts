@@ -146,3 +146,8 @@ it.each(['\n', '\r\n', '\r'])('finds the same faults if lines end with %j', (end
   expect(marked('bake.sh', ['#!/bin/sh', ...command])).toEqual(['3 label-selector']);
   expect(marked('Makefile', ['pods:', ...command])).toEqual(['3 label-selector']);
 });
+
+it('ends a here-document of a recipe at its delimiter, after the tab', () => {
+  const text = `.ONESHELL:\nhelp:\n\tcat <<END\n\t${BROKEN}\n\tEND\n\t${BROKEN}\n`;
+  expect(found('Makefile', text)).toEqual(['6 label-selector']);
+});

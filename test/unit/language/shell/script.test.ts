@@ -31,7 +31,7 @@ describe('parseScript', () => {
     ['"`a b` c"', [['a', 'b'], [' c']]],
     ['a > b 2>&1 < c d', [['a', '2', 'd']]],
     ['a <<EOF\nb c\nEOF\nd', [['a'], ['d']]],
-    ["a <<-'END' x\n b\n  END\nd", [['a', 'x'], ['d']]],
+    ["a <<-'END' x\n b\n  END\nc\n\tEND\nd", [['a', 'x'], ['d']]],
     ['a <<< b c', [['a', 'c']]],
     ['(a b)', [['a', 'b']]],
     ['{ a; }', [['a']]],
@@ -126,7 +126,7 @@ describe('parseScript', () => {
     );
   });
 
-  it.each(['$(', '"$(', '`', "'", '"', 'a <<E\n', '${', '$((', 'a;', '\\'])(
+  it.each(['$(', '"$(', '`', "'", '"', 'a <<E\n', 'sh <<E\n', 'a <<E\n$(', 'a <<E ', '(', 'a[', '${', '$((', 'a;', '\\'])(
     'takes linear time: %j',
     (part) => {
       const stepsFor = (times: number): number =>
