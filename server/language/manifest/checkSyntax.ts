@@ -45,6 +45,8 @@ function reportFault(
   // The parser notices an unclosed quote only after the text that it swallows.
   const rest = text.slice(Math.min(span.start, tree.validUntil));
   if (!isRestSkipped || !mayNeedAnalysis(rest)) return [];
+  // JSON with comments holds another program's settings, and its `${…}` is no template.
+  if (!isRequired && findJsonComment(text) !== undefined) return [];
   const reason = isTemplated ? TEMPLATED : message;
   return [diagnostic('not-checked', `Not checked from here on. ${reason}`, span)];
 }

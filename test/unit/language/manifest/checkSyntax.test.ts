@@ -55,6 +55,14 @@ describe('a syntax error', () => {
     expect(found(text)).toEqual([['syntax', at, message]]);
   });
 
+  it.each([
+    '// Settings\n{\n  "tools": { "kubectl": {} },\n  "env": { "A": "${folder}" }\n}\n',
+    '/* Settings */\n{\n  "label": "build",\n  "run": "kubectl get pods"\n}\n',
+    '{\n  // Tasks: all\n  "label": "${task}", /* a: b */\n  "selector": 1\n}\n',
+  ])("is not reported in another program's JSON with comments: %j", (text) => {
+    expect(found(text)).toEqual([]);
+  });
+
   it('below the metadata of a ConfigMap is reported', () => {
     const text = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  a: b: c\n';
     expect(marks(text).map(([code]) => code)).toEqual(['syntax']);
