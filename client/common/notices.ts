@@ -80,12 +80,29 @@ export async function askText({
     const found = problem?.(text);
     return found === undefined ? undefined : notificationText(found);
   };
-  return window.showInputBox({
+  const answer = window.showInputBox({
     ...rest,
     prompt: notificationText(prompt),
     ignoreFocusOut: true,
     validateInput,
   });
+  if (rest.password) await holdFocus(answer);
+  return answer;
+}
+
+const FOCUS_ROUNDS = 40;
+const FOCUS_PAUSE_MS = 50;
+
+/**
+ * VS Code focuses a page some time after it shows it, and reports neither that nor a prompt's loss
+ * of the focus. So a new prompt takes it back for a while. Later, the user may leave to copy a text.
+ */
+async function holdFocus(answer: PromiseLike<unknown>): Promise<void> {
+  for (let round = 0; round < FOCUS_ROUNDS; round++) {
+    const pause = new Promise((resolve) => setTimeout(resolve, FOCUS_PAUSE_MS, 'open'));
+    if ((await Promise.race([answer.then(() => 'closed'), pause])) === 'closed') return;
+    await commands.executeCommand('workbench.action.focusQuickOpen');
+  }
 }
 
 export interface PathQuestion extends Pick<NoticeQuestion, 'title' | 'prompt' | 'placeHolder'> {

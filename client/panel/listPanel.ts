@@ -57,19 +57,16 @@ export class ListPanel implements WebviewPanelSerializer {
    * editor's own group moves beside it: what the query cost is written in the file.
    */
   runQuery(given: GivenQuery): void {
-    this.showBeside(true);
-    this.withBridge((bridge) => bridge.runQuery(given));
+    void this.showBeside(true, (bridge) => bridge.runQuery(given));
   }
 
   /** Opens the Explain tab on the query, without running it. */
   explainQuery(given: QueryToExplain): void {
-    this.showBeside(false);
-    this.withBridge((bridge) => bridge.explainQuery(given));
+    void this.showBeside(false, (bridge) => bridge.explainQuery(given));
   }
 
   explainText(text: string): void {
-    this.showBeside(false);
-    this.withBridge((bridge) => bridge.explainText(text));
+    void this.showBeside(false, (bridge) => bridge.explainText(text));
   }
 
   /** VS Code brings back a panel of the session before; the page restores its own state. */
@@ -83,13 +80,15 @@ export class ListPanel implements WebviewPanelSerializer {
     this.open?.panel.dispose();
   }
 
-  private showBeside(preserveFocus: boolean): void {
+  /** The action may ask for a password, so it waits until the focus has stopped moving. */
+  private async showBeside(preserveFocus: boolean, action: (bridge: Bridge) => void): Promise<void> {
     const panel = this.open?.panel;
     const editor = window.activeTextEditor;
     if (!panel) this.attach(this.create({ viewColumn: ViewColumn.Beside, preserveFocus }));
     else if (editor?.viewColumn !== undefined && editor.viewColumn === panel.viewColumn)
-      void this.moveBeside(panel, preserveFocus ? editor : undefined);
+      await this.moveBeside(panel, preserveFocus ? editor : undefined);
     else panel.reveal(undefined, preserveFocus);
+    this.withBridge(action);
   }
 
   /**
@@ -103,7 +102,8 @@ export class ListPanel implements WebviewPanelSerializer {
       if (this.open?.panel !== panel) return;
     } while (!panel.active);
     await commands.executeCommand('workbench.action.keepEditor');
-    if (editor) await window.showTextDocument(editor.document, editor.viewColumn);
+    // The user may have gone elsewhere meanwhile.
+    if (editor && this.open?.panel.active) await window.showTextDocument(editor.document, editor.viewColumn);
   }
 
   /** Runs actions in order once the page has loaded; does nothing if no panel is open. */

@@ -37,7 +37,20 @@ describe.skipIf(etcdMissing('3.7'))('on an etcd with authentication', () => {
     it('asks for the password, asks again when it is refused, and lists with it', async () => {
       const code = workbench();
       const panel = await ListPanel.open(code);
+      // The page takes the focus as soon as the prompt has it, as one that VS Code has just shown.
+      await code.page.evaluate(() => {
+        const steal = ({ target }: Event): void => {
+          if (!(target instanceof HTMLInputElement) || target.type !== 'password') return;
+          document.removeEventListener('focusin', steal);
+          setTimeout(() => {
+            document.querySelector<HTMLElement>('iframe.webview')?.focus();
+            document.body.dataset['thief'] = document.activeElement?.tagName;
+          });
+        };
+        document.addEventListener('focusin', steal);
+      });
       await panel.button('Connect to guarded').click();
+      await code.page.locator('body[data-thief=IFRAME] input[type=password]:focus').waitFor();
       await code.quickInput.getByText(/Password of etcd user "reader"/).waitFor();
       expect(await code.quickBox.getAttribute('type')).toBe('password');
       await code.answer('wrong');

@@ -32,6 +32,37 @@ beforeEach(() => {
   vi.clearAllMocks();
 });
 
+describe('a prompt', () => {
+  /** How often it took the focus back while it was open, and after that. */
+  async function focusCalls(password: boolean, openMs: number): Promise<number[]> {
+    vi.useFakeTimers();
+    window.showInputBox.mockReturnValueOnce(
+      new Promise((resolve) => setTimeout(resolve, openMs, 'typed')),
+    );
+    const answer = notices.askText({ title: '', prompt: '', password });
+    const counts: number[] = [];
+    for (const ms of [openMs, 60_000]) {
+      await vi.advanceTimersByTimeAsync(ms);
+      counts.push(commands.executeCommand.mock.calls.splice(0).length);
+    }
+    vi.useRealTimers();
+    expect(await answer).toBe('typed');
+    return counts;
+  }
+
+  it('for a password takes the focus back until it is answered', async () => {
+    expect(await focusCalls(true, 170)).toEqual([3, 0]);
+  });
+
+  it('for a password lets the user leave after a while', async () => {
+    expect(await focusCalls(true, 60_000)).toEqual([40, 0]);
+  });
+
+  it('for another text leaves the focus alone', async () => {
+    expect(await focusCalls(false, 170)).toEqual([0, 0]);
+  });
+});
+
 describe('notices', () => {
   it.each(['[x](command:y)', '[x]](command:y)', '[[x](command:y)](command:z)', '](](command:x)'])(
     'breaks the link in %s',

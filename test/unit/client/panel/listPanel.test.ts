@@ -57,6 +57,7 @@ interface Made {
   editor: { viewColumn: number } | undefined;
   /** The commands that ran and the editors that got the focus, in order. */
   steps: string[];
+  onCommand?: (() => void) | undefined;
 }
 
 const made = vi.hoisted((): Made => ({
@@ -67,7 +68,7 @@ const made = vi.hoisted((): Made => ({
 }));
 
 vi.mock('vscode', () => ({
-  commands: { executeCommand: (id: string) => made.steps.push(id) },
+  commands: { executeCommand: (id: string) => { made.steps.push(id); made.onCommand?.(); } },
   window: {
     showTextDocument: (_: unknown, column: number) => made.steps.push(`editor ${column}`),
     createWebviewPanel: (...given: unknown[]) => made.create(...given),
@@ -93,6 +94,7 @@ describe('ListPanel', () => {
     places.length = 0;
     made.steps.length = 0;
     made.editor = undefined;
+    made.onCommand = undefined;
     made.create = (...given) => {
       places.push(given[2]);
       const panel = new FakePanel();
@@ -225,6 +227,33 @@ describe('ListPanel', () => {
     made.editor = { viewColumn: 2 };
     listPanel.runQuery(given);
     expect(panel.reveal.mock.calls).toEqual([[-2], [undefined, true]]);
+  });
+
+  it('runs a query, which may ask for a password, only after the focus has returned', async () => {
+    const { listPanel, panel } = open(new FakeServer({}));
+    panel.ask(0, 'ready', null);
+    await eventually(() => {
+      expect(panel.posted).toHaveLength(1);
+    });
+    made.editor = { viewColumn: 1 };
+    listPanel.runQuery({ query, follow: false, onEnd: () => undefined });
+    await vi.advanceTimersByTimeAsync(1000);
+    expect(panel.posted).toHaveLength(1);
+    panel.viewState.fire(undefined);
+    await eventually(() => {
+      expect(panel.posted.at(-1)).toMatchObject({ method: 'runQuery' });
+    });
+    expect(made.steps).toEqual(['workbench.action.keepEditor', 'editor 1']);
+  });
+
+  it('does not return the focus to the file if the user has gone elsewhere', async () => {
+    const { listPanel, panel } = open(new FakeServer({}));
+    made.editor = { viewColumn: 1 };
+    made.onCommand = () => (panel.active = false);
+    listPanel.runQuery({ query, follow: false, onEnd: () => undefined });
+    panel.viewState.fire(undefined);
+    await vi.advanceTimersByTimeAsync(0);
+    expect(made.steps).toEqual(['workbench.action.keepEditor']);
   });
 
   it('runs no command if it is closed while it moves', async () => {
