@@ -15,7 +15,8 @@ import { startStopwatch, timeLine, totalLine } from './support/stopwatch.mjs';
 const USAGE = `npm run check -- [STAGE…] [--all] [--shard=I/N]
 
   STAGE…        only these, with what they need
-  --all         also other systems and older releases, and all with fresh seeds
+  --all         also other systems and older releases, and all with fresh seeds;
+                a test that passes only at its second try fails the run
   --shard=I/N   the Ith of N parts, for N machines`;
 
 const logs = join(root, 'build', 'logs');
@@ -145,10 +146,15 @@ for (const { name, needs, after = [] } of chosen) {
 }
 console.log(totalLine(stopwatch()));
 if (seeds) console.log(seeds);
-for (const file of secondTries(reports)) console.log(`Passed at the second try only: ${file}`);
+const flaky = secondTries(reports);
+for (const file of flaky) console.log(`Passed at the second try only: ${file}`);
 if (reports.length > 0) console.log(closingLine(reports));
 const failed = chosen.flatMap(({ name }) => (results.get(name)?.passed ? [] : name));
 if (failed.length > 0) {
   console.log(`These stages did not pass: ${failed.join(', ')}`);
+  process.exitCode = 1;
+}
+if (values.all && flaky.length > 0) {
+  console.log('With --all, every test must pass at its first try.');
   process.exitCode = 1;
 }
