@@ -7,6 +7,8 @@ import type { MetricRole } from './metricRole';
 export interface ApiRequests {
   /** LIST requests that were not rejected. Each page is one. */
   readonly lists: CounterSum;
+  /** The part of `lists` that is known to be within one namespace. */
+  readonly namespaceLists: CounterSum;
   /** LIST requests answered with 429. */
   readonly rejected: CounterSum;
   /** Bytes of the responses to lists, after compression. */
@@ -49,6 +51,7 @@ export function apiRequests(tally: CounterTally, present: ReadonlySet<MetricRole
   const initialEvents = sum('initialEvents') ?? (present.has('cacheFills') ? 0 : undefined);
   return {
     lists: sum('apiRequests', (counter) => isList(counter) && !isRejected(counter)),
+    namespaceLists: sum('apiRequests', (one) => isList(one) && !isRejected(one) && one.scope === 'namespace'),
     rejected: sum('apiRequests', (counter) => isList(counter) && isRejected(counter)),
     bytes: sum('apiBytes', isList),
     seconds: sum('apiSeconds', isList),

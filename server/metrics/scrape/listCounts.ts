@@ -29,6 +29,8 @@ export interface EtcdLists {
   readonly decodeErrors: CounterSum;
   /** Bytes of the fetched objects, assuming the average stored size; 1.34 and newer. */
   readonly fetchedBytes: CounterSum;
+  /** Lists within one namespace fetched most of the objects. */
+  readonly hasNamespace?: boolean;
 }
 
 /** Lists of one resource that a watch cache served. */
@@ -44,6 +46,8 @@ export interface CacheLists {
   readonly consistent: CounterSum;
   readonly fellBack: CounterSum;
   readonly failed: CounterSum;
+  /** Lists within one namespace fetched most of the objects. */
+  readonly hasNamespace?: boolean;
 }
 
 /** Operations of a list; a watch starts with them, too. */

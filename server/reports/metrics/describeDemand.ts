@@ -147,9 +147,9 @@ export function describeWaste(load: ResourceLoad, group: ServerGroup): Described
 const keysText = ({ fetched = 0, isFetchedEstimated }: ResourceCosts): string =>
   `${isFetchedEstimated ? 'about ' : ''}${counted(fetched, 'key')}`;
 
-const bypassStep = ({ resource }: EtcdLists): string =>
+const bypassStep = ({ resource, hasNamespace }: EtcdLists): string =>
   /^events(?:\.|$)/.test(resource)
-    ? 'List the Events of one namespace, or watch instead of listing again.'
+    ? `${hasNamespace ? 'Watch' : 'List the Events of one namespace, or watch'} instead of listing again.`
     : 'Use an informer, or list with resourceVersion=0 if slightly stale data will do.';
 
 const UNCACHED = {
@@ -210,10 +210,10 @@ function initialEvents(row: ResourceCosts): DescribedDemand {
 }
 
 function cacheScan({ resource, cache }: ResourceLoad): DescribedDemand {
-  const { fetched, returned } = { ...cache?.clients };
+  const { fetched, returned, hasNamespace } = { ...cache?.clients };
   return {
     figures: [`${figureText(fetched)} scanned for ${figureText(returned)} returned`],
-    nextStep: 'Use larger pages, an indexed field or, if they have one, a namespace.',
+    nextStep: hasNamespace ? 'Use larger pages or an indexed field.' : 'Use larger pages, an indexed field or, if they have one, a namespace.',
     kind: 'cacheScan',
     sentence: `Lists of ${resource} scanned ${figureText(fetched)} objects in the watch cache to return ${figureText(returned)}. Selectors cause this, and before Kubernetes 1.38 so does paging: each page scans the rest of the range.`,
     advice: cache ? cacheVerdictText({ ...cache.clients, fellBack: 0 }).advice : [],

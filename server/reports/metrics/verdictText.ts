@@ -127,9 +127,9 @@ function adviceOf(verdict: EtcdListVerdict, of: EtcdLists): string[] {
 }
 
 /** Only events have no watch cache by default (rule C1). */
-export function cacheAdvice({ resource }: EtcdLists): string {
+export function cacheAdvice({ resource, hasNamespace }: EtcdLists): string {
   if (resource === 'events' || resource.startsWith('events.')) {
-    return 'Events have no watch cache by default, so every list reads etcd. List one namespace, or watch instead of listing again.';
+    return `Events have no watch cache by default, so every list reads etcd. ${hasNamespace ? 'Watch' : 'List one namespace, or watch'} instead of listing again.`;
   }
   return 'Find out why these lists bypass the watch cache. Common causes: an exact resourceVersion, old continue tokens, a cache that is off or not ready, Kubernetes before 1.31, or an old etcd (3.4 before 3.4.31, 3.5 before 3.5.13). If slightly stale data will do, list with resourceVersion=0, or use an informer.';
 }
@@ -139,16 +139,18 @@ const LOAD_ADVICE =
 const LIMIT_ADVICE =
   'Find the client that lists with a selector and a small limit ("etcd-list audit" shows it). A larger limit needs fewer pages. Without a limit, the list is one request, or a stream on etcd 3.7 with Kubernetes 1.37.';
 const narrowAdvice = (of: EtcdLists): string =>
-  `Read fewer keys: list ${isClusterScoped(of) ? 'one object by' : 'one namespace, or one object by namespace and'} metadata.name. Other selectors do not reduce what etcd reads.`;
+  `Read fewer keys: list ${isNarrow(of) ? 'one object by' : 'one namespace, or one object by namespace and'} metadata.name. Other selectors do not reduce what etcd reads.`;
 
 const WATCH_INSTEAD = 'Watch instead of listing again. If a client pages, use a larger limit.';
-const isClusterScoped = ({ resource }: EtcdLists | CacheLists): boolean =>
+/** The lists have a namespace already, or the resource has none. */
+const isNarrow = ({ resource, hasNamespace }: EtcdLists | CacheLists): boolean =>
+  hasNamespace === true ||
   findResource(pluralOfPrefix(resource.replace(/^\//, '')))?.resource.namespaced === false;
 
 export function cacheVerdictText(of: CacheLists): VerdictText {
   const verdict = cacheVerdict(of);
   const advice =
-    verdict === 'filtered' && isClusterScoped(of) ? WATCH_INSTEAD : CACHE_ADVICE[verdict];
+    verdict === 'filtered' && isNarrow(of) ? WATCH_INSTEAD : CACHE_ADVICE[verdict];
   return { meaning: CACHE_MEANINGS[verdict](of), advice: advice === '' ? [] : [advice] };
 }
 

@@ -358,3 +358,27 @@ it('does not treat missing etcd and cache counters as zero', () => {
   ]);
   expect(reportOn(lines).blindSpots[0]).toMatch(/not judged: .*reads of etcd and the watch cache/);
 });
+
+describe('the advice to list one namespace', () => {
+  const inNamespace = (name: string, count: number): string[] =>
+    requests(name, { count }).map((line) => line.replace('scope="cluster"', 'scope="namespace"'));
+  const wasteful = { lists: 900, fetched: 9e7, returned: 9000 };
+
+  describe.each([
+    ['events', fromEtcd(EVENTS, wasteful)],
+    ['pods', fromEtcd(PODS, wasteful)],
+    ['pods', fromCache(PODS, wasteful)],
+  ])('for %s', (name, reads) => {
+    it.each([
+      [0, 900, false],
+      [2, 898, false],
+      [800, 100, true],
+      [900, 0, true],
+    ])('with %i lists of all namespaces and %i of one is given: %s', (all, one, isGiven) => {
+      const counts = [requests(name, { count: all }), inNamespace(name, one)];
+      const report = reportOn([server('v1.35.0', 600), stored(name, 110_000), reads, ...counts]);
+      expect(report.verdict.findings).not.toEqual([]);
+      expect(/(?:one|a) namespace/.test(JSON.stringify(report))).toBe(isGiven);
+    });
+  });
+});
