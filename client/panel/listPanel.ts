@@ -81,7 +81,10 @@ export class ListPanel implements WebviewPanelSerializer {
   }
 
   /** The action may ask for a password, so it waits until the focus has stopped moving. */
-  private async showBeside(preserveFocus: boolean, action: (bridge: Bridge) => void): Promise<void> {
+  private async showBeside(
+    preserveFocus: boolean,
+    action: (bridge: Bridge) => void,
+  ): Promise<void> {
     const panel = this.open?.panel;
     const editor = window.activeTextEditor;
     if (!panel) this.attach(this.create({ viewColumn: ViewColumn.Beside, preserveFocus }));
@@ -103,7 +106,8 @@ export class ListPanel implements WebviewPanelSerializer {
     } while (!panel.active);
     await commands.executeCommand('workbench.action.keepEditor');
     // The user may have gone elsewhere meanwhile.
-    if (editor && this.open?.panel.active) await window.showTextDocument(editor.document, editor.viewColumn);
+    if (editor && this.open?.panel.active)
+      await window.showTextDocument(editor.document, editor.viewColumn);
   }
 
   /** Runs actions in order once the page has loaded; does nothing if no panel is open. */

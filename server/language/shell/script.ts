@@ -55,7 +55,11 @@ class ShellReader {
   private frame: Frame = newFrame('');
   private isWhole = true;
 
-  constructor(private readonly text: string, private at: number, private readonly depth: number) {
+  constructor(
+    private readonly text: string,
+    private at: number,
+    private readonly depth: number,
+  ) {
     this.shell = { text, limit: text.length, isOneLine: false };
   }
 
@@ -214,7 +218,8 @@ class ShellReader {
   private redirect(): void {
     const { frame } = this;
     this.end(0);
-    const here = frame.parentheses.at(-1) === 'arithmetic' ? undefined : hereDocumentAt(this.text, this.at);
+    const here =
+      frame.parentheses.at(-1) === 'arithmetic' ? undefined : hereDocumentAt(this.text, this.at);
     if (here !== undefined) {
       frame.hereDocuments.push({ ...here, command: frame.words });
       this.at = here.operatorEnd;
@@ -232,7 +237,11 @@ class ShellReader {
     this.at++;
     for (const here of frame.hereDocuments.splice(0)) {
       const { end, next } = findHereEnd(text, this.at, here, frame.closing);
-      const body = new ShellReader(text.slice(0, end), this.at, this.depth + this.frames.length + 1);
+      const body = new ShellReader(
+        text.slice(0, end),
+        this.at,
+        this.depth + this.frames.length + 1,
+      );
       const { commands, isWhole } = body.readHereDocument(here);
       for (const command of commands) this.commands.push(command);
       this.isWhole &&= isWhole;
@@ -250,7 +259,9 @@ class ShellReader {
     if (!isExpanded) return script;
     // The outer shell expands the text first, also between single quotes.
     const mark = (word: ShellWord): ShellWord =>
-      /[$`]|\\\\/.test(this.text.slice(word.span.start, word.span.end)) ? { ...word, isCertain: false } : word;
+      /[$`]|\\\\/.test(this.text.slice(word.span.start, word.span.end))
+        ? { ...word, isCertain: false }
+        : word;
     return { ...script, commands: script.commands.map((words) => words.map(mark)) };
   }
 
@@ -297,5 +308,13 @@ class ShellReader {
 }
 
 function newFrame(closing: Frame['closing']): Frame {
-  return { closing, doubleStart: undefined, words: [], word: undefined, isRedirected: false, parentheses: [], hereDocuments: [] };
+  return {
+    closing,
+    doubleStart: undefined,
+    words: [],
+    word: undefined,
+    isRedirected: false,
+    parentheses: [],
+    hereDocuments: [],
+  };
 }

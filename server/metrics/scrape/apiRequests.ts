@@ -51,7 +51,10 @@ export function apiRequests(tally: CounterTally, present: ReadonlySet<MetricRole
   const initialEvents = sum('initialEvents') ?? (present.has('cacheFills') ? 0 : undefined);
   return {
     lists: sum('apiRequests', (counter) => isList(counter) && !isRejected(counter)),
-    namespaceLists: sum('apiRequests', (one) => isList(one) && !isRejected(one) && one.scope === 'namespace'),
+    namespaceLists: sum(
+      'apiRequests',
+      (one) => isList(one) && !isRejected(one) && one.scope === 'namespace',
+    ),
     rejected: sum('apiRequests', (counter) => isList(counter) && isRejected(counter)),
     bytes: sum('apiBytes', isList),
     seconds: sum('apiSeconds', isList),

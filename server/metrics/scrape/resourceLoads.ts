@@ -69,7 +69,10 @@ export function resourceLoads(servers: readonly ServerScrape[]): ResourceLoad[] 
     // A check with the status `error` may have read nothing.
     const checks = tally.sum('cacheChecks', ({ status }) => status !== 'error') ?? 0;
     const cached = atCache.get(resource);
-    const cache = cached && { all: cached, clients: withScope(clientsAtCache(cached, checks, stored), api, stored) };
+    const cache = cached && {
+      all: cached,
+      clients: withScope(clientsAtCache(cached, checks, stored), api, stored),
+    };
     const isCached =
       cache !== undefined || CACHE_ROLES.some((role) => tally.sum(role) !== undefined);
     const evidence: OwnEvidence = {
@@ -82,16 +85,24 @@ export function resourceLoads(servers: readonly ServerScrape[]): ResourceLoad[] 
     };
     const read = atEtcd.get(resource);
     const own = ownReads(read, evidence);
-    const etcd = read && { all: read, clients: withScope(clientsAtEtcd(read, own, evidence), api, stored) };
+    const etcd = read && {
+      all: read,
+      clients: withScope(clientsAtEtcd(read, own, evidence), api, stored),
+    };
     return { resource, api, etcd, cache, own, isCached, hasListCounters, counts, stored };
   });
 }
 
 /** Storage counts no scopes, but a list of all namespaces fetches at most all stored objects. */
-function withScope<T extends EtcdLists | CacheLists>(clients: T, api: ApiRequests, stored = Infinity): T {
+function withScope<T extends EtcdLists | CacheLists>(
+  clients: T,
+  api: ApiRequests,
+  stored = Infinity,
+): T {
   const { lists = 0, namespaceLists = 0 } = api;
   const others = lists - namespaceLists;
-  const hasNamespace = namespaceLists > 0 && (others === 0 || 2 * others * stored < (clients.fetched ?? 0));
+  const hasNamespace =
+    namespaceLists > 0 && (others === 0 || 2 * others * stored < (clients.fetched ?? 0));
   return hasNamespace ? { ...clients, hasNamespace } : clients;
 }
 

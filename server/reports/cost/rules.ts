@@ -21,7 +21,7 @@ export function describeUnknownCosts(plan: CostedPlan): CostRules {
   return {
     etcd: fromCache ? 'probably reads no objects' : `reads ${most}`,
     server: fromCache ? `scans ${most} in its cache` : 'decodes what etcd sends',
-    client: `gets ${most}`,
+    client: plan.kind === 'deleteCollection' ? clientRule(plan) : `gets ${most}`,
     seats: 'seats that depend on the limit and the selectors',
   };
 }

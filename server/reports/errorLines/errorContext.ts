@@ -30,7 +30,7 @@ const REQUEST_CAUSE = /\b(?:Get|Put|Post|Patch|Delete) "https?:[^"]+": (.+)/;
 const OBJECT = /(?:\{ ?"|\bmap\[).*/;
 const DISCOVERY = /\/(?:apis?|version)\?timeout=\d/;
 /** The watch cache logs as an informer does. */
-const CACHER = /\bcacher(?: \(|\.go)/;
+export const CACHER = /\bcacher(?: \(|\.go)/;
 const DENIED =
   /User "([\w:@./+-]{1,253})" cannot (\w+) resource "([\w./-]+)" in API group "([\w.-]*)"(?: in the namespace "([\w-]+)")?/;
 

@@ -20,7 +20,13 @@ import {
 import type { Fault, StatedReason } from '../reasons/model';
 import { readEntries, readField, unescapeQuotes, type PastedEntry } from './cleanPaste';
 import { describeMeasurements } from './describeMeasurements';
-import { adviseField, informerText, reasonOfUnknownCause, subjectText } from './errorContext';
+import {
+  adviseField,
+  CACHER,
+  informerText,
+  reasonOfUnknownCause,
+  subjectText,
+} from './errorContext';
 import { adviseInformer, CHECK_SERVER, isRefused, judgeOwnTimeout } from './judgeMeasurement';
 import { findApiUri, findRequest } from './namedRequest';
 import { readMeasurements } from './readMeasurements';
@@ -48,6 +54,8 @@ const ADVISES_CLIENT: readonly Fault[] = ['client', 'unknown'];
 export const DENIALS = ['unauthorized', 'no-credentials', 'missing-permission', 'node-forbidden'];
 const REFUSALS = new Set([...DENIALS, 'roles-not-loaded', 'flow-control', 'cache-not-ready']);
 const TIMEOUTS = ['server-timeout', 'client-timeout'];
+const STORE_LESS =
+  'The watch cache itself reads, and no setting changes its pages. Store fewer or smaller objects: "etcd-list usage" shows what is large.';
 
 const plainLine = (whole: string): string =>
   unescapeQuotes(withPlainCharacters(whole.slice(0, MAX_LINE_LENGTH))).trim();
@@ -105,7 +113,10 @@ export function explainPaste(text: string): ExplainedPaste {
   const shown = describeMeasurements(measurements, causeLines, errors);
   const request = shown
     .map(({ source }) => source)
-    .find(({ by, verb, uri }) => uri !== '' || (by === 'etcd' && verb === 'list'));
+    .find(
+      ({ by, verb, uri, isOwn }) =>
+        uri !== '' || ((by === 'etcd' || (by === 'server' && isOwn)) && verb === 'list'),
+    );
   const areRefusals = errors.length > 0 && errors.every(({ reason }) => REFUSALS.has(reason));
   return {
     measured: shown.map(({ summary, meaning, advice }) => ({ summary, meaning, advice })),
@@ -204,6 +215,7 @@ function describeError(found: StatedReason, lines: readonly string[], all = line
   const holdLess = adviseInformer(findRequest(lines[0] ?? ''));
   const ofInformer = isTooSlow ? `${holdLess} If small requests fail too, check etcd.` : undefined;
   const advice = id === 'unsupported-field' ? adviseField(name, all) : ofInformer;
+  const isCacheFill = id === 'reply-too-large' && lines.every((line) => CACHER.test(line));
   const [ownLimit, raise] = (TIMEOUTS.includes(id) && judgeOwnTimeout(commonUri(lines))) || [];
   return {
     reason: id,
@@ -211,7 +223,7 @@ function describeError(found: StatedReason, lines: readonly string[], all = line
     fault,
     summary: asSentence(summary),
     meaning: `${ownLimit ?? found.meaning ?? reason.meaning} ${informer}`.trim(),
-    advice: raise ?? advice ?? reason.advice,
+    advice: isCacheFill ? STORE_LESS : (raise ?? advice ?? reason.advice),
   };
 }
 

@@ -40,6 +40,10 @@ const PHASES: Readonly<Record<Phase, Verdict>> = {
     'waiting for a seat of flow control: other requests filled its priority level',
     'Find who takes the seats of that priority level with "etcd-list audit".',
   ],
+  authentication: [
+    'authentication, before the request reached storage',
+    "Check what verifies this client's login: a token webhook, an OIDC provider, or etcd for a service account.",
+  ],
   validating: ['validating webhooks', CHECK_WEBHOOKS],
   mutating: ['mutating webhooks', CHECK_WEBHOOKS],
   admission: ['mutating and validating webhooks', CHECK_WEBHOOKS],
@@ -83,6 +87,7 @@ const PHASES: Readonly<Record<Phase, Verdict>> = {
 
 /** The server waits for etcd or a webhook, so the advice is the same whoever asked. */
 const OUTSIDE_SERVER: readonly Phase[] = [
+  'authentication',
   'revision',
   'etcd',
   'storage',
@@ -195,6 +200,8 @@ function adviseSender(one: Measurement): string | undefined {
   if (verb === 'keys' && name === 'values') return SEE_USAGE;
   if (name === 'etcdList' && (isOwn || isInStorage))
     return `${isOwn ? SEE_USAGE : FIND_CLIENT} If small reads are slow too, check etcd.`;
+  if (name === 'etcdList' && verb === 'deletecollection')
+    return 'A delete of a collection lists its objects first. Delete fewer at once, or less often. If small reads are slow too, check etcd.';
   if (isOwn) return OUTSIDE_SERVER.includes(name) ? undefined : CHECK_SERVER;
   if (verb === 'list') return name === 'etcd' || name === 'storage' ? READ_LESS : undefined;
   return name === 'send' ? "Check the API server's CPU, and the network to the client." : undefined;
@@ -310,6 +317,8 @@ function judgeBySize(one: Measurement): Verdict {
 export function originText(one: Measurement): string {
   const { by, verb, objectRef, text } = one;
   if (one.isOwn && by === 'informer') return 'This informer is the watch cache of an API server.';
+  if (one.isCacheFill)
+    return 'The watch cache logs its own failure for this key, so no client asked.';
   if (one.isOwn) return 'It has no audit ID, so the API server asked for itself.';
   if (isOwnRequest(one))
     return one.user === ''

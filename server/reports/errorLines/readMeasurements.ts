@@ -52,6 +52,8 @@ export interface Measurement extends LoggedRequest {
   readonly hasFailed?: boolean;
   /** The trace covers only the part of a request in etcd's client or in the watch cache. */
   readonly isInStorage?: boolean;
+  /** Other lines show that the watch cache sent this list. */
+  readonly isCacheFill?: true;
   /** Where the time of a watch ends, if not with the watch. */
   readonly until?: TraceKind['until'] | undefined;
   /** etcd measured only how long this member took to apply the request. */
@@ -63,6 +65,7 @@ export interface Measurement extends LoggedRequest {
 /** Steps of traces, and fields with a time. An inner step comes before the one that contains it. */
 const PHASES = [
   ['queue', /fl_priorityandfairness|apf-queue-wait/],
+  ['authentication', /fl_authentication|latency\.k8s\.io\/authentication/],
   ['validating', /latency\.k8s\.io\/validating-webhook/],
   ['mutating', /latency\.k8s\.io\/mutating-webhook/],
   [
@@ -119,8 +122,19 @@ export function readMeasurements(texts: readonly string[]): Measurement[] {
     else found[found.lastIndexOf(twin)] = fromEtcd(`${twin.text}\n${text}`) ?? twin;
   }
   traces.delete('');
-  const others = [...[...traces.values()].map(fromTrace), fromTime(texts.join('\n'))];
+  const traced = [...traces.values()].map(fromTrace).map((one) => one && markCacheFill(one, texts));
+  const others = [...traced, fromTime(texts.join('\n'))];
   return [...found, ...others.filter((each) => each !== undefined)];
+}
+
+/** An old trace has no audit ID, but the watch cache logs its own failure with the same key. */
+function markCacheFill(one: Measurement, texts: readonly string[]): Measurement {
+  const key = /" key:(\/[\w./-]+),.{0,200}?\blimit:10000\b/.exec(one.text)?.[1];
+  if (!one.isInStorage || key === undefined) return one;
+  const failure = `storage/cacher.go:${key}: failed to list`;
+  return texts.some((text) => text.includes(failure))
+    ? { ...one, isOwn: true, isCacheFill: true }
+    : one;
 }
 
 /** etcd logs one slow request up to three times: as a warning, as a trace and as statistics. */

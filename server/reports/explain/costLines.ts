@@ -36,16 +36,21 @@ export function costLines(plan: CostedPlan, cost: RequestCost, measured?: number
 export const isLoggedRange = ({ resource, hasReadEtcd }: ExplainRequest): boolean =>
   hasReadEtcd === true && resource.startsWith('/');
 
-function loggedRangeLines({ logged }: ExplainRequest, cost: RequestCost): CostLine[] {
+function loggedRangeLines({ logged, isOwn }: ExplainRequest, cost: RequestCost): CostLine[] {
   const time = logged?.took === undefined ? '' : ` in ${logged.took.replace(/(\.\d\d)\d+/, '$1')}`;
   const read =
     logged && `read ${counted(logged.keys, 'key')}, ${bytesText(logged.bytes)}${time} (measured)`;
   const objects = logged ? counted(logged.keys, 'object') : '';
   const etcd: CostLine = { payer: 'etcd', text: read ?? etcdText(cost) };
   if (logged?.isKeysOnly) return [etcd];
+  const server: CostLine = {
+    payer: 'API server',
+    text: withFigures('decodes all that it reads', objects),
+  };
+  if (isOwn) return [etcd, server];
   return [
     etcd,
-    { payer: 'API server', text: withFigures('decodes all that it reads', objects) },
+    server,
     { payer: 'Client', text: 'if one asked, it gets those that match its selectors' },
     { payer: 'Flow control', text: "takes seats for a client's list, and none to fill the cache" },
   ];

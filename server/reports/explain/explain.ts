@@ -96,7 +96,8 @@ const FOLLOWED_BY = {
 function inputNotes(asked: ExplainRequest, way: ServingWay, version: string): string[] {
   const { unknown = [], hasReadEtcd, followedBy } = asked;
   const notes: string[] = [];
-  if (unknown.length > 0) {
+  // The audit log lacks the ranges that the server reads for itself.
+  if (unknown.length > 0 && !(asked.isOwn && isLoggedRange(asked))) {
     const names = unknown.join(', ').replace(/, (?=\w+$)/, ' and ');
     notes.push(
       `A trace has no query string, so the ${names} are unknown. This explains a ${asked.watch ? 'watch' : 'list'} without them; the audit log has the whole request.`,

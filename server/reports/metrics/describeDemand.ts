@@ -213,7 +213,9 @@ function cacheScan({ resource, cache }: ResourceLoad): DescribedDemand {
   const { fetched, returned, hasNamespace } = { ...cache?.clients };
   return {
     figures: [`${figureText(fetched)} scanned for ${figureText(returned)} returned`],
-    nextStep: hasNamespace ? 'Use larger pages or an indexed field.' : 'Use larger pages, an indexed field or, if they have one, a namespace.',
+    nextStep: hasNamespace
+      ? 'Use larger pages or an indexed field.'
+      : 'Use larger pages, an indexed field or, if they have one, a namespace.',
     kind: 'cacheScan',
     sentence: `Lists of ${resource} scanned ${figureText(fetched)} objects in the watch cache to return ${figureText(returned)}. Selectors cause this, and before Kubernetes 1.38 so does paging: each page scans the rest of the range.`,
     advice: cache ? cacheVerdictText({ ...cache.clients, fellBack: 0 }).advice : [],

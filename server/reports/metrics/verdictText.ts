@@ -149,8 +149,7 @@ const isNarrow = ({ resource, hasNamespace }: EtcdLists | CacheLists): boolean =
 
 export function cacheVerdictText(of: CacheLists): VerdictText {
   const verdict = cacheVerdict(of);
-  const advice =
-    verdict === 'filtered' && isNarrow(of) ? WATCH_INSTEAD : CACHE_ADVICE[verdict];
+  const advice = verdict === 'filtered' && isNarrow(of) ? WATCH_INSTEAD : CACHE_ADVICE[verdict];
   return { meaning: CACHE_MEANINGS[verdict](of), advice: advice === '' ? [] : [advice] };
 }
 

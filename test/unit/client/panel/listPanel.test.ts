@@ -68,7 +68,12 @@ const made = vi.hoisted((): Made => ({
 }));
 
 vi.mock('vscode', () => ({
-  commands: { executeCommand: (id: string) => { made.steps.push(id); made.onCommand?.(); } },
+  commands: {
+    executeCommand: (id: string) => {
+      made.steps.push(id);
+      made.onCommand?.();
+    },
+  },
   window: {
     showTextDocument: (_: unknown, column: number) => made.steps.push(`editor ${column}`),
     createWebviewPanel: (...given: unknown[]) => made.create(...given),

@@ -126,13 +126,26 @@ describe('parseScript', () => {
     );
   });
 
-  it.each(['$(', '"$(', '`', "'", '"', 'a <<E\n', 'sh <<E\n', 'a <<E\n$(', 'a <<E ', '(', 'a[', '${', '$((', 'a;', '\\'])(
-    'takes linear time: %j',
-    (part) => {
-      const stepsFor = (times: number): number =>
-        steps((module) => module.parseScript(part.repeat(times)));
-      const times = bySize(2_000, 50_000);
-      expect(stepsFor(2 * times)).toBeLessThan(2.5 * stepsFor(times));
-    },
-  );
+  it.each([
+    '$(',
+    '"$(',
+    '`',
+    "'",
+    '"',
+    'a <<E\n',
+    'sh <<E\n',
+    'a <<E\n$(',
+    'a <<E ',
+    '(',
+    'a[',
+    '${',
+    '$((',
+    'a;',
+    '\\',
+  ])('takes linear time: %j', (part) => {
+    const stepsFor = (times: number): number =>
+      steps((module) => module.parseScript(part.repeat(times)));
+    const times = bySize(2_000, 50_000);
+    expect(stepsFor(2 * times)).toBeLessThan(2.5 * stepsFor(times));
+  });
 });

@@ -493,3 +493,42 @@ it.each(['%s', '[%s]'])('reads JSON without a space in an argument as text: %s',
   const { stdout } = await runCommand(['explain', form.replace('%s', event)]);
   expect(stdout).toMatch(/by heron\/1\.2 .*got\sstatus\s401/s);
 });
+
+describe('the advice for a slow request', () => {
+  const explain = async (text: string): Promise<string> =>
+    (await runCommand(['explain', '-'], { input: text })).stdout.replace(/\s+/g, ' ');
+
+  it('names authentication if that took the time', () => {
+    const text = `${KLOG} httplog.go:134] "HTTP" verb="GET" URI="/api/v1/nodes/a" latency="3.2s" userAgent="oven/1" fl_authentication="3s" resp=200`;
+    expect(answer(text)).toMatch(/3\.0 s went into authentication.* token webhook/);
+  });
+
+  it('offers no informer for a delete of a collection', async () => {
+    const output = await explain(
+      [
+        `${KLOG} trace.go:236] Trace[7]: "Delete" audit-id:a,url:/api/v1/namespaces/oven/pods,user-agent:baker/1,verb:DELETE (04-Mar-2026 08:00:00.000) (total time: 7000ms):`,
+        'Trace[7]: ["List(recursive=true) etcd3" audit-id:a,key:/pods/oven,resourceVersion:,resourceVersionMatch:,limit:10000,continue: 6000ms (08:00:00.001)]',
+        'Trace[7]: [7s] [7s] END',
+      ].join('\n'),
+    );
+    expect(output).toMatch(/Delete fewer at once.* gets the deleted objects/);
+    expect(output).not.toMatch(/informer|resourceVersion=0/);
+  });
+
+  const fill = (key: string): string =>
+    [
+      `${KLOG} trace.go:205] Trace[7]: "List(recursive=true) etcd3" key:${key},resourceVersion:,resourceVersionMatch:,limit:10000,continue: (04-Mar-2026 08:00:00.000) (total time: 7000ms):`,
+      'Trace[7]: [7s] [7s] END',
+      `${KLOG} reflector.go:324] storage/cacher.go:/configmaps: failed to list *core.ConfigMap: rpc error: code = ResourceExhausted desc = grpc: trying to send message larger than max (3000000000 vs. 2147483647)`,
+    ].join('\n');
+
+  it('names no client and no page size if the watch cache itself reads', async () => {
+    const output = await explain(fill('/configmaps'));
+    expect(output).toContain('Store fewer or smaller objects');
+    expect(output).not.toMatch(/Find the client|smaller pages|if one asked/);
+  });
+
+  it("still looks for the client of another resource's list", async () => {
+    expect(await explain(fill('/pods'))).toContain('Find the client');
+  });
+});
