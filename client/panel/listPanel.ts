@@ -105,9 +105,9 @@ export class ListPanel implements WebviewPanelSerializer {
       if (this.open?.panel !== panel) return;
     } while (!panel.active);
     await commands.executeCommand('workbench.action.keepEditor');
-    // The user may have gone elsewhere meanwhile.
-    if (editor && this.open?.panel.active)
-      await window.showTextDocument(editor.document, editor.viewColumn);
+    // The user may have gone elsewhere meanwhile. A closed panel throws when it is asked.
+    const isInPanel = (): boolean => this.open?.panel.active === true;
+    if (editor && isInPanel()) await window.showTextDocument(editor.document, editor.viewColumn);
   }
 
   /** Runs actions in order once the page has loaded; does nothing if no panel is open. */
