@@ -8,7 +8,7 @@ import {
   statSync,
   type Dirent,
 } from 'node:fs';
-import { extname, join } from 'node:path';
+import { basename, extname, join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 const EXTENSIONS: ReadonlySet<string> = new Set(['.yaml', '.yml', '.json', '.etcdlist']);
@@ -20,8 +20,9 @@ export interface UnreadableFolder {
   readonly error: unknown;
 }
 
+/** Kustomize also reads a file named `Kustomization`. */
 export function hasManifestExtension(path: string): boolean {
-  return EXTENSIONS.has(extname(path).toLowerCase());
+  return EXTENSIONS.has(extname(path).toLowerCase()) || basename(path) === 'Kustomization';
 }
 
 /**

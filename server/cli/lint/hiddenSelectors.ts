@@ -27,14 +27,14 @@ export async function hiddenSelectors(
   return { selectors, commands, ...(chart !== undefined && { chart: 'unrendered' }) };
 }
 
-/** The folder of a kustomization that builds files outside of the run. */
+/** The folder of a kustomization that labels files outside of the run. */
 export function partlyReadBuild(
   path: string,
   summary: FileSummary | undefined,
   paths: readonly string[],
 ): string[] | undefined {
   const overlay = summary?.overlay;
-  if (overlay === undefined || overlay.isComponent || path === STDIN) return undefined;
+  if (!overlay?.labels.length || overlay.isComponent || path === STDIN) return undefined;
   const roots = paths.map((each) => join(resolve(each), sep));
   const isRead = (resource: string): boolean =>
     roots.some((root) => join(resource, sep).startsWith(root));

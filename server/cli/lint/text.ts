@@ -83,8 +83,9 @@ export function hiddenLines(files: readonly LintedFile[], hasHelm: boolean): str
       : `Templates or overlays hide ${counted(selectors, 'selector')}`;
   const more = commands.length - MAX_COMMANDS;
   const charts = files.flatMap(({ hidden }) => (hidden.selectors > 0 && hidden.chart) || []);
+  const hasRemark = files.some(({ hidden, isFullyChecked }) => hidden.chart && !isFullyChecked);
   const withoutCommand = charts.includes('rendered')
-    ? '  fix what a not-checked remark names, or else add --values or --set'
+    ? `  ${hasRemark ? 'fix what a not-checked remark names, or else ' : ''}add --values or --set`
     : '  pipe them to etcd-list lint -';
   return [
     `${reason}. Check the rendered manifests:`,

@@ -6,15 +6,15 @@ import { decodeText } from '../../common/decodedText';
 import { readAtOnce, SKIPPED_FOLDERS } from '../../common/manifestFiles';
 import { MAX_FILE_BYTES, readSmallFile } from '../../common/smallFile';
 import { isVersionWarning, type IndexedPath } from './checkAcross';
-import { Overlays, touchesKey, type Changes } from './overlays';
-import { findRepair, Repair, type ReadEdits } from './repairs';
+import { Overlays, touchesKey, type Changes, type ReadEdits } from './overlays';
+import { findRepair, Repair } from './repairs';
 import { foldersAbove } from './repository';
 import { versionText } from '../manifest/checkVersionLabels';
 import { summarizeFile } from '../manifest/summarizeFile';
 import type { FileSummary } from '../manifest/summary';
 import { withoutCodes, type DiagnosticCode, type Omission, severityOf } from '../diagnostics';
 import type { LabelDiagnostic } from '../manifest/diagnosticCollector';
-import { parseEdits, type EditFile, type FieldEdit } from '../manifest/patchEdits';
+import { parseEdits, UNKNOWN_EDIT, type EditFile, type FieldEdit } from '../manifest/patchEdits';
 import { MAX_HANDWRITTEN_LENGTH } from '../manifest/prefilter';
 import { isKustomization } from '../manifest/kubeObject';
 import type { DocumentAnalysis } from '../documentAnalysis';
@@ -60,7 +60,7 @@ export function withoutFilledIn<T extends Analysis>(
   path: string,
   read: ReadEdits = editReader(),
 ): T & Analysis {
-  const { folders, labels, mayChangeAnything } = overlays.buildsOf(path);
+  const { labels, mayChangeAnything } = overlays.buildsOf(path);
   const mayFillSelector = mayChangeAnything || touchesKey(overlays.anywhere, 'namespaceSelector');
   const isFilledIn = (omission: Omission): boolean =>
     (omission.isNamespace === true && overlays.isMoved(path)) ||
@@ -87,7 +87,8 @@ export function withoutFilledIn<T extends Analysis>(
     analysis.omitted,
     (code) => isChanged && isRepairable(code, path) && diagnostics.every((it) => it.code !== code),
   );
-  return { ...analysis, diagnostics, omitted, ...(isChanged && { buildFolders: folders }) };
+  const buildFolders = overlays.buildsThatRelabel(path, read);
+  return { ...analysis, diagnostics, omitted, ...(buildFolders.length > 0 && { buildFolders }) };
 }
 
 /** Parses each patch once. Like Kustomize, it reads none outside the kustomization's folder. */
@@ -97,7 +98,7 @@ function editReader(): ReadEdits {
     const bytes = isInside(file, dirname(kustomization))
       ? readAtOnce(file, MAX_HANDWRITTEN_LENGTH)
       : undefined;
-    if (bytes === undefined) return [{ target: { ...target, isUnsure: true }, path: [] }];
+    if (bytes === undefined) return [{ ...UNKNOWN_EDIT, target: { ...target, isUnsure: true } }];
     return parseEdits(decodeText(bytes), target);
   };
   return (patch, kustomization) => cached(known, patch, () => read(patch, kustomization));
@@ -140,7 +141,7 @@ export class KustomizeContext {
     const found = (await this.foldersNear(path)).flatMap((each) => each.kustomizations);
     // The index has the unsaved edits.
     const more = found.flatMap(([at, summary]) =>
-      index.summaryOf(at) ? [] : [[at, { summary }] as const],
+      index.overlays.at(at) ? [] : [[at, { summary }] as const],
     );
     if (more.length === 0) return left;
     return check(new Overlays(new Map([...index.overlays.files, ...more])));

@@ -1,11 +1,15 @@
 /** Which kustomizations build a file, and what they may change in it. */
 import { statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { allEdits, type AddedLabel } from '../manifest/kustomization';
-import type { FileSummary, OverlaySummary } from '../manifest/summary';
+import { allEdits, type AddedLabel, type Kustomization } from '../manifest/kustomization';
+import { mayChangeLabels, type EditFile, type FieldEdit } from '../manifest/patchEdits';
+import type { FileSummary } from '../manifest/summary';
 import { cached } from '../cached';
 
 type Files = ReadonlyMap<string, { readonly summary: FileSummary }>;
+
+/** Returns the edits of a file that a kustomization names. */
+export type ReadEdits = (patch: EditFile, kustomization: string) => readonly FieldEdit[];
 
 /** Maximum kustomizations to follow from one file. */
 export const MAX_OVERLAYS = 500;
@@ -21,6 +25,7 @@ export class Overlays {
   private readonly knownAbove = new Map<string, ReadonlySet<string>>();
   private readonly knownChanges = new Map<string, Changes>();
   private readonly knownNamespaces = new Map<string, readonly string[]>();
+  private readonly knownRelabels = new Map<string, boolean>();
   private readonly knownMoved = new Map<string, boolean>();
 
   /** What Flux and Argo CD may change in any file. */
@@ -72,7 +77,7 @@ export class Overlays {
   }
 
   /** A kustomization after its components. One that we have not read is undefined. */
-  withComponents(kustomization: string): (readonly [string, OverlaySummary | undefined])[] {
+  withComponents(kustomization: string): (readonly [string, Kustomization | undefined])[] {
     const found = new Set([kustomization]);
     for (const each of found) {
       for (const folder of this.at(each)?.components.toReversed() ?? [])
@@ -92,17 +97,35 @@ export class Overlays {
   buildsOf(path: string): Builds {
     const builders = [...this.builders(path)];
     const overlays = builders.map((each) => this.at(each));
-    const isTop = (each: string, i: number): boolean =>
-      overlays[i]?.isComponent === false && this.parents.of(dirname(each)).length === 0;
     // A component that we have not read, such as a remote one, may do anything.
-    const mayChange = (overlay: OverlaySummary | undefined): boolean =>
+    const mayChange = (overlay: Kustomization | undefined): boolean =>
       overlay === undefined ||
       allEdits(overlay).some((edit) => !('file' in edit && isSameFile(edit.file, path)));
     return {
-      folders: builders.filter(isTop).map((each) => dirname(each)),
       labels: overlays.flatMap((overlay) => overlay?.labels ?? []),
       mayChangeAnything: builders.length >= MAX_OVERLAYS || overlays.some(mayChange),
     };
+  }
+
+  /** The builds that use a file: the kustomizations that no other one includes. */
+  topsOf(path: string): string[] {
+    return [...this.builders(path)].filter(
+      (each) => this.at(each)?.isComponent === false && this.usersOf(each).length === 0,
+    );
+  }
+
+  /** The folders of the builds in which a patch, transformer or replacement may change labels or selectors. */
+  buildsThatRelabel(path: string, read: ReadEdits): string[] {
+    const relabels = (at: string): boolean =>
+      this.at(at) === undefined ||
+      allEdits(this.at(at)).some((it) =>
+        ('file' in it ? read(it, at) : [it]).some(mayChangeLabels),
+      );
+    const users = [...this.builders(path)].filter((at) =>
+      cached(this.knownRelabels, at, () => relabels(at)),
+    );
+    const above = new Set(users.flatMap((at) => [...this.above(this.at(at) ? at : path)]));
+    return this.topsOf(path).flatMap((top) => (above.has(top) ? dirname(top) : []));
   }
 
   /** The kustomizations that include both files. */
@@ -149,7 +172,7 @@ export class Overlays {
   }
 
   /** Undefined unless the file is a kustomization that we have read. */
-  at(path: string): OverlaySummary | undefined {
+  at(path: string): Kustomization | undefined {
     return this.files.get(path)?.summary.overlay;
   }
 }
@@ -183,8 +206,6 @@ function isSameFile(a: string, b: string): boolean {
 }
 
 export interface Builds {
-  /** The folders to build: no other kustomization includes them. */
-  readonly folders: readonly string[];
   readonly labels: readonly AddedLabel[];
   /** A patch, a replacement or the like may change any label or selector. */
   readonly mayChangeAnything: boolean;

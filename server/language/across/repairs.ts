@@ -5,18 +5,16 @@ import { isKustomization } from '../manifest/kubeObject';
 import { allEdits, type AddedLabel, type Kustomization } from '../manifest/kustomization';
 import {
   ID_PARTS,
+  NAME_PATH,
   UNKNOWN_EDIT,
   type EditFile,
   type FieldEdit,
   type FieldPath,
   type PatchTarget,
 } from '../manifest/patchEdits';
-import { MAX_OVERLAYS, type Overlays } from './overlays';
+import { MAX_OVERLAYS, type Overlays, type ReadEdits } from './overlays';
 
 export const Repair = { none: 0, maybe: 1, certain: 2 } as const;
-
-/** Returns the edits of a file that a kustomization names. */
-export type ReadEdits = (patch: EditFile, kustomization: string) => readonly FieldEdit[];
 
 /** The object on its way through a build. A target may use any id that it has had. */
 interface Built extends Record<(typeof ID_PARTS)[number], readonly string[]> {
@@ -63,10 +61,16 @@ export function findRepair(
   };
   // With a target, a patch may have any name, and change many objects.
   const hasTarget = starts.some((at) => allEdits(overlays.at(at)).find(isOwn)?.target);
-  const { kind = '', name = '', namespace = 'default' } = written;
-  const id = { kind: [kind], name: [name], namespace: [namespace] };
+  const { kind = '', group = '', version = '', name = '', namespace = 'default' } = written;
+  const id = {
+    kind: [kind],
+    group: [group],
+    version: [version],
+    name: [name],
+    namespace: [namespace],
+  };
   const labels = overlays.isPatch(path) ? undefined : fault.labels;
-  const isUnsure = !kind || !name || hasTarget;
+  const isUnsure = !kind || !name || !version || hasTarget;
   const sides = [fault.mismatch?.values[0] ?? '', fault.mismatch?.label];
   const repair = inBuildsOf(starts, { ...id, labels, isUnsure, sides, repair: Repair.none });
   return hasTarget || fault.isUnsure ? Math.min(repair, Repair.maybe) : repair;
@@ -86,7 +90,7 @@ function stepsOf(kustomization: string, overlays: Overlays): { step: Step; at: s
   });
 }
 
-const ID_FIELDS = ['name', 'namespace', 'labels'].map((field) => ['metadata', field]);
+const ID_FIELDS = [NAME_PATH, ['metadata', 'namespace'], ['metadata', 'labels'], ['kind']];
 
 function after(step: Exclude<Step, EditFile>, object: Built, { kind = '', paths }: Fault): Built {
   if ('affixes' in step) {
@@ -143,10 +147,12 @@ function selects(target: PatchTarget, object: Built): number {
   const { requirements = [], isUnsure } = target;
   const matches = (pattern: string, texts: readonly string[]): number => {
     if (pattern === '') return Repair.certain;
+    const names = target.usesAnyName ? texts : [texts[0] ?? '', texts.at(-1) ?? ''];
+    if (/^[\w-]+$/.test(pattern)) return names.includes(pattern) ? Repair.certain : Repair.none;
     if (!SIMPLE_PATTERN.test(pattern)) return Repair.maybe;
     try {
       const whole = new RegExp(`^(?:${pattern})$`);
-      return texts.some((text) => whole.test(text)) ? Repair.certain : Repair.none;
+      return names.some((text) => whole.test(text)) ? Repair.certain : Repair.none;
     } catch {
       return Repair.maybe;
     }
@@ -157,21 +163,40 @@ function selects(target: PatchTarget, object: Built): number {
   const hasLabels = !labels || requirements.every((each) => requirementMatcher(each)(labels));
   const found = hasLabels ? Math.min(kind, ...rest) : Repair.none;
   if (found === Repair.none) return object.isUnsure ? Repair.maybe : found;
-  return isUnsure === true || (!labels && requirements[0]) ? Repair.maybe : found;
+  return isUnsure === true || ((!labels || object.isUnsure) && requirements[0])
+    ? Repair.maybe
+    : found;
 }
 
-/** Upstream: `commonLabelFieldSpecs` (`sigs.k8s.io/kustomize/api/internal/konfig`). */
-const LABELLED_KIND =
-  /^(?:Service|ReplicationController|Deployment|(?:Replica|Daemon|Stateful)Set|(?:Cron)?Job|PodDisruptionBudget|NetworkPolicy|)$/;
-const LABELLED_SELECTOR =
-  /(?:^spec\.selector|(?:\.selector|podSelector|labelSelector)\.matchLabels)$/;
+/**
+ * The kinds, and their fields that get a label. An empty kind is unknown.
+ *
+ * Upstream: `commonLabelFieldSpecs` (`sigs.k8s.io/kustomize/api/internal/konfig`).
+ */
+const LABELLED_FIELDS: readonly (readonly [kind: RegExp, map: RegExp])[] = [
+  [/^(?:Service|ReplicationController)$/, /^spec\.selector$/],
+  [
+    /^(?:Deployment|(?:Replica|Daemon|Stateful)Set|Job|PodDisruptionBudget|)$/,
+    /^spec\.selector\.matchLabels$/,
+  ],
+  [
+    /^(?:Deployment|(?:Replica|Daemon|Stateful)Set|Job|ReplicationController|)$/,
+    /^spec\.template\.metadata\.labels$/,
+  ],
+  [/^(?:Deployment|StatefulSet)$/, /^spec\.template\.spec\..*\.labelSelector\.matchLabels$/],
+  [/^StatefulSet$/, /^spec\.volumeClaimTemplates\.\d+\.metadata\.labels$/],
+  [
+    /^CronJob$/,
+    /^spec\.jobTemplate\.(?:(?:spec\.template\.)?metadata\.labels|spec\.selector\.matchLabels)$/,
+  ],
+  [/^NetworkPolicy$/, /\.podSelector\.matchLabels$/],
+];
 
 /** Whether Kustomize writes the label to this field. */
 function sets(label: AddedLabel, kind: string, path: FieldPath): boolean {
   if (path.at(-1) !== label.key && path.at(-1) !== '*') return false;
   const map = path.slice(0, -1).join('.');
   if (map === 'metadata.labels') return true;
-  if (!LABELLED_KIND.test(kind)) return false;
-  if (map.endsWith('.metadata.labels')) return label.isInTemplates;
-  return label.isInSelectors && LABELLED_SELECTOR.test(map);
+  const isWanted = map.endsWith('.metadata.labels') ? label.isInTemplates : label.isInSelectors;
+  return isWanted && LABELLED_FIELDS.some(([kinds, maps]) => kinds.test(kind) && maps.test(map));
 }

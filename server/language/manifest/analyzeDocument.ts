@@ -9,6 +9,8 @@ import { diagnostic, type Diagnostic, type OmittedCounts, sumCounts } from '../d
 import type { SelectorInfo } from '../model';
 import { builtInSelectableFields } from '../selectors/selectableFields';
 import { findControlCharacter, parseYaml } from '../yaml/parseYaml';
+import { hasPlaceholder } from '../yaml/templates';
+import type { YamlTree } from '../yaml/yamlTree';
 import { checkSyntax } from './checkSyntax';
 import { DiagnosticCollector } from './diagnosticCollector';
 import { withFaults } from './faultyFields';
@@ -79,9 +81,15 @@ export function analyzeYamlDocument(
   };
 }
 
-/** A selector is incomplete because of a template, or because of a mistake that is reported. */
+/** A selector is incomplete because of a template, a mistake that is reported, or a pattern. */
 function templatedSelectors(found: ReturnType<typeof runRules>): SelectorInfo[] {
-  const { selectors, diagnostics, summaries } = found;
+  const { tree, diagnostics, summaries } = found;
+  // In flow style, `}}` only closes two maps.
+  const selectors = found.selectors.filter(
+    ({ span }) =>
+      tree.hasTemplates ||
+      hasPlaceholder(tree.text.slice(span.start, span.end).replaceAll('}', '')),
+  );
   const hasHiddenLabels = summaries.some(({ unknownKeys }) => unknownKeys === undefined);
   return selectors.filter(({ isComplete, form, target, span: { start, end } }) =>
     isComplete
@@ -112,7 +120,9 @@ function notChecked(
 function runRules(
   collector: DiagnosticCollector,
   document: LintDocument,
-): Pick<YamlDocumentAnalysis, 'diagnostics' | 'omitted' | 'selectors' | 'summaries'> {
+): Pick<YamlDocumentAnalysis, 'diagnostics' | 'omitted' | 'selectors' | 'summaries'> & {
+  tree: YamlTree;
+} {
   const { tree, diagnostics, omitted, selectors } = collector;
   const summaries: DocumentObject[] = [];
   for (const object of document.objects) {
@@ -125,5 +135,5 @@ function runRules(
   if (tree.isExhausted || tree.validUntil < tree.text.length) summaries.push(UNREAD_OBJECT);
   if (tree.isExhausted) diagnostics.push(diagnostic('not-checked', TOO_MUCH, firstLine(tree.text)));
   const placed = withFaults(tree, document.objects, diagnostics);
-  return { diagnostics: placed, omitted, selectors, summaries };
+  return { tree, diagnostics: placed, omitted, selectors, summaries };
 }

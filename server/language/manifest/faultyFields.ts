@@ -2,7 +2,7 @@
 import type { YamlTree, YamlValue } from '../yaml/yamlTree';
 import type { Fault, LabelDiagnostic } from './diagnosticCollector';
 import type { KubeObject } from './kubeObject';
-import type { FieldPath } from './patchEdits';
+import { splitApiVersion, type FieldPath } from './patchEdits';
 import { metadataLabels, untemplatedTextAt } from './summarizeObjects';
 import { firstIndex } from '../../common/firstIndex';
 import { isError } from '../diagnostics';
@@ -39,7 +39,13 @@ export function withFaults(
   };
   for (const { value, namespace } of objects.filter((each) => within(each.value).length > 0)) {
     const [kind, name] = ['kind', 'metadata.name'].map((at) => untemplatedTextAt(tree, value, at));
-    visit(value, [], { kind, name, namespace, labels: metadataLabels(tree, value), paths: [] });
+    const id = {
+      ...splitApiVersion(untemplatedTextAt(tree, value, 'apiVersion')),
+      kind,
+      name,
+      namespace,
+    };
+    visit(value, [], { ...id, labels: metadataLabels(tree, value), paths: [] });
   }
   return diagnostics.map((each) =>
     faults.has(each) ? { ...each, faults: faults.get(each) } : each,

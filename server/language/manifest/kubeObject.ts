@@ -3,6 +3,7 @@ import { isSeq } from 'yaml';
 import { qualifiedName } from '../../common/groupResource';
 import { BUILT_IN, type Resource } from '../../kube/resources/resources';
 import { stringValue, type YamlEntry, type YamlTree, type YamlValue } from '../yaml/yamlTree';
+import { normalizeKeys } from './kustomizationKeys';
 import { isFragment } from './roles';
 import {
   apiGroup,
@@ -49,6 +50,7 @@ export function goFieldPath(
 /** The objects of a document: one, those of a list, a wrapper with its objects, or none. */
 export function findKubeObjects(tree: YamlTree, fileName = ''): KubeObject[] {
   const root = tree.root();
+  if (isKustomization(fileName)) normalizeKeys(tree, root);
   const kinds = alternativeEntries(tree, root, 'kind');
   if (kinds.length === 0 && isKustomization(fileName)) return [parseObject(tree, root, [], [])];
   const versions = alternativeEntries(tree, root, 'apiVersion');

@@ -3,8 +3,10 @@ import { resolve } from 'node:path';
 import { tryParseYaml } from '../yaml/parseYaml';
 import { isTrue, stringValue, type YamlTree, type YamlValue } from '../yaml/yamlTree';
 import { DEFAULT_LABEL_RULES, parseLabels } from './checkLabels';
+import { KNOWN_FIELDS, normalizeKeys } from './kustomizationKeys';
 import {
   editsOf,
+  NAME_PATH,
   parseEdits,
   parseTarget,
   UNKNOWN_EDIT,
@@ -13,6 +15,7 @@ import {
 } from './patchEdits';
 
 export interface Kustomization {
+  readonly isComponent: boolean;
   readonly namespace: string | undefined;
   /** Absolute paths of files and folders, from `resources`, `bases` and `components`. */
   readonly resources: readonly string[];
@@ -43,15 +46,6 @@ const CHART_FIELDS = ['helmCharts', 'helmChartInflationGenerator'];
 
 const OTHER_SELECTOR_FIELDS = [...CHART_FIELDS, 'generators', 'transformers', 'configurations'];
 
-/** The fields that we read, and those that change no label or selector of an object in a file. */
-const KNOWN_FIELDS: ReadonlySet<unknown> = new Set([
-  ...PATCH_FIELDS,
-  ...'resources bases components namespace commonLabels labels'.split(' '),
-  ...'apiVersion kind metadata namePrefix nameSuffix commonAnnotations images replicas'.split(' '),
-  ...'configMapGenerator secretGenerator generatorOptions helmCharts helmGlobals'.split(' '),
-  ...'sortOptions buildMetadata replacements'.split(' '),
-]);
-
 export interface AddedLabel {
   readonly key: string;
   /** Undefined if a template or placeholder sets it. */
@@ -61,31 +55,38 @@ export interface AddedLabel {
   readonly isInTemplates: boolean;
 }
 
-/** `folder` holds the kustomization. Undefined if the text cannot be parsed. */
-export function parseKustomization(text: string, folder: string): Kustomization | undefined {
+/** `folder` holds the kustomization. */
+export function parseKustomization(text: string, folder: string): Kustomization {
   const tree = tryParseYaml(text)?.[0];
-  if (tree === undefined) return undefined;
+  if (tree === undefined) return unreadKustomization(text, folder);
   const root = tree.root();
+  normalizeKeys(tree, root);
   const items = (...names: string[]): YamlValue[] =>
     names.flatMap((name) => tree.itemsAt(root, name));
   const paths = (values: readonly YamlValue[]): string[] =>
     values.flatMap((value) => pathIn(tree, value) ?? []).map((path) => resolve(folder, path));
   const hasLabelFields = items('labels').some((item) => tree.field(item, 'fields') !== undefined);
   const isUnread =
+    tree.syntaxFault !== undefined ||
     !tree.hasCertainKeys(root) ||
-    tree.entries(root, (key) => !KNOWN_FIELDS.has(key)).length > 0 ||
+    tree.entries(root, (key) => !KNOWN_FIELDS.includes(String(key))).length > 0 ||
     hasLabelFields;
   const editsIn = (item: YamlValue): (FieldEdit | EditFile)[] => {
     const written = tree.field(item, 'target');
     const target = written && parseTarget(tree, written);
     const [file] = paths([item]);
     const patch = stringValue(tree.field(item, 'patch') ?? item);
-    if (file !== undefined) return [{ file, target }];
-    return patch === undefined ? editsOf(tree, item) : parseEdits(patch, target);
+    // With `allowNameChange`, later targets use a name that we do not follow.
+    const renames = target && tree.field(item, 'options') ? [{ target, path: NAME_PATH }] : [];
+    if (file !== undefined) return [{ file, target }, ...renames];
+    return patch === undefined ? editsOf(tree, item) : [...parseEdits(patch, target), ...renames];
   };
+  const resources = paths(items('resources', 'bases', 'components'));
+  const guessed = tree.syntaxFault ? unreadKustomization(text, folder).resources : [];
   return {
+    isComponent: stringValue(tree.field(root, 'kind')) === 'Component',
     namespace: stringValue(tree.field(root, 'namespace')),
-    resources: paths(items('resources', 'bases', 'components')),
+    resources: [...new Set([...resources, ...guessed])],
     components: paths(items('components')),
     patches: paths(items(...PATCH_FIELDS)),
     edits: items('patchesStrategicMerge', 'patches').flatMap(editsIn),
@@ -105,6 +106,23 @@ export function parseKustomization(text: string, folder: string): Kustomization 
       }),
       ...addedLabels(tree, tree.field(root, 'commonLabels'), EVERYWHERE),
     ],
+  };
+}
+
+/** The items of lists that look like paths. */
+const LISTED_PATH = /(?<=(?:-[ \t]|[[,])[ \t]{0,9}["']?)[\w./-]{1,255}(?=["']?\s*(?:$|[#,\]]))/gm;
+
+const MAX_GUESSED_PATHS = 1_000;
+
+/** It may build each path that it lists, and change anything there. */
+export function unreadKustomization(text: string, folder: string): Kustomization {
+  const paths = [...new Set(text.match(LISTED_PATH))].slice(0, MAX_GUESSED_PATHS);
+  const resources = paths.map((path) => resolve(folder, path));
+  return {
+    ...parseKustomization('{}', folder),
+    resources,
+    lateEdits: [UNKNOWN_EDIT],
+    hasUnknownSelectors: true,
   };
 }
 

@@ -5,17 +5,22 @@ import type { SelectorRequirement } from '../model';
 import { checkSelectorText } from '../selectors/checkSelector';
 import { tryParseYaml } from '../yaml/parseYaml';
 import { scalarValue, stringValue, type YamlTree, type YamlValue } from '../yaml/yamlTree';
+import { normalizeKeys } from './kustomizationKeys';
 
 /** Keys and list indexes. `*` stands for any item. */
 export type FieldPath = readonly string[];
 
-export const ID_PARTS = ['kind', 'name', 'namespace'] as const;
+export const ID_PARTS = ['kind', 'group', 'version', 'name', 'namespace'] as const;
+
+export const NAME_PATH: FieldPath = ['metadata', 'name'];
 
 /** Upstream: `Selector` (`sigs.k8s.io/kustomize/api/types`). The parts of the id are patterns. */
 export interface PatchTarget extends Partial<Record<(typeof ID_PARTS)[number], string>> {
   readonly requirements?: readonly SelectorRequirement[];
   /** It has conditions that we do not evaluate. */
   readonly isUnsure?: boolean;
+  /** It may use any name that the object has had. The `target` of a patch uses the first or the last. */
+  readonly usesAnyName?: boolean;
 }
 
 export interface FieldEdit {
@@ -33,7 +38,20 @@ export interface EditFile {
   readonly target: PatchTarget | undefined;
 }
 
-export const UNKNOWN_EDIT: FieldEdit = { target: { isUnsure: true }, path: [] };
+export const UNKNOWN_EDIT: FieldEdit = { target: { isUnsure: true }, path: [], text: null };
+
+const LABEL_FIELD = /^(?:labels|\w*[sS]elector|affinity|topologySpreadConstraints|ingress|egress)$/;
+const LABEL_PARENT = /^(?:metadata|spec|template|jobTemplate)$/;
+
+export function mayChangeLabels({ path, text }: FieldEdit): boolean {
+  if (path.length === 0) return text !== undefined;
+  return path.some((step) => LABEL_FIELD.test(step)) || LABEL_PARENT.test(path.at(-1) ?? '');
+}
+
+export function splitApiVersion(apiVersion = ''): { group: string; version: string } {
+  const [version = '', group = ''] = apiVersion.split('/').reverse();
+  return { group, version };
+}
 
 export function parseTarget(tree: YamlTree, value: YamlValue): PatchTarget {
   const selector = tree.mappedText(tree.field(value, 'labelSelector')?.node);
@@ -61,15 +79,18 @@ export function parseEdits(text: string, target: PatchTarget | undefined): Field
 export function editsOf(tree: YamlTree, item: YamlValue, target?: PatchTarget): FieldEdit[] {
   const text = (path: string): string => stringValue(tree.fieldAt(item, path)) ?? '';
   if (text('op') !== '') return jsonPatchEdits(tree, item, target ?? {});
-  if (tree.field(item, 'targets') !== undefined)
+  if (tree.entries(item, (key) => /^targets$/i.test(String(key))).length > 0) {
+    normalizeKeys(tree, item);
     return tree.itemsAt(item, 'targets').flatMap((each) => replacementEdits(tree, each));
+  }
   const [name, namespace] = [text('metadata.name'), text('metadata.namespace')];
+  const id = { ...splitApiVersion(text('apiVersion')), kind: text('kind'), name, namespace };
   // Custom kinds have no schema, so their lists are replaced.
   const mergesLists = !text('apiVersion').includes('.');
   return mergedFields(tree, item, mergesLists, [])
-    .filter(([path]) => !/^(?:kind|metadata\.name(?:space)?)$/.test(path.join('.')))
+    .filter(([path]) => !/^(?:apiVersion|kind|metadata\.name(?:space)?)$/.test(path.join('.')))
     .map(([path, at]) => ({
-      target: target ?? { kind: text('kind'), name, namespace },
+      target: target ?? { ...id, usesAnyName: true },
       path,
       mayBeInvalid: !isValid(tree, at, path),
       text: isValid(tree, at, path) && !isCollection(at?.node) ? stringValue(at) : null,
@@ -93,7 +114,7 @@ function jsonPatchEdits(tree: YamlTree, item: YamlValue, target: PatchTarget): F
 }
 
 function replacementEdits(tree: YamlTree, item: YamlValue): FieldEdit[] {
-  const target = parseTarget(tree, tree.field(item, 'select') ?? item);
+  const target = { ...parseTarget(tree, tree.field(item, 'select') ?? item), usesAnyName: true };
   const paths = tree.itemsAt(item, 'fieldPaths').flatMap((each) => stringValue(each) ?? []);
   return (paths.length > 0 ? paths : ['metadata.name']).map((text) => {
     const steps = text.match(/\[[^[\]]*\]|(?:\\\.|[^.])+/g) ?? [];

@@ -1,6 +1,6 @@
 /** Joins the objects of a file's documents, and reads what the file changes in other files. */
 import { isKustomization } from './kubeObject';
-import { parseKustomization } from './kustomization';
+import { parseKustomization, unreadKustomization } from './kustomization';
 import { MAX_HANDWRITTEN_LENGTH } from './prefilter';
 import { LineIndex } from '../../common/sourceText/lines';
 import { DELETION, type DocumentObject, type FileSummary } from './summary';
@@ -33,11 +33,11 @@ export function summarizeFile(
 }
 
 function summarizeKustomization(text: string, folder: string): Omit<FileSummary, 'objects'> {
-  const read = text.length <= MAX_HANDWRITTEN_LENGTH ? parseKustomization(text, folder) : undefined;
-  if (read === undefined) return { editedKeys: ['*'] };
+  if (text.length > MAX_HANDWRITTEN_LENGTH)
+    return { editedKeys: ['*'], overlay: unreadKustomization(text, folder) };
   return {
-    editedKeys: /^transformers:/m.test(text) ? ['*'] : findEditedKeys(text),
-    overlay: { ...read, isComponent: /^kind:\s*["']?Component\b/m.test(text) },
+    editedKeys: /^transformers:/im.test(text) ? ['*'] : findEditedKeys(text),
+    overlay: parseKustomization(text, folder),
   };
 }
 

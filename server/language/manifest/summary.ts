@@ -106,10 +106,6 @@ export interface ObjectSummary extends DocumentObject {
   readonly formerLabels?: ReadonlyMap<string, string>;
 }
 
-export interface OverlaySummary extends Kustomization {
-  readonly isComponent: boolean;
-}
-
 export interface FileSummary {
   readonly objects: readonly ObjectSummary[];
   /** Label keys that JSON patches, inline patches and replacements may change; `*` for any. */
@@ -119,7 +115,7 @@ export interface FileSummary {
   /** Number of selectors whose requirements or Pod labels a template fills in. */
   readonly templatedSelectors?: number;
   /** Only for a kustomization. */
-  readonly overlay?: OverlaySummary;
+  readonly overlay?: Kustomization;
 }
 
 /** Among the edited keys if a patch deletes something. No label has this key. */

@@ -15,6 +15,7 @@ import type { OpenCharts } from './openCharts';
 
 const WATCHERS = [
   { globPattern: '**/*.{yaml,yml,json,tpl,etcdlist}', kind: WatchKind.Change },
+  { globPattern: '**/Kustomization', kind: WatchKind.Change },
   // When a folder is moved or deleted, the editor reports the folder but not its files.
   { globPattern: '**/*', kind: WatchKind.Create | WatchKind.Delete },
 ];

@@ -1,37 +1,14 @@
 /** What `lint` and the editor make of a base with its overlays. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { describe, expect, it, onTestFinished } from 'vitest';
-import type { PlacedDiagnostic } from '../../../server/cli/lint/report';
+import { describe, expect, it } from 'vitest';
 import { findSelected } from '../../../server/language/across/checkAcross';
 import { offeredLabels } from '../../../server/language/across/offeredLabels';
 import { openDocument } from '../../../server/language/openDocument';
 import { WorkspaceObjects } from '../../../server/lsp/language/workspaceObjects';
 import { runCommand } from '../../cli/inProcess';
-
-type Files = Readonly<Record<string, string>>;
-
-function write(files: Files): string {
-  const root = mkdtempSync(join(tmpdir(), 'overlays-'));
-  onTestFinished(() => {
-    rmSync(root, { recursive: true });
-  });
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(root, name)), { recursive: true });
-    writeFileSync(join(root, name), text);
-  }
-  return root;
-}
-
-async function lint(files: Files) {
-  const { stdout } = await runCommand(['lint', '-o', 'json', write(files)]);
-  return JSON.parse(stdout) as { findings: PlacedDiagnostic[]; hidden: { commands: string[] } };
-}
-
-const codes = async (files: Files): Promise<string[]> =>
-  (await lint(files)).findings.map(({ code }) => code);
+import { codes, lint, withOverlay, write, type Files } from '../../support/overlayTrees';
 
 /** Opens one of the files in a workspace of all of them. */
 function inEditor(files: Files, name: string) {
@@ -60,13 +37,6 @@ const expression = (operator: string): string =>
   `{selector: {matchExpressions: [{key: app, operator: ${operator}, values: [bakery]}]}}`;
 const policy = (spec: string): string =>
   `apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: {name: door}\nspec: ${spec}\n`;
-
-const withOverlay = (base: string, overlay: string, more: Files = {}): Files => ({
-  'base/kustomization.yaml': 'resources: [all.yaml]',
-  'base/all.yaml': base,
-  'prod/kustomization.yaml': `resources: [../base]\n${overlay}`,
-  ...more,
-});
 
 describe('an invalid operator in a base', () => {
   const BASE = budget(expression('in'));

@@ -156,7 +156,8 @@ it('takes a document with a $patch directive for a patch', () => {
 
 it('reads the namespace and templated labels of a kustomization, and its inline patches', () => {
   const text = 'namespace: web\npatches: [{patch: "a: b"}]\ncommonLabels:\n  env: ${ENV}\n';
-  expect(parseKustomization(text, tmpdir())).toEqual({
+  expect(parseKustomization(text, tmpdir())).toMatchObject({
+    isComponent: false,
     namespace: 'web',
     resources: [],
     components: [],
