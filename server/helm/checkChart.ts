@@ -4,9 +4,10 @@
  */
 import { join } from 'node:path';
 import { LineIndex } from '../common/sourceText/lines';
-import { contains } from '../common/sourceText/span';
+import { contains, type Span } from '../common/sourceText/span';
 import { diagnostic, type Diagnostic, isError } from '../language/diagnostics';
 import type { DocumentAnalysis } from '../language/documentAnalysis';
+import { otherFiles, unsetValue } from './chartNotes';
 import { isUnread, RenderChecker, type RenderedTemplate } from './checkRender';
 import {
   CHART_LIMITS,
@@ -15,11 +16,19 @@ import {
   type CheckedChart,
   type CheckedTemplate,
   failedChart,
+  type Finding,
 } from './model';
 import { blockOf, mainPlace, spanOf, Output, PROBE } from './output';
 import { ChartFiles, type Part } from './readChart';
 import { isNeeded, Renderer } from './renderer';
-import { GuardReader, nextGuards, valuesFile, type Guard, type Switch } from './switches';
+import {
+  GuardReader,
+  hasMadeUpFields,
+  nextGuards,
+  valuesFile,
+  type Guard,
+  type Switch,
+} from './switches';
 import {
   isPartial,
   isRelevant,
@@ -28,15 +37,17 @@ import {
   mayHold,
   parseTemplate,
   selectorHelpers,
+  TEMPLATE,
   type Action,
   type Key,
   type Template,
 } from './template';
 
-const TEMPLATE = /^(?:charts\/[^/]+\/)*templates\//;
 /** Renders with a label in `podLabels`: for the defaults, and for the first switches. */
 const MAX_PROBES = 2;
 const POD_LABELS = /\.Values\.((?:\w+\.){0,9}\w{0,20}[pP]od(?:Extra)?Labels)\b/g;
+/** Renders that only confirm errors, for each set of switches. */
+const MAX_PROOFS = 4;
 const MAX_NAMED_SWITCHES = 6;
 /** Not worth a note: the chart leaves such a value to its user. */
 const INVENTED = 'we made this value up';
@@ -45,6 +56,11 @@ const REFUSED =
 const WITH_SECRET = 'Not checked: a List that holds a Secret is not read.';
 
 const placeOf = ({ code, span }: Diagnostic): string => `${code} ${span.start}`;
+
+/** A made-up list or map may cause these. It has no part in a selector that misses its own template. */
+const dependsOnFields = (found: Diagnostic): boolean =>
+  found.code !== 'template-labels' &&
+  (isError(found) || found.code === 'read-as-other' || found.code === 'unset-value');
 
 /** Rejects with the signal's reason. Leaves no process or folder behind. */
 export async function checkChart(request: ChartRequest): Promise<CheckedChart> {
@@ -55,7 +71,8 @@ export async function checkChart(request: ChartRequest): Promise<CheckedChart> {
     await chart.read();
     if (chart.isLibrary) return { templates: new Map() };
     renderer = new Renderer(request, chart);
-    return { templates: await new ChartCheck(request, chart, renderer).run(), nearby };
+    const templates = await new ChartCheck(request, chart, renderer).run();
+    return { templates: new Map([...templates, ...otherFiles(chart, request.chart)]), nearby };
   } catch (error) {
     request.signal.throwIfAborted();
     // Whatever a chart's files cause, the other charts are still checked.
@@ -66,8 +83,9 @@ export async function checkChart(request: ChartRequest): Promise<CheckedChart> {
 }
 
 interface Result extends RenderedTemplate {
-  /** Errors that do not count, since the chart refuses these values. */
+  /** Findings that do not count, since the chart refuses these values or we made up their fields. */
   readonly doubtful?: readonly Diagnostic[];
+  readonly isRefused?: boolean;
   readonly guards: readonly Guard[];
 }
 
@@ -76,7 +94,11 @@ class ChartCheck {
   private readonly templates: readonly Template[];
   /** The templates that the user edits, with a result for each render in which they print something. */
   private readonly results = new Map<Template, Result[]>();
+  /** The warning for each template that fails with a switch. */
+  private readonly broken = new Map<Template, Finding>();
   private readonly analyses = new Map<string, DocumentAnalysis>();
+  /** The values that the chart's calls of `fail` ask for. */
+  private demands: readonly Guard[] = [];
   private readonly selectorHelpers: ReadonlySet<string | undefined>;
 
   constructor(
@@ -98,6 +120,9 @@ class ChartCheck {
     const reader = new GuardReader(templates, (path) => chart.defaultOf(path), invented);
     const all = [...results.keys()].flatMap((each) =>
       partsOf(chart, each).flatMap((part) => reader.guardsOf(each, part.values, part.conditions)),
+    );
+    this.demands = templates.flatMap((each) =>
+      partsOf(chart, each).flatMap((part) => reader.demandsOf(each, part.values)),
     );
     const sets: Guard[][] = [[]];
     const probed: Result[] = [];
@@ -130,13 +155,77 @@ class ChartCheck {
 
   private async add(guards: readonly Guard[]): Promise<void> {
     const all = await this.check(guards);
-    const isRefused =
-      all.some(({ diagnostics }) => diagnostics.some(isError)) && (await this.renderer.isRefused());
+    const failures = this.failures(all, guards);
+    const hasFields = guards.some(hasMadeUpFields);
+    const hasFault = failures.size > 0 || all.some(({ diagnostics }) => diagnostics.some(isError));
+    const isRefused = hasFault && (await this.renderer.isRefused());
+    const needsProof = (found: Diagnostic): boolean =>
+      (isRefused && isError(found)) || (hasFields && dependsOnFields(found));
+    const proofs = new Map<string, Result[]>();
     for (const each of all) {
-      const doubtful = isRefused ? each.diagnostics.filter(isError) : [];
-      const diagnostics = each.diagnostics.filter((found) => !doubtful.includes(found));
-      this.results.get(each.output.template)?.push({ ...each, diagnostics, doubtful });
+      const { template } = each.output;
+      const known = this.results.get(template)?.flatMap(({ diagnostics }) => diagnostics) ?? [];
+      const open = without(each.diagnostics.filter(needsProof), known);
+      const again = open.length > 0 ? await this.prove(template, guards, isRefused, proofs) : [];
+      const doubtful = without(open, again);
+      const proven = without(again, without(again, open));
+      const diagnostics = [...each.diagnostics.filter((found) => !needsProof(found)), ...proven];
+      this.results.get(template)?.push({ ...each, diagnostics, doubtful, isRefused });
     }
+    if (!isRefused) for (const [template, found] of failures) this.broken.set(template, found);
+  }
+
+  /**
+   * The findings of a template with only its own switches, and with the values that a `fail` asks for.
+   * An error that stays is not caused by another switch, a made-up field or a missing value.
+   */
+  private async prove(
+    template: Template,
+    guards: readonly Guard[],
+    isRefused: boolean,
+    proofs: Map<string, Result[]>,
+  ): Promise<readonly Finding[]> {
+    const own = guards.filter((each) => each.template === template && !hasMadeUpFields(each));
+    const few = isRefused ? [...this.demands, ...own] : own;
+    const values = valuesFile(few.flatMap(({ switches }) => switches));
+    if (!proofs.has(values) && proofs.size < MAX_PROOFS) {
+      const results = await this.check(few).catch(ignoreChartError);
+      // With the given values, a `fail` may still refuse the value that we made up for it.
+      const isAnswered = guards.length === 0 && values !== valuesFile([]);
+      const isAccepted = results && (isAnswered || !(await this.renderer.isRefused()));
+      proofs.set(values, isAccepted ? results : []);
+    }
+    return (
+      proofs.get(values)?.find(({ output }) => output.template === template)?.diagnostics ?? []
+    );
+  }
+
+  /** A warning for each template that has just failed, although only switches of values.yaml were set. */
+  private failures(all: readonly Result[], guards: readonly Guard[]): Map<Template, Finding> {
+    const { chart, renderer } = this;
+    const found = new Map<Template, Finding>();
+    const changes = guards.flatMap(({ switches }) => switches).filter(({ isChange }) => isChange);
+    const isExact = chart.missing.length === 0 && !guards.some(hasMadeUpFields);
+    for (const template of isExact ? this.results.keys() : []) {
+      const own = changes.filter((each) =>
+        guards.some((guard) => guard.template === template && guard.switches.includes(each)),
+      );
+      const isOffered = ({ path, value }: Switch): boolean =>
+        !isMadeUp(value) && chart.defaultOf(path) !== undefined;
+      if (own.length === 0 || !own.every(isOffered) || this.broken.has(template)) continue;
+      const { output, analysis } = all.find((each) => each.output.template === template) ?? {};
+      const isOwnText = renderer.hasInvalidYaml && output?.unknowns.length === 0;
+      const syntax = analysis?.diagnostics.find(({ code }) => isOwnText && code === 'syntax');
+      const reason = renderer.requiredCount === 0 ? renderer.failed.get(template.name) : undefined;
+      if (syntax === undefined && reason === undefined) continue;
+      const message = syntax
+        ? `Helm fails on this template, since it renders invalid YAML. ${syntax.message}`
+        : `Helm fails on this template with "${reason}".`;
+      const span = (syntax && output?.nearestKey(syntax.span.start)) ?? mainPlace(template);
+      const switches = this.describe(guards, [this.pathOf(template)]);
+      found.set(template, { ...diagnostic('template-fails', message, span), switches });
+    }
+    return found;
   }
 
   private async check(guards: readonly Guard[], probes: readonly Switch[] = []): Promise<Result[]> {
@@ -164,14 +253,17 @@ class ChartCheck {
       mayBeAbsent: (target) =>
         this.chart.missing.length > 0 ||
         (guards.length > 0 && unprinted.some(({ kind }) => mayBe(kind, target))),
-      switchesFor: (paths) => this.describe(guards, paths),
+      asUnset: (found, key, { template }) =>
+        unsetValue(found, key, [template, ...this.templates], this.chart),
+      missing: this.chart.missing,
+      switchesFor: (paths, namesAll) => this.describe(guards, paths, namesAll),
     });
     const own = [...analyses].filter(([{ template }]) => this.results.has(template));
     return own.map(([output, analysis]) => ({ ...checker.check(output, analysis), guards }));
   }
 
   /** Any switch may matter, so each is named or counted. Those that these templates use come first. */
-  private describe(guards: readonly Guard[], paths: readonly string[]): string {
+  private describe(guards: readonly Guard[], paths: readonly string[], namesAll = false): string {
     const changesOf = (some: readonly Guard[]): Switch[] =>
       some.flatMap(({ switches }) => switches).filter(({ isChange }) => isChange);
     const all = changesOf(guards);
@@ -183,7 +275,7 @@ class ChartCheck {
       ...all.filter(({ path }) => involved.some(({ text }) => text.includes(`.Values.${path}`))),
     ];
     const texts = new Set([...likely, ...all].map(switchText));
-    const named = [...texts].slice(0, MAX_NAMED_SWITCHES);
+    const named = [...texts].slice(0, namesAll ? undefined : MAX_NAMED_SWITCHES);
     const more = texts.size - named.length;
     return named.join(', ') + (more === 0 ? '' : ` and ${more} more`);
   }
@@ -201,15 +293,16 @@ class ChartCheck {
     const ofProbes = probed
       .flatMap(({ output, diagnostics }) => (output.template === template ? diagnostics : []))
       .filter(({ code }) => code === 'pod-labels-in-selector');
+    const broken = this.broken.get(template);
     const diagnostics = firstOfEach(
-      [...all.flatMap((each) => each.diagnostics), ...ofProbes],
+      [...all.flatMap((each) => each.diagnostics), ...ofProbes].concat(broken ?? []),
       placeOf,
     );
-    const places = new Set(diagnostics.map(placeOf));
-    const doubtful = all
-      .flatMap((each) => each.doubtful ?? [])
-      .find((each) => !places.has(placeOf(each)));
-    const note = this.noteOn(template, stopped.get(template.name), doubtful, unrendered[0]);
+    const refused = all.flatMap(({ doubtful = [], isRefused }) => (isRefused ? doubtful : []));
+    const [doubtful] = without(refused, diagnostics);
+    const note = broken
+      ? undefined
+      : this.noteOn(template, stopped.get(template.name), doubtful, unrendered[0]);
     const objects = all.flatMap(({ summary }) => summary?.objects ?? []);
     return {
       text: template.text,
@@ -218,6 +311,7 @@ class ChartCheck {
         all.flatMap((each) => each.selectors),
         ({ anchor, labels }) => `${anchor.start} ${labels}`,
       ),
+      judged: judgedParts(template, all),
       hiddenSelectors: unrendered.length + (first?.analysis.summary?.templatedSelectors ?? 0),
       note,
       summary: first && { objects, editedKeys: [] },
@@ -237,7 +331,7 @@ class ChartCheck {
     const first = all.find(({ output }) => output.hasObjects);
     const failure = isRelevant(template) && !first && this.renderer.leftOut.get(template.name);
     if (failure) return note(`Not checked: Helm fails on this template with "${failure}".`);
-    if (stop)
+    if (stop && isRelevant(template))
       return note(
         `Helm stops on this template with "${stop}". It was checked as if that value were empty.`,
       );
@@ -286,6 +380,23 @@ class ChartCheck {
   }
 }
 
+/** From each key to the next, if Helm has printed it in a render that could be read and left no doubt. */
+function judgedParts({ keys, text }: Template, results: readonly Result[]): Span[] {
+  const clear = results.filter(
+    ({ analysis, doubtful }) => !analysis.diagnostics.some(isUnread) && !doubtful?.length,
+  );
+  const printed = new Set(clear.flatMap(({ output }) => output.marks.map(({ key }) => key)));
+  return keys.flatMap((key, i) =>
+    printed.has(key) ? { start: key.start, end: (keys[i + 1]?.start ?? text.length) - 1 } : [],
+  );
+}
+
+/** The findings for which none of the `others` has the same code and place. */
+function without<T extends Diagnostic>(findings: readonly T[], others: readonly Diagnostic[]): T[] {
+  const places = new Set(others.map(placeOf));
+  return findings.filter((each) => !places.has(placeOf(each)));
+}
+
 /** What our guesses were meant to render gets a note. */
 function ignoreChartError(error: unknown): undefined {
   if (!(error instanceof ChartError)) throw error;
@@ -320,8 +431,10 @@ function podLabelProbes(chart: ChartFiles, templates: readonly Template[]): Swit
     .map((path) => ({ path: `${path}.${PROBE}`, value: PROBE, isChange: true }));
 }
 
+const isMadeUp = (value: unknown): boolean => /zq\d+unknown/.test(JSON.stringify(value));
+
 const switchText = ({ path, value }: Switch): string =>
-  /zq\d+unknown/.test(JSON.stringify(value)) ? `a value for ${path}` : `${path}=${String(value)}`;
+  isMadeUp(value) ? `a value for ${path}` : `${path}=${String(value)}`;
 
 function firstOfEach<T>(items: readonly T[], keyOf: (item: T) => string): T[] {
   const seen = new Set<string>();

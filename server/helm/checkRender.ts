@@ -25,8 +25,12 @@ export interface Render {
   readonly isLeftOut: (target: Target) => boolean;
   /** Whether a missing subchart, or a template that our switches did not reach, may hold such objects. */
   readonly mayBeAbsent: (target: Target) => boolean;
+  /** Turns the warning about a label without a value into a remark, if the user is meant to set it. */
+  readonly asUnset: (found: Finding, key: string, output: Output) => Finding | undefined;
+  /** The names of the dependencies that are missing. */
+  readonly missing: readonly string[];
   /** The switches of this render, first those of the templates at these paths. */
-  readonly switchesFor: (paths: readonly string[]) => string;
+  readonly switchesFor: (paths: readonly string[], namesAll?: boolean) => string;
 }
 
 export interface RenderedTemplate extends Pick<
@@ -69,21 +73,28 @@ export class RenderChecker {
     const across = withChecksAcross({ ...alone, ...(summary && { summary }) }, place);
     const found = [...across.diagnostics];
     const switches = this.render.switchesFor([place.path]);
-    const selectors = alone.selectors.map((selector) => {
-      const entries = findSelected(place, selector);
-      const owner = ownerAt(summary, output, selector.anchor.start);
-      const isMain = output.parents(selector.anchor.start).length === 2;
-      if (owner && isMain) found.push(...checkChartRules(output, owner, selector, entries));
-      const anchor = output.nearestKey(selector.anchor.start);
-      const labels = selector.alternatives?.map((each) => each.labels).join(' or ');
-      const isCompared = isTarget(selector.target.resource) && labels !== undefined;
-      const selected = isCompared ? entries.map(placeOfEntry) : undefined;
-      return { anchor, span: blockOf(output.template.text, anchor), labels, selected, switches };
-    });
+    const selectors = alone.selectors
+      .filter(({ anchor }) => !output.isInTest(anchor.start))
+      .map((selector) => {
+        const entries = findSelected(place, selector);
+        const owner = ownerAt(summary, output, selector.anchor.start);
+        const isMain = output.parents(selector.anchor.start).length === 2;
+        if (owner && isMain) found.push(...checkChartRules(output, owner, selector, entries));
+        const anchor = output.nearestKey(selector.anchor.start);
+        const labels = selector.alternatives?.map((each) => each.labels).join(' or ');
+        const isCompared = isTarget(selector.target.resource) && labels !== undefined;
+        const selected = isCompared ? entries.map(placeOfEntry) : undefined;
+        return { anchor, span: blockOf(output.template.text, anchor), labels, selected, switches };
+      });
     const diagnostics = found
-      .filter((each) => !isUnread(each))
+      .filter((each) => !isUnread(each) && (isError(each) || !output.isInTest(each.span.start)))
       .filter((each) => this.isCertain(each, ownerAt(summary, output, each.span.start)))
-      .map((each) => this.placed(each, output, alone));
+      .filter((each) => !this.isForDependency(each, alone))
+      .map((each) => {
+        const placed = this.placed(each, output, alone);
+        const key = each.code === 'read-as-other' ? output.emptyKeyAt(each.span.start) : undefined;
+        return key === undefined ? placed : (this.render.asUnset(placed, key, output) ?? placed);
+      });
     return { diagnostics, selectors, summary, output, analysis: alone };
   }
 
@@ -102,6 +113,12 @@ export class RenderChecker {
     );
   }
 
+  /** Whether a selector that misses names a dependency that is missing. */
+  private isForDependency({ code, span }: Diagnostic, { selectors }: DocumentAnalysis): boolean {
+    const labels = narrowestAt(selectors, span.start)?.requirements.flatMap(({ values }) => values);
+    return code in MISSES && this.render.missing.some((name) => labels?.join().includes(name));
+  }
+
   private objectAt({ path, start }: RelatedPlace): ObjectSummary | undefined {
     return this.index.summaryOf(path)?.objects.find(({ position }) => position === start);
   }
@@ -118,7 +135,7 @@ export class RenderChecker {
       ...found,
       ...(related && { related }),
       message: worded(found.message),
-      switches: this.render.switchesFor(paths),
+      switches: this.render.switchesFor(paths, isError(found)),
       span: output.literal(found.span) ?? anchor,
       anchor,
       fixes: found.fixes.flatMap((fix) => literalFix(fix, output)),
@@ -129,11 +146,13 @@ export class RenderChecker {
 /** Gives each object the release's namespace, as Helm does, and its position in the template. */
 function placedSummary(summary: FileSummary, output: Output): FileSummary {
   const lines = new LineIndex(output.template.text);
-  const objects = summary.objects.map((object) => ({
-    ...object,
-    namespace: object.namespace ?? (object.isNamespaceTemplated ? undefined : RELEASE.namespace),
-    position: lines.positionAt(output.nearestKey(object.offset + object.span.start).start),
-  }));
+  const objects = summary.objects
+    .filter(({ offset, span }) => !output.isInTest(offset + span.start))
+    .map((object) => ({
+      ...object,
+      namespace: object.namespace ?? (object.isNamespaceTemplated ? undefined : RELEASE.namespace),
+      position: lines.positionAt(output.nearestKey(object.offset + object.span.start).start),
+    }));
   return { ...summary, objects };
 }
 

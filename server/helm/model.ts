@@ -56,6 +56,8 @@ export interface CheckedTemplate {
   readonly text: string;
   readonly diagnostics: readonly Finding[];
   readonly selectors: readonly RenderedSelector[];
+  /** The parts of the text for which Helm's output overrules the check of the text itself. */
+  readonly judged: readonly Span[];
   /** Number of selectors that were not rendered, or only in part. */
   readonly hiddenSelectors: number;
   /** Says why the template was not checked, or only in part. */

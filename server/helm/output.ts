@@ -16,8 +16,8 @@ const INSERTED = new RegExp(
 /** `HOST:PORT` of a missing subchart, which is not valid YAML without the port. */
 const WITHOUT_PORT = /(: \S{0,99}zq\d+unknown\S{0,99}):(?=\r?$)/gm;
 
-/** The Pods of `helm test` are no part of a release. */
-const TEST_HOOK = /helm\.sh\/hook\w*["']?:\s*["']?test/;
+/** A hook that runs only in `helm test`. */
+const TEST_HOOK = /helm\.sh\/hook["']?:\s*["']?(?:test[\w-]*,? *)+["']?\s*(?:[#}]|$)/m;
 
 /** Also in a List, or as JSON. What only refers to a Secret has no data. */
 const hasSecret = (document: string): boolean =>
@@ -35,6 +35,8 @@ export class Output {
   /** Whether a selector was dropped because it is in one List with a Secret. */
   readonly hidesSelector: boolean;
 
+  private readonly tests: Span[] = [];
+
   /** `id` is the number in this template's marks. */
   constructor(
     readonly template: Template,
@@ -45,11 +47,9 @@ export class Output {
     this.hidesSelector = parts.some(
       (each) => hasSecret(each) && /\bitems/.test(each) && /selector/i.test(each),
     );
-    // As comments, the keys of a test still count as rendered.
     const documents = parts
       .filter((each) => !hasSecret(each))
-      .map((each) => each.replace(WITHOUT_PORT, '$1'))
-      .map((each) => (TEST_HOOK.test(each) ? each.replace(/\n(?=.)/g, '\n#') : each));
+      .map((each) => each.replace(WITHOUT_PORT, '$1'));
     let shift = 0;
     this.text = documents.join('').replace(INSERTED, (all, ...groups: (string | undefined)[]) => {
       const [file, number, reason, probe, offset] = groups;
@@ -63,10 +63,23 @@ export class Output {
       shift += text.length - all.length;
       return text;
     });
+    for (const { 0: document, index } of this.text.matchAll(/^[^]+?(?=^---|(?![^]))/gm))
+      if (TEST_HOOK.test(document)) this.tests.push({ start: index, end: index + document.length });
   }
 
   get hasObjects(): boolean {
     return /^[^\s#-]/m.test(this.text);
+  }
+
+  /** The objects of `helm test` are no part of a release. */
+  isInTest(offset: number): boolean {
+    return this.tests.some(({ start, end }) => start <= offset && offset < end);
+  }
+
+  /** The key of this line, if no value follows it. */
+  emptyKeyAt(offset: number): string | undefined {
+    const line = this.text.slice(lineStart(this.text, offset), nextLineStart(this.text, offset));
+    return /^ *([\w./-]+):\s*(?:#.*\s*)?$/.exec(line)?.[1];
   }
 
   /** The same text in the template, if no action has a part in it. */

@@ -2,22 +2,30 @@
 import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, posix, resolve } from 'node:path';
 import { Readable } from 'node:stream';
-import { isMap, isSeq, parseDocument, type YAMLMap } from 'yaml';
-import { SKIPPED_FOLDERS } from '../common/manifestFiles';
+import { parseDocument, stringify } from 'yaml';
+import { manifestFiles, SKIPPED_FOLDERS } from '../common/manifestFiles';
 import { readAtMost } from '../common/smallFile';
 import { tarEntries } from '../common/tarEntries';
 import { mebibytes, thousands } from '../common/text/numbers';
 import { unpackGzip } from '../common/unpackGzip';
 import { mayRead } from './find';
+import { parseHelmIgnore, type IsIgnored } from './helmIgnore';
 import { CHART_LIMITS, ChartError, type ChartRequest } from './model';
 import { parseValues, valueAt } from './switches';
+import { TEMPLATE } from './template';
 import { normalizeLineBreaks } from '../language/yaml/templates';
 import { decodeText, markedEncodingOf } from '../common/decodedText';
 
-/** Helm loads whatever a schema's `$ref` names, also from the network. The rest only costs time. */
-const LEFT_OUT = /(?:^|\/)(?:values\.schema\.json|NOTES\.txt|README\.md)$|^crds\//i;
+/**
+ * Helm loads whatever a schema's `$ref` names, also from the network. It would apply a .helmignore to
+ * the files that we add. The rest only costs time.
+ */
+const LEFT_OUT = /(?:^|\/)(?:values\.schema\.json|NOTES\.txt|README\.md|\.helmignore)$|^crds\//i;
 const LEAVES_FOLDER = /(?:^|\/)\.\.(?:\/|$)|[\\:]/;
 const LIBRARY = /^type:\s*["']?library\b/m;
+
+/** Also that of a subchart. Helm skips those that start with `_` or a dot. */
+const PACKED = /^(?:charts\/[^/]+\/)*charts\/[^/_.][^/]*\.tgz$/;
 
 /** The chart, or one use of a subchart. The three prefixes are empty for the chart itself. */
 export interface Part {
@@ -44,6 +52,10 @@ export class ChartFiles {
   readonly nearby: string[] = [];
   /** The names of the files that are at the same place in the chart's folder. */
   readonly own = new Set<string>();
+  /** The names of the links that are broken or lead out of the root. */
+  readonly skippedLinks: string[] = [];
+  /** The paths of the templates that .helmignore names. */
+  readonly ignored: string[] = [];
   private readonly limits: typeof CHART_LIMITS;
   private readonly used = { files: 0, bytes: 0 };
 
@@ -62,7 +74,7 @@ export class ChartFiles {
   async read(): Promise<void> {
     const { chart, root } = this.request;
     if (!mayRead(root, chart)) throw new ChartError('a link leads out of the checked folder');
-    await this.addFolder(chart, '', []);
+    await this.addChart(chart, '');
     await this.addPart({ folder: '', printedAs: '', values: '', conditions: [] });
   }
 
@@ -90,7 +102,7 @@ export class ChartFiles {
       ...(await this.resolveDependencies(folder, 'requirements.yaml')),
     ];
     for (const [name, subfolder] of this.subcharts(folder)) {
-      const uses = listed.filter((item) => item.get('name') === name);
+      const uses = listed.filter((item) => textOf(item, 'name') === name);
       for (const use of uses.length > 0 ? uses : [undefined]) {
         const alias = textOf(use, 'alias') || name;
         const condition = /^[\w.-]+/.exec(textOf(use, 'condition')) ?? [];
@@ -108,30 +120,62 @@ export class ChartFiles {
   private subcharts(folder: string): Map<string, string> {
     const found = [...this.files.keys()]
       .filter((file) => file.startsWith(folder))
-      .filter((file) => /^charts\/[^/]+\/Chart\.yaml$/.test(file.slice(folder.length)));
+      .filter((file) => /^charts\/[^/_.][^/]*\/Chart\.yaml$/.test(file.slice(folder.length)));
     const nameOf = (file: string): string =>
       /^name:\s*["']?([\w.-]+)/m.exec(this.text(file))?.[1] ?? '';
     return new Map(found.map((file) => [nameOf(file), `${posix.dirname(file)}/`]));
   }
 
+  /** Only this .helmignore counts, not those of the unpacked subcharts. */
+  private async addChart(chart: string, prefix: string): Promise<void> {
+    const isIgnored = parseHelmIgnore(this.textAt(join(chart, '.helmignore')));
+    await this.addFolder(chart, prefix, [], (name, isFolder) =>
+      isIgnored(name.slice(prefix.length), isFolder),
+    );
+  }
+
   /** `above` has the real paths of the folders that lead here, to which a link may lead back. */
-  private async addFolder(folder: string, prefix: string, above: string[]): Promise<void> {
+  private async addFolder(
+    folder: string,
+    prefix: string,
+    above: string[],
+    isIgnored: IsIgnored,
+  ): Promise<void> {
     const real = realpathSync.native(folder);
     if (above.includes(real)) return;
-    for (const entry of readdirSync(folder, { withFileTypes: true })) {
+    const entries = readdirSync(folder, { withFileTypes: true });
+    // The templates come first, since they show which other folders are needed.
+    entries.sort((a, b) => Number(b.name === 'templates') - Number(a.name === 'templates'));
+    for (const entry of entries) {
       const [path, name] = [join(folder, entry.name), prefix + entry.name];
-      if (LEFT_OUT.test(name) || (entry.isSymbolicLink() && !mayRead(this.request.root, path)))
+      if (LEFT_OUT.test(name)) continue;
+      if (entry.isSymbolicLink() && !mayRead(this.request.root, path)) {
+        if (!isIgnored(name, true)) this.skippedLinks.push(name);
         continue;
+      }
       const found = statSync(path);
+      if (isIgnored(name, found.isDirectory())) {
+        if (TEMPLATE.test(name) && !entry.isSymbolicLink())
+          for await (const each of found.isFile() ? [path] : manifestFiles(path))
+            if (typeof each === 'string') this.ignored.push(each);
+        continue;
+      }
       this.count(found.isFile() ? found.size : 0);
       if (found.isFile()) {
         if (path === join(this.request.chart, name)) this.own.add(name);
         const unsaved = this.request.unsaved?.get(path);
         await this.add(name, unsaved === undefined ? readFileSync(path) : Buffer.from(unsaved));
-      } else if (found.isDirectory() && !SKIPPED_FOLDERS.has(entry.name)) {
-        await this.addFolder(path, `${name}/`, [...above, real]);
+      } else if (found.isDirectory() && this.isNeededFolder(name)) {
+        await this.addFolder(path, `${name}/`, [...above, real], isIgnored);
       }
     }
+  }
+
+  /** A folder such as `vendor` may be huge, so Helm gets it only if it may use it. */
+  private isNeededFolder(name: string): boolean {
+    const last = posix.basename(name);
+    if (!SKIPPED_FOLDERS.has(last) || /^(?:templates|charts)\//.test(name)) return true;
+    return [...this.files].some(([file, text]) => TEMPLATE.test(file) && text.includes(`${last}/`));
   }
 
   /** Unpacks subcharts, so that Helm never sees their schemas. */
@@ -139,13 +183,20 @@ export class ChartFiles {
     const name = posix.normalize(written);
     if (LEFT_OUT.test(name) || LEAVES_FOLDER.test(written)) return;
     if (!/\.tgz$/i.test(name)) this.files.set(name, content);
-    else if (posix.basename(posix.dirname(name)) === 'charts') {
+    else if (PACKED.test(name)) {
       for await (const entry of tarEntries(unpackGzip(Readable.from([content])))) {
         const unpacked = await readAtMost(entry.pieces, this.limits.bytes);
         this.count(unpacked.length);
-        await this.add(`${posix.dirname(name)}/${entry.name}`, unpacked);
+        // Helm drops the first folder of each entry, whatever its name.
+        await this.add(`${name}-unpacked/${entry.name.replace(/^[^/]*\//, '')}`, unpacked);
       }
     }
+  }
+
+  /** Empty unless the path is a file that may be read. */
+  textAt(path: string): string {
+    const found = mayRead(this.request.root, path) ? statSync(path) : undefined;
+    return found?.isFile() && found.size <= this.limits.bytes ? sourceText(readFileSync(path)) : '';
   }
 
   private count(size: number): void {
@@ -157,34 +208,37 @@ export class ChartFiles {
   }
 
   /** Helm refuses a chart that lacks a dependency, or that asks for another Kubernetes. */
-  private async resolveDependencies(at: string, file: string): Promise<YAMLMap[]> {
-    const document = parseDocument(this.text(at + file), { uniqueKeys: false });
-    if (document.errors.length > 0 || !isMap(document.contents)) return [];
-    document.delete('kubeVersion');
+  private async resolveDependencies(at: string, file: string): Promise<unknown[]> {
+    const document = parseDocument(this.text(at + file), { uniqueKeys: false, merge: true });
+    const metadata: unknown = document.errors.length > 0 ? undefined : document.toJS();
+    if (typeof metadata !== 'object' || metadata === null) return [];
     const present = this.subcharts(at);
-    const list = document.get('dependencies');
-    const items = isSeq(list) ? list.items.splice(0).filter(isMap) : [];
+    const list = valueAt(metadata, 'dependencies');
+    const items: unknown[] = Array.isArray(list) ? list : [];
+    const dependencies: unknown[] = [];
     for (const item of items) {
       const name = textOf(item, 'name');
       const isPresent = present.has(name);
       const folder = isPresent ? undefined : this.findNearby(at, name, textOf(item, 'repository'));
-      if (folder !== undefined) await this.addFolder(folder, `${at}charts/${basename(name)}/`, []);
-      if (isPresent || folder !== undefined) document.addIn(['dependencies'], item);
+      if (folder !== undefined) await this.addChart(folder, `${at}charts/${basename(name)}/`);
+      if (isPresent || folder !== undefined) dependencies.push(item);
       else this.missing.push(name);
     }
-    this.files.set(at + file, Buffer.from(document.toString()));
+    const changed = {
+      ...metadata,
+      kubeVersion: undefined,
+      ...(items.length > 0 && { dependencies }),
+    };
+    this.files.set(at + file, Buffer.from(stringify(changed)));
     return items;
   }
 
   /** The folder that a `file://` repository names, or a library chart of that name beside or above. */
   private findNearby(at: string, name: string, repository: string): string | undefined {
-    const { root } = this.request;
     const chart = resolve(this.request.chart, at);
     const metadata = (folder: string): string => {
       this.nearby.push(folder);
-      const path = join(folder, 'Chart.yaml');
-      const isFile = mayRead(root, folder) && mayRead(root, path) && statSync(path).isFile();
-      return isFile ? sourceText(readFileSync(path)) : '';
+      return mayRead(this.request.root, folder) ? this.textAt(join(folder, 'Chart.yaml')) : '';
     };
     const named = resolve(chart, repository.slice('file://'.length));
     if (repository.startsWith('file://') && metadata(named) !== '') return named;
@@ -198,7 +252,7 @@ export class ChartFiles {
 const sourceText = (bytes: Buffer): string =>
   normalizeLineBreaks(decodeText(bytes, markedEncodingOf(bytes)));
 
-function textOf(item: YAMLMap | undefined, key: string): string {
-  const value = item?.get(key);
+function textOf(item: unknown, key: string): string {
+  const value = valueAt(item, key);
   return typeof value === 'string' ? value : '';
 }

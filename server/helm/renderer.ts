@@ -1,15 +1,15 @@
 /** Runs `helm template` on a temporary copy of a chart, and works around the templates that fail. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { maskMessage } from '../common/maskSecrets';
 import { contains } from '../common/sourceText/span';
 import { truncate } from '../common/text/escape';
 import { CHART_LIMITS, ChartError, RELEASE, ValuesError, type ChartRequest } from './model';
 import type { ChartFiles } from './readChart';
-import { allowMissing, FAIL, missingHelpers, rewrite, Unknowns } from './rewrite';
+import { allowMissing, FAIL, missingHelpers, REQUIRED_TAG, rewrite, Unknowns } from './rewrite';
 import { runHelm } from './runHelm';
-import { isPartial, parseTemplate, type Template } from './template';
+import { isPartial, parseTemplate, type Action, type Template } from './template';
 import { applyEdits } from '../common/sourceText/mappedText';
 
 /** Helm's own default depends on how it was built. */
@@ -21,10 +21,11 @@ const MAX_API_VERSIONS = 100;
 /** These would switch a chart to its form for other or older clusters. */
 const UNUSUAL_API = /openshift|^[a-z]+\/v\d+(?:alpha|beta)/;
 
-/** Kinds that have no selectors and that none selects. They often need passwords, or are large. */
-const NOT_NEEDED =
-  /^(?:Secret|ConfigMap|CustomResourceDefinition|PrometheusRule|Ingress|ServiceAccount|Role|\w*RoleBinding)$/;
+/** Secrets are never read, and definitions of resources are large and have no selectors. */
+const NOT_NEEDED = /^(?:Secret|CustomResourceDefinition)$/;
 
+/** Each `required` that fails costs a run. After these, all of them get a default. */
+const MAX_REQUIRED = 6;
 /** Actions that are replaced before their whole template is left out. */
 const MAX_REPAIRS = 3;
 const MAX_REASON_LENGTH = 200;
@@ -35,6 +36,12 @@ export class Renderer {
   readonly leftOut = new Map<string, string>();
   /** Helm's reason for the template on which a missing value has stopped it. */
   readonly stopped = new Map<string, string>();
+  /** Helm's first reason for each template that failed in the last render. */
+  readonly failed = new Map<string, string>();
+  /** Whether Helm could not parse the output of the last render. */
+  hasInvalidYaml = false;
+  /** Number of `required` values that we made up. */
+  requiredCount = 0;
   private allowsMissing = false;
   private readonly folder = mkdtempSync(join(tmpdir(), 'etcd-list-helm-'));
   private readonly texts = new Map<string, string>();
@@ -59,8 +66,8 @@ export class Renderer {
 
   copy(templates: readonly Template[]): void {
     templates.forEach((template, id) => {
-      this.setTemplate(template.name, rewrite(template, id, this.unknowns));
-      if (!isNeeded(template)) this.empty(template.name);
+      this.setTemplate(template.name, rewrite(template, id));
+      if (!isNeeded(template) && !isRead(template, templates)) this.empty(template.name);
     });
     for (const [name, bytes] of this.chart.files) {
       // Helm 4 cannot read values in UTF-16.
@@ -87,9 +94,13 @@ export class Renderer {
   /** The output of each template, by its path in the chart. Throws `ChartError`. */
   async render(switches: string): Promise<Map<string, string>> {
     this.write('switches.json', switches);
+    this.failed.clear();
     for (;;) {
-      const { output, error } = await runHelm(this.request, this.args, this.folder);
+      const result = await runHelm(this.request, this.args, this.folder);
+      const { output, error, required } = result;
+      this.hasInvalidYaml = result.hasInvalidYaml === true;
       if (error === undefined) return this.split(output);
+      if (required !== undefined && this.fillRequired(required)) continue;
       this.checkValues(error);
       const isRepaired = this.failures.length < CHART_LIMITS.retries && this.repair(error);
       if (!isRepaired) throw new ChartError(this.shown(error));
@@ -113,6 +124,16 @@ export class Renderer {
       throw new ValuesError(
         `Helm cannot read ${file.name}${this.shown(error.slice(start.length))}`,
       );
+  }
+
+  /** `default` also replaces `false` and `0`, which `required` accepts, so the others stay. */
+  private fillRequired(tag: string): boolean {
+    if (this.requiredCount > MAX_REQUIRED) return false;
+    const tags = ++this.requiredCount > MAX_REQUIRED ? REQUIRED_TAG.source : tag;
+    const call = `default "${this.unknowns.word('a required value is not set')}"`;
+    for (const [name, text] of this.texts)
+      this.setTemplate(name, text.replace(new RegExp(`required "${tags}"`, 'g'), call));
+    return true;
   }
 
   private allowMissing(): void {
@@ -142,6 +163,7 @@ export class Renderer {
     const name = places[0]?.file ?? '';
     if (!this.texts.has(name) || isPartial(name)) return false;
     const reason = this.shown(error.split(/>:\s+/).at(-1) ?? '');
+    if (!this.failed.has(name)) this.failed.set(name, reason);
     if (!this.allowsMissing && error.includes('nil pointer')) {
       this.stopped.set(name, reason);
       this.allowMissing();
@@ -178,6 +200,7 @@ export class Renderer {
   }
 
   private setTemplate(name: string, text: string): void {
+    if (this.texts.get(name) === text) return;
     this.texts.set(name, text);
     this.write(`chart/${name}`, text);
   }
@@ -198,6 +221,13 @@ export class Renderer {
 export function isNeeded({ name, keys }: Template): boolean {
   const kinds = keys.flatMap(({ kind }) => kind ?? []);
   return isPartial(name) || kinds.length === 0 || !kinds.every((kind) => NOT_NEEDED.test(kind));
+}
+
+/** Whether another template names this one, and does more than hash it. */
+function isRead({ name }: Template, templates: readonly Template[]): boolean {
+  const quoted = `${basename(name)}"`;
+  const reads = ({ code }: Action): boolean => code.includes(quoted) && !/sum\b/.test(code);
+  return templates.some(({ actions }) => actions.some(reads));
 }
 
 /** The APIs that the chart asks `.Capabilities` for. */

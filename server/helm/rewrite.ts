@@ -21,10 +21,18 @@ export const MARK = /__at(\d+)x(\d+)__/g;
 /** The helper that is called in place of `fail`. */
 export const FAIL = 'zq0fail';
 
+/** Replaces the message of a `required`, so that Helm's error shows which one has failed. */
+export const REQUIRED_TAG = /zq\d+x\d+x\d+required/;
+
 const STRING = /"(?:[^"\\\n]|\\.)*"|`[^`]*`/.source;
-const MESSAGE = String.raw`${STRING}|\$\w+(?=[\s)]|$)|\((?:${STRING}|[^()"\x60]|\([^()]*\)){0,500}\)`;
+const inParentheses = (inner: string): string =>
+  String.raw`\((?:${STRING}|[^()"\x60]${inner}){0,500}\)`;
+const CALL = inParentheses(`|${inParentheses(`|${inParentheses('')}`)}`);
+const OPERAND = String.raw`(?:${STRING}|(?:[$.][\w.]*|${CALL}[\w.]*)(?=[\s)|]|$))`;
+/** The name of a template's file, or a name that is computed. */
+const FILE_NAME = String.raw`(?=[$.(]|"[^"\n]*/templates/)${OPERAND}`;
 const FRAGILE = new RegExp(
-  String.raw`${STRING}|(?<![\w.$)])(?:(fail)\b|(required)\s+(?:${MESSAGE}))`,
+  String.raw`${STRING}|(?<![\w.$)])(?:(fail)\b|(required)\s+${OPERAND}|(include)\s+${FILE_NAME}\s+${OPERAND})`,
   'g',
 );
 const CHAIN = new RegExp(
@@ -32,13 +40,8 @@ const CHAIN = new RegExp(
   'g',
 );
 
-/** Keeps all line numbers. */
-export function rewrite(
-  { name, text, actions, keys }: Template,
-  id: number,
-  unknowns: Unknowns,
-): string {
-  const required = unknowns.word('a required value is not set');
+/** Keeps all line numbers. Unless a `fail` is reached, only the marks change what Helm prints. */
+export function rewrite({ name, text, actions, keys }: Template, id: number): string {
   // A helper's output may be parsed and merged, which needs the real keys.
   const marked = keys.flatMap((key, i) =>
     key.block?.helper === undefined && !isPartial(name) ? { key, mark: `__at${id}x${i}__` } : [],
@@ -48,7 +51,7 @@ export function rewrite(
     isCall ? [] : { span: { start: end, end }, text: mark },
   );
   const disarmed = actions.map((span) => {
-    const [code, mark] = [disarm(span.code, required), calls.get(span.start)];
+    const [code, mark] = [disarm(span.code, `${id}x${span.start}`), calls.get(span.start)];
     const call = code.replace(/^template/, 'include');
     return { span, text: mark ? `regexReplaceAll "(?m)^kind:" (${call}) "kind${mark}:"` : code };
   });
@@ -58,11 +61,12 @@ export function rewrite(
   );
 }
 
-/** Turns off `fail` and `required`. */
-function disarm(code: string, unknown: string): string {
-  return code.replace(FRAGILE, (all, fail?: string, required?: string) => {
-    if (fail !== undefined) return `include "${FAIL}"`;
-    return required === undefined ? all : `default "${unknown}"${all.replace(/[^\n]/g, '')}`;
+/** Turns off `fail`, tags `required`, and takes the marks out of a template that is included. */
+function disarm(code: string, id: string): string {
+  return code.replace(FRAGILE, (all, ...[fail, required, include, at]: (string | undefined)[]) => {
+    if (fail) return `include "${FAIL}"`;
+    if (include) return `regexReplaceAll \`${MARK.source}\` (${all}) ""`;
+    return required ? `required "zq${id}x${at}required"${all.replace(/[^\n]/g, '')}` : all;
   });
 }
 

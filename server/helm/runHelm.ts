@@ -6,6 +6,7 @@ import type { Readable } from 'node:stream';
 import { readAtMost } from '../common/smallFile';
 import { mebibytes } from '../common/text/numbers';
 import { CHART_LIMITS, ChartError, type ChartRequest } from './model';
+import { REQUIRED_TAG } from './rewrite';
 
 const IS_WINDOWS = process.platform === 'win32';
 
@@ -13,12 +14,21 @@ const IS_WINDOWS = process.platform === 'win32';
 const BEFORE_VALUE =
   /(error calling (?!include\b)\w+(?:: \w+ types? for comparison)?|can't (?:iterate|use)|^execution error at \(.*?\)|YAML to JSON(?!: yaml: line)|parsing --set data)[^]*/;
 
+interface HelmResult {
+  readonly output: string;
+  readonly error?: string;
+  /** The tag of the `required` that has failed. */
+  readonly required?: string | undefined;
+  /** With `--debug`, Helm prints the manifests even if one of them is not valid YAML. */
+  readonly hasInvalidYaml?: boolean;
+}
+
 /** Settles only after the process has ended. */
 export async function runHelm(
   { helm, env, signal, limits }: ChartRequest,
   args: readonly string[],
   cwd: string,
-): Promise<{ readonly output: string; readonly error: string | undefined }> {
+): Promise<HelmResult> {
   const { ms, outputBytes } = { ...CHART_LIMITS, ...limits };
   signal.throwIfAborted();
   const options = { cwd, env: environment(env, cwd), windowsHide: true, detached: !IS_WINDOWS };
@@ -46,13 +56,16 @@ export async function runHelm(
   });
   signal.throwIfAborted();
   if (exceeded !== undefined) throw new ChartError(exceeded);
-  // With `--debug`, Helm prints the manifests even if one of them is not valid YAML.
-  if (child.exitCode === 0 || /^Error: YAML parse error/m.test(stderr))
-    return { output, error: undefined };
+  if (child.exitCode === 0) return { output };
+  if (/^Error: YAML parse error/m.test(stderr)) return { output, hasInvalidYaml: true };
   const [, error = `helm ended with ${child.signalCode ?? child.exitCode}`] =
     stderr.split(/^Error: /m);
   const [first = ''] = error.split(/\n\n|\n\S+: \d{4}-.*\[debug\]/);
-  return { output, error: first.replace(BEFORE_VALUE, '$1') };
+  return {
+    output,
+    error: first.replace(BEFORE_VALUE, '$1'),
+    required: REQUIRED_TAG.exec(first)?.[0],
+  };
 }
 
 /** `helm` may be a script or shim that starts the real one. */

@@ -30,7 +30,8 @@ const MAX_LOOKUPS = 50;
 const SELECTING_KINDS = /^(?:Service|\w+Monitor|NetworkPolicy)$/;
 
 /** Functions whose result is set if one of their arguments is. */
-const PASSES_ON = /^(?:and|or|include|default|coalesce|int|int64|float64|len|toString|lower|tpl)$/;
+const PASSES_ON =
+  /^(?:and|or|include|default|required|coalesce|int|int64|float64|len|toString|lower|tpl)$/;
 
 export function parseValues(text: string): unknown {
   try {
@@ -51,6 +52,10 @@ const isSet = (value: unknown): boolean =>
 
 const isPlain = ({ value, isChange }: Switch): boolean =>
   !isChange || value === true || typeof value === 'number';
+
+/** A made-up map or list may lack the fields that the chart expects, or have others. */
+export const hasMadeUpFields = ({ switches }: Guard): boolean =>
+  switches.some(({ value, isChange }) => isChange && value instanceof Object);
 
 export class GuardReader {
   /** The first condition of each helper. */
@@ -87,6 +92,24 @@ export class GuardReader {
       .slice(0, MAX_GUARDS)
       .map((key) => ({ template, key, switches: [...on, ...this.around(key.block)] }))
       .filter(({ key, switches }) => isMain(key) || switches.every(isOptionalPart));
+  }
+
+  /** The values that each `fail` of a template asks the user to set. */
+  demandsOf(template: Template, prefix: string): Guard[] {
+    this.prefix = prefix;
+    return template.actions.flatMap(({ code, block, start, end }) => {
+      const arm = block?.condition === '' ? block.previous : block;
+      if (arm === undefined || !/(?:^|\|\s*)fail\b/.test(code)) return [];
+      this.lookups = 0;
+      const term = parse(arm.condition);
+      const switches = (term[0] === 'and' ? term.slice(1) : [term]).flatMap((each) => {
+        const wanted = this.wanted(each, arm !== block, arm.parent);
+        const path = this.pathOf(each, arm.parent);
+        return wanted.length > 0 || path === undefined ? wanted : this.turn(path, true);
+      });
+      const key = { start, end, name: 'fail', kind: undefined, block };
+      return { template, key, switches: switches.filter(({ value }) => Boolean(value)) };
+    });
   }
 
   private around(inner: Block | undefined): Switch[] {

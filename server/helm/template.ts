@@ -41,6 +41,8 @@ export interface Template {
   readonly keys: readonly Key[];
 }
 
+export const TEMPLATE = /^(?:charts\/[^/]+\/)*templates\//;
+
 const MAX_LINE_START = 200;
 
 export const isSelectorKey = ({ name, isCall }: Key): boolean =>

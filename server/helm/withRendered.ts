@@ -1,11 +1,14 @@
 import { contains } from '../common/sourceText/span';
-import { sortByPosition, type Diagnostic } from '../language/diagnostics';
+import { isError, sortByPosition, type Diagnostic } from '../language/diagnostics';
+import { shownMessage } from '../language/firstSentence';
 import type { CheckedTemplate, Finding } from './model';
 
-/** The diagnostics of a template's own text, and those of its output that say something new. */
+const UNPROVEN = 'Invalid as written, but Helm did not render this part.';
+
+/** The diagnostics of a template's output, and those of its own text that the output does not refute. */
 export function withRendered(
   own: readonly Diagnostic[],
-  { diagnostics, selectors }: CheckedTemplate,
+  { diagnostics, selectors, judged, text }: CheckedTemplate,
 ): Diagnostic[] {
   const isSame = (written: Diagnostic, { code, span, anchor = span }: Finding): boolean => {
     const around = selectors.find((each) => each.anchor.start === anchor.start)?.span ?? span;
@@ -16,7 +19,16 @@ export function withRendered(
   // The chart's own note says what Helm could not show.
   const kept = own
     .filter(({ code }) => code !== 'not-checked')
-    .map((each) => worded(each, diagnostics.find((found) => isSame(each, found))?.switches));
+    .flatMap((each) => {
+      const same = diagnostics.find((found) => isSame(each, found));
+      if (same !== undefined) return worded(each, same.switches);
+      // Only the template shows that a label's value is a version.
+      if (each.code === 'version-in-selector') return each;
+      if (judged.some((part) => contains(part, each.span.start))) return [];
+      if (!isError(each)) return each;
+      const message = shownMessage(each, text);
+      return { ...each, code: 'probably-invalid' as const, advice: UNPROVEN, message };
+    });
   const added = diagnostics
     .filter((found) => !own.some((each) => isSame(each, found)))
     .map(({ switches, ...found }) => worded(found, switches));

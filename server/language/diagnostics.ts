@@ -113,6 +113,14 @@ export const DIAGNOSTICS = {
     severity: 'information',
     about: 'in a chart, a selector that also matches the Pods of another release',
   },
+  'template-fails': {
+    severity: 'warning',
+    about: "in a chart, a template on which Helm fails with one of the chart's own switches",
+  },
+  'unset-value': {
+    severity: 'information',
+    about: 'in a chart, a label that is empty until the user sets a value',
+  },
   'namespace-name-label': {
     severity: 'information',
     about: 'a namespace selector on the label name, which no known Namespace has',

@@ -295,6 +295,8 @@ export const findings = {
   'scaffold-selector': 'information',
   'pod-labels-in-selector': 'warning',
   'selector-lacks-release': 'information',
+  'template-fails': 'warning',
+  'unset-value': 'information',
   'namespace-name-label': 'information',
   'probably-invalid': 'warning',
 };

@@ -516,10 +516,9 @@ describeHelm('lint --helm', (helm) => {
 
   it('names the values and the line of output that is not YAML', async () => {
     const { message } = await lint({
-      'values.yaml': 'a: false',
-      'templates/budget.yaml': budget('if .Values.a', '{{ "a: b: c" }}'),
+      'templates/budget.yaml': budget('if .Values.enabled', '{{ "a: b: c" }}'),
     });
-    expect(message).toContain('with a=true, what is rendered near line 8 cannot be read');
+    expect(message).toContain('with enabled=true, what is rendered near line 8 cannot be read');
   });
 
   it("obeys an ignore comment in a template's own form", async () => {

@@ -48,14 +48,17 @@ interface LintJson {
   readonly hidden: { readonly selectors: number };
 }
 
-/** `found` has a line such as `service.yaml:6 selects-no-pod` for each finding. */
+/** `found` has a line such as `service.yaml:6 selects-no-pod` for each finding, except the `notes` on Chart.yaml. */
 export async function lintHelm(helm: string, args: readonly string[], env: object = {}) {
   const result = await runCommand(['lint', '--helm', '-ojson', ...args], {
     env: { PATH: dirname(helm), ...env },
   });
   const json = JSON.parse(result.stdout) as LintJson;
-  const found = json.findings.map(
+  const isOfChart = ({ file }: PlacedDiagnostic): boolean => file.endsWith('Chart.yaml');
+  const notes = json.findings.filter(isOfChart).map(({ message }) => message);
+  const findings = json.findings.filter((each) => !isOfChart(each));
+  const found = findings.map(
     ({ file, start, code }) => `${file.split('templates/').at(-1)}:${start.line} ${code}`,
   );
-  return { ...result, ...json, found, message: json.findings[0]?.message };
+  return { ...result, ...json, notes, findings, found, message: findings[0]?.message };
 }

@@ -67,7 +67,9 @@ describeHelm('an untrusted chart', (helm) => {
     symlinkSync(join(outside, 'word'), join(root, 'oven/b'));
     symlinkSync(outside, join(root, 'oven/c'));
     symlinkSync('.', join(root, 'oven/circle'));
-    expect((await lintHelm(helm, [root])).message).toContain('seen=xinsidex');
+    const { message, notes } = await lintHelm(helm, [root]);
+    expect(message).toContain('seen=xinsidex');
+    expect(notes).toEqual([expect.stringContaining('leave the checked folder (b, c)')]);
   });
 
   it('follows no link that leaves by the parent of another, or that is written as a share', async () => {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { findHelm, rootOf } from '../../../server/helm/find';
-import { allowMissing, rewrite, Unknowns } from '../../../server/helm/rewrite';
+import { allowMissing, rewrite } from '../../../server/helm/rewrite';
 import { valuesFile } from '../../../server/helm/switches';
 import { parseTemplate } from '../../../server/helm/template';
 import { runCommand, useFolder } from '../../cli/inProcess';
@@ -71,11 +71,9 @@ describe('the copy of a template', () => {
     ['{{/* "\na: }} */}}{{ `\nb: }}` }}', '{{/* "\na: }} */}}{{ `\nb: }}` }}'],
     ['{{ define "a" }}\nb: c\n{{ end }}\nd: e', '{{ define "a" }}\nb: c\n{{ end }}\nd__at0x1__: e'],
     ['{{ "may fail" | fail }} {{ .fail }}', '{{ "may fail" | include "zq0fail" }} {{ .fail }}'],
-    ['{{- required\n"a" $.Values.b.c -}}', '{{- default "zq0unknown"\n ($.Values.b).c -}}'],
+    ['{{- required\n"a" $.Values.b.c -}}', '{{- required "zq0x4x0required"\n ($.Values.b).c -}}'],
   ])('of %j is %j', (text, copy) => {
-    expect(allowMissing(rewrite(parseTemplate('templates/a.yaml', text), 0, new Unknowns()))).toBe(
-      copy,
-    );
+    expect(allowMissing(rewrite(parseTemplate('templates/a.yaml', text), 0))).toBe(copy);
   });
 
   it('cannot change a prototype by the name of a value', () => {

@@ -1,0 +1,55 @@
+/** Remarks on what a chart leaves to its user: dependencies, links and values. */
+import { join } from 'node:path';
+import { nextLineStart } from '../common/sourceText/lines';
+import { diagnostic } from '../language/diagnostics';
+import type { CheckedTemplate, Finding } from './model';
+import type { ChartFiles } from './readChart';
+import { isPartial, type Template } from './template';
+
+/** The results for Chart.yaml and the ignored templates of the chart in `folder`, by absolute path. */
+export function otherFiles(chart: ChartFiles, folder: string): [string, CheckedTemplate][] {
+  const result = (path: string, notes: readonly string[] = []): [string, CheckedTemplate] => {
+    const text = chart.textAt(path);
+    const diagnostics = notes.map((each) => diagnostic('not-checked', each, { start: 0, end: 0 }));
+    const judged = [{ start: 0, end: text.length }];
+    const empty = { selectors: [], hiddenSelectors: 0, note: undefined, summary: undefined };
+    return [path, { ...empty, text, diagnostics, judged }];
+  };
+  const notes: string[] = [];
+  if (chart.missing.length > 0)
+    notes.push(
+      `Not checked: dependencies that are not downloaded (${[...new Set(chart.missing)].join(', ')}). Run helm dependency build.`,
+    );
+  if (chart.skippedLinks.length > 0)
+    notes.push(
+      `Not read: links that are broken or leave the checked folder (${chart.skippedLinks.join(', ')}). Check a folder that holds their targets.`,
+    );
+  const results = chart.ignored.map((path) => result(path));
+  if (notes.length > 0) results.push(result(join(folder, 'Chart.yaml'), notes));
+  return results;
+}
+
+/**
+ * The remark for the label `key`, if it is empty because the user is meant to set a value. A value that
+ * values.yaml does not mention may be a typo, so its warning stays.
+ */
+export function unsetValue(
+  found: Finding,
+  key: string,
+  [own, ...others]: readonly [Template, ...Template[]],
+  chart: ChartFiles,
+): Finding | undefined {
+  const atPlace = own.keys.filter(({ start }) => start === found.span.start);
+  const lines = [own, ...others.filter(({ name }) => isPartial(name))].flatMap(({ text, keys }) =>
+    (text === own.text ? atPlace : keys)
+      .filter(({ name }) => name === key)
+      .map(({ end }) => text.slice(end, nextLineStart(text, end))),
+  );
+  const part = chart.parts.findLast(({ folder }) => own.name.startsWith(folder));
+  const words = new Set(chart.text(`${part?.folder ?? ''}values.yaml`).match(/\w+(?=["']?:)/g));
+  const [, path, last = ''] = /\.Values\.((?:\w+\.)*(\w+))/.exec(lines[0] ?? '') ?? [];
+  if (path === undefined || !words.has(last)) return undefined;
+  const name = (path.startsWith('global.') ? '' : (part?.values ?? '')) + path;
+  const message = `The label ${key} is empty until you set the value ${name}.`;
+  return { ...found, ...diagnostic('unset-value', message, found.span) };
+}
