@@ -4,7 +4,7 @@
  */
 import written from '../../package.json';
 import writtenTexts from '../../package.nls.json';
-import { DIAGNOSTICS } from '../../server/language/diagnostics';
+import { DIAGNOSTICS } from '../../server/language/rules';
 import { FEATURE_GATES } from '../../server/protocol/kubernetes';
 import {
   commands,

@@ -1,7 +1,8 @@
 /** Gives a request from flags the advice that `lint` gives a query of a file. */
 import { shellWord } from '../common/shellWord';
 import { hasWebToken } from '../common/webTokens';
-import { DIAGNOSTICS, type Diagnostic } from '../language/diagnostics';
+import type { Diagnostic } from '../language/diagnostics';
+import { DIAGNOSTICS } from '../language/rules';
 import { firstSentence, shownMessage } from '../language/firstSentence';
 import { checkListOptions } from '../language/query/checkListOptions';
 import { repairToken, tokenAdvice } from '../language/query/repairToken';

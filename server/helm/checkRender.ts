@@ -6,6 +6,7 @@ import { nameStem, ObjectIndex } from '../language/across/objectIndex';
 import type { CodeAction, Diagnostic, RelatedPlace } from '../language/diagnostics';
 import { isError } from '../language/diagnostics';
 import type { DocumentAnalysis } from '../language/documentAnalysis';
+import { ruleOf } from '../language/rules';
 import { narrowestAt } from '../language/manifest/selectorInfo';
 import {
   isTarget,
@@ -41,13 +42,6 @@ export interface RenderedTemplate extends Pick<
   readonly analysis: DocumentAnalysis;
 }
 
-/** Diagnostics that an object which was not rendered may disprove. */
-const MISSES: Readonly<Partial<Record<Diagnostic['code'], Target>>> = {
-  'selects-no-pod': 'pods',
-  'selects-other-workload': 'pods',
-  'selects-no-service': 'services',
-};
-
 /** In a name or a label's value, but not in a label's key or a file's name. */
 const RELEASE_NAME = new RegExp(
   String.raw`${RELEASE.name}(?![\w./-]*(?:!?=|:\d| (?:not)?in \())`,
@@ -55,8 +49,7 @@ const RELEASE_NAME = new RegExp(
 );
 
 /** Such output gets a note in place of an error: our own changes may be the cause. */
-export const isUnread = ({ code }: Diagnostic): boolean =>
-  code === 'syntax' || code === 'not-checked';
+export const isUnread = ({ code }: Diagnostic): boolean => ruleOf(code).isUnread === true;
 
 export class RenderChecker {
   /** Helm applies all templates together. */
@@ -103,7 +96,7 @@ export class RenderChecker {
   }
 
   private isCertain({ code, related }: Diagnostic, owner: ObjectSummary | undefined): boolean {
-    const target = MISSES[code];
+    const target = ruleOf(code).misses;
     const near = related?.[0] && this.objectAt(related[0]);
     if (target === undefined || near === undefined || near === owner) return true;
     if (this.render.isLeftOut(target)) return false;

@@ -5,8 +5,9 @@ import type { Edit, Span } from '../common/sourceText/span';
 import { editsInDocument, type MappedText } from '../common/sourceText/mappedText';
 import { sum } from '../common/sum';
 import { groupBy } from '../common/groupBy';
+import { DIAGNOSTICS, ruleOf, type DiagnosticCode, type DiagnosticLevel } from './rules';
 
-export type DiagnosticLevel = 'error' | 'warning' | 'information' | 'hint';
+export type { DiagnosticCode, DiagnosticLevel };
 
 export interface CodeAction {
   readonly title: string;
@@ -15,142 +16,6 @@ export interface CodeAction {
   readonly isPreferred: boolean;
 }
 
-/**
- * All diagnostic codes with their default severities. An error means that the API server refuses
- * the input.
- */
-export const DIAGNOSTICS = {
-  syntax: { severity: 'error', about: 'YAML or JSON that cannot be parsed' },
-  'label-selector': { severity: 'error', about: 'a label selector that cannot be parsed' },
-  'field-selector': { severity: 'error', about: 'a field selector that cannot be parsed' },
-  'label-key': { severity: 'error', about: 'an invalid label key' },
-  'label-value': { severity: 'error', about: 'an invalid label value' },
-  operator: { severity: 'error', about: 'an unknown operator' },
-  values: { severity: 'error', about: 'values that the operator does not allow' },
-  'not-a-string': {
-    severity: 'error',
-    about: 'a label or value that YAML reads as a number, a boolean or null',
-  },
-  'read-as-other': {
-    severity: 'warning',
-    about: 'an unquoted value that YAML converts, such as 0755',
-  },
-  'unsupported-field': {
-    severity: 'error',
-    about: 'a field that field selectors of this resource do not support',
-  },
-  'field-as-label': { severity: 'warning', about: 'a field in a label selector' },
-  request: { severity: 'error', about: 'a request that the API server refuses' },
-  query: { severity: 'error', about: 'a query that cannot be parsed' },
-  'template-labels': {
-    severity: 'error',
-    about: 'a selector that does not match the labels of its own template',
-  },
-  'probably-invalid': {
-    severity: 'warning',
-    about:
-      'an invalid selector in Helm values or an unknown kind, or one that Kustomize may repair',
-  },
-  contradiction: { severity: 'warning', about: 'a selector that can match nothing' },
-  'duplicate-requirement': { severity: 'hint', about: 'a requirement that appears twice' },
-  'empty-selector': {
-    severity: 'information',
-    about: 'an empty selector, and whether it means all or none here',
-  },
-  'selects-nothing': { severity: 'hint', about: 'a selector that matches nothing known' },
-  'probably-misspelled': {
-    severity: 'warning',
-    about: "a likely typo of a known label, in the editor or in a patch's target",
-  },
-  'selects-no-pod': {
-    severity: 'warning',
-    about:
-      'a workload, Service, PodDisruptionBudget, PodMonitor, NetworkPolicy, anti-affinity term or spread constraint that misses its Pods',
-  },
-  'selects-no-service': { severity: 'warning', about: 'a ServiceMonitor that misses its Service' },
-  'selects-no-namespace': {
-    severity: 'warning',
-    about: 'a peer of a NetworkPolicy that misses its Namespace',
-  },
-  'overlapping-budgets': {
-    severity: 'warning',
-    about: 'two PodDisruptionBudgets that select the same Pods',
-  },
-  'budget-selects-job': {
-    severity: 'warning',
-    about:
-      'a PodDisruptionBudget with a percentage or maxUnavailable that also selects the Pods of a Job, CronJob or DaemonSet',
-  },
-  'selects-other-workload': {
-    severity: 'warning',
-    about: "a Service that selects another Service's workload instead of its own",
-  },
-  'selects-extra-pods': {
-    severity: 'warning',
-    about: 'a Service that also sends traffic to a Job, a CronJob or a workload without its port',
-  },
-  'lists-extra-pods': {
-    severity: 'information',
-    about: 'a Service that also selects Pods without its port, but is headless or names the port',
-  },
-  'scraped-twice': {
-    severity: 'warning',
-    about: 'a ServiceMonitor that reaches the same Pods through two Services',
-  },
-  'scaffold-selector': {
-    severity: 'information',
-    about: 'a Service or monitor that selects only control-plane=controller-manager',
-  },
-  'version-in-selector': {
-    severity: 'warning',
-    about: 'a version or chart label in the selector of a workload or a Service',
-  },
-  'pod-labels-in-selector': {
-    severity: 'warning',
-    about: 'in a chart, a selector that includes podLabels',
-  },
-  'selector-lacks-release': {
-    severity: 'information',
-    about: 'in a chart, a selector that also matches the Pods of another release',
-  },
-  'template-fails': {
-    severity: 'warning',
-    about: "in a chart, a template on which Helm fails with one of the chart's own switches",
-  },
-  'unset-value': {
-    severity: 'information',
-    about: 'in a chart, a label that is empty until the user sets a value',
-  },
-  'namespace-name-label': {
-    severity: 'information',
-    about: 'a namespace selector on the label name, which no known Namespace has',
-  },
-  'no-effect': {
-    severity: 'warning',
-    about: 'a part that has no effect, or not the expected one',
-  },
-  'idle-flag': {
-    severity: 'hint',
-    about: 'a kubectl flag that does not change the list, such as an output format',
-  },
-  'unknown-resource': { severity: 'warning', about: 'a resource that is not built in' },
-  'assumed-namespace': {
-    severity: 'hint',
-    about: 'a missing namespace, and the one that is used',
-  },
-  deprecated: { severity: 'warning', about: 'a deprecated form' },
-  'not-checked': {
-    severity: 'information',
-    about: 'a file or part that is too large to check, or that Helm does not render',
-  },
-  'more-findings': {
-    severity: 'information',
-    about: 'the number of diagnostics that are not shown',
-  },
-} as const satisfies Record<string, { readonly severity: DiagnosticLevel; readonly about: string }>;
-
-export type DiagnosticCode = keyof typeof DIAGNOSTICS;
-
 /** Numbers of diagnostics over the limit, by code. */
 export type OmittedCounts = Readonly<Partial<Record<DiagnosticCode, number>>>;
 
@@ -158,6 +23,8 @@ export interface Diagnostic {
   readonly code: DiagnosticCode;
   /** The error that this warning stands for. A comment may name either. */
   readonly doubtedCode?: DiagnosticCode;
+  /** Replaces the default severity of its rule. */
+  readonly severity?: DiagnosticLevel;
   /** One sentence, upstream's own where it has one. */
   readonly message: string;
   readonly span: Span;
@@ -257,9 +124,28 @@ export interface LimitedDiagnostics {
 /** The most severe comes first. */
 export const SEVERITIES = ['error', 'warning', 'information', 'hint'] as const;
 
+/** The fields that decide the severity of a diagnostic. */
+export type Classified = Pick<Diagnostic, 'code' | 'doubtedCode' | 'severity'>;
+
+/** The user's severities. Codes that are not named keep their own. */
+export type Severities = Readonly<Partial<Record<DiagnosticCode, DiagnosticLevel | 'off'>>>;
+
 export const severityOf = (code: DiagnosticCode): DiagnosticLevel => DIAGNOSTICS[code].severity;
 
-export const isError = ({ code }: Diagnostic): boolean => severityOf(code) === 'error';
+/** The severity without any settings. */
+export const levelOf = (found: Classified): DiagnosticLevel =>
+  found.severity ?? severityOf(found.code);
+
+export const isError = (found: Classified): boolean => levelOf(found) === 'error';
+
+export function chosenLevel(found: Classified, severities: Severities): DiagnosticLevel | 'off' {
+  const { code, doubtedCode } = found;
+  // What a build may repair follows the setting for its error, but does not become an error by it.
+  const ofDoubted = doubtedCode && severities[doubtedCode];
+  if (ofDoubted && ofDoubted !== 'error') return ofDoubted;
+  const { partOf, followsSetting = partOf } = ruleOf(code);
+  return severities[code] ?? (followsSetting && severities[followsSetting]) ?? levelOf(found);
+}
 
 /**
  * Keeps up to `most` diagnostics, the most severe first. Those about unchecked parts come before all
@@ -268,14 +154,14 @@ export const isError = ({ code }: Diagnostic): boolean => severityOf(code) === '
 export function limitDiagnostics(
   diagnostics: readonly Diagnostic[],
   limit: number,
-  shownAs = severityOf,
+  shownAs = levelOf,
 ): LimitedDiagnostics {
   const sorted = sortByPosition(diagnostics);
   if (sorted.length <= limit) return { diagnostics: sorted, omitted: {} };
   const limits = sorted.filter(({ code }) => code === 'not-checked');
   const byMessage = groupBy(limits, ({ message }) => message);
   const shown = new Set([...byMessage.values()].map(([first]) => first));
-  const bySeverity = groupBy(sorted, ({ code }) => shownAs(code));
+  const bySeverity = groupBy(sorted, (each) => shownAs(each));
   for (const each of limits.concat(...SEVERITIES.map((level) => bySeverity.get(level) ?? []))) {
     if (shown.size >= limit) break;
     shown.add(each);

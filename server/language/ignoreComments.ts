@@ -3,44 +3,26 @@ import { nearest } from '../common/nearest';
 import type { Span } from '../kube/selectors';
 import {
   diagnostic,
-  DIAGNOSTICS,
+  type Classified,
   type CodeAction,
   type Diagnostic,
   changeFixes,
   spanFix,
 } from './diagnostics';
+import { DIAGNOSTICS, isDiagnosticCode, ruleOf, type Rule } from './rules';
 import { lineAt, linesBetween, skipBlanks } from '../common/sourceText/lines';
 
 const MARK = /(?:#|\/\*)[ \t]*etcd-list-ignore/;
 const COMMENT = /^[ \t]*(?:#|\{\{(?:- )?\/\*)[ \t]*etcd-list-ignore\b[ \t]*(.*)$/;
 
-/** Diagnostics that depend on which other files are checked in the same run. */
-const ACROSS_FILES: ReadonlySet<string> = new Set<Diagnostic['code']>([
-  'selects-no-pod',
-  'selects-no-service',
-  'overlapping-budgets',
-  'selects-extra-pods',
-  'lists-extra-pods',
-  'scraped-twice',
-  'namespace-name-label',
-  'probably-invalid',
-]);
-
-/** Diagnostics that depend on the editor's connection and workspace. A comment for one silences both. */
-const EDITOR_ONLY: ReadonlySet<string> = new Set<Diagnostic['code']>([
-  'selects-nothing',
-  'probably-misspelled',
-]);
+const needsOf = (code: string): Rule['needs'] =>
+  isDiagnosticCode(code) ? ruleOf(code).needs : undefined;
 
 interface IgnoredCode {
   readonly code: string;
   readonly span: Span;
   /** The line below the comments. */
   readonly line: Span;
-}
-
-export function isDiagnosticCode(code: string): code is Diagnostic['code'] {
-  return Object.hasOwn(DIAGNOSTICS, code);
 }
 
 /**
@@ -59,8 +41,8 @@ export function withoutIgnored(
   const unused = ignored.filter((each) => !used.has(each));
   const isPartial = !isComplete || diagnostics.some(({ code }) => code === 'not-checked');
   const mayMatch = ({ code, line }: IgnoredCode): boolean =>
-    EDITOR_ONLY.has(code) ||
-    (ACROSS_FILES.has(code) && line.start <= text.length) ||
+    needsOf(code) === 'knownLabels' ||
+    (needsOf(code) !== undefined && line.start <= text.length) ||
     (isPartial && isDiagnosticCode(code));
   return [
     ...diagnostics.filter((found) => !silenced.has(found)),
@@ -82,7 +64,8 @@ function matchCodes(
     .sort((a, b) => a.start - b.start);
   for (const code of new Set(diagnostics.flatMap(codesOf))) {
     const comments = ignored.filter(
-      (each) => each.code === code || (EDITOR_ONLY.has(each.code) && EDITOR_ONLY.has(code)),
+      (each) =>
+        each.code === code || [each.code, code].every((it) => needsOf(it) === 'knownLabels'),
     );
     let next = 0;
     let silencedUntil = -1;
@@ -167,4 +150,7 @@ function lineStart(text: string, offset: number): number {
   return start;
 }
 
-export const codesOf = ({ code, doubtedCode = code }: Diagnostic) => [code, doubtedCode];
+/** The codes by which a comment or a flag may name the diagnostic. */
+export function codesOf({ code, doubtedCode = code }: Classified): Diagnostic['code'][] {
+  return [code, doubtedCode, ruleOf(code).partOf ?? code];
+}

@@ -1,5 +1,6 @@
 /** The arguments of `lint`. */
-import { DIAGNOSTICS, type DiagnosticCode, SEVERITIES } from '../../language/diagnostics';
+import { type DiagnosticCode, SEVERITIES } from '../../language/diagnostics';
+import { DIAGNOSTICS } from '../../language/rules';
 import { usageError } from '../exit';
 import { choice, oneOf, readFlags, repeated, toggle, type CommandSpec, type Values } from './flags';
 import { lintHelp } from './help';

@@ -1,7 +1,8 @@
 /** `run`: the queries of a file, one after another on one connection. */
 import { counted } from '../../common/text/numbers';
 import { openQueries } from '../../language/openDocument';
-import { DIAGNOSTICS, type Diagnostic } from '../../language/diagnostics';
+import type { Diagnostic } from '../../language/diagnostics';
+import { DIAGNOSTICS } from '../../language/rules';
 import { withoutIgnored } from '../../language/ignoreComments';
 import type { QueryDocument } from '../../language/query/model';
 import type { RunPlan } from '../args/run';

@@ -8,6 +8,7 @@ import {
   sortByPosition,
   totalCount,
   omittedText,
+  levelOf,
   severityOf,
   SEVERITIES,
 } from '../../language/diagnostics';
@@ -93,7 +94,7 @@ export function placedDiagnostics(
   return shown(diagnostics, least).map((found) => ({
     file: name,
     code: found.code,
-    severity: severityOf(found.code),
+    severity: levelOf(found),
     message: shownMessage(found, text),
     start: lines.positionAt(found.span.start),
     end: lines.positionAt(found.span.end),
@@ -108,7 +109,7 @@ export function placedDiagnostics(
 }
 
 export function shown(diagnostics: readonly Diagnostic[], least: DiagnosticLevel): Diagnostic[] {
-  return sortByPosition(diagnostics.filter((found) => isShown(severityOf(found.code), least)));
+  return sortByPosition(diagnostics.filter((found) => isShown(levelOf(found), least)));
 }
 
 function isShown(severity: DiagnosticLevel, least: DiagnosticLevel): boolean {
@@ -137,7 +138,7 @@ export function diagnosticCount(
   { diagnostics, omitted }: Pick<CheckedFile, 'diagnostics' | 'omitted'>,
   severity: DiagnosticLevel,
 ): number {
-  const listed = diagnostics.filter(({ code }) => severityOf(code) === severity).length;
+  const listed = diagnostics.filter((found) => levelOf(found) === severity).length;
   return listed + omittedCount(omitted, severity);
 }
 

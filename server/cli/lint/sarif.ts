@@ -1,7 +1,8 @@
 /** Prints diagnostics as SARIF 2.1.0, for code reviews. */
 import { isAbsolute, join, normalize, parse, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { DIAGNOSTICS, type DiagnosticLevel } from '../../language/diagnostics';
+import type { DiagnosticLevel } from '../../language/diagnostics';
+import { DIAGNOSTICS } from '../../language/rules';
 import type { LintReport, PlacedDiagnostic } from './report';
 import { chartFailures, hiddenLines } from './text';
 

@@ -2,8 +2,9 @@
 import { cellText } from '../../common/text/escape';
 import { counted } from '../../common/text/numbers';
 import { clipped } from '../../common/text/shorten';
-import { type Diagnostic, type DiagnosticLevel, severityOf } from '../../language/diagnostics';
+import { type Diagnostic, type DiagnosticLevel, levelOf } from '../../language/diagnostics';
 import { shownMessage } from '../../language/firstSentence';
+import { ruleOf } from '../../language/rules';
 import { LineIndex } from '../../common/sourceText/lines';
 import { codeFrame } from '../codeFrame';
 import type { Style } from '../style';
@@ -27,7 +28,7 @@ export function lintText(file: CheckedFile, least: DiagnosticLevel, style: Style
     .map((found) => {
       const { line, column } = lines.positionAt(found.span.start);
       const place = style.bold(`${cellText(file.name)}:${line}:${column}:`);
-      const severity = coloured(severityOf(found.code), style);
+      const severity = coloured(levelOf(found), style);
       const message = cellText(clipped(shownMessage(found, file.text)));
       const code = style.dim(`[${found.code}]`);
       return `${place} ${severity}: ${message} ${code}\n${excerpt(lines, found, longLines)}`;
@@ -44,9 +45,6 @@ function moreLine(file: CheckedFile, least: DiagnosticLevel, style: Style): stri
   return `${place} information: ${more} ${style.dim('[more-findings]')}\n`;
 }
 
-/** What a broken line means is unknown: it may hold a password, which must not get into a CI log. */
-const WITHOUT_EXCERPT: ReadonlySet<Diagnostic['code']> = new Set(['syntax', 'not-checked']);
-
 /** Such a line gets no excerpt: it may hold a whole Secret. */
 const HAS_DATA = /\b(?:data|stringData)["']?\s*:/;
 
@@ -55,7 +53,8 @@ const MAX_REPEATED_LINE = 10_000;
 
 /** `longLines` holds the starts of the long lines that have had their excerpt. */
 function excerpt(lines: LineIndex, { code, span }: Diagnostic, longLines: Set<number>): string {
-  if (WITHOUT_EXCERPT.has(code)) return '';
+  // What a broken line means is unknown: it may hold a password, which must not get into a CI log.
+  if (ruleOf(code).isUnread) return '';
   const { text, start } = lines.lineAround(span.start);
   if (longLines.has(start)) return '';
   if (text.length > MAX_REPEATED_LINE) longLines.add(start);

@@ -1,7 +1,9 @@
 /** Looks up the labels of any selector in the workspace, also those of queries and kubectl commands. */
 import { cellText } from '../../common/text/escape';
 import { labelSelectorOf } from '../../kube/selectors';
-import { diagnostic, type Diagnostic } from '../diagnostics';
+import { contains } from '../../common/sourceText/span';
+import { chosenLevel, diagnostic, type Diagnostic, type Severities } from '../diagnostics';
+import { ruleOf } from '../rules';
 import { CONTROLLER_LABEL } from '../manifest/roles';
 import { isLostLabel, isTarget, type Target } from '../manifest/summary';
 import type { SelectorInfo, SelectorRequirement } from '../model';
@@ -46,6 +48,21 @@ export function compareWithWorkspace(
     }
   });
   return verdicts;
+}
+
+/** Whether a diagnostic that is shown says already why the selector matches nothing. */
+export function isMissExplained(
+  selector: SelectorInfo,
+  diagnostics: readonly Diagnostic[],
+  severities: Severities = {},
+): boolean {
+  return diagnostics.some((found) => {
+    const { start } = found.anchor ?? found.span;
+    const isAbout = contains(selector.span, start) || start === selector.anchor.start;
+    return (
+      isAbout && ruleOf(found.code).explainsNoMatch && chosenLevel(found, severities) !== 'off'
+    );
+  });
 }
 
 /** Whether the requirement asks for a label that somebody writes into a manifest. */

@@ -5,13 +5,13 @@
 import type { Span } from '../../kube/selectors';
 import {
   diagnostic,
-  DIAGNOSTICS,
   type Diagnostic,
   type DiagnosticCode,
   type CodeAction,
   type Omission,
   type DiagnosticLevel,
 } from '../diagnostics';
+import { DIAGNOSTICS } from '../rules';
 import type { SelectorInfo, SelectorRequirement } from '../model';
 import type { YamlNode, YamlTree, YamlValue } from '../yaml/yamlTree';
 import type { FieldPath, ID_PARTS } from './patchEdits';

@@ -12,7 +12,6 @@ import {
   pathSegmentNameErrors,
 } from '../../kube/selectors';
 import {
-  DIAGNOSTICS,
   diagnostic,
   notFound,
   type Diagnostic,
@@ -22,6 +21,7 @@ import {
   replaceValue,
   spanFix,
 } from '../diagnostics';
+import { DIAGNOSTICS } from '../rules';
 import type { SelectorTarget, SelectorInfo, SelectorRequirement } from '../model';
 import {
   checkFieldText,

@@ -4,13 +4,18 @@ import type { Connection, Diagnostic } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { localPath } from '../../common/localPath';
 import { isTemplate } from '../../helm/find';
-import { totalCount, withoutCodes, type DiagnosticCode } from '../../language/diagnostics';
+import {
+  chosenLevel,
+  totalCount,
+  withoutCodes,
+  type Classified,
+  type Severities,
+} from '../../language/diagnostics';
 import type { DocumentAnalysis } from '../../language/documentAnalysis';
 import { withoutIgnored } from '../../language/ignoreComments';
 import { isKubeObject } from '../../language/manifest/prefilter';
 import { hasSelections } from '../../language/manifest/summary';
 import { lspDiagnostics } from './diagnosticsPublisher';
-import { lspSeverityOf, type Severities } from './documentDiagnostics';
 import type { DocumentWorker, After } from './documentWorker';
 import type { WorkspaceObjects } from './workspaceObjects';
 import { Turns } from '../../common/turns';
@@ -111,11 +116,11 @@ export class ClosedProblems {
     const kept = withoutIgnored(text, built.diagnostics, isComplete);
     if (kept.length === 0 && isComplete) return [];
     const severities = this.parts.severities();
-    const isLeftOut = (code: DiagnosticCode, doubted?: DiagnosticCode): boolean =>
-      !['error', 'warning'].includes(lspSeverityOf(severities, code, doubted)) ||
-      (code === 'syntax' && !isKubeObject(text));
-    const diagnostics = kept.filter(({ code, doubtedCode }) => !isLeftOut(code, doubtedCode));
-    const omitted = withoutCodes(built.omitted, isLeftOut);
+    const isLeftOut = (found: Classified): boolean =>
+      !['error', 'warning'].includes(chosenLevel(found, severities)) ||
+      (found.code === 'syntax' && !isKubeObject(text));
+    const diagnostics = kept.filter((found) => !isLeftOut(found));
+    const omitted = withoutCodes(built.omitted, (code) => isLeftOut({ code }));
     const document = TextDocument.create(pathToFileURL(path).href, '', 0, text);
     return lspDiagnostics(document, { diagnostics, omitted }, severities);
   }

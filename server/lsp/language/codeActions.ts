@@ -7,7 +7,12 @@ import {
 } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import type { Edit, Span } from '../../common/sourceText/span';
-import type { Diagnostic, CodeAction } from '../../language/diagnostics';
+import {
+  chosenLevel,
+  type Diagnostic,
+  type CodeAction,
+  type Severities,
+} from '../../language/diagnostics';
 import { shownMessage } from '../../language/firstSentence';
 import { ignoreAction, withoutIgnored } from '../../language/ignoreComments';
 import { similarLabelFixes } from '../../language/stored/similarLabels';
@@ -16,7 +21,7 @@ import type { SelectorInfo } from '../../language/model';
 import { copyChoices } from '../../language/selectors/copySelector';
 import { commands } from '../../protocol/names';
 import { SOURCE } from './diagnosticsPublisher';
-import { diagnosticsAt, lspSeverityOf, type Severities, touches } from './documentDiagnostics';
+import { diagnosticsAt, touches } from './documentDiagnostics';
 import { currentResult, rangeOf } from './queryFeatures';
 import { storedIndex } from './matchCounts';
 import type { SelectorParts } from './selectorFeatures';
@@ -54,8 +59,7 @@ export async function codeActions(
   const severities = parts.severities();
   const near = diagnosticsAt(result, parts, chosen);
   const diagnostics = withoutIgnored(document.getText(), near, false).filter(
-    (it) =>
-      lspSeverityOf(severities, it.code, it.doubtedCode) !== 'off' && touches(it.span, chosen),
+    (it) => chosenLevel(it, severities) !== 'off' && touches(it.span, chosen),
   );
   const selectors = result.value.selectors.filter(
     ({ span, anchor }) => touches(span, chosen) || touches(anchor, chosen),

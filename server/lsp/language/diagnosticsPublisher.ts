@@ -11,7 +11,9 @@ import { isTemplate } from '../../helm/find';
 import {
   diagnostic,
   type Diagnostic,
-  type DiagnosticCode,
+  chosenLevel,
+  type Classified,
+  type Severities,
   type DiagnosticLevel,
   sumCounts,
   totalCount,
@@ -19,16 +21,12 @@ import {
   omittedText,
   type LimitedDiagnostics,
 } from '../../language/diagnostics';
+import { ruleOf } from '../../language/rules';
 import { shownMessage } from '../../language/firstSentence';
 import { withoutIgnored } from '../../language/ignoreComments';
 import type { StoredLabels } from '../../language/stored/storedLabels';
 import type { AnalysisCache } from './analysisCache';
-import {
-  documentDiagnostics,
-  FIRST_CHARACTER,
-  lspSeverityOf,
-  type Severities,
-} from './documentDiagnostics';
+import { documentDiagnostics, FIRST_CHARACTER } from './documentDiagnostics';
 import { locationOf } from './goToSelected';
 import type { MatchCounts } from './matchCounts';
 import { rangeOf } from './queryFeatures';
@@ -142,22 +140,23 @@ export function lspDiagnostics(
   found: LimitedDiagnostics,
   severities: Severities,
 ): LspDiagnostic[] {
-  const isShown = (code: DiagnosticCode, doubted?: DiagnosticCode): boolean =>
-    lspSeverityOf(severities, code, doubted) !== 'off';
-  const shown = found.diagnostics.filter(({ code, doubtedCode }) => isShown(code, doubtedCode));
-  const shownAs = (code: DiagnosticCode, doubted?: DiagnosticCode): DiagnosticLevel => {
-    const severity = lspSeverityOf(severities, code, doubted);
+  const isShown = (each: Classified): boolean => chosenLevel(each, severities) !== 'off';
+  const shown = found.diagnostics.filter(isShown);
+  const shownAs = (each: Classified): DiagnosticLevel => {
+    const severity = chosenLevel(each, severities);
     return severity === 'off' ? 'hint' : severity;
   };
   const limited = limitDiagnostics(shown, MAX_DIAGNOSTICS, shownAs);
-  const omitted = totalCount(sumCounts([limited.omitted, found.omitted]), isShown);
+  const omitted = totalCount(sumCounts([limited.omitted, found.omitted]), (code) =>
+    isShown({ code }),
+  );
   const text = omittedText(limited.diagnostics.length, omitted);
   const more =
-    omitted > 0 && isShown('more-findings')
+    omitted > 0 && isShown({ code: 'more-findings' })
       ? [diagnostic('more-findings', text, FIRST_CHARACTER)]
       : [];
   return [...more, ...limited.diagnostics].map((each) =>
-    diagnosticOf(document, each, shownAs(each.code, each.doubtedCode)),
+    diagnosticOf(document, each, shownAs(each)),
   );
 }
 
@@ -168,11 +167,14 @@ const severityNumbers: Readonly<Record<DiagnosticLevel, DiagnosticSeverity>> = {
   hint: DiagnosticSeverity.Hint,
 };
 
+const TAGS = { unnecessary: DiagnosticTag.Unnecessary, deprecated: DiagnosticTag.Deprecated };
+
 function diagnosticOf(
   document: TextDocument,
   found: Diagnostic,
   severity: DiagnosticLevel,
 ): LspDiagnostic {
+  const { tag } = ruleOf(found.code);
   return {
     range: rangeOf(document, found.span),
     severity: severityNumbers[severity],
@@ -185,7 +187,6 @@ function diagnosticOf(
         message: place.message,
       })),
     }),
-    ...(found.code === 'duplicate-requirement' && { tags: [DiagnosticTag.Unnecessary] }),
-    ...(found.code === 'deprecated' && { tags: [DiagnosticTag.Deprecated] }),
+    ...(tag && { tags: [TAGS[tag]] }),
   };
 }

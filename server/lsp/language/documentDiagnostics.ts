@@ -1,13 +1,12 @@
 /** The diagnostics of a document: those of its text, and selectors that match no stored object. */
-import { contains, type Span } from '../../common/sourceText/span';
+import type { Span } from '../../common/sourceText/span';
 import {
   diagnostic,
-  DIAGNOSTICS,
   type Diagnostic,
-  type DiagnosticCode,
-  type DiagnosticLevel,
   type LimitedDiagnostics,
+  type Severities,
 } from '../../language/diagnostics';
+import { isMissExplained } from '../../language/across/compareWithWorkspace';
 import type { StoredLabels } from '../../language/stored/storedLabels';
 import { whyNoMatch } from '../../language/stored/whyNoMatch';
 import type { SelectorInfo } from '../../language/model';
@@ -24,23 +23,6 @@ const reasons: Readonly<Partial<Record<NoResultReason, string>>> = {
   ended: 'Not checked: this document is too large or nested too deeply.',
   fault: 'Not checked because of an internal error. See the log.',
 };
-
-/** From the settings; codes that are not named keep their own severity. */
-export type Severities = Readonly<Partial<Record<DiagnosticCode, DiagnosticLevel | 'off'>>>;
-
-/** A setting for `selects-nothing` also counts for its cases that have a code of their own. */
-export function lspSeverityOf(
-  severities: Severities,
-  code: DiagnosticCode,
-  doubted?: DiagnosticCode,
-): DiagnosticLevel | 'off' {
-  // What a build may repair follows the setting for its error, but does not become an error by it.
-  if (doubted && ![undefined, 'error'].includes(severities[doubted]))
-    return lspSeverityOf(severities, doubted);
-  const isCase = code === 'selects-no-pod' || code === 'probably-misspelled';
-  const general = isCase ? severities['selects-nothing'] : undefined;
-  return severities[code] ?? general ?? DIAGNOSTICS[code].severity;
-}
 
 /** Selectors that are compared with stored objects. Each may take milliseconds of the main thread. */
 export const MAX_COMPARED_SELECTORS = 1_000;
@@ -98,31 +80,6 @@ export function diagnosticsAt(
 }
 
 export const touches = (a: Span, b: Span): boolean => a.start <= b.end && a.end >= b.start;
-
-/** Diagnostics that say already why their selector matches nothing. */
-const EXPLAINS_NO_MATCH: ReadonlySet<DiagnosticCode> = new Set<DiagnosticCode>([
-  'selects-no-pod',
-  'selects-no-service',
-  'selects-no-namespace',
-  'namespace-name-label',
-  'template-labels',
-  'probably-invalid',
-  'contradiction',
-  'field-as-label',
-]);
-
-export function isMissExplained(
-  selector: SelectorInfo,
-  diagnostics: readonly Diagnostic[],
-  severities: Severities = {},
-): boolean {
-  return diagnostics.some(
-    ({ code, span, anchor = span }) =>
-      (contains(selector.span, anchor.start) || anchor.start === selector.anchor.start) &&
-      EXPLAINS_NO_MATCH.has(code) &&
-      lspSeverityOf(severities, code) !== 'off',
-  );
-}
 
 function noMatchDiagnostics(
   selector: SelectorInfo,

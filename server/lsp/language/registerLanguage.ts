@@ -18,7 +18,7 @@ import { ClosedProblems } from './closedProblems';
 import { ACTION_KINDS, codeActions } from './codeActions';
 import { complete, TRIGGERS, type CompletionParts, waitForWorkspace } from './completion';
 import { DiagnosticsPublisher } from './diagnosticsPublisher';
-import type { Severities } from './documentDiagnostics';
+import type { Severities } from '../../language/diagnostics';
 import { queryLenses } from './queryLenses';
 import { documentSymbols, foldingRanges, formatting, semanticTokens } from './queryFeatures';
 import { MatchCounts } from './matchCounts';

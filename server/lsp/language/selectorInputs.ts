@@ -1,7 +1,8 @@
 /** The editor's checks and completion for the selector inputs of the panel. */
 import { qualifiedName } from '../../common/groupResource';
 import { findResource } from '../../kube/resources/resources';
-import { DIAGNOSTICS, type Diagnostic } from '../../language/diagnostics';
+import type { Diagnostic } from '../../language/diagnostics';
+import { DIAGNOSTICS } from '../../language/rules';
 import { shownMessage } from '../../language/firstSentence';
 import { isTarget } from '../../language/manifest/summary';
 import type { SelectorInfo, SelectorTarget } from '../../language/model';

@@ -34,7 +34,7 @@ describe('limitDiagnostics', () => {
       'label-value',
     ]);
     expect(omitted).toEqual({ 'empty-selector': 1, 'duplicate-requirement': 1 });
-    const own = limitDiagnostics(all, 1, (code) =>
+    const own = limitDiagnostics(all, 1, ({ code }) =>
       code === 'duplicate-requirement' ? 'error' : 'hint',
     );
     expect(own.diagnostics.map(({ code }) => code)).toEqual(['duplicate-requirement']);

@@ -10,7 +10,8 @@ import {
   type LabelRequirement,
   type Span,
 } from '../../../server/kube/selectors';
-import { DIAGNOSTICS, type Diagnostic } from '../../../server/language/diagnostics';
+import type { Diagnostic } from '../../../server/language/diagnostics';
+import { DIAGNOSTICS } from '../../../server/language/rules';
 import type { SelectorInfo, SelectorRequirement } from '../../../server/language/model';
 import { openDocument } from '../../../server/language/openDocument';
 import type { Form, SelectorKind } from './forms';

@@ -1,7 +1,8 @@
 /** Runs the topics about a request's other options through every query form. */
 import { goQuote } from '../../../server/common/goText';
 import type { Span } from '../../../server/kube/selectors';
-import { DIAGNOSTICS, type Diagnostic } from '../../../server/language/diagnostics';
+import type { Diagnostic } from '../../../server/language/diagnostics';
+import { DIAGNOSTICS } from '../../../server/language/rules';
 import type { Query } from '../../../server/language/query/model';
 import { explainToken } from '../../../server/language/explainContinueToken';
 import { hexOf, utf8Of } from '../bytes';

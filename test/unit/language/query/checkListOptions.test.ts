@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { parseArgs } from '../../../../server/cli/args/parse';
 import { CliError } from '../../../../server/cli/exit';
 import { optionWarnings } from '../../../../server/cli/requestAdvice';
-import { DIAGNOSTICS } from '../../../../server/language/diagnostics';
+import { DIAGNOSTICS } from '../../../../server/language/rules';
 import { knownTarget } from '../../../../server/lsp/knownTargets';
 import { checkQuery } from '../../../../server/lsp/lists/check';
 import { query } from '../../client/support';

@@ -1,4 +1,5 @@
 /** The limits on what the editor shows for very large documents. */
+import { type Severities } from '../../../../server/language/diagnostics';
 import { describe, expect, it } from 'vitest';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import type { Diagnostic as LspDiagnostic } from 'vscode-languageserver/node';
@@ -13,7 +14,6 @@ import {
   diagnosticsAt,
   MAX_COMPARED_SELECTORS,
   NO_MORE_HOVERS,
-  type Severities,
   NOT_COMPARED,
 } from '../../../../server/lsp/language/documentDiagnostics';
 import type { DocumentWorker } from '../../../../server/lsp/language/documentWorker';

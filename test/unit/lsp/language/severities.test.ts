@@ -1,12 +1,9 @@
+import { chosenLevel, type Severities } from '../../../../server/language/diagnostics';
 import { describe, expect, it } from 'vitest';
 import { AnalysisCache } from '../../../../server/lsp/language/analysisCache';
 import { MatchCounts } from '../../../../server/lsp/language/matchCounts';
 import { codeActions } from '../../../../server/lsp/language/codeActions';
 import { MAX_DIAGNOSTICS } from '../../../../server/lsp/language/diagnosticsPublisher';
-import {
-  lspSeverityOf,
-  type Severities,
-} from '../../../../server/lsp/language/documentDiagnostics';
 import { DocumentWorker } from '../../../../server/lsp/language/documentWorker';
 import { MAX_DELAY_MS } from '../../../../server/lsp/language/diagnosticsPublisher';
 import { inProcessWorker, diagnosticsOf, documentOf, nothingStored, Timers } from './support';
@@ -142,14 +139,14 @@ describe('a document that cannot be analyzed', () => {
 
 it('applies the setting for an error where a build may repair it, but not as an error', () => {
   const levels = (['off', 'hint', 'error'] as const).map((operator) =>
-    lspSeverityOf({ operator }, 'probably-invalid', 'operator'),
+    chosenLevel({ code: 'probably-invalid', doubtedCode: 'operator' }, { operator }),
   );
   expect(levels).toEqual(['off', 'hint', 'warning']);
 });
 
 it('applies the selects-nothing setting to selects-no-pod unless that has its own', () => {
-  expect(lspSeverityOf({}, 'selects-no-pod')).toBe('warning');
-  expect(lspSeverityOf({ 'selects-nothing': 'off' }, 'selects-no-pod')).toBe('off');
+  expect(chosenLevel({ code: 'selects-no-pod' }, {})).toBe('warning');
+  expect(chosenLevel({ code: 'selects-no-pod' }, { 'selects-nothing': 'off' })).toBe('off');
   const both = { 'selects-nothing': 'off', 'selects-no-pod': 'hint' } as const;
-  expect(lspSeverityOf(both, 'selects-no-pod')).toBe('hint');
+  expect(chosenLevel({ code: 'selects-no-pod' }, both)).toBe('hint');
 });

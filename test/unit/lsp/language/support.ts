@@ -2,7 +2,7 @@
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import type { PublishDiagnosticsParams } from 'vscode-languageserver/node';
 import { DiagnosticsPublisher } from '../../../../server/lsp/language/diagnosticsPublisher';
-import type { Severities } from '../../../../server/lsp/language/documentDiagnostics';
+import type { Severities } from '../../../../server/language/diagnostics';
 import { MatchCounts } from '../../../../server/lsp/language/matchCounts';
 import { AnalysisCache } from '../../../../server/lsp/language/analysisCache';
 import { DocumentWorker } from '../../../../server/lsp/language/documentWorker';

@@ -1,6 +1,7 @@
 /** Where a typo in a selector is marked, and what the editor offers there. */
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { chosenLevel, type Severities } from '../../../../server/language/diagnostics';
 import { describe, expect, it } from 'vitest';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { CodeActionKind } from 'vscode-languageserver/node';
@@ -8,11 +9,7 @@ import { withoutIgnored } from '../../../../server/language/ignoreComments';
 import { ManifestFile } from '../../../../server/language/manifest/manifestFile';
 import { AnalysisCache } from '../../../../server/lsp/language/analysisCache';
 import { codeActions } from '../../../../server/lsp/language/codeActions';
-import {
-  documentDiagnostics,
-  lspSeverityOf,
-  type Severities,
-} from '../../../../server/lsp/language/documentDiagnostics';
+import { documentDiagnostics } from '../../../../server/lsp/language/documentDiagnostics';
 import { MatchCounts } from '../../../../server/lsp/language/matchCounts';
 import { WorkspaceObjects } from '../../../../server/lsp/language/workspaceObjects';
 import type { LabelIndex } from '../../../../server/store/labelIndex/labelIndex';
@@ -301,7 +298,7 @@ describe('the settings', () => {
   });
 
   it('turn typos off with selects-nothing', () => {
-    expect(lspSeverityOf({ 'selects-nothing': 'off' }, MISSPELLED)).toBe('off');
+    expect(chosenLevel({ code: MISSPELLED }, { 'selects-nothing': 'off' })).toBe('off');
   });
 });
 

@@ -1,0 +1,206 @@
+/** One record for each diagnostic code. An error means that the API server refuses the input. */
+
+export type DiagnosticLevel = 'error' | 'warning' | 'information' | 'hint';
+
+export interface Rule {
+  readonly severity: DiagnosticLevel;
+  readonly about: string;
+  /** Flags, comments and settings for this wider code cover the rule too. */
+  readonly partOf?: 'deprecated';
+  /** Like `partOf`, but only for settings. */
+  readonly followsSetting?: 'selects-nothing';
+  /**
+   * What it needs beside its own file. Without that it finds nothing, so a comment that ignores it
+   * is never reported as unused. A comment for one rule of `knownLabels` silences them all.
+   */
+  readonly needs?: 'files' | 'knownLabels';
+  /** An object of this resource that we cannot see may disprove it. */
+  readonly misses?: 'pods' | 'services';
+  /** It says why its selector matches nothing, so no other rule has to. */
+  readonly explainsNoMatch?: true;
+  /** The text at its place was not understood. */
+  readonly isUnread?: true;
+  /** How an editor draws the marked text. */
+  readonly tag?: 'unnecessary' | 'deprecated';
+}
+
+export const DIAGNOSTICS = {
+  syntax: { severity: 'error', about: 'YAML or JSON that cannot be parsed', isUnread: true },
+  'label-selector': { severity: 'error', about: 'a label selector that cannot be parsed' },
+  'field-selector': { severity: 'error', about: 'a field selector that cannot be parsed' },
+  'label-key': { severity: 'error', about: 'an invalid label key' },
+  'label-value': { severity: 'error', about: 'an invalid label value' },
+  operator: { severity: 'error', about: 'an unknown operator' },
+  values: { severity: 'error', about: 'values that the operator does not allow' },
+  'not-a-string': {
+    severity: 'error',
+    about: 'a label or value that YAML reads as a number, a boolean or null',
+  },
+  'read-as-other': {
+    severity: 'warning',
+    about: 'an unquoted value that YAML converts, such as 0755',
+  },
+  'unsupported-field': {
+    severity: 'error',
+    about: 'a field that field selectors of this resource do not support',
+  },
+  'field-as-label': {
+    severity: 'warning',
+    about: 'a field in a label selector',
+    explainsNoMatch: true,
+  },
+  request: { severity: 'error', about: 'a request that the API server refuses' },
+  query: { severity: 'error', about: 'a query that cannot be parsed' },
+  'template-labels': {
+    severity: 'error',
+    about: 'a selector that does not match the labels of its own template',
+    explainsNoMatch: true,
+  },
+  'probably-invalid': {
+    severity: 'warning',
+    about:
+      'an invalid selector in Helm values or an unknown kind, or one that Kustomize may repair',
+    needs: 'files',
+    explainsNoMatch: true,
+  },
+  contradiction: {
+    severity: 'warning',
+    about: 'a selector that can match nothing',
+    explainsNoMatch: true,
+  },
+  'duplicate-requirement': {
+    severity: 'hint',
+    about: 'a requirement that appears twice',
+    tag: 'unnecessary',
+  },
+  'empty-selector': {
+    severity: 'information',
+    about: 'an empty selector, and whether it means all or none here',
+  },
+  'selects-nothing': {
+    severity: 'hint',
+    about: 'a selector that matches nothing known',
+    needs: 'knownLabels',
+  },
+  'probably-misspelled': {
+    severity: 'warning',
+    about: 'a likely typo of a label that the files or the cluster have',
+    followsSetting: 'selects-nothing',
+    needs: 'knownLabels',
+  },
+  'selects-no-pod': {
+    severity: 'warning',
+    about:
+      'a workload, Service, PodDisruptionBudget, PodMonitor, NetworkPolicy, anti-affinity term or spread constraint that misses its Pods',
+    followsSetting: 'selects-nothing',
+    needs: 'files',
+    misses: 'pods',
+    explainsNoMatch: true,
+  },
+  'selects-no-service': {
+    severity: 'warning',
+    about: 'a ServiceMonitor that misses its Service',
+    needs: 'files',
+    misses: 'services',
+    explainsNoMatch: true,
+  },
+  'selects-no-namespace': {
+    severity: 'warning',
+    about: 'a peer of a NetworkPolicy that misses its Namespace',
+    needs: 'files',
+    explainsNoMatch: true,
+  },
+  'overlapping-budgets': {
+    severity: 'warning',
+    about: 'two PodDisruptionBudgets that select the same Pods',
+    needs: 'files',
+  },
+  'budget-selects-job': {
+    severity: 'warning',
+    about:
+      'a PodDisruptionBudget with a percentage or maxUnavailable that also selects the Pods of a Job, CronJob or DaemonSet',
+    needs: 'files',
+  },
+  'selects-other-workload': {
+    severity: 'warning',
+    about: "a Service that selects another Service's workload instead of its own",
+    needs: 'files',
+    misses: 'pods',
+  },
+  'selects-extra-pods': {
+    severity: 'warning',
+    about: 'a Service that also sends traffic to a Job, a CronJob or a workload without its port',
+    needs: 'files',
+  },
+  'lists-extra-pods': {
+    severity: 'information',
+    about: 'a Service that also selects Pods without its port, but is headless or names the port',
+    needs: 'files',
+  },
+  'scraped-twice': {
+    severity: 'warning',
+    about: 'a ServiceMonitor that reaches the same Pods through two Services',
+    needs: 'files',
+  },
+  'scaffold-selector': {
+    severity: 'information',
+    about: 'a Service or monitor that selects only control-plane=controller-manager',
+  },
+  'version-in-selector': {
+    severity: 'warning',
+    about: 'a version or chart label in the selector of a workload or a Service',
+  },
+  'pod-labels-in-selector': {
+    severity: 'warning',
+    about: 'in a chart, a selector that includes podLabels',
+  },
+  'selector-lacks-release': {
+    severity: 'information',
+    about: 'in a chart, a selector that also matches the Pods of another release',
+  },
+  'template-fails': {
+    severity: 'warning',
+    about: "in a chart, a template on which Helm fails with one of the chart's own switches",
+  },
+  'unset-value': {
+    severity: 'information',
+    about: 'in a chart, a label that is empty until the user sets a value',
+  },
+  'namespace-name-label': {
+    severity: 'information',
+    about: 'a namespace selector on the label name, which no known Namespace has',
+    needs: 'files',
+    explainsNoMatch: true,
+  },
+  'no-effect': {
+    severity: 'warning',
+    about: 'a part that has no effect, or not the expected one',
+  },
+  'idle-flag': {
+    severity: 'hint',
+    about: 'a kubectl flag that does not change the list, such as an output format',
+  },
+  'unknown-resource': { severity: 'warning', about: 'a resource that is not built in' },
+  'assumed-namespace': {
+    severity: 'hint',
+    about: 'a missing namespace, and the one that is used',
+  },
+  deprecated: { severity: 'warning', about: 'a deprecated form', tag: 'deprecated' },
+  'not-checked': {
+    severity: 'information',
+    about: 'a file or part that is too large to check, or that Helm does not render',
+    isUnread: true,
+  },
+  'more-findings': {
+    severity: 'information',
+    about: 'the number of diagnostics that are not shown',
+  },
+} as const satisfies Record<string, Rule>;
+
+export type DiagnosticCode = keyof typeof DIAGNOSTICS;
+
+export const ruleOf = (code: DiagnosticCode): Rule => DIAGNOSTICS[code];
+
+export function isDiagnosticCode(code: string): code is DiagnosticCode {
+  return Object.hasOwn(DIAGNOSTICS, code);
+}
